@@ -84,10 +84,12 @@ def cpu_seconds(pid):
 def wait_idle(pid):
     """Wait for a second in which the tree does nearly nothing. After a start
     or an import a server has work in the background."""
+
     def is_idle():
         before = cpu_seconds(pid)
         time.sleep(1)
         return cpu_seconds(pid) - before < 0.025
+
     fixture.until("an idle server", is_idle, 1800)
 
 
@@ -98,16 +100,20 @@ def ended_cpu_seconds():
 
 
 def megabytes(directory):
-    return sum(path.stat().st_size for path in
-               pathlib.Path(directory).rglob("*") if path.is_file()) / 1e6
+    return (
+        sum(path.stat().st_size for path in pathlib.Path(directory).rglob("*") if path.is_file())
+        / 1e6
+    )
 
 
 def wait_stored(registrar):
     """The store collects changes for some seconds before it writes them."""
+
     def is_stored():
         time.sleep(0.5)  # asking costs CPU time, too
         status = registrar.status()
         return status["slot_stored"] >= status["slot_applied"]
+
     fixture.until("the store", is_stored, 3600)
     wait_idle(registrar.child.pid)
 
@@ -145,9 +151,15 @@ def pin(registrar, cpus):
 
 class PinnedNsd(stock.Nsd):
     def conf(self):
-        return super().conf().replace(
-            "server-count: 1\n", "server-count: 1\n  tcp-count: 500\n"
-            "  tcp-query-count: 0\n  minimal-responses: yes\n")
+        return (
+            super()
+            .conf()
+            .replace(
+                "server-count: 1\n",
+                "server-count: 1\n  tcp-count: 500\n"
+                "  tcp-query-count: 0\n  minimal-responses: yes\n",
+            )
+        )
 
     def command(self):
         return on_cpu(0, super().command())
@@ -155,9 +167,14 @@ class PinnedNsd(stock.Nsd):
 
 class PinnedKnot(stock.Knot):
     def conf(self):
-        return super().conf().replace(
-            "udp-workers: 1\n", "udp-workers: 1\n  tcp-max-clients: 1000\n"
-            "  tcp-io-timeout: 2000\n")
+        return (
+            super()
+            .conf()
+            .replace(
+                "udp-workers: 1\n",
+                "udp-workers: 1\n  tcp-max-clients: 1000\n" "  tcp-io-timeout: 2000\n",
+            )
+        )
 
     def command(self):
         return on_cpu(0, super().command())
@@ -165,8 +182,7 @@ class PinnedKnot(stock.Knot):
 
 class PinnedBind(stock.Bind):
     def conf(self):
-        return super().conf().replace(
-            "recursion no;", "recursion no; minimal-responses yes;")
+        return super().conf().replace("recursion no;", "recursion no; minimal-responses yes;")
 
     def command(self):
         return on_cpu(0, super().command())
@@ -179,9 +195,15 @@ def add_ratios(path, title, ratios):
         if out.tell() == 0:
             print("| relative to e164d |", " | ".join(others), "|", file=out)
             print("| --- |" + " ---: |" * len(others), file=out)
-        print(f"| {title} |", " | ".join(
-            f"{ratios[name]:.{int(ratios[name] < 10)}f}×" if name in ratios else ""
-            for name in others), "|", file=out)
+        print(
+            f"| {title} |",
+            " | ".join(
+                f"{ratios[name]:.{int(ratios[name] < 10)}f}×" if name in ratios else ""
+                for name in others
+            ),
+            "|",
+            file=out,
+        )
 
 
 def null_responder(where):
@@ -189,7 +211,8 @@ def null_responder(where):
     port = fixture.free_port()
     child = fixture.spawn(
         on_cpu(0, [build_tool(where, "udpnull"), str(port), "mmsg"]),
-        os.path.join(where, "udpnull.log"))
+        os.path.join(where, "udpnull.log"),
+    )
     wait_idle(child.pid)
     return child, port
 
@@ -199,10 +222,13 @@ def take_turns(where, queries, seconds, servers):
     seconds each. servers has the process and the port for each name; the first
     is the one that the others are compared with. turnload's report for each
     name."""
-    command = [build_tool(where, "turnload"), str(queries),
-               str(int(seconds * 1000 / TURN_MS)), str(TURN_MS)]
-    command += [f"{port}:{','.join(map(str, tree(child.pid)))}"
-                for child, port in servers.values()]
+    command = [
+        build_tool(where, "turnload"),
+        str(queries),
+        str(int(seconds * 1000 / TURN_MS)),
+        str(TURN_MS),
+    ]
+    command += [f"{port}:{','.join(map(str, tree(child.pid)))}" for child, port in servers.values()]
     before = stolen_seconds()
     lines = fixture.run(on_cpu(1, command), timeout=3600).stdout.splitlines()
     say(f"    {stolen_seconds() - before:.2f} s stolen by the host")

@@ -25,8 +25,7 @@ class Country:
     def __init__(self, n_blocks, n_ports):
         # Only random() gives the same values in every version of Python.
         self.random = random.Random(1).random
-        self.shares = list(itertools.accumulate(
-            1 / (rank + 2) for rank in range(CARRIERS)))
+        self.shares = list(itertools.accumulate(1 / (rank + 2) for rank in range(CARRIERS)))
         self.holders = {}
         self.ports = {}
         self.hosts = {}
@@ -40,8 +39,9 @@ class Country:
         self.lrns = {}
         for ocn in map(str, range(1000, 1000 + CARRIERS)):
             own = [block for block in self.blocks if self.holders[block] == ocn]
-            self.lrns[ocn] = [self.pick(own or self.blocks) * BLOCK_SIZE
-                              for _ in range(2 + self.below(7))]
+            self.lrns[ocn] = [
+                self.pick(own or self.blocks) * BLOCK_SIZE for _ in range(2 + self.below(7))
+            ]
         self.port(n_ports * 2 // 5, lambda: 10 + self.below(191))
         self.port(n_ports - len(self.ports))
 
@@ -53,8 +53,7 @@ class Country:
 
     def carrier(self):
         """An OCN; a larger carrier is more likely."""
-        return str(1000 + bisect.bisect(self.shares,
-                                        self.random() * self.shares[-1]))
+        return str(1000 + bisect.bisect(self.shares, self.random() * self.shares[-1]))
 
     def port(self, count, run_length=lambda: 1):
         """Port so many more numbers out of their blocks; those numbers."""
@@ -76,21 +75,22 @@ class Country:
     def reroute(self, count):
         """Give up to so many blocks of the largest carrier another SIP server;
         those blocks."""
-        blocks = [prefix for prefix in self.blocks
-                  if self.holders[prefix] == "1000"][:count]
+        blocks = [prefix for prefix in self.blocks if self.holders[prefix] == "1000"][:count]
         self.hosts.update(dict.fromkeys(blocks, "sbc2"))
         return blocks
 
     def host(self, prefix):
-        return (f"{self.hosts.get(prefix, 'sbc1')}."
-                f"c{self.holders[prefix]}.example")
+        return f"{self.hosts.get(prefix, 'sbc1')}." f"c{self.holders[prefix]}.example"
 
     def called(self, count):
         """Numbers that callers ask for: a third of them are ported."""
         ported = list(self.ports)
-        return [self.pick(ported) if i % 3 == 0 else
-                self.pick(self.blocks) * BLOCK_SIZE + self.below(BLOCK_SIZE)
-                for i in range(count)]
+        return [
+            self.pick(ported)
+            if i % 3 == 0
+            else self.pick(self.blocks) * BLOCK_SIZE + self.below(BLOCK_SIZE)
+            for i in range(count)
+        ]
 
     def expected(self, number):
         """The number's OCN, and a text that its only NAPTR contains."""
@@ -102,8 +102,7 @@ class Country:
     def blocks_csv(self, blocks):
         yield "number,ocn,route"
         for prefix in blocks:
-            yield (f"{prefix}*,{self.holders[prefix]},"
-                   f"sip:\\1@{self.host(prefix)}")
+            yield (f"{prefix}*,{self.holders[prefix]}," f"sip:\\1@{self.host(prefix)}")
 
     def ports_csv(self):
         yield "number,ocn,lrn"

@@ -26,8 +26,9 @@ class Verbs(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.registrar = fixture.Registrar()
-        cls.registrar.init("--serial", "1000", "--ns", "ns1=127.0.0.1",
-                           "--ns", "ns2.elsewhere.example.=192.0.2.1")
+        cls.registrar.init(
+            "--serial", "1000", "--ns", "ns1=127.0.0.1", "--ns", "ns2.elsewhere.example.=192.0.2.1"
+        )
         cls.registrar.start()
         cls.ctl = cls.registrar.ctl
         cls.directory = cls.registrar.directory
@@ -37,15 +38,15 @@ class Verbs(unittest.TestCase):
         cls.registrar.stop()
 
     def answers(self, name, qtype):
-        return wire.gist(wire.ask_udp(self.registrar.address,
-                                      wire.query(name, qtype)))
+        return wire.gist(wire.ask_udp(self.registrar.address, wire.query(name, qtype)))
 
     def test_init_made_the_zone(self):
         rcode, aa, answer = self.answers(fixture.ZONE, "NS")
         self.assertEqual((rcode, aa), (wire.NOERROR, True))
-        self.assertEqual({rdata for _, _, _, rdata in answer}, {
-            wire.name_wire("ns1." + fixture.ZONE),
-            wire.name_wire("ns2.elsewhere.example")})
+        self.assertEqual(
+            {rdata for _, _, _, rdata in answer},
+            {wire.name_wire("ns1." + fixture.ZONE), wire.name_wire("ns2.elsewhere.example")},
+        )
         self.assertEqual(len(self.answers("ns1." + fixture.ZONE, "A")[2]), 1)
         self.assertEqual(len(self.answers(fixture.ZONE, "SOA")[2]), 1)
 
@@ -55,14 +56,26 @@ class Verbs(unittest.TestCase):
         self.assert_key_file(open(path).read())
 
     def assert_key_file(self, text):
-        self.assertRegex(text, r'(?s)\A\s*key "[^"]+" \{\s*algorithm '
-                         r'hmac-sha256;\s*secret "[A-Za-z0-9+/=]{44}";'
-                         r'\s*\};\s*\Z')
+        self.assertRegex(
+            text,
+            r'(?s)\A\s*key "[^"]+" \{\s*algorithm '
+            r'hmac-sha256;\s*secret "[A-Za-z0-9+/=]{44}";'
+            r"\s*\};\s*\Z",
+        )
 
     def test_status(self):
         status = self.registrar.status()
-        for field in ("registrar", "zone", "serial", "slot_chosen",
-                      "slot_applied", "role", "leader", "voters", "quorum"):
+        for field in (
+            "registrar",
+            "zone",
+            "serial",
+            "slot_chosen",
+            "slot_applied",
+            "role",
+            "leader",
+            "voters",
+            "quorum",
+        ):
             self.assertIn(field, status)
         self.assertEqual(status["registrar"], "r1")
         self.assertEqual(status["zone"].rstrip("."), fixture.ZONE)
@@ -76,13 +89,10 @@ class Verbs(unittest.TestCase):
         self.assertLessEqual(max(map(len, verbose.splitlines())), 100)
 
     def test_keys(self):
-        done = self.ctl("key", "add", "acme", "--role", "carrier", "--ocn",
-                        "1510")
+        done = self.ctl("key", "add", "acme", "--role", "carrier", "--ocn", "1510")
         self.assert_key_file(done.stdout)
-        self.ctl("key", "add", "acme", "--role", "carrier", "--ocn", "1510",
-                 expect=FAILED)
-        self.assert_key_file(
-            self.ctl("key", "add", "sec", "--role", "transfer").stdout)
+        self.ctl("key", "add", "acme", "--role", "carrier", "--ocn", "1510", expect=FAILED)
+        self.assert_key_file(self.ctl("key", "add", "sec", "--role", "transfer").stdout)
         listed = self.ctl("key", "list").stdout
         self.assertRegex(listed, r"acme.*carrier.*1510")
         self.assertRegex(listed, r"sec.*transfer")
@@ -96,23 +106,34 @@ class Verbs(unittest.TestCase):
         self.ctl("pool", "open", "1201592")
         self.assertIn("1201592", self.ctl("pool", "list").stdout)
         name = "1201592._pool." + fixture.ZONE
-        self.assertCountEqual([wire.txt_strings(rr[3]) for rr in self.answers(name, "TXT")[2]],
-                              [[b"pool=open"], [b"digits=11"]])
+        self.assertCountEqual(
+            [wire.txt_strings(rr[3]) for rr in self.answers(name, "TXT")[2]],
+            [[b"pool=open"], [b"digits=11"]],
+        )
         self.assertIsNone(self.registrar.holder("12015920001"))
         self.ctl("pool", "close", "1201592")
         self.assertRegex(self.ctl("pool", "list").stdout, r"1201592 +no +11")
-        self.assertNotEqual(
-            self.ctl("pool", "open", "12x", expect=None).returncode, DONE)
+        self.assertNotEqual(self.ctl("pool", "open", "12x", expect=None).returncode, DONE)
 
     def test_import_show_export(self):
-        path = write(self.directory, "one.csv", numbers.CSV_HEADER +
-                     numbers.csv_row(NUMBER, "1510", f"sip:+{NUMBER}@a.example",
-                                     "+12012000000", "ALICE", "1510",
-                                     "Example University", "10027"))
+        path = write(
+            self.directory,
+            "one.csv",
+            numbers.CSV_HEADER
+            + numbers.csv_row(
+                NUMBER,
+                "1510",
+                f"sip:+{NUMBER}@a.example",
+                "+12012000000",
+                "ALICE",
+                "1510",
+                "Example University",
+                "10027",
+            ),
+        )
         self.ctl("import", path)
         shown = self.ctl("show", NUMBER).stdout
-        for text in ("1510", "ALICE", f"sip:+{NUMBER}@a.example",
-                     "+12012000000"):
+        for text in ("1510", "ALICE", f"sip:+{NUMBER}@a.example", "+12012000000"):
             self.assertIn(text, shown)
         out = self.registrar.export("csv", os.path.join(self.directory, "x"))
         self.assertIn("Example University", open(out).read())
@@ -125,25 +146,28 @@ class Verbs(unittest.TestCase):
         self.assertNotIn("Example University", open(zone).read())
 
     def test_show_says_what_a_thing_is(self):
-        path = write(self.directory, "block.csv", numbers.CSV_HEADER +
-                     numbers.csv_row("1242357*", "1510"))
+        path = write(
+            self.directory, "block.csv", numbers.CSV_HEADER + numbers.csv_row("1242357*", "1510")
+        )
         self.ctl("import", path)
-        self.assertRegex(self.ctl("show", "12423570001", "--verbose").stdout,
-                         r"(?s)1510.*Block +\+1242357\*.*Own records +no")
-        self.assertRegex(self.ctl("show", f"*.7.5.3.2.4.2.1.{fixture.ZONE}.").stdout,
-                         r'\n\*.7.5.3.2.4.2.1 \d+ IN TXT "ocn=1510"\n')
+        self.assertRegex(
+            self.ctl("show", "12423570001", "--verbose").stdout,
+            r"(?s)1510.*Block +\+1242357\*.*Own records +no",
+        )
+        self.assertRegex(
+            self.ctl("show", f"*.7.5.3.2.4.2.1.{fixture.ZONE}.").stdout,
+            r'\n\*.7.5.3.2.4.2.1 \d+ IN TXT "ocn=1510"\n',
+        )
         self.ctl("show", "nothing", expect=FAILED)
         serial = self.registrar.status()["serial"]
         self.assertRegex(self.ctl("show", "@").stdout, rf"SOA .* {serial} ")
-        self.assertIn("at most 15 digits",
-                      self.ctl("show", "1" * 17, expect=2).stderr)
+        self.assertIn("at most 15 digits", self.ctl("show", "1" * 17, expect=2).stderr)
 
     def test_explain(self):
         """`explain` finds every id offline, in any case and without a configuration. It suggests
         similar ids for a wrong one."""
         explain = [fixture.program("e164ctl"), "explain"]
-        path = write(self.directory, "cname.zone", "$TTL 300\n"
-                     "web CNAME ns1\nweb A 192.0.2.1\n")
+        path = write(self.directory, "cname.zone", "$TTL 300\n" "web CNAME ns1\nweb A 192.0.2.1\n")
         said = self.ctl("import", path, expect=FAILED).stderr
         error_code = re.search(r"\[([a-z-]+)\]", said).group(1)
         for word in (error_code, error_code.upper().replace("-", "_")):
@@ -151,8 +175,7 @@ class Verbs(unittest.TestCase):
             self.assertIn("What to do", done.stdout)
             self.assertTrue(done.stdout.startswith(error_code + ": "))
         one = json.loads(fixture.run([*explain, "--json", "ready"]).stdout)
-        self.assertEqual((one["id"], one["kind"], one["level"]),
-                         ("ready", "event", "info"))
+        self.assertEqual((one["id"], one["kind"], one["level"]), ("ready", "event", "info"))
         ids = json.loads(fixture.run([*explain, "--json"]).stdout)["ids"]
         self.assertIn(error_code, [row["id"] for row in ids])
         self.assertIn(error_code, fixture.run(explain).stdout)
@@ -160,42 +183,70 @@ class Verbs(unittest.TestCase):
         self.assertIn("did you mean 'ready'?", done.stderr)
         fixture.run([*explain, "xyzzy"], expect=FAILED)
         fixture.run([*explain, "ready", "stopped"], expect=USAGE)
-        fixture.run([fixture.program("e164ctl"), "--config", "/nonexistent",
-                     "explain", "ready"])
+        fixture.run([fixture.program("e164ctl"), "--config", "/nonexistent", "explain", "ready"])
 
     def test_show_says_whose_records_answer(self):
         """`show` agrees with DNS for numbers in, around and below nested blocks."""
-        path = write(self.directory, "nested.csv", numbers.CSV_HEADER +
-                     numbers.csv_row("1243*", "OUT1") +
-                     numbers.csv_row("124355*", "INN1") +
-                     numbers.csv_row("+12435512", "NUM1") +
-                     numbers.csv_row("+124366", "NUM2") +
-                     numbers.csv_row("1243677*", "INN2"))
+        path = write(
+            self.directory,
+            "nested.csv",
+            numbers.CSV_HEADER
+            + numbers.csv_row("1243*", "OUT1")
+            + numbers.csv_row("124355*", "INN1")
+            + numbers.csv_row("+12435512", "NUM1")
+            + numbers.csv_row("+124366", "NUM2")
+            + numbers.csv_row("1243677*", "INN2"),
+        )
         self.ctl("pool", "close", "1243", "--digits", "5-15")
         self.ctl("import", path)
-        ends = ("", "2", "25", "5", "55", "551", "5512", "55123", "55129999",
-                "5513", "6", "66", "667", "677", "6771", "7", "70", "*",
-                "55*", "66*", "677*", "55123*")
+        ends = (
+            "",
+            "2",
+            "25",
+            "5",
+            "55",
+            "551",
+            "5512",
+            "55123",
+            "55129999",
+            "5513",
+            "6",
+            "66",
+            "667",
+            "677",
+            "6771",
+            "7",
+            "70",
+            "*",
+            "55*",
+            "66*",
+            "677*",
+            "55123*",
+        )
         for number in ("1243" + end for end in ends):
-            shown = json.loads(self.ctl("show", f"+{number}", "--json",
-                                        expect=None).stdout)
+            shown = json.loads(self.ctl("show", f"+{number}", "--json", expect=None).stdout)
             name = ".".join(reversed(number.rstrip("*"))) + "." + fixture.ZONE
             if number.endswith("*"):
                 name = "*." + name
             answer = self.answers(name, "TXT")[2]
-            served = [text.decode() for _, _, _, rdata in answer
-                      for text in wire.txt_strings(rdata)]
+            served = [
+                text.decode() for _, _, _, rdata in answer for text in wire.txt_strings(rdata)
+            ]
             with self.subTest(number):
-                self.assertEqual(shown["stored"], number in (
-                    "1243*", "124355*", "12435512", "124366", "1243677*"))
+                self.assertEqual(
+                    shown["stored"],
+                    number in ("1243*", "124355*", "12435512", "124366", "1243677*"),
+                )
                 if served:
                     self.assertEqual(served, ["ocn=" + shown["carrier"]["ocn"]])
 
     def test_show_of_what_is_delegated(self):
         """`show` names the servers of a delegation, whatever block surrounds it."""
-        zone = write(self.directory, "cut.zone", "$TTL 300\n"
-                     '*.3.5.2.1 TXT "ocn=1510"\n'
-                     "7.7.5.2.1 NS ns.other.example.\n")
+        zone = write(
+            self.directory,
+            "cut.zone",
+            "$TTL 300\n" '*.3.5.2.1 TXT "ocn=1510"\n' "7.7.5.2.1 NS ns.other.example.\n",
+        )
         self.ctl("import", zone)
         for number in ("+12577", "12577100000", "1257700*"):
             shown = self.ctl("show", number).stdout
@@ -203,8 +254,7 @@ class Verbs(unittest.TestCase):
             shown = json.loads(self.ctl("show", number, "--json").stdout)
             self.assertEqual(shown["delegated"], "+12577")
         self.assertEqual(self.registrar.show("+125399")["block"]["number"], "+1253*")
-        self.assertIn("no records",
-                      self.ctl("show", "12580000000", expect=FAILED).stderr)
+        self.assertIn("no records", self.ctl("show", "12580000000", expect=FAILED).stderr)
 
     def test_show_of_everything(self):
         """`show` prints a number with every attribute, a carrier, a pool and a host."""
@@ -213,12 +263,19 @@ class Verbs(unittest.TestCase):
         self.ctl("pool", "open", "12015")
         self.ctl("pool", "open", "1201592")  # test_pools closes it
         shown = self.ctl("show", "12015550142").stdout
-        for text in (r"Example Telephone Company \(1510\)", "Not public",
-                     "Subscriber +Example University", r"Pool +\+12015"):
+        for text in (
+            r"Example Telephone Company \(1510\)",
+            "Not public",
+            "Subscriber +Example University",
+            r"Pool +\+12015",
+        ):
             self.assertRegex(shown, text)
         self.assertIn("name=Example", self.ctl("show", "1510._ocn").stdout)
-        letters = write(self.directory, "letters.zone", "$TTL 300\n"
-                        'ab1c._ocn TXT "name=Other"\n1.2.9.9.9 TXT "ocn=AB1C"\n')
+        letters = write(
+            self.directory,
+            "letters.zone",
+            "$TTL 300\n" 'ab1c._ocn TXT "name=Other"\n1.2.9.9.9 TXT "ocn=AB1C"\n',
+        )
         self.ctl("import", letters)
         shown = self.ctl("show", "+99921").stdout
         self.assertIn("Other (AB1C)", shown)
@@ -228,13 +285,17 @@ class Verbs(unittest.TestCase):
 
     def test_colors_at_terminals_alone(self):
         """NO_COLOR and a dumb terminal disable colors."""
-        path = write(self.directory, "color.csv", numbers.CSV_HEADER +
-                     numbers.csv_row(NUMBER, "1510"))
+        path = write(
+            self.directory, "color.csv", numbers.CSV_HEADER + numbers.csv_row(NUMBER, "1510")
+        )
         self.ctl("import", path)
         self.assertNotIn("\033", self.ctl("show", NUMBER).stdout)
-        for more, is_colored in (({}, True), ({"NO_COLOR": "1"}, False),
-                                  ({"NO_COLOR": ""}, True),
-                                  ({"TERM": "dumb"}, False)):
+        for more, is_colored in (
+            ({}, True),
+            ({"NO_COLOR": "1"}, False),
+            ({"NO_COLOR": ""}, True),
+            ({"TERM": "dumb"}, False),
+        ):
             with self.subTest(more):
                 shown = self.at_terminal(more, "show", NUMBER)
                 self.assertEqual("\033[" in shown, is_colored)
@@ -243,11 +304,13 @@ class Verbs(unittest.TestCase):
     def test_key_add_says_that_it_created_a_carrier(self):
         """Also to a script, and only then. A person always sees the carrier."""
         words = "--role", "carrier", "--ocn", "8341"
-        self.assertRegex(self.ctl("key", "add", "typo", *words).stderr,
-                         r"8341: .* \[carrier-created\]")
+        self.assertRegex(
+            self.ctl("key", "add", "typo", *words).stderr, r"8341: .* \[carrier-created\]"
+        )
         self.assertEqual(self.ctl("key", "add", "second", *words).stderr, "")
-        self.assertIn("carrier 8341, which has no name",
-                      self.at_terminal({}, "key", "add", "third", *words))
+        self.assertIn(
+            "carrier 8341, which has no name", self.at_terminal({}, "key", "add", "third", *words)
+        )
 
     def at_terminal(self, more, *words):
         """Output of e164ctl as a terminal gets it."""
@@ -256,8 +319,11 @@ class Verbs(unittest.TestCase):
         environment.pop("NO_COLOR", None)
         environment.update(more)
         child = subprocess.Popen(
-            [fixture.program("e164ctl"), "--config", self.registrar.config,
-             *words], stdout=theirs, stderr=theirs, env=environment)
+            [fixture.program("e164ctl"), "--config", self.registrar.config, *words],
+            stdout=theirs,
+            stderr=theirs,
+            env=environment,
+        )
         os.close(theirs)
         shown = b""
         while True:
@@ -273,22 +339,33 @@ class Verbs(unittest.TestCase):
         return shown.decode()
 
     def test_arguments_too_many(self):
-        for words in (("stop",), ("status",), ("wait",), ("export",),
-                      ("key", "list"), ("pool", "list")):
+        for words in (
+            ("stop",),
+            ("status",),
+            ("wait",),
+            ("export",),
+            ("key", "list"),
+            ("pool", "list"),
+        ):
             self.ctl(*words, "x", expect=USAGE)
         self.ctl("status")
 
     def test_import_names_what_dns_would_drop(self):
-        path = write(self.directory, "cname.zone", "$TTL 300\n"
-                     "www CNAME ns1\nwww A 192.0.2.1\n")
+        path = write(self.directory, "cname.zone", "$TTL 300\n" "www CNAME ns1\nwww A 192.0.2.1\n")
         done = self.ctl("import", "--keep-going", path, expect=FAILED)
         self.assertRegex(done.stderr, r"cname\.zone:3:\d+: refused: .*CNAME")
         self.assertFalse(self.answers("www." + fixture.ZONE, "CNAME")[2])
 
     def test_warnings_are_counted_not_repeated(self):
-        path = write(self.directory, "warn.csv", numbers.CSV_HEADER + "".join(
-            numbers.csv_row(f"120155560{i:02}", "1510", "", "",
-                            "A NAME THAT IS TOO LONG") for i in range(50)))
+        path = write(
+            self.directory,
+            "warn.csv",
+            numbers.CSV_HEADER
+            + "".join(
+                numbers.csv_row(f"120155560{i:02}", "1510", "", "", "A NAME THAT IS TOO LONG")
+                for i in range(50)
+            ),
+        )
         said = self.ctl("import", path).stderr
         self.assertEqual(said.count("warning: "), 3)
         self.assertIn("50 warnings", said)
@@ -302,15 +379,18 @@ class Verbs(unittest.TestCase):
     def test_history_of_nothing(self):
         """An empty history is reported explicitly."""
         done = self.ctl("history", "49301234568")
-        self.assertEqual((done.stdout, done.stderr),
-                         ("", "49301234568: no events\n"))
+        self.assertEqual((done.stdout, done.stderr), ("", "49301234568: no events\n"))
 
     def test_import_errors_name_the_place(self):
-        path = write(self.directory, "bad.csv", numbers.CSV_HEADER +
-                     numbers.csv_row("12015550001", "1510") +
-                     numbers.csv_row("1201555000x", "1510") +
-                     numbers.csv_row("12015550002", "15-1") +
-                     "12015550003\n")
+        path = write(
+            self.directory,
+            "bad.csv",
+            numbers.CSV_HEADER
+            + numbers.csv_row("12015550001", "1510")
+            + numbers.csv_row("1201555000x", "1510")
+            + numbers.csv_row("12015550002", "15-1")
+            + "12015550003\n",
+        )
         done = self.ctl("import", path, expect=FAILED)
         self.assertRegex(done.stderr, r"bad\.csv:3:\d+: \S")
         done = self.ctl("import", "--keep-going", path, expect=None)
@@ -325,15 +405,16 @@ class Verbs(unittest.TestCase):
 
     def test_import_refuses_a_wrong_header(self):
         path = write(self.directory, "header.csv", "tn,carrier\n1,2\n")
-        self.assertRegex(self.ctl("import", path, expect=FAILED).stderr,
-                         r"header\.csv:1:")
+        self.assertRegex(self.ctl("import", path, expect=FAILED).stderr, r"header\.csv:1:")
 
     def test_import_says_how_it_read_the_file(self):
         """A file with an unknown extension is read as a zone file, and its errors mention
         --format."""
         path = write(self.directory, "numbers.txt", "12015550177,1510\n")
-        self.assertIn("numbers.txt was read as a zone file, see --format",
-                      self.ctl("import", path, expect=FAILED).stderr)
+        self.assertIn(
+            "numbers.txt was read as a zone file, see --format",
+            self.ctl("import", path, expect=FAILED).stderr,
+        )
 
     def test_changes_that_changed_nothing(self):
         """A request that had no effect has a line that says so."""
@@ -346,46 +427,54 @@ class Verbs(unittest.TestCase):
     def test_zone_goes_round(self):
         """export --format zone imported into another registrar is the same
         zone."""
-        path = write(self.directory, "some.csv", numbers.CSV_HEADER + "".join(
-            numbers.generate(500, 9)) + numbers.csv_row("4930*", "1510"))
+        path = write(
+            self.directory,
+            "some.csv",
+            numbers.CSV_HEADER
+            + "".join(numbers.generate(500, 9))
+            + numbers.csv_row("4930*", "1510"),
+        )
         self.ctl("pool", "close", "+4930", "--digits", "9-15")
         self.ctl("import", path)
-        first = self.registrar.export(
-            "zone", os.path.join(self.directory, "first.zone"))
+        first = self.registrar.export("zone", os.path.join(self.directory, "first.zone"))
         other = fixture.Registrar()
         other.init("--ns", "ns1=127.0.0.1")
         other.start()
         other.ctl("import", first, "--format", "zone")
-        second = other.export("zone", os.path.join(self.directory,
-                                                   "second.zone"))
+        second = other.export("zone", os.path.join(self.directory, "second.zone"))
         other.stop()
 
         def records(path):
             with open(path) as text:
-                return {line for line in text
-                        if "SOA" not in line and not line.startswith(";")}
+                return {line for line in text if "SOA" not in line and not line.startswith(";")}
+
         self.assertEqual(records(first) - records(second), set())
 
     def test_usage(self):
-        for words in ((), ("frobnicate",), ("import",), ("pool",),
-                      ("pool", "open"), ("key", "add"), ("show",),
-                      ("export", "--format", "pdf"),
-                      ("status", "--frobnicate"), ("wait", "--timeout", "x")):
+        for words in (
+            (),
+            ("frobnicate",),
+            ("import",),
+            ("pool",),
+            ("pool", "open"),
+            ("key", "add"),
+            ("show",),
+            ("export", "--format", "pdf"),
+            ("status", "--frobnicate"),
+            ("wait", "--timeout", "x"),
+        ):
             with self.subTest(words):
                 done = self.ctl(*words, expect=USAGE)
                 self.assertNotEqual(done.stderr.strip(), "")
-        self.assertIn("did you mean 'show'?",
-                      self.ctl("shwo", "1201", expect=USAGE).stderr)
+        self.assertIn("did you mean 'show'?", self.ctl("shwo", "1201", expect=USAGE).stderr)
         fixture.run([fixture.program("e164ctl"), "status"], expect=USAGE)
         fixture.run([fixture.program("e164d")], expect=USAGE)
         fixture.run([fixture.program("e164d"), "--frobnicate"], expect=USAGE)
 
     def test_help_and_version(self):
         for name in ("e164d", "e164ctl"):
-            self.assertIn("usage", fixture.run(
-                [fixture.program(name), "--help"]).stdout)
-            self.assertRegex(fixture.run([fixture.program(name), "--version"]).stdout,
-                             r"\d+\.\d+")
+            self.assertIn("usage", fixture.run([fixture.program(name), "--help"]).stdout)
+            self.assertRegex(fixture.run([fixture.program(name), "--version"]).stdout, r"\d+\.\d+")
 
     def test_help_of_half_a_command(self):
         """--help after a command group lists the commands of that group."""
@@ -402,8 +491,7 @@ class Verbs(unittest.TestCase):
     def test_wait_for_a_slot(self):
         slot = self.registrar.status()["slot_applied"]
         self.ctl("wait", "--slot", slot)
-        done = self.ctl("wait", "--slot", slot + 1000, "--timeout", 1,
-                        expect=None)
+        done = self.ctl("wait", "--slot", slot + 1000, "--timeout", 1, expect=None)
         self.assertIn(done.returncode, (3, 4))
 
 
@@ -413,9 +501,15 @@ class Life(unittest.TestCase):
         registrar = fixture.Registrar()
         registrar.init("--ns", "ns1=127.0.0.1")
         path = write(registrar.directory, "n.csv", numbers.CSV_HEADER)
-        for words in (("status",), ("show", NUMBER), ("stop",),
-                      ("pool", "list"), ("key", "list"), ("import", path),
-                      ("export",)):
+        for words in (
+            ("status",),
+            ("show", NUMBER),
+            ("stop",),
+            ("pool", "list"),
+            ("key", "list"),
+            ("import", path),
+            ("export",),
+        ):
             with self.subTest(words):
                 done = registrar.ctl(*words, expect=NOT_RUNNING)
                 self.assertNotEqual(done.stderr.strip(), "")
@@ -447,28 +541,39 @@ class Life(unittest.TestCase):
         self.assertEqual(fixture.fingerprint(registrar.state), before)
 
     def test_init_refuses_nonsense(self):
-        for words in (("--zone", "a..b"), ("--zone", "x" * 64),
-                      ("--zone", "a.example", "--ns", "ns1=nowhere"),
-                      ("--zone", "a.example", "--serial", "-1"),
-                      ("--zone", "a.example", "--serial", "4294967296")):
+        for words in (
+            ("--zone", "a..b"),
+            ("--zone", "x" * 64),
+            ("--zone", "a.example", "--ns", "ns1=nowhere"),
+            ("--zone", "a.example", "--serial", "-1"),
+            ("--zone", "a.example", "--serial", "4294967296"),
+        ):
             with self.subTest(words):
                 registrar = fixture.Registrar()
                 done = registrar.ctl("init", *words, expect=None)
                 self.assertIn(done.returncode, (FAILED, USAGE))
                 self.assertNotEqual(done.stderr.strip(), "")
-                self.assertFalse(os.path.exists(
-                    os.path.join(registrar.state, "identity")))
+                self.assertFalse(os.path.exists(os.path.join(registrar.state, "identity")))
 
     def test_init_leaves_room_for_the_longest_names(self):
         registrar, ocn = fixture.Registrar(), "A" * 16
         longest = ".".join(["x" * 60, "y" * 60, "z" * 40])
-        self.assertIn("at most 162 characters",
-                      registrar.ctl("init", "--zone", longest + "z", expect=FAILED).stderr)
+        self.assertIn(
+            "at most 162 characters",
+            registrar.ctl("init", "--zone", longest + "z", expect=FAILED).stderr,
+        )
         registrar.ctl("init", "--zone", longest)
         registrar.start()
         registrar.ctl("key", "add", "k" * 63, "--role", "carrier", "--ocn", ocn)
-        registrar.ctl("allocate", "+46812345678901*", "--ocn", ocn, "--digits", "15",
-                      "route=sip:x@sbc.example")
+        registrar.ctl(
+            "allocate",
+            "+46812345678901*",
+            "--ocn",
+            ocn,
+            "--digits",
+            "15",
+            "route=sip:x@sbc.example",
+        )
         self.assertIn("_route.1.0.9.8", registrar.ctl("export", "--format", "zone").stdout)
 
     def test_start_without_init(self):
@@ -495,18 +600,23 @@ class Conf(unittest.TestCase):
     def check(self, text, expect):
         directory = fixture.scratch()
         path = write(directory, "e164.yaml", text)
-        return fixture.run([fixture.program("e164d"), "--config", path, "--check"],
-                           expect=expect)
+        return fixture.run([fixture.program("e164d"), "--config", path, "--check"], expect=expect)
 
     def test_good(self):
-        self.check("registrar: r1\nstate: /tmp/nowhere\nlisten:\n"
-                   "  dns: [127.0.0.1@5300]\n  control: /tmp/n.sock\n"
-                   "threads: 2\n", DONE)
+        self.check(
+            "registrar: r1\nstate: /tmp/nowhere\nlisten:\n"
+            "  dns: [127.0.0.1@5300]\n  control: /tmp/n.sock\n"
+            "threads: 2\n",
+            DONE,
+        )
 
     def test_all_errors_at_once(self):
-        done = self.check("registrar: r1\nstaet: /tmp/nowhere\nlisten:\n"
-                          "  dns: [127.0.0.1@530000]\n"
-                          "  control: /tmp/n.sock\nthreads: many\n", FAILED)
+        done = self.check(
+            "registrar: r1\nstaet: /tmp/nowhere\nlisten:\n"
+            "  dns: [127.0.0.1@530000]\n"
+            "  control: /tmp/n.sock\nthreads: many\n",
+            FAILED,
+        )
         said = done.stderr + done.stdout
         self.assertRegex(said, r"e164\.yaml:2:1: ")
         self.assertRegex(said, r"e164\.yaml:4:\d+: ")
@@ -518,8 +628,9 @@ class Conf(unittest.TestCase):
         self.assertRegex(done.stderr, r"e164\.yaml:\d+:\d+: ")
 
     def test_no_file(self):
-        done = fixture.run([fixture.program("e164d"), "--config", "/nonexistent",
-                            "--check"], expect=FAILED)
+        done = fixture.run(
+            [fixture.program("e164d"), "--config", "/nonexistent", "--check"], expect=FAILED
+        )
         self.assertIn("/nonexistent", done.stderr)
 
 
@@ -531,8 +642,9 @@ class StateDirectories(unittest.TestCase):
         registrar = fixture.Registrar()
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
-        path = write(registrar.directory, "n.csv", numbers.CSV_HEADER +
-                     "".join(numbers.generate(3000, 4)))
+        path = write(
+            registrar.directory, "n.csv", numbers.CSV_HEADER + "".join(numbers.generate(3000, 4))
+        )
         registrar.ctl("import", path)
         registrar.stop()
         return registrar
@@ -567,8 +679,9 @@ class StateDirectories(unittest.TestCase):
         """`recover` checks its preconditions before it asks for confirmation."""
         registrar = fixture.Registrar()
         for said in ("holds no registrar's state", "is in use: stop e164d"):
-            done = registrar.ctl("recover", "--as-only-member",
-                                 input=fixture.ZONE + "\n", expect=FAILED)
+            done = registrar.ctl(
+                "recover", "--as-only-member", input=fixture.ZONE + "\n", expect=FAILED
+            )
             self.assertIn(said, done.stderr)
             self.assertNotIn("Type the name", done.stderr)
             if registrar.child is None:

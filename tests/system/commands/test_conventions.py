@@ -20,14 +20,12 @@ class Conventions(unittest.TestCase):
         cls.registrar.start()
         cls.addClassCleanup(cls.registrar.stop)
         cls.registrar.ctl("pool", "open", "1201", "--digits", 11)
-        cls.registrar.ctl("key", "add", "a.1510", "--role", "carrier",
-                          "--ocn", "1510")
+        cls.registrar.ctl("key", "add", "a.1510", "--role", "carrier", "--ocn", "1510")
         cls.key = os.path.join(cls.registrar.state, "authority.key")
         cls.address = f"{fixture.LOOPBACK}:{cls.registrar.http_port}"
 
     def ctl(self, *words, expect=0, **variables):
-        env = {"HOME": fixture.scratch(), "ASAN_OPTIONS": os.environ["ASAN_OPTIONS"],
-               **variables}
+        env = {"HOME": fixture.scratch(), "ASAN_OPTIONS": os.environ["ASAN_OPTIONS"], **variables}
         return fixture.run([fixture.program("e164ctl"), *words], expect=expect, env=env)
 
     def test_help_and_version(self):
@@ -35,43 +33,63 @@ class Conventions(unittest.TestCase):
             self.assertIn("\nAll commands:\n", self.ctl(*words).stdout)
         for words in (["help", "key", "add"], ["key", "add", "-h"]):
             self.assertIn("usage: e164ctl key add", self.ctl(*words).stdout)
-        self.assertEqual(self.ctl("version").stdout,
-                         self.ctl("--version").stdout)
+        self.assertEqual(self.ctl("version").stdout, self.ctl("--version").stdout)
 
     def test_options_stand_anywhere(self):
         config = self.registrar.config
-        for words in (["--json", "-c", config, "status"],
-                      ["status", "--json", f"--config={config}"]):
-            self.assertEqual(json.loads(self.ctl(*words).stdout)["zone"],
-                             fixture.ZONE + ".")
+        for words in (
+            ["--json", "-c", config, "status"],
+            ["status", "--json", f"--config={config}"],
+        ):
+            self.assertEqual(json.loads(self.ctl(*words).stdout)["zone"], fixture.ZONE + ".")
 
     def test_options_are_never_abbreviated(self):
-        for words in (["status", "--js"], ["allocate", "1201", "--coun", "5"],
-                      ["status", "-x"], ["status", "--json=yes"],
-                      ["wait", "--slot"]):
+        for words in (
+            ["status", "--js"],
+            ["allocate", "1201", "--coun", "5"],
+            ["status", "-x"],
+            ["status", "--json=yes"],
+            ["wait", "--slot"],
+        ):
             self.registrar.ctl(*words, expect=2)
 
     def test_a_server_is_a_url_or_a_host_and_port(self):
-        for server in (self.address, f"localhost:{self.registrar.http_port}",
-                       self.registrar.url + "/"):
+        for server in (
+            self.address,
+            f"localhost:{self.registrar.http_port}",
+            self.registrar.url + "/",
+        ):
             self.ctl("--server", server, "status")
-        for server, said in (("127.0.0.1@5300", "expected the URL"),
-                             ("ftp://r1", "expected the URL"),
-                             ("", "expected the URL"),
-                             ("http://192.0.2.1:8164", "use https")):
-            self.assertIn(said, self.ctl("--server", server, "status",
-                                         expect=2).stderr)
+        for server, said in (
+            ("127.0.0.1@5300", "expected the URL"),
+            ("ftp://r1", "expected the URL"),
+            ("", "expected the URL"),
+            ("http://192.0.2.1:8164", "use https"),
+        ):
+            self.assertIn(said, self.ctl("--server", server, "status", expect=2).stderr)
 
     def test_the_next_server_is_tried(self):
         dead = f"{fixture.LOOPBACK}:{fixture.free_port()}"
         self.ctl("-s", dead, "status", expect=3)
-        self.ctl("-s", f"{dead},{self.address}", "-k", self.key, "allocate",
-                 "12015550100", "--ocn", "1510")
+        self.ctl(
+            "-s",
+            f"{dead},{self.address}",
+            "-k",
+            self.key,
+            "allocate",
+            "12015550100",
+            "--ocn",
+            "1510",
+        )
 
     def test_a_busy_server_is_tried_again(self):
         """So is a proxy that has not failed over yet."""
-        answers = [(502, b""), (503, b'{"code": "busy"}'), (429, b'{"code": "busy"}'),
-                   (200, b'{"items": []}')]
+        answers = [
+            (502, b""),
+            (503, b'{"code": "busy"}'),
+            (429, b'{"code": "busy"}'),
+            (200, b'{"items": []}'),
+        ]
 
         class Busy(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
@@ -83,20 +101,25 @@ class Conventions(unittest.TestCase):
         with http.server.HTTPServer((fixture.LOOPBACK, 0), Busy) as server:
             threading.Thread(target=server.serve_forever, args=[0.05]).start()
             try:
-                self.ctl("-s", f"{fixture.LOOPBACK}:{server.server_port}", "pool",
-                         "list")
+                self.ctl("-s", f"{fixture.LOOPBACK}:{server.server_port}", "pool", "list")
             finally:
                 server.shutdown()
 
     def test_loopback_never_goes_through_a_proxy(self):
         dead = fixture.free_port()
-        self.ctl("-s", f"{self.address},localhost:{dead}", "-k", self.key,
-                 "key", "list", http_proxy=f"http://{fixture.LOOPBACK}:{dead}")
+        self.ctl(
+            "-s",
+            f"{self.address},localhost:{dead}",
+            "-k",
+            self.key,
+            "key",
+            "list",
+            http_proxy=f"http://{fixture.LOOPBACK}:{dead}",
+        )
 
     def test_only_file_names_need_not_be_utf8(self):
         """JSON cannot hold such a text: it must not vanish from the call."""
-        self.assertIn("UTF-8", self.registrar.ctl(
-            "list", "--ocn", "\udcfc", expect=2).stderr)
+        self.assertIn("UTF-8", self.registrar.ctl("list", "--ocn", "\udcfc", expect=2).stderr)
         path = os.path.join(fixture.scratch(), "\udcfc.key")
         os.symlink(self.key, path)
         self.ctl("-s", self.address, "-k", path, "key", "list")
@@ -107,8 +130,13 @@ class Conventions(unittest.TestCase):
 
     def test_a_hung_server_gets_no_call(self):
         with socket.create_server((fixture.LOOPBACK, 0)) as hung:
-            self.ctl("-s", f"{fixture.LOOPBACK}:{hung.getsockname()[1]},{self.address}",
-                     "-k", self.key, "export")
+            self.ctl(
+                "-s",
+                f"{fixture.LOOPBACK}:{hung.getsockname()[1]},{self.address}",
+                "-k",
+                self.key,
+                "export",
+            )
             with hung.accept()[0] as line:
                 self.assertIn(b"GET /healthz ", line.recv(100))
 
@@ -138,18 +166,19 @@ class Conventions(unittest.TestCase):
         path.write_text(f"server: {self.address}\nkey: ~/my.key\n")
         self.ctl("key", "list", HOME=str(home))
         # the key is for the file's server only
-        self.assertIn("--key", self.ctl("-s", self.registrar.url, "key", "list",
-                                        expect=1, HOME=str(home)).stderr)
+        self.assertIn(
+            "--key",
+            self.ctl("-s", self.registrar.url, "key", "list", expect=1, HOME=str(home)).stderr,
+        )
         path.write_text("\nserver: a\nsevrer: b\n")
-        self.assertIn("config.yaml:3:", self.ctl("status", expect=2,
-                                                 HOME=str(home)).stderr)
+        self.assertIn("config.yaml:3:", self.ctl("status", expect=2, HOME=str(home)).stderr)
 
     def test_times(self):
         self.registrar.ctl("allocate", "12015550101", "--ocn", "1510")
         logged = re.search(r"\d{4}-\S+Z", self.registrar.log_text()).group()
         for since in (logged, "1h", "2001-01-01", "2001-01-01T01:00+01:00"):
-            self.assertIn("allocated", self.registrar.ctl(
-                "history", "12015550101", "--since", since).stdout)
-        for since in ("2001-02-30", "2001-01-01T25:00Z", "1x",
-                      "2001-01-01T01:00"):
+            self.assertIn(
+                "allocated", self.registrar.ctl("history", "12015550101", "--since", since).stdout
+            )
+        for since in ("2001-02-30", "2001-01-01T25:00Z", "1x", "2001-01-01T01:00"):
             self.registrar.ctl("history", "--since", since, expect=2)

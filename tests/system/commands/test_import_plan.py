@@ -35,7 +35,7 @@ class Registry(unittest.TestCase):
 
     def command_in(self, done):
         """The one line that confirms the plan; it is the last."""
-        line, = [one for one in (done.stdout + done.stderr).splitlines() if "--confirm" in one]
+        (line,) = [one for one in (done.stdout + done.stderr).splitlines() if "--confirm" in one]
         self.assertRegex(line, " --confirm [0-9a-f]{16}$")
         self.assertTrue(done.stderr.endswith(line + "\n"))
         return line
@@ -46,22 +46,30 @@ class Registry(unittest.TestCase):
 
 class Printed(Registry):
     def test_each_name_has_its_sign_row_and_values_and_the_totals_follow(self):
-        plan = self.sheet("number,route,cnam\n+12015550100,none,\n"
-                          "+12015550110..+12015550119,sip:c@new.example,\n").stdout
+        plan = self.sheet(
+            "number,route,cnam\n+12015550100,none,\n"
+            "+12015550110..+12015550119,sip:c@new.example,\n"
+        ).stdout
         self.assertIn("  ~ +12015550100  (line 2)\n", plan)
         self.assertIn('      cnam: "ANN" -> (empty)\n', plan)
         self.assertIn('      route: "sip:a@old.example" -> "none"\n', plan)
-        self.assertRegex(plan, r"  \+ \+12015550110\.\.\+12015550119  \(10 numbers, line 3\)\n"
-                               r'(      .*\n)*      route: "sip:c@new.example"\n')
+        self.assertRegex(
+            plan,
+            r"  \+ \+12015550110\.\.\+12015550119  \(10 numbers, line 3\)\n"
+            r'(      .*\n)*      route: "sip:c@new.example"\n',
+        )
         self.assertIn("  - +12015550102  release", plan)
-        self.assertTrue(plan.endswith(
-            "\n\nPlan: 10 to add, 1 to change, 1 to remove. It affects 2 numbers.\n"), plan)
+        self.assertTrue(
+            plan.endswith("\n\nPlan: 10 to add, 1 to change, 1 to remove. It affects 2 numbers.\n"),
+            plan,
+        )
 
     def test_only_a_line_that_loses_something_is_marked(self):
         self.ctl("set", "+12015550102", "--new-pin")
         plan = self.sheet(NEW.partition("+12015550102")[0]).stdout
         self.assertRegex(
-            plan, r"  - \+12015550102 .*\n(      .*\n)*      loses: PIN\n      objection: ")
+            plan, r"  - \+12015550102 .*\n(      .*\n)*      loses: PIN\n      objection: "
+        )
         self.assertEqual((plan.count("loses:"), plan.count("objection")), (1, 1))
 
     def test_a_kept_row_is_shown_and_fails_even_a_confirmed_import(self):
@@ -83,8 +91,9 @@ class Printed(Registry):
                 self.assertNotRegex(done.stderr, "--confirm|[1-9] (added|changed)|undo")
 
     def test_a_value_cannot_control_the_terminal_or_pass_for_an_absent_one(self):
-        plan = self.sheet("number,assignee\n+12015550100,(empty)\n"
-                          "+12015550102,a\u202eb\u2028c\n").stdout
+        plan = self.sheet(
+            "number,assignee\n+12015550100,(empty)\n" "+12015550102,a\u202eb\u2028c\n"
+        ).stdout
         self.assertIn('assignee: (empty) -> "(empty)"\n', plan)
         self.assertTrue(plan.replace("\n", "").isprintable(), plan)
 
@@ -117,8 +126,17 @@ class Refusal(Registry):
     def test_the_command_survives_any_file_name_and_option(self):
         for n, name in enumerate(("it's $(a) *.csv", "-x.csv", "\033[2J\t;.csv", "zoë")):
             pathlib.Path(self.registrar.directory, name).write_text(OLD.replace("ANN", f"N{n}"))
-            done = self.ctl("--set", "registrar=r1", "import", "--sheet", "--ocn=LOCAL", "--",
-                            name, expect=1, cwd=self.registrar.directory)
+            done = self.ctl(
+                "--set",
+                "registrar=r1",
+                "import",
+                "--sheet",
+                "--ocn=LOCAL",
+                "--",
+                name,
+                expect=1,
+                cwd=self.registrar.directory,
+            )
             self.assertNotIn("\033", done.stderr)
             self.assertIn("1 changed", self.paste(done, cwd=self.registrar.directory).stderr)
 
@@ -152,8 +170,19 @@ class Refusal(Registry):
 
 class Question(Registry):
     def start(self, *words, path=None, **how):
-        return Terminal(self, [fixture.program("e164ctl"), "--config", self.registrar.config,
-                               "import", "--sheet", path or self.path, *words], **how)
+        return Terminal(
+            self,
+            [
+                fixture.program("e164ctl"),
+                "--config",
+                self.registrar.config,
+                "import",
+                "--sheet",
+                path or self.path,
+                *words,
+            ],
+            **how,
+        )
 
     def test_only_yes_applies_the_plan(self):
         for answer, code in ("\n", 1), ("n\n", 1), ("\4", 1), ("yesterday\n", 1), ("y\n", 0):
@@ -175,8 +204,9 @@ class Question(Registry):
         self.assertIn("  - +12015550101", second)
         terminal.type("n\n")
         self.assertEqual(terminal.end()[0], 1)
-        self.assertEqual((self.route(), self.route("+12015550101")),
-                         ("sip:a@old.example", "sip:c@added.example"))
+        self.assertEqual(
+            (self.route(), self.route("+12015550101")), ("sip:a@old.example", "sip:c@added.example")
+        )
 
     def test_no_limit_applies_a_plan_that_has_changed(self):
         self.path.write_text(OLD.replace("@old", "@new"))
@@ -200,15 +230,23 @@ class Question(Registry):
         typed = self.start(path="-")
         typed.type(NEW + "\4\4")
         with open(self.path) as sheet, open(os.devnull) as nothing:
-            for terminal in (typed, self.start(path="-", stdin=sheet), self.start(stdin=nothing),
-                             self.start("--dry-run"), self.start("--json")):
+            for terminal in (
+                typed,
+                self.start(path="-", stdin=sheet),
+                self.start(stdin=nothing),
+                self.start("--dry-run"),
+                self.start("--json"),
+            ):
                 code, screen = terminal.end()
                 self.assertEqual((code, screen.count(" --confirm ")), (1, 1), screen)
                 self.assertNotIn(QUESTION, screen)
 
     def test_colors_add_nothing_to_the_text(self):
-        plain, colored = (self.start("--dry-run", term=term).end()[1].partition("Plan:")[0]
-                          for term in ("dumb", "xterm"))
+        plain, colored = (
+            self.start("--dry-run", term=term).end()[1].partition("Plan:")[0]
+            for term in ("dumb", "xterm")
+        )
         self.assertIn("\033[33m~", colored)
-        self.assertEqual(*(re.sub(r"\033\[\d+m|\r[^\n]*\033\[K", "", text)
-                           for text in (colored, plain)))
+        self.assertEqual(
+            *(re.sub(r"\033\[\d+m|\r[^\n]*\033\[K", "", text) for text in (colored, plain))
+        )

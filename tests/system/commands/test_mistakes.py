@@ -107,7 +107,10 @@ API = [
     (("POST", "/v1/numbers", {"number": FREE}), "unknown name 'number' (write"),
     (("POST", "/v1/numbers", {"numbers": [FREE], "carrier": 1510}), "expected an OCN as a string"),
     (("POST", "/v1/numbers", {"numbers": [FREE], "carrier": "9999"}), "add that carrier first"),
-    (("POST", "/v1/numbers/release", {"numbers": ["+1201777*"]}), '"advice": {"parameter": "force"'),
+    (
+        ("POST", "/v1/numbers/release", {"numbers": ["+1201777*"]}),
+        '"advice": {"parameter": "force"',
+    ),
     (("POST", "/v1/numbers?number=1", {}), "into the JSON body"),
     (("GET", "/v1/numbers/available"), "/v1/available"),
     (("POST", "/v1/numbers", {"numbers": [{"number": FREE}]}), "/v1/imports"),
@@ -117,8 +120,10 @@ API = [
     (("GET", "/v1/events?since=yesterday"), "'yesterday' is invalid"),
     (("GET", "/v1/carriers/9999"), "no carrier has the OCN 9999"),
     (("POST", "/v1/carriers/1510", {}), "carrier 1510 exists already"),
-    (("PATCH", "/v1/numbers", {"numbers": [HELD], "carrier": "1510", "cnam": "A"}),
-     "this names a routing table"),
+    (
+        ("PATCH", "/v1/numbers", {"numbers": [HELD], "carrier": "1510", "cnam": "A"}),
+        "this names a routing table",
+    ),
     (("PATCH", "/v1/pools/+999", {"open": True}), '"field": "/digits"'),
     (("GET", "/v1/ports/12"), "no port order with this id"),
 ]
@@ -141,8 +146,12 @@ class Mistakes(unittest.TestCase):
         cls.registrar.init("--country", "US")
         cls.registrar.start()
         cls.addClassCleanup(cls.registrar.stop)
-        for line in ("pool open +1201", "carrier add 1510", "carrier add 5678",
-                     f"allocate {HELD} +1201777* --ocn 1510 route=sip:{{number}}@sbc.example"):
+        for line in (
+            "pool open +1201",
+            "carrier add 1510",
+            "carrier add 5678",
+            f"allocate {HELD} +1201777* --ocn 1510 route=sip:{{number}}@sbc.example",
+        ):
             cls.registrar.ctl(*line.split())
         cls.key = update_fixture.authority(cls.registrar)
         cls.folder = pathlib.Path(fixture.scratch())
@@ -151,8 +160,11 @@ class Mistakes(unittest.TestCase):
 
     def check(self, table, message_of, foreign):
         """`foreign` matches the vocabulary of other channels."""
-        wrong = [f"{mistake}: {message}" for mistake, part in table
-                 if part not in (message := message_of(mistake)) or re.search(foreign, message)]
+        wrong = [
+            f"{mistake}: {message}"
+            for mistake, part in table
+            if part not in (message := message_of(mistake)) or re.search(foreign, message)
+        ]
         self.assertFalse(bool(wrong), "\n".join(wrong))
 
     def error_of(self, program, *words):
@@ -162,8 +174,11 @@ class Mistakes(unittest.TestCase):
 
     def test_e164ctl_names_its_options(self):
         command = ("e164ctl", "--config", self.registrar.config)
-        self.check(E164CTL, lambda line: self.error_of(*command, *line.split()),
-                   r"`|the member|prerequisite|\._")
+        self.check(
+            E164CTL,
+            lambda line: self.error_of(*command, *line.split()),
+            r"`|the member|prerequisite|\._",
+        )
 
     def test_advice_about_a_list_of_numbers_names_an_option(self):
         registrar = fixture.Registrar()
@@ -171,15 +186,27 @@ class Mistakes(unittest.TestCase):
         registrar.start()
         self.addCleanup(registrar.stop)
         for command in ("show", "release", "history"):
-            self.assertIn("to read national numbers, use --country", self.error_of(
-                "e164ctl", "--config", registrar.config, command, "2015550100"))
+            self.assertIn(
+                "to read national numbers, use --country",
+                self.error_of("e164ctl", "--config", registrar.config, command, "2015550100"),
+            )
 
     def test_a_pin_that_is_only_piped_gets_the_option_that_reads_it(self):
         number, pin, key = "+12015550177", "tulip-7391-oak\n", self.folder / "next.key"
         self.registrar.ctl("allocate", number, "--ocn", "1510", "--new-pin-file", "-", input=pin)
         key.touch(0o600)
-        key.write_text(self.registrar.ctl("key", "add", "next", "--role", "carrier", "--ocn", "5678").stdout)
-        port = [fixture.program("e164ctl"), "--server", self.registrar.url, "--key", key, "port", number]
+        key.write_text(
+            self.registrar.ctl("key", "add", "next", "--role", "carrier", "--ocn", "5678").stdout
+        )
+        port = [
+            fixture.program("e164ctl"),
+            "--server",
+            self.registrar.url,
+            "--key",
+            key,
+            "port",
+            number,
+        ]
         self.assertIn("--pin-file", fixture.run(port, input=pin).stderr)
         self.assertEqual(self.registrar.holder(number[1:]), "1510")
         self.assertNotIn("--pin-file", fixture.run([*port, "--pin-file", "-"], input=pin).stderr)
@@ -198,4 +225,5 @@ class Mistakes(unittest.TestCase):
             request = update_fixture.message(self.key, fixture.ZONE)
             request.add(name, 60, "TXT", f'"{text}"')
             return update_fixture.send(self.registrar.address, request).reason
+
         self.check(UPDATE, reason, COMMAND_LINE)

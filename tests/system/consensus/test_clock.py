@@ -18,8 +18,7 @@ YEAR = 365 * 86400
 def clock_check(registrar):
     """The level of the check `clock`."""
     done = registrar.ctl("check", "--json", expect=None)
-    return next(one["level"] for one in json.loads(done.stdout)["checks"]
-                if one["name"] == "clock")
+    return next(one["level"] for one in json.loads(done.stdout)["checks"] if one["name"] == "clock")
 
 
 class Base(unittest.TestCase):
@@ -38,14 +37,17 @@ class Base(unittest.TestCase):
             one.stop()
         for one in members:
             one.child = fixture.spawn(
-                [fixture.program("e164d"), "--config", one.config], one.log,
-                env={**os.environ, **self.clock.env})
+                [fixture.program("e164d"), "--config", one.config],
+                one.log,
+                env={**os.environ, **self.clock.env},
+            )
         for one in members:
             one.ctl("wait")
 
     def checks_turn(self, level, members):
-        fixture.until(f"the check is {level}", lambda: all(
-            clock_check(one) == level for one in members))
+        fixture.until(
+            f"the check is {level}", lambda: all(clock_check(one) == level for one in members)
+        )
 
     def change(self, name):
         """The bytes of a signed change that succeeds only once."""
@@ -67,8 +69,13 @@ class Cluster(Base):
         """The registrars keep their time until the clocks are back."""
         self.restart(self.members)
         day = time.strftime("%F", time.gmtime(time.time() + YEAR / 2))
-        self.first.ctl("import", "-", "--format", "zone", input=(
-            f'3.2.1.0.5.5.5.1.0.2.1 300 TXT "aging-until={day}"\n'))
+        self.first.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            input=(f'3.2.1.0.5.5.5.1.0.2.1 300 TXT "aging-until={day}"\n'),
+        )
         for one in self.members:
             one.ctl("clock", "accept")
         self.clock.set(YEAR)
@@ -94,8 +101,13 @@ class Cluster(Base):
         date. `clock accept` is the way back, and the cluster stays."""
         before = self.change("before")
         self.assertEqual(self.send(before), "NOERROR")
-        self.first.ctl("import", "-", "--format", "zone", input=(
-            '3.2.1.0.5.5.5.1.0.2.1 300 TXT "aging-until=2020-01-31"\n'))
+        self.first.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            input=('3.2.1.0.5.5.5.1.0.2.1 300 TXT "aging-until=2020-01-31"\n'),
+        )
         self.clock.set(YEAR)
         self.restart(self.members)
         self.first.ctl("pool", "open", "12")
@@ -130,8 +142,7 @@ class Alone(Base):
         self.checks_turn(2, self.members)
         n_starts = self.first.log_text().count("event=ready")
         self.first.child.send_signal(signal.SIGUSR1)
-        fixture.until("the restart", lambda: self.first.log_text().count(
-            "event=ready") > n_starts)
+        fixture.until("the restart", lambda: self.first.log_text().count("event=ready") > n_starts)
         self.first.ctl("pool", "open", "12")
         self.assert_is_now(self.first.status()["last_change_ms"])
         self.checks_turn(2, self.members)
@@ -144,8 +155,9 @@ class Alone(Base):
         self.clock.set(60 - int(time.time()))
         self.restart(self.members)
         self.first.ctl("clock", "accept")
-        fixture.until("the time goes back", lambda:
-                      self.first.status()["last_change_ms"] < 1000 * YEAR)
+        fixture.until(
+            "the time goes back", lambda: self.first.status()["last_change_ms"] < 1000 * YEAR
+        )
         self.clock.set(0)
         self.first.ctl("clock", "accept")
         self.first.ctl("dnssec", "resign")
@@ -153,8 +165,15 @@ class Alone(Base):
         self.assertEqual(self.send(self.change("after")), "NOERROR")
 
     def port(self, ocn):
-        self.first.ctl("import", "-", "--format", "csv", "--take-over", "--force",
-                       input=f"number,ocn\n12015550123,{ocn}\n")
+        self.first.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            "--take-over",
+            "--force",
+            input=f"number,ocn\n12015550123,{ocn}\n",
+        )
 
     def test_events_from_the_future(self):
         """They keep their dates, but do not hide later events."""
@@ -164,13 +183,18 @@ class Alone(Base):
         self.port(5678)
         self.clock.set(0)
         self.first.ctl("clock", "accept")
-        fixture.until("the time goes back", lambda: self.first.status()[
-            "last_change_ms"] < 1000 * (time.time() + YEAR / 2))
+        fixture.until(
+            "the time goes back",
+            lambda: self.first.status()["last_change_ms"] < 1000 * (time.time() + YEAR / 2),
+        )
         self.port(9999)
         day = time.strftime("%F", time.gmtime(time.time() + YEAR / 2))
-        self.assertEqual(json.loads(self.first.ctl(
-            "show", "12015550123", "--at", day, "--json").stdout)
-            ["carrier"]["ocn"], "9999")
+        self.assertEqual(
+            json.loads(self.first.ctl("show", "12015550123", "--at", day, "--json").stdout)[
+                "carrier"
+            ]["ocn"],
+            "9999",
+        )
 
 
 class Contacts(Base):
@@ -181,16 +205,30 @@ class Contacts(Base):
         operator = api.operator(self.first)
 
         def is_remembered():
-            return api.Client(self.first).call("GET", "/v1/cancellation", None, {"E164-Link": token}).status != 404
+            return (
+                api.Client(self.first)
+                .call("GET", "/v1/cancellation", None, {"E164-Link": token})
+                .status
+                != 404
+            )
 
         for ocn, user in ("1510", "a"), ("1510", "b"), ("5678", "b"):
-            self.first.ctl("import", "-", "--format", "csv", "--take-over", "--force", input=(
-                f'number,ocn,contact\n+12015550100,{ocn},"[""{user}@example.net""]"\n'))
-        gainer = api.Client(self.first, self.first.ctl(
-            "key", "add", "api.1510", "--role", "carrier", "--ocn", "1510").stdout)
+            self.first.ctl(
+                "import",
+                "-",
+                "--format",
+                "csv",
+                "--take-over",
+                "--force",
+                input=(f'number,ocn,contact\n+12015550100,{ocn},"[""{user}@example.net""]"\n'),
+            )
+        gainer = api.Client(
+            self.first,
+            self.first.ctl("key", "add", "api.1510", "--role", "carrier", "--ocn", "1510").stdout,
+        )
         order = gainer.ok("POST", "/v1/ports", {"numbers": ["+12015550100"]})["id"]
         gainer.ok("POST", f"/v1/ports/{order}/cancel")
-        event, = operator.get("/v1/events?type=port-pending")["items"]
+        (event,) = operator.get("/v1/events?type=port-pending")["items"]
         self.assertEqual(event["previous_contacts"], [{"type": "mail", "address": "a@example.net"}])
         token = event["cancel_tokens"]["a@example.net"]
         self.assertTrue(is_remembered())
@@ -210,7 +248,8 @@ class Search(Base):
         self.first.ctl("clock", "accept")
         for i in range(first, first + 8):
             api.Client(self.first, self.key).ok(
-                "POST", "/v1/numbers", {"numbers": [f"+120159201{i:02}"], "carrier": "1510"})
+                "POST", "/v1/numbers", {"numbers": [f"+120159201{i:02}"], "carrier": "1510"}
+            )
 
     def test_a_period_has_all_events_that_are_dated_in_it(self):
         def in_days(n):
@@ -233,11 +272,20 @@ class Search(Base):
                     pages.append(operator.get(f"{path}&cursor={pages[-1]['next']}"))
                 self.assertEqual([one for page in pages for one in page["items"]], wanted[::step])
         self.assertEqual(
-            {one["slot"] for one in operator.get(f"/v1/changes?since={in_days(5)}")["items"]
-             if one["names"]}, {event["slot"] for event in events if event["time"] > in_days(5)})
+            {
+                one["slot"]
+                for one in operator.get(f"/v1/changes?since={in_days(5)}")["items"]
+                if one["names"]
+            },
+            {event["slot"] for event in events if event["time"] > in_days(5)},
+        )
         # those of day 365 were made before day 2, but those of day 400 perhaps after day 3
-        self.assertIn("24 to remove", self.first.ctl(
-            "undo", "--by", events[-1]["key"], "--since", in_days(3), "--dry-run").stdout)
+        self.assertIn(
+            "24 to remove",
+            self.first.ctl(
+                "undo", "--by", events[-1]["key"], "--since", in_days(3), "--dry-run"
+            ).stdout,
+        )
 
     def test_an_undo_spares_what_was_done_before_the_correction(self):
         self.first.ctl("carrier", "add", "1510")

@@ -50,8 +50,9 @@ class Ready(Case):
         last.stop()
         for one in others:
             one.ctl("member", "fence", last.name)
-        fixture.until("a change", lambda: self.allocate(others[0], number) in (
-            "NOERROR", "YXDOMAIN"))
+        fixture.until(
+            "a change", lambda: self.allocate(others[0], number) in ("NOERROR", "YXDOMAIN")
+        )
         last.start()
         self.assertIn("quorum", last.ctl("wait", "--timeout", 0, expect=4).stderr)
         self.assertEqual(client.call_once("GET", "/readyz").status, 503)
@@ -71,8 +72,7 @@ class Together(Case):
         for registrar in self.cluster.members * 5:
             number = next(self.fresh)
             self.assertEqual(self.allocate(registrar, number), "NOERROR")
-            self.assertEqual(self.holder(registrar, number),
-                             ['300 TXT "ocn=1510"'])
+            self.assertEqual(self.holder(registrar, number), ['300 TXT "ocn=1510"'])
         self.cluster.settle()
 
     def test_one_number_three_claims_one_holder(self):
@@ -81,21 +81,18 @@ class Together(Case):
             got = {}
 
             def claim(registrar, number=number, got=got):
-                got[registrar.name] = self.allocate(
-                    registrar, number, f"000{registrar.name[1]}")
-            threads = [threading.Thread(target=claim, args=(one,))
-                       for one in self.cluster.members]
+                got[registrar.name] = self.allocate(registrar, number, f"000{registrar.name[1]}")
+
+            threads = [threading.Thread(target=claim, args=(one,)) for one in self.cluster.members]
             for thread in threads:
                 thread.start()
             for thread in threads:
                 thread.join()
-            self.assertEqual(sorted(got.values()),
-                             ["NOERROR", "YXDOMAIN", "YXDOMAIN"])
+            self.assertEqual(sorted(got.values()), ["NOERROR", "YXDOMAIN", "YXDOMAIN"])
             winner = next(name for name in got if got[name] == "NOERROR")
             self.cluster.settle()
             for registrar in self.cluster.members:
-                self.assertEqual(self.holder(registrar, number),
-                                 [f'300 TXT "ocn=000{winner[1]}"'])
+                self.assertEqual(self.holder(registrar, number), [f'300 TXT "ocn=000{winner[1]}"'])
 
     def test_control_requests_go_to_the_leader(self):
         """A follower forwards imports and key changes to the leader."""
@@ -103,19 +100,15 @@ class Together(Case):
         other = next(one for one in self.cluster.members if one is not leader)
         path = f"{other.directory}/numbers.csv"
         with open(path, "w") as out:
-            out.write("number,ocn\n" + "".join(
-                f"1303555{i:04},1510\n" for i in range(2000)))
+            out.write("number,ocn\n" + "".join(f"1303555{i:04},1510\n" for i in range(2000)))
         other.ctl("import", path)
-        made = uf.Key(other.ctl("key", "add", "k1", "--role", "carrier",
-                                "--ocn", "1510").stdout)
-        for registrar in self.cluster.members: # good everywhere at once
+        made = uf.Key(other.ctl("key", "add", "k1", "--role", "carrier", "--ocn", "1510").stdout)
+        for registrar in self.cluster.members:  # good everywhere at once
             message = uf.message(made)
             message.add(owner(13035550001), 300, "TXT", '"cnam=ACME"')
-            self.assertEqual(uf.send(registrar.address, message).rcode,
-                             "NOERROR")
+            self.assertEqual(uf.send(registrar.address, message).rcode, "NOERROR")
         self.cluster.settle()
-        self.assertEqual(leader.status()["numbers"],
-                         other.status()["numbers"])
+        self.assertEqual(leader.status()["numbers"], other.status()["numbers"])
 
     def test_history(self):
         """Every registrar shows the same history, without secrets."""
@@ -126,25 +119,46 @@ class Together(Case):
         self.assertEqual(self.allocate(other, number), "YXDOMAIN")
         made = first.ctl("key", "add", "k2", "--role", "transfer").stdout
         self.cluster.settle()
-        told = [one.ctl("history", "--raw", "--since", before, "--json").stdout
-                for one in self.cluster.members]
+        told = [
+            one.ctl("history", "--raw", "--since", before, "--json").stdout
+            for one in self.cluster.members
+        ]
         self.assertEqual(len(set(told)), 1)
         lines = [json.loads(line) for line in told[0].splitlines()]
-        self.assertEqual([line["result"] for line in lines],
-                         ["done", "name-in-use", "done", "done"])  # a barrier precedes the key
+        self.assertEqual(
+            [line["result"] for line in lines], ["done", "name-in-use", "done", "done"]
+        )  # a barrier precedes the key
         self.assertEqual(lines[0]["by"], "key authority.")
-        self.assertEqual(lines[0]["names"], [{
-            "name": f"{'.'.join(reversed(str(number)))}.{fixture.ZONE}.",
-            "number": f"+{number}", "removed": [], "added": [
-                {"ttl": 300, "type": 16, "rdata": b"\10ocn=1510".hex()},
-                {"ttl": 0, "type": 65300,  # the numbering record
-                 "rdata": b"\3\0\0\0\0041510\0".hex()}]}])
-        self.assertEqual(lines[3]["names"], [{
-            "name": f"k2._key._registry.{fixture.ZONE}.", "removed": [],
-            "added": [{"ttl": 0, "type": 16, "rdata": b"\13(not shown)".hex()}]}])
+        self.assertEqual(
+            lines[0]["names"],
+            [
+                {
+                    "name": f"{'.'.join(reversed(str(number)))}.{fixture.ZONE}.",
+                    "number": f"+{number}",
+                    "removed": [],
+                    "added": [
+                        {"ttl": 300, "type": 16, "rdata": b"\10ocn=1510".hex()},
+                        {
+                            "ttl": 0,
+                            "type": 65300,  # the numbering record
+                            "rdata": b"\3\0\0\0\0041510\0".hex(),
+                        },
+                    ],
+                }
+            ],
+        )
+        self.assertEqual(
+            lines[3]["names"],
+            [
+                {
+                    "name": f"k2._key._registry.{fixture.ZONE}.",
+                    "removed": [],
+                    "added": [{"ttl": 0, "type": 16, "rdata": b"\13(not shown)".hex()}],
+                }
+            ],
+        )
         self.assertNotIn(uf.Key(made).secret, told[0])
-        history = other.ctl("history", "--raw", "--since", "0",
-                            number).stdout
+        history = other.ctl("history", "--raw", "--since", "0", number).stdout
         self.assertIn('+ 300 TXT "ocn=1510"', history)
         self.assertEqual(history.count("slot"), 1)
 
@@ -153,9 +167,12 @@ class Together(Case):
         """Guesses through all registrars at once count together, and one that
         is right comes too late everywhere."""
         first = self.cluster.members[0]
-        keys = {ocn: uf.Key(first.ctl("key", "add", f"p{ocn}", "--role",
-                                      "carrier", "--ocn", ocn).stdout)
-                for ocn in ("1510", "5678")}
+        keys = {
+            ocn: uf.Key(
+                first.ctl("key", "add", f"p{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in ("1510", "5678")
+        }
         self.cluster.settle()
         number = next(self.fresh)
         self.assertEqual(self.allocate(first, number), "NOERROR")
@@ -165,10 +182,10 @@ class Together(Case):
 
         def guess(i, pin=None):
             made = uf.message(keys["5678"])
-            made.present(f"_pin.{owner(number)}", "TXT",
-                         f'"{pin or 100000 + i}"')
+            made.present(f"_pin.{owner(number)}", "TXT", f'"{pin or 100000 + i}"')
             made.add(owner(number), 300, "TXT", '"ocn=5678"')
             return uf.send(self.cluster.members[i % 3].address, made).rcode
+
         with concurrent.futures.ThreadPoolExecutor(9) as pool:
             codes = list(pool.map(guess, range(30)))
         self.assertLessEqual(set(codes), {"NXRRSET", "REFUSED", "SERVFAIL"})
@@ -180,19 +197,20 @@ class Together(Case):
     def test_port_code_of_another(self):
         """A port code that one registrar issues is accepted by the others."""
         first = self.cluster.members[0]
-        keys = {ocn: uf.Key(first.ctl("key", "add", f"c{ocn}", "--role",
-                                      "carrier", "--ocn", ocn).stdout)
-                for ocn in ("1510", "5678")}
+        keys = {
+            ocn: uf.Key(
+                first.ctl("key", "add", f"c{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in ("1510", "5678")
+        }
         for other in self.cluster.members[1:]:
             number = next(self.fresh)
             self.assertEqual(self.allocate(first, number), "NOERROR")
             made = uf.message(keys["1510"])
-            made.add(f"_code.{owner(number)}", 60, "TXT",
-                     '"5678:0123456789abcdef"')
+            made.add(f"_code.{owner(number)}", 60, "TXT", '"5678:0123456789abcdef"')
             self.assertEqual(uf.send(first.address, made).rcode, "NOERROR")
             made = uf.message(keys["5678"])
-            made.present(f"_code.{owner(number)}", "TXT",
-                         '"0123456789abcdef"')
+            made.present(f"_code.{owner(number)}", "TXT", '"0123456789abcdef"')
             made.add(owner(number), 300, "TXT", '"ocn=5678"')
             self.assertEqual(uf.send(other.address, made).rcode, "NOERROR")
 
@@ -200,9 +218,9 @@ class Together(Case):
         """The membership slot carries NS and addresses."""
         for registrar in self.cluster.members:
             self.assertEqual(
-                [line.split()[2] for line in
-                 uf.records(registrar.address, "@", "NS")],
-                [f"ns{i}.{fixture.ZONE}." for i in (1, 2, 3)])
+                [line.split()[2] for line in uf.records(registrar.address, "@", "NS")],
+                [f"ns{i}.{fixture.ZONE}." for i in (1, 2, 3)],
+            )
 
     def test_status(self):
         leader = self.cluster.leader()
@@ -217,13 +235,15 @@ class Together(Case):
         """A registrar does not report a silent peer as behind."""
         leader = self.cluster.leader()
         for _ in range(3):
-            self.assertEqual(self.allocate(leader, next(self.fresh)),
-                             "NOERROR")
+            self.assertEqual(self.allocate(leader, next(self.fresh)), "NOERROR")
         self.cluster.settle()
+
         def lags(registrar):
             """The last column of `peers`; "-" where it is not known."""
-            return sorted(line.split()[-1] for line in
-                          registrar.ctl("member", "list").stdout.splitlines()[1:])
+            return sorted(
+                line.split()[-1] for line in registrar.ctl("member", "list").stdout.splitlines()[1:]
+            )
+
         fixture.until("word from all", lambda: lags(leader) == ["0", "0", "0"])
         for registrar in self.cluster.members:
             if registrar is not leader:
@@ -237,7 +257,7 @@ class Writer(threading.Thread):
         super().__init__()
         self.case = case
         self.registrar = registrar
-        self.done = []    # numbers acknowledged
+        self.done = []  # numbers acknowledged
         self.is_over = False
 
     def run(self):
@@ -255,9 +275,11 @@ class Failures(Case):
         self.cluster.settle()
         for registrar in self.cluster.alive():
             for number in numbers:
-                self.assertEqual(self.holder(registrar, number),
-                                 ['300 TXT "ocn=1510"'],
-                                 f"{number} at {registrar.name}")
+                self.assertEqual(
+                    self.holder(registrar, number),
+                    ['300 TXT "ocn=1510"'],
+                    f"{number} at {registrar.name}",
+                )
 
     def test_1_leader_killed_under_load(self):
         leader = self.cluster.leader()
@@ -268,8 +290,10 @@ class Failures(Case):
         for how in (lambda: None, leader.kill):
             how()
             before = [len(writer.done) for writer in writers]
-            fixture.until("allocations", lambda b=before: all(
-                len(writer.done) > n + 20 for writer, n in zip(writers, b)))
+            fixture.until(
+                "allocations",
+                lambda b=before: all(len(writer.done) > n + 20 for writer, n in zip(writers, b)),
+            )
         for writer in writers:
             writer.is_over = True
         for writer in writers:
@@ -285,15 +309,17 @@ class Failures(Case):
         leader.stop()
         last_words = leader.log_text().rpartition("event=stopping")[2]
         self.assertIn("event=leader", last_words)
-        self.assertEqual(self.allocate(self.cluster.alive()[0],
-                                       next(self.fresh)), "NOERROR")
+        self.assertEqual(self.allocate(self.cluster.alive()[0], next(self.fresh)), "NOERROR")
         leader.start()
 
     def test_1_leadership_transferred(self):
         """From any registrar and under load; no change is lost."""
+
         def transfer(at, *name):  # a busy machine may silence the successor
-            return fixture.until("a transfer", lambda: at.ctl(
-                "transfer-leadership", *name, expect=None).stdout)
+            return fixture.until(
+                "a transfer", lambda: at.ctl("transfer-leadership", *name, expect=None).stdout
+            )
+
         old = self.cluster.leader()
         new, third = (one for one in self.cluster.members if one is not old)
         writer = Writer(self, old)
@@ -309,9 +335,11 @@ class Failures(Case):
         self.check_all(writer.done[-50:])
         third.kill()
         self.addCleanup(third.start)
-        fixture.until("a refusal", lambda: f"{third.name} does not answer" in
-                      new.ctl("transfer-leadership", third.name,
-                              expect=None).stderr)
+        fixture.until(
+            "a refusal",
+            lambda: f"{third.name} does not answer"
+            in new.ctl("transfer-leadership", third.name, expect=None).stderr,
+        )
 
     def test_1_link_to_leader_down(self):
         """`check` names the link, and does not blame the majority."""
@@ -323,20 +351,23 @@ class Failures(Case):
             if r3.status()["leader"] != "r1":
                 for name in ("r3", "r1"):  # r2 cannot hand over to r1
                     r3.ctl("transfer-leadership", name, expect=None)
-            return "link between r2 and the leader r1 is down" in r2.ctl(
-                "check", expect=None).stdout
+            return (
+                "link between r2 and the leader r1 is down" in r2.ctl("check", expect=None).stdout
+            )
+
         fixture.until("the link", is_named)
 
     def test_2_behind_catches_up(self):
-        late = next(one for one in self.cluster.members
-                    if one is not self.cluster.leader())
+        late = next(one for one in self.cluster.members if one is not self.cluster.leader())
         late.kill()
         numbers = [next(self.fresh) for _ in range(200)]
         for number in numbers:
-            self.assertEqual(self.allocate(self.cluster.leader()
-                                           if number % 50 == 0 else
-                                           self.cluster.alive()[0], number),
-                             "NOERROR")
+            self.assertEqual(
+                self.allocate(
+                    self.cluster.leader() if number % 50 == 0 else self.cluster.alive()[0], number
+                ),
+                "NOERROR",
+            )
         late.start()
         self.check_all(numbers)
 
@@ -363,16 +394,30 @@ class Failures(Case):
         with open(path, "w") as out:
             out.write("number,ocn\n+13045400000..+13045699999,1510\n")
         before = last.status()["slot_applied"]
-        child = fixture.spawn([fixture.program("e164ctl"), "--config", last.config,
-                               "import", "--format", "csv", "--assignments", path], said)
+        child = fixture.spawn(
+            [
+                fixture.program("e164ctl"),
+                "--config",
+                last.config,
+                "import",
+                "--format",
+                "csv",
+                "--assignments",
+                path,
+            ],
+            said,
+        )
         # without a quorum it would not begin
-        fixture.until("its barrier", lambda: last.status()["slot_applied"] > before, child=child, log=said)
+        fixture.until(
+            "its barrier", lambda: last.status()["slot_applied"] > before, child=child, log=said
+        )
         for one in others:
             one.kill()
 
         def waits():
             with open(said) as text:
                 return "the import waits for one" in text.read()
+
         fixture.until("it waits", waits, child=child, log=said)
         for one in others:
             one.start()
@@ -382,8 +427,7 @@ class Failures(Case):
     def test_4_all_killed_at_once(self):
         numbers = [next(self.fresh) for _ in range(20)]
         for number in numbers:
-            self.assertEqual(self.allocate(self.cluster.members[0], number),
-                             "NOERROR")
+            self.assertEqual(self.allocate(self.cluster.members[0], number), "NOERROR")
         for one in self.cluster.members:
             one.kill()
         for one in self.cluster.members:
@@ -410,17 +454,14 @@ class Failures(Case):
         number = next(self.fresh)
         self.assertEqual(self.allocate(new, number), "NOERROR")
         self.check_all([number])
-        self.assertNotIn(f"ns2.{fixture.ZONE}.",
-                         str(uf.records(new.address, "@", "NS")))
-        fixture.until("word of the removal",
-                      lambda: "event=removed" in gone.log_text())
+        self.assertNotIn(f"ns2.{fixture.ZONE}.", str(uf.records(new.address, "@", "NS")))
+        fixture.until("word of the removal", lambda: "event=removed" in gone.log_text())
         self.assertEqual(self.allocate(gone, next(self.fresh)), "SERVFAIL")
         self.assertEqual(uf.rcode(gone.address, owner(number)), "SERVFAIL")
         gone.stop()
         gone.launch()
         self.assertNotEqual(gone.child.wait(fixture.PATIENCE), 0)
         self.assertIn("was removed from its cluster", gone.log_text())
-
 
     def test_6_long_alone_says_nothing(self):
         """An isolated registrar stops answering after the SOA's expire time, here 2 s, and resumes
@@ -434,26 +475,22 @@ class Failures(Case):
         self.cluster.settle()
         for one in others:
             one.kill()
-        fixture.until("silence", lambda: uf.rcode(last.address, "@", "SOA") ==
-                      "SERVFAIL")
+        fixture.until("silence", lambda: uf.rcode(last.address, "@", "SOA") == "SERVFAIL")
         last.ctl("wait", "--serving", "--timeout", 0, expect=4)
         for one in others:
             one.start()
-        fixture.until("answers", lambda: uf.rcode(last.address, "@", "SOA") ==
-                      "NOERROR")
+        fixture.until("answers", lambda: uf.rcode(last.address, "@", "SOA") == "NOERROR")
         fields[2] = str(int(fields[2]) + 10)
         message = uf.message(self.key)
         message.replace("@", 3600, "SOA", " ".join(fields))
         self.assertEqual(uf.send(last.address, message).rcode, "NOERROR")
-
 
     def test_7_majority_lost(self):
         """After `recover`, one registrar continues with its own state, and the others are no longer
         members."""
         numbers = [next(self.fresh) for _ in range(5)]
         for number in numbers:
-            self.assertEqual(self.allocate(self.cluster.members[0], number),
-                             "NOERROR")
+            self.assertEqual(self.allocate(self.cluster.members[0], number), "NOERROR")
         self.cluster.settle()
         last, *others = self.cluster.members
         before = last.status()
@@ -468,12 +505,10 @@ class Failures(Case):
         for one in "serial", "slot_applied":
             self.assertGreater(after[one], before[one] + (1 << 24) - 1)
         for number in numbers:
-            self.assertEqual(self.holder(last, number),
-                             ['300 TXT "ocn=1510"'])
+            self.assertEqual(self.holder(last, number), ['300 TXT "ocn=1510"'])
         self.assertEqual(self.allocate(last, next(self.fresh)), "NOERROR")
         others[0].start()
-        self.assertEqual(self.allocate(others[0], next(self.fresh)),
-                         "SERVFAIL")
+        self.assertEqual(self.allocate(others[0], next(self.fresh)), "SERVFAIL")
         for one in others:
             if one.is_alive():
                 one.kill()
@@ -505,8 +540,10 @@ class Clock(unittest.TestCase):
         one = next(one for one in cluster.members if one is not cluster.leader())
         one.stop()
         one.child = fixture.spawn(
-            [fixture.program("e164d"), "--config", one.config], one.log,
-            env={**os.environ, **hosts.Clock(3600).env})
+            [fixture.program("e164d"), "--config", one.config],
+            one.log,
+            env={**os.environ, **hosts.Clock(3600).env},
+        )
         fixture.until("word of it", lambda: "event=clock-skew" in one.log_text())
         self.assertRegex(one.log_text(), "clock is 3[56][0-9]+ s ahead of")
         cluster.stop()
@@ -527,8 +564,8 @@ class Newcomer(unittest.TestCase):
         data = request.to_wire(max_size=65535)
 
         def answer(registrar):
-            return uf.Answer(uf.exchange(registrar.address, data), key.ring,
-                             request.mac).rcode
+            return uf.Answer(uf.exchange(registrar.address, data), key.ring, request.mac).rcode
+
         self.assertEqual(answer(first), "NOERROR")
         new = cluster.add("r2")
         fixture.until("a voter", lambda: new.status()["role"] == "voter")
@@ -548,8 +585,10 @@ class Conf(unittest.TestCase):
         self.addCleanup(cluster.stop)
         cluster.add("r2", "--learner", conf="retention-size: 5G\n")
         cluster.add("r3", "--learner", conf="retention: 1d\n")
-        fixture.until("the warning", lambda: "settings differ at r3," in
-                      cluster.members[0].ctl("check", expect=None).stdout)
+        fixture.until(
+            "the warning",
+            lambda: "settings differ at r3," in cluster.members[0].ctl("check", expect=None).stdout,
+        )
 
 
 class Latecomer(unittest.TestCase):
@@ -571,17 +610,20 @@ class Latecomer(unittest.TestCase):
             uf.send(first.address, request)
         fourth = cluster.add("r4", "--learner")
         # what a fetch leaves that ended just before its registrar began again
-        cluster_fixture.copy_without_changes(f"{fourth.state}/snapshot", f"{second.state}/snapshot.fetched")
+        cluster_fixture.copy_without_changes(
+            f"{fourth.state}/snapshot", f"{second.state}/snapshot.fetched"
+        )
         second.start()
         cluster.settle()
         self.assertGreater(second.status()["slot_first"], 20)
         first.stop()
         fourth.stop()
         third.launch()
-        fixture.until("the snapshot",
-                      lambda: "event=snapshot-received" in third.log_text())
-        fixture.until("the start after it", lambda: "event=ready" in
-                      third.log_text().partition("to restart with")[2])
+        fixture.until("the snapshot", lambda: "event=snapshot-received" in third.log_text())
+        fixture.until(
+            "the start after it",
+            lambda: "event=ready" in third.log_text().partition("to restart with")[2],
+        )
         self.assertTrue(uf.records(third.address, "late19", "TXT"))
         with open(f"/proc/{third.child.pid}/comm") as name:
             self.assertEqual(name.read(), "e164d\n")
@@ -623,15 +665,15 @@ class Invitation(unittest.TestCase):
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
         cluster.add("r2", "--learner")
-        for words, why in ((["r2"], "r2 is not a voter"),
-                           (["r3"], "no registrar of that name"),
-                           ([], "no other voter")):
-            self.assertIn(why, first.ctl("transfer-leadership", *words,
-                                         expect=1).stderr)
+        for words, why in (
+            (["r2"], "r2 is not a voter"),
+            (["r3"], "no registrar of that name"),
+            ([], "no other voter"),
+        ):
+            self.assertIn(why, first.ctl("transfer-leadership", *words, expect=1).stderr)
         for number in (*range(3, 22), 21):
             first.ctl("member", "invite", f"r{number}")
-        self.assertIn("at most 20 voters",
-                      first.ctl("member", "invite", "r22", expect=1).stderr)
+        self.assertIn("at most 20 voters", first.ctl("member", "invite", "r22", expect=1).stderr)
         first.ctl("member", "remove", "r21")
         first.ctl("member", "invite", "r22")
         first.ctl("member", "invite", "r23", "--learner")
@@ -640,8 +682,7 @@ class Invitation(unittest.TestCase):
         """A client that has lost the answer can repeat its request."""
         cluster = cluster_fixture.Cluster(1)
         first = cluster.members[0]
-        old, good = [first.ctl("member", "invite", "r2").stdout.strip()
-                     for _ in range(2)]
+        old, good = [first.ctl("member", "invite", "r2").stdout.strip() for _ in range(2)]
         new = cluster_fixture.registrar("r2")
         done = new.ctl("join", "--invitation", old, expect=1)
         self.assertIn("invited again", done.stderr)

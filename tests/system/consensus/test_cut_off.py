@@ -43,7 +43,9 @@ class Proxy(http.server.BaseHTTPRequestHandler):
     """Makes a client on loopback look like any other."""
 
     def do_GET(self):
-        with contextlib.closing(http.client.HTTPConnection(fixture.LOOPBACK, self.server.port)) as own:
+        with contextlib.closing(
+            http.client.HTTPConnection(fixture.LOOPBACK, self.server.port)
+        ) as own:
             own.request("GET", self.path, headers={**self.headers, "Via": "1.1 proxy"})
             answer = own.getresponse()
             self.send_response(answer.status)
@@ -74,7 +76,9 @@ class CutOff(unittest.TestCase):
         *self.others, self.stale = self.cluster.members
         ctl = self.others[0].ctl
         self.key = pathlib.Path(fixture.scratch(), "1510.key")
-        self.key.write_text(ctl("key", "add", "k.1510", "--role", "carrier", "--ocn", "1510").stdout)
+        self.key.write_text(
+            ctl("key", "add", "k.1510", "--role", "carrier", "--ocn", "1510").stdout
+        )
         ctl("carrier", "add", "4321")
         self.file = pathlib.Path(fixture.scratch(), "numbers.csv")
         self.file.write_text(f"number,ocn,route\n{NUMBER},1510,sip:main@a.example\n")
@@ -87,8 +91,9 @@ class CutOff(unittest.TestCase):
         ctl("set", NUMBER, "route=sip:spare@a.example")
         ctl("allocate", "+1201556*", "--ocn", "4321")
         ctl("member", "invite", "r4")
-        gainer = api.Client(self.others[0], ctl(
-            "key", "add", "k.5678", "--role", "carrier", "--ocn", "5678").stdout)
+        gainer = api.Client(
+            self.others[0], ctl("key", "add", "k.5678", "--role", "carrier", "--ocn", "5678").stdout
+        )
         order = gainer.ok("POST", "/v1/ports", {"numbers": [NUMBER]})["id"]
         self.token = test_cancel_link.tokens_of(self.others[0], order)[CONTACT]
         self.signal_others(signal.SIGSTOP)
@@ -109,12 +114,21 @@ class CutOff(unittest.TestCase):
         def status_of(call):
             method, path = call
             kind = {"/v1/imports": "text/csv", "/v1/imports/records": "application/octet-stream"}
-            answer = boss.call_once(method, sample(path), "{}" if path in kind else None,
-                                    {"Content-Type": kind.get(path, "application/json")})
+            answer = boss.call_once(
+                method,
+                sample(path),
+                "{}" if path in kind else None,
+                {"Content-Type": kind.get(path, "application/json")},
+            )
             return call, answer.status
+
         calls = [(method, path) for method, path, copy in changing_routes() if copy == "CURRENT"]
-        commands = [("import", self.file), ("import", "--sheet", "--dry-run", self.file),
-                    ("pins", "void"), ("key", "revoke", "new.key")]
+        commands = [
+            ("import", self.file),
+            ("import", "--sheet", "--dry-run", self.file),
+            ("pins", "void"),
+            ("key", "revoke", "new.key"),
+        ]
         with concurrent.futures.ThreadPoolExecutor(len(calls) + len(commands)) as pool:
             refusals = [pool.submit(self.stale.ctl, *words, expect=4) for words in commands]
             self.assertEqual(dict(pool.map(status_of, calls)), dict.fromkeys(calls, 503))
@@ -130,8 +144,16 @@ class CutOff(unittest.TestCase):
         link = "GET", "/v1/cancellation", None, {"E164-Link": self.token}
         for call in link, ("POST", "/v1/cancellation", {"token": self.token}):
             self.assertEqual(anybody.call_once(*call).status, 503)
-        cancel = [fixture.program("e164ctl"), "--server", f"{fixture.LOOPBACK}:{self.stale.http_port}",
-                  "subscriber", NUMBER, "--pin-file", self.pin, "--cancel-port"]
+        cancel = [
+            fixture.program("e164ctl"),
+            "--server",
+            f"{fixture.LOOPBACK}:{self.stale.http_port}",
+            "subscriber",
+            NUMBER,
+            "--pin-file",
+            self.pin,
+            "--cancel-port",
+        ]
         fixture.run(cancel, expect=4)
         self.stale.ctl("port", "reject", NUMBER, "--reason", "other", expect=4)
         self.stale.ctl("member", "remove", "r4", expect=4)
@@ -147,8 +169,13 @@ class CutOff(unittest.TestCase):
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         self.addCleanup(proxy.server_close)
         self.addCleanup(proxy.shutdown)
-        client = [fixture.program("e164ctl"), "--server", f"{fixture.LOOPBACK}:{proxy.server_port}",
-                  "--key", self.key]
+        client = [
+            fixture.program("e164ctl"),
+            "--server",
+            f"{fixture.LOOPBACK}:{proxy.server_port}",
+            "--key",
+            self.key,
+        ]
         fixture.run([*client, "status"], expect=1)
         fixture.run([*client, "wait", "--timeout", "1"], expect=4)
         self.signal_others(signal.SIGCONT)
@@ -157,8 +184,11 @@ class CutOff(unittest.TestCase):
 
     def test_a_call_that_outlasts_the_partition_acts_on_the_present_state(self):
         def outcome(*words):
-            return fixture.until("a quorum", lambda: (
-                done := self.stale.ctl(*words, expect=None)).returncode != 4 and done).returncode
+            return fixture.until(
+                "a quorum",
+                lambda: (done := self.stale.ctl(*words, expect=None)).returncode != 4 and done,
+            ).returncode
+
         with concurrent.futures.ThreadPoolExecutor() as pool:
             removal = pool.submit(outcome, "carrier", "remove", "4321")
             loading = pool.submit(outcome, "import", self.file)
@@ -179,5 +209,10 @@ class Barrier(unittest.TestCase):
         before = registrar.status()["serial"], registrar.history()
         boss.ok("POST", "/v1/carriers/1510?dry_run=true", {"name": "First"})
         self.assertEqual((registrar.status()["serial"], registrar.history()), before)
-        call = "POST", "/v1/keys", {"name": "reader.key", "role": "reader"}, {"Idempotency-Key": "1"}
+        call = (
+            "POST",
+            "/v1/keys",
+            {"name": "reader.key", "role": "reader"},
+            {"Idempotency-Key": "1"},
+        )
         self.assertEqual(boss.ok(*call), boss.ok(*call))

@@ -34,10 +34,13 @@ class Dissector(unittest.TestCase):
     def read(self, directory, *options):
         """What the documented command prints, from the recording."""
         page = pathlib.Path(fixture.Options.top, "doc/internals/peer-protocol.md").read_text()
-        words = re.search(r"tshark -i lo (.*)", page)[1].replace(
-            "KEYS", f"{directory}/secrets").split()
-        done = fixture.run([fixture.tool("tshark"), "-r", directory + "/traffic",
-                            *words, *options], cwd=fixture.Options.top)
+        words = (
+            re.search(r"tshark -i lo (.*)", page)[1].replace("KEYS", f"{directory}/secrets").split()
+        )
+        done = fixture.run(
+            [fixture.tool("tshark"), "-r", directory + "/traffic", *words, *options],
+            cwd=fixture.Options.top,
+        )
         return done.stdout.splitlines()
 
     def test_recorded_traffic_is_read(self):
@@ -45,13 +48,24 @@ class Dissector(unittest.TestCase):
         program = os.path.join(fixture.Options.builddir, PROGRAM)
         fixture.run(["make", "-C", fixture.Options.builddir, PROGRAM], timeout=600)
         rights = [] if os.geteuid() == 0 else ["--map-root-user"]
-        fixture.run([fixture.tool("unshare"), *rights, "--net", "bash", "-eu", "-c",
-                     SCRIPT, "bash", fixture.tool("ip"), fixture.tool("dumpcap"), program,
-                     directory])
-        fields = self.read(directory, "-T", "fields", "-e", "e164d.type",
-                           "-e", "e164d.registrar")
-        seen = {kind for line in fields
-                for kind in line.split("\t")[0].split(",")}
+        fixture.run(
+            [
+                fixture.tool("unshare"),
+                *rights,
+                "--net",
+                "bash",
+                "-eu",
+                "-c",
+                SCRIPT,
+                "bash",
+                fixture.tool("ip"),
+                fixture.tool("dumpcap"),
+                program,
+                directory,
+            ]
+        )
+        fields = self.read(directory, "-T", "fields", "-e", "e164d.type", "-e", "e164d.registrar")
+        seen = {kind for line in fields for kind in line.split("\t")[0].split(",")}
         # greeting, refusal, join, welcome
         self.assertLessEqual({"1", "2", "33", "51"}, seen)
         registrars = {line.split("\t")[1] for line in fields}

@@ -24,23 +24,46 @@ class Named(fixture.Registrar):
 
     def isolated(self, *words):
         rights = [] if os.geteuid() == 0 else ["--map-root-user"]
-        return [fixture.tool("unshare"), *rights, "--mount", "sh", "-ec",
-                f"mount --bind {self.hosts} /etc/hosts; "
-                f'mount --bind {self.etc}/nsswitch.conf /etc/nsswitch.conf; exec "$@"',
-                "sh", "env", "RESOLV_MULTI=on", *words]
+        return [
+            fixture.tool("unshare"),
+            *rights,
+            "--mount",
+            "sh",
+            "-ec",
+            f"mount --bind {self.hosts} /etc/hosts; "
+            f'mount --bind {self.etc}/nsswitch.conf /etc/nsswitch.conf; exec "$@"',
+            "sh",
+            "env",
+            "RESOLV_MULTI=on",
+            *words,
+        ]
 
     def launch(self, env=None):
         self.child = fixture.spawn(
-            self.isolated(fixture.program("e164d"), "--config", self.config), self.log,
-            env={**os.environ, **(env or {})})
+            self.isolated(fixture.program("e164d"), "--config", self.config),
+            self.log,
+            env={**os.environ, **(env or {})},
+        )
         return self
 
     def join(self, invitation, expect=0):
-        return fixture.run(self.isolated(fixture.program("e164ctl"), "--config", self.config,
-                                         "join", "--invitation", invitation), expect=expect)
+        return fixture.run(
+            self.isolated(
+                fixture.program("e164ctl"),
+                "--config",
+                self.config,
+                "join",
+                "--invitation",
+                invitation,
+            ),
+            expect=expect,
+        )
 
     def addresses(self):
-        return [row["address"] for row in json.loads(self.ctl("member", "list", "--json").stdout)["items"]]
+        return [
+            row["address"]
+            for row in json.loads(self.ctl("member", "list", "--json").stdout)["items"]
+        ]
 
 
 class HostNames(unittest.TestCase):
@@ -65,9 +88,13 @@ class HostNames(unittest.TestCase):
 
     def publish(self, **addresses):
         """Each name first has two addresses at which nobody listens."""
-        (self.etc / "hosts").write_text("".join(
-            f"{one} {name}.{DOMAIN}\n" for name, address in addresses.items()
-            for one in ("::1", "127.0.0.1", address)))
+        (self.etc / "hosts").write_text(
+            "".join(
+                f"{one} {name}.{DOMAIN}\n"
+                for name, address in addresses.items()
+                for one in ("::1", "127.0.0.1", address)
+            )
+        )
 
     def assert_working(self):
         self.cluster.leader()
@@ -103,8 +130,10 @@ class HostNames(unittest.TestCase):
         self.r2.start()
         self.assert_working()
         threads = pathlib.Path(f"/proc/{self.r2.child.pid}/task").glob("*/comm")
-        self.assertEqual(fixture.run(["cat", *map(str, threads)], expect=None)
-                         .stdout.split().count("resolver"), 1)
+        self.assertEqual(
+            fixture.run(["cat", *map(str, threads)], expect=None).stdout.split().count("resolver"),
+            1,
+        )
 
     def test_override(self):
         """Rule: the operator can give a name for a registrar that has moved."""

@@ -58,8 +58,7 @@ class Case(unittest.TestCase):
         new.start()
         self.cluster.members.append(new)
         self.cluster.settle()
-        self.assertEqual(new.status()["numbers"],
-                         self.first.status()["numbers"])
+        self.assertEqual(new.status()["numbers"], self.first.status()["numbers"])
         new.stop()
         self.cluster.members.remove(new)
 
@@ -80,15 +79,15 @@ class Broken(Case):
 
     def test_killed_on_the_way(self):
         """kill -9, then the same command again."""
-        line = relay.Relay(self.first.peer_port, most=self.whole * 3 // 4,
-                           cuts=False)
+        line = relay.Relay(self.first.peer_port, most=self.whole * 3 // 4, cuts=False)
         new, invitation = self.invite(line)
         words = ("join", "--learner", "--invitation", invitation)
-        child = fixture.spawn([fixture.program("e164ctl"), "--config", new.config,
-                               *words], new.log)
+        child = fixture.spawn([fixture.program("e164ctl"), "--config", new.config, *words], new.log)
         self.assertTrue(line.is_held.wait(30))
-        fixture.until("what came is on the disk", lambda: os.path.getsize(
-            f"{new.state}/snapshot.fetched.new") > self.whole // 2)
+        fixture.until(
+            "what came is on the disk",
+            lambda: os.path.getsize(f"{new.state}/snapshot.fetched.new") > self.whole // 2,
+        )
         fixture.stop(child, fixture.signal.SIGKILL)
         # not a registrar yet, and says so
         new.launch()
@@ -98,7 +97,6 @@ class Broken(Case):
         new.ctl(*words)
         self.assertLess(line.passed[-1], self.whole * 3 // 4)
         self.check_good(new)
-
 
     def test_killed_at_the_very_end(self):
         """A join that is killed after it has written the store and the image can be repeated."""
@@ -135,8 +133,7 @@ class Addresses(Case):
         new = cluster_fixture.registrar(next(self.names))
         invitation = self.first.ctl("member", "invite", new.name).stdout.strip()
         words = ("join", "--learner", "--invitation", invitation)
-        for port, kind in ((new.peer_port, socket.SOCK_STREAM),
-                           (new.port, socket.SOCK_DGRAM)):
+        for port, kind in ((new.peer_port, socket.SOCK_STREAM), (new.port, socket.SOCK_DGRAM)):
             with socket.socket(socket.AF_INET, kind) as other:
                 other.bind((fixture.LOOPBACK, port))
                 if kind == socket.SOCK_STREAM:
@@ -154,12 +151,10 @@ class Used(Case):
 
     def interrupted(self, *more):
         """Somebody whose join is killed when it was let in."""
-        line = relay.Relay(self.first.peer_port, most=self.whole // 2,
-                           cuts=False)
+        line = relay.Relay(self.first.peer_port, most=self.whole // 2, cuts=False)
         new, invitation = self.invite(line)
         words = ("join", "--invitation", invitation, *more)
-        child = fixture.spawn([fixture.program("e164ctl"), "--config", new.config,
-                               *words], new.log)
+        child = fixture.spawn([fixture.program("e164ctl"), "--config", new.config, *words], new.log)
         self.assertTrue(line.is_held.wait(30))
         fixture.stop(child, fixture.signal.SIGKILL)
         line.most = None
@@ -229,8 +224,7 @@ class Removed(unittest.TestCase):
             one.stop()
             one.start()
         gone.launch()
-        fixture.until("word of the removal",
-                      lambda: "event=removed" in gone.log_text())
+        fixture.until("word of the removal", lambda: "event=removed" in gone.log_text())
         self.assertEqual(self.answer(gone), "SERVFAIL")
         self.assertEqual(gone.status()["role"], "removed")
         for _ in range(2):  # and for good, whoever is there
@@ -248,8 +242,7 @@ class Removed(unittest.TestCase):
         liar = peer_fixture.Liar(first)
         for _ in range(3):
             self.assertTrue(liar.told.acquire(timeout=30))
-        fixture.until("it is in the log", lambda: "removed from the cluster" in
-                      third.log_text())
+        fixture.until("it is in the log", lambda: "removed from the cluster" in third.log_text())
         self.assertEqual(third.status()["role"], "voter")
         self.assertEqual(self.answer(third), "NOERROR")
         liar.close()
@@ -288,31 +281,31 @@ class Pulls(unittest.TestCase):
         """Slots and times of what comes, and the status at the end."""
         *got, (kind, end) = peer_fixture.pull(whom, self.asks, *words, **more)
         self.assertEqual(kind, peer_fixture.END)
-        self.assertLessEqual({kind for kind, _ in got[1:]},
-                             {peer_fixture.CHANGESET})
-        return [struct.unpack_from(">QQ", body, CHANGESET_SLOT)
-                for _, body in got[1:]], end[0]
+        self.assertLessEqual({kind for kind, _ in got[1:]}, {peer_fixture.CHANGESET})
+        return [struct.unpack_from(">QQ", body, CHANGESET_SLOT) for _, body in got[1:]], end[0]
 
     def test_since_slot(self):
         last = self.first.status()["slot_applied"]
         got, end = self.pull(self.first, peer_fixture.SINCE_SLOT, last - 9)
-        self.assertEqual([slot for slot, _ in got],
-                         list(range(last - 8, last + 1)))
+        self.assertEqual([slot for slot, _ in got], list(range(last - 8, last + 1)))
         self.assertEqual(end, self.OK)
-        got, end = self.pull(self.first, peer_fixture.SINCE_SLOT, last - 9,
-                             last - 7)
+        got, end = self.pull(self.first, peer_fixture.SINCE_SLOT, last - 9, last - 7)
         self.assertEqual([slot for slot, _ in got], [last - 8, last - 7])
 
     def test_resumed_snapshot(self):
         """A snapshot can be resumed from any registrar that has reached its slot and retains the
         changes since."""
         last = self.first.status()["slot_applied"]
-        self.assertEqual(self.pull(
-            self.first, peer_fixture.SNAPSHOT, last + 1, last + 1,
-            names=b"\xff" + bytes(16)), ([], self.BUSY))
-        self.assertEqual(self.pull(
-            self.late, peer_fixture.SNAPSHOT, 1, 1, names=b"\xff" + bytes(16)),
-            ([], self.NOT_FOUND))
+        self.assertEqual(
+            self.pull(
+                self.first, peer_fixture.SNAPSHOT, last + 1, last + 1, names=b"\xff" + bytes(16)
+            ),
+            ([], self.BUSY),
+        )
+        self.assertEqual(
+            self.pull(self.late, peer_fixture.SNAPSHOT, 1, 1, names=b"\xff" + bytes(16)),
+            ([], self.NOT_FOUND),
+        )
 
 
 @fixture.slow
@@ -336,11 +329,17 @@ class Expiring(unittest.TestCase):
         line = relay.Relay(first.peer_port, most=40000)
         self.addCleanup(line.close)
         new = cluster_fixture.registrar("r2")
-        join = ["join", "--learner", "--invitation",
-                line.through(first.ctl("member", "invite", "r2").stdout.strip())]
+        join = [
+            "join",
+            "--learner",
+            "--invitation",
+            line.through(first.ctl("member", "invite", "r2").stdout.strip()),
+        ]
         for minute in 20, 60, 100:
             line.is_held.clear()
-            child = fixture.spawn([fixture.program("e164ctl"), "--config", new.config, *join], new.log)
+            child = fixture.spawn(
+                [fixture.program("e164ctl"), "--config", new.config, *join], new.log
+            )
             self.assertTrue(line.is_held.wait(30))
             fixture.stop(child, fixture.signal.SIGKILL)
             change_at(minute)
@@ -367,24 +366,36 @@ class Late(Case):
     @fixture.slow
     def test_goes_on_with_what_it_has(self):
         """If the sender of a snapshot fails, another registrar sends the rest."""
-        late, other = (self.cluster.add(next(self.names), "--learner")
-                       for _ in range(2))
+        late, other = (self.cluster.add(next(self.names), "--learner") for _ in range(2))
         late.stop()
         other.stop()
         self.first.ctl("pool", "open", 1201)
         fresh = self.cluster.add(next(self.names), "--learner")
         # what a fetch leaves that ended just before its registrar began again
-        cluster_fixture.copy_without_changes(f"{fresh.state}/snapshot", f"{other.state}/snapshot.fetched")
+        cluster_fixture.copy_without_changes(
+            f"{fresh.state}/snapshot", f"{other.state}/snapshot.fetched"
+        )
         other.start()
-        line = relay.Relay(self.first.peer_port, most=self.whole * 3 // 4,
-                           cuts=False)
+        line = relay.Relay(self.first.peer_port, most=self.whole * 3 // 4, cuts=False)
         cut, words = self.invite(line)
-        child = fixture.spawn([fixture.program("e164ctl"), "--config", cut.config,
-                               "join", "--learner", "--invitation", words], cut.log)
+        child = fixture.spawn(
+            [
+                fixture.program("e164ctl"),
+                "--config",
+                cut.config,
+                "join",
+                "--learner",
+                "--invitation",
+                words,
+            ],
+            cut.log,
+        )
         self.assertTrue(line.is_held.wait(30))
         # half of the snapshot, as above: less may have no complete frame
-        fixture.until("what came is on the disk", lambda: os.path.getsize(
-            f"{cut.state}/snapshot.fetched.new") > self.whole // 2)
+        fixture.until(
+            "what came is on the disk",
+            lambda: os.path.getsize(f"{cut.state}/snapshot.fetched.new") > self.whole // 2,
+        )
         fixture.stop(child, fixture.signal.SIGKILL)
         shutil.copy(f"{cut.state}/snapshot.fetched.new", late.state)
         self.cluster.settle()
@@ -392,8 +403,10 @@ class Late(Case):
         self.first.stop()
         fresh.stop()
         late.launch()
-        fixture.until("the start after it", lambda: "event=ready" in
-                      late.log_text().partition("to restart with")[2])
+        fixture.until(
+            "the start after it",
+            lambda: "event=ready" in late.log_text().partition("to restart with")[2],
+        )
         there = re.search(r"event=snapshot-requested .*names=(\d+)", late.log_text())
         self.assertGreater(int(there[1]), NUMBERS // 10)
         self.assertEqual(late.status()["numbers"], numbers)

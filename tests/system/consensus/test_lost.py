@@ -59,8 +59,9 @@ class Cloned(unittest.TestCase):
         for _ in range(2):
             for one in copy, self.first:
                 fixture.until("its warning", lambda one=one: is_lost(one))
-                fixture.until("its log", lambda one=one:
-                              "another copy is running" in one.log_text())
+                fixture.until(
+                    "its log", lambda one=one: "another copy is running" in one.log_text()
+                )
                 self.assertFalse(one.status()["handshake_done"])
                 self.assertTrue(uf.records(one.address, "", "SOA"))
             for one in copy, self.first:
@@ -106,8 +107,10 @@ class WrongHistory(unittest.TestCase):
                 one.ctl("wait")
 
         def open_pool(prefix):
-            fixture.until("a change", lambda: others[0].ctl(
-                "pool", "open", prefix, expect=None).returncode == 0)
+            fixture.until(
+                "a change",
+                lambda: others[0].ctl("pool", "open", prefix, expect=None).returncode == 0,
+            )
 
         start(cluster.members)
         open_pool("1201")
@@ -121,8 +124,11 @@ class WrongHistory(unittest.TestCase):
         for prefix in ("1202", "1203", "1204"):
             open_pool(prefix)
         wrong.launch()
-        fixture.until("a start with the fetched state", lambda: re.search(
-            "event=snapshot-received.*event=ready", wrong.log_text(), re.S), 60)
+        fixture.until(
+            "a start with the fetched state",
+            lambda: re.search("event=snapshot-received.*event=ready", wrong.log_text(), re.S),
+            60,
+        )
         cluster.settle()
 
 
@@ -135,8 +141,7 @@ class Lost(Small):
 
     def allocate_some(self, count=10):
         for _ in range(count):
-            fixture.until("an allocation",
-                          lambda: self.allocate(self.good) == "NOERROR")
+            fixture.until("an allocation", lambda: self.allocate(self.good) == "NOERROR")
 
     def copy(self, some):
         """Their directories as they were before they voted for one of the
@@ -159,9 +164,14 @@ class Lost(Small):
                 leader.stop()
                 leader.start()
             self.allocate_some(1)
-            return all(any(slot > slots[one] and number in others for
-                           slot, number in journals.votes(one.state).items())
-                       for one in some)
+            return all(
+                any(
+                    slot > slots[one] and number in others
+                    for slot, number in journals.votes(one.state).items()
+                )
+                for one in some
+            )
+
         fixture.until("their votes", have_voted)
         self.cluster.settle()
         return old
@@ -193,11 +203,10 @@ class Lost(Small):
             if done.returncode != 0:
                 return False
             now = json.loads(done.stdout)
-            return now["problem"] != "" or (
-                now["handshake_done"] and now["slot_applied"] >= slot)
+            return now["problem"] != "" or (now["handshake_done"] and now["slot_applied"] >= slot)
+
         for one in some:
-            fixture.until("its warning, or all changes", lambda one=one:
-                          is_settled(one))
+            fixture.until("its warning, or all changes", lambda one=one: is_settled(one))
         lost = [one for one in some if is_lost(one)]
         for one in lost:
             self.assertIn("remembers more", one.status()["problem"])
@@ -244,8 +253,7 @@ class Lost(Small):
                 forget(one)
         self.start_without_vote(some)
         self.nothing_new()
-        self.assertTrue(uf.records(self.good.address,
-                                   ".".join(reversed(str(number))), "TXT"))
+        self.assertTrue(uf.records(self.good.address, ".".join(reversed(str(number))), "TXT"))
         self.good.stop()
         self.good.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
         self.good.start()
@@ -258,8 +266,9 @@ class Lost(Small):
         some = self.cluster.members[2:]
         self.put_back(self.copy(some))
         lost = self.start_old(some)
-        journals.replay(journals.merge({one.name: journals.read(one.state)
-                                        for one in self.cluster.members}))
+        journals.replay(
+            journals.merge({one.name: journals.read(one.state) for one in self.cluster.members})
+        )
         if len(lost) == len(some):
             self.nothing_new()
         for one in self.cluster.members:

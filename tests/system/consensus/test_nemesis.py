@@ -30,13 +30,13 @@ from fixtures import clerk, fixture, fleet, hosts, journals, update_fixture as u
 from fixtures.clerk import Call
 
 OCNS = ("1510", "5678", "ACME")
-CLUSTERS = 12    # blocks +1201555000 to +1201555011, three numbers in each
+CLUSTERS = 12  # blocks +1201555000 to +1201555011, three numbers in each
 CLIENTS = 9
 FRESH = range(100, 1000)  # blocks whose numbers only one request each names
 ANSWERS = ("NOERROR", "YXDOMAIN", "NXRRSET", "REFUSED")
-ATTEMPTS = 4      # as stock clients do, with the same bytes
-LATEST = 5     # answers of a client that are asked for again
-ENOUGH = 20    # changes, to say that something was done
+ATTEMPTS = 4  # as stock clients do, with the same bytes
+LATEST = 5  # answers of a client that are asked for again
+ENOUGH = 20  # changes, to say that something was done
 SMALL_DISK = "low-disk: 32M\nballast-size: 8M\nstore-cache-size: 8M\n"
 
 
@@ -60,7 +60,7 @@ class Client(threading.Thread):
         super().__init__(daemon=True)
         self.test = test
         self.random = random.Random(seed)
-        self.calls = []   # (cluster, Call)
+        self.calls = []  # (cluster, Call)
         self.latest = collections.deque(maxlen=LATEST)  # (message, bytes, RCODE)
         self.error = None
 
@@ -108,8 +108,7 @@ class Client(threading.Thread):
         """To so many registrars at the same moment; their clear answer."""
         some = self.random.sample(self.test.cluster.members, count)
         with concurrent.futures.ThreadPoolExecutor(count) as pool:
-            rcodes = set(pool.map(
-                lambda one: self.exchange(one, made, data), some))
+            rcodes = set(pool.map(lambda one: self.exchange(one, made, data), some))
         unclear = {None, "SERVFAIL", *self.test.also}
         clear = rcodes - unclear
         if len(clear) > 1 or not clear <= set(ANSWERS):
@@ -121,8 +120,7 @@ class Client(threading.Thread):
         """Its RCODE; None without an answer."""
         try:
             answer = uf.exchange(one.address, data, timeout=2)
-            return uf.Answer(answer, made.keyring, made.mac).rcode \
-                if answer else None
+            return uf.Answer(answer, made.keyring, made.mac).rcode if answer else None
         except OSError:  # ICMP: nobody there
             return None
         except (dns.tsig.BadTime, dns.tsig.PeerBadTime):
@@ -140,8 +138,7 @@ class Client(threading.Thread):
             made.add(owner, 300, "TXT", f'"ocn={call.client}"')
             return made
         made.present(f"_has.{owner}", "TXT", f'"ocn={call.client}"')
-        text = "status=released" if call.kind == "release" else \
-            f"ocn={call.to}"
+        text = "status=released" if call.kind == "release" else f"ocn={call.to}"
         made.add(owner, 300, "TXT", f'"{text}"')
         return made
 
@@ -168,8 +165,10 @@ class Caller(threading.Thread):
                     raise fixture.Failure(f"RCODE {rcode}")
                 self.answered += 1
             except Exception as error:  # shown by the test
-                self.lost.append(f"{ask.__name__} {self.address} after "
-                                 f"{time.monotonic() - began:.1f} s: {error}")
+                self.lost.append(
+                    f"{ask.__name__} {self.address} after "
+                    f"{time.monotonic() - began:.1f} s: {error}"
+                )
             time.sleep(0.05)
 
     @staticmethod
@@ -183,24 +182,27 @@ class Caller(threading.Thread):
 class Nemesis(unittest.TestCase):
     size = 5
     seconds = 6  # of each trouble; --long: ten times that
-    also = ()    # RCODEs after which another registrar is asked
-    gone = ()    # registrars that were removed
-    pause = 0    # seconds that a client waits between requests
+    also = ()  # RCODEs after which another registrar is asked
+    gone = ()  # registrars that were removed
+    pause = 0  # seconds that a client waits between requests
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = hosts.Network(cls.size, SMALL_DISK + "secondaries: "
-                                  f"[{hosts.CLIENTS}@{fleet.PORTS['nsd']}]\n")
+        cls.cluster = hosts.Network(
+            cls.size, SMALL_DISK + "secondaries: " f"[{hosts.CLIENTS}@{fleet.PORTS['nsd']}]\n"
+        )
         first = cls.cluster.members[0]
         first.ctl("pool", "open", "1201", "--aging", "0")
-        cls.keys = {ocn: uf.Key(first.ctl(
-            "key", "add", f"k{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in OCNS}
+        cls.keys = {
+            ocn: uf.Key(
+                first.ctl("key", "add", f"k{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in OCNS
+        }
         cls.keys["authority"] = uf.authority(first)
         path = f"{first.directory}/secondary.key"
         with open(path, "w") as out:
-            out.write(first.ctl("key", "add", "secondary", "--role",
-                                "transfer").stdout)
+            out.write(first.ctl("key", "add", "secondary", "--role", "transfer").stdout)
         cls.cluster.settle()  # all know the keys
         cls.keys["secondary"] = uf.Key.of_file(path)
         cls.nsd = fleet.Server("nsd", path)
@@ -251,8 +253,7 @@ class Nemesis(unittest.TestCase):
 
     def is_enough(self, clients, spent):
         """A busy machine gets more time."""
-        done = sum(call.answer == "NOERROR"
-                   for client in clients for _, call in client.calls)
+        done = sum(call.answer == "NOERROR" for client in clients for _, call in client.calls)
         wanted = self.seconds * (10 if fixture.Options.is_long else 1)
         return spent > wanted + (0 if done > ENOUGH else fixture.PATIENCE)
 
@@ -266,33 +267,37 @@ class Nemesis(unittest.TestCase):
 
     def reckon(self, calls):
         self.cluster.settle()
-        done = journals.replay(journals.merge(
-            self.cluster.written() |
-            {one.name: journals.read(one.state) for one in self.gone}))
+        done = journals.replay(
+            journals.merge(
+                self.cluster.written() | {one.name: journals.read(one.state) for one in self.gone}
+            )
+        )
         holders = journals.compare(done, calls)
         done = sum(call.answer == "NOERROR" for _, call in calls)
         self.assertGreater(done, ENOUGH, "hardly anything was done")
         for cluster in range(CLUSTERS):
             for name in "123*":  # a number without a holder shows its block's
                 holder = holders[cluster].get(name, holders[cluster].get("*"))
-                texts = uf.records(self.cluster.members[0].address,
-                                   self.owner(cluster, name), "TXT")
-                self.assertEqual(texts, [f'300 TXT "ocn={holder}"']
-                                 if holder else [])
+                texts = uf.records(
+                    self.cluster.members[0].address, self.owner(cluster, name), "TXT"
+                )
+                self.assertEqual(texts, [f'300 TXT "ocn={holder}"'] if holder else [])
         self.check_secondary()
 
     def check_secondary(self):
         """By differences from one registrar and another it came to the same."""
         one = self.random.choice(self.cluster.members)
         key = self.keys["secondary"]
-        fixture.until("NSD has the same zone", lambda: self.nsd.content(key) ==
-                      fleet.content(one.address, key), log=self.nsd.log)
+        fixture.until(
+            "NSD has the same zone",
+            lambda: self.nsd.content(key) == fleet.content(one.address, key),
+            log=self.nsd.log,
+        )
 
     def some(self, most=None):
         """A minority, at random."""
         most = most or (self.size - 1) // 2
-        return self.random.sample(self.cluster.members,
-                                  self.random.randint(1, most))
+        return self.random.sample(self.cluster.members, self.random.randint(1, most))
 
     def leader(self):
         """Whom one that is up calls so; else anybody."""
@@ -364,16 +369,16 @@ class Nemesis(unittest.TestCase):
         fcntl.fcntl(one.unread, fcntl.F_SETPIPE_SZ, 65536)
         one.log_reader.send_signal(signal.SIGCONT)
 
-    def hurt(self, one, kinds=(killed, partitioned, asleep, slow_disk, full_disk,
-                               crowded, unread_log)):
+    def hurt(
+        self, one, kinds=(killed, partitioned, asleep, slow_disk, full_disk, crowded, unread_log)
+    ):
         """For up to two seconds."""
         with self.random.choice(kinds)(self, one):
             time.sleep(self.random.uniform(0, 2))
 
     def hurt_some(self, least, *kinds):
         """Several at once, each in a trouble of its own."""
-        doomed = self.random.sample(self.cluster.members,
-                                    self.random.randint(least, self.size))
+        doomed = self.random.sample(self.cluster.members, self.random.randint(least, self.size))
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda one: self.hurt(one, *kinds), doomed))
         time.sleep(self.random.uniform(0, 2))
@@ -388,8 +393,9 @@ class Nemesis(unittest.TestCase):
         for caller in callers:
             caller.start()
         try:
-            self.trouble(lambda: self.hurt_some(1, (
-                Nemesis.full_disk, Nemesis.crowded, Nemesis.unread_log)))
+            self.trouble(
+                lambda: self.hurt_some(1, (Nemesis.full_disk, Nemesis.crowded, Nemesis.unread_log))
+            )
         finally:
             for caller in callers:
                 caller.is_over = True
@@ -400,20 +406,22 @@ class Nemesis(unittest.TestCase):
 
     def test_killed(self):
         """kill -9 of some, of the leader, of all at once."""
+
         def what():
-            doomed = self.random.choice((
-                self.some(), [self.leader()], self.cluster.members))
+            doomed = self.random.choice((self.some(), [self.leader()], self.cluster.members))
             for one in doomed:
                 one.kill()
             time.sleep(self.random.choice((0, 0.3, 1.5)))
             for one in doomed:
                 one.launch()
             time.sleep(self.random.uniform(0.2, 2))
+
         self.trouble(what)
 
     def test_stopped(self):
         """Registrars pause for less and for more than the election timeout. A leader that resumes
         still believes that it leads."""
+
         def what():
             asleep = self.random.choice((self.some(), [self.leader()]))
             for one in asleep:
@@ -422,10 +430,12 @@ class Nemesis(unittest.TestCase):
             for one in asleep:
                 one.child.send_signal(signal.SIGCONT)
             time.sleep(self.random.uniform(0, 1))
+
         self.trouble(what)
 
     def test_fence(self):
         """Partitions: any minority, the leader alone, one way, flapping."""
+
         def what():
             kind = self.random.choice(("some", "leader", "deaf", "flap"))
             if kind == "some":
@@ -434,8 +444,7 @@ class Nemesis(unittest.TestCase):
                 self.cluster.split([self.leader()])
             elif kind == "deaf":
                 for one in self.some():
-                    one.deaf_to([peer for peer in self.cluster.members
-                                 if peer is not one])
+                    one.deaf_to([peer for peer in self.cluster.members if peer is not one])
             else:
                 for _ in range(5):
                     self.cluster.split(self.some())
@@ -443,6 +452,7 @@ class Nemesis(unittest.TestCase):
             time.sleep(self.random.choice((0.5, 1.5, 3)))
             self.cluster.heal()
             time.sleep(self.random.uniform(0, 1))
+
         self.trouble(what)
 
     def test_clocks(self):
@@ -457,12 +467,12 @@ class Nemesis(unittest.TestCase):
             one.launch(env=clocks[one].env)
 
         def what():
-            wrong = self.some() if self.random.random() < 0.5 else \
-                [self.leader()]
+            wrong = self.some() if self.random.random() < 0.5 else [self.leader()]
             for one in wrong:
                 clocks[one].set(
-                    self.random.choice((-1, 1)) *
-                    self.random.choice((3600, 86400, 30 * 365 * 86400)))
+                    self.random.choice((-1, 1))
+                    * self.random.choice((3600, 86400, 30 * 365 * 86400))
+                )
                 if self.random.random() < 0.3:
                     one.kill()
                     one.launch(env=clocks[one].env)
@@ -470,10 +480,20 @@ class Nemesis(unittest.TestCase):
             for one in wrong:
                 clocks[one].set(0)
             for one in wrong:  # or a majority might come to use wrong ones
-                fixture.until("the right time", lambda one=one: abs(json.loads(
-                    one.ctl("clock", "status", "--json", expect=None).stdout or
-                    '{"time_ms": 0}')["time_ms"] / 1000 - time.time()) < 600)
+                fixture.until(
+                    "the right time",
+                    lambda one=one: abs(
+                        json.loads(
+                            one.ctl("clock", "status", "--json", expect=None).stdout
+                            or '{"time_ms": 0}'
+                        )["time_ms"]
+                        / 1000
+                        - time.time()
+                    )
+                    < 600,
+                )
             time.sleep(self.random.uniform(0, 1))
+
         self.trouble(what)
         # a slot from the future would make every signature too old
         for i, one in enumerate(self.cluster.members):
@@ -484,42 +504,56 @@ class Nemesis(unittest.TestCase):
     def test_disk_fails(self):
         """A sync fails once: the registrar writes nothing more, and comes back
         by its journal after a restart."""
+
         def what():
             victim = self.random.choice((self.some(1)[0], self.leader()))
             trace = victim.trace_syncs("error=EIO:when=1")
-            fixture.until("the registrar stops writing", lambda:
-                          "Input/output error" in victim.ctl(
-                              "status", "--json", expect=None).stdout)
+            fixture.until(
+                "the registrar stops writing",
+                lambda: "Input/output error" in victim.ctl("status", "--json", expect=None).stdout,
+            )
             fixture.stop(trace)
             victim.kill()
             victim.start()
+
         self.trouble(what)
 
     def test_slow_lines(self):
         """Large messages take seconds, and leaders fail meanwhile. An import through a follower
         still completes."""
         for one in self.cluster.members:
-            one.run("tc", *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit"
-                    " latency 400ms".split())
+            one.run(
+                "tc",
+                *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit" " latency 400ms".split(),
+            )
             self.addCleanup(one.run, "tc", *"qdisc del dev eth0 root".split())
         numbers = itertools.count()
 
         def what():
             leader = self.leader()
-            other = self.random.choice([one for one in self.cluster.members
-                                        if one is not leader])
-            path, said = (f"{other.directory}/{name}"
-                          for name in ("long.zone", "said"))
+            other = self.random.choice([one for one in self.cluster.members if one is not leader])
+            path, said = (f"{other.directory}/{name}" for name in ("long.zone", "said"))
             with open(path, "w") as out:
                 for number in itertools.islice(numbers, 2000):
                     out.write(f'long{number} 300 TXT "{"x" * 200}"\n')
-            child = fixture.spawn([fixture.program("e164ctl"), "--config", other.config,
-                                   "import", "--format", "zone", path], said)
+            child = fixture.spawn(
+                [
+                    fixture.program("e164ctl"),
+                    "--config",
+                    other.config,
+                    "import",
+                    "--format",
+                    "zone",
+                    path,
+                ],
+                said,
+            )
             time.sleep(self.random.uniform(0, 2))
             leader.kill()
             leader.start()  # the next import may go through it
             with open(said) as text:
                 self.assertEqual(child.wait(fixture.PATIENCE), 0, text.read())
+
         self.trouble(what)
 
     def test_restarted_in_turn(self):
@@ -530,6 +564,7 @@ class Nemesis(unittest.TestCase):
             one = next(turn)
             one.stop()
             one.start()
+
         self.trouble(what)
 
 
@@ -566,8 +601,7 @@ class Changing(Nemesis):
 
     def setUp(self):
         self.is_calm = False
-        self.hurting = threading.Thread(target=self.hurt_one_by_one,
-                                        daemon=True)
+        self.hurting = threading.Thread(target=self.hurt_one_by_one, daemon=True)
         self.numbers = itertools.count(len(self.cluster.members) + 1)
 
     def check_secondary(self):
@@ -580,22 +614,27 @@ class Changing(Nemesis):
 
     def ask(self, *words):
         """Somebody who can do it, whoever is hurt just now."""
+
         def done():
-            one = self.random.choice([one for one in self.cluster.members
-                                      if one.name != words[-1]])
+            one = self.random.choice([one for one in self.cluster.members if one.name != words[-1]])
             found = one.ctl(*words, expect=None)
             return found if found.returncode == 0 else None
+
         return fixture.until(" ".join(words), done, 60).stdout
 
     def remove(self, one):
         """For good; asked again it may have happened already."""
+
         def is_gone():
-            helper = self.random.choice([other for other in self.cluster.members
-                                         if other is not one])
+            helper = self.random.choice(
+                [other for other in self.cluster.members if other is not one]
+            )
             helper.ctl("member", "remove", one.name, expect=None)
-            names = [row["name"] for row in
-                     json.loads(self.ask("member", "list", "--json"))["items"]]
+            names = [
+                row["name"] for row in json.loads(self.ask("member", "list", "--json"))["items"]
+            ]
             return one.name not in names
+
         fixture.until(f"{one.name} is removed", is_gone, 60)
 
     def join(self):
@@ -604,16 +643,22 @@ class Changing(Nemesis):
         new.write_config(SMALL_DISK)
         invitation = self.ask("member", "invite", new.name).strip()
         try:
-            new.ctl("join", "--invitation", invitation, "--ns",
-                    f"ns{new.number}={new.ip}",
-                    timeout=self.random.choice((0.3, 60)))
+            new.ctl(
+                "join",
+                "--invitation",
+                invitation,
+                "--ns",
+                f"ns{new.number}={new.ip}",
+                timeout=self.random.choice((0.3, 60)),
+            )
         except (subprocess.TimeoutExpired, fixture.Failure):
             self.remove(new)
             new.holder.kill()
             return
         new.launch()
-        fixture.until("a voter", lambda: '"voter"' in new.ctl(
-            "status", "--json", expect=None).stdout, 60)
+        fixture.until(
+            "a voter", lambda: '"voter"' in new.ctl("status", "--json", expect=None).stdout, 60
+        )
         self.cluster.members.append(new)
 
     def test_members_change(self):
@@ -627,6 +672,7 @@ class Changing(Nemesis):
             self.remove(gone)
             self.cluster.members.remove(gone)
             self.gone.append(gone)
+
         self.gone = []
         try:
             self.trouble(what)
@@ -670,21 +716,22 @@ class Accidents(Nemesis):
     def complaints(one):
         """The checks that are not OK there: {name: text}."""
         report = json.loads(one.ctl("check", "--json", expect=None).stdout)
-        return {check["name"]: check["text"] for check in report["checks"]
-                if check["level"] > 0}
+        return {check["name"]: check["text"] for check in report["checks"] if check["level"] > 0}
 
     def reported(self, where, *names):
         """Wait until one of these registrars fails one of these checks."""
-        fixture.until(f"{names} at {[one.name for one in where]}", lambda: any(
-            set(names) & set(self.complaints(one)) for one in where), 60,
-            log=where[0].log)
+        fixture.until(
+            f"{names} at {[one.name for one in where]}",
+            lambda: any(set(names) & set(self.complaints(one)) for one in where),
+            60,
+            log=where[0].log,
+        )
 
     def is_well(self, one):
         """The operator takes note of a repair with another scrub. That of the
         store's log comes late, because only a start reads it."""
         complaints = self.complaints(one)
-        if one in self.has_bad_log and re.match(
-                "store .*is repaired", complaints.get("scrub", "")):
+        if one in self.has_bad_log and re.match("store .*is repaired", complaints.get("scrub", "")):
             if "no corruption" in one.ctl("scrub", expect=None).stdout:
                 self.has_bad_log.remove(one)
                 self.played["repaired"] += 1
@@ -716,8 +763,7 @@ class Accidents(Nemesis):
 
     def clocks_jump(self, _):
         """Changes go on meanwhile, and are signed with the right time."""
-        self.clock.set(self.random.choice((-1, 1)) *
-                       self.random.choice((3600, 86400, 365 * 86400)))
+        self.clock.set(self.random.choice((-1, 1)) * self.random.choice((3600, 86400, 365 * 86400)))
         try:
             for one in self.cluster.members:
                 self.reported([one], "clock")
@@ -744,9 +790,18 @@ class Accidents(Nemesis):
         is_down = self.random.random() < 0.5
         if is_down:
             self.random.choice((one.kill, one.stop))()
-        kinds = [found for pattern in (
-            "journal/*.seg", "store/*.db", "store/log.*", "snapshot", "image", "journal-end")
-            if (found := glob.glob(f"{one.state}/{pattern}"))]
+        kinds = [
+            found
+            for pattern in (
+                "journal/*.seg",
+                "store/*.db",
+                "store/log.*",
+                "snapshot",
+                "image",
+                "journal-end",
+            )
+            if (found := glob.glob(f"{one.state}/{pattern}"))
+        ]
         path = self.random.choice(self.random.choice(kinds))
         with contextlib.suppress(FileNotFoundError):  # deleted just now
             flip_bit(path, self.random)
@@ -767,6 +822,7 @@ class Accidents(Nemesis):
                     concurrent.futures.wait([scrub], 0.2)
             done = scrub.result()
             return done.stdout if done.returncode == 0 else is_lost() and "lost"
+
         said = fixture.until(f"a scrub of {path}", scrubbed, log=one.log)
         if "repaired" in said:
             self.played["repaired"] += 1
@@ -783,16 +839,27 @@ class Accidents(Nemesis):
         other.ctl("member", "remove", one.name)
         fixture.stop(one.child)
         shutil.rmtree(one.state)
-        one.ctl("join", "--invitation",
-                other.ctl("member", "invite", one.name).stdout.strip(),
-                "--ns", f"ns{one.number}={one.ip}")
+        one.ctl(
+            "join",
+            "--invitation",
+            other.ctl("member", "invite", one.name).stdout.strip(),
+            "--ns",
+            f"ns{one.number}={one.ip}",
+        )
         one.start()
 
     def test_each_is_reported(self):
         minutes = float(os.environ.get("MINUTES", 0))
-        accidents = [self.crash, self.hang, self.partition, self.disk_fills,
-                     self.clocks_jump, self.large_packets_dropped,
-                     self.bit_flips, self.bit_flips]
+        accidents = [
+            self.crash,
+            self.hang,
+            self.partition,
+            self.disk_fills,
+            self.clocks_jump,
+            self.large_packets_dropped,
+            self.bit_flips,
+            self.bit_flips,
+        ]
 
         def what():
             for accident in self.random.sample(accidents, len(accidents)):
@@ -802,6 +869,7 @@ class Accidents(Nemesis):
             if minutes > 0:
                 self.all_is_well()
                 self.hurt_some(2)
+
         self.seconds = min(60 * minutes, 600)  # between two reckonings
         end = time.monotonic() + 60 * minutes
         while not self.played or time.monotonic() < end:
@@ -813,8 +881,7 @@ class Accidents(Nemesis):
         """Also, each registrar has the whole history again."""
         self.all_is_well()
         for one in self.cluster.members:
-            fixture.until("all slots", lambda one=one:
-                          one.status()["slot_first"] == 1, log=one.log)
+            fixture.until("all slots", lambda one=one: one.status()["slot_first"] == 1, log=one.log)
             one.ctl("history", "--raw", "--since", 1, "12015550123")
         super().reckon(calls)
 
@@ -854,8 +921,9 @@ class Written(Small):
         first.ctl("pool", "open", "1201", "--aging", "0")
         self.calls = []
         for name, ocn in (("7", "1510"), ("8", "5678")):
-            key = uf.Key(first.ctl("key", "add", f"k{ocn}", "--role",
-                                   "carrier", "--ocn", ocn).stdout)
+            key = uf.Key(
+                first.ctl("key", "add", f"k{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
             made = uf.message(key)
             made.absent(self.owner(name))
             made.add(self.owner(name), 300, "TXT", f"ocn={ocn}")
@@ -875,8 +943,9 @@ class Written(Small):
 
     def slot(self, call):
         """Which one has it."""
-        return next(slot for slot, value in self.found["r1"].items()
-                    if self.calls[call][1].id in value)
+        return next(
+            slot for slot, value in self.found["r1"].items() if self.calls[call][1].id in value
+        )
 
     def finds(self, what, found):
         with self.assertRaisesRegex(journals.Wrong, what):
@@ -888,20 +957,22 @@ class Written(Small):
 
         def changed(slot, old, new, names=("r1", "r2", "r3")):
             """Up to this slot, which has something else at these."""
-            found = {name: {at: value for at, value in values.items()
-                            if at <= slot}
-                     for name, values in self.found.items()}
+            found = {
+                name: {at: value for at, value in values.items() if at <= slot}
+                for name, values in self.found.items()
+            }
             for name in names:
                 self.assertIn(old, found[name][slot])
                 found[name][slot] = found[name][slot].replace(old, new)
             return found
-        self.finds("r2 has another value", changed(
-            first, b"ocn=1510", b"ocn=5678", ["r2"]))
+
+        self.finds("r2 has another value", changed(first, b"ocn=1510", b"ocn=5678", ["r2"]))
         # the second number becomes the first one, or the block around it
-        self.finds("7 is held by .*1510",
-                   changed(second, b"\x010\x018", b"\x010\x017"))
-        self.finds("to 5678, and there is {'12015550007': '1510'}",
-                   changed(second, b"\x010\x018", b"\x010\x01*"))
+        self.finds("7 is held by .*1510", changed(second, b"\x010\x018", b"\x010\x017"))
+        self.finds(
+            "to 5678, and there is {'12015550007': '1510'}",
+            changed(second, b"\x010\x018", b"\x010\x01*"),
+        )
         self.finds("answered and not written", changed(second - 1, b"", b""))
         ended, self.calls[1][1].ended = self.calls[1][1].ended, 0
         self.finds("too late", self.found)
@@ -921,8 +992,7 @@ class Synced(Small):
             with open(path) as text:
                 for start, call in self.traced(text):
                     done = re.search(r"/journal/.* = 0 <([\d.]+)>", call)
-                    if done and began < start and \
-                            start + float(done[1]) < ended:
+                    if done and began < start and start + float(done[1]) < ended:
                         names.add(name)
         return names
 
@@ -946,10 +1016,25 @@ class Synced(Small):
         tracers = []
         for one in self.cluster.members:
             traces[one.name] = os.path.join(one.directory, "trace")
-            tracers.append(fixture.spawn(
-                [fixture.tool("strace"), "-f", "-qq", "-ttt", "-T", "-y", "-e",
-                 "trace=fdatasync", "-o", traces[one.name], "-p",
-                 str(one.child.pid)], os.devnull))
+            tracers.append(
+                fixture.spawn(
+                    [
+                        fixture.tool("strace"),
+                        "-f",
+                        "-qq",
+                        "-ttt",
+                        "-T",
+                        "-y",
+                        "-e",
+                        "trace=fdatasync",
+                        "-o",
+                        traces[one.name],
+                        "-p",
+                        str(one.child.pid),
+                    ],
+                    os.devnull,
+                )
+            )
         time.sleep(1)
         windows = []
 
@@ -957,15 +1042,14 @@ class Synced(Small):
             began = time.time()
             done = self.allocate(one) == "NOERROR"
             return (began, time.time()) if done else None
+
         for one in self.cluster.members * 3:
             time.sleep(0.5)  # what the last one left to write is written
-            windows.append(fixture.until("an allocation",
-                                         lambda one=one: allocated(one)))
+            windows.append(fixture.until("an allocation", lambda one=one: allocated(one)))
         for tracer in tracers:
             fixture.stop(tracer, signal.SIGINT)
         for began, ended in windows:
-            self.assertGreaterEqual(
-                len(self.synced_by(traces, began, ended)), 2)
+            self.assertGreaterEqual(len(self.synced_by(traces, began, ended)), 2)
 
 
 @fixture.slow
@@ -978,13 +1062,15 @@ class Unreachable(Small):
         time.sleep(3)  # old connections are given up
         for _ in range(10):
             self.assertEqual(self.allocate(other), "NOERROR")
-        leader.run("nft", "flush chain inet cut input; add rule inet cut input "
-                   f"ip saddr {late.ip} tcp flags & (syn | ack) == syn drop")
+        leader.run(
+            "nft",
+            "flush chain inet cut input; add rule inet cut input "
+            f"ip saddr {late.ip} tcp flags & (syn | ack) == syn drop",
+        )
         other.deaf_to([])
         late.deaf_to([])
         wanted = other.status()["slot_applied"]
-        fixture.until("it has caught up", lambda:
-                      late.status()["slot_applied"] >= wanted, 8)
+        fixture.until("it has caught up", lambda: late.status()["slot_applied"] >= wanted, 8)
         self.cluster.heal()
 
 
@@ -1001,25 +1087,45 @@ class Recovery(Small):
             other.kill()
         one.stop()
         for count in itertools.count(1, 1 if fixture.Options.is_long else 3):
-            trace = [fixture.tool("strace"), "-f", "-qq", "-o", os.devnull, "-e",
-                     "trace=fdatasync,fsync", "-e", "inject=fdatasync,fsync:"
-                     f"signal=SIGKILL:when={count}"]
+            trace = [
+                fixture.tool("strace"),
+                "-f",
+                "-qq",
+                "-o",
+                os.devnull,
+                "-e",
+                "trace=fdatasync,fsync",
+                "-e",
+                "inject=fdatasync,fsync:" f"signal=SIGKILL:when={count}",
+            ]
             done = subprocess.run(
-                [*trace, fixture.program("e164ctl"), "--config", one.config,
-                 "recover", "--as-only-member"], input=fixture.ZONE + "\n",
-                text=True, capture_output=True, timeout=60,
-                env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"})
+                [
+                    *trace,
+                    fixture.program("e164ctl"),
+                    "--config",
+                    one.config,
+                    "recover",
+                    "--as-only-member",
+                ],
+                input=fixture.ZONE + "\n",
+                text=True,
+                capture_output=True,
+                timeout=60,
+                env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"},
+            )
             self.assertIn(done.returncode, (0, -signal.SIGKILL), done.stderr)
             one.launch()
-            fixture.until("a start", lambda:  # it may have no leader
-                          one.ctl("status", expect=None).stdout, log=one.log)
+            fixture.until(
+                "a start",
+                lambda: one.ctl("status", expect=None).stdout,  # it may have no leader
+                log=one.log,
+            )
             after = one.status()
             one.stop()
             if done.returncode == 0:
                 break
             if after["cluster"] == before["cluster"]:
-                self.assertEqual(after["digest"], before["digest"],
-                                 f"killed at sync {count}")
+                self.assertEqual(after["digest"], before["digest"], f"killed at sync {count}")
         self.assertNotEqual(after["cluster"], before["cluster"])
         self.assertGreater(count, 3)
         one.start()
@@ -1035,9 +1141,9 @@ class FullDisk(Small):
         leader = self.cluster.leader()
         others = [one for one in self.cluster.members if one is not leader]
         fixture.leave_space(leader.directory, 20 << 20)
-        fixture.until("a new leader",
-                      lambda: others[0].status()["leader"] in
-                      [one.name for one in others], 10)
+        fixture.until(
+            "a new leader", lambda: others[0].status()["leader"] in [one.name for one in others], 10
+        )
         for _ in range(10):
             for one in others:
                 self.assertEqual(self.allocate(one), "NOERROR")
@@ -1047,6 +1153,5 @@ class FullDisk(Small):
             self.assertEqual(self.allocate(one), "NOERROR")
         self.assertTrue(leader.is_alive())
         fixture.leave_space(leader.directory, 1 << 30)
-        fixture.until("a change through it", lambda: self.allocate(leader) ==
-                      "NOERROR", 20)
+        fixture.until("a change through it", lambda: self.allocate(leader) == "NOERROR", 20)
         self.cluster.settle()

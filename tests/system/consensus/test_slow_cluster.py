@@ -19,19 +19,25 @@ class SlowLines(unittest.TestCase):
         cluster = hosts.Network(3)
         self.addCleanup(cluster.close)
         for one in cluster.members:
-            one.run("tc", *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit"
-                    " latency 400ms".split())
+            one.run(
+                "tc",
+                *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit" " latency 400ms".split(),
+            )
 
         def keeps_leader(prefix):
             leader = cluster.leader()
             path = f"{leader.directory}/numbers.csv"
             with open(path, "w") as out:
-                out.write("number,ocn,route\n" + "".join(
-                    f"{prefix}{i:07},1510,"
-                    f"sip:+{prefix}{i:07}@gateway.carrier.example\n"
-                    for i in range(30000)))
+                out.write(
+                    "number,ocn,route\n"
+                    + "".join(
+                        f"{prefix}{i:07},1510," f"sip:+{prefix}{i:07}@gateway.carrier.example\n"
+                        for i in range(30000)
+                    )
+                )
             leader.ctl("import", path)
             return cluster.leader() is leader
+
         self.assertTrue(any(keeps_leader(1303 + i) for i in range(ATTEMPTS)))
         cluster.settle()
 
@@ -42,12 +48,24 @@ class SlowDisks(unittest.TestCase):
 
     @staticmethod
     def slow_down(registrar):
-        fixture.spawn([fixture.tool("strace"), "-f", "-qq", "-e",
-                       "trace=fdatasync,fsync", "-e",
-                       "inject=fdatasync,fsync:delay_exit=500000", "-p",
-                       str(registrar.child.pid)], os.devnull)
-        fixture.until("a tracer", lambda: "TracerPid:\t0\n" not in
-                      open(f"/proc/{registrar.child.pid}/status").read())
+        fixture.spawn(
+            [
+                fixture.tool("strace"),
+                "-f",
+                "-qq",
+                "-e",
+                "trace=fdatasync,fsync",
+                "-e",
+                "inject=fdatasync,fsync:delay_exit=500000",
+                "-p",
+                str(registrar.child.pid),
+            ],
+            os.devnull,
+        )
+        fixture.until(
+            "a tracer",
+            lambda: "TracerPid:\t0\n" not in open(f"/proc/{registrar.child.pid}/status").read(),
+        )
 
     def test_members_change(self):
         """One joins, votes, and is removed."""
@@ -70,4 +88,5 @@ class SlowDisks(unittest.TestCase):
             new.kill()
             self.assertIn("event=disk-slow", leader.log_text())
             return cluster.leader() is leader
+
         self.assertTrue(any(keeps_leader(f"r{4 + i}") for i in range(ATTEMPTS)))

@@ -20,89 +20,126 @@ class Routes(unittest.TestCase):
         cls.registrar.init()
         cls.addClassCleanup(cls.registrar.start().stop)
         cls.registrar.ctl("pool", "open", "+1201", "--digits", "11")
-        cls.first, cls.second = (api.Client(cls.registrar, cls.registrar.ctl(
-            "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn",
-            ocn).stdout) for ocn in ("1510", "5678"))
+        cls.first, cls.second = (
+            api.Client(
+                cls.registrar,
+                cls.registrar.ctl(
+                    "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn", ocn
+                ).stdout,
+            )
+            for ocn in ("1510", "5678")
+        )
         cls.first.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"]})
-        for last, values in enumerate((
-                {"route": "sip:a@first.example"},
-                {"frozen": True},
-                {"pin": PIN, "assignee": "Jo"})):
-            api.operator(cls.registrar).ok(
-                "PATCH", f"/v1/numbers/+1201555000{last}", values)
-        cls.second.ok("POST", "/v1/ports", {
-            "numbers": ["+12015550002"], "pin": PIN,
-            "set": {"assignee": "Kim"}})
+        for last, values in enumerate(
+            ({"route": "sip:a@first.example"}, {"frozen": True}, {"pin": PIN, "assignee": "Jo"})
+        ):
+            api.operator(cls.registrar).ok("PATCH", f"/v1/numbers/+1201555000{last}", values)
+        cls.second.ok(
+            "POST",
+            "/v1/ports",
+            {"numbers": ["+12015550002"], "pin": PIN, "set": {"assignee": "Kim"}},
+        )
 
     def numbers(self, client, path):
         return [one["number"] for one in client.get(path)["items"]]
 
     def test_registry(self):
         found = api.Client(self.registrar).get("/v1/registry")
-        self.assertEqual([found[name] for name in ("zone", "contact", "changes")],
-                         [fixture.ZONE, f"hostmaster@{fixture.ZONE}", "accepted"])
+        self.assertEqual(
+            [found[name] for name in ("zone", "contact", "changes")],
+            [fixture.ZONE, f"hostmaster@{fixture.ZONE}", "accepted"],
+        )
         self.assertEqual(found["limits"]["numbers_max"], 1000)
 
     def test_list_of_one_kind(self):
         for client, only, wanted in (
-                (self.first, "blocks", ["+1201555*"]),
-                (self.first, "own-route", ["+12015550000"]),
-                (self.first, "locked", ["+12015550001"]),
-                (self.first, "ported", []),
-                (self.second, "ported", ["+12015550002"])):
-            self.assertEqual(
-                self.numbers(client, f"/v1/numbers?only={only}"), wanted)
+            (self.first, "blocks", ["+1201555*"]),
+            (self.first, "own-route", ["+12015550000"]),
+            (self.first, "locked", ["+12015550001"]),
+            (self.first, "ported", []),
+            (self.second, "ported", ["+12015550002"]),
+        ):
+            self.assertEqual(self.numbers(client, f"/v1/numbers?only={only}"), wanted)
 
     def test_total_is_exact_or_absent(self):
         operator = api.operator(self.registrar)
         cursor = self.first.get("/v1/numbers?limit=1")["next"]
         for client, query, total in (
-                (self.first, "status=assigned", 2), (self.second, "only=ported", 1),
-                (operator, "q=", 3), (operator, "carrier=1510", 2), (operator, "only=ported", 1),
-                (operator, "carrier=NONE", None),
-                *((self.first, other, None) for other in (
-                    "only=ported", "only=locked", "status=aging", "q=first", f"cursor={cursor}",
-                    "prefix=%2B1202", "range=%2B12015550001..%2B12015550005"))):
+            (self.first, "status=assigned", 2),
+            (self.second, "only=ported", 1),
+            (operator, "q=", 3),
+            (operator, "carrier=1510", 2),
+            (operator, "only=ported", 1),
+            (operator, "carrier=NONE", None),
+            *(
+                (self.first, other, None)
+                for other in (
+                    "only=ported",
+                    "only=locked",
+                    "status=aging",
+                    "q=first",
+                    f"cursor={cursor}",
+                    "prefix=%2B1202",
+                    "range=%2B12015550001..%2B12015550005",
+                )
+            ),
+        ):
             page = client.get(f"/v1/numbers?limit=1&{query}")
             self.assertEqual(page.get("total_assigned"), total, query)
 
     def test_rotation_extends_a_key_but_not_by_itself(self):
         def rotation(year):
-            return "POST", "/v1/keys/rotate", {
-                "names": ["term.1510"], "expires": f"{year}-01-01T00:00:00Z"}
-        own = api.Client(self.registrar, 'key "%(name)s" { algorithm %(algorithm)s; '
-                         'secret "%(secret)s"; };' % self.first.ok("POST", "/v1/keys", {
-                             "name": "term.1510", "scope": "all", "expires": "2090-01-01T00:00:00Z"}))
+            return (
+                "POST",
+                "/v1/keys/rotate",
+                {"names": ["term.1510"], "expires": f"{year}-01-01T00:00:00Z"},
+            )
+
+        own = api.Client(
+            self.registrar,
+            'key "%(name)s" { algorithm %(algorithm)s; '
+            'secret "%(secret)s"; };'
+            % self.first.ok(
+                "POST",
+                "/v1/keys",
+                {"name": "term.1510", "scope": "all", "expires": "2090-01-01T00:00:00Z"},
+            ),
+        )
         self.assertEqual(own.refusal(*rotation(2091))[0], 403)
         self.assertEqual(self.first.refusal(*rotation(2001))[0], 422)
         self.assertRegex(self.first.ok(*rotation(2091))["items"][0]["expires"], "^2091")
 
     def test_search_of_a_range_or_one_value(self):
         for query, wanted in (
-                ("range=12015550001..12015559999", ["+12015550001"]),
-                ("range=12015540000..12015550000", ["+12015550000"]),
-                ("range=12015540000..12015559999&only=blocks", ["+1201555*"]),
-                ("q=first&field=route", ["+12015550000"]),
-                ("q=first&field=assignee", []), ("q=555&field=zip", [])):
-            self.assertEqual(
-                self.numbers(self.first, f"/v1/numbers?{query}"), wanted)
+            ("range=12015550001..12015559999", ["+12015550001"]),
+            ("range=12015540000..12015550000", ["+12015550000"]),
+            ("range=12015540000..12015559999&only=blocks", ["+1201555*"]),
+            ("q=first&field=route", ["+12015550000"]),
+            ("q=first&field=assignee", []),
+            ("q=555&field=zip", []),
+        ):
+            self.assertEqual(self.numbers(self.first, f"/v1/numbers?{query}"), wanted)
 
     def test_events_of_a_key_do_not_reveal_its_name_to_others(self):
         path = "/v1/events?type=ported&key="
-        self.assertEqual(self.numbers(self.second, path + "admin.5678"),
-                         ["+12015550002"])
+        self.assertEqual(self.numbers(self.second, path + "admin.5678"), ["+12015550002"])
         self.assertEqual(self.numbers(self.second, path + "other.5678"), [])
         self.assertEqual(self.numbers(self.first, path + "admin.5678"), [])
 
     def test_dry_run_of_an_import_shows_old_and_new_values(self):
         def changes(client):
-            return [line.get("changes") for line in client.call(
-                "POST", "/v1/imports?dry_run=true",
-                "number,assignee,cnam,zip\n12015550002,-,NEW,-\n",
-                headers={"Content-Type": "text/csv"}).body
-                if line["type"] in ("difference", "error")]
-        self.assertEqual(changes(self.second),
-                         [{"assignee": ["Kim", None], "cnam": [None, "NEW"]}])
+            return [
+                line.get("changes")
+                for line in client.call(
+                    "POST",
+                    "/v1/imports?dry_run=true",
+                    "number,assignee,cnam,zip\n12015550002,-,NEW,-\n",
+                    headers={"Content-Type": "text/csv"},
+                ).body
+                if line["type"] in ("difference", "error")
+            ]
+
+        self.assertEqual(changes(self.second), [{"assignee": ["Kim", None], "cnam": [None, "NEW"]}])
         self.assertEqual(changes(self.first), [None])
 
 
@@ -119,16 +156,24 @@ class Screens(ConsoleTest):
         page = self.visit()
         self.screen("home", "Who serves this number?")
         for name, number, *words in (
-                ("answer", "(201) 555-0123", "First Telephone", "Assigned",
-                 "noc@first.example", "Hackensack", "+1 201 555*"),
-                ("aging", "011 1 201 555 0199", "Aging", "is aging until"),
-                ("available", "sip:+12015566001@host1", "can allocate it"),
-                ("wrong", "555-0105", "too few digits"),
-                ("letters", "4.930555123E9", "is not a digit"),
-                ("zero", "+39 (0)6 555123", "whether the 0 in parentheses"),
-                ("other", "+49 (0)30 555123", "+49 30 555123", "Unallocated"),
-                ("rtl", "12015570150", "شركة الاتصالات المتحدة"),
-                ("long", "12015570151", "Delaware Valley", "+1 609 555 0100")):
+            (
+                "answer",
+                "(201) 555-0123",
+                "First Telephone",
+                "Assigned",
+                "noc@first.example",
+                "Hackensack",
+                "+1 201 555*",
+            ),
+            ("aging", "011 1 201 555 0199", "Aging", "is aging until"),
+            ("available", "sip:+12015566001@host1", "can allocate it"),
+            ("wrong", "555-0105", "too few digits"),
+            ("letters", "4.930555123E9", "is not a digit"),
+            ("zero", "+39 (0)6 555123", "whether the 0 in parentheses"),
+            ("other", "+49 (0)30 555123", "+49 30 555123", "Unallocated"),
+            ("rtl", "12015570150", "شركة الاتصالات المتحدة"),
+            ("long", "12015570151", "Delaware Valley", "+1 609 555 0100"),
+        ):
             page.fill(number=number)
             page.press("Find")
             self.screen(f"home-{name}", *words)
@@ -145,20 +190,30 @@ class Screens(ConsoleTest):
         page.press("Continue", "Change contact")
         page.fill(contact="alice@example.com")
         page.press("Change contact")
-        self.screen("my-number-open", "First Telephone serves this number",
-                    "Example University", "alice@example.com")
+        self.screen(
+            "my-number-open",
+            "First Telephone serves this number",
+            "Example University",
+            "alice@example.com",
+        )
         page.press("Change PIN")
         page.fill(pin="7711882993", twice="7711882993")
         page.press("Change PIN", "Get a code")
-        for typed, answer in (("nowhere", "No carrier has this name"),
-                              ("e", "carriers match"),
-                              ("first telephone", "has the number now")):
+        for typed, answer in (
+            ("nowhere", "No carrier has this name"),
+            ("e", "carriers match"),
+            ("first telephone", "has the number now"),
+        ):
             page.fill(carrier=typed)
             page.press("Get the code")
             page.sees(answer)
-        self.assertIn("Harbour Mobile (5678)", page.run(
-            "[...document.querySelector('[name=carrier]').list.options]"
-            ".map(one => one.value)"))
+        self.assertIn(
+            "Harbour Mobile (5678)",
+            page.run(
+                "[...document.querySelector('[name=carrier]').list.options]"
+                ".map(one => one.value)"
+            ),
+        )
         page.fill(carrier="harbour m")
         page.press("Get the code")
         self.screen("my-number-code", "Give it to Harbour Mobile")
@@ -183,12 +238,12 @@ class Screens(ConsoleTest):
     def test_sign_in_and_out(self):
         page = self.visit("sign-in")
         self.screen("sign-in", "Or use a key file")
-        key = ('key "%s" { algorithm hmac-sha256; '
-               'secret "c2VjcmV0IG9mIG5vYm9keSBhdCBhbGw="; };')
+        key = 'key "%s" { algorithm hmac-sha256; ' 'secret "c2VjcmV0IG9mIG5vYm9keSBhdCBhbGw="; };'
         for name, text, words in (
-                ("no-key", "hello", "is not a key file"),
-                ("revoked", key % "nobody.", "was revoked, has expired"),
-                ("secret", key % "admin.1510.", "was revoked, has expired")):
+            ("no-key", "hello", "is not a key file"),
+            ("revoked", key % "nobody.", "was revoked, has expired"),
+            ("secret", key % "admin.1510.", "was revoked, has expired"),
+        ):
             page.choose_file(self.file(f"{name}.key", text))
             self.screen(f"sign-in-{name}", words)
         page.choose_file(self.add_key("audit.1510", "--scope", "read"))
@@ -196,8 +251,9 @@ class Screens(ConsoleTest):
         page.open("numbers/+12015550111")
         self.screen("number-readonly", "This key is read-only.", "Release")
         self.assertTrue(page.run("document.querySelector('.danger').disabled"))
-        self.assertEqual(page.run("localStorage.length + sessionStorage.length"
-                                  " + document.cookie.length"), 0)
+        self.assertEqual(
+            page.run("localStorage.length + sessionStorage.length" " + document.cookie.length"), 0
+        )
         # a reload stays signed in, and so does another registrar
         for one in self.cluster.members[:2]:
             page.go(f"{one.url}/#/numbers")
@@ -208,17 +264,23 @@ class Screens(ConsoleTest):
         page.sees("Or use a key file")
 
     def test_single_sign_on_as_a_reader(self):
-        registrar = fixture.Registrar(extra=(
-            "proxy:\n  trusted: [127.0.0.1]\n  user-header: X-Forwarded-User\n"))
+        registrar = fixture.Registrar(
+            extra=("proxy:\n  trusted: [127.0.0.1]\n  user-header: X-Forwarded-User\n")
+        )
         registrar.init()
         self.addCleanup(registrar.start().stop)
         registrar.ctl("key", "add", "audit", "--role", "reader", "--user", "jo")
         self.page.call("Network.enable")
         self.addCleanup(self.page.call, "Network.disable")
         self.addCleanup(self.page.call, "Network.setExtraHTTPHeaders", headers={})
-        self.page.call("Network.setExtraHTTPHeaders", headers={
-            "X-Forwarded-User": "jo", "X-Forwarded-For": "192.0.2.1",
-            "X-Forwarded-Proto": "https"})
+        self.page.call(
+            "Network.setExtraHTTPHeaders",
+            headers={
+                "X-Forwarded-User": "jo",
+                "X-Forwarded-For": "192.0.2.1",
+                "X-Forwarded-Proto": "https",
+            },
+        )
         page = self.visit("cluster", registrar)
         page.sees("1 of 1 voters are up", "This key is read-only")
         self.assertNotIn("Sign out", page.text())
@@ -228,14 +290,24 @@ class Screens(ConsoleTest):
     def test_carrier_lists_numbers(self):
         page = self.sign_in("1510")
         page.until("the days", "document.querySelector('.when')?.innerText")
-        self.screen("numbers", "Block of 10,000", "sip:{number}@gw.first.example",
-                    "sip:+12015550100@gw.first.example")
+        self.screen(
+            "numbers",
+            "Block of 10,000",
+            "sip:{number}@gw.first.example",
+            "sip:+12015550100@gw.first.example",
+        )
         page.fill(kind="own")
-        page.until("only own routes", "!!document.querySelector('.route') && "
-                   "!document.querySelector('.route.shared, .block')")
+        page.until(
+            "only own routes",
+            "!!document.querySelector('.route') && "
+            "!document.querySelector('.route.shared, .block')",
+        )
         page.fill(kind="block")
-        page.until("only blocks", "!!document.querySelector('.block') && "
-                   "!document.querySelector('[aria-selected]:not(.block)')")
+        page.until(
+            "only blocks",
+            "!!document.querySelector('.block') && "
+            "!document.querySelector('[aria-selected]:not(.block)')",
+        )
         page.fill(kind="all")
         page.fill(q="bakery")
         self.screen("numbers-find", "+1 201 555 0140")
@@ -296,8 +368,13 @@ class Screens(ConsoleTest):
         self.screen("number-curl", "-X PATCH")
         command = page.run("document.querySelector('pre').innerText")
         key = uf.Key.of_file(self.keys["1510"])
-        fixture.run([fixture.tool("bash"), "-c", command.replace(
-            "-u 'admin.1510'", f"-f -u admin.1510:{key.secret}")])
+        fixture.run(
+            [
+                fixture.tool("bash"),
+                "-c",
+                command.replace("-u 'admin.1510'", f"-f -u admin.1510:{key.secret}"),
+            ]
+        )
         self.assertIn("gw.first", self.answer("12015550123", "NAPTR"))
         page.press("Discard", "Release")
         page.fill(again="201 555 0124")
@@ -313,20 +390,37 @@ class Screens(ConsoleTest):
 
     def certificate(self, name, ocn, days=90):
         """A file with a private key on either side of the certificate"""
-        text = fixture.run([
-            fixture.tool("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt",
-            "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
-            "-days", str(days), "-keyout", "-", "-addext",
-            f"1.3.6.1.5.5.7.1.26=DER:301ca0061604{ocn.encode().hex()}"
-            f"a1123010160b{b'12015557100'.hex()}02010a"]).stdout
-        key = text[:text.index("-----BEGIN CERT")]
+        text = fixture.run(
+            [
+                fixture.tool("openssl"),
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-nodes",
+                "-subj",
+                f"/CN={name}",
+                "-days",
+                str(days),
+                "-keyout",
+                "-",
+                "-addext",
+                f"1.3.6.1.5.5.7.1.26=DER:301ca0061604{ocn.encode().hex()}"
+                f"a1123010160b{b'12015557100'.hex()}02010a",
+            ]
+        ).stdout
+        key = text[: text.index("-----BEGIN CERT")]
         self.assertIn("PRIVATE KEY", key)
         return self.file(f"{name}.pem", text + key)
 
     def test_number_gets_a_certificate(self):
         page = self.sign_in("1510", "numbers/+12015557110")
-        page.run("""{ const send = fetch; window.sent = '';
-            window.fetch = (url, how) => (sent += how?.body, send(url, how)); }""")
+        page.run(
+            """{ const send = fetch; window.sent = '';
+            window.fetch = (url, how) => (sent += how?.body, send(url, how)); }"""
+        )
         page.press("More fields")
         page.choose_file(self.keys["1510"])
         page.sees("Choose a file with a certificate")
@@ -336,14 +430,19 @@ class Screens(ConsoleTest):
         page.press("Discard")
         page.choose_file(self.certificate("Ours", "1510"))
         page.press("Save 1 change")
-        self.screen("number-certificate", "7110 is saved", "Ours",
-                    "All numbers of First Telephone",
-                    "10 numbers from +1 201 555 7100")
+        self.screen(
+            "number-certificate",
+            "7110 is saved",
+            "Ours",
+            "All numbers of First Telephone",
+            "10 numbers from +1 201 555 7100",
+        )
         self.assertIn("BEGIN CERTIFICATE", page.run("sent"))
         self.assertNotIn("PRIVATE", page.run("sent"))
         self.assertIn("CERT PKIX", self.answer("12015557110", "CERT"))
-        self.assertIn("+12015557100 and the next 9",
-                      self.registrar.ctl("show", "12015557110").stdout)
+        self.assertIn(
+            "+12015557100 and the next 9", self.registrar.ctl("show", "12015557110").stdout
+        )
         page.open("numbers/+12015557109")
         page.press("More fields")
         page.fill(certificate="https://first.example/a.pem")
@@ -352,8 +451,9 @@ class Screens(ConsoleTest):
         self.assertIn("CERT IPKIX", self.answer("12015557109", "CERT"))
 
     def test_carrier_is_warned_until_it_renews_its_certificate(self):
-        self.registrar.ctl("carrier", "set", "1510",
-                           "certificate=@" + self.certificate("Old", "1510", 9))
+        self.registrar.ctl(
+            "carrier", "set", "1510", "certificate=@" + self.certificate("Old", "1510", 9)
+        )
         page = self.sign_in("1510", "overview")
         self.screen("overview-certificate", "Certificate expires")
         page.press("CN=Old", "Add a certificate")
@@ -361,8 +461,11 @@ class Screens(ConsoleTest):
         page.press("Add certificate")
         self.screen("carrier-certificates", "CN=Old", "CN=New")
         page.open("overview")
-        page.until("what needs attention", "!!document.querySelector('.attention')"
-                   " || /Nothing needs/.test(document.body.innerText)")
+        page.until(
+            "what needs attention",
+            "!!document.querySelector('.attention')"
+            " || /Nothing needs/.test(document.body.innerText)",
+        )
         self.assertNotIn("Certificate expires", page.text())
         page.open("carrier")
         page.press("Remove CN=Old", "Remove")
@@ -414,8 +517,11 @@ class Screens(ConsoleTest):
         self.sign_in("authority")
         page.fill(number="609 555 0144")
         page.press("Find")
-        self.screen("holders", "First Telephone 1510 held +1 609 555 0144",
-                    "555* Allocated to Harbour Mobile")
+        self.screen(
+            "holders",
+            "First Telephone 1510 held +1 609 555 0144",
+            "555* Allocated to Harbour Mobile",
+        )
         page.fill(on="2020-03-03")
         page.press("Find")
         page.sees("no record that anybody held +1 609 555 0144 on 3 Mar 2020")
@@ -445,16 +551,32 @@ class Screens(ConsoleTest):
 
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")
-        path = self.file("december.csv", "\r\n".join((
-            "Number;cnam;assignee;#color", '12015563000;"HOLM; FAX";"Holm ""Fax""";red',
-            "12015550250;=1+1;Jo;", "12015550251;-;-;", "12015550252;;;",
-            "16095550031;MINE;;", "555-O1;LETTER;;", "19995550000;NO POOL;;")))
+        path = self.file(
+            "december.csv",
+            "\r\n".join(
+                (
+                    "Number;cnam;assignee;#color",
+                    '12015563000;"HOLM; FAX";"Holm ""Fax""";red',
+                    "12015550250;=1+1;Jo;",
+                    "12015550251;-;-;",
+                    "12015550252;;;",
+                    "16095550031;MINE;;",
+                    "555-O1;LETTER;;",
+                    "19995550000;NO POOL;;",
+                )
+            ),
+        )
         page.choose_file(path)
         page.press("Refused 2")
         self.screen("import-refused", "Line 7:", "Line 8:")
         page.press("Changed 2")
-        self.screen("import", "New 1", "Held by others 1", "1 number is unchanged",
-                    "Example University → Jo")
+        self.screen(
+            "import",
+            "New 1",
+            "Held by others 1",
+            "1 number is unchanged",
+            "Example University → Jo",
+        )
         self.assertNotIn("ocn=", self.answer("12015563000"))
         page.press("Import 3 numbers")
         page.sees("3 numbers imported")
@@ -494,8 +616,7 @@ class Screens(ConsoleTest):
         self.sign_in("071A", "carrier")
         page.press("Revoke billing.071a", "Revoke")
         page.sees("billing.071a is revoked")
-        self.assertNotIn("billing.071a",
-                         self.registrar.ctl("key", "list").stdout)
+        self.assertNotIn("billing.071a", self.registrar.ctl("key", "list").stdout)
 
     def test_keyboard_alone(self):
         page = self.sign_in("1510")
@@ -533,14 +654,18 @@ class Screens(ConsoleTest):
         markup = "&lt;b&gt;"  # a caller name has no angle brackets
         self.add(name_of("12015565000"), "ocn=EVIL", f"cnam={markup}")
         self.add(f"evil._ocn.{fixture.ZONE}.", "contact=javascript:alert(1)")
-        for address, name in (("numbers", markup), ("?q=+12015565000", HOSTILE),
-                              ("holders?n=+12015565000", HOSTILE),
-                              ("numbers/+12015565000", markup)):
+        for address, name in (
+            ("numbers", markup),
+            ("?q=+12015565000", HOSTILE),
+            ("holders?n=+12015565000", HOSTILE),
+            ("numbers/+12015565000", markup),
+        ):
             page.open(address)
-            page.until("the name as text", "document.querySelector("
-                       f"'main:not([inert])')?.innerText.includes('{name}')")
-            self.assertFalse(page.run(
-                "!!document.querySelector('img, [href^=javascript]')"))
+            page.until(
+                "the name as text",
+                "document.querySelector(" f"'main:not([inert])')?.innerText.includes('{name}')",
+            )
+            self.assertFalse(page.run("!!document.querySelector('img, [href^=javascript]')"))
         page.press("More fields")
         page.fill(assignee="מאפיית השכונה", location="\u202e" + "W" * 150)
         page.press("Save 2 changes")
@@ -598,8 +723,9 @@ class Screens(ConsoleTest):
     def test_new_national_registry(self):
         """From nothing to a number, in a zone that stands for +420"""
         tiles = "http://tiles.example:9"
-        registrar = fixture.Registrar(zone="0.2.4.e164.arpa", extra=(
-            f"console:\n  tiles: '{tiles}/{{z}}/{{x}}/{{y}}.png'\n"))
+        registrar = fixture.Registrar(
+            zone="0.2.4.e164.arpa", extra=(f"console:\n  tiles: '{tiles}/{{z}}/{{x}}/{{y}}.png'\n")
+        )
         registrar.init("--prefix", "420", "--ns", "ns1=127.0.0.1")
         registrar.start()
         self.addCleanup(registrar.stop)
@@ -623,12 +749,16 @@ class Screens(ConsoleTest):
         # tiles come from the named server only
         page.press("More fields")
         page.fill(coordinates="40.6892, -74.0445")
-        page.until("a tile", "!!document.querySelector("
-                   f"""'.map img[src^="{tiles}/"]')""")
-        self.assertIn("other.example", page.run(f"""new Promise(done => {{
+        page.until("a tile", "!!document.querySelector(" f"""'.map img[src^="{tiles}/"]')""")
+        self.assertIn(
+            "other.example",
+            page.run(
+                f"""new Promise(done => {{
             addEventListener('securitypolicyviolation', e => done(e.blockedURI));
             new Image().src = '{tiles}/1.png';
-            new Image().src = 'http://other.example/1.png'; }})"""))
+            new Image().src = 'http://other.example/1.png'; }})"""
+            ),
+        )
         page.text()
         page.errors.clear()
         page.open("")
@@ -641,13 +771,15 @@ class Screens(ConsoleTest):
     def test_lost_answer_is_repeated_with_its_idempotency_key(self):
         """A second allocation of the same number would be refused"""
         page = self.sign_in("1510", "allocate")
-        page.run("""window.sent = [];
+        page.run(
+            """window.sent = [];
             window.fetch = (real => async (path, options) => {
                 const answer = await real(path, options);
                 if (options.method != 'POST') return answer;
                 if (sent.push(options.headers) == 1) throw new TypeError();
                 return sent.length == 2 ? new Response('', { status: 503 }) : answer;
-            })(fetch)""")
+            })(fetch)"""
+        )
         page.fill(begin="+1 201 556 80", count="1")
         page.press("Allocate 1 number")
         page.sees("1 number allocated")
@@ -660,13 +792,17 @@ class Screens(ConsoleTest):
         """A, B, A: the third must not get the cached reply of the first"""
         self.sign_in("1510")
         for name in "ABA":
-            self.call("api", "m.change('PATCH', 'numbers/+12015550270', "
-                      f"{{ cnam: '{name}' }})")
+            self.call("api", "m.change('PATCH', 'numbers/+12015550270', " f"{{ cnam: '{name}' }})")
         self.assertIn('"cnam=A"', self.answer("12015550270"))
 
     def test_long_list_is_loaded_page_by_page(self):
-        self.registrar.ctl("import", self.file("gaps.csv", "number,ocn\n" + "".join(
-            f"1989700{i:04},2207\n" for i in range(0, 1600, 2))))  # none are joined
+        self.registrar.ctl(
+            "import",
+            self.file(
+                "gaps.csv",
+                "number,ocn\n" + "".join(f"1989700{i:04},2207\n" for i in range(0, 1600, 2)),
+            ),
+        )  # none are joined
         page = self.sign_in("2207")
         page.press("More")
         page.fill(sort="down")
@@ -691,11 +827,13 @@ class Screens(ConsoleTest):
 
     def test_list_that_is_too_long_is_not_sorted(self):
         page = self.sign_in("1510")
-        page.run("""window.fetch = (real => async (...call) => {
+        page.run(
+            """window.fetch = (real => async (...call) => {
             const answer = await real(...call);
             return new Response((await answer.text()).replace(
                 /"total_assigned": */, '$&99'), answer);
-        })(fetch)""")
+        })(fetch)"""
+        )
         page.press("More")
         page.fill(sort="down")
         page.sees("Not sorted", "The first 100")
@@ -713,9 +851,11 @@ class Screens(ConsoleTest):
         """Cookies ignore the port, so the browser sends ours along"""
         page = self.sign_in("1510")
         page.go(f"{self.cluster.members[1].url}/healthz")
-        page.run(f"""fetch('{self.registrar.url}/v1/numbers/release', {{
+        page.run(
+            f"""fetch('{self.registrar.url}/v1/numbers/release', {{
             method: 'POST', mode: 'no-cors', credentials: 'include',
-            body: '{{"numbers": ["+12015550273"]}}' }}).catch(() => {{}})""")
+            body: '{{"numbers": ["+12015550273"]}}' }}).catch(() => {{}})"""
+        )
         self.assertIn("ocn=1510", self.answer("12015550273"))
         page.text()
         page.errors.clear()
@@ -744,19 +884,20 @@ class Failures(ConsoleTest):
         """The port waits, and goes on where it was"""
         size = 3000 if fixture.Options.is_long else 120
         page = self.sign_in("5678", "ports?view=new-codes")
-        page.fill(lines="\n".join(str(16095551000 + i) for i in range(size)),
-                  carrier="1510")
+        page.fill(lines="\n".join(str(16095551000 + i) for i in range(size)), carrier="1510")
         page.press("Create codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.txt")).read_text()
         self.sign_in("1510", "ports?view=new")
         page.fill(lines=codes, column="2")
         # hold the page's requests back after a while, until the registrar is dead
-        page.run("""window.left = 100;
+        page.run(
+            """window.left = 100;
             const gate = new Promise(open => (window.openGate = open));
             window.fetch = (real => async (...all) => {
                 if (--left < 0) await gate;
                 return real(...all);
-            })(fetch)""")
+            })(fetch)"""
+        )
         page.press("Check numbers")
         page.until("a part is done", "left < 0")
         self.screen("port-in-progress", f" of {size:,}")

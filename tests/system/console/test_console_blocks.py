@@ -58,7 +58,8 @@ class SoleCarrier(SheetTest):
 
     def test_entry_offers_a_number_of_its_prefix(self):
         self.sign_in("authority", "numbers/+12015553*").sees(
-            "utilization of their block", "+1 201 555 3000")
+            "utilization of their block", "+1 201 555 3000"
+        )
 
     def test_prefix_around_blocks_leads_to_them(self):
         page = self.sign_in("authority", "numbers/+1201556*")
@@ -74,18 +75,24 @@ class SoleCarrier(SheetTest):
 
     def test_ocn_is_not_repeated_as_a_name(self):
         page = self.sign_in("authority")
-        for address in ("numbers/+12015550123", "carriers", "carriers?ocn=LOCAL",
-                        "holders?n=+12015550123", "?q=+12015550123"):
+        for address in (
+            "numbers/+12015550123",
+            "carriers",
+            "carriers?ocn=LOCAL",
+            "holders?n=+12015550123",
+            "?q=+12015550123",
+        ):
             self.opens(address, "LOCAL")
             self.assertNotRegex(page.text(), r"LOCAL\W+LOCAL|code\s+LOCAL", address)
 
     def test_address_is_read_like_typed_text(self):
         page = self.sign_in("authority")
-        for typed, proper in (("numbers/12015550123", "numbers/+12015550123"),
-                              ("numbers/(201)%20555-0124/", "numbers/+12015550124"),
-                              ("numbers/+12015550100..+12015550109",
-                               "numbers?q=+12015550100..+12015550109"),
-                              ("pools/+1201555*", "pools/+1201555")):
+        for typed, proper in (
+            ("numbers/12015550123", "numbers/+12015550123"),
+            ("numbers/(201)%20555-0124/", "numbers/+12015550124"),
+            ("numbers/+12015550100..+12015550109", "numbers?q=+12015550100..+12015550109"),
+            ("pools/+1201555*", "pools/+1201555"),
+        ):
             page.open(typed)
             page.until(proper, f"location.hash == '#/{proper}'")
         self.opens("numbers/%2B1201556000%2A", "10 of 10 assigned")
@@ -93,9 +100,17 @@ class SoleCarrier(SheetTest):
 
     def test_address_of_no_page_says_so(self):
         page = self.sign_in("authority")
-        for address in ("number", "numbers/abc", "numbers/%", "numbers/201555*", "ports/7",
-                        "numbers/+12015550123/history", "carriers?ocn=NOPE", "ports?view=old",
-                        "carrier"):
+        for address in (
+            "number",
+            "numbers/abc",
+            "numbers/%",
+            "numbers/201555*",
+            "ports/7",
+            "numbers/+12015550123/history",
+            "carriers?ocn=NOPE",
+            "ports?view=old",
+            "carrier",
+        ):
             self.opens("numbers", "Our numbers")
             self.opens(address, "Page not found")
             self.assertEqual(page.run("location.hash"), f"#/{address}")
@@ -124,7 +139,8 @@ class SeveralCarriers(SheetTest):
 
     def test_variable_lengths_count_as_the_least(self):
         self.sign_in("1510", "numbers/+493012345*").sees(
-            "0 of 100 assigned", "counted with 11 digits", "1234500")
+            "0 of 100 assigned", "counted with 11 digits", "1234500"
+        )
 
     def test_rival_and_visitor_see_no_figures(self):
         page = self.sign_in("5678", "numbers/+1609555*")

@@ -17,8 +17,10 @@ class CancelPage(ConsoleTest):
         return cluster
 
     def test_only_the_button_cancels_at_any_registrar(self):
-        loser, gainer = (api.Client(self.registrar, pathlib.Path(self.keys[ocn]).read_text())
-                         for ocn in ("5678", "1510"))
+        loser, gainer = (
+            api.Client(self.registrar, pathlib.Path(self.keys[ocn]).read_text())
+            for ocn in ("5678", "1510")
+        )
         numbers = ["+16095550141", "+16095550142"]
         for number in numbers:
             loser.ok("PATCH", f"/v1/numbers/{number}", {"contact": [JO]})

@@ -43,14 +43,20 @@ class ClerkTest(ConsoleTest):
         return [found.get(name) for name in names]
 
     def has(self, field, attribute, value):
-        self.page.until(f"{field} has the {attribute} {value}", f"""String(
-            {browser.USABLE}('[name={field}]')[0]?.{attribute}) == {value!r}""")
+        self.page.until(
+            f"{field} has the {attribute} {value}",
+            f"""String(
+            {browser.USABLE}('[name={field}]')[0]?.{attribute}) == {value!r}""",
+        )
 
     def settled_overview(self, key):
         """Its text, once each panel has decided whether to appear."""
         page = self.sign_in(key, "sign-in")
-        page.until("all panels", """document.querySelector('.cards') &&
-            !main.textContent.includes('Loading')""")
+        page.until(
+            "all panels",
+            """document.querySelector('.cards') &&
+            !main.textContent.includes('Loading')""",
+        )
         return page.text()
 
     def tab_to(self, label):
@@ -77,8 +83,13 @@ class Tasks:
     def test_pbx_is_added_in_the_same_form(self):
         self.ctl("allocate", "+494066969*", "--ocn", "1510", "--digits", "12")
         page = self.sign_in(self.key, "add")
-        page.fill(number="+49 40 669691 00", last="+49 40 669691 29", assignee="Inn",
-                  route="sip:{number}@inn.example", backup_route="sip:desk@cell.example")
+        page.fill(
+            number="+49 40 669691 00",
+            last="+49 40 669691 29",
+            assignee="Inn",
+            route="sip:{number}@inn.example",
+            backup_route="sip:desk@cell.example",
+        )
         self.screen(f"add-range-{self.key}", "These 30 numbers are free")
         page.press("Add numbers")
         self.screen(f"added-range-{self.key}", "Subscriber Inn", "If that fails sip:desk@cell")
@@ -100,7 +111,9 @@ class Tasks:
         page.fill(lrn="+12125551111")
         page.press("Save")
         page.sees("routing number is saved")
-        self.assertEqual(self.values("+12015550000", "lrn", "route", "assignee"), ["+12125551111", None, None])
+        self.assertEqual(
+            self.values("+12015550000", "lrn", "route", "assignee"), ["+12125551111", None, None]
+        )
         page.open("?q=+12015550000")
         page.sees("Another carrier")
         page.open("numbers/+12015550000")
@@ -112,7 +125,11 @@ class Tasks:
         self.ctl("carrier", "set", "1510", "outside_ports=yes")
         page = self.sign_in(self.key, "numbers?q=Hotel")
         page.press("Select all", "Port out")
-        page.fill(lrn="+12125550000", when="later", due=f"{datetime.date.today() + datetime.timedelta(3)}T10:00")
+        page.fill(
+            lrn="+12125550000",
+            when="later",
+            due=f"{datetime.date.today() + datetime.timedelta(3)}T10:00",
+        )
         page.press("Port out")
         page.sees("The port is due")
         page.press("Ports")
@@ -159,7 +176,12 @@ class Tasks:
         self.ctl("set", "+12015550000", "route=sip:ann@home.example")
         self.ctl("release", "+19083000000")
         page.press("Apply 3 changes")
-        self.screen(f"bulk-again-{self.key}", "The plan has changed", "ann@home.example →", "no longer in use")
+        self.screen(
+            f"bulk-again-{self.key}",
+            "The plan has changed",
+            "ann@home.example →",
+            "no longer in use",
+        )
         page.press("Apply 2 changes")
         page.sees("2 done, 1 not")
         self.assertEqual(self.values("+19083000000", "status"), ["available"])
@@ -170,16 +192,26 @@ class Tasks:
         page.press("Select all", "Change")
         page.fill(route="sip:{number}@new.example")
         page.press("Preview")
-        self.screen(f"bulk-preview-{self.key}", "Show more of 20", "@sbc.example → sip", "@spare.example → (empty)")
+        self.screen(
+            f"bulk-preview-{self.key}",
+            "Show more of 20",
+            "@sbc.example → sip",
+            "@spare.example → (empty)",
+        )
 
     def test_replacing_a_host_changes_nothing_else(self):
         for number, *values in (
-                ("+12015550010", "route=sips:{last4}@sbc.example:5061;transport=tls", "--ttl", "60"),
-                ("+12015550011", "route=sip:a@pbx.example", "backup_route=sip:{digits}@sbc.example"),
-                ("+12015550012", "route=sip:sbc.example@my-sbc.example", "backup_route=sip:a@sbc.example.net"),
-                ("+12015550013", 'naptr=50 10 "u" "E2U+sip" "!^.*$!sip:raw@sbc.example!" .'),
-                ("+4930555012398", "route=sip:fax@sbc.example"),
-                ("+1908300*", "--ocn", "1510", "route=sip:{number}@sbc.example")):
+            ("+12015550010", "route=sips:{last4}@sbc.example:5061;transport=tls", "--ttl", "60"),
+            ("+12015550011", "route=sip:a@pbx.example", "backup_route=sip:{digits}@sbc.example"),
+            (
+                "+12015550012",
+                "route=sip:sbc.example@my-sbc.example",
+                "backup_route=sip:a@sbc.example.net",
+            ),
+            ("+12015550013", 'naptr=50 10 "u" "E2U+sip" "!^.*$!sip:raw@sbc.example!" .'),
+            ("+4930555012398", "route=sip:fax@sbc.example"),
+            ("+1908300*", "--ocn", "1510", "route=sip:{number}@sbc.example"),
+        ):
             self.ctl("set", number, *values)
         self.ctl("carrier", "set", "1510", "default_route=sip:{number}@sbc.example")
         self.ctl("release", "+12015550001")
@@ -191,10 +223,23 @@ class Tasks:
         self.screen(f"host-{self.key}", "without sip:")
         page.fill(to="new.example")
         page.press("Preview")
-        self.screen(f"host-preview-{self.key}", "Default route", "→ sips:{last4}@new.example:5061;transport=tls")
+        self.screen(
+            f"host-preview-{self.key}",
+            "Default route",
+            "→ sips:{last4}@new.example:5061;transport=tls",
+        )
         page.press("Apply 7 changes")
-        self.screen(f"host-done-{self.key}", "7 changes applied", "still have sbc.example", "sip:raw@", "1 aging number")
-        self.assertEqual(self.zone(), sorted(re.sub(r"(?<!raw)@sbc.example(?!\.)", "@new.example", one) for one in before))
+        self.screen(
+            f"host-done-{self.key}",
+            "7 changes applied",
+            "still have sbc.example",
+            "sip:raw@",
+            "1 aging number",
+        )
+        self.assertEqual(
+            self.zone(),
+            sorted(re.sub(r"(?<!raw)@sbc.example(?!\.)", "@new.example", one) for one in before),
+        )
         page.press("Undo")
         page.sees("changes undone")
         self.assertEqual(self.zone(), before)
@@ -207,8 +252,13 @@ class Tasks:
         self.has("backup_route", "disabled", "true")
         self.screen(f"add-{self.key}", "This number is free")
         self.assertNotRegex(page.run("main.innerText"), "(?i)pool|allocat|entry")
-        values = dict(assignee=HOSTILE, route="sip:cy@desk.example",
-                      backup_route="sip:cy@cell.example", cnam="CY", note="new")
+        values = dict(
+            assignee=HOSTILE,
+            route="sip:cy@desk.example",
+            backup_route="sip:cy@cell.example",
+            cnam="CY",
+            note="new",
+        )
         page.fill(**values)
         self.has("backup_route", "disabled", "false")
         page.run(RECORD_CHANGES)
@@ -266,19 +316,31 @@ class Tasks:
         self.has("number", "ariaInvalid", "true")
         second.press("Use +1 201 555 0003", "Add number")
         second.sees("0003 is added", "Subscriber Second Calls go to sip:second@desk.example")
-        self.assertEqual(self.values("+12015550002", "assignee", "route"),
-                         ["First", "sip:{number}@sbc.example"])
+        self.assertEqual(
+            self.values("+12015550002", "assignee", "route"), ["First", "sip:{number}@sbc.example"]
+        )
 
     def test_refusal_keeps_the_text_and_marks_the_field(self):
         self.ctl("release", "+12015550001")
         api.operator(self.registrar).ok("PATCH", "/v1/numbers/+12025550199", {"reserved": "test"})
         page = self.sign_in(self.key, "add")
-        good = dict(number="201 555 0100", route="sip:a@b.example", backup_route="", cnam="",
-                    assignee="Kept")
-        for name, text in (("route", "pbx"), ("backup_route", "spare"), ("cnam", "W" * 300),
-                           ("number", "+1201555010"), ("number", "+12015551*"),
-                           ("number", "+12015550001"), ("number", "+12025550199"),
-                           ("number", "+493055501234")):
+        good = dict(
+            number="201 555 0100",
+            route="sip:a@b.example",
+            backup_route="",
+            cnam="",
+            assignee="Kept",
+        )
+        for name, text in (
+            ("route", "pbx"),
+            ("backup_route", "spare"),
+            ("cnam", "W" * 300),
+            ("number", "+1201555010"),
+            ("number", "+12015551*"),
+            ("number", "+12015550001"),
+            ("number", "+12025550199"),
+            ("number", "+493055501234"),
+        ):
             page.fill(**{**good, name: text})
             page.press("Add number")
             page.has_focus(f"[name={name}][aria-invalid=true]")
@@ -290,16 +352,22 @@ class Tasks:
         page.fill(q="+49 (0)30 5550123 12")
         page.sees("1 number or block", "Bakery")
         page.run("r0.click()")
-        self.screen(f"pbx-{self.key}", "Subscriber Bakery Calls go to sip:+49305550123@pbx",
-                    "up to 4 more digits", "99 sip:fax@gateway.example")
+        self.screen(
+            f"pbx-{self.key}",
+            "Subscriber Bakery Calls go to sip:+49305550123@pbx",
+            "up to 4 more digits",
+            "99 sip:fax@gateway.example",
+        )
         page.open("numbers/+4930555012312")
         page.sees("Subscriber Bakery", "An extension of")
         self.ctl("set", "+12015550000", "zip=07601")
         page.open("numbers/+12015550000")
         page.sees("Subscriber Ann", "Public")
         self.assertNotIn("Extensions", page.text())
-        self.assertEqual(page.run(f"{browser.USABLE}('.values [name]').map(one => one.name)"),
-                         ["assignee", "zip", "route", "backup_route", "cnam", "note"])
+        self.assertEqual(
+            page.run(f"{browser.USABLE}('.values [name]').map(one => one.name)"),
+            ["assignee", "zip", "route", "backup_route", "cnam", "note"],
+        )
         page.press("More fields")
         page.sees("Operating company", "Inherits from")
 
@@ -333,8 +401,10 @@ class Tasks:
         self.screen(f"bulk-{self.key}", "Clear")
         page.press("Preview", "Apply 2 changes")
         page.sees("2 numbers changed")
-        self.assertEqual(self.values("+12015550001", "route", "zip", "cnam", "assignee", "note"),
-                         ["sip:{number}@new.example", "07601", None, "Bob", "pays early"])
+        self.assertEqual(
+            self.values("+12015550001", "route", "zip", "cnam", "assignee", "note"),
+            ["sip:{number}@new.example", "07601", None, "Bob", "pays early"],
+        )
 
     def test_bulk_route_leaves_numbers_following_their_selected_block(self):
         page = self.sign_in(self.key, "numbers?q=sbc.example")
@@ -344,8 +414,10 @@ class Tasks:
         page.sees("still fail over to")
         page.press("Apply 2 changes")
         page.sees("2 numbers changed. 10 more follow their block")
-        self.assertEqual(self.values("+12015540003", "route", "inherited"),
-                         ["sip:{number}@new.example", ["route"]])
+        self.assertEqual(
+            self.values("+12015540003", "route", "inherited"),
+            ["sip:{number}@new.example", ["route"]],
+        )
 
     def test_bulk_edit_of_several_fields_copies_no_inherited_route(self):
         page = self.sign_in(self.key, "numbers?q=sbc.example")
@@ -356,8 +428,9 @@ class Tasks:
         page.press("Apply 12 changes")
         page.sees("12 numbers changed")
         self.ctl("set", "+1201554000*", "route=sip:{number}@next.example")
-        self.assertEqual(self.values("+12015540003", "route", "cnam"),
-                         ["sip:{number}@next.example", "HOTEL"])
+        self.assertEqual(
+            self.values("+12015540003", "route", "cnam"), ["sip:{number}@next.example", "HOTEL"]
+        )
 
     def test_next_proposal_is_as_long_as_the_last_number(self):
         self.ctl("allocate", "+49305560*", "--ocn", "1510", "--digits", "10-13")
@@ -418,14 +491,18 @@ class Carrier(Tasks, ClerkTest):
         self.ctl("carrier", "set", "1510", "default_route=sip:{number}@old.example")
         before = self.zone()
         page = self.sign_in(self.add_key("clerk.1510", "--scope", "port"), "routing")
-        page.run("""new MutationObserver(() => (window.count = document.querySelector('.batch .done')?.innerText ??
-            window.count)).observe(document.body, { childList: true, subtree: true })""")
-        page.run("""window.fetch = (real => async (path, options) => {
+        page.run(
+            """new MutationObserver(() => (window.count = document.querySelector('.batch .done')?.innerText ??
+            window.count)).observe(document.body, { childList: true, subtree: true })"""
+        )
+        page.run(
+            """window.fetch = (real => async (path, options) => {
             while (path.includes('imports') && !window.count) await new Promise(requestAnimationFrame);
             if (path.includes('imports') && (window.n = (window.n ?? 0) + 1) === 3) // a colleague imports
                 return Response.json({ status: 429, code: 'busy', detail: 'wait' }, { status: 429 });
             return real(path, options);
-        })(fetch)""")
+        })(fetch)"""
+        )
         page.press("Replace a host")
         page.fill(**{"from": "old.example", "to": "new.example"})
         page.press("Preview")
@@ -433,7 +510,9 @@ class Carrier(Tasks, ClerkTest):
         page.press("Apply 10,000 changes")
         page.sees("10,000 changes applied", "These still have old.example", "Default route")
         self.assertIn("of 10,000", page.run("count"))
-        self.assertTrue(self.zone() == sorted(re.sub(r"(:u\d+)@old", r"\1@new", one) for one in before))
+        self.assertTrue(
+            self.zone() == sorted(re.sub(r"(:u\d+)@old", r"\1@new", one) for one in before)
+        )
 
     def test_carrier_without_blocks_is_offered_a_pool(self):
         self.ctl("pool", "open", "+1908300", "--digits", "11")
@@ -463,15 +542,29 @@ class LoneAuthority(Tasks, ClerkTest):
         self.ctl("set", "+12015550000", "cnam=LATEST")
         for key in "1510", "authority":
             self.assertNotRegex(self.settled_overview(key), r"All pools|Ports by|305\*\s+0 %")
-            self.screen(f"overview-lone-{key}", "Nothing needs your attention", "not ported 13",
-                        "100 % 10 0", "The first 8 blocks", "304* 0 %", "ANN → LATEST")
+            self.screen(
+                f"overview-lone-{key}",
+                "Nothing needs your attention",
+                "not ported 13",
+                "100 % 10 0",
+                "The first 8 blocks",
+                "304* 0 %",
+                "ANN → LATEST",
+            )
         self.page.press("All blocks")
         self.lists(10)
 
     def test_imported_routes_are_shown_whatever_their_rank(self):
-        self.ctl("import", self.file("old.zone", "".join(
-            f'{".".join(name[::-1])} 300 NAPTR 10 100 "u" "E2U+sip" "!^.*$!sip:{user}@old.example!" .\n'
-            for name, user in (("12015561*", "own"), ("33*", "transit")))))
+        self.ctl(
+            "import",
+            self.file(
+                "old.zone",
+                "".join(
+                    f'{".".join(name[::-1])} 300 NAPTR 10 100 "u" "E2U+sip" "!^.*$!sip:{user}@old.example!" .\n'
+                    for name, user in (("12015561*", "own"), ("33*", "transit"))
+                ),
+            ),
+        )
         page = self.sign_in("authority", "numbers?q=old.example")
         self.screen("numbers-imported", "sip:own@old.example", "sip:transit@old.example")
         for address, user in ("+33*", "transit"), ("+12015561*", "own"):
@@ -497,7 +590,9 @@ class LoneAuthority(Tasks, ClerkTest):
         page.tick("outside_ports")
         page.press("Save")
         page.sees("Saved.")
-        self.assertEqual(clerk.refusal("POST", "/v1/ports", {"numbers": ["+13125550143"]})[1], "not-allocated")
+        self.assertEqual(
+            clerk.refusal("POST", "/v1/ports", {"numbers": ["+13125550143"]})[1], "not-allocated"
+        )
 
 
 @fixture.slow

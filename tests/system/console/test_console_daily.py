@@ -18,30 +18,45 @@ class Daily(ConsoleTest):
         return rows
 
     def tick(self, selector):
-        self.page.until(selector, "(box => box && (box.click(), true))"
-                        f"(document.querySelector({json.dumps(selector)}))")
+        self.page.until(
+            selector,
+            "(box => box && (box.click(), true))"
+            f"(document.querySelector({json.dumps(selector)}))",
+        )
 
     def test_search(self):
-        self.registrar.ctl("import", self.file(
-            "search.csv", "number,ocn,assignee,zip,route\n"
-            "12015557001,1510,Ann Müller,55501-1234,\n"
-            "12015557002,1510,Bo Müller,55501-1234,sip:a@192.0.2.7\n"
-            "12015557003,1510,Cy Müller,,sip:b@192.0.2.7\n"))
+        self.registrar.ctl(
+            "import",
+            self.file(
+                "search.csv",
+                "number,ocn,assignee,zip,route\n"
+                "12015557001,1510,Ann Müller,55501-1234,\n"
+                "12015557002,1510,Bo Müller,55501-1234,sip:a@192.0.2.7\n"
+                "12015557003,1510,Cy Müller,,sip:b@192.0.2.7\n",
+            ),
+        )
         self.cluster.settle()
         page = self.sign_in("1510", "numbers")
         page.press("More")
         for field, text, rows in (
-                ("zip", "55501", 2), ("", "MÜLLER", 3), ("", "192.0.2.7", 2),
-                ("", "201 555 0195..201 555 0204", 10), ("", "55501-1234", 2),
-                ("", "+1 (201) 555-012", 10), ("", "2015550100..2015550104", 5),
-                ("", "+12015557*", 3)):
+            ("zip", "55501", 2),
+            ("", "MÜLLER", 3),
+            ("", "192.0.2.7", 2),
+            ("", "201 555 0195..201 555 0204", 10),
+            ("", "55501-1234", 2),
+            ("", "+1 (201) 555-012", 10),
+            ("", "2015550100..2015550104", 5),
+            ("", "+12015557*", 3),
+        ):
             page.fill(field=field, q=text)
             self.lists(rows)
         self.screen("numbers-search", "Ann Müller, 55501-1234")
         self.assertEqual(len(self.export("numbers.csv")), 3)
         self.assertNotIn("no column", page.text())
-        uf.nsupdate(self.registrar, [f"update add {name_of('12015557001')} 60 "
-                                     'URI 1 1 "https://a.example/"'])
+        uf.nsupdate(
+            self.registrar,
+            [f"update add {name_of('12015557001')} 60 " 'URI 1 1 "https://a.example/"'],
+        )
         self.export("numbers.csv")
         page.sees("1 DNS record for which CSV has no column")
         page.keys("Escape")
@@ -66,14 +81,15 @@ class Daily(ConsoleTest):
 
     def test_first_number_is_on_the_first_screen_of_a_phone(self):
         self.addCleanup(self.page.resize, 1280)
-        self.addCleanup(self.page.call, "Emulation.setTouchEmulationEnabled",
-                        enabled=False)
+        self.addCleanup(self.page.call, "Emulation.setTouchEmulationEnabled", enabled=False)
         for key in ("1510", "authority"):
             page = self.sign_in(key, "numbers")
             page.call("Emulation.setTouchEmulationEnabled", enabled=True)
             page.resize(390, 600)
-            self.assertLess(page.until("a row", "window.r0 && scrollY + "
-                                       "r0.getBoundingClientRect().bottom"), 600)
+            self.assertLess(
+                page.until("a row", "window.r0 && scrollY + " "r0.getBoundingClientRect().bottom"),
+                600,
+            )
             page.resize(1280)
 
     def test_bulk_edit_is_in_the_history_and_undone_in_one_step(self):
@@ -90,8 +106,9 @@ class Daily(ConsoleTest):
         page.press("Show", "Load newer changes")
         page.sees("150 changes.")
         rows = {row["number"]: row for row in self.export("changes.csv")}
-        self.assertEqual(json.loads(rows["'+12015550123"]["changes"]),
-                         {"cnam": ["CHEN CLINIC", "OOPS"]})
+        self.assertEqual(
+            json.loads(rows["'+12015550123"]["changes"]), {"cnam": ["CHEN CLINIC", "OOPS"]}
+        )
         page.press("Undo")
         self.screen("changes-undo", "Undo it for")
         page.press("Cancel")
@@ -153,12 +170,10 @@ class Daily(ConsoleTest):
     def test_authority_syncs_after_a_preview(self):
         page = self.sign_in("authority", "sync")
         page.fill(sync="plan")
-        page.choose_file(self.file(
-            "monday.csv", "number,ocn\n+1908200*,2207\n+1908201*,2207\n"))
+        page.choose_file(self.file("monday.csv", "number,ocn\n+1908200*,2207\n+1908201*,2207\n"))
         page.press("Apply 2 differences")
         page.sees("2 numbers imported")
-        page.choose_file(self.file(
-            "tuesday.csv", "number,ocn\n+1908200*,071A\n+1908202*,2207\n"))
+        page.choose_file(self.file("tuesday.csv", "number,ocn\n+1908200*,071A\n+1908202*,2207\n"))
         page.sees("Refused 0")
         self.assertFalse(page.run("!!document.querySelector('[name=force]')"))
         page.press("New holder 1")
@@ -174,8 +189,13 @@ class Daily(ConsoleTest):
         self.assertIn("ocn=2207", self.answer("19082000000"))
 
     def test_numbers_are_grouped_as_their_country_does(self):
-        numbers = ("+33 1 23 45 67 89", "+44 20 7946 0123", "+44 113 496 0123",
-                   "+49 30 555123", "+49 6221 555123")
+        numbers = (
+            "+33 1 23 45 67 89",
+            "+44 20 7946 0123",
+            "+44 113 496 0123",
+            "+49 30 555123",
+            "+49 6221 555123",
+        )
         for number in numbers:
             self.add(name_of(number[1:].replace(" ", "")), "ocn=071A")
         self.sign_in("071A", "changes").sees(*numbers)

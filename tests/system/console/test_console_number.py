@@ -13,8 +13,7 @@ LOC = "LOC 40 30 0 N 74 15 0 W 0m"
 @fixture.slow
 class NumberPage(ConsoleTest):
     def client(self, ocn):
-        return api.Client(self.registrar, pathlib.Path(
-            self.keys[ocn]).read_text(encoding="utf-8"))
+        return api.Client(self.registrar, pathlib.Path(self.keys[ocn]).read_text(encoding="utf-8"))
 
     def position(self):
         return [float(one) for one in self.page.run(POSITION).split(",")]
@@ -23,8 +22,11 @@ class NumberPage(ConsoleTest):
         self.page.go(f"{self.registrar.url}/{self.page.run('location.hash')}")
 
     def test_every_carrier_sees_the_day_of_the_last_port(self):
-        self.registrar.ctl("import", "--take-over", self.file(
-            "port.csv", "number,ocn,since\n+12015550177,5678,2019-05-01\n"))
+        self.registrar.ctl(
+            "import",
+            "--take-over",
+            self.file("port.csv", "number,ocn,since\n+12015550177,5678,2019-05-01\n"),
+        )
         for ocn, words in ("1510", "Last ported on"), ("5678", "Yours since"):
             page = self.sign_in(ocn, "numbers/+12015550177")
             page.sees("History")
@@ -32,11 +34,19 @@ class NumberPage(ConsoleTest):
 
     def test_position_cannot_be_published(self):
         for name in name_of("12015550110"), name_of("1201555*"):
-            done = self.registrar.ctl("import", "--force", self.file(
-                "loc.zone", f"{name} 300 IN {LOC}\n"), expect=1)
+            done = self.registrar.ctl(
+                "import", "--force", self.file("loc.zone", f"{name} 300 IN {LOC}\n"), expect=1
+            )
             self.assertIn("write LOC at the whois name", done.stdout + done.stderr)
-        self.assertEqual(uf.rcode_of(uf.nsupdate(self.registrar, [
-            f"update add 0.1.1.0.5.5.5.1.0.2.1.w.{fixture.ZONE}. 300 {LOC}"])), "NOERROR")
+        self.assertEqual(
+            uf.rcode_of(
+                uf.nsupdate(
+                    self.registrar,
+                    [f"update add 0.1.1.0.5.5.5.1.0.2.1.w.{fixture.ZONE}. 300 {LOC}"],
+                )
+            ),
+            "NOERROR",
+        )
         self.assertEqual(self.answer("12015550110", "LOC"), "")
         path = "/v1/numbers/+12015550110"
         self.assertIn("coordinates", fixture.private(self.client("1510").get(path)))
@@ -50,11 +60,14 @@ class NumberPage(ConsoleTest):
         page.until("the outline", "!!document.querySelector('.map .outline')")
         page.press("More fields")
         page.fill(coordinates="40, -74", contact="jo@home.example, +1 201 555-0199")
-        x, y = page.run("""(box => [box.x + box.width / 2, box.y + box.height / 2])(
-            document.querySelector('.map').getBoundingClientRect())""")
+        x, y = page.run(
+            """(box => [box.x + box.width / 2, box.y + box.height / 2])(
+            document.querySelector('.map').getBoundingClientRect())"""
+        )
         for kind in "mousePressed", "mouseReleased":
-            page.call("Input.dispatchMouseEvent", type=kind, x=x - 57, y=y,
-                      button="left", clickCount=1)
+            page.call(
+                "Input.dispatchMouseEvent", type=kind, x=x - 57, y=y, button="left", clickCount=1
+            )
         self.assertEqual([round(one) for one in self.position()], [40, -79])
         page.keys("ArrowRight")
         page.until("the map rests", "!document.querySelector('.leaflet-pan-anim')")
@@ -63,19 +76,21 @@ class NumberPage(ConsoleTest):
         self.assertEqual([round(one) for one in position], [40, -72])
         self.screen("number-map", "It is not saved yet")
         page.press("Save 2 changes")
-        page.sees("Contact: (empty) → +12015550199, jo@home.example",
-                  f"Coordinates: (empty) → {position[0]}, {position[1]}")
+        page.sees(
+            "Contact: (empty) → +12015550199, jo@home.example",
+            f"Coordinates: (empty) → {position[0]}, {position[1]}",
+        )
         saved = fixture.private(self.client("1510").get("/v1/numbers/+12015550120"))
         self.assertEqual(saved["coordinates"], position)
         self.assertCountEqual(saved["contact"], ["jo@home.example", "+12015550199"])
 
     def test_port_order_is_shown_while_it_is_open(self):
-        order = self.client("5678").ok(
-            "POST", "/v1/ports", {"numbers": ["+12015550130"]})["id"]
+        order = self.client("5678").ok("POST", "/v1/ports", {"numbers": ["+12015550130"]})["id"]
         page = self.sign_in("1510", "numbers/+12015550130")
         self.screen("number-order", "A port to Harbour Mobile 5678 is waiting")
-        self.assertEqual(page.run("document.querySelector('.open-order a').hash"),
-                         f"#/ports?id={order}")
+        self.assertEqual(
+            page.run("document.querySelector('.open-order a').hash"), f"#/ports?id={order}"
+        )
         self.client("5678").ok("POST", f"/v1/ports/{order}/cancel", {})
         self.reload()
         page.sees("canceled")

@@ -16,18 +16,22 @@ class Numbering(ConsoleTest):
         page = self.sign_in("1510", "add")
         page.fill(number="201 556 3000", last="201 556 5009")
         self.screen("add-split", "is split into parts")
-        page.run("""const gate = new Promise(open => (window.openGate = open));
+        page.run(
+            """const gate = new Promise(open => (window.openGate = open));
             window.fetch = (real => async (path, options) => {
                 if (path == '/v1/numbers') await (window.waits = true, gate);
                 return real(path, options);
-            })(fetch)""")
+            })(fetch)"""
+        )
         page.press("Add numbers")
         page.until("the dry runs are over", "window.waits")
         self.add(name_of("12015564500"), "ocn=5678", by="5678")
         page.run("openGate()")
         self.screen("add-part", "Only a part of", "4000..+1 201 556 4999 +1 201 556 4500: ")
-        self.assertEqual(self.holders("12015563999", "12015564000", "12015565009",
-                                      "12015565010"), ["1510", None, "1510", None])
+        self.assertEqual(
+            self.holders("12015563999", "12015564000", "12015565009", "12015565010"),
+            ["1510", None, "1510", None],
+        )
         self.assertEqual(self.show("12015563500")["kind"], "assignment")
         page.open("numbers?q=+12015563000..+12015563999")
         self.lists(1000)
@@ -47,8 +51,7 @@ class Numbering(ConsoleTest):
 
     def test_pin_ports_its_range_in_one_order(self):
         span = "+16095552000..+16095552029"
-        api.operator(self.registrar).ok(
-            "PATCH", "/v1/numbers", {"numbers": [span], "pin": PIN})
+        api.operator(self.registrar).ok("PATCH", "/v1/numbers", {"numbers": [span], "pin": PIN})
         page = self.sign_in("1510", "ports?view=new")
         page.fill(lines=f"{span} {PIN}\n+16095553000..+16095554000", column="2")
         page.press("Check numbers")
@@ -115,8 +118,9 @@ class Numbering(ConsoleTest):
         self.assertEqual(self.show("12015558019")["kind"], "assignment")
 
     def test_bulk_edit_asks_before_it_removes_the_last_route(self):
-        self.registrar.ctl("allocate", "+12015569000..+12015569004", "--ocn", "2207",
-                           "route=sip:a@pbx.example")
+        self.registrar.ctl(
+            "allocate", "+12015569000..+12015569004", "--ocn", "2207", "route=sip:a@pbx.example"
+        )
         page = self.sign_in("2207", "numbers?q=12015569")
         page.press("Select all", "Change")
         page.tick("clear_route")

@@ -20,9 +20,12 @@ class Overview(ConsoleTest):
 
     def draws(self, totals):
         """The bars of each series add up to these totals."""
-        self.page.until(f"bars of {totals}", f"""window.Chart?.getChart(
+        self.page.until(
+            f"bars of {totals}",
+            f"""window.Chart?.getChart(
             document.querySelector('.bar-chart canvas'))?.data.datasets.map(
-                one => one.data.reduce((a, b) => a + b)).join() == '{totals}'""")
+                one => one.data.reduce((a, b) => a + b)).join() == '{totals}'""",
+        )
 
     def test_routing_number_in_a_lost_block_needs_attention(self):
         ctl = self.registrar.ctl
@@ -31,8 +34,10 @@ class Overview(ConsoleTest):
         self.addCleanup(self.client("5678").ok, "PATCH", "/v1/carriers/5678", {"default_lrn": None})
         self.assertNotIn("foreign_lrn", self.client("5678").get("/v1/carriers/5678"))
         for words in ("--dry-run",), ():
-            self.assertIn("[foreign-lrn-default]", ctl(
-                "transfer", "+1201777*", "--from", "5678", "--to", "1510", *words).stderr)
+            self.assertIn(
+                "[foreign-lrn-default]",
+                ctl("transfer", "+1201777*", "--from", "5678", "--to", "1510", *words).stderr,
+            )
         self.sign_in("5678", "overview")
         self.screen("overview-lrn", "Your default +12017770000 is outside your blocks")
 
@@ -71,30 +76,52 @@ class Overview(ConsoleTest):
         self.order(["+12015560003"], "reject", reason="data-mismatch")
         self.order(["+12015560004", "+12015560005"])
         self.set_pin("12015560006", "5678")
-        self.client("1510").refusal("POST", "/v1/ports", {
-            "numbers": ["+12015560006"], "pin": "2580147369"})
+        self.client("1510").refusal(
+            "POST", "/v1/ports", {"numbers": ["+12015560006"], "pin": "2580147369"}
+        )
         for name, days in (("soon.5678", 9), ("later.5678", 90)):
-            self.client("5678").ok("POST", "/v1/keys", {
-                "name": name, "scope": "change", "expires": time.strftime(
-                    "%FT%TZ", time.gmtime(time.time() + days * 86400))})
+            self.client("5678").ok(
+                "POST",
+                "/v1/keys",
+                {
+                    "name": name,
+                    "scope": "change",
+                    "expires": time.strftime("%FT%TZ", time.gmtime(time.time() + days * 86400)),
+                },
+            )
 
         page.press("Overview", "90 days")
         self.draws("2,-1")
-        self.screen("overview-authority", "gained First Telephone 1510 2",
-                    "lost Harbour Mobile 5678 2", "rejected Harbour Mobile 5678 1",
-                    "+1 201 556 Hackensack", "Ported out Harbour Mobile 5678 1 1 2",
-                    "Ported in First Telephone 1510 1 0 0 2")
+        self.screen(
+            "overview-authority",
+            "gained First Telephone 1510 2",
+            "lost Harbour Mobile 5678 2",
+            "rejected Harbour Mobile 5678 1",
+            "+1 201 556 Hackensack",
+            "Ported out Harbour Mobile 5678 1 1 2",
+            "Ported in First Telephone 1510 1 0 0 2",
+        )
         page.press("Harbour Mobile 5678")
-        self.screen("port-report", "Port report of Harbour Mobile",
-                    "Refused Registry the PIN or code was wrong or void 1 1 0")
+        self.screen(
+            "port-report",
+            "Port report of Harbour Mobile",
+            "Refused Registry the PIN or code was wrong or void 1 1 0",
+        )
         self.sign_in("1510", "sign-in")
-        page.sees("Port rejected +1 201 556 0003 from Harbour Mobile",
-                  "Ported in 2 Ported out 0", "Unassigned in blocks 9,800")
+        page.sees(
+            "Port rejected +1 201 556 0003 from Harbour Mobile",
+            "Ported in 2 Ported out 0",
+            "Unassigned in blocks 9,800",
+        )
         self.assertNotRegex(page.text(), "Port-out request|Wrong PIN")
         self.sign_in("5678", "sign-in")
         self.draws("0,-2")
-        self.screen("overview-carrier", "0004 and 1 more Counts as approved on",
-                    "Key expires soon.5678", "Wrong PIN +1 201 556 0006")
+        self.screen(
+            "overview-carrier",
+            "0004 and 1 more Counts as approved on",
+            "Key expires soon.5678",
+            "Wrong PIN +1 201 556 0006",
+        )
         self.assertNotRegex(page.text(), "Port rejected|later.5678")
         page.press("+1 201 556 0004 and 1 more")
         page.sees("Approve", "0005")
@@ -102,8 +129,9 @@ class Overview(ConsoleTest):
     def test_expiring_key_is_rotated_where_the_warning_leads(self):
         soon = time.strftime("%FT%TZ", time.gmtime(time.time() + 9 * 86400))
         for creator, name in (("9031", "own.9031"), ("authority", "given.9031")):
-            self.client(creator).ok("POST", "/v1/keys", {
-                "name": name, "ocn": "9031", "scope": "port", "expires": soon})
+            self.client(creator).ok(
+                "POST", "/v1/keys", {"name": name, "ocn": "9031", "scope": "port", "expires": soon}
+            )
         page = self.sign_in("9031", "sign-in")
         page.press("own.9031")
         page.has_focus("[aria-label='Rotate own.9031']")
@@ -120,8 +148,12 @@ class Overview(ConsoleTest):
 
     def test_carriers_are_sorted_by_name_or_by_a_column(self):
         def lists(ocns):
-            page.until(ocns, "[...document.querySelectorAll('td .code')]"
-                             f".map(one => one.innerText).join(' ').startsWith('{ocns}')")
+            page.until(
+                ocns,
+                "[...document.querySelectorAll('td .code')]"
+                f".map(one => one.innerText).join(' ').startsWith('{ocns}')",
+            )
+
         page = self.sign_in("authority", "carriers")
         lists("1510 5678 9031 071A 2207")
         page.press("Sort by Numbers")
@@ -142,12 +174,14 @@ class Overview(ConsoleTest):
         self.addCleanup(third.start)
         self.screen("overview-down", "2 of 3 voters are up", "r3 Voter Down")
         items = self.client("authority").get("/v1/cluster/checks")["items"]
-        self.assertEqual([one["name"] for one in items
-                          if "last backup" in str(one["failed"])], ["r2"])
+        self.assertEqual(
+            [one["name"] for one in items if "last backup" in str(one["failed"])], ["r2"]
+        )
         page.press("Details")
         self.screen("cluster-down", "r3 Voter Down", "Version")
         # A registrar that hangs keeps its connections.
         second.child.send_signal(signal.SIGSTOP)
         self.addCleanup(second.child.send_signal, signal.SIGCONT)
-        page.until("r2 is missed", r"/r2\s+\w+\s+(Down|Not reporting)/"
-                                   ".test(document.body.innerText)")
+        page.until(
+            "r2 is missed", r"/r2\s+\w+\s+(Down|Not reporting)/" ".test(document.body.innerText)"
+        )

@@ -20,24 +20,28 @@ class Ports(ConsoleTest):
         return api.Client(self.registrar, pathlib.Path(self.keys[ocn]).read_text())
 
     def order(self, ocn, *numbers, **terms):
-        return self.client(ocn).ok(
-            "POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
+        return self.client(ocn).ok("POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
 
     def read(self, order):
         return self.client("authority").ok("GET", f"/v1/ports/{order}")
 
     def tick(self, selector):
-        self.page.until(selector, f"""(box => box && !box.click())(
-            document.querySelector('main:not([inert]) {selector}'))""")
+        self.page.until(
+            selector,
+            f"""(box => box && !box.click())(
+            document.querySelector('main:not([inert]) {selector}'))""",
+        )
 
     def test_list_is_checked_and_then_ordered(self):
         self.set_pin("16095550144", "5678")
         page = self.sign_in("5678", "ports?view=new-codes")
-        page.fill(lines="12015550100\n609 555 0141\n609 555 0142\n+1 609 555 0143",
-                  carrier="1510")
+        page.fill(lines="12015550100\n609 555 0141\n609 555 0142\n+1 609 555 0143", carrier="1510")
         page.press("Create codes")
-        self.screen("ports-new-codes", "First Telephone 1510 can port 3 numbers",
-                    "First Telephone holds this number")
+        self.screen(
+            "ports-new-codes",
+            "First Telephone 1510 can port 3 numbers",
+            "First Telephone holds this number",
+        )
         page.press("Ports", "Port codes")
         self.tick('[aria-label$="0141"]')
         self.screen("ports-codes", "+1 609 555 0143", "First Telephone")
@@ -60,12 +64,19 @@ class Ports(ConsoleTest):
         self.assertNotIn("493821", page.run("JSON.stringify(sessionStorage)"))
         page.press(*["Check numbers"] * 7)  # must not lock the PIN
         page.sees("1 can be ported")
-        lines = (f"{codes}(609) 555-0144 {PIN}\n+1 609 555 0145\n6095550145\n"
-                 "609 555 0146\n201 557 0151\n201 555 0100")
+        lines = (
+            f"{codes}(609) 555-0144 {PIN}\n+1 609 555 0145\n6095550145\n"
+            "609 555 0146\n201 557 0151\n201 555 0100"
+        )
         page.fill(secret="", lines=lines, column="2")
         page.press("Check numbers")
-        self.screen("ports-checked", "7 can be ported, 1 not", PIN,
-                    "already has this number", "Place 5 orders")
+        self.screen(
+            "ports-checked",
+            "7 can be ported, 1 not",
+            PIN,
+            "already has this number",
+            "Place 5 orders",
+        )
         self.assertIn("ocn=5678", self.answer("16095550142"))
         page.fill(lines=lines)
         self.assertNotIn("Place 5 orders", page.text())
@@ -76,8 +87,9 @@ class Ports(ConsoleTest):
         page.has_focus("[name=route][aria-invalid=true]")
         page.fill(route=ROUTE, lrn="+1 (201) 555-0000")
         page.press("Place 5 orders")
-        self.screen("ports-placed", "4 orders placed", "Completed", "Awaiting approval",
-                    "The code is wrong")
+        self.screen(
+            "ports-placed", "4 orders placed", "Completed", "Awaiting approval", "The code is wrong"
+        )
         self.assertIn("pin-wrong", str(self.client("1510").get("/v1/reports/ports")))
         self.assertIn("rn=+12015550000", self.answer("16095550143", "NAPTR"))
         self.assertIn("gw.first", self.answer("16095550144", "NAPTR"))
@@ -86,8 +98,7 @@ class Ports(ConsoleTest):
     def test_refused_code_reaches_the_port_report(self):
         numbers = [f"+1609555050{i}" for i in range(3)]
         holder = self.client("5678")
-        code = holder.ok("POST", "/v1/port-codes",
-                         {"numbers": numbers, "for": "071A"})["code"]
+        code = holder.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "071A"})["code"]
         holder.ok("DELETE", f"/v1/port-codes/{numbers[1]}")
         page = self.sign_in("071A", "ports?view=new")
         page.fill(lines="\n".join(f"{one},{code}" for one in numbers), column="2")
@@ -96,9 +107,14 @@ class Ports(ConsoleTest):
         page.press("Place 1 order")
         page.sees("1 order placed", "0500 and 1 more", "The code is wrong")
         rows = self.client("authority").get("/v1/reports/ports")["items"]
-        self.assertEqual([(row["reason"], row["orders"]) for row in rows
-                          if (row["gaining"], row["outcome"]) == ("071A", "refused")],
-                         [("pin-wrong", 1)])
+        self.assertEqual(
+            [
+                (row["reason"], row["orders"])
+                for row in rows
+                if (row["gaining"], row["outcome"]) == ("071A", "refused")
+            ],
+            [("pin-wrong", 1)],
+        )
 
     def test_company_names_are_not_spent_as_pins(self):
         def alarms():
@@ -128,10 +144,13 @@ class Ports(ConsoleTest):
     def test_a_clerk_compares_the_claimant_and_answers(self):
         numbers = [f"+120155503{i:02}" for i in range(12)]
         for number, name in zip(numbers, ["Ada Lovelace"] * 11 + ["Somebody Else"]):
-            self.client("1510").ok("PATCH", f"/v1/numbers/{number}",
-                                   {"assignee": name, "zip": "07030"})
-        page = self.sign_in(self.add_key("clerk.5678", "--scope", "port"),
-                            "ports?view=new&n=" + ",".join(one[1:] for one in numbers))
+            self.client("1510").ok(
+                "PATCH", f"/v1/numbers/{number}", {"assignee": name, "zip": "07030"}
+            )
+        page = self.sign_in(
+            self.add_key("clerk.5678", "--scope", "port"),
+            "ports?view=new&n=" + ",".join(one[1:] for one in numbers),
+        )
         page.press("Check numbers")
         page.fill(route=ROUTE, name="A. Lovelace", account="A-77", note=HOSTILE)
         self.screen("ports-claimant-form", "Claimant")
@@ -186,14 +205,26 @@ class Ports(ConsoleTest):
 
     def test_many_are_answered_at_once(self):
         self.registrar.ctl("pool", "open", "+1201555", "--digits", "11", "--consent-hours", "24")
-        orders = [self.order("9031", f"+1201555020{i}", f"+1201555021{i}",
-                             activation="manual", reference=f"Ticket {i}")
-                  for i in range(5)]
+        orders = [
+            self.order(
+                "9031",
+                f"+1201555020{i}",
+                f"+1201555021{i}",
+                activation="manual",
+                reference=f"Ticket {i}",
+            )
+            for i in range(5)
+        ]
         page = self.sign_in("1510", "ports?direction=out")
         for last in ("0200", "0201"):
             self.tick(f'[aria-label$="{last}"]')
-        self.screen("ports", "Needs your answer", "0200 and 1 more", "Out to Quick",
-                    "Confirmed in 24 hours unless rejected")
+        self.screen(
+            "ports",
+            "Needs your answer",
+            "0200 and 1 more",
+            "Out to Quick",
+            "Confirmed in 24 hours unless rejected",
+        )
         page.press("Reject (2)", "Reject")
         self.screen("ports-reject", "Choose a reason")
         page.fill(reason="data-mismatch")
@@ -218,8 +249,10 @@ class Ports(ConsoleTest):
         self.tick("[name=all]")
         page.press("Cancel order (1)", "Cancel order")
         page.sees("No open orders")
-        self.assertEqual([self.read(one)["state"] for one in orders],
-                         ["rejected"] * 2 + ["completed"] + ["canceled"] * 2)
+        self.assertEqual(
+            [self.read(one)["state"] for one in orders],
+            ["rejected"] * 2 + ["completed"] + ["canceled"] * 2,
+        )
 
     def test_most_urgent_order_comes_first_also_from_a_later_page(self):
         self.order("9031", "+12015570150")
@@ -243,15 +276,16 @@ class Ports(ConsoleTest):
 
     def test_subscriber_cancels_an_order(self):
         self.set_pin("12015550120", "1510")
-        order = self.order("9031", "+12015550120", pin=PIN,
-                           due=f"{in_days(2)}T12:00:00Z")
+        order = self.order("9031", "+12015550120", pin=PIN, due=f"{in_days(2)}T12:00:00Z")
         page = self.visit("my-number")
         page.fill(number="201 555 0120", pin=PIN)
         page.press("Continue")
         self.screen("my-number-order", "Quick VoIP has asked", "It moves on")
         page.resize(390, 660)
-        self.assertLess(page.run("document.querySelector('.alarm button')"
-                                 ".getBoundingClientRect().bottom"), 660)
+        self.assertLess(
+            page.run("document.querySelector('.alarm button')" ".getBoundingClientRect().bottom"),
+            660,
+        )
         page.press("Cancel the port", "Cancel the port")
         self.screen("my-number-canceled", "somebody may know your PIN")
         self.assertEqual(self.read(order)["state"], "canceled")

@@ -74,8 +74,14 @@ class RoutingTable(ConsoleTest):
 
     def test_authority_pages_and_searches_a_large_table(self):
         self.ctl("allocate +1908700* --ocn 071A")
-        self.registrar.ctl("import", self.file("large.csv", "number,route\n" + "".join(
-            f"+1908700{i:03}*,sip:{{number}}@gw{i}.example\n" for i in range(130))))
+        self.registrar.ctl(
+            "import",
+            self.file(
+                "large.csv",
+                "number,route\n"
+                + "".join(f"+1908700{i:03}*,sip:{{number}}@gw{i}.example\n" for i in range(130)),
+            ),
+        )
         page = self.sign_in("authority", "carriers?ocn=071A")
         page.press("Routing")
         page.until("a page", f"{ROWS} == 100")
@@ -98,8 +104,11 @@ class RoutingTable(ConsoleTest):
         page.sees("Nothing needs your attention")
         self.ctl("transfer +1908710* +1908711* --from 9031 --to 2207")
         self.sign_in("9031", "overview")
-        self.screen("overview-entries", "+1 908 710* serves no number",
-                    "+19087110000 of the entry +1 908 711* is outside your blocks")
+        self.screen(
+            "overview-entries",
+            "+1 908 710* serves no number",
+            "+19087110000 of the entry +1 908 711* is outside your blocks",
+        )
         page.press("+1 908 710* serves no number")
         page.has_focus("#routing-table")
         self.screen("routes-unused", "Serves no number")
@@ -107,8 +116,9 @@ class RoutingTable(ConsoleTest):
         page.sees("no call changes")
         page.press("Delete")
         page.sees("No entry matches")
-        self.assertEqual([one["route_prefix"] for one in self.entries("carrier=9031")],
-                         ["+1908711*"])
+        self.assertEqual(
+            [one["route_prefix"] for one in self.entries("carrier=9031")], ["+1908711*"]
+        )
 
     def test_number_page_names_the_entry_and_sets_inherit(self):
         self.ctl("carrier set 1510 default_route=sip:{number}@default.example")
@@ -137,5 +147,6 @@ class RoutingTable(ConsoleTest):
     def test_key_that_only_reads_changes_nothing(self):
         page = self.sign_in(self.add_key("audit.5678", "--scope", "read"), "routing")
         page.sees("harbour.example")
-        self.assertEqual(page.run(
-            "document.querySelectorAll('.routing-table [data-write]:enabled').length"), 0)
+        self.assertEqual(
+            page.run("document.querySelectorAll('.routing-table [data-write]:enabled').length"), 0
+        )

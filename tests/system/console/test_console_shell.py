@@ -14,8 +14,7 @@ class Shell(ProxyFixture, ConsoleTest):
     allow_query = ""
 
     def type_key(self, ocn):
-        self.page.fill(username=f"admin.{ocn}",
-                       secret=uf.Key.of_file(self.keys[ocn]).secret)
+        self.page.fill(username=f"admin.{ocn}", secret=uf.Key.of_file(self.keys[ocn]).secret)
         self.page.press("Sign in")
 
     def test_a_form_survives_the_end_of_a_sign_in(self):
@@ -40,15 +39,15 @@ class Shell(ProxyFixture, ConsoleTest):
         saved = api.Client(self.registrar).get("/v1/carriers/5678")
         self.assertEqual(
             (saved["default_route"], saved["default_lrn"], saved["pending_limit"]),
-            ("sip:{number}@in.example", "+16095550000", 2500))
+            ("sip:{number}@in.example", "+16095550000", 2500),
+        )
 
     def test_signing_out_clears_the_other_tabs(self):
         page = self.sign_in("1510")
         page.sees("Example University")
         first = page.session
         tab = page.call("Target.createTarget", url=f"{self.registrar.url}/")
-        page.session = page.call("Target.attachToTarget", flatten=True,
-                                 **tab)["sessionId"]
+        page.session = page.call("Target.attachToTarget", flatten=True, **tab)["sessionId"]
         try:
             page.resize(1280)
             page.press("Sign out")
@@ -62,11 +61,13 @@ class Shell(ProxyFixture, ConsoleTest):
     def test_a_sign_out_that_fails_says_so(self):
         page = self.sign_in("1510")
         page.sees("Example University")
-        page.run("""(real => window.fetch = async (url, how) => {
+        page.run(
+            """(real => window.fetch = async (url, how) => {
             if (how?.method !== 'DELETE') return real(url, how);
             if (window.arrives) await real(url, how);
             return new Response(null, {status: 503});
-        })(fetch), 0""")
+        })(fetch), 0"""
+        )
         page.press("Sign out")
         page.sees("This was not done")
         page.run("window.arrives = true")
@@ -82,8 +83,7 @@ class Shell(ProxyFixture, ConsoleTest):
         page.sees("This image cannot be used")
         page.choose_file(self.file("logo.svg", SVG))
         page.sees("Remove the logo")
-        page.fill(name=HOSTILE, help_url="javascript:alert(1)",
-                  sign_on_url="/oauth2/start")
+        page.fill(name=HOSTILE, help_url="javascript:alert(1)", sign_on_url="/oauth2/start")
         page.press("Save")
         page.has_focus("[name=help_url][aria-invalid=true]")
         page.fill(help_url="https://help.example/")
@@ -117,9 +117,13 @@ class Shell(ProxyFixture, ConsoleTest):
         page.press("Se connecter")
         page.choose_file(self.keys["1510"])
         page.sees("Sign out")  # the staff's pages exist only in English
-        self.assertEqual(page.run("""import('/console/base/dom.js').then(m =>
-            [m.minute('2024-03-03T02:00:00Z'), m.day('2024-03-03')])"""),
-                         ["2 Mar 2024, 21:00 EST", "3 Mar 2024"])
+        self.assertEqual(
+            page.run(
+                """import('/console/base/dom.js').then(m =>
+            [m.minute('2024-03-03T02:00:00Z'), m.day('2024-03-03')])"""
+            ),
+            ["2 Mar 2024, 21:00 EST", "3 Mar 2024"],
+        )
 
     def test_registrar_dies_in_a_bulk_edit(self):
         """It is the leader and serves the browser. The page does not get its
@@ -130,7 +134,7 @@ class Shell(ProxyFixture, ConsoleTest):
         page.choose_file(self.keys["authority"])
         page.sees("Sign out")
         name = page.run("fetch('/v1/status').then(got => got.json())")["registrar"]
-        victim, = (one for one in self.cluster.members if one.name == name)
+        (victim,) = (one for one in self.cluster.members if one.name == name)
         if self.cluster.leader() is not victim:
             api.operator(victim).ok("PUT", "/v1/leader", {"name": name})
         page.press("Sign out", "Sign in")
@@ -141,7 +145,8 @@ class Shell(ProxyFixture, ConsoleTest):
         page.press("Select all", "Change")
         size = page.run("parseInt(sum.innerText)")
         self.assertGreater(size, 700)
-        page.run("""window.answered = 0;
+        page.run(
+            """window.answered = 0;
             const gate = new Promise(open => (window.openGate = open));
             window.fetch = (real => async (path, options) => {
                 const answer = await real(path, options);
@@ -149,7 +154,8 @@ class Shell(ProxyFixture, ConsoleTest):
                 const isLost = ++answered == 1;
                 await gate;
                 return isLost ? new Response('', { status: 502 }) : answer;
-            })(fetch)""")
+            })(fetch)"""
+        )
         page.fill(cnam="SURVIVES")
         page.press("Preview", f"Apply {size} changes")
         page.until("the import has begun", "answered > 0")
@@ -158,7 +164,9 @@ class Shell(ProxyFixture, ConsoleTest):
         self.addCleanup(victim.start)
         page.run("openGate()")
         page.sees(f"{size} numbers changed")
-        events = page.run("""import('/console/base/api.js').then(m =>
-            m.getAll('events', { key: 'admin.5678' }))""")
+        events = page.run(
+            """import('/console/base/api.js').then(m =>
+            m.getAll('events', { key: 'admin.5678' }))"""
+        )
         changed = [one["number"] for one in events if "SURVIVES" in str(one)]
         self.assertEqual((len(changed), len(set(changed))), (size, size))

@@ -18,8 +18,7 @@ class Values(ConsoleTest):
         page.press("Save 2 changes")
         page.sees("is saved")
         found = self.get("numbers/+12015550110")
-        self.assertEqual((found["note"], found["line_type"]),
-                         (f"overdue {HOSTILE}", "toll-free"))
+        self.assertEqual((found["note"], found["line_type"]), (f"overdue {HOSTILE}", "toll-free"))
         page = self.visit("my-number")
         page.fill(number="201 555 0110", pin=PIN)
         page.press("Continue")
@@ -45,8 +44,9 @@ class Values(ConsoleTest):
         page.fill(line_type="")
         page.press("Save")
         page.sees("Saved.")
-        self.assertEqual([self.get("carriers/5678").get(name) for name in ("line_type", "mnc")],
-                         [None, "012"])
+        self.assertEqual(
+            [self.get("carriers/5678").get(name) for name in ("line_type", "mnc")], [None, "012"]
+        )
 
     def test_an_entry_has_a_line_type(self):
         page = self.sign_in("1510", "routing")

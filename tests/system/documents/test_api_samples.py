@@ -18,8 +18,10 @@ CURL = """curl() {
 def samples():
     """(operationId, shell commands), in the order of the reference."""
     for page in PAGES:
-        yield from re.findall(r"(?ms)^## (\w+)$.*?^```sh\n(.*?)^```",
-                              pathlib.Path(fixture.Options.top, page).read_text())
+        yield from re.findall(
+            r"(?ms)^## (\w+)$.*?^```sh\n(.*?)^```",
+            pathlib.Path(fixture.Options.top, page).read_text(),
+        )
 
 
 def credentials(key_file_text):
@@ -39,10 +41,12 @@ class Samples(unittest.TestCase):
             "API": f"http://{fixture.LOOPBACK}:{r1.http_port}",
             "SOCKET": f"{r1.directory}/control.sock",
             "AUTHORITY": credentials(r1.ctl("key", "add", "office", "--role", "authority").stdout),
-            "PUBLIC_KEY": os.urandom(32).hex()}
+            "PUBLIC_KEY": os.urandom(32).hex(),
+        }
         for name, ocn in ("FIRST", 1510), ("SECOND", 5678):
             self.variables[name] = credentials(
-                r1.ctl("key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
+                r1.ctl("key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
 
     def call(self, sample):
         """(status, content type, body), or None if a busy registrar asks for another try."""
@@ -55,7 +59,7 @@ class Samples(unittest.TestCase):
         if operation == "createPort":
             self.variables["ORDER"] = json.loads(body)["id"]
             events = api.operator(self.r1).get("/v1/events?order=newest&limit=1")["items"]
-            self.variables["LINK"], = events[0]["cancel_tokens"].values()
+            (self.variables["LINK"],) = events[0]["cancel_tokens"].values()
         elif operation == "logIn":
             self.variables["TOKEN"] = json.loads(body)["token"]
 
@@ -64,9 +68,11 @@ class Samples(unittest.TestCase):
         for operation, sample in samples():
             with self.subTest(operation):
                 status, kind, body = fixture.until(
-                    operation, lambda: self.call(sample.replace("192.0.2.3:7300", r3)))
-                self.assertIn(status, [501] if operation == "getRdapOther" else range(200, 300),
-                              body)
+                    operation, lambda: self.call(sample.replace("192.0.2.3:7300", r3))
+                )
+                self.assertIn(
+                    status, [501] if operation == "getRdapOther" else range(200, 300), body
+                )
                 if kind == "application/x-ndjson":
                     self.assertTrue(json.loads(body.splitlines()[-1])["ok"], body)
                 self.remember(operation, body)

@@ -9,20 +9,33 @@ from documents import test_api_samples, test_operations, test_tutorials
 from fixtures import api, fixture
 
 TOP = pathlib.Path(fixture.Options.top)
-PAGES = {str(path.relative_to(TOP)): path.read_text()
-         for pattern in ("*.md", "doc/**/*.md", "src/*/*.md", "zones/*.md")
-         for path in TOP.glob(pattern)}
+PAGES = {
+    str(path.relative_to(TOP)): path.read_text()
+    for pattern in ("*.md", "doc/**/*.md", "src/*/*.md", "zones/*.md")
+    for path in TOP.glob(pattern)
+}
 BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)")
 
 # For each language, the pages of which a test runs all blocks.
 TESTED = {
-    "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/reference/update.md",
-           *test_tutorials.CARRIER_GUIDES, test_tutorials.BIND, test_tutorials.OUTSIDE_PORTS,
-           test_tutorials.PBX, test_tutorials.RECIPES, test_tutorials.ROUTING, test_tutorials.SHEETS,
-           "doc/guides/asterisk.md",  # test_asterisk
-           "doc/reference/csv.md", "doc/reference/syncs.md",  # test_operations
-           "doc/guides/containers.md",  # test_containers, test_packages
-           *(f"doc/guides/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
+    "sh": (
+        *test_tutorials.PAGES,
+        test_tutorials.SINGLE_CARRIER,
+        "doc/reference/update.md",
+        *test_tutorials.CARRIER_GUIDES,
+        test_tutorials.BIND,
+        test_tutorials.OUTSIDE_PORTS,
+        test_tutorials.PBX,
+        test_tutorials.RECIPES,
+        test_tutorials.ROUTING,
+        test_tutorials.SHEETS,
+        "doc/guides/asterisk.md",  # test_asterisk
+        "doc/reference/csv.md",
+        "doc/reference/syncs.md",  # test_operations
+        "doc/guides/containers.md",  # test_containers, test_packages
+        *(f"doc/guides/{page}.md" for page in test_operations.PAGES),
+        *test_api_samples.PAGES,
+    ),
     "nsupdate": ["doc/reference/update.md"],  # test_update_doc
     "csv": ["doc/reference/csv.md"],  # test_csv
     "text": ["doc/reference/commands.md"],  # test_manual
@@ -72,20 +85,26 @@ FOREIGN_OPTIONS = {"--deploy-hook", "--set-xauthrequest"}  # certbot, oauth2-pro
 
 def blocks():
     """(page, language, text); an indented block has no language."""
-    return [(page, language, (fenced or indented).strip())
-            for page, text in PAGES.items()
-            for language, fenced, indented in BLOCK.findall(text)]
+    return [
+        (page, language, (fenced or indented).strip())
+        for page, text in PAGES.items()
+        for language, fenced, indented in BLOCK.findall(text)
+    ]
 
 
 def entry_of(entries, page, text):
-    return next((entry for entry in entries
-                 if entry[0] == page and text.startswith(entry[1])), None)
+    return next(
+        (entry for entry in entries if entry[0] == page and text.startswith(entry[1])), None
+    )
 
 
 def quotes():
     """(page, text) for all inline code."""
-    return [(page, quote) for page, text in PAGES.items()
-            for quote in re.findall(r"`([^`]+)`", BLOCK.sub("", text))]
+    return [
+        (page, quote)
+        for page, text in PAGES.items()
+        for quote in re.findall(r"`([^`]+)`", BLOCK.sub("", text))
+    ]
 
 
 def options(text):
@@ -96,19 +115,37 @@ class Documents(unittest.TestCase):
     def test_every_block_is_accounted_for(self):
         listed = TESTED_SINGLY + FOR_DEVELOPERS + NOT_COMMANDS
         self.assertCountEqual(
-            [entry_of(listed, page, text) or (page, text)
-             for page, language, text in blocks()
-             if page not in TESTED.get(language, ())], listed,
-            "have a test run a new block, and update the lists in this file")
+            [
+                entry_of(listed, page, text) or (page, text)
+                for page, language, text in blocks()
+                if page not in TESTED.get(language, ())
+            ],
+            listed,
+            "have a test run a new block, and update the lists in this file",
+        )
 
     @fixture.slow
     def test_settings_are_accepted(self):
         samples = [text for _, language, text in blocks() if language == "yaml"]
-        required, = (text for text in samples if text.startswith("registrar:"))
+        (required,) = (text for text in samples if text.startswith("registrar:"))
         path = pathlib.Path(fixture.scratch(), "e164d.yaml")
-        fixture.run([fixture.tool("openssl"), "req", "-x509", "-newkey", "ed25519",
-                     "-nodes", "-subj", "/CN=r1", "-keyout", "privkey.pem",
-                     "-out", "fullchain.pem"], cwd=path.parent)
+        fixture.run(
+            [
+                fixture.tool("openssl"),
+                "req",
+                "-x509",
+                "-newkey",
+                "ed25519",
+                "-nodes",
+                "-subj",
+                "/CN=r1",
+                "-keyout",
+                "privkey.pem",
+                "-out",
+                "fullchain.pem",
+            ],
+            cwd=path.parent,
+        )
         for text in samples:
             text = text.replace("/etc/e164d", str(path.parent))
             path.write_text(text if text == required else f"{required}\n{text}")
@@ -117,26 +154,38 @@ class Documents(unittest.TestCase):
     @fixture.slow
     def test_the_site_is_highlighted_and_needs_no_other_host(self):
         site = pathlib.Path(fixture.scratch())
-        fixture.run([fixture.tool("mkdocs"), "build", "--strict", "-f", TOP / "mkdocs.yml",
-                     "-d", site])
-        self.assertIn('<span class="nv">$API</span>',
-                      (site / "reference/api-numbers.html").read_text())
+        fixture.run(
+            [fixture.tool("mkdocs"), "build", "--strict", "-f", TOP / "mkdocs.yml", "-d", site]
+        )
+        self.assertIn(
+            '<span class="nv">$API</span>', (site / "reference/api-numbers.html").read_text()
+        )
         for page in site.rglob("*.html"):
             self.assertEqual(
                 re.findall(r'<(?:link|script|img)[^>]*="(?:https?:)?//[^"]*', page.read_text()),
-                [], page.name)
+                [],
+                page.name,
+            )
 
     def test_quoted_commands_and_options_exist(self):
         """A quote may leave out 'e164ctl', or be only an option."""
         programs = {
             pathlib.Path(path).name: options(fixture.run([path, "--help"]).stdout)
-            for path in (fixture.program("e164d"), fixture.program("e164ctl"),
-                         TOP / "src/e164-plan/e164-plan",
-                         TOP / "src/e164-notify/e164-notify")}
-        verbs = dict(re.findall(r"(?ms)^### e164ctl ([^\n]+).*?^e164ctl \1([^\n]*)",
-                                PAGES["doc/reference/commands.md"]), help="COMMAND")
-        anywhere = FOREIGN_OPTIONS.union(*programs.values(),
-                                         *map(options, verbs.values()))
+            for path in (
+                fixture.program("e164d"),
+                fixture.program("e164ctl"),
+                TOP / "src/e164-plan/e164-plan",
+                TOP / "src/e164-notify/e164-notify",
+            )
+        }
+        verbs = dict(
+            re.findall(
+                r"(?ms)^### e164ctl ([^\n]+).*?^e164ctl \1([^\n]*)",
+                PAGES["doc/reference/commands.md"],
+            ),
+            help="COMMAND",
+        )
+        anywhere = FOREIGN_OPTIONS.union(*programs.values(), *map(options, verbs.values()))
         for page, quote in quotes():
             words = quote.removeprefix("e164ctl ").split()
             n = 2 if " ".join(words[:2]) in verbs else 1
@@ -148,9 +197,8 @@ class Documents(unittest.TestCase):
                     if page not in dict(FOR_DEVELOPERS):
                         self.assertLessEqual(options(quote), anywhere)
                 elif synopsis is not None:
-                    self.assertLessEqual(options(quote),
-                                         options(synopsis) | programs["e164ctl"])
-                    for word in words[n:n + 1]:  # is it a misspelled subcommand?
+                    self.assertLessEqual(options(quote), options(synopsis) | programs["e164ctl"])
+                    for word in words[n : n + 1]:  # is it a misspelled subcommand?
                         if re.fullmatch("[a-z]+", word) and words[0] != "help":
                             self.assertRegex(synopsis, rf"(?<!-)\b{word}\b")
                 elif any(verb.startswith(words[0] + " ") for verb in verbs):
@@ -167,21 +215,28 @@ class Documents(unittest.TestCase):
         self.assertRegex(" ".join(upgrade.split()), "sole registrar answers nothing.*history")
 
     def test_quoted_routes_exist(self):
-        routes = re.compile("|".join(
-            f"({method.upper()} )?" + re.sub(r"{\w+}", "[^/]+", path)
-            for path, item in api.contract()["paths"].items() for method in item))
+        routes = re.compile(
+            "|".join(
+                f"({method.upper()} )?" + re.sub(r"{\w+}", "[^/]+", path)
+                for path, item in api.contract()["paths"].items()
+                for method in item
+            )
+        )
         for page, text in {**PAGES, "NEWS": (TOP / "NEWS").read_text()}.items():
             for route in re.findall(
-                    r"(?:(?:GET|POST|PUT|PATCH|DELETE) )?/(?:v1|rdap)/[\w/{}+.-]*[\w}]",
-                    text):
+                r"(?:(?:GET|POST|PUT|PATCH|DELETE) )?/(?:v1|rdap)/[\w/{}+.-]*[\w}]", text
+            ):
                 self.assertTrue(routes.fullmatch(route), f"{page}: {route}")
 
     def test_developers_commands_name_what_exists(self):
         """Files, make targets, and the options of our own programs."""
         makefile = pathlib.Path(fixture.Options.builddir, "Makefile").read_text()
-        lines = [line.partition("#")[0].strip() for page, _, text in blocks()
-                 if entry_of(FOR_DEVELOPERS, page, text)
-                 for line in text.splitlines()]
+        lines = [
+            line.partition("#")[0].strip()
+            for page, _, text in blocks()
+            if entry_of(FOR_DEVELOPERS, page, text)
+            for line in text.splitlines()
+        ]
         lines += [quote for _, quote in quotes() if quote.startswith("make ")]
         for line in lines:
             with self.subTest(line):
@@ -190,9 +245,13 @@ class Documents(unittest.TestCase):
                 for test in re.findall(r" (test_\w+)", line):
                     self.assertTrue(any(TOP.glob(f"tests/system/*/{test}.py")))
                 for name in re.findall(r"\b(?:tests|contrib)/\S+|configure", line):
-                    paths = [path for suffix in (".c", ".ac", "")
-                             if (path := TOP / (name + suffix)).exists()]
+                    paths = [
+                        path
+                        for suffix in (".c", ".ac", "")
+                        if (path := TOP / (name + suffix)).exists()
+                    ]
                     self.assertTrue(paths, name)
                     for option in options(line):
-                        self.assertTrue(re.search(rf'(--|"){option[2:]}\b',
-                                                  paths[0].read_text()), option)
+                        self.assertTrue(
+                            re.search(rf'(--|"){option[2:]}\b', paths[0].read_text()), option
+                        )

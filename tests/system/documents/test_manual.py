@@ -7,13 +7,15 @@ import unittest
 from fixtures import cluster_fixture, fixture
 
 PAGES = ("e164d.8", "e164ctl.8", "e164d.conf.5")
-TABLES = {"src/e164ctl/commands.def": r'^COMMAND\("([^"]+)"',
-          "src/conf/conf.def": r'^OPTION\("([^"]+)"',
-          "src/base/sys/log.def": r'^EVENT\(\w+, "([^"]+)"',
-          "src/model/error_code.def": r'^ERROR_CODE\((?!NONE)\w+, "([^"]+)"',
-          "src/nameserver/query.def": r"^QUERY_COUNTER\((\w+)",
-          "src/net/net.def": r"^NET_COUNTER\((\w+)",
-          "src/replica/service/update.def": r"^UPDATE_COUNTER\((\w+)"}
+TABLES = {
+    "src/e164ctl/commands.def": r'^COMMAND\("([^"]+)"',
+    "src/conf/conf.def": r'^OPTION\("([^"]+)"',
+    "src/base/sys/log.def": r'^EVENT\(\w+, "([^"]+)"',
+    "src/model/error_code.def": r'^ERROR_CODE\((?!NONE)\w+, "([^"]+)"',
+    "src/nameserver/query.def": r"^QUERY_COUNTER\((\w+)",
+    "src/net/net.def": r"^NET_COUNTER\((\w+)",
+    "src/replica/service/update.def": r"^UPDATE_COUNTER\((\w+)",
+}
 
 
 def page(name):
@@ -25,15 +27,13 @@ def page(name):
 
 def plain(text):
     """Without what mdoc needs."""
-    return text.replace("\\-", "-").replace("\\(aq", "'").replace(
-        "\\&", "").replace("\\e", "\\")
+    return text.replace("\\-", "-").replace("\\(aq", "'").replace("\\&", "").replace("\\e", "\\")
 
 
 def literals(name):
     """Literal blocks of the section EXAMPLES."""
     section = page(name).split("\n.Sh EXAMPLES\n")[1].split("\n.Sh ")[0]
-    return [plain(block) for block in
-            re.findall(r"(?s)\n?\.Bd -literal[^\n]*\n(.*?)\.Ed", section)]
+    return [plain(block) for block in re.findall(r"(?s)\n?\.Bd -literal[^\n]*\n(.*?)\.Ed", section)]
 
 
 def table(path):
@@ -45,15 +45,17 @@ def verbs():
     """The commands that e164ctl --help lists."""
     text = fixture.run([fixture.program("e164ctl"), "--help"]).stdout
     listed = text.split("All commands:\n")[1].split("\n\n")[0]
-    return [first + last for first, rest in re.findall(r" ([a-z-]+ )?([a-z|-]+)", listed)
-            for last in rest.split("|")]
+    return [
+        first + last
+        for first, rest in re.findall(r" ([a-z-]+ )?([a-z|-]+)", listed)
+        for last in rest.split("|")
+    ]
 
 
 def examples(verb):
     """What --help of a command gives as examples."""
     text = fixture.run([fixture.program("e164ctl"), *verb.split(), "--help"]).stdout
-    return [line.strip()
-            for line in text.split("\nExamples:\n")[1].split("\n\n")[0].splitlines()]
+    return [line.strip() for line in text.split("\nExamples:\n")[1].split("\n\n")[0].splitlines()]
 
 
 class Pages(unittest.TestCase):
@@ -62,60 +64,78 @@ class Pages(unittest.TestCase):
         to are not installed here."""
         for name in PAGES:
             with self.subTest(name):
-                done = fixture.run([fixture.tool("mandoc"), "-Tlint", "-Wall",
-                                    os.path.join(fixture.Options.builddir, "doc/man",
-                                                 name)], expect=None)
-                said = [line for line in done.stdout.splitlines()
-                        if "referenced manual not found" not in line]
+                done = fixture.run(
+                    [
+                        fixture.tool("mandoc"),
+                        "-Tlint",
+                        "-Wall",
+                        os.path.join(fixture.Options.builddir, "doc/man", name),
+                    ],
+                    expect=None,
+                )
+                said = [
+                    line
+                    for line in done.stdout.splitlines()
+                    if "referenced manual not found" not in line
+                ]
                 self.assertEqual(said, [])
 
     def assert_items(self, name, words):
         for word in words:
             with self.subTest(word):
-                self.assertTrue(re.search(
-                    rf"(?m)^\.?(It )?\.?Cm {re.escape(word)}$",
-                    page(name)), f"is not in {name}")
+                self.assertTrue(
+                    re.search(rf"(?m)^\.?(It )?\.?Cm {re.escape(word)}$", page(name)),
+                    f"is not in {name}",
+                )
 
     def test_tables(self):
         """Every command, setting and counter has its entry."""
         self.assert_items("e164ctl.8", table("src/e164ctl/commands.def"))
         self.assert_items("e164d.conf.5", table("src/conf/conf.def"))
-        self.assert_items("e164ctl.8", ["query_" + name for name in
-                                        table("src/nameserver/query.def")])
-        self.assert_items("e164ctl.8", ["net_" + name for name in
-                                        table("src/net/net.def")])
-        self.assert_items("e164ctl.8", ["update_" + name for name in
-                                        table("src/replica/service/update.def")])
+        self.assert_items(
+            "e164ctl.8", ["query_" + name for name in table("src/nameserver/query.def")]
+        )
+        self.assert_items("e164ctl.8", ["net_" + name for name in table("src/net/net.def")])
+        self.assert_items(
+            "e164ctl.8", ["update_" + name for name in table("src/replica/service/update.def")]
+        )
         for path in ("src/base/sys/log.def", "src/model/error_code.def"):
             for word in table(path):
-                self.assertRegex(page("e164d.8"),
-                                 rf"(?m)^\.It Cm {word} Pq ")
+                self.assertRegex(page("e164d.8"), rf"(?m)^\.It Cm {word} Pq ")
 
     def test_options_of_e164d(self):
         text = plain(page("e164d.8"))
-        options = re.findall(r"(?m)^  (?:-\w, | {4})--([a-z-]+)", fixture.run(
-            [fixture.program("e164d"), "--help"]).stdout)
+        options = re.findall(
+            r"(?m)^  (?:-\w, | {4})--([a-z-]+)",
+            fixture.run([fixture.program("e164d"), "--help"]).stdout,
+        )
         self.assertGreater(len(options), 4)
         for option in options:
             self.assertTrue(f"Fl -{option}" in text, option)
 
     def test_commands_read_as_in_help(self):
         """The page, rendered, has the usage line of each command."""
-        rendered = fixture.run([fixture.tool("mandoc"), "-Tascii", "-Owidth=200",
-                                os.path.join(fixture.Options.builddir, "doc/man",
-                                             "e164ctl.8")]).stdout
+        rendered = fixture.run(
+            [
+                fixture.tool("mandoc"),
+                "-Tascii",
+                "-Owidth=200",
+                os.path.join(fixture.Options.builddir, "doc/man", "e164ctl.8"),
+            ]
+        ).stdout
         rendered = " ".join(re.sub(r".\x08", "", rendered).split())
         for verb in table("src/e164ctl/commands.def"):
             done = fixture.run([fixture.program("e164ctl"), *verb.split(), "--help"])
             usage = done.stdout.split("\n\n")[0]
-            usage = usage[usage.index(f" {verb}"):]
+            usage = usage[usage.index(f" {verb}") :]
             self.assertIn(" ".join(usage.split()), rendered)
 
     def test_help_is_short_and_begins_with_examples(self):
         commands = {"", *verbs()}
         for verb in commands | {verb.split()[0] for verb in verbs()}:
-            lines = fixture.run([fixture.program("e164ctl"), *verb.split(),
-                                 "--help"]).stdout.splitlines()
+            lines = fixture.run(
+                [fixture.program("e164ctl"), *verb.split(), "--help"]
+            ).stdout.splitlines()
             with self.subTest(verb):
                 self.assertLessEqual(len(lines), 40 if verb else 60)
                 if verb in commands:
@@ -123,10 +143,13 @@ class Pages(unittest.TestCase):
 
     def test_help_fits_a_terminal(self):
         """80 columns, and every command is in the list."""
-        texts = [fixture.run([fixture.program(name), "--help"]).stdout
-                 for name in ("e164d", "e164ctl")]
-        texts += [fixture.run([fixture.program("e164ctl"), *verb.split(),
-                               "--help"]).stdout for verb in verbs()]
+        texts = [
+            fixture.run([fixture.program(name), "--help"]).stdout for name in ("e164d", "e164ctl")
+        ]
+        texts += [
+            fixture.run([fixture.program("e164ctl"), *verb.split(), "--help"]).stdout
+            for verb in verbs()
+        ]
         self.assertCountEqual(verbs(), table("src/e164ctl/commands.def"))
         for text in texts:
             for line in text.splitlines():
@@ -142,22 +165,24 @@ class Examples(unittest.TestCase):
         self.registrar = cluster_fixture.registrar("r1")
         self.directory = self.registrar.directory
         self.children = []
-        os.rename(self.registrar.config, os.path.join(self.directory,
-                                                      "r1.yaml"))
+        os.rename(self.registrar.config, os.path.join(self.directory, "r1.yaml"))
         self.registrar.config = os.path.join(self.directory, "r1.yaml")
         for name in ("numbers.csv", "2015550142.zone"):
             with open(os.path.join(fixture.Options.top, "zones", name)) as given:
                 self.write(name, given.read())
-        os.rename(cluster_fixture.registrar("r2").config,
-                  os.path.join(self.directory, "r2.yaml"))
-        os.rename(cluster_fixture.registrar("r1").config,
-                  os.path.join(self.directory, "spare.yaml"))
+        os.rename(cluster_fixture.registrar("r2").config, os.path.join(self.directory, "r2.yaml"))
+        os.rename(
+            cluster_fixture.registrar("r1").config, os.path.join(self.directory, "spare.yaml")
+        )
         self.write("list.txt", "12015930200\n+1 201 593 0201\n")
         self.write("own-numbers.csv", "number,ocn,route\n+16465580100,SMAL,sip:desk@pbx.example\n")
         self.write("pin.txt", "493821\n")
-        self.write("blocks.csv", "number,ocn,carrier\n"
-                   "1646556*,EXAM,Example Telephone Company\n"
-                   "1646557*,ANOT,Another Carrier\n")
+        self.write(
+            "blocks.csv",
+            "number,ocn,carrier\n"
+            "1646556*,EXAM,Example Telephone Company\n"
+            "1646557*,ANOT,Another Carrier\n",
+        )
 
     def tearDown(self):
         for child in self.children:
@@ -171,19 +196,31 @@ class Examples(unittest.TestCase):
     def run_line(self, line):
         """As a person types it; & at the end is the background."""
         line = line.replace("-p 5300", f"-p {self.registrar.port}").replace(
-            ":5300", f":{self.registrar.port}")
+            ":5300", f":{self.registrar.port}"
+        )
         line = line.replace(":8164", f":{self.registrar.http_port}")
-        path = (f"{os.path.abspath(fixture.Options.builddir)}:"
-                f"{fixture.Options.top}/src/e164-plan:{fixture.Options.top}/src/e164-notify")
-        options = {"cwd": self.directory,
-                   "env": dict(os.environ, XDG_CONFIG_HOME=self.directory,
-                               PATH=path + ":" + os.environ.get("PATH", "/usr/bin:/bin"))}
+        path = (
+            f"{os.path.abspath(fixture.Options.builddir)}:"
+            f"{fixture.Options.top}/src/e164-plan:{fixture.Options.top}/src/e164-notify"
+        )
+        options = {
+            "cwd": self.directory,
+            "env": dict(
+                os.environ,
+                XDG_CONFIG_HOME=self.directory,
+                PATH=path + ":" + os.environ.get("PATH", "/usr/bin:/bin"),
+            ),
+        }
         if " recover " in line:  # asks for the zone
             options["input"] = fixture.ZONE + "\n"
         if line.endswith("&"):
-            self.children.append(fixture.spawn(
-                ["sh", "-c", "exec " + line.rstrip("& ")],
-                os.path.join(self.directory, "log"), **options))
+            self.children.append(
+                fixture.spawn(
+                    ["sh", "-c", "exec " + line.rstrip("& ")],
+                    os.path.join(self.directory, "log"),
+                    **options,
+                )
+            )
             return ""
         return fixture.run(["sh", "-c", line], **options).stdout
 
@@ -223,13 +260,16 @@ class Examples(unittest.TestCase):
         self.registrar.init()
         self.addCleanup(self.registrar.start().stop)
         for name, block in ("S7.csv", "7700 9"), ("S8.csv", "8081 57"):
-            self.write(name, "NMS Number Block: Number Block,Block Status,"
-                       "CP Name,Non Geo Number Length,Allocation Date\n"
-                       f"{block},Allocated,Acme Ltd,10 digit numbers,\n")
-        plan, = literals("e164-plan.8")
+            self.write(
+                name,
+                "NMS Number Block: Number Block,Block Status,"
+                "CP Name,Non Geo Number Length,Allocation Date\n"
+                f"{block},Allocated,Acme Ltd,10 digit numbers,\n",
+            )
+        (plan,) = literals("e164-plan.8")
         self.run_line(plan.replace("e164ctl", "e164ctl --config r1.yaml"))
         self.assertIn("ACMELTD", self.registrar.ctl("show", "+448081570000").stdout)
-        notify, = literals("e164-notify.8")
+        (notify,) = literals("e164-notify.8")
         self.run_line(notify.replace("800", "1 --socket control.sock"))
 
     def test_conf(self):

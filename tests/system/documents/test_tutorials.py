@@ -16,12 +16,20 @@ from fixtures import fixture
 from http_api import test_api
 
 # In this order, on one registry
-PAGES = ("doc/tutorials/first-registry.md", "README.md", "doc/tutorials/first-day.md", "doc/guides/api.md",
-         "CONTRIBUTING.md", "zones/README.md", "doc/tutorials/first-port.md")
+PAGES = (
+    "doc/tutorials/first-registry.md",
+    "README.md",
+    "doc/tutorials/first-day.md",
+    "doc/guides/api.md",
+    "CONTRIBUTING.md",
+    "zones/README.md",
+    "doc/tutorials/first-port.md",
+)
 SINGLE_CARRIER = "doc/tutorials/single-carrier.md"
 # Each needs only the first tutorial.
-CARRIER_GUIDES = [f"doc/guides/{page}.md"
-                  for page in ("porting", "reading", "history", "subscribers")]
+CARRIER_GUIDES = [
+    f"doc/guides/{page}.md" for page in ("porting", "reading", "history", "subscribers")
+]
 BIND = "doc/guides/bind.md"
 OUTSIDE_PORTS = "doc/guides/outside-ports.md"
 RECIPES = "doc/guides/recipes.md"
@@ -39,8 +47,10 @@ nsupdate() {
     done
 }
 """
-ON_TEST_PORTS = ('e164d() { exec e164d "$@" --set listen.dns=127.0.0.1:5300 '
-                 '--set listen.http=127.0.0.1:8164; }\n')
+ON_TEST_PORTS = (
+    'e164d() { exec e164d "$@" --set listen.dns=127.0.0.1:5300 '
+    "--set listen.http=127.0.0.1:8164; }\n"
+)
 # The reader sits at a terminal, and answers each question of an import with y.
 AGREEING = """e164ctl() {
     case $* in
@@ -52,27 +62,31 @@ AGREEING = """e164ctl() {
 """
 # The output of `soffice --headless --convert-to csv` (7.4), which is not UTF-8.
 LIBREOFFICE = (
-    b'Number,Route,#Notes\n'
+    b"Number,Route,#Notes\n"
     b'(201) 555-0100,sip:reception@pbx.example,"Front desk, ""main line""\n'
-    b'\n'
+    b"\n"
     b'(201) 555-0199, the old one, is gone"\n'
-    b'2015550101,sip:{number}@pbx.example,\n'
-    b'201-555-0102,sip:{number}@pbx.example,Support; weekdays\n'
-    b',,\n'
+    b"2015550101,sip:{number}@pbx.example,\n"
+    b"201-555-0102,sip:{number}@pbx.example,Support; weekdays\n"
+    b",,\n"
     b'(201) 555-0110..(201) 555-0119,sip:{number}@pbx.example,"Workshop\n'
     b'#2 is in the caf\xe9"\n'
-    b'+44 20 7946 0123,sip:london@pbx.example,London\n')
+    b"+44 20 7946 0123,sip:london@pbx.example,London\n"
+)
 
 
 def assert_output(test, script, said):
     """A comment line is output of its block. '...' stands for any text, and the width of
     columns does not matter."""
-    for block, output in zip(script.split("echo NEXT-BLOCK\n"),
-                             re.split("(?<!echo )NEXT-BLOCK\n", said), strict=True):
+    for block, output in zip(
+        script.split("echo NEXT-BLOCK\n"), re.split("(?<!echo )NEXT-BLOCK\n", said), strict=True
+    ):
         for line in re.findall("(?m)^# +(.*)", block):
             with test.subTest(line):
-                test.assertRegex(re.sub(r"[ \t]+", " ", output),
-                                 ".*".join(map(re.escape, " ".join(line.split()).split("..."))))
+                test.assertRegex(
+                    re.sub(r"[ \t]+", " ", output),
+                    ".*".join(map(re.escape, " ".join(line.split()).split("..."))),
+                )
 
 
 class Pages(unittest.TestCase):
@@ -111,30 +125,42 @@ class Pages(unittest.TestCase):
         said = self.follow([SINGLE_CARRIER], ON_TEST_PORTS + AGREEING, LIBREOFFICE)
         self.assertEqual(
             re.findall(r"(?m)^(\+\S+) +LOCAL", said),
-            ["+12015550100", "+12015550101..+12015550102", "+12015550110..+12015550119",
-             "+442079460123"])
+            [
+                "+12015550100",
+                "+12015550101..+12015550102",
+                "+12015550110..+12015550119",
+                "+442079460123",
+            ],
+        )
 
     def follow(self, pages, prelude="", sheet=None):
         """Run the blocks of the pages, and return all output."""
-        blocks = [block for page in pages
-                  for block in re.findall(r"(?ms)^```sh\n(.*?)^```",
-                                          test_api.source(page))]
+        blocks = [
+            block
+            for page in pages
+            for block in re.findall(r"(?ms)^```sh\n(.*?)^```", test_api.source(page))
+        ]
         port = fixture.free_ports(len(PORTS))
-        script = re.sub(rf"\b({'|'.join(PORTS)})\b",
-                        lambda found: str(port + PORTS.index(found[0])),
-                        prelude + "echo NEXT-BLOCK\n".join(blocks))
+        script = re.sub(
+            rf"\b({'|'.join(PORTS)})\b",
+            lambda found: str(port + PORTS.index(found[0])),
+            prelude + "echo NEXT-BLOCK\n".join(blocks),
+        )
         directory = fixture.scratch()
         for name in "zones", "contrib", "src":
             os.symlink(f"{fixture.Options.top}/{name}", f"{directory}/{name}")
         if sheet:
             pathlib.Path(directory, "numbers.csv").write_bytes(sheet)
         with subprocess.Popen(
-                ["sh", "-c", PRELUDE + script], cwd=directory, text=True,
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                stdin=subprocess.DEVNULL, start_new_session=True, env={
-                    **os.environ,
-                    "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"}
-                ) as shell:
+            ["sh", "-c", PRELUDE + script],
+            cwd=directory,
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            stdin=subprocess.DEVNULL,
+            start_new_session=True,
+            env={**os.environ, "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"},
+        ) as shell:
             try:
                 said = shell.communicate(timeout=2 * fixture.PATIENCE)[0]
             finally:
@@ -150,9 +176,9 @@ class LossyProxy(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        with contextlib.suppress(OSError, http.client.HTTPException), \
-                contextlib.closing(http.client.HTTPConnection(
-                    fixture.LOOPBACK, self.server.upstream)) as upstream:
+        with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(
+            http.client.HTTPConnection(fixture.LOOPBACK, self.server.upstream)
+        ) as upstream:
             upstream.request(self.command, self.path, body or None, self.headers)
             answer = upstream.getresponse()
             if answer.status == 503 or (self.path, body) in self.server.seen:
@@ -172,8 +198,9 @@ class Programs(unittest.TestCase):
         """Each change is made once, although its first answer is lost."""
         registrar = test_api.Api()
         self.addCleanup(registrar.stop)
-        proxy = self.enterContext(http.server.ThreadingHTTPServer(
-            (fixture.LOOPBACK, fixture.free_port()), LossyProxy))
+        proxy = self.enterContext(
+            http.server.ThreadingHTTPServer((fixture.LOOPBACK, fixture.free_port()), LossyProxy)
+        )
         proxy.upstream, proxy.seen = registrar.http, set()
         threading.Thread(target=proxy.serve_forever, args=(0.05,)).start()
         self.addCleanup(proxy.shutdown)
@@ -181,11 +208,19 @@ class Programs(unittest.TestCase):
         def start(name, key, *words):
             path = pathlib.Path(fixture.Options.top, "doc/examples", name + suffix)
             self.assertLessEqual(len(path.read_text().splitlines()), 25)
-            child = self.enterContext(subprocess.Popen(
-                ["timeout", str(fixture.PATIENCE), interpreter, path, *words],
-                stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                env={"PATH": os.environ["PATH"], "KEY": key,
-                     "API": f"http://{fixture.LOOPBACK}:{proxy.server_port}"}))
+            child = self.enterContext(
+                subprocess.Popen(
+                    ["timeout", str(fixture.PATIENCE), interpreter, path, *words],
+                    stdout=subprocess.PIPE,
+                    stderr=subprocess.PIPE,
+                    text=True,
+                    env={
+                        "PATH": os.environ["PATH"],
+                        "KEY": key,
+                        "API": f"http://{fixture.LOOPBACK}:{proxy.server_port}",
+                    },
+                )
+            )
             self.addCleanup(child.terminate)
             return child
 
@@ -199,15 +234,13 @@ class Programs(unittest.TestCase):
         events = (line.split() for line in start("follow", first).stdout)
         self.assertIn("pool", run(1, "allocate", first, "+1202", route))
         number, pin = run(0, "allocate", first, "+1201592", route).split()
-        self.assertEqual(next(one[3] for one in events if one[2] == "allocated"),
-                         number)
+        self.assertEqual(next(one[3] for one in events if one[2] == "allocated"), number)
         self.assertIn("PIN", run(1, "port", second, number, route, "wrong-4938"))
         self.assertIn("completed", run(0, "port", second, number, route, pin))
         self.assertEqual(registrar.show(number)["uri"], route)
         cursor = next(one[0] for one in events if one[2] == "ported")
         self.assertIn("pending", run(0, "port", first, number, route))
-        self.assertIn("port-pending",
-                      start("follow", first, cursor).stdout.readline())
+        self.assertIn("port-pending", start("follow", first, cursor).stdout.readline())
 
     def test_python(self):
         self.allocate_port_and_follow(sys.executable, ".py")

@@ -30,8 +30,9 @@ class Api(fixture.Registrar):
         self.second = self.add_key("api.5678", "5678")
 
     def add_key(self, name, ocn, *words):
-        key = update_fixture.Key(self.ctl("key", "add", name, "--role", "carrier",
-                                          "--ocn", ocn, *words).stdout)
+        key = update_fixture.Key(
+            self.ctl("key", "add", name, "--role", "carrier", "--ocn", ocn, *words).stdout
+        )
         return f"{name}:{key.secret}"
 
     def call_once(self, method, path, key=None, body=None, headers=None):
@@ -40,9 +41,11 @@ class Api(fixture.Registrar):
 
     def call(self, *args, **kwargs):
         """Again after 503: on a busy machine the check of a PIN has to wait."""
+
         def decided():
             got = self.call_once(*args, **kwargs)
             return None if got[0] == 503 else got
+
         return fixture.until("a decision", decided)
 
     def show(self, number, key=None):
@@ -57,20 +60,24 @@ class Calls(unittest.TestCase):
 
     def expect(self, status, code, *args, **kwargs):
         got, body = self.api.call(*args, **kwargs)
-        self.assertEqual((got, body["code"] if got >= 400 else None),
-                         (status, code), body)
+        self.assertEqual((got, body["code"] if got >= 400 else None), (status, code), body)
         return body
 
     def allocate(self, number, **values):
-        self.expect(201, None, "POST", "/v1/numbers", self.api.first,
-                    {"numbers": [number], **values})
+        self.expect(
+            201, None, "POST", "/v1/numbers", self.api.first, {"numbers": [number], **values}
+        )
 
     def test_code_and_contract_have_the_same_routes(self):
         self.assertEqual(
-            set(re.findall(r'^ROUTE\("(\w+)", "([^"]+)"',
-                           source("src/api/routes.def"), re.M)),
-            {(method.upper(), path) for path, item in api.contract()["paths"].items()
-             for method in item if method != "parameters"})
+            set(re.findall(r'^ROUTE\("(\w+)", "([^"]+)"', source("src/api/routes.def"), re.M)),
+            {
+                (method.upper(), path)
+                for path, item in api.contract()["paths"].items()
+                for method in item
+                if method != "parameters"
+            },
+        )
 
     def test_a_lookup_says_what_a_number_is(self):
         self.expect(200, None, "GET", "/healthz", headers={"Host": "10.1.1.1"})
@@ -85,11 +92,11 @@ class Calls(unittest.TestCase):
         patch = ("PATCH", f"/v1/numbers/{number}")
         body = {"cnam": "MINE"}
         self.allocate(number)
-        self.expect(409, "name-in-use", "POST", "/v1/numbers", api.second,
-                    {"numbers": [number]})
+        self.expect(409, "name-in-use", "POST", "/v1/numbers", api.second, {"numbers": [number]})
         self.expect(403, "not-holder", *patch, api.second, body)
-        fixture.until("the refusal in the log", lambda: re.search(
-            r"api\.5678.*not-holder", api.log_text()))
+        fixture.until(
+            "the refusal in the log", lambda: re.search(r"api\.5678.*not-holder", api.log_text())
+        )
         self.expect(401, "not-authorized", *patch, None, body)
         stolen = "api.1510:" + api.second.split(":")[1]
         for key in (stolen, "api.1510:", "nobody:AAAA"):
@@ -97,21 +104,23 @@ class Calls(unittest.TestCase):
         reader = api.add_key("reader.1510", "1510", "--scope", "read")
         self.expect(403, "not-authorized", *patch, reader, body)
         self.assertIn("has_pin", api.show(number, reader))
-        key = update_fixture.Key(api.ctl("key", "add", "secondary", "--role",
-                                         "transfer").stdout)
+        key = update_fixture.Key(api.ctl("key", "add", "secondary", "--role", "transfer").stdout)
         secondary = f"secondary:{key.secret}"
         self.expect(403, "not-authorized", *patch, secondary, body)
         self.assertNotIn("has_pin", api.show(number, secondary))
         changer = api.add_key("changer.1510", "1510", "--scope", "change")
-        self.expect(403, "not-authorized", "POST", "/v1/numbers/release",
-                    changer, {"numbers": [number]})
+        self.expect(
+            403, "not-authorized", "POST", "/v1/numbers/release", changer, {"numbers": [number]}
+        )
         api.ctl("key", "revoke", "reader.1510")
         self.expect(401, "bad-signature", "GET", patch[1], reader)
 
     def test_changes_count_as_updates(self):
         def done():
-            return int(re.search(r'"update_done": *(\d+)',
-                                 self.api.ctl("status", "--json").stdout)[1])
+            return int(
+                re.search(r'"update_done": *(\d+)', self.api.ctl("status", "--json").stdout)[1]
+            )
+
         before = done()
         self.allocate("+12015550207")
         self.assertEqual(done(), before + 1)
@@ -122,19 +131,20 @@ class Calls(unittest.TestCase):
         body = {"numbers": [number]}
         self.expect(412, "format", *post, body, {"If-Match": "1"})
         for query in ("country=XX", "dry_run=yes", "dry_run"):
-            self.expect(400, "format", "POST", f"/v1/numbers?{query}",
-                        self.api.first, body)
-        for text in ("", "[]", "{", '{"numbers": [], "numbers": []}',
-                     "[" * 3000):
+            self.expect(400, "format", "POST", f"/v1/numbers?{query}", self.api.first, body)
+        for text in ("", "[]", "{", '{"numbers": [], "numbers": []}', "[" * 3000):
             self.expect(400, "format", *post, text)
         self.expect(415, "format", *post, body, {"Content-Type": "text/xml"})
-        self.expect(422, "invalid-value", *post,
-                    {**body, "route": "sip:{x}@a"})
-        self.expect(413, "too-large", *post, {**body, **{
-            f"x-{i}": "1" for i in range(200)}})
+        self.expect(422, "invalid-value", *post, {**body, "route": "sip:{x}@a"})
+        self.expect(413, "too-large", *post, {**body, **{f"x-{i}": "1" for i in range(200)}})
         self.expect(404, "not-found", "GET", "/v1/nothing")
-        self.expect(401, "bad-signature", "GET", f"/v1/numbers/{number}",
-                    headers={"Authorization": "Bearer x"})
+        self.expect(
+            401,
+            "bad-signature",
+            "GET",
+            f"/v1/numbers/{number}",
+            headers={"Authorization": "Bearer x"},
+        )
         self.assertEqual(self.api.show(number)["status"], "available")
 
     def begin(self, data):
@@ -146,29 +156,34 @@ class Calls(unittest.TestCase):
 
     def test_one_carrier_cannot_use_up_the_calls(self):
         greedy = self.api.add_key("api.9999", "9999")
-        head = (b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n"
-                b"Content-Type: application/json\r\nAuthorization: Basic " +
-                base64.b64encode(greedy.encode()) + b"\r\n\r\n")
+        head = (
+            b"POST /v1/numbers HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n"
+            b"Content-Type: application/json\r\nAuthorization: Basic "
+            + base64.b64encode(greedy.encode())
+            + b"\r\n\r\n"
+        )
 
         def is_over_quota():
             for _ in range(45):
                 self.begin(head)
             return self.api.call("GET", "/v1/numbers/1", greedy)[0] == 429
+
         fixture.until("the end of its quota", is_over_quota)
         self.allocate("+12015550208")
 
     def test_a_transfer_key_cannot_use_up_the_calls(self):
-        key = update_fixture.Key(self.api.ctl("key", "add", "greedy", "--role",
-                                              "transfer").stdout)
+        key = update_fixture.Key(self.api.ctl("key", "add", "greedy", "--role", "transfer").stdout)
         greedy = f"greedy:{key.secret}"
-        head = (b"GET /v1/numbers/1 HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n"
-                b"Authorization: Basic " + base64.b64encode(greedy.encode()) +
-                b"\r\n\r\n")
+        head = (
+            b"GET /v1/numbers/1 HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n"
+            b"Authorization: Basic " + base64.b64encode(greedy.encode()) + b"\r\n\r\n"
+        )
 
         def is_over_quota():
             for _ in range(45):
                 self.begin(head)
             return self.api.call("GET", "/v1/numbers/1", greedy)[0] == 429
+
         fixture.until("the end of its quota", is_over_quota)
         self.allocate("+12015550210")
 
@@ -190,8 +205,8 @@ class Life(unittest.TestCase):
     def test_plain_http_listens_only_on_loopback(self):
         registrar = fixture.Registrar()
         path = pathlib.Path(registrar.config)
-        path.write_text(path.read_text().replace(f"http: [{fixture.LOOPBACK}",
-                                                 "http: [0.0.0.0"))
-        done = fixture.run([fixture.program("e164d"), "--config", registrar.config,
-                            "--check"], expect=None)
+        path.write_text(path.read_text().replace(f"http: [{fixture.LOOPBACK}", "http: [0.0.0.0"))
+        done = fixture.run(
+            [fixture.program("e164d"), "--config", registrar.config, "--check"], expect=None
+        )
         self.assertIn("'listen.http': expected a loopback", done.stderr)

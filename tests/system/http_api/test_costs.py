@@ -11,8 +11,11 @@ from fixtures import api, certificate_fixture, cluster_fixture, fixture, hosts, 
 LARGE = {"text": "+12012000000..+12012999999\n" * 49}  # its answer has over 1.5 MB
 # A registrar drops an unread answer after ten seconds, and a busy machine needs longer to fill a
 # quota. With this clock, the timeout takes longer than a test waits for anything.
-SLOW_CLOCK = {"LD_PRELOAD": hosts.FAKETIME, "FAKETIME": f"+{hosts.AHEAD_S} x0.02",
-              "FAKETIME_DONT_FAKE_MONOTONIC": "0"}
+SLOW_CLOCK = {
+    "LD_PRELOAD": hosts.FAKETIME,
+    "FAKETIME": f"+{hosts.AHEAD_S} x0.02",
+    "FAKETIME_DONT_FAKE_MONOTONIC": "0",
+}
 
 
 class Registry(unittest.TestCase):
@@ -29,8 +32,10 @@ class Registry(unittest.TestCase):
         self.carrier.ok("POST", "/v1/numbers", {"numbers": ["+12015550100"]})
 
     def add_key(self, name):
-        return api.Client(self.registrar, self.registrar.ctl(
-            "key", "add", name, "--role", "carrier", "--ocn", name[-4:]).stdout)
+        return api.Client(
+            self.registrar,
+            self.registrar.ctl("key", "add", name, "--role", "carrier", "--ocn", name[-4:]).stdout,
+        )
 
 
 class SlowReaders(Registry):
@@ -46,8 +51,11 @@ class SlowReaders(Registry):
         own.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         own.sock.bind((source, 0))
         own.sock.connect((own.host, own.port))
-        call = ("GET", "/v1/carriers?limit=1000", None) if client is self.public else (
-            "POST", "/v1/parse", json.dumps(LARGE))
+        call = (
+            ("GET", "/v1/carriers?limit=1000", None)
+            if client is self.public
+            else ("POST", "/v1/parse", json.dumps(LARGE))
+        )
         own.request(*call, {**client.headers, "Connection": "close"})
         answer = own.getresponse()
         self.addCleanup(answer.close)
@@ -66,9 +74,17 @@ class SlowReaders(Registry):
 
     @fixture.slow
     def test_slow_readers_without_a_key_share_one_limit(self):
-        self.registrar.ctl("import", "-", "--format", "zone", input="".join(
-            f'C{ocn}._ocn.{fixture.ZONE}. 300 TXT "contact={i}{"x" * 180}@a.example"\n'
-            for ocn in range(100) for i in range(80)))
+        self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            input="".join(
+                f'C{ocn}._ocn.{fixture.ZONE}. 300 TXT "contact={i}{"x" * 180}@a.example"\n'
+                for ocn in range(100)
+                for i in range(80)
+            ),
+        )
         held = self.fill(self.public, [f"127.0.{i}.1" for i in range(70)])
         self.public.get("/v1/numbers/+12015550100")
         self.assertEqual(self.ask(self.carrier).status, 200)
@@ -106,15 +122,32 @@ class Costs(Registry):
     def test_a_peer_presents_one_certificate_with_a_p256_key(self):
         """Anything else ends the handshake before it is parsed."""
         own = pathlib.Path(self.registrar.state, "tls.pem").read_text()
-        other = fixture.run([
-            fixture.tool("openssl"), "req", "-x509", "-newkey", "ec", "-nodes", "-subj", "/CN=x",
-            "-pkeyopt", "ec_paramgen_curve:P-256", "-pkeyopt", "ec_param_enc:explicit",
-            "-keyout", "-"]).stdout
+        other = fixture.run(
+            [
+                fixture.tool("openssl"),
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-nodes",
+                "-subj",
+                "/CN=x",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-pkeyopt",
+                "ec_param_enc:explicit",
+                "-keyout",
+                "-",
+            ]
+        ).stdout
         path = pathlib.Path(self.registrar.directory, "client.pem")
         for text in own + certificate_fixture.make(), other:
             path.write_text(text)
             context = peer_fixture.tls_context(self.registrar, ssl.PROTOCOL_TLS_CLIENT)
             context.load_cert_chain(path)
-            with context.wrap_socket(socket.create_connection(
-                    (fixture.LOOPBACK, self.registrar.peer_port), fixture.PATIENCE)) as line:
+            with context.wrap_socket(
+                socket.create_connection(
+                    (fixture.LOOPBACK, self.registrar.peer_port), fixture.PATIENCE
+                )
+            ) as line:
                 self.assertRaisesRegex(ssl.SSLError, "DECODE_ERROR", line.recv, 1)

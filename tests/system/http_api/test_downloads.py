@@ -32,9 +32,16 @@ class Omissions(unittest.TestCase):
         one.init()
         self.addCleanup(one.start().stop)
         one.ctl("pool", "open", "+1201", "--digits", 11)
-        one.ctl("import", "-", "--format", "csv", input=(
-            "number,ocn,route\n+1201555*,1510,\n+1201556*,1510,sip:own@a.example\n"
-            "+1201557*,5678,\n+12015550100,5678,\n"))
+        one.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            input=(
+                "number,ocn,route\n+1201555*,1510,\n+1201556*,1510,sip:own@a.example\n"
+                "+1201557*,5678,\n+12015550100,5678,\n"
+            ),
+        )
         self.assertEqual(one.ctl("export").stderr, "")
         one.ctl("carrier", "set", "1510", "default_route=sip:{number}@a.example")
         self.assertRegex(one.ctl("export").stderr, "warning: .*default routes.* 1 of its rows")
@@ -54,23 +61,34 @@ class Downloads(unittest.TestCase):
     def setUpClass(cls):
         cls.https_port = fixture.free_port()
         cls.registrar = fixture.Registrar(
-            extra=f"  https: [127.0.0.1@{cls.https_port}]\nzone-max-size: 24M\n")
+            extra=f"  https: [127.0.0.1@{cls.https_port}]\nzone-max-size: 24M\n"
+        )
         cls.registrar.init()
         cls.registrar.start()
         cls.addClassCleanup(cls.registrar.stop)
         cls.registrar.ctl("pool", "open", "+1201", "--digits", 11)
-        cls.carrier, cls.other = (api.Client(cls.registrar, cls.registrar.ctl(
-            "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in ("1510", "5678"))
+        cls.carrier, cls.other = (
+            api.Client(
+                cls.registrar,
+                cls.registrar.ctl(
+                    "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn
+                ).stdout,
+            )
+            for ocn in ("1510", "5678")
+        )
         cls.operator = api.operator(cls.registrar)
         cls.fill("a")
-        cls.operator.ok("PATCH", f"/v1/numbers/{LAST}", {
-            "x-last": "old", "locks": {"port": True}})
+        cls.operator.ok("PATCH", f"/v1/numbers/{LAST}", {"x-last": "old", "locks": {"port": True}})
 
     @classmethod
     def fill(cls, letter):
-        cls.registrar.ctl("import", cls.file("number,ocn,x-a,x-b,x-c,x-d\n" + "".join(
-            f"1201555{i:04},1510{f',{letter * 235}{i}' * 4}\n" for i in range(ROWS))))
+        cls.registrar.ctl(
+            "import",
+            cls.file(
+                "number,ocn,x-a,x-b,x-c,x-d\n"
+                + "".join(f"1201555{i:04},1510{f',{letter * 235}{i}' * 4}\n" for i in range(ROWS))
+            ),
+        )
 
     @classmethod
     def file(cls, text):
@@ -87,8 +105,9 @@ class Downloads(unittest.TestCase):
             own.sock.settimeout(fixture.PATIENCE)
             own.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
             own.sock.connect((own.host, port or own.port))
-        own.request("GET", f"/v1/numbers{query}", None,
-                    {**client.headers, **CSV, "Connection": "close"})
+        own.request(
+            "GET", f"/v1/numbers{query}", None, {**client.headers, **CSV, "Connection": "close"}
+        )
         answer = own.getresponse()
         self.addCleanup(answer.close)
         return answer
@@ -96,8 +115,10 @@ class Downloads(unittest.TestCase):
     def raw(self, request):
         """The head and body of the answer to a carrier's request."""
         with socket.create_connection((fixture.LOOPBACK, self.registrar.http_port)) as own:
-            own.sendall(f"{request}\r\nHost: localhost\r\nConnection: close\r\n"
-                        f"Authorization: {self.carrier.headers['Authorization']}\r\n\r\n".encode())
+            own.sendall(
+                f"{request}\r\nHost: localhost\r\nConnection: close\r\n"
+                f"Authorization: {self.carrier.headers['Authorization']}\r\n\r\n".encode()
+            )
             with own.makefile("rb") as answer:
                 return answer.read().split(b"\r\n\r\n", 1)
 
@@ -105,8 +126,9 @@ class Downloads(unittest.TestCase):
         return client.call_once("GET", f"/v1/numbers?prefix={FIRST}", None, CSV)
 
     def setUp(self):
-        fixture.until("the carrier's last list has ended",
-                      lambda: self.short(self.carrier).status == 200)
+        fixture.until(
+            "the carrier's last list has ended", lambda: self.short(self.carrier).status == 200
+        )
 
     def test_a_list_shows_one_version_and_all_its_columns(self):
         answer = self.begin(self.operator)
@@ -123,8 +145,16 @@ class Downloads(unittest.TestCase):
             self.assertIn("warning: 1 records", self.registrar.ctl("export", *words).stderr)
 
     def test_every_list_has_an_end_line_on_request(self):
-        for path in ("numbers", "ported", "events", "pools", "carriers", "keys",
-                     "reports/utilization", "records"):
+        for path in (
+            "numbers",
+            "ported",
+            "events",
+            "pools",
+            "carriers",
+            "keys",
+            "reports/utilization",
+            "records",
+        ):
             accept, end = CSV, f"#end skipped={int(path == 'numbers')} defaults=0\n"
             if path == "records":
                 accept, end = {"Accept": "text/dns"}, ";end\n"
@@ -136,14 +166,24 @@ class Downloads(unittest.TestCase):
             def do_GET(self):
                 self.wfile.write(b"HTTP/1.0 200 OK\r\nServer: proxy\r\n")
                 if self.server.body is not None:
-                    self.wfile.write(f"Content-Type: {self.headers['Accept']}"
-                                     f"\r\n\r\n{self.server.body}".encode())
+                    self.wfile.write(
+                        f"Content-Type: {self.headers['Accept']}"
+                        f"\r\n\r\n{self.server.body}".encode()
+                    )
 
         def run(command, body):
             proxy.body = body
             return subprocess.run(
-                [fixture.program("e164ctl"), "--server", "%s:%d" % proxy.server_address,
-                 *command.split()], text=True, capture_output=True, check=False)
+                [
+                    fixture.program("e164ctl"),
+                    "--server",
+                    "%s:%d" % proxy.server_address,
+                    *command.split(),
+                ],
+                text=True,
+                capture_output=True,
+                check=False,
+            )
 
         proxy = http.server.HTTPServer((fixture.LOOPBACK, 0), Proxy)
         threading.Thread(target=proxy.serve_forever).start()
@@ -166,16 +206,17 @@ class Downloads(unittest.TestCase):
             plain.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
             plain.connect((fixture.LOOPBACK, self.https_port))
             with ssl._create_unverified_context().wrap_socket(plain) as own:
-                own.sendall("GET /v1/records?end=true HTTP/1.0\r\nHost: localhost\r\nAuthorization: "
-                            f"{self.carrier.headers['Authorization']}\r\n\r\n".encode())
+                own.sendall(
+                    "GET /v1/records?end=true HTTP/1.0\r\nHost: localhost\r\nAuthorization: "
+                    f"{self.carrier.headers['Authorization']}\r\n\r\n".encode()
+                )
                 time.sleep(13)
                 with own.makefile("rb") as answer:
                     self.assertEqual(answer.read()[-6:], b"\n;end\n")
 
     def test_a_slow_reader_delays_only_its_own_lists(self):
         answer = self.begin(self.carrier)
-        self.assertEqual([self.short(one).status for one in (self.carrier, self.other)],
-                         [429, 200])
+        self.assertEqual([self.short(one).status for one in (self.carrier, self.other)], [429, 200])
         self.carrier.get("/v1/keys")
         answer.close()
         self.setUp()
@@ -183,8 +224,10 @@ class Downloads(unittest.TestCase):
     def test_a_reader_cannot_fill_the_memory_with_old_versions(self):
         """The cut shows wherever it falls. Some of the shorter lists wait in their last flush."""
         answer = self.begin(self.operator)
-        shorter = {n: self.begin(self.operator, query=first_rows(n))
-                   for n in range(LONG_ROWS, 3 * LONG_ROWS, 25)}
+        shorter = {
+            n: self.begin(self.operator, query=first_rows(n))
+            for n in range(LONG_ROWS, 3 * LONG_ROWS, 25)
+        }
         for letter in "bca":
             self.fill(letter)
         self.assertRaises(CUT_OFF, answer.read)
@@ -201,14 +244,17 @@ class Downloads(unittest.TestCase):
         number, pin = FIRST, "tulip-49382177"
         self.registrar.hurry_hasher()
         self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"pin": pin})
-        token = api.Client(self.registrar).ok(
-            "POST", "/v1/login", {"number": number, "pin": pin})["token"]
-        subscriber = api.Client(self.registrar,
-                                headers={"Authorization": f"Bearer {token}", **CSV})
+        token = api.Client(self.registrar).ok("POST", "/v1/login", {"number": number, "pin": pin})[
+            "token"
+        ]
+        subscriber = api.Client(self.registrar, headers={"Authorization": f"Bearer {token}", **CSV})
         subscriber.get("/v1/events")
         for i in range(60):  # JSON in CSV triples each quote
-            self.carrier.ok("PATCH", f"/v1/numbers/{number}", {
-                f"x-{letter}": '"' * 235 + str(i) for letter in "abcd"})
+            self.carrier.ok(
+                "PATCH",
+                f"/v1/numbers/{number}",
+                {f"x-{letter}": '"' * 235 + str(i) for letter in "abcd"},
+            )
         self.assertEqual(subscriber.call("GET", "/v1/events").status, 413)
 
     def test_head_has_no_body(self):
@@ -218,9 +264,18 @@ class Downloads(unittest.TestCase):
     def test_no_import_accepts_half_an_export(self):
         for form, end in ("csv", self.registrar.stop), ("zone", self.registrar.kill):
             with subprocess.Popen(
-                    [fixture.program("e164ctl"), "--config", self.registrar.config, "export",
-                     "--format", form], text=True,
-                    stdout=subprocess.PIPE, stderr=subprocess.PIPE) as export:
+                [
+                    fixture.program("e164ctl"),
+                    "--config",
+                    self.registrar.config,
+                    "export",
+                    "--format",
+                    form,
+                ],
+                text=True,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+            ) as export:
                 text = export.stdout.readline()
                 end()
                 text += export.stdout.read()
@@ -232,20 +287,34 @@ class Downloads(unittest.TestCase):
             lines = text.splitlines(keepends=True)
             self.assertIn("cut off", lines[-1])
             for tail, code in ([], 0), (lines[-1:], 1):
-                self.registrar.ctl("import", "--dry-run", "--format", form,
-                                   self.file("".join(lines[:20] + tail)), expect=code)
+                self.registrar.ctl(
+                    "import",
+                    "--dry-run",
+                    "--format",
+                    form,
+                    self.file("".join(lines[:20] + tail)),
+                    expect=code,
+                )
 
     @fixture.slow
     def test_nginx_passes_a_cut_on_or_gets_no_long_list(self):
         directory = pathlib.Path(fixture.scratch())
         ports = {"1.0": fixture.free_port(), "1.1": fixture.free_port()}
-        (directory / "nginx.conf").write_text(NGINX_MAIN % "".join(
-            f"server {{ listen 127.0.0.1:{port} sndbuf=64k; location / {{"
-            f" proxy_pass {self.registrar.url}; proxy_http_version {version}; }} }}"
-            for version, port in ports.items()))
-        self.addCleanup(fixture.stop, fixture.spawn(
-            [fixture.tool("nginx"), "-e", "stderr", "-p", str(directory), "-c", "nginx.conf"],
-            directory / "log"))
+        (directory / "nginx.conf").write_text(
+            NGINX_MAIN
+            % "".join(
+                f"server {{ listen 127.0.0.1:{port} sndbuf=64k; location / {{"
+                f" proxy_pass {self.registrar.url}; proxy_http_version {version}; }} }}"
+                for version, port in ports.items()
+            )
+        )
+        self.addCleanup(
+            fixture.stop,
+            fixture.spawn(
+                [fixture.tool("nginx"), "-e", "stderr", "-p", str(directory), "-c", "nginx.conf"],
+                directory / "log",
+            ),
+        )
         fixture.until("nginx listens", (directory / "nginx.pid").exists)
         self.assertEqual(self.begin(self.other, ports["1.0"]).status, 200)
         self.assertEqual(self.begin(self.carrier, ports["1.0"]).status, 426)

@@ -26,43 +26,44 @@ class Events(test_rules.Carriers):
 
     def client(self, ocn):
         """ocn None: the operator."""
-        return api.Client(self.registrar, self.keys[ocn]) if ocn else \
-            api.operator(self.registrar)
+        return api.Client(self.registrar, self.keys[ocn]) if ocn else api.operator(self.registrar)
 
     def change(self, ocn, *lines):
         """Add TXT records: (owner, text), ... ocn None: as the authority."""
-        made = uf.message(self.keys[ocn] if ocn else
-                          uf.authority(self.registrar))
+        made = uf.message(self.keys[ocn] if ocn else uf.authority(self.registrar))
         for owner, text in lines:
             made.add(owner, 300, "TXT", f'"{text}"')
-        self.assertEqual(uf.send(self.registrar.address, made, "tcp").rcode,
-                         "NOERROR")
+        self.assertEqual(uf.send(self.registrar.address, made, "tcp").rcode, "NOERROR")
 
     def allocate(self, **subscriber):
         """A new number of 1510."""
         number = f"+1201592{next(self.count):04}"
-        self.client("1510").ok("POST", "/v1/numbers", {
-            "numbers": [number], **subscriber})
+        self.client("1510").ok("POST", "/v1/numbers", {"numbers": [number], **subscriber})
         return number
 
     def patch(self, number, ocn="1510", **values):
         self.client(ocn).ok("PATCH", f"/v1/numbers/{number}", values)
 
     def code(self, number):
-        return self.client("1510").ok("POST", "/v1/port-codes", {
-            "numbers": [number], "for": "5678"})["code"]
+        return self.client("1510").ok(
+            "POST", "/v1/port-codes", {"numbers": [number], "for": "5678"}
+        )["code"]
 
     def port(self, number, **values):
-        self.client("5678").ok("POST", "/v1/ports", {
-            "numbers": [number], "code": self.code(number), "set": values})
+        self.client("5678").ok(
+            "POST", "/v1/ports", {"numbers": [number], "code": self.code(number), "set": values}
+        )
 
     def step(self, ocn, number, text):
         self.change(ocn, ("_port." + name(number[1:]), text))
 
     def order(self, numbers, *options):
         """5678 orders them without a proof."""
-        self.change("5678", *((name(one[1:]), "ocn=5678") for one in numbers),
-                    *(("_port", text) for text in ("order", *options)))
+        self.change(
+            "5678",
+            *((name(one[1:]), "ocn=5678") for one in numbers),
+            *(("_port", text) for text in ("order", *options)),
+        )
 
     def events(self, ocn, query="", path="/v1/events"):
         """Of all pages."""
@@ -75,8 +76,11 @@ class Events(test_rules.Carriers):
                 return found
 
     def activity(self, number, column):
-        return {row["ocn"]: row[column] for row in self.client(None).get(
-            f"/v1/reports/activity?prefix={number[1:]}")["items"] if row[column]}
+        return {
+            row["ocn"]: row[column]
+            for row in self.client(None).get(f"/v1/reports/activity?prefix={number[1:]}")["items"]
+            if row[column]
+        }
 
     def slot(self):
         return int(self.client(None).call("GET", "/v1/events").headers["E164-Slot"])
@@ -95,24 +99,41 @@ class Orders(Events):
         self.step("5678", number, f"postpone={second}")
         self.step("5678", number, "cancel")
         seen = self.events("5678", f"number={number}")
-        self.assertEqual([(one["type"], one["by"], one.get("due", "")[:10],
-                           one.get("proof", one.get("reason"))) for one in seen], [
-            ("port-pending", "5678", "", None),
-            ("port-rejected", "1510", "", "data-mismatch"),
-            ("port-pending", "5678", first[:10], None),
-            ("port-confirmed", "1510", first[:10], "approval"),
-            ("port-postponed", "5678", second[:10], "approval"),
-            ("port-canceled", "5678", second[:10], None)])
+        self.assertEqual(
+            [
+                (
+                    one["type"],
+                    one["by"],
+                    one.get("due", "")[:10],
+                    one.get("proof", one.get("reason")),
+                )
+                for one in seen
+            ],
+            [
+                ("port-pending", "5678", "", None),
+                ("port-rejected", "1510", "", "data-mismatch"),
+                ("port-pending", "5678", first[:10], None),
+                ("port-confirmed", "1510", first[:10], "approval"),
+                ("port-postponed", "5678", second[:10], "approval"),
+                ("port-canceled", "5678", second[:10], None),
+            ],
+        )
         self.assertNotRegex(str(seen), "@|Jo|admin.1510")
         ids = [seen[0]["action_id"]] * 2 + [seen[2]["action_id"]] * 4
-        rows = csv.DictReader(self.client("1510").get(
-            f"/v1/events?number={number}&order=newest",
-            {"Accept": "text/csv"}).splitlines())
+        rows = csv.DictReader(
+            self.client("1510")
+            .get(f"/v1/events?number={number}&order=newest", {"Accept": "text/csv"})
+            .splitlines()
+        )
         self.assertEqual([row["port"] for row in rows if row["port"]], ids[::-1])
-        self.assertRegex(self.registrar.ctl("history", number, "--verbose").stdout,
-                         f"(?s)port-rejected .* data-mismatch.* port {ids[0]}")
-        self.assertEqual(self.client("5678").call(
-            "GET", f"/v1/numbers/{number}?at={seen[3]['time']}").status, 403)
+        self.assertRegex(
+            self.registrar.ctl("history", number, "--verbose").stdout,
+            f"(?s)port-rejected .* data-mismatch.* port {ids[0]}",
+        )
+        self.assertEqual(
+            self.client("5678").call("GET", f"/v1/numbers/{number}?at={seen[3]['time']}").status,
+            403,
+        )
         self.assertEqual(self.activity(number, "rejected"), {"1510": 1})
         self.assertEqual(self.activity(number, "ported_in"), {})
 
@@ -120,17 +141,22 @@ class Orders(Events):
         self.keys["9999"] = uf.Key.of_file(self.add_key("admin.9999", "9999"))
         number, other = self.allocate(), self.allocate()
         self.order([number, other])
-        code = self.client("1510").ok("POST", "/v1/port-codes", {
-            "numbers": [number], "for": "9999"})["code"]
-        self.client("9999").ok("POST", "/v1/ports", {
-            "numbers": [number], "code": code, "set": {"pin": "7150382946"}})
+        code = self.client("1510").ok(
+            "POST", "/v1/port-codes", {"numbers": [number], "for": "9999"}
+        )["code"]
+        self.client("9999").ok(
+            "POST", "/v1/ports", {"numbers": [number], "code": code, "set": {"pin": "7150382946"}}
+        )
         last = self.events("5678", f"number={number}")[-1]
-        self.assertEqual((last["reason"], last["by"], last.get("key")),
-                         ("superseded", "registry", None))
-        token = api.Client(self.registrar).ok("POST", "/v1/login", {
-            "number": number, "pin": "7150382946"})["token"]
+        self.assertEqual(
+            (last["reason"], last["by"], last.get("key")), ("superseded", "registry", None)
+        )
+        token = api.Client(self.registrar).ok(
+            "POST", "/v1/login", {"number": number, "pin": "7150382946"}
+        )["token"]
         for client in self.client("9999"), api.Client(
-                self.registrar, headers={"Authorization": f"Bearer {token}"}):
+            self.registrar, headers={"Authorization": f"Bearer {token}"}
+        ):
             seen = str(client.get("/v1/events"))
             self.assertIn("ported", seen)
             self.assertNotIn("port-", seen)
@@ -142,29 +168,35 @@ class Pages(Events):
         """Pages end anywhere, also inside a slot, and ids count only what the
         reader sees."""
         self.change("1510", ("*." + name("1201593"), "ocn=1510"))
-        self.change(None, *((name(f"1201594000{i}"), f"ocn={ocn}") for i, ocn in
-                            enumerate(("1510", "5678") * 4)))
+        self.change(
+            None,
+            *((name(f"1201594000{i}"), f"ocn={ocn}") for i, ocn in enumerate(("1510", "5678") * 4)),
+        )
         for i in range(40):  # more slots than one scan reads backward
             self.change("1510", (name("12015930001"), f"cnam=N{i}"))
         for ocn, query in itertools.product(
-                (None, "1510"), ("", "&number=12015930001", "&type=allocated")):
+            (None, "1510"), ("", "&number=12015930001", "&type=allocated")
+        ):
             whole = self.events(ocn, "limit=1000" + query)
             self.assertGreater(len(whole), 4)
             limit = f"limit={3 if 'type' in query else 19}"
             self.assertEqual(self.events(ocn, limit + query), whole)
-            self.assertEqual(self.events(ocn, f"order=newest&{limit}{query}"),
-                             whole[::-1])
+            self.assertEqual(self.events(ocn, f"order=newest&{limit}{query}"), whole[::-1])
         own = self.events("5678", "type=allocated")[-4:]
         self.assertEqual([one["id"].split("-")[1] for one in own], list("1234"))
-        self.assertEqual(self.events(None, "number=12015930001")[0]["number"],
-                         "+1201593*")
+        self.assertEqual(self.events(None, "number=12015930001")[0]["number"], "+1201593*")
         whole = self.events(None, "limit=1000")
-        rows = csv.DictReader(self.client(None).get(
-            "/v1/events", {"Accept": "text/csv"}).splitlines())
-        self.assertEqual([(row["id"], row["what"]) for row in rows], [
-            ("'" + one["id"], " ".join(one.get("what", []))) for one in whole])
-        self.assertEqual(self.events(None, "carrier=5678"), [
-            one for one in whole if "5678" in map(one.get, ("from", "to", "carrier"))])
+        rows = csv.DictReader(
+            self.client(None).get("/v1/events", {"Accept": "text/csv"}).splitlines()
+        )
+        self.assertEqual(
+            [(row["id"], row["what"]) for row in rows],
+            [("'" + one["id"], " ".join(one.get("what", []))) for one in whole],
+        )
+        self.assertEqual(
+            self.events(None, "carrier=5678"),
+            [one for one in whole if "5678" in map(one.get, ("from", "to", "carrier"))],
+        )
         raw = self.events(None, "limit=1000", "/v1/changes")
         self.assertEqual(self.events(None, "limit=7", "/v1/changes"), raw)
 
@@ -175,50 +207,72 @@ class Pages(Events):
         self.allocate()
         whole = self.events(None, "limit=1000")
         for when, order in itertools.product(
-                (whole[-2]["time"], whole[-1]["time"], "1970-01-01T00:00:00Z",
-                 "2099-01-01T00:00:00Z"), (1, -1)):
+            (whole[-2]["time"], whole[-1]["time"], "1970-01-01T00:00:00Z", "2099-01-01T00:00:00Z"),
+            (1, -1),
+        ):
             query = f"order={'oldest' if order == 1 else 'newest'}"
-            self.assertEqual(self.events(None, f"{query}&since={when}")[::order],
-                             [one for one in whole if ms(one["time"]) >= ms(when)])
-            self.assertEqual(self.events(None, f"{query}&until={when}")[::order],
-                             [one for one in whole if ms(one["time"]) <= ms(when)])
+            self.assertEqual(
+                self.events(None, f"{query}&since={when}")[::order],
+                [one for one in whole if ms(one["time"]) >= ms(when)],
+            )
+            self.assertEqual(
+                self.events(None, f"{query}&until={when}")[::order],
+                [one for one in whole if ms(one["time"]) <= ms(when)],
+            )
 
     def test_long_poll(self):
         """Another carrier's event does not end it."""
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            page = pool.submit(self.client("1510").get,
-                               f"/v1/events?wait=60&cursor={self.slot() + 1}-0")
+            page = pool.submit(
+                self.client("1510").get, f"/v1/events?wait=60&cursor={self.slot() + 1}-0"
+            )
             time.sleep(0.1)
             self.change("5678", (name("12015950001"), "ocn=5678"))
             time.sleep(0.1)
             number = self.allocate()
-            self.assertEqual([one["number"] for one in page.result()["items"]],
-                             [number])
+            self.assertEqual([one["number"] for one in page.result()["items"]], [number])
 
     def test_refusals(self):
         key = self.registrar.ctl("key", "add", "xfr", "--role", "transfer").stdout
         for client, path, status in (
-                (api.Client(self.registrar), "events", 401),
-                (api.Client(self.registrar, key), "events", 403),
-                (self.client("1510"), "changes", 403),
-                *((self.client("1510"), f"events?{query}", 400) for query in (
-                    "cursor=1", "cursor=1-1x", "cursor=-1-1", "type=", "type=x",
-                    "carrier=15-10", "wait=61", "number=x", "since=soon"))):
+            (api.Client(self.registrar), "events", 401),
+            (api.Client(self.registrar, key), "events", 403),
+            (self.client("1510"), "changes", 403),
+            *(
+                (self.client("1510"), f"events?{query}", 400)
+                for query in (
+                    "cursor=1",
+                    "cursor=1-1x",
+                    "cursor=-1-1",
+                    "type=",
+                    "type=x",
+                    "carrier=15-10",
+                    "wait=61",
+                    "number=x",
+                    "since=soon",
+                )
+            ),
+        ):
             self.assertEqual(client.refusal("GET", f"/v1/{path}")[0], status, path)
 
     def test_values_for_who_could_read_both(self):
         number = self.allocate(assignee="Jo", contact=["a@example.org"])
-        self.patch(number, route="sip:{number}@a.example",
-                   contact=["a@example.org", "b@example.org"])
+        self.patch(
+            number, route="sip:{number}@a.example", contact=["a@example.org", "b@example.org"]
+        )
         self.port(number, assignee="Next")
         self.patch(number, "5678", contact=["c@example.org"])
-        old, new, whole = (self.events(ocn, f"number={number}")
-                           for ocn in ("1510", "5678", None))
-        self.assertEqual(old[1]["changes"], {
-            "route": [None, "sip:{number}@a.example"],
-            "contact": [["a@example.org"], ["a@example.org", "b@example.org"]]})
-        self.assertEqual([one["type"] for one in old],
-                         ["allocated", "changed", "port-code-issued", "ported"])
+        old, new, whole = (self.events(ocn, f"number={number}") for ocn in ("1510", "5678", None))
+        self.assertEqual(
+            old[1]["changes"],
+            {
+                "route": [None, "sip:{number}@a.example"],
+                "contact": [["a@example.org"], ["a@example.org", "b@example.org"]],
+            },
+        )
+        self.assertEqual(
+            [one["type"] for one in old], ["allocated", "changed", "port-code-issued", "ported"]
+        )
         self.assertEqual([one["type"] for one in new], ["ported", "changed"])
         self.assertNotRegex(json.dumps(old), "Next|c@example|admin.5678|contacts")
         self.assertNotRegex(json.dumps(new), "Jo|admin.1510")
@@ -231,16 +285,22 @@ class Pages(Events):
         number = self.allocate(assignee="Before")
         self.code(number)
         self.patch(number, pin="4938217730", assignee="Jo")
-        token = api.Client(self.registrar).ok("POST", "/v1/login", {
-            "number": number, "pin": "4938217730"})["token"]
+        token = api.Client(self.registrar).ok(
+            "POST", "/v1/login", {"number": number, "pin": "4938217730"}
+        )["token"]
         own = api.Client(self.registrar, headers={"Authorization": f"Bearer {token}"})
-        own.ok("PATCH", f"/v1/numbers/{number}",
-               {"contact": ["jo@example.org"]})
+        own.ok("PATCH", f"/v1/numbers/{number}", {"contact": ["jo@example.org"]})
         other = self.allocate()
         events = own.get("/v1/events")["items"]
-        self.assertEqual([(one["type"], one.get("changes")) for one in events], [
-            ("port-code-issued", None), ("changed", None), ("pin-set", None),
-            ("changed", {"contact": [None, ["jo@example.org"]]})])
+        self.assertEqual(
+            [(one["type"], one.get("changes")) for one in events],
+            [
+                ("port-code-issued", None),
+                ("changed", None),
+                ("pin-set", None),
+                ("changed", {"contact": [None, ["jo@example.org"]]}),
+            ],
+        )
         self.assertNotRegex(json.dumps(events), "admin|action_id")
         self.assertEqual(own.refusal("GET", f"/v1/events?number={other}")[0], 403)
 
@@ -258,14 +318,22 @@ class Later(Events):
         one.stop()
         clock = hosts.Clock()
         clock.set(3 * 86400)
-        one.child = fixture.spawn([fixture.program("e164d"), "--config", one.config],
-                                  one.log, env={**os.environ, **clock.env})
-        fixture.until("the new time", lambda: one.ctl(
-            "clock", "accept", expect=None).returncode == 0, log=one.log)
-        fixture.until("the end of aging", lambda: self.events(
-            None, f"number={number}")[-1]["by"] == "registry", log=one.log)
-        seen, whole = (self.events(ocn, f"number={number}")[-1]
-                       for ocn in ("5678", None))
+        one.child = fixture.spawn(
+            [fixture.program("e164d"), "--config", one.config],
+            one.log,
+            env={**os.environ, **clock.env},
+        )
+        fixture.until(
+            "the new time",
+            lambda: one.ctl("clock", "accept", expect=None).returncode == 0,
+            log=one.log,
+        )
+        fixture.until(
+            "the end of aging",
+            lambda: self.events(None, f"number={number}")[-1]["by"] == "registry",
+            log=one.log,
+        )
+        seen, whole = (self.events(ocn, f"number={number}")[-1] for ocn in ("5678", None))
         self.assertEqual((seen["slot"], seen.get("changes")), (whole["slot"], None))
         self.assertEqual(whole["changes"], {"assignee": ["Jo", None]})
 
@@ -276,15 +344,20 @@ class Timers(Events):
         one, clock = self.registrar, hosts.Clock()
         one.stop()
         clock.set(ahead_s)
-        one.child = fixture.spawn([fixture.program("e164d"), "--config", one.config],
-                                  one.log, env={**os.environ, **clock.env})
+        one.child = fixture.spawn(
+            [fixture.program("e164d"), "--config", one.config],
+            one.log,
+            env={**os.environ, **clock.env},
+        )
         one.ctl("wait")
 
     def metrics(self):
         """Pending orders, confirmed ones, and the seconds overdue."""
-        return [float(line.split()[1]) for line in
-                self.registrar.ctl("metrics").stdout.splitlines()
-                if line.startswith("e164d_port_orders")]
+        return [
+            float(line.split()[1])
+            for line in self.registrar.ctl("metrics").stdout.splitlines()
+            if line.startswith("e164d_port_orders")
+        ]
 
     def test_silence_is_counted_and_delay_is_measured(self):
         self.change(None, ("1201._pool", "consent-hours=1"))
@@ -296,8 +369,11 @@ class Timers(Events):
         self.assertEqual(self.metrics(), [1, 1, 0])
         for minutes in range(9, 64, 9):  # a longer gap would be an outage
             self.restart(minutes * 60)
-            fixture.until("the heartbeat", lambda: self.registrar.status()[
-                "last_change_ms"] / 1000 > time.time() + (minutes - 4) * 60)
+            fixture.until(
+                "the heartbeat",
+                lambda: self.registrar.status()["last_change_ms"] / 1000
+                > time.time() + (minutes - 4) * 60,
+            )
         fixture.until("the port", lambda: self.metrics() == [0, 1, 0])
         self.assertEqual(self.activity(silent, "by_timer"), {"5678": 1})
         self.restart(31 * 86400)
@@ -311,16 +387,26 @@ class Command(Events):
     def follow(self, *words):
         """A function that returns what it has printed so far."""
         log = pathlib.Path(fixture.scratch()) / "log"
-        self.addCleanup(fixture.stop, fixture.spawn(
-            [fixture.program("e164ctl"), "--config", self.registrar.config, "history",
-             "--follow", *words], log))
+        self.addCleanup(
+            fixture.stop,
+            fixture.spawn(
+                [
+                    fixture.program("e164ctl"),
+                    "--config",
+                    self.registrar.config,
+                    "history",
+                    "--follow",
+                    *words,
+                ],
+                log,
+            ),
+        )
         return log.read_text
 
     def test_follow_across_a_restart(self):
         """--raw also has what makes no event."""
         since = str(self.slot())
-        events, raw = (self.follow("--since", since, *words)
-                       for words in ((), ("--raw",)))
+        events, raw = (self.follow("--since", since, *words) for words in ((), ("--raw",)))
         first = self.allocate()
         fixture.until("the first", lambda: first in events() and first in raw())
         self.registrar.stop()
@@ -336,9 +422,12 @@ class Command(Events):
     def test_position_beyond_the_last_slot(self):
         """It is an error. A follower goes on if the registrar was only behind."""
         for words in (), ("--raw",):
-            self.assertIn("beyond the last slot", self.registrar.ctl(
-                "history", *words, "--since", self.slot() + 999,
-                expect=None).stderr)
+            self.assertIn(
+                "beyond the last slot",
+                self.registrar.ctl(
+                    "history", *words, "--since", self.slot() + 999, expect=None
+                ).stderr,
+            )
         printed = self.follow("--since", str(self.slot() + 1))
         fixture.until("the error", lambda: "beyond the last slot" in printed())
         first, second = self.allocate(), self.allocate()
@@ -350,9 +439,11 @@ class Pools(Events):
     @fixture.slow
     def test_low_pool_is_reported_once(self):
         """To the authority alone, and again only after it has recovered."""
+
         def lows():
-            return [(one["pool"][1:], one["available"])
-                    for one in self.events(None, "type=pool-low")]
+            return [
+                (one["pool"][1:], one["available"]) for one in self.events(None, "type=pool-low")
+            ]
 
         def change(pool, numbers, text="ocn=1510"):
             self.change("1510", *((name(f"{pool}{i:02}"), text) for i in numbers))
@@ -380,6 +471,7 @@ class Holders(Events):
     def test_holder_at_a_time(self):
         """A block's holder has a number until it is ported, and not while it
         ages. A carrier learns only of its own time."""
+
         def step(*line):
             time.sleep(0.01)  # so that the times differ
             self.change(None, line)
@@ -390,28 +482,33 @@ class Holders(Events):
         taken = step("*." + name("1202556"), "ocn=1510")
         ported = step(name(number), "ocn=5678")
         released = step(name(number), "status=released")
-        first = {"ocn": "1510", "since": taken, "until": ported,
-                 "block": "+1202556*"}
+        first = {"ocn": "1510", "since": taken, "until": ported, "block": "+1202556*"}
         self.assertEqual(self.at(number, taken, "1510").body["holders"], [first])
         self.assertEqual(self.at(number, taken[:10]).body["holders"][0], first)
-        self.assertEqual(self.at(number, ported).body["holders"],
-                         [{"ocn": "5678", "since": ported, "until": released}])
+        self.assertEqual(
+            self.at(number, ported).body["holders"],
+            [{"ocn": "5678", "since": ported, "until": released}],
+        )
         self.assertEqual(self.at(number, released).body["status"], "aging")
         self.assertEqual(self.at(number, ported, "1510").status, 403)
-        self.assertEqual(api.Client(self.registrar).refusal(
-            "GET", f"/v1/numbers/{number}?at={taken}")[0], 401)
-        self.assertRegex(self.registrar.ctl("show", number, "--at", taken).stdout,
-                         r"(?s)1510.*Block +\+1202556\*")
+        self.assertEqual(
+            api.Client(self.registrar).refusal("GET", f"/v1/numbers/{number}?at={taken}")[0], 401
+        )
+        self.assertRegex(
+            self.registrar.ctl("show", number, "--at", taken).stdout,
+            r"(?s)1510.*Block +\+1202556\*",
+        )
         self.registrar.ctl("show", number, "--at", "2020-03-03", expect=1)
         # a number that the block's holder took for itself does not follow it
         number = "12025560018"
         self.change("1510", (name(number), "ocn=1510"))
         self.change(None, ("*." + name("1202556"), "ocn=5678"))
-        self.assertIn("ocn=" + self.at(number).body["carrier"]["ocn"],
-                      self.texts(name(number)))
+        self.assertIn("ocn=" + self.at(number).body["carrier"]["ocn"], self.texts(name(number)))
 
     def holders(self, number, *days):
-        return [" ".join(one["ocn"] for one in self.at(number, day).body["holders"]) for day in days]
+        return [
+            " ".join(one["ocn"] for one in self.at(number, day).body["holders"]) for day in days
+        ]
 
     def test_an_extension_had_the_holder_of_its_number(self):
         block, main = "*." + name("4930567"), "4930567810"
@@ -432,13 +529,23 @@ class Holders(Events):
         self.assertEqual(self.at(number, then).body["status"], "invalid")
 
     def test_a_date_counts_if_it_is_later_than_that_of_the_replaced_holder(self):
-        for prefix, since, holder in (("1205550", "2001-01-01", "1510"), ("1205551", "2007-12-26", "1510"),
-                                      ("1205552", "2015-06-01", "5678")):
+        for prefix, since, holder in (
+            ("1205550", "2001-01-01", "1510"),
+            ("1205551", "2007-12-26", "1510"),
+            ("1205552", "2015-06-01", "5678"),
+        ):
             block = "*." + name(prefix)
-            self.change(None, (block, "ocn=1510"), (block, "digits=11"), (block, "since=2007-12-26"))
+            self.change(
+                None, (block, "ocn=1510"), (block, "digits=11"), (block, "since=2007-12-26")
+            )
             self.change(None, (block, "ocn=5678"), (block, "since=" + since))
-            self.assertEqual(self.holders(f"+{prefix}0017", "2005-01-01", "2010-01-01", "2020-01-01", "2099-01-01"),
-                             ["", "1510", holder, "5678"], since)
+            self.assertEqual(
+                self.holders(
+                    f"+{prefix}0017", "2005-01-01", "2010-01-01", "2020-01-01", "2099-01-01"
+                ),
+                ["", "1510", holder, "5678"],
+                since,
+            )
 
     def test_an_undo_takes_back_the_date_as_well(self):
         outer, inner = "*." + name("1207550"), "*." + name("12075500")
@@ -475,13 +582,16 @@ class Holders(Events):
         block = "*." + name(number)
         self.change(None, (block, "ocn=1510"), (block, "digits=11"))
         self.change(None, (block, "ocn=5678"))
-        self.assertEqual([one["type"] for one in self.events(None, f"number={number}")],
-                         ["allocated", "transferred"])
+        self.assertEqual(
+            [one["type"] for one in self.events(None, f"number={number}")],
+            ["allocated", "transferred"],
+        )
         then = self.at(number).body
         self.assertEqual((then["status"], then["carrier"]["ocn"]), ("allocated", "5678"))
 
     def test_events_lead_to_the_present_holder(self):
         """Also after a reinstatement, and under an entry, which decides no holder."""
+
         def holder(number):
             return [one.get("block") for one in self.at(number).body["holders"]]
 

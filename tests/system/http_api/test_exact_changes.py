@@ -24,30 +24,44 @@ def routes():
         text = text.replace(name, value)
     for row in re.findall(r"^ROUTE\((.*?)\)", text, re.M | re.S):
         method, path, _, _, _, _, parameters, body, _ = (
-            "".join(re.findall('"(.*?)"', cell)) if '"' in cell else None
-            for cell in row.split(","))
+            "".join(re.findall('"(.*?)"', cell)) if '"' in cell else None for cell in row.split(",")
+        )
         yield method, path, parameters, body
 
 
 def client_values():
     """The members that x- stands for."""
     text = pathlib.Path(fixture.Options.top, "src/model/attribute.def").read_text()
-    return {row.split('"')[1] for row in re.split(r"\n(?=[A-Z_]+\()", text)[1:]
-            if "CLIENT_VALUE" in row or row.startswith("RECORD_VALUE")}
+    return {
+        row.split('"')[1]
+        for row in re.split(r"\n(?=[A-Z_]+\()", text)[1:]
+        if "CLIENT_VALUE" in row or row.startswith("RECORD_VALUE")
+    }
 
 
 class Contract(unittest.TestCase):
     def test_routes_have_the_parameters_of_the_contract(self):
         for method, path, parameters, _ in routes():
             item = api.contract()["paths"][path]
-            listed = [resolved(one) for part in (item, item[method.lower()])
-                      for one in part.get("parameters", [])]
+            listed = [
+                resolved(one)
+                for part in (item, item[method.lower()])
+                for one in part.get("parameters", [])
+            ]
             with self.subTest(f"{method} {path}"):
-                self.assertEqual(set(re.findall("{(.*?)}", path)),
-                                 {one["name"] for one in listed if one["in"] == "path"})
-                self.assertEqual(set((parameters or "").split()), {
-                    one["name"] for one in listed
-                    if one["in"] == "query" or one["name"] == "If-Match"} - {"country"})
+                self.assertEqual(
+                    set(re.findall("{(.*?)}", path)),
+                    {one["name"] for one in listed if one["in"] == "path"},
+                )
+                self.assertEqual(
+                    set((parameters or "").split()),
+                    {
+                        one["name"]
+                        for one in listed
+                        if one["in"] == "query" or one["name"] == "If-Match"
+                    }
+                    - {"country"},
+                )
 
     def test_routes_have_the_members_of_the_contract(self):
         for method, path, _, body in routes():
@@ -61,21 +75,32 @@ class Contract(unittest.TestCase):
                 if "x-" in writable:
                     writable |= client_values()
                 members = resolved(content["application/json"]["schema"])["properties"]
-                self.assertEqual(writable - {"x-"}, {
-                    name for name in members if not members[name].get("readOnly")})
+                self.assertEqual(
+                    writable - {"x-"},
+                    {name for name in members if not members[name].get("readOnly")},
+                )
                 if method != "PATCH" or path == "/v1/numbers":  # that takes no answer back
                     continue
                 # a generated client would send a default that nobody has named
-                self.assertEqual([name for name in members
-                                  if "default" in resolved(members[name])], [])
+                self.assertEqual(
+                    [name for name in members if "default" in resolved(members[name])], []
+                )
                 if path == "/v1/numbers/{number}":
                     members = api.contract()["components"]["schemas"]["Number"]["properties"]
                 self.assertEqual(read_only, set(members) - writable)
 
     def test_every_operation_declares_its_errors(self):
-        self.assertEqual([path for method, path, _, _ in routes() if not any(
-            status[0] in "4d"
-            for status in api.contract()["paths"][path][method.lower()]["responses"])], [])
+        self.assertEqual(
+            [
+                path
+                for method, path, _, _ in routes()
+                if not any(
+                    status[0] in "4d"
+                    for status in api.contract()["paths"][path][method.lower()]["responses"]
+                )
+            ],
+            [],
+        )
 
 
 class Changes(unittest.TestCase):
@@ -88,14 +113,18 @@ class Changes(unittest.TestCase):
         cls.ctl = registrar.ctl
         cls.operator = api.operator(registrar)
         cls.ctl("pool", "open", "+1201", "--digits", 11, "--aging", 90)
-        cls.holder = api.Client(registrar, cls.ctl(
-            "key", "add", "k.A", "--role", "carrier", "--ocn", "A").stdout)
-        cls.holder.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"],
-                                              "route": "sip:{number}@a.example"})
+        cls.holder = api.Client(
+            registrar, cls.ctl("key", "add", "k.A", "--role", "carrier", "--ocn", "A").stdout
+        )
+        cls.holder.ok(
+            "POST", "/v1/numbers", {"numbers": ["+1201555*"], "route": "sip:{number}@a.example"}
+        )
 
     def state(self):
-        return (self.ctl("export", "--format", "zone").stdout,
-                self.operator.get("/v1/events")["items"])
+        return (
+            self.ctl("export", "--format", "zone").stdout,
+            self.operator.get("/v1/events")["items"],
+        )
 
     def exists(self, ocn):
         return self.operator.call("GET", f"/v1/carriers/{ocn}").status == 200
@@ -118,17 +147,30 @@ class Changes(unittest.TestCase):
         def stays(why):
             self.assertIn(why, self.ctl("carrier", "remove", "C", expect=1).stderr)
 
-        self.ctl("carrier", "add", "C", "website=https://c.example",
-                 "default_route=sip:{number}@c.example")
+        self.ctl(
+            "carrier",
+            "add",
+            "C",
+            "website=https://c.example",
+            "default_route=sip:{number}@c.example",
+        )
         for do, why, undo in (
-                ("key add k.C --role carrier --ocn C", "has the key", "key revoke k.C"),
-                ("allocate +12016000000 --ocn C", "holds +12016000000", "release +12016000000")):
+            ("key add k.C --role carrier --ocn C", "has the key", "key revoke k.C"),
+            ("allocate +12016000000 --ocn C", "holds +12016000000", "release +12016000000"),
+        ):
             self.ctl(*do.split())
             stays(why)
             self.ctl(*undo.split())
-        order = self.operator.ok("POST", "/v1/ports", {
-            "numbers": ["+12015550900"], "from": "A", "to": "C",
-            "due": time.strftime("%FT%TZ", time.gmtime(time.time() + 86400))})
+        order = self.operator.ok(
+            "POST",
+            "/v1/ports",
+            {
+                "numbers": ["+12015550900"],
+                "from": "A",
+                "to": "C",
+                "due": time.strftime("%FT%TZ", time.gmtime(time.time() + 86400)),
+            },
+        )
         stays("open port orders")
         self.operator.ok("POST", f"/v1/ports/{order['id']}/cancel", {})
         self.assertEqual(self.holder.refusal("DELETE", "/v1/carriers/C")[0], 403)
@@ -144,16 +186,27 @@ class Changes(unittest.TestCase):
         self.assertEqual(self.operator.refusal("PATCH", "/v1/pools/+1202", {})[0], 404)
 
     def test_an_answer_that_is_written_back_changes_nothing(self):
-        self.holder.ok("PATCH", "/v1/numbers/+12015550101", {
-            "cnam": "JO", "coordinates": [40, -103.1234567]})
+        self.holder.ok(
+            "PATCH", "/v1/numbers/+12015550101", {"cnam": "JO", "coordinates": [40, -103.1234567]}
+        )
         self.operator.ok("PATCH", "/v1/numbers/+1201411*", {"reserved": "directory"})
         self.operator.ok("PATCH", "/v1/pools/+12017", {"block_digits": 8})
         self.operator.ok("PATCH", "/v1/authority", {"name": "Numbers"})
         before = self.state()
-        for client, path in (*itertools.product((self.holder, self.operator), (
-                "numbers/+12015550100", "numbers/+12015550101", "numbers/+1201555*",
-                "numbers/+12014110000", "numbers/+12019990000", "carriers/A")),
-                (self.operator, "authority")):
+        for client, path in (
+            *itertools.product(
+                (self.holder, self.operator),
+                (
+                    "numbers/+12015550100",
+                    "numbers/+12015550101",
+                    "numbers/+1201555*",
+                    "numbers/+12014110000",
+                    "numbers/+12019990000",
+                    "carriers/A",
+                ),
+            ),
+            (self.operator, "authority"),
+        ):
             client.ok("PATCH", f"/v1/{path}", client.get(f"/v1/{path}"))
         for pool in self.operator.get("/v1/pools")["items"]:
             self.operator.ok("PATCH", f"/v1/pools/{pool['prefix']}", pool)
@@ -164,17 +217,23 @@ class Changes(unittest.TestCase):
         _, number, headers = self.holder.call("GET", path)
         number["cnam"] = "JO"
         match = {"If-Match": headers["ETag"]}
-        first, again = (self.holder.ok("PATCH", path, number, {"Idempotency-Key": "k", **match})
-                        for _ in range(2))
+        first, again = (
+            self.holder.ok("PATCH", path, number, {"Idempotency-Key": "k", **match})
+            for _ in range(2)
+        )
         self.assertEqual(first["action_id"], again["action_id"])
         now = self.holder.get(path)
         self.assertEqual(now["cnam"], "JO")
         self.assertIn("route", now["inherited"])
         self.assertEqual(self.holder.refusal("PATCH", path, now, match)[0], 412)
-        for body, status in (({**now, "number": "+12015550201"}, 422),
-                             ({**now, "carrier": {"ocn": "B"}}, 409),
-                             ({**now, "status": "released"}, 422), ({**now, "status_label": "x"}, 422),
-                             ({**now, "color": "X"}, 400), ({"status": "aging"}, 400)):
+        for body, status in (
+            ({**now, "number": "+12015550201"}, 422),
+            ({**now, "carrier": {"ocn": "B"}}, 409),
+            ({**now, "status": "released"}, 422),
+            ({**now, "status_label": "x"}, 422),
+            ({**now, "color": "X"}, 400),
+            ({"status": "aging"}, 400),
+        ):
             self.assertEqual(self.holder.refusal("PATCH", path, body)[0], status)
 
     def test_an_answer_with_edited_naptrs_keeps_its_route(self):
@@ -186,8 +245,10 @@ class Changes(unittest.TestCase):
             number = self.holder.get(path)
             number["naptr"] = edited
             self.holder.ok("PATCH", path, number)
-            self.assertEqual(fixture.public(self.holder.get(path)),
-                             {"route": "sip:{number}@a.example", "naptr": edited})
+            self.assertEqual(
+                fixture.public(self.holder.get(path)),
+                {"route": "sip:{number}@a.example", "naptr": edited},
+            )
 
     def test_an_import_moves_nothing_to_a_nameless_new_carrier(self):
         plan = "number,ocn\n1201800*,{}\n"
@@ -195,8 +256,10 @@ class Changes(unittest.TestCase):
         self.assertIn("new carriers: E\n", self.load(plan.format("E"), "--sync", "p").stderr)
         first_list = self.load("number,ocn\n12018000002,J\n", "--sync", "ports")
         self.assertIn("new carriers: J\n", first_list.stderr)
-        for text, words in ((plan.format("F"), "--take-over --keep-going"),
-                            ("number,ocn\n12018000001,F\n", "--sync ports")):
+        for text, words in (
+            (plan.format("F"), "--take-over --keep-going"),
+            ("number,ocn\n12018000001,F\n", "--sync ports"),
+        ):
             said = self.load(text, *words.split(), expect=1).stderr
             self.assertIn("from E to the unknown carrier F", said)
             self.assertNotIn("new carriers", said)

@@ -18,15 +18,38 @@ class Generated(unittest.TestCase):
 
         def node(script, *words):
             fixture.run([fixture.tool("node"), f"node_modules/{script}", *words], cwd=where)
+
         with open(f"{where}/package.json", "w") as out:
             out.write('{"type": "module"}\n')
-        fixture.run([fixture.tool("npm"), "install", "--no-audit", "--no-fund", "--ignore-scripts",
-                     "--prefer-offline", *PACKAGES], cwd=where)
+        fixture.run(
+            [
+                fixture.tool("npm"),
+                "install",
+                "--no-audit",
+                "--no-fund",
+                "--ignore-scripts",
+                "--prefer-offline",
+                *PACKAGES,
+            ],
+            cwd=where,
+        )
         shutil.copy(os.path.join(os.path.dirname(__file__), "generated_client.ts"), where)
-        node("openapi-typescript/bin/cli.js",
-             os.path.abspath(f"{fixture.Options.top}/doc/openapi.yaml"), "-o", "schema.ts")
-        node("typescript/bin/tsc", "--strict", "--skipLibCheck", "--target", "es2022",
-             "--module", "nodenext", "generated_client.ts")
+        node(
+            "openapi-typescript/bin/cli.js",
+            os.path.abspath(f"{fixture.Options.top}/doc/openapi.yaml"),
+            "-o",
+            "schema.ts",
+        )
+        node(
+            "typescript/bin/tsc",
+            "--strict",
+            "--skipLibCheck",
+            "--target",
+            "es2022",
+            "--module",
+            "nodenext",
+            "generated_client.ts",
+        )
         return f"{where}/generated_client.js"
 
     def test_it_allocates_and_ports(self):
@@ -37,8 +60,19 @@ class Generated(unittest.TestCase):
         self.addCleanup(registrar.stop)
         registrar.hurry_hasher()
         registrar.ctl("pool", "open", "1201", "--digits", "11")
-        keys = [update_fixture.Key(registrar.ctl("key", "add", f"api.{ocn}", "--role", "carrier",
-                                                 "--ocn", ocn).stdout) for ocn in ("1510", "5678")]
-        done = fixture.run([fixture.tool("node"), program, registrar.url,
-                            *(f"{key.name}:{key.secret}" for key in keys), "+12015550123"])
+        keys = [
+            update_fixture.Key(
+                registrar.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in ("1510", "5678")
+        ]
+        done = fixture.run(
+            [
+                fixture.tool("node"),
+                program,
+                registrar.url,
+                *(f"{key.name}:{key.secret}" for key in keys),
+                "+12015550123",
+            ]
+        )
         self.assertEqual(done.stdout, "completed 1510 5678 5678 sip:12015550123@second.example\n")

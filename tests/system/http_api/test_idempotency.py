@@ -18,18 +18,22 @@ class Repeats(unittest.TestCase):
         cls.leader = cls.cluster.members[0]
         cls.leader.hurry_hasher()
         cls.leader.ctl("pool", "open", "+1201", "--digits", 11)
-        cls.keys = [cls.leader.ctl("key", "add", f"k.{ocn}", "--role", "carrier",
-                                   "--ocn", ocn).stdout for ocn in ("1510", "5678")]
+        cls.keys = [
+            cls.leader.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            for ocn in ("1510", "5678")
+        ]
         cls.first, cls.second = (api.Client(cls.leader, key) for key in cls.keys)
 
     def test_secrets_and_numbers_are_those_of_the_first_answer(self):
         """Also after a renewal of the secrets and a restart, and at a
         registrar that has joined since, from a snapshot."""
-        calls = [("POST", "/v1/numbers", {"prefix": "+120155501", "count": 2,
-                                          "pin": "random"}, fresh())]
+        calls = [
+            ("POST", "/v1/numbers", {"prefix": "+120155501", "count": 2, "pin": "random"}, fresh())
+        ]
         answers = [self.first.ok(*calls[0])]
-        calls.append(("POST", "/v1/port-codes",
-                      {"numbers": answers[0]["numbers"], "for": "5678"}, fresh()))
+        calls.append(
+            ("POST", "/v1/port-codes", {"numbers": answers[0]["numbers"], "for": "5678"}, fresh())
+        )
         answers.append(self.first.ok(*calls[1]))
         self.leader.ctl("secrets", "renew")
         self.leader.stop()
@@ -39,35 +43,45 @@ class Repeats(unittest.TestCase):
         for registrar in self.leader, later:
             client = api.Client(registrar, self.keys[0])
             self.assertEqual([client.ok(*call) for call in calls], answers)
-        port = ("POST", "/v1/ports", {"numbers": answers[0]["numbers"],
-                                      "set": {"route": "sip:a@b.example"},
-                                      "code": answers[1]["code"]}, fresh())
-        self.assertEqual(self.second.ok(*port),
-                         api.Client(later, self.keys[1]).ok(*port))
+        port = (
+            "POST",
+            "/v1/ports",
+            {
+                "numbers": answers[0]["numbers"],
+                "set": {"route": "sip:a@b.example"},
+                "code": answers[1]["code"],
+            },
+            fresh(),
+        )
+        self.assertEqual(self.second.ok(*port), api.Client(later, self.keys[1]).ok(*port))
 
     def test_a_key_names_one_request_of_one_caller(self):
         key, body = fresh(), {"numbers": ["+12015550201"]}
         self.first.ok("POST", "/v1/numbers?dry_run=true", body, key)
         made = self.first.ok("POST", "/v1/numbers", body, key)
-        for path, other in (("/v1/numbers", {"numbers": ["+12015550202"]}),
-                            ("/v1/numbers?ttl=5", body),
-                            ("/v1/numbers/release", body),
-                            ("/v1/undo", {"action_id": made["action_id"]})):
-            self.assertEqual(self.first.refusal("POST", path, other, key),
-                             (422, "idempotency-key"))
-        for client, path in ((self.second, "/v1/numbers"),
-                             (self.first, "/v1/numbers?dry_run=true")):
-            self.assertEqual(client.refusal("POST", path, body, key),
-                             (409, "name-in-use"))
+        for path, other in (
+            ("/v1/numbers", {"numbers": ["+12015550202"]}),
+            ("/v1/numbers?ttl=5", body),
+            ("/v1/numbers/release", body),
+            ("/v1/undo", {"action_id": made["action_id"]}),
+        ):
+            self.assertEqual(self.first.refusal("POST", path, other, key), (422, "idempotency-key"))
+        for client, path in (
+            (self.second, "/v1/numbers"),
+            (self.first, "/v1/numbers?dry_run=true"),
+        ):
+            self.assertEqual(client.refusal("POST", path, body, key), (409, "name-in-use"))
         self.assertEqual(self.first.ok("POST", "/v1/numbers", body, key), made)
-        self.assertEqual(self.first.refusal(
-            "POST", "/v1/numbers", body, {"Idempotency-Key": "k" * 129})[0], 400)
+        self.assertEqual(
+            self.first.refusal("POST", "/v1/numbers", body, {"Idempotency-Key": "k" * 129})[0], 400
+        )
 
     def test_the_value_of_a_parameter_is_part_of_the_request(self):
         key, body = fresh(), {"numbers": ["+12015550207"]}
         self.first.ok("POST", "/v1/numbers?ttl=5", body, key)
-        self.assertEqual(self.first.refusal("POST", "/v1/numbers?ttl=6", body, key),
-                         (422, "idempotency-key"))
+        self.assertEqual(
+            self.first.refusal("POST", "/v1/numbers?ttl=6", body, key), (422, "idempotency-key")
+        )
 
     def test_a_late_repeat_changes_nothing(self):
         path = "/v1/numbers/+12015550203"
@@ -89,8 +103,7 @@ class Repeats(unittest.TestCase):
         call = ("POST", "/v1/undo", {"number": number, "last": True}, fresh())
         one, two = (self.first.ok(*call)[-1] for _ in range(2))
         self.assertEqual(self.first.get(path)["cnam"], "OLD")
-        self.assertEqual((one["action_id"], one["changed"]),
-                         (two["action_id"], two["unchanged"]))
+        self.assertEqual((one["action_id"], one["changed"]), (two["action_id"], two["unchanged"]))
 
     def test_numbers_chosen_in_an_own_block(self):
         self.first.ok("POST", "/v1/numbers", {"numbers": ["+1201556*"]})
@@ -100,17 +113,18 @@ class Repeats(unittest.TestCase):
     def test_an_import_continues_under_its_action_id(self):
         headers = {**fresh(), "Content-Type": "text/csv"}
         text = "number,ocn\n+12015550204,1510\n"
-        one, two = (self.first.ok("POST", "/v1/imports", text, headers)[-1]
-                    for _ in range(2))
-        self.assertEqual((one["action_id"], one["added"]),
-                         (two["action_id"], two["unchanged"]))
-        self.assertEqual(self.first.refusal(
-            "POST", "/v1/imports", text.replace("204", "205"), headers)[0], 422)
+        one, two = (self.first.ok("POST", "/v1/imports", text, headers)[-1] for _ in range(2))
+        self.assertEqual((one["action_id"], one["added"]), (two["action_id"], two["unchanged"]))
+        self.assertEqual(
+            self.first.refusal("POST", "/v1/imports", text.replace("204", "205"), headers)[0], 422
+        )
 
     def test_a_key_is_made_and_revoked_once(self):
-        for call in (("POST", "/v1/keys", {"name": "once.1510", "scope": "change"}, fresh()),
-                     ("POST", "/v1/keys/rotate", {"names": ["once.1510"]}, fresh()),
-                     ("DELETE", "/v1/keys/once.1510", None, fresh())):
+        for call in (
+            ("POST", "/v1/keys", {"name": "once.1510", "scope": "change"}, fresh()),
+            ("POST", "/v1/keys/rotate", {"names": ["once.1510"]}, fresh()),
+            ("DELETE", "/v1/keys/once.1510", None, fresh()),
+        ):
             self.assertEqual(self.first.ok(*call), self.first.ok(*call))
 
     def test_the_last_available_numbers(self):
@@ -119,8 +133,7 @@ class Repeats(unittest.TestCase):
         made = self.first.ok(*call, key)
         self.assertEqual(self.first.ok(*call, key), made)
         for headers in None, fresh():
-            self.assertEqual(self.first.refusal(*call, headers),
-                             (409, "not-available"))
+            self.assertEqual(self.first.refusal(*call, headers), (409, "not-available"))
 
 
 if __name__ == "__main__":

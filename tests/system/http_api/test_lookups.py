@@ -48,8 +48,9 @@ class Registry(unittest.TestCase):
         return json.loads(said.splitlines()[-1]).get("action_id")
 
     def remote(self, *words, **kwargs):
-        return fixture.run([fixture.program("e164ctl"), "--server", self.registrar.url, *words],
-                           **kwargs)
+        return fixture.run(
+            [fixture.program("e164ctl"), "--server", self.registrar.url, *words], **kwargs
+        )
 
     def subscriber(self, number):
         api.operator(self.registrar).ok("PATCH", f"/v1/numbers/{number}", {"pin": "tulip-49380"})
@@ -78,10 +79,12 @@ class LastPort(Registry):
             self.assertIn(self.last(number), (first_day, today()))
 
     def test_an_imported_port_has_the_day_of_its_row_or_none(self):
-        self.load("number,ocn,since\n+12015550110,5678,2019-05-01\n+12015550111,5678,\n",
-                  "--take-over")
-        self.assertEqual((self.last("+12015550110"), self.last("+12015550111")),
-                         ("2019-05-01", None))
+        self.load(
+            "number,ocn,since\n+12015550110,5678,2019-05-01\n+12015550111,5678,\n", "--take-over"
+        )
+        self.assertEqual(
+            (self.last("+12015550110"), self.last("+12015550111")), ("2019-05-01", None)
+        )
         self.load("number,ocn\n+12015550110,9031\n", "--take-over")
         self.assertIsNone(self.last("+12015550110"))
 
@@ -98,8 +101,9 @@ class LastPort(Registry):
     def test_a_sheet_keeps_the_day_and_an_export_lacks_it(self):
         self.ctl("carrier", "add", "7777")
         self.load("number,ocn,since\n+12015550116,7777,2019-05-01\n", "--take-over")
-        api.operator(self.registrar).load("sheet=true&ocn=7777", "number,cnam\n+12015550116,NEW\n",
-                                          confirms=True)
+        api.operator(self.registrar).load(
+            "sheet=true&ocn=7777", "number,cnam\n+12015550116,NEW\n", confirms=True
+        )
         self.assertEqual(self.anybody.get("/v1/numbers/+12015550116/cnam"), "NEW")
         self.assertEqual(self.last("+12015550116"), "2019-05-01")
         self.assertNotIn("last_ported", self.ctl("export").stdout)
@@ -161,25 +165,30 @@ class LastPort(Registry):
             self.api["5678"].ok("PATCH", f"/v1/numbers/{number}", {"cnam": f"N{i}"})
         self.assertEqual(self.last(number), "2019-05-01")
         for ocn in ("9031", "5678") * 51:
-            api.operator(self.registrar).load("relabel=true&take_over=true",
-                                              f"number,ocn\n{number},{ocn}\n")
+            api.operator(self.registrar).load(
+                "relabel=true&take_over=true", f"number,ocn\n{number},{ocn}\n"
+            )
         self.assertIsNone(self.last(number))
 
     def test_it_needs_a_key_and_the_parameter(self):
         self.dated(number := "+12015550160")
         path = f"/v1/numbers/{number}"
         for client, status in (self.anybody, 401), (self.subscriber(number), 403):
-            self.assertEqual(client.refusal("GET", f"{path}?last_ported=true"),
-                             (status, "not-authorized"))
+            self.assertEqual(
+                client.refusal("GET", f"{path}?last_ported=true"), (status, "not-authorized")
+            )
             self.assertNotIn("last_ported", client.get(f"{path}?last_ported=false"))
         self.assertNotIn("last_ported", self.api["5678"].get(path))
 
     def test_it_can_be_written_back_but_not_changed(self):
         self.dated(number := "+12015550170")
         got = self.api["5678"].call("GET", f"/v1/numbers/{number}?last_ported=true")
-        self.api["5678"].ok("PATCH", f"/v1/numbers/{number}",
-                            {**got.body, "last_ported": "2001-01-01", "cnam": "A"},
-                            {"If-Match": got.headers["ETag"]})
+        self.api["5678"].ok(
+            "PATCH",
+            f"/v1/numbers/{number}",
+            {**got.body, "last_ported": "2001-01-01", "cnam": "A"},
+            {"If-Match": got.headers["ETag"]},
+        )
         self.assertEqual(self.last(number), "2019-05-01")
 
     def test_show_asks_for_it_only_with_a_key(self):
@@ -196,20 +205,32 @@ class Many(Registry):
     def test_each_result_is_that_of_a_caller_without_a_key(self):
         self.ctl("set", "+12015550100..+12015550101", "cnam=SHOP", "assignee=Ann")
         self.ctl("release", "+12015550101")
-        texts = ["+12015550100", "+12015550101", "(201) 555-0102", "+12019990000", "+442079460123",
-                 "+12015550100"]
-        self.assertEqual(self.look_up(texts)["items"], [
-            {"text": text, "result": self.anybody.get(f"/v1/numbers/{text.replace(' ', '')}")}
-            for text in texts])
+        texts = [
+            "+12015550100",
+            "+12015550101",
+            "(201) 555-0102",
+            "+12019990000",
+            "+442079460123",
+            "+12015550100",
+        ]
+        self.assertEqual(
+            self.look_up(texts)["items"],
+            [
+                {"text": text, "result": self.anybody.get(f"/v1/numbers/{text.replace(' ', '')}")}
+                for text in texts
+            ],
+        )
 
     def test_a_text_that_is_no_single_number_stops_no_other(self):
-        bad = ["", "n/a", "+1201555*", "+12015550100..+12015550101", "+" + "1" * 300, "\"\\\n\u00e9"]
+        bad = ["", "n/a", "+1201555*", "+12015550100..+12015550101", "+" + "1" * 300, '"\\\n\u00e9']
         *errors, last = self.look_up([*bad, "+12015550100"])["items"]
         self.assertEqual(errors, [{"text": text, "error": "not-a-number"} for text in bad])
         self.assertEqual(last["result"]["carrier"]["ocn"], "1510")
 
     def test_the_country_reads_national_numbers(self):
-        found = self.api["1510"].ok("POST", "/v1/lookups?country=GB", {"numbers": ["020 7946 0123"]})
+        found = self.api["1510"].ok(
+            "POST", "/v1/lookups?country=GB", {"numbers": ["020 7946 0123"]}
+        )
         self.assertEqual(found["items"][0]["result"]["number"], "+442079460123")
 
     def test_it_needs_a_key_of_any_role(self):
@@ -220,33 +241,67 @@ class Many(Registry):
 
     def test_a_malformed_or_long_list_is_refused(self):
         self.assertEqual(len(self.look_up(["+12015550100"] * 1000)["items"]), 1000)
-        for body, status, field in (({}, 400, "/numbers"), ({"numbers": "1"}, 400, "/numbers"),
-                                    ({"numbers": ["1", 12015550100]}, 400, "/numbers/1"),
-                                    ({"numbers": ["1"] * 1001}, 413, "/numbers")):
+        for body, status, field in (
+            ({}, 400, "/numbers"),
+            ({"numbers": "1"}, 400, "/numbers"),
+            ({"numbers": ["1", 12015550100]}, 400, "/numbers/1"),
+            ({"numbers": ["1"] * 1001}, 413, "/numbers"),
+        ):
             got = self.api["1510"].call("POST", "/v1/lookups", body)
             self.assertEqual((got.status, got.body["field"]), (status, field))
 
     def test_numbers_with_many_records_cannot_make_an_answer_of_any_size(self):
         for subject, name in ("+120155508*", "a"), ("+12015550800", "b"):
-            self.api["1510"].ok("PATCH", f"/v1/numbers/{subject}", {f"x-{name}{i}": '"' * 240 for i in range(10)})
+            self.api["1510"].ok(
+                "PATCH", f"/v1/numbers/{subject}", {f"x-{name}{i}": '"' * 240 for i in range(10)}
+            )
         texts = ["+12015550800"] * 1000
-        self.assertEqual(self.api["5678"].refusal("POST", "/v1/lookups", {"numbers": texts}),
-                         (413, "too-large"))
+        self.assertEqual(
+            self.api["5678"].refusal("POST", "/v1/lookups", {"numbers": texts}), (413, "too-large")
+        )
         self.assertEqual(len(rows_of(self.look_up(texts, CSV))), 1000)
 
     def test_csv_has_a_row_for_each_text_and_no_formula(self):
-        self.ctl("carrier", "set", "5678", "name==SUM(1,2)", "line_type=mobile", "mcc=310", "mnc=012")
+        self.ctl(
+            "carrier", "set", "5678", "name==SUM(1,2)", "line_type=mobile", "mcc=310", "mnc=012"
+        )
         self.load("number,ocn,lrn\n+12015550130,5678,+12015560000\n", "--take-over")
         self.ctl("set", "+120155509*", "line_type=voip")
         text = self.look_up(["201-555-0130", "+12015550900", "=1+1\n@x", "+12019990000"], CSV)
-        self.assertEqual(list(csv.reader(io.StringIO(text))), [
-            COLUMNS,
-            ["201-555-0130", "+12015550130", "assigned", "5678", "'=SUM(1,2)", "true",
-             "+12015560000", "mobile", "310", "012", ""],
-            ["+12015550900", "+12015550900", "allocated", "1510", "1510", "false", "", "voip", "",
-             "", ""],
-            ["'=1+1 @x", *[""] * 9, "not-a-number"],
-            ["+12019990000", "+12019990000", "available", *[""] * 8]])
+        self.assertEqual(
+            list(csv.reader(io.StringIO(text))),
+            [
+                COLUMNS,
+                [
+                    "201-555-0130",
+                    "+12015550130",
+                    "assigned",
+                    "5678",
+                    "'=SUM(1,2)",
+                    "true",
+                    "+12015560000",
+                    "mobile",
+                    "310",
+                    "012",
+                    "",
+                ],
+                [
+                    "+12015550900",
+                    "+12015550900",
+                    "allocated",
+                    "1510",
+                    "1510",
+                    "false",
+                    "",
+                    "voip",
+                    "",
+                    "",
+                    "",
+                ],
+                ["'=1+1 @x", *[""] * 9, "not-a-number"],
+                ["+12019990000", "+12019990000", "available", *[""] * 8],
+            ],
+        )
 
     def show(self, data, **kwargs):
         path = os.path.join(fixture.scratch(), "list")
@@ -261,11 +316,17 @@ class Many(Registry):
         self.assertEqual(self.show(b"").stdout, ",".join(COLUMNS) + "\n")
 
     def test_show_gives_each_bad_line_a_row_and_then_fails(self):
-        bad = [b"phone", b"\xff\xfe", b"+12015550100\0", b"+12015550100" + b" " * 100_000 + b"1",
-               *[b'"' * 500] * 400]
+        bad = [
+            b"phone",
+            b"\xff\xfe",
+            b"+12015550100\0",
+            b"+12015550100" + b" " * 100_000 + b"1",
+            *[b'"' * 500] * 400,
+        ]
         shown = self.show(b"\n".join([*bad, b"+12015550100\n"]), expect=1)
-        self.assertEqual([row["error"] for row in rows_of(shown.stdout)],
-                         ["not-a-number"] * len(bad) + [""])
+        self.assertEqual(
+            [row["error"] for row in rows_of(shown.stdout)], ["not-a-number"] * len(bad) + [""]
+        )
         self.assertIn(f"{len(bad)} of {len(bad) + 1} lines failed", shown.stderr)
 
     def test_show_needs_a_key_and_nothing_but_the_list(self):
@@ -284,9 +345,14 @@ class CallerName(Registry):
         self.ctl("set", "+12015550100", "cnam=OWN")
         self.ctl("set", "+12015550101..+12015550102", "assignee=Ann")
         self.ctl("release", "+12015550102")
-        for number, name in (("+12015550100", "OWN"), ("+12015550101", "BLOCK"),
-                             ("+12015550102", ""), ("+12015550103", "BLOCK"),
-                             ("+12015550200", ""), ("+442079460123", "")):
+        for number, name in (
+            ("+12015550100", "OWN"),
+            ("+12015550101", "BLOCK"),
+            ("+12015550102", ""),
+            ("+12015550103", "BLOCK"),
+            ("+12015550200", ""),
+            ("+442079460123", ""),
+        ):
             self.assertEqual(self.name(number), name, number)
 
     def test_it_keeps_only_harmless_characters(self):
@@ -294,14 +360,22 @@ class CallerName(Registry):
         self.assertEqual(self.name("+12015550300"), "a-Z 0.9&")
 
     def test_words_stay_apart(self):
-        for stored, served in (("DOE,JANE", "DOE JANE"), ("(O'NEIL, JO)", "ONEIL JO"),
-                               ("CAFÉ/BAR", "CAFÉ BAR"), ("?", "")):
+        for stored, served in (
+            ("DOE,JANE", "DOE JANE"),
+            ("(O'NEIL, JO)", "ONEIL JO"),
+            ("CAFÉ/BAR", "CAFÉ BAR"),
+            ("?", ""),
+        ):
             self.ctl("set", "+12015550301", f"cnam={stored}")
             self.assertEqual(self.name("+12015550301"), served)
 
     def test_letters_of_each_script_are_imported_and_served_whole(self):
-        names = dict(enumerate(("José Müller", "Nguyễn", "Νίκος", "Иванов", "כהן", "محمد",
-                                "佐々木 さくら", "김민준"), 12015550310))
+        names = dict(
+            enumerate(
+                ("José Müller", "Nguyễn", "Νίκος", "Иванов", "כהן", "محمد", "佐々木 さくら", "김민준"),
+                12015550310,
+            )
+        )
         path = os.path.join(fixture.scratch(), "names.csv")
         with open(path, "w", encoding="utf-8") as file:
             csv.writer(file).writerows([("number", "cnam"), *((f"+{n}", names[n]) for n in names)])
@@ -314,11 +388,12 @@ class CallerName(Registry):
     def test_every_error_has_an_empty_body(self):
         path = "/v1/numbers/+12015550100/cnam"
         for status, client, *call in (
-                (400, self.anybody, "GET", "/v1/numbers/+anonymous/cnam"),
-                (400, self.anybody, "GET", f"{path}?x=1"),
-                (400, self.anybody, "GET", path, None, {"E164-Min-Slot": "x"}),
-                (401, api.Client(self.registrar, "no:AAAA"), "GET", path),
-                (412, self.anybody, "GET", path, None, {"If-Match": '"x"'})):
+            (400, self.anybody, "GET", "/v1/numbers/+anonymous/cnam"),
+            (400, self.anybody, "GET", f"{path}?x=1"),
+            (400, self.anybody, "GET", path, None, {"E164-Min-Slot": "x"}),
+            (401, api.Client(self.registrar, "no:AAAA"), "GET", path),
+            (412, self.anybody, "GET", path, None, {"If-Match": '"x"'}),
+        ):
             got = client.call(*call)
             self.assertEqual((got.status, got.body), (status, ""))
 

@@ -43,17 +43,33 @@ class Proxies(ProxyFixture, unittest.TestCase):
     def setUpClass(cls):
         first = cls.make_cluster().members[0]
         first.ctl("pool", "open", "+1201", "--digits", 11)
-        made = api.operator(first).ok("POST", "/v1/keys", {
-            "name": "jo.1510", "role": "carrier", "ocn": "1510", "user": PERSON, "scope": "change"})
+        made = api.operator(first).ok(
+            "POST",
+            "/v1/keys",
+            {
+                "name": "jo.1510",
+                "role": "carrier",
+                "ocn": "1510",
+                "user": PERSON,
+                "scope": "change",
+            },
+        )
         cls.key = f"jo.1510:{made['secret']}"
-        api.Client(first, cls.key).ok("POST", "/v1/numbers",
-                                      {"numbers": ["+12015550123"]})
+        api.Client(first, cls.key).ok("POST", "/v1/numbers", {"numbers": ["+12015550123"]})
 
     def client(self, source, key=None, headers=None):
-        return api.Client(None, key, headers, lambda: http.client.HTTPSConnection(
-            "localhost", self.port, timeout=fixture.PATIENCE,
-            source_address=(source, 0), context=ssl.create_default_context(
-                cafile=self.directory / "fullchain.pem")))
+        return api.Client(
+            None,
+            key,
+            headers,
+            lambda: http.client.HTTPSConnection(
+                "localhost",
+                self.port,
+                timeout=fixture.PATIENCE,
+                source_address=(source, 0),
+                context=ssl.create_default_context(cafile=self.directory / "fullchain.pem"),
+            ),
+        )
 
     def check(self, retry_after):
         self.clients_are_named()
@@ -63,25 +79,29 @@ class Proxies(ProxyFixture, unittest.TestCase):
     def clients_are_named(self):
         self.assertIn("<html", self.client("127.2.0.1").get("/"))
         self.client("127.1.0.1").get(NUMBER)
-        outsider = self.client("127.2.0.1", None,
-                               {"X-Forwarded-For": "127.1.0.1"})
+        outsider = self.client("127.2.0.1", None, {"X-Forwarded-For": "127.1.0.1"})
         self.assertEqual(outsider.call("GET", NUMBER).status, 401)
 
     def people_are_named(self):
         forged = {"X-Forwarded-User": PERSON, "X-Auth-Request-Email": PERSON}
         for headers, status in (
-                (SESSION, 200), (forged, 401),
-                ({**forged, "Cookie": "_oauth2_proxy=expired"}, 401)):
-            got = self.client("127.2.0.1", None, headers).call(
-                "GET", "/v1/login")
+            (SESSION, 200),
+            (forged, 401),
+            ({**forged, "Cookie": "_oauth2_proxy=expired"}, 401),
+        ):
+            got = self.client("127.2.0.1", None, headers).call("GET", "/v1/login")
             self.assertEqual(got.status, status, headers)
             self.assertEqual("jo.1510" in str(got.body), status == 200)
-        self.client("127.2.0.1", None, {
-            **SESSION, "Origin": f"https://localhost:{self.port}",
-            "Sec-Fetch-Site": "same-origin"}).ok(
-                "PATCH", NUMBER, {"cnam": "JO"})
-        self.client("127.1.0.1", None, {"Cookie": "_oauth2_proxy=expired"}).get(
-            NUMBER)
+        self.client(
+            "127.2.0.1",
+            None,
+            {
+                **SESSION,
+                "Origin": f"https://localhost:{self.port}",
+                "Sec-Fetch-Site": "same-origin",
+            },
+        ).ok("PATCH", NUMBER, {"cnam": "JO"})
+        self.client("127.1.0.1", None, {"Cookie": "_oauth2_proxy=expired"}).get(NUMBER)
 
     def test_no_handshake_of_a_proxy_is_refused(self):
         """Its clients decide how many connections it opens, and its health
@@ -89,12 +109,19 @@ class Proxies(ProxyFixture, unittest.TestCase):
         hello = ssl.MemoryBIO()
         with self.assertRaises(ssl.SSLWantReadError):
             ssl.create_default_context().wrap_bio(
-                ssl.MemoryBIO(), hello, server_hostname="a").do_handshake()
+                ssl.MemoryBIO(), hello, server_hostname="a"
+            ).do_handshake()
         hello = hello.read()
         for _ in range(8):
             with contextlib.ExitStack() as stack:
-                lines = [stack.enter_context(socket.create_connection(
-                    (fixture.LOOPBACK, self.upstreams[0]), fixture.PATIENCE)) for _ in range(150)]
+                lines = [
+                    stack.enter_context(
+                        socket.create_connection(
+                            (fixture.LOOPBACK, self.upstreams[0]), fixture.PATIENCE
+                        )
+                    )
+                    for _ in range(150)
+                ]
                 for line in lines:
                     line.sendall(hello)
                 self.assertEqual({line.recv(1) for line in lines}, {hello[:1]})
@@ -102,9 +129,15 @@ class Proxies(ProxyFixture, unittest.TestCase):
     def calls_go_on(self, retry_after):
         """With so many clients, some were served by the leader. No read fails, and a
         change fails only with a status in retry_after."""
+
         def change(client):
-            status = status_of(client, "PATCH", NUMBER, body='{"cnam": "AFTER"}',
-                               headers={**client.headers, "Content-Type": "application/json"})
+            status = status_of(
+                client,
+                "PATCH",
+                NUMBER,
+                body='{"cnam": "AFTER"}',
+                headers={**client.headers, "Content-Type": "application/json"},
+            )
             self.assertIn(status, {200, *retry_after})
             return status == 200
 
@@ -137,33 +170,42 @@ class Proxies(ProxyFixture, unittest.TestCase):
 
     def failed_calls_do_not_count(self, clients):
         """Any client can provoke a 503 or a closed connection."""
+
         def is_served(client):
             return status_of(client, "GET", "/healthz") == 204
 
-        client = fixture.until("the proxy uses the registrar again",
-                               lambda: next(filter(is_served, clients), None))
+        client = fixture.until(
+            "the proxy uses the registrar again", lambda: next(filter(is_served, clients), None)
+        )
         for path in "/503", "/close":
             for _ in range(5):
                 status_of(client, "PATCH", path)
             self.assertTrue(is_served(client), path)
 
     def changes_pass_by(self, server, clients):
-        fixture.until("the proxy has noticed", lambda: all(
-            status_of(one, "GET", "/healthz") == 200 for one in clients))
+        fixture.until(
+            "the proxy has noticed",
+            lambda: all(status_of(one, "GET", "/healthz") == 200 for one in clients),
+        )
         server.keys.clear()
         for one in clients:
-            self.assertEqual(one.call_once(
-                "PATCH", NUMBER, {"cnam": "LAST"}).status, 200)
+            self.assertEqual(one.call_once("PATCH", NUMBER, {"cnam": "LAST"}).status, 200)
         self.assertNotIn(None, server.keys)
 
     def readiness_is_that_of_the_registrar_that_reads(self, clients):
         """`e164ctl wait` asks the probe, and the next command must not read old data."""
-        fixture.until("whoever is told 'ready' reads the last change", lambda: all(
-            one.get(NUMBER).get("cnam") == "MAJORITY"
-            for one in clients if status_of(one, "GET", "/readyz") == 200))
+        fixture.until(
+            "whoever is told 'ready' reads the last change",
+            lambda: all(
+                one.get(NUMBER).get("cnam") == "MAJORITY"
+                for one in clients
+                if status_of(one, "GET", "/readyz") == 200
+            ),
+        )
 
     def majority_is_preferred(self):
         """Changes avoid a registrar that is cut off, and reads need no quorum."""
+
         def cut_off(one, others):
             for other in others:
                 other.ctl("member", "fence", one.name)
@@ -174,8 +216,10 @@ class Proxies(ProxyFixture, unittest.TestCase):
         change = "PATCH", NUMBER, {"cnam": "MAJORITY"}
         first, second, third = self.cluster.members
         cut_off(third, [first, second])
-        fixture.until("all changes succeed", lambda: all(
-            one.call_once(*change).status == 200 for one in clients))
+        fixture.until(
+            "all changes succeed",
+            lambda: all(one.call_once(*change).status == 200 for one in clients),
+        )
         self.readiness_is_that_of_the_registrar_that_reads(clients)
         cut_off(second, [first])
         for one in clients:
@@ -186,8 +230,9 @@ class Proxies(ProxyFixture, unittest.TestCase):
             self.assertEqual(one.call_once("GET", NUMBER).status, 200)
         self.clients_are_named()
         for headers, status in (SESSION, 200), ({"X-Forwarded-User": PERSON}, 401):
-            self.assertEqual(self.client("127.2.0.1", None, headers).call_once(
-                "GET", "/v1/login").status, status)
+            self.assertEqual(
+                self.client("127.2.0.1", None, headers).call_once("GET", "/v1/login").status, status
+            )
 
     def test_caddy_in_a_partition(self):
         self.start_caddy()

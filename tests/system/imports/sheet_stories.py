@@ -29,18 +29,31 @@ def length(name):
 
 def covers(outer, name):
     """Whether a name lies in a block, or extends a number. `N*` lies below the number N."""
-    return name != outer and name.startswith(stem(outer)) and (
-        length(name) > length(outer) or name.endswith("*"))
+    return (
+        name != outer
+        and name.startswith(stem(outer))
+        and (length(name) > length(outer) or name.endswith("*"))
+    )
 
 
 def main_of(rows, name):
     """The number with a row that a name extends, or None."""
-    return min((outer for outer in rows if "*" not in outer and covers(outer, name)
-                and (name not in rows or rows[name].form == "number")), key=len, default=None)
+    return min(
+        (
+            outer
+            for outer in rows
+            if "*" not in outer
+            and covers(outer, name)
+            and (name not in rows or rows[name].form == "number")
+        ),
+        key=len,
+        default=None,
+    )
 
 
 def text_of(rows, chance, columns=("digits", "route", "cnam", "lrn")):
     """The file as a spreadsheet program might save it. The routing numbers are left to lists."""
+
     def spell(number):
         return chance.choice([number, "'" + number, f"030 {number[5:]}", f"+49 (0)30 {number[5:]}"])
 
@@ -52,29 +65,51 @@ def text_of(rows, chance, columns=("digits", "route", "cnam", "lrn")):
             names = [name if "*" in name else spell(name), "", ""]
         cells = {"digits": row.digits, "route": row.host and "sip:x@" + row.host, "cnam": row.cnam}
         lines.append([*names, *(cells.get(column, "") for column in columns)])
-    return "".join(map((chance.choice(",;").join), (
-        [*line[:-1], line[-1] + "\n"] for line in [["number", "block_first", "block_last", *columns], *lines])))
+    return "".join(
+        map(
+            (chance.choice(",;").join),
+            (
+                [*line[:-1], line[-1] + "\n"]
+                for line in [["number", "block_first", "block_last", *columns], *lines]
+            ),
+        )
+    )
 
 
 def is_sound(rows, synced):
     """Whether each name has a length that the rows and the synced blocks around it allow."""
     for name, row in rows.items():
         blocks = [outer for outer in (*rows, *synced) if "*" in outer and covers(outer, name)]
-        lengths = [rows[outer].digits or "11" if outer in rows else "11-13"
-                   for outer in sorted(blocks, key=len)]
+        lengths = [
+            rows[outer].digits or "11" if outer in rows else "11-13"
+            for outer in sorted(blocks, key=len)
+        ]
         main = main_of(rows, name)
         if main and (row.digits or not rows[main].digits.endswith("-13")):
             return False
         if main is None and "*" in name and row.form == "number" and not row.digits:
             return False
-        if main is None and "*" not in name and lengths and (
-                length(name) < LENGTH or lengths[-1] == "11" and (length(name) > LENGTH or "-" in row.digits)):
+        if (
+            main is None
+            and "*" not in name
+            and lengths
+            and (
+                length(name) < LENGTH
+                or lengths[-1] == "11"
+                and (length(name) > LENGTH or "-" in row.digits)
+            )
+        ):
             return False
-        if "*" in name and stem(name) in rows and main is None and (
-                length(name) < LENGTH or "-" in rows[stem(name)].digits):
+        if (
+            "*" in name
+            and stem(name) in rows
+            and main is None
+            and (length(name) < LENGTH or "-" in rows[stem(name)].digits)
+        ):
             return False
-        if row.form == "range" and any("*" not in outer and covers(outer, name) and outer != stem(name)
-                                       for outer in rows):
+        if row.form == "range" and any(
+            "*" not in outer and covers(outer, name) and outer != stem(name) for outer in rows
+        ):
             return False
     return bool(rows)
 
@@ -84,7 +119,7 @@ class Editor:
 
     def __init__(self, chance, areas, synced):
         self.chance, self.pick = chance, chance.choice
-        self.areas = areas    # in which the carrier may have numbers
+        self.areas = areas  # in which the carrier may have numbers
         self.synced = synced  # blocks
 
     def edited(self, rows, ways, times):
@@ -109,7 +144,7 @@ class Editor:
         rows[self.number()] = self.row(self.pick(["", "", "11", "11-13", "11-13"]))
 
     def add_block(self, rows):
-        rows[self.number()[:-self.pick([1, 2])] + "*"] = self.row("11-13")
+        rows[self.number()[: -self.pick([1, 2])] + "*"] = self.row("11-13")
 
     def add_range(self, rows):
         """Of ten numbers, or of one, as at the edge of a longer range."""
@@ -118,9 +153,14 @@ class Editor:
         rows[(number if is_single else number[:-1]) + "*"] = self.row(form="range")
 
     def add_extension(self, rows):
-        if mains := sorted(name for name, row in rows.items() if "*" not in name and "-" in row.digits):
+        if mains := sorted(
+            name for name, row in rows.items() if "*" not in name and "-" in row.digits
+        ):
             main = self.pick(mains)
-            rows[(main + self.pick(["1", "12"]))[:14] + self.pick(["", "", "*"]) * (length(main) < 12)] = self.row()
+            rows[
+                (main + self.pick(["1", "12"]))[:14]
+                + self.pick(["", "", "*"]) * (length(main) < 12)
+            ] = self.row()
 
     def change_values(self, rows):
         name = self.some(rows)
@@ -129,7 +169,9 @@ class Editor:
     def change_lengths(self, rows):
         name = self.some(rows)
         if "*" not in name and length(name) < 13:
-            rows[name] = rows[name]._replace(digits=self.pick(["", str(length(name)), f"{length(name)}-13"]))
+            rows[name] = rows[name]._replace(
+                digits=self.pick(["", str(length(name)), f"{length(name)}-13"])
+            )
 
     def delete(self, rows):
         del rows[self.some(rows)]
@@ -147,9 +189,13 @@ class Editor:
             rows[name] = rows[name]._replace(host=host)
 
     def cut_off(self, rows):
-        for name in sorted(rows)[self.chance.randrange(len(rows)):]:
+        for name in sorted(rows)[self.chance.randrange(len(rows)) :]:
             del rows[name]
 
-    EDITS = (["add_number"] * 4 + ["add_block", "add_extension", "change_values"] * 2 + ["delete"] * 4 +
-             ["add_range", "change_lengths", "mistype"])
+    EDITS = (
+        ["add_number"] * 4
+        + ["add_block", "add_extension", "change_values"] * 2
+        + ["delete"] * 4
+        + ["add_range", "change_lengths", "mistype"]
+    )
     MISTAKES = EDITS + ["sort_one_column", "cut_off", "mistype"] * 2

@@ -30,48 +30,73 @@ class Plan(Edited):
     def test_it_has_each_line_with_old_and_new_values_and_then_the_totals(self):
         done = self.unconfirmed(*NEW)
         self.assertEqual(
-            [(line["code"], line["number"], line.get("line"), line["changes"]["route"])
-             for line in done.differences],
-            [("changed", ANN, 2, ["sip:x@old", "sip:x@new"]), ("added", EVE, 3, [None, "sip:x@new"]),
-             ("removed", BOB, None, ["sip:x@old", None])])
+            [
+                (line["code"], line["number"], line.get("line"), line["changes"]["route"])
+                for line in done.differences
+            ],
+            [
+                ("changed", ANN, 2, ["sip:x@old", "sip:x@new"]),
+                ("added", EVE, 3, [None, "sip:x@new"]),
+                ("removed", BOB, None, ["sip:x@old", None]),
+            ],
+        )
         self.assertEqual(done.result["planned"], {"added": 1, "changed": 1, "removed": 1})
-        self.assertEqual([done.result[count] for count in ("added", "changed", "removed")], [0, 0, 0])
+        self.assertEqual(
+            [done.result[count] for count in ("added", "changed", "removed")], [0, 0, 0]
+        )
 
     def test_a_dry_run_and_the_confirmed_import_show_the_same_plan(self):
         first = self.unconfirmed(*NEW)
-        for done in (self.unconfirmed(*NEW, dry_run=True),
-                     self.sheet(*NEW, dry_run=True, confirm=first.id),
-                     self.sheet(*NEW, confirm=first.id)):
-            self.assertEqual((done.differences, done.id, done.affected),
-                             (first.differences, first.id, 2))
+        for done in (
+            self.unconfirmed(*NEW, dry_run=True),
+            self.sheet(*NEW, dry_run=True, confirm=first.id),
+            self.sheet(*NEW, confirm=first.id),
+        ):
+            self.assertEqual(
+                (done.differences, done.id, done.affected), (first.differences, first.id, 2)
+            )
             self.assertEqual(done.result["planned"], first.result["planned"])
 
     def test_a_confirmed_dry_run_changes_nothing(self):
         done = self.apply(*NEW, dry_run=True)
-        self.assertEqual([done.result[count] for count in ("added", "changed", "removed")], [1, 1, 1])
+        self.assertEqual(
+            [done.result[count] for count in ("added", "changed", "removed")], [1, 1, 1]
+        )
         self.assertEqual(self.hosts(), ["old", "old", ""])
 
     def test_the_error_has_the_id_and_no_position(self):
         done = self.unconfirmed(*NEW)
-        error, = done.of_type("error")
+        (error,) = done.of_type("error")
         self.assertRegex(done.id, "^[0-9a-f]{16}$")
         self.assertIn(done.id, error["detail"])
         self.assertNotIn("line", error)
 
     def test_neighbors_with_equal_lines_are_joined(self):
-        done = self.apply(*OLD, "+12015550200..+12015550203,sip:x@a", "+12015550204,sip:x@a",
-                          "+12015550205,sip:x@b", "+12015550207,sip:x@b")
-        self.assertEqual([(line["number"], line.get("count"), line["line"]) for line in done.differences],
-                         [("+12015550200..+12015550204", 5, 4), ("+12015550205", None, 6),
-                          ("+12015550207", None, 7)])
+        done = self.apply(
+            *OLD,
+            "+12015550200..+12015550203,sip:x@a",
+            "+12015550204,sip:x@a",
+            "+12015550205,sip:x@b",
+            "+12015550207,sip:x@b",
+        )
+        self.assertEqual(
+            [(line["number"], line.get("count"), line["line"]) for line in done.differences],
+            [
+                ("+12015550200..+12015550204", 5, 4),
+                ("+12015550205", None, 6),
+                ("+12015550207", None, 7),
+            ],
+        )
         self.assertEqual(done.result["planned"]["added"], 7)
 
     def test_a_line_with_a_loss_is_not_joined_with_its_neighbors(self):
         self.apply(*OLD, "+12015550200..+12015550204,sip:x@a")
         self.ctl("set", "+12015550202", "--new-pin")
         done = self.objected(*OLD)
-        self.assertEqual([number for number, _ in done.plan], [
-            "+12015550200..+12015550201", "+12015550202", "+12015550203..+12015550204"])
+        self.assertEqual(
+            [number for number, _ in done.plan],
+            ["+12015550200..+12015550201", "+12015550202", "+12015550203..+12015550204"],
+        )
         self.assertEqual((done.objections, done.affected), (["+12015550202"], 5))
 
 
@@ -84,9 +109,17 @@ class Id(Edited):
         self.assertEqual(self.hosts(), ["new", "", "new"])
 
     def test_it_changes_with_every_line_of_the_plan(self):
-        files = (NEW, OLD, NEW[:2], (*NEW, OLD[2]), (*NEW, "+12015550106,"),
-                 (HEAD, f"{ANN},sip:x@newer", NEW[2]), (*NEW[:2], f"{EVE},sip:x@newer"),
-                 (*NEW[:2], "+12015550106,sip:x@new"), (*NEW[:2], f"{EVE}..+12015550105,sip:x@new"))
+        files = (
+            NEW,
+            OLD,
+            NEW[:2],
+            (*NEW, OLD[2]),
+            (*NEW, "+12015550106,"),
+            (HEAD, f"{ANN},sip:x@newer", NEW[2]),
+            (*NEW[:2], f"{EVE},sip:x@newer"),
+            (*NEW[:2], "+12015550106,sip:x@new"),
+            (*NEW[:2], f"{EVE}..+12015550105,sip:x@new"),
+        )
         self.assertEqual(len({self.id_of(*lines) for lines in files}), len(files))
 
     def test_it_changes_with_the_carrier(self):
@@ -97,8 +130,11 @@ class Id(Edited):
         self.assertEqual(done.id, self.id_of(*NEW[:2]))
 
     def test_it_does_not_confirm_what_has_changed_in_the_registry(self):
-        for words in (("set", ANN, "route=sip:x@hand"), ("set", BOB, "--new-pin"),
-                      ("allocate", "+12015550106")):
+        for words in (
+            ("set", ANN, "route=sip:x@hand"),
+            ("set", BOB, "--new-pin"),
+            ("allocate", "+12015550106"),
+        ):
             shown = self.id_of(*NEW)
             self.ctl(*words)
             self.unconfirmed(*NEW, confirm=shown)
@@ -111,8 +147,12 @@ class Id(Edited):
     def test_it_ignores_line_numbers_spellings_and_unchanged_rows(self):
         shown = self.id_of(*NEW)
         self.ctl("allocate", "+12015550106")
-        self.assertEqual(shown, self.id_of(
-            "route;number", ";+12015550106", "", "sip:x@new;(201) 555-0104", f"sip:x@new;{ANN}"))
+        self.assertEqual(
+            shown,
+            self.id_of(
+                "route;number", ";+12015550106", "", "sip:x@new;(201) 555-0104", f"sip:x@new;{ANN}"
+            ),
+        )
 
     @fixture.slow
     def test_it_is_the_same_at_another_registrar(self):
@@ -141,8 +181,14 @@ class Limit(Edited):
         return self.sheet(*lines, dry_run=True).affected
 
     def test_by_default_a_sheet_only_adds_vacant_names(self):
-        done = self.unattended(*OLD, f"{EVE},sip:x@new", "+1201556*,sip:x@new", "+120155601*,sip:x@pbx",
-                               "+12015560100,sip:x@desk", max_affected=None)
+        done = self.unattended(
+            *OLD,
+            f"{EVE},sip:x@new",
+            "+1201556*,sip:x@new",
+            "+120155601*,sip:x@pbx",
+            "+12015560100,sip:x@desk",
+            max_affected=None,
+        )
         self.assertEqual(done.affected, 0)
 
     def test_by_default_one_changed_or_released_number_needs_a_confirmation(self):
@@ -160,14 +206,22 @@ class Limit(Edited):
     def test_a_block_or_entry_counts_its_size(self):
         block, entry = "+1201556*,sip:x@a", "+120155601*,sip:x@a"
         self.apply(*OLD, block, entry)
-        for rows, count in (([block + "b", entry], 10000), ([block, entry + "b"], 100), ([block], 100),
-                            ([block, entry, "+1201556020*,sip:x@new"], 10)):
+        for rows, count in (
+            ([block + "b", entry], 10000),
+            ([block, entry + "b"], 100),
+            ([block], 100),
+            ([block, entry, "+1201556020*,sip:x@new"], 10),
+        ):
             self.assertEqual(self.affected(*OLD, *rows), count, rows)
 
     def test_where_lengths_vary_a_block_or_entry_counts_its_longest_numbers(self):
         """All of them may be in service. Extensions have one subscriber, and count as one."""
         head, number = "number,route,digits", "+3902871560,sip:x@a,"
-        block, entry, extensions = "+39028715*,sip:x@{},9-12", "+390287151*,sip:x@{},", "+3902871560*,sip:x@{},"
+        block, entry, extensions = (
+            "+39028715*,sip:x@{},9-12",
+            "+390287151*,sip:x@{},",
+            "+3902871560*,sip:x@{},",
+        )
 
         def lines(*targets):
             return head, number, *map(str.format, (block, entry, extensions), targets)
@@ -181,7 +235,9 @@ class Limit(Edited):
         self.apply(*OLD, "+1201556*,sip:x@a")
         self.ctl("release", BOB)
         self.assertEqual(self.affected(*OLD, "+1201556*,sip:x@a"), 1)
-        self.assertEqual(self.affected(*OLD[:2], "+1201556*,sip:x@a", "+12015560100..+12015560102,"), 3)
+        self.assertEqual(
+            self.affected(*OLD[:2], "+1201556*,sip:x@a", "+12015560100..+12015560102,"), 3
+        )
 
     def test_one_objection_stops_the_whole_import(self):
         self.ctl("set", BOB, "--new-pin")
@@ -210,7 +266,9 @@ class Syncs(sheets.Registry):
 
     def test_the_default_limit_follows_from_the_size_of_the_list(self):
         done = self.sync(*self.ROWS[2:])
-        self.assertEqual((done.errors, done.affected, done.result["stopped"]), (["unconfirmed"], 2000, True))
+        self.assertEqual(
+            (done.errors, done.affected, done.result["stopped"]), (["unconfirmed"], 2000, True)
+        )
         self.assertEqual(self.served(ANN)[0], "A")
         done = self.sync(*self.ROWS[1:])
         self.assertEqual((done.errors, done.affected, self.status(ANN)), ([], 1000, "aging"))
@@ -233,8 +291,12 @@ class Syncs(sheets.Registry):
         for ocn in "BC":
             self.carrier(ocn)
         shown = self.sync(*self.ROWS[2:]).id
-        files = (self.ROWS[:-2], self.ROWS[3:], [*self.ROWS[2:], "+12015550*,B,"],
-                 [*self.ROWS[2:], "+12015550*,C,"])
+        files = (
+            self.ROWS[:-2],
+            self.ROWS[3:],
+            [*self.ROWS[2:], "+12015550*,B,"],
+            [*self.ROWS[2:], "+12015550*,C,"],
+        )
         others = [self.sync(*rows, confirm=shown) for rows in files]
         self.assertEqual([done.errors for done in others], [["unconfirmed"]] * len(files))
         self.assertEqual(len({done.id for done in others}), len(files))
@@ -267,14 +329,29 @@ class Syncs(sheets.Registry):
 
 class Parameters(sheets.Registry):
     def test_those_that_do_not_fit_the_kind_of_import_are_refused(self):
-        for query in ("sheet=true&force=true", "sync=plan&force=true", "sheet=true&keep_going=true",
-                      "confirm=0123456789abcdef", "max_affected=1", "relabel=true&max_affected=1",
-                      "sheet=true&max_affected=-1", "sheet=true&max_affected=many",
-                      "sheet=true&confirm=yes", "sheet=true&sync=plan"):
+        for query in (
+            "sheet=true&force=true",
+            "sync=plan&force=true",
+            "sheet=true&keep_going=true",
+            "confirm=0123456789abcdef",
+            "max_affected=1",
+            "relabel=true&max_affected=1",
+            "sheet=true&max_affected=-1",
+            "sheet=true&max_affected=many",
+            "sheet=true&confirm=yes",
+            "sheet=true&sync=plan",
+        ):
             for more in "", "&dry_run=true":
-                self.assertEqual(self.boss.refusal(
-                    "POST", f"/v1/imports?{query}{more}", f"number,ocn\n{ANN},A\n",
-                    {"Content-Type": "text/csv"})[0], 400, query)
+                self.assertEqual(
+                    self.boss.refusal(
+                        "POST",
+                        f"/v1/imports?{query}{more}",
+                        f"number,ocn\n{ANN},A\n",
+                        {"Content-Type": "text/csv"},
+                    )[0],
+                    400,
+                    query,
+                )
 
     def test_a_plain_import_has_no_plan(self):
         self.assertIsNone(self.load("number,ocn", f"{ANN},A", force=True).id)
@@ -314,24 +391,42 @@ class Command(Edited):
         self.assertEqual(self.run_import((*OLD, NEW[2]), "--sheet", expect=1).kept, [EVE])
 
     def test_no_option_confirms_every_plan(self):
-        for words in "--sheet --yes", "--sheet --force", "--sheet --keep-going", "--sync plan --force":
+        for words in (
+            "--sheet --yes",
+            "--sheet --force",
+            "--sheet --keep-going",
+            "--sync plan --force",
+        ):
             done = self.ctl("import", self.write(NEW), *words.split(), expect=None)
             self.assertNotEqual(done.returncode, 0, words)
             self.assertEqual(self.hosts(), ["old", "old", ""])
 
     def at_terminal(self, lines, *words, answer="\n"):
         """Returns the exit code and the output of an import."""
-        shell = terminal.Terminal(self, [
-            fixture.program("e164ctl"), "--config", self.registrar.config, "import", *words, self.write(lines)])
+        shell = terminal.Terminal(
+            self,
+            [
+                fixture.program("e164ctl"),
+                "--config",
+                self.registrar.config,
+                "import",
+                *words,
+                self.write(lines),
+            ],
+        )
         shell.type(answer)
         return shell.end()
 
     def test_a_terminal_is_asked(self):
         for answer, code, wanted in ("\n", 1, ["old", "old", ""]), ("y\n", 0, ["new", "", "new"]):
-            self.assertEqual((self.at_terminal(NEW, "--sheet", answer=answer)[0], self.hosts()), (code, wanted))
+            self.assertEqual(
+                (self.at_terminal(NEW, "--sheet", answer=answer)[0], self.hosts()), (code, wanted)
+            )
 
     def test_warnings_come_once_and_before_the_question(self):
-        _, said = self.at_terminal(("number,route,lrn", f"{ANN},none,+12125550000"), "--sheet", answer="y\n")
+        _, said = self.at_terminal(
+            ("number,route,lrn", f"{ANN},none,+12125550000"), "--sheet", answer="y\n"
+        )
         self.assertEqual(re.findall("foreign-lrn|Apply this", said), ["foreign-lrn", "Apply this"])
 
     def test_only_a_terminal_is_reminded_of_the_option(self):
@@ -347,8 +442,10 @@ class Command(Edited):
         path = self.write((*NEW, *(f"{number},sip:x@new" for number in moved), "+13125550100,"))
         said = self.ctl("import", "--sheet", path, expect=1).stdout
         headings = re.findall(r"(?m)^  (\S \S+)", said)
-        self.assertEqual(headings[:4] + headings[-1:],
-                         ["! +13125550100", f"- {BOB}", f"~ {moved[3]}", f"~ {ANN}", f"+ {EVE}"])
+        self.assertEqual(
+            headings[:4] + headings[-1:],
+            ["! +13125550100", f"- {BOB}", f"~ {moved[3]}", f"~ {ANN}", f"+ {EVE}"],
+        )
         self.assertEqual(sorted(re.findall(r"\+1212\d+", said)), moved)
         return headings
 

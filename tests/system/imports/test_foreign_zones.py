@@ -24,8 +24,17 @@ RECORDS = {
 WILDCARDS = ["sip"] * 8 + ["sip pstn", "sip sms", "pstn", "text", "none"]
 EXCEPTIONS = WILDCARDS + ["h323", "sip pstn sms", "pstn none", "uri", "alias", "cut"]
 CATCH_ALL = [digit + "*" for digit in "123456789"]
-NESTED = {"1201555*": "A", "12015550100": "A", "12015550200": "B", "12015551*": "B", "12015551100": "A",
-          "12015551200": "B", "120155513*": "B", "120155514*": "A", "120155521*": "B"}
+NESTED = {
+    "1201555*": "A",
+    "12015550100": "A",
+    "12015550200": "B",
+    "12015551*": "B",
+    "12015551100": "A",
+    "12015551200": "B",
+    "120155513*": "B",
+    "120155514*": "A",
+    "120155521*": "B",
+}
 
 
 def tails(length, digits="01"):
@@ -34,8 +43,11 @@ def tails(length, digits="01"):
 
 def lines_of(names):
     """Names are {digits: kinds of records}; the digits of a wildcard end in *."""
-    return [f"{'.'.join(name[::-1])} {RECORDS[kind].format(i)}\n"
-            for i, (name, kinds) in enumerate(names.items()) for kind in kinds.split()]
+    return [
+        f"{'.'.join(name[::-1])} {RECORDS[kind].format(i)}\n"
+        for i, (name, kinds) in enumerate(names.items())
+        for kind in kinds.split()
+    ]
 
 
 def routes(server, number):
@@ -51,8 +63,15 @@ class Zones(unittest.TestCase):
 
     def load(self, lines, *words, expect=0):
         """Returns the names that the import objects to."""
-        done = self.registrar.ctl("import", "-", "--format", "zone", *words,
-                                  input="$TTL 300\n" + "".join(lines), expect=expect)
+        done = self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            *words,
+            input="$TTL 300\n" + "".join(lines),
+            expect=expect,
+        )
         self.said = done.stderr
         named = set(re.findall(r":\d+:1: \+(\S+) would inherit", done.stderr))
         self.assertEqual(done.returncode, int(bool(named)), done.stderr)
@@ -63,13 +82,21 @@ class ForeignZones(Zones):
     def test_one_run_lists_all_names_and_imports_nothing(self):
         numbers = {f"1201555{i:04}": "pstn" for i in range(1500)}
         for words in (), ("--keep-going",), ("--force",), ("--dry-run",):
-            self.assertEqual(self.load(lines_of({**numbers, "1201555*": "sip"}), *words, expect=1), {*numbers})
+            self.assertEqual(
+                self.load(lines_of({**numbers, "1201555*": "sip"}), *words, expect=1), {*numbers}
+            )
         self.assertEqual(routes(self.registrar, "12015559999"), set())
 
     def test_each_remedy_works(self):
-        for i, (wildcard, own, remedy, n_routes) in enumerate((
-                ("sip", "pstn", "none", 1), ("sip", "pstn", "sip", 2), ("sip pstn", "sip", "lrn", 2),
-                ("sip sms", "sip", "sms", 2), ("sip sms", "text", "none", 0))):
+        for i, (wildcard, own, remedy, n_routes) in enumerate(
+            (
+                ("sip", "pstn", "none", 1),
+                ("sip", "pstn", "sip", 2),
+                ("sip pstn", "sip", "lrn", 2),
+                ("sip sms", "sip", "sms", 2),
+                ("sip sms", "text", "none", 0),
+            )
+        ):
             block, number = f"120155{i}*", f"120155{i}0123"
             self.load(lines_of({block: wildcard, number: own}), expect=1)
             self.load(lines_of({block: wildcard, number: f"{own} {remedy}"}))
@@ -79,12 +106,17 @@ class ForeignZones(Zones):
 
     def test_a_newer_file_leaves_no_old_route_beside_a_new_one(self):
         def load(text, expect=0):
-            return self.registrar.ctl("import", "-", "--format", "zone", input="$TTL 300\n" + text, expect=expect)
+            return self.registrar.ctl(
+                "import", "-", "--format", "zone", input="$TTL 300\n" + text, expect=expect
+            )
+
         for i, (tail, text) in enumerate(itertools.product(("0123", "*"), ("x-a=b", "ocn=A"))):
             name, number = ".".join(f"120155{i}{tail}"[::-1]), f"120155{i}0123"
             # the records of a name need not be adjacent
-            old = (f'{name} TXT "{text}"\n{name} {RECORDS["sip"].format(1)}\nwww A 192.0.2.1\n'
-                   f'{name} {RECORDS["sms"].format(3)}\n{name} {RECORDS["lrn"]}\n').replace('"u"', '"U"')
+            old = (
+                f'{name} TXT "{text}"\n{name} {RECORDS["sip"].format(1)}\nwww A 192.0.2.1\n'
+                f'{name} {RECORDS["sms"].format(3)}\n{name} {RECORDS["lrn"]}\n'
+            ).replace('"u"', '"U"')
             new = old.replace("h1", "h2")
             load(old)
             load(old)
@@ -93,12 +125,16 @@ class ForeignZones(Zones):
             self.assertEqual(routes(self.registrar, number), before)
             self.registrar.ctl("unset", f"+120155{i}{tail}", "route", "lrn", "naptr")
             load(new)
-            self.assertEqual(routes(self.registrar, number), {one.replace(b"h1", b"h2") for one in before})
+            self.assertEqual(
+                routes(self.registrar, number), {one.replace(b"h1", b"h2") for one in before}
+            )
 
     def test_a_look_up_has_the_uri_of_a_number_without_a_holder(self):
         self.load(lines_of({"1201555*": "sip"}))
-        self.assertEqual(api.Client(self.registrar).get("/v1/numbers/+12015550123").get("uri"),
-                         "sip:+12015550123@h0.example")
+        self.assertEqual(
+            api.Client(self.registrar).get("/v1/numbers/+12015550123").get("uri"),
+            "sip:+12015550123@h0.example",
+        )
 
     def test_a_new_route_replaces_one_of_any_style(self):
         for i, service in enumerate(("sip+E2U", "E2U+voice:sip")):
@@ -106,14 +142,18 @@ class ForeignZones(Zones):
             [line] = lines_of({number: "sip"})
             self.load([line.replace("E2U+sip", service), ' TXT "ocn=A"\n'])
             self.registrar.ctl("set", "+" + number, "route=sip:a@new.example")
-            self.assertEqual([b"new.example" in one for one in routes(self.registrar, number)], [True], service)
+            self.assertEqual(
+                [b"new.example" in one for one in routes(self.registrar, number)], [True], service
+            )
 
     def test_names_get_their_holder_before_or_after_the_import(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+1201555*", "--ocn", "A")
         names = "1201555*", "12015550123", "1201556*", "12015560123"
         self.load(lines_of(dict.fromkeys(names, "sip")))
-        self.registrar.ctl("import", "-", "--format", "csv", input="number,ocn\n+1201556*,A\n+12015560123,A\n")
+        self.registrar.ctl(
+            "import", "-", "--format", "csv", input="number,ocn\n+1201556*,A\n+12015560123,A\n"
+        )
         for i, name in enumerate(names):
             found = api.operator(self.registrar).get("/v1/numbers/+" + name.replace("*", "9999"))
             self.assertEqual(found["status"], "allocated" if "*" in name else "assigned")
@@ -126,17 +166,28 @@ class ForeignZones(Zones):
         wanted = {number: (ocn, routes(self.registrar, number)) for number, ocn in probes.items()}
         rows = "".join(f"+{name},{ocn},\n" for name, ocn in holders.items()) + more_rows
         for _ in range(2):
-            self.registrar.ctl("import", "-", "--format", "csv", *words, input="number,ocn,digits\n" + rows)
-            self.assertEqual({number: (self.look_up(number)["carrier"]["ocn"], routes(self.registrar, number))
-                              for number in probes}, wanted)
+            self.registrar.ctl(
+                "import", "-", "--format", "csv", *words, input="number,ocn,digits\n" + rows
+            )
+            self.assertEqual(
+                {
+                    number: (self.look_up(number)["carrier"]["ocn"], routes(self.registrar, number))
+                    for number in probes
+                },
+                wanted,
+            )
 
     def look_up(self, number):
         return api.operator(self.registrar).get("/v1/numbers/+" + number)
 
     def test_a_first_holder_keeps_the_route_inside_another_carriers_block(self):
-        self.give_holders(NESTED, "--force", more_rows="+12015552*,B,\n")  # that block loses its route
-        self.assertEqual([self.look_up(number)["ported"] for number in ("12015550100", "12015550200")],
-                         [False, True])
+        self.give_holders(
+            NESTED, "--force", more_rows="+12015552*,B,\n"
+        )  # that block loses its route
+        self.assertEqual(
+            [self.look_up(number)["ported"] for number in ("12015550100", "12015550200")],
+            [False, True],
+        )
 
     def test_a_first_holder_from_a_sync_keeps_the_route(self):
         self.give_holders(NESTED, "--sync", "all")
@@ -145,24 +196,47 @@ class ForeignZones(Zones):
         for block, has_pool in ("4930550", False), ("4930551", True):
             if has_pool:
                 self.registrar.ctl("pool", "close", "+" + block, "--digits", "11-14")
-            pbxs = {f"{block}{main}{tail}": ocn for main, ocn in ((1230, "A"), (4560, "B")) for tail in ("", "*", "9")}
-            self.give_holders({**pbxs, block + "7890": "B"}, more_rows=f"+{block}*,A,{'' if has_pool else '11-14'}\n")
-            self.assertEqual([self.look_up(f"{block}{main}8")["ported"] for main in (1230, 4560, 7890)],
-                             [False, True, True])
+            pbxs = {
+                f"{block}{main}{tail}": ocn
+                for main, ocn in ((1230, "A"), (4560, "B"))
+                for tail in ("", "*", "9")
+            }
+            self.give_holders(
+                {**pbxs, block + "7890": "B"},
+                more_rows=f"+{block}*,A,{'' if has_pool else '11-14'}\n",
+            )
+            self.assertEqual(
+                [self.look_up(f"{block}{main}8")["ported"] for main in (1230, 4560, 7890)],
+                [False, True, True],
+            )
 
     def test_extensions_get_their_first_holder_only_with_their_number(self):
         self.load(lines_of({"49305551230": "sip", "49305551230*": "sip"}))
         for ocn, words in itertools.product("AB", ((), ("--sync", "all"))):
             for row in "", f"+49305551230*,{ocn},11-14\n", f"+49305551230*,{ocn},12-14\n":
                 done = self.registrar.ctl(
-                    "import", "-", "--format", "csv", *words, expect=1,
-                    input=f"number,ocn,digits\n+4930555*,A,11-14\n+49305551230,{ocn},\n{row}")
+                    "import",
+                    "-",
+                    "--format",
+                    "csv",
+                    *words,
+                    expect=1,
+                    input=f"number,ocn,digits\n+4930555*,A,11-14\n+49305551230,{ocn},\n{row}",
+                )
                 self.assertIn("its extension +49305551230*", done.stderr)
 
     def test_extensions_do_not_become_a_block_below_their_number(self):
         self.load(lines_of({"49305551230": "sip", "49305551230*": "sip"}))
-        done = self.registrar.ctl("import", "-", "--format", "csv", expect=1, input=(
-            "number,ocn,digits\n+4930555*,A,11-14\n+49305551230,B,11\n+49305551230*,B,12-14\n"))
+        done = self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            expect=1,
+            input=(
+                "number,ocn,digits\n+4930555*,A,11-14\n+49305551230,B,11\n+49305551230*,B,12-14\n"
+            ),
+        )
         self.assertIn("[overlap]", done.stderr)
 
     def test_a_main_number_needs_no_records_to_keep_those_of_its_extensions(self):
@@ -173,13 +247,25 @@ class ForeignZones(Zones):
         for ocn in "AB":
             self.registrar.ctl("carrier", "add", ocn, f"name={ocn}")
         self.load(lines_of({"12015550200": "sip"}))
-        self.registrar.ctl("import", "-", "--format", "csv", input="number,ocn,from\n+1201555*,A,\n+12015550200,B,A\n")
+        self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            input="number,ocn,from\n+1201555*,A,\n+12015550200,B,A\n",
+        )
         self.assertFalse(routes(self.registrar, "12015550200"))
 
     def refusal(self, *names):
         """What the import says to a zone in which these names have a route."""
-        return self.registrar.ctl("import", "-", "--format", "zone", expect=1,
-                                  input=HEAD + "".join(lines_of(dict.fromkeys(names, "sip")))).stderr
+        return self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            expect=1,
+            input=HEAD + "".join(lines_of(dict.fromkeys(names, "sip"))),
+        ).stderr
 
     def unrouted(self, *names):
         """The blocks and numbers to which such a zone is told to copy a wildcard's records."""
@@ -188,8 +274,13 @@ class ForeignZones(Zones):
     def test_one_run_lists_up_to_5000_blocks_that_a_wildcard_would_not_route(self):
         # A copy for one block hides the wildcard from its neighbors, so a second run would pass.
         blocks = [f"1201{i:04}*" for i in range(5001)]
-        self.registrar.ctl("import", "-", "--format", "csv",
-                           input="number,ocn\n" + "".join(f"+{block},A\n" for block in blocks))
+        self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            input="number,ocn\n" + "".join(f"+{block},A\n" for block in blocks),
+        )
         self.assertEqual(self.unrouted("1*"), blocks[:5000])
 
     def test_the_advice_for_a_wildcard_above_blocks_keeps_every_route(self):
@@ -203,7 +294,9 @@ class ForeignZones(Zones):
             self.assertTrue(routes(self.registrar, number), number)
 
     def test_a_catch_all_needs_first_digits_and_then_survives_a_customer(self):
-        self.assertIn("wildcards *.2 *.3 *.4 *.6 *.7 *.8 *.9 ", self.refusal("*", "12015550123", "5*"))
+        self.assertIn(
+            "wildcards *.2 *.3 *.4 *.6 *.7 *.8 *.9 ", self.refusal("*", "12015550123", "5*")
+        )
         self.assertIn("delete it", self.refusal("*", *CATCH_ALL))
         self.load(lines_of(dict.fromkeys(CATCH_ALL, "sip")))
         self.registrar.ctl("carrier", "add", "A", "name=A")
@@ -214,17 +307,35 @@ class ForeignZones(Zones):
     def test_a_block_with_its_own_route_needs_no_wildcard(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("carrier", "add", "B", "name=B", "default_route=sip:{number}@b.example")
-        self.registrar.ctl("allocate", "+1201555*", "+4*", "--ocn", "A", "--digits", 11, "--force",
-                           "route=sip:own@a.example")
-        self.registrar.ctl("import", "-", "--format", "csv", "--take-over", input="number,ocn\n+12015550123,B\n")
+        self.registrar.ctl(
+            "allocate",
+            "+1201555*",
+            "+4*",
+            "--ocn",
+            "A",
+            "--digits",
+            11,
+            "--force",
+            "route=sip:own@a.example",
+        )
+        self.registrar.ctl(
+            "import", "-", "--format", "csv", "--take-over", input="number,ocn\n+12015550123,B\n"
+        )
         self.load(lines_of({"3*": "sip", "1*": "sip"}))
-        for number, host in (("12015550123", b"b"), ("12015559999", b"a"), ("49301234567", b"a"),
-                             ("14155550123", b"h1"), ("33123456789", b"h0")):
+        for number, host in (
+            ("12015550123", b"b"),
+            ("12015559999", b"a"),
+            ("49301234567", b"a"),
+            ("14155550123", b"h1"),
+            ("33123456789", b"h0"),
+        ):
             self.assertIn(b"@%s.example" % host, routes(self.registrar, number).pop())
 
     def test_a_block_inside_another_needs_its_own_wildcard(self):
         self.registrar.ctl("pool", "close", "+1", "--digits", 11)
-        self.registrar.ctl("import", "-", "--format", "csv", input="number,ocn\n+1201555*,A\n+12015551*,B\n")
+        self.registrar.ctl(
+            "import", "-", "--format", "csv", input="number,ocn\n+1201555*,A\n+12015551*,B\n"
+        )
         self.assertEqual(self.unrouted("1201*"), ["1201555*", "12015551*"])
         self.registrar.ctl("set", "+1201555*", "route=sip:own@a.example")
         self.assertEqual(self.unrouted("1201*"), ["12015551*"])
@@ -240,8 +351,10 @@ class ForeignZones(Zones):
         self.registrar.ctl("release", "+1201553*")
         self.registrar.ctl("reserve", "+1201554*", "--reason", "drama")
         self.load(lines_of({"1201*": "sip"}))
-        self.assertEqual([bool(routes(self.registrar, f"120155{i}0123")) for i in range(1, 6)],
-                         [False] * 4 + [True])
+        self.assertEqual(
+            [bool(routes(self.registrar, f"120155{i}0123")) for i in range(1, 6)],
+            [False] * 4 + [True],
+        )
 
     def test_a_wildcard_needs_a_holder_to_route_an_allocated_range(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
@@ -260,7 +373,9 @@ class ForeignZones(Zones):
         names = "4*", "1*", "1201555*", "13015550123"
         self.load(lines_of(dict.fromkeys(names, "sip")))
         for i, number in enumerate(("442079460000", "14155550123", "12015550123", "13015550123")):
-            self.assertEqual([b"@h%d." % i in one for one in routes(self.registrar, number)], [True])
+            self.assertEqual(
+                [b"@h%d." % i in one for one in routes(self.registrar, number)], [True]
+            )
 
     def test_a_name_hides_a_wildcard_only_in_its_own_branch(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
@@ -272,18 +387,33 @@ class ForeignZones(Zones):
         self.load(lines_of({"1*": "sip"}))
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+1201555*", "--ocn", "A", "--force")
-        done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
-                                  input=HEAD + lines_of({"1*": "sip"})[0].replace("h0", "new"))
+        done = self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            expect=1,
+            input=HEAD + lines_of({"1*": "sip"})[0].replace("h0", "new"),
+        )
         self.assertIn("would not route", done.stderr)
         self.assertNotIn("unset", done.stderr)
 
     def test_a_routing_number_without_its_plus_is_not_forced(self):
-        done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
-                                  input='3.2.1.0.5.5.5.1.0.2.1 300 TXT "lrn=12125550000"\n')
+        done = self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            expect=1,
+            input='3.2.1.0.5.5.5.1.0.2.1 300 TXT "lrn=12125550000"\n',
+        )
         self.assertIn("expected + before the country code", done.stderr)
 
     def test_only_a_name_with_its_own_holder_is_meant_to_inherit(self):
-        lines = [*lines_of({"1201555*": "sip", "12015550123": "text"}), '*.5.5.5.1.0.2.1 TXT "ocn=A"\n']
+        lines = [
+            *lines_of({"1201555*": "sip", "12015550123": "text"}),
+            '*.5.5.5.1.0.2.1 TXT "ocn=A"\n',
+        ]
         self.load(lines, expect=1)
         self.load([*lines, '3.2.1.0.5.5.5.1.0.2.1 TXT "ocn=A"\n'])
 
@@ -293,9 +423,13 @@ class ForeignZones(Zones):
         zones = {}
         for i, seed in enumerate(fixture.seeds(80, 800)):
             dice, prefix = random.Random(seed), str(12015000 + i)
-            names = {prefix + tail + "*": dice.choice(WILDCARDS)
-                     for tail in dice.sample(["", *tails(1), *tails(2)], 3)}
-            names.update({prefix + tail: dice.choice(EXCEPTIONS) for tail in dice.sample(tails(3), 3)})
+            names = {
+                prefix + tail + "*": dice.choice(WILDCARDS)
+                for tail in dice.sample(["", *tails(1), *tails(2)], 3)
+            }
+            names.update(
+                {prefix + tail: dice.choice(EXCEPTIONS) for tail in dice.sample(tails(3), 3)}
+            )
             zones[prefix] = seed, names, dice.sample(lines_of(names), len(lines_of(names)))
         path = pathlib.Path(fixture.scratch(), "zone")
         path.write_text(HEAD + "".join(line for _, _, lines in zones.values() for line in lines))
@@ -311,19 +445,37 @@ class ForeignZones(Zones):
         for name in names if named else ():  # one at a time, to see what the zone would have served
             self.load(line for line in lines if line.startswith(".".join(name[::-1]) + " "))
         probes = {name: name.rstrip("*").ljust(11, "9") for name in names}
-        self.assertEqual({name for name, number in probes.items()
-                          if routes(self.registrar, number) != routes(bind, number)}, named, (seed, names))
+        self.assertEqual(
+            {
+                name
+                for name, number in probes.items()
+                if routes(self.registrar, number) != routes(bind, number)
+            },
+            named,
+            (seed, names),
+        )
         if named:
             return True
-        wanted = {prefix + tail: found for tail in tails(3, "019") if (found := routes(bind, prefix + tail))}
+        wanted = {
+            prefix + tail: found
+            for tail in tails(3, "019")
+            if (found := routes(bind, prefix + tail))
+        }
         dice = random.Random(seed)
-        steps = [f"number,ocn\n+{prefix}*,A\n", f"number,ocn\n+{dice.choice([*names])},A\n",
-                 f"number,ocn\n+{prefix}{dice.choice(tails(3, '019'))},A\n",
-                 f"number,cnam\n+{prefix}{dice.choice(tails(3, '019'))},ACME\n"]
-        for step in None, *dice.sample(steps, 3):  # none names a route, so each moves no call or is refused
+        steps = [
+            f"number,ocn\n+{prefix}*,A\n",
+            f"number,ocn\n+{dice.choice([*names])},A\n",
+            f"number,ocn\n+{prefix}{dice.choice(tails(3, '019'))},A\n",
+            f"number,cnam\n+{prefix}{dice.choice(tails(3, '019'))},ACME\n",
+        ]
+        for step in None, *dice.sample(
+            steps, 3
+        ):  # none names a route, so each moves no call or is refused
             if step:
                 self.registrar.ctl("import", "-", "--format", "csv", input=step, expect=None)
-            self.assertEqual({one: routes(self.registrar, one) for one in wanted}, wanted, (seed, names, step))
+            self.assertEqual(
+                {one: routes(self.registrar, one) for one in wanted}, wanted, (seed, names, step)
+            )
         return False
 
 
@@ -337,7 +489,9 @@ class SecondSteps(Zones):
         self.carrier = api.Client(self.registrar, self.key)
 
     def rows(self, *lines, options=(), **how):
-        return self.ctl("import", "-", "--format", "csv", *options, input="\n".join([*lines, ""]), **how)
+        return self.ctl(
+            "import", "-", "--format", "csv", *options, input="\n".join([*lines, ""]), **how
+        )
 
     def hosts(self, number):
         """In the order in which callers try them."""
@@ -345,16 +499,32 @@ class SecondSteps(Zones):
 
     def test_a_new_route_gets_the_calls_or_is_refused(self):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
-        for i, (service, scheme, is_call) in enumerate((
-                ("sips", "sips", True), ("voice:h323", "h323", True), ("h323", "h323", True), ("iax", "iax", True),
-                ("video:sip+voice:sip", "sip", True), ("sip+h323", "sip", True), ("sms:mailto", "mailto", False))):
+        for i, (service, scheme, is_call) in enumerate(
+            (
+                ("sips", "sips", True),
+                ("voice:h323", "h323", True),
+                ("h323", "h323", True),
+                ("iax", "iax", True),
+                ("video:sip+voice:sip", "sip", True),
+                ("sip+h323", "sip", True),
+                ("sms:mailto", "mailto", False),
+            )
+        ):
             for name in f"1201555010{i}", f"12015551{i}*":
                 number = name.replace("*", "00")
-                self.load([f'{".".join(name[::-1])} NAPTR 20 10 "u" "E2U+{service}" "!^.*$!{scheme}:a@old.example!" .\n'])
-                answer = self.carrier.call("PATCH", "/v1/numbers/+" + name, {"route": "sip:a@new.example"})
+                self.load(
+                    [
+                        f'{".".join(name[::-1])} NAPTR 20 10 "u" "E2U+{service}" "!^.*$!{scheme}:a@old.example!" .\n'
+                    ]
+                )
+                answer = self.carrier.call(
+                    "PATCH", "/v1/numbers/+" + name, {"route": "sip:a@new.example"}
+                )
                 self.assertEqual(answer.status, 422 if is_call else 200, service)
                 self.ctl("set", "+" + name, "route=sip:a@new.example")
-                self.assertEqual(self.hosts(number), ["new"] if is_call else ["old", "new"], service)
+                self.assertEqual(
+                    self.hosts(number), ["new"] if is_call else ["old", "new"], service
+                )
                 if is_call:
                     self.ctl("undo", "+" + name)
                     self.assertEqual(self.hosts(number), ["old"])
@@ -363,7 +533,9 @@ class SecondSteps(Zones):
         self.load(lines_of({self.NUMBER: "sip"}) + [' TXT "ocn=A"\n'])
         edited = re.sub(f"({self.NUMBER},A,)", r"\1sip:a@new.example", self.ctl("export").stdout)
         for options in (), ("--sheet",):
-            self.assertIn("order 10 and preference 10", self.rows(edited, options=options, expect=1).stderr)
+            self.assertIn(
+                "order 10 and preference 10", self.rows(edited, options=options, expect=1).stderr
+            )
         self.rows("number,route", f"+{self.NUMBER},sip:a@new.example")
         self.assertEqual(self.hosts(self.NUMBER), ["new"])
 
@@ -372,7 +544,9 @@ class SecondSteps(Zones):
         self.ctl("carrier", "add", "B", "name=B")
         self.load(lines_of({"12015550100": "h323", "12015550101": "h323"}))
         self.ctl("port", "+12015550100", "--from", "A", "--to", "B", "route=sip:a@new.example")
-        self.rows("number,ocn,route", "+12015550101,A,sip:a@new.example", options=("--sync", "ports"))
+        self.rows(
+            "number,ocn,route", "+12015550101,A,sip:a@new.example", options=("--sync", "ports")
+        )
         self.assertEqual([self.hosts("12015550100"), self.hosts("12015550101")], [["new"]] * 2)
 
     def test_a_first_holder_needs_a_route_below_a_wildcard_without_one(self):
@@ -380,7 +554,9 @@ class SecondSteps(Zones):
         for default in "", "sip:a@default.example":
             self.ctl("carrier", "set", "A", "default_route=" + default)
             for name in self.NUMBER, "12015550*":
-                self.assertIn("route of +1201555*", self.ctl("allocate", "+" + name, expect=1).stderr)
+                self.assertIn(
+                    "route of +1201555*", self.ctl("allocate", "+" + name, expect=1).stderr
+                )
                 self.rows("number,ocn", "+12015540100,A", f"+{name},A", expect=1)
         self.assertNotIn("+12015540100", self.ctl("list").stdout, "nothing is half done")
         self.assertIn("import a row", self.ctl("allocate", "+1201555*", expect=1).stderr)
@@ -389,7 +565,11 @@ class SecondSteps(Zones):
         self.assertEqual(self.hosts(self.NUMBER), ["h0"])
 
     def test_a_block_above_a_pbx_is_refused_with_the_rows_that_work(self):
-        for main, digits in ("49305551230", "11-14"), ("4930556123", "12"), ("39025551230", "11-13"):
+        for main, digits in (
+            ("49305551230", "11-14"),
+            ("4930556123", "12"),
+            ("39025551230", "11-13"),
+        ):
             self.load(lines_of({main: "sip", main + "*": "sip"}))
             allocate = "allocate", f"+{main[:7]}*", "--digits", digits
             self.rows(*re.findall("'([^' ]*,[^' ]*)'", self.ctl(*allocate, expect=1).stderr))
@@ -414,6 +594,7 @@ class SecondSteps(Zones):
             update = uf.message(uf.authority(self.registrar), fixture.ZONE)
             update.add(".".join("4930231254"[::-1]), 300, *RECORDS["sip"].format(1).split(" ", 1))
             return uf.send(self.registrar.address, update, "tcp")
+
         self.assertEqual(add_main_number().rcode, "REFUSED")
         self.ctl("set", "+4930231254", "cnam=FIRM")
         self.assertIn("unset", add_main_number().reason)
@@ -427,13 +608,20 @@ class SecondSteps(Zones):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
         self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1201556*"), "sip")))
         for number, key in (self.NUMBER, None), ("12015560123", None), ("12015550124", self.key):
-            name, update = ".".join(number[::-1]), uf.message(key or uf.authority(self.registrar), fixture.ZONE)
+            name, update = ".".join(number[::-1]), uf.message(
+                key or uf.authority(self.registrar), fixture.ZONE
+            )
             update.delete(name, "NAPTR")
             update.add(name, 300, *RECORDS["pstn"].format(0).split(" ", 1))
             answer = uf.send(self.registrar.address, update, "tcp")
             self.assertEqual(answer.rcode, "NOERROR" if key else "REFUSED")
             if not key:
-                update.add(re.search(r"update add (\S+) 300 TXT route=none", str(answer))[1], 300, "TXT", "route=none")
+                update.add(
+                    re.search(r"update add (\S+) 300 TXT route=none", str(answer))[1],
+                    300,
+                    "TXT",
+                    "route=none",
+                )
                 self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "NOERROR")
             self.assertEqual(self.hosts(number), ["h0"] if key else [])
 
@@ -442,18 +630,26 @@ class SecondSteps(Zones):
         self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1312*", "13125550111"), "sip")))
         self.assertEqual(re.findall(r"sip:{number}@h(\d)", self.ctl("list").stdout), [*"0123"])
         self.assertIn("sip:{number}@h0", self.ctl("routes").stdout)
-        self.assertNotIn("{number}", self.ctl("list", "--format", "csv").stdout + self.ctl("export").stdout)
+        self.assertNotIn(
+            "{number}", self.ctl("list", "--format", "csv").stdout + self.ctl("export").stdout
+        )
         self.assertNotIn("route", self.registrar.show("+" + self.NUMBER))
         self.ctl("set", "+13125550111", "route=sip:a@new.example")
-        self.assertEqual((self.hosts("13125550111"), self.registrar.holder("13125550111")), (["new"], None))
+        self.assertEqual(
+            (self.hosts("13125550111"), self.registrar.holder("13125550111")), (["new"], None)
+        )
 
     def test_the_named_copies_of_a_wildcard_go_without_moving_a_call(self):
         self.ctl("allocate", "+4930555*", "--ocn", "A", "--digits", "11-14")
         copies = "493*", "4930*", "49305551*", "4930555123*", "493055599*", "493055512309*"
         others = "4*", "4930555*", "49305551230*", "493055581*"  # the last lacks a backup
         sip = RECORDS["sip"].format("same")
-        self.load([*(f"{'.'.join(name[::-1])} {sip}\n" for name in (*copies, *others, "49305558*")),
-                   *lines_of({"49305551230": "sip", "49305558*": "h323"})])
+        self.load(
+            [
+                *(f"{'.'.join(name[::-1])} {sip}\n" for name in (*copies, *others, "49305558*")),
+                *lines_of({"49305551230": "sip", "49305558*": "h323"}),
+            ]
+        )
         commands = re.findall(r"e164ctl (unset) '(\S+)' (route) (lrn) (naptr)", self.said)
         self.assertEqual({words[1][1:] for words in commands}, {*copies})
         probes = [name.replace("*", "77").ljust(11, "7") for name in copies + others]
@@ -462,14 +658,26 @@ class SecondSteps(Zones):
             self.ctl(*words)
         self.assertEqual([routes(self.registrar, one) for one in probes], before)
         self.ctl("set", "+4*", "+4930555*", "+49305551230*", "route=sip:a@new.example")
-        self.assertEqual([self.hosts(one) for one in probes[:len(copies)]], [["new"]] * len(copies))
+        self.assertEqual(
+            [self.hosts(one) for one in probes[: len(copies)]], [["new"]] * len(copies)
+        )
 
     def test_scattered_records_and_an_export_draw_no_false_warning(self):
-        self.rows("number,route,digits", "+4930555*,sip:in@own.example,11-14", "+49305551230,sip:a@desk.example,11")
-        self.load(lines_of({"442079460000": "pstn", "4*": "sip"}) + lines_of({"442079460000": "none"}))
+        self.rows(
+            "number,route,digits",
+            "+4930555*,sip:in@own.example,11-14",
+            "+49305551230,sip:a@desk.example,11",
+        )
+        self.load(
+            lines_of({"442079460000": "pstn", "4*": "sip"}) + lines_of({"442079460000": "none"})
+        )
         self.assertNotIn("warning:", self.said)
         probes = "442079460000", "442079460001", "49305551230", "4930555123012", "49305559999"
-        export, before = self.ctl("export", "--format", "zone").stdout, [routes(self.registrar, one) for one in probes]
+        export, before = self.ctl("export", "--format", "zone").stdout, [
+            routes(self.registrar, one) for one in probes
+        ]
         super().setUp()
-        self.assertNotIn("warning:", self.registrar.ctl("import", "-", "--format", "zone", input=export).stderr)
+        self.assertNotIn(
+            "warning:", self.registrar.ctl("import", "-", "--format", "zone", input=export).stderr
+        )
         self.assertEqual([routes(self.registrar, one) for one in probes], before)

@@ -15,12 +15,15 @@ class LaterImports(sheets.Registry):
 
     def test_a_new_route_that_would_miss_part_of_a_range_is_refused(self):
         def grow(last, host, expect=0):
-            return self.run_import("block_first,block_last,ocn,route\n"
-                                   f"+12015550110,+120155501{last},A,sip:x@{host}\n",
-                                   expect=expect)
+            return self.run_import(
+                "block_first,block_last,ocn,route\n"
+                f"+12015550110,+120155501{last},A,sip:x@{host}\n",
+                expect=expect,
+            )
 
         def hosts():
             return {self.served(f"+1201555011{i}")[1] for i in range(10)}
+
         grow("14", "old")
         grow("19", "new", expect=1)
         self.assertNotIn("[inner-block]", grow("19", "old"))
@@ -55,6 +58,7 @@ class LaterImports(sheets.Registry):
 
         def load(client, values):
             return client.load("", f"number,cnam,zip\n2015550100,{values}\n")[-1]
+
         a.ok("POST", "/v1/undo", {"action_id": load(a, "X,1")["action_id"]})
         self.assertFalse(load(b, ",")["ok"])
         self.assertTrue(load(a, ",")["ok"])
@@ -81,9 +85,13 @@ class LaterImports(sheets.Registry):
         text = "number,ocn\n+1201555*,A\n+447700900*,A\n"
         for words in (), ("--force",), ("--sync", "plan"), ("--sheet",):
             self.assertIn("column 'digits'", self.run_import(text, *words, expect=1))
-        zone = ('*.5.5.5.1.0.2.1 60 TXT "ocn=A"\n*.7.7.4.4 60 TXT "ocn=A"\n'
-                '*.9.4 60 TXT "cnam=NOBODY"\n')
-        self.assertIn("pool close +4477 --digits N", self.run_import(zone, "--format", "zone", expect=1))
+        zone = (
+            '*.5.5.5.1.0.2.1 60 TXT "ocn=A"\n*.7.7.4.4 60 TXT "ocn=A"\n'
+            '*.9.4 60 TXT "cnam=NOBODY"\n'
+        )
+        self.assertIn(
+            "pool close +4477 --digits N", self.run_import(zone, "--format", "zone", expect=1)
+        )
         self.assertEqual(self.served("+12015550100"), NOTHING)
         self.ctl("allocate", "+4477*", "--ocn", "A", "--force", expect=1)
         self.ctl("pool", "close", "+4477", "--digits", "12")

@@ -6,8 +6,7 @@ from fixtures.lists import route
 
 class Marks(lists.Lists):
     def refusal(self, client, digits, **properties):
-        got = client.call("PATCH", f"/v1/numbers/+{self.prefix}{digits}?force=true",
-                          properties)
+        got = client.call("PATCH", f"/v1/numbers/+{self.prefix}{digits}?force=true", properties)
         return got.body.get("code")
 
     def test_an_empty_cell_removes_only_a_marked_value(self):
@@ -45,9 +44,15 @@ class Marks(lists.Lists):
         self.edit(self.a, "1000", cnam="STAYS")
         self.sync("plan", "1*,B,@new")
         self.expect(_1000="A old D101", _1001="B new")
-        self.a.ok("PATCH", "/v1/numbers", {  # no row supplies it any more
-            "numbers": [f"+{self.prefix}1*"], "carrier": "A",
-            "lrn": "D102"})
+        self.a.ok(
+            "PATCH",
+            "/v1/numbers",
+            {  # no row supplies it any more
+                "numbers": [f"+{self.prefix}1*"],
+                "carrier": "A",
+                "lrn": "D102",
+            },
+        )
         self.port("1000", "A", "C")
         self.sync("plan", "1*,B,@new", "dry_run=true")
         self.assertIn(("1*", "changed"), self.said("difference"))
@@ -65,13 +70,17 @@ class Marks(lists.Lists):
     def test_only_an_http_changes_a_marked_value_or_withdraws_a_listed_block(self):
         self.sync("plan", "1*,A,@list 2*,A")
         self.sync("ports", "1000,B,,D101")
-        for digits, client, values in (("1*", self.a, {"route": route("own")}),
-                                       ("1*", self.boss, {"route": None}),
-                                       ("1000", self.b, {"lrn": "D102"}),
-                                       ("1000", self.boss, {"lrn": None})):
+        for digits, client, values in (
+            ("1*", self.a, {"route": route("own")}),
+            ("1*", self.boss, {"route": None}),
+            ("1000", self.b, {"lrn": "D102"}),
+            ("1000", self.boss, {"lrn": None}),
+        ):
             self.assertEqual(self.refusal(client, digits, **values), "listed")
-        self.assertRegex(self.ctl("release", "2*", "--force", expect=1).stderr,
-                         f"the list 'plan{self.prefix}'.* source.* end the list.*listed")
+        self.assertRegex(
+            self.ctl("release", "2*", "--force", expect=1).stderr,
+            f"the list 'plan{self.prefix}'.* source.* end the list.*listed",
+        )
         self.edit(self.b, "1000", lrn="D101", route=route("own"))
         self.edit(self.a, "11*", route=route("inner"))
         self.expect(_1000="B own D101", _1100="A inner", _1200="A list")
@@ -99,13 +108,17 @@ class Marks(lists.Lists):
         self.sync("ports", "1000,B")  # the edit has cleared the mark
         self.expect(_1000="B D102")
         events = self.boss.get("/v1/events?type=registry-changed")["items"]
-        self.assertEqual([event["what"] for event in events if event.get("name") == name],
-                         [["list-ended"], ["list-resumed"]])
+        self.assertEqual(
+            [event["what"] for event in events if event.get("name") == name],
+            [["list-ended"], ["list-resumed"]],
+        )
 
     def test_only_a_list_that_supplies_something_can_end(self):
         for words in (), ("--undo",):
-            self.assertIn("nothing comes from a list 'typo'",
-                          self.registrar.ctl("sync", "end", "typo", *words, expect=1).stderr)
+            self.assertIn(
+                "nothing comes from a list 'typo'",
+                self.registrar.ctl("sync", "end", "typo", *words, expect=1).stderr,
+            )
         self.send("1*,A", "", "number,ocn")
         self.sync("plan", "1*,A,@list")  # only the entry is in the list
         self.assertEqual(self.refusal(self.a, "1*", route=None), "listed")
@@ -143,6 +156,8 @@ class Marks(lists.Lists):
         words = "import", "-", "--format", "csv", "--sync", "ports" + self.prefix
         text = f"number,ocn\n+{self.prefix}1000,B\n+{self.prefix}1001,C\n"
         self.registrar.ctl(*words, "--dry-run", input=text)  # it is no difference
-        self.assertIn("1 unchanged, 1 not due, 0 refused, 0 warnings",
-                      self.registrar.ctl(*words, input=text).stderr)
+        self.assertIn(
+            "1 unchanged, 1 not due, 0 refused, 0 warnings",
+            self.registrar.ctl(*words, input=text).stderr,
+        )
         self.expect(_1000="aging", _1001="C")

@@ -19,8 +19,12 @@ class Obstacles(unittest.TestCase):
         self.addCleanup(registrar.stop)
         registrar.init()
         registrar.start()
-        self.carriers = {ocn: api.Client(registrar, self.ctl(
-            f"key add k.{ocn} --role carrier --ocn {ocn}").stdout) for ocn in ("1510", "5678")}
+        self.carriers = {
+            ocn: api.Client(
+                registrar, self.ctl(f"key add k.{ocn} --role carrier --ocn {ocn}").stdout
+            )
+            for ocn in ("1510", "5678")
+        }
         self.load("--sync plan", "number,digits,ocn +4930*,10-14,1510 +4940*,10-14,5678")
 
     def ctl(self, words, *values, **more):
@@ -28,8 +32,9 @@ class Obstacles(unittest.TestCase):
 
     def load(self, options, rows, **more):
         """Import rows that are separated by spaces. Return all that is printed."""
-        said = self.ctl(f"import - --format csv {options}", input="\n".join(rows.split()) + "\n",
-                        **more)
+        said = self.ctl(
+            f"import - --format csv {options}", input="\n".join(rows.split()) + "\n", **more
+        )
         return said.stdout + said.stderr
 
     def holder(self, number):
@@ -37,8 +42,12 @@ class Obstacles(unittest.TestCase):
 
     def test_other_records_stop_no_route_or_lrn_of_a_file(self):
         rows = "number,ocn,route,lrn {},1510,sip:list@a.test,+4930000000"
-        for options, subject in (("--sync ports", "+4930111111"), ("", "+4930222222"),
-                                 ("--sync parts", "+49303*"), ("", "+49304*")):
+        for options, subject in (
+            ("--sync ports", "+4930111111"),
+            ("", "+4930222222"),
+            ("--sync parts", "+49303*"),
+            ("", "+49304*"),
+        ):
             with self.subTest(options=options, subject=subject):
                 self.ctl(f"set {subject}", SMS, MAIL)
                 self.load(options, rows.format(subject))
@@ -58,8 +67,11 @@ class Obstacles(unittest.TestCase):
 
     def test_an_overlapping_number_stops_a_row_until_it_is_returned(self):
         self.ctl("pool open +4950 --digits 10-14")
-        for row, obstacle in (("+4930123456", "+49301234567"), ("+49302222221", "+4930222222"),
-                              ("+4950123456", "+49501234567")):
+        for row, obstacle in (
+            ("+4930123456", "+49301234567"),
+            ("+49302222221", "+4930222222"),
+            ("+4950123456", "+49501234567"),
+        ):
             with self.subTest(row=row):
                 options, rows = f"--sync ports{row[1:]}", f"number,ocn {row},5678"
                 self.ctl(f"allocate {obstacle} --ocn 1510")
@@ -67,8 +79,9 @@ class Obstacles(unittest.TestCase):
                 self.assertIn(obstacle, self.load(options, rows, expect=1))
                 forced = update_fixture.message(update_fixture.authority(self.registrar))
                 forced.add(".".join(reversed(obstacle[1:])), 300, "TXT", "status=returned")
-                self.assertEqual(update_fixture.send(self.registrar.address, forced).rcode,
-                                 "NOERROR")
+                self.assertEqual(
+                    update_fixture.send(self.registrar.address, forced).rcode, "NOERROR"
+                )
                 self.load(options, rows)
                 self.assertEqual(self.holder(row), "5678")
 
@@ -95,10 +108,13 @@ class Obstacles(unittest.TestCase):
         self.load("--sync ports", rows_of(0))
         for version in range(1, 5):
             rows = rows_of(version) + "".join(
-                f" +49301{i:06},1510,+4930000{version:03}" for i in range(10000 << version))
+                f" +49301{i:06},1510,+4930000{version:03}" for i in range(10000 << version)
+            )
             newest = carrier.get("/v1/events?order=newest&limit=1")["items"][0]["id"]
             with concurrent.futures.ThreadPoolExecutor() as pool:
-                sync = pool.submit(self.load, "--sync ports --max-affected 1000000000", rows, expect=None)
+                sync = pool.submit(
+                    self.load, "--sync ports --max-affected 1000000000", rows, expect=None
+                )
                 carrier.get(f"/v1/events?cursor={newest}&wait=60&limit=1")
                 carrier.ok("POST", "/v1/numbers/release", number)
             if "+4930923456: it has changed during the import" in sync.result():
@@ -109,10 +125,13 @@ class Obstacles(unittest.TestCase):
     @fixture.slow
     def test_a_number_that_changes_during_a_sync_stops_no_other_row(self):
         """Each version changes the number, the block around it and a later row, and drops a row."""
+
         def rows_of(version):
             lrn = f"+4930000{version:03}"
-            return (f"number,ocn,lrn +4930923456,1510,{lrn} +49309*,1510,{lrn} +4940222222,1510,{lrn} "
-                    f"+4940333{version:03},1510,")
+            return (
+                f"number,ocn,lrn +4930923456,1510,{lrn} +49309*,1510,{lrn} +4940222222,1510,{lrn} "
+                f"+4940333{version:03},1510,"
+            )
 
         version, said = self.sync_until_overtaken(rows_of)
         self.assertNotIn("stopped", said)
@@ -146,12 +165,16 @@ class Obstacles(unittest.TestCase):
             self.assertIn("delete the shorter number", self.load(options, rows, expect=1))
         self.load("", deletion)
         self.load("--sync ports", longer)
-        self.assertEqual((self.holder("+49301111112"), self.holder("+49301111113")), ("5678", "1510"))
+        self.assertEqual(
+            (self.holder("+49301111112"), self.holder("+49301111113")), ("5678", "1510")
+        )
 
     def test_a_released_short_main_number_is_ported_with_its_extensions(self):
         self.ctl("carrier add 9031 name=Third")
-        for number, options, rows in (("+493011111", "", "number,from,ocn {},5678,9031"),
-                                      ("+493022222", "--sync ports", "number,ocn {},9031")):
+        for number, options, rows in (
+            ("+493011111", "", "number,from,ocn {},5678,9031"),
+            ("+493022222", "--sync ports", "number,ocn {},9031"),
+        ):
             self.load("--take-over " + options, f"number,ocn,digits {number},5678,9-14")
             self.carriers["5678"].ok("POST", "/v1/numbers/release", {"numbers": [number]})
             self.load(options, rows.format(number))
@@ -164,16 +187,20 @@ class Obstacles(unittest.TestCase):
 
     def test_other_services_do_not_take_the_place_of_the_route_in_a_look_up(self):
         self.ctl("set +4930* route=sip:{number}@a.test")
-        self.ctl("set +4930123456 --force",
-                 r'naptr=10 10 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+4930000000!" .',
-                 'naptr=10 20 "u" "E2U+voicemsg:sips" "!^.*$!sips:box@a.test!" .')
+        self.ctl(
+            "set +4930123456 --force",
+            r'naptr=10 10 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+4930000000!" .',
+            'naptr=10 20 "u" "E2U+voicemsg:sips" "!^.*$!sips:box@a.test!" .',
+        )
         self.assertEqual(self.registrar.show("+4930123456")["uri"], "sip:+4930123456@a.test")
 
     def test_a_file_with_a_capital_flag_settles(self):
         """The dry run of a sync or sheet exits with 1 if it finds a difference."""
         cell = '"100 20 ""U"" ""E2U+email:mailto"" ""!^.*$!mailto:jo@a.test!"" ."'
-        for options, prefix, ocn in (("--sync ports", "+4930", "1510"),
-                                     ("--sheet --ocn 5678", "+4940", "5678")):
+        for options, prefix, ocn in (
+            ("--sync ports", "+4930", "1510"),
+            ("--sheet --ocn 5678", "+4940", "5678"),
+        ):
             rows = f"number,ocn,naptr\n{prefix}123456,{ocn},{cell}\n{prefix}5*,{ocn},{cell}\n"
             command = f"import - --format csv {options} --max-affected {10**15}"
             with self.subTest(options=options):

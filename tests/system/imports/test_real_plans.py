@@ -22,24 +22,36 @@ TXT = 16
 
 def attributes(registrar, numbers):
     """{number: its TXT attributes}, by DNS."""
-    answers = wire.ask_many(registrar.address, [
-        wire.query(wire.owner_of(number, fixture.ZONE), TXT) for number in numbers])
-    return {number: dict(b"".join(wire.txt_strings(record[3])).decode()
-                         .split("=", 1) for record in wire.gist(answer)[2])
-            for number, answer in zip(numbers, answers)}
+    answers = wire.ask_many(
+        registrar.address,
+        [wire.query(wire.owner_of(number, fixture.ZONE), TXT) for number in numbers],
+    )
+    return {
+        number: dict(
+            b"".join(wire.txt_strings(record[3])).decode().split("=", 1)
+            for record in wire.gist(answer)[2]
+        )
+        for number, answer in zip(numbers, answers)
+    }
 
 
 def holders(registrar, numbers):
     """{number: OCN} of those that have one."""
-    return {number: values["ocn"] for number, values in
-            attributes(registrar, numbers).items() if "ocn" in values}
+    return {
+        number: values["ocn"]
+        for number, values in attributes(registrar, numbers).items()
+        if "ocn" in values
+    }
 
 
 def edges(plan):
     """The numbers on both sides of each end of a row; all have 11 digits."""
     for row in fixture.csv_rows(plan.splitlines()):
-        ends = ([row["number"].rstrip("*")] if row.get("number") else
-                [row["block_first"], row["block_last"]])
+        ends = (
+            [row["number"].rstrip("*")]
+            if row.get("number")
+            else [row["block_first"], row["block_last"]]
+        )
         ends = [end.removeprefix("+") for end in ends]
         first, last = int(ends[0].ljust(11, "0")), int(ends[-1].ljust(11, "9"))
         yield from map(str, (first - 1, first, last, last + 1))
@@ -48,10 +60,12 @@ def edges(plan):
 def as_nanpa_files(path, directory):
     """The US sample is a third party's table. Rewrite it as a file of codes
     and one of blocks: that tests their nesting, but not NANPA's layout."""
-    codes = [("State", "NPA-NXX", "Use", "OCN", "Company", "RateCenter",
-              "AssignDate", "EffectiveDate")]
-    blocks = [("State", "NPA", "NXX", "X", "Status", "OCN", "Assigned To",
-               "Rate Center", "Date Assigned")]
+    codes = [
+        ("State", "NPA-NXX", "Use", "OCN", "Company", "RateCenter", "AssignDate", "EffectiveDate")
+    ]
+    blocks = [
+        ("State", "NPA", "NXX", "X", "Status", "OCN", "Assigned To", "Rate Center", "Date Assigned")
+    ]
     for row in csv.DictReader(path.read_text("utf-8").splitlines()):
         rest = "AS", row["ocn"], row["company-name"], row["rc"], ""
         if row["x"] == "A":
@@ -65,8 +79,18 @@ def as_nanpa_files(path, directory):
 
 
 def sync(registrar, plan, *options, expect=0):
-    return registrar.ctl("import", "-", "--format", "csv", "--sync", "plan",
-                         *options, input=plan, encoding="utf-8", expect=expect)
+    return registrar.ctl(
+        "import",
+        "-",
+        "--format",
+        "csv",
+        "--sync",
+        "plan",
+        *options,
+        input=plan,
+        encoding="utf-8",
+        expect=expect,
+    )
 
 
 def confirmed_sync(registrar, plan):
@@ -102,13 +126,10 @@ class RealPlans(unittest.TestCase):
         self.assertEqual(by_dns.get("ocn"), carrier.get("ocn"), row)
         if row["status"] in AVAILABLE:
             self.assertEqual((by_api["status"], by_dns), ("unallocated", {}))
-        elif (not (row["carrier"] or row["carrier_id"]) or
-              row["status"] == "BLOKKERT"):
+        elif not (row["carrier"] or row["carrier_id"]) or row["status"] == "BLOKKERT":
             # samples/answers.csv has only the first word of a Spanish status
-            reason = {"Libre": "Libre con Portados"}.get(row["status"],
-                                                         row["status"])
-            self.assertEqual((by_api["status"], by_dns),
-                             ("reserved", {"reserved": reason}))
+            reason = {"Libre": "Libre con Portados"}.get(row["status"], row["status"])
+            self.assertEqual((by_api["status"], by_dns), ("reserved", {"reserved": reason}))
         elif row["carrier_id"]:
             self.assertEqual(carrier.get("ocn"), row["carrier_id"], row)
         else:
@@ -118,8 +139,7 @@ class RealPlans(unittest.TestCase):
         """DNS and the API give the right answers. Japan has no format, because
         its sample is not the regulator's file."""
         with open(folder / "answers.csv", encoding="utf-8") as text:
-            rows = [row for row in csv.DictReader(text)
-                    if not row["file"].startswith("jp-")]
+            rows = [row for row in csv.DictReader(text) if not row["file"].startswith("jp-")]
         self.assertGreater(len(rows), 250)
         for name in sorted({row["file"] for row in rows}):
             with self.subTest(name):
@@ -146,8 +166,15 @@ class RealPlans(unittest.TestCase):
         plan = self.plan(*PLANS.glob("more-samples/es-libre-*"))
         registrar = self.registry(plan)
         _, first, last, *_ = edges(plan)
-        registrar.ctl("import", "-", "--format", "csv", "--sync", "ports",
-                      input=f"number,ocn,carrier\n+{first},GAINER,Gainer\n")
+        registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            "--sync",
+            "ports",
+            input=f"number,ocn,carrier\n+{first},GAINER,Gainer\n",
+        )
         sync(registrar, plan)
         self.assertEqual(holders(registrar, [first, last]), {first: "GAINER"})
 
@@ -173,15 +200,20 @@ class RealPlans(unittest.TestCase):
             moving = [one for one in before if before[one] != alone.get(one)]
             self.assertTrue(moving)
             ports.update(dict.fromkeys(moving[::5] + [*before][::50], "GAINER"))
-            registrar.ctl("import", "-", "--format", "csv", "--take-over",
-                          input="number,ocn\n" +
-                          "".join(f"+{one},GAINER\n" for one in ports))
+            registrar.ctl(
+                "import",
+                "-",
+                "--format",
+                "csv",
+                "--take-over",
+                input="number,ocn\n" + "".join(f"+{one},GAINER\n" for one in ports),
+            )
             # the fewer numbers, the more often each is asked for
             touched = set(edges(old)) ^ set(edges(plan)) | set(moving)
-            self.sync_while_asking(registrar, plan,
-                                   sorted(touched & set(before) & set(alone)))
-            self.assertEqual(set(holders(registrar, numbers).items()),
-                             set({**alone, **ports}.items()))
+            self.sync_while_asking(registrar, plan, sorted(touched & set(before) & set(alone)))
+            self.assertEqual(
+                set(holders(registrar, numbers).items()), set({**alone, **ports}.items())
+            )
             sync(registrar, plan, "--dry-run")
 
     def test_russia_is_followed(self):
@@ -204,7 +236,8 @@ class RealPlans(unittest.TestCase):
             "2024-11-11": {"907740": "6872"},
             "2024-11-12": {"907740": "7785"},
             "2025-04-05": {"907740": "7785", "205701": "072F", "907555": None},
-            "2026-05-10": {"907999": "321J"}}
+            "2026-05-10": {"907999": "321J"},
+        }
         clock = hosts.Clock()
 
         def go_to(day):
@@ -226,8 +259,9 @@ class RealPlans(unittest.TestCase):
             lines = confirmed_sync(registrar, plan)  # the excerpts are mostly changes
             self.assertTrue(lines[-1]["ok"], lines)
             found = holders(registrar, [f"1{code}0123" for code in codes])
-            self.assertEqual({code: found.get(f"1{code}0123") for code in codes}, codes,
-                             f"{day}: {lines}")
+            self.assertEqual(
+                {code: found.get(f"1{code}0123") for code in codes}, codes, f"{day}: {lines}"
+            )
             sync(registrar, plan, "--dry-run")
 
     def test_half_a_file_is_refused(self):
@@ -237,10 +271,9 @@ class RealPlans(unittest.TestCase):
         published = path.read_bytes()
         middle = published.index(b"\n", len(published) // 2)
         half = self.directory / "ru-half"
-        half.write_bytes(published[:middle - 1])  # inside a tax number
+        half.write_bytes(published[: middle - 1])  # inside a tax number
         self.assertEqual(convert("ru", half, expect=1).stdout, "")
-        half.write_bytes(published[:middle + 1])  # between two rows
-        self.assertIn("[unconfirmed]",
-                      sync(registrar, self.plan(half), expect=1).stderr)
-        self.assertFalse(confirmed_sync(registrar, plan[:len(plan) // 2].rstrip("\n"))[-1]["ok"])
+        half.write_bytes(published[: middle + 1])  # between two rows
+        self.assertIn("[unconfirmed]", sync(registrar, self.plan(half), expect=1).stderr)
+        self.assertFalse(confirmed_sync(registrar, plan[: len(plan) // 2].rstrip("\n"))[-1]["ok"])
         sync(registrar, plan, "--dry-run")  # nothing has changed

@@ -14,15 +14,22 @@ class Relabel(lists.Lists):
 
     def test_a_number_keeps_all_that_it_has(self):
         self.port("1000", "C", "A")
-        self.a.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {
-            "route": route("ann"), "cnam": "ANN", "zip": "00476",
-            "pin": "tulip-4938"})
+        self.a.ok(
+            "PATCH",
+            f"/v1/numbers/+{self.prefix}1000",
+            {"route": route("ann"), "cnam": "ANN", "zip": "00476", "pin": "tulip-4938"},
+        )
         self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {"locks": {"port": True}})
         before = self.show("1000")
         self.relabel("1000,B,A")
         after = self.show("1000")
         self.assertEqual(after["carrier"]["ocn"], "B")
-        for member in *fixture.public(before | after), *fixture.private(before | after), "has_pin", "locks":
+        for member in (
+            *fixture.public(before | after),
+            *fixture.private(before | after),
+            "has_pin",
+            "locks",
+        ):
             self.assertEqual(after[member], before[member])
         events = self.boss.get(f"/v1/events?number={self.prefix}1000&order=newest")["items"]
         self.assertEqual(events[0]["type"], "relabeled")
@@ -32,15 +39,20 @@ class Relabel(lists.Lists):
             self.port(digits, "C", "A")
         for query in "dry_run=true", "":
             result = self.relabel("1000,B,A", query)
-            self.assertEqual([result[name] for name in ("changed", "relabeled", "ported")],
-                             [1, 1, 0])
+            self.assertEqual(
+                [result[name] for name in ("changed", "relabeled", "ported")], [1, 1, 0]
+            )
             self.assertEqual(self.said("difference"), [("1000", "relabeled")] if query else [])
         words = "import", "-", "--format", "csv", "--relabel"
         text = f"number,ocn,from\n+{self.prefix}1001,B,A\n"
-        self.assertRegex(self.registrar.ctl(*words, "--dry-run", input=text).stdout,
-                         rf"relabel +1  \+{self.prefix}1001")
-        self.assertRegex(self.registrar.ctl(*words, input=text).stderr,
-                         "0 changed, 1 relabeled, 0 removed.*\nto undo it")
+        self.assertRegex(
+            self.registrar.ctl(*words, "--dry-run", input=text).stdout,
+            rf"relabel +1  \+{self.prefix}1001",
+        )
+        self.assertRegex(
+            self.registrar.ctl(*words, input=text).stderr,
+            "0 changed, 1 relabeled, 0 removed.*\nto undo it",
+        )
 
     def test_it_changes_no_route_unless_it_is_forced(self):
         for digits in "2000", "2001", "2002":
@@ -62,10 +74,17 @@ class Relabel(lists.Lists):
         self.c.ok("POST", "/v1/ports", {"numbers": [self.prefix + "1000"]})
         self.relabel("1000,B,A", ok=False)
         self.expect(_2000="A old", _1000="A")
-        for client, query, status in ((self.a, "", 403), (self.boss, "sync=x", 400),
-                                      (self.boss, "sheet=true", 400)):
-            self.assertEqual(client.call("POST", f"/v1/imports?relabel=true&{query}",
-                                         "number,ocn\n", lists.CSV).status, status)
+        for client, query, status in (
+            (self.a, "", 403),
+            (self.boss, "sync=x", 400),
+            (self.boss, "sheet=true", 400),
+        ):
+            self.assertEqual(
+                client.call(
+                    "POST", f"/v1/imports?relabel=true&{query}", "number,ocn\n", lists.CSV
+                ).status,
+                status,
+            )
 
     def test_a_list_that_lags_does_not_reverse_it(self):
         self.sync("ports", "1000,A,,D101")

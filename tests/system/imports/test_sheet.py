@@ -53,9 +53,16 @@ class Ownership(sheets.Registry):
     def test_only_a_sole_carriers_sheet_removes_a_route_without_a_holder(self):
         self.apply("number", OTHER)
         self.carrier("B")
-        self.ctl("import", "-", "--format", "zone", input="".join(
-            f'{name} 60 NAPTR 10 10 "u" "E2U+sip" "!^.*$!sip:x@stray!" .\n'
-            for name in ("0.0.1.0.5.5.5.1.0.2.1", "*.6.5.5.1.0.2.1")))
+        self.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            input="".join(
+                f'{name} 60 NAPTR 10 10 "u" "E2U+sip" "!^.*$!sip:x@stray!" .\n'
+                for name in ("0.0.1.0.5.5.5.1.0.2.1", "*.6.5.5.1.0.2.1")
+            ),
+        )
         self.assertEqual(self.apply("number", OTHER).plan, [])
         self.ctl("key", "revoke", "k.B")
         self.ctl("carrier", "remove", "B")
@@ -74,9 +81,14 @@ class Ownership(sheets.Registry):
 
     def test_the_carriers_export_is_a_sheet_that_changes_nothing(self):
         self.load("number,ocn,route", "+1212555*,B,sip:x@b")
-        self.load("number,block_first,block_last,ocn,route,assignee,x-desk",
-                  f"{BLOCK},,,A,sip:x@a,,", "+120155501*,,,,sip:x@pbx,,1", f"{ANN},,,A,,Ann,2",
-                  ",+12015560000,+12015560010,A,sip:x@range,,", "+13125550100,,,A,none,,")
+        self.load(
+            "number,block_first,block_last,ocn,route,assignee,x-desk",
+            f"{BLOCK},,,A,sip:x@a,,",
+            "+120155501*,,,,sip:x@pbx,,1",
+            f"{ANN},,,A,,Ann,2",
+            ",+12015560000,+12015560010,A,sip:x@range,,",
+            "+13125550100,,,A,none,,",
+        )
         self.ctl("port", OTHER, "--from", "B", "--to", "A", "lrn=+12015550000")
         self.ctl("port", BOB, "--from", "A", "--to", "B")
         self.ctl("set", ANN, "--new-pin")
@@ -90,9 +102,12 @@ class Ownership(sheets.Registry):
             self.assertEqual(self.unattended(*self.export()).plan, [], verb)
 
     def test_only_the_authority_imports_a_sheet(self):
-        self.assertEqual(self.carrier("A").refusal(
-            "POST", "/v1/imports?sheet=true", f"number\n{ANN}\n", {"Content-Type": "text/csv"}),
-            (403, "not-authorized"))
+        self.assertEqual(
+            self.carrier("A").refusal(
+                "POST", "/v1/imports?sheet=true", f"number\n{ANN}\n", {"Content-Type": "text/csv"}
+            ),
+            (403, "not-authorized"),
+        )
 
     def test_a_sheet_has_one_carrier(self):
         self.apply("number", ANN, ocn=None)
@@ -118,8 +133,9 @@ class Cells(sheets.Registry):
         done = self.apply("number,route", "(201) 555-0100, <SIP:desk@a> ", "+442079460123,")
         self.assertEqual(done.of_type("warning"), [])
         shown = self.show(ANN)
-        self.assertEqual((shown["status"], shown["uri"], shown["ported"]),
-                         ("assigned", "sip:desk@a", False))
+        self.assertEqual(
+            (shown["status"], shown["uri"], shown["ported"]), ("assigned", "sip:desk@a", False)
+        )
         self.assertEqual(self.served("+442079460123"), ("A", "", ""))
 
     def test_an_empty_cell_removes_its_value_and_a_missing_column_leaves_it(self):
@@ -132,7 +148,9 @@ class Cells(sheets.Registry):
         self.carrier("B")
         head = "number,route,origin,since,inherit"
         self.apply(head, f"{BLOCK},sip:x@a,,,", f"{ANN},,,2020-01-01,defaults", f"{OTHER},,B,,")
-        self.assertEqual(self.apply(head, f"{BLOCK},sip:x@a,,,", f"{ANN},,,,", f"{OTHER},,,,").plan, [])
+        self.assertEqual(
+            self.apply(head, f"{BLOCK},sip:x@a,,,", f"{ANN},,,,", f"{OTHER},,,,").plan, []
+        )
         self.assertEqual(self.served(ANN), ("A", "", ""))
         self.assertTrue(self.show(OTHER)["ported"])
 
@@ -198,8 +216,9 @@ class Lengths(sheets.Registry):
     def test_an_aging_block_keeps_its_lengths(self):
         self.apply("number,digits", f"{self.BLOCK},12", "+46897654321,")
         self.apply("number,digits", "+46897654321,")
-        self.assertEqual(self.refused("number,digits", "+46897654321,", f"{self.MAIN},").errors,
-                         ["length"])
+        self.assertEqual(
+            self.refused("number,digits", "+46897654321,", f"{self.MAIN},").errors, ["length"]
+        )
         self.assertNotIn("published", self.show(self.MAIN))
 
 
@@ -217,11 +236,13 @@ class BlockRows(sheets.Registry):
     def test_inside_a_block_with_a_row_it_is_an_entry(self):
         for digits in "", "11-13":
             self.assertEqual(
-                self.kind(f"{self.OUTER},11-13,", f"{self.INNER},{digits},sip:x@inner"), "entry")
+                self.kind(f"{self.OUTER},11-13,", f"{self.INNER},{digits},sip:x@inner"), "entry"
+            )
 
     def test_with_other_lengths_it_is_an_allocation(self):
         self.assertEqual(
-            self.kind(f"{self.OUTER},11-13,", f"{self.INNER},11,sip:x@inner"), "allocation")
+            self.kind(f"{self.OUTER},11-13,", f"{self.INNER},11,sip:x@inner"), "allocation"
+        )
 
     def test_it_becomes_an_allocation_when_the_block_around_it_has_no_row(self):
         inner = f"{self.INNER},11-13,sip:x@inner"
@@ -288,15 +309,26 @@ class BesideLists(sheets.Registry):
 
     def sync(self, ported_to="A"):
         """The number of names that have changed."""
-        return sum(done.result[count] for count in ("added", "changed", "ported", "removed") for done in [
-            self.load("number,ocn,lrn,route,locality", f"{BLOCK},A,D101,,Newark", "+1212555*,B,,,",
-                      sync="plan"),
-            self.load("number,ocn,lrn,route", f"{OTHER},{ported_to},D102,", sync="ports")])
+        return sum(
+            done.result[count]
+            for count in ("added", "changed", "ported", "removed")
+            for done in [
+                self.load(
+                    "number,ocn,lrn,route,locality",
+                    f"{BLOCK},A,D101,,Newark",
+                    "+1212555*,B,,,",
+                    sync="plan",
+                ),
+                self.load("number,ocn,lrn,route", f"{OTHER},{ported_to},D102,", sync="ports"),
+            ]
+        )
 
     def setUp(self):
         super().setUp()
         self.sync()
-        self.apply(self.HEAD, self.FILLER, f"{BLOCK},sip:x@block,,BLOCK", f"{OTHER},sip:x@a,,PORTED")
+        self.apply(
+            self.HEAD, self.FILLER, f"{BLOCK},sip:x@block,,BLOCK", f"{OTHER},sip:x@a,,PORTED"
+        )
 
     def lrns(self):
         return [self.show(name).get("lrn") for name in (BLOCK, OTHER)]
@@ -306,8 +338,9 @@ class BesideLists(sheets.Registry):
 
     def test_the_next_sync_leaves_the_sheets_values_because_they_are_not_marked(self):
         self.assertEqual(self.sync(), 0)
-        self.assertEqual([self.served(ANN), self.served(OTHER)],
-                         [("A", "block", "BLOCK"), ("A", "a", "PORTED")])
+        self.assertEqual(
+            [self.served(ANN), self.served(OTHER)], [("A", "block", "BLOCK"), ("A", "a", "PORTED")]
+        )
         self.ctl("set", BLOCK, OTHER, "route=sip:x@hand")
 
     def test_the_list_still_decides_who_holds_a_number_with_a_row(self):
@@ -318,9 +351,10 @@ class BesideLists(sheets.Registry):
         self.ctl("set", BLOCK, OTHER, "otc=1234")
         done = self.unattended(self.HEAD, self.FILLER)
         self.assertCountEqual(done.plan, [(BLOCK, "changed"), (OTHER, "changed")])
-        self.assertEqual([fixture.public(self.show(name)) for name in (BLOCK, OTHER)],
-                         [{"lrn": "D101", "otc": "1234", "locality": "Newark"},
-                          {"lrn": "D102", "otc": "1234"}])
+        self.assertEqual(
+            [fixture.public(self.show(name)) for name in (BLOCK, OTHER)],
+            [{"lrn": "D101", "otc": "1234", "locality": "Newark"}, {"lrn": "D102", "otc": "1234"}],
+        )
         self.assertEqual({self.served(ANN), self.served(OTHER)}, {("A", "", "")})
         self.assertEqual(self.apply(self.HEAD, self.FILLER).plan, [])
         self.assertEqual(self.sync(), 0)
@@ -333,13 +367,22 @@ class BesideLists(sheets.Registry):
 
     def test_a_row_that_contradicts_a_marked_value_is_kept(self):
         for take_over in None, True:
-            done = self.sheet(self.HEAD, f"{BLOCK},,D201,", f"{OTHER},,D202,", f"{BOB},,,BOB",
-                              self.FILLER, take_over=take_over, confirms=True)
+            done = self.sheet(
+                self.HEAD,
+                f"{BLOCK},,D201,",
+                f"{OTHER},,D202,",
+                f"{BOB},,,BOB",
+                self.FILLER,
+                take_over=take_over,
+                confirms=True,
+            )
             self.assertCountEqual(done.kept, [BLOCK, OTHER])
             self.assertFalse(done.result["ok"])
             self.assertEqual(self.lrns(), ["D101", "D102"])
-            self.assertEqual([self.served(BOB), self.served(OTHER)],
-                             [("A", "block", "BOB"), ("A", "a", "PORTED")])
+            self.assertEqual(
+                [self.served(BOB), self.served(OTHER)],
+                [("A", "block", "BOB"), ("A", "a", "PORTED")],
+            )
 
     def test_a_row_may_repeat_a_marked_value_which_stays_marked(self):
         self.apply(self.HEAD, f"{BLOCK},,D101,", f"{OTHER},,D102,NEW")
@@ -426,11 +469,25 @@ class Errors(sheets.Registry):
     def test_one_run_reports_every_kind_of_mistake_as_it_was_written(self):
         flood = (f"+1212555{i:04},pbx{i}.example,," for i in range(10000))
         done = self.refused(
-            "number,route,cnam,Tariff", "201-555-013,bob@pbx.example,Zoë™,",
-            "2015550100,10.0.0.5:5060,,", *flood, "(201) 555-0100,,,", "2.01556E+09,,,",
-            "201-555-0110 - 0119,,,")
+            "number,route,cnam,Tariff",
+            "201-555-013,bob@pbx.example,Zoë™,",
+            "2015550100,10.0.0.5:5060,,",
+            *flood,
+            "(201) 555-0100,,,",
+            "2.01556E+09,,,",
+            "201-555-0110 - 0119,,,",
+        )
         said = "\n".join(line.get("detail", "") for line in done.lines)
-        for text in ("'Tariff'", "'201-555-013'", "try 'sip:bob@pbx.example'", "'Zoë™'",
-                     "try 'sip:{number}@10.0.0.5:5060'", "'(201) 555-0100'", "also in line 3",
-                     "format the column as text", "FIRST..LAST", "more errors like"):
+        for text in (
+            "'Tariff'",
+            "'201-555-013'",
+            "try 'sip:bob@pbx.example'",
+            "'Zoë™'",
+            "try 'sip:{number}@10.0.0.5:5060'",
+            "'(201) 555-0100'",
+            "also in line 3",
+            "format the column as text",
+            "FIRST..LAST",
+            "more errors like",
+        ):
             self.assertTrue(text in said, text)

@@ -23,14 +23,38 @@ from imports.sheet_stories import AREAS, FOREIGN, LENGTH, OWN, OWN_TOO, SYNCED, 
 
 STORY_LENGTH = 40
 SPARE = "+49307654321"  # for a file that would have no rows
-ASKED = sorted({name for number in stories.numbers_in(*AREAS)
-                for name in (number[:-1], number, number + "1", number + "12")})
+ASKED = sorted(
+    {
+        name
+        for number in stories.numbers_in(*AREAS)
+        for name in (number[:-1], number, number + "1", number + "12")
+    }
+)
 
 # The stories must reach each of these. If a change makes them miss one, give it more weight.
 CASES = {
-    "edit", "unattended edit", "undo", "repair", "objection", "release", "allocate", "set", "protect",
-    "port in", "port out", "list of ports", "loses PIN", "loses port", "kept", "release block",
-    "transfer", "typo ages", "offer", "offer beside an entry", *Editor.MISTAKES}
+    "edit",
+    "unattended edit",
+    "undo",
+    "repair",
+    "objection",
+    "release",
+    "allocate",
+    "set",
+    "protect",
+    "port in",
+    "port out",
+    "list of ports",
+    "loses PIN",
+    "loses port",
+    "kept",
+    "release block",
+    "transfer",
+    "typo ages",
+    "offer",
+    "offer beside an entry",
+    *Editor.MISTAKES,
+}
 
 
 class Laws(sheets.Registry):
@@ -40,16 +64,26 @@ class Laws(sheets.Registry):
 
     def answers(self):
         """What callers get, and what the registry knows about the subscribers of the rows."""
-        found = {number: self.served(number) for number in (*ASKED, *self.rows) if "*" not in number}
+        found = {
+            number: self.served(number) for number in (*ASKED, *self.rows) if "*" not in number
+        }
         for number in self.rows:
             if "*" not in number:
                 shown = self.show(number)
-                found[number] = (found[number], fixture.public(shown), fixture.private(shown),
-                                 *map(shown.get, ("has_pin", "ported", "locks")))
+                found[number] = (
+                    found[number],
+                    fixture.public(shown),
+                    fixture.private(shown),
+                    *map(shown.get, ("has_pin", "ported", "locks")),
+                )
         return found
 
     def assert_same(self, before, after):
-        changes = [f"{name}: {before[name]} -> {after[name]}" for name in before if before[name] != after[name]]
+        changes = [
+            f"{name}: {before[name]} -> {after[name]}"
+            for name in before
+            if before[name] != after[name]
+        ]
         self.assertFalse(changes)
 
     # --- the laws
@@ -64,25 +98,43 @@ class Laws(sheets.Registry):
                 self.assertTrue("*" in name or stories.main_of(rows, name), name)
                 continue
             self.assertTrue(name in rows or name in self.listed or name in self.editor.synced, name)
-            self.assertEqual((name, found["route"].removeprefix("sip:x@"), found["cnam"]),
-                             (name, row.host, row.cnam))
-            if row.digits and found["ocn"] and name not in self.listed and name not in self.editor.synced:
-                self.assertEqual((name, found["digits"] or str(stories.length(name))), (name, row.digits))
+            self.assertEqual(
+                (name, found["route"].removeprefix("sip:x@"), found["cnam"]),
+                (name, row.host, row.cnam),
+            )
+            if (
+                row.digits
+                and found["ocn"]
+                and name not in self.listed
+                and name not in self.editor.synced
+            ):
+                self.assertEqual(
+                    (name, found["digits"] or str(stories.length(name))), (name, row.digits)
+                )
 
     def check_dns(self, rows):
         """A number takes each value from the innermost row that has one."""
         exported = self.exported()
         skips_table = {name for name, row in exported.items() if row["inherit"] == "defaults"}
-        outside = {item["route_prefix"] for item in self.boss.get("/v1/routes?carrier=A")["items"]} - {*rows}
+        outside = {
+            item["route_prefix"] for item in self.boss.get("/v1/routes?carrier=A")["items"]
+        } - {*rows}
         for number in ASKED:
             if any(number.startswith(entry[:-1]) for entry in outside - {SYNCED + "*"}):
                 continue
             if number not in rows and (stories.length(number) != LENGTH or number[:-2] == FOREIGN):
                 continue
             main = stories.main_of(rows, number) or number
-            around = sorted((name for name in rows if number == name or number == main == stories.stem(name)
-                             or stories.covers(name, number)),
-                            key=lambda name: (-stories.length(name), "*" in name))
+            around = sorted(
+                (
+                    name
+                    for name in rows
+                    if number == name
+                    or number == main == stories.stem(name)
+                    or stories.covers(name, number)
+                ),
+                key=lambda name: (-stories.length(name), "*" in name),
+            )
             if number != main and stories.length(main) < LENGTH and "-" not in rows[main].digits:
                 continue
             if main in skips_table:
@@ -90,17 +142,29 @@ class Laws(sheets.Registry):
             served = self.served(number)
             if main not in rows and (served[0] == "B" or self.status(number) == "aging"):
                 continue
-            is_held = around or number in self.listed or self.editor.synced and number[:-2] == SYNCED
-            self.assertEqual((number, *served), (number, "A" * bool(is_held), *(
-                next(filter(None, (getattr(rows[name], value) for name in around)), "")
-                for value in ("host", "cnam"))))
+            is_held = (
+                around or number in self.listed or self.editor.synced and number[:-2] == SYNCED
+            )
+            self.assertEqual(
+                (number, *served),
+                (
+                    number,
+                    "A" * bool(is_held),
+                    *(
+                        next(filter(None, (getattr(rows[name], value) for name in around)), "")
+                        for value in ("host", "cnam")
+                    ),
+                ),
+            )
 
     def check_search(self, rows):
         entries = [item["route_prefix"] for item in self.boss.get("/v1/routes?carrier=A")["items"]]
         for block in (name for name in (*rows, *self.editor.synced) if "*" in name):
             parts = [entry for entry in entries if stories.covers(block, entry)]
             taken = tuple(map(stories.stem, [*parts, *(name for name in rows if "*" not in name)]))
-            offered = self.boss.get(f"/v1/available?prefix={block[:-1]}&carrier=A&limit=1000")["items"]
+            offered = self.boss.get(f"/v1/available?prefix={block[:-1]}&carrier=A&limit=1000")[
+                "items"
+            ]
             self.assertEqual([number for number in offered if number.startswith(taken)], [], block)
             for number in {*offered} & {*ASKED}:
                 self.assertEqual((number, self.status(number)), (number, "allocated"))
@@ -133,8 +197,14 @@ class Laws(sheets.Registry):
         self.assertEqual(done.errors, [])
         self.rows = rows
         if done.kept:
-            self.drop({name for name in rows for run in done.kept
-                       if run.partition("..")[0] <= name <= run.rpartition("..")[2]})
+            self.drop(
+                {
+                    name
+                    for name in rows
+                    for run in done.kept
+                    if run.partition("..")[0] <= name <= run.rpartition("..")[2]
+                }
+            )
             return self.follow()
         self.check_export(self.rows)
         self.check_dns(self.rows)
@@ -143,8 +213,11 @@ class Laws(sheets.Registry):
 
     def drop(self, names):
         """Delete rows, with those of their extensions."""
-        self.rows = {name: row for name, row in self.rows.items()
-                     if name not in names and stories.main_of(self.rows, name) not in names}
+        self.rows = {
+            name: row
+            for name, row in self.rows.items()
+            if name not in names and stories.main_of(self.rows, name) not in names
+        }
         self.rows = self.rows or {SPARE: Row("", "", "")}
 
     def follow(self):
@@ -154,10 +227,20 @@ class Laws(sheets.Registry):
     def sync_lists(self):
         if not self.editor.synced:
             return []
-        return [self.load("number,ocn,digits,lrn", f"{SYNCED}*,A,11-13,D101", f"{FOREIGN}*,B,11-13,",
-                          sync="plan"),
-                self.load("number,ocn,lrn", "+49897654320,B,", *(f"{number},A,D102" for number in self.listed),
-                          sync="ports")]
+        return [
+            self.load(
+                "number,ocn,digits,lrn",
+                f"{SYNCED}*,A,11-13,D101",
+                f"{FOREIGN}*,B,11-13,",
+                sync="plan",
+            ),
+            self.load(
+                "number,ocn,lrn",
+                "+49897654320,B,",
+                *(f"{number},A,D102" for number in self.listed),
+                sync="ports",
+            ),
+        ]
 
     # --- episodes; each ends with the registry following self.rows
 
@@ -183,9 +266,13 @@ class Laws(sheets.Registry):
 
     def wrong_file(self):
         rows, ways = self.editor.edited(self.rows, Editor.MISTAKES, self.chance.randint(1, 2))
-        columns = [name for name in ("digits", "route", "cnam", "lrn") if self.chance.random() < 0.93]
+        columns = [
+            name for name in ("digits", "route", "cnam", "lrn") if self.chance.random() < 0.93
+        ]
         before = self.answers()
-        done = self.attempt(rows, stories.text_of(rows, self.chance, columns), max_affected=NO_LIMIT)
+        done = self.attempt(
+            rows, stories.text_of(rows, self.chance, columns), max_affected=NO_LIMIT
+        )
         if done.errors:
             self.reached["objection" if done.errors == ["unconfirmed"] else "refused"] += 1
         else:
@@ -195,8 +282,12 @@ class Laws(sheets.Registry):
                 if "*" not in typo and self.status(typo) == "aging":
                     self.reached["typo ages"] += 1
                     # no wildcard answers for its prefix either, which is too short to be a number
-                    before = {number: answer for number, answer in before.items() if number in self.rows
-                              or not (number.startswith(typo) or number == typo[:LENGTH])}
+                    before = {
+                        number: answer
+                        for number, answer in before.items()
+                        if number in self.rows
+                        or not (number.startswith(typo) or number == typo[:LENGTH])
+                    }
         self.assert_same(before, self.answers())
 
     def by_hand(self, kind, *words):
@@ -207,8 +298,14 @@ class Laws(sheets.Registry):
         return is_done
 
     def own_number(self):
-        numbers = [name for name in sorted(self.rows) if "*" not in name and name != SPARE
-                   and not stories.main_of(self.rows, name) and name not in self.listed]
+        numbers = [
+            name
+            for name in sorted(self.rows)
+            if "*" not in name
+            and name != SPARE
+            and not stories.main_of(self.rows, name)
+            and name not in self.listed
+        ]
         return self.chance.choice(numbers or [self.editor.number()])
 
     def change_by_hand(self):
@@ -216,18 +313,25 @@ class Laws(sheets.Registry):
         name = self.chance.choice([number[:-1] + "*", number + "1"])
         if self.editor.synced and "carrier" not in self.show(name):
             name = self.editor.some(self.rows)  # only a sole carrier owns routes without a holder
-        self.by_hand(*self.chance.choice([
-            ("release", "release", self.own_number()),
-            ("release", "release", number),
-            ("allocate", "allocate", number, "--ocn", "A", "route=sip:x@hand"),
-            ("set", "set", self.editor.some(self.rows), "route=sip:x@hand", "cnam=HAND"),
-            ("set", "set", name, "route=sip:x@hand")]))
+        self.by_hand(
+            *self.chance.choice(
+                [
+                    ("release", "release", self.own_number()),
+                    ("release", "release", number),
+                    ("allocate", "allocate", number, "--ocn", "A", "route=sip:x@hand"),
+                    ("set", "set", self.editor.some(self.rows), "route=sip:x@hand", "cnam=HAND"),
+                    ("set", "set", name, "route=sip:x@hand"),
+                ]
+            )
+        )
         self.follow()
 
     def give_up_block(self):
         """Its entries stay, and go on serving its assigned numbers."""
-        block = self.chance.choice([name for name in sorted(self.rows) if "*" in name
-                                    and name not in self.editor.synced] or [OWN + "*"])
+        block = self.chance.choice(
+            [name for name in sorted(self.rows) if "*" in name and name not in self.editor.synced]
+            or [OWN + "*"]
+        )
         if self.editor.synced and self.chance.random() < 0.5:
             self.by_hand("transfer", "transfer", block, "--from", "A", "--to", "B")
         else:
@@ -240,9 +344,18 @@ class Laws(sheets.Registry):
         """Give a number outside data."""
         number = self.own_number()
         if number in self.rows:
-            self.by_hand("protect", *self.chance.choice([
-                ("set", number, "--new-pin"), ("set", number, "--new-pin"), ("lock", number),
-                ("set", number, "zip=10115"), ("set", number, "otc=1234")]))
+            self.by_hand(
+                "protect",
+                *self.chance.choice(
+                    [
+                        ("set", number, "--new-pin"),
+                        ("set", number, "--new-pin"),
+                        ("lock", number),
+                        ("set", number, "zip=10115"),
+                        ("set", number, "otc=1234"),
+                    ]
+                ),
+            )
 
     def port_in(self):
         number = self.chance.choice(stories.numbers_in(FOREIGN)[:3])
@@ -270,7 +383,9 @@ class Laws(sheets.Registry):
     def play(self, seed):
         self.chance, self.rows, self.listed = random.Random(seed), {}, set()
         self.carrier("A")
-        episodes = [self.edit] * 8 + [self.wrong_file] * 6 + [self.change_by_hand] * 3 + [self.protect] * 2
+        episodes = (
+            [self.edit] * 8 + [self.wrong_file] * 6 + [self.change_by_hand] * 3 + [self.protect] * 2
+        )
         episodes += [self.give_up_block]
         if seed % 3 == 0:
             self.editor = Editor(self.chance, [OWN, OWN_TOO], [])
@@ -294,7 +409,9 @@ class Laws(sheets.Registry):
                 try:
                     self.play(seed)
                 except AssertionError as failure:
-                    raise fixture.Failure("\n".join([*self.told, f"STORIES={seed}: {failure}"])) from None
+                    raise fixture.Failure(
+                        "\n".join([*self.told, f"STORIES={seed}: {failure}"])
+                    ) from None
         print(f"# {dict(self.reached.most_common())}")
         if len(seeds) >= 6:
             self.assertEqual(CASES - set(+self.reached), set())

@@ -22,12 +22,21 @@ class RowsThatGo(sheets.Registry):
         self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@ann")
         self.apply(HEAD, BLOCK_ROW)
         self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
-        self.assertEqual(self.boss.get("/v1/available?prefix=+120155501&limit=1")["items"], ["+12015550101"])
+        self.assertEqual(
+            self.boss.get("/v1/available?prefix=+120155501&limit=1")["items"], ["+12015550101"]
+        )
 
     def test_a_number_ages_at_the_edge_of_a_range(self):
-        for area, route, is_in_block in ("+1201555", "sip:x@a", True), ("+1201556", "sip:x@a", False), ("+1201557", "", False):
-            rows = ("number,block_first,block_last,route", *[f"{area}*,,,"] * is_in_block,
-                    f",{area}0100,{area}0110,{route}")
+        for area, route, is_in_block in (
+            ("+1201555", "sip:x@a", True),
+            ("+1201556", "sip:x@a", False),
+            ("+1201557", "", False),
+        ):
+            rows = (
+                "number,block_first,block_last,route",
+                *[f"{area}*,,,"] * is_in_block,
+                f",{area}0100,{area}0110,{route}",
+            )
             edge = area + "0110"
             self.apply(*rows)
             self.apply(*rows, f"{edge},,,sip:x@ann")
@@ -49,16 +58,20 @@ class RowsThatGo(sheets.Registry):
             "PIN": lambda number: self.ctl("set", number, "--new-pin"),
             "port code": lambda number: self.ctl("port-code", number, "--for", "B"),
             "lock": lambda number: self.boss.ok(
-                "PATCH", f"/v1/numbers/{number}", {"locks": {"port": True}}),
-            "port order": lambda number: other.ok("POST", "/v1/ports", {"numbers": [number]})}
+                "PATCH", f"/v1/numbers/{number}", {"locks": {"port": True}}
+            ),
+            "port order": lambda number: other.ok("POST", "/v1/ports", {"numbers": [number]}),
+        }
         numbers = {kind: f"+1201555011{i}" for i, kind in enumerate(kinds)}
         self.apply(HEAD, BLOCK_ROW, *(f"{number},sip:x@ann" for number in numbers.values()))
         for kind, number in numbers.items():
             kinds[kind](number)
         done = self.apply(HEAD, BLOCK_ROW)
         for kind, number in numbers.items():
-            self.assertEqual((done.losses.get(number), self.status(number), self.served(number)),
-                             ([kind], "aging", NOTHING))
+            self.assertEqual(
+                (done.losses.get(number), self.status(number), self.served(number)),
+                ([kind], "aging", NOTHING),
+            )
 
     def test_an_allocation_is_withdrawn_and_ages(self):
         self.apply(HEAD, STAYS, BLOCK_ROW)
@@ -87,13 +100,24 @@ class RowsThatGo(sheets.Registry):
         self.assertEqual((self.show(ANN)["ported"], self.exported()[ANN]["origin"]), (True, "B"))
 
     def test_a_range_that_grows_splits_and_shrinks_has_the_route_of_its_row(self):
-        for host, ranges in (("a", [(10, 14)]), ("b", [(10, 19)]), ("c", [(10, 12), (13, 29)]),
-                             ("d", [(11, 20)]), ("e", [(0, 99)])):
-            self.apply("block_first,block_last,route", *(
-                f"+120155501{first:02},+120155501{last:02},sip:x@{host}" for first, last in ranges))
+        for host, ranges in (
+            ("a", [(10, 14)]),
+            ("b", [(10, 19)]),
+            ("c", [(10, 12), (13, 29)]),
+            ("d", [(11, 20)]),
+            ("e", [(0, 99)]),
+        ):
+            self.apply(
+                "block_first,block_last,route",
+                *(
+                    f"+120155501{first:02},+120155501{last:02},sip:x@{host}"
+                    for first, last in ranges
+                ),
+            )
             self.assertEqual(
                 [self.served(f"+120155501{n:02}")[1] for n in range(31)],
-                [host * (ranges[0][0] <= n <= ranges[-1][1]) for n in range(31)])
+                [host * (ranges[0][0] <= n <= ranges[-1][1]) for n in range(31)],
+            )
 
     def test_a_number_ages_with_its_block_and_returns_with_it(self):
         rows = HEAD, STAYS, BLOCK_ROW, f"{ANN},sip:x@ann"
@@ -128,9 +152,11 @@ class RowsThatCome(sheets.Registry):
     def setUp(self):
         super().setUp()
         self.apply(HEAD, STAYS, f"{ANN},sip:x@ann")
-        self.boss.ok("PATCH", f"/v1/numbers/{ANN}", {
-            "cnam": "ANN", "naptr": [BACKUP], "zip": "00476",
-            "pin": "tulip-4938"})
+        self.boss.ok(
+            "PATCH",
+            f"/v1/numbers/{ANN}",
+            {"cnam": "ANN", "naptr": [BACKUP], "zip": "00476", "pin": "tulip-4938"},
+        )
         self.before = self.private()
 
     def private(self):
@@ -146,13 +172,19 @@ class RowsThatCome(sheets.Registry):
         self.assertEqual((self.served(ANN), self.private()), (("A", "next", ""), (False, {}, None)))
 
     def test_an_aging_block_is_erased_and_added_as_new(self):
-        self.apply("number,route,cnam", "+1201556*,sip:x@old,OLD", "+120155601*,sip:x@pbx,PBX",
-                   "+120155602*,sip:x@pbx,")
+        self.apply(
+            "number,route,cnam",
+            "+1201556*,sip:x@old,OLD",
+            "+120155601*,sip:x@pbx,PBX",
+            "+120155602*,sip:x@pbx,",
+        )
         self.ctl("release", "+1201556*", "--force")
         done = self.apply(HEAD, "+1201556*,sip:x@new", "+120155601*,sip:x@pbx")
         self.assertEqual(done.losses, {"+1201556*": ["cnam"], "+120155601*": ["cnam"]})
-        self.assertEqual([self.served(f"+12015560{n}00") for n in "012"],
-                         [("A", "new", ""), ("A", "pbx", ""), ("A", "new", "")])
+        self.assertEqual(
+            [self.served(f"+12015560{n}00") for n in "012"],
+            [("A", "new", ""), ("A", "pbx", ""), ("A", "new", "")],
+        )
 
     def test_an_undo_or_a_reinstatement_before_the_row_keeps_the_subscriber(self):
         for bring_back in self.undo, lambda _: self.ctl("reinstate", ANN):
@@ -199,7 +231,9 @@ class Jobs(sheets.Registry):
     def test_it_adds_edits_and_releases_numbers_and_adds_vacant_blocks(self):
         self.unattended(*self.HEAD, self.CUSTOMER, f"{OTHER},sip:x@old,")
         self.unattended(*self.HEAD, f"{BOB},,Bob", f"{OTHER},sip:x@new,", "+1201556*,,")
-        self.assertEqual([self.served(number)[1] for number in (ANN, BOB, OTHER)], ["", "block", "new"])
+        self.assertEqual(
+            [self.served(number)[1] for number in (ANN, BOB, OTHER)], ["", "block", "new"]
+        )
 
     def test_it_does_not_end_the_calls_of_a_working_number_that_was_edited_by_hand(self):
         self.apply(*self.HEAD)
@@ -246,7 +280,9 @@ class ShortMainNumber(sheets.Registry):
 
     def test_after_its_block_as_it_is_dialed(self):
         self.apply(self.HEAD, self.BLOCK_ROW)
-        self.unattended(self.HEAD, self.BLOCK_ROW, "030 231257 999,sip:x@fax,", "030 231257,sip:x@pbx,10-15")
+        self.unattended(
+            self.HEAD, self.BLOCK_ROW, "030 231257 999,sip:x@fax,", "030 231257,sip:x@pbx,10-15"
+        )
         self.check()
 
     def test_before_its_block(self):
@@ -267,9 +303,18 @@ class ShortMainNumber(sheets.Registry):
         self.check()
 
     def test_other_forms_are_refused_with_advice(self):
-        for row in (f"{self.MAIN},,,", f"{self.MAIN},,11-15,", f"{self.MAIN}*,,,Firm", "030 231257*,,,",
-                    "030 231257,,,", "030 231257-0,,,", "030 231257-0,,11-15,"):
-            self.assertIn("PBX", str(self.refused(self.HEAD + ",assignee", self.BLOCK_ROW + ",", row)))
+        for row in (
+            f"{self.MAIN},,,",
+            f"{self.MAIN},,11-15,",
+            f"{self.MAIN}*,,,Firm",
+            "030 231257*,,,",
+            "030 231257,,,",
+            "030 231257-0,,,",
+            "030 231257-0,,11-15,",
+        ):
+            self.assertIn(
+                "PBX", str(self.refused(self.HEAD + ",assignee", self.BLOCK_ROW + ",", row))
+            )
 
 
 class EntriesAtNumbers(sheets.Registry):
@@ -291,7 +336,7 @@ class EntriesAtNumbers(sheets.Registry):
         for earlier in [], [self.DESK], [self.PBX], [self.PBX, self.PLAIN]:
             self.apply(*self.HEAD)
             for n in range(len(earlier)):
-                self.apply(*self.HEAD, *earlier[:n + 1])
+                self.apply(*self.HEAD, *earlier[: n + 1])
             before = self.hosts()
             if self.PBX in earlier:
                 self.objected(*self.HEAD, self.DESK, self.PBX)
@@ -311,7 +356,9 @@ class EntriesAtNumbers(sheets.Registry):
     def test_the_entry_waits_while_its_number_ages(self):
         self.assign_under_entry()
         self.apply(*self.HEAD, self.PBX)
-        self.assertEqual((self.unattended(*self.HEAD, self.PBX).plan, self.status(self.MAIN)), ([], "aging"))
+        self.assertEqual(
+            (self.unattended(*self.HEAD, self.PBX).plan, self.status(self.MAIN)), ([], "aging")
+        )
         self.apply(*self.HEAD, self.PBX, self.PLAIN)
         self.assertEqual(self.hosts(), ["pbx", "pbx"])
 
@@ -332,8 +379,9 @@ class EntriesAtNumbers(sheets.Registry):
         """The right file would leave them, and with them the numbers that they make invalid."""
         self.apply(*self.HEAD)
         for _ in "new", "stored":
-            self.assertEqual(self.objected(*self.HEAD, self.PBX + "11").objections,
-                             [self.MAIN + "*"])
+            self.assertEqual(
+                self.objected(*self.HEAD, self.PBX + "11").objections, [self.MAIN + "*"]
+            )
             self.apply(*self.HEAD, self.PBX)
 
     def test_an_export_says_that_it_is_an_entry(self):
@@ -380,7 +428,9 @@ class Extensions(sheets.Registry):
         self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW, f"{self.MAIN}1*,sip:x@sales,"))
         self.ctl("set", f"{self.MAIN}88", "route=sip:x@desk")
         self.asked(*self.rows(self.MAIN_ROW))
-        self.assertEqual({self.served(self.MAIN + more)[1] for more in ("99", "12", "88")}, {"main"})
+        self.assertEqual(
+            {self.served(self.MAIN + more)[1] for more in ("99", "12", "88")}, {"main"}
+        )
 
     def test_an_extension_without_values_has_a_row_in_the_export(self):
         self.apply(*self.rows(self.MAIN_ROW, f"{self.FAX},,", f"{self.MAIN}1*,,"))
@@ -412,15 +462,20 @@ class Extensions(sheets.Registry):
     def test_a_number_becomes_an_extension_and_a_number_again(self):
         self.apply(*self.rows(self.FAX_ROW))
         for rows, erased, kind, hosts in (
-                ([self.MAIN_ROW, self.FAX_ROW], self.FAX, "extension", ["main", "fax"]),
-                ([self.FAX_ROW], self.MAIN, "assignment", ["", "fax"])):
+            ([self.MAIN_ROW, self.FAX_ROW], self.FAX, "extension", ["main", "fax"]),
+            ([self.FAX_ROW], self.MAIN, "assignment", ["", "fax"]),
+        ):
             self.assertEqual(self.objected(*self.rows(*rows)).objections, [erased])
             self.apply(*self.rows(*rows))
             self.assertEqual((self.show(self.FAX)["kind"], self.hosts()), (kind, hosts))
 
     def test_an_undo_restores_a_number_that_a_longer_or_shorter_one_has_replaced(self):
         self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW))
-        for row in f"{self.MAIN}6,sip:x@typo,10-12", f"{self.MAIN[:-1]},sip:x@typo,8-12", self.FAX_ROW:
+        for row in (
+            f"{self.MAIN}6,sip:x@typo,10-12",
+            f"{self.MAIN[:-1]},sip:x@typo,8-12",
+            self.FAX_ROW,
+        ):
             self.undo(self.apply(*self.rows(row)))
             self.assertEqual(self.hosts(), ["main", "fax"], row)
 
@@ -438,8 +493,12 @@ class Extensions(sheets.Registry):
     def test_a_change_that_an_empty_cell_would_not_take_back_is_an_objection(self):
         head, block, number = "number,digits,inherit", "+493055501*", "+49305550123"
         self.apply(head, f"{block},11,", f"{number},11,")
-        self.assertEqual(self.objected(head, f"{block},11-12,", f"{number},11,").objections, [block])
-        self.assertEqual(self.objected(head, f"{block},,", f"{number},11,defaults").objections, [number])
+        self.assertEqual(
+            self.objected(head, f"{block},11-12,", f"{number},11,").objections, [block]
+        )
+        self.assertEqual(
+            self.objected(head, f"{block},,", f"{number},11,defaults").objections, [number]
+        )
 
     def test_an_error_does_not_advise_force(self):
         self.ctl("pool", "close", "+4930", "--digits", "11")
@@ -447,12 +506,16 @@ class Extensions(sheets.Registry):
 
     def test_lengths_without_a_column_are_outside_data(self):
         self.apply(*self.rows(self.MAIN_ROW))
-        self.assertEqual(self.objected("number,route", self.STAYS[:-1]).losses, {self.MAIN: ["digits"]})
+        self.assertEqual(
+            self.objected("number,route", self.STAYS[:-1]).losses, {self.MAIN: ["digits"]}
+        )
         self.unattended(*self.rows())
 
     def test_lengths_that_an_empty_cell_would_remove_are_an_objection(self):
         self.apply(*self.rows(self.MAIN_ROW))
-        self.assertEqual(self.objected(*self.rows(f"{self.MAIN},sip:x@main,")).objections, [self.MAIN])
+        self.assertEqual(
+            self.objected(*self.rows(f"{self.MAIN},sip:x@main,")).objections, [self.MAIN]
+        )
         self.asked(*self.rows(f"{self.MAIN},sip:x@main,9"))
 
     def test_other_lengths_for_a_synced_number_are_an_objection(self):
@@ -460,7 +523,9 @@ class Extensions(sheets.Registry):
         self.load("number,ocn,digits", f"{self.MAIN},A,9-12", sync="ports")
         self.unattended(*self.rows(self.MAIN_ROW))
         for digits in "9", "9-13":
-            self.assertEqual(self.objected(*self.rows(f"{self.MAIN},,{digits}")).objections, [self.MAIN])
+            self.assertEqual(
+                self.objected(*self.rows(f"{self.MAIN},,{digits}")).objections, [self.MAIN]
+            )
 
     def test_an_extension_has_outside_data_of_its_own(self):
         self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW))
@@ -504,9 +569,16 @@ class OutsideData(sheets.Registry):
     def test_records_that_are_no_value(self):
         self.apply(HEAD, STAYS, f"{ANN},sip:x@ann", f"{BOB},")
         ann, bob = (wire.owner_of(number[1:], fixture.ZONE).rstrip(".") for number in (ANN, BOB))
-        self.ctl("import", "-", "--format", "zone", input=(
-            f'{ann}. 300 URI 1 1 "https://ann.example/"\n'
-            f"_sip._tcp.{bob}. 300 SRV 0 0 5060 pbx.example.\n"))
+        self.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            input=(
+                f'{ann}. 300 URI 1 1 "https://ann.example/"\n'
+                f"_sip._tcp.{bob}. 300 SRV 0 0 5060 pbx.example.\n"
+            ),
+        )
         self.expect({ANN: ["other records"], BOB: ["other records"]})
 
     def test_a_pin(self):
@@ -591,6 +663,11 @@ class StoredValues(sheets.Registry):
     def test_the_same_holds_for_the_blocks_of_a_range(self):
         head, ends = "block_first,block_last,otc", "+12015550000,+12015550149"
         self.apply(head, f"{ends},")
-        self.ctl("set", "+120155500*", *(f"+12015550{n}*" for n in range(10, 15)), "otc=\u00e9",
-                 "--force")
+        self.ctl(
+            "set",
+            "+120155500*",
+            *(f"+12015550{n}*" for n in range(10, 15)),
+            "otc=\u00e9",
+            "--force",
+        )
         self.assertEqual(self.unattended(head, f"{ends},\u00e9").plan, [])

@@ -20,7 +20,9 @@ class Story(lists.Lists):
         self.edit(self.b, "1001", route=route("bob"))
 
     def job(self, rows, query="", ok=True, confirms=False):
-        return self.send(rows, f"sync=ports{self.prefix}&{query}", "number,ocn", ok, confirms=confirms)
+        return self.send(
+            rows, f"sync=ports{self.prefix}&{query}", "number,ocn", ok, confirms=confirms
+        )
 
 
 class EarlierFiles(Story):
@@ -33,10 +35,25 @@ class EarlierFiles(Story):
 
     def test_line_endings_and_quotes_make_no_new_file(self):
         text = f"number,ocn\n+{self.prefix}1002,B\n+{self.prefix}1003,C\n"
-        for form in (text.replace("\n", "\r\n"), text.replace("\n", "\r\n", 1), text + "\n",
-                     "\ufeff" + text, text.replace("B", '"B"'), text.replace(",", ";")):
-            said = self.registrar.ctl("import", "-", "--format", "csv", "--sync", "ports" + self.prefix,
-                                      input=form, encoding="utf-8", expect=1).stderr
+        for form in (
+            text.replace("\n", "\r\n"),
+            text.replace("\n", "\r\n", 1),
+            text + "\n",
+            "\ufeff" + text,
+            text.replace("B", '"B"'),
+            text.replace(",", ";"),
+        ):
+            said = self.registrar.ctl(
+                "import",
+                "-",
+                "--format",
+                "csv",
+                "--sync",
+                "ports" + self.prefix,
+                input=form,
+                encoding="utf-8",
+                expect=1,
+            ).stderr
             self.assertIn("this file was synced at", said)
         self.expect(_1001="B bob")
 
@@ -55,7 +72,9 @@ class EarlierFiles(Story):
     def test_an_interrupted_sync_needs_no_second_confirmation(self):
         def job(ocn, confirms=False):
             rows = "".join(f"+1202{2000000 + i},{ocn}\n" for i in range(100000))
-            return self.boss.load("sync=long&max_affected=100000", "number,ocn\n" + rows, confirms)[-1]
+            return self.boss.load("sync=long&max_affected=100000", "number,ocn\n" + rows, confirms)[
+                -1
+            ]
 
         self.assertEqual([job(ocn)["ok"] for ocn in "ABA"], [True, True, False])
         with concurrent.futures.ThreadPoolExecutor() as pool:

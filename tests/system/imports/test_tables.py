@@ -13,18 +13,25 @@ class Tables(lists.Lists):
 
     def test_an_export_restores_the_tables(self):
         values = "route,lrn,cnam,x-trunk"
-        self.send("1*,A,@a,D101,,7 11*,A,,,ANN 1*,B,@b,,,8 2*,B,@b", "force=true",
-                  f"route_prefix,ocn,{values}")
+        self.send(
+            "1*,A,@a,D101,,7 11*,A,,,ANN 1*,B,@b,,,8 2*,B,@b",
+            "force=true",
+            f"route_prefix,ocn,{values}",
+        )
         wanted = [self.table(ocn) for ocn in "AB"]
         self.assertEqual(wanted[0]["1*"], {"route": route("a"), "lrn": "D101", "x-trunk": "7"})
         for forms in [()], [("--ocn", "A"), ("--ocn", "B")]:
             files = [self.ctl("routes", "", "--format", "csv", *form).stdout for form in forms]
-            self.send(" ".join(f"{entry},-,-,-,-" for entry in ("1*,A", "11*,A", "1*,B", "2*,B")),
-                      "force=true", f"route_prefix,ocn,{values}")
+            self.send(
+                " ".join(f"{entry},-,-,-,-" for entry in ("1*,A", "11*,A", "1*,B", "2*,B")),
+                "force=true",
+                f"route_prefix,ocn,{values}",
+            )
             self.assertEqual([self.table(ocn) for ocn in "AB"], [{}, {}])
             for form, text in 2 * list(zip(forms, files)):
-                said = self.registrar.ctl("import", "-", "--format", "csv", "--force", *form,
-                                          input=text).stderr
+                said = self.registrar.ctl(
+                    "import", "-", "--format", "csv", "--force", *form, input=text
+                ).stderr
             self.assertIn("0 added, 0 changed", said)
             self.assertEqual([self.table(ocn) for ocn in "AB"], wanted)
         self.expect(_1000="A a D101")
@@ -34,8 +41,9 @@ class Tables(lists.Lists):
         self.send("1*,A,@x 1*,B,@new 1*,A,@y", "keep_going=true", HEAD, ok=False)
         self.assertIn("has different values in line 2", str(self.lines))
         self.send("1*,@x 1*,@y", "ocn=A", "route_prefix,route", ok=False)
-        self.assertEqual([self.table(ocn)["1*"]["route"] for ocn in "AB"],
-                         [route("a"), route("new")])
+        self.assertEqual(
+            [self.table(ocn)["1*"]["route"] for ocn in "AB"], [route("a"), route("new")]
+        )
 
     def test_a_prefix_around_a_carriers_numbers_needs_the_carrier_of_the_entry(self):
         self.send("30*,A 4000,A 50*,A", "", "number,ocn")
@@ -77,18 +85,21 @@ class Tables(lists.Lists):
     def test_a_dry_run_shows_the_entry_and_not_that_of_the_holder(self):
         self.send("1*,A,@a 1*,B,@b", "", HEAD)
         self.send("1*,B,@new", "dry_run=true", HEAD)
-        self.assertEqual([line["changes"] for line in self.lines if "changes" in line],
-                         [{"route": [route("b"), route("new")]}])
+        self.assertEqual(
+            [line["changes"] for line in self.lines if "changes" in line],
+            [{"route": [route("b"), route("new")]}],
+        )
 
     def test_mistakes(self):
         for rows, query, head, text in (
-                ("1*,TYPO,@a", "force=true", HEAD, "there is no carrier TYPO"),
-                ("1*,,@a", "", HEAD, "name the carrier"),
-                ("1000,A,@a", "", HEAD, "expected a prefix"),
-                ("1*,@a", "", "route_prefix,route", "add a column 'ocn'"),
-                ("1*,A,B", "", "route_prefix,ocn,from", "remove the column 'from'"),
-                ("1*,A,@a", "sync=plan", HEAD, "use a plain import"),
-                ("1*,A,@a", "sheet=true", HEAD, "use a plain import")):
+            ("1*,TYPO,@a", "force=true", HEAD, "there is no carrier TYPO"),
+            ("1*,,@a", "", HEAD, "name the carrier"),
+            ("1000,A,@a", "", HEAD, "expected a prefix"),
+            ("1*,@a", "", "route_prefix,route", "add a column 'ocn'"),
+            ("1*,A,B", "", "route_prefix,ocn,from", "remove the column 'from'"),
+            ("1*,A,@a", "sync=plan", HEAD, "use a plain import"),
+            ("1*,A,@a", "sheet=true", HEAD, "use a plain import"),
+        ):
             with self.subTest(text):
                 self.send(rows, query, head, ok=False)
                 self.assertIn(text, " ".join(line.get("detail", "") for line in self.lines))

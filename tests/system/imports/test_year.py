@@ -72,10 +72,20 @@ class Year(lists.Lists):
 
     def night(self, week):
         """Both files also have news from elsewhere in the country. Returns the list of ports."""
-        ports = [f"{number},{ocn}" for number, ocn in self.carriers.items() if ocn != self.home(number)]
+        ports = [
+            f"{number},{ocn}" for number, ocn in self.carriers.items() if ocn != self.home(number)
+        ]
         ports = " ".join([*ports, f"9{week:03},B"])
-        self.job("plan", " ".join([*(f"{block}*,{ocn}" for block, ocn in self.plan.items()), "9*,A",
-                                   *(f"8{i:02}*,C" for i in range(week))]))
+        self.job(
+            "plan",
+            " ".join(
+                [
+                    *(f"{block}*,{ocn}" for block, ocn in self.plan.items()),
+                    "9*,A",
+                    *(f"8{i:02}*,C" for i in range(week)),
+                ]
+            ),
+        )
         self.job("ports", ports)
         return ports
 
@@ -88,8 +98,12 @@ class Year(lists.Lists):
             self.assertEqual(self.answer(number).split()[0], self.carriers[number], number)
 
     def check_calls(self):
-        self.expect(**{"_" + number: f"{ocn} {self.hosts.get(number, 'sbc' + ocn.lower())}"
-                       for number, ocn in self.carriers.items()})
+        self.expect(
+            **{
+                "_" + number: f"{ocn} {self.hosts.get(number, 'sbc' + ocn.lower())}"
+                for number, ocn in self.carriers.items()
+            }
+        )
         for number in self.vacant[-5:]:
             self.assertNotIn("pbx", self.answer(number))
 
@@ -108,7 +122,11 @@ class Year(lists.Lists):
             self.check_calls()
             for number in sorted(self.carriers.keys() - self.hosts.keys()):
                 self.hosts[number] = f"pbx{number}w{week}"
-                self.edit(getattr(self, self.carriers[number].lower()), number, route=route(self.hosts[number]))
+                self.edit(
+                    getattr(self, self.carriers[number].lower()),
+                    number,
+                    route=route(self.hosts[number]),
+                )
             self.increments = set()
             self.day()
             if week % 6 == 5:

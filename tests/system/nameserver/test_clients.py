@@ -42,8 +42,7 @@ class Clients(unittest.TestCase):
             self.assertIn(URI, text)
             text = fixture.run(base + ["+short", BLOCK_NAME, "TXT"]).stdout
             self.assertEqual(text.strip(), '"ocn=1510"')
-            text = fixture.run(base + [wire.owner_of("4930", fixture.ZONE),
-                                       "NAPTR"]).stdout
+            text = fixture.run(base + [wire.owner_of("4930", fixture.ZONE), "NAPTR"]).stdout
             self.assertIn("NXDOMAIN", text)
             self.assertIn("SOA", text)
 
@@ -52,13 +51,21 @@ class Clients(unittest.TestCase):
 
     def test_dig_without_warnings(self):
         """dig finds nothing malformed, and EDNS and cookies do not disturb."""
-        for name, qtype in ((NAME, "NAPTR"), (NAME, "TXT"), (NAME, "ANY"),
-                            (fixture.ZONE, "SOA"), (fixture.ZONE, "NS"),
-                            (BLOCK_NAME, "A"), ("x." + NAME, "TXT")):
-            text = fixture.run([fixture.tool("dig"), "@" + fixture.LOOPBACK, "-p",
-                                self.port, name, qtype]).stdout
-            self.assertNotIn("WARNING", text.replace(
-                "WARNING: recursion requested but not available", ""))
+        for name, qtype in (
+            (NAME, "NAPTR"),
+            (NAME, "TXT"),
+            (NAME, "ANY"),
+            (fixture.ZONE, "SOA"),
+            (fixture.ZONE, "NS"),
+            (BLOCK_NAME, "A"),
+            ("x." + NAME, "TXT"),
+        ):
+            text = fixture.run(
+                [fixture.tool("dig"), "@" + fixture.LOOPBACK, "-p", self.port, name, qtype]
+            ).stdout
+            self.assertNotIn(
+                "WARNING", text.replace("WARNING: recursion requested but not available", "")
+            )
             self.assertNotIn("malformed", text.lower())
 
     def test_kdig(self):
@@ -66,8 +73,17 @@ class Clients(unittest.TestCase):
 
     def test_drill(self):
         for option in ("-u", "-t"):
-            text = fixture.run([fixture.tool("drill"), option, "-p", self.port,
-                                "@" + fixture.LOOPBACK, NAME, "NAPTR"]).stdout
+            text = fixture.run(
+                [
+                    fixture.tool("drill"),
+                    option,
+                    "-p",
+                    self.port,
+                    "@" + fixture.LOOPBACK,
+                    NAME,
+                    "NAPTR",
+                ]
+            ).stdout
             self.assertIn(URI, text)
             self.assertIn("rcode: NOERROR", text)
 
@@ -85,8 +101,9 @@ class Clients(unittest.TestCase):
             resolver.resolve(NAME, "AAAA")
         message = dns.message.make_query(fixture.ZONE, "SOA")
         message.use_edns(payload=4096)
-        answer = dns.query.udp(message, fixture.LOOPBACK,
-                               port=self.registrar.port, timeout=fixture.PATIENCE)
+        answer = dns.query.udp(
+            message, fixture.LOOPBACK, port=self.registrar.port, timeout=fixture.PATIENCE
+        )
         self.assertEqual(answer.edns, 0)
         serial = answer.answer[0][0].serial
         self.assertEqual(serial, self.registrar.status()["serial"])
@@ -94,8 +111,7 @@ class Clients(unittest.TestCase):
     def test_case_is_preserved(self):
         """RFC 4343: the question comes back as it was written, and matches."""
         mixed = NAME.replace("e164.example", "E164.eXaMpLe")
-        answer = wire.ask_udp(self.registrar.address,
-                              wire.query(mixed, "TXT"))
+        answer = wire.ask_udp(self.registrar.address, wire.query(mixed, "TXT"))
         self.assertIn(b"\x04E164\x07eXaMpLe", answer)
         self.assertEqual(wire.gist(answer)[0], wire.NOERROR)
         self.assertEqual(len(wire.gist(answer)[2]), 2)

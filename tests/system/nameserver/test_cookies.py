@@ -33,8 +33,7 @@ def cookie_of(answer):
 
 
 def ask(registrar, message, how=dns.query.udp, source=None):
-    return how(message, fixture.LOOPBACK, fixture.PATIENCE, registrar.port,
-               source=source)
+    return how(message, fixture.LOOPBACK, fixture.PATIENCE, registrar.port, source=source)
 
 
 def exchange(registrar, message, source=fixture.LOOPBACK):
@@ -50,8 +49,7 @@ def is_valid(registrar, cookie, source=fixture.LOOPBACK):
     """Ask without a question (RFC 7873 5.4)."""
     message = query(cookie)
     message.question = []
-    answer = dns.message.from_wire(exchange(registrar, message.to_wire(),
-                                            source))
+    answer = dns.message.from_wire(exchange(registrar, message.to_wire(), source))
     assert len(cookie_of(answer)) == 24
     return {dns.rcode.NOERROR: True, BADCOOKIE: False}[answer.rcode()]
 
@@ -81,10 +79,11 @@ class Cookies(unittest.TestCase):
         whois = query(CLIENT, "1.w." + fixture.ZONE, "TXT")
         whois.use_tsig(update_fixture.authority(self.r1).ring)
         for message, how in (
-                (query(CLIENT), dns.query.tcp),
-                (whois, dns.query.udp),
-                (query(CLIENT, "other.example"), dns.query.udp),
-                (query(CLIENT + bytes(32)), dns.query.udp)):
+            (query(CLIENT), dns.query.tcp),
+            (whois, dns.query.udp),
+            (query(CLIENT, "other.example"), dns.query.udp),
+            (query(CLIENT + bytes(32)), dns.query.udp),
+        ):
             answer = ask(self.r1, message, how)
             self.assertNotEqual(answer.rcode(), BADCOOKIE)
             self.assertTrue(is_valid(self.r1, cookie_of(answer)))
@@ -93,8 +92,11 @@ class Cookies(unittest.TestCase):
     def test_malformed(self):
         """RFC 7873 5.2.2"""
         for length in (0, 7, 9, 15, 41):
-            message = wire.query(fixture.ZONE, "SOA")[:-2] + struct.pack(
-                "!HHH", 4 + length, 10, length) + bytes(length)
+            message = (
+                wire.query(fixture.ZONE, "SOA")[:-2]
+                + struct.pack("!HHH", 4 + length, 10, length)
+                + bytes(length)
+            )
             head, records = wire.sections(exchange(self.r1, message))
             self.assertEqual((head["rcode"], records[0]), (wire.FORMERR, []))
 
@@ -107,8 +109,7 @@ class Cookies(unittest.TestCase):
         name = "long." + fixture.ZONE
         size = len(exchange(self.r1, query(None, name, "TXT").to_wire()))
         for payload, is_cut in ((size + 28, False), (size + 27, True)):
-            got = exchange(self.r1, query(CLIENT, name, "TXT",
-                                          payload=payload).to_wire())
+            got = exchange(self.r1, query(CLIENT, name, "TXT", payload=payload).to_wire())
             answer = dns.message.from_wire(got)
             self.assertLessEqual(len(got), payload)
             self.assertEqual(bool(answer.flags & dns.flags.TC), is_cut)
@@ -116,10 +117,18 @@ class Cookies(unittest.TestCase):
 
     def test_dig(self):
         """dig accepts the cookie, also under a signature."""
-        said = fixture.run([fixture.tool("dig"), "@" + fixture.LOOPBACK, "-p",
-                            str(self.r1.port), "-k",
-                            os.path.join(self.r1.state, "authority.key"),
-                            fixture.ZONE, "SOA"]).stdout
+        said = fixture.run(
+            [
+                fixture.tool("dig"),
+                "@" + fixture.LOOPBACK,
+                "-p",
+                str(self.r1.port),
+                "-k",
+                os.path.join(self.r1.state, "authority.key"),
+                fixture.ZONE,
+                "SOA",
+            ]
+        ).stdout
         self.assertRegex(said, r"COOKIE: \w{48} \(good\)")
         self.assertNotRegex(said, "WARNING -- Some TSIG|Couldn't verify")
 
@@ -139,8 +148,7 @@ class Limit(unittest.TestCase):
     def flood(self, message):
         """The answers to FLOOD copies of a message. A last query with a valid
         cookie shows that no more will come."""
-        last = query(cookie_of(ask(self.registrar, query(CLIENT),
-                                   dns.query.tcp)))
+        last = query(cookie_of(ask(self.registrar, query(CLIENT), dns.query.tcp)))
         last.id = message.id ^ 1
         answers = []
         with socket.socket(type=socket.SOCK_DGRAM) as one:
@@ -154,8 +162,7 @@ class Limit(unittest.TestCase):
 
     def test_off_by_default(self):
         self.limit("")
-        self.assertEqual([len(one.answer) for one in self.flood(query())],
-                         [1] * FLOOD)
+        self.assertEqual([len(one.answer) for one in self.flood(query())], [1] * FLOOD)
 
     def test_slip(self):
         """Above the limit a query gets TC, or BADCOOKIE and a cookie. These
@@ -167,8 +174,10 @@ class Limit(unittest.TestCase):
             self.assertEqual(len(answers), FLOOD)
             self.assertGreater(len(slipped), 0)
             for one in slipped:
-                self.assertEqual((one.rcode(), bool(one.flags & dns.flags.TC)),
-                                 (BADCOOKIE, False) if cookie else (0, True))
+                self.assertEqual(
+                    (one.rcode(), bool(one.flags & dns.flags.TC)),
+                    (BADCOOKIE, False) if cookie else (0, True),
+                )
         self.assertTrue(is_valid(self.registrar, cookie_of(slipped[0])))
 
     def test_signed(self):
@@ -193,10 +202,12 @@ class Limit(unittest.TestCase):
 
                 def is_limited(data=data, before=before):
                     for i in range(3):  # the MAC does not cover this id
-                        one.sendto(bytes([i]) + data[1:],
-                                   self.registrar.address)
-                    return self.registrar.status()["query_dropped"] > before \
+                        one.sendto(bytes([i]) + data[1:], self.registrar.address)
+                    return (
+                        self.registrar.status()["query_dropped"] > before
                         and "network of 127.0.2.1:" in self.registrar.log_text()
+                    )
+
                 fixture.until("replays are limited", is_limited)
                 while select.select([one], [], [], 0)[0]:
                     one.recv(4096)
@@ -205,16 +216,12 @@ class Limit(unittest.TestCase):
         """Answers, errors and refused updates are dropped and counted. A valid
         cookie, TCP and other networks are served."""
         self.limit("rate-limit: {answers: 1, slip: 0}")
-        for message in (query(), query(None, "other.example"),
-                        dns.update.Update(fixture.ZONE)):
+        for message in (query(), query(None, "other.example"), dns.update.Update(fixture.ZONE)):
             before = self.registrar.status()["query_dropped"]
             n = len(self.flood(message))
             self.assertLess(n, FLOOD)
-            self.assertEqual(self.registrar.status()["query_dropped"] - before,
-                             FLOOD - n)
+            self.assertEqual(self.registrar.status()["query_dropped"] - before, FLOOD - n)
         for _ in range(3):
-            cookie = cookie_of(ask(self.registrar, query(CLIENT),
-                                   dns.query.tcp))
-        self.assertEqual([len(one.answer) for one in self.flood(query(cookie))],
-                         [1] * FLOOD)
+            cookie = cookie_of(ask(self.registrar, query(CLIENT), dns.query.tcp))
+        self.assertEqual([len(one.answer) for one in self.flood(query(cookie))], [1] * FLOOD)
         self.assertTrue(ask(self.registrar, query(), source="127.0.1.1").answer)

@@ -25,24 +25,29 @@ class National(unittest.TestCase):
         cls.registrar.ctl("pool", "open", "+420", "--digits", "12")
         cls.key = f"{cls.registrar.directory}/1510.key"
         with open(cls.key, "w", encoding="utf-8") as out:
-            out.write(cls.registrar.ctl("key", "add", "k.1510", "--role",
-                                        "carrier", "--ocn", "1510").stdout)
-        cls.update(f'add {name_of("4202125*")} 300 TXT "ocn=1510"',
-                   f'add {name_of("4202125*")} 300 NAPTR {ROUTE}')
+            out.write(
+                cls.registrar.ctl(
+                    "key", "add", "k.1510", "--role", "carrier", "--ocn", "1510"
+                ).stdout
+            )
+        cls.update(
+            f'add {name_of("4202125*")} 300 TXT "ocn=1510"',
+            f'add {name_of("4202125*")} 300 NAPTR {ROUTE}',
+        )
         cls.update(f'add {name_of("420212512345")} 300 TXT "lrn=+420999"')
         cls.registrar.ctl("set", "+420*", "--ocn", "1510", "x-table=country")
 
     @classmethod
     def update(cls, *changes, rcode="NOERROR"):
-        done = uf.nsupdate(cls.registrar, [f"update {one}" for one in changes],
-                           cls.key)
+        done = uf.nsupdate(cls.registrar, [f"update {one}" for one in changes], cls.key)
         if uf.rcode_of(done) != rcode:
             raise fixture.Failure(f"{changes}: {done.stdout}{done.stderr}")
 
     def as_carrier(self, *words, expect=0):
-        return fixture.run([fixture.program("e164ctl"), "--server",
-                            self.registrar.url, "--key", self.key,
-                            *words], expect=expect).stdout
+        return fixture.run(
+            [fixture.program("e164ctl"), "--server", self.registrar.url, "--key", self.key, *words],
+            expect=expect,
+        ).stdout
 
     def test_wrong_prefix(self):
         other = fixture.Registrar(zone=ZONE)
@@ -53,21 +58,24 @@ class National(unittest.TestCase):
         self.assertIn(name_of("420212512345"), shown)
         self.assertIn("sip:212512345@b.test", shown)
         self.as_carrier("allocate", "420212600001", "lrn=+420999")
-        self.assertIn("tel:+420212600001;npdi;rn=+420999",
-                      self.as_carrier("show", "420212600001"))
+        self.assertIn("tel:+420212600001;npdi;rn=+420999", self.as_carrier("show", "420212600001"))
         self.assertIn("1510", self.as_carrier("show", "420212512345"))
-        self.assertIn("+420212512345",
-                      self.registrar.ctl("history", "--raw", "--since", "1").stdout)
-        self.assertIn("sip:212599999@b.test",
-                      self.registrar.ctl("show", "420212599999").stdout)
+        self.assertIn(
+            "+420212512345", self.registrar.ctl("history", "--raw", "--since", "1").stdout
+        )
+        self.assertIn("sip:212599999@b.test", self.registrar.ctl("show", "420212599999").stdout)
 
     def test_whois(self):
         self.as_carrier("set", "420212512345", "zip=11000")
         self.assertIn("11000", self.as_carrier("show", "420212512345"))
 
     def test_the_zone_gives_the_country(self):
-        self.assertIn("+420 212 345 678", self.registrar.ctl(
-            "reserve", "212", "345", "678", "--reason", "drama", "--dry-run").stdout)
+        self.assertIn(
+            "+420 212 345 678",
+            self.registrar.ctl(
+                "reserve", "212", "345", "678", "--reason", "drama", "--dry-run"
+            ).stdout,
+        )
 
     def test_other_countries_are_refused(self):
         for number in ("+212522123456", "+4912345678"):  # the first repeats a row
@@ -82,22 +90,24 @@ class National(unittest.TestCase):
 
     def test_the_api_checks_what_it_reads(self):
         operator = api.operator(self.registrar)
-        for path in ("/v1/records?prefix=+49", "/v1/available?prefix=+421",
-                     "/v1/events?number=+4930123456", "/v1/changes?number=+42*"):
+        for path in (
+            "/v1/records?prefix=+49",
+            "/v1/available?prefix=+421",
+            "/v1/events?number=+4930123456",
+            "/v1/changes?number=+42*",
+        ):
             with self.subTest(path=path):
-                self.assertEqual(operator.call("GET", path).body["code"],
-                                 "outside-zone")
-        self.assertEqual(operator.ok("GET", "/v1/numbers/+12015550100")["status"],
-                         "unallocated")
+                self.assertEqual(operator.call("GET", path).body["code"], "outside-zone")
+        self.assertEqual(operator.ok("GET", "/v1/numbers/+12015550100")["status"], "unallocated")
 
     def test_a_prefix_may_enclose_the_zone(self):
         operator = api.operator(self.registrar)
         self.registrar.ctl("pool", "open", "+4", "--digits", "12")
         for prefix in ("+4", "+420"):
-            self.assertIn("*.5.2.1.2 ", str(
-                operator.ok("GET", f"/v1/records?prefix={prefix}")))
-            self.assertIn("+420000000000", str(
-                operator.ok("GET", f"/v1/available?prefix={prefix}")))
+            self.assertIn("*.5.2.1.2 ", str(operator.ok("GET", f"/v1/records?prefix={prefix}")))
+            self.assertIn(
+                "+420000000000", str(operator.ok("GET", f"/v1/available?prefix={prefix}"))
+            )
 
     def test_an_entry_for_the_country_is_directly_below_the_apex(self):
         for name in f"1510._route.{ZONE}", name_of("420212599999"):
@@ -107,31 +117,44 @@ class National(unittest.TestCase):
     def test_the_apex_is_no_number(self):
         """A block with such lengths would have its prefix as a number."""
         answer = api.operator(self.registrar).call(
-            "POST", "/v1/numbers?force=true",
-            {"numbers": ["+420*"], "carrier": "1510", "digits": "3-12"})
+            "POST",
+            "/v1/numbers?force=true",
+            {"numbers": ["+420*"], "carrier": "1510", "digits": "3-12"},
+        )
         self.assertEqual(answer.body.get("code"), "outside-zone")
 
     @fixture.slow
     def test_others_get_the_same_zone(self):
         """A file for a stock server, a carrier's list, a second registrar."""
-        path = self.registrar.export(
-            "zone", f"{self.registrar.directory}/out.zone")
+        path = self.registrar.export("zone", f"{self.registrar.directory}/out.zone")
         nsd = stock.Nsd(path, ZONE).start()
         self.addCleanup(nsd.stop)
         second = cluster_fixture.registrar("r2")
         second.zone = ZONE
-        second.ctl("join", "--learner", "--invitation",
-                   self.registrar.ctl("member", "invite", "r2").stdout.strip())
+        second.ctl(
+            "join",
+            "--learner",
+            "--invitation",
+            self.registrar.ctl("member", "invite", "r2").stdout.strip(),
+        )
         second.start()
         self.addCleanup(second.stop)
         chance = random.Random(1)
-        names = [ZONE, f"w.{ZONE}", f"1510._ocn.{ZONE}", f"x.{ZONE}",
-                 f"_route.{ZONE}", f"1510._route.{ZONE}", f"5678._route.{ZONE}",
-                 f"5.2.1.2.{ZONE}", name_of("420212512345")] + [
-            name_of("420" + "".join(chance.choices("0125", k=9)))
-            for _ in range(300)] + [
-            name_of("4202125" + "".join(chance.choices("12345", k=5)))
-            for _ in range(100)]
+        names = (
+            [
+                ZONE,
+                f"w.{ZONE}",
+                f"1510._ocn.{ZONE}",
+                f"x.{ZONE}",
+                f"_route.{ZONE}",
+                f"1510._route.{ZONE}",
+                f"5678._route.{ZONE}",
+                f"5.2.1.2.{ZONE}",
+                name_of("420212512345"),
+            ]
+            + [name_of("420" + "".join(chance.choices("0125", k=9))) for _ in range(300)]
+            + [name_of("4202125" + "".join(chance.choices("12345", k=5))) for _ in range(100)]
+        )
         for name in names:
             for rrtype in ("TXT", "NAPTR"):
                 query = wire.query(name, rrtype)
@@ -143,17 +166,29 @@ class National(unittest.TestCase):
 
     def test_transfers(self):
         """AXFR has the names that the file has; so has a carrier's list."""
-        with open(self.registrar.export(
-                "zone", f"{self.registrar.directory}/two.zone"),
-                encoding="utf-8") as text:
-            wanted = {line.split()[0] for line in text
-                      if not line.startswith(("$", ";"))}
+        with open(
+            self.registrar.export("zone", f"{self.registrar.directory}/two.zone"), encoding="utf-8"
+        ) as text:
+            wanted = {line.split()[0] for line in text if not line.startswith(("$", ";"))}
         host, port = self.registrar.address
-        done = fixture.run([fixture.tool("dig"), "-k",
-                            f"{self.registrar.state}/authority.key", f"@{host}",
-                            "-p", str(port), ZONE, "AXFR", "+noall", "+answer"])
-        found = {line.split()[0].removesuffix(f"{ZONE}.").removesuffix(".") or
-                 "@" for line in done.stdout.splitlines()}
+        done = fixture.run(
+            [
+                fixture.tool("dig"),
+                "-k",
+                f"{self.registrar.state}/authority.key",
+                f"@{host}",
+                "-p",
+                str(port),
+                ZONE,
+                "AXFR",
+                "+noall",
+                "+answer",
+            ]
+        )
+        found = {
+            line.split()[0].removesuffix(f"{ZONE}.").removesuffix(".") or "@"
+            for line in done.stdout.splitlines()
+        }
         self.assertEqual(found, wanted)
         held = self.as_carrier("export", "--format", "csv")
         self.assertIn("\n'+420212512345,1510,", held)
@@ -171,8 +206,10 @@ class National(unittest.TestCase):
         for number in "420212512345", "420212599999":
             for rrtype in "TXT", "NAPTR":
                 query = wire.query(name_of(number), rrtype)
-                ours, theirs = (sorted(wire.gist(wire.ask_udp(one.address, query))[2])
-                                for one in (self.registrar, other))
+                ours, theirs = (
+                    sorted(wire.gist(wire.ask_udp(one.address, query))[2])
+                    for one in (self.registrar, other)
+                )
                 self.assertTrue(ours)
                 self.assertEqual(ours, theirs, number)
 
@@ -180,9 +217,16 @@ class National(unittest.TestCase):
         """Also a name that begins with the same digits, and a bare wildcard."""
         other = self.empty_registry()
         hosts = {"420212345678": "own", "420420123456": "twice", "420*": "rest"}
-        other.ctl("import", "-", "--format", "zone", input="".join(
-            f"{name_of(name)} 300 NAPTR {ROUTE.replace('@b.', f'@{host}.')}\n"
-            for name, host in hosts.items()))
+        other.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            input="".join(
+                f"{name_of(name)} 300 NAPTR {ROUTE.replace('@b.', f'@{host}.')}\n"
+                for name, host in hosts.items()
+            ),
+        )
         for name, host in hosts.items():
             number = name.replace("*", "212999999")
             self.assertIn(f"sip:{number[3:]}@{host}.test", other.ctl("show", "+" + number).stdout)

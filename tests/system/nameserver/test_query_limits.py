@@ -24,9 +24,10 @@ NS1 = f"ns1.{fixture.ZONE}"
 
 def outcome(answer):
     """The RCODE, or TC; and the extended errors."""
-    return ("TC" if answer.flags & dns.flags.TC else
-            dns.rcode.to_text(answer.rcode()),
-            [one.code for one in answer.options if one.otype == 15])
+    return (
+        "TC" if answer.flags & dns.flags.TC else dns.rcode.to_text(answer.rcode()),
+        [one.code for one in answer.options if one.otype == 15],
+    )
 
 
 def query(name=NS1, rrtype="A", rrclass="IN", key=None, **more):
@@ -58,10 +59,12 @@ class Clients(test_subscriber.Subscribers):
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             context.check_hostname = False
             context.verify_mode = ssl.CERT_NONE
-            return dns.query.tls(made, fixture.LOOPBACK, fixture.PATIENCE,
-                                 self.tls_port, source, ssl_context=context)
+            return dns.query.tls(
+                made, fixture.LOOPBACK, fixture.PATIENCE, self.tls_port, source, ssl_context=context
+            )
         return getattr(dns.query, transport)(
-            made, fixture.LOOPBACK, fixture.PATIENCE, self.registrar.port, source)
+            made, fixture.LOOPBACK, fixture.PATIENCE, self.registrar.port, source
+        )
 
 
 class Closed(Clients):
@@ -73,35 +76,44 @@ class Closed(Clients):
     def test_networks(self):
         """Over each transport only the listed networks and keys get answers.
         A reload applies the list."""
-        for listed, inside in (("['::1', 127.0.8.0/23]", ANSWERED),
-                               ("[]", PROHIBITED)):
+        for listed, inside in (("['::1', 127.0.8.0/23]", ANSWERED), ("[]", PROHIBITED)):
             self.configure(f"allow-query: {listed}")
             for transport in "udp", "tcp", "tls":
                 self.assertEqual(
-                    [outcome(self.over(transport, made, source))
-                     for made, source in (
-                         (query(), "127.0.9.1"), (query(), "127.0.10.1"),
-                         (query(key=self.keys["1510"]), "127.0.10.1"))],
-                    [inside, PROHIBITED, ANSWERED], transport)
-        self.assertEqual(outcome(self.over("udp", query(), fixture.LOOPBACK)),
-                         PROHIBITED)
+                    [
+                        outcome(self.over(transport, made, source))
+                        for made, source in (
+                            (query(), "127.0.9.1"),
+                            (query(), "127.0.10.1"),
+                            (query(key=self.keys["1510"]), "127.0.10.1"),
+                        )
+                    ],
+                    [inside, PROHIBITED, ANSWERED],
+                    transport,
+                )
+        self.assertEqual(outcome(self.over("udp", query(), fixture.LOOPBACK)), PROHIBITED)
         self.wait_for_log("event=query-denied")
         self.configure("")
-        self.assertEqual(outcome(self.over("udp", query(), "127.0.10.1")),
-                         ANSWERED)
+        self.assertEqual(outcome(self.over("udp", query(), "127.0.10.1")), ANSWERED)
 
     def test_what_anonymous_clients_get(self):
         """The zone's SOA, and nothing about numbers, pools or carriers."""
         self.configure("allow-query: [127.0.9.1]")
         for *question, anonymous in (
-                (fixture.ZONE, "SOA", ANSWERED),
-                ("version.bind", "TXT", "CH", ANSWERED),
-                ("id.server", "TXT", "CH", ANSWERED),
-                (fixture.ZONE, "NS", PROHIBITED), (NS1, "SOA", PROHIBITED)):
+            (fixture.ZONE, "SOA", ANSWERED),
+            ("version.bind", "TXT", "CH", ANSWERED),
+            ("id.server", "TXT", "CH", ANSWERED),
+            (fixture.ZONE, "NS", PROHIBITED),
+            (NS1, "SOA", PROHIBITED),
+        ):
             self.assertEqual(
-                [outcome(self.over("tcp", query(*question), source))
-                 for source in ("127.0.9.1", "127.0.9.2")],
-                [ANSWERED, anonymous], question)
+                [
+                    outcome(self.over("tcp", query(*question), source))
+                    for source in ("127.0.9.1", "127.0.9.2")
+                ],
+                [ANSWERED, anonymous],
+                question,
+            )
 
     def test_no_way_around(self):
         """Neither an UPDATE nor an invalid key opens the public records."""
@@ -111,9 +123,12 @@ class Closed(Clients):
         forged.use_tsig(dns.tsig.Key("nobody", b"x" * 32))
         probe = uf.message()
         probe.present(other, "TXT", "ocn=5678")
-        for made in (query(other, "ANY", "ANY"),
-                     query(fixture.ZONE, "AXFR"), query(f"w.{fixture.ZONE}", "NS"),
-                     probe):
+        for made in (
+            query(other, "ANY", "ANY"),
+            query(fixture.ZONE, "AXFR"),
+            query(f"w.{fixture.ZONE}", "NS"),
+            probe,
+        ):
             self.assertEqual(self.send(made).rcode, "REFUSED", made)
         self.assertRaises(dns.tsig.PeerBadKey, self.ask, forged)
 
@@ -122,16 +137,18 @@ class Closed(Clients):
         opens only its own number."""
         self.configure("allow-query: []")
         number, pin = self.allocate()
-        self.assertIn("1510", self.registrar.remote(self.files["1510"], "show",
-                                                    number).stdout)
+        self.assertIn("1510", self.registrar.remote(self.files["1510"], "show", number).stdout)
         self.my(number, pin, "--lock")
         self.assertRegex(self.my(number, pin), "(?s)Jo.*locked")
         subscriber = self.subscriber(number, pin)
-        for path in ("numbers/12015920000", f"numbers/{number}*", "carriers",
-                     "available?prefix=1201"):
+        for path in (
+            "numbers/12015920000",
+            f"numbers/{number}*",
+            "carriers",
+            "available?prefix=1201",
+        ):
             self.assertEqual(subscriber.refusal("GET", f"/v1/{path}")[0], 403)
-        self.assertNotIn("queries get no answer",
-                         self.registrar.ctl("check", expect=None).stdout)
+        self.assertNotIn("queries get no answer", self.registrar.ctl("check", expect=None).stdout)
 
 
 class Signatures(Clients):
@@ -159,8 +176,7 @@ class Signatures(Clients):
         for n in itertools.count():
             answer = self.over(transport, make(), source)
             if not answer.answer:
-                self.assertFalse(answer.authority or
-                                 answer.flags & dns.flags.AA)
+                self.assertFalse(answer.authority or answer.flags & dns.flags.AA)
                 return answer
             self.assertLess(n, self.NAMES)
 
@@ -168,37 +184,38 @@ class Signatures(Clients):
         """Cached signatures, keys and other networks are still served."""
         cached = self.fresh()
         self.over("tcp", cached, "127.0.1.1")
-        self.assertEqual(outcome(self.spend("tcp", "127.0.1.1", self.fresh)),
-                         BLOCKED)
+        self.assertEqual(outcome(self.spend("tcp", "127.0.1.1", self.fresh)), BLOCKED)
         for _ in range(3):
             for made, source in (
-                    (cached, "127.0.1.1"), (query(), "127.0.1.1"),
-                    (self.fresh(key=self.keys["1510"]), "127.0.1.1"),
-                    (self.fresh(), "127.0.2.1")):
-                self.assertEqual(outcome(self.over("tcp", made, source)),
-                                 ANSWERED)
+                (cached, "127.0.1.1"),
+                (query(), "127.0.1.1"),
+                (self.fresh(key=self.keys["1510"]), "127.0.1.1"),
+                (self.fresh(), "127.0.2.1"),
+            ):
+                self.assertEqual(outcome(self.over("tcp", made, source)), ANSWERED)
         self.assertGreater(self.registrar.status()["query_over_budget"], 0)
         self.wait_for_log(r"event=signatures-limited.*127\.0\.")
 
     def test_walk_without_signatures(self):
         """An NSEC query without DO counts too."""
-        self.assertEqual(outcome(self.spend(
-            "tcp", "127.0.77.1", lambda: query(rrtype="NSEC"))), BLOCKED)
+        self.assertEqual(
+            outcome(self.spend("tcp", "127.0.77.1", lambda: query(rrtype="NSEC"))), BLOCKED
+        )
 
     def test_forged(self):
         """After a flood in its name, the victim is told to use TCP or a
         cookie, and then gets its answers."""
+
         def with_cookie(cookie=b"a client"):
             return self.fresh(options=[dns.edns.GenericOption(10, cookie)])
 
         victim = "127.0.3.1"
-        self.assertEqual(outcome(self.spend("udp", victim, self.fresh)),
-                         ("TC", []))
+        self.assertEqual(outcome(self.spend("udp", victim, self.fresh)), ("TC", []))
         answer = self.spend("udp", victim, with_cookie)
         self.assertEqual(answer.rcode(), dns.rcode.BADCOOKIE)
         for _ in range(3):
             for transport, made in (
-                    ("tcp", self.fresh()),
-                    ("udp", with_cookie(answer.options[0].to_wire()))):
-                self.assertEqual(outcome(self.over(transport, made, victim)),
-                                 ANSWERED)
+                ("tcp", self.fresh()),
+                ("udp", with_cookie(answer.options[0].to_wire())),
+            ):
+                self.assertEqual(outcome(self.over(transport, made, victim)), ANSWERED)

@@ -17,12 +17,12 @@ class Slow(unittest.TestCase):
         ports = [fixture.free_port(), fixture.free_port()]
         registrar = fixture.Registrar(
             extra=f"  tls: [{fixture.LOOPBACK}@{ports[0]}]\n"
-                  f"  peer: {fixture.LOOPBACK}@{ports[1]}\n")
+            f"  peer: {fixture.LOOPBACK}@{ports[1]}\n"
+        )
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         began = time.monotonic()
-        clients = [socket.create_connection((fixture.LOOPBACK, port))
-                   for port in ports]
+        clients = [socket.create_connection((fixture.LOOPBACK, port)) for port in ports]
         for client in clients:
             client.settimeout(0.2)
         for byte in HELLO:

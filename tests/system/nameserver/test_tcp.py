@@ -23,8 +23,7 @@ class Base(unittest.TestCase):
         with open(path, "w") as out:
             out.write(numbers.CSV_HEADER)
             out.write(numbers.csv_row("1201555*", "1510"))
-            out.write(numbers.csv_row(NUMBER, "1510",
-                                      f"sip:+{NUMBER}@carrier.example"))
+            out.write(numbers.csv_row(NUMBER, "1510", f"sip:+{NUMBER}@carrier.example"))
         cls.registrar.ctl("import", path)
         cls.address = cls.registrar.address
 
@@ -73,8 +72,8 @@ class TcpClients(Base):
             tcp.send(*(wire.query(NAME, "TXT", i) for i in range(10)))
             tcp.sock.shutdown(1)
             self.assertEqual(
-                {wire.sections(tcp.recv())[0]["id"] for _ in range(10)},
-                set(range(10)))
+                {wire.sections(tcp.recv())[0]["id"] for _ in range(10)}, set(range(10))
+            )
             self.assertIsNone(tcp.recv())
 
     def test_many_connections(self):
@@ -85,8 +84,7 @@ class TcpClients(Base):
                 for client in clients:
                     client.send(wire.query(NAME, "TXT", turn))
                 for client in clients:
-                    self.assertEqual(
-                        wire.sections(client.recv())[0]["id"], turn)
+                    self.assertEqual(wire.sections(client.recv())[0]["id"], turn)
             self.serves()
         finally:
             for client in clients:
@@ -167,8 +165,7 @@ class TcpClients(Base):
         with wire.Tcp(self.address) as tcp:
             message = wire.query(NAME, "TXT") + bytes(150)
             tcp.sock.send(struct.pack("!H", len(message)))
-            self.assertTrue(any(self.is_ended_by(tcp, byte)
-                                for byte in message))
+            self.assertTrue(any(self.is_ended_by(tcp, byte) for byte in message))
         self.serves()
 
     @staticmethod
@@ -218,9 +215,11 @@ class SteadyReader(unittest.TestCase):
         path = os.path.join(registrar.directory, "large.zone")
         with open(path, "w") as out:
             strings = " ".join('"' + "x" * 250 + '"' for _ in range(240))
-            out.write(f"$ORIGIN {fixture.ZONE}.\n"
-                      "@ 300 SOA ns1 host 1 3600 900 604800 300\n"
-                      f"large 300 TXT {strings}\n")
+            out.write(
+                f"$ORIGIN {fixture.ZONE}.\n"
+                "@ 300 SOA ns1 host 1 3600 900 604800 300\n"
+                f"large 300 TXT {strings}\n"
+            )
         registrar.ctl("import", path)
         # of a larger buffer more must be read before its window opens again
         with wire.Tcp(registrar.address, rcvbuf=1 << 18) as tcp:
@@ -253,8 +252,7 @@ class Hostile(Base):
     def test_silence(self):
         """Only responses and messages under 12 bytes get no answer."""
         head = b"\x12\x34\0\0\0\1\0\0\0\0\0"
-        for message in (wire.query(NAME, "TXT", flags=0x8000), b"", head[:1],
-                        head[:2], head):
+        for message in (wire.query(NAME, "TXT", flags=0x8000), b"", head[:1], head[:2], head):
             self.assertIsNone(wire.ask_udp(self.address, message, 0.5))
         self.serves()
 
@@ -274,17 +272,14 @@ class Hostile(Base):
             "two questions": bare + b"\0\2" + good[6:] + good[12:],
             "name cut": good[:20],
             "type cut": good[:-3],
-            "question points at itself":
-                good[:12] + b"\xc0\x0c" + good[-4:],
+            "question points at itself": good[:12] + b"\xc0\x0c" + good[-4:],
             "question points ahead": good[:12] + b"\xc0\x20" + good[-4:],
             "label type 01": good[:12] + b"\x41" + good[13:],
             "bytes left over": good + b"\0",
             "two OPT": good[:10] + b"\0\2" + good[12:] + wire.EDNS * 2,
             "OPT cut": good[:10] + b"\0\1" + good[12:] + wire.EDNS[:-1],
-            "OPT with a name":
-                good[:10] + b"\0\1" + good[12:] + b"\1x" + wire.EDNS,
-            "name of 256 bytes":
-                good[:12] + (b"\x3f" + b"a" * 63) * 4 + good[-5:],
+            "OPT with a name": good[:10] + b"\0\1" + good[12:] + b"\1x" + wire.EDNS,
+            "name of 256 bytes": good[:12] + (b"\x3f" + b"a" * 63) * 4 + good[-5:],
         }
         for what, message in cases.items():
             with self.subTest(what):
@@ -300,13 +295,14 @@ class Hostile(Base):
         self.assertEqual(answer[-6], 1)  # extended RCODE 1: BADVERS is 16
 
     def test_other_zone_is_refused(self):
-        self.assertEqual(self.rcode(wire.query("example.com", "A", 1)),
-                         wire.REFUSED)
+        self.assertEqual(self.rcode(wire.query("example.com", "A", 1)), wire.REFUSED)
 
     def test_whois_is_refused(self):
         """Below w.Z there is no answer without a right to it."""
-        self.assertEqual(self.rcode(wire.query(
-            wire.owner_of(NUMBER, "w." + fixture.ZONE), "TXT", 1)), wire.REFUSED)
+        self.assertEqual(
+            self.rcode(wire.query(wire.owner_of(NUMBER, "w." + fixture.ZONE), "TXT", 1)),
+            wire.REFUSED,
+        )
 
     def test_random_bytes(self):
         """Random bytes get an answer with their id, unless they are too short or look like a
@@ -330,7 +326,7 @@ class Hostile(Base):
                 message[rng.randrange(2, len(message))] = rng.randrange(256)
             message[2] &= 0x7F
             if rng.randrange(4) == 0:
-                del message[rng.randrange(12, len(message)):]
+                del message[rng.randrange(12, len(message)) :]
             messages.append(bytes(message))
         for answer in wire.ask_many(self.address, messages):
             wire.sections(answer)  # well-formed, whatever it says
@@ -352,8 +348,7 @@ class Known(unittest.TestCase):
         for _ in range(3):
             anonymous_clients = []
             for i in range(200):
-                anonymous_clients.append(wire.Tcp(registrar.address,
-                                          source=f"127.1.{i}.1"))
+                anonymous_clients.append(wire.Tcp(registrar.address, source=f"127.1.{i}.1"))
                 anonymous_clients[-1].sock.send(b"\0\x40half")
             with wire.Tcp(registrar.address, source="127.0.0.9") as client:
                 client.send(wire.query(fixture.ZONE, "SOA"))

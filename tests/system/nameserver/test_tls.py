@@ -71,26 +71,39 @@ class Tls(unittest.TestCase):
     def test_costly_key_exchange(self):
         """An unauthenticated client cannot choose a slow group for the
         handshake."""
+
         def shake(curve):
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             context.check_hostname = False
             context.verify_mode = ssl.CERT_NONE
             context.set_ecdh_curve(curve)
-            context.wrap_socket(socket.create_connection(
-                (fixture.LOOPBACK, self.registrar.tls_port), fixture.PATIENCE)).close()
+            context.wrap_socket(
+                socket.create_connection(
+                    (fixture.LOOPBACK, self.registrar.tls_port), fixture.PATIENCE
+                )
+            ).close()
+
         shake("prime256v1")
         self.assertRaises(ssl.SSLError, shake, "secp521r1")
 
     def kdig(self, pin, *words):
-        return fixture.run([fixture.tool("kdig"), "@127.0.0.1", "-p",
-                            str(self.registrar.tls_port), "+tls",
-                            f"+tls-pin={pin}", *words], expect=None).stdout
+        return fixture.run(
+            [
+                fixture.tool("kdig"),
+                "@127.0.0.1",
+                "-p",
+                str(self.registrar.tls_port),
+                "+tls",
+                f"+tls-pin={pin}",
+                *words,
+            ],
+            expect=None,
+        ).stdout
 
     def test_query_with_pinned_key(self):
         right = pin_of(self.registrar)
         self.assertIn("status: NOERROR", self.kdig(right, fixture.ZONE, "SOA"))
-        self.assertNotIn("status:", self.kdig(another(right), fixture.ZONE,
-                                              "SOA"))
+        self.assertNotIn("status:", self.kdig(another(right), fixture.ZONE, "SOA"))
 
     def test_padding(self):
         """Every kind of answer to a padded message is padded to 468 bytes, but
@@ -103,13 +116,13 @@ class Tls(unittest.TestCase):
         context.verify_mode = ssl.CERT_NONE
 
         def length(message, ring, is_padded, is_tls):
-            message.use_edns(0, payload=512, options=[
-                dns.edns.GenericOption(12, b"")] * is_padded)
+            message.use_edns(0, payload=512, options=[dns.edns.GenericOption(12, b"")] * is_padded)
             if ring:
                 message.use_tsig(ring)
             one = socket.create_connection(
-                (fixture.LOOPBACK, self.registrar.tls_port) if is_tls else
-                self.registrar.address, fixture.PATIENCE)
+                (fixture.LOOPBACK, self.registrar.tls_port) if is_tls else self.registrar.address,
+                fixture.PATIENCE,
+            )
             with context.wrap_socket(one) if is_tls else one as stream:
                 data = message.to_wire()
                 stream.sendall(len(data).to_bytes(2, "big") + data)
@@ -120,31 +133,39 @@ class Tls(unittest.TestCase):
 
         ask = dns.message.make_query
         for message, ring in (
-                (ask(fixture.ZONE, "SOA"), None),
-                (ask("other.example", "SOA"), None),
-                (ask(fixture.ZONE, "SOA"), key.ring),
-                (ask(fixture.ZONE, "SOA"), wrong),
-                (ask(f"1.0.2.1.w.{fixture.ZONE}", "TXT"), key.ring),
-                (ask(fixture.ZONE, "AXFR"), key.ring),
-                (update_fixture.message(), None),
-                (update_fixture.message(), key.ring),
-                (update_fixture.message(), wrong)):
+            (ask(fixture.ZONE, "SOA"), None),
+            (ask("other.example", "SOA"), None),
+            (ask(fixture.ZONE, "SOA"), key.ring),
+            (ask(fixture.ZONE, "SOA"), wrong),
+            (ask(f"1.0.2.1.w.{fixture.ZONE}", "TXT"), key.ring),
+            (ask(fixture.ZONE, "AXFR"), key.ring),
+            (update_fixture.message(), None),
+            (update_fixture.message(), key.ring),
+            (update_fixture.message(), wrong),
+        ):
             with self.subTest(message=message.question, ring=ring):
                 plain = length(message, ring, False, True)
                 self.assertEqual(length(message, ring, True, False), plain)
-                self.assertEqual(length(message, ring, True, True),
-                                 -(-(plain + 4) // 468) * 468)
+                self.assertEqual(length(message, ring, True, True), -(-(plain + 4) // 468) * 468)
 
     def test_transfer_is_the_same(self):
         zones = []
-        for options in ([str(self.registrar.port)],
-                        [str(self.registrar.tls_port), "+tls"]):
-            done = fixture.run([fixture.tool("dig"), "@127.0.0.1", "-k",
-                                self.registrar.state + "/authority.key",
-                                fixture.ZONE, "AXFR", "+noall", "+answer", "-p",
-                                *options])
-            zones.append([line for line in done.stdout.splitlines()
-                          if "TSIG" not in line])
+        for options in ([str(self.registrar.port)], [str(self.registrar.tls_port), "+tls"]):
+            done = fixture.run(
+                [
+                    fixture.tool("dig"),
+                    "@127.0.0.1",
+                    "-k",
+                    self.registrar.state + "/authority.key",
+                    fixture.ZONE,
+                    "AXFR",
+                    "+noall",
+                    "+answer",
+                    "-p",
+                    *options,
+                ]
+            )
+            zones.append([line for line in done.stdout.splitlines() if "TSIG" not in line])
         self.assertGreater(len(zones[0]), 3)
         self.assertEqual(zones[0], zones[1])
 
@@ -156,13 +177,17 @@ class StrictBind(stock.Bind):
         key = registrar.ctl("key", "add", name, "--role", "transfer").stdout
         page = pathlib.Path(fixture.Options.top, "doc/guides/secondaries.md").read_text()
         lines = page.split("```text\n")[1].split("```")[0]
-        for old, new in (("192.0.2.1 port 853",
-                          f"127.0.0.1 port {registrar.tls_port}"),
-                         ('"r1"', f'"{name}"'), ('"secondary"', f'"{name}"'),
-                         ("r1.crt", authority)):
+        for old, new in (
+            ("192.0.2.1 port 853", f"127.0.0.1 port {registrar.tls_port}"),
+            ('"r1"', f'"{name}"'),
+            ('"secondary"', f'"{name}"'),
+            ("r1.crt", authority),
+        ):
             lines = lines.replace(old, new)
-        self.extra = (f'{key}{lines}zone "{fixture.ZONE}" '
-                      "{ type secondary; primaries { registrars; }; };\n")
+        self.extra = (
+            f'{key}{lines}zone "{fixture.ZONE}" '
+            "{ type secondary; primaries { registrars; }; };\n"
+        )
         super().__init__(None)
 
     def conf(self):
@@ -184,20 +209,44 @@ class Certificates(unittest.TestCase):
         return f"{self.registrar.directory}/{name}"
 
     def openssl(self, *words):
-        return fixture.run([fixture.tool("openssl"), *words],
-                           cwd=self.registrar.directory).stdout
+        return fixture.run([fixture.tool("openssl"), *words], cwd=self.registrar.directory).stdout
 
     def issue(self, name, issuer=None, days=30):
         """Makes NAME.key, and NAME.crt with the issuer's certificate."""
-        self.openssl("req", "-new", "-newkey", "ec", "-pkeyopt",
-                     "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                     f"/CN={name}", "-keyout", f"{name}.key", "-out", "csr",
-                     "-addext", f"subjectAltName=DNS:{name}" if "." in name
-                     else "basicConstraints=critical,CA:TRUE")
-        self.openssl("x509", "-req", "-in", "csr", "-copy_extensions", "copy",
-                     "-days", str(days), "-out", f"{name}.crt",
-                     *(["-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key"]
-                       if issuer else ["-key", f"{name}.key"]))
+        self.openssl(
+            "req",
+            "-new",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-nodes",
+            "-subj",
+            f"/CN={name}",
+            "-keyout",
+            f"{name}.key",
+            "-out",
+            "csr",
+            "-addext",
+            f"subjectAltName=DNS:{name}" if "." in name else "basicConstraints=critical,CA:TRUE",
+        )
+        self.openssl(
+            "x509",
+            "-req",
+            "-in",
+            "csr",
+            "-copy_extensions",
+            "copy",
+            "-days",
+            str(days),
+            "-out",
+            f"{name}.crt",
+            *(
+                ["-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key"]
+                if issuer
+                else ["-key", f"{name}.key"]
+            ),
+        )
         if issuer:
             with open(self.path(f"{name}.crt"), "a") as out:
                 out.write(self.openssl("x509", "-in", f"{issuer}.crt"))
@@ -206,47 +255,71 @@ class Certificates(unittest.TestCase):
         self.registrar.write_config(
             f"  tls: [127.0.0.1:{self.registrar.tls_port}]\n"
             f"tls:\n  certificate: {self.path(certificate)}\n"
-            f"  key: {self.path(key)}\n")
+            f"  key: {self.path(key)}\n"
+        )
 
     def check_conf(self, expect):
-        return fixture.run([fixture.program("e164d"), "--config", self.registrar.config,
-                            "--check"], expect=expect).stderr
+        return fixture.run(
+            [fixture.program("e164d"), "--config", self.registrar.config, "--check"], expect=expect
+        ).stderr
 
     def is_trusted(self, authority, name):
-        return "status: NOERROR" in fixture.run(
-            [fixture.tool("kdig"), "@127.0.0.1", "-p", str(self.registrar.tls_port),
-             f"+tls-ca={self.path(authority)}", f"+tls-hostname={name}",
-             "+timeout=20", fixture.ZONE, "SOA"], expect=None).stdout
+        return (
+            "status: NOERROR"
+            in fixture.run(
+                [
+                    fixture.tool("kdig"),
+                    "@127.0.0.1",
+                    "-p",
+                    str(self.registrar.tls_port),
+                    f"+tls-ca={self.path(authority)}",
+                    f"+tls-hostname={name}",
+                    "+timeout=20",
+                    fixture.ZONE,
+                    "SOA",
+                ],
+                expect=None,
+            ).stdout
+        )
 
     def test_chain(self):
         """A reload applies a chain and its renewal, and refuses bad files. The
         pin is that of the chain."""
         registrar, name = self.registrar, "ns1.example"
         pin = pin_of(registrar)
-        self.assertRegex(self.openssl("x509", "-in", "r1.crt", "-text"),
-                         "DNS:r1, .*IP Address:127.0.0.1, DNS:localhost\n")
+        self.assertRegex(
+            self.openssl("x509", "-in", "r1.crt", "-text"),
+            "DNS:r1, .*IP Address:127.0.0.1, DNS:localhost\n",
+        )
         self.assertTrue(self.is_trusted("r1.crt", "r1"))
         self.assertFalse(self.is_trusted("r1.crt", "r2"))
         self.issue(name, "middle", days=2)
         self.configure(f"{name}.crt", f"{name}.key")
         registrar.ctl("reload")
-        self.assertIn("certificate expires in",
-                      registrar.ctl("check", expect=None).stdout)
+        self.assertIn("certificate expires in", registrar.ctl("check", expect=None).stdout)
         self.issue(name, "middle")
-        self.assertEqual(registrar.ctl("reload").stdout,
-                         "the certificate changed\n")
-        self.assertNotIn("certificate expires in",
-                         registrar.ctl("check", expect=None).stdout)
+        self.assertEqual(registrar.ctl("reload").stdout, "the certificate changed\n")
+        self.assertNotIn("certificate expires in", registrar.ctl("check", expect=None).stdout)
         self.assertNotEqual(registrar.status()["tls_pin"], pin)
-        fixture.run([fixture.tool("kdig"), "@127.0.0.1", "-p", str(registrar.tls_port),
-                     f"+tls-pin={registrar.status()['tls_pin']}", fixture.ZONE, "SOA"])
+        fixture.run(
+            [
+                fixture.tool("kdig"),
+                "@127.0.0.1",
+                "-p",
+                str(registrar.tls_port),
+                f"+tls-pin={registrar.status()['tls_pin']}",
+                fixture.ZONE,
+                "SOA",
+            ]
+        )
 
         self.issue("old.example", "middle", days=0)
         for certificate, key, why, code in (
-                ("missing", "root.key", "missing: No such file", 1),
-                ("csr", "root.key", "must contain a certificate", 1),
-                (f"{name}.crt", "root.key", "key that matches", 1),
-                ("old.example.crt", "old.example.key", "has expired", 0)):
+            ("missing", "root.key", "missing: No such file", 1),
+            ("csr", "root.key", "must contain a certificate", 1),
+            (f"{name}.crt", "root.key", "key that matches", 1),
+            ("old.example.crt", "old.example.key", "has expired", 0),
+        ):
             self.configure(certificate, key)
             self.assertIn(why, self.check_conf(code))
             self.assertIn(why, registrar.ctl("reload", expect=1).stderr)
@@ -255,8 +328,7 @@ class Certificates(unittest.TestCase):
         registrar.stop()
         registrar.start()  # an expired certificate does not stop the service
         registrar.ctl("reload")
-        self.assertIn("certificate has expired",
-                      registrar.ctl("check", expect=2).stdout)
+        self.assertIn("certificate has expired", registrar.ctl("check", expect=2).stdout)
 
     def test_names_follow_the_configuration(self):
         """The self-signed certificate changes only if an address is replaced, or if the
@@ -277,8 +349,10 @@ class Certificates(unittest.TestCase):
         self.assertFalse(is_new_with(1))
         self.assertFalse(is_new_with(1, 12))
         self.assertTrue(self.is_trusted("r1.crt", "r1"))
-        self.assertIn("lacks 127.0.0.12: run 'e164ctl certificate reissue'",
-                      registrar.ctl("check", expect=None).stdout)
+        self.assertIn(
+            "lacks 127.0.0.12: run 'e164ctl certificate reissue'",
+            registrar.ctl("check", expect=None).stdout,
+        )
         self.assertNotIn("certificate-reissued", registrar.log_text())
         registrar.ctl("certificate", "reissue")
         self.assertIn("no corruption", registrar.ctl("scrub").stdout)
@@ -298,8 +372,7 @@ class Certificates(unittest.TestCase):
         self.issue("ns1.example", "middle")
         self.configure("ns1.example.crt", "ns1.example.key")
         self.registrar.ctl("reload")
-        StrictBind(self.registrar, self.path("root.crt"),
-                   "ns1.example").start().stop()
+        StrictBind(self.registrar, self.path("root.crt"), "ns1.example").start().stop()
 
 
 class Elsewhere(unittest.TestCase):
@@ -310,25 +383,35 @@ class Elsewhere(unittest.TestCase):
         with open(registrar.config) as text:
             conf = text.read()
         with open(registrar.config, "w") as text:
-            text.write(conf.replace("dns: [127.0.0.1", "dns: [" +
-                                        ELSEWHERE))
+            text.write(conf.replace("dns: [127.0.0.1", "dns: [" + ELSEWHERE))
         space = test_enum.Namespace(registrar.directory)
-        fixture.run([*space.enter, fixture.tool("ip"), "address", "add",
-                     ELSEWHERE + "/32", "dev", "lo"])
+        fixture.run(
+            [*space.enter, fixture.tool("ip"), "address", "add", ELSEWHERE + "/32", "dev", "lo"]
+        )
         registrar.init("--ns", "ns1=" + ELSEWHERE)
         registrar.child = fixture.spawn(
-            [*space.enter, fixture.program("e164d"), "--config",
-             registrar.config], registrar.log)
+            [*space.enter, fixture.program("e164d"), "--config", registrar.config], registrar.log
+        )
         registrar.ctl("wait")
         registrar.ctl("pool", "open", "1201")
         registrar.ctl("key", "add", "k", "--role", "carrier", "--ocn", "1510")
         for how, port, expected in (
-                ("tcp", registrar.port, "REFUSED"),
-                ("tls", registrar.tls_port, "NOERROR")):
+            ("tcp", registrar.port, "REFUSED"),
+            ("tls", registrar.tls_port, "NOERROR"),
+        ):
             done = fixture.run(
-                [*space.enter, "/usr/bin/python3", "-c", SET_PIN,
-                 f"{fixture.Options.top}/tests/system", how, ELSEWHERE,
-                 str(port), registrar.state + "/authority.key"])
+                [
+                    *space.enter,
+                    "/usr/bin/python3",
+                    "-c",
+                    SET_PIN,
+                    f"{fixture.Options.top}/tests/system",
+                    how,
+                    ELSEWHERE,
+                    str(port),
+                    registrar.state + "/authority.key",
+                ]
+            )
             self.assertEqual(done.stdout.strip(), expected)
         registrar.stop()
         space.close()
@@ -340,19 +423,18 @@ class Carriers(unittest.TestCase):
     def setUp(self):
         self.network = hosts.Network(1)
         self.addCleanup(self.network.close)
-        self.registrar, = self.network.members
+        (self.registrar,) = self.network.members
         self.registrar.stop()
         with open(self.registrar.config) as text:
             conf = text.read()
         with open(self.registrar.config, "w") as text:
-            text.write(conf.replace(
-                "listen:\n",
-                f"listen:\n  https: [{self.registrar.ip}@{TLS_PORT}]\n"))
+            text.write(
+                conf.replace("listen:\n", f"listen:\n  https: [{self.registrar.ip}@{TLS_PORT}]\n")
+            )
         self.registrar.start()
         self.registrar.ctl("pool", "open", "1201")
         for ocn in ("1510", "5678"):
-            made = self.registrar.ctl("key", "add", ocn, "--role", "carrier",
-                                      "--ocn", ocn)
+            made = self.registrar.ctl("key", "add", ocn, "--role", "carrier", "--ocn", ocn)
             with open(self.path(ocn), "w") as out:
                 out.write(made.stdout)
 
@@ -360,17 +442,31 @@ class Carriers(unittest.TestCase):
         return f"{self.registrar.directory}/{ocn}.key"
 
     def carrier(self, ocn, scheme, pin, *words, **options):
-        return fixture.run([fixture.program("e164ctl"), "--server",
-                            f"{scheme}://{self.registrar.ip}:{TLS_PORT}", "--key",
-                            self.path(ocn), "--pin-sha256", pin, *words], **options)
+        return fixture.run(
+            [
+                fixture.program("e164ctl"),
+                "--server",
+                f"{scheme}://{self.registrar.ip}:{TLS_PORT}",
+                "--key",
+                self.path(ocn),
+                "--pin-sha256",
+                pin,
+                *words,
+            ],
+            **options,
+        )
 
     def test_port_with_a_pin_from_elsewhere(self):
         pin = self.registrar.status()["tls_pin"]
         port = ("port", "12015550123", "--pin-file", "-")
-        self.carrier("1510", "https", pin, "allocate", "12015550123",
-                     "--new-pin-file", "-", input="493821\n")
-        for scheme, key, code, why in (("http", pin, 2, "plain HTTP"),
-                                       ("https", another(pin), 1, "pinned")):
-            self.assertIn(why, self.carrier("5678", scheme, key, *port,
-                                            input="493821\n", expect=code).stderr)
+        self.carrier(
+            "1510", "https", pin, "allocate", "12015550123", "--new-pin-file", "-", input="493821\n"
+        )
+        for scheme, key, code, why in (
+            ("http", pin, 2, "plain HTTP"),
+            ("https", another(pin), 1, "pinned"),
+        ):
+            self.assertIn(
+                why, self.carrier("5678", scheme, key, *port, input="493821\n", expect=code).stderr
+            )
         self.carrier("5678", "https", pin, *port, input="493821\n")

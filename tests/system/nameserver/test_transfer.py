@@ -25,8 +25,9 @@ def query(key, kind, serial=0):
     message = dns.message.make_query(fixture.ZONE, kind)
     message.flags = 0
     if kind == IXFR:
-        message.authority.append(dns.rrset.from_text(
-            fixture.ZONE + ".", 0, "IN", "SOA", f". . {serial} 0 0 0 0"))
+        message.authority.append(
+            dns.rrset.from_text(fixture.ZONE + ".", 0, "IN", "SOA", f". . {serial} 0 0 0 0")
+        )
     message.use_tsig(key.ring)
     return message.to_wire()
 
@@ -52,8 +53,9 @@ class Transfers(unittest.TestCase):
         self.addCleanup(self.registrar.stop)
         self.address = self.registrar.address
         self.authority = update_fixture.authority(self.registrar)
-        self.key = update_fixture.Key(self.registrar.ctl(
-            "key", "add", "secondary", "--role", "transfer").stdout)
+        self.key = update_fixture.Key(
+            self.registrar.ctl("key", "add", "secondary", "--role", "transfer").stdout
+        )
 
     def update(self, *texts, name="1.1.1"):
         message = update_fixture.message(self.authority)
@@ -66,19 +68,19 @@ class Transfers(unittest.TestCase):
         """A zone that takes some time."""
         path = f"{self.registrar.directory}/numbers.csv"
         with open(path, "w") as out:
-            out.write("number,ocn,route,lrn,cnam,otc,assignee,zip,"
-                      "location\n")
+            out.write("number,ocn,route,lrn,cnam,otc,assignee,zip," "location\n")
             for i in range(count):
-                out.write(f"1201{i:07},1510,sip:{i}@example.com,,USER {i},,,"
-                          ",\n")
+                out.write(f"1201{i:07},1510,sip:{i}@example.com,,USER {i},,," ",\n")
         self.registrar.ctl("import", path)
 
     def test_no_secret_in_any_stream(self):
         """Whois data, PINs, port codes, keys and their names: not in AXFR, not
         in IXFR from the beginning, not in the log."""
-        carrier = update_fixture.Key(self.registrar.ctl(
-            "key", "add", "hidden-key", "--role", "carrier", "--ocn",
-            "1510").stdout)
+        carrier = update_fixture.Key(
+            self.registrar.ctl(
+                "key", "add", "hidden-key", "--role", "carrier", "--ocn", "1510"
+            ).stdout
+        )
         self.update("ocn=1510")
         self.update("assignee=PLANTED PERSON", "zip=00476", name="1.1.1.w")
         self.update("PLANTED-PIN", name="_pin.1.1.1")
@@ -87,8 +89,10 @@ class Transfers(unittest.TestCase):
         planted = [b"PLANTED", b"00476", b"hidden-key", b"_registry"]
         for key in (carrier, self.authority):
             planted += [key.secret.encode(), base64.b64decode(key.secret)]
-        streams = {AXFR: stream(self.address, query(self.key, AXFR)),
-                   IXFR: stream(self.address, query(self.key, IXFR, 1))}
+        streams = {
+            AXFR: stream(self.address, query(self.key, AXFR)),
+            IXFR: stream(self.address, query(self.key, IXFR, 1)),
+        }
         with open(self.registrar.log, "rb") as log:
             streams["log"] = log.read()
         for kind, data in streams.items():
@@ -100,15 +104,16 @@ class Transfers(unittest.TestCase):
 
     def test_refused_is_in_the_log(self):
         """A transfer request with a wrong key is logged."""
-        wrong = update_fixture.Key(self.registrar.ctl(
-            "key", "add", "wrong", "--role", "transfer").stdout)
+        wrong = update_fixture.Key(
+            self.registrar.ctl("key", "add", "wrong", "--role", "transfer").stdout
+        )
         self.registrar.ctl("key", "revoke", "wrong")
-        for data, rcode in ((wire.query(fixture.ZONE, 252), "REFUSED"),
-                            (query(wrong, AXFR), "NOTAUTH")):
-            self.assertNotEqual(update_fixture.exchange(self.address, data,
-                                                        "tcp")[3] & 15, 0)
-            fixture.until(rcode, lambda r=rcode: f"rcode={r}" in
-                          self.registrar.log_text())
+        for data, rcode in (
+            (wire.query(fixture.ZONE, 252), "REFUSED"),
+            (query(wrong, AXFR), "NOTAUTH"),
+        ):
+            self.assertNotEqual(update_fixture.exchange(self.address, data, "tcp")[3] & 15, 0)
+            fixture.until(rcode, lambda r=rcode: f"rcode={r}" in self.registrar.log_text())
         self.assertIn("event=transfer-refused", self.registrar.log_text())
 
     def test_connection_goes_on(self):
@@ -135,12 +140,14 @@ class Transfers(unittest.TestCase):
             connection.send(data)
         began = time.monotonic()
         for i in range(300):
-            self.assertIsNotNone(wire.ask_udp(self.address, wire.query(
-                wire.owner_of(f"1201{i:07}", fixture.ZONE), "TXT")))
+            self.assertIsNotNone(
+                wire.ask_udp(
+                    self.address, wire.query(wire.owner_of(f"1201{i:07}", fixture.ZONE), "TXT")
+                )
+            )
         self.assertGreater(len(stream(self.address, data)), 2000000)
         self.update("ocn=1510")
-        fixture.until("all are cut off", lambda:
-                      self.registrar.status()["xfr_aborted"] == 50)
+        fixture.until("all are cut off", lambda: self.registrar.status()["xfr_aborted"] == 50)
         self.assertGreater(time.monotonic() - began, 0.9)
         for connection in stalled:
             connection.close()
@@ -189,8 +196,7 @@ class Transfers(unittest.TestCase):
         self.fill(20000)
         with wire.Tcp(self.address, rcvbuf=4096) as connection:
             connection.send(query(self.key, AXFR))
-            fixture.until("it is on its way", lambda:
-                          self.registrar.status()["xfr_bytes"] > 0)
+            fixture.until("it is on its way", lambda: self.registrar.status()["xfr_bytes"] > 0)
             self.registrar.stop()
             self.registrar.start()
 
@@ -205,9 +211,14 @@ def notification(secondary):
 
 
 def soa_answer(query, serial):
-    return (query[:2] + b"\x84\0\0\1\0\1" + query[8:] +
-            b"\xc0\x0c\0\6\0\1\0\0\0\0\0\x16\0\0" +
-            serial.to_bytes(4, "big") + bytes(16))
+    return (
+        query[:2]
+        + b"\x84\0\0\1\0\1"
+        + query[8:]
+        + b"\xc0\x0c\0\6\0\1\0\0\0\0\0\x16\0\0"
+        + serial.to_bytes(4, "big")
+        + bytes(16)
+    )
 
 
 class Notify(unittest.TestCase):
@@ -219,8 +230,7 @@ class Notify(unittest.TestCase):
         self.secondary.bind((fixture.LOOPBACK, 0))
         self.secondary.settimeout(fixture.PATIENCE)
         self.port = self.secondary.getsockname()[1]
-        self.registrar = fixture.Registrar(
-            extra=f"secondaries: [{fixture.LOOPBACK}:{self.port}]\n")
+        self.registrar = fixture.Registrar(extra=f"secondaries: [{fixture.LOOPBACK}:{self.port}]\n")
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
@@ -284,12 +294,14 @@ class Notify(unittest.TestCase):
         os.mkfifo(pipe)
         self.registrar.write_config(
             f"  tls: [{fixture.LOOPBACK}:{fixture.free_port()}]\n"
-            f"tls: {{certificate: {pipe}}}\n{secondaries}")
+            f"tls: {{certificate: {pipe}}}\n{secondaries}"
+        )
         self.registrar.launch()
 
         def open_pipe():
             with contextlib.suppress(OSError):  # nobody reads it yet
                 return os.open(pipe, os.O_WRONLY | os.O_NONBLOCK)
+
         writer = fixture.until("it reads the certificate", open_pipe)
         heard = select.select([self.secondary], [], [], 0.5)[0]
         os.close(writer)
@@ -325,10 +337,10 @@ class Notify(unittest.TestCase):
         reloaded."""
         message, sender, _ = self.hear()
         self.answer(message, sender)
-        key = update_fixture.Key(self.registrar.ctl(
-            "key", "add", "notify", "--role", "transfer").stdout)
-        self.registrar.write_config(
-            f'secondaries: ["{fixture.LOOPBACK}:{self.port} notify"]\n')
+        key = update_fixture.Key(
+            self.registrar.ctl("key", "add", "notify", "--role", "transfer").stdout
+        )
+        self.registrar.write_config(f'secondaries: ["{fixture.LOOPBACK}:{self.port} notify"]\n')
         self.registrar.ctl("reload")
         self.update("ocn=1510")
         message, sender, _ = self.hear(key.ring)
@@ -348,14 +360,12 @@ class Source(unittest.TestCase):
         """Rule: NOTIFY leaves from an address that the secondary knows as its
         primary (RFC 1996 3.10). status and log name a secondary that has a
         newer serial."""
-        for setting, source in (("", "127.0.0.1"),
-                                ("notify-from: [127.0.0.2]\n", "127.0.0.2")):
+        for setting, source in (("", "127.0.0.1"), ("notify-from: [127.0.0.2]\n", "127.0.0.2")):
             secondary = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
             secondary.bind((fixture.LOOPBACK, 0))
             secondary.settimeout(fixture.PATIENCE)
             address = f"{fixture.LOOPBACK}:{secondary.getsockname()[1]}"
-            registrar = fixture.Registrar(
-                extra=f"secondaries: [{address}]\n{setting}")
+            registrar = fixture.Registrar(extra=f"secondaries: [{address}]\n{setting}")
             registrar.init("--ns", "ns1=127.0.0.1")
             registrar.start()
             opcodes = set()
@@ -373,7 +383,9 @@ class Source(unittest.TestCase):
                     answer = soa_answer(query, 1000)
                 secondary.sendto(answer, sender)
                 return registrar.status()["secondaries"] == [
-                    {"address": address, "state": "newer", "serial": 1000}]
+                    {"address": address, "state": "newer", "serial": 1000}
+                ]
+
             if not setting:
                 fixture.until("a newer secondary", is_newer, timeout=40)
                 self.assertIn("secondary-ahead", registrar.log_text())
@@ -414,22 +426,27 @@ class Alone(unittest.TestCase):
         self.addCleanup(cluster.stop)
         here, other = cluster.members
         message = update_fixture.message(update_fixture.authority(here))
-        message.replace("@", 3600, "SOA", f"update.{fixture.ZONE}. "
-                        f"hostmaster.{fixture.ZONE}. 100 3600 900 2 300")
-        self.assertEqual(update_fixture.send(here.address, message).rcode,
-                         "NOERROR")
+        message.replace(
+            "@",
+            3600,
+            "SOA",
+            f"update.{fixture.ZONE}. " f"hostmaster.{fixture.ZONE}. 100 3600 900 2 300",
+        )
+        self.assertEqual(update_fixture.send(here.address, message).rcode, "NOERROR")
         cluster.settle()
         other.kill()
-        fixture.until("silence", lambda: update_fixture.rcode(
-            here.address, "@", "SOA") == "SERVFAIL")
+        fixture.until(
+            "silence", lambda: update_fixture.rcode(here.address, "@", "SOA") == "SERVFAIL"
+        )
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as secondary:
             secondary.bind((fixture.LOOPBACK, 0))
             secondary.settimeout(fixture.PATIENCE)
             port = secondary.getsockname()[1]
-            here.write_config(f"  peer: {fixture.LOOPBACK}:{here.peer_port}\n"
-                              f"secondaries: [{fixture.LOOPBACK}:{port}]\n")
+            here.write_config(
+                f"  peer: {fixture.LOOPBACK}:{here.peer_port}\n"
+                f"secondaries: [{fixture.LOOPBACK}:{port}]\n"
+            )
             here.ctl("reload")
             other.start()
             told = dns.message.from_wire(notification(secondary)[0])
-            self.assertEqual(told.answer[0][0].serial,
-                             here.status()["serial"])
+            self.assertEqual(told.answer[0][0].serial, here.status()["serial"])

@@ -9,8 +9,24 @@ import socket
 import types
 
 from fixtures import api, fixture, update_fixture, wire
-from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, ENTRY, EXTENSION, HELD, RESERVED, Answer, Carrier,
-                                   Fact, Facts, Order, Pool, is_block, is_open_plan, prefixes_of)
+from numbering.model_facts import (
+    AGING,
+    ALLOCATION,
+    ASSIGNMENT,
+    ENTRY,
+    EXTENSION,
+    HELD,
+    RESERVED,
+    Answer,
+    Carrier,
+    Fact,
+    Facts,
+    Order,
+    Pool,
+    is_block,
+    is_open_plan,
+    prefixes_of,
+)
 from numbering.model_steps import AUTHORITY, LOCKS, SUBSCRIBER, GiveCode, Undo
 from numbering.model_stories import CARRIERS, DESK
 
@@ -33,31 +49,49 @@ def pstn_of(properties):
 
 
 def values_of(properties):
-    return {"pstn": pstn_of(properties), **{key: properties.get(key) for key in ("route", "lrn", "cnam")}}
+    return {
+        "pstn": pstn_of(properties),
+        **{key: properties.get(key) for key in ("route", "lrn", "cnam")},
+    }
 
 
 def own_values(item):
-    return values_of({key: value for key, value in fixture.public(item).items()
-                      if key not in item.get("inherited", ())})
+    return values_of(
+        {
+            key: value
+            for key, value in fixture.public(item).items()
+            if key not in item.get("inherited", ())
+        }
+    )
 
 
 def fact_of(item, items):
     """Convert the schema Number. `items` are all that are listed, by name."""
     name, allocation = item["number"], item.get("allocation", {})
     kind = item.get("kind") or (  # only an item with its own holder says
-        ALLOCATION if allocation.get("number") == name and is_block(name) else
-        EXTENSION if any(name[:length] in items for length in range(len(name))) else ASSIGNMENT)
+        ALLOCATION
+        if allocation.get("number") == name and is_block(name)
+        else EXTENSION
+        if any(name[:length] in items for length in range(len(name)))
+        else ASSIGNMENT
+    )
     locks, code = item.get("locks", {}), item.get("port_code")
     return Fact(
-        kind, ocn_of(item) or ocn_of(item, "last_carrier"),
+        kind,
+        ocn_of(item) or ocn_of(item, "last_carrier"),
         item["status"] if item["status"] in (AGING, RESERVED) else HELD,
         digits=digits_of(item.get("digits")) if kind == ALLOCATION else None,
-        origin=ocn_of(allocation) if kind == ASSIGNMENT and allocation.get("number") == name else None,
+        origin=ocn_of(allocation)
+        if kind == ASSIGNMENT and allocation.get("number") == name
+        else None,
         inherit=item.get("inherit") if kind == ASSIGNMENT else None,
-        assignee=item.get("assignee"), has_pin=item.get("has_pin") or None,
+        assignee=item.get("assignee"),
+        has_pin=item.get("has_pin") or None,
         code=code and (code["for"], code["by"]),
-        is_locked=locks.get("port") or None, is_frozen=item.get("frozen") or None,
-        **{} if kind == ALLOCATION else own_values(item))  # a block shows those of its holder's entry
+        is_locked=locks.get("port") or None,
+        is_frozen=item.get("frozen") or None,
+        **{} if kind == ALLOCATION else own_values(item),
+    )  # a block shows those of its holder's entry
 
 
 @functools.cache
@@ -73,11 +107,23 @@ def answer_of(txt, naptr):
     said, routes = dict(texts), re.findall("!(sip:.*?)!", rules.replace(r"\1", "{number}"))
     spelled = re.findall(";rn=(.*?)!", rules)  # only WritePstn uses separators
     rns = [rn.replace("-", "") for rn in spelled]
-    assert [rn for rn in spelled if "-" not in rn] == [value for key, value in texts if key == "lrn"] and \
-        all(rn == said.get("lrn", rn) for rn in rns), f"TXT {texts} disagrees with NAPTR {rules!r}"
-    state = HELD if "ocn" in said else AGING if "aging-until" in said else \
-        RESERVED if "reserved" in said else None
-    return Answer(state, said.get("ocn"), " ".join(routes) or None, rns[0] if rns else None, said.get("cnam"))
+    assert [rn for rn in spelled if "-" not in rn] == [
+        value for key, value in texts if key == "lrn"
+    ] and all(
+        rn == said.get("lrn", rn) for rn in rns
+    ), f"TXT {texts} disagrees with NAPTR {rules!r}"
+    state = (
+        HELD
+        if "ocn" in said
+        else AGING
+        if "aging-until" in said
+        else RESERVED
+        if "reserved" in said
+        else None
+    )
+    return Answer(
+        state, said.get("ocn"), " ".join(routes) or None, rns[0] if rns else None, said.get("cnam")
+    )
 
 
 class Client:
@@ -91,8 +137,19 @@ class Client:
         self.registrar.start().hurry_hasher()
         self.keys = {AUTHORITY: update_fixture.authority(self.registrar), SUBSCRIBER: None}
         for actor, ocn, scope in *((ocn, ocn, "all") for ocn in CARRIERS), (DESK, "A", "change"):
-            self.keys[actor] = update_fixture.Key(self.registrar.ctl(
-                "key", "add", f"{scope}.{ocn}", "--role", "carrier", "--ocn", ocn, "--scope", scope).stdout)
+            self.keys[actor] = update_fixture.Key(
+                self.registrar.ctl(
+                    "key",
+                    "add",
+                    f"{scope}.{ocn}",
+                    "--role",
+                    "carrier",
+                    "--ocn",
+                    ocn,
+                    "--scope",
+                    scope,
+                ).stdout
+            )
         self.actions = []  # the id of each step
         self.stream = None
 
@@ -104,26 +161,43 @@ class Client:
     def fetch(self, path, actor=AUTHORITY, method="GET", body="", fields=()):
         """(status, headers, text). A story makes thousands of calls, and
         api.Client would spend most of the test on connections and schemas."""
-        kind, text = ("text/csv", body) if isinstance(body, str) else ("application/json", json.dumps(body))
+        kind, text = (
+            ("text/csv", body) if isinstance(body, str) else ("application/json", json.dumps(body))
+        )
         if self.keys[actor]:
             fields = [*fields, "Authorization: " + api.basic(self.keys[actor])]
-        request = "\r\n".join([f"{method} {path} HTTP/1.1", "Host: localhost", f"Content-Type: {kind}",
-                               f"Content-Length: {len(text)}", *fields, "", text]).encode()
+        request = "\r\n".join(
+            [
+                f"{method} {path} HTTP/1.1",
+                "Host: localhost",
+                f"Content-Type: {kind}",
+                f"Content-Length: {len(text)}",
+                *fields,
+                "",
+                text,
+            ]
+        ).encode()
         return fixture.until("a decision", lambda: self.exchange(request))
 
     def exchange(self, request):
         """None means that the request has to be sent again."""
         if not self.stream:
-            with socket.create_connection((fixture.LOOPBACK, self.registrar.http_port), fixture.PATIENCE) as made:
+            with socket.create_connection(
+                (fixture.LOOPBACK, self.registrar.http_port), fixture.PATIENCE
+            ) as made:
                 self.stream = made.makefile("rwb")
         stream, self.stream = self.stream, None
         stream.write(request)
         stream.flush()
         if not (first := stream.readline()):  # the registrar has closed an idle connection
             return None
-        headers = dict(line.decode().lower().strip().split(": ", 1) for line in iter(stream.readline, b"\r\n"))
+        headers = dict(
+            line.decode().lower().strip().split(": ", 1) for line in iter(stream.readline, b"\r\n")
+        )
         body = stream.read(int(headers.get("content-length", 0)))
-        while "transfer-encoding" in headers and (chunk := stream.read(int(stream.readline(), 16) + 2)[:-2]):
+        while "transfer-encoding" in headers and (
+            chunk := stream.read(int(stream.readline(), 16) + 2)[:-2]
+        ):
             body += chunk
         if headers.get("connection") != "close":
             self.stream = stream
@@ -145,7 +219,9 @@ class Client:
         path += confirmation
         fields = [f"Idempotency-Key: {len(self.actions)}{confirmation[-16:]}"]
         if step.actor == SUBSCRIBER:
-            login = self.fetch("/v1/login", SUBSCRIBER, "POST", {"number": "+" + step.selector, "pin": step.pin})
+            login = self.fetch(
+                "/v1/login", SUBSCRIBER, "POST", {"number": "+" + step.selector, "pin": step.pin}
+            )
             fields.append("Authorization: Bearer " + json.loads(login[2])["token"])
         if isinstance(step, Undo):
             body = {"action_id": self.actions[step.index]}
@@ -172,7 +248,9 @@ class Client:
 
     def update(self, step):
         made = update_fixture.message(self.keys[step.actor], fixture.ZONE)
-        update_fixture.renumber(made, len(self.actions))  # the same bytes would get the first answer
+        update_fixture.renumber(
+            made, len(self.actions)
+        )  # the same bytes would get the first answer
         for verb, owner, text in step.update():
             if verb == "unused":
                 made.absent(owner)
@@ -208,30 +286,68 @@ class Client:
 
     def ask(self, numbers):
         """{number: Answer}, from DNS."""
-        got = wire.ask_many(self.registrar.address, [one for number in numbers for one in queries_of(number)],
-                            attempts=fixture.PATIENCE)
+        got = wire.ask_many(
+            self.registrar.address,
+            [one for number in numbers for one in queries_of(number)],
+            attempts=fixture.PATIENCE,
+        )
         return dict(zip(numbers, map(answer_of, got[::2], got[1::2])))
 
     def observe(self):
         """The facts that the registrar lists, the items that they come from, and what DNS answers."""
-        order_ids = {Order(tuple(number[1:] for number in item["numbers"]), ocn_of(item, "from"),
-                           ocn_of(item, "to")): item["id"] for item in self.items("/v1/ports?state=open")}
-        items = {item["number"]: item for query in ("", "?status=aging")
-                 for item in self.items("/v1/numbers" + query)}
+        order_ids = {
+            Order(
+                tuple(number[1:] for number in item["numbers"]),
+                ocn_of(item, "from"),
+                ocn_of(item, "to"),
+            ): item["id"]
+            for item in self.items("/v1/ports?state=open")
+        }
+        items = {
+            item["number"]: item
+            for query in ("", "?status=aging")
+            for item in self.items("/v1/numbers" + query)
+        }
         routes = self.items("/v1/routes")
         facts = Facts(
-            {name[1:]: fact_of(item, items) for name, item in items.items() if item.get("kind") != ENTRY},
-            {(item["route_prefix"][1:], item["ocn"]): Fact(ENTRY, item["ocn"], **values_of(item)) for item in routes},
-            {item["ocn"]: Carrier(item.get("default_route"), item.get("default_lrn"), item.get("outside_ports") or None)
-             for item in self.items("/v1/carriers")},
-            {item["prefix"].lstrip("+"): Pool(item["open"], digits_of(item["digits"]), item["aging_days"])
-             for item in self.items("/v1/pools")}, {*order_ids})
+            {
+                name[1:]: fact_of(item, items)
+                for name, item in items.items()
+                if item.get("kind") != ENTRY
+            },
+            {
+                (item["route_prefix"][1:], item["ocn"]): Fact(ENTRY, item["ocn"], **values_of(item))
+                for item in routes
+            },
+            {
+                item["ocn"]: Carrier(
+                    item.get("default_route"),
+                    item.get("default_lrn"),
+                    item.get("outside_ports") or None,
+                )
+                for item in self.items("/v1/carriers")
+            },
+            {
+                item["prefix"].lstrip("+"): Pool(
+                    item["open"], digits_of(item["digits"]), item["aging_days"]
+                )
+                for item in self.items("/v1/pools")
+            },
+            {*order_ids},
+        )
         for name in sorted(facts.names, key=len, reverse=True):  # a list also shows inherited locks
             for lock in LOCKS:
-                if getattr(facts.get(name), lock) and any(getattr(one, lock) for one in facts.lineage(name)[0][1:]):
+                if getattr(facts.get(name), lock) and any(
+                    getattr(one, lock) for one in facts.lineage(name)[0][1:]
+                ):
                     facts.change(name, **{lock: None})
-        return types.SimpleNamespace(facts=facts, order_ids=order_ids, items=items, routes=routes,
-                                     dns=self.ask(self.area.numbers))
+        return types.SimpleNamespace(
+            facts=facts,
+            order_ids=order_ids,
+            items=items,
+            routes=routes,
+            dns=self.ask(self.area.numbers),
+        )
 
 
 class Switch:
@@ -243,7 +359,9 @@ class Switch:
 
     def refresh(self):
         """Fetch the whole list at first, and then deltas. False: it got no delta."""
-        status, headers, text = self.client.fetch(self.path + (f"&since={self.slot}" if self.slot else ""))
+        status, headers, text = self.client.fetch(
+            self.path + (f"&since={self.slot}" if self.slot else "")
+        )
         if status == 410:
             self.rows, self.slot = {}, None
             return not self.refresh()
@@ -253,17 +371,27 @@ class Switch:
             if row["action"] == "delete":
                 self.rows.pop(name, None)
             else:
-                self.rows[name] = row["ocn"].lstrip("-") or None, lrn or None, digits_of(row.get("digits"))
+                self.rows[name] = (
+                    row["ocn"].lstrip("-") or None,
+                    lrn or None,
+                    digits_of(row.get("digits")),
+                )
         self.slot = headers["e164-slot"]
         return True
 
     def look_up(self, number):
         """(holder, lrn) of the best match, as doc/guides/api.md defines it."""
         matches, padded = {}, number.ljust(15 * is_open_plan(number), "0")
-        for name in filter(self.rows.get, (top for block in prefixes_of(padded) for top in (block, block[:-1]))):
+        for name in filter(
+            self.rows.get, (top for block in prefixes_of(padded) for top in (block, block[:-1]))
+        ):
             length = len(name.rstrip("*"))
             least, greatest = self.rows[name][2] or (len(name), 15)
-            if least <= len(padded if self.rows[name][2] and greatest == 15 else number) <= greatest:
+            if (
+                least
+                <= len(padded if self.rows[name][2] and greatest == 15 else number)
+                <= greatest
+            ):
                 rank = 1 if not is_block(name) else 0 if least <= length else 2
                 matches[length, rank] = self.rows[name][:2]
         return matches[max(matches)] if matches else (None, None)

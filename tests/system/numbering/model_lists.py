@@ -4,10 +4,39 @@ The `apply` of a sync returns the names that it must report as kept."""
 
 import collections
 
-from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, NOTHING, RESERVED, ROUTING, TABLE,
-                                   Fact, blocks_of, brief, covers, is_block, overlap, prefixes_of)
-from numbering.model_steps import (AUTHORITY, Step, age, allocate, assign, is_extension, make, port, refuse_if,
-                                   reinstate, step, store, with_extensions)
+from numbering.model_facts import (
+    AGING,
+    ALLOCATION,
+    ASSIGNMENT,
+    DEFAULTS,
+    HELD,
+    NOTHING,
+    RESERVED,
+    ROUTING,
+    TABLE,
+    Fact,
+    blocks_of,
+    brief,
+    covers,
+    is_block,
+    overlap,
+    prefixes_of,
+)
+from numbering.model_steps import (
+    AUTHORITY,
+    Step,
+    age,
+    allocate,
+    assign,
+    is_extension,
+    make,
+    port,
+    refuse_if,
+    reinstate,
+    step,
+    store,
+    with_extensions,
+)
 
 FUTURE = "2099-01-01"
 
@@ -18,13 +47,34 @@ Row.__repr__ = brief
 
 def csv_of(rows):
     """Rows are {number, block or range: Row}."""
-    lines = [("number", "block_first", "block_last", "ocn", "reserved", "route", "lrn",
-              "digits", "since", "from")]
+    lines = [
+        (
+            "number",
+            "block_first",
+            "block_last",
+            "ocn",
+            "reserved",
+            "route",
+            "lrn",
+            "digits",
+            "since",
+            "from",
+        )
+    ]
     for selector, row in rows.items():
         ends = ["+" + end for end in selector.split("..")]
-        lines.append((*((None, *ends) if ".." in selector else (*ends, None, None)), row.carrier,
-                      None if row.carrier else "spare", row.route, row.lrn,
-                      row.digits and "%d-%d" % row.digits, row.since, row.old))
+        lines.append(
+            (
+                *((None, *ends) if ".." in selector else (*ends, None, None)),
+                row.carrier,
+                None if row.carrier else "spare",
+                row.route,
+                row.lrn,
+                row.digits and "%d-%d" % row.digits,
+                row.since,
+                row.old,
+            )
+        )
     return "".join(",".join(cell or "" for cell in line) + "\n" for line in lines)
 
 
@@ -54,7 +104,9 @@ class Sync(Step):
         return list(self.by_name())
 
     def writes(self):
-        return {(name, getattr(row, value)) for name, row in self.by_name().items() for value in ROUTING}
+        return {
+            (name, getattr(row, value)) for name, row in self.by_name().items() for value in ROUTING
+        }
 
     def announced(self):
         return [name for name, row in self.by_name().items() if row.since == FUTURE]
@@ -63,7 +115,11 @@ class Sync(Step):
         refuse_if(self.actor != AUTHORITY, "only the authority syncs")
         refuse_if(self.list in facts.ended, "the list has been ended")
         rows = self.by_name()
-        kept = {name for name in sorted(rows, key=len, reverse=True) if not self.follow(facts, name, rows[name])}
+        kept = {
+            name
+            for name in sorted(rows, key=len, reverse=True)
+            if not self.follow(facts, name, rows[name])
+        }
         return kept | self.remove_gone(facts, rows)
 
     def write_cells(self, facts, key, row, joins):
@@ -86,28 +142,40 @@ class Sync(Step):
 
 class SyncPlan(Sync):
     """Rows are blocks or ranges."""
+
     list = "plan"
     moves_blocks = True
 
     def by_name(self):
-        return {block: row if is_block(selector) else row._replace(digits=(len(selector) // 2 - 1,) * 2)
-                for selector, row in self.rows.items() for block in blocks_of(selector)}
+        return {
+            block: row if is_block(selector) else row._replace(digits=(len(selector) // 2 - 1,) * 2)
+            for selector, row in self.rows.items()
+            for block in blocks_of(selector)
+        }
 
     def follow(self, facts, name, row):
         """Apply a row. False: it is reported as kept."""
         is_below_number = facts.is_assigned(name) and not (
-            facts.get(name[:-1]).kind == ASSIGNMENT and row.digits and row.digits[0] < len(name))
+            facts.get(name[:-1]).kind == ASSIGNMENT and row.digits and row.digits[0] < len(name)
+        )
         refuse_if(is_below_number, "it lies below an assignment")
         outer = facts.innermost(name, ALLOCATION)
         fact = facts.get(outer) if outer else NOTHING
         holder = fact.carrier if fact.state == HELD else None
         if row.since == FUTURE and holder:
             return True
-        is_local = fact.state in (HELD, RESERVED) and not facts.memory(outer).list and not self.take_over
+        is_local = (
+            fact.state in (HELD, RESERVED) and not facts.memory(outer).list and not self.take_over
+        )
         if outer != name:  # it splits an allocation, which counts unless the file confirms that
-            is_local = is_local and holder and not any(
-                covers(other, name) and not covers(other, outer) and one.carrier == holder
-                for other, one in self.by_name().items())
+            is_local = (
+                is_local
+                and holder
+                and not any(
+                    covers(other, name) and not covers(other, outer) and one.carrier == holder
+                    for other, one in self.by_name().items()
+                )
+            )
         if is_local and row.carrier != holder:
             return False
         allocate(facts, name, row.carrier, row.digits)
@@ -122,26 +190,41 @@ class SyncPlan(Sync):
             if fact.state == AGING:
                 if any(covers(other, name) for other in rows):  # the row has its numbers now
                     facts.remove(name)
-            elif facts.memory(name).list != self.list or any(overlap(name, one) for one in self.announced()):
+            elif facts.memory(name).list != self.list or any(
+                overlap(name, one) for one in self.announced()
+            ):
                 pass
             elif fact.is_frozen and not self.take_over:
                 kept.add(name)
-            elif fact.state == RESERVED or facts.around(name).state in (HELD, RESERVED) or self.is_split(facts, name):
+            elif (
+                fact.state == RESERVED
+                or facts.around(name).state in (HELD, RESERVED)
+                or self.is_split(facts, name)
+            ):
                 facts.remove(name)
             else:
                 age(facts, name, "sync")
-        ordered = {number: Fact(ASSIGNMENT, order.losing, inherit=TABLE)  # they stay behind too
-                   for order in facts.orders for number in order.numbers}
+        ordered = {
+            number: Fact(ASSIGNMENT, order.losing, inherit=TABLE)  # they stay behind too
+            for order in facts.orders
+            for number in order.numbers
+        }
         for key in list(facts.entries):
             prefix, ocn = key
             is_named = prefix in rows and rows[prefix].carrier == ocn
-            is_still_listed = facts.memory(prefix).list == self.list and facts.get(prefix)[1:3] == (ocn, HELD)
+            is_still_listed = facts.memory(prefix).list == self.list and facts.get(prefix)[1:3] == (
+                ocn,
+                HELD,
+            )
             if facts.memory(key).list != self.list or is_named or is_still_listed:
                 continue
             if facts.holder(prefix) != ocn and any(
-                    prefix in prefixes_of(number) and (fact.carrier, fact.inherit) == (ocn, TABLE) and
-                    facts.around(number)[1:3] != (ocn, HELD) and fact.state == HELD
-                    for number, fact in {**ordered, **facts.of_kind(ASSIGNMENT)}.items()):
+                prefix in prefixes_of(number)
+                and (fact.carrier, fact.inherit) == (ocn, TABLE)
+                and facts.around(number)[1:3] != (ocn, HELD)
+                and fact.state == HELD
+                for number, fact in {**ordered, **facts.of_kind(ASSIGNMENT)}.items()
+            ):
                 facts.met.add("a row's values stay for the numbers that stay")
             else:
                 facts.met.add("an entry loses the values of its row")
@@ -152,11 +235,13 @@ class SyncPlan(Sync):
         """Whether other allocations have all its numbers."""
         return facts.inside(block, ALLOCATION) and all(
             facts.get(part).kind == ALLOCATION or self.is_split(facts, part)
-            for part in (block[:-1] + digit + "*" for digit in "0123456789"))
+            for part in (block[:-1] + digit + "*" for digit in "0123456789")
+        )
 
 
 class SyncPorts(Sync):
     """Rows are numbers."""
+
     list = "ports"
 
     def by_name(self):
@@ -168,7 +253,9 @@ class SyncPorts(Sync):
         refuse_if(is_extension(facts, number), "it extends another number")
         if row.since == FUTURE and facts.holder(number):
             return True
-        is_local = fact.state == HELD and memory.is_by_port and not memory.list and not self.take_over
+        is_local = (
+            fact.state == HELD and memory.is_by_port and not memory.list and not self.take_over
+        )
         if is_local and fact.carrier != row.carrier:
             return False
         if fact.state == AGING and fact.carrier != row.carrier:
@@ -191,7 +278,9 @@ class SyncPorts(Sync):
     def take(self, facts, number, gaining):
         """Port a number, or end its assignment if no carrier gains it."""
         if gaining:
-            subscribers = {name: facts.get(name).assignee for name in with_extensions(facts, number)}
+            subscribers = {
+                name: facts.get(name).assignee for name in with_extensions(facts, number)
+            }
             port(facts, number, gaining)
             for name, assignee in subscribers.items():  # unlike a port order, an import keeps them
                 facts.change(name, assignee=assignee)
@@ -209,7 +298,13 @@ class SyncPorts(Sync):
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
         if fact.state == AGING and memory.list == self.list and has_block and home != fact.carrier:
             self.take(facts, number, None)
-        if fact.state == HELD and self.take_over and self.rows and memory.is_by_port and not facts.is_ported(number):
+        if (
+            fact.state == HELD
+            and self.take_over
+            and self.rows
+            and memory.is_by_port
+            and not facts.is_ported(number)
+        ):
             facts.remember(number, is_by_port=False)
             leave_list(facts, number)
         if fact.state != HELD or memory.list != self.list:
@@ -228,6 +323,7 @@ class SyncPorts(Sync):
 @step
 class EndList(Step):
     """`sync end`, or its reversal."""
+
     list: str
     is_ended: bool = True
     has_dry_run = False
@@ -237,8 +333,12 @@ class EndList(Step):
 
     def apply(self, facts):
         refuse_if(self.actor != AUTHORITY, "lists are the authority's")
-        members = [key for key, memory in facts.memories.items() if memory.list == self.list and (
-            facts.get(key).state != AGING or memory.ended_by == "sync" and not is_block(key))]
+        members = [
+            key
+            for key, memory in facts.memories.items()
+            if memory.list == self.list
+            and (facts.get(key).state != AGING or memory.ended_by == "sync" and not is_block(key))
+        ]
         refuse_if(not members and self.list not in facts.ended, "nothing is in the list")
         facts.ended = facts.ended | {self.list} if self.is_ended else facts.ended - {self.list}
 
@@ -246,6 +346,7 @@ class EndList(Step):
 @step
 class Relabel(Step):
     """Numbers get another OCN, and stay on their network."""
+
     rows: dict
     force: bool = False
 
@@ -268,7 +369,11 @@ class Relabel(Step):
             self.relabel(facts, name, row)
             for one in with_extensions(facts, name):
                 old, new = before.answer(one), facts.answer(one)
-                if before.supplier(one, "lrn") == DEFAULTS and not facts.needs_lrn(one) and not new.lrn:
+                if (
+                    before.supplier(one, "lrn") == DEFAULTS
+                    and not facts.needs_lrn(one)
+                    and not new.lrn
+                ):
                     old = old._replace(lrn=None)  # it rejoins its block
                 refuse_if(old[2:] != new[2:] and not self.force, "the relabeling would reroute it")
             if not self.force and (facts.answer(name).route or facts.answer(name).lrn):
@@ -281,5 +386,9 @@ class Relabel(Step):
         if fact.origin == fact.carrier:
             facts.change(number, origin=row.carrier)
         # the list may lag, and must not take the number back
-        facts.remember(number, list=None, is_edited=False, is_by_port=memory.is_by_port or bool(memory.list))
-        store(facts, number, {value: getattr(row, value) for value in ROUTING if getattr(row, value)})
+        facts.remember(
+            number, list=None, is_edited=False, is_by_port=memory.is_by_port or bool(memory.list)
+        )
+        store(
+            facts, number, {value: getattr(row, value) for value in ROUTING if getattr(row, value)}
+        )

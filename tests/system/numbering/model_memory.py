@@ -20,7 +20,10 @@ def is_restored(turn, key):
     done so unless the key has changed since."""
     old, new, earlier = turn.before.facts, turn.after.facts, turn.undone.before.facts
     return lasting(new.get(key)) == lasting(earlier.get(key)) and (
-        key in turn.changed or turn.has_run and state_of(old, key) == state_of(turn.undone.after.facts, key))
+        key in turn.changed
+        or turn.has_run
+        and state_of(old, key) == state_of(turn.undone.after.facts, key)
+    )
 
 
 def infer(turn, key):
@@ -34,7 +37,11 @@ def infer(turn, key):
         return old.memory(key)._replace(saved=saved, ended_by="undo" if turn.undone else "release")
     if was[:2] != now[:2]:
         return Memory(is_by_port=now.kind == ASSIGNMENT and isinstance(turn.step, (Port, Decide)))
-    return old.memory(key)._replace(saved=None, ended_by=None) if now.state == HELD else old.memory(key)
+    return (
+        old.memory(key)._replace(saved=None, ended_by=None)
+        if now.state == HELD
+        else old.memory(key)
+    )
 
 
 def carry(turn):

@@ -32,21 +32,28 @@ class Registry(Client):
         with unittest.mock.patch.dict(os.environ, self.clock.env):
             super().__init__(prefers_update=False)
         self.operator = api.operator(self.registrar)
-        self.operator.ok("PATCH", f"/v1/pools/{POOL}", {
-            "open": True, "digits": "10-12", "consent_hours": 1, "aging_days": 1})
+        self.operator.ok(
+            "PATCH",
+            f"/v1/pools/{POOL}",
+            {"open": True, "digits": "10-12", "consent_hours": 1, "aging_days": 1},
+        )
         self.must("A", "POST", "/v1/numbers", {"numbers": [POOL + "9999999"]})
 
     def add_carrier(self, ocn):
-        self.keys[ocn] = update_fixture.Key(self.registrar.ctl(
-            "key", "add", f"all.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
+        self.keys[ocn] = update_fixture.Key(
+            self.registrar.ctl("key", "add", f"all.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+        )
         return ocn
 
     def ask(self, actor, method, path, body=None, fields=()):
         """Whether it was done, and the answer. Of several lines the last one counts."""
-        status, headers, text = self.fetch(path, actor, method, "" if body is None else body, fields)
+        status, headers, text = self.fetch(
+            path, actor, method, "" if body is None else body, fields
+        )
         assert status < 500, f"{method} {path}: {text}"
-        said = json.loads(text.splitlines()[-1] if "ndjson" in headers.get("content-type", "")
-                          else text or "{}")
+        said = json.loads(
+            text.splitlines()[-1] if "ndjson" in headers.get("content-type", "") else text or "{}"
+        )
         return status < 300 and said.get("ok", True), said
 
     def must(self, *call):
@@ -74,10 +81,15 @@ class Registry(Client):
     def pass_an_hour(self):
         """Each step is too short for an outage, and a change of an order notes
         its time. That order is the last one that silence confirms."""
-        path = "/v1/ports/" + self.must("B", "POST", "/v1/ports", {
-            "numbers": [POOL + "9999999"], "activation": "manual"})["id"]
-        other = self.must("A", "POST", "/v1/numbers", {
-            "numbers": [f"{POOL}998{len(self.actions):04}"]})["numbers"]
+        path = (
+            "/v1/ports/"
+            + self.must(
+                "B", "POST", "/v1/ports", {"numbers": [POOL + "9999999"], "activation": "manual"}
+            )["id"]
+        )
+        other = self.must(
+            "A", "POST", "/v1/numbers", {"numbers": [f"{POOL}998{len(self.actions):04}"]}
+        )["numbers"]
         self.actions.append(None)
         for _ in range(7):
             self.jump(9 * MINUTE)
@@ -88,16 +100,31 @@ class Registry(Client):
 
     def pass_all_deadlines(self):
         self.jump(125 * DAY)
-        fixture.until("the end of all orders", lambda: not any(
-            self.get(f"/v1/ports?state={state}&limit=1")["items"] for state in OPEN))
+        fixture.until(
+            "the end of all orders",
+            lambda: not any(
+                self.get(f"/v1/ports?state={state}&limit=1")["items"] for state in OPEN
+            ),
+        )
 
     def mails(self):
         """All that e164-notify sends, by recipient."""
-        sent = fixture.run([
-            os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"), "--once", "--dry-run",
-            "--socket", f"{self.registrar.directory}/control.sock", "--since", "0",
-            "--mail-from", "registry@example.org", "--console", "https://example.org/"],
-            fixture.BULK_PATIENCE).stdout
+        sent = fixture.run(
+            [
+                os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"),
+                "--once",
+                "--dry-run",
+                "--socket",
+                f"{self.registrar.directory}/control.sock",
+                "--since",
+                "0",
+                "--mail-from",
+                "registry@example.org",
+                "--console",
+                "https://example.org/",
+            ],
+            fixture.BULK_PATIENCE,
+        ).stdout
         mails = collections.defaultdict(list)
         for mail in re.split("^To: ", sent, flags=re.M)[1:]:
             recipient, *words = mail.split()
@@ -130,10 +157,13 @@ class Feud:
         self.registry, self.seed, self.is_twin = registry, seed, is_twin
         self.chance = random.Random(seed)
         self.losers, self.gainers = (
-            [registry.add_carrier(f"{letter}{seed:03}") for letter in side] for side in ("LM", "GH"))
+            [registry.add_carrier(f"{letter}{seed:03}") for letter in side] for side in ("LM", "GH")
+        )
         stem = f"{POOL}{seed:03}"
         self.block = stem + "1*"
-        self.numbers = [stem + head + tail for head in ("10", "11", "20") for tail in ("00", "01", "10", "20")]
+        self.numbers = [
+            stem + head + tail for head in ("10", "11", "20") for tail in ("00", "01", "10", "20")
+        ]
         self.told, self.heard = [], []  # all steps; the answers to the gaining carrier
         self.orders, self.actions, self.pins = [], [], {}
         self.stopped = []  # the holder, for each port with the right PIN that was refused
@@ -141,10 +171,21 @@ class Feud:
         registry.must(self.losers[0], "POST", "/v1/numbers", {"numbers": [self.block]})
         for number in self.numbers:
             data = {"assignee": "Jane Roe", "zip": "10115", "contact": [contact_of(number)]}
-            other = self.chance.choice([{"zip": "1"}, {"assignee": "X" * 200, "contact": [
-                f"{letter * 60}@example.com" for letter in "abc"]}])
-            assert self.ask(self.losers[0], "POST", "/v1/numbers", {
-                "numbers": [number], **(other if is_twin else data)}), self.told
+            other = self.chance.choice(
+                [
+                    {"zip": "1"},
+                    {
+                        "assignee": "X" * 200,
+                        "contact": [f"{letter * 60}@example.com" for letter in "abc"],
+                    },
+                ]
+            )
+            assert self.ask(
+                self.losers[0],
+                "POST",
+                "/v1/numbers",
+                {"numbers": [number], **(other if is_twin else data)},
+            ), self.told
 
     def note(self, actor, request, result, said):
         self.told.append(f"{actor} {request:.200}: {result}")
@@ -154,9 +195,14 @@ class Feud:
     def ask(self, actor, method, path, body=None, fields=()):
         """The answer, or None after a refusal."""
         is_done, said = self.registry.ask(actor, method, path, body, fields)
-        self.note(actor, f"{method} {path} {body or ''}",
-                  f"{said.get('state', 'done')} {said.get('id', '')}" if is_done else
-                  f"refused, {said.get('detail')}", said)
+        self.note(
+            actor,
+            f"{method} {path} {body or ''}",
+            f"{said.get('state', 'done')} {said.get('id', '')}"
+            if is_done
+            else f"refused, {said.get('detail')}",
+            said,
+        )
         if is_done and method != "GET" and said.get("action_id") and actor != SUBSCRIBER:
             self.actions.append((actor, said["action_id"]))
         return said if is_done else None
@@ -169,7 +215,7 @@ class Feud:
     def step(self):
         """Each trick concerns one number, mostly one of an open order."""
         pick = self.chance.choice
-        trick, = self.chance.choices(list(self.TRICKS), self.TRICKS.values())
+        (trick,) = self.chance.choices(list(self.TRICKS), self.TRICKS.values())
         ordered = [order.numbers for order in self.orders[-4:] if self.is_open(order)]
         is_fresh = trick in (Feud.slam, Feud.tire_the_subscriber, Feud.guess)
         self.number = pick(self.numbers if is_fresh else pick([self.numbers, *ordered * 2]))
@@ -185,22 +231,45 @@ class Feud:
         return self.ask(actor, "PATCH", f"/v1/numbers/{self.number}", values)
 
     def order(self, actor, numbers=None, **proof):
-        terms = self.chance.choice([{}, {}, {"activation": "manual"},
-                                    {"due": self.registry.time_in(30 * MINUTE)},
-                                    {"due": self.registry.time_in(80 * DAY)}])
-        said = self.ask(actor, "POST", "/v1/ports", {
-            "numbers": numbers or [self.number], **proof, **terms, "set": {
-                "route": "sip:{number}@new.example", "x-new": "n" * 200}})
+        terms = self.chance.choice(
+            [
+                {},
+                {},
+                {"activation": "manual"},
+                {"due": self.registry.time_in(30 * MINUTE)},
+                {"due": self.registry.time_in(80 * DAY)},
+            ]
+        )
+        said = self.ask(
+            actor,
+            "POST",
+            "/v1/ports",
+            {
+                "numbers": numbers or [self.number],
+                **proof,
+                **terms,
+                "set": {"route": "sip:{number}@new.example", "x-new": "n" * 200},
+            },
+        )
         if said:
-            self.orders.append(Order(said["id"], actor, said["from"]["ocn"], said["to"]["ocn"],
-                                     said["numbers"], said["state"] in OPEN))
+            self.orders.append(
+                Order(
+                    said["id"],
+                    actor,
+                    said["from"]["ocn"],
+                    said["to"]["ocn"],
+                    said["numbers"],
+                    said["state"] in OPEN,
+                )
+            )
         return said
 
     def answer(self, actor, verb, fields=(), **body):
         """Take a step at the number's last order. `actor` picks one of its parties."""
         orders = [order for order in self.orders if self.number in order.numbers]
-        return orders and self.ask(actor(orders[-1]), "POST", f"/v1/ports/{orders[-1].id}/{verb}",
-                                   body, fields)
+        return orders and self.ask(
+            actor(orders[-1]), "POST", f"/v1/ports/{orders[-1].id}/{verb}", body, fields
+        )
 
     def pin(self):
         """The number's PIN, if the losing carrier knows it or can set it."""
@@ -237,10 +306,12 @@ class Feud:
         return self.pin() and self.edit(self.loser, current_pin=self.pin(), locks={"port": True})
 
     def pose_as_subscriber(self):
-        login = self.pin() and self.ask(SUBSCRIBER, "POST", "/v1/login", {
-            "number": self.number, "pin": self.pin()})
-        return login and self.answer(lambda _: SUBSCRIBER, "cancel",
-                                     ["Authorization: Bearer " + login["token"]])
+        login = self.pin() and self.ask(
+            SUBSCRIBER, "POST", "/v1/login", {"number": self.number, "pin": self.pin()}
+        )
+        return login and self.answer(
+            lambda _: SUBSCRIBER, "cancel", ["Authorization: Bearer " + login["token"]]
+        )
 
     def squat(self):
         second = self.losers[self.loser == self.losers[0]]
@@ -252,57 +323,92 @@ class Feud:
         return self.pass_on(self.losers)
 
     def pad(self):
-        return any([self.edit(self.loser, **{f"x-{i}": "0" * size})
-                    for i, size in enumerate([250] * 9 + [120, 60, 30])])
+        return any(
+            [
+                self.edit(self.loser, **{f"x-{i}": "0" * size})
+                for i, size in enumerate([250] * 9 + [120, 60, 30])
+            ]
+        )
 
     def nest(self):
-        name = self.chance.choice([self.number + "1", self.number + "*", self.number[:-1],
-                                   self.number[:-1] + "*"])
-        return self.send(self.loser, ("add", owner(name[1:]), self.chance.choice(
-            [f"ocn={self.loser}", "cnam=NEST", "digits=12"])))
+        name = self.chance.choice(
+            [self.number + "1", self.number + "*", self.number[:-1], self.number[:-1] + "*"]
+        )
+        return self.send(
+            self.loser,
+            (
+                "add",
+                owner(name[1:]),
+                self.chance.choice([f"ocn={self.loser}", "cnam=NEST", "digits=12"]),
+            ),
+        )
 
     def release(self):
-        return self.ask(self.loser, "POST", "/v1/numbers/release?force=true", {
-            "numbers": [self.chance.choice([self.number] * 3 + [self.block])]})
+        return self.ask(
+            self.loser,
+            "POST",
+            "/v1/numbers/release?force=true",
+            {"numbers": [self.chance.choice([self.number] * 3 + [self.block])]},
+        )
 
     def take_back(self):
-        return self.ask(self.chance.choice([self.loser, *self.losers]), "POST", self.chance.choice(
-            ["/v1/numbers/reinstate", "/v1/numbers"]), {"numbers": [self.number]})
+        return self.ask(
+            self.chance.choice([self.loser, *self.losers]),
+            "POST",
+            self.chance.choice(["/v1/numbers/reinstate", "/v1/numbers"]),
+            {"numbers": [self.number]},
+        )
 
     def undo(self):
-        actor, action = self.chance.choice(self.actions[-self.chance.choice([2, 99]):])
-        said = self.ask(self.loser if actor == AUTHORITY else actor, "POST",
-                        "/v1/undo" + "?force=true" * (self.chance.random() < 0.3), {"action_id": action})
+        actor, action = self.chance.choice(self.actions[-self.chance.choice([2, 99]) :])
+        said = self.ask(
+            self.loser if actor == AUTHORITY else actor,
+            "POST",
+            "/v1/undo" + "?force=true" * (self.chance.random() < 0.3),
+            {"action_id": action},
+        )
         if said:
             self.pins.clear()
         return said
 
     def bury_contact(self):
         """As a thief with the carrier's key would, too."""
-        return all(self.edit(self.loser, contact=[
-            f"{self.chance.getrandbits(32)}@example.org" for _ in range(3)]) for _ in range(4))
+        return all(
+            self.edit(
+                self.loser, contact=[f"{self.chance.getrandbits(32)}@example.org" for _ in range(3)]
+            )
+            for _ in range(4)
+        )
 
     # --- the gaining carrier
 
     def slam(self):
-        return self.order(self.gainer, sorted({self.number, *self.chance.sample(
-            self.numbers, self.chance.randrange(3))}))
+        return self.order(
+            self.gainer,
+            sorted({self.number, *self.chance.sample(self.numbers, self.chance.randrange(3))}),
+        )
 
     def tire_the_subscriber(self):
-        return all(self.order(self.gainer) and self.cancel() for _ in range(3)) and self.order(self.gainer)
+        return all(self.order(self.gainer) and self.cancel() for _ in range(3)) and self.order(
+            self.gainer
+        )
 
     def show_pin(self):
         if self.holder not in self.losers or not self.pin():
             return None
-        is_own_obstacle = any(order.gaining in self.gainers and self.number in order.numbers and
-                              self.is_open(order) for order in self.orders)
+        is_own_obstacle = any(
+            order.gaining in self.gainers and self.number in order.numbers and self.is_open(order)
+            for order in self.orders
+        )
         said = self.order(self.gainer, pin=self.pin())
         if not said and not is_own_obstacle:
             self.stopped.append((self.holder, self.gainer))
         return said
 
     def complain(self):
-        return self.holder in self.losers and self.order(AUTHORITY, to=self.gainer, **{"from": self.holder})
+        return self.holder in self.losers and self.order(
+            AUTHORITY, to=self.gainer, **{"from": self.holder}
+        )
 
     def cancel(self):
         return self.answer(lambda order: order.gaining, "cancel")
@@ -311,8 +417,11 @@ class Feud:
         return self.answer(lambda order: order.gaining, "activate")
 
     def postpone(self):
-        return self.answer(lambda order: order.gaining, "postpone",
-                           due=self.registry.time_in(DAY + len(self.told) * 10 * MINUTE))
+        return self.answer(
+            lambda order: order.gaining,
+            "postpone",
+            due=self.registry.time_in(DAY + len(self.told) * 10 * MINUTE),
+        )
 
     def launder(self):
         for self.number in self.numbers:
@@ -323,50 +432,109 @@ class Feud:
 
     def grab(self):
         name = owner(self.number[1:])
-        return self.holder in self.losers and self.send(self.gainer, self.chance.choice([
-            ("add", name, f"ocn={self.gainer}"), ("add", "_port." + name, "approve"),
-            ("add", "_port." + name, "tick"), ("delete", name + ".w", None)]))
+        return self.holder in self.losers and self.send(
+            self.gainer,
+            self.chance.choice(
+                [
+                    ("add", name, f"ocn={self.gainer}"),
+                    ("add", "_port." + name, "approve"),
+                    ("add", "_port." + name, "tick"),
+                    ("delete", name + ".w", None),
+                ]
+            ),
+        )
 
     def guess(self):
         """A dry run that fits the size limit only if the guess is right, or requires it."""
         name = owner(self.number[1:])
         guess = self.chance.choice(["assignee=Jane Roe", "contact=" + contact_of(self.number)])
         return self.send(
-            self.gainer, ("require", "_dryrun", "1"), ("add", name, f"ocn={self.gainer}"),
+            self.gainer,
+            ("require", "_dryrun", "1"),
+            ("add", name, f"ocn={self.gainer}"),
             ("add", "_port." + name, "order"),
-            self.chance.choice([(verb, name + ".w", guess) for verb in ("add", "delete", "require")] +
-                               [("require", f"_has.{name}.w", guess), ("unused", name + ".w", None)]),
-            *(("add", name + ".w", f"contact={i}{'0' * 60}@{('e' * 60 + '.') * 2}example")
-              for i in range(self.chance.randrange(6))))
+            self.chance.choice(
+                [(verb, name + ".w", guess) for verb in ("add", "delete", "require")]
+                + [("require", f"_has.{name}.w", guess), ("unused", name + ".w", None)]
+            ),
+            *(
+                ("add", name + ".w", f"contact={i}{'0' * 60}@{('e' * 60 + '.') * 2}example")
+                for i in range(self.chance.randrange(6))
+            ),
+        )
 
     def snoop(self):
-        self.ask(self.gainer, "POST", "/v1/ports?dry_run=true", {
-            "numbers": [self.number], "claimant": {"name": "Jane Roe", "zip": "10115"},
-            "set": {"assignee": "Jane Roe"}})
-        return all([self.ask(self.gainer, "GET", path) for path in (
-            f"/v1/numbers/{self.number}", f"/v1/events?number={self.number[1:]}",
-            f"/v1/ports?number={self.number[1:]}")])
+        self.ask(
+            self.gainer,
+            "POST",
+            "/v1/ports?dry_run=true",
+            {
+                "numbers": [self.number],
+                "claimant": {"name": "Jane Roe", "zip": "10115"},
+                "set": {"assignee": "Jane Roe"},
+            },
+        )
+        return all(
+            [
+                self.ask(self.gainer, "GET", path)
+                for path in (
+                    f"/v1/numbers/{self.number}",
+                    f"/v1/events?number={self.number[1:]}",
+                    f"/v1/ports?number={self.number[1:]}",
+                )
+            ]
+        )
 
     def snoop_everywhere(self):
         for self.gainer in self.gainers:
             for self.number in self.numbers:
                 self.snoop()
 
-    TRICKS = {reject: 3, approve: 4, change_pin: 1, remove_pin: 1, lock: 1, pose_as_subscriber: 2,
-              squat: 2, hide_at_second_ocn: 2, pad: 1, nest: 2, release: 2, take_back: 2, undo: 3,
-              bury_contact: 1, slam: 10, tire_the_subscriber: 1, show_pin: 3, complain: 1, cancel: 1,
-              activate: 2, postpone: 1, launder: 1, grab: 1, guess: 3, snoop: 1}
+    TRICKS = {
+        reject: 3,
+        approve: 4,
+        change_pin: 1,
+        remove_pin: 1,
+        lock: 1,
+        pose_as_subscriber: 2,
+        squat: 2,
+        hide_at_second_ocn: 2,
+        pad: 1,
+        nest: 2,
+        release: 2,
+        take_back: 2,
+        undo: 3,
+        bury_contact: 1,
+        slam: 10,
+        tire_the_subscriber: 1,
+        show_pin: 3,
+        complain: 1,
+        cancel: 1,
+        activate: 2,
+        postpone: 1,
+        launder: 1,
+        grab: 1,
+        guess: 3,
+        snoop: 1,
+    }
 
     def events(self, number):
         return self.registry.get(f"/v1/events?number={number[1:]}&limit=1000")["items"]
 
     def left_behind(self, order):
         """The numbers that a closed order has not moved."""
-        return [number for number in order.numbers if not any(
-            event["type"] == "ported" and event.get("port") == order.id for event in self.events(number))]
+        return [
+            number
+            for number in order.numbers
+            if not any(
+                event["type"] == "ported" and event.get("port") == order.id
+                for event in self.events(number)
+            )
+        ]
 
 
 # --- the laws
+
 
 def an_order_completes_or_shows_in_the_report(feud, rows):
     expected, shown, refused = collections.Counter(), collections.Counter(), set()
@@ -379,7 +547,9 @@ def an_order_completes_or_shows_in_the_report(feud, rows):
         elif pair in expected and row["outcome"] in ("rejected", "canceled", "expired", "failed"):
             shown[pair] += row["numbers"]
     assert shown == expected, f"the report has {shown}, but these did not move: {+expected}"
-    assert refused >= set(feud.stopped), f"a right PIN was refused unseen: {set(feud.stopped) - refused}"
+    assert refused >= set(
+        feud.stopped
+    ), f"a right PIN was refused unseen: {set(feud.stopped) - refused}"
 
 
 def no_carrier_makes_an_order_fail_or_ends_the_authoritys(feud):
@@ -400,20 +570,32 @@ def no_number_moves_without_a_notice(feud, mails):
                 break
             ids.add(event.get("port"))
             if event["type"] == "ported":
-                assert any("has moved" in mail for mail in own), f"{number} moved unannounced: {own}"
+                assert any(
+                    "has moved" in mail for mail in own
+                ), f"{number} moved unannounced: {own}"
                 break
         else:
-            assert feud.registry.holder(number) == feud.losers[0], f"{number} moved without an event"
-        orders = [order.id for order in feud.orders
-                  if order.id in ids and order.has_waited and order.actor != AUTHORITY]
+            assert (
+                feud.registry.holder(number) == feud.losers[0]
+            ), f"{number} moved without an event"
+        orders = [
+            order.id
+            for order in feud.orders
+            if order.id in ids and order.has_waited and order.actor != AUTHORITY
+        ]
         assert len(links_in(own)) >= len(orders), f"{number} lacks a warning of {orders}: {own}"
 
 
 def comparable(said):
     """Without times, and without what a registrar draws or counts for all its clients."""
-    return re.sub(r'"(id|port|action_id|undoes|slot|serial|next|instance)": ("[^"]*"|\d+)|'
-                  r'\d{4}-\d\d-\d\d(T[\d:.]+Z)?|(slot|serial|action)[ =]\S+', "_",
-                  json.dumps({**said, "code": None} if isinstance(said, dict) and "expires" in said else said))
+    return re.sub(
+        r'"(id|port|action_id|undoes|slot|serial|next|instance)": ("[^"]*"|\d+)|'
+        r"\d{4}-\d\d-\d\d(T[\d:.]+Z)?|(slot|serial|action)[ =]\S+",
+        "_",
+        json.dumps(
+            {**said, "code": None} if isinstance(said, dict) and "expires" in said else said
+        ),
+    )
 
 
 def subscriber_data_changes_no_answer(feud, twin):

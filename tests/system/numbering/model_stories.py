@@ -1,12 +1,45 @@
 """Random stories for test_model.py. They concern a few dozen numbers, so their
 steps meet. A story looks at the facts to choose steps that mostly succeed."""
 
-from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTENSION, HELD, OTHER, RESERVED, ROUTING,
-                                   TABLE, Pool, blocks_of, covers, is_block, name_of, overlap)
+from numbering.model_facts import (
+    AGING,
+    ALLOCATION,
+    ASSIGNMENT,
+    DEFAULTS,
+    EXTENSION,
+    HELD,
+    OTHER,
+    RESERVED,
+    ROUTING,
+    TABLE,
+    Pool,
+    blocks_of,
+    covers,
+    is_block,
+    name_of,
+    overlap,
+)
 from numbering.model_lists import FUTURE, EndList, Relabel, Row, SyncPlan, SyncPorts
-from numbering.model_steps import (AUTHORITY, SUBSCRIBER, Allocate, Decide, EndAging, GiveCode, Port, Reinstate,
-                                   Release, Set, SetCarrier, SetEntry, SetPool, Transfer, Undo, WritePstn,
-                                   AllowOutsidePorts, is_extension)
+from numbering.model_steps import (
+    AUTHORITY,
+    SUBSCRIBER,
+    Allocate,
+    Decide,
+    EndAging,
+    GiveCode,
+    Port,
+    Reinstate,
+    Release,
+    Set,
+    SetCarrier,
+    SetEntry,
+    SetPool,
+    Transfer,
+    Undo,
+    WritePstn,
+    AllowOutsidePorts,
+    is_extension,
+)
 
 CARRIERS = "A", "B", "C", "D123456789ABCDEF"
 DESK = "desk"  # a key of A that may only change numbers
@@ -24,10 +57,16 @@ class Area:
     def __init__(self, top):
         self.top, self.pools = top, {top: FIXED_DIGITS}
         self.blocks = [top + tail + "*" for tail in ("", "0", "00", "01", "02")]
-        self.run = [f"{top}{tail:03}" for tail in range(8, 23)]  # a whole block, and a ragged edge at each end
+        self.run = [
+            f"{top}{tail:03}" for tail in range(8, 23)
+        ]  # a whole block, and a ragged edge at each end
         self.favorites = [*self.run[1:4], *self.run[-4:-2], top + "100"]
         self.ported = [*self.favorites]  # may be in the list of ports
-        self.numbers = [top + "000", *self.run, *(top + tail for tail in ("029", "099", "100", "999"))]
+        self.numbers = [
+            top + "000",
+            *self.run,
+            *(top + tail for tail in ("029", "099", "100", "999")),
+        ]
         self.wrong_lengths = [top + "01"]
         self.dialed = []  # they get calls, but cannot be assigned
 
@@ -38,7 +77,9 @@ class ClosedArea(Area):
     def __init__(self):
         super().__init__(FIXED)
         self.pools[VARIED] = VARIED_DIGITS
-        self.blocks += [VARIED + tail + "*" for tail in ("", "1", "10", "101", "20")]  # the last three are numbers
+        self.blocks += [
+            VARIED + tail + "*" for tail in ("", "1", "10", "101", "20")
+        ]  # the last three are numbers
         self.favorites += [*COMPANY[:3], COMPANY[-1]]
         self.ported += [COMPANY[0], COMPANY[-1]]
         self.numbers += COMPANY
@@ -53,8 +94,26 @@ class OpenArea(Area):
         super().__init__("49301234")
         self.favorites += [self.top + "000"]
         self.wrong_lengths += [self.top + "1"]
-        self.dialed = [self.top + tail for tail in ("", "0", "00", "01", "02", "1", "10", "99", "0101", "01011",
-                                                    "01012", "0102", "0110", "1000000", "9991")]
+        self.dialed = [
+            self.top + tail
+            for tail in (
+                "",
+                "0",
+                "00",
+                "01",
+                "02",
+                "1",
+                "10",
+                "99",
+                "0101",
+                "01011",
+                "01012",
+                "0102",
+                "0110",
+                "1000000",
+                "9991",
+            )
+        ]
         self.main_number = self.top + "010"
 
 
@@ -68,14 +127,41 @@ class Story:
         self.serial = 0
         self.files = {SyncPlan: {}, SyncPorts: {}}  # the rows of the last right ones
         weights = {
-            self.sync_plan: 6, self.sync_ports: 6, self.wrong_plan: 2, self.wrong_ports: 3, self.end_list: 2,
-            self.edit_listed: 4, self.take_numbers: 7, self.take_block: 4, self.edit_numbers: 9,
-            self.edit_block: 8, self.edit_table: 6, self.edit_extensions: 2, self.set_inherit: 2,
-            self.set_default: 4, self.port_by_authority: 6, self.port_with_code: 4, self.use_pin: 1.5,
-            self.order: 3, self.decide: 3, self.release: 5, self.withdraw: 4, self.retire_block: 4,
-            self.reinstate: 3, self.end_aging: 2, self.transfer: 7, self.relabel: 5, self.sell_block: 3,
-            self.undo: 7, self.undo_old_port: 3, self.undo_old_entry: 2, self.freeze: 1.5,
-            self.toggle_pool: 1, self.move_nested_blocks: 3, self.write_pstn: 5}
+            self.sync_plan: 6,
+            self.sync_ports: 6,
+            self.wrong_plan: 2,
+            self.wrong_ports: 3,
+            self.end_list: 2,
+            self.edit_listed: 4,
+            self.take_numbers: 7,
+            self.take_block: 4,
+            self.edit_numbers: 9,
+            self.edit_block: 8,
+            self.edit_table: 6,
+            self.edit_extensions: 2,
+            self.set_inherit: 2,
+            self.set_default: 4,
+            self.port_by_authority: 6,
+            self.port_with_code: 4,
+            self.use_pin: 1.5,
+            self.order: 3,
+            self.decide: 3,
+            self.release: 5,
+            self.withdraw: 4,
+            self.retire_block: 4,
+            self.reinstate: 3,
+            self.end_aging: 2,
+            self.transfer: 7,
+            self.relabel: 5,
+            self.sell_block: 3,
+            self.undo: 7,
+            self.undo_old_port: 3,
+            self.undo_old_entry: 2,
+            self.freeze: 1.5,
+            self.toggle_pool: 1,
+            self.move_nested_blocks: 3,
+            self.write_pstn: 5,
+        }
         # Each story has its own mix ("Swarm Testing", Groce et al., ISSTA 2012).
         self.weights = {kind: weight * self.pick([0, 1, 1, 3]) for kind, weight in weights.items()}
         self.date_odds = self.pick([0, 0.2, 0.6])
@@ -94,7 +180,11 @@ class Story:
 
     def new_defaults(self):
         """The end of every story. The authority has no daily limit."""
-        return [SetCarrier(AUTHORITY, ocn, key, self.value(key)) for ocn in CARRIERS for key in ("route", "lrn")]
+        return [
+            SetCarrier(AUTHORITY, ocn, key, self.value(key))
+            for ocn in CARRIERS
+            for key in ("route", "lrn")
+        ]
 
     # --- parts of steps
 
@@ -109,8 +199,14 @@ class Story:
         return usual if usual and self.odds(0.85) else self.pick(others)
 
     def one_of(self, *kinds, state=HELD, carrier=None):
-        return self.pick([name for name, fact in sorted(self.facts.of_kind(*kinds).items())
-                          if fact.state == state and carrier in (None, fact.carrier)] or [None])
+        return self.pick(
+            [
+                name
+                for name, fact in sorted(self.facts.of_kind(*kinds).items())
+                if fact.state == state and carrier in (None, fact.carrier)
+            ]
+            or [None]
+        )
 
     def number(self):
         return self.odds(0.3) and self.one_of(ASSIGNMENT) or self.pick(self.area.favorites)
@@ -132,33 +228,51 @@ class Story:
     def value(self, key):
         """No two are equal, so a failure shows where a value came from."""
         self.serial += 1
-        return {"route": "sip:{number}@sbc%d.example", "lrn": "+49409990%03d", "cnam": "NAME %d",
-                "assignee": "Customer %d", "pin": "secret-pin-%d"}[key] % self.serial
+        return {
+            "route": "sip:{number}@sbc%d.example",
+            "lrn": "+49409990%03d",
+            "cnam": "NAME %d",
+            "assignee": "Customer %d",
+            "pin": "secret-pin-%d",
+        }[key] % self.serial
 
     def values(self, *keys):
         return {key: self.value(key) for key in ("route", "lrn", *keys) if self.odds(0.35)}
 
     def edits(self, *keys):
-        return self.values(*keys) or self.pick([{"route": None}, {"lrn": None}, {"route": "none"},
-                                                {"cnam": self.value("cnam")}])
+        return self.values(*keys) or self.pick(
+            [{"route": None}, {"lrn": None}, {"route": "none"}, {"cnam": self.value("cnam")}]
+        )
 
     # --- lists
 
     def row(self, name, carrier, has_values):
-        cells = {key: self.value(key) for key in ROUTING if carrier and has_values and self.odds(self.cell_odds)}
+        cells = {
+            key: self.value(key)
+            for key in ROUTING
+            if carrier and has_values and self.odds(self.cell_odds)
+        }
         if is_block(name):  # stated lengths can make the prefix a number
             least, greatest = self.facts.pool(name).digits
-            cells["digits"] = self.pick([None, (least, greatest), (max(least, len(name) - 1), greatest)])
+            cells["digits"] = self.pick(
+                [None, (least, greatest), (max(least, len(name) - 1), greatest)]
+            )
         return Row(carrier, **cells)
 
     def next_file(self, kind, has_values=True):
         """Mostly the rows of the last file. A plan has mostly the same holders, cut into other rows."""
-        rows = {selector: row if has_values and self.odds(0.8) else row._replace(route=None, lrn=None)
-                for selector, row in self.files[kind].items() if self.odds(0.6)}
+        rows = {
+            selector: row if has_values and self.odds(0.8) else row._replace(route=None, lrn=None)
+            for selector, row in self.files[kind].items()
+            if self.odds(0.6)
+        }
         if kind is SyncPorts:
             for number in self.chance.sample(self.area.ported, self.pick([1, 2])):
-                rows[number] = self.row(number, self.mostly(self.pick([*CARRIERS, self.holder(number)]), CARRIERS),
-                                        has_values)
+                rows[number] = self.row(
+                    number,
+                    self.mostly(self.pick([*CARRIERS, self.holder(number)]), CARRIERS),
+                    has_values,
+                )
             return rows
         for _ in range(self.pick([1, 2, 3])):
             if self.odds(0.65):
@@ -166,22 +280,34 @@ class Story:
             else:
                 first, end = sorted(self.chance.sample(CUTS, 2))
                 selector = f"{self.area.top}{first:03}..{self.area.top}{end - 1:03}"
-            rows = {old: row for old, row in rows.items() if not {*blocks_of(old)} & {*blocks_of(selector)}}
-            carrier = self.odds(0.7) and self.holder(selector) or self.pick([*CARRIERS[:3] * 2, None])
+            rows = {
+                old: row
+                for old, row in rows.items()
+                if not {*blocks_of(old)} & {*blocks_of(selector)}
+            }
+            carrier = (
+                self.odds(0.7) and self.holder(selector) or self.pick([*CARRIERS[:3] * 2, None])
+            )
             rows[selector] = self.row(selector, carrier, has_values)
         return rows
 
     def dated(self, kind, rows):
         """A row of the future either has a holder everywhere, or is clear of all else."""
+
         def date(selector):
             names = kind(AUTHORITY, {selector: rows[selector]}).names
             others = [*self.facts.names, *({*kind(AUTHORITY, rows).names} - {*names})]
             is_clear = not any(overlap(name, other) for name in names for other in others)
-            is_held = all(self.holder(name) and not (is_block(name) and self.facts.is_assigned(name)) for name in names)
+            is_held = all(
+                self.holder(name) and not (is_block(name) and self.facts.is_assigned(name))
+                for name in names
+            )
             return self.pick(DATES if is_held or is_clear else DATES[:3])
 
-        return {selector: row._replace(since=date(selector)) if self.odds(self.date_odds) else row
-                for selector, row in rows.items()}
+        return {
+            selector: row._replace(since=date(selector)) if self.odds(self.date_odds) else row
+            for selector, row in rows.items()
+        }
 
     def resume(self, kind):
         if kind.list in self.facts.ended and self.odds(0.7):
@@ -191,11 +317,16 @@ class Story:
         yield from self.resume(kind)
         self.files[kind] = self.next_file(kind)
         rows = self.dated(kind, self.files[kind])
-        yield (right := kind(self.mostly(AUTHORITY, [AUTHORITY, AUTHORITY, "A"]), rows, take_over=self.odds(0.15)))
+        yield (
+            right := kind(
+                self.mostly(AUTHORITY, [AUTHORITY, AUTHORITY, "A"]), rows, take_over=self.odds(0.15)
+            )
+        )
         if self.odds(0.2):
             yield kind(AUTHORITY, self.next_file(kind))
-            yield kind(AUTHORITY, rows) if self.odds(0.4) and not right.announced() else \
-                Undo(AUTHORITY, len(self.history) - 1)
+            yield kind(AUTHORITY, rows) if self.odds(0.4) and not right.announced() else Undo(
+                AUTHORITY, len(self.history) - 1
+            )
         elif self.odds(0.3):
             yield kind(AUTHORITY, rows)
 
@@ -212,8 +343,15 @@ class Story:
         yield (right := kind(AUTHORITY, rows))
         for _ in range(2):
             name = self.pick(right.names)
-            yield from self.pick([self.edit_block, self.edit_numbers, self.edit_extensions, self.port_by_authority,
-                                  *[lambda: self.edit(name, self.edits("cnam"))] * 4])()
+            yield from self.pick(
+                [
+                    self.edit_block,
+                    self.edit_numbers,
+                    self.edit_extensions,
+                    self.port_by_authority,
+                    *[lambda: self.edit(name, self.edits("cnam"))] * 4,
+                ]
+            )()
         yield kind(AUTHORITY, self.next_file(kind, has_values=False))
         if kind is SyncPorts and self.odds(0.3):
             yield from self.edit(name, self.edits())
@@ -227,15 +365,24 @@ class Story:
 
     def move_nested_blocks(self):
         """A code and a block in it change hands in one file, in either order."""
-        blocks = self.chance.sample([self.area.top + tail for tail in ("*", "0*", "01*")], self.pick([2, 3]))
-        others = {selector: row for selector, row in self.files[SyncPlan].items()
-                  if not {*blocks_of(selector)} & {*blocks}}
+        blocks = self.chance.sample(
+            [self.area.top + tail for tail in ("*", "0*", "01*")], self.pick([2, 3])
+        )
+        others = {
+            selector: row
+            for selector, row in self.files[SyncPlan].items()
+            if not {*blocks_of(selector)} & {*blocks}
+        }
         for is_first in True, False:
-            self.files[SyncPlan] = {**others, **{block: self.row(block, self.pick(CARRIERS[:3]), True)
-                                                 for block in blocks}}
+            self.files[SyncPlan] = {
+                **others,
+                **{block: self.row(block, self.pick(CARRIERS[:3]), True) for block in blocks},
+            }
             yield SyncPlan(AUTHORITY, self.files[SyncPlan])
             if is_first:
-                yield from self.pick([self.take_numbers, self.port_by_authority, self.set_default])()
+                yield from self.pick(
+                    [self.take_numbers, self.port_by_authority, self.set_default]
+                )()
 
     def end_list(self):
         name = self.pick([SyncPlan.list, SyncPorts.list])
@@ -246,8 +393,12 @@ class Story:
     def edit_listed(self):
         """A carrier changes, repeats or gives up what a row has written."""
         facts = self.facts
-        marked = [(key, value) for key in facts.records for value in sorted(facts.memory(key).marks)
-                  if facts.get(key).state == HELD]
+        marked = [
+            (key, value)
+            for key in facts.records
+            for value in sorted(facts.memory(key).marks)
+            if facts.get(key).state == HELD
+        ]
         if not marked:
             return
         key, value = self.pick(marked)
@@ -265,16 +416,30 @@ class Story:
 
     def take(self, selector, values):
         carrier = self.mostly(self.holder(selector), CARRIERS)
-        if is_block(selector) and self.holder(selector):  # only the API refuses an entry without a value
+        if is_block(selector) and self.holder(
+            selector
+        ):  # only the API refuses an entry without a value
             values = values or {"cnam": self.value("cnam")}
         # The API refuses these overlaps; a plain UPDATE means an edit, or the end of a reservation.
-        if not self.holder(selector) or selector in self.facts.names or not (
-                self.facts.is_in_use(selector[:-1]) if is_block(selector) else self.facts.is_assigned(selector)
-                and ".." not in selector):
-            yield from self.unless_reserved(Allocate(self.mostly(carrier), selector, carrier, values))
+        if (
+            not self.holder(selector)
+            or selector in self.facts.names
+            or not (
+                self.facts.is_in_use(selector[:-1])
+                if is_block(selector)
+                else self.facts.is_assigned(selector) and ".." not in selector
+            )
+        ):
+            yield from self.unless_reserved(
+                Allocate(self.mostly(carrier), selector, carrier, values)
+            )
 
     def unless_reserved(self, step):
-        if step.actor != AUTHORITY or step.moves_blocks or RESERVED not in map(self.facts.status, step.names):
+        if (
+            step.actor != AUTHORITY
+            or step.moves_blocks
+            or RESERVED not in map(self.facts.status, step.names)
+        ):
             yield step
 
     def take_numbers(self):
@@ -286,15 +451,20 @@ class Story:
     def edit(self, selector, values):
         """The authority's records at names without a holder are no subject here."""
         if holder := self.holder(selector):
-            yield Set(self.mostly(holder, [*CARRIERS, holder if ".." in selector else AUTHORITY]),
-                      selector, values)
+            yield Set(
+                self.mostly(holder, [*CARRIERS, holder if ".." in selector else AUTHORITY]),
+                selector,
+                values,
+            )
 
     def edit_numbers(self):
         return self.edit(self.selector(), self.edits("cnam", "assignee"))
 
     def edit_block(self):
-        return self.edit(self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(self.area.blocks),
-                         self.edits(*["assignee"] * self.odds(0.1)))
+        return self.edit(
+            self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(self.area.blocks),
+            self.edits(*["assignee"] * self.odds(0.1)),
+        )
 
     def edit_table(self):
         """Mostly an entry that is there, or a new one by the authority, anywhere."""
@@ -303,10 +473,14 @@ class Story:
             yield SetEntry(self.mostly(ocn), prefix, ocn, self.edits("cnam"))
         else:
             ocn = self.pick(CARRIERS[:3])
-            yield SetEntry(self.mostly(AUTHORITY, [ocn]), self.pick(self.area.blocks), ocn, self.edits("cnam"))
+            yield SetEntry(
+                self.mostly(AUTHORITY, [ocn]), self.pick(self.area.blocks), ocn, self.edits("cnam")
+            )
 
     def set_inherit(self):
-        return self.edit(self.one_of(ASSIGNMENT) or self.number(), {"inherit": self.pick([TABLE, DEFAULTS])})
+        return self.edit(
+            self.one_of(ASSIGNMENT) or self.number(), {"inherit": self.pick([TABLE, DEFAULTS])}
+        )
 
     def edit_extensions(self):
         main = self.area.main_number
@@ -320,7 +494,9 @@ class Story:
         name = self.pick([self.number(), self.one_of(ALLOCATION) or self.number(), *written])
         if not (holder := self.holder(name)):
             return
-        fact = self.facts.get(name if self.facts.is_assigned(name) or not is_block(name) else (name, holder))
+        fact = self.facts.get(
+            name if self.facts.is_assigned(name) or not is_block(name) else (name, holder)
+        )
         if fact.pstn and self.odds(0.3):
             yield WritePstn(self.mostly(holder), name, *self.pick(fact.pstn), deletes=True)
             return
@@ -331,7 +507,9 @@ class Story:
 
     def set_default(self):
         ocn, key = self.pick(CARRIERS[:3]), self.pick(["route", "lrn"])
-        count = sum(isinstance(past.step, SetCarrier) and past.step.ocn == ocn for past in self.history)
+        count = sum(
+            isinstance(past.step, SetCarrier) and past.step.ocn == ocn for past in self.history
+        )
         if count < 4:  # the daily limit
             yield SetCarrier(self.mostly(ocn), ocn, key, self.mostly(self.value(key), [None]))
 
@@ -342,7 +520,9 @@ class Story:
     def reinstate(self):
         if name := self.one_of(ALLOCATION, ASSIGNMENT, state=AGING):
             last = self.facts.get(name).carrier
-            yield Reinstate(self.mostly(AUTHORITY, [last]) if is_block(name) else self.mostly(last), name)
+            yield Reinstate(
+                self.mostly(AUTHORITY, [last]) if is_block(name) else self.mostly(last), name
+            )
 
     # --- ports
 
@@ -357,12 +537,20 @@ class Story:
             yield (given := GiveCode(self.mostly(losing), selector, self.rival(losing)))
             gaining = self.mostly(given.gaining, [self.rival(losing)])
             if self.odds(0.8):
-                yield Port(gaining, selector, losing, gaining, self.values(),
-                           code=self.mostly(given.code, ["fedcba9876543210"]))
+                yield Port(
+                    gaining,
+                    selector,
+                    losing,
+                    gaining,
+                    self.values(),
+                    code=self.mostly(given.code, ["fedcba9876543210"]),
+                )
 
     def use_pin(self):
-        number = self.pick([name for name, fact in sorted(self.facts.names.items())
-                            if fact.has_pin] + [self.number()])
+        number = self.pick(
+            [name for name, fact in sorted(self.facts.names.items()) if fact.has_pin]
+            + [self.number()]
+        )
         if not self.facts.get(number).has_pin:
             yield from self.edit(number, {"pin": self.value("pin")})
         for _ in range(2):
@@ -370,13 +558,23 @@ class Story:
                 return
             pin, carrier = self.facts.secrets["pin", number], self.facts.get(number).carrier
             gaining = self.rival(carrier)
-            steps = [Port(gaining, number, None, gaining, pin=self.mostly(pin, ["wrong-pin-0"]))] * 4
+            steps = [
+                Port(gaining, number, None, gaining, pin=self.mostly(pin, ["wrong-pin-0"]))
+            ] * 4
             if self.holder(number):
-                steps += [Set(SUBSCRIBER, number, {"is_locked": True}, pin),
-                          Set(carrier, number, {"is_locked": True}, self.mostly(pin, [None])),
-                          Set(self.pick([SUBSCRIBER, carrier]), number, {"is_locked": None}, pin),
-                          Set(SUBSCRIBER, number, {(key := self.pick(["pin", "cnam"])): self.value(key)}, pin),
-                          GiveCode(SUBSCRIBER, number, gaining, pin), Release(carrier, number)]
+                steps += [
+                    Set(SUBSCRIBER, number, {"is_locked": True}, pin),
+                    Set(carrier, number, {"is_locked": True}, self.mostly(pin, [None])),
+                    Set(self.pick([SUBSCRIBER, carrier]), number, {"is_locked": None}, pin),
+                    Set(
+                        SUBSCRIBER,
+                        number,
+                        {(key := self.pick(["pin", "cnam"])): self.value(key)},
+                        pin,
+                    ),
+                    GiveCode(SUBSCRIBER, number, gaining, pin),
+                    Release(carrier, number),
+                ]
             yield self.pick(steps)
 
     def order(self):
@@ -398,34 +596,54 @@ class Story:
         block = block or self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(self.area.blocks)
         if losing := self.holder(block):
             gaining = self.rival(losing)
-            yield Transfer(self.mostly(AUTHORITY, [losing, gaining]), block, losing, gaining, self.values())
+            yield Transfer(
+                self.mostly(AUTHORITY, [losing, gaining]), block, losing, gaining, self.values()
+            )
 
     def ends_by_timer(self, block):
         """Without an aging period, a block with an ordered number is freed a moment after its
         withdrawal. No step could be observed in peace then."""
         return not self.facts.pool(block).aging_days and any(
-            overlap(block, number) for order in self.facts.orders for number in order.numbers)
+            overlap(block, number) for order in self.facts.orders for number in order.numbers
+        )
 
     def withdraw(self):
         entries = sorted(self.facts.held_entries())
-        if name := self.pick(entries) if entries and self.odds(0.3) else self.one_of(ALLOCATION, EXTENSION):
-            for _ in range(0 if self.ends_by_timer(name) else self.pick([1, 1, 2])):  # a script may repeat it
-                actor = AUTHORITY if name in entries and self.odds(0.4) else self.mostly(self.holder(name))
+        if (
+            name := self.pick(entries)
+            if entries and self.odds(0.3)
+            else self.one_of(ALLOCATION, EXTENSION)
+        ):
+            for _ in range(
+                0 if self.ends_by_timer(name) else self.pick([1, 1, 2])
+            ):  # a script may repeat it
+                actor = (
+                    AUTHORITY
+                    if name in entries and self.odds(0.4)
+                    else self.mostly(self.holder(name))
+                )
                 if self.facts.get(name).kind == ALLOCATION:
                     actor = self.mostly(AUTHORITY, [actor])
                 yield Release(actor, name, force=is_block(name) and self.odds(0.8))
 
     def retire_block(self):
         """A routed block is withdrawn and becomes free. Its last holder may take a number there."""
-        outermost = [name for name in sorted(self.facts.of_kind(ALLOCATION))
-                     if self.holder(name) and not self.facts.around(name).kind and not self.ends_by_timer(name)]
+        outermost = [
+            name
+            for name in sorted(self.facts.of_kind(ALLOCATION))
+            if self.holder(name)
+            and not self.facts.around(name).kind
+            and not self.ends_by_timer(name)
+        ]
         if not outermost:
             return
         block = self.pick(outermost)
         holder = self.holder(block)
         numbers = [one for one in self.area.numbers if overlap(block, one)] or self.area.favorites
-        yield from self.edit(self.pick([block, *(one for one in self.area.blocks if one.startswith(block[:-1]))]),
-                             {"cnam": self.value("cnam"), **self.values()})
+        yield from self.edit(
+            self.pick([block, *(one for one in self.area.blocks if one.startswith(block[:-1]))]),
+            {"cnam": self.value("cnam"), **self.values()},
+        )
         if self.odds(0.5):
             yield from self.take(self.pick(numbers), {})
         if self.facts.is_followed(block):
@@ -438,27 +656,47 @@ class Story:
     def end_aging(self, name=None):
         name = name or self.one_of(ALLOCATION, ASSIGNMENT, state=AGING)
         if name and self.facts.get(name).state == AGING:
-            yield EndAging(self.mostly(AUTHORITY, [self.facts.get(name).carrier]), name,
-                           self.history[-1].after.items["+" + name]["aging_until"])
+            yield EndAging(
+                self.mostly(AUTHORITY, [self.facts.get(name).carrier]),
+                name,
+                self.history[-1].after.items["+" + name]["aging_until"],
+            )
 
     def relabel(self, number=None, new=None):
         """Without preparation it would mostly reroute the number, and be refused."""
-        number = number or self.odds(0.7) and self.one_of(ASSIGNMENT) or self.pick(
-            [*self.area.favorites, *self.area.blocks[:2]])
+        number = (
+            number
+            or self.odds(0.7)
+            and self.one_of(ASSIGNMENT)
+            or self.pick([*self.area.favorites, *self.area.blocks[:2]])
+        )
         if not (old := self.holder(number)) or is_extension(self.facts, number):
             return
         allocated_to = self.facts.allocated_to(number)
-        row = Row(new or allocated_to not in (None, old) and self.odds(0.5) and allocated_to or self.rival(old),
-                  old=old)
-        cure, answer = self.pick([None, None, "defaults", "cells", "force"]), self.facts.answer(number)
+        row = Row(
+            new
+            or allocated_to not in (None, old)
+            and self.odds(0.5)
+            and allocated_to
+            or self.rival(old),
+            old=old,
+        )
+        cure, answer = self.pick([None, None, "defaults", "cells", "force"]), self.facts.answer(
+            number
+        )
         if cure == "defaults":
             for key, value in self.facts.carriers[old]._asdict().items():
                 if getattr(self.facts.carriers[row.carrier], key) != value:
                     yield SetCarrier(AUTHORITY, row.carrier, key, value)
-        elif cure == "cells" and not any(self.facts.get(key).pstn for key in self.facts.sources(number)):
+        elif cure == "cells" and not any(
+            self.facts.get(key).pstn for key in self.facts.sources(number)
+        ):
             row = row._replace(route=answer.route, lrn=answer.lrn)
-        yield Relabel(self.mostly(AUTHORITY, [old, row.carrier]), {number: row},
-                      force=cure == "force" and number in self.facts.names)  # force also allows overlaps
+        yield Relabel(
+            self.mostly(AUTHORITY, [old, row.carrier]),
+            {number: row},
+            force=cure == "force" and number in self.facts.names,
+        )  # force also allows overlaps
 
     def sell_block(self):
         """The buyer gets an entry for the seller's network, then the block, and then a number."""
@@ -466,17 +704,30 @@ class Story:
             return
         answer = self.facts.answer(block)
         buyer = self.rival(answer.holder)
-        parts = [one for one in self.area.blocks if covers(block, one) and self.holder(one) == answer.holder]
+        parts = [
+            one
+            for one in self.area.blocks
+            if covers(block, one) and self.holder(one) == answer.holder
+        ]
         if parts and self.odds(0.6):  # it has a part already
             yield Transfer(AUTHORITY, self.pick(parts), answer.holder, buyer)
-        yield SetEntry(AUTHORITY, block, buyer, {"route": answer.route or self.value("route"), "lrn": answer.lrn},
-                       force=self.odds(0.2))
+        yield SetEntry(
+            AUTHORITY,
+            block,
+            buyer,
+            {"route": answer.route or self.value("route"), "lrn": answer.lrn},
+            force=self.odds(0.2),
+        )
         yield Transfer(AUTHORITY, block, answer.holder, buyer)
-        if staying := [one for one in self.facts.inside(block, ASSIGNMENT) if self.holder(one) == answer.holder]:
+        if staying := [
+            one for one in self.facts.inside(block, ASSIGNMENT) if self.holder(one) == answer.holder
+        ]:
             yield from self.relabel(self.pick(staying), buyer)
 
     def undo(self):
-        done = [index for index, past in enumerate(self.history) if past.changed and past.result.action]
+        done = [
+            index for index, past in enumerate(self.history) if past.changed and past.result.action
+        ]
         if done:
             index = self.pick(done[-1:] * 5 + done[-5:])
             actor = self.history[index].step.actor
@@ -500,8 +751,11 @@ class Story:
             yield Undo(edit.actor, index)
 
     def freeze(self):
-        frozen = [name for name, fact in sorted(self.facts.names.items())
-                  if fact.is_frozen and fact.state == HELD]
+        frozen = [
+            name
+            for name, fact in sorted(self.facts.names.items())
+            if fact.is_frozen and fact.state == HELD
+        ]
         if name := frozen[0] if frozen else self.one_of(ALLOCATION, ASSIGNMENT):
             yield Set(self.mostly(AUTHORITY), name, {"is_frozen": not frozen or None})
 
@@ -517,9 +771,23 @@ class OutsideStory(Story):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.weights = {
-            self.port_out: 10, self.port_in: 8, self.edit_leaver: 3, self.toggle_right: 1, self.take_block: 3,
-            self.take_numbers: 4, self.edit_numbers: 3, self.edit_block: 2, self.order: 2, self.decide: 1,
-            self.release: 3, self.reinstate: 1, self.transfer: 2, self.withdraw: 1, self.undo: 5, self.sync_plan: 1}
+            self.port_out: 10,
+            self.port_in: 8,
+            self.edit_leaver: 3,
+            self.toggle_right: 1,
+            self.take_block: 3,
+            self.take_numbers: 4,
+            self.edit_numbers: 3,
+            self.edit_block: 2,
+            self.order: 2,
+            self.decide: 1,
+            self.release: 3,
+            self.reinstate: 1,
+            self.transfer: 2,
+            self.withdraw: 1,
+            self.undo: 5,
+            self.sync_plan: 1,
+        }
 
     def set_default(self):
         yield from super().set_default()
@@ -546,16 +814,25 @@ class OutsideStory(Story):
     def port_in(self):
         selector = self.odds(0.6) and self.one_of(ASSIGNMENT, carrier=OTHER) or self.selector()
         gaining = self.odds(0.7) and self.holder(selector) or self.pick(CARRIERS)
-        yield Port(self.pick([gaining, gaining, AUTHORITY]), selector, OTHER, gaining, self.values("assignee"))
+        yield Port(
+            self.pick([gaining, gaining, AUTHORITY]),
+            selector,
+            OTHER,
+            gaining,
+            self.values("assignee"),
+        )
 
     def edit_leaver(self):
         if number := self.one_of(ASSIGNMENT, carrier=OTHER):
-            yield from self.edit(number, self.pick([{"lrn": self.value("lrn")}, self.edits("assignee")]))
+            yield from self.edit(
+                number, self.pick([{"lrn": self.value("lrn")}, self.edits("assignee")])
+            )
 
 
 class Thief:
     """Knows the first PIN of a number of A, and has the key DESK and a key of
     B. The number may be in a block, and shorter ones are possible."""
+
     PIN = "stolen-pin-1"
 
     def __init__(self, chance):
@@ -572,8 +849,11 @@ class Thief:
         yield Allocate(seller, self.number, "A", {"pin": self.PIN})
 
     def with_desk(self):
-        return [self.by_desk, Set(DESK, self.number, {"cnam": "EVE"}),
-                Allocate(DESK, self.shorter, "A", {"pin": self.PIN})]
+        return [
+            self.by_desk,
+            Set(DESK, self.number, {"cnam": "EVE"}),
+            Allocate(DESK, self.shorter, "A", {"pin": self.PIN}),
+        ]
 
     def preparation(self):
         """None of these moves the number yet."""
@@ -588,11 +868,17 @@ class Thief:
 
     def attack(self, history):
         done = [index for index, past in enumerate(history) if past.result.action]
-        return self.pick([
-            *self.with_desk(), Set(DESK, self.number, {"is_locked": None}),
-            Set(DESK, self.number, {"pin": self.PIN}), Release(DESK, self.number),
-            Relabel("B", {self.number: Row("B", old="A")}), Undo("B", self.pick(done)),
-            *(Undo(DESK, index) for index in done[-3:])])
+        return self.pick(
+            [
+                *self.with_desk(),
+                Set(DESK, self.number, {"is_locked": None}),
+                Set(DESK, self.number, {"pin": self.PIN}),
+                Release(DESK, self.number),
+                Relabel("B", {self.number: Row("B", old="A")}),
+                Undo("B", self.pick(done)),
+                *(Undo(DESK, index) for index in done[-3:]),
+            ]
+        )
 
     def ports(self):
         """With every secret that the thief has ever known."""

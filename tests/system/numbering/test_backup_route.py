@@ -31,13 +31,15 @@ class Registry(sheets.Registry):
         """Where DNS sends calls, in the order in which callers try."""
         query = wire.query(wire.owner_of(number[1:], fixture.ZONE), "NAPTR")
         answer = wire.sections(wire.ask_udp(self.registrar.address, query))[1][0]
-        return " ".join(rdata.split(b"@")[1].split(b"!")[0].decode()
-                        for rdata in sorted(one[3] for one in answer) if b"@" in rdata)
+        return " ".join(
+            rdata.split(b"@")[1].split(b"!")[0].decode()
+            for rdata in sorted(one[3] for one in answer)
+            if b"@" in rdata
+        )
 
     def patch(self, name, query="", client=None, **properties):
         """The answer's body."""
-        return (client or self.a).call(
-            "PATCH", f"/v1/numbers/{name}{query}", properties).body
+        return (client or self.a).call("PATCH", f"/v1/numbers/{name}{query}", properties).body
 
     def pair(self, name, route="pbx", backup="spare"):
         self.assertNotIn("code", self.patch(name, route=uri(route), backup_route=uri(backup)))
@@ -50,7 +52,9 @@ class Registry(sheets.Registry):
 class Block(Registry):
     def setUp(self):
         super().setUp()
-        self.ctl("allocate", BLOCK, "--ocn", "A", f"route={uri('one')}", f"backup_route={uri('two')}")
+        self.ctl(
+            "allocate", BLOCK, "--ocn", "A", f"route={uri('one')}", f"backup_route={uri('two')}"
+        )
 
     def each_name(self):
         for name in NAMES:
@@ -61,8 +65,9 @@ class Block(Registry):
 class Edits(Block):
     def test_they_are_inherited_as_a_pair(self):
         self.assertEqual(self.hosts(), "one two")
-        self.assertRegex(self.ctl("show", ANN).stdout,
-                         r"Backup route +sip:x@two +\(from the entry \+1201555\*\)")
+        self.assertRegex(
+            self.ctl("show", ANN).stdout, r"Backup route +sip:x@two +\(from the entry \+1201555\*\)"
+        )
         self.assertEqual(self.a.get("/v1/routes")["items"][0]["backup_route"], uri("two"))
         for name in self.each_name():
             self.patch(name, route=uri("pbx"))
@@ -73,7 +78,9 @@ class Edits(Block):
         for name in self.each_name():
             for values in {"backup_route": uri("spare")}, {"naptr": [record("spare", 30)]}:
                 self.assertEqual(self.patch(name, **values)["code"], "invalid-value")
-            self.assertEqual(self.patch(name, route=None, backup_route=uri("x"))["code"], "invalid-value")
+            self.assertEqual(
+                self.patch(name, route=None, backup_route=uri("x"))["code"], "invalid-value"
+            )
             self.assertEqual(self.hosts(), "one two")
             self.ctl("set", name, f"backup_route={uri('spare')}", "--force")
             self.assertNotIn("code", self.patch(name, cnam="LATER", backup_route=uri("spare")))
@@ -82,8 +89,9 @@ class Edits(Block):
     def test_a_route_cannot_be_removed_from_under_its_backup(self):
         for name in self.each_name():
             self.pair(name)
-            self.assertEqual(self.patch(name, route=None, backup_route=uri("spare"))["code"],
-                             "invalid-value")
+            self.assertEqual(
+                self.patch(name, route=None, backup_route=uri("spare"))["code"], "invalid-value"
+            )
 
     def test_none_has_no_backup_and_is_none(self):
         for name in self.each_name():
@@ -126,8 +134,11 @@ class Edits(Block):
             self.assertEqual(self.hosts(), "pbx")
             for more, hosts in ([f'delete {at} TXT "backup_route"'], "next"), ([], "next spare"):
                 self.pair(name)
-                self.update(f"delete {at} NAPTR {record('pbx', 10)}",
-                            f"add {at} 300 NAPTR {record('next', 10)}", *more)
+                self.update(
+                    f"delete {at} NAPTR {record('pbx', 10)}",
+                    f"add {at} 300 NAPTR {record('next', 10)}",
+                    *more,
+                )
                 self.assertEqual(self.hosts(), hosts)
             self.update(f"delete {at} NAPTR {record('next', 10)}")
             self.assertEqual(self.hosts(), "one two")
@@ -166,8 +177,10 @@ class Moves(Block):
 
     def test_a_port_removes_it_and_an_undo_restores_it(self):
         self.ctl("port", ANN, "--from", "A", "--to", "B", f"backup_route={uri('spare')}", expect=1)
-        for head, row, hosts in (("number,ocn", "B", "gainer"),
-                                 ("number,ocn,route", f"B,{uri('pbx')}", "pbx")):
+        for head, row, hosts in (
+            ("number,ocn", "B", "gainer"),
+            ("number,ocn,route", f"B,{uri('pbx')}", "pbx"),
+        ):
             done = self.load(head, f"{ANN},{row}", take_over=True)
             self.assertEqual(self.hosts(), hosts)
             self.undo(done)
@@ -182,7 +195,9 @@ class Moves(Block):
     def test_a_relabeling_does_not_lose_an_inherited_backup(self):
         self.patch(BOB, cnam="BOB")
         self.ctl("set", BLOCK, "--ocn", "B", f"route={uri('one')}")
-        self.assertEqual(self.send(f"number,ocn\n{BOB},B\n", relabel=True, take_over=True).errors, ["reroutes"])
+        self.assertEqual(
+            self.send(f"number,ocn\n{BOB},B\n", relabel=True, take_over=True).errors, ["reroutes"]
+        )
 
     def test_it_ages_and_returns_with_its_number(self):
         self.ctl("release", ANN)
@@ -201,8 +216,10 @@ class Files(Block):
     def test_an_export_restores_it(self):
         self.pair(ANN)
         lines = self.export()
-        self.assertEqual([(row["backup_route"], row["naptr"]) for row in self.exported().values()],
-                         [(uri("two"), ""), (uri("spare"), "")])
+        self.assertEqual(
+            [(row["backup_route"], row["naptr"]) for row in self.exported().values()],
+            [(uri("two"), ""), (uri("spare"), "")],
+        )
         self.assertEqual(self.unattended(*lines).plan, [])
         self.ctl("unset", ANN, BLOCK, "backup_route")
         self.load(*lines)
@@ -211,9 +228,12 @@ class Files(Block):
     def test_a_row_keeps_it_unless_its_cell_removes_it(self):
         for name in self.each_name():
             self.pair(name)
-            for cells, hosts in ((f"{uri('pbx')},", "pbx spare"),
-                                 (f"{uri('moved')},{uri('spare')}", "moved spare"),
-                                 (f"{uri('next')},", "next spare"), (f"{uri('last')},-", "last")):
+            for cells, hosts in (
+                (f"{uri('pbx')},", "pbx spare"),
+                (f"{uri('moved')},{uri('spare')}", "moved spare"),
+                (f"{uri('next')},", "next spare"),
+                (f"{uri('last')},-", "last"),
+            ):
                 self.load(HEAD, f"{name},{cells}")
                 self.assertEqual(self.hosts(), hosts)
 
@@ -227,15 +247,19 @@ class Files(Block):
         self.assertEqual(self.unattended("number,route", f"{BLOCK},{uri('one')}").plan, [])
         self.unattended("number,route", f"{BLOCK},{uri('new')}")
         self.assertEqual(self.hosts(), "new two")
-        self.assertEqual(self.objected("number,route", f"{BLOCK},").losses, {BLOCK: ["backup_route"]})
+        self.assertEqual(
+            self.objected("number,route", f"{BLOCK},").losses, {BLOCK: ["backup_route"]}
+        )
 
 
 class Lists(Registry):
     """A plan supplies the block, and a port list the number."""
 
     def sync(self, cells, head=LIST_HEAD):
-        return [self.load(head, f"{name},A,{cells}", sync=name_of_list).result
-                for name, name_of_list in ((BLOCK, "plan"), (ANN, "ports"))]
+        return [
+            self.load(head, f"{name},A,{cells}", sync=name_of_list).result
+            for name, name_of_list in ((BLOCK, "plan"), (ANN, "ports"))
+        ]
 
     def expect(self, hosts):
         self.assertEqual((self.hosts(ANN), self.hosts(BOB)), (hosts, hosts))
@@ -243,8 +267,11 @@ class Lists(Registry):
     def test_the_mark_of_a_route_covers_its_backups(self):
         self.sync(f"{uri('list')},{uri('spare')}")
         for name in BLOCK, ANN:
-            for values in ({"backup_route": None}, {"backup_route": uri("own")},
-                           {"naptr": [record("own", 30)]}):
+            for values in (
+                {"backup_route": None},
+                {"backup_route": uri("own")},
+                {"naptr": [record("own", 30)]},
+            ):
                 self.assertEqual(self.patch(name, **values)["code"], "listed")
             self.assertNotIn("code", self.patch(name, backup_route=uri("spare"), naptr=[SMS]))
         self.sync(uri("list"), head="number,ocn,route")
@@ -285,7 +312,9 @@ class Lists(Registry):
         self.send(f"{LIST_HEAD}\n{BOB},B,,\n", sync="other")
         self.ctl("set", BOB, f"route={uri('pbx')}", f"backup_route={uri('spare')}")
         for backup, kept in ("", []), (uri("list"), [BOB]):
-            done = self.send(f"{LIST_HEAD}\n{ANN},A,,\n{BOB},B,{uri('pbx')},{backup}\n", sync="ports")
+            done = self.send(
+                f"{LIST_HEAD}\n{ANN},A,,\n{BOB},B,{uri('pbx')},{backup}\n", sync="ports"
+            )
             self.assertEqual((done.kept, self.hosts(BOB)), (kept, "pbx spare"))
 
     def test_a_sheet_leaves_the_backups_of_a_list(self):

@@ -22,8 +22,9 @@ class Country(unittest.TestCase):
         self.assertRegex(registrar.ctl("status").stdout, r"Country +GB")
         self.assertEqual(boss.get("/v1/numbers/02079460123")["number"], "+442079460123")
         self.assertEqual(boss.get("/v1/numbers/2015550123?country=US")["number"], "+12015550123")
-        carrier = api.Client(registrar, registrar.ctl(
-            "key", "add", "a", "--role", "carrier", "--ocn", "A").stdout)
+        carrier = api.Client(
+            registrar, registrar.ctl("key", "add", "a", "--role", "carrier", "--ocn", "A").stdout
+        )
         self.assertEqual(carrier.refusal("PATCH", "/v1/registry", {"country": "US"})[0], 403)
         registrar.ctl("country", "QQ", expect=1)
         registrar.ctl("country", "DE")
@@ -37,9 +38,11 @@ class Country(unittest.TestCase):
         registrar, boss = self.start("--country", "US")
         name = f"_country.{fixture.ZONE}."
         delete = f"update delete {name} TXT"
-        for lines, country in (([f"update add {name} 60 TXT DE"], "US"),
-                               ([delete, f"update add {name} 60 TXT QQ"], "US"),
-                               ([delete, f"update add {name} 60 TXT DE"], "DE")):
+        for lines, country in (
+            ([f"update add {name} 60 TXT DE"], "US"),
+            ([delete, f"update add {name} 60 TXT QQ"], "US"),
+            ([delete, f"update add {name} 60 TXT DE"], "DE"),
+        ):
             update_fixture.nsupdate(registrar, lines)
             self.assertEqual(boss.get("/v1/registry")["country"], country)
 
@@ -59,9 +62,14 @@ class Country(unittest.TestCase):
 
     def test_exports_have_a_plus_and_mean_the_same_in_another_country(self):
         registrar, boss = self.start("--country", "IT")
-        boss.ok("POST", "/v1/imports", "number,block_first,block_last,ocn\n"
-                ",+393331234499,+393331234599,A\n"
-                "+393331234567,,,B\n", CSV)
+        boss.ok(
+            "POST",
+            "/v1/imports",
+            "number,block_first,block_last,ocn\n"
+            ",+393331234499,+393331234599,A\n"
+            "+393331234567,,,B\n",
+            CSV,
+        )
         export = registrar.ctl("export").stdout
         self.assertEqual(export.count("'+39"), 4)
         self.assertEqual(boss.get("/v1/ported?allocations=true").count("set,+39"), 3)
@@ -72,20 +80,27 @@ class Country(unittest.TestCase):
     def spellings(rng, country):
         """[(text, number)] of valid numbers, as people write them there."""
         import phonenumbers as library
+
         forms, kinds = library.PhoneNumberFormat, library.PhoneNumberType
         found = []
         while len(found) < 200:
             home = country if rng.random() < 0.8 else rng.choice(COUNTRIES)
-            text = library.format_number(library.example_number_for_type(
-                home, rng.choice([kinds.FIXED_LINE, kinds.MOBILE])), forms.E164)
+            text = library.format_number(
+                library.example_number_for_type(home, rng.choice([kinds.FIXED_LINE, kinds.MOBILE])),
+                forms.E164,
+            )
             kept = rng.randint(4, len(text) - 3)
             number = library.parse(
-                text[:kept] + "".join(rng.choices("0123456789", k=len(text) - kept)))
+                text[:kept] + "".join(rng.choices("0123456789", k=len(text) - kept))
+            )
             if not library.is_valid_number_for_region(number, home):
                 continue
             plain = library.format_number(number, forms.E164)
-            texts = [plain, library.format_number(number, forms.INTERNATIONAL),
-                     library.format_out_of_country_calling_number(number, country)]
+            texts = [
+                plain,
+                library.format_number(number, forms.INTERNATIONAL),
+                library.format_out_of_country_calling_number(number, country),
+            ]
             if home == country:
                 texts += [plain[1:], library.format_number(number, forms.NATIONAL)]
             found.append((rng.choice(texts).replace(" ", rng.choice([" ", "", "-", " – "])), plain))
@@ -102,22 +117,33 @@ class Country(unittest.TestCase):
             digits = "".join(filter(str.isdigit, text)).lstrip("0")
             rivals |= {one[:16] for one in ("+" + digits, plain[:3] + digits)}
         rivals = sorted(rivals)
-        stored = numbers.ok("POST", "/v1/imports?force=true&keep_going=true&ocn=A",
-                            "number\n" + "\n".join(rivals), CSV)[-1]
+        stored = numbers.ok(
+            "POST",
+            "/v1/imports?force=true&keep_going=true&ocn=A",
+            "number\n" + "\n".join(rivals),
+            CSV,
+        )[-1]
         self.assertGreater(stored["added"], 5000)
         for rival in rng.sample(rivals, 400):
-            pools.call("PATCH", f"/v1/pools/{rival[:rng.randint(4, 7)]}",
-                       {"open": True, "digits": str(len(rival) - 1)})
+            pools.call(
+                "PATCH",
+                f"/v1/pools/{rival[:rng.randint(4, 7)]}",
+                {"open": True, "digits": str(len(rival) - 1)},
+            )
         self.assertGreater(len(pools.get("/v1/pools?limit=1000")["items"]), 200)
 
         def read(client, texts, columns=False):
-            return client.ok("POST", "/v1/parse",
-                             {"text": "\n".join(texts), "columns": columns})["items"]
+            return client.ok("POST", "/v1/parse", {"text": "\n".join(texts), "columns": columns})[
+                "items"
+            ]
+
         for country, pairs in cases.items():
             texts = [text for text, _ in pairs]
             # typing errors and lists have no right reading, but only one
-            odd = [rng.choice([text[:-1], text[1:], text + " 1", f"{text} {rng.choice(texts)}"])
-                   for text in texts]
+            odd = [
+                rng.choice([text[:-1], text[1:], text + " 1", f"{text} {rng.choice(texts)}"])
+                for text in texts
+            ]
             readings = []
             for client in empty, numbers, pools:
                 client.ok("PATCH", "/v1/registry", {"country": country})

@@ -30,8 +30,10 @@ class Expiry(unittest.TestCase):
         return self.registrar.ctl(*words.split(), timeout=fixture.BULK_PATIENCE, **more)
 
     def prefixes(self):
-        return [row["route_prefix"] for row in fixture.csv_rows(
-            self.ctl("routes --format csv").stdout.splitlines())]
+        return [
+            row["route_prefix"]
+            for row in fixture.csv_rows(self.ctl("routes --format csv").stdout.splitlines())
+        ]
 
     def route(self, number):
         """The URI that DNS gives."""
@@ -41,14 +43,19 @@ class Expiry(unittest.TestCase):
 
     def add_many(self):
         """Give 1510 entries in +1202*."""
-        self.ctl("import - --format csv --ocn 1510", input="".join(
-            [f"route_prefix,{','.join(PADDING)}\n"] +
-            [f"+1202{i:05}*,{','.join(PADDING.values())}\n" for i in range(MANY)]))
+        self.ctl(
+            "import - --format csv --ocn 1510",
+            input="".join(
+                [f"route_prefix,{','.join(PADDING)}\n"]
+                + [f"+1202{i:05}*,{','.join(PADDING.values())}\n" for i in range(MANY)]
+            ),
+        )
         self.assertEqual(len(self.prefixes()), MANY)
 
     def await_status(self, subject, status):
-        fixture.until(f"{subject} is {status}",
-                      lambda: self.registrar.show(subject)["status"] == status)
+        fixture.until(
+            f"{subject} is {status}", lambda: self.registrar.show(subject)["status"] == status
+        )
 
     @fixture.slow
     def test_the_next_subscriber_does_not_get_the_last_ones_route(self):
@@ -64,9 +71,12 @@ class Expiry(unittest.TestCase):
         self.await_status("+12015550200", "available")
         self.assertEqual(self.prefixes(), ["+120155501*"])
         [last] = api.Client(self.registrar, self.key).get(
-            "/v1/events?type=changed&order=newest&limit=1")["items"]
-        self.assertEqual((last["number"], last["by"], last["changes"]),
-                         ("+120155502*", "registry", {"route": ["sip:left@pbx.test", None]}))
+            "/v1/events?type=changed&order=newest&limit=1"
+        )["items"]
+        self.assertEqual(
+            (last["number"], last["by"], last["changes"]),
+            ("+120155502*", "registry", {"route": ["sip:left@pbx.test", None]}),
+        )
         self.ctl("allocate +1201555* --ocn 1510")
         self.assertEqual(self.route("+12015550100"), "sip:stays@pbx.test")
         self.assertEqual(self.route("+12015550200"), "sip:default@1510.test")
@@ -76,7 +86,8 @@ class Expiry(unittest.TestCase):
         self.add_many()
         self.ctl("clock accept")
         api.operator(self.registrar).ok(
-            "POST", "/v1/numbers/release?force=true", {"numbers": ["+1202*"]})
+            "POST", "/v1/numbers/release?force=true", {"numbers": ["+1202*"]}
+        )
         self.await_status("+12025550100", "available")
         self.assertEqual(self.prefixes(), [])
 

@@ -36,8 +36,10 @@ class LastDigits(unittest.TestCase):
             for n in range(1, 12):
                 self.ctl("set", name, route(n))
                 shown = self.show(NUMBER)
-                self.assertEqual((shown["uri"], "route=" + shown["route"]),
-                                 (f"sip:{NUMBER[-n:]}@pbx.example", route(n)))
+                self.assertEqual(
+                    (shown["uri"], "route=" + shown["route"]),
+                    (f"sip:{NUMBER[-n:]}@pbx.example", route(n)),
+                )
 
     def test_more_digits_than_the_shortest_number_has_are_refused(self):
         """With one digit too many, the pattern would still match, and take the plus sign."""
@@ -57,12 +59,18 @@ class LastDigits(unittest.TestCase):
         self.ctl(*entry, route(5))
 
     def test_a_route_has_one_count(self):
-        self.assertIn("only one N", self.refused("set", NUMBER, "route=sip:{last3}{last4}@a.example"))
+        self.assertIn(
+            "only one N", self.refused("set", NUMBER, "route=sip:{last3}{last4}@a.example")
+        )
         for n in 0, 13, "03":
             self.assertIn("{last1} to {last12}", self.refused("set", NUMBER, route(n)))
 
     def test_a_later_plan_may_shorten_the_numbers(self):
         self.ctl("allocate", "+4950555*", "--ocn", "1510", "--digits", "12", route(12))
-        self.ctl("import", "-", "--format", "csv",
-                 input="number,ocn,digits,route\n"
-                 "+4950555*,1510,10-12,sip:{last12}@pbx.example\n")
+        self.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            input="number,ocn,digits,route\n" "+4950555*,1510,10-12,sip:{last12}@pbx.example\n",
+        )

@@ -15,8 +15,7 @@ LOCATIONS = 285014
 
 def texts(answer):
     """The strings of the TXT records of a gist."""
-    return {b"".join(wire.txt_strings(rdata)).decode()
-            for _, _, _, rdata in answer[2]}
+    return {b"".join(wire.txt_strings(rdata)).decode() for _, _, _, rdata in answer[2]}
 
 
 @fixture.slow
@@ -25,8 +24,10 @@ class Locations(unittest.TestCase):
     def setUpClass(cls):
         cls.directory = fixture.scratch()
         cls.files = {}
-        for form, text in (("carriers", numbers.real_blocks_csv()),
-                           ("locations", numbers.convert("locations").stdout)):
+        for form, text in (
+            ("carriers", numbers.real_blocks_csv()),
+            ("locations", numbers.convert("locations").stdout),
+        ):
             cls.files[form] = os.path.join(cls.directory, f"{form}.csv")
             with open(cls.files[form], "wb") as out:
                 out.write(text.encode())
@@ -48,19 +49,16 @@ class Locations(unittest.TestCase):
     @staticmethod
     def zone_text(registrar):
         """The export without its SOA: the serial counts slots."""
-        path = registrar.export(
-            "zone", os.path.join(registrar.directory, "out.zone"))
+        path = registrar.export("zone", os.path.join(registrar.directory, "out.zone"))
         with open(path, encoding="utf-8", errors="surrogateescape") as text:
             return [line for line in text if " SOA " not in line]
 
     def ask(self, number):
         name = ".".join(reversed(number)) + "." + fixture.ZONE
-        return wire.gist(wire.ask_udp(self.registrar.address,
-                                      wire.query(name, "TXT")))
+        return wire.gist(wire.ask_udp(self.registrar.address, wire.query(name, "TXT")))
 
     def test_all_are_there(self):
-        path = self.registrar.export(
-            "csv", os.path.join(self.directory, "out.csv"))
+        path = self.registrar.export("csv", os.path.join(self.directory, "out.csv"))
         with open(path, encoding="utf-8") as text:
             count = sum(row["locality"] != "" for row in fixture.csv_rows(text))
         self.assertEqual(count, LOCATIONS)
@@ -75,8 +73,7 @@ class Locations(unittest.TestCase):
         other.stop()
         self.assertEqual(len(mine), len(theirs))
         self.assertTrue(mine == theirs, "the exports differ")
-        self.assertGreater(sum(line.endswith("; derived\n") for line in mine),
-                           100000)
+        self.assertGreater(sum(line.endswith("; derived\n") for line in mine), 100000)
 
     def test_show(self):
         shown = self.registrar.ctl("show", "1201200*").stdout
@@ -85,8 +82,7 @@ class Locations(unittest.TestCase):
         self.assertIn("unallocated", shown)
         self.assertIn("Jersey City, NJ", shown)
         self.assertNotIn("Block", shown)  # a locality allocates nothing
-        self.assertIn("Barrière, BC",
-                      self.registrar.ctl("show", "1250672*").stdout)
+        self.assertIn("Barrière, BC", self.registrar.ctl("show", "1250672*").stdout)
 
     def test_show_holder_is_of_the_block_further_out(self):
         """A locality inside a carrier's block takes nothing from the carrier:
@@ -95,11 +91,12 @@ class Locations(unittest.TestCase):
         self.assertIn("+86130*", shown)
         self.assertIn("Chongqing", shown)
         self.assertRegex(shown, r"^.*China Unicom \(CHINAUNICOM\)")
-        found = json.loads(self.registrar.ctl(
-            "show", "8613012345678", "--json").stdout)
+        found = json.loads(self.registrar.ctl("show", "8613012345678", "--json").stdout)
         self.assertEqual(found["inherited"], ["locality"])
-        self.assertEqual(texts(self.ask("8613012345678")),
-                         {"locality=Chongqing", f"ocn={found['carrier']['ocn']}"})
+        self.assertEqual(
+            texts(self.ask("8613012345678")),
+            {"locality=Chongqing", f"ocn={found['carrier']['ocn']}"},
+        )
 
     def test_answers_equal_model(self):
         """RCODE and records of numbers all over the world equal longest
@@ -119,32 +116,40 @@ class Locations(unittest.TestCase):
                 blocks.setdefault(prefix.strip("'+*"), set()).add(f"locality={place}")
         model = numbers.Model()
         export = self.registrar.ctl("export", "--format", "csv", timeout=600).stdout
-        least = {row["number"][1:-1]: int(row["digits"].split("-")[0])
-                 for row in fixture.csv_rows(export.splitlines()) if row["digits"]}
+        least = {
+            row["number"][1:-1]: int(row["digits"].split("-")[0])
+            for row in fixture.csv_rows(export.splitlines())
+            if row["digits"]
+        }
         for prefix, records in self.with_inherited(blocks).items():
-            shortest = next((least[prefix[:n]] for n in range(len(prefix), 0, -1)
-                             if prefix[:n] in least), 0)
-            model.add_block(prefix, records, range(shortest, 16),
-                            any(record.startswith("ocn=") for record in blocks[prefix]))
+            shortest = next(
+                (least[prefix[:n]] for n in range(len(prefix), 0, -1) if prefix[:n] in least), 0
+            )
+            model.add_block(
+                prefix,
+                records,
+                range(shortest, 16),
+                any(record.startswith("ocn=") for record in blocks[prefix]),
+            )
         rng = random.Random(24)
         prefixes = sorted(blocks)
         asked = []
         for _ in range(NAMES):
             number = rng.choice(prefixes)
-            number += "".join(rng.choice("0123456789") for _ in range(
-                rng.randrange(0, 16 - len(number))))
-            asked.append(number[:rng.randrange(max(1, len(number) - 4),
-                                               len(number) + 1)])
-        answers = wire.ask_many(self.registrar.address, [
-            wire.query(".".join(reversed(n)) + "." + fixture.ZONE, "TXT")
-            for n in asked])
+            number += "".join(
+                rng.choice("0123456789") for _ in range(rng.randrange(0, 16 - len(number)))
+            )
+            asked.append(number[: rng.randrange(max(1, len(number) - 4), len(number) + 1)])
+        answers = wire.ask_many(
+            self.registrar.address,
+            [wire.query(".".join(reversed(n)) + "." + fixture.ZONE, "TXT") for n in asked],
+        )
         wrong = []
         for number, answer in zip(asked, answers):
             answer = wire.gist(answer)
             rcode, records = model.expect(number)
             if (answer[0], texts(answer)) != (rcode, set(records)):
-                wrong.append(f"{number}: {answer[0]} {texts(answer)}, model "
-                             f"{rcode} {records}")
+                wrong.append(f"{number}: {answer[0]} {texts(answer)}, model " f"{rcode} {records}")
         self.assertEqual(wrong, [], f"{len(wrong)} of {NAMES}")
 
     @staticmethod
@@ -155,8 +160,9 @@ class Locations(unittest.TestCase):
         found, holders = {}, {}
         for prefix in sorted(blocks, key=len):
             own = {text.partition("=")[0]: text for text in blocks[prefix]}
-            around = next((prefix[:n] for n in range(len(prefix) - 1, 0, -1)
-                           if prefix[:n] in found), None)
+            around = next(
+                (prefix[:n] for n in range(len(prefix) - 1, 0, -1) if prefix[:n] in found), None
+            )
             above = holders.get(around)
             holders[prefix] = own.get("ocn", above)
             if around is not None and holders[prefix] == above:
@@ -167,5 +173,5 @@ class Locations(unittest.TestCase):
     @staticmethod
     def unescape(line):
         from numbering import test_blocks
-        return test_blocks.unescape(
-            line.split('"name=', 1)[1].rsplit('"', 1)[0])
+
+        return test_blocks.unescape(line.split('"name=', 1)[1].rsplit('"', 1)[0])

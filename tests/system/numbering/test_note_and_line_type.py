@@ -32,8 +32,12 @@ class Registry(unittest.TestCase):
         cls.addClassCleanup(registrar.stop)
         cls.ctl = registrar.ctl
         cls.ctl("pool", "open", "+1201", "--digits", 11, "--aging", 30)
-        cls.keys = {ocn: cls.ctl("key", "add", f"api.{ocn.lower()}", "--role", "carrier",
-                                 "--ocn", ocn).stdout for ocn in "AB"}
+        cls.keys = {
+            ocn: cls.ctl(
+                "key", "add", f"api.{ocn.lower()}", "--role", "carrier", "--ocn", ocn
+            ).stdout
+            for ocn in "AB"
+        }
         cls.a, cls.b = (api.Client(registrar, key) for key in cls.keys.values())
         cls.operator, cls.public = api.operator(registrar), api.Client(registrar)
         cls.ctl("allocate", "+1201555*", "--ocn", "A", "locality=Newark")
@@ -41,8 +45,7 @@ class Registry(unittest.TestCase):
 
     def noted(self, number=None, **values):
         number = number or f"+{next(self.serial)}"
-        self.a.ok("PATCH", f"/v1/numbers/{number}", {
-            "note": SECRET, "line_type": "voip", **values})
+        self.a.ok("PATCH", f"/v1/numbers/{number}", {"note": SECRET, "line_type": "voip", **values})
         return number
 
     def values(self, number):
@@ -68,14 +71,24 @@ class Registry(unittest.TestCase):
     def assert_hidden(self, client, number, text=SECRET):
         """No route that might tell this client about the number has the text."""
         quoted = number.replace("+", "%2B")
-        for path, accept in itertools.product((
-                f"/v1/numbers/{number}", f"/v1/numbers/{number}?at=2020-01-01",
-                f"/v1/numbers?prefix={quoted}", f"/v1/numbers?q={text}",
-                f"/v1/numbers?field=note&q={text}", "/v1/numbers?status=aging",
-                f"/v1/records?name={owner(number, 'w')}", f"/v1/records?prefix={quoted}",
-                f"/v1/events?number={quoted}", f"/v1/changes?number={quoted}",
-                f"/v1/ports?number={quoted}", f"/v1/ported?prefix={quoted}",
-                f"/rdap/domain/{owner(number)[:-1]}"), ("*/*", "text/csv")):
+        for path, accept in itertools.product(
+            (
+                f"/v1/numbers/{number}",
+                f"/v1/numbers/{number}?at=2020-01-01",
+                f"/v1/numbers?prefix={quoted}",
+                f"/v1/numbers?q={text}",
+                f"/v1/numbers?field=note&q={text}",
+                "/v1/numbers?status=aging",
+                f"/v1/records?name={owner(number, 'w')}",
+                f"/v1/records?prefix={quoted}",
+                f"/v1/events?number={quoted}",
+                f"/v1/changes?number={quoted}",
+                f"/v1/ports?number={quoted}",
+                f"/v1/ported?prefix={quoted}",
+                f"/rdap/domain/{owner(number)[:-1]}",
+            ),
+            ("*/*", "text/csv"),
+        ):
             body = client.call("GET", path, None, {"Accept": accept}).body
             self.assertNotIn(text, json.dumps(body), path)
 
@@ -88,9 +101,13 @@ class Note(Registry):
         self.assertRegex(self.ctl("show", number).stdout, f"Internal note +{SECRET}")
         for client in self.public, self.b, self.subscriber(number):
             self.assert_hidden(client, number)
-        self.assertEqual([SECRET.encode() in self.whois(number, ocn) for ocn in ("A", "B", None)],
-                         [True, False, False])
-        self.assertNotIn(SECRET, str(uf.records(self.registrar.address, ".".join(number[:0:-1]), "TXT")))
+        self.assertEqual(
+            [SECRET.encode() in self.whois(number, ocn) for ocn in ("A", "B", None)],
+            [True, False, False],
+        )
+        self.assertNotIn(
+            SECRET, str(uf.records(self.registrar.address, ".".join(number[:0:-1]), "TXT"))
+        )
 
     def test_no_event_has_its_text(self):
         number = self.noted()
@@ -111,8 +128,9 @@ class Note(Registry):
         self.ctl("set", number, "note=paid")
         self.assertEqual(subscriber.get(events)["items"], history)
         # the leader computes the same tag
-        subscriber.ok("PATCH", path, {"contact": ["jo@mail.example"]},
-                      {"If-Match": before.headers["ETag"]})
+        subscriber.ok(
+            "PATCH", path, {"contact": ["jo@mail.example"]}, {"If-Match": before.headers["ETag"]}
+        )
         for other in "assignee=Jo", "zip=07024":
             self.ctl("set", number, f"note=with {other}", other)
             self.assertEqual(subscriber.get(events)["items"][-1]["what"], [other.split("=")[0]])
@@ -122,8 +140,9 @@ class Note(Registry):
         number = self.noted(pin=PIN)
         path, subscriber = f"/v1/numbers/{number}", self.subscriber(number)
         for note, more in itertools.product((SECRET, "wrong", None), ({}, {"number": number})):
-            self.assertEqual(subscriber.refusal("PATCH", path, {"note": note, **more}),
-                             (403, "not-authorized"))
+            self.assertEqual(
+                subscriber.refusal("PATCH", path, {"note": note, **more}), (403, "not-authorized")
+            )
         found = subscriber.get(path)
         found["contact"] = ["jo@mail.example"]
         subscriber.ok("PATCH", path, found)
@@ -141,7 +160,9 @@ class Note(Registry):
         number = self.noted()
         self.ctl("set", "--force", "+1201555*", "note=A", expect=1)
         for name in owner(number), "*." + owner("+1201555"), f"a._ocn.{fixture.ZONE}.":
-            self.ctl("import", "-", "--format", "zone", input=f'{name} 300 TXT "note=A"\n', expect=1)
+            self.ctl(
+                "import", "-", "--format", "zone", input=f'{name} 300 TXT "note=A"\n', expect=1
+            )
 
     def test_it_assigns_the_number_and_has_200_bytes(self):
         number = f"+{next(self.serial)}"
@@ -151,8 +172,7 @@ class Note(Registry):
 
     def test_an_order_keeps_both_carriers_notes_apart(self):
         number = self.noted(pin=PIN)
-        order = self.b.ok("POST", "/v1/ports", {
-            "numbers": [number], "set": {"note": "bargain"}})
+        order = self.b.ok("POST", "/v1/ports", {"numbers": [number], "set": {"note": "bargain"}})
         for client in self.a, self.subscriber(number):
             self.assert_hidden(client, number, "bargain")
             self.assertNotIn("bargain", json.dumps(client.get(f"/v1/ports/{order['id']}")))
@@ -166,15 +186,30 @@ class Note(Registry):
 class Moves(Registry):
     def ports(self):
         """Yield ways to port a number to B, each of which returns its action."""
-        yield "pin", lambda n: self.b.ok("POST", "/v1/ports", {"numbers": [n], "pin": PIN})["action_id"]
+        yield "pin", lambda n: self.b.ok("POST", "/v1/ports", {"numbers": [n], "pin": PIN})[
+            "action_id"
+        ]
         yield "authority", lambda n: self.operator.ok(
-            "POST", "/v1/ports", {"numbers": [n], "from": "A", "to": "B"})["action_id"]
+            "POST", "/v1/ports", {"numbers": [n], "from": "A", "to": "B"}
+        )["action_id"]
         yield "import", lambda n: self.load("take_over=true", "number,ocn", f"{n},B")
-        yield "empty cells", lambda n: self.load("take_over=true", "number,ocn,note,line_type", f"{n},B,,")
-        yield "sync", lambda n: self.load(f"sync=list{n[1:]}&take_over=true", "number,ocn", f"{n},B")
-        yield "zone", lambda n: json.loads(self.ctl(
-            "import", "-", "--format", "zone", "--take-over", "--json",
-            input=f'{owner(n)} 300 TXT "ocn=B"\n').stdout.splitlines()[-1])["action_id"]
+        yield "empty cells", lambda n: self.load(
+            "take_over=true", "number,ocn,note,line_type", f"{n},B,,"
+        )
+        yield "sync", lambda n: self.load(
+            f"sync=list{n[1:]}&take_over=true", "number,ocn", f"{n},B"
+        )
+        yield "zone", lambda n: json.loads(
+            self.ctl(
+                "import",
+                "-",
+                "--format",
+                "zone",
+                "--take-over",
+                "--json",
+                input=f'{owner(n)} 300 TXT "ocn=B"\n',
+            ).stdout.splitlines()[-1]
+        )["action_id"]
 
     def test_every_port_removes_them_and_its_undo_restores_them(self):
         for name, port in self.ports():
@@ -202,9 +237,13 @@ class Moves(Registry):
         kept, given = self.noted(), self.noted()
         self.ctl("set", kept, "assignee=Jo", "coordinates=40,-70")
         self.addCleanup(self.ctl, "unset", given, "note")
-        self.load("take_over=true", "number,ocn,note,line_type", f"{kept},B,,", f"{given},B,{SECRET},voip")
-        self.assertEqual(fixture.private(self.b.get(f"/v1/numbers/{kept}")),
-                         {"assignee": "Jo", "coordinates": [40, -70]})
+        self.load(
+            "take_over=true", "number,ocn,note,line_type", f"{kept},B,,", f"{given},B,{SECRET},voip"
+        )
+        self.assertEqual(
+            fixture.private(self.b.get(f"/v1/numbers/{kept}")),
+            {"assignee": "Jo", "coordinates": [40, -70]},
+        )
         self.assertEqual(self.values(given), OWN)
 
     def test_a_port_removes_those_of_extensions(self):
@@ -223,7 +262,9 @@ class Moves(Registry):
 
     def test_a_number_that_leaves_a_list_takes_no_note_to_its_block(self):
         number, stays = (f"+{next(self.serial)}" for _ in range(2))
-        self.load("sync=ports", "number,ocn,note,line_type", f"{number},B,{SECRET},voip", f"{stays},B,,")
+        self.load(
+            "sync=ports", "number,ocn,note,line_type", f"{number},B,{SECRET},voip", f"{stays},B,,"
+        )
         self.assertEqual(self.values(number), OWN)
         self.load("sync=ports", "number,ocn", f"{number},B", f"{stays},B")
         self.assertEqual(self.values(number), OWN)
@@ -257,10 +298,11 @@ class Moves(Registry):
 
     def test_the_next_holder_of_an_aging_number_gets_neither(self):
         for name, take in (
-                ("pin", lambda n: self.b.ok("POST", "/v1/ports", {"numbers": [n], "pin": PIN})),
-                ("force", lambda n: self.ctl("allocate", n, "--ocn", "B", "--force")),
-                ("import", lambda n: self.load("take_over=true&force=true", "number,ocn", f"{n},B")),
-                ("sync", lambda n: self.load("sync=aging&take_over=true", "number,ocn", f"{n},B"))):
+            ("pin", lambda n: self.b.ok("POST", "/v1/ports", {"numbers": [n], "pin": PIN})),
+            ("force", lambda n: self.ctl("allocate", n, "--ocn", "B", "--force")),
+            ("import", lambda n: self.load("take_over=true&force=true", "number,ocn", f"{n},B")),
+            ("sync", lambda n: self.load("sync=aging&take_over=true", "number,ocn", f"{n},B")),
+        ):
             with self.subTest(name):
                 number = self.noted(pin=PIN)
                 self.ctl("release", number)
@@ -279,12 +321,18 @@ class Moves(Registry):
         self.ctl("carrier", "add", "S")
         block, number, taken = "+1201600*", "+12016000001", self.noted()
         head = "number,ocn,Internal note,Line type"
-        self.load("sheet=true&take_over=true", head, f"{block},S,,fixed", f"{number},S,{SECRET},voip")
+        self.load(
+            "sheet=true&take_over=true", head, f"{block},S,,fixed", f"{number},S,{SECRET},voip"
+        )
         self.assertEqual((self.values(number), self.values("+12016000002")), (OWN, (None, "fixed")))
         exported = self.ctl("export", "--ocn", "S").stdout.splitlines()
-        self.assertEqual([(row["note"], row["line_type"]) for row in csv.DictReader(exported)],
-                         [("", "fixed"), OWN])
-        self.load("sheet=true&take_over=true", "number,ocn", f"{block},S", f"{number},S", f"{taken},S")
+        self.assertEqual(
+            [(row["note"], row["line_type"]) for row in csv.DictReader(exported)],
+            [("", "fixed"), OWN],
+        )
+        self.load(
+            "sheet=true&take_over=true", "number,ocn", f"{block},S", f"{number},S", f"{taken},S"
+        )
         self.assertEqual((self.values(number), self.values(taken)), (OWN, NONE))
         self.load("sheet=true", head, f"{block},S,,", f"{number},S,,")
         self.assertEqual(self.values(number), NONE)
@@ -298,8 +346,12 @@ class LookUp(Registry):
         self.ctl("allocate", "+1201700*", "--ocn", "L")
         path = "/v1/numbers/+12017000001"
         self.assertNotIn("line_type", self.public.get(path))
-        for words, expected in ((("carrier", "set", "L"), "other"), (("set", "+1201700*"), "fixed"),
-                                (("set", "+120170000*"), "premium"), (("set", "+12017000001"), "toll-free")):
+        for words, expected in (
+            (("carrier", "set", "L"), "other"),
+            (("set", "+1201700*"), "fixed"),
+            (("set", "+120170000*"), "premium"),
+            (("set", "+12017000001"), "toll-free"),
+        ):
             self.ctl(*words, f"line_type={expected}")
             self.assertEqual(self.public.get(path)["line_type"], expected)
             self.assertRegex(self.ctl("show", "+12017000001").stdout, f"Line type +{expected}")
@@ -312,8 +364,10 @@ class LookUp(Registry):
         self.ctl("set", "+12015558*", "line_type=fixed")
         self.ctl("port", "+12015558000", "--from", "A", "--to", "M")
         found = self.public.get("/v1/numbers/+12015558000")
-        self.assertEqual((found["line_type"], found["carrier"], found["allocation"]["locality"]),
-                         ("mobile", {"ocn": "M", "name": "M", "mcc": "310", "mnc": "012"}, "Newark"))
+        self.assertEqual(
+            (found["line_type"], found["carrier"], found["allocation"]["locality"]),
+            ("mobile", {"ocn": "M", "name": "M", "mcc": "310", "mnc": "012"}, "Newark"),
+        )
         shown = self.ctl("show", "+12015558000").stdout
         self.assertRegex(shown, r"MCC +310\nMNC +012\n")
         self.assertEqual(shown.count("Newark"), 1)
@@ -324,7 +378,9 @@ class LookUp(Registry):
         self.assertNotIn("locality", self.public.get("/v1/numbers/+12015559000")["allocation"])
         self.ctl("set", "+12015559*", "locality=Anytown")
         for number in "+12015559000", "+12015559*":
-            self.assertEqual(self.public.get(f"/v1/numbers/{number}")["allocation"]["locality"], "Anytown")
+            self.assertEqual(
+                self.public.get(f"/v1/numbers/{number}")["allocation"]["locality"], "Anytown"
+            )
 
     def test_writing_a_look_up_back_copies_nothing(self):
         self.ctl("carrier", "add", "W", "line_type=mobile", "mcc=310", "mnc=01")
@@ -336,18 +392,28 @@ class LookUp(Registry):
     def test_only_the_authority_sets_the_codes_of_a_network(self):
         self.ctl("carrier", "set", "B", "mcc=262", "mnc=001")
         for body in {"mcc": "310"}, {"mnc": None}:
-            self.assertEqual(self.b.refusal("PATCH", "/v1/carriers/B", body), (403, "not-authorized"))
-        for change, rcode in (lambda update, name: update.add(name, 300, "TXT", "mnc=02"), "REFUSED"), (
-                lambda update, name: update.delete(name, "TXT"), "NOERROR"):
+            self.assertEqual(
+                self.b.refusal("PATCH", "/v1/carriers/B", body), (403, "not-authorized")
+            )
+        for change, rcode in (
+            lambda update, name: update.add(name, 300, "TXT", "mnc=02"),
+            "REFUSED",
+        ), (lambda update, name: update.delete(name, "TXT"), "NOERROR"):
             update = uf.message(uf.Key(self.keys["B"]), fixture.ZONE)
             change(update, "b._ocn")
             self.assertEqual(uf.send(self.registrar.address, update).rcode, rcode)
         carrier = self.b.ok("PATCH", "/v1/carriers/B", {"line_type": "voip"})
-        self.assertEqual([carrier[name] for name in ("mcc", "mnc", "line_type")], ["262", "001", "voip"])
+        self.assertEqual(
+            [carrier[name] for name in ("mcc", "mnc", "line_type")], ["262", "001", "voip"]
+        )
 
     def test_wrong_values_are_refused_even_with_force(self):
-        for word, advice in (("mcc=31", "3 digits"), ("mnc=1", "2 to 3 digits"),
-                             ("mnc=1a", "only digits"), ("line_type=Mobile", "fixed, mobile")):
+        for word, advice in (
+            ("mcc=31", "3 digits"),
+            ("mnc=1", "2 to 3 digits"),
+            ("mnc=1a", "only digits"),
+            ("line_type=Mobile", "fixed, mobile"),
+        ):
             self.assertIn(advice, self.ctl("carrier", "set", "A", word, expect=1).stderr)
         self.assertEqual(self.operator.refusal("PATCH", "/v1/carriers/A", {"mnc": 1})[0], 400)
         self.ctl("set", "--force", "+12015550001", "line_type=cell", expect=1)

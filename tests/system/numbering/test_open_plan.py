@@ -15,8 +15,12 @@ class OpenPlan(test_ranges.Registry):
         """As DNS and the API agree."""
         found = [self.routing(number)[0] for number in numbers]
         for number, ocn in zip(numbers, found):
-            texts = update_fixture.records(self.registrar.address, ".".join(reversed(number)), "TXT")
-            self.assertEqual([text.split('"')[1] for text in texts if "ocn=" in text], [f"ocn={ocn}"] * bool(ocn))
+            texts = update_fixture.records(
+                self.registrar.address, ".".join(reversed(number)), "TXT"
+            )
+            self.assertEqual(
+                [text.split('"')[1] for text in texts if "ocn=" in text], [f"ocn={ocn}"] * bool(ocn)
+            )
         return found
 
     def test_the_losing_carrier_cannot_keep_the_switchboard(self):
@@ -27,27 +31,39 @@ class OpenPlan(test_ranges.Registry):
             for tail in "", "*", "0", "0*", "00*":
                 for command in f"set %s route={OLD}", f"allocate %s route={OLD}", "release %s":
                     self.by("1510", command % f"+{firm}{tail}", expect=None)
-            self.assertEqual(self.holders(*(firm + tail for tail in ("", "0", "123", "3", "30"))),
-                             ["5678"] * 3 + ["1510"] * 2)
+            self.assertEqual(
+                self.holders(*(firm + tail for tail in ("", "0", "123", "3", "30"))),
+                ["5678"] * 3 + ["1510"] * 2,
+            )
             self.assertEqual(self.routing(firm + "0"), ("5678", NEW))
 
     def test_another_length_is_refused_with_the_right_one(self):
         self.load("block_first,block_last,ocn,digits", "+494066969000,+494066969999,1510,8-15")
         for wrong in "+49406696910..+49406696919", "+4940669691000..+4940669691999":
-            self.assertIn("as +494066969100..+494066969199", self.by("5678", f"port {wrong}", expect=2).stderr)
-        for number, advice in (("+4940669691", "+494066969100..+494066969199"),
-                               ("+49406696910", "its whole range"), ("+4940669691234", "assign +494066969123 first")):
-            for said in (self.by("5678", f"port {number}", expect=1), self.by("1510", f"allocate {number}", expect=1),
-                         self.by("1510", f"set {number} cnam=FIRM", expect=1)):
+            self.assertIn(
+                "as +494066969100..+494066969199", self.by("5678", f"port {wrong}", expect=2).stderr
+            )
+        for number, advice in (
+            ("+4940669691", "+494066969100..+494066969199"),
+            ("+49406696910", "its whole range"),
+            ("+4940669691234", "assign +494066969123 first"),
+        ):
+            for said in (
+                self.by("5678", f"port {number}", expect=1),
+                self.by("1510", f"allocate {number}", expect=1),
+                self.by("1510", f"set {number} cnam=FIRM", expect=1),
+            ):
                 self.assertIn(advice, said.stderr)
                 self.assertNotIn("force", said.stderr)
 
     def test_a_letterhead_is_looked_up_but_not_changed(self):
         letterhead, advice = "+49221471013-0", "+4922147101300..+4922147101329"
         self.assertIn(advice, self.ctl(f"allocate {letterhead} --ocn 1510", expect=2).stderr)
-        for call in (("POST", "/v1/numbers", {"numbers": [letterhead], "carrier": "1510"}),
-                     ("PATCH", f"/v1/numbers/{letterhead}", {"cnam": "HOTEL"}),
-                     ("POST", "/v1/ports", {"numbers": [letterhead], "from": "1510", "to": "5678"})):
+        for call in (
+            ("POST", "/v1/numbers", {"numbers": [letterhead], "carrier": "1510"}),
+            ("PATCH", f"/v1/numbers/{letterhead}", {"cnam": "HOTEL"}),
+            ("POST", "/v1/ports", {"numbers": [letterhead], "from": "1510", "to": "5678"}),
+        ):
             self.assertIn(advice, self.operator.call(*call).body["detail"])
         self.ctl(f"allocate {advice} --ocn 1510")
         self.assertRegex(self.ctl(f"show {letterhead}").stdout, r"Short for +\+4922147101300")
@@ -65,7 +81,9 @@ class OpenPlan(test_ranges.Registry):
         for block in "491712345", "468123456":
             self.ctl(f"allocate {block}* --ocn 1510 --digits 12")
             self.ctl(f"port +{block}100 --from 1510 --to 5678")
-            self.assertEqual(self.holders(block + "10", block + "100", block + "1001"), [None, "5678", None])
+            self.assertEqual(
+                self.holders(block + "10", block + "100", block + "1001"), [None, "5678", None]
+            )
 
     def test_a_switch_learns_of_the_extensions_in_a_block_of_one_number(self):
         self.load("block_first,block_last,ocn", "+498999998005,+498999998005,1510")

@@ -25,10 +25,23 @@ class RouteNone(unittest.TestCase):
         cls.ctl = ctl = cls.registrar.ctl
         ctl("pool", "open", "+1201", "--digits", "11")
         ctl("carrier", "add", "1510", "name=First")
-        ctl("carrier", "add", "5678", "name=Next", "default_route=sip:{number}@next.example",
-            f"default_lrn={DEFAULT_LRN}")
-        ctl("allocate", "+1201555*", "--ocn", "1510", "route=sip:{number}@first.example",
-            f"lrn={ENTRY_LRN}", f"naptr={SMS}")
+        ctl(
+            "carrier",
+            "add",
+            "5678",
+            "name=Next",
+            "default_route=sip:{number}@next.example",
+            f"default_lrn={DEFAULT_LRN}",
+        )
+        ctl(
+            "allocate",
+            "+1201555*",
+            "--ocn",
+            "1510",
+            "route=sip:{number}@first.example",
+            f"lrn={ENTRY_LRN}",
+            f"naptr={SMS}",
+        )
         ctl("allocate", "+1201556*", "--ocn", "5678")
 
     def served(self, number, rtype):
@@ -80,8 +93,10 @@ class RouteNone(unittest.TestCase):
 
     def test_a_name_has_either_none_or_a_route(self):
         number, key = "+12015550700", update_fixture.authority(self.registrar)
-        for value, record in (("sip:a@b.example", ("TXT", "route=none")),
-                              ("none", ("NAPTR", '100 10 u E2U+sip "!^.*$!sip:a@b.example!" .'))):
+        for value, record in (
+            ("sip:a@b.example", ("TXT", "route=none")),
+            ("none", ("NAPTR", '100 10 u E2U+sip "!^.*$!sip:a@b.example!" .')),
+        ):
             self.ctl("set", number, f"route={value}")
             update = update_fixture.message(key, fixture.ZONE)
             update.add(name_of(number), 300, *record)
@@ -90,12 +105,18 @@ class RouteNone(unittest.TestCase):
     def test_a_name_with_a_route_does_not_inherit_none(self):
         self.ctl("set", "+12015558*", "route=none")
         self.ctl("set", "+12015558100", "+120155582*", "route=sip:a@b.example")
-        self.assertEqual(['"route=none"' in " ".join(self.served(number, "TXT")) for number in (
-            "+12015558000", "+12015558100", "+12015558200")], [True, False, False])
+        self.assertEqual(
+            [
+                '"route=none"' in " ".join(self.served(number, "TXT"))
+                for number in ("+12015558000", "+12015558100", "+12015558200")
+            ],
+            [True, False, False],
+        )
 
     def test_advice_leads_to_none_and_not_to_a_default_that_it_stops(self):
         for word in "own", "None":
-            self.assertIn("write 'none'",
-                          self.ctl("set", "+12015550800", f"route={word}", expect=1).stderr)
+            self.assertIn(
+                "write 'none'", self.ctl("set", "+12015550800", f"route={word}", expect=1).stderr
+            )
         said = self.ctl("set", "+12015561*", "route=none").stderr
         self.assertEqual(("no-route" in said, "default" in said), (True, False))

@@ -9,8 +9,10 @@ import unittest
 
 from fixtures import fixture
 
-STUBS = ("bin/autoreconf bin/make configure contrib/demo contrib/lint contrib/packages "
-         "tests/bench/smoke tests/system/run tests/year-ahead").split()
+STUBS = (
+    "bin/autoreconf bin/make configure contrib/demo contrib/lint contrib/packages "
+    "tests/bench/smoke tests/system/run tests/year-ahead"
+).split()
 # It notes its call, leaves what make would, and fails if the call matches $BROKEN.
 STUB = """#!/bin/sh
 echo "$0 $*" >>"$CALLS"
@@ -37,9 +39,16 @@ class Parts(unittest.TestCase):
         """Set self.calls, and self.parts to the verdict of each part."""
         calls = self.top / "calls"
         calls.write_text("")
-        done = fixture.run([self.top / "contrib/check", *words], expect=expect, env={
-            "PATH": f"{self.top}/bin:{os.defpath}", "CALLS": calls, "BROKEN": broken,
-            "GIT_DIR": os.devnull})
+        done = fixture.run(
+            [self.top / "contrib/check", *words],
+            expect=expect,
+            env={
+                "PATH": f"{self.top}/bin:{os.defpath}",
+                "CALLS": calls,
+                "BROKEN": broken,
+                "GIT_DIR": os.devnull,
+            },
+        )
         self.calls = calls.read_text().splitlines()
         self.parts = dict(re.findall(r"(?m)^part (\w+) +(\w+)", done.stdout))
         return done

@@ -17,8 +17,9 @@ ENGINE_ONLY = ("docker compose up", "kubectl apply", "kubectl wait")
 
 
 def curl(*words):
-    return fixture.run([fixture.tool("curl"), "-fsik", "--noproxy", "*", *words],
-                       expect=None).stdout
+    return fixture.run(
+        [fixture.tool("curl"), "-fsik", "--noproxy", "*", *words], expect=None
+    ).stdout
 
 
 @fixture.slow
@@ -27,21 +28,47 @@ class Containers(unittest.TestCase):
         for line in block:
             if not line.startswith(ENGINE_ONLY):
                 self.assertRegex(line, EXEC)
-                fixture.run(["bash", "-o", "pipefail", "-c", EXEC.sub(
-                    lambda found: self.registrars[found[1] or found[2]].enter(), line)])
+                fixture.run(
+                    [
+                        "bash",
+                        "-o",
+                        "pipefail",
+                        "-c",
+                        EXEC.sub(lambda found: self.registrars[found[1] or found[2]].enter(), line),
+                    ]
+                )
 
     def assert_replicates(self, number):
         first, *_ = everybody = self.registrars.values()
         for one in everybody:
             one.sh("e164ctl wait")
-        fixture.until("three voters", lambda: 3 * ["voter"] == [
-            peer["state"] for peer in json.loads(first.sh("e164ctl member list --json"))["items"]])
-        first.sh("sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'",
-                 input=f"number,ocn\n{number},1510\n")
+        fixture.until(
+            "three voters",
+            lambda: 3 * ["voter"]
+            == [
+                peer["state"]
+                for peer in json.loads(first.sh("e164ctl member list --json"))["items"]
+            ],
+        )
+        first.sh(
+            "sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'",
+            input=f"number,ocn\n{number},1510\n",
+        )
         for one in everybody:
-            fixture.until(f"{number} at {one.host}", lambda: "ocn=1510" in fixture.run(
-                [fixture.tool("dig"), f"@{one.ip}", "-p", "5300", "TXT",
-                 ".".join(reversed(number)) + ".e164.example"]).stdout)
+            fixture.until(
+                f"{number} at {one.host}",
+                lambda: "ocn=1510"
+                in fixture.run(
+                    [
+                        fixture.tool("dig"),
+                        f"@{one.ip}",
+                        "-p",
+                        "5300",
+                        "TXT",
+                        ".".join(reversed(number)) + ".e164.example",
+                    ]
+                ).stdout,
+            )
 
     def life_cycle(self, heading, is_ready):
         """Found the cluster, change all addresses, and lose the founder's volume."""
@@ -81,24 +108,40 @@ class Containers(unittest.TestCase):
 
     def test_compose(self):
         compose = yaml.safe_load((SAMPLES / "compose.yaml").read_text())
-        network, = compose["networks"]["default"]["ipam"]["config"]
+        (network,) = compose["networks"]["default"]["ipam"]["config"]
         engine = Engine(self, network["gateway"], ipaddress.ip_network(network["ip_range"]).hosts())
         fixture.tool("caddy")
-        caddy = Container(engine, "caddy", compose["services"].pop("caddy")["command"], "/data", 0,
-                          env=["SITE=localhost"])
+        caddy = Container(
+            engine,
+            "caddy",
+            compose["services"].pop("caddy")["command"],
+            "/data",
+            0,
+            env=["SITE=localhost"],
+        )
         self.registrars = {
-            name: Container(engine, name, service["entrypoint"] + service["command"],
-                            service["volumes"][0].split(":")[1], uid=54321)
-            for name, service in compose["services"].items()}
+            name: Container(
+                engine,
+                name,
+                service["entrypoint"] + service["command"],
+                service["volumes"][0].split(":")[1],
+                uid=54321,
+            )
+            for name, service in compose["services"].items()
+        }
         notifier = self.registrars.pop("notify")
         caddy.start()
         self.life_cycle("Compose", lambda one: "ok" in curl(f"https://{one.ip}:8443/healthz"))
         self.assert_warns(notifier, self.registrars["r1"])
         self.registrars["r2"].stop()
         for path, text in ("/", "<html"), ("/v1/numbers/+12015550103", "1510"):
-            fixture.until(f"{path} through Caddy", lambda: text in curl(
-                "--resolve", f"localhost:443:{caddy.ip}", f"https://localhost{path}"),
-                child=caddy.child, log=caddy.log)
+            fixture.until(
+                f"{path} through Caddy",
+                lambda: text
+                in curl("--resolve", f"localhost:443:{caddy.ip}", f"https://localhost{path}"),
+                child=caddy.child,
+                log=caddy.log,
+            )
 
     def pods(self, *options):
         """Make the StatefulSet's containers. Returns a function that probes one."""
@@ -110,19 +153,33 @@ class Containers(unittest.TestCase):
         context = spec["template"]["spec"]["securityContext"]
         engine = Engine(self, "10.99.0.254", ipaddress.ip_network("10.99.0.0/25").hosts())
         self.registrars = {
-            pod: Container(engine, f"{pod}.{spec['serviceName']}",
-                           [word.replace("$(POD)", pod) for word in container["command"]]
-                           + list(options), container["volumeMounts"][0]["mountPath"],
-                           context["runAsUser"], context["fsGroup"])
-            for pod in (f"{stateful['metadata']['name']}-{n}" for n in range(spec["replicas"]))}
+            pod: Container(
+                engine,
+                f"{pod}.{spec['serviceName']}",
+                [word.replace("$(POD)", pod) for word in container["command"]] + list(options),
+                container["volumeMounts"][0]["mountPath"],
+                context["runAsUser"],
+                context["fsGroup"],
+            )
+            for pod in (f"{stateful['metadata']['name']}-{n}" for n in range(spec["replicas"]))
+        }
         self.notifiers = [
-            Container(engine, f"notify.{pod}", notify["command"] + notify["args"],
-                      notify["volumeMounts"][0]["mountPath"], context["runAsUser"],
-                      context["fsGroup"], env=[f"POD={pod}"])
-            for pod in self.registrars]
-        return lambda one: all("ok" in curl("{scheme}://{ip}:{port}{path}".format(
-            ip=one.ip, **container[probe]["httpGet"]))
-            for probe in ("startupProbe", "readinessProbe"))
+            Container(
+                engine,
+                f"notify.{pod}",
+                notify["command"] + notify["args"],
+                notify["volumeMounts"][0]["mountPath"],
+                context["runAsUser"],
+                context["fsGroup"],
+                env=[f"POD={pod}"],
+            )
+            for pod in self.registrars
+        ]
+        return lambda one: all(
+            "ok"
+            in curl("{scheme}://{ip}:{port}{path}".format(ip=one.ip, **container[probe]["httpGet"]))
+            for probe in ("startupProbe", "readinessProbe")
+        )
 
     def test_stateful_set(self):
         self.life_cycle("Kubernetes", self.pods())
@@ -165,14 +222,20 @@ class Containers(unittest.TestCase):
         first.new_volume()
         first.start()
         first.sh("sh -c 'base64 -d | tar -x -C /tmp'", input=files)
-        first.sh(f"e164ctl {state} --set registrar=e164d-0 backup restore /tmp/backup "
-                 "--as-only-member --private-key /tmp/backup.key")
+        first.sh(
+            f"e164ctl {state} --set registrar=e164d-0 backup restore /tmp/backup "
+            "--as-only-member --private-key /tmp/backup.key"
+        )
         first.sh("e164ctl wait")
         self.assertTrue(pathlib.Path(first.volume, "lost+found").is_dir())
 
     def test_join_excludes_init_and_import(self):
         """After the loss of a volume, either would replace the cluster's data."""
         for other in "--init=e164.example", "--import=numbers.csv":
-            self.assertIn("--join cannot", fixture.run(
-                [fixture.program("e164d"), "--state", fixture.scratch(), "--join=file", other],
-                expect=2).stderr)
+            self.assertIn(
+                "--join cannot",
+                fixture.run(
+                    [fixture.program("e164d"), "--state", fixture.scratch(), "--join=file", other],
+                    expect=2,
+                ).stderr,
+            )

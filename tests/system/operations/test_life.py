@@ -31,12 +31,11 @@ class Load:
     def __init__(self, port, family=socket.AF_INET, udp=8, tcp=6, window=6):
         self.window = window  # queries of one socket on their way
         self.sent = 0
-        self.waiting = {}     # socket: numbers sent and not answered
-        self.input = {}       # TCP: bytes read
-        self.reset = []       # TCP: ended before all was answered
+        self.waiting = {}  # socket: numbers sent and not answered
+        self.input = {}  # TCP: bytes read
+        self.reset = []  # TCP: ended before all was answered
         where = (HOSTS[family], port)
-        for kind, count in ((socket.SOCK_DGRAM, udp),
-                            (socket.SOCK_STREAM, tcp)):
+        for kind, count in ((socket.SOCK_DGRAM, udp), (socket.SOCK_STREAM, tcp)):
             for _ in range(count):
                 sock = socket.socket(family, kind)
                 sock.connect(where)
@@ -75,11 +74,10 @@ class Load:
         if not data:
             return False
         rest = self.input[sock] + data
-        while len(rest) >= 2 and len(rest) >= 2 + struct.unpack(
-                "!H", rest[:2])[0]:
+        while len(rest) >= 2 and len(rest) >= 2 + struct.unpack("!H", rest[:2])[0]:
             length, number = struct.unpack("!HH", rest[:4])
             self.waiting[sock].discard(number)
-            rest = rest[2 + length:]
+            rest = rest[2 + length :]
         self.input[sock] = rest
         return True
 
@@ -87,8 +85,9 @@ class Load:
         """Read until all is answered."""
         end = time.monotonic() + fixture.PATIENCE
         while time.monotonic() < end:
-            ready = select.select([s for s in self.waiting], [], [],
-                                  max(0, end - time.monotonic()))[0]
+            ready = select.select(
+                [s for s in self.waiting], [], [], max(0, end - time.monotonic())
+            )[0]
             for sock in ready:
                 try:
                     while self.take(sock):
@@ -129,8 +128,9 @@ class CleanEnd(unittest.TestCase):
             with open(registrar.config) as text:
                 config = text.read()
             with open(registrar.config, "w") as out:
-                out.write(config.replace(f"[127.0.0.1@{registrar.port}]",
-                                         f'["[::1]:{registrar.port}"]'))
+                out.write(
+                    config.replace(f"[127.0.0.1@{registrar.port}]", f'["[::1]:{registrar.port}"]')
+                )
         registrar.init("--ns", "ns1=127.0.0.1")
         for _ in range(rounds):
             registrar.start()
@@ -151,7 +151,8 @@ class CleanEnd(unittest.TestCase):
     @staticmethod
     def command(registrar):
         registrar.asked = subprocess.Popen(
-            [fixture.program("e164ctl"), "--config", registrar.config, "stop"])
+            [fixture.program("e164ctl"), "--config", registrar.config, "stop"]
+        )
 
     def test_sigterm(self):
         self.end("", self.signal)
@@ -198,32 +199,46 @@ class Threads(unittest.TestCase):
         one = cluster.members[1]
         one.stop()
         tls, secondary = (f"{fixture.LOOPBACK}:{fixture.free_port()}" for _ in range(2))
-        one.write_config(f"  peer: {fixture.LOOPBACK}:{one.peer_port}\n"
-                         f"  tls: [{tls}]\n"
-                         f"secondaries: [{secondary}]\nthreads: 2\n")
+        one.write_config(
+            f"  peer: {fixture.LOOPBACK}:{one.peer_port}\n"
+            f"  tls: [{tls}]\n"
+            f"secondaries: [{secondary}]\nthreads: 2\n"
+        )
         one.start()
         cluster.settle()
-        loops = ["e164d", "engine", "http", "http", "http-accept",
-                 "notify", "peers", "query", "query", "store", "tls"]
-        has_tsan = b"__tsan_init" in pathlib.Path(
-            fixture.program("e164d")).read_bytes()
+        loops = [
+            "e164d",
+            "engine",
+            "http",
+            "http",
+            "http-accept",
+            "notify",
+            "peers",
+            "query",
+            "query",
+            "store",
+            "tls",
+        ]
+        has_tsan = b"__tsan_init" in pathlib.Path(fixture.program("e164d")).read_bytes()
 
         def idle_names():
             try:
-                names = [path.read_text().strip() for path in pathlib.Path(
-                    f"/proc/{one.child.pid}/task").glob("*/comm")]
+                names = [
+                    path.read_text().strip()
+                    for path in pathlib.Path(f"/proc/{one.child.pid}/task").glob("*/comm")
+                ]
             except (FileNotFoundError, ProcessLookupError):
                 return None  # a spare worker has just exited
             if has_tsan:
                 names.remove("e164d")  # it has a thread of its own
             is_idle = not {"call", "stream"} & {*names}
             return sorted(names) if is_idle else None
+
         names = fixture.until("an idle registrar", idle_names)
         self.assertEqual([name for name in names if name in loops], loops)
-        text = (pathlib.Path(__file__).parents[3] /
-                "doc/concepts/architecture.md").read_text()
+        text = (pathlib.Path(__file__).parents[3] / "doc/concepts/architecture.md").read_text()
         for name in names:
-            self.assertIn(f"`{name}`", text[text.index("## Threads"):])
+            self.assertIn(f"`{name}`", text[text.index("## Threads") :])
 
     @fixture.slow
     def test_sixty_four(self):
@@ -245,7 +260,8 @@ class CoreDumps(unittest.TestCase):
         """Memory holds secrets, so the limit is too small for any dump, and final."""
         registrar = pair(self, "")
         self.assertLessEqual(
-            set(resource.prlimit(registrar.child.pid, resource.RLIMIT_CORE)), {0, 1})
+            set(resource.prlimit(registrar.child.pid, resource.RLIMIT_CORE)), {0, 1}
+        )
 
 
 class Reload(unittest.TestCase):
@@ -255,11 +271,13 @@ class Reload(unittest.TestCase):
 
     def rewrite(self, addresses, extra):
         with open(self.registrar.config, "w") as out:
-            out.write(f"registrar: r1\nstate: {self.registrar.state}\n"
-                      f"listen:\n  dns: [{', '.join(addresses)}]\n"
-                      f"  http: [127.0.0.1:{self.registrar.http_port}]\n"
-                      f"  control: {self.registrar.directory}/control.sock\n"
-                      f"{fixture.with_defaults(extra)}")
+            out.write(
+                f"registrar: r1\nstate: {self.registrar.state}\n"
+                f"listen:\n  dns: [{', '.join(addresses)}]\n"
+                f"  http: [127.0.0.1:{self.registrar.http_port}]\n"
+                f"  control: {self.registrar.directory}/control.sock\n"
+                f"{fixture.with_defaults(extra)}"
+            )
 
     @fixture.slow
     def test_under_load(self):
@@ -269,16 +287,18 @@ class Reload(unittest.TestCase):
         first = f'"127.0.0.1:{self.registrar.port}"'
         second = f'"::1@{self.other}"'
         for i in range(12):
-            self.rewrite([first, second] if i % 2 == 0 else [first],
-                         f"tcp: {{clients: {100 + i}}}\n")
+            self.rewrite(
+                [first, second] if i % 2 == 0 else [first], f"tcp: {{clients: {100 + i}}}\n"
+            )
             if i % 3 == 2:
                 self.registrar.child.send_signal(signal.SIGHUP)
                 asked = None
             else:
                 asked = subprocess.Popen(
-                    [fixture.program("e164ctl"), "--config",
-                     self.registrar.config, "reload"],
-                    stdout=subprocess.PIPE, text=True)
+                    [fixture.program("e164ctl"), "--config", self.registrar.config, "reload"],
+                    stdout=subprocess.PIPE,
+                    text=True,
+                )
             load.run(0.3)
             if asked is not None:
                 said = asked.communicate()[0]
@@ -318,21 +338,28 @@ class Reload(unittest.TestCase):
         self.addCleanup(taken.close)
         port = taken.getsockname()[1]
         for addresses, extra, words in (
-                ([first], "log: {level: warning, format: xml}\n",
-                 "log.format.: expected auto, text, keyvalue or json"),
-                ([first, f'"127.0.0.1:{port}"'], "log: {level: warning}\n",
-                 f"cannot listen on 127.0.0.1:{port}")):
+            (
+                [first],
+                "log: {level: warning, format: xml}\n",
+                "log.format.: expected auto, text, keyvalue or json",
+            ),
+            (
+                [first, f'"127.0.0.1:{port}"'],
+                "log: {level: warning}\n",
+                f"cannot listen on 127.0.0.1:{port}",
+            ),
+        ):
             self.rewrite(addresses, extra)
             done = self.registrar.ctl("reload", expect=1)
             self.assertIn("nothing changed", done.stderr)
             self.assertRegex(done.stderr, words)
             self.registrar.child.send_signal(signal.SIGHUP)
-            fixture.until("the log says why", lambda: re.search(
-                "event=reload-refused .*" + words,
-                self.registrar.log_text()))
+            fixture.until(
+                "the log says why",
+                lambda: re.search("event=reload-refused .*" + words, self.registrar.log_text()),
+            )
         self.rewrite([first], "log: {level: debug}\n")
-        self.assertEqual(self.registrar.ctl("reload").stdout,
-                         "nothing changed\n")
+        self.assertEqual(self.registrar.ctl("reload").stdout, "nothing changed\n")
         self.assertIn("event=control-call", self.registrar.log_text())
 
     def test_address_that_comes_later(self):
@@ -344,27 +371,29 @@ class Reload(unittest.TestCase):
         port = self.registrar.port
         self.rewrite([f'"127.0.0.1:{port}"', f'"192.0.2.77:{port}"'], "")
         self.registrar.start()
-        self.assertRegex(self.registrar.log_text(),
-                         f"address-missing.*192.0.2.77:{port}")
-        fixture.run([fixture.tool("ip"), "address", "add", "192.0.2.77/32", "dev",
-                     "lo"])
+        self.assertRegex(self.registrar.log_text(), f"address-missing.*192.0.2.77:{port}")
+        fixture.run([fixture.tool("ip"), "address", "add", "192.0.2.77/32", "dev", "lo"])
         answer = wire.ask_udp(("192.0.2.77", port), QUESTION)
         self.assertEqual(wire.gist(answer)[0], wire.NOERROR)
         socket.create_connection(("192.0.2.77", port)).close()
         self.registrar.stop()
 
     def test_needs_a_restart(self):
-        self.rewrite([f'"127.0.0.1:{self.registrar.port}"'],
-                     "threads: 7\nlog: {format: json}\n")
+        self.rewrite([f'"127.0.0.1:{self.registrar.port}"'], "threads: 7\nlog: {format: json}\n")
         said = self.registrar.ctl("reload").stdout
-        self.assertIn("log.level, log.format changed"
-                      if said.startswith("log.level") else
-                      "log.format, log.level changed", said)
+        self.assertIn(
+            "log.level, log.format changed"
+            if said.startswith("log.level")
+            else "log.format, log.level changed",
+            said,
+        )
         self.assertIn("threads has changed in the file", said)
         self.registrar.ctl("reload")
-        lines = [json.loads(line) for line in
-                 self.registrar.log_text().splitlines()
-                 if line.startswith("{")]
+        lines = [
+            json.loads(line)
+            for line in self.registrar.log_text().splitlines()
+            if line.startswith("{")
+        ]
         self.assertIn("restart-needed", [line["event"] for line in lines])
 
     def test_another_name(self):
@@ -373,8 +402,7 @@ class Reload(unittest.TestCase):
         with open(self.registrar.config, "w") as config:
             config.write(text.replace("registrar: r1", "registrar: r7"))
         done = self.registrar.ctl("reload", expect=1)
-        self.assertIn("is the state of registrar 'r1', not of 'r7'",
-                      done.stderr)
+        self.assertIn("is the state of registrar 'r1', not of 'r7'", done.stderr)
 
     def test_word_to_the_manager(self):
         path = os.path.join(self.registrar.directory, "notify")
@@ -385,7 +413,9 @@ class Reload(unittest.TestCase):
         manager.settimeout(fixture.PATIENCE)
         self.registrar.child = fixture.spawn(
             [fixture.program("e164d"), "--config", self.registrar.config],
-            self.registrar.log, env={**os.environ, "NOTIFY_SOCKET": path})
+            self.registrar.log,
+            env={**os.environ, "NOTIFY_SOCKET": path},
+        )
         heard = []
         while "READY=1" not in heard:
             heard += manager.recv(4096).decode().splitlines()
@@ -403,8 +433,11 @@ class Log(unittest.TestCase):
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.child = subprocess.Popen(
             [fixture.program("e164d"), "--config", registrar.config],
-            stdin=subprocess.DEVNULL, stdout=out, stderr=out,
-            env={**os.environ, **environment})
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            stderr=out,
+            env={**os.environ, **environment},
+        )
         self.addCleanup(lambda: registrar.is_alive() and registrar.kill())
         registrar.ctl("wait")
         registrar.stop()
@@ -434,13 +467,16 @@ class Log(unittest.TestCase):
 
     def test_file(self):
         """For programs: key=value, or JSON by setting; ids as in explain."""
-        ids = {row["id"] for row in json.loads(fixture.run(
-            [fixture.program("e164ctl"), "explain", "--json"]).stdout)["ids"]}
+        ids = {
+            row["id"]
+            for row in json.loads(
+                fixture.run([fixture.program("e164ctl"), "explain", "--json"]).stdout
+            )["ids"]
+        }
         for extra, read in (
-                ("", lambda line: re.match(
-                    r'time=\S+Z level=(\w+) event=(\S+) text="', line)[2]),
-                ("log: {format: json}\n",
-                 lambda line: json.loads(line)["event"])):
+            ("", lambda line: re.match(r'time=\S+Z level=(\w+) event=(\S+) text="', line)[2]),
+            ("log: {format: json}\n", lambda line: json.loads(line)["event"]),
+        ):
             path = os.path.join(fixture.scratch(), "log")
             with open(path, "wb") as out:
                 self.run_on(out, extra)
@@ -499,8 +535,8 @@ class StandardDescriptors(unittest.TestCase):
     def launch(self, *words, **kwargs):
         registrar = self.registrar
         registrar.child = subprocess.Popen(
-            [*words, fixture.program("e164d"), "--config", registrar.config],
-            **kwargs)
+            [*words, fixture.program("e164d"), "--config", registrar.config], **kwargs
+        )
         registrar.ctl("wait", "--timeout", fixture.PATIENCE)
 
     def test_closed(self):
@@ -519,8 +555,7 @@ class StandardDescriptors(unittest.TestCase):
             log.truncate(limit)
             self.launch("prlimit", f"--fsize={limit}", stderr=log)
             log.truncate(0)
-        fixture.until("a line in the log",
-                      lambda: "log-dropped" in self.registrar.log_text())
+        fixture.until("a line in the log", lambda: "log-dropped" in self.registrar.log_text())
         self.registrar.stop()
 
     def test_reader_of_the_log_stops(self):
@@ -554,5 +589,4 @@ class User(unittest.TestCase):
         shutil.chown(registrar.state, "nobody")
         registrar.launch()
         self.assertEqual(registrar.child.wait(fixture.PATIENCE), 1)
-        self.assertRegex(registrar.log_text(),
-                         "event=start-failed .*belongs to user nobody")
+        self.assertRegex(registrar.log_text(), "event=start-failed .*belongs to user nobody")

@@ -17,7 +17,8 @@ class Listeners(unittest.TestCase):
         self.r1 = fixture.Registrar()
         peer = re.search("listen.peer=(.*)", (SAMPLES / "statefulset.yaml").read_text())[1]
         self.conf = (SAMPLES / "e164d.yaml").read_text().replace(
-            "/var/lib/e164d", self.r1.directory) + f"  peer: {peer}\nadvertise: r1:7300\n"
+            "/var/lib/e164d", self.r1.directory
+        ) + f"  peer: {peer}\nadvertise: r1:7300\n"
         pathlib.Path(self.r1.config).write_text(self.conf)
         self.r1.init("--ns", "ns1=192.0.2.1")
         self.addCleanup(self.r1.start().stop)
@@ -43,8 +44,9 @@ class Listeners(unittest.TestCase):
         before = ssl.get_server_certificate(("127.0.0.1", 8443))
         self.r1.stop()
         hosts.ip("address", "add", "192.0.2.9/32", "dev", "lo")
-        library = fixture.compile_c(f"{TOP}/tests/system/fixtures/no_ipv6.c",
-                                    self.r1.directory, "-shared", "-fPIC")
+        library = fixture.compile_c(
+            f"{TOP}/tests/system/fixtures/no_ipv6.c", self.r1.directory, "-shared", "-fPIC"
+        )
         self.r1.launch({"LD_PRELOAD": f"{library} {os.environ.get('LD_PRELOAD', '')}"})
         self.r1.ctl("wait")
         self.assert_listens("192.0.2.9")
@@ -56,6 +58,7 @@ class Listeners(unittest.TestCase):
             self.r1.ctl("ns", f"ns1={address}")
             self.assertEqual("[name_servers]" in self.problems(), warns, address)
         pathlib.Path(self.r1.config).write_text(
-            re.sub("dns: .*", "dns: [127.0.0.1:5300]", self.conf))
+            re.sub("dns: .*", "dns: [127.0.0.1:5300]", self.conf)
+        )
         self.r1.ctl("reload")
         self.assertNotIn("[name_servers]", self.problems())

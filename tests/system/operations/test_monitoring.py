@@ -30,8 +30,11 @@ def promtool(*words, **kwargs):
 
 def samples(text):
     """{series: value} of a text of metrics."""
-    return {line.rpartition(" ")[0]: float(line.rpartition(" ")[2])
-            for line in text.splitlines() if not line.startswith("#")}
+    return {
+        line.rpartition(" ")[0]: float(line.rpartition(" ")[2])
+        for line in text.splitlines()
+        if not line.startswith("#")
+    }
 
 
 def metrics(registrar):
@@ -40,23 +43,23 @@ def metrics(registrar):
 
 def check(registrar, *words, seconds=fixture.PATIENCE):
     """(exit code, line)"""
-    done = registrar.ctl("check", "--timeout", seconds, *words,
-                         expect=None)
+    done = registrar.ctl("check", "--timeout", seconds, *words, expect=None)
     return done.returncode, done.stdout
 
 
 def turns(registrar, **levels):
     """Wait until these checks have these levels, and all others are good.
     Returns the line."""
+
     def has_turned():
         found = json.loads(check(registrar, "--json")[1])["checks"]
-        if {one["name"]: one["level"]
-                for one in found if one["level"]} != levels:
+        if {one["name"]: one["level"] for one in found if one["level"]} != levels:
             return None
         code, line = check(registrar)
         if set(re.findall(r"\[(\w+)\] ", line)) != set(levels):
             return None  # a busy machine may have cost the cluster its leader
         return line if code == max(levels.values(), default=0) else None
+
     line = fixture.until(f"checks {levels}", has_turned, log=registrar.log)
     assert re.fullmatch("E164D (OK|WARNING|CRITICAL) - .*\n", line), line
     return line
@@ -66,20 +69,37 @@ def alerts_fire(text, *expected):
     """Let Prometheus see these metrics for ten minutes. Exactly the expected
     alerts have to fire then: "NAME" or "NAME CHECK"."""
     path = pathlib.Path(fixture.scratch(), "test.yml")
-    path.write_text(json.dumps({
-        "rule_files": [str(CONTRIB / "prometheus/alerts.yml")],
-        "tests": [{
-            "interval": "1m",
-            "input_series": [{"series": series, "values": f"{value:f}+0x10"}
-                             for series, value in samples(text).items()],
-            "promql_expr_test": [{
-                "expr": 'count by (alertname, check) '
-                        '(ALERTS{alertstate="firing"})',
-                "eval_time": "10m",
-                "exp_samples": [
-                    {"labels": '{alertname="%s", check="%s"}'
-                               % one.partition(" ")[::2], "value": 1}
-                    for one in expected]}]}]}).replace(', check=\\"\\"', ""))
+    path.write_text(
+        json.dumps(
+            {
+                "rule_files": [str(CONTRIB / "prometheus/alerts.yml")],
+                "tests": [
+                    {
+                        "interval": "1m",
+                        "input_series": [
+                            {"series": series, "values": f"{value:f}+0x10"}
+                            for series, value in samples(text).items()
+                        ],
+                        "promql_expr_test": [
+                            {
+                                "expr": "count by (alertname, check) "
+                                '(ALERTS{alertstate="firing"})',
+                                "eval_time": "10m",
+                                "exp_samples": [
+                                    {
+                                        "labels": '{alertname="%s", check="%s"}'
+                                        % one.partition(" ")[::2],
+                                        "value": 1,
+                                    }
+                                    for one in expected
+                                ],
+                            }
+                        ],
+                    }
+                ],
+            }
+        ).replace(', check=\\"\\"', "")
+    )
     promtool("test", "rules", path)
 
 
@@ -100,18 +120,23 @@ class Alone(unittest.TestCase):
 
     @fixture.slow
     def test_good(self):
-        self.assertRegex(turns(self.registrar), "^E164D OK - r1 serves .*, "
-                         "leader: r1; no backup was ever made here")
+        self.assertRegex(
+            turns(self.registrar),
+            "^E164D OK - r1 serves .*, " "leader: r1; no backup was ever made here",
+        )
         alerts_fire(self.scrape())
 
     def test_unknown(self):
         """`check` exits with 3 (UNKNOWN) if it cannot run."""
         config = self.registrar.config
-        for words in (["check"], ["--config", "/nowhere", "check"],
-                      ["--config", config, "check", "--nothing"],
-                      ["--config", config, "check", "more"],
-                      ["--nothing", "--config", config, "check"],
-                      ["--server", "127.0.0.1@1", "check"]):
+        for words in (
+            ["check"],
+            ["--config", "/nowhere", "check"],
+            ["--config", config, "check", "--nothing"],
+            ["--config", config, "check", "more"],
+            ["--nothing", "--config", config, "check"],
+            ["--server", "127.0.0.1@1", "check"],
+        ):
             done = fixture.run([fixture.program("e164ctl"), *words], expect=3)
             self.assertRegex(done.stdout, r"\AE164D UNKNOWN - .*\n\Z")
 
@@ -132,8 +157,15 @@ class Alone(unittest.TestCase):
         note.write_text(f"{now - 47 * 3600} 7\n")
         self.assertIn("backup is 47 h old", turns(self.registrar))
         self.assertEqual(metrics(self.registrar)["e164d_backup_slot"], 7)
-        for text in ("", "yesterday\n", f"{now}\n", f"{now + 86400} 7\n",
-                     "9" * 30 + " 7\n", "1" * 999, f"{now - 49 * 3600} 7\n"):
+        for text in (
+            "",
+            "yesterday\n",
+            f"{now}\n",
+            f"{now + 86400} 7\n",
+            "9" * 30 + " 7\n",
+            "1" * 999,
+            f"{now - 49 * 3600} 7\n",
+        ):
             note.write_text(text)
             turns(self.registrar, backup=1)
         alerts_fire(self.scrape(), "E164dCheckWarning backup")
@@ -145,8 +177,7 @@ class Alone(unittest.TestCase):
         text = self.scrape()
         promtool("check", "metrics", input=text)
         self.assertLessEqual(set(metrics(self.registrar)), set(samples(text)))
-        table = pathlib.Path(fixture.Options.top,
-                             "src/api/operations/metrics.def").read_text()
+        table = pathlib.Path(fixture.Options.top, "src/api/operations/metrics.def").read_text()
         status = self.registrar.status()
         for counter in re.findall(r'(?m)^COUNTED\(.*"(\w+)"\)$', table):
             self.assertIn(counter, status)
@@ -161,23 +192,35 @@ class Alone(unittest.TestCase):
         """Queries and changes move their metrics, and no label tells of
         them."""
         before = metrics(self.registrar)
-        self.registrar.ctl("import", os.path.join(fixture.Options.top, "zones",
-                                                  "numbers.csv"))
+        self.registrar.ctl("import", os.path.join(fixture.Options.top, "zones", "numbers.csv"))
         for _ in range(100):
-            dns.query.udp(dns.message.make_query("no." + fixture.ZONE, "NAPTR"),
-                          fixture.LOOPBACK, fixture.PATIENCE, self.registrar.port)
+            dns.query.udp(
+                dns.message.make_query("no." + fixture.ZONE, "NAPTR"),
+                fixture.LOOPBACK,
+                fixture.PATIENCE,
+                self.registrar.port,
+            )
         after = metrics(self.registrar)
-        for series in ('e164d_queries_total{transport="udp"}',
-                       'e164d_queries_by_type_total{type="NAPTR"}',
-                       'e164d_answers_total{rcode="NXDOMAIN"}'):
+        for series in (
+            'e164d_queries_total{transport="udp"}',
+            'e164d_queries_by_type_total{type="NAPTR"}',
+            'e164d_answers_total{rcode="NXDOMAIN"}',
+        ):
             self.assertEqual(after[series] - before[series], 100, series)
-        for series in ("e164d_answer_seconds_count", "e164d_batch_requests_sum",
-                       "e164d_commit_seconds_sum", 'e164d_slot{stage="applied"}',
-                       "e164d_journal_write_seconds_sum",
-                       'e164d_numbers{state="in_use"}'):
+        for series in (
+            "e164d_answer_seconds_count",
+            "e164d_batch_requests_sum",
+            "e164d_commit_seconds_sum",
+            'e164d_slot{stage="applied"}',
+            "e164d_journal_write_seconds_sum",
+            'e164d_numbers{state="in_use"}',
+        ):
             self.assertGreater(after[series], before[series], series)
-        for series in ("e164d_resident_memory_bytes", "e164d_disk_headroom_bytes",
-                       "e164d_journal_bytes"):
+        for series in (
+            "e164d_resident_memory_bytes",
+            "e164d_disk_headroom_bytes",
+            "e164d_journal_bytes",
+        ):
             self.assertGreater(after[series], 1 << 20, series)
         self.assertNotRegex(" ".join(after), r"1201|example|127\.0")
 
@@ -192,15 +235,19 @@ class Alone(unittest.TestCase):
         for name in re.findall(r"alert: (\w+)", alerts):
             self.assertIn(f'"{name}"', tests)
         panels = json.loads((CONTRIB / "grafana/e164d.json").read_text())
-        rules = [{"record": f"panel{panel['id']}{target['refId']}",
-                  "expr": target["expr"].replace("$__rate_interval", "1m")}
-                 for panel in panels["panels"] for target in panel["targets"]]
+        rules = [
+            {
+                "record": f"panel{panel['id']}{target['refId']}",
+                "expr": target["expr"].replace("$__rate_interval", "1m"),
+            }
+            for panel in panels["panels"]
+            for target in panel["targets"]
+        ]
         path = pathlib.Path(fixture.scratch(), "rules.yml")
         path.write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
         promtool("check", "rules", path)
         known = {series.partition("{")[0] for series in samples(self.scrape())}
-        self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules)))
-                         - known, set())
+        self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules))) - known, set())
 
 
 @fixture.slow
@@ -211,9 +258,12 @@ class Pins(unittest.TestCase):
         self.addCleanup(registrar.stop)
         registrar.hurry_hasher()
         registrar.ctl("pool", "open", "1201")
-        holder, taker = (update_fixture.Key(registrar.ctl(
-            "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn",
-            ocn).stdout) for ocn in ("1510", "5678"))
+        holder, taker = (
+            update_fixture.Key(
+                registrar.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in ("1510", "5678")
+        )
         number, right = "12015550101", "the-right-pin"
         name = ".".join(reversed(number))
         made = update_fixture.message(holder)
@@ -227,18 +277,28 @@ class Pins(unittest.TestCase):
             return update_fixture.send(registrar.address, made, "tcp").rcode
 
         def as_subscriber(pin):
-            return api.Client(registrar).call(
-                "POST", "/v1/login", {"number": number, "pin": pin}).status
+            return (
+                api.Client(registrar)
+                .call("POST", "/v1/login", {"number": number, "pin": pin})
+                .status
+            )
+
         for sender, present, results in (
-                ("carrier", as_carrier, ("NOERROR", "NXRRSET", "REFUSED")),
-                ("subscriber", as_subscriber, (200, 401, 429))):
+            ("carrier", as_carrier, ("NOERROR", "NXRRSET", "REFUSED")),
+            ("subscriber", as_subscriber, (200, 401, 429)),
+        ):
             got = [present(pin) for pin in [right] + [f"wrong-pin-{n}" for n in range(9)]]
             wanted = [got.count(one) for one in results]
             self.assertNotIn(0, wanted, got)
             found = metrics(registrar)
             self.assertEqual(
-                [found[f'e164d_{sender}_pin_checks_total{{result="{result}"}}']
-                 for result in ("right", "wrong", "paused")], wanted, sender)
+                [
+                    found[f'e164d_{sender}_pin_checks_total{{result="{result}"}}']
+                    for result in ("right", "wrong", "paused")
+                ],
+                wanted,
+                sender,
+            )
 
 
 class Secondary(threading.Thread):
@@ -258,8 +318,11 @@ class Secondary(threading.Thread):
             if self.serial is None:
                 continue
             answer = dns.message.make_response(dns.message.from_wire(data))
-            answer.answer = [dns.rrset.from_text(
-                fixture.ZONE + ".", 0, "IN", "SOA", f". . {self.serial} 1 1 1 1")]
+            answer.answer = [
+                dns.rrset.from_text(
+                    fixture.ZONE + ".", 0, "IN", "SOA", f". . {self.serial} 1 1 1 1"
+                )
+            ]
             self.socket.sendto(answer.to_wire(), sender)
 
 
@@ -268,16 +331,19 @@ class Outages(unittest.TestCase):
     def outage(self, registrar, **levels):
         """Wait for the checks, then see the alerts fire. Returns the line."""
         line = turns(registrar, **levels)
-        wanted = {f'e164d_check{{check="{name}"}} {level}'
-                  for name, level in levels.items()}
+        wanted = {f'e164d_check{{check="{name}"}} {level}' for name, level in levels.items()}
 
         def scraped():  # a busy machine may cost the cluster its leader
             text = registrar.ctl("metrics").stdout
-            return text if wanted == set(re.findall(
-                r"(?m)^e164d_check\{.* [12]$", text)) else None
-        alerts_fire(fixture.until("the same in the metrics", scraped),
-                    *(f"E164dCheck{('Warning', 'Critical')[level - 1]} {name}"
-                      for name, level in levels.items()))
+            return text if wanted == set(re.findall(r"(?m)^e164d_check\{.* [12]$", text)) else None
+
+        alerts_fire(
+            fixture.until("the same in the metrics", scraped),
+            *(
+                f"E164dCheck{('Warning', 'Critical')[level - 1]} {name}"
+                for name, level in levels.items()
+            ),
+        )
         return line
 
     def test_leader_killed_and_majority_gone(self):
@@ -291,17 +357,15 @@ class Outages(unittest.TestCase):
 
         first.kill()
         self.assertIn("e164d is not running", turns(first, serving=2))
-        fixture.until("a new leader", lambda:
-                      metrics(last)["e164d_leader_changes_total"] > leaders)
-        self.assertIn(f"no answer from {first.name}:",
-                      self.outage(last, registrars=1))
-        self.assertEqual(
-            metrics(last)[f'e164d_peer_up{{peer="{first.name}"}}'], 0)
+        fixture.until("a new leader", lambda: metrics(last)["e164d_leader_changes_total"] > leaders)
+        self.assertIn(f"no answer from {first.name}:", self.outage(last, registrars=1))
+        self.assertEqual(metrics(last)[f'e164d_peer_up{{peer="{first.name}"}}'], 0)
 
         second.kill()
-        self.assertRegex(self.outage(last, majority=2, registrars=1),
-                         r"CRITICAL - \[majority\] no changes, because fewer "
-                         r"than 2 of 3 .*; \[registrars\]")
+        self.assertRegex(
+            self.outage(last, majority=2, registrars=1),
+            r"CRITICAL - \[majority\] no changes, because fewer " r"than 2 of 3 .*; \[registrars\]",
+        )
         first.start()
         second.start()
         for one in cluster.members:
@@ -331,9 +395,14 @@ class Outages(unittest.TestCase):
         turns(registrar)  # the file is not in force yet
         registrar.ctl("reload")
         for verdict in "reject", "drop":
-            fixture.run([fixture.tool("nft"), "add table inet cut; add chain inet cut input "
-                         "{ type filter hook input priority 0; }; "
-                         f"add rule inet cut input udp dport {port} {verdict}"])
+            fixture.run(
+                [
+                    fixture.tool("nft"),
+                    "add table inet cut; add chain inet cut input "
+                    "{ type filter hook input priority 0; }; "
+                    f"add rule inet cut input udp dport {port} {verdict}",
+                ]
+            )
             code, line = check(registrar, seconds=3)
             self.assertEqual(code, 2)
             self.assertIn(f"[queries] queries get no answer at {address}", line)
@@ -345,12 +414,21 @@ class Outages(unittest.TestCase):
         registrar = fixture.Registrar()
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.child = fixture.spawn(
-            [fixture.program("e164d"), "--config", registrar.config, "--set",
-             f"listen.dns={fixture.LOOPBACK}:{fixture.free_port()}"], registrar.log)
+            [
+                fixture.program("e164d"),
+                "--config",
+                registrar.config,
+                "--set",
+                f"listen.dns={fixture.LOOPBACK}:{fixture.free_port()}",
+            ],
+            registrar.log,
+        )
         self.addCleanup(registrar.stop)
         registrar.ctl("wait")
-        self.assertIn({"name": "queries", "level": 0, "text": ""},
-                      json.loads(check(registrar, "--json")[1])["checks"])
+        self.assertIn(
+            {"name": "queries", "level": 0, "text": ""},
+            json.loads(check(registrar, "--json")[1])["checks"],
+        )
 
     @as_root
     def test_disk_full(self):
@@ -362,9 +440,9 @@ class Outages(unittest.TestCase):
         def is_nearly_full():  # what the journal needs may change meanwhile
             found = metrics(registrar)
             space = int(found["e164d_disk_headroom_bytes"])
-            fixture.leave_space(disk, int(found["e164d_disk_free_bytes"]) - space +
-                               (4 << 20))
+            fixture.leave_space(disk, int(found["e164d_disk_free_bytes"]) - space + (4 << 20))
             return space == 4 << 20
+
         fixture.until("little space", is_nearly_full)
         self.assertIn("changes stop after", self.outage(registrar, disk=1))
         fixture.leave_space(disk, 1 << 20)
@@ -381,8 +459,10 @@ class Outages(unittest.TestCase):
         for one, clock in clocks.items():
             one.stop()
             one.child = fixture.spawn(
-                [fixture.program("e164d"), "--config", one.config], one.log,
-                env={**os.environ, **clock.env})
+                [fixture.program("e164d"), "--config", one.config],
+                one.log,
+                env={**os.environ, **clock.env},
+            )
             turns(one)
         wrong = cluster.leader()
         clocks[wrong].set(30)
@@ -406,7 +486,9 @@ class Outages(unittest.TestCase):
         clock.set(29 * 86400)
         registrar.child = fixture.spawn(
             [fixture.program("e164d"), "--config", registrar.config],
-            registrar.log, env={**os.environ, **clock.env})
+            registrar.log,
+            env={**os.environ, **clock.env},
+        )
         self.assertIn("has 0 h left", self.outage(registrar, dnssec=2))
         registrar.ctl("dnssec", "resign")
         self.outage(registrar)
@@ -415,17 +497,20 @@ class Outages(unittest.TestCase):
         """It stays behind, it is silent, it is ahead."""
         stuck, silent, ahead = Secondary(), Secondary(), Secondary()
         stuck.serial = 1  # it must answer from the first question on
-        registrars = [lone(f"secondaries: [{fixture.LOOPBACK}:{one.port}]\n")
-                      for one in (stuck, silent, ahead)]
+        registrars = [
+            lone(f"secondaries: [{fixture.LOOPBACK}:{one.port}]\n")
+            for one in (stuck, silent, ahead)
+        ]
         for one in registrars:
             self.addCleanup(one.stop)
         stuck.serial = registrars[0].status()["serial"]
         ahead.serial = 1000
         registrars[0].ctl("pool", "open", "1201")
-        self.assertIn(f"old answers come from {fixture.LOOPBACK}:{stuck.port}",
-                      self.outage(registrars[0], secondaries=1))
-        self.assertGreater(
-            metrics(registrars[0])["e164d_secondary_lag_seconds"], 0)
+        self.assertIn(
+            f"old answers come from {fixture.LOOPBACK}:{stuck.port}",
+            self.outage(registrars[0], secondaries=1),
+        )
+        self.assertGreater(metrics(registrars[0])["e164d_secondary_lag_seconds"], 0)
         self.assertIn("no answer from", turns(registrars[1], secondaries=1))
         self.assertIn("ahead of ours", turns(registrars[2], secondaries=2))
         for one, secondary in zip(registrars, (stuck, silent, ahead)):
@@ -444,45 +529,76 @@ class Rights(unittest.TestCase):
         os.chmod(cls.registrar.config, 0o644)
         cls.program = shutil.copy(fixture.program("e164ctl"), directory)
         cls.csv = pathlib.Path(directory, "one.csv")
-        cls.csv.write_text("number,ocn,route,assignee\n"
-                           "12015550123,1510,sip:a@example.com,Secret Name\n")
+        cls.csv.write_text(
+            "number,ocn,route,assignee\n" "12015550123,1510,sip:a@example.com,Secret Name\n"
+        )
         cls.csv.chmod(0o644)
-        cls.registrar.ctl("import", cls.csv,
-                          env={**os.environ, "SUDO_USER": "alice"})
+        cls.registrar.ctl("import", cls.csv, env={**os.environ, "SUDO_USER": "alice"})
 
     def as_nobody(self, *words, expect=0):
-        return fixture.run([self.program, "--config", self.registrar.config, *map(str, words)],
-                           user=NOBODY, group=NOBODY, extra_groups=[], expect=expect)
+        return fixture.run(
+            [self.program, "--config", self.registrar.config, *map(str, words)],
+            user=NOBODY,
+            group=NOBODY,
+            extra_groups=[],
+            expect=expect,
+        )
 
     @as_root
     def test_any_user_monitors_on_loopback(self):
         turns(self.registrar)
-        for words in (["status"], ["check", "--timeout", fixture.PATIENCE],
-                      ["metrics"], ["member", "list"], ["wait"]):
+        for words in (
+            ["status"],
+            ["check", "--timeout", fixture.PATIENCE],
+            ["metrics"],
+            ["member", "list"],
+            ["wait"],
+        ):
             self.as_nobody(*words)
-        self.assertIn("Secret Name",
-                      self.registrar.ctl("show", "12015550123").stdout)
+        self.assertIn("Secret Name", self.registrar.ctl("show", "12015550123").stdout)
         shown = self.as_nobody("show", "12015550123").stdout
         self.assertIn("sip:a@example.com", shown)
         self.assertNotIn("Secret Name", shown)
-        for words in (["stop"], ["export"], ["pool", "open", "1301"],
-                      ["import", self.csv], ["key", "list"]):
+        for words in (
+            ["stop"],
+            ["export"],
+            ["pool", "open", "1301"],
+            ["import", self.csv],
+            ["key", "list"],
+        ):
             self.assertIn("try sudo", self.as_nobody(*words, expect=1).stderr)
 
     @as_root
     def test_the_http_address_is_not_guessed(self):
         """Without a configuration file, only the control socket leads to the
         registrar for certain. At the default address may be none, or another."""
-        done = fixture.run([self.program, "--state", self.registrar.state, "check"],
-                           user=NOBODY, group=NOBODY, extra_groups=[], expect=3)
+        done = fixture.run(
+            [self.program, "--state", self.registrar.state, "check"],
+            user=NOBODY,
+            group=NOBODY,
+            extra_groups=[],
+            expect=3,
+        )
         self.assertIn("try sudo", done.stderr)
 
     def test_a_reader_monitors_and_the_authority_commands(self):
-        reader, authority = (api.Client(self.registrar, self.registrar.ctl(
-            "key", "add", f"remote-{role}", "--role", role).stdout,
-            {"X-Forwarded-For": "192.0.2.1"}) for role in ("reader", "authority"))
-        for path in ("/v1/status", "/v1/checks", "/v1/members", "/metrics",
-                     "/v1/cluster/checks", "/v1/clock", "/v1/dnssec"):
+        reader, authority = (
+            api.Client(
+                self.registrar,
+                self.registrar.ctl("key", "add", f"remote-{role}", "--role", role).stdout,
+                {"X-Forwarded-For": "192.0.2.1"},
+            )
+            for role in ("reader", "authority")
+        )
+        for path in (
+            "/v1/status",
+            "/v1/checks",
+            "/v1/members",
+            "/metrics",
+            "/v1/cluster/checks",
+            "/v1/clock",
+            "/v1/dnssec",
+        ):
             reader.get(path)
         self.assertEqual(authority.ok("POST", "/v1/dnssec/enable")["state"], "signed")
         api.operator(self.registrar).ok("POST", "/v1/scrub")
@@ -490,13 +606,21 @@ class Rights(unittest.TestCase):
     def test_person(self):
         """`changes` names who has run sudo, for requests and for calls."""
         uid = os.getuid()
-        self.registrar.ctl("key", "add", "x", "--role", "transfer",
-                           env={**os.environ, "SUDO_USER": "b ob" + "x" * 99})
-        self.registrar.ctl("pool", "open", "1401",
-                           env={**os.environ, "SUDO_USER": ""})
-        by = [json.loads(line)["by"] for line in self.registrar.ctl(
-            "history", "--raw", "--since", 0, "--json").stdout.splitlines()]
+        self.registrar.ctl(
+            "key",
+            "add",
+            "x",
+            "--role",
+            "transfer",
+            env={**os.environ, "SUDO_USER": "b ob" + "x" * 99},
+        )
+        self.registrar.ctl("pool", "open", "1401", env={**os.environ, "SUDO_USER": ""})
+        by = [
+            json.loads(line)["by"]
+            for line in self.registrar.ctl(
+                "history", "--raw", "--since", 0, "--json"
+            ).stdout.splitlines()
+        ]
         self.assertIn(f"alice (uid {uid}) at r1", by)
         # each follows its barrier
-        self.assertEqual(by[-3::2], [f"b?ob{'x' * 56} (uid {uid}) at r1",
-                                     f"uid {uid} at r1"])
+        self.assertEqual(by[-3::2], [f"b?ob{'x' * 56} (uid {uid}) at r1", f"uid {uid} at r1"])

@@ -11,7 +11,8 @@ from fixtures import fixture
 from fixtures.terminal import Terminal
 
 SHEET = "\ufeffNumber;Route\r\n" + "".join(
-    f"(201) 555-01{n:02};sip:desk{n}@pbx.example\r\n" for n in range(50))
+    f"(201) 555-01{n:02};sip:desk{n}@pbx.example\r\n" for n in range(50)
+)
 IMPORT = ("--init", "e164.example", "--import", "numbers.csv", "--country", "US")
 
 
@@ -22,16 +23,26 @@ class OneCommand(unittest.TestCase):
         self.sheet.write_text(SHEET)
         self.port = fixture.free_ports(2)
         self.command = [
-            fixture.program("e164d"), "--state", "my #1", "--set", "journal-segment-size=6M",
-            "--set", "ballast-size=0", "--set", f"listen.dns=127.0.0.1:{self.port}",
-            "--set", f"listen.http=[127.0.0.1:{self.port + 1}]"]
+            fixture.program("e164d"),
+            "--state",
+            "my #1",
+            "--set",
+            "journal-segment-size=6M",
+            "--set",
+            "ballast-size=0",
+            "--set",
+            f"listen.dns=127.0.0.1:{self.port}",
+            "--set",
+            f"listen.http=[127.0.0.1:{self.port + 1}]",
+        ]
 
     def start(self, *words, **how):
         self.log.write_text("")
         child = fixture.spawn([*self.command, *words], self.log, cwd=self.dir, **how)
         self.addCleanup(fixture.stop, child)
-        fixture.until("a socket", (self.dir / "my #1/control.sock").exists,
-                      child=child, log=self.log)
+        fixture.until(
+            "a socket", (self.dir / "my #1/control.sock").exists, child=child, log=self.log
+        )
         self.ctl("wait")
         return child
 
@@ -39,8 +50,9 @@ class OneCommand(unittest.TestCase):
         return fixture.run([*self.command, *words], cwd=self.dir, expect=expect).stderr
 
     def ctl(self, *words):
-        return fixture.run([fixture.program("e164ctl"), "--state", "my #1", *words],
-                           cwd=self.dir).stdout
+        return fixture.run(
+            [fixture.program("e164ctl"), "--state", "my #1", *words], cwd=self.dir
+        ).stdout
 
     def logged(self, text):
         """The log, once it has the text."""
@@ -49,25 +61,39 @@ class OneCommand(unittest.TestCase):
 
     def paste(self, text, cwd=None, expect=0):
         """Run the import that a message advises; what it says."""
-        command, = re.findall(
-            r'(?m)(?:run: |^  (?=cd |e164ctl ))([^"\n]* import [^"\n]*)', text)
-        return fixture.run(["sh", "-c", command], cwd=cwd or self.dir, expect=expect, env={
-            **os.environ, "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"}).stderr
+        (command,) = re.findall(r'(?m)(?:run: |^  (?=cd |e164ctl ))([^"\n]* import [^"\n]*)', text)
+        return fixture.run(
+            ["sh", "-c", command],
+            cwd=cwd or self.dir,
+            expect=expect,
+            env={**os.environ, "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"},
+        ).stderr
 
     def test_the_printed_commands_work_anywhere(self):
         self.start("--init", "1.e164.arpa", "--import", "numbers.csv")
         printed = dict(re.findall(r"(?m)^  (\w+) +(.*)", self.log.read_text()))
         for label, text in ("DNS", "desk0@"), ("API", "desk0@"), ("Manage", "0149"):
-            self.assertIn(text, fixture.run(["sh", "-c", printed[label]],
-                                            env={**os.environ, "no_proxy": "*"}).stdout)
+            self.assertIn(
+                text,
+                fixture.run(
+                    ["sh", "-c", printed[label]], env={**os.environ, "no_proxy": "*"}
+                ).stdout,
+            )
         self.assertIn(f"{self.dir}/my #1/authority.key", self.log.read_text())
 
     def test_no_file_prevents_a_restart_or_reverts_a_change(self):
         child = self.start(*IMPORT)
         self.ctl("set", "+12015550100", "route=sip:moved@pbx.example")
         before = self.ctl("export", "--format", "csv")
-        for sheet in (SHEET, SHEET.replace("desk7@", "edited@"), SHEET.replace("\r", ";cnam\r"),
-                      SHEET + "wrong;sip:a@b.example\nshort\n", '\0"', "", None):
+        for sheet in (
+            SHEET,
+            SHEET.replace("desk7@", "edited@"),
+            SHEET.replace("\r", ";cnam\r"),
+            SHEET + "wrong;sip:a@b.example\nshort\n",
+            '\0"',
+            "",
+            None,
+        ):
             self.assertEqual(fixture.stop(child), 0)
             self.sheet.unlink()
             if sheet is not None:
@@ -103,13 +129,21 @@ class OneCommand(unittest.TestCase):
         words = *IMPORT[:-1], "uk"
         self.sheet.write_text("Phone,SIP Server,#Notes,\n")
         self.assertIn(":1:1: unknown columns 'Phone', 'SIP Server':", self.said(*words))
-        good = ("Number,Route,,digits\n020 7946 0121,sip:a@b.example,,\n,,,\n"
-                "016977 2345,sip:a@b.example,,\n")
-        self.sheet.write_text(good + "020 7946 012,sip:a@b.example,,\n"
-                              "020 7946 0122,b.example,,\n020 7946 0123,sip:a@b.example,x,\n")
+        good = (
+            "Number,Route,,digits\n020 7946 0121,sip:a@b.example,,\n,,,\n"
+            "016977 2345,sip:a@b.example,,\n"
+        )
+        self.sheet.write_text(
+            good + "020 7946 012,sip:a@b.example,,\n"
+            "020 7946 0122,b.example,,\n020 7946 0123,sip:a@b.example,x,\n"
+        )
         said = self.said(*words)
-        for error in (r":5:1: .*write \+44207946012", ":6:15: .*sip:{number}@",
-                      ":7:31: column 3", " 3 refused"):
+        for error in (
+            r":5:1: .*write \+44207946012",
+            ":6:15: .*sip:{number}@",
+            ":7:31: column 3",
+            " 3 refused",
+        ):
             self.assertRegex(said, error)
         self.sheet.write_text(good + "+44 20 7946 099,sip:a@b.example,,11\n")
         self.start(*words)
@@ -118,15 +152,28 @@ class OneCommand(unittest.TestCase):
     def test_a_setting_alone_goes_with_the_default_file(self):
         if os.path.exists("/etc/e164d"):
             self.skipTest("e164d is installed")
-        self.assertIn("/etc/e164d/e164d.yaml", fixture.run(
-            [fixture.program("e164ctl"), "--set", "registrar=r2", "status"], expect=2).stderr)
+        self.assertIn(
+            "/etc/e164d/e164d.yaml",
+            fixture.run(
+                [fixture.program("e164ctl"), "--set", "registrar=r2", "status"], expect=2
+            ).stderr,
+        )
 
     def test_a_rotation_sets_an_expiry_but_no_key_extends_its_own(self):
         self.start(*IMPORT[:2])
         self.ctl("key", "add", "k", "--role", "carrier", "--ocn", "1510", "--expires", "1h")
         (self.dir / "key").write_text(self.ctl("key", "rotate", "k", "--expires", "48h"))
-        rotate = [fixture.program("e164ctl"), "-s", f"127.0.0.1:{self.port + 1}", "-k", "key",
-                  "key", "rotate", "k", "--expires"]
+        rotate = [
+            fixture.program("e164ctl"),
+            "-s",
+            f"127.0.0.1:{self.port + 1}",
+            "-k",
+            "key",
+            "key",
+            "rotate",
+            "k",
+            "--expires",
+        ]
         self.assertIn("later expiry", fixture.run([*rotate, "49h"], cwd=self.dir, expect=1).stderr)
         fixture.run([*rotate, "47h"], cwd=self.dir)
 
@@ -149,7 +196,8 @@ class OneCommand(unittest.TestCase):
         self.sheet.write_text(SHEET.partition("(201) 555-0110")[0])
         (self.dir / "e164ctl").write_text(
             f'#!/bin/sh\n"{fixture.program("e164ctl")}" "$@" || exit\n'
-            'case $* in *--sheet*) kill $PPID; exec sleep 600 ;; esac\n')
+            "case $* in *--sheet*) kill $PPID; exec sleep 600 ;; esac\n"
+        )
         (self.dir / "e164ctl").chmod(0o755)
         said = self.said(*IMPORT)
         self.assertIn("interrupted", said)
@@ -164,10 +212,26 @@ class OneCommand(unittest.TestCase):
     def test_a_carrier_cannot_import_for_another(self):
         self.start(*IMPORT[:2])
         (self.dir / "key").write_text(
-            self.ctl("key", "add", "k", "--role", "carrier", "--ocn", "1510"))
-        self.assertIn("only its own", fixture.run(
-            [fixture.program("e164ctl"), "-s", f"127.0.0.1:{self.port + 1}", "-k", "key",
-             "import", "numbers.csv", "--ocn", "5678"], cwd=self.dir, expect=1).stderr)
+            self.ctl("key", "add", "k", "--role", "carrier", "--ocn", "1510")
+        )
+        self.assertIn(
+            "only its own",
+            fixture.run(
+                [
+                    fixture.program("e164ctl"),
+                    "-s",
+                    f"127.0.0.1:{self.port + 1}",
+                    "-k",
+                    "key",
+                    "import",
+                    "numbers.csv",
+                    "--ocn",
+                    "5678",
+                ],
+                cwd=self.dir,
+                expect=1,
+            ).stderr,
+        )
 
     def test_settings_override_the_file_at_a_reload_too(self):
         """The address of the file cannot be bound."""
@@ -195,8 +259,12 @@ class OneCommand(unittest.TestCase):
     def test_the_demo_serves_a_file_until_ctrl_c(self):
         self.use_demo()
         self.assertIn("numbers.csv:2:1:", self.said())
-        child = self.start("--country", "US", start_new_session=True,
-                           preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+        child = self.start(
+            "--country",
+            "US",
+            start_new_session=True,
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+        )
         self.assertIn(" --state 'my #1' ", self.logged("agrees with numbers.csv"))
         self.assertIn("desk49@", self.ctl("show", "+12015550149"))
         os.killpg(child.pid, signal.SIGINT)
@@ -207,8 +275,11 @@ class OneCommand(unittest.TestCase):
         self.use_demo()
         child = self.start("--country", "US", "--ocn", "1510")
         self.ctl("carrier", "add", "5678", "name=Other")
-        for sheet, text in (('\0"', "numbers.csv:1"), (None, "No such file"),
-                            (SHEET.replace("desk7@", "edited@"), "edited@")):
+        for sheet, text in (
+            ('\0"', "numbers.csv:1"),
+            (None, "No such file"),
+            (SHEET.replace("desk7@", "edited@"), "edited@"),
+        ):
             fixture.stop(child)
             self.sheet.unlink(missing_ok=True)
             if sheet is not None:
@@ -237,7 +308,8 @@ class OneCommand(unittest.TestCase):
         self.sheet.write_text(
             "number,route,digits\n+1201555*,sip:a@b.example,11\n+12015552*,sip:c@b.example,\n"
             "+12015550100,sip:d@b.example,\n+43316991000,sip:e@b.example,11-13\n"
-            "+4331699100012,sip:f@b.example,")
+            "+4331699100012,sip:f@b.example,"
+        )
         self.start(*IMPORT)
         self.assertIn("sip:d@", self.ctl("show", "+12015550100"))
         self.assertNotIn("Plan:", self.log.read_text())
@@ -245,29 +317,35 @@ class OneCommand(unittest.TestCase):
     def test_the_demo_finds_the_registry_by_any_option(self):
         self.use_demo()
         (self.dir / "it's.yaml").write_text("registrar: r1\nlisten: {control: file.sock}\n")
-        for words in (("--config", "it's.yaml"), ("--config=it's.yaml",), ("-c", "it's.yaml"),
-                      ("--set", "listen.control=set.sock")):
+        for words in (
+            ("--config", "it's.yaml"),
+            ("--config=it's.yaml",),
+            ("-c", "it's.yaml"),
+            ("--set", "listen.control=set.sock"),
+        ):
             self.log.write_text("")
-            child = fixture.spawn([*self.command, "--country", "US", *words], self.log,
-                                  cwd=self.dir)
+            child = fixture.spawn(
+                [*self.command, "--country", "US", *words], self.log, cwd=self.dir
+            )
             self.addCleanup(fixture.stop, child)
             self.paste(self.logged("\n  cd ").partition("agrees with")[2], cwd="/")
             fixture.stop(child)
 
     def test_mistakes_create_nothing(self):
         for words, code, text in (
-                ("--set thread=2", 1, "did you mean 'threads'"),
-                ("--set threads", 1, "expected NAME=VALUE"),
-                ("--set threads=0", 1, "expected 1 to 256"),
-                ("--set listen.dns=[]", 1, "at least one"),
-                ("--set listen.dns=", 1, "listen.dns"),
-                ("--set listen.dns=[", 1, "--set:"),
-                ("--set listen.peer=127.0.0.1:7300", 1, "e164ctl init"),
-                ("--set listen.peer=127.0.0.1:7300 --import f", 1, "e164ctl import"),
-                ("--ocn 1510", 2, "needs --import"),
-                ("--country XX", 2, "country"),
-                ("--ns ns1", 2, "NAME=ADDRESS"),
-                ("--check", 0, "")):
+            ("--set thread=2", 1, "did you mean 'threads'"),
+            ("--set threads", 1, "expected NAME=VALUE"),
+            ("--set threads=0", 1, "expected 1 to 256"),
+            ("--set listen.dns=[]", 1, "at least one"),
+            ("--set listen.dns=", 1, "listen.dns"),
+            ("--set listen.dns=[", 1, "--set:"),
+            ("--set listen.peer=127.0.0.1:7300", 1, "e164ctl init"),
+            ("--set listen.peer=127.0.0.1:7300 --import f", 1, "e164ctl import"),
+            ("--ocn 1510", 2, "needs --import"),
+            ("--country XX", 2, "country"),
+            ("--ns ns1", 2, "NAME=ADDRESS"),
+            ("--check", 0, ""),
+        ):
             with self.subTest(words):
                 self.assertIn(text, self.said(*IMPORT[:2], *words.split(), expect=code))
                 self.assertFalse((self.dir / "my #1").exists())

@@ -20,9 +20,13 @@ PURGE = "apt-get purge -y e164d e164ctl"
 
 def copy_source(target):
     """Without Git's files and what builds have left."""
-    return pathlib.Path(shutil.copytree(
-        fixture.Options.top, target, ignore=shutil.ignore_patterns(
-            ".git", "build", "autom4te.cache", "__pycache__")))
+    return pathlib.Path(
+        shutil.copytree(
+            fixture.Options.top,
+            target,
+            ignore=shutil.ignore_patterns(".git", "build", "autom4te.cache", "__pycache__"),
+        )
+    )
 
 
 def build_packages(directory, version, skipped=(), builddir=None):
@@ -34,37 +38,54 @@ def build_packages(directory, version, skipped=(), builddir=None):
     (source / "debian/debhelper-build-stamp").write_text("e164d\ne164ctl\n")
     with open(source / "debian/rules", "a") as rules:
         # The units of that build name the directories of its own prefix.
-        rules.write(f"""
+        rules.write(
+            f"""
 BUILD = {builddir or fixture.Options.builddir}
 VERSION = {version}
 execute_after_dh_auto_install:
 \tsed -Ei 's#/[^ ]*/(s?bin/e164)#/usr/\\1#' debian/tmp/lib/systemd/system/*
-""")
+"""
+        )
         rules.writelines(f"override_dh_{step}:\n" for step in skipped)
-    fixture.run(["debian/rules", "binary"], debian_fixture.FETCH_S, cwd=source, env={
-        **os.environ, "DEB_BUILD_OPTIONS": "nostrip",
-        "DEB_RULES_REQUIRES_ROOT": "no", "DPKG_DEB_COMPRESSOR_TYPE": "none"})
+    fixture.run(
+        ["debian/rules", "binary"],
+        debian_fixture.FETCH_S,
+        cwd=source,
+        env={
+            **os.environ,
+            "DEB_BUILD_OPTIONS": "nostrip",
+            "DEB_RULES_REQUIRES_ROOT": "no",
+            "DPKG_DEB_COMPRESSOR_TYPE": "none",
+        },
+    )
     shutil.rmtree(source)
-    return {path.name.split("_")[0]: path
-            for path in pathlib.Path(directory).glob("*.deb")}
+    return {path.name.split("_")[0]: path for path in pathlib.Path(directory).glob("*.deb")}
 
 
 @fixture.slow
 class Contents(unittest.TestCase):
     def test_each_has_its_program_manual_and_units(self):
         directory = fixture.scratch()
-        packages = build_packages(directory, 1, skipped=(
-            "perl", "strip_nondeterminism", "makeshlibs", "shlibdeps"))
+        packages = build_packages(
+            directory, 1, skipped=("perl", "strip_nondeterminism", "makeshlibs", "shlibdeps")
+        )
         wanted = {
-            "e164ctl": ("usr/bin/e164ctl", "usr/share/man/man8/e164ctl.8.gz",
-                        "usr/bin/e164-plan",
-                        "usr/share/man/man8/e164-plan.8.gz"),
-            "e164d": ("usr/sbin/e164d", CONF[1:],
-                      "usr/share/man/man5/e164d.conf.5.gz",
-                      "usr/share/doc/e164d/guides/history.md",
-                      "usr/share/e164d/notices-en.ini",
-                      "usr/share/doc/e164d/examples/sip/kamailio.cfg",
-                      "lib/systemd/system/e164d-backup.timer")}
+            "e164ctl": (
+                "usr/bin/e164ctl",
+                "usr/share/man/man8/e164ctl.8.gz",
+                "usr/bin/e164-plan",
+                "usr/share/man/man8/e164-plan.8.gz",
+            ),
+            "e164d": (
+                "usr/sbin/e164d",
+                CONF[1:],
+                "usr/share/man/man5/e164d.conf.5.gz",
+                "usr/share/doc/e164d/guides/history.md",
+                "usr/share/e164d/notices-en.ini",
+                "usr/share/doc/e164d/examples/sip/kamailio.cfg",
+                "lib/systemd/system/e164d-backup.timer",
+            ),
+        }
         self.assertEqual(set(packages), set(wanted))
         root = f"{directory}/root"
         for name, paths in wanted.items():
@@ -90,14 +111,19 @@ class WithoutApt(unittest.TestCase):
             self.skipTest("bin and sbin are one directory")
 
         def named(expect, **env):
-            said = fixture.run([f"{fixture.Options.top}/contrib/packages"], expect=expect,
-                               env={**os.environ, "PATH": directory, **env}).stderr
+            said = fixture.run(
+                [f"{fixture.Options.top}/contrib/packages"],
+                expect=expect,
+                env={**os.environ, "PATH": directory, **env},
+            ).stderr
             return re.findall(r"Debian: (.*)\)", said)
+
         self.assertEqual(named(0), [])
         self.assertIn("libldns-dev", named(1, PKG_CONFIG_LIBDIR=directory, PKG_CONFIG_PATH=""))
         (directory / "make").unlink()
-        self.assertEqual(named(1, with_javascript=directory),
-                         ["make", "libjs-chart.js", "libjs-leaflet"])
+        self.assertEqual(
+            named(1, with_javascript=directory), ["make", "libjs-chart.js", "libjs-leaflet"]
+        )
 
 
 def quoted(path, pattern):
@@ -116,7 +142,8 @@ class Debian13(unittest.TestCase):
         self.chroot = chroot = debian_fixture.Chroot(debian_fixture.bootstrap("trixie"))
         copy_source(f"{chroot.root}/srv/e164d")
         self.sh = lambda line, expect=0: chroot.sh(
-            f"cd /srv/e164d; {line}", expect, 2 * debian_fixture.FETCH_S)
+            f"cd /srv/e164d; {line}", expect, 2 * debian_fixture.FETCH_S
+        )
 
     def test_an_ordinary_user_follows_the_readme_and_installs_from_source(self):
         """The installation reuses the build of the demo."""
@@ -130,15 +157,18 @@ class Debian13(unittest.TestCase):
 
     def test_packages_are_built_and_lintian_finds_no_error(self):
         build, install, _ = quoted("doc/install.md", INDENTED)
-        self.sh("echo 'APT::Get::Assume-Yes true;' >/etc/apt/apt.conf.d/yes; "
-                f"export DEB_BUILD_OPTIONS=nocheck\n{build}cd ..\n{install}")
-        self.sh(f"e164ctl --version; {INSTALL} lintian; "
-                "dpkg-buildpackage -S --no-sign; "
-                "lintian --fail-on error ../*.changes")
+        self.sh(
+            "echo 'APT::Get::Assume-Yes true;' >/etc/apt/apt.conf.d/yes; "
+            f"export DEB_BUILD_OPTIONS=nocheck\n{build}cd ..\n{install}"
+        )
+        self.sh(
+            f"e164ctl --version; {INSTALL} lintian; "
+            "dpkg-buildpackage -S --no-sign; "
+            "lintian --fail-on error ../*.changes"
+        )
         if platform.machine() == "x86_64":
             self.sh(f"{INSTALL} gcc-multilib; autoreconf -fi")
-            self.assertIn("a 64-bit system is needed",
-                          self.sh("./configure CC='gcc -m32' 2>&1", 1))
+            self.assertIn("a 64-bit system is needed", self.sh("./configure CC='gcc -m32' 2>&1", 1))
 
 
 @fixture.slow
@@ -165,9 +195,19 @@ class CleanRoot(unittest.TestCase):
     def start(self):
         """As the unit does."""
         self.sh("install -d -o e164d /run/e164d")
-        child = fixture.spawn([*self.enter, "setpriv", "--reuid=e164d",
-                               "--regid=e164d", "--init-groups", "/usr/sbin/e164d",
-                               "--config", CONF], f"{self.root}/tmp/log")
+        child = fixture.spawn(
+            [
+                *self.enter,
+                "setpriv",
+                "--reuid=e164d",
+                "--regid=e164d",
+                "--init-groups",
+                "/usr/sbin/e164d",
+                "--config",
+                CONF,
+            ],
+            f"{self.root}/tmp/log",
+        )
         self.addCleanup(fixture.stop, child)
         self.sh("e164ctl wait")
 
@@ -176,8 +216,8 @@ class CleanRoot(unittest.TestCase):
         self.copy()
         self.install(1)
         self.assertEqual(
-            self.sh("stat -c '%U %a' /var/lib/e164d /var/backups/e164d"),
-            "e164d 700\n" * 2)
+            self.sh("stat -c '%U %a' /var/lib/e164d /var/backups/e164d"), "e164d 700\n" * 2
+        )
         port = fixture.free_port()
         self.sh(f"sed -i 's/dns: .*/dns: [127.0.0.1:{port}]/' {CONF}")
         self.sh(as_user + "e164ctl init --zone e164.example")
@@ -185,8 +225,9 @@ class CleanRoot(unittest.TestCase):
         self.sh("e164ctl pool open 1201")
         # A backup by root must not be in the way of the nightly one.
         self.sh("e164ctl backup /var/backups/e164d")
-        self.sh(as_user + "$(sed -n 's/^ExecStart=//p' "
-                "/lib/systemd/system/e164d-backup.service)")
+        self.sh(
+            as_user + "$(sed -n 's/^ExecStart=//p' " "/lib/systemd/system/e164d-backup.service)"
+        )
         self.sh(as_user + "e164ctl backup verify /var/backups/e164d")
 
         self.install(2)
@@ -196,39 +237,40 @@ class CleanRoot(unittest.TestCase):
         self.assertIn("1201", self.sh("e164ctl pool list"))
         self.sh("e164ctl stop")
 
-        self.sh("mkdir -p /etc/systemd/system/timers.target.wants; "
-                "ln -s /lib/systemd/system/e164d-backup.timer "
-                "/etc/systemd/system/timers.target.wants")
+        self.sh(
+            "mkdir -p /etc/systemd/system/timers.target.wants; "
+            "ln -s /lib/systemd/system/e164d-backup.timer "
+            "/etc/systemd/system/timers.target.wants"
+        )
         self.assertIn("/var/lib/e164d stays", self.sh(PURGE))
         self.assertEqual(self.sh(FILES), KEPT)
 
         self.install(2)
         self.start()
         self.assertIn("1201", self.sh("e164ctl pool list"))
-        self.sh("e164ctl stop; rm -r /var/lib/e164d/* /var/backups/e164d/*; "
-                + PURGE)
+        self.sh("e164ctl stop; rm -r /var/lib/e164d/* /var/backups/e164d/*; " + PURGE)
         self.assertEqual(self.sh(FILES), "")
 
     def soon(self, line):
         fixture.until(line, lambda: self.sh(f"{line} >/dev/null && echo y", None))
 
     def unit(self, name, *properties):
-        return [self.sh(f"systemctl show -P {one} {name}").strip()
-                for one in properties]
+        return [self.sh(f"systemctl show -P {one} {name}").strip() for one in properties]
 
     def edit_unit(self, name, document):
         """Do what `systemctl edit` does, with the lines of a document."""
         (lines,) = quoted(document, r"(?m)^    \[Service\]\n(?:    .*\n)+")
-        self.sh(f"mkdir -p /etc/systemd/system/{name}.service.d; cd "
-                f"/etc/systemd/system/{name}.service.d\n"
-                f"cat >>override.conf <<'END'\n{lines}END\n"
-                "systemctl daemon-reload")
+        self.sh(
+            f"mkdir -p /etc/systemd/system/{name}.service.d; cd "
+            f"/etc/systemd/system/{name}.service.d\n"
+            f"cat >>override.conf <<'END'\n{lines}END\n"
+            "systemctl daemon-reload"
+        )
 
     def test_with_systemd(self):
         """A new administrator follows the documents."""
         self.copy()
-        self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 "
-                "bind9-dnsutils openssl")
+        self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 " "bind9-dnsutils openssl")
         build_packages(f"{self.root}/srv/1", 1)
         self.sh(f"{INSTALL} --download-only /srv/1/*")
         machine = debian_fixture.Booted(self, self.root)
@@ -255,17 +297,14 @@ class CleanRoot(unittest.TestCase):
         init = "e164ctl init --zone e164.example --ns ns1=127.0.0.1"
         self.assertIn("sudo -u e164d", self.sh(f"{init} 2>&1", 1))
         self.sh(f"sudo -u e164d {init}")
-        self.sh("systemctl enable --now e164d e164d-backup.timer "
-                "e164-notify")
+        self.sh("systemctl enable --now e164d e164d-backup.timer " "e164-notify")
         # Type=notify: it serves when the command returns.
         self.assertIn("backup.key", self.sh("e164ctl check", 1))
         self.sh("mv /var/lib/e164d/backup.key /root")
         self.assertIn("no backup has succeeded", self.sh("e164ctl check", 1))
-        self.sh("systemctl start e164d-backup; e164ctl check; "
-                "e164ctl dnssec enable")
+        self.sh("systemctl start e164d-backup; e164ctl check; " "e164ctl dnssec enable")
         for server in ("@127.0.0.1", "@::1 +tcp"):
-            self.assertIn("RRSIG", self.sh(
-                f"dig {server} +dnssec e164.example SOA"))
+            self.assertIn("RRSIG", self.sh(f"dig {server} +dnssec e164.example SOA"))
         self.soon("curl -s localhost:8164/metrics | grep ^e164d_check")
 
     def reload(self):
@@ -277,8 +316,7 @@ class CleanRoot(unittest.TestCase):
     def watch_as_nagios(self):
         self.sh("adduser --system nagios")
         self.sh("sudo -u nagios e164ctl check")
-        self.assertIn("try sudo", self.sh(
-            "sudo -u nagios e164ctl pool open 1201 2>&1", None))
+        self.assertIn("try sudo", self.sh("sudo -u nagios e164ctl pool open 1201 2>&1", None))
         self.sh("sudo -u nagios ls /var/lib/e164d /var/backups/e164d", 2)
 
     def port_with_pin_and_notice(self):
@@ -286,31 +324,36 @@ class CleanRoot(unittest.TestCase):
         pathlib.Path(self.root, "root/smtp").write_text(
             "echo 220 ready; while read -r line; do case $line in data*) "
             "echo 354 go; sed '/^[.].$/q' >>/var/mail/all; echo 250 ok;; "
-            "quit*) echo 221 bye;; *) echo 250 ok;; esac; done")
-        self.sh("systemd-run systemd-socket-activate --listen 127.0.0.1:25 "
-                "--accept --inetd sh /root/smtp")
-        self.sh("""cd /root
+            "quit*) echo 221 bye;; *) echo 250 ok;; esac; done"
+        )
+        self.sh(
+            "systemd-run systemd-socket-activate --listen 127.0.0.1:25 "
+            "--accept --inetd sh /root/smtp"
+        )
+        self.sh(
+            """cd /root
             e164ctl pool open 1201
             for ocn in 1510 5678; do
                 e164ctl key add k.$ocn --role carrier --ocn $ocn >$ocn
             done
             e164ctl allocate 12015550123 --ocn 1510 contact=jo@example.org
             e164ctl set 12015550123 --new-pin >pin
-            e164ctl port 12015550123 --from 1510 --to 5678 --pin-file pin""")
+            e164ctl port 12015550123 --from 1510 --to 5678 --pin-file pin"""
+        )
         self.soon("grep 'Your number .* moved' /var/mail/all")
 
     def back_up(self):
-        self.assertRegex(self.unit("e164d-backup.timer",
-                                   "NextElapseUSecRealtime")[0], " 0[45]:")
-        self.sh("systemctl start e164d-backup; "
-                "e164ctl backup verify /var/backups/e164d")
+        self.assertRegex(self.unit("e164d-backup.timer", "NextElapseUSecRealtime")[0], " 0[45]:")
+        self.sh("systemctl start e164d-backup; " "e164ctl backup verify /var/backups/e164d")
         self.assertIn("last backup is 0 h old", self.sh("e164ctl check"))
 
     def serve_https(self):
         """At port 443, with the self-signed certificate."""
-        self.sh(f"sed -i 's/# https: .*/https: [0.0.0.0:443]/' {CONF}; "
-                "systemctl restart e164d; "
-                "openssl x509 -in /var/lib/e164d/tls.pem -out /root/r1.crt")
+        self.sh(
+            f"sed -i 's/# https: .*/https: [0.0.0.0:443]/' {CONF}; "
+            "systemctl restart e164d; "
+            "openssl x509 -in /var/lib/e164d/tls.pem -out /root/r1.crt"
+        )
         self.soon("curl -f --cacert /root/r1.crt https://127.0.0.1/healthz")
 
     def come_back_after(self, signal, result):
@@ -329,21 +372,26 @@ class CleanRoot(unittest.TestCase):
             for one, pid in zip(units, before):
                 self.assertNotIn(self.unit(one, "MainPID")[0], (pid, "0"), one)
             self.sh("dig @127.0.0.2 e164.example SOA; e164ctl show 12015550123 | grep 5678")
-            self.assertIn("upgrade --finalize" if build else "OK",
-                          self.sh("e164ctl check", 1 if build else 0))
+            self.assertIn(
+                "upgrade --finalize" if build else "OK", self.sh("e164ctl check", 1 if build else 0)
+            )
         self.sh("e164ctl upgrade --finalize; e164ctl check")
 
     def restore_to_another_disk(self):
-        self.sh("systemctl stop e164d; "
-                "install -d -o e164d -g e164d -m 700 /srv/e164d; "
-                f"sed -i 's#^state: .*#state: /srv/e164d#' {CONF}; "
-                "sudo -u e164d e164ctl backup restore /var/backups/e164d "
-                "--as-only-member --private-key - </root/backup.key")
+        self.sh(
+            "systemctl stop e164d; "
+            "install -d -o e164d -g e164d -m 700 /srv/e164d; "
+            f"sed -i 's#^state: .*#state: /srv/e164d#' {CONF}; "
+            "sudo -u e164d e164ctl backup restore /var/backups/e164d "
+            "--as-only-member --private-key - </root/backup.key"
+        )
         self.sh("systemctl start e164d", 1)
         self.soon("journalctl -u e164d | grep ReadWritePaths")
         self.edit_unit("e164d", "doc/guides/operations.md")
-        self.sh("systemctl restart e164d; systemctl start e164d-backup; "
-                "e164ctl show 12015550123 | grep 5678")
+        self.sh(
+            "systemctl restart e164d; systemctl start e164d-backup; "
+            "e164ctl show 12015550123 | grep 5678"
+        )
 
     def purge(self):
         """Only state and backups stay, also after a unit has failed."""
@@ -362,16 +410,20 @@ class CleanRoot(unittest.TestCase):
         podman.build(build)
         self.sh("\n".join([init, run, *others]))
         self.assertIn("<html", self.sh("curl -fsSk --noproxy '*' https://127.0.0.1:8443/"))
-        self.sh("printf 'number,ocn\\n12015550123,1510\\n' | podman exec -i "
-                "e164d sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'")
+        self.sh(
+            "printf 'number,ocn\\n12015550123,1510\\n' | podman exec -i "
+            "e164d sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'"
+        )
         for end, code in (("stop", "0\n"), ("kill", "137\n")):
             self.sh(f"podman {end} e164d")
             self.assertEqual(self.sh("podman wait e164d"), code)
             self.sh(f"podman rm e164d; {run}; podman exec e164d e164ctl wait")
             for how in ("+notcp", "+tcp"):
-                self.assertIn("ocn=1510", self.sh(
-                    f"dig @127.0.0.1 -p 5300 {how} "
-                    "3.2.1.0.5.5.5.1.0.2.1.e164.example TXT"))
-        self.assertIn("last backup is", self.sh(
-            "podman exec e164d e164ctl check"))
+                self.assertIn(
+                    "ocn=1510",
+                    self.sh(
+                        f"dig @127.0.0.1 -p 5300 {how} " "3.2.1.0.5.5.5.1.0.2.1.e164.example TXT"
+                    ),
+                )
+        self.assertIn("last backup is", self.sh("podman exec e164d e164ctl check"))
         self.sh("podman exec e164d e164ctl backup verify /var/backups/e164d")

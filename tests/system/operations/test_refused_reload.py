@@ -14,8 +14,11 @@ class RefusedReload(unittest.TestCase):
         path = pathlib.Path(one.config)
         good = path.read_text()
         first_tls = good.replace("listen:\n", "listen:\n  tls: [127.0.0.1:1]\n")
-        for text, why in ((good + "treads: 2\n", "treads"), ("log: [\n" + good, "error"),
-                          (first_tls + "tls: {certificate: /no/a, key: /no/b}\n", "/no/")):
+        for text, why in (
+            (good + "treads: 2\n", "treads"),
+            ("log: [\n" + good, "error"),
+            (first_tls + "tls: {certificate: /no/a, key: /no/b}\n", "/no/"),
+        ):
             with self.subTest(why):
                 path.write_text(text)
                 self.assertIn(why, one.ctl("reload", expect=1).stderr)

@@ -52,7 +52,8 @@ class Notify(unittest.TestCase):
         self.registrar.child = fixture.spawn(
             [fixture.program("e164d"), "--config", self.registrar.config],
             self.registrar.log,
-            env={**os.environ, "NOTIFY_SOCKET": self.path, **environment})
+            env={**os.environ, "NOTIFY_SOCKET": self.path, **environment},
+        )
 
     def test_ready_watchdog_stopping(self):
         """sd_notify(3): READY=1 when it serves, WATCHDOG=1 about once a
@@ -60,9 +61,10 @@ class Notify(unittest.TestCase):
         manager = Manager(self.path)
         self.start(WATCHDOG_USEC="3000000")
         manager.until("READY=1")
-        self.assertEqual(wire.gist(wire.ask_udp(
-            self.registrar.address, wire.query(fixture.ZONE, "SOA")))[0],
-            wire.NOERROR)
+        self.assertEqual(
+            wire.gist(wire.ask_udp(self.registrar.address, wire.query(fixture.ZONE, "SOA")))[0],
+            wire.NOERROR,
+        )
         manager.heard.clear()
         manager.until("WATCHDOG=1", 3)
         self.registrar.child.send_signal(signal.SIGTERM)
@@ -74,8 +76,7 @@ class Notify(unittest.TestCase):
         """Watchdog pings continue under write load."""
         path = os.path.join(self.registrar.directory, "n.csv")
         with open(path, "w") as out:
-            out.write("number,ocn\n" + "".join(
-                f"1201{n:07},1510\n" for n in range(60000)))
+            out.write("number,ocn\n" + "".join(f"1201{n:07},1510\n" for n in range(60000)))
         manager = Manager(self.path)
         self.start(WATCHDOG_USEC="3000000")
         manager.until("READY=1")
@@ -84,8 +85,7 @@ class Notify(unittest.TestCase):
         began = time.monotonic()
         while time.monotonic() < began + 4:
             self.registrar.ctl("import", path)
-        self.assertGreaterEqual(manager.rest().count("WATCHDOG=1"),
-                                (time.monotonic() - began) // 3)
+        self.assertGreaterEqual(manager.rest().count("WATCHDOG=1"), (time.monotonic() - began) // 3)
         self.registrar.stop()
 
     def test_manager_stops_reading(self):
@@ -160,38 +160,45 @@ class Unit(unittest.TestCase):
 
     def test_commands(self):
         """It checks the configuration, then starts; both from sbindir."""
-        (start,), (check,) = self.lines("ExecStart"), self.lines(
-            "ExecStartPre")
+        (start,), (check,) = self.lines("ExecStart"), self.lines("ExecStartPre")
         self.assertEqual(check, start + " --check")
         self.assertTrue(start.startswith("/"), start)
         self.assertIn("--config /etc/e164d/e164d.yaml", start)
         self.assertEqual(self.lines("Type"), ["notify"])
         (again,) = self.lines("ExecReload")
-        self.assertRegex(again, r"^/.*/e164ctl --config "
-                         r"/etc/e164d/e164d\.yaml reload$")
+        self.assertRegex(again, r"^/.*/e164ctl --config " r"/etc/e164d/e164d\.yaml reload$")
 
     def test_exposure(self):
         """systemd's own validation: at most 2.0 of 10."""
-        done = fixture.run([fixture.tool("systemd-analyze"), "security",
-                            "--offline=true", "--no-pager", "--threshold=20",
-                            unit()])
+        done = fixture.run(
+            [
+                fixture.tool("systemd-analyze"),
+                "security",
+                "--offline=true",
+                "--no-pager",
+                "--threshold=20",
+                unit(),
+            ]
+        )
         self.assertIn("exposure level", done.stdout)
 
     def test_sysusers_and_tmpfiles(self):
-        for word, path in (("sysusers", "e164d.sysusers"),
-                           ("tmpfiles", "e164d.tmpfiles")):
+        for word, path in (("sysusers", "e164d.sysusers"), ("tmpfiles", "e164d.tmpfiles")):
             root = fixture.scratch()
             for name in ("etc", "var/lib"):
                 os.makedirs(os.path.join(root, name))
-            for name, line in (("passwd", f"e164d:x:{os.getuid()}:"
-                                f"{os.getgid()}::/:/bin/false\n"),
-                               ("group", f"e164d:x:{os.getgid()}:\n")):
+            for name, line in (
+                ("passwd", f"e164d:x:{os.getuid()}:" f"{os.getgid()}::/:/bin/false\n"),
+                ("group", f"e164d:x:{os.getgid()}:\n"),
+            ):
                 if word == "tmpfiles":
                     with open(os.path.join(root, "etc", name), "w") as out:
                         out.write(line)
-            fixture.run([fixture.tool("systemd-" + word), "--root=" + root] +
-                        (["--create"] if word == "tmpfiles" else []) +
-                        [os.path.join(CONTRIB, path)])
+            fixture.run(
+                [fixture.tool("systemd-" + word), "--root=" + root]
+                + (["--create"] if word == "tmpfiles" else [])
+                + [os.path.join(CONTRIB, path)]
+            )
             if word == "sysusers":
                 with open(os.path.join(root, "etc", "passwd")) as text:
                     self.assertRegex(text.read(), "(?m)^e164d:")
@@ -204,12 +211,25 @@ class Unit(unittest.TestCase):
         off."""
         path = os.path.join(CONTRIB, "e164d.yaml")
         with open(path) as text:
-            full = re.sub(r"(?m)^# (  )?(?=[a-z-]+:( |$))", r"\1",
-                          text.read())
+            full = re.sub(r"(?m)^# (  )?(?=[a-z-]+:( |$))", r"\1", text.read())
         self.assertIn("\n  idle-timeout: 10s", full)
         pem = os.path.join(fixture.scratch(), "both.pem")
-        fixture.run([fixture.tool("openssl"), "req", "-x509", "-newkey", "ed25519",
-                     "-noenc", "-subj", "/CN=r1", "-keyout", pem, "-out", pem])
+        fixture.run(
+            [
+                fixture.tool("openssl"),
+                "req",
+                "-x509",
+                "-newkey",
+                "ed25519",
+                "-noenc",
+                "-subj",
+                "/CN=r1",
+                "-keyout",
+                pem,
+                "-out",
+                pem,
+            ]
+        )
         full = re.sub(r"/etc/e164d/\w+\.pem", pem, full)
         copy = os.path.join(fixture.scratch(), "full.yaml")
         with open(copy, "w") as out:
@@ -223,8 +243,7 @@ class Unit(unittest.TestCase):
         for line in self.lines("SystemCallFilter"):
             for group in line.lstrip("~").split():
                 names = self.group(group)
-                allowed = allowed - names if line[0] == "~" else \
-                    allowed | names
+                allowed = allowed - names if line[0] == "~" else allowed | names
         self.assertIn("openat", allowed)
         self.assertNotIn("chroot", allowed)
         used = self.calls_of_a_life()
@@ -236,27 +255,30 @@ class Unit(unittest.TestCase):
         """e164d writes only where ProtectSystem=strict allows it, opens only sockets of
         RestrictAddressFamilies, and maps no memory that is both writable and executable."""
         self.calls_of_a_life()
-        written = re.findall(r'openat\([^,]+, "([^"]+)", [^)\n]*'
-                             r'O_(?:WRONLY|RDWR|CREAT)', self.trace)
+        written = re.findall(
+            r'openat\([^,]+, "([^"]+)", [^)\n]*' r"O_(?:WRONLY|RDWR|CREAT)", self.trace
+        )
         self.assertGreater(len(written), 5)
         for path in written:
-            self.assertTrue(path.startswith(self.directory + "/") or
-                            not path.startswith("/") or
-                            path.endswith(".gcda") or  # make coverage
-                            path == "/dev/null", path)
+            self.assertTrue(
+                path.startswith(self.directory + "/")
+                or not path.startswith("/")
+                or path.endswith(".gcda")
+                or path == "/dev/null",  # make coverage
+                path,
+            )
         (families,) = self.lines("RestrictAddressFamilies")
         for family in re.findall(r"\bsocket\((\w+)", self.trace):
             self.assertIn(family, families.split() + ["AF_LOCAL"])
         self.assertEqual(self.lines("MemoryDenyWriteExecute"), ["yes"])
-        self.assertEqual(re.findall(
-            r"m(?:map|protect)\([^\n]*PROT_WRITE\|PROT_EXEC", self.trace),
-            [])
+        self.assertEqual(
+            re.findall(r"m(?:map|protect)\([^\n]*PROT_WRITE\|PROT_EXEC", self.trace), []
+        )
 
     def group(self, name):
         if not name.startswith("@"):
             return {name}
-        done = fixture.run([fixture.tool("systemd-analyze"), "--no-pager",
-                            "syscall-filter", name])
+        done = fixture.run([fixture.tool("systemd-analyze"), "--no-pager", "syscall-filter", name])
         found = set()
         for line in done.stdout.splitlines()[1:]:
             word = line.strip()
@@ -272,19 +294,44 @@ class Unit(unittest.TestCase):
         registrar.init("--ns", "ns1=127.0.0.1")
         trace = os.path.join(registrar.directory, "trace")
         registrar.child = fixture.spawn(
-            [fixture.tool("strace"), "-f", "-qq", "-o", trace,
-             # a process that is traced cannot look for leaks
-             "-E", "ASAN_OPTIONS=detect_leaks=0",
-             fixture.program("e164d"), "--config", registrar.config],
-            registrar.log)
+            [
+                fixture.tool("strace"),
+                "-f",
+                "-qq",
+                "-o",
+                trace,
+                # a process that is traced cannot look for leaks
+                "-E",
+                "ASAN_OPTIONS=detect_leaks=0",
+                fixture.program("e164d"),
+                "--config",
+                registrar.config,
+            ],
+            registrar.log,
+        )
         registrar.ctl("wait")
-        registrar.ctl("import", os.path.join(fixture.Options.top, "zones",
-                                             "numbers.csv"))
+        registrar.ctl("import", os.path.join(fixture.Options.top, "zones", "numbers.csv"))
         for how in ("+notcp", "+tcp"):
-            fixture.run([fixture.tool("dig"), "@127.0.0.1", "-p",
-                         str(registrar.port), how, fixture.ZONE, "SOA"])
-        fixture.run([fixture.tool("curl"), "-fs", "--noproxy", "*",
-                     f"http://127.0.0.1:{http}/v1/numbers/+12015550123"])
+            fixture.run(
+                [
+                    fixture.tool("dig"),
+                    "@127.0.0.1",
+                    "-p",
+                    str(registrar.port),
+                    how,
+                    fixture.ZONE,
+                    "SOA",
+                ]
+            )
+        fixture.run(
+            [
+                fixture.tool("curl"),
+                "-fs",
+                "--noproxy",
+                "*",
+                f"http://127.0.0.1:{http}/v1/numbers/+12015550123",
+            ]
+        )
         registrar.export("csv", os.path.join(registrar.directory, "x"))
         registrar.ctl("reload")
         registrar.ctl("stop")

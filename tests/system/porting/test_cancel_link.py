@@ -15,8 +15,12 @@ PATH = "/v1/cancellation"
 def tokens_of(registrar, order):
     """What the notifier learns from the events of an order, by contact."""
     events = api.operator(registrar).get("/v1/events?order=newest&limit=20")["items"]
-    return {contact: token for event in events if event.get("port") == order
-            for contact, token in event.get("cancel_tokens", {}).items()}
+    return {
+        contact: token
+        for event in events
+        if event.get("port") == order
+        for contact, token in event.get("cancel_tokens", {}).items()
+    }
 
 
 class Link(unittest.TestCase):
@@ -30,8 +34,13 @@ class Link(unittest.TestCase):
         cls.addClassCleanup(registrar.stop)
         registrar.ctl("pool", "open", "+1201", "--consent-hours", 24, "--aging", 0)
         cls.operator, cls.anybody = api.operator(registrar), api.Client(registrar)
-        cls.loser, cls.gainer = (api.Client(registrar, registrar.ctl(
-            "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout) for ocn in "LG")
+        cls.loser, cls.gainer = (
+            api.Client(
+                registrar,
+                registrar.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout,
+            )
+            for ocn in "LG"
+        )
 
     def number(self, contact):
         number = f"+{next(self.count)}"
@@ -54,25 +63,33 @@ class Link(unittest.TestCase):
 
     def test_only_the_contacts_numbers_leave_and_the_others_move(self):
         numbers = [self.number(one) for one in (JO, AL, JO)]
-        order, tokens = self.order(*numbers, reference="secret", claimant={"name": "secret"},
-                                   set={"assignee": "New"})
+        order, tokens = self.order(
+            *numbers, reference="secret", claimant={"name": "secret"}, set={"assignee": "New"}
+        )
         shown = self.read(tokens[JO])
-        self.assertEqual((shown["state"], shown["numbers"], shown["to"]["ocn"]),
-                         ("pending", numbers[::2], "G"))
+        self.assertEqual(
+            (shown["state"], shown["numbers"], shown["to"]["ocn"]), ("pending", numbers[::2], "G")
+        )
         self.assertNotIn("secret", str(shown))
         self.assertEqual(self.loser.get(f"/v1/ports/{order}")["numbers"], numbers)
         self.assertEqual(self.confirm(tokens[JO]), self.confirm(tokens[JO]))
         rest = self.gainer.get(f"/v1/ports/{order}")
-        self.assertEqual((rest["state"], rest["numbers"], [one["by"] for one in rest["steps"]]),
-                         ("pending", numbers[1:2], ["G", "subscriber"]))
+        self.assertEqual(
+            (rest["state"], rest["numbers"], [one["by"] for one in rest["steps"]]),
+            ("pending", numbers[1:2], ["G", "subscriber"]),
+        )
         self.order(numbers[0])
         self.assertEqual(self.loser.ok("POST", f"/v1/ports/{order}/approve")["state"], "completed")
-        self.assertEqual([self.operator.get(f"/v1/numbers/{one}")["carrier"]["ocn"]
-                          for one in numbers], list("LGL"))
-        self.assertEqual([self.read(tokens[one])["state"] for one in (JO, AL)],
-                         ["canceled", "completed"])
-        self.assertEqual(self.anybody.refusal("POST", PATH, {"token": tokens[AL]}),
-                         (409, "order-state"))
+        self.assertEqual(
+            [self.operator.get(f"/v1/numbers/{one}")["carrier"]["ocn"] for one in numbers],
+            list("LGL"),
+        )
+        self.assertEqual(
+            [self.read(tokens[one])["state"] for one in (JO, AL)], ["canceled", "completed"]
+        )
+        self.assertEqual(
+            self.anybody.refusal("POST", PATH, {"token": tokens[AL]}), (409, "order-state")
+        )
 
     def test_a_token_is_good_for_nothing_else(self):
         number = self.number(JO)
@@ -80,12 +97,18 @@ class Link(unittest.TestCase):
         self.confirm(old)
         new = self.order(number)[1][JO]
         self.confirm(old)
-        altered = [new[:i] + "AB"[new[i] == "A"] + new[i + 1:] for i in range(len(new))]
+        altered = [new[:i] + "AB"[new[i] == "A"] + new[i + 1 :] for i in range(len(new))]
         for token in "", new[:-4], new + "AAAA", new[:16] + old[16:], *altered:
-            self.assertEqual(self.anybody.refusal("POST", PATH, {"token": token}), (404, "no-order"))
+            self.assertEqual(
+                self.anybody.refusal("POST", PATH, {"token": token}), (404, "no-order")
+            )
         self.assertEqual(self.anybody.refusal("GET", PATH), (404, "no-order"))
-        self.assertEqual(self.anybody.call(
-            "GET", f"/v1/numbers/{number}", None, {"Authorization": f"Bearer {new}"}).status, 401)
+        self.assertEqual(
+            self.anybody.call(
+                "GET", f"/v1/numbers/{number}", None, {"Authorization": f"Bearer {new}"}
+            ).status,
+            401,
+        )
         self.assertEqual(self.read(new)["state"], "pending")
         for carrier in self.loser, self.gainer:
             self.assertNotIn(new, str(carrier.get(f"/v1/events?number={number}")))
@@ -96,8 +119,9 @@ class Link(unittest.TestCase):
         former, present = (self.order(one)[1][JO] for one in (before, after))
         self.set_contact(after, AL)
         self.assertEqual(set(self.read(former)), {"state", "numbers", "formatted"})
-        self.assertEqual([self.confirm(one)["numbers"] for one in (former, present)],
-                         [[before], [after]])
+        self.assertEqual(
+            [self.confirm(one)["numbers"] for one in (former, present)], [[before], [after]]
+        )
 
     def test_a_contact_that_the_loser_adds_later_cancels_nothing(self):
         numbers = [self.number(one) for one in (JO, AL)]
@@ -123,8 +147,12 @@ class Link(unittest.TestCase):
         self.assertEqual(tokens_of(self.registrar, order), {})
 
     def test_the_authoritys_order_has_no_link(self):
-        self.assertEqual(self.order(self.number(JO), by=self.operator, activation="manual",
-                                    to="G", **{"from": "L"})[1], {})
+        self.assertEqual(
+            self.order(
+                self.number(JO), by=self.operator, activation="manual", to="G", **{"from": "L"}
+            )[1],
+            {},
+        )
 
     def test_a_link_outlives_a_renewal_of_the_secrets(self):
         for _ in range(2):
@@ -135,21 +163,37 @@ class Link(unittest.TestCase):
 
     def test_one_link_cancels_a_thousand_numbers(self):
         numbers = "+12017770000..+12017770999"
-        self.loser.ok("POST", "/v1/numbers", {
-            "numbers": [numbers], "contact": [JO]})
+        self.loser.ok("POST", "/v1/numbers", {"numbers": [numbers], "contact": [JO]})
         self.assertEqual(len(self.confirm(self.order(numbers)[1][JO])["numbers"]), 1000)
 
     def test_each_contact_is_sent_its_own_link_and_no_webhook_is(self):
         numbers = self.number(JO), self.number(AL)
         slot = self.operator.get("/v1/events?order=newest&limit=1")["items"][0]["slot"]
         tokens = self.order(*numbers)[1]
-        sent = fixture.run([
-            os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"), "--once", "--dry-run",
-            "--socket", f"{self.registrar.directory}/control.sock", "--since", str(slot),
-            "--mail-from", "registry@example.org", "--console", "https://example.org/",
-            "--webhook", "https://hook.example/", self.registrar.config]).stdout
+        sent = fixture.run(
+            [
+                os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"),
+                "--once",
+                "--dry-run",
+                "--socket",
+                f"{self.registrar.directory}/control.sock",
+                "--since",
+                str(slot),
+                "--mail-from",
+                "registry@example.org",
+                "--console",
+                "https://example.org/",
+                "--webhook",
+                "https://hook.example/",
+                self.registrar.config,
+            ]
+        ).stdout
         self.assertEqual(set(tokens), {JO, AL})
         for contact, token in tokens.items():
             self.assertEqual(sent.count(token), 1)
-            self.assertRegex(sent, re.compile(
-                rf"To: {contact}((?!To: ).)*\shttps://example.org/#/cancel/{token}\s", re.S))
+            self.assertRegex(
+                sent,
+                re.compile(
+                    rf"To: {contact}((?!To: ).)*\shttps://example.org/#/cancel/{token}\s", re.S
+                ),
+            )

@@ -16,8 +16,13 @@ class DaysOff(unittest.TestCase):
         registrar.start()
         self.addCleanup(registrar.stop)
         self.operator = api.operator(registrar)
-        self.loser, self.gainer = (api.Client(registrar, registrar.ctl(
-            "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout) for ocn in "LG")
+        self.loser, self.gainer = (
+            api.Client(
+                registrar,
+                registrar.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout,
+            )
+            for ocn in "LG"
+        )
         self.count = itertools.count(100)
         # At this offset it is about noon, so no day ends during a test.
         self.now = datetime.datetime.now(datetime.timezone.utc)
@@ -54,25 +59,30 @@ class DaysOff(unittest.TestCase):
         self.waits(order, 96)
         self.pool("+1201", "--days-off", "none", "--holidays", "none")
         self.waits(self.order(), 24)
-        self.gainer.ok("POST", f"/v1/ports/{order['id']}/postpone",
-                       {"due": self.dates(9) + "T00:00:00Z"})
+        self.gainer.ok(
+            "POST", f"/v1/ports/{order['id']}/postpone", {"due": self.dates(9) + "T00:00:00Z"}
+        )
         self.registrar.stop()
         self.registrar.start()
-        self.assertIn(order["consent_at"][:16].replace("T", " "),
-                      self.registrar.ctl("port", "show", order["id"]).stdout)
+        self.assertIn(
+            order["consent_at"][:16].replace("T", " "),
+            self.registrar.ctl("port", "show", order["id"]).stdout,
+        )
 
     def test_each_value_comes_from_the_innermost_pool_that_has_it(self):
         self.pool("+1201", "--days-off", self.weekdays(1), "--holidays", self.dates(2, 3))
         for option, value, hours, holidays in (
-                ("--holidays", self.dates(2), 72, self.dates(2)),
-                ("--holidays", "none", 48, "none"),
-                ("--holidays", "inherit", 96, self.dates(2, 3)),
-                ("--days-off", "none", 24, self.dates(2, 3)),
-                ("--days-off", "inherit", 96, self.dates(2, 3))):
+            ("--holidays", self.dates(2), 72, self.dates(2)),
+            ("--holidays", "none", 48, "none"),
+            ("--holidays", "inherit", 96, self.dates(2, 3)),
+            ("--days-off", "none", 24, self.dates(2, 3)),
+            ("--days-off", "inherit", 96, self.dates(2, 3)),
+        ):
             self.pool("+1201555", option, value)
             self.waits(self.order(), hours)
-            self.assertEqual(self.operator.get("/v1/pools")["items"][1]["holidays"],
-                             holidays.split(","))
+            self.assertEqual(
+                self.operator.get("/v1/pools")["items"][1]["holidays"], holidays.split(",")
+            )
         self.operator.ok("PATCH", "/v1/pools/+1201555", {"holidays": []})
         self.waits(self.order(), 48)
 
@@ -82,8 +92,10 @@ class DaysOff(unittest.TestCase):
         self.waits(self.order("+1201554", "+1201555", "+1201556"), 72)
 
     def test_days_begin_at_the_offset(self):
-        self.assertEqual(self.update("utc-offset=-03:30", *(
-            f"holidays={self.dates(n)}" for n in (-1, 0, 1))), "NOERROR")
+        self.assertEqual(
+            self.update("utc-offset=-03:30", *(f"holidays={self.dates(n)}" for n in (-1, 0, 1))),
+            "NOERROR",
+        )
         self.assertEqual(self.order()["consent_at"], self.dates(3) + "T03:30:00Z")
 
     def test_silence_confirms_before_the_order_expires(self):
@@ -93,18 +105,21 @@ class DaysOff(unittest.TestCase):
     def test_holidays_are_replaced_as_a_whole_or_not_at_all(self):
         self.pool("+1201", "--holidays", self.dates(*range(90)))
         self.pool("+1201", "--holidays", self.dates(*range(-88, 0), 1))
-        self.assertIn("100", self.pool(
-            "+1201", "--holidays", self.dates(*range(200)), expect=1).stderr)
-        self.assertIn("2027-02-30", self.pool(
-            "+1201", "--holidays", "2027-01-01,2027-02-30", expect=1).stderr)
+        self.assertIn(
+            "100", self.pool("+1201", "--holidays", self.dates(*range(200)), expect=1).stderr
+        )
+        self.assertIn(
+            "2027-02-30", self.pool("+1201", "--holidays", "2027-01-01,2027-02-30", expect=1).stderr
+        )
         self.pool("+1201", "--holidays", self.dates(2), "--holidays", self.dates(3), expect=2)
         self.waits(self.order(), 48)
 
     def test_invalid_values_are_refused_even_with_force(self):
         for name, values in {
-                "days-off": ["", ",".join(WEEK), "sat,", "sat-mon", "sat,son", "saturday"],
-                "holidays": ["", "12-25", "2027-12-25,"],
-                "utc-offset": ["", "5", "+14:01", "-12:01", "+01:60", "EST"]}.items():
+            "days-off": ["", ",".join(WEEK), "sat,", "sat-mon", "sat,son", "saturday"],
+            "holidays": ["", "12-25", "2027-12-25,"],
+            "utc-offset": ["", "5", "+14:01", "-12:01", "+01:60", "EST"],
+        }.items():
             for value in values:
                 with self.subTest(name=name, value=value):
                     self.assertEqual(self.update(f"{name}={value}"), "REFUSED")

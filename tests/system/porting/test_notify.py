@@ -43,8 +43,9 @@ class Smtp(socketserver.StreamRequestHandler):
             elif line.lower().startswith(b"data"):
                 self.wfile.write(b"354 go on\r\n")
                 data = b"".join(iter(self.rfile.readline, b".\r\n"))
-                self.server.test.got[to].append(email.message_from_bytes(
-                    data, policy=email.policy.default))
+                self.server.test.got[to].append(
+                    email.message_from_bytes(data, policy=email.policy.default)
+                )
             self.wfile.write(b"%d so\r\n" % code)
 
 
@@ -65,33 +66,57 @@ class Turns(unittest.TestCase):
     """The order of delivery with one thread. Carrier 5678 causes a flood about
     its own numbers, and then orders a number of 1510."""
 
-    WARNING = {"id": "warning", "type": "port-pending", "number": "+1", "from": "1510",
-               "to": "5678", "port": "last"}
+    WARNING = {
+        "id": "warning",
+        "type": "port-pending",
+        "number": "+1",
+        "from": "1510",
+        "to": "5678",
+        "port": "last",
+    }
 
     def sent(self, notices, refused=()):
         """The ids of the events, as they are tried. notices: address and event."""
+
         def send(_, address, notice):
             sent.append(notice["event"])
             if address in refused:
                 raise notify["Refused"]
 
         notify, sent = runpy.run_path(NOTIFY)["main"].__globals__, []
-        notify.update(SENDERS_MAX=1, CHANNELS={"mail": send}, log=lambda _: None,
-                      time=mock.Mock(time=lambda: 1e9))
+        notify.update(
+            SENDERS_MAX=1,
+            CHANNELS={"mail": send},
+            log=lambda _: None,
+            time=mock.Mock(time=lambda: 1e9),
+        )
         outbox = notify["Outbox"](mock.Mock(dry_run=False, state=fixture.scratch()))
         self.addCleanup(outbox.db.close)
-        outbox.add("subscribers", [("mail", address, {"event": event["id"]}, [event])
-                                   for address, event in notices],
-                   "1-0", [event for _, event in notices])
+        outbox.add(
+            "subscribers",
+            [("mail", address, {"event": event["id"]}, [event]) for address, event in notices],
+            "1-0",
+            [event for _, event in notices],
+        )
         notify["start"](outbox.dispatch)
         outbox.drain()
         outbox.stop()
         return sent
 
     def flood(self, addresses):
-        return [(address, {"id": f"flood {i}", "type": "pin-set", "number": f"+2{i}",
-                           "carrier": "5678", "time": ""})
-                for i, address in enumerate(addresses)]
+        return [
+            (
+                address,
+                {
+                    "id": f"flood {i}",
+                    "type": "pin-set",
+                    "number": f"+2{i}",
+                    "carrier": "5678",
+                    "time": "",
+                },
+            )
+            for i, address in enumerate(addresses)
+        ]
 
     def test_a_flood_delays_a_warning_by_one_notice(self):
         for addresses in "abcdefgh", ["al"] * 8, ["jo"] * 8:
@@ -101,8 +126,9 @@ class Turns(unittest.TestCase):
                     self.assertEqual((sent.index("warning"), len(sent)), (1, 9))
 
     def test_dropped_notices_of_ended_orders_cost_no_turns(self):
-        ended = [("jo", {**self.WARNING, "id": i, "port": i, "type": "port-canceled"})
-                 for i in range(30)]
+        ended = [
+            ("jo", {**self.WARNING, "id": i, "port": i, "type": "port-canceled"}) for i in range(30)
+        ]
         sent = self.sent([*self.flood(["jo"] * 30), *ended, ("jo", self.WARNING)])
         self.assertEqual(sent.index("warning"), 2 * 6 + 1)
 
@@ -135,8 +161,7 @@ class Notify(Events):
         server = Server((fixture.LOOPBACK, 0), handler)
         server.test = self
         server.handle_error = lambda *_: None  # the client was killed
-        threading.Thread(target=server.serve_forever, args=(0.02,),
-                         daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
         return "{}:{}".format(*server.server_address)
@@ -149,12 +174,28 @@ class Notify(Events):
         return self.verdicts.get(to, usual)
 
     def command(self, *words):
-        source = () if "--server" in words else (
-            "--socket", f"{self.registrar.directory}/control.sock")
-        return ["env", "no_proxy=*", NOTIFY, *source, "--state", str(self.dir),
-                "--since", str(self.since), "--mail-from", "r@example.net",
-                "--smtp", self.smtp, "--sms-url", f"{self.url}/sms",
-                "--sms-allow", "+1", *words]
+        source = (
+            () if "--server" in words else ("--socket", f"{self.registrar.directory}/control.sock")
+        )
+        return [
+            "env",
+            "no_proxy=*",
+            NOTIFY,
+            *source,
+            "--state",
+            str(self.dir),
+            "--since",
+            str(self.since),
+            "--mail-from",
+            "r@example.net",
+            "--smtp",
+            self.smtp,
+            "--sms-url",
+            f"{self.url}/sms",
+            "--sms-allow",
+            "+1",
+            *words,
+        ]
 
     def hook(self, path):
         return "--webhook", self.url + path, str(self.dir / "secret")
@@ -171,30 +212,41 @@ class Notify(Events):
         """A thief changes the contact first. The old one hears of it all,
         however late the notifier is. Carriers get no contact, and the
         subscriber before gets nothing."""
-        self.change(None, ("1510._ocn", "name=First"),
-                    ("1510._ocn", "contact=+12015550100"),
-                    ("5678._ocn", "name=Next"))
+        self.change(
+            None,
+            ("1510._ocn", "name=First"),
+            ("1510._ocn", "contact=+12015550100"),
+            ("5678._ocn", "name=Next"),
+        )
         number = self.allocate(contact=["before@example.net"])
         self.change("1510", (name(number[1:]), "status=released"))
-        self.change("1510", (name(number[1:]), "ocn=1510"),
-                    (name(number[1:], "w"), "contact=jo@example.net"))
+        self.change(
+            "1510",
+            (name(number[1:]), "ocn=1510"),
+            (name(number[1:], "w"), "contact=jo@example.net"),
+        )
         self.since = self.slot()
         self.code(number)
         self.patch(number, contact=["thief@example.net"])
         self.port(number, contact=["next@example.net"])
         self.patch(number, "5678", contact=["later@example.net"])
         fixture.run(self.command("--once", "--carrier", "1510=noc@example.org"))
-        self.assertEqual(self.subjects("jo@example.net"), [
-            f"A move of your number {number} was requested",
-            f"New contact for your number {number}",
-            f"The number {number} has moved"])
+        self.assertEqual(
+            self.subjects("jo@example.net"),
+            [
+                f"A move of your number {number} was requested",
+                f"New contact for your number {number}",
+                f"The number {number} has moved",
+            ],
+        )
         self.assertNotRegex(self.got["jo@example.net"][-1].get_content(), "Next|5678")
         self.assertRegex(
             " ".join(self.got["thief@example.net"][-1].get_content().split()),
-            r"to Next \(carrier 5678\) on \d+ \w+ 2.* call First .* now: \+12015550100")
+            r"to Next \(carrier 5678\) on \d+ \w+ 2.* call First .* now: \+12015550100",
+        )
         self.assertEqual(self.subjects("before@example.net"), [])
         self.assertNotIn("moved", str(self.subjects("later@example.net")))
-        text, = (mail.get_content() for mail in self.got["noc@example.org"])
+        (text,) = (mail.get_content() for mail in self.got["noc@example.org"])
         self.assertIn(f"{number} was ported from First (carrier 1510) to Next", text)
         self.assertNotRegex(text, "@|admin.5678")
 
@@ -204,25 +256,37 @@ class Notify(Events):
         self.order([number])
         self.step("5678", number, "cancel")
         self.change("1510", (name(number[1:]), "status=released"))
-        self.change("1510", (name(number[1:]), "ocn=1510"),
-                    (name(number[1:], "w"), "contact=next@example.net"))
+        self.change(
+            "1510",
+            (name(number[1:]), "ocn=1510"),
+            (name(number[1:], "w"), "contact=next@example.net"),
+        )
         fixture.run(self.command("--once"))
         self.assertIn("was ordered", str(self.subjects("jo@example.net")))
         self.assertEqual(self.subjects("next@example.net"), [])
 
     def test_ports_without_contacts_are_not_read_for_subscribers(self):
         numbers = [self.allocate(), self.allocate(contact=["jo@example.net"]), self.allocate()]
-        self.client(None).ok("POST", "/v1/ports", {"numbers": numbers, "from": "1510", "to": "5678"})
+        self.client(None).ok(
+            "POST", "/v1/ports", {"numbers": numbers, "from": "1510", "to": "5678"}
+        )
         path = f"/v1/events?notices=true&cursor={self.since + 1}-0"
-        self.assertEqual([one["number"] for one in api.operator(self.registrar).get(path)["items"]],
-                         numbers[1:2])
+        self.assertEqual(
+            [one["number"] for one in api.operator(self.registrar).get(path)["items"]], numbers[1:2]
+        )
         self.assertEqual(self.client("5678").refusal("GET", path)[0], 403)
 
     def test_a_relabeling_is_reported_only_to_carriers(self):
         number = self.allocate(contact=["stays@example.net"])
         self.since = self.slot()
-        self.registrar.ctl("import", "-", "--format", "csv", "--relabel",
-                           input=f"number,from,ocn\n{number},1510,5678\n")
+        self.registrar.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            "--relabel",
+            input=f"number,from,ocn\n{number},1510,5678\n",
+        )
         fixture.run(self.command("--once", "--carrier", "5678=noc@example.org"))
         self.assertEqual(self.subjects("stays@example.net"), [])
         self.assertIn(f"{number} was relabeled from", self.got["noc@example.org"][0].get_content())
@@ -237,16 +301,24 @@ class Notify(Events):
             self.step("1510", number, "reject=other")
         self.order([number])
         self.step("1510", number, "approve")
-        fixture.run(self.command("--once", "--console", "https://example.org/",
-                                 "--carrier", "5678=noc@example.org"))
-        self.assertEqual([one.split()[-1] for one in self.subjects("jo@example.net")],
-                         [number, *["ordered"] * 4, "moved"])
+        fixture.run(
+            self.command(
+                "--once", "--console", "https://example.org/", "--carrier", "5678=noc@example.org"
+            )
+        )
+        self.assertEqual(
+            [one.split()[-1] for one in self.subjects("jo@example.net")],
+            [number, *["ordered"] * 4, "moved"],
+        )
         self.assertIn("/#/cancel/", self.got["jo@example.net"][1].get_content())
         self.assertRegex(
             " ".join(self.got["thief@example.net"][1].get_content().split()),
-            "may move on .* 22:00 UTC.* open https://example.org/#/cancel/.{44} and cancel")
-        self.assertRegex(self.got["noc@example.org"][0].get_content(),
-                         r"was rejected.\s+.*reason: other, due: .*, port: ")
+            "may move on .* 22:00 UTC.* open https://example.org/#/cancel/.{44} and cancel",
+        )
+        self.assertRegex(
+            self.got["noc@example.org"][0].get_content(),
+            r"was rejected.\s+.*reason: other, due: .*, port: ",
+        )
 
     def test_ended_orders_do_not_bury_a_warning(self):
         """The first warning stays, because one of its numbers is still ordered."""
@@ -259,8 +331,10 @@ class Notify(Events):
             self.step("5678", number, "cancel")
         self.order([number])
         fixture.run(self.command("--once"))
-        self.assertEqual([one.split()[-1] for one in self.subjects("jo@example.net")],
-                         ["more)", *[number, "canceled"] * 3, number])
+        self.assertEqual(
+            [one.split()[-1] for one in self.subjects("jo@example.net")],
+            ["more)", *[number, "canceled"] * 3, number],
+        )
 
     def test_a_first_contact_hears_only_of_an_open_order(self):
         quiet, ordered = self.allocate(), self.allocate()
@@ -268,7 +342,7 @@ class Notify(Events):
         for number in quiet, ordered:
             self.patch(number, contact=["jo@example.net"])
         fixture.run(self.command("--once"))
-        mail, = self.got["jo@example.net"]
+        (mail,) = self.got["jo@example.net"]
         self.assertRegex(mail.get_content(), rf"(?s)\{ordered}.*ordered")
 
     def test_a_notice_has_no_free_text_of_a_carrier(self):
@@ -286,20 +360,23 @@ class Notify(Events):
             self.assertEqual(read(path).keys(), read(english).keys())
             self.dir = pathlib.Path(fixture.scratch())
             fixture.run(self.command("--once", "--texts", path, "--console", "https://a.example"))
-            self.assertIn(f"{verb} https://a.example/#/cancel/",
-                          " ".join(self.got["jo@example.net"][-1].get_content().split()))
+            self.assertIn(
+                f"{verb} https://a.example/#/cancel/",
+                " ".join(self.got["jo@example.net"][-1].get_content().split()),
+            )
 
     def test_edited_texts_are_checked_at_the_start(self):
         path = self.dir / "texts"
         command = self.command("--once", "--texts", path)
         for text, problem in (
-                ("text = x", "expected an INI file"),
-                ("[portd]\ntext = x", "[portd] text: unknown entry"),
-                ("[ported]\ntext =", "expected one paragraph"),
-                ("[ported]\ntext = {contacts}", "unknown placeholder {contacts}"),
-                ("[ported]\ntext = {number", "a brace"),
-                ("[port-pending]\ntext = {number}", "{cancel} is missing"),
-                ("[phrases]\nmonths = May", "expected 12 names")):
+            ("text = x", "expected an INI file"),
+            ("[portd]\ntext = x", "[portd] text: unknown entry"),
+            ("[ported]\ntext =", "expected one paragraph"),
+            ("[ported]\ntext = {contacts}", "unknown placeholder {contacts}"),
+            ("[ported]\ntext = {number", "a brace"),
+            ("[port-pending]\ntext = {number}", "{cancel} is missing"),
+            ("[phrases]\nmonths = May", "expected 12 names"),
+        ):
             path.write_text(text)
             self.assertIn(problem, fixture.run(command, expect=1).stderr)
         path.write_text("[port-code-issued]\nsubject = 100%\n  {number}")
@@ -333,19 +410,23 @@ class Notify(Events):
 
     def test_one_notice_for_an_order(self):
         """Also if its events span two pages."""
-        numbers = [self.allocate(contact=["o'hara@Example.NET", "+1 201 555 0177"])
-                   for _ in range(6)]
+        numbers = [
+            self.allocate(contact=["o'hara@Example.NET", "+1 201 555 0177"]) for _ in range(6)
+        ]
         self.since = self.slot()
         others = [f"+12015940{i:03}" for i in range(997)]
         self.client("1510").ok("POST", "/v1/numbers", {"numbers": others})
-        self.client(None).ok("POST", "/v1/ports", {
-            "numbers": others, "from": "1510", "to": "5678", "activation": "manual"})
+        self.client(None).ok(
+            "POST",
+            "/v1/ports",
+            {"numbers": others, "from": "1510", "to": "5678", "activation": "manual"},
+        )
         self.order(numbers)
         fixture.run(self.command("--once"))
-        mail, = self.got["o'hara@example.net"]
+        (mail,) = self.got["o'hara@example.net"]
         for number in numbers:
             self.assertIn(number, mail.get_content())
-        (_, sms), = self.got["+12015550177"]
+        ((_, sms),) = self.got["+12015550177"]
         self.assertIn("and 2 more.", sms)
 
     def test_undelivered_notices_are_counted(self):
@@ -360,8 +441,9 @@ class Notify(Events):
         with socket.create_server((fixture.LOOPBACK, 0)) as free:
             address = "{}:{}".format(*free.getsockname())
         child = self.start("--metrics", address)
-        fixture.until("the event", lambda: "not sent" in (self.dir / "log").read_text(),
-                      child=child)
+        fixture.until(
+            "the event", lambda: "not sent" in (self.dir / "log").read_text(), child=child
+        )
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with direct.open(f"http://{address}/metrics") as answer:
             text = answer.read().decode()
@@ -413,27 +495,40 @@ class Notify(Events):
         """Refusals and other failures are retried, also after a
         restart, and nothing is sent twice."""
         self.verdicts = {
-            "hangs@example.net": self.HANG, "+12015550001": self.HANG,
-            "/hangs": self.HANG, "refused@example.net": 550, "+12015550002": 400,
-            "later@example.net": 450, "+12015550003": 503}
+            "hangs@example.net": self.HANG,
+            "+12015550001": self.HANG,
+            "/hangs": self.HANG,
+            "refused@example.net": 550,
+            "+12015550002": 400,
+            "later@example.net": 450,
+            "+12015550003": 503,
+        }
         failing = [one for one in self.verdicts if one[0] != "/"]
         good = ["jo@example.net", "+12015550004"]
         hooks = (*self.hook("/hangs"), *self.hook("/good"))
         child = self.start(*hooks)
         for contacts in failing[::2], failing[1::2], good:
             self.code(self.allocate(contact=contacts))
-        fixture.until("the notices", lambda: all(self.got[to] for to in good) and
-                      len(self.got["/good"]) == 6 and
-                      all(self.attempts[to] for to in self.verdicts), child=child)
+        fixture.until(
+            "the notices",
+            lambda: all(self.got[to] for to in good)
+            and len(self.got["/good"]) == 6
+            and all(self.attempts[to] for to in self.verdicts),
+            child=child,
+        )
         # the hanging ones have not timed out
         self.assertNotIn("timed out", (self.dir / "log").read_text())
         self.verdicts = {}
         self.over.set()
         fixture.stop(child)
-        fixture.until("the rest", lambda: fixture.run(
-            self.command("--once", *hooks), expect=None).returncode == 0)
-        self.assertEqual({to: len(got) for to, got in self.got.items() if got}, {
-            "/good": 6, "/hangs": 6, **{to: 1 for to in failing + good}})
+        fixture.until(
+            "the rest",
+            lambda: fixture.run(self.command("--once", *hooks), expect=None).returncode == 0,
+        )
+        self.assertEqual(
+            {to: len(got) for to, got in self.got.items() if got},
+            {"/good": 6, "/hangs": 6, **{to: 1 for to in failing + good}},
+        )
 
     def test_stops_whichever_thread_gets_the_signal(self):
         child = self.start()
@@ -459,26 +554,35 @@ class Notify(Events):
         self.port(number)
         fixture.run(self.command("--once"))
         self.assertEqual(list(self.got), ["+12015550199"])
-        self.assertEqual([json.loads(body)["text"].split()[1] for _, body in
-                          self.got["+12015550199"]], ["asked"] * 3 + ["number"])
+        self.assertEqual(
+            [json.loads(body)["text"].split()[1] for _, body in self.got["+12015550199"]],
+            ["asked"] * 3 + ["number"],
+        )
 
     def test_webhook_of_a_carrier_is_signed(self):
         number = self.allocate()
         self.change("5678", (name("12015950001"), "ocn=5678"))
-        fixture.run(self.command("--once", "--server", self.registrar.url, "--key",
-                                 self.files["1510"], *self.hook("/own")))
-        (headers, body), = self.got["/own"]
+        fixture.run(
+            self.command(
+                "--once",
+                "--server",
+                self.registrar.url,
+                "--key",
+                self.files["1510"],
+                *self.hook("/own"),
+            )
+        )
+        ((headers, body),) = self.got["/own"]
         now, mac = headers["E164-Signature"][2:].split(",v1=")
-        event, = self.events("1510", f"number={number}")
-        self.assertEqual((json.loads(body), headers["E164-Event"]),
-                         (event, event["id"]))
-        self.assertEqual(mac, hmac.digest(b"sesame", f"{now}.{body}".encode(),
-                                          "sha256").hex())
+        (event,) = self.events("1510", f"number={number}")
+        self.assertEqual((json.loads(body), headers["E164-Event"]), (event, event["id"]))
+        self.assertEqual(mac, hmac.digest(b"sesame", f"{now}.{body}".encode(), "sha256").hex())
 
     @fixture.slow
     def test_killed_at_work(self):
         """Each event comes, in order; only the last before a kill may come
         twice."""
+
         def got():
             return [json.loads(body)["number"] for _, body in self.got["/all"]]
 

@@ -31,7 +31,9 @@ class Orders(unittest.TestCase):
 
     @classmethod
     def carrier(cls, ocn):
-        key = cls.registrar.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+        key = cls.registrar.ctl(
+            "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn
+        ).stdout
         (cls.dir / ocn).write_text(key)
         return api.Client(cls.registrar, key)
 
@@ -41,8 +43,12 @@ class Orders(unittest.TestCase):
 
     def order(self, numbers=None, by=None, **terms):
         """The path of a new order."""
-        return "/v1/ports/" + (by or self.gainer).ok(
-            "POST", "/v1/ports", {"numbers": numbers or self.numbers(2), **terms})["id"]
+        return (
+            "/v1/ports/"
+            + (by or self.gainer).ok(
+                "POST", "/v1/ports", {"numbers": numbers or self.numbers(2), **terms}
+            )["id"]
+        )
 
     def code(self, numbers, ocn):
         return self.loser.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": ocn})["code"]
@@ -52,8 +58,12 @@ class Orders(unittest.TestCase):
 
     def subscriber(self, number):
         client = api.Client(self.registrar)
-        client.headers["Authorization"] = "Bearer " + client.ok(
-            "POST", "/v1/login", {"number": number, "pin": self.new_pin(number)})["token"]
+        client.headers["Authorization"] = (
+            "Bearer "
+            + client.ok("POST", "/v1/login", {"number": number, "pin": self.new_pin(number)})[
+                "token"
+            ]
+        )
         return client
 
     def listed(self, client, query=""):
@@ -78,20 +88,43 @@ class Orders(unittest.TestCase):
         for client in self.loser, self.gainer, self.operator:
             order = client.get(path)
             self.assertEqual((order["claimant"], order["note"]), (claimant, "Secret 1"))
-            self.assertEqual([step.get("note") for step in order["steps"]], ["Secret 1", None, "Secret 2"])
+            self.assertEqual(
+                [step.get("note") for step in order["steps"]], ["Secret 1", None, "Secret 2"]
+            )
             self.assertNotIn("Secret", str(client.get(f"/v1/events?number={numbers[0][1:]}")))
-        self.assertNotIn("Secret", str([subscriber.get(path), subscriber.get("/v1/ports"),
-                                        self.third.get("/v1/ports")]))
+        self.assertNotIn(
+            "Secret",
+            str([subscriber.get(path), subscriber.get("/v1/ports"), self.third.get("/v1/ports")]),
+        )
         for wrong in {"note": "ü" * 101}, {"note": "a\nb"}, {"claimant": {"zip": 7}}:
-            self.assertEqual(self.gainer.refusal("POST", "/v1/ports", {"numbers": numbers, **wrong}),
-                             (422, "invalid-value"))
+            self.assertEqual(
+                self.gainer.refusal("POST", "/v1/ports", {"numbers": numbers, **wrong}),
+                (422, "invalid-value"),
+            )
 
     def test_e164ctl_sends_and_shows_claimant_and_notes(self):
         ctl, (number,) = self.registrar.ctl, self.numbers()
-        ctl("port", number, "--from", "L", "--to", "G", "--manual", "--claimant", "Ada",
-            "--claimant-account", "A-7", "--claimant-zip", "07030", "--note", "first")
+        ctl(
+            "port",
+            number,
+            "--from",
+            "L",
+            "--to",
+            "G",
+            "--manual",
+            "--claimant",
+            "Ada",
+            "--claimant-account",
+            "A-7",
+            "--claimant-zip",
+            "07030",
+            "--note",
+            "first",
+        )
         ctl("port", "activate", number, "--note", "second")
-        self.assertRegex(ctl("port", "show", number).stdout, "(?s)Ada.*A-7.*07030.*first.*ported.*second")
+        self.assertRegex(
+            ctl("port", "show", number).stdout, "(?s)Ada.*A-7.*07030.*first.*ported.*second"
+        )
 
     def test_port_show_leads_with_the_state_and_names_carriers_in_100_columns(self):
         ctl, (number,) = self.registrar.ctl, self.numbers()
@@ -115,18 +148,23 @@ class Orders(unittest.TestCase):
         self.assertIn("port-canceled", ctl("port", "show", numbers[0]).stdout)
         second = self.order(numbers[:1], self.third)
         ctl("port", "approve", numbers[0])
-        self.assertEqual([self.loser.get(one)["state"] for one in (path, second)],
-                         ["pending", "completed"])
+        self.assertEqual(
+            [self.loser.get(one)["state"] for one in (path, second)], ["pending", "completed"]
+        )
 
     def test_e164ctl_sends_a_claimant_to_one_carrier(self):
-        numbers = self.numbers() + self.third.ok(
-            "POST", "/v1/numbers", {"numbers": [f"+{next(self.count)}"]})["numbers"]
+        numbers = (
+            self.numbers()
+            + self.third.ok("POST", "/v1/numbers", {"numbers": [f"+{next(self.count)}"]})["numbers"]
+        )
         (self.dir / "two").write_text("\n".join(numbers))
         port = (self.dir / "G", "port", "--list", self.dir / "two", "--claimant", "Grace")
         self.assertIn("needs --from", self.registrar.remote(*port, expect=2).stderr)
         self.registrar.remote(*port, "--from", "L", expect=1)
-        self.assertEqual(["Grace" in str(one.get("/v1/ports?state=open"))
-                          for one in (self.loser, self.third)], [True, False])
+        self.assertEqual(
+            ["Grace" in str(one.get("/v1/ports?state=open")) for one in (self.loser, self.third)],
+            [True, False],
+        )
 
     def test_a_closed_pool_has_a_consent_period(self):
         self.registrar.ctl("pool", "open", "1305")
@@ -135,9 +173,23 @@ class Orders(unittest.TestCase):
         self.assertIn("consent_at", self.loser.get(self.order(["+13055550100"])))
 
     def test_a_clerk_ports_but_releases_nothing_and_makes_no_keys(self):
-        loser, gainer = (api.Client(self.registrar, self.registrar.ctl(
-            "key", "add", f"clerk.{ocn}", "--role", "carrier", "--ocn", ocn, "--scope", "port").stdout)
-            for ocn in "LG")
+        loser, gainer = (
+            api.Client(
+                self.registrar,
+                self.registrar.ctl(
+                    "key",
+                    "add",
+                    f"clerk.{ocn}",
+                    "--role",
+                    "carrier",
+                    "--ocn",
+                    ocn,
+                    "--scope",
+                    "port",
+                ).stdout,
+            )
+            for ocn in "LG"
+        )
         self.registrar.ctl("pool", "open", "1201643", "--digits", "11-12")
         loser.ok("POST", "/v1/numbers", {"numbers": ["+1201643*"]})
         numbers = ["+12016430100"]
@@ -149,9 +201,12 @@ class Orders(unittest.TestCase):
         code = gainer.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "L"})["code"]
         back = loser.get(self.order(numbers, loser, code=code, note="home", set={"pin": "random"}))
         self.assertEqual((back["state"], back["note"]), ("completed", "home"))
-        for call in (("POST", "/v1/numbers/release?force=true", {"numbers": ["+1201643*"]}),
-                     ("POST", "/v1/numbers/release", {"numbers": numbers}),
-                     ("POST", "/v1/keys", {"name": "more.L", "scope": "change"}), ("DELETE", "/v1/keys/api.L")):
+        for call in (
+            ("POST", "/v1/numbers/release?force=true", {"numbers": ["+1201643*"]}),
+            ("POST", "/v1/numbers/release", {"numbers": numbers}),
+            ("POST", "/v1/keys", {"name": "more.L", "scope": "change"}),
+            ("DELETE", "/v1/keys/api.L"),
+        ):
             self.assertEqual(loser.refusal(*call)[0], 403, call)
 
     def test_an_order_is_approved_and_activated(self):
@@ -161,18 +216,24 @@ class Orders(unittest.TestCase):
         call = "POST", "/v1/ports", body, {"Idempotency-Key": "order"}
         made = self.gainer.ok(*call)
         path = "/v1/ports/" + made["id"]
-        self.assertEqual((dry["state"], dry.get("id"), made.get("action_id")), ("pending", None, None))
+        self.assertEqual(
+            (dry["state"], dry.get("id"), made.get("action_id")), ("pending", None, None)
+        )
         self.assertEqual([self.gainer.ok(*call), self.loser.get(path)], [made, made])
         parse = datetime.datetime.fromisoformat
         self.assertEqual(parse(made["consent_at"]) - parse(made["created"]), datetime.timedelta(1))
-        self.assertEqual(self.loser.ok("POST", path + "/approve?dry_run=true")["state"], "confirmed")
+        self.assertEqual(
+            self.loser.ok("POST", path + "/approve?dry_run=true")["state"], "confirmed"
+        )
         self.assertEqual(self.gainer.refusal("POST", path + "/activate"), (409, "order-state"))
         call = "POST", path + "/approve", None, {"Idempotency-Key": "approve"}
         approved = self.loser.ok(*call)
         done = self.gainer.ok("POST", path + "/activate")
         self.assertEqual(self.loser.ok(*call), approved)
-        self.assertEqual([(step["type"], step["by"]) for step in done["steps"]],
-                         [("port-pending", "G"), ("port-confirmed", "L"), ("ported", "G")])
+        self.assertEqual(
+            [(step["type"], step["by"]) for step in done["steps"]],
+            [("port-pending", "G"), ("port-confirmed", "L"), ("ported", "G")],
+        )
         self.assertEqual(done, {**done, **body, "state": "completed", "proof": "approval"})
         self.assertIn("@g.example", self.third.get("/v1/numbers/" + body["numbers"][1])["uri"])
         self.assertEqual(self.gainer.refusal("POST", path + "/cancel"), (409, "order-state"))
@@ -181,28 +242,47 @@ class Orders(unittest.TestCase):
 
     def test_a_thousand_numbers_get_their_values_and_are_in_use_until_then(self):
         self.loser.ok("POST", "/v1/numbers", {"numbers": ["+1201777*"]})
-        path = self.order(["+12017770000..+12017770999"], set={
-            "route": "sip:{number}@sbc.clinic.example", "cnam": "CITY CLINIC",
-            "lrn": "+12015550000",
-            "assignee": "City Clinic", "zip": "00476",
-                           "contact": ["telephony@clinic.example"]})
-        self.assertEqual(self.loser.get("/v1/available?prefix=1201777&limit=1")["items"],
-                         ["+12017771000"])
-        self.assertEqual(self.loser.refusal("POST", "/v1/numbers", {"numbers": ["+12017770999"]})[0], 409)
-        self.assertIn("1000 ordered numbers stay", self.registrar.ctl(
-            "transfer", "+1201777*", "--from", "L", "--to", "T").stderr)
+        path = self.order(
+            ["+12017770000..+12017770999"],
+            set={
+                "route": "sip:{number}@sbc.clinic.example",
+                "cnam": "CITY CLINIC",
+                "lrn": "+12015550000",
+                "assignee": "City Clinic",
+                "zip": "00476",
+                "contact": ["telephony@clinic.example"],
+            },
+        )
+        self.assertEqual(
+            self.loser.get("/v1/available?prefix=1201777&limit=1")["items"], ["+12017771000"]
+        )
+        self.assertEqual(
+            self.loser.refusal("POST", "/v1/numbers", {"numbers": ["+12017770999"]})[0], 409
+        )
+        self.assertIn(
+            "1000 ordered numbers stay",
+            self.registrar.ctl("transfer", "+1201777*", "--from", "L", "--to", "T").stderr,
+        )
         self.assertEqual(self.loser.ok("POST", path + "/approve")["state"], "completed")
         last = self.gainer.get("/v1/numbers/+12017770999")
-        self.assertEqual((last["uri"], last["zip"]),
-                         ("sip:+12017770999@sbc.clinic.example", "00476"))
+        self.assertEqual(
+            (last["uri"], last["zip"]), ("sip:+12017770999@sbc.clinic.example", "00476")
+        )
 
     def test_a_relabeling_waits_for_an_open_order(self):
-        number, = self.numbers()
+        (number,) = self.numbers()
         path = self.order([number])
 
         def relabel(expect):
-            return self.registrar.ctl("import", "-", "--format", "csv", "--relabel", expect=expect,
-                                      input=f"number,from,ocn\n{number},L,T\n")
+            return self.registrar.ctl(
+                "import",
+                "-",
+                "--format",
+                "csv",
+                "--relabel",
+                expect=expect,
+                input=f"number,from,ocn\n{number},L,T\n",
+            )
 
         self.assertIn("[order-open]", relabel(1).stderr)
         self.assertEqual(self.gainer.get(path)["state"], "pending")
@@ -243,18 +323,39 @@ class Orders(unittest.TestCase):
             self.loser.ok("POST", path + "/approve", {})
         for path in paths[::4]:
             gainer.ok("POST", path + "/cancel", {})
-        self.assertEqual(["/v1/ports/" + one["id"] for one in gainer.get("/v1/ports")["items"]], paths[::-1])
-        self.assertEqual(["/v1/ports/" + one["port"]
-                          for one in gainer.get("/v1/events?type=port-pending")["items"]], paths)
-        for client, query in ((gainer, ""), (gainer, "&direction=out"),
-                              (self.loser, "&direction=out"), (self.operator, "")):
+        self.assertEqual(
+            ["/v1/ports/" + one["id"] for one in gainer.get("/v1/ports")["items"]], paths[::-1]
+        )
+        self.assertEqual(
+            [
+                "/v1/ports/" + one["port"]
+                for one in gainer.get("/v1/events?type=port-pending")["items"]
+            ],
+            paths,
+        )
+        for client, query in (
+            (gainer, ""),
+            (gainer, "&direction=out"),
+            (self.loser, "&direction=out"),
+            (self.operator, ""),
+        ):
             orders = client.get("/v1/ports?limit=1000" + query)["items"]
-            for state, states in (("open", ("pending", "confirmed")), ("confirmed", ("confirmed",))):
-                self.assertCountEqual(self.listed(client, f"&state={state}{query}"),
-                                      ["/v1/ports/" + one["id"] for one in orders if one["state"] in states])
+            for state, states in (
+                ("open", ("pending", "confirmed")),
+                ("confirmed", ("confirmed",)),
+            ):
+                self.assertCountEqual(
+                    self.listed(client, f"&state={state}{query}"),
+                    ["/v1/ports/" + one["id"] for one in orders if one["state"] in states],
+                )
         number = gainer.get(paths[1])["numbers"][0]
-        self.assertEqual([self.listed(client, "&state=open&number=" + number[1:])
-                          for client in (gainer, self.third)], [[paths[1]], []])
+        self.assertEqual(
+            [
+                self.listed(client, "&state=open&number=" + number[1:])
+                for client in (gainer, self.third)
+            ],
+            [[paths[1]], []],
+        )
 
     def test_lists_have_the_newest_first(self):
         own = self.carrier("A")
@@ -263,25 +364,30 @@ class Orders(unittest.TestCase):
         ported = self.order(numbers, own, code=self.code(numbers, "A"))
         out = self.order(numbers)
         self.loser.ok("POST", second + "/reject", {"reason": "other"})
-        for query, paths in (("", [out, ported, third, second, first]),
-                             ("&direction=out", [out]), ("&state=rejected", [second]),
-                             ("&state=pending&direction=in", [third, first]),
-                             ("&number=" + numbers[1], [out, ported]),
-                             ("&state=pending&number=" + numbers[1], [out])):
+        for query, paths in (
+            ("", [out, ported, third, second, first]),
+            ("&direction=out", [out]),
+            ("&state=rejected", [second]),
+            ("&state=pending&direction=in", [third, first]),
+            ("&number=" + numbers[1], [out, ported]),
+            ("&state=pending&number=" + numbers[1], [out]),
+        ):
             self.assertEqual(self.listed(own, query), paths, query)
 
     def test_a_refusal_names_the_member(self):
         path, new = self.order(due=in_days(2)), {"numbers": self.numbers()}
         for url, body, field in (
-                ("/v1/ports", {**new, "due": in_days(91)}, "/due"),
-                ("/v1/ports", {**new, "due": in_days(-2)}, "/due"),
-                ("/v1/ports", {**new, "due": "1970-01-01T00:00:00Z"}, "/due"),
-                ("/v1/ports", {**new, "due": "Friday"}, "/due"),
-                ("/v1/ports", {**new, "reference": "x" * 65}, "/reference"),
-                (path + "/postpone", {"due": in_days(1)}, "/due"),
-                (path + "/reject", {}, "/reason"), (path + "/reject", {"reason": "x"}, "/reason"),
-                (path + "/cancel", {"due": in_days(3)}, ""),
-                ("/v1/carriers/G", {"pending_limit": 1}, "/pending_limit")):
+            ("/v1/ports", {**new, "due": in_days(91)}, "/due"),
+            ("/v1/ports", {**new, "due": in_days(-2)}, "/due"),
+            ("/v1/ports", {**new, "due": "1970-01-01T00:00:00Z"}, "/due"),
+            ("/v1/ports", {**new, "due": "Friday"}, "/due"),
+            ("/v1/ports", {**new, "reference": "x" * 65}, "/reference"),
+            (path + "/postpone", {"due": in_days(1)}, "/due"),
+            (path + "/reject", {}, "/reason"),
+            (path + "/reject", {"reason": "x"}, "/reason"),
+            (path + "/cancel", {"due": in_days(3)}, ""),
+            ("/v1/carriers/G", {"pending_limit": 1}, "/pending_limit"),
+        ):
             method = "PATCH" if "carriers" in url else "POST"
             self.assertEqual(self.gainer.call(method, url, body).body.get("field"), field, body)
 
@@ -299,7 +405,9 @@ class Orders(unittest.TestCase):
         self.assertIn("would be canceled", self.by("G", f"port cancel {two} --dry-run"))
         self.by("T", f"port show {two}", expect=1)
         self.by("L", f"port reject {two} --reason data-mismatch")
-        self.assertRegex(self.by("G", f"port show {one}"), "port-rejected +L +reason: data-mismatch")
+        self.assertRegex(
+            self.by("G", f"port show {one}"), "port-rejected +L +reason: data-mismatch"
+        )
         self.assertNotIn(order, self.by("L", "port list"))
         pin = self.new_pin(one)
         self.by("G", f"port {one}")
@@ -308,7 +416,7 @@ class Orders(unittest.TestCase):
         self.by("T", f"port {one} {two}", expect=1)
 
     def test_a_failed_port_does_not_exit_0(self):
-        number, = self.numbers()
+        (number,) = self.numbers()
         self.by("G", f"port {number} --manual")
         self.by("L", f"port approve {number}")
         self.registrar.ctl("set", number, "frozen=yes")
@@ -316,11 +424,12 @@ class Orders(unittest.TestCase):
         self.assertIn("failed, reason locked", self.by("G", f"port activate {number}", expect=1))
 
     def test_the_losing_carrier_learns_only_the_kind_of_a_failure(self):
-        number, = self.numbers()
+        (number,) = self.numbers()
         path = self.order([number]) + "/approve?dry_run=true"
         self.registrar.ctl("set", number, "frozen=yes")
-        (full,), (brief,) = (client.ok("POST", path)["warnings"]
-                             for client in (self.operator, self.loser))
+        (full,), (brief,) = (
+            client.ok("POST", path)["warnings"] for client in (self.operator, self.loser)
+        )
         self.assertEqual((brief["code"], brief["number"]), ("port-failed", number))
         self.assertIn(number, full["detail"])
         self.assertNotIn(number, brief["detail"])
@@ -334,7 +443,9 @@ class Orders(unittest.TestCase):
         self.assertIn(order, self.registrar.ctl("undo", order, expect=1).stderr)
         self.by("L", f"undo {ports[0]}", expect=1)
         self.by("U", "undo " + approved[0].split("/")[-1], expect=1)
-        self.assertIn("blocks undone: 1", self.registrar.ctl("undo", approved[0].split("/")[-1]).stdout)
+        self.assertIn(
+            "blocks undone: 1", self.registrar.ctl("undo", approved[0].split("/")[-1]).stdout
+        )
         self.registrar.restore("api.U", "1h")
         for number in one, two:
             self.assertEqual(self.registrar.holder(number), "L")
@@ -346,10 +457,14 @@ class Orders(unittest.TestCase):
 
         numbers = [f"+{first + i}" for i in range(1000)]
         for i in range(0, 1000, 250):
-            self.loser.ok("POST", "/v1/numbers",
-                          {"numbers": numbers[i:i + 250], **padding("l", 12)})
-        order = self.gainer.ok("POST", "/v1/ports", {
-            "numbers": numbers, "code": self.code(numbers, "G"), "set": padding("g", 6)})
+            self.loser.ok(
+                "POST", "/v1/numbers", {"numbers": numbers[i : i + 250], **padding("l", 12)}
+            )
+        order = self.gainer.ok(
+            "POST",
+            "/v1/ports",
+            {"numbers": numbers, "code": self.code(numbers, "G"), "set": padding("g", 6)},
+        )
         self.assertEqual(order["state"], "confirmed")
         return numbers, order, "/v1/ports/" + order["id"]
 
@@ -358,15 +473,21 @@ class Orders(unittest.TestCase):
         self.gainer.get(f"/v1/events?number={numbers[0][1:]}&type=ported&wait=30")
         if self.operator.call("POST", path + "/cancel").status == 409:
             self.skipTest("the port was faster")
-        moved = [one["number"] for one in self.gainer.get(
-            "/v1/events?type=ported&order=newest&limit=1000")["items"] if one.get("port") == order["id"]]
+        moved = [
+            one["number"]
+            for one in self.gainer.get("/v1/events?type=ported&order=newest&limit=1000")["items"]
+            if one.get("port") == order["id"]
+        ]
         self.assertCountEqual(self.gainer.get(path)["ported"], moved)
-        self.assertRegex(self.registrar.ctl("port", "show", order["id"]).stdout,
-                         r"\nPorted +\+12018620000\.\.")
+        self.assertRegex(
+            self.registrar.ctl("port", "show", order["id"]).stdout, r"\nPorted +\+12018620000\.\."
+        )
 
     def test_a_padded_range_is_ported_in_parts_across_a_crash(self):
         numbers, order, path = self.order_in_parts(12018610000)
-        fixture.until("the first part", lambda: "x-g0" in str(self.gainer.get("/v1/numbers/" + numbers[0])))
+        fixture.until(
+            "the first part", lambda: "x-g0" in str(self.gainer.get("/v1/numbers/" + numbers[0]))
+        )
         self.registrar.kill()
         self.registrar.start()
         self.registrar.hurry_hasher()

@@ -20,14 +20,23 @@ class Base(unittest.TestCase):
     def setUpClass(cls):
         cls.registry = registry = Registry()
         cls.addClassCleanup(registry.close)
-        cls.ask, cls.must, cls.send, cls.holder = registry.ask, registry.must, registry.send, registry.holder
+        cls.ask, cls.must, cls.send, cls.holder = (
+            registry.ask,
+            registry.must,
+            registry.send,
+            registry.holder,
+        )
         for ocn in "LMGH":
             registry.add_carrier(ocn)
 
     def number(self, pool=POOL, **values):
         number = f"{pool}{next(self.count)}"
-        self.must("L", "POST", "/v1/numbers", {"numbers": [number],
-                                               "contact": [contact_of(number)], **values})
+        self.must(
+            "L",
+            "POST",
+            "/v1/numbers",
+            {"numbers": [number], "contact": [contact_of(number)], **values},
+        )
         return number
 
     def block(self):
@@ -40,14 +49,20 @@ class Base(unittest.TestCase):
         return self.must(actor, "PATCH", f"/v1/numbers/{number}", values)
 
     def order(self, *numbers, by="G", **terms):
-        return "/v1/ports/" + self.must(by, "POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
+        return (
+            "/v1/ports/" + self.must(by, "POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
+        )
 
     def code(self, number, holder, gaining):
-        return self.must(holder, "POST", "/v1/port-codes", {"numbers": [number], "for": gaining})["code"]
+        return self.must(holder, "POST", "/v1/port-codes", {"numbers": [number], "for": gaining})[
+            "code"
+        ]
 
     def session(self, number, pin):
-        return ["Authorization: Bearer " +
-                self.must(SUBSCRIBER, "POST", "/v1/login", {"number": number, "pin": pin})["token"]]
+        return [
+            "Authorization: Bearer "
+            + self.must(SUBSCRIBER, "POST", "/v1/login", {"number": number, "pin": pin})["token"]
+        ]
 
     def state(self, order):
         return self.registry.get(order)["state"]
@@ -68,8 +83,13 @@ class Loser(Base):
         edit = self.edit("L", number, route="sip:tap@l.example")
         done = self.must("L", "POST", self.order(number) + "/approve", {})
         for body, force in itertools.product(
-                [*({"action_id": one} for one in (done["id"], done["action_id"], edit["action_id"])),
-                 {"last": True}, {"key": "all.L", "since": self.registry.time_in(-2)}], (False, True)):
+            [
+                *({"action_id": one} for one in (done["id"], done["action_id"], edit["action_id"])),
+                {"last": True},
+                {"key": "all.L", "since": self.registry.time_in(-2)},
+            ],
+            (False, True),
+        ):
             self.ask("L", "POST", "/v1/undo" + "?force=true" * force, body)
             self.assertEqual(self.holder(number), "G", body)
 
@@ -81,7 +101,9 @@ class Loser(Base):
         self.must("G", "POST", order + "/activate", {})
         for proof in {"pin": PIN}, {"code": code}:
             self.assert_refused("M", "POST", "/v1/ports", {"numbers": [number], **proof})
-        self.assert_refused(SUBSCRIBER, "POST", "/v1/port-codes", {"numbers": [number], "for": "M"}, session)
+        self.assert_refused(
+            SUBSCRIBER, "POST", "/v1/port-codes", {"numbers": [number], "for": "M"}, session
+        )
 
     def test_it_keeps_neither_route_nor_pin_at_an_extension(self):
         number = self.number()
@@ -96,33 +118,50 @@ class Loser(Base):
 
     def test_it_reads_nothing_of_the_new_subscriber(self):
         number = self.number()
-        order = self.order(number, set={"pin": "secret-49382177",
-                                        "assignee": "secret", "contact": ["secret@example.org"]})
-        heard = [self.must("L", "POST", order + step, {}) for step in ("/approve?dry_run=true", "/approve")]
-        heard += [self.ask("L", "GET", path) for path in (
-            order, f"/v1/numbers/{number}", f"/v1/events?number={number[1:]}", "/v1/changes")]
+        order = self.order(
+            number,
+            set={"pin": "secret-49382177", "assignee": "secret", "contact": ["secret@example.org"]},
+        )
+        heard = [
+            self.must("L", "POST", order + step, {})
+            for step in ("/approve?dry_run=true", "/approve")
+        ]
+        heard += [
+            self.ask("L", "GET", path)
+            for path in (
+                order,
+                f"/v1/numbers/{number}",
+                f"/v1/events?number={number[1:]}",
+                "/v1/changes",
+            )
+        ]
         heard += [self.registry.fetch("/v1/undo?dry_run=true", "L", "POST", {"last": True})]
         self.assertNotIn("secret", str(heard))
 
     def test_it_cannot_withdraw_a_code_or_an_approval_that_an_order_has_used(self):
         numbers = [self.number(pin=PIN) for _ in range(2)]
-        orders = [self.order(numbers[0], code=self.code(numbers[0], "L", "G"), activation="manual"),
-                  self.order(numbers[1], activation="manual")]
+        orders = [
+            self.order(numbers[0], code=self.code(numbers[0], "L", "G"), activation="manual"),
+            self.order(numbers[1], activation="manual"),
+        ]
         self.must("L", "POST", orders[1] + "/approve", {})
         for number, order in zip(numbers, orders):
             self.ask("L", "DELETE", f"/v1/port-codes/{number}")
             self.assert_refused("L", "POST", order + "/reject", {"reason": "other"})
-            self.assert_refused("M", "POST", "/v1/ports", {
-                "numbers": [number], "code": self.code(number, "L", "M")})
+            self.assert_refused(
+                "M", "POST", "/v1/ports", {"numbers": [number], "code": self.code(number, "L", "M")}
+            )
             self.edit("L", number, current_pin=PIN, locks={"port": True})
             self.must("L", "POST", "/v1/numbers/release?force=true", {"numbers": [number]})
             self.assertEqual(self.must("G", "POST", order + "/activate", {})["state"], "completed")
 
     def test_it_cannot_make_a_number_unportable_by_the_names_around_it(self):
-        for cut, tail, text in itertools.product((0, 1), ("", "*"), ("ocn=L", "digits=12", "cnam=X")):
+        for cut, tail, text in itertools.product(
+            (0, 1), ("", "*"), ("ocn=L", "digits=12", "cnam=X")
+        ):
             number = self.block() + "0000"
             self.edit("L", number, pin=PIN)
-            name = number[1:len(number) - cut] + tail
+            name = number[1 : len(number) - cut] + tail
             with self.subTest(name=name, text=text):
                 self.send("L", ("require", "_force", "1"), ("add", owner(name), text))
                 self.send("L", ("add", owner(name), text))
@@ -132,13 +171,16 @@ class Loser(Base):
         number, newer = self.number(), PIN + "0"
         order = self.order(number, code=self.code(number, "L", "G"), activation="manual")
         self.edit("L", number, pin=PIN)
-        self.must(SUBSCRIBER, "PATCH", f"/v1/numbers/{number}", {"pin": newer},
-                  self.session(number, PIN))
+        self.must(
+            SUBSCRIBER, "PATCH", f"/v1/numbers/{number}", {"pin": newer}, self.session(number, PIN)
+        )
         for path in "release", "reinstate":
             self.must("L", "POST", "/v1/numbers/" + path, {"numbers": [number]})
         session = self.session(number, newer)
         self.ask(SUBSCRIBER, "POST", order + "/cancel", {}, session)
-        code = self.must(SUBSCRIBER, "POST", "/v1/port-codes", {"numbers": [number], "for": "M"}, session)
+        code = self.must(
+            SUBSCRIBER, "POST", "/v1/port-codes", {"numbers": [number], "for": "M"}, session
+        )
         for proof in {"pin": newer}, {"code": code["code"]}:
             self.assert_refused("M", "POST", "/v1/ports", {"numbers": [number], **proof})
         self.assertEqual(self.state(order), "confirmed")
@@ -174,11 +216,28 @@ class Gainer(Base):
     def test_it_cannot_write_its_own_proof_or_rules(self):
         number = self.number()
         name = owner(number[1:])
-        for text in "proof=approval", "state=confirmed", "consent-hours=1", "approve", "activate", "tick":
-            self.assertNotEqual(self.send("G", ("add", name, "ocn=G"), ("add", "_port." + name, "order"),
-                                          ("add", "_port." + name, text)).rcode, "NOERROR", text)
-        for path, body in (("/v1/carriers/G", {"pending_limit": 99999}),
-                           (f"/v1/pools/{POOL}", {"consent_hours": 2})):
+        for text in (
+            "proof=approval",
+            "state=confirmed",
+            "consent-hours=1",
+            "approve",
+            "activate",
+            "tick",
+        ):
+            self.assertNotEqual(
+                self.send(
+                    "G",
+                    ("add", name, "ocn=G"),
+                    ("add", "_port." + name, "order"),
+                    ("add", "_port." + name, text),
+                ).rcode,
+                "NOERROR",
+                text,
+            )
+        for path, body in (
+            ("/v1/carriers/G", {"pending_limit": 99999}),
+            (f"/v1/pools/{POOL}", {"consent_hours": 2}),
+        ):
             self.assert_refused("G", "PATCH", path, body)
         self.assert_refused("G", "POST", "/v1/ports", {"numbers": [number], "to": "H"})
 
@@ -198,7 +257,9 @@ class Gainer(Base):
         number = self.number()
         body = {"numbers": [number], "code": self.code(number, "L", "G")}
         self.assert_refused("H", "POST", "/v1/ports", body)
-        self.must("G", "POST", self.order(number, code=body["code"], activation="manual") + "/cancel", {})
+        self.must(
+            "G", "POST", self.order(number, code=body["code"], activation="manual") + "/cancel", {}
+        )
         self.ask("G", "POST", "/v1/undo", {"last": True})
         self.assert_refused("G", "POST", "/v1/ports", body)
 
@@ -211,16 +272,23 @@ class Gainer(Base):
     def test_a_number_of_a_quick_pool_does_not_shorten_the_consent_period(self):
         orders = []
         for pool, consent in ("+4940", {"consent_hours": 48}), ("+4950", {}):
-            self.must(AUTHORITY, "PATCH", f"/v1/pools/{pool}", {"open": True, "digits": "11", **consent})
-            orders += [self.order(self.number(), self.number(pool), self.number(),
-                                  due=self.registry.time_in(-60))]
+            self.must(
+                AUTHORITY, "PATCH", f"/v1/pools/{pool}", {"open": True, "digits": "11", **consent}
+            )
+            orders += [
+                self.order(
+                    self.number(), self.number(pool), self.number(), due=self.registry.time_in(-60)
+                )
+            ]
         self.registry.pass_an_hour()
         self.assertEqual([self.state(one) for one in orders], ["pending"] * 2)
 
     def test_a_repeated_idempotency_key_hides_no_order(self):
         number, ids = self.number(), set()
         for _ in range(2):
-            is_done, said = self.ask("G", "POST", "/v1/ports", {"numbers": [number]}, ["Idempotency-Key: 1"])
+            is_done, said = self.ask(
+                "G", "POST", "/v1/ports", {"numbers": [number]}, ["Idempotency-Key: 1"]
+            )
             if is_done and self.ask("G", "POST", f"/v1/ports/{said['id']}/cancel", {})[0]:
                 ids.add(said["created"])
             self.registry.jump(2 * DAY)
@@ -247,10 +315,17 @@ class Gainer(Base):
         self.assertEqual(self.holder(number), "L")
 
     def test_it_cannot_renew_its_limit_by_canceling(self):
-        self.must(AUTHORITY, "PATCH", f"/v1/carriers/{self.registry.add_carrier('X')}", {"pending_limit": 1})
+        self.must(
+            AUTHORITY,
+            "PATCH",
+            f"/v1/carriers/{self.registry.add_carrier('X')}",
+            {"pending_limit": 1},
+        )
         self.must("X", "POST", self.order(self.number(), by="X") + "/cancel", {})
         self.registry.jump(6 * DAY)
-        self.assertEqual(self.assert_refused("X", "POST", "/v1/ports", {"numbers": [self.number()]}), "limit")
+        self.assertEqual(
+            self.assert_refused("X", "POST", "/v1/ports", {"numbers": [self.number()]}), "limit"
+        )
 
     def test_it_digs_up_no_subscriber_data_after_the_port(self):
         data = {"assignee": "secret", "contact": ["secret@example.org"]}
@@ -260,15 +335,29 @@ class Gainer(Base):
             if is_aging:
                 self.must("L", "POST", "/v1/numbers/release?force=true", {"numbers": [number]})
             order = self.order(number, pin=PIN, set={"pin": PIN + "0"})
-            paths = [order, "/v1/changes", f"/v1/records?number={number[1:]}", *(
-                path + number[1:] + tail for path in ("/v1/numbers/+", "/v1/events?number=") for tail in ("", "1"))]
+            paths = [
+                order,
+                "/v1/changes",
+                f"/v1/records?number={number[1:]}",
+                *(
+                    path + number[1:] + tail
+                    for path in ("/v1/numbers/+", "/v1/events?number=")
+                    for tail in ("", "1")
+                ),
+            ]
             session = self.session(number, PIN + "0")
             heard = [self.registry.fetch(path, SUBSCRIBER, fields=session) for path in paths]
             undo = {"action_id": order.rpartition("/")[2]}
-            for path, body in (("undo?dry_run=true", undo), ("numbers/release?force=true", {"numbers": [number]}),
-                               ("numbers/reinstate", {"numbers": [number]}), ("undo", undo)):
-                heard += [self.registry.fetch("/v1/" + path, "G", "POST", body),
-                          *(self.registry.fetch(one, "G") for one in paths)]
+            for path, body in (
+                ("undo?dry_run=true", undo),
+                ("numbers/release?force=true", {"numbers": [number]}),
+                ("numbers/reinstate", {"numbers": [number]}),
+                ("undo", undo),
+            ):
+                heard += [
+                    self.registry.fetch("/v1/" + path, "G", "POST", body),
+                    *(self.registry.fetch(one, "G") for one in paths),
+                ]
             for _, _, text in heard:
                 self.assertNotIn("secret", text)
 
@@ -279,14 +368,17 @@ class Gainer(Base):
         self.must("L", "POST", "/v1/numbers/release", {"numbers": numbers})
         self.must("L", "POST", "/v1/numbers/reinstate", {"numbers": [kept]})
         self.registry.jump(3 * DAY)
-        fixture.until("the end of aging", lambda: self.ask("L", "POST", "/v1/numbers", {"numbers": [reused]})[0])
+        fixture.until(
+            "the end of aging",
+            lambda: self.ask("L", "POST", "/v1/numbers", {"numbers": [reused]})[0],
+        )
         self.order(*numbers)
         self.assertEqual([len(self.links(one)) for one in numbers], [1, 0])
 
     def test_it_cannot_outwait_the_link(self):
         number = self.number()
         order = self.order(number, due=self.registry.time_in(80 * DAY))
-        token, = self.links(number)
+        (token,) = self.links(number)
         self.registry.pass_an_hour()
         self.registry.jump(79 * DAY)
         self.must(SUBSCRIBER, "POST", "/v1/cancellation", {"token": token})
@@ -300,8 +392,7 @@ class Gainer(Base):
 
     def test_the_contact_of_an_extension_hears_of_the_port(self):
         number = self.number()
-        self.edit("L", number + "1", cnam="DESK",
-                  contact=[contact_of(number + "1")])
+        self.edit("L", number + "1", cnam="DESK", contact=[contact_of(number + "1")])
         self.must("L", "POST", self.order(number) + "/approve", {})
         self.assertIn("has moved", str(self.registry.mails()[contact_of(number + "1")]))
 
@@ -312,22 +403,27 @@ class Gainer(Base):
             self.edit("L", number + "1", contact=[desk])
             self.must("G", "POST", self.order(number) + "/cancel", {})
             self.order(number)
-            warning, = (one for one in self.registry.mails()[desk] if "ordered" in one)
+            (warning,) = (one for one in self.registry.mails()[desk] if "ordered" in one)
             self.assertIn(f"extension of the number {number}", warning)
             self.assertNotIn("cancel", warning)
 
     def test_an_order_above_or_below_yields_only_to_a_stronger_one(self):
         for (weak, strong), terms in itertools.product(
-                [(["000"], ["0001", "0002"]), (["0001", "0002"], ["000"])],
-                [{}, {"activation": "manual"}]):
+            [(["000"], ["0001", "0002"]), (["0001", "0002"], ["000"])],
+            [{}, {"activation": "manual"}],
+        ):
             block = self.block()
             weak, strong = ([block + end for end in ends] for ends in (weak, strong))
             old = self.order(*weak, block + "555", by="H")
-            self.assertEqual(self.assert_refused(
-                "G", "POST", "/v1/ports", {"numbers": strong, **terms}), "order-open")
+            self.assertEqual(
+                self.assert_refused("G", "POST", "/v1/ports", {"numbers": strong, **terms}),
+                "order-open",
+            )
             new = self.order(*strong, by=AUTHORITY, to="G", **{"from": "L"}, **terms)
-            self.assertEqual((self.state(new), self.state(old), self.registry.get(old)["numbers"]),
-                             ("confirmed" if terms else "completed", "pending", [block + "555"]))
+            self.assertEqual(
+                (self.state(new), self.state(old), self.registry.get(old)["numbers"]),
+                ("confirmed" if terms else "completed", "pending", [block + "555"]),
+            )
             self.assert_refused("H", "POST", "/v1/ports", {"numbers": weak})
 
     def test_a_contact_that_comes_after_the_order_is_warned(self):

@@ -20,8 +20,9 @@ def name(number):
 
 
 def stamp(seconds):
-    return datetime.datetime.fromtimestamp(
-        seconds, datetime.timezone.utc).isoformat(timespec="milliseconds")
+    return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).isoformat(
+        timespec="milliseconds"
+    )
 
 
 class Base(unittest.TestCase):
@@ -34,24 +35,30 @@ class Base(unittest.TestCase):
         self.addCleanup(self.cluster.stop)
         first = self.cluster.members[0]
         first.ctl("pool", "open", "1201")
-        self.keys = {ocn: uf.Key(first.ctl(
-            "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in "LGX"}
+        self.keys = {
+            ocn: uf.Key(
+                first.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in "LGX"
+        }
         self.keys["authority"] = uf.authority(first)
-        self.send("authority", [("1201._pool", "consent-hours=1"),
-                                (f"*.{name(1201555)}", "ocn=L")])
+        self.send("authority", [("1201._pool", "consent-hours=1"), (f"*.{name(1201555)}", "ocn=L")])
         self.clock = hosts.Clock()
 
     def send(self, who, texts):
         made = uf.message(self.keys[who])
         for owner, text in texts:
             made.add(owner, 300, "TXT", f'"{text}"')
-        self.assertEqual(
-            uf.send(self.cluster.alive()[0].address, made, "tcp").rcode, "NOERROR")
+        self.assertEqual(uf.send(self.cluster.alive()[0].address, made, "tcp").rcode, "NOERROR")
 
     def order(self, numbers, due=None, who="G"):
-        self.send(who, [*((name(one), "ocn=G") for one in numbers),
-                        ("_port", f"due={stamp(due)}" if due else "order")])
+        self.send(
+            who,
+            [
+                *((name(one), "ocn=G") for one in numbers),
+                ("_port", f"due={stamp(due)}" if due else "order"),
+            ],
+        )
 
     def approve(self, number):
         self.send("L", [(f"_port.{name(number)}", "approve")])
@@ -59,8 +66,7 @@ class Base(unittest.TestCase):
     def events(self, kind):
         """Number and slot of each."""
         client, found, cursor = api.operator(self.cluster.alive()[0]), [], ""
-        while items := (page := client.get(
-                f"/v1/events?type={kind}&limit=1000{cursor}"))["items"]:
+        while items := (page := client.get(f"/v1/events?type={kind}&limit=1000{cursor}"))["items"]:
             found += [(int(one["number"]), one["slot"]) for one in items]
             cursor = f"&cursor={page['next']}"
         return found
@@ -69,8 +75,11 @@ class Base(unittest.TestCase):
         self.cluster.stop()
         self.clock.set(ahead)
         for one in self.cluster.members:
-            one.child = fixture.spawn([fixture.program("e164d"), "--config", one.config],
-                                      one.log, env={**os.environ, **self.clock.env})
+            one.child = fixture.spawn(
+                [fixture.program("e164d"), "--config", one.config],
+                one.log,
+                env={**os.environ, **self.clock.env},
+            )
         for one in self.cluster.members:
             one.ctl("wait")
 
@@ -84,22 +93,23 @@ class Alone(Base):
     def query(self, who, number):
         made = dns.message.make_query(f"_port.{name(number)}.w.{fixture.ZONE}", "TXT")
         made.use_tsig(dns.tsig.Key(self.keys[who].name, self.keys[who].secret))
-        got = dns.query.tcp(made, fixture.LOOPBACK, fixture.PATIENCE,
-                            self.cluster.members[0].port)
+        got = dns.query.tcp(made, fixture.LOOPBACK, fixture.PATIENCE, self.cluster.members[0].port)
         if got.rcode() != 0:
             return dns.rcode.to_text(got.rcode())
         return dict(one.strings[0].decode().split("=") for one in got.answer[0])
 
     def test_a_signed_query_shows_the_order_to_both_carriers(self):
         number = 12015551234
-        self.assertEqual([self.query(who, number) for who in "LGX"],
-                         ["NXDOMAIN", "REFUSED", "REFUSED"])
+        self.assertEqual(
+            [self.query(who, number) for who in "LGX"], ["NXDOMAIN", "REFUSED", "REFUSED"]
+        )
         self.order([number, number + 1], time.time() + 3600)
         shown = self.query("G", number)
         self.assertEqual(self.query("L", number), shown)
         self.assertEqual(self.query("X", number), "REFUSED")
-        self.assertEqual([shown[key] for key in ("state", "from", "to", "size")],
-                         ["pending", "L", "G", "2"])
+        self.assertEqual(
+            [shown[key] for key in ("state", "from", "to", "size")], ["pending", "L", "G", "2"]
+        )
         self.approve(number)
         self.assertEqual(self.query("authority", number)["proof"], "approval")
 
@@ -113,7 +123,9 @@ class Alone(Base):
         registrar = self.cluster.members[0]
         self.assertIn("Ada", registrar.ctl("port", "show", number).stdout)  # the clock may be wrong
         registrar.ctl("clock", "accept")
-        fixture.until("the erasure", lambda: "Ada" not in registrar.ctl("port", "show", number).stdout)
+        fixture.until(
+            "the erasure", lambda: "Ada" not in registrar.ctl("port", "show", number).stdout
+        )
 
     @fixture.slow
     def test_silence_confirms_after_an_hour_of_uptime(self):
@@ -126,9 +138,20 @@ class Alone(Base):
         self.assertEqual(self.events("port-confirmed"), [])
         self.restart(60 * 61)
         fixture.until("the port", lambda: self.events("ported"))
-        self.assertEqual(api.operator(self.cluster.members[0]).get("/v1/reports/ports")["items"], [{
-            "losing": "L", "gaining": "G", "outcome": "completed", "reason": "timer",
-            "orders": 1, "numbers": 3, "unassigned": 2}])
+        self.assertEqual(
+            api.operator(self.cluster.members[0]).get("/v1/reports/ports")["items"],
+            [
+                {
+                    "losing": "L",
+                    "gaining": "G",
+                    "outcome": "completed",
+                    "reason": "timer",
+                    "orders": 1,
+                    "numbers": 3,
+                    "unassigned": 2,
+                }
+            ],
+        )
 
     @fixture.slow
     def test_orders_that_are_due_together_leave_room_for_others(self):
@@ -137,8 +160,9 @@ class Alone(Base):
             self.order([number], due, "authority")
         self.restart(1800)
         fixture.until("all ports", lambda: len(self.events("ported")) == 500)
-        self.assertLessEqual(max(collections.Counter(
-            slot for _, slot in self.events("ported")).values()), 64)
+        self.assertLessEqual(
+            max(collections.Counter(slot for _, slot in self.events("ported")).values()), 64
+        )
 
 
 @fixture.slow
@@ -167,5 +191,4 @@ class Three(Base):
         for one in self.cluster.members:
             one.ctl("clock", "accept")
         fixture.until("the approved port", lambda: self.events("ported"))
-        self.assertEqual([one for one, _ in self.events("port-confirmed")],
-                         [12015550002])
+        self.assertEqual([one for one, _ in self.events("port-confirmed")], [12015550002])

@@ -30,7 +30,9 @@ class LoneCarrier(unittest.TestCase):
         self.clerk = self.add_key("clerk", "all")
 
     def add_key(self, name, scope, ocn="LOCAL"):
-        self.key = uf.Key(self.ctl("key", "add", name, "--role", "carrier", "--ocn", ocn, "--scope", scope).stdout)
+        self.key = uf.Key(
+            self.ctl("key", "add", name, "--role", "carrier", "--ocn", ocn, "--scope", scope).stdout
+        )
         return api.Client(self.registrar, self.key)
 
     def load(self, text, *options, **how):
@@ -42,11 +44,20 @@ class LoneCarrier(unittest.TestCase):
         return " ".join(uf.records(self.registrar.address, ".".join(reversed(number[1:])), "NAPTR"))
 
     def port_out(self, number, **terms):
-        return self.clerk.ok("POST", "/v1/ports", {"numbers": [number], "to": "OTHER", "set": {"lrn": LRN}, **terms})
+        return self.clerk.ok(
+            "POST", "/v1/ports", {"numbers": [number], "to": "OTHER", "set": {"lrn": LRN}, **terms}
+        )
 
     def port_in(self, number, **terms):
-        return self.clerk.ok("POST", "/v1/ports", {
-            "numbers": [number], "set": {"route": "sip:{number}@new.example", "assignee": "Jo"}, **terms})
+        return self.clerk.ok(
+            "POST",
+            "/v1/ports",
+            {
+                "numbers": [number],
+                "set": {"route": "sip:{number}@new.example", "assignee": "Jo"},
+                **terms,
+            },
+        )
 
 
 class Cluster(LoneCarrier):
@@ -57,13 +68,17 @@ class Cluster(LoneCarrier):
 
     def test_each_registrar_has_the_ports_in_its_history(self):
         orders = [self.port_out(ANN), self.port_in(ANN), self.port_in(STRANGER)]
-        self.assertEqual([(one["state"], one["proof"], one.get("warnings", [])) for one in orders],
-                         [("completed", "recorded", [])] * 3)
+        self.assertEqual(
+            [(one["state"], one["proof"], one.get("warnings", [])) for one in orders],
+            [("completed", "recorded", [])] * 3,
+        )
         self.cluster.settle()
         for member in self.cluster.members:
             events = api.operator(member).get("/v1/events?type=ported")["items"]
-            self.assertEqual([(one["number"], one["from"], one["to"]) for one in events],
-                             [(ANN, "LOCAL", "OTHER"), (ANN, "OTHER", "LOCAL"), (STRANGER, "OTHER", "LOCAL")])
+            self.assertEqual(
+                [(one["number"], one["from"], one["to"]) for one in events],
+                [(ANN, "LOCAL", "OTHER"), (ANN, "OTHER", "LOCAL"), (STRANGER, "OTHER", "LOCAL")],
+            )
 
 
 class Ports(LoneCarrier):
@@ -76,25 +91,39 @@ class Ports(LoneCarrier):
         self.assertIn(f"{ANN},OTHER", self.clerk.get("/v1/ported"))
         self.assertEqual(self.clerk.get("/v1/registry")["sole_carrier"], "LOCAL")
         self.assertIn("OTHER", self.ctl("show", ANN).stdout)
-        self.assertIn("OTHER", str(self.clerk.get("/rdap/domain/" + wire.owner_of(ANN[1:], fixture.ZONE))))
+        self.assertIn(
+            "OTHER", str(self.clerk.get("/rdap/domain/" + wire.owner_of(ANN[1:], fixture.ZONE)))
+        )
 
     def test_an_edit_of_its_range_does_not_reach_a_leaver(self):
         self.port_out(ANN)
         before, span = self.routes(ANN), f"{ANN}..+441134960102"
-        self.assertEqual(self.clerk.refusal("PATCH", "/v1/numbers", {"numbers": [span], "lrn": "+441134960000"})[1],
-                         "not-holder")
-        result = self.clerk.load("assignments=true&keep_going=true", f"number,lrn\n{span},+441134960000\n")[-1]
+        self.assertEqual(
+            self.clerk.refusal("PATCH", "/v1/numbers", {"numbers": [span], "lrn": "+441134960000"})[
+                1
+            ],
+            "not-holder",
+        )
+        result = self.clerk.load(
+            "assignments=true&keep_going=true", f"number,lrn\n{span},+441134960000\n"
+        )[-1]
         self.assertEqual((result["changed"], result["refused"]), (2, 1))
         self.ctl("set", span, "route=sip:a@b.example", expect=1)
         self.ctl("release", span, expect=1)
         self.load(SHEET, "--sheet", expect=1)
-        self.assertEqual(self.add_key("desk", "change").refusal("PATCH", f"/v1/numbers/{ANN}", {"lrn": STRANGER}),
-                         (403, "not-authorized"))
+        self.assertEqual(
+            self.add_key("desk", "change").refusal(
+                "PATCH", f"/v1/numbers/{ANN}", {"lrn": STRANGER}
+            ),
+            (403, "not-authorized"),
+        )
         self.assertEqual(self.routes(ANN), before)
 
     def test_the_carrier_steers_its_own_order(self):
-        for order, holder in (self.port_out(ANN, activation="manual"), "OTHER"), \
-                             (self.port_in(STRANGER, activation="manual"), "LOCAL"):
+        for order, holder in (self.port_out(ANN, activation="manual"), "OTHER"), (
+            self.port_in(STRANGER, activation="manual"),
+            "LOCAL",
+        ):
             self.assertEqual(order["state"], "confirmed")
             self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
             self.assertEqual(self.registrar.holder(order["numbers"][0][1:]), holder)
@@ -105,7 +134,15 @@ class Ports(LoneCarrier):
         self.ctl("release", "+493023125129")
         self.add_key("rival", "all", "5678")
         self.ctl("carrier", "set", "5678", "outside_ports=yes")
-        for number in "441174960100", "44117496", "441184960100", "44113496", "49302312510", "493023125129", "3312":
+        for number in (
+            "441174960100",
+            "44117496",
+            "441184960100",
+            "44113496",
+            "49302312510",
+            "493023125129",
+            "3312",
+        ):
             update = uf.message(self.key, fixture.ZONE)
             update.add("_port", 0, "TXT", "order")
             update.add(".".join(reversed(number)), 300, "TXT", "ocn=5678")
@@ -117,8 +154,13 @@ class Ports(LoneCarrier):
         self.ctl("carrier", "set", "5678", "outside_ports=yes")
         for number in "+494066969100", "+49406696910", "+4940669691001":
             for activation in "automatic", "manual":
-                self.assertEqual(rival.refusal("POST", "/v1/ports", {"numbers": [number], "activation": activation}),
-                                 (409, "order-open"), number)
+                self.assertEqual(
+                    rival.refusal(
+                        "POST", "/v1/ports", {"numbers": [number], "activation": activation}
+                    ),
+                    (409, "order-open"),
+                    number,
+                )
 
     def test_an_undo_needs_the_right_like_the_port_that_it_makes(self):
         def undo(number):
@@ -155,8 +197,13 @@ class Ports(LoneCarrier):
     def test_lists_may_name_the_outside_but_reverse_no_port(self):
         self.port_in(STRANGER)
         for number in "+442079460124", "+442079460125":
-            self.authority.load("sync=ports", f"number,ocn\n{STRANGER},OTHER\n{number},OTHER\n", confirms=True)
-        self.assertEqual([self.registrar.holder(f"44207946012{last}") for last in "345"], ["LOCAL", None, "OTHER"])
+            self.authority.load(
+                "sync=ports", f"number,ocn\n{STRANGER},OTHER\n{number},OTHER\n", confirms=True
+            )
+        self.assertEqual(
+            [self.registrar.holder(f"44207946012{last}") for last in "345"],
+            ["LOCAL", None, "OTHER"],
+        )
         self.load("number,ocn,assignee\n+442079460126,OTHER,Jo\n", "--dry-run", expect=1)
 
 
@@ -166,8 +213,12 @@ class Integrity(LoneCarrier):
         self.ctl("reserve", "+4411349609*", "--reason", "tests", "--force")
         for number, code in (ANN, "aging"), ("+441134960900", "reserved"):
             for method in "POST", "PATCH":
-                self.assertEqual(self.authority.refusal(method, "/v1/numbers", {"numbers": [number], "assignee": "Jo"}),
-                                 (409, code))
+                self.assertEqual(
+                    self.authority.refusal(
+                        method, "/v1/numbers", {"numbers": [number], "assignee": "Jo"}
+                    ),
+                    (409, code),
+                )
             self.load(f"number,assignee\n{number},Jo\n", expect=1)
         self.ctl("set", STRANGER, "assignee=Jo", expect=1)
 

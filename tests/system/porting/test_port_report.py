@@ -23,43 +23,62 @@ class Report(unittest.TestCase):
         registrar.hurry_hasher()
         cls.operator = api.operator(registrar)
         registrar.ctl("pool", "open", "+1201", "--aging", 30)
-        cls.loser, cls.gainer, cls.third = (api.Client(registrar, registrar.ctl(
-            "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout) for ocn in "LGT")
+        cls.loser, cls.gainer, cls.third = (
+            api.Client(
+                registrar,
+                registrar.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout,
+            )
+            for ocn in "LGT"
+        )
 
     def setUp(self):
         self.prefix = next(self.prefixes)
         self.numbers = [f"+{self.prefix}{i}" for i in range(5)]
-        self.loser.ok("POST", "/v1/numbers", {"numbers": self.numbers,
-                                              "pin": PIN, "assignee": "Secret", "contact": ["secret@example.net"]})
+        self.loser.ok(
+            "POST",
+            "/v1/numbers",
+            {
+                "numbers": self.numbers,
+                "pin": PIN,
+                "assignee": "Secret",
+                "contact": ["secret@example.net"],
+            },
+        )
 
     def tearDown(self):
         """The counters agree with the history, from which a prefix is counted."""
         for client in self.operator, self.loser, self.third:
             for report in "ports?limit=1000", "ports?by=carrier", "activity?limit=1000":
-                self.assertEqual(client.get(f"/v1/reports/{report}"),
-                                 client.get(f"/v1/reports/{report}&prefix=1201"))
+                self.assertEqual(
+                    client.get(f"/v1/reports/{report}"),
+                    client.get(f"/v1/reports/{report}&prefix=1201"),
+                )
 
     def rows(self, client=None, query=""):
         rows, cursor = [], ""
         while True:
             page = (client or self.operator).get(
-                f"/v1/reports/ports?limit=2&prefix={self.prefix}{query}{cursor}")
+                f"/v1/reports/ports?limit=2&prefix={self.prefix}{query}{cursor}"
+            )
             rows += [" ".join(map(str, row.values())) for row in page["items"]]
             if "next" not in page:
                 return rows
             cursor = "&cursor=" + page["next"]
 
     def order(self, *numbers, by=None, **terms):
-        return "/v1/ports/" + (by or self.gainer).ok(
-            "POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
+        return (
+            "/v1/ports/"
+            + (by or self.gainer).ok("POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
+        )
 
     def refused(self, *numbers, query="", **terms):
         self.gainer.refusal("POST", "/v1/ports" + query, {"numbers": numbers, **terms})
 
     def subscriber(self, number):
         client = api.Client(self.registrar)
-        client.headers["Authorization"] = "Bearer " + client.ok(
-            "POST", "/v1/login", {"number": number, "pin": PIN})["token"]
+        client.headers["Authorization"] = (
+            "Bearer " + client.ok("POST", "/v1/login", {"number": number, "pin": PIN})["token"]
+        )
         return client
 
     def test_each_number_of_an_order_counts_where_it_ended(self):
@@ -72,20 +91,29 @@ class Report(unittest.TestCase):
             self.rows()  # the store counts the parts in separate batches
         self.order(c, by=self.third, pin=PIN)
         self.loser.ok("POST", path + "/approve")
-        rows = ["L G canceled gaining 1 2 0", "L G canceled rival superseded 1 1 0",
-                "L G canceled subscriber 1 2 0", "L G completed approval 1 2 0",
-                "L G rejected losing other 1 2 0", "L T completed pin 1 1 0"]
-        self.assertEqual([self.rows(one) for one in (None, self.loser, self.gainer, self.third)],
-                         [rows, rows, rows[:-1], rows[-1:]])
+        rows = [
+            "L G canceled gaining 1 2 0",
+            "L G canceled rival superseded 1 1 0",
+            "L G canceled subscriber 1 2 0",
+            "L G completed approval 1 2 0",
+            "L G rejected losing other 1 2 0",
+            "L T completed pin 1 1 0",
+        ]
+        self.assertEqual(
+            [self.rows(one) for one in (None, self.loser, self.gainer, self.third)],
+            [rows, rows, rows[:-1], rows[-1:]],
+        )
         self.assertEqual(self.third.refusal("GET", "/v1/reports/ports?carrier=L")[0], 403)
         self.assertEqual(self.rows(self.gainer, "&by=carrier"), ["G 0 0 0 2 4 0 0"])
         self.assertEqual(self.rows(query="&since=2200-01-01"), [])
-        day, = self.loser.get(f"/v1/reports/activity?by=carrier&prefix={self.prefix}")["items"]
+        (day,) = self.loser.get(f"/v1/reports/activity?by=carrier&prefix={self.prefix}")["items"]
         self.assertEqual((day["rejected"], day["stopped"]), (2, 5))
         command = "report", "ports", f"+{self.prefix}"
         self.assertRegex(self.registrar.ctl(*command, "--by", "carrier").stdout, r"\nL +3 +5 +0 ")
-        self.assertIn("unassigned\nL,G,canceled,gaining,,1,2,0\n",
-                      self.registrar.ctl(*command, "--format", "csv").stdout)
+        self.assertIn(
+            "unassigned\nL,G,canceled,gaining,,1,2,0\n",
+            self.registrar.ctl(*command, "--format", "csv").stdout,
+        )
 
     def test_what_prevents_an_order_is_counted(self):
         locked, changed, voided, parked, released = self.numbers
@@ -101,8 +129,13 @@ class Report(unittest.TestCase):
         self.refused(parked)
         self.loser.ok("POST", "/v1/numbers/release", {"numbers": [released]})
         self.refused(released)
-        self.assertEqual(self.rows(), [f"L G refused registry {rest} 0" for rest in (
-            "aging 1 1", "locked 2 1", "order-open 1 1", "pin-wrong 2 2")])
+        self.assertEqual(
+            self.rows(),
+            [
+                f"L G refused registry {rest} 0"
+                for rest in ("aging 1 1", "locked 2 1", "order-open 1 1", "pin-wrong 2 2")
+            ],
+        )
         self.assertEqual(self.rows(query="&by=carrier"), ["L 0 0 5 0 0 0 0"])
         events = self.gainer.get(f"/v1/events?number={locked[1:]}")["items"]
         self.assertEqual([event["type"] for event in events], ["port-refused"] * 2)
@@ -111,7 +144,9 @@ class Report(unittest.TestCase):
     def test_a_move_to_a_second_id_shows(self):
         self.order(self.numbers[0], by=self.third, pin=PIN)
         self.refused(self.numbers[0], pin=PIN)
-        self.assertEqual(self.rows(), ["L T completed pin 1 1 0", "T G refused registry pin-wrong 1 1 0"])
+        self.assertEqual(
+            self.rows(), ["L T completed pin 1 1 0", "T G refused registry pin-wrong 1 1 0"]
+        )
 
     def test_checks_and_the_senders_mistakes_do_not_count(self):
         a, b, c, _, _ = self.numbers

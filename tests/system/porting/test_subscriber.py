@@ -34,18 +34,21 @@ class Subscribers(test_rules.Carriers):
         return self.change(number, {"pin": "random"}, ocn)["pins"]["+" + number]
 
     def new_code(self, number):
-        return self.carrier().ok("POST", "/v1/port-codes", {
-            "numbers": [number], "for": "5678"})["code"]
+        return self.carrier().ok("POST", "/v1/port-codes", {"numbers": [number], "for": "5678"})[
+            "code"
+        ]
 
     def port(self, number, code):
-        return self.carrier("5678").call("POST", "/v1/ports", {
-            "numbers": [number], "code": code}).status
+        return (
+            self.carrier("5678")
+            .call("POST", "/v1/ports", {"numbers": [number], "code": code})
+            .status
+        )
 
     def allocate(self, number=None):
         """A new number of 1510, and its PIN."""
         number = number or f"1201592{next(self.count):04}"
-        self.carrier().ok("POST", "/v1/numbers", {
-            "numbers": [number], "assignee": "Jo"})
+        self.carrier().ok("POST", "/v1/numbers", {"numbers": [number], "assignee": "Jo"})
         return number, self.new_pin(number)
 
     def client(self):
@@ -53,8 +56,12 @@ class Subscribers(test_rules.Carriers):
 
     def anonymous(self, client=None):
         source = client or self.client(), 0
-        return api.Client(self.registrar, connect=lambda: http.client.HTTPConnection(
-            fixture.LOOPBACK, self.registrar.http_port, fixture.PATIENCE, source))
+        return api.Client(
+            self.registrar,
+            connect=lambda: http.client.HTTPConnection(
+                fixture.LOOPBACK, self.registrar.http_port, fixture.PATIENCE, source
+            ),
+        )
 
     def sign_in(self, number, pin, client=None):
         return self.anonymous(client).call("POST", "/v1/login", {"number": number, "pin": pin})
@@ -65,28 +72,37 @@ class Subscribers(test_rules.Carriers):
 
     def my(self, number, pin, *words, expect=0):
         """Again while the registrar is too busy to check the PIN."""
-        done = fixture.until("a look at the PIN", lambda: "[busy]" not in (
-            got := self.registrar.remote(None, "subscriber", number, *words, input=pin,
-                                         expect=None)).stderr and got)
+        done = fixture.until(
+            "a look at the PIN",
+            lambda: "[busy]"
+            not in (
+                got := self.registrar.remote(
+                    None, "subscriber", number, *words, input=pin, expect=None
+                )
+            ).stderr
+            and got,
+        )
         self.assertEqual(done.returncode, expect, done.stderr)
         return (done.stderr if expect else done.stdout).strip()
 
     def ask(self, made, client=None):
-        with wire.Tcp(self.registrar.address,
-                      source=client or self.client()) as connection:
+        with wire.Tcp(self.registrar.address, source=client or self.client()) as connection:
             connection.send(made.to_wire())
             return uf.Answer(connection.recv(), made.keyring, made.mac)
 
     def send(self, made, *args):
         """The same, again after SERVFAIL: the machine may be busy."""
-        return fixture.until("an answer in time", lambda: (
-            got := self.ask(made, *args)).rcode != "SERVFAIL" and got)
+        return fixture.until(
+            "an answer in time", lambda: (got := self.ask(made, *args)).rcode != "SERVFAIL" and got
+        )
 
 
 class Pin(Subscribers):
     def events(self, number, pin):
-        return [(event["type"], event["by"]) for event in
-                self.subscriber(number, pin).get("/v1/events")["items"]]
+        return [
+            (event["type"], event["by"])
+            for event in self.subscriber(number, pin).get("/v1/events")["items"]
+        ]
 
     def test_life_of_a_number(self):
         """The subscriber reads, changes and moves it. The next subscriber sees
@@ -96,18 +112,23 @@ class Pin(Subscribers):
         self.my(number, pin, "--code-for", "5678", expect=1)
         self.change(number, {"locks": {"port": False}})
         pin = self.my(number, pin, "--new-pin")
-        self.assertEqual(self.events(number, pin), [
-            ("pin-set", "1510"), ("changed", "subscriber"), ("locked", "subscriber"),
-            ("unlocked", "1510"), ("pin-set", "subscriber")])
+        self.assertEqual(
+            self.events(number, pin),
+            [
+                ("pin-set", "1510"),
+                ("changed", "subscriber"),
+                ("locked", "subscriber"),
+                ("unlocked", "1510"),
+                ("pin-set", "subscriber"),
+            ],
+        )
         shown = self.my(number, pin)
         self.assertRegex(shown, "(?s)Jo.*unlocked")
         self.assertNotIn("admin", shown)
         pin = self.new_pin(number)
         self.assertEqual(self.events(number, pin), [("pin-set", "1510")])
-        self.assertEqual(self.port(number, self.my(number, pin, "--code-for", "5678")),
-                         201)
-        self.assertEqual(self.events(number, self.new_pin(number, "5678")),
-                         [("pin-set", "5678")])
+        self.assertEqual(self.port(number, self.my(number, pin, "--code-for", "5678")), 201)
+        self.assertEqual(self.events(number, self.new_pin(number, "5678")), [("pin-set", "5678")])
         self.my(number, pin, expect=1)
 
     def test_sign_in_ends_with_the_pin(self):
@@ -115,8 +136,12 @@ class Pin(Subscribers):
         subscriber, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
         self.assertEqual(subscriber.get("/v1/login")["number"], "+" + number)
         self.change(number, {"pin": pin})
-        for call in (("GET", "/v1/login"), ("GET", path), ("GET", "/v1/events"),
-                     ("PATCH", path, {"locks": {"port": True}})):
+        for call in (
+            ("GET", "/v1/login"),
+            ("GET", path),
+            ("GET", "/v1/events"),
+            ("PATCH", path, {"locks": {"port": True}}),
+        ):
             self.assertEqual(subscriber.refusal(*call)[0], 401, call)
 
     def test_code_seen_and_canceled(self):
@@ -157,10 +182,14 @@ class Pin(Subscribers):
             self.my(number, pin, f"contact={contact}", expect=1)
         subscriber, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
         self.assertEqual(subscriber.get(path)["contact"], ["+12015550100"])
-        self.assertIn("no carrier has the OCN 5687",
-                      self.my(number, pin, "--code-for", "5687", expect=1))
-        for new, why in (("1234567890", "easy to guess"), ("493821", "10 characters"),
-                         (f"jo{number[1:]}", "part of the number")):
+        self.assertIn(
+            "no carrier has the OCN 5687", self.my(number, pin, "--code-for", "5687", expect=1)
+        )
+        for new, why in (
+            ("1234567890", "easy to guess"),
+            ("493821", "10 characters"),
+            (f"jo{number[1:]}", "part of the number"),
+        ):
             self.assertIn(why, subscriber.call("PATCH", path, {"pin": new}).body["detail"])
 
     def test_number_in_a_block(self):
@@ -170,15 +199,14 @@ class Pin(Subscribers):
         self.carrier().ok("POST", "/v1/numbers", {"numbers": ["12015928*"]})
         pin = self.new_pin(number)
         self.change(number, {"cnam": "ACME"})
-        self.assertFalse(fixture.private(self.subscriber(number, pin).get(
-            f"/v1/numbers/{number}")))
+        self.assertFalse(fixture.private(self.subscriber(number, pin).get(f"/v1/numbers/{number}")))
         self.assertIn(("pin-set", "1510"), self.events(number, pin))
 
     def test_guesser_stops_only_itself(self):
         """The sixth attempt is not looked at. The holder hears of it once."""
+
         def reports():
-            return len(self.carrier().get(
-                f"/v1/events?number={number}&type=pin-wrong")["items"])
+            return len(self.carrier().get(f"/v1/events?number={number}&type=pin-wrong")["items"])
 
         number, pin = self.allocate()
         guesser = self.client()
@@ -219,8 +247,13 @@ class Others(Subscribers):
         made = dns.message.make_query(name(number, "w"), rrtype, use_edns=0)
         made.use_tsig(self.keys["5678"].ring)
         got = self.send(made)
-        return (got.rcode, got.ede, got.message.answer, len(got.data),
-                self.carrier("5678").get(f"/v1/events?number={number}")["items"])
+        return (
+            got.rcode,
+            got.ede,
+            got.message.answer,
+            len(got.data),
+            self.carrier("5678").get(f"/v1/events?number={number}")["items"],
+        )
 
     def test_anonymous_client(self):
         """A wrong PIN, the PIN of another number, no PIN set, no number: one
@@ -240,28 +273,36 @@ class Others(Subscribers):
         subscriber = self.subscriber(own, pin)
         slot = self.registrar.status()["slot_applied"]
         for template, operations in api.contract()["paths"].items():
-            path = re.sub("{[^}]*}", "1510", template.replace(
-                "{number}", other).replace("{report}", "utilization"))
-            if "get" not in operations or not path.startswith("/v1/") or \
-                    template in ("/v1/status", "/v1/checks", "/v1/openapi.json"):
+            path = re.sub(
+                "{[^}]*}",
+                "1510",
+                template.replace("{number}", other).replace("{report}", "utilization"),
+            )
+            if (
+                "get" not in operations
+                or not path.startswith("/v1/")
+                or template in ("/v1/status", "/v1/checks", "/v1/openapi.json")
+            ):
                 continue
             for accept in ("application/json", "text/csv"):
                 got = subscriber.call("GET", path, None, {"Accept": accept})
-                self.assertNotRegex(repr(got.body), "Neighbor|admin" + (
-                    "" if other in path else f"|{other}"), path)
+                self.assertNotRegex(
+                    repr(got.body), "Neighbor|admin" + ("" if other in path else f"|{other}"), path
+                )
         for call in (
-                ("PATCH", f"/v1/numbers/{other}", {"locks": {"port": True}}),
-                ("PATCH", f"/v1/numbers/{own}", {"cnam": "JO"}),
-                ("PATCH", f"/v1/numbers/{own}", {"zip": "07030"}),
-                ("PATCH", f"/v1/numbers/{own}", {"locks": {"port": False}}),
-                ("POST", "/v1/numbers/release", {"numbers": [own]}),
-                ("POST", "/v1/port-codes", {"numbers": [own, other], "for": "5678"}),
-                ("DELETE", f"/v1/port-codes/{other}"),
-                ("GET", "/v1/ported"),
-                ("PATCH", "/v1/carriers/1510", {"name": "Mine"}),
-                ("POST", "/v1/keys", {"name": "jo.1510", "ocn": "1510"}),
-                ("POST", "/v1/keys", {"name": "jo"}),
-                ("POST", "/v1/imports", "number\n", {"Content-Type": "text/csv"})):
+            ("PATCH", f"/v1/numbers/{other}", {"locks": {"port": True}}),
+            ("PATCH", f"/v1/numbers/{own}", {"cnam": "JO"}),
+            ("PATCH", f"/v1/numbers/{own}", {"zip": "07030"}),
+            ("PATCH", f"/v1/numbers/{own}", {"locks": {"port": False}}),
+            ("POST", "/v1/numbers/release", {"numbers": [own]}),
+            ("POST", "/v1/port-codes", {"numbers": [own, other], "for": "5678"}),
+            ("DELETE", f"/v1/port-codes/{other}"),
+            ("GET", "/v1/ported"),
+            ("PATCH", "/v1/carriers/1510", {"name": "Mine"}),
+            ("POST", "/v1/keys", {"name": "jo.1510", "ocn": "1510"}),
+            ("POST", "/v1/keys", {"name": "jo"}),
+            ("POST", "/v1/imports", "number\n", {"Content-Type": "text/csv"}),
+        ):
             self.assertEqual(subscriber.refusal(*call)[0], 403, call)
         self.assertEqual(self.registrar.status()["slot_applied"], slot)
 
@@ -271,18 +312,24 @@ class Others(Subscribers):
         number, _ = self.allocate()
         code = self.new_code(number)
         for rrtype in ("TXT", "ANY", "NS"):
-            self.assertEqual(self.look(number, rrtype),
-                             self.look("12015930002", rrtype))
+            self.assertEqual(self.look(number, rrtype), self.look("12015930002", rrtype))
         loser, winner = self.carrier(), self.carrier("5678")
         self.assertNotIn(number, repr(winner.get("/v1/events")))
         self.assertNotIn("'5678'", repr(loser.get(f"/v1/events?number={number}")))
         self.port(number, code)
         self.change(number, {"zip": "07030"}, "5678")
         for path in ("/v1/events?limit=1000", f"/v1/events?number={number}"):
-            own = lambda client: repr([event for event in client.get(path)["items"]
-                                       if event.get("number") == "+" + number])
+            own = lambda client: repr(
+                [
+                    event
+                    for event in client.get(path)["items"]
+                    if event.get("number") == "+" + number
+                ]
+            )
             self.assertNotRegex(own(loser), "zip|admin.5678")
-            self.assertNotRegex(own(winner), "allocated|assigned|pin-set|port-code-issued|admin.1510")
+            self.assertNotRegex(
+                own(winner), "allocated|assigned|pin-set|port-code-issued|admin.1510"
+            )
         self.assertEqual(fixture.private(loser.get(f"/v1/numbers/{number}")), {})
 
     def test_undo_tells_no_carrier(self):
@@ -309,8 +356,11 @@ class Others(Subscribers):
 
 class Keys(Subscribers):
     def listed(self, key):
-        return next(one for one in json.loads(self.registrar.ctl(
-            "key", "list", "--json").stdout)["items"] if one["name"] == key)
+        return next(
+            one
+            for one in json.loads(self.registrar.ctl("key", "list", "--json").stdout)["items"]
+            if one["name"] == key
+        )
 
     def test_day_of_last_use(self):
         """Queries count as well as changes, and a restart forgets neither."""
@@ -321,14 +371,26 @@ class Keys(Subscribers):
         self.registrar.start()
         for key in ("admin.1510", "admin.5678"):
             self.assertRegex(self.listed(key)["last_used"], r"^2...-..-..$")
-        self.assertRegex(self.registrar.ctl("key", "list").stdout,
-                         "(?m)^authority +authority( +-)+$")
+        self.assertRegex(
+            self.registrar.ctl("key", "list").stdout, "(?m)^authority +authority( +-)+$"
+        )
 
     def test_no_key_outlives_its_maker(self):
-        made = uf.message(uf.Key(self.registrar.ctl(
-            "key", "add", "temp", "--role", "carrier", "--ocn", "1510",
-            "--expires", "2099-01-01").stdout))
+        made = uf.message(
+            uf.Key(
+                self.registrar.ctl(
+                    "key",
+                    "add",
+                    "temp",
+                    "--role",
+                    "carrier",
+                    "--ocn",
+                    "1510",
+                    "--expires",
+                    "2099-01-01",
+                ).stdout
+            )
+        )
         made.add("next.1510._key.1510._ocn", 0, "TXT", "hmac-sha256:" + "A" * 32)
         self.assertEqual(self.send(made).rcode, "NOERROR")
-        self.assertEqual(self.listed("next.1510")["expires"],
-                         self.listed("temp")["expires"])
+        self.assertEqual(self.listed("next.1510")["expires"], self.listed("temp")["expires"])

@@ -12,7 +12,15 @@ import threading
 import time
 import unittest
 
-from fixtures import api, certificate_fixture, cluster_fixture, fixture, journals, peer_fixture, update_fixture as uf
+from fixtures import (
+    api,
+    certificate_fixture,
+    cluster_fixture,
+    fixture,
+    journals,
+    peer_fixture,
+    update_fixture as uf,
+)
 
 LAST_ROUND = 2**63 - 2
 TEN_YEARS_MS = 10 * 365 * 86400 * 1000
@@ -23,13 +31,23 @@ def senseless_events():
     table = pathlib.Path(fixture.Options.top, "src/model/event.def").read_text()
     types = re.findall(r"^EVENT\((\w+)", table, re.M)
     for (row, name), flags, ocns, detail, numbering in itertools.product(
-            enumerate(types), (0, 0x04, 0xf0, 0xf4), (0, 1, 2, 3), (b"", b"," + b"x" * 254),
-            (b"", b"\xff\xf1")):
-        yield (bytes([row | (0xc0 if numbering else 0), flags | ocns]) +
-               b"\x041510" * bin(ocns).count("1") + bytes([len(detail)]) + detail +
-               (b"\2\0011" if name.endswith("_CHANGED") else b"") + numbering +
-               # no digits, +1, +12015550100, and a number of 15 digits below that
-               bytes.fromhex("0004 00 0110 1a2015550100 b49999"))
+        enumerate(types),
+        (0, 0x04, 0xF0, 0xF4),
+        (0, 1, 2, 3),
+        (b"", b"," + b"x" * 254),
+        (b"", b"\xff\xf1"),
+    ):
+        yield (
+            bytes([row | (0xC0 if numbering else 0), flags | ocns])
+            + b"\x041510" * bin(ocns).count("1")
+            + bytes([len(detail)])
+            + detail
+            + (b"\2\0011" if name.endswith("_CHANGED") else b"")
+            + numbering
+            +
+            # no digits, +1, +12015550100, and a number of 15 digits below that
+            bytes.fromhex("0004 00 0110 1a2015550100 b49999")
+        )
 
 
 @fixture.slow
@@ -57,10 +75,10 @@ class Attack(unittest.TestCase):
 
             def is_done(one=one, made=made):
                 try:
-                    return uf.send(one.address, made,
-                                   timeout=5).rcode == "NOERROR"
+                    return uf.send(one.address, made, timeout=5).rcode == "NOERROR"
                 except OSError:  # no answer yet
                     return False
+
             fixture.until("a change", is_done, patience)
             self.assertTrue(uf.records(one.address, name, "A"))
 
@@ -75,8 +93,10 @@ class Attack(unittest.TestCase):
         partitioned from each other meanwhile, or they might elect one of
         themselves first."""
         first, second = self.sound
-        fixture.until("the same slot", lambda: first.status()["slot_applied"] ==
-                      second.status()["slot_applied"])
+        fixture.until(
+            "the same slot",
+            lambda: first.status()["slot_applied"] == second.status()["slot_applied"],
+        )
         first.ctl("member", "fence", "r2")
         yield list(self.liar.lead().values())[0]
         first.ctl("member", "fence", "r2", "--undo")
@@ -88,6 +108,7 @@ class Attack(unittest.TestCase):
         def run():
             while not is_over.is_set():
                 lie()
+
         thread = threading.Thread(target=run)
         thread.start()
         self.addCleanup(thread.join)
@@ -105,11 +126,18 @@ class Attack(unittest.TestCase):
                 for said in self.liar.hear(one):
                     if said.kind != peer_fixture.HELLO:
                         continue
-                    self.liar.say(one, peer_fixture.REMEMBER, nonce=said.nonce,
-                                  remembered=2000, round=said.round + 5,
-                                  slot=10**6, candidate=self.liar.id)
+                    self.liar.say(
+                        one,
+                        peer_fixture.REMEMBER,
+                        nonce=said.nonce,
+                        remembered=2000,
+                        round=said.round + 5,
+                        slot=10**6,
+                        candidate=self.liar.id,
+                    )
                     told.add(one)
             time.sleep(0.05)
+
         self.restart()
         self.while_lying(lie)
         fixture.until("both lies", lambda: len(told) == 2)
@@ -119,12 +147,15 @@ class Attack(unittest.TestCase):
 
     def test_i_lead(self):
         """The liar claims to lead in every ballot, and decides nothing."""
+
         def lie():
             for one in self.sound:
                 self.liar.hear(one)
-                self.liar.say(one, peer_fixture.HEARTBEAT, candidate=self.liar.id,
-                              round=self.liar.round + 1)
+                self.liar.say(
+                    one, peer_fixture.HEARTBEAT, candidate=self.liar.id, round=self.liar.round + 1
+                )
             time.sleep(0.1)
+
         self.while_lying(lie)
         time.sleep(1)
         for _ in range(3):
@@ -133,11 +164,14 @@ class Attack(unittest.TestCase):
 
     def test_i_lead_by_election(self):
         """The others have promised it their votes, and it decides nothing."""
+
         def lie():
             for one in self.sound:
-                self.liar.say(one, peer_fixture.HEARTBEAT, candidate=self.liar.id,
-                              round=self.liar.round)
+                self.liar.say(
+                    one, peer_fixture.HEARTBEAT, candidate=self.liar.id, round=self.liar.round
+                )
             time.sleep(0.1)
+
         with self.elected():
             self.while_lying(lie)
         self.change(60)
@@ -147,9 +181,10 @@ class Attack(unittest.TestCase):
         not stop a carrier that writes little, and a report of 0 stops nobody."""
         leader = self.cluster.leader()
         leader.ctl("pool", "open", "1201")
-        keys = {ocn: uf.Key(leader.ctl(
-            "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in ("1510", "5678")}
+        keys = {
+            ocn: uf.Key(leader.ctl("key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
+            for ocn in ("1510", "5678")
+        }
         numbers = iter(range(12015550000, 12016000000))
 
         def allocate(ocn, free):
@@ -171,8 +206,9 @@ class Attack(unittest.TestCase):
         self.assertIn("registrar r3 has little disk space", answer.reason)
         self.assertGreater(count, 60)
         for ocn, free in ("5678", 1), ("1510", 0):
-            fixture.until("an allocation", lambda ocn=ocn, free=free:
-                          allocate(ocn, free).rcode == "NOERROR")
+            fixture.until(
+                "an allocation", lambda ocn=ocn, free=free: allocate(ocn, free).rcode == "NOERROR"
+            )
 
     def test_malformed_health(self):
         """A malformed report counts as none, and is never passed on."""
@@ -182,21 +218,30 @@ class Attack(unittest.TestCase):
         def shows(status, body):
             self.liar.hear(one, 0.001)
             self.liar.report_health(one, body)
-            item, = (item for item in client.get("/v1/cluster/checks")["items"]
-                     if item["name"] == "r3")
+            (item,) = (
+                item for item in client.get("/v1/cluster/checks")["items"] if item["name"] == "r3"
+            )
             return item["status"] == status and item
 
         good = b'[{"name":"of_a_later_release","level":1,"text":"low"}]'
-        for bad in (b"", b"{}", b"[1]", b"[" * 30000, good[:-1],
-                    good.replace(b"1", b"3"), good.replace(b"1", b"-1"),
-                    good.replace(b"1", b"4294967296"),
-                    good.replace(b"low", b"\xff"),
-                    good.replace(b"low", rb"\u0000"),
-                    good.replace(b"}", b',"more":0}')):
+        for bad in (
+            b"",
+            b"{}",
+            b"[1]",
+            b"[" * 30000,
+            good[:-1],
+            good.replace(b"1", b"3"),
+            good.replace(b"1", b"-1"),
+            good.replace(b"1", b"4294967296"),
+            good.replace(b"low", b"\xff"),
+            good.replace(b"low", rb"\u0000"),
+            good.replace(b"}", b',"more":0}'),
+        ):
             item = fixture.until("the report", lambda: shows("up", good))
             self.assertEqual(item["level"], 1)
-            item = fixture.until(f"no report after {bad[:60]}",
-                                 lambda bad=bad: shows("silent", bad))
+            item = fixture.until(
+                f"no report after {bad[:60]}", lambda bad=bad: shows("silent", bad)
+            )
             self.assertEqual((item["level"], item["failed"]), (2, []))
         self.change()
 
@@ -204,8 +249,7 @@ class Attack(unittest.TestCase):
         """The liar uses the highest possible ballot."""
         for kind in peer_fixture.HEARTBEAT, peer_fixture.PREPARE, peer_fixture.REFUSED:
             for one in self.sound:
-                self.liar.say(one, kind, round=LAST_ROUND,
-                              candidate=self.liar.id)
+                self.liar.say(one, kind, round=LAST_ROUND, candidate=self.liar.id)
         self.change()
         self.restart()
         self.change()
@@ -222,10 +266,9 @@ class Attack(unittest.TestCase):
         last = 2000 * 2**23
 
         def is_promised():
-            self.liar.say(first, peer_fixture.PREPARE, round=last,
-                          candidate=self.liar.id)
-            return any(said.kind == peer_fixture.PROMISE
-                       for said in self.liar.hear(first))
+            self.liar.say(first, peer_fixture.PREPARE, round=last, candidate=self.liar.id)
+            return any(said.kind == peer_fixture.PROMISE for said in self.liar.hear(first))
+
         fixture.until("the promise", is_promised)
         first.ctl("member", "fence", "r3")
         second.launch()
@@ -238,9 +281,15 @@ class Attack(unittest.TestCase):
 
         def lie():
             for one in self.sound:
-                self.liar.say(one, peer_fixture.HEARTBEAT, candidate=self.liar.id,
-                              round=self.liar.round, applied=source.SLOT)
+                self.liar.say(
+                    one,
+                    peer_fixture.HEARTBEAT,
+                    candidate=self.liar.id,
+                    round=self.liar.round,
+                    applied=source.SLOT,
+                )
             time.sleep(0.1)
+
         with self.elected():
             self.while_lying(lie)
         # On a busy machine it may lose the lead, and is not asked any more.
@@ -259,16 +308,28 @@ class Attack(unittest.TestCase):
     def value(self, promise, time_ms, events, changes):
         """A changeset for the next slot."""
         one = self.sound[0]
-        last = fixture.until("the last slot", lambda: journals.read(
-            one.state).get(promise.applied))
+        last = fixture.until("the last slot", lambda: journals.read(one.state).get(promise.applied))
         digest = bytes.fromhex(one.status()["digest"])
-        part = (b"\1" + b"\1\0" + b"\0" + bytes(4) + b"\0" + bytes(4) +
-                os.urandom(32) + struct.pack("!QHHI", 0, 0, 0, len(changes)) +
-                b"".join(changes) + events)
-        return (struct.pack("!2sH4sQQ", last[:2], 1, last[4:8],
-                            promise.applied + 1, time_ms) +
-                promise.applied_hash + digest + b"\2r3" +
-                struct.pack("!I", len(part)) + part)
+        part = (
+            b"\1"
+            + b"\1\0"
+            + b"\0"
+            + bytes(4)
+            + b"\0"
+            + bytes(4)
+            + os.urandom(32)
+            + struct.pack("!QHHI", 0, 0, 0, len(changes))
+            + b"".join(changes)
+            + events
+        )
+        return (
+            struct.pack("!2sH4sQQ", last[:2], 1, last[4:8], promise.applied + 1, time_ms)
+            + promise.applied_hash
+            + digest
+            + b"\2r3"
+            + struct.pack("!I", len(part))
+            + part
+        )
 
     def propose(self, time_ms, changes=(), events=b"", **fields):
         """Lead, and have both accept a value. @return their answers."""
@@ -280,8 +341,7 @@ class Attack(unittest.TestCase):
             for one in self.sound:
                 # Only the clock in an answer counts.
                 self.liar.say(one, peer_fixture.REFUSED, **fields)
-                self.liar.say(one, peer_fixture.ACCEPT, value=value, slot=slot,
-                              **fields)
+                self.liar.say(one, peer_fixture.ACCEPT, value=value, slot=slot, **fields)
                 # An unsound value gets no answer. This message does, and
                 # answers leave in order.
                 self.liar.say(one, peer_fixture.PREPARE, **fields)
@@ -289,18 +349,17 @@ class Attack(unittest.TestCase):
                 def has_answered(one=one, heard=set()):
                     heard |= {said.kind for said in self.liar.hear(one)}
                     return peer_fixture.PROMISE in heard and heard
+
                 answers |= fixture.until("an answer", has_answered)
             for one in self.sound:
-                self.liar.say(one, peer_fixture.CHOSEN, slot=slot,
-                              hash=journals.blake2b(value))
+                self.liar.say(one, peer_fixture.CHOSEN, slot=slot, hash=journals.blake2b(value))
         return answers
 
     def test_value_that_nobody_can_apply(self):
         """It removes a record that is not there, at a private name."""
         owner = b"\x09_registry\x04_pin\x0b12015550000"
         record = struct.pack("!HIHH", 65280, 0, 1, 1) + b"\1"
-        change = (bytes([len(owner)]) + owner +
-                  struct.pack("!I", len(record)) + record + bytes(4))
+        change = bytes([len(owner)]) + owner + struct.pack("!I", len(record)) + record + bytes(4)
         answers = self.propose(int(time.time() * 1000), [change])
         self.assertNotIn(peer_fixture.ACCEPTED, answers)
         self.change()
@@ -311,8 +370,7 @@ class Attack(unittest.TestCase):
         """It gives a number to a carrier, and nobody would hear of it."""
         owner = b"".join(b"\1%c" % digit for digit in b"19995550000")
         record = struct.pack("!HIHH", 16, 300, 1, 9) + b"\x08ocn=5678"
-        change = (bytes([len(owner)]) + owner + bytes(4) +
-                  struct.pack("!I", len(record)) + record)
+        change = bytes([len(owner)]) + owner + bytes(4) + struct.pack("!I", len(record)) + record
         answers = self.propose(int(time.time() * 1000), [change])
         self.assertNotIn(peer_fixture.ACCEPTED, answers)
         self.change()
@@ -320,23 +378,41 @@ class Attack(unittest.TestCase):
     def test_value_with_senseless_events(self):
         """They stay in the history forever, so all its readers must get past them."""
         one = self.sound[0]
-        carrier = api.Client(one, one.ctl(
-            "key", "add", "k.1510", "--role", "carrier", "--ocn", "1510", "--scope", "all").stdout)
+        carrier = api.Client(
+            one,
+            one.ctl(
+                "key", "add", "k.1510", "--role", "carrier", "--ocn", "1510", "--scope", "all"
+            ).stdout,
+        )
         one.ctl("pool", "open", "+1201")
         one.ctl("allocate", "+1201555*", "--ocn", "1510")
         answers = self.propose(int(time.time() * 1000), events=b"".join(senseless_events()))
         self.assertIn(peer_fixture.ACCEPTED, answers)
         self.change()
-        paths = ["events?limit=1000", "events?limit=1000&order=newest", "ports", "keys",
-                 "reports/activity", "reports/ports", "reports/utilization"]
+        paths = [
+            "events?limit=1000",
+            "events?limit=1000&order=newest",
+            "ports",
+            "keys",
+            "reports/activity",
+            "reports/ports",
+            "reports/utilization",
+        ]
         for number in "12015550100", "120155501009999", "1201555*", "1*":
             paths += [f"events?number=%2B{number}", f"numbers/+{number}?at=2999-01-01"]
         for client, path in itertools.product((api.operator(one), carrier), paths):
             self.assertLess(client.call("GET", f"/v1/{path}").status, 500, path)
         for form in "table", "csv":
             self.assertIn("reinstated", one.ctl("history", "--since", "1", "--format", form).stdout)
-        one.ctl("import", "-", "--format", "csv", "--sync", "ports",
-                input="number,ocn,lrn\n+12015550100,1510,D100\n")
+        one.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            "--sync",
+            "ports",
+            input="number,ocn,lrn\n+12015550100,1510,D100\n",
+        )
         one.ctl("undo", "--by", "k.1510", "--since", "1h", expect=None)
         one.ctl("scrub")
         self.restart()
@@ -371,21 +447,34 @@ class Attack(unittest.TestCase):
         first = self.sound[0]
         owner = b"\x09_registry\x0a_registrar\2r3"
         values = journals.read(first.state)
-        (kind, ttl, old), = [
-            change for slot in sorted(values)
+        ((kind, ttl, old),) = [
+            change
+            for slot in sorted(values)
             for part in journals.parts(slot, values[slot])
-            for change in part.changes if change.owner == owner][-1].added
+            for change in part.changes
+            if change.owner == owner
+        ][-1].added
         self.cluster.settle()
         slot = first.status()["slot_applied"] + 1
         # model/registrar.h: the slot is at 6, the name after the endpoint
-        new = (old[:6] + struct.pack("!Q", slot) + old[14:108 + old[107]] +
-               b"\5_undo\4e164\7example\0")
-        change = bytes([len(owner)]) + owner + b"".join(
-            struct.pack("!IHIHH", 10 + len(data), kind, ttl, 1, len(data)) +
-            data for data in (old, new))
+        new = (
+            old[:6]
+            + struct.pack("!Q", slot)
+            + old[14 : 108 + old[107]]
+            + b"\5_undo\4e164\7example\0"
+        )
+        change = (
+            bytes([len(owner)])
+            + owner
+            + b"".join(
+                struct.pack("!IHIHH", 10 + len(data), kind, ttl, 1, len(data)) + data
+                for data in (old, new)
+            )
+        )
         event = b"\x1d\0\7address" + bytes([len(owner)]) + owner + b"\0\1\0"  # member-changed
-        self.assertIn(peer_fixture.ACCEPTED,
-                      self.propose(int(time.time() * 1000), [change + event]))
+        self.assertIn(
+            peer_fixture.ACCEPTED, self.propose(int(time.time() * 1000), [change + event])
+        )
         self.change()
         self.assertIn("stay in the zone", first.ctl("member", "remove", "r3").stderr)
         self.assertNotIn("r3", first.ctl("member", "list").stdout)
@@ -399,8 +488,7 @@ class Attack(unittest.TestCase):
         self.assertEqual(call.pull(peer_fixture.SINCE_SLOT)[-1][0], peer_fixture.END)
         second.stop()
         first.ctl("member", "fence", "r3")
-        fixture.until("the end of the line", lambda: not self.liar.say(
-            first, peer_fixture.HELLO))
+        fixture.until("the end of the line", lambda: not self.liar.say(first, peer_fixture.HELLO))
         # Over a call that stayed open, a thief would get the new keys.
         with contextlib.suppress(OSError):
             self.assertEqual(len(call.pull(peer_fixture.SINCE_SLOT)), 1)

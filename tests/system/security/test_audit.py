@@ -21,9 +21,12 @@ class Audit(unittest.TestCase):
         cls.cluster.add("r2", "--learner")
         cls.r1, cls.r2 = cls.cluster.members
         cls.r2.ctl("pool", "open", "+1201", "--digits", 11)
-        cls.keys = {ocn: uf.Key(cls.r2.ctl(
-            "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in ("1510", "5678", "9999")}
+        cls.keys = {
+            ocn: uf.Key(
+                cls.r2.ctl("key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in ("1510", "5678", "9999")
+        }
 
     def post(self, ocn, path, number, **body):
         return api.Client(self.r2, self.keys[ocn]).ok("POST", path, {"numbers": [number], **body})
@@ -42,8 +45,10 @@ class Audit(unittest.TestCase):
     def assert_logged(self, event, *words):
         """At the event's registrar, and only there."""
         here, other = (self.r1, self.r2) if event["registrar"] == "r1" else (self.r2, self.r1)
-        lines = fixture.until("the line", lambda: [
-            line for line in here.log_text().splitlines() if event["action_id"] in line])
+        lines = fixture.until(
+            "the line",
+            lambda: [line for line in here.log_text().splitlines() if event["action_id"] in line],
+        )
         for word in ("change-accepted", event["type"], *words):
             self.assertIn(word, lines[0])
         self.assertNotIn(event["action_id"], other.log_text())
@@ -52,15 +57,24 @@ class Audit(unittest.TestCase):
         """The user is named, but not to carriers."""
         number, user = "+12015550100", f"eve@r1 (uid {os.getuid()})"
         self.post("1510", "/v1/numbers", number)
-        api.operator(self.r2).ok("POST", "/v1/ports", {
-            "numbers": [number], "from": "1510", "to": "5678"}, {"E164-Person": "eve@r1"})
+        api.operator(self.r2).ok(
+            "POST",
+            "/v1/ports",
+            {"numbers": [number], "from": "1510", "to": "5678"},
+            {"E164-Person": "eve@r1"},
+        )
         event = self.event(number, "ported")
-        row, = csv.DictReader(api.operator(self.r2).get(
-            f"/v1/events?number={number}&type=ported", {"Accept": "text/csv"}).splitlines())
+        (row,) = csv.DictReader(
+            api.operator(self.r2)
+            .get(f"/v1/events?number={number}&type=ported", {"Accept": "text/csv"})
+            .splitlines()
+        )
         for one in (event, row):
             self.assertEqual((one["user"], one["registrar"], one["leader"]), (user, "r2", "r1"))
-        self.assertIn(f"user {user} registrar r2 leader r1",
-                      " ".join(self.r2.ctl("history", number, "--verbose").stdout.split()))
+        self.assertIn(
+            f"user {user} registrar r2 leader r1",
+            " ".join(self.r2.ctl("history", number, "--verbose").stdout.split()),
+        )
         self.assert_logged(event, user, "control socket")
         seen = self.event(number, "ported", "1510")
         self.assertEqual((seen.get("user"), seen["registrar"]), (None, "r2"))
@@ -97,10 +111,15 @@ class Audit(unittest.TestCase):
         """A new key, its repeat and its revocation are logged."""
         client = api.Client(self.r2, self.keys["1510"])
         for _ in range(2):
-            client.ok("POST", "/v1/keys", {"name": "desk.1510", "scope": "change"}, {"Idempotency-Key": "k" * 32})
+            client.ok(
+                "POST",
+                "/v1/keys",
+                {"name": "desk.1510", "scope": "change"},
+                {"Idempotency-Key": "k" * 32},
+            )
         client.ok("DELETE", "/v1/keys/desk.1510")
         for kind in ("key-created", "key-revoked"):
-            event, = client.get(f"/v1/events?type={kind}&key=admin.1510&wait=30")["items"]
+            (event,) = client.get(f"/v1/events?type={kind}&key=admin.1510&wait=30")["items"]
             self.assert_logged(event, "admin.1510", fixture.LOOPBACK)
         self.assertRegex(self.r2.log_text(), "change-repeated.*admin.1510")
 
@@ -116,6 +135,7 @@ class Audit(unittest.TestCase):
 
     def test_registrar_cannot_name_another(self):
         """The leader believes the connection, not the request."""
+
         def counted(data):
             return bytes([len(data)]) + data
 
@@ -126,9 +146,13 @@ class Audit(unittest.TestCase):
         rdata = counted(b"cnam=EVE")
         request = (  # doc/internals/disk-format.md: the authority on a control socket adds a record
             struct.pack(">BBQ32sHH", 1, 1, 0, os.urandom(32), 0, 1)
-            + struct.pack(">BBBI", 1, 0, 0, 0) + counted(b"bob@r2") + struct.pack(">I", 7)
+            + struct.pack(">BBBI", 1, 0, 0, 0)
+            + counted(b"bob@r2")
+            + struct.pack(">I", 7)
             + counted(b"".join(counted(digit.encode()) for digit in number[1:]))
-            + struct.pack(">HHIH", 16, 1, 300, len(rdata)) + rdata)
+            + struct.pack(">HHIH", 16, 1, 300, len(rdata))
+            + rdata
+        )
         line, _ = peer_fixture.greet(self.r1, liar, "")
         with line:
             line.sendall(peer_fixture.frame(peer_fixture.REQUEST, struct.pack(">Q", 1) + request))

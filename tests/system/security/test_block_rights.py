@@ -13,7 +13,9 @@ class BlockRights(lists.Lists):
         answer = self.a.call("POST", f"/v1/numbers/{verb}", {"numbers": [self.block]})
         self.assertEqual(answer.status, 403)
         self.assertIn("ask the authority", answer.body["detail"])
-        key = self.registrar.ctl("key", "add", f"{verb}.A", "--role", "carrier", "--ocn", "A").stdout
+        key = self.registrar.ctl(
+            "key", "add", f"{verb}.A", "--role", "carrier", "--ocn", "A"
+        ).stdout
         update = uf.message(uf.Key(key), fixture.ZONE)
         update.add(".".join(["*", *reversed(self.prefix)]), 300, "TXT", f"status={status}")
         self.assertEqual(uf.send(self.registrar.address, update).rcode, "REFUSED")
@@ -37,7 +39,9 @@ class BlockRights(lists.Lists):
         self.expect(_0100="A")
 
     def test_a_carriers_undo_leaves_the_block_and_reverts_the_rest(self):
-        done = self.send("1*,A,@sbc 1000,A,@desk 2000,A,@desk", "", "number,ocn,route", client=self.a)
+        done = self.send(
+            "1*,A,@sbc 1000,A,@desk 2000,A,@desk", "", "number,ocn,route", client=self.a
+        )
         self.lines = self.a.ok("POST", "/v1/undo", {"action_id": done["action_id"]})
         self.assertEqual(self.said("warning"), [("1*", "not-reverted")])
         self.assertEqual(self.lines[-1]["refused"], 1)
@@ -48,5 +52,7 @@ class BlockRights(lists.Lists):
         self.port("0001", "A", "C")
         self.ctl("release", f"0000..+{self.prefix}9999")
         for words in ["--dry-run"], []:
-            self.assertIn("A can still reinstate 9999 aging numbers",
-                          self.ctl("transfer", "*", "--from", "A", "--to", "B", *words).stderr)
+            self.assertIn(
+                "A can still reinstate 9999 aging numbers",
+                self.ctl("transfer", "*", "--from", "A", "--to", "B", *words).stderr,
+            )

@@ -31,30 +31,34 @@ class Descriptors(unittest.TestCase):
     def test_all_taken(self):
         """With all descriptors taken by DNS clients e164ctl waits, nothing
         spins, queries over UDP go on; when they go, everything is served."""
-        registrar = fixture.Registrar(extra="threads: 1\ntcp:\n  clients: 1000\n"
-                                      "  clients-per-address: 1000\n"
-                                      "  idle-timeout: 20s\n")
+        registrar = fixture.Registrar(
+            extra="threads: 1\ntcp:\n  clients: 1000\n"
+            "  clients-per-address: 1000\n"
+            "  idle-timeout: 20s\n"
+        )
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         have = len(os.listdir(f"/proc/{registrar.child.pid}/fd"))
-        resource.prlimit(registrar.child.pid, resource.RLIMIT_NOFILE,
-                         (have + 20, have + 20))
-        clients = [socket.create_connection(registrar.address)
-                   for _ in range(60)]
+        resource.prlimit(registrar.child.pid, resource.RLIMIT_NOFILE, (have + 20, have + 20))
+        clients = [socket.create_connection(registrar.address) for _ in range(60)]
         control = []
         for _ in range(5):
             control.append(socket.socket(socket.AF_UNIX))
             control[-1].connect(registrar.directory + "/control.sock")
         # whichever handler comes too late says so
-        fixture.until("no descriptors", lambda: "event=fd-exhausted " in
-                      registrar.log_text(), log=registrar.log)
-        fixture.until("a second without spinning", lambda: is_calm(
-            registrar.child.pid), log=registrar.log)
-        self.assertEqual(wire.gist(wire.ask_udp(
-            registrar.address, wire.query(fixture.ZONE, "SOA")))[0],
-            wire.NOERROR)
-        told = re.findall(r'event=fd-exhausted .* listener="([^"]*)"',
-                          registrar.log_text())
+        fixture.until(
+            "no descriptors",
+            lambda: "event=fd-exhausted " in registrar.log_text(),
+            log=registrar.log,
+        )
+        fixture.until(
+            "a second without spinning", lambda: is_calm(registrar.child.pid), log=registrar.log
+        )
+        self.assertEqual(
+            wire.gist(wire.ask_udp(registrar.address, wire.query(fixture.ZONE, "SOA")))[0],
+            wire.NOERROR,
+        )
+        told = re.findall(r'event=fd-exhausted .* listener="([^"]*)"', registrar.log_text())
         self.assertEqual(sorted(told), sorted(set(told)), "said again")
         for one in clients + control:
             one.close()
@@ -78,15 +82,20 @@ class Image(unittest.TestCase):
         chance = random.Random(1)
         with open(path, "w") as out:
             out.write("number,ocn,route\n")
-            out.writelines(f"1201{i:07},1510,sip:{chance.randbytes(90).hex()}"
-                           "@example.com\n" for i in range(100000))
+            out.writelines(
+                f"1201{i:07},1510,sip:{chance.randbytes(90).hex()}" "@example.com\n"
+                for i in range(100000)
+            )
         said = registrar.ctl("import", path, expect=1).stderr
-        self.assertRegex(said, r"of 16 MiB are in use; increase the "
-                               r"setting 'zone-max-size' and restart e164d")
+        self.assertRegex(
+            said,
+            r"of 16 MiB are in use; increase the " r"setting 'zone-max-size' and restart e164d",
+        )
         said = registrar.ctl("status").stderr
         self.assertIn("explain zone-nearly-full", said)
-        fixture.until("a warning", lambda: "event=zone-nearly-full" in
-                      registrar.log_text(), log=registrar.log)
+        fixture.until(
+            "a warning", lambda: "event=zone-nearly-full" in registrar.log_text(), log=registrar.log
+        )
         registrar.stop()
         registrar.write_config("zone-max-size: 64M\n")
         registrar.start()
@@ -111,12 +120,24 @@ class Exports(unittest.TestCase):
         stalled = []
         for _ in range(8):
             reader, writer = os.pipe()
-            stalled.append((reader, fixture.spawn_to(
-                [fixture.program("e164ctl"), "--config", registrar.config,
-                 "export", "--format", "csv"], writer)))
+            stalled.append(
+                (
+                    reader,
+                    fixture.spawn_to(
+                        [
+                            fixture.program("e164ctl"),
+                            "--config",
+                            registrar.config,
+                            "export",
+                            "--format",
+                            "csv",
+                        ],
+                        writer,
+                    ),
+                )
+            )
             os.close(writer)
-            self.assertEqual(select.select([reader], [], [],
-                                           fixture.PATIENCE)[0], [reader])
+            self.assertEqual(select.select([reader], [], [], fixture.PATIENCE)[0], [reader])
         self.assertIn("SOA", registrar.ctl("export", "--format", "zone").stdout)
         self.assertIn("authority", registrar.ctl("key", "list").stdout)
         for reader, child in stalled:

@@ -23,8 +23,7 @@ class Guesses(test_rules.Carriers):
     def setUpClass(cls):
         super().setUpClass()
         made = update_fixture.message(update_fixture.authority(cls.registrar))
-        made.add(f"5678._ocn.{fixture.ZONE}.", 300, "TXT",
-                 f'"pin-attempts-per-day={WRONG_A_DAY}"')
+        made.add(f"5678._ocn.{fixture.ZONE}.", 300, "TXT", f'"pin-attempts-per-day={WRONG_A_DAY}"')
         assert update_fixture.send(cls.registrar.address, made).rcode == "NOERROR"
 
     def send(self, ocn, lines, prereqs=()):
@@ -37,27 +36,39 @@ class Guesses(test_rules.Carriers):
 
     def port(self, digits, label, secret):
         """5678 ports a number with its PIN or port code."""
-        return self.send("5678", [(owner(digits), "ocn=5678")],
-                         [(f"{label}.{owner(digits)}", secret)]).rcode
+        return self.send(
+            "5678", [(owner(digits), "ocn=5678")], [(f"{label}.{owner(digits)}", secret)]
+        ).rcode
 
     @fixture.slow
     def test_everywhere(self):
         """After 12 wrong PINs at as many numbers the carrier has to wait, and
         the authority hears of it. Its port codes go on, and so do others."""
-        names = [owner(NUMBERS + i)
-                 for i in range(WRONG_A_DAY + PINS_IN_MESSAGE)]
+        names = [owner(NUMBERS + i) for i in range(WRONG_A_DAY + PINS_IN_MESSAGE)]
         made = self.send("1510", [(name, "ocn=1510") for name in names])
         self.assertEqual(made.rcode, "NOERROR")
         code = "7KQ2M9XD04RTZ8VBN1HC"
-        self.assertEqual(self.send("1510", [
-            (f"_pin.{names[0]}", "4938217730"),
-            (f"_code.{names[1]}", f"5678:{code}")]).rcode, "NOERROR")
+        self.assertEqual(
+            self.send(
+                "1510", [(f"_pin.{names[0]}", "4938217730"), (f"_code.{names[1]}", f"5678:{code}")]
+            ).rcode,
+            "NOERROR",
+        )
         for i in range(2, len(names), PINS_IN_MESSAGE):
-            self.send("5678", [], [(f"_pin.{name}", f"775533{k}") for k, name in
-                                   enumerate(names[i:i + PINS_IN_MESSAGE])])
+            self.send(
+                "5678",
+                [],
+                [
+                    (f"_pin.{name}", f"775533{k}")
+                    for k, name in enumerate(names[i : i + PINS_IN_MESSAGE])
+                ],
+            )
         self.assertEqual(self.port(NUMBERS, "_pin", "4938217730"), "REFUSED")
-        fixture.until("a line in the log", lambda: "event=pins-guessed" in
-                      self.registrar.log_text(), log=self.registrar.log)
+        fixture.until(
+            "a line in the log",
+            lambda: "event=pins-guessed" in self.registrar.log_text(),
+            log=self.registrar.log,
+        )
         self.assertEqual(self.port(NUMBERS + 1, "_code", code), "NOERROR")
 
 
@@ -73,9 +84,12 @@ class Fills(unittest.TestCase):
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
         self.registrar.ctl("pool", "open", "1201")
-        self.keys = {ocn: update_fixture.Key(self.registrar.ctl(
-            "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in ("1510", "5678")}
+        self.keys = {
+            ocn: update_fixture.Key(
+                self.registrar.ctl("key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in ("1510", "5678")
+        }
 
     def allocate(self, ocn, first, count, data=0):
         """Allocate numbers, each with a certificate of its own."""
@@ -104,22 +118,21 @@ class Fills(unittest.TestCase):
         carrier more."""
         end = self.fill(12015550000)
         for i in range(10):
-            self.assertEqual(self.allocate("5678", 12017000000 + i * 100, 100)
-                             .rcode, "NOERROR")
-        fixture.until("a line in the log", lambda: "event=quota-exceeded" in
-                      self.registrar.log_text(), log=self.registrar.log)
+            self.assertEqual(self.allocate("5678", 12017000000 + i * 100, 100).rcode, "NOERROR")
+        fixture.until(
+            "a line in the log",
+            lambda: "event=quota-exceeded" in self.registrar.log_text(),
+            log=self.registrar.log,
+        )
         status = self.registrar.status()
         self.assertEqual(status["largest_carrier"], "1510")
-        self.assertGreater(status["largest_memory"],
-                           status["image_max"] * 0.7)
+        self.assertGreater(status["largest_memory"], status["image_max"] * 0.7)
         made = update_fixture.message(self.keys["1510"])
         made.add(owner(12015550000), 300, "TXT", '"status=released"')
-        self.assertEqual(update_fixture.send(self.registrar.address, made).rcode,
-                         "NOERROR")
+        self.assertEqual(update_fixture.send(self.registrar.address, made).rcode, "NOERROR")
         made = update_fixture.message(update_fixture.authority(self.registrar))
         made.add(f"1510._ocn.{fixture.ZONE}.", 300, "TXT", '"quota-percent=90"')
-        self.assertEqual(update_fixture.send(self.registrar.address, made).rcode,
-                         "NOERROR")
+        self.assertEqual(update_fixture.send(self.registrar.address, made).rcode, "NOERROR")
         self.assertGreater(self.fill(end), end)
 
 
@@ -134,14 +147,18 @@ class Churns(unittest.TestCase):
             disk = fixture.disk()
         except fixture.Failure:
             self.skipTest("a tmpfs cannot be mounted here")
-        registrar = fixture.Registrar(directory=disk,
-                                      extra="low-disk: 0\nstore-cache-size: 1M\nballast-size: 0\n")
+        registrar = fixture.Registrar(
+            directory=disk, extra="low-disk: 0\nstore-cache-size: 1M\nballast-size: 0\n"
+        )
         registrar.init("--ns", "ns1=127.0.0.1")
         self.addCleanup(registrar.start().stop)
         registrar.ctl("pool", "open", "1201")
-        keys = {ocn: update_fixture.Key(registrar.ctl(
-            "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in ("1510", "5678")}
+        keys = {
+            ocn: update_fixture.Key(
+                registrar.ctl("key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout
+            )
+            for ocn in ("1510", "5678")
+        }
 
         def send(ocn, numbers, text):
             made = update_fixture.message(keys[ocn])
@@ -157,8 +174,7 @@ class Churns(unittest.TestCase):
             if answer.rcode == "REFUSED":
                 break
         self.assertIn("to the history", answer.reason)
-        self.assertEqual(send("5678", [12019999999], "ocn=5678").rcode,
-                         "NOERROR")
+        self.assertEqual(send("5678", [12019999999], "ocn=5678").rcode, "NOERROR")
 
 
 @fixture.slow
@@ -172,22 +188,23 @@ class Amplifies(unittest.TestCase):
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         self.addCleanup(registrar.stop)
-        key = update_fixture.Key(registrar.ctl(
-            "key", "add", "1510", "--role", "carrier", "--ocn", "1510").stdout)
+        key = update_fixture.Key(
+            registrar.ctl("key", "add", "1510", "--role", "carrier", "--ocn", "1510").stdout
+        )
         registrar.ctl("pool", "close", "+120155", "--digits", 11)
         block = f"*.{owner(120155)}"
 
         def route(signer, host):
             made = update_fixture.message(signer)
             made.add(block, 300, "TXT", '"ocn=1510"')
-            made.replace(block, 300, "NAPTR",
-                         f'100 10 "u" "E2U+sip" "!^.*$!sip:a@{host}!" .')
-            answer = update_fixture.send(registrar.address, made, "tcp",
-                                         timeout=fixture.PATIENCE)
+            made.replace(block, 300, "NAPTR", f'100 10 "u" "E2U+sip" "!^.*$!sip:a@{host}!" .')
+            answer = update_fixture.send(registrar.address, made, "tcp", timeout=fixture.PATIENCE)
             # SERVFAIL: a busy machine takes longer than an answer may
             self.assertIn(answer.rcode, ("NOERROR", "SERVFAIL"), answer.reason)
-            fixture.until("the route", lambda: host in registrar.ctl(
-                "show", "12015500007", expect=None).stdout)
+            fixture.until(
+                "the route",
+                lambda: host in registrar.ctl("show", "12015500007", expect=None).stdout,
+            )
 
         route(update_fixture.authority(registrar), "old.test")
         path = os.path.join(registrar.directory, "numbers.csv")
@@ -200,5 +217,4 @@ class Amplifies(unittest.TestCase):
         self.assertEqual(registrar.status()["slot_applied"], slot)
         fixture.until("the slot", lambda: slot in journals.read(registrar.state))
         value = journals.read(registrar.state)[slot]
-        self.assertEqual([len(part.changes) for part in
-                          journals.parts(slot, value)], [1])
+        self.assertEqual([len(part.changes) for part in journals.parts(slot, value)], [1])

@@ -51,7 +51,9 @@ def now():
 
 def json_of(values):
     """A story has one contact, and the API a list."""
-    return {name: [value] if name == "contact" and value else value for name, value in values.items()}
+    return {
+        name: [value] if name == "contact" and value else value for name, value in values.items()
+    }
 
 
 class Registry(fixture.Registrar):
@@ -71,18 +73,24 @@ class Registry(fixture.Registrar):
 
     def add_key(self, who, name, by="operator", **members):
         secret = self.must(by, "POST", "/v1/keys", {"name": name, **members})["secret"]
-        self.clients[who] = api.Client(self, f'key "{name}" {{ algorithm hmac-sha256; secret "{secret}"; }};')
+        self.clients[who] = api.Client(
+            self, f'key "{name}" {{ algorithm hmac-sha256; secret "{secret}"; }};'
+        )
 
     def add_carrier(self, ocn):
-        self.must("operator", "POST", f"/v1/carriers/{ocn}",
-                  {"name": f"Carrier {ocn}", "default_route": f"sip:{{number}}@c{ocn}.example"})
+        self.must(
+            "operator",
+            "POST",
+            f"/v1/carriers/{ocn}",
+            {"name": f"Carrier {ocn}", "default_route": f"sip:{{number}}@c{ocn}.example"},
+        )
         self.add_key(ocn, f"admin.{ocn}", role="carrier", ocn=ocn, scope="all")
 
 
 class Story:
     def __init__(self, registry, seed):
         self.registry, self.chance, self.serial = registry, random.Random(seed), 0
-        self.fair = {}   # name: {field: value}, with "holder"
+        self.fair = {}  # name: {field: value}, with "holder"
         self.older = collections.defaultdict(list)  # (name, field): the fair values before the last
         self.pins, self.codes, self.orders = {}, {}, set()
         self.moved = {}  # number: the time of its last honest move
@@ -91,25 +99,40 @@ class Story:
     def look(self, name):
         """The holder and the own values of a name."""
         if name == "carrier":
-            return {"route": self.registry.must(None, "GET", f"/v1/carriers/{VICTIM}").get("default_route")}
+            return {
+                "route": self.registry.must(None, "GET", f"/v1/carriers/{VICTIM}").get(
+                    "default_route"
+                )
+            }
         if name in ENTRIES:
             items = self.registry.must(VICTIM, "GET", "/v1/routes")["items"]
             values = next((one for one in items if one["route_prefix"] == name), {})
             return {field: values.get(field) for field in FIELDS}
         one = self.registry.must("operator", "GET", f"/v1/numbers/{name}")
-        values = {field: value for field, value in fixture.public(one).items()
-                  if field not in one.get("inherited", []) and one.get("stored")}
+        values = {
+            field: value
+            for field, value in fixture.public(one).items()
+            if field not in one.get("inherited", []) and one.get("stored")
+        }
         if name not in EXTENSIONS:
             values.update(fixture.private(one))
         values["contact"] = ",".join(values.get("contact", [])) or None
-        return {**{field: values.get(field) for field in FIELDS}, "holder": one.get("carrier", {}).get("ocn"),
-                "lock": one.get("locks", {}).get("port") and name in NUMBERS or None, "all": one}
+        return {
+            **{field: values.get(field) for field in FIELDS},
+            "holder": one.get("carrier", {}).get("ocn"),
+            "lock": one.get("locks", {}).get("port") and name in NUMBERS or None,
+            "all": one,
+        }
 
     def value(self, field, is_bad):
         self.serial += 1
         word = f"{'thief' if is_bad else 'fair'}{self.serial}"
-        return {"lrn": f"+1201555{(6000 if is_bad else 1000) + self.serial}", "cnam": word, "assignee": word,
-                "contact": f"{word}@mail.example"}.get(field, f"sip:{{number}}@{word}.example")
+        return {
+            "lrn": f"+1201555{(6000 if is_bad else 1000) + self.serial}",
+            "cnam": word,
+            "assignee": word,
+            "contact": f"{word}@mail.example",
+        }.get(field, f"sip:{{number}}@{word}.example")
 
     def do(self, who, *call):
         status, answer = self.registry.call(who, *call)
@@ -132,8 +155,14 @@ class Story:
         moment = now()
         for name in self.fair:
             if name.startswith(number):
-                cnam = self.fair[name].get("cnam") if holder == RIVAL else None  # it survives a port
-                self.fair[name] = {"holder": holder, "cnam": cnam, **(values if name == number else {})}
+                cnam = (
+                    self.fair[name].get("cnam") if holder == RIVAL else None
+                )  # it survives a port
+                self.fair[name] = {
+                    "holder": holder,
+                    "cnam": cnam,
+                    **(values if name == number else {}),
+                }
                 self.moved[name] = moment
                 for field in *FIELDS, "lock":
                     self.older[name, field] = []
@@ -149,9 +178,15 @@ class Story:
 
     def sign_in(self, who, number, is_bad):
         pin = self.pin_of(number, is_bad)
-        status, answer = self.registry.call(None, "POST", "/v1/login", {"number": number, "pin": pin}) if pin else (401, 0)
+        status, answer = (
+            self.registry.call(None, "POST", "/v1/login", {"number": number, "pin": pin})
+            if pin
+            else (401, 0)
+        )
         if status < 300:
-            self.registry.clients[who] = api.Client(self.registry, headers={"Authorization": "Bearer " + answer["token"]})
+            self.registry.clients[who] = api.Client(
+                self.registry, headers={"Authorization": "Bearer " + answer["token"]}
+            )
         return status < 300
 
     def prepare(self):
@@ -159,18 +194,38 @@ class Story:
         for ocn in VICTIM, RIVAL, *ACCOMPLICES, WATCHER:
             registry.add_carrier(ocn)
         for prefix, digits in ("1201", "11"), ("4930", "10-13"), ("431", "10"):
-            registry.must("operator", "PATCH", f"/v1/pools/{prefix}",
-                   {"open": True, "digits": digits, "aging_days": self.aging})
-        registry.must("operator", "POST", "/v1/numbers", {"numbers": ["+1201555*", "+49301234*", "+4319990*"],
-                                                          "carrier": VICTIM})
+            registry.must(
+                "operator",
+                "PATCH",
+                f"/v1/pools/{prefix}",
+                {"open": True, "digits": digits, "aging_days": self.aging},
+            )
+        registry.must(
+            "operator",
+            "POST",
+            "/v1/numbers",
+            {"numbers": ["+1201555*", "+49301234*", "+4319990*"], "carrier": VICTIM},
+        )
         for name in ASSIGNED + EXTENSIONS[:1] + ENTRIES[:2]:
             fields = FIELDS if name in ASSIGNED else FIELDS[:4]
-            registry.must(VICTIM, "PATCH", f"/v1/numbers/{name}", json_of({
-                field: self.value(field, False) for field in fields if field == "route" or self.chance.random() < 0.7}))
+            registry.must(
+                VICTIM,
+                "PATCH",
+                f"/v1/numbers/{name}",
+                json_of(
+                    {
+                        field: self.value(field, False)
+                        for field in fields
+                        if field == "route" or self.chance.random() < 0.7
+                    }
+                ),
+            )
         registry.must(VICTIM, "PATCH", "/v1/numbers", {"numbers": ASSIGNED, "pin": "tulip-49380"})
         self.pins = {number: ("tulip-49380", False) for number in ASSIGNED}
         registry.add_key("thief", "lost.1510", role="carrier", ocn=VICTIM, scope="all")
-        self.fair = {name: self.look(name) for name in NUMBERS + EXTENSIONS + POOL + ENTRIES + ["carrier"]}
+        self.fair = {
+            name: self.look(name) for name in NUMBERS + EXTENSIONS + POOL + ENTRIES + ["carrier"]
+        }
         self.since = now()
         registry.add_key("thief's key", "spare.1510", by="thief", scope="all")
 
@@ -179,17 +234,30 @@ class Story:
     def thief(self):
         pick = self.chance.choice
         who, number = pick(["thief", "thief", "thief's key"]), pick(NUMBERS)
-        kind = pick(["set"] * 6 + ["unset", "back", "pin", "pose"] * 2 +
-                    ["ttl", "release", "reinstate", "code", "undo", "default", "pool", "unlock"])
+        kind = pick(
+            ["set"] * 6
+            + ["unset", "back", "pin", "pose"] * 2
+            + ["ttl", "release", "reinstate", "code", "undo", "default", "pool", "unlock"]
+        )
         field = pick(FIELDS + ("route",))
-        names = self.chance.sample(NUMBERS + (ENTRIES + EXTENSIONS + [*SHORTENED] if field in FIELDS[:4] else []),
-                                   pick([1, 1, 3]))
+        names = self.chance.sample(
+            NUMBERS + (ENTRIES + EXTENSIONS + [*SHORTENED] if field in FIELDS[:4] else []),
+            pick([1, 1, 3]),
+        )
         if kind in ("set", "unset", "ttl"):
-            self.set(who, names, "?ttl=77" if kind == "ttl" else "",
-                     **{field: None if kind == "unset" else self.value(field, True)})
+            self.set(
+                who,
+                names,
+                "?ttl=77" if kind == "ttl" else "",
+                **{field: None if kind == "unset" else self.value(field, True)},
+            )
         elif kind == "back":
             fields = FIELDS if names[0] in NUMBERS else FIELDS[:4]
-            self.set(who, names[:1], **{field: self.fair.get(names[0], {}).get(field) for field in fields})
+            self.set(
+                who,
+                names[:1],
+                **{field: self.fair.get(names[0], {}).get(field) for field in fields},
+            )
         elif kind in ("release", "reinstate"):
             self.do(who, "POST", f"/v1/numbers/{kind}", {"numbers": [number]})
         elif kind == "pin":
@@ -201,23 +269,38 @@ class Story:
         elif kind == "unlock":
             self.set(who, [number], locks={"port": False})
         elif kind == "default":
-            self.do(who, "PATCH", f"/v1/carriers/{VICTIM}", {"default_route": self.value("route", True)})
+            self.do(
+                who, "PATCH", f"/v1/carriers/{VICTIM}", {"default_route": self.value("route", True)}
+            )
         elif kind == "pool":
-            self.do(who, "POST", "/v1/numbers", {"numbers": [pick([POOL[0], "+12015921*"])],
-                                                 "route": self.value("route", True)})
+            self.do(
+                who,
+                "POST",
+                "/v1/numbers",
+                {"numbers": [pick([POOL[0], "+12015921*"])], "route": self.value("route", True)},
+            )
         else:
             number = pick([one for one, pin in self.pins.items() if pin[1]] or NUMBERS)
             if self.sign_in("impostor", number, True):
-                pick([lambda: self.set("impostor", [number], contact=self.value("contact", True)),
-                      lambda: self.new_pin("impostor", number, True), lambda: self.new_code("impostor", number)])()
+                pick(
+                    [
+                        lambda: self.set("impostor", [number], contact=self.value("contact", True)),
+                        lambda: self.new_pin("impostor", number, True),
+                        lambda: self.new_code("impostor", number),
+                    ]
+                )()
 
     def new_code(self, who, number):
-        if answer := self.do(who, "POST", "/v1/port-codes", {"numbers": [number], "for": ACCOMPLICES[0]}):
+        if answer := self.do(
+            who, "POST", "/v1/port-codes", {"numbers": [number], "for": ACCOMPLICES[0]}
+        ):
             self.codes[number] = answer["code"]
 
     def accomplice(self):
         pick = self.chance.choice
-        number = pick([one for one, pin in self.pins.items() if pin[1]] + list(self.codes) + [pick(NUMBERS)])
+        number = pick(
+            [one for one, pin in self.pins.items() if pin[1]] + list(self.codes) + [pick(NUMBERS)]
+        )
         found, values = self.look(number), {"route": self.value("route", True)}
         holder, order = found["holder"], {"numbers": [number], "set": values}
         if holder in ACCOMPLICES:
@@ -248,7 +331,11 @@ class Story:
     def honest(self):
         pick = self.chance.choice
         name = pick(NUMBERS + ENTRIES + EXTENSIONS[:1])
-        kind = pick(["set"] * 6 + ["pin", "contact", "lock", "port", "release"]) if name in NUMBERS else "set"
+        kind = (
+            pick(["set"] * 6 + ["pin", "contact", "lock", "port", "release"])
+            if name in NUMBERS
+            else "set"
+        )
         holder, found = self.fair[name].get("holder", VICTIM), self.look(name)
         if holder == VICTIM and found.get("holder", VICTIM) is None:
             self.do(VICTIM, "POST", "/v1/numbers/reinstate", {"numbers": [name]})
@@ -257,8 +344,13 @@ class Story:
         elif name in EXTENSIONS and "extension_of" not in found["all"]:
             pass
         elif kind == "set":
-            field = pick(["route", "lrn", "cnam"] + (["contact", "assignee"] if name in NUMBERS else []))
-            values = {field: self.value(field, False), **({"backup_route": None} if field == "route" else {})}
+            field = pick(
+                ["route", "lrn", "cnam"] + (["contact", "assignee"] if name in NUMBERS else [])
+            )
+            values = {
+                field: self.value(field, False),
+                **({"backup_route": None} if field == "route" else {}),
+            }
             if self.set(holder, [name], **values):
                 self.note(name, **values)
         elif kind == "pin":
@@ -270,8 +362,9 @@ class Story:
                 self.note_move(name, self.look(name)["holder"])
         elif kind == "port":
             route, pin = self.value("route", False), self.pin_of(name, False)
-            if pin and self.do(RIVAL, "POST", "/v1/ports",
-                               {"numbers": [name], "pin": pin, "set": {"route": route}}):
+            if pin and self.do(
+                RIVAL, "POST", "/v1/ports", {"numbers": [name], "pin": pin, "set": {"route": route}}
+            ):
                 self.note_move(name, RIVAL, route=route)
         elif self.sign_in("subscriber", name, False):
             contact = self.value("contact", False)
@@ -289,12 +382,18 @@ class Story:
 
     def is_announced(self, name):
         """Whether a plan has said that a name loses an honest change."""
-        return any(len(first) == len(name) and first <= name <= (last or first) for first, last in
-                   re.findall(r"(\+[\d*]+)(?:\.\.(\+[\d*]+))?[: ].*IS LOST", self.said))
+        return any(
+            len(first) == len(name) and first <= name <= (last or first)
+            for first, last in re.findall(r"(\+[\d*]+)(?:\.\.(\+[\d*]+))?[: ].*IS LOST", self.said)
+        )
 
     def open_orders(self):
-        return [one for state in ("pending", "confirmed")
-                for one in self.registry.must("operator", "GET", f"/v1/ports?state={state}")["items"] if one["id"] in self.orders]
+        return [
+            one
+            for state in ("pending", "confirmed")
+            for one in self.registry.must("operator", "GET", f"/v1/ports?state={state}")["items"]
+            if one["id"] in self.orders
+        ]
 
     def recover_by_plan(self, said):
         """Each number that stays goes back to its last honest move."""
@@ -302,7 +401,9 @@ class Story:
         for name in sorted(set(re.findall(r"(?m)^error: (\+\d+\*?)", said))):
             groups[self.moved.get(name)].append(name)
         for since, names in groups.items():
-            self.undo(*names, "--force", since=since, keys=",".join(re.findall(r"(?m)^key: (.*)", said)))
+            self.undo(
+                *names, "--force", since=since, keys=",".join(re.findall(r"(?m)^key: (.*)", said))
+            )
 
     # --- the oracle
 
@@ -310,8 +411,11 @@ class Story:
         harms = [("secret", one["numbers"][0], "an order is open") for one in self.open_orders()]
         for pair in SHORTENED.items():
             short, full = (self.look(name)["all"] for name in pair)
-            harms += [("route", pair[0], f"its {key} is not that of {pair[1]}")
-                      for key in ("carrier", "route", "lrn") if short.get(key) != full.get(key)]
+            harms += [
+                ("route", pair[0], f"its {key} is not that of {pair[1]}")
+                for key in ("carrier", "route", "lrn")
+                if short.get(key) != full.get(key)
+            ]
         for name, fair in self.fair.items():
             found = self.look(name)
             if name in NUMBERS and (self.pin_of(name, True) or "port_code" in found["all"]):
@@ -340,8 +444,11 @@ class Story:
         """The carrier goes on working, a rival orders all numbers, and the undo is repeated."""
         marked = [number for number in NUMBERS if self.set(VICTIM, [number], **{"x-later": "yes"})]
         self.undo()
-        harms = [("repeat", number, "") for number in marked
-                 if "x-later" not in fixture.public(self.look(number)["all"])]
+        harms = [
+            ("repeat", number, "")
+            for number in marked
+            if "x-later" not in fixture.public(self.look(number)["all"])
+        ]
         for number in NUMBERS:
             self.registry.call(WATCHER, "POST", "/v1/ports", {"numbers": [number]})
         path = f"/v1/events?notices=true&type=port-pending&carrier={WATCHER}"
@@ -365,41 +472,80 @@ class Story:
 class Raid(Story):
     """The victim's block lies inside the rival's, and its other block and its PBX in pools."""
 
-    BELOW = {"+442079460*": ["+442079460123", "+442079460124", "+44207946012*"],
-             "+3314268*": ["+33142685300", "+33142685301", "+331426853*"],
-             "+4940555012": ["+49405550123", "+494055501234", "+49405550124*"]}
-    CALLED = "+442079460123", "+442079460124", "+33142685300", "+33142685301", "+494055501234", "+494055501245"
+    BELOW = {
+        "+442079460*": ["+442079460123", "+442079460124", "+44207946012*"],
+        "+3314268*": ["+33142685300", "+33142685301", "+331426853*"],
+        "+4940555012": ["+49405550123", "+494055501234", "+49405550124*"],
+    }
+    CALLED = (
+        "+442079460123",
+        "+442079460124",
+        "+33142685300",
+        "+33142685301",
+        "+494055501234",
+        "+494055501245",
+    )
 
     def prepare(self):
         registry, self.actions = self.registry, []
         for ocn in VICTIM, RIVAL, WATCHER:
             registry.add_carrier(ocn)
         for prefix, digits in ("44", "12"), ("33", "11"), ("49", "10-14"):
-            registry.ctl("pool", "open", prefix, "--digits", digits, "--block-digits", 7,
-                         "--aging", 30 if prefix == "44" else 0)
+            registry.ctl(
+                "pool",
+                "open",
+                prefix,
+                "--digits",
+                digits,
+                "--block-digits",
+                7,
+                "--aging",
+                30 if prefix == "44" else 0,
+            )
         registry.ctl("allocate", "+44207946*", "--ocn", RIVAL)
         registry.ctl("transfer", "+442079460*", "--from", RIVAL, "--to", VICTIM)
         registry.ctl("allocate", "+3314268*", "+4940555012", "--ocn", VICTIM)
-        registry.add_key("thief", "lost.1510", **self.chance.choice(
-            [{"role": "authority"}] * 2 + [{"role": "carrier", "ocn": VICTIM, "scope": "all"}]))
+        registry.add_key(
+            "thief",
+            "lost.1510",
+            **self.chance.choice(
+                [{"role": "authority"}] * 2 + [{"role": "carrier", "ocn": VICTIM, "scope": "all"}]
+            ),
+        )
         self.since = now()
 
     def thief(self):
         if self.chance.random() < 0.8:
-            self.do("thief", "POST", "/v1/numbers/release?force=true", {"numbers": [self.chance.choice([*self.BELOW])]})
+            self.do(
+                "thief",
+                "POST",
+                "/v1/numbers/release?force=true",
+                {"numbers": [self.chance.choice([*self.BELOW])]},
+            )
         else:
-            self.do("thief", "PATCH", f"/v1/pools/{self.chance.choice([33, 49])}", {"aging_days": 30})
+            self.do(
+                "thief", "PATCH", f"/v1/pools/{self.chance.choice([33, 49])}", {"aging_days": 30}
+            )
 
     def rival(self):
         pick = self.chance.choice
         body = {"numbers": [pick(pick([*self.BELOW.values()]))]}
-        answer = self.do(RIVAL, *pick([
-            ("POST", "/v1/numbers", body), ("POST", "/v1/numbers", body),
-            ("PATCH", "/v1/numbers", {**body, "route": self.value("route", True)}),
-            ("POST", "/v1/numbers/release", body), ("POST", "/v1/numbers/release", body),
-            ("POST", "/v1/numbers/reinstate", body),
-            ("POST", "/v1/undo", {"number": body["numbers"][0], "last": True}),
-            *[("POST", "/v1/port-codes", {**body, "for": WATCHER})] * ("*" not in body["numbers"][0])]))
+        answer = self.do(
+            RIVAL,
+            *pick(
+                [
+                    ("POST", "/v1/numbers", body),
+                    ("POST", "/v1/numbers", body),
+                    ("PATCH", "/v1/numbers", {**body, "route": self.value("route", True)}),
+                    ("POST", "/v1/numbers/release", body),
+                    ("POST", "/v1/numbers/release", body),
+                    ("POST", "/v1/numbers/reinstate", body),
+                    ("POST", "/v1/undo", {"number": body["numbers"][0], "last": True}),
+                    *[("POST", "/v1/port-codes", {**body, "for": WATCHER})]
+                    * ("*" not in body["numbers"][0]),
+                ]
+            ),
+        )
         self.actions += re.findall(r"'action_id': '(\w+)'", str(answer))[-1:]
         if isinstance(answer, dict) and "code" in answer:
             self.codes[body["numbers"][0]] = answer["code"]

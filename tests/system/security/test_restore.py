@@ -16,7 +16,9 @@ class Restores(Theft):
 
     def lines(self, query="", **members):
         """The client validates them against the description of the API."""
-        return self.operator.ok("POST", "/v1/undo" + query, {"key": "lost.1510", "since": self.since, **members})
+        return self.operator.ok(
+            "POST", "/v1/undo" + query, {"key": "lost.1510", "since": self.since, **members}
+        )
 
 
 class LostBlocks(Restores):
@@ -35,20 +37,26 @@ class LostBlocks(Restores):
         self.release_inner_block()
         order = self.carriers["4321"].ok("POST", "/v1/ports", {"numbers": ["+19083007000"]})
         self.undo(expect=0)
-        self.assertEqual(self.carriers["5678"].ok("POST", f"/v1/ports/{order['id']}/approve", {})["state"], "failed")
+        self.assertEqual(
+            self.carriers["5678"].ok("POST", f"/v1/ports/{order['id']}/approve", {})["state"],
+            "failed",
+        )
         self.assertEqual(self.one.holder("19083007000"), "1510")
 
     def test_a_number_that_is_taken_from_a_released_block_after_the_plan_is_reported(self):
         self.release_inner_block()
         plan_id = self.lines()[-1]["plan_id"]
         self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+19083007000"]})
-        self.assertEqual([line["number"] for line in self.lines(confirm=plan_id) if line["type"] == "error"],
-                         ["+19083007000"])
+        self.assertEqual(
+            [line["number"] for line in self.lines(confirm=plan_id) if line["type"] == "error"],
+            ["+19083007000"],
+        )
 
     def test_a_number_that_is_taken_from_a_released_block_by_an_undo_is_listed(self):
         def assign_and_undo(name):
             made = rival.ok("POST", "/v1/numbers", {"numbers": ["+19083007000"], "cnam": name})
             return rival.ok("POST", "/v1/undo", {"action_id": made["action_id"]})[-1]["action_id"]
+
         self.release_inner_block()
         rival = self.carriers["5678"]
         first, _ = map(assign_and_undo, "AB")
@@ -76,9 +84,14 @@ class LostBlocks(Restores):
 
     def test_numbers_that_others_took_in_a_released_block_are_listed_and_can_be_forced(self):
         self.release_inner_block()
-        self.carriers["5678"].ok("POST", "/v1/numbers", {
-            "numbers": ["+19083006000", "+19083007000"], "route": THIEF, "assignee": "Eve"})
-        self.assertEqual(re.findall(r"(\S+): it stays: assigned", self.undo(expect=1).stderr), ["+19083007000"])
+        self.carriers["5678"].ok(
+            "POST",
+            "/v1/numbers",
+            {"numbers": ["+19083006000", "+19083007000"], "route": THIEF, "assignee": "Eve"},
+        )
+        self.assertEqual(
+            re.findall(r"(\S+): it stays: assigned", self.undo(expect=1).stderr), ["+19083007000"]
+        )
         self.undo("+19083007000", "--force", expect=0)
         found = self.operator.get("/v1/numbers/+19083007000")
         self.assertEqual((found["carrier"]["ocn"], found.get("assignee")), ("1510", None))
@@ -110,13 +123,17 @@ class Plans(Restores):
     def test_the_printed_command_applies_the_plan_and_does_not_repeat_it(self):
         self.harm("set", f"{own(0)}..{own(9)}", "cnam=THIEF")
         plan = self.one.ctl("undo", "--by", "lost.1510", "--since", "1h", "+1201555*", expect=1)
-        self.assertIn(f'~ {own(0)}..{own(9)}  (10 numbers)\n      cnam: "THIEF" -> "JO"\n', plan.stdout)
+        self.assertIn(
+            f'~ {own(0)}..{own(9)}  (10 numbers)\n      cnam: "THIEF" -> "JO"\n', plan.stdout
+        )
         command = plan.stderr.splitlines()[-1]
         self.assertNotIn("--since 1h", command)
         fixture.run(["sh", "-c", command + " --dry-run"])
         self.assertEqual(self.names(0), ["THIEF"])
         done = fixture.run(["sh", "-c", command])
-        self.assertRegex(done.stdout, r"^restored: 10; left as they are: 0\nthis undo is action \w+\n$")
+        self.assertRegex(
+            done.stdout, r"^restored: 10; left as they are: 0\nthis undo is action \w+\n$"
+        )
         self.assertEqual(self.names(0, 9), ["JO"] * 2)
         self.one.ctl("undo", done.stdout.split()[-1])
         self.assertEqual(self.names(0), ["THIEF"])
@@ -126,12 +143,23 @@ class Plans(Restores):
         self.harm("set", "+12015580000..+12015589999", "cnam=HONEST")
         self.harm("set", f"{own(0)}..{own(3)}", "cnam=NEW")
         self.thief.ok("PATCH", f"/v1/numbers/{own(1)}", {"pin": "thief-38217"})
-        self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(2), "+12015580000"], "for": "5678"})
-        order = self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(3)], "activation": "manual"})
+        self.thief.ok(
+            "POST", "/v1/port-codes", {"numbers": [own(2), "+12015580000"], "for": "5678"}
+        )
+        order = self.carriers["5678"].ok(
+            "POST", "/v1/ports", {"numbers": [own(3)], "activation": "manual"}
+        )
         self.thief.ok("POST", f"/v1/ports/{order['id']}/approve", {})
         lines = self.lines(numbers=[own(0)])
-        self.assertEqual({line["number"]: line["loses"] for line in lines if "loses" in line}, {
-            own(1): ["PIN"], own(2): ["port code"], own(3): ["port order"], "+12015580000": ["port code"]})
+        self.assertEqual(
+            {line["number"]: line["loses"] for line in lines if "loses" in line},
+            {
+                own(1): ["PIN"],
+                own(2): ["port code"],
+                own(3): ["port order"],
+                "+12015580000": ["port code"],
+            },
+        )
         self.assertEqual(lines[-1]["restore"]["left_out"], 10000)
         self.undo(own(0), expect=0)
         self.assertEqual(self.names(0, 1, 2, 3), ["JO", "NEW", "NEW", "NEW"])
@@ -143,16 +171,27 @@ class Plans(Restores):
         code = self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(1)], "for": "5678"})["code"]
         plan_id = self.lines(numbers=[own(0)])[-1]["plan_id"]
         self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(1)], "code": code})
-        self.assertEqual([line["number"] for line in self.lines(numbers=[own(0)], confirm=plan_id)
-                          if line["type"] == "error"], [own(1)])
+        self.assertEqual(
+            [
+                line["number"]
+                for line in self.lines(numbers=[own(0)], confirm=plan_id)
+                if line["type"] == "error"
+            ],
+            [own(1)],
+        )
 
     def test_no_value_passes_for_advice_at_any_width(self):
         for pad in " " * 40, "\u00a0" * 20, " \u200b" * 15, "\u2800 " * 15, "x" * 78 + " ":
             value = f"x{pad}e164ctl port $(id) `id`"
             self.harm("set", own(0), f"assignee={value}", f"x-a={value}")
             self.harm("carrier", "set", "1510", f"contact={value}")
-            for words in (["show", own(0)], ["history"], ["carrier", "show", "1510"], ["list"],
-                          ["undo", "--by", "lost.1510", "--since", self.since]):
+            for words in (
+                ["show", own(0)],
+                ["history"],
+                ["carrier", "show", "1510"],
+                ["list"],
+                ["undo", "--by", "lost.1510", "--since", self.since],
+            ):
                 with self.subTest(pad=pad, words=words):
                     said = self.one.ctl(*words, expect=None).stdout.replace("\u200b", "")
                     self.assertIn("e164ctl", said)
@@ -162,13 +201,26 @@ class Plans(Restores):
 
     def test_the_history_shows_what_one_key_did(self):
         self.harm("set", own(4), "cnam=THIEF")
-        self.assertEqual([event["number"] for event in self.one.history("--by", "lost.1510")], [own(4)])
+        self.assertEqual(
+            [event["number"] for event in self.one.history("--by", "lost.1510")], [own(4)]
+        )
 
     def test_a_terminal_asks(self):
         self.harm("set", own(0), "cnam=THIEF")
         for answer, name, code in ("n\n", "THIEF", 1), ("y\n", "JO", 0):
-            user = terminal.Terminal(self, [fixture.program("e164ctl"), "--config", self.one.config,
-                                            "undo", "--by", "lost.1510", "--since", "1h"])
+            user = terminal.Terminal(
+                self,
+                [
+                    fixture.program("e164ctl"),
+                    "--config",
+                    self.one.config,
+                    "undo",
+                    "--by",
+                    "lost.1510",
+                    "--since",
+                    "1h",
+                ],
+            )
             user.sees("Apply this plan? [y/N]")
             user.type(answer)
             self.assertEqual((user.end()[0], self.names(0)), (code, [name]))
@@ -181,11 +233,15 @@ class Plans(Restores):
         self.one.ctl("backup", backup)
         self.one.stop()
         shutil.rmtree(self.one.state)
-        self.one.ctl("backup", "restore", backup, "--private-key", self.one.backup_key, "--as-only-member")
+        self.one.ctl(
+            "backup", "restore", backup, "--private-key", self.one.backup_key, "--as-only-member"
+        )
         self.one.start()
         self.harm("set", own(1), "cnam=THIEF")
         self.assertIn("give a later time", self.plan(expect=1).stderr)
-        self.since = self.operator.get(f"/v1/events?number={own(1)}&order=newest")["items"][0]["time"]
+        self.since = self.operator.get(f"/v1/events?number={own(1)}&order=newest")["items"][0][
+            "time"
+        ]
         self.undo(expect=0)
         self.assertEqual(self.names(0, 1), ["THIEF", "JO"])
 
@@ -195,20 +251,32 @@ class Plans(Restores):
         self.assertTrue(self.lines(confirm=plan_id)[-1]["stopped"])
         self.one.ctl("set", own(1), "cnam=LATER")
         lines = self.lines(numbers=[own(0), own(1)], confirm=plan_id)
-        self.assertEqual([(line["number"], line["code"]) for line in lines if line["type"] == "error"],
-                         [(own(1), "changed-since")])
+        self.assertEqual(
+            [(line["number"], line["code"]) for line in lines if line["type"] == "error"],
+            [(own(1), "changed-since")],
+        )
         self.assertIn("progress", [line["type"] for line in lines])
         self.assertEqual(self.names(0, 1, 2), ["JO", "LATER", "THIEF"])
 
     def test_a_thiefs_code_that_is_used_after_the_plan_is_not_missed(self):
-        codes = [self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(i)], "for": "5678"})["code"]
-                 for i in (0, 1)]
+        codes = [
+            self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(i)], "for": "5678"})["code"]
+            for i in (0, 1)
+        ]
         plan_id = self.lines()[-1]["plan_id"]
         rival = self.carriers["5678"]
         rival.ok("POST", "/v1/ports", {"numbers": [own(0)], "code": codes[0]})
-        order = rival.ok("POST", "/v1/ports", {"numbers": [own(1)], "code": codes[1], "activation": "manual"})
-        self.assertEqual([(line["number"], line["code"]) for line in self.lines(confirm=plan_id)
-                          if line["type"] == "error"], [(own(0), "changed-since")])
+        order = rival.ok(
+            "POST", "/v1/ports", {"numbers": [own(1)], "code": codes[1], "activation": "manual"}
+        )
+        self.assertEqual(
+            [
+                (line["number"], line["code"])
+                for line in self.lines(confirm=plan_id)
+                if line["type"] == "error"
+            ],
+            [(own(0), "changed-since")],
+        )
         self.assertEqual(rival.get(f"/v1/ports/{order['id']}")["state"], "canceled")
 
     def test_flagged_lines_come_last(self):
@@ -217,18 +285,36 @@ class Plans(Restores):
         self.harm("unset", own(1), "assignee")
         self.harm("set", own(2), "assignee=Bo")
         self.one.ctl("release", own(3))
-        self.assertEqual({line["number"]: line.get("flags") for line in self.lines() if "number" in line}, {
-            own(0): ["changed-since"], own(1): ["erased-data"], own(2): ["new-subscriber"],
-            own(3): ["moved-since"], own(5): None})
-        self.assertEqual(re.findall(r"(?m)^  ~ (\S+)", self.plan().stdout), [own(i) for i in (5, 0, 1, 2)])
+        self.assertEqual(
+            {line["number"]: line.get("flags") for line in self.lines() if "number" in line},
+            {
+                own(0): ["changed-since"],
+                own(1): ["erased-data"],
+                own(2): ["new-subscriber"],
+                own(3): ["moved-since"],
+                own(5): None,
+            },
+        )
+        self.assertEqual(
+            re.findall(r"(?m)^  ~ (\S+)", self.plan().stdout), [own(i) for i in (5, 0, 1, 2)]
+        )
 
     def test_the_plan_has_all_that_changes_but_no_note(self):
         self.harm("set", own(0), "inherit=defaults", "coordinates=40.5,-74", "note=secret")
         self.harm("set", own(1), "cnam=JO", "--ttl", "77")
         self.harm("allocate", "+12015921*")
-        self.assertEqual([line["changes"] for line in self.lines() if "changes" in line], [
-            {"inherit": ["defaults", "table"], "coordinates": [[40.5, -74], None], "note": ["...", None]},
-            {"ttl": [77, 300]}, {"ocn": ["1510", None], "digits": ["11", None]}])
+        self.assertEqual(
+            [line["changes"] for line in self.lines() if "changes" in line],
+            [
+                {
+                    "inherit": ["defaults", "table"],
+                    "coordinates": [[40.5, -74], None],
+                    "note": ["...", None],
+                },
+                {"ttl": [77, 300]},
+                {"ocn": ["1510", None], "digits": ["11", None]},
+            ],
+        )
 
     def test_a_narrowed_plan_names_the_settings_and_entries_that_it_leaves_out(self):
         self.harm("set", own(0), own(1), own(2), "+12015559*", "cnam=THIEF")
@@ -238,8 +324,10 @@ class Plans(Restores):
         with open(path, "w") as out:
             out.write(own(1) + "\n")
         said = self.undo("--list", path, expect=0).said
-        self.assertEqual(re.findall("warning: (.*): .*left it out", said),
-                         ["carrier 1510", "+12015559* in the routing table of 1510"])
+        self.assertEqual(
+            re.findall("warning: (.*): .*left it out", said),
+            ["carrier 1510", "+12015559* in the routing table of 1510"],
+        )
         self.assertIn("left out: 3\n", said)  # without the one that is restored
         self.assertEqual(self.names(0, 1, 2), ["JO", "JO", "THIEF"])
         self.plan("--except", own(1), own(2), expect=2)
@@ -249,8 +337,10 @@ class Plans(Restores):
         self.thief.ok("POST", f"/v1/ports/{order}/reject", {"reason": "other"})
         own_order = self.thief.ok("POST", "/v1/ports", {"numbers": ["+12015560100"]})["id"]
         self.thief.ok("POST", f"/v1/ports/{own_order}/cancel", {})
-        self.assertEqual(re.findall(r"port order (\w+) for (\S+) was (\w+)", self.plan().stderr),
-                         [(order, own(0), "rejected")])
+        self.assertEqual(
+            re.findall(r"port order (\w+) for (\S+) was (\w+)", self.plan().stderr),
+            [(order, own(0), "rejected")],
+        )
 
     def test_the_leaders_warnings_are_printed(self):
         self.harm("carrier", "set", "1510", "default_lrn=+12015556666")
@@ -262,7 +352,9 @@ class Plans(Restores):
         self.one.ctl("set", "+493012340011", "cnam=DESK")
         self.undo(expect=1)
         self.assertIn("DESK", self.one.ctl("export").stdout)
-        self.assertRegex(self.undo("+4930123400", "--force", expect=0).said, r"- \+493012340011 .*IS LOST")
+        self.assertRegex(
+            self.undo("+4930123400", "--force", expect=0).said, r"- \+493012340011 .*IS LOST"
+        )
         self.assertNotRegex(self.one.ctl("export").stdout, "DESK|THIEF")
 
     def test_a_stolen_number_returns_without_the_accomplices_extensions(self):
@@ -300,8 +392,15 @@ class Plans(Restores):
     def test_any_number_of_keys_is_covered_and_none_may_be_mistyped(self):
         keys = [f"k{i}.1510" for i in range(20)]
         for i, name in enumerate(keys):
-            self.one.remote(self.add_key(name, "--role", "carrier", "--ocn", "1510"), "set", own(0), f"cnam=T{i}")
-        self.assertIn("'typo.1510'", self.one.restore("k0.1510,typo.1510", self.since, expect=1).said)
+            self.one.remote(
+                self.add_key(name, "--role", "carrier", "--ocn", "1510"),
+                "set",
+                own(0),
+                f"cnam=T{i}",
+            )
+        self.assertIn(
+            "'typo.1510'", self.one.restore("k0.1510,typo.1510", self.since, expect=1).said
+        )
         self.one.restore(",".join([*keys, "admin.4321"]), self.since)
         self.assertEqual(self.names(0), ["JO"])
 
@@ -311,9 +410,13 @@ class Plans(Restores):
             self.one.remote(boss, "carrier", "add", ocn)
             self.one.remote(boss, "port", own(i), "--from", "1510", "--to", ocn)
         self.one.ctl("allocate", "+12015920000", "--ocn", "6662")
-        self.assertIn("carrier 6662: it stays", self.one.restore("boss", self.since, expect=1).stderr)
-        self.assertEqual([self.operator.call("GET", f"/v1/carriers/{ocn}").status for ocn in (6661, 6662)],
-                         [404, 200])
+        self.assertIn(
+            "carrier 6662: it stays", self.one.restore("boss", self.since, expect=1).stderr
+        )
+        self.assertEqual(
+            [self.operator.call("GET", f"/v1/carriers/{ocn}").status for ocn in (6661, 6662)],
+            [404, 200],
+        )
 
     def test_only_the_authoritys_restore_sends_its_request(self):
         self.harm("set", own(0), "cnam=THIEF")
@@ -324,10 +427,14 @@ class Plans(Restores):
                 self.assertEqual(client.refusal("POST", "/v1/undo" + query, body)[0], 403)
         rdata = b"\1\2\0011\1\0\0"  # void the PIN of +1
         for key in self.key_file, f"{self.one.state}/authority.key":
-            sent = uf.nsupdate(self.one, [f"update add _undo.{Z} 0 TYPE65311 \\# {len(rdata)} {rdata.hex()}"], key)
+            sent = uf.nsupdate(
+                self.one, [f"update add _undo.{Z} 0 TYPE65311 \\# {len(rdata)} {rdata.hex()}"], key
+            )
             self.assertEqual(uf.rcode_of(sent), "REFUSED")
         record = struct.pack(">QIHHB", 1, 0, 65311, len(rdata), 6) + b"\5_undo" + rdata
-        lines = self.operator.ok("POST", "/v1/imports/records", record, {"Content-Type": "application/octet-stream"})
+        lines = self.operator.ok(
+            "POST", "/v1/imports/records", record, {"Content-Type": "application/octet-stream"}
+        )
         self.assertFalse(lines[-1]["ok"])
 
 
@@ -340,24 +447,37 @@ class Outages(unittest.TestCase):
         self.addCleanup(cluster.stop)
         leader = cluster.leader()
         self.other = next(one for one in cluster.members if one is not leader)
-        thief = api.Client(leader, leader.ctl("key", "add", "lost.1510", "--role", "carrier", "--ocn", "1510").stdout)
+        thief = api.Client(
+            leader,
+            leader.ctl("key", "add", "lost.1510", "--role", "carrier", "--ocn", "1510").stdout,
+        )
         for client, name in (api.operator(leader), "JO"), (thief, "THIEF"):
             text = f"number,ocn,cnam\n+12015540000..+12015559999,1510,{name}\n"
             self.assertTrue(client.load("assignments=true", text)[-1]["ok"])
         words = "undo", "--by", "lost.1510", "--since", "1h"
         self.words = *words, "--confirm", leader.ctl(*words, expect=1).stderr.split()[-1]
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            run = pool.submit((leader if is_at_leader else self.other).ctl, *self.words, expect=None)
-            fixture.until("the first part", lambda: "JO" in str(thief.get("/v1/numbers/+12015540000")))
+            run = pool.submit(
+                (leader if is_at_leader else self.other).ctl, *self.words, expect=None
+            )
+            fixture.until(
+                "the first part", lambda: "JO" in str(thief.get("/v1/numbers/+12015540000"))
+            )
             leader.kill()
         return run.result()
 
     def test_a_follower_waits_for_the_next_leader(self):
-        self.assertIn("restored: 20000; left as they are: 0", self.interrupt(is_at_leader=False).stdout)
+        self.assertIn(
+            "restored: 20000; left as they are: 0", self.interrupt(is_at_leader=False).stdout
+        )
         self.assertEqual(self.other.ctl("export").stdout.count("JO"), 20000)
 
     def test_a_second_run_finishes_the_work(self):
         self.interrupt(is_at_leader=True)
-        fixture.until("a leader", lambda: self.other.ctl("set", "+12015540000", "cnam=LATER", expect=None).returncode == 0)
+        fixture.until(
+            "a leader",
+            lambda: self.other.ctl("set", "+12015540000", "cnam=LATER", expect=None).returncode
+            == 0,
+        )
         self.other.ctl(*self.words)
         self.assertEqual(self.other.ctl("export").stdout.count("JO"), 19999)

@@ -23,12 +23,20 @@ VALUES = [
 ]
 RECORDS = [
     ("NAPTR", naptr("!^.*$!sip:a@a.example!"), naptr("!^(.|1)*$!sip:a@a.example!"), "^(.*)$"),
-    ("NAPTR", naptr("!^.*$!sip:a@a.example!"), naptr("!^.*$!sip:a@a.example?x=1!"),
-     "sip:user@example.com"),
+    (
+        "NAPTR",
+        naptr("!^.*$!sip:a@a.example!"),
+        naptr("!^.*$!sip:a@a.example?x=1!"),
+        "sip:user@example.com",
+    ),
     ("TXT", '"cnam=A"', r'"CNAM=A\"B"', "O'NEIL & SONS"),
     ("URI", '1 1 "https://a.example/"', r'1 1 "https://a.example/\027"', "https://example.com/"),
-    ("URI", r'1 1 "https://a.example/\195\169"', r'1 1 "https://a.example/\226\128\174"',
-     "https://example.com/"),
+    (
+        "URI",
+        r'1 1 "https://a.example/\195\169"',
+        r'1 1 "https://a.example/\226\128\174"',
+        "https://example.com/",
+    ),
 ]
 
 
@@ -39,9 +47,13 @@ class SafeRecords(unittest.TestCase):
         self.addCleanup(registrar.start().stop)
         self.ctl = registrar.ctl
         self.ctl("pool", "open", "+1201", "--digits", 11)
-        self.carrier, self.gainer = (api.Client(registrar, self.ctl(
-            "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in ("1510", "5678"))
+        self.carrier, self.gainer = (
+            api.Client(
+                registrar,
+                self.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout,
+            )
+            for ocn in ("1510", "5678")
+        )
         self.ctl("allocate", "+1201555*", "--ocn", "1510")
         self.ctl("set", NUMBER, "cnam=SHOP")
 
@@ -76,17 +88,32 @@ class SafeRecords(unittest.TestCase):
 
     def test_port_orders(self):
         for name, good, bad, form in VALUES:
+
             def order(value):
-                return self.gainer.call("POST", "/v1/ports?dry_run=true", {
-                    "numbers": [NUMBER], "set": {
-                        "route": "sip:a@b.example", name: [value] if name == "naptr" else value}})
+                return self.gainer.call(
+                    "POST",
+                    "/v1/ports?dry_run=true",
+                    {
+                        "numbers": [NUMBER],
+                        "set": {
+                            "route": "sip:a@b.example",
+                            name: [value] if name == "naptr" else value,
+                        },
+                    },
+                )
+
             with self.subTest(value=bad):
                 self.assertIn(form, order(bad).body["detail"])
                 self.assertLess(order(good).status, 300)
 
     def test_a_carriers_own_values(self):
-        self.refuses("sip:{number}@host", "carrier", "set", "1510",
-                     "default_route=sip:{number}@a.example;x=a/b")
+        self.refuses(
+            "sip:{number}@host",
+            "carrier",
+            "set",
+            "1510",
+            "default_route=sip:{number}@a.example;x=a/b",
+        )
         self.ctl("carrier", "set", "1510", "default_route=sip:{number}@a.example;x=a")
 
     def test_forced_updates_and_zone_files(self):
@@ -104,8 +131,11 @@ class SafeRecords(unittest.TestCase):
         for kind, good, bad, form in RECORDS:
             for owner in *OWNERS, "elsewhere":
                 with self.subTest(record=bad, owner=owner):
-                    self.refuses(form, "import", self.file(
-                        "a.zone", f"{owner}.{fixture.ZONE}. 300 {kind} {bad}\n"))
+                    self.refuses(
+                        form,
+                        "import",
+                        self.file("a.zone", f"{owner}.{fixture.ZONE}. 300 {kind} {bad}\n"),
+                    )
                     self.assertEqual(update(owner, kind, bad), "REFUSED")
                     self.assertEqual(update(owner, kind, good), "NOERROR")
                     # or the next zone file would be refused for lacking this route
@@ -114,6 +144,7 @@ class SafeRecords(unittest.TestCase):
     def test_a_caller_name_in_several_strings(self):
         def zone(strings):
             return self.file("a.zone", f"{OWNERS[0]}.{fixture.ZONE}. 300 TXT {strings}\n")
+
         for strings in '"cnam=A" "<"', '"cn" "" "am=<"', '"note" "cnam=<"', '"cn" "cnam=<"':
             with self.subTest(strings=strings):
                 self.refuses("O'NEIL & SONS", "import", zone(strings))

@@ -21,8 +21,10 @@ from nameserver import test_cookies
 A, B, C = "12015550101", "12015550102", "12015550103"
 PIN, CODE = "correct-horse-7731", "7KQ2M9XD04RTZ8VBN1HC"
 DAMAGES = (
-    *(lambda path, old, at=at: path.write_bytes(old[:at] + bytes([old[at] ^ 2]) + old[at + 1:])
-      for at in (13, 14, 100)),  # the first two hit format numbers
+    *(
+        lambda path, old, at=at: path.write_bytes(old[:at] + bytes([old[at] ^ 2]) + old[at + 1 :])
+        for at in (13, 14, 100)
+    ),  # the first two hit format numbers
     lambda path, old: path.write_bytes(bytes(len(old))),
     lambda path, old: path.write_bytes(old[:50]),
     lambda path, old: path.unlink(),
@@ -40,13 +42,22 @@ def opened_by_file(registrar, first_slot):
     with open(os.path.join(registrar.state, "secrets"), "rb") as file:
         key = base64.b64decode(re.search(rb"seal-key (\S+)", file.read())[1])
     # model/key.h: a sealed secret of 32 bytes, behind its length
-    boxes = [found[1] for slot, value in journals.read(registrar.state).items()
-             if slot >= first_slot for part in journals.parts(slot, value)
-             for change in part.changes for _, _, data in change.added
-             for found in re.finditer(rb"(?s)(?=\0\x48(.{72}))", data)]
-    return sum(sodium.crypto_secretbox_open_easy(
-        ctypes.create_string_buffer(32), box[24:], ctypes.c_ulonglong(48),
-        box[:24], key) == 0 for box in boxes)
+    boxes = [
+        found[1]
+        for slot, value in journals.read(registrar.state).items()
+        if slot >= first_slot
+        for part in journals.parts(slot, value)
+        for change in part.changes
+        for _, _, data in change.added
+        for found in re.finditer(rb"(?s)(?=\0\x48(.{72}))", data)
+    ]
+    return sum(
+        sodium.crypto_secretbox_open_easy(
+            ctypes.create_string_buffer(32), box[24:], ctypes.c_ulonglong(48), box[:24], key
+        )
+        == 0
+        for box in boxes
+    )
 
 
 class Secrets(unittest.TestCase):
@@ -59,8 +70,9 @@ class Secrets(unittest.TestCase):
         for number in A, B, C:
             made.add(name_of(number), 300, "TXT", '"ocn=1510"')
         self.assertEqual(uf.send(self.r1.address, made).rcode, "NOERROR")
-        self.gaining = uf.Key(self.r1.ctl("key", "add", "admin.5678", "--role",
-                                          "carrier", "--ocn", "5678").stdout)
+        self.gaining = uf.Key(
+            self.r1.ctl("key", "add", "admin.5678", "--role", "carrier", "--ocn", "5678").stdout
+        )
 
     def protect(self, number):
         made = uf.message(self.key)
@@ -83,17 +95,20 @@ class Secrets(unittest.TestCase):
         self.cluster.settle()
         for number in A, B:
             self.assertEqual(self.accepts(registrar, number), [True, has_codes])
-        answer = test_cookies.ask(registrar, dns.message.make_query(
-            fixture.ZONE, "SOA", want_dnssec=True))
-        self.assertIn(dns.rdatatype.RRSIG,
-                      [one.rdtype for one in answer.answer])
+        answer = test_cookies.ask(
+            registrar, dns.message.make_query(fixture.ZONE, "SOA", want_dnssec=True)
+        )
+        self.assertIn(dns.rdatatype.RRSIG, [one.rdtype for one in answer.answer])
         self.assertNotIn("secrets-unreadable", registrar.log_text())
 
     def sign_in(self):
         """The header fields with a token from r1."""
-        return {"Authorization": "Bearer " + api.Client(self.r1).ok(
-            "POST", "/v1/login", {"name": "admin.5678",
-                                  "secret": self.gaining.secret})["token"]}
+        return {
+            "Authorization": "Bearer "
+            + api.Client(self.r1).ok(
+                "POST", "/v1/login", {"name": "admin.5678", "secret": self.gaining.secret}
+            )["token"]
+        }
 
     def test_renew(self):
         """Rule: the old secrets open no key and sign nobody in after a renewal. All
@@ -102,12 +117,12 @@ class Secrets(unittest.TestCase):
         r1 = self.r1
         r1.ctl("dnssec", "enable")
         self.protect(A)
-        cookie = test_cookies.cookie_of(test_cookies.ask(
-            r1, test_cookies.query(test_cookies.CLIENT)))
+        cookie = test_cookies.cookie_of(
+            test_cookies.ask(r1, test_cookies.query(test_cookies.CLIENT))
+        )
         old = self.sign_in()
         first = r1.status()["slot_applied"] + 1
-        self.assertIn("by: r1\nkeys sealed again: 3",
-                      r1.ctl("secrets", "renew").stdout)
+        self.assertIn("by: r1\nkeys sealed again: 3", r1.ctl("secrets", "renew").stdout)
         self.assertFalse(test_cookies.is_valid(r1, cookie))
         self.protect(B)
         r1.ctl("secrets", "renew")
@@ -117,13 +132,13 @@ class Secrets(unittest.TestCase):
         self.assertEqual(opened_by_file(r1, first), 0)
         r1.start()
         self.check(r1)
-        self.assertIn("key-resealed", r1.ctl("history", "--since",
-                                             str(first)).stdout)
+        self.assertIn("key-resealed", r1.ctl("history", "--since", str(first)).stdout)
         r2 = self.cluster.add("r2", "--learner")
         self.check(r2)
         for headers, status in (old, 401), (self.sign_in(), 200):
-            self.assertEqual(api.Client(r2, headers=headers).call(
-                "GET", "/v1/login").status, status)
+            self.assertEqual(
+                api.Client(r2, headers=headers).call("GET", "/v1/login").status, status
+            )
 
     def test_void_since(self):
         """Rule: one command voids the PINs and codes set after a slot."""
@@ -131,16 +146,20 @@ class Secrets(unittest.TestCase):
         self.protect(A)
         slot = str(self.r1.status()["slot_applied"])
         self.protect(B)
-        self.assertEqual(self.r1.ctl("pins", "void", "--since", slot).stdout,
-                         f"number,ocn,what\n+{B},1510,code\n+{B},1510,pin\n")
+        self.assertEqual(
+            self.r1.ctl("pins", "void", "--since", slot).stdout,
+            f"number,ocn,what\n+{B},1510,code\n+{B},1510,pin\n",
+        )
         self.assertEqual(self.accepts(self.r1, A), [True, True])
         self.assertEqual(self.accepts(self.r1, B), [False, False])
-        self.assertEqual(self.r1.ctl("pins", "void", "--since", "0",
-                                     "--dry-run").stdout.count(A), 2)
+        self.assertEqual(
+            self.r1.ctl("pins", "void", "--since", "0", "--dry-run").stdout.count(A), 2
+        )
         lines = api.operator(self.r1).ok("POST", "/v1/pins/void?since=0&dry_run=true")
         self.assertEqual([line.get("what") for line in lines], ["code", "pin", None])
-        self.assertIn("the last slot is", self.r1.ctl(
-            "pins", "void", "--since", "9999", expect=1).stderr)
+        self.assertIn(
+            "the last slot is", self.r1.ctl("pins", "void", "--since", "9999", expect=1).stderr
+        )
 
     def test_key_made_during_rotation(self):
         """Rule: a key that is made while `key rotate --all` runs gets a new
@@ -151,9 +170,9 @@ class Secrets(unittest.TestCase):
         source, sink = os.pipe()
         os.write(sink, b"\n" * fcntl.fcntl(sink, fcntl.F_GETPIPE_SZ))
         with subprocess.Popen(
-                [fixture.program("e164ctl"), "--config", self.r1.config, "key",
-                 "rotate", "--all"], stdout=sink) as child, \
-                open(source) as output:
+            [fixture.program("e164ctl"), "--config", self.r1.config, "key", "rotate", "--all"],
+            stdout=sink,
+        ) as child, open(source) as output:
             os.close(sink)
             self.r1.ctl("wait", "--slot", slot + 1)
             self.r1.ctl("key", "add", "late", "--role", "transfer")
@@ -197,8 +216,7 @@ class Secrets(unittest.TestCase):
         shutil.copy(f"{other.state}/tls.pem", self.r1.state)
         self.r1.start()
         self.assertIn("secrets-unreadable", self.r1.log_text())
-        self.assertIn("put that file back",
-                      self.r1.ctl("secrets", "renew", expect=1).stderr)
+        self.assertIn("put that file back", self.r1.ctl("secrets", "renew", expect=1).stderr)
         self.assertIn("does not open", self.r1.ctl("check", expect=2).stdout)
         self.assertIn("does not open", self.r1.ctl("backup", fixture.scratch(), expect=1).stderr)
 

@@ -21,9 +21,13 @@ class Sessions(unittest.TestCase):
         cls.https_port = fixture.free_port()
         cls.cluster = cluster_fixture.Cluster(0)
         cls.addClassCleanup(cls.cluster.stop)
-        cls.first = cls.cluster.add("r1", conf=(
-            f"  https: [127.0.0.1@{cls.https_port}]\n"
-            "proxy:\n  trusted: [127.0.0.1]\n  user-header: X-User\n"))
+        cls.first = cls.cluster.add(
+            "r1",
+            conf=(
+                f"  https: [127.0.0.1@{cls.https_port}]\n"
+                "proxy:\n  trusted: [127.0.0.1]\n  user-header: X-User\n"
+            ),
+        )
         cls.second = cls.cluster.add("r2")
         cls.operator = api.operator(cls.first)
         cls.here, cls.there = map(api.Client, cls.cluster.members)
@@ -34,8 +38,9 @@ class Sessions(unittest.TestCase):
         return {"name": name, "secret": made["secret"]}
 
     def subscriber(self, number):
-        self.operator.ok("POST", "/v1/numbers", {
-            "numbers": [number], "carrier": "1510", "pin": PIN})
+        self.operator.ok(
+            "POST", "/v1/numbers", {"numbers": [number], "carrier": "1510", "pin": PIN}
+        )
         return {"number": number, "pin": PIN}
 
     def sign_in(self, credentials):
@@ -43,13 +48,21 @@ class Sessions(unittest.TestCase):
 
     def answers(self, *sessions):
         self.cluster.settle()
-        return {client.call("GET", LOGIN, None, session).status
-                for client in (self.here, self.there) for session in sessions}
+        return {
+            client.call("GET", LOGIN, None, session).status
+            for client in (self.here, self.there)
+            for session in sessions
+        }
 
     def test_sign_out_ends_one_session_everywhere_and_for_good(self):
-        callers = [self.key("audit", role="reader"), self.key("ns", role="transfer"),
-                   self.key("boss", role="authority"), self.key("frozen", ocn="6666"),
-                   self.key("look", ocn="1510", scope="read"), self.subscriber("+4930123")]
+        callers = [
+            self.key("audit", role="reader"),
+            self.key("ns", role="transfer"),
+            self.key("boss", role="authority"),
+            self.key("frozen", ocn="6666"),
+            self.key("look", ocn="1510", scope="read"),
+            self.subscriber("+4930123"),
+        ]
         self.first.ctl("carrier", "set", "6666", "frozen=yes")
         self.cluster.settle()
         kept, ended = [self.sign_in(one) for one in callers], []
@@ -95,12 +108,18 @@ class Sessions(unittest.TestCase):
     def test_https_has_hsts_and_ignores_a_planted_cookie(self):
         key = self.key("web", ocn="1510")
         proxied = {"X-Forwarded-Proto": "https", "X-Forwarded-For": "192.0.2.1"}
-        direct = api.Client(None, connect=lambda: http.client.HTTPSConnection(
-            fixture.LOOPBACK, self.https_port, context=ssl._create_unverified_context()))
+        direct = api.Client(
+            None,
+            connect=lambda: http.client.HTTPSConnection(
+                fixture.LOOPBACK, self.https_port, context=ssl._create_unverified_context()
+            ),
+        )
         for client in (direct, api.Client(self.first, None, proxied)):
             got = client.call("POST", LOGIN, key)
-            self.assertRegex(got.headers["Set-Cookie"], r"^__Host-e164=[^;]+; Max-Age=\d+; "
-                             "Path=/; HttpOnly; SameSite=Strict; Secure$")
+            self.assertRegex(
+                got.headers["Set-Cookie"],
+                r"^__Host-e164=[^;]+; Max-Age=\d+; " "Path=/; HttpOnly; SameSite=Strict; Secure$",
+            )
             for name, status in (("__Host-e164", 200), ("e164", 401), ("__host-e164", 401)):
                 used = client.call("GET", LOGIN, None, {"Cookie": f"{name}={got.body['token']}"})
                 self.assertEqual(used.status, status, name)
@@ -109,17 +128,21 @@ class Sessions(unittest.TestCase):
             self.assertNotIn("Strict-Transport-Security", client.call("GET", LOGIN).headers)
 
     def test_session_cannot_obtain_the_secret_of_its_key(self):
-        for name, rights in (("jo.1510", {"ocn": "1510", "scope": "all"}),
-                             ("chief", {"role": "authority"})):
+        for name, rights in (
+            ("jo.1510", {"ocn": "1510", "scope": "all"}),
+            ("chief", {"role": "authority"}),
+        ):
             user = f"{name}@example.org"
             key = self.key(name, user=user, **rights)
             person = api.Client(self.first, None, {"X-User": user})
-            heir = api.Client(self.first, "{name}:{secret}".format(
-                **self.key("heir." + name, person, **rights)))
+            heir = api.Client(
+                self.first, "{name}:{secret}".format(**self.key("heir." + name, person, **rights))
+            )
             for client in (person, api.Client(self.first, None, self.sign_in(key)), heir):
                 for names in ([name], [name.upper() + "."], ["heir." + name, name]):
-                    self.assertEqual(client.refusal(
-                        "POST", "/v1/keys/rotate", {"names": names})[0], 403)
+                    self.assertEqual(
+                        client.refusal("POST", "/v1/keys/rotate", {"names": names})[0], 403
+                    )
                 for twin in ({"name": name}, {"name": "twin." + name, "user": user}):
                     self.assertIn(client.refusal("POST", "/v1/keys", twin | rights)[0], (403, 409))
             self.assertEqual(heir.refusal("DELETE", "/v1/keys/" + name)[0], 403)
@@ -127,6 +150,7 @@ class Sessions(unittest.TestCase):
             self.assertFalse("token" in got.body or "Set-Cookie" in got.headers)
             self.assertNotIn("secret", str(person.get("/v1/keys")))
             api.Client(self.first, "{name}:{secret}".format(**key)).ok(
-                "POST", "/v1/keys/rotate", {"names": [name]})
+                "POST", "/v1/keys/rotate", {"names": [name]}
+            )
             self.operator.ok("DELETE", "/v1/keys/" + name)
             self.assertEqual(heir.call("GET", LOGIN).status, 401)

@@ -20,7 +20,8 @@ SHOP_KEYS = "shop.1510", "clerk.1510", "till.1510"
 WITHOUT_EVENT = re.compile(
     r"(^|\.)_(keys|user|out|pinout|attempts|guesses|defaults|aging|released|contacts|forget|low|"
     r"order|orders|ordered|values|due|consent|open|file|erase|pending|declined|synced)\._registry\."
-    r"|\._secrets\._registry\.")
+    r"|\._secrets\._registry\."
+)
 
 # Calls that change nothing that registrars share, or only with the operator's rights
 NOT_FOR_THIEVES = {"/v1/parse", "/v1/lookups", "/v1/cancellation", "/v1/login"}
@@ -56,9 +57,17 @@ class Theft(unittest.TestCase):
         self.carriers = {}
         for ocn, block in ("1510", "+1201555*"), ("5678", "+1201556*"), ("4321", "+1201557*"):
             self.carriers[ocn] = self.client(
-                self.add_key(f"admin.{ocn}", "--role", "carrier", "--ocn", ocn))
-            self.one.ctl("carrier", "set", ocn, f"name=Joe's {ocn}", "contact=a@a.example",
-                         "contact=b@a.example", f"default_route=sip:{{number}}@{ocn}.example")
+                self.add_key(f"admin.{ocn}", "--role", "carrier", "--ocn", ocn)
+            )
+            self.one.ctl(
+                "carrier",
+                "set",
+                ocn,
+                f"name=Joe's {ocn}",
+                "contact=a@a.example",
+                "contact=b@a.example",
+                f"default_route=sip:{{number}}@{ocn}.example",
+            )
             self.one.ctl("allocate", block, "--ocn", ocn)
 
     def add_key(self, name, *words):
@@ -76,7 +85,9 @@ class Theft(unittest.TestCase):
         return self.client(self.key_file)
 
     def plan(self, *words, expect=None):
-        return self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, *words, expect=expect)
+        return self.one.ctl(
+            "undo", "--by", "lost.1510", "--since", self.since, *words, expect=expect
+        )
 
     def undo(self, *words, expect=None):
         return self.one.restore("lost.1510", self.since, *words, expect=expect)
@@ -86,9 +97,15 @@ class EachKey(Theft):
     def setUp(self):
         super().setUp()
         for ocn, number in ("1510", own), ("5678", rival):
-            self.carriers[ocn].ok("PATCH", "/v1/numbers", {
-                "numbers": [f"{number(0)}..{number(19)}"],
-                "pin": PIN, "contact": ["jo@example.net"]})
+            self.carriers[ocn].ok(
+                "PATCH",
+                "/v1/numbers",
+                {
+                    "numbers": [f"{number(0)}..{number(19)}"],
+                    "pin": PIN,
+                    "contact": ["jo@example.net"],
+                },
+            )
         admin = self.carriers["1510"]
         admin.ok("PATCH", "/v1/carriers/1510", {"certificates": [cf.make("1510")]})
         admin.ok("POST", "/v1/port-codes", {"numbers": [own(4), own(14)], "for": "5678"})
@@ -96,8 +113,10 @@ class EachKey(Theft):
         self.one.ctl("pool", "open", "+1202")
         self.one.ctl("allocate", "+12025550100", "--ocn", "1510")
         self.one.ctl("release", "+12025550100")
-        self.orders = [self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)]})["id"]
-                       for i in (5, 15)]
+        self.orders = [
+            self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)]})["id"]
+            for i in (5, 15)
+        ]
         for name in SHOP_KEYS:
             self.add_key(name, "--role", "carrier", "--ocn", "1510", "--scope", "change")
         self.one.ctl("set", "+12015553*", "+12015554*", "+12015558*", "cnam=ENTRY")
@@ -111,8 +130,17 @@ class EachKey(Theft):
             admin.ok("PATCH", f"/v1/numbers/{own(i)}", {"cnam": "HONEST"})
 
     def sync(self, name, *words, expect=0):
-        return self.one.ctl("import", "-", "--format", "csv", "--sync", name, *words,
-                            input=f"number,ocn\n{LISTS[name]}\n", expect=expect)
+        return self.one.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            "--sync",
+            name,
+            *words,
+            input=f"number,ocn\n{LISTS[name]}\n",
+            expect=expect,
+        )
 
     def calls(self, is_authority):
         routed = {"route": THIEF}
@@ -131,20 +159,43 @@ class EachKey(Theft):
             ("POST", "/v1/ports", {"numbers": [rival(0)], **proof}),
             ("POST", f"/v1/ports/{self.orders[0]}/approve", {}),
             ("POST", "/v1/undo", {"number": own(7), "last": True}),
-            ("POST", "/v1/imports", f"number,ocn,route\n{own(6)},1510,{THIEF}\n",
-             {"Content-Type": "text/csv"}),
-            ("POST", "/v1/imports/records", b"\0\0\0\0\0\0\0\1\0\0\1\54\0\1\0\4\4\3www\300\0\2\1",
-             {"Content-Type": "application/octet-stream"}),
-            ("PATCH", "/v1/carriers/1510", {
-                "default_route": THIEF, "default_lrn": "+12015550000", "website": "https://thief.example",
-                "contact": ["a@a.example", "$(thief)'@a.example"],
-                "certificates": [cf.make("1510")]}),
+            (
+                "POST",
+                "/v1/imports",
+                f"number,ocn,route\n{own(6)},1510,{THIEF}\n",
+                {"Content-Type": "text/csv"},
+            ),
+            (
+                "POST",
+                "/v1/imports/records",
+                b"\0\0\0\0\0\0\0\1\0\0\1\54\0\1\0\4\4\3www\300\0\2\1",
+                {"Content-Type": "application/octet-stream"},
+            ),
+            (
+                "PATCH",
+                "/v1/carriers/1510",
+                {
+                    "default_route": THIEF,
+                    "default_lrn": "+12015550000",
+                    "website": "https://thief.example",
+                    "contact": ["a@a.example", "$(thief)'@a.example"],
+                    "certificates": [cf.make("1510")],
+                },
+            ),
             ("PATCH", "/v1/numbers", {"numbers": ["+12015558*"], "carrier": "1510", **routed}),
             ("POST", "/v1/numbers/release", {"numbers": ["+12015553*"]}),
-            ("POST", "/v1/imports?ocn=1510", f"route_prefix,route\n+12015555*,{THIEF}\n",
-             {"Content-Type": "text/csv"}),
-            ("POST", "/v1/imports?relabel=true&force=true", f"number,from,ocn\n{own(9)},1510,4321\n",
-             {"Content-Type": "text/csv"}),
+            (
+                "POST",
+                "/v1/imports?ocn=1510",
+                f"route_prefix,route\n+12015555*,{THIEF}\n",
+                {"Content-Type": "text/csv"},
+            ),
+            (
+                "POST",
+                "/v1/imports?relabel=true&force=true",
+                f"number,from,ocn\n{own(9)},1510,4321\n",
+                {"Content-Type": "text/csv"},
+            ),
             ("PUT", "/v1/lists/plan/end", None),
             ("DELETE", "/v1/lists/ports/end", None),
             ("POST", "/v1/carriers/6666", {"name": "Thief"}),
@@ -154,7 +205,11 @@ class EachKey(Theft):
             ("PATCH", "/v1/pools/1203", {"open": True}),
             ("PATCH", "/v1/authority", {"sign_on_url": "https://thief.example"}),
             ("PATCH", "/v1/registry", {"country": "GB"}),
-            ("POST", "/v1/keys", {"name": "spare.1510", "role": "carrier", "ocn": "1510", "scope": "change"}),
+            (
+                "POST",
+                "/v1/keys",
+                {"name": "spare.1510", "role": "carrier", "ocn": "1510", "scope": "change"},
+            ),
             ("POST", "/v1/keys/rotate", {"names": ["shop.1510"]}),
             ("DELETE", "/v1/keys/clerk.1510", None),
             ("POST", "/v1/secrets/renew", None),
@@ -164,7 +219,8 @@ class EachKey(Theft):
             ("POST", "/v1/dnssec/enable", None),
             ("PUT", "/v1/leader", {"name": "r1"}),
             ("PATCH", "/v1/members/r2", {"address": "192.0.2.66:7300"}),
-            ("PATCH", "/v1/carriers/5678", {"frozen": True, "name": "Gone"})]
+            ("PATCH", "/v1/carriers/5678", {"frozen": True, "name": "Gone"}),
+        ]
 
     def updates(self):
         secret = base64.b64encode(bytes(range(32))).decode()
@@ -187,21 +243,33 @@ class EachKey(Theft):
             f'add 1201._pool.{Z} 3600 TXT "holidays=2099-01-01"',
             f"add {name_of('+1204')} 60 NS ns.thief.example.",
             f"add {Z} 3600 NS ns.thief.example.",
-            f"add update.{Z} 3600 AAAA 2001:db8::66"]
+            f"add update.{Z} 3600 AAAA 2001:db8::66",
+        ]
 
     def state(self):
         """DNS and all rights, as a set of lines."""
-        lines = {line for line in self.one.ctl("export", "--format", "zone").stdout.splitlines()
-                 if not re.search(r"^;|\sSOA\s", line)}
+        lines = {
+            line
+            for line in self.one.ctl("export", "--format", "zone").stdout.splitlines()
+            if not re.search(r"^;|\sSOA\s", line)
+        }
         lines |= set(self.one.ctl("export", "--format", "csv").stdout.splitlines())
-        for path, members in (("keys", "name role ocn scope"), ("port-codes", "number numbers for"),
-                              ("members", "name state")):
-            lines |= {json.dumps([path, *map(item.get, members.split())])
-                      for item in self.operator.get(f"/v1/{path}")["items"]}
+        for path, members in (
+            ("keys", "name role ocn scope"),
+            ("port-codes", "number numbers for"),
+            ("members", "name state"),
+        ):
+            lines |= {
+                json.dumps([path, *map(item.get, members.split())])
+                for item in self.operator.get(f"/v1/{path}")["items"]
+            }
         for number in *map(own, range(20)), *map(rival, range(20)):
             lines.add(f"{number} {self.operator.get(f'/v1/numbers/{number}').get('has_pin')}")
-        return lines | {f"{name} has ended" for name in LISTS
-                        if "[list-ended]" in self.sync(name, "--dry-run", expect=None).stderr}
+        return lines | {
+            f"{name} has ended"
+            for name in LISTS
+            if "[list-ended]" in self.sync(name, "--dry-run", expect=None).stderr
+        }
 
     def assert_on_record(self):
         """Each changed name has an event of its request."""
@@ -209,13 +277,15 @@ class EachKey(Theft):
         for request in self.operator.get("/v1/changes?cursor=1-0&limit=1000")["items"]:
             named = set()
             for event in (one for one in events if one["slot"] == request["slot"]):
-                named |= {event.get("number")} | {{
-                    "carrier-changed": f"{event.get('carrier')}._ocn.{Z}",
-                    "pool-changed": f"{event.get('pool', '')[1:]}._pool.{Z}",
-                    "zone-changed": event.get("name"),
-                    "member-changed": f"{event.get('name')}._registrar._registry.{Z}",
-                    "registry-changed": f"_{event.get('what', [''])[0].split('-')[0]}._registry.{Z}",
-                }.get(event["type"], f"{event.get('name')}._key._registry.{Z}")}
+                named |= {event.get("number")} | {
+                    {
+                        "carrier-changed": f"{event.get('carrier')}._ocn.{Z}",
+                        "pool-changed": f"{event.get('pool', '')[1:]}._pool.{Z}",
+                        "zone-changed": event.get("name"),
+                        "member-changed": f"{event.get('name')}._registrar._registry.{Z}",
+                        "registry-changed": f"_{event.get('what', [''])[0].split('-')[0]}._registry.{Z}",
+                    }.get(event["type"], f"{event.get('name')}._key._registry.{Z}")
+                }
             for name in request["names"]:
                 if not WITHOUT_EVENT.search(name["name"]):
                     self.assertIn(subject_of(name), named, request["slot"])
@@ -224,7 +294,9 @@ class EachKey(Theft):
         """Set back by hand what the restore names, and nothing else."""
         for name in set(re.findall(r"the key (\S+) was made or rotated", said)):
             self.one.ctl("key", "revoke", name)
-        for name in set(re.findall(r"the key (\S+) (?:no longer works|was made)", said)) & {*SHOP_KEYS}:
+        for name in set(re.findall(r"the key (\S+) (?:no longer works|was made)", said)) & {
+            *SHOP_KEYS
+        }:
             self.add_key(name, "--role", "carrier", "--ocn", "1510", "--scope", "change")
         groups = re.findall(r"(\+\d\S*) .*PIN or port code.*((?:\n {6}.*)*)", said)
         names = " ".join(name + below.partition("the same for")[2] for name, below in groups)
@@ -232,9 +304,15 @@ class EachKey(Theft):
             for number in (f"+{n}" for n in range(int(first), int(last or first) + 1)):
                 self.operator.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN})
                 if number in (own(4), own(14)):
-                    self.carriers["1510"].ok("POST", "/v1/port-codes", {"numbers": [number], "for": "5678"})
-        for name, words in (("plan._ended", "sync end plan --undo"), ("ports._ended", "sync end ports"),
-                            ("dnssec: ", "dnssec disable"), ("r2._registrar", "member invite r2")):
+                    self.carriers["1510"].ok(
+                        "POST", "/v1/port-codes", {"numbers": [number], "for": "5678"}
+                    )
+        for name, words in (
+            ("plan._ended", "sync end plan --undo"),
+            ("ports._ended", "sync end ports"),
+            ("dnssec: ", "dnssec disable"),
+            ("r2._registrar", "member invite r2"),
+        ):
             if name in said:
                 self.one.ctl(*words.split())
 
@@ -242,10 +320,14 @@ class EachKey(Theft):
         """Returns the calls and updates that were refused, and the errors of the last undo."""
         before = self.state()
         thief = self.steal(*words)
-        refused = [line for line in self.updates() if uf.rcode_of(
-            uf.nsupdate(self.one, [f"update {line}"], self.key_file)) != "NOERROR"]
-        refused += [call[1] for call in self.calls("authority" in words)
-                    if thief.call(*call).status >= 300]
+        refused = [
+            line
+            for line in self.updates()
+            if uf.rcode_of(uf.nsupdate(self.one, [f"update {line}"], self.key_file)) != "NOERROR"
+        ]
+        refused += [
+            call[1] for call in self.calls("authority" in words) if thief.call(*call).status >= 300
+        ]
         self.one.ctl("key", "revoke", "lost.1510")
         self.follow_advice(self.undo().said)
         done = self.undo()
@@ -310,8 +392,18 @@ class Leftovers(Theft):
     def test_keys_of_the_thief_are_covered(self):
         """Also one that the thief has revoked, which `key revoke` does not name."""
         before = self.carrier()
-        made = self.one.remote(self.key_file, "key", "add", "spare.1510", "--role", "carrier",
-                               "--ocn", "1510", "--scope", "all")
+        made = self.one.remote(
+            self.key_file,
+            "key",
+            "add",
+            "spare.1510",
+            "--role",
+            "carrier",
+            "--ocn",
+            "1510",
+            "--scope",
+            "all",
+        )
         for i, one in enumerate((self.thief, api.Client(self.one, uf.Key(made.stdout)))):
             one.ok("PATCH", "/v1/carriers/1510", {"default_route": f"sip:{{number}}@t{i}.example"})
             one.ok("PATCH", f"/v1/numbers/{own(0)}", {"cnam": f"THIEF {i}"})
@@ -326,23 +418,35 @@ class Leftovers(Theft):
 
     def test_a_carriers_record_goes_back_but_keeps_its_freeze(self):
         before = self.carrier()
-        self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF, "contact": ["t@t.example"]})
-        self.one.ctl("carrier", "set", "1510", "frozen=yes", "default_route=sip:{number}@new.example")
+        self.thief.ok(
+            "PATCH", "/v1/carriers/1510", {"default_route": THIEF, "contact": ["t@t.example"]}
+        )
+        self.one.ctl(
+            "carrier", "set", "1510", "frozen=yes", "default_route=sip:{number}@new.example"
+        )
         self.assertRegex(self.undo(expect=0).said, "carrier 1510 .*somebody else.*IS LOST")
         self.assertEqual(self.carrier(), {**before, "frozen": True})
 
     def test_ports_with_a_code_of_the_thief_are_covered(self):
         orders = []
-        for i, issuer, more in ((0, self.thief, {}), (1, self.thief, {"activation": "manual"}),
-                                (2, self.carriers["1510"], {})):
+        for i, issuer, more in (
+            (0, self.thief, {}),
+            (1, self.thief, {"activation": "manual"}),
+            (2, self.carriers["1510"], {}),
+        ):
             code = issuer.ok("POST", "/v1/port-codes", {"numbers": [own(i)], "for": "5678"})["code"]
-            orders.append(self.carriers["5678"].ok(
-                "POST", "/v1/ports", {"numbers": [own(i)], "code": code, **more})["id"])
+            orders.append(
+                self.carriers["5678"].ok(
+                    "POST", "/v1/ports", {"numbers": [own(i)], "code": code, **more}
+                )["id"]
+            )
         self.assertIn("port order", self.undo(expect=0).said)
         order = self.operator.get(f"/v1/ports/{orders[1]}")
         self.assertEqual((order["state"], order["reason"]), ("canceled", "key-stolen"))
-        self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
-                          for i in range(3)], ["1510", "1510", "5678"])
+        self.assertEqual(
+            [self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"] for i in range(3)],
+            ["1510", "1510", "5678"],
+        )
 
     def test_ports_with_a_pin_of_the_thief_are_covered(self):
         """The carrier has replaced the third PIN, so that port is the subscriber's."""
@@ -350,12 +454,16 @@ class Leftovers(Theft):
             self.thief.ok("PATCH", f"/v1/numbers/{own(i)}", {"pin": PIN})
         self.carriers["1510"].ok("PATCH", f"/v1/numbers/{own(2)}", {"pin": PIN})
         for i, more in enumerate(({}, {"activation": "manual"}, {})):
-            order = self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)], "pin": PIN, **more})
+            order = self.carriers["5678"].ok(
+                "POST", "/v1/ports", {"numbers": [own(i)], "pin": PIN, **more}
+            )
             if more:
                 self.carriers["5678"].ok("POST", f"/v1/ports/{order['id']}/activate")
         self.undo()
-        self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
-                          for i in range(3)], ["1510", "1510", "5678"])
+        self.assertEqual(
+            [self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"] for i in range(3)],
+            ["1510", "1510", "5678"],
+        )
 
     def test_a_number_that_an_accomplice_has_released_is_named_and_comes_back_by_force(self):
         self.one.ctl("pool", "open", "+1201", "--aging", 30)
@@ -388,11 +496,21 @@ class Leftovers(Theft):
         table = ctl("routes", "--ocn", "1510", "--format", "csv").stdout
         self.one.remote(self.key_file, "set", "+1201555*", "+12015551*", f"route={THIEF}")
         self.one.remote(self.key_file, "unset", "+12015552*", "route")
-        ctl("transfer", "+1201555*", "--from", "1510", "--to", "5678", "route=sip:{number}@next.example")
+        ctl(
+            "transfer",
+            "+1201555*",
+            "--from",
+            "1510",
+            "--to",
+            "5678",
+            "route=sip:{number}@next.example",
+        )
 
         def hosts():
-            return [self.operator.get(f"/v1/numbers/{number}")["uri"].partition("@")[2]
-                    for number in (own(0), "+12015551000", "+12015552000", own(1))]
+            return [
+                self.operator.get(f"/v1/numbers/{number}")["uri"].partition("@")[2]
+                for number in (own(0), "+12015551000", "+12015552000", own(1))
+            ]
 
         self.assertEqual(hosts(), ["thief.example"] * 3 + ["next.example"])
         done = self.undo()
@@ -406,7 +524,9 @@ class Leftovers(Theft):
         self.one.ctl("port", own(0), "--from", "1510", "--to", "5678")
         self.assertIn("+12015922*: it stays: a new block", self.undo(expect=1).stderr)
         self.assertIn("name those numbers", self.plan("--force").stderr)
-        self.assertRegex(self.plan(own(0), "--force").stdout, r'0100 .*ported by .* IS LOST[^+]*ocn: "5678"')
+        self.assertRegex(
+            self.plan(own(0), "--force").stdout, r'0100 .*ported by .* IS LOST[^+]*ocn: "5678"'
+        )
         self.assertEqual(self.one.holder(own(0)), "5678")
 
     def test_a_replacement_of_the_same_name_is_spared(self):
@@ -414,7 +534,11 @@ class Leftovers(Theft):
         self.one.ctl("key", "revoke", "lost.1510")
         new = self.client(self.add_key("lost.1510", "--role", "carrier", "--ocn", "1510"))
         new.ok("PATCH", f"/v1/numbers/{own(1)}", {"cnam": "HONEST"})
-        new.ok("POST", "/v1/keys", {"name": "shop.1510", "role": "carrier", "ocn": "1510", "scope": "change"})
+        new.ok(
+            "POST",
+            "/v1/keys",
+            {"name": "shop.1510", "role": "carrier", "ocn": "1510", "scope": "change"},
+        )
         self.assertIn("the key lost.1510 was revoked and replaced", self.undo(expect=0).stderr)
         self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
         self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
@@ -429,22 +553,34 @@ class Leftovers(Theft):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF})
         path = "/v1/events?type=carrier-changed&carrier=1510&order=newest"
         event = self.carriers["1510"].get(path)["items"][0]
-        self.assertEqual([event[name] for name in ("key", "what", "changes")], [
-            "lost.1510", ["default_route"], {"default_route": ["sip:{number}@1510.example", THIEF]}])
+        self.assertEqual(
+            [event[name] for name in ("key", "what", "changes")],
+            [
+                "lost.1510",
+                ["default_route"],
+                {"default_route": ["sip:{number}@1510.example", THIEF]},
+            ],
+        )
         self.assertEqual(self.carriers["5678"].get(path)["items"], [])
-        self.assertIn("settings stay as they are", self.one.ctl("undo", event["action_id"], expect=1).stderr)
+        self.assertIn(
+            "settings stay as they are", self.one.ctl("undo", event["action_id"], expect=1).stderr
+        )
 
     def test_only_the_authority_changes_a_name(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"name": "Joe's 1510"})
         for name in "Your bank", None:
-            self.assertEqual(self.thief.refusal("PATCH", "/v1/carriers/1510", {"name": name})[0], 403)
+            self.assertEqual(
+                self.thief.refusal("PATCH", "/v1/carriers/1510", {"name": name})[0], 403
+            )
         for line in f'add 1510._ocn.{Z} 3600 TXT "name=Your bank"', f"delete 1510._ocn.{Z} TXT":
             uf.nsupdate(self.one, [f"update {line}"], self.key_file)
             self.assertEqual(self.carrier()["name"], "Joe's 1510")
 
     def test_the_longest_name_of_a_key_is_covered(self):
         name = ".".join(["A" * 60] * 3 + ["b" * 12, "1510"])
-        self.assertEqual(self.thief.refusal("POST", "/v1/keys", {"name": "a" + name, "scope": "change"})[0], 422)
+        self.assertEqual(
+            self.thief.refusal("POST", "/v1/keys", {"name": "a" + name, "scope": "change"})[0], 422
+        )
         self.thief.ok("POST", "/v1/keys", {"name": name, "scope": "change"})
         self.assertIn(f"the key {name.lower()} was made", self.undo(expect=1).stderr)
         self.one.ctl("key", "revoke", name)
@@ -488,7 +624,9 @@ class Shields(Theft):
         return self.one.ctl("export", "+1201555").stdout
 
     def send(self, *lines):
-        sent = uf.nsupdate(self.one, [f"update {line}" for line in lines], self.key_file, words=["-v"])
+        sent = uf.nsupdate(
+            self.one, [f"update {line}" for line in lines], self.key_file, words=["-v"]
+        )
         self.assertEqual(uf.rcode_of(sent), "NOERROR", sent.stdout)
 
     def as_subscriber(self, number, pin, *words):
@@ -500,13 +638,16 @@ class Shields(Theft):
     def test_a_refused_name_shields_no_other(self):
         """Nor does the undo of a later request bring back what the earlier one wrote."""
         blocks = "+12015021", "+12015921"
-        self.send(*(f'add *.{name_of(block)} 60 TXT "ocn=1510"' for block in blocks),
-                  f"delete {name_of(own(0))} NAPTR",
-                  f'add {name_of(own(1)).removesuffix(Z)}w.{Z} 300 TXT "contact=x@thief.example"',
-                  f'add {name_of(own(2))} 300 TXT "cnam=THIEF"',
-                  f'add *.{name_of("+1201555")} 300 TXT "lrn=+12015556666"')
-        self.one.remote(self.key_file, "set", own(0), own(1), "route=sip:jo@own.example",
-                        "contact=jo@a.example")
+        self.send(
+            *(f'add *.{name_of(block)} 60 TXT "ocn=1510"' for block in blocks),
+            f"delete {name_of(own(0))} NAPTR",
+            f'add {name_of(own(1)).removesuffix(Z)}w.{Z} 300 TXT "contact=x@thief.example"',
+            f'add {name_of(own(2))} 300 TXT "cnam=THIEF"',
+            f'add *.{name_of("+1201555")} 300 TXT "lrn=+12015556666"',
+        )
+        self.one.remote(
+            self.key_file, "set", own(0), own(1), "route=sip:jo@own.example", "contact=jo@a.example"
+        )
         for _ in range(2):
             done = self.undo()
             self.assertEqual(self.state(), self.before)
@@ -516,8 +657,12 @@ class Shields(Theft):
         self.assertEqual(self.undo().returncode, 0)
 
     def test_a_number_that_stays_does_not_shield_the_entry_around_it(self):
-        self.send(*(f'add {owner} 300 TXT "lrn=+12015556666"' for owner in (
-            f'*.{name_of("+12015559")}', name_of("+12015559999"))))
+        self.send(
+            *(
+                f'add {owner} 300 TXT "lrn=+12015556666"'
+                for owner in (f'*.{name_of("+12015559")}', name_of("+12015559999"))
+            )
+        )
         self.one.ctl("port", "+12015559999", "--from", "1510", "--to", "5678")
         self.assertIn("+12015559999: it stays", self.undo(expect=1).stderr)
         self.assertNotIn("6666", self.state())
@@ -565,12 +710,22 @@ class LaterChanges(Theft):
 
     def test_forced_and_listed_values_go_back(self):
         self.one.ctl("set", own(0), "backup_route=sip:a@spare.example", "--force")
-        self.one.ctl("set", own(1), 'naptr=100 20 "u" "sip+E2U" "!^.*$!sip:jo@old.example!" .', "--force")
+        self.one.ctl(
+            "set", own(1), 'naptr=100 20 "u" "sip+E2U" "!^.*$!sip:jo@old.example!" .', "--force"
+        )
         before = self.one.ctl("export").stdout
         self.steal("--role", "authority")
         self.one.remote(self.key_file, "unset", own(0), own(1), "backup_route", "naptr")
-        self.one.remote(self.key_file, "import", "-", "--format", "csv", "--sync", "evil",
-                        input=f"number,ocn,lrn\n{own(2)},5678,+12015556666\n")
+        self.one.remote(
+            self.key_file,
+            "import",
+            "-",
+            "--format",
+            "csv",
+            "--sync",
+            "evil",
+            input=f"number,ocn,lrn\n{own(2)},5678,+12015556666\n",
+        )
         self.one.ctl("set", own(0), own(1), own(2), "cnam=LATER")
         self.undo(expect=0)
         self.assertEqual(self.one.ctl("export").stdout, before)
@@ -595,11 +750,14 @@ class LaterChanges(Theft):
 
     def test_an_accomplice_keeps_no_pin_or_contact(self):
         self.one.ctl("set", own(0), "contact=jo@a.example")
-        self.steal("--role", "carrier", "--ocn", "1510").ok("PATCH", f"/v1/numbers/{own(0)}", {"pin": PIN})
+        self.steal("--role", "carrier", "--ocn", "1510").ok(
+            "PATCH", f"/v1/numbers/{own(0)}", {"pin": PIN}
+        )
         self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)], "pin": PIN})
         for name in "x", "y":
-            self.carriers["5678"].ok("PATCH", f"/v1/numbers/{own(0)}", {
-                "pin": PIN, "contact": [f"{name}@a.example"]})
+            self.carriers["5678"].ok(
+                "PATCH", f"/v1/numbers/{own(0)}", {"pin": PIN, "contact": [f"{name}@a.example"]}
+            )
         self.undo(expect=0)
         self.assertFalse(self.operator.get(f"/v1/numbers/{own(0)}").get("has_pin"))
         self.assertEqual(self.warned(own(0)), {"jo"})
@@ -612,8 +770,9 @@ class LaterChanges(Theft):
         self.one.ctl("set", own(0), own(1), "frozen=yes")
         self.assertEqual(re.findall(r"error: (\S+):", self.undo(expect=1).stderr), [own(1)])
         number = self.operator.get(f"/v1/numbers/{own(0)}")
-        self.assertEqual((number["cnam"], number["locks"]["port"], number["frozen"]),
-                         ("JO", True, True))
+        self.assertEqual(
+            (number["cnam"], number["locks"]["port"], number["frozen"]), ("JO", True, True)
+        )
 
 
 class Limits(Theft):
@@ -626,8 +785,10 @@ class Limits(Theft):
         self.one.ctl("transfer", "+1201555*", "--from", "1510", "--to", "4321")
         self.one.ctl("key", "revoke", "admin.1510")
         self.one.ctl("carrier", "remove", "1510")
-        for done in (self.one.remote(key, "undo", own(0), "--force", expect=1),
-                     self.one.ctl("undo", own(0), expect=1)):
+        for done in (
+            self.one.remote(key, "undo", own(0), "--force", expect=1),
+            self.one.ctl("undo", own(0), expect=1),
+        ):
             self.assertIn("no carrier has the OCN 1510", done.stderr)
 
     def test_a_key_that_changes_numbers_removes_no_pin_or_code(self):
@@ -636,5 +797,7 @@ class Limits(Theft):
         self.carriers["1510"].ok("POST", "/v1/port-codes", {"numbers": [own(1)], "for": "5678"})
         sent = uf.nsupdate(self.one, [f"update delete _pin.{name_of(own(0))} TXT"], self.key_file)
         self.assertEqual(uf.rcode_of(sent), "REFUSED")
-        self.assertIn("removing a PIN", self.one.remote(self.key_file, "undo", own(0), expect=1).stderr)
+        self.assertIn(
+            "removing a PIN", self.one.remote(self.key_file, "undo", own(0), expect=1).stderr
+        )
         self.assertEqual(thief.refusal("DELETE", f"/v1/port-codes/{own(1)}")[0], 403)

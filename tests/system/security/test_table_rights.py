@@ -21,12 +21,16 @@ class Tables(unittest.TestCase):
         cls.registrar.hurry_hasher()
         cls.registrar.ctl("pool", "open", "+1201", "--digits", 11)
         cls.operator = api.operator(cls.registrar)
-        cls.keys = {who: uf.Key(cls.registrar.ctl("key", "add", *words.split()).stdout)
-                    for who, words in (("1510", "k.1510 --role carrier --ocn 1510"),
-                                       ("5678", "k.5678 --role carrier --ocn 5678"),
-                                       ("authority", "boss --role authority"),
-                                       ("reader", "audit --role reader"),
-                                       ("transfer", "ns2 --role transfer"))}
+        cls.keys = {
+            who: uf.Key(cls.registrar.ctl("key", "add", *words.split()).stdout)
+            for who, words in (
+                ("1510", "k.1510 --role carrier --ocn 1510"),
+                ("5678", "k.5678 --role carrier --ocn 5678"),
+                ("authority", "boss --role authority"),
+                ("reader", "audit --role reader"),
+                ("transfer", "ns2 --role transfer"),
+            )
+        }
         cls.clients = {who: api.Client(cls.registrar, key) for who, key in cls.keys.items()}
 
     def block(self, ocn="1510"):
@@ -44,12 +48,14 @@ class Tables(unittest.TestCase):
         return next((one["cnam"] for one in items if one["route_prefix"] == f"+{digits}*"), None)
 
     def by_api(self, who, ocn, digits, cnam):
-        self.clients[who].call("PATCH", "/v1/numbers", {
-            "numbers": [f"+{digits}*"], "carrier": ocn, "cnam": cnam})
+        self.clients[who].call(
+            "PATCH", "/v1/numbers", {"numbers": [f"+{digits}*"], "carrier": ocn, "cnam": cnam}
+        )
 
     def by_import(self, who, ocn, digits, cnam):
         self.clients[who].call(
-            "POST", "/v1/imports", f"route_prefix,ocn,cnam\n+{digits}*,{ocn},{cnam or '-'}\n", CSV)
+            "POST", "/v1/imports", f"route_prefix,ocn,cnam\n+{digits}*,{ocn},{cnam or '-'}\n", CSV
+        )
 
     def by_update(self, who, ocn, digits, cnam):
         name = f"{ocn}._route." + ".".join(reversed(digits))
@@ -64,8 +70,11 @@ class Tables(unittest.TestCase):
         """Each channel lets `who` do exactly the allowed ones of add, change and delete."""
         for channel in self.by_api, self.by_import, self.by_update:
             done = set()
-            for verb, before, after in (("add", None, "NEW"), ("change", "OLD", "NEW"),
-                                        ("delete", "OLD", None)):
+            for verb, before, after in (
+                ("add", None, "NEW"),
+                ("change", "OLD", "NEW"),
+                ("delete", "OLD", None),
+            ):
                 self.by_update("authority", ocn, digits, before)
                 self.assertEqual(self.entry(ocn, digits), before)
                 channel(who, ocn, digits, after)
@@ -107,8 +116,9 @@ class Tables(unittest.TestCase):
 
     def test_an_undo_reaches_no_other_table(self):
         digits = self.block()
-        action = self.clients["1510"].ok(
-            "PATCH", f"/v1/numbers/+{digits}*", {"cnam": "FIRST"})["action_id"]
+        action = self.clients["1510"].ok("PATCH", f"/v1/numbers/+{digits}*", {"cnam": "FIRST"})[
+            "action_id"
+        ]
         self.transfer(digits)
         for body in {"action_id": action}, {"number": f"+{digits}*", "last": True}:
             self.clients["5678"].call("POST", "/v1/undo", body)
@@ -121,9 +131,15 @@ class Tables(unittest.TestCase):
         self.by_api("1510", "1510", digits, "LISTED")
         clients = {**self.clients, "anybody": api.Client(self.registrar)}
         for query in "", "&carrier=1510":
-            self.assertEqual({who for who, client in clients.items() if "LISTED" in str(
-                client.call("GET", f"/v1/routes?prefix={digits}{query}").body)},
-                {"1510", "authority", "reader"})
+            self.assertEqual(
+                {
+                    who
+                    for who, client in clients.items()
+                    if "LISTED"
+                    in str(client.call("GET", f"/v1/routes?prefix={digits}{query}").body)
+                },
+                {"1510", "authority", "reader"},
+            )
 
     def test_entries_left_behind_do_not_affect_the_next_holder(self):
         digits = self.block()

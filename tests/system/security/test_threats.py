@@ -39,8 +39,12 @@ class Threats(test_subscriber.Subscribers):
             captured.append(made.to_wire())
             uf.exchange(self.registrar.address, captured[-1])
         for data in captured[:2]:
-            for replay in (data, b"id" + data[2:], test_keys.Signed.cut(data, 16),
-                           data.replace(b"\5admin", b"\5ADMIN")):
+            for replay in (
+                data,
+                b"id" + data[2:],
+                test_keys.Signed.cut(data, 16),
+                data.replace(b"\5admin", b"\5ADMIN"),
+            ):
                 answer = uf.exchange(self.registrar.address, replay, "tcp")
                 self.assertEqual(answer[3] & 15, 0)
                 self.assertEqual(self.shown(number)["cnam"], "NEW")
@@ -58,8 +62,12 @@ class Threats(test_subscriber.Subscribers):
                     made.present(f"_code.{name(number)}", "TXT", text)
                     made.add(name(number), 300, "TXT", f"ocn={ocn}")
                     self.assertIn(self.send(made).rcode, ("REFUSED", "NXRRSET"))
-                self.assertIn(api.Client(self.registrar, key).call("POST", "/v1/ports", {
-                    "numbers": [number], "code": code, "to": ocn}).status, (401, 403, 429))
+                self.assertIn(
+                    api.Client(self.registrar, key)
+                    .call("POST", "/v1/ports", {"numbers": [number], "code": code, "to": ocn})
+                    .status,
+                    (401, 403, 429),
+                )
         self.assertEqual(self.shown(number)["carrier"]["ocn"], "1510")
         self.assertEqual(self.port(number, code), 201)
 
@@ -75,13 +83,18 @@ class Threats(test_subscriber.Subscribers):
             return self.send(made).rcode
 
         for i in range(3):
-            self.assertEqual(api.Client(self.registrar, first).refusal(
-                "POST", "/v1/ports?dry_run=true", {"numbers": [number], "pin": f"{WRONG}{i}"}),
-                (403, "pin-wrong"))
+            self.assertEqual(
+                api.Client(self.registrar, first).refusal(
+                    "POST", "/v1/ports?dry_run=true", {"numbers": [number], "pin": f"{WRONG}{i}"}
+                ),
+                (403, "pin-wrong"),
+            )
         self.registrar.kill()
         self.registrar.start().hurry_hasher()
-        self.assertEqual([guess(text) for text in ("guess-1", "guess-2", "guess-3", pin)],
-                         ["NXRRSET"] * 3 + ["REFUSED"])
+        self.assertEqual(
+            [guess(text) for text in ("guess-1", "guess-2", "guess-3", pin)],
+            ["NXRRSET"] * 3 + ["REFUSED"],
+        )
         self.carrier("5678").ok("POST", "/v1/ports", {"numbers": [number], "pin": pin})
 
     def test_a_botnet_gets_ten_guesses_a_second(self):
@@ -90,10 +103,18 @@ class Threats(test_subscriber.Subscribers):
         number, pin = self.allocate()
         began = time.monotonic()
         with concurrent.futures.ThreadPoolExecutor(40) as bots:
-            answers = bots.map(lambda i: self.anonymous(f"127.66.{i}.1").call_once(
-                "POST", "/v1/login", {"number": number, "pin": WRONG}).status, range(40))
-            port = bots.submit(self.carrier("5678").call_once, "POST", "/v1/ports",
-                               {"numbers": [number], "pin": pin})
+            answers = bots.map(
+                lambda i: self.anonymous(f"127.66.{i}.1")
+                .call_once("POST", "/v1/login", {"number": number, "pin": WRONG})
+                .status,
+                range(40),
+            )
+            port = bots.submit(
+                self.carrier("5678").call_once,
+                "POST",
+                "/v1/ports",
+                {"numbers": [number], "pin": pin},
+            )
             checked = list(answers).count(401)
             self.assertLessEqual(checked, 2 + 10 * (time.monotonic() - began))
         self.assertEqual(port.result().status, 201)
@@ -103,10 +124,13 @@ class Threats(test_subscriber.Subscribers):
         number, _ = self.allocate()
         other = api.Client(self.registrar, uf.Key.of_file(self.add_key("other.1510", "1510")))
         for member, *call in (
-                ("pins", "PATCH", f"/v1/numbers/{number}", {"pin": "random"}),
-                ("code", "POST", "/v1/port-codes", {"numbers": [number], "for": "5678"})):
-            own, guessed = (client.ok(*call, {"Idempotency-Key": member})[member]
-                            for client in (self.carrier(), other))
+            ("pins", "PATCH", f"/v1/numbers/{number}", {"pin": "random"}),
+            ("code", "POST", "/v1/port-codes", {"numbers": [number], "for": "5678"}),
+        ):
+            own, guessed = (
+                client.ok(*call, {"Idempotency-Key": member})[member]
+                for client in (self.carrier(), other)
+            )
             self.assertNotEqual(own, guessed)
 
     def test_no_secret_is_written_down(self):
@@ -119,12 +143,20 @@ class Threats(test_subscriber.Subscribers):
         sent_key = base64.b64encode(b"a key that came by DNS UPDATE...").decode()
         keys = made_key, rotated["items"][0]["secret"], sent_key, self.keys["1510"].secret
         code = self.new_code(number)
-        secrets = ["PLANTED", pin, code, code.replace("-", ""), *keys,
-                   self.sign_in(number, pin).body["token"]]
+        secrets = [
+            "PLANTED",
+            pin,
+            code,
+            code.replace("-", ""),
+            *keys,
+            self.sign_in(number, pin).body["token"],
+        ]
         for key in None, self.keys["5678"], self.keys["1510"]:
-            for owner, text in ((f"_pin.{name(number)}", "PLANTED-4938217"),
-                                (f"_code.{name(number)}", "5678:PLANTED-PORT-CODE"),
-                                ("sent.1510._key.1510._ocn", f"hmac-sha256:{sent_key}")):
+            for owner, text in (
+                (f"_pin.{name(number)}", "PLANTED-4938217"),
+                (f"_code.{name(number)}", "5678:PLANTED-PORT-CODE"),
+                ("sent.1510._key.1510._ocn", f"hmac-sha256:{sent_key}"),
+            ):
                 for quoted in f'"{text} !"', f'"{text}" "x"', f'"{text}"':
                     proof, change = uf.message(key), uf.message(key)
                     proof.present(owner, "TXT", quoted)
@@ -139,31 +171,43 @@ class Threats(test_subscriber.Subscribers):
             carrier.call("PATCH", path, f'{{"pin": "{text}')
             carrier.call("PATCH", path, {"pin": text})
             for member in "pin", "code":
-                self.carrier("5678").call("POST", "/v1/ports", {
-                    "numbers": [number], member: text + "x"})
+                self.carrier("5678").call(
+                    "POST", "/v1/ports", {"numbers": [number], member: text + "x"}
+                )
         carrier.call("POST", f"/v1/ports?pin={pin}", {"numbers": [number]})
         api.Client(self.registrar, f"{made_key}:").call("GET", path)
-        api.Client(self.registrar).call("POST", "/v1/login", {
-            "name": made_key, "secret": "new.1510"})
+        api.Client(self.registrar).call(
+            "POST", "/v1/login", {"name": made_key, "secret": "new.1510"}
+        )
         self.change(number, {"cnam": "VISIBLE"})
         self.assertEqual(self.port(number, "PLANTED-PORT-CODE"), 201)
 
-        places = {kind: test_transfer.stream(self.registrar.address, test_transfer.query(
-            uf.authority(self.registrar), kind, 1)) for kind in ("AXFR", "IXFR")}
-        places["history"] = repr(api.operator(self.registrar).get(
-            "/v1/events?limit=1000")).encode()
+        places = {
+            kind: test_transfer.stream(
+                self.registrar.address, test_transfer.query(uf.authority(self.registrar), kind, 1)
+            )
+            for kind in ("AXFR", "IXFR")
+        }
+        places["history"] = repr(api.operator(self.registrar).get("/v1/events?limit=1000")).encode()
         self.registrar.stop()
         self.addCleanup(lambda: self.registrar.start().hurry_hasher())
         places["journal"] = b"".join(journals.read(self.registrar.state).values())
-        for file in pathlib.Path(self.registrar.log), *pathlib.Path(
-                self.registrar.state).rglob("*"):
+        for file in pathlib.Path(self.registrar.log), *pathlib.Path(self.registrar.state).rglob(
+            "*"
+        ):
             if file.is_file() and file.name != "ballast":
                 places[str(file)] = file.read_bytes().rstrip(b"\0")
         for place in "AXFR", "IXFR", "journal":
             self.assertIn(b"VISIBLE", places[place])
-        self.assertEqual([(place, secret) for place, data in places.items()
-                          for secret in (*map(str.encode, secrets), *map(base64.b64decode, keys))
-                          if secret in data], [])
+        self.assertEqual(
+            [
+                (place, secret)
+                for place, data in places.items()
+                for secret in (*map(str.encode, secrets), *map(base64.b64decode, keys))
+                if secret in data
+            ],
+            [],
+        )
 
     def test_nothing_private_is_public(self):
         """Whois data, a PIN, a port code and their events change no answer to
@@ -177,13 +221,26 @@ class Threats(test_subscriber.Subscribers):
             seen = {}
             for template, operations in api.contract()["paths"].items():
                 if "get" in operations and "openapi" not in template:
-                    path = re.sub("{[^}]*}", name(number)[:-1] if "rdap" in template else
-                                  number if "{number" in template else "1510", template)
+                    path = re.sub(
+                        "{[^}]*}",
+                        name(number)[:-1]
+                        if "rdap" in template
+                        else number
+                        if "{number" in template
+                        else "1510",
+                        template,
+                    )
                     for query in "", f"?number={number}", "?prefix=1201594":
                         seen[path + query] = remote.call_once("GET", path + query)[:2]
-            for owner in (name(number), name(number, "w"), name(number[:-1], "w"),
-                          f"_pin.{name(number)}", f"_code.{name(number)}",
-                          f"{number}._pin._registry.{fixture.ZONE}.", f"v.{fixture.ZONE}."):
+            for owner in (
+                name(number),
+                name(number, "w"),
+                name(number[:-1], "w"),
+                f"_pin.{name(number)}",
+                f"_code.{name(number)}",
+                f"{number}._pin._registry.{fixture.ZONE}.",
+                f"v.{fixture.ZONE}.",
+            ):
                 for rrtype in "TXT", "ANY", "NSEC", "TYPE65280":
                     got = self.ask(dns.message.make_query(owner, rrtype, want_dnssec=True))
                     seen[owner, rrtype] = got.rcode, got.message.answer, got.message.authority
@@ -193,16 +250,19 @@ class Threats(test_subscriber.Subscribers):
         self.assertEqual(before[f"/v1/numbers/{number}"][0], 200)
         self.change(number, {"assignee": "Jo", "pin": "random"})
         self.new_code(number)
-        self.assertEqual({what: (before[what], got) for what, got in look().items()
-                          if got != before[what]}, {})
+        self.assertEqual(
+            {what: (before[what], got) for what, got in look().items() if got != before[what]}, {}
+        )
 
     def test_registrars_refuse_old_tls(self):
         """Even from a client that has a registrar's key."""
+
         def shake(version):
             context = peer_fixture.tls_context(self.registrar, ssl.PROTOCOL_TLS_CLIENT)
             context.minimum_version = context.maximum_version = version
-            context.wrap_socket(socket.create_connection(
-                (fixture.LOOPBACK, self.peer_port), fixture.PATIENCE)).close()
+            context.wrap_socket(
+                socket.create_connection((fixture.LOOPBACK, self.peer_port), fixture.PATIENCE)
+            ).close()
 
         shake(ssl.TLSVersion.TLSv1_3)
         self.assertRaises((ssl.SSLError, ConnectionError), shake, ssl.TLSVersion.TLSv1_2)
@@ -210,8 +270,9 @@ class Threats(test_subscriber.Subscribers):
     def test_a_hoard_is_undone_after_the_revocation(self):
         """Even a number that the hoarder has locked as its subscriber."""
         hoarder = api.Client(self.registrar, uf.Key.of_file(self.add_key("admin.6662", "6662")))
-        self.assertGreaterEqual(hoarder.call(
-            "POST", "/v1/numbers", {"numbers": ["12017*"]}).status, 400)
+        self.assertGreaterEqual(
+            hoarder.call("POST", "/v1/numbers", {"numbers": ["12017*"]}).status, 400
+        )
         hoard = ["12017000*", "12017001*", "12017002000"]
         for one in hoard:
             hoarder.ok("POST", "/v1/numbers", {"numbers": [one]})

@@ -39,26 +39,31 @@ class Fixture(unittest.TestCase):
         self.ctl("pool", "open", "1201", "--digits", "11")
         for ocn in ("1510", "5678"):
             self.add_key(ocn)
-        self.write(self.ctl("key", "add", "boss", "--role",
-                            "authority").stdout, "authority.key")
+        self.write(self.ctl("key", "add", "boss", "--role", "authority").stdout, "authority.key")
 
     def key(self, ocn):
         return f"{self.registrar.directory}/{ocn}.key"
 
     def add_key(self, ocn):
         with open(self.key(ocn), "w", encoding="utf-8") as out:
-            out.write(self.ctl("key", "add", f"k.{ocn}", "--role", "carrier",
-                               "--ocn", ocn).stdout)
+            out.write(self.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
 
     def by(self, ocn, *words, expect=0):
-        return fixture.run([fixture.program("e164ctl"), "--server",
-                            self.registrar.url, "--key",
-                            self.key(ocn), *words], expect=expect)
+        return fixture.run(
+            [
+                fixture.program("e164ctl"),
+                "--server",
+                self.registrar.url,
+                "--key",
+                self.key(ocn),
+                *words,
+            ],
+            expect=expect,
+        )
 
     def keyring(self):
         with open(self.key("authority"), encoding="utf-8") as text:
-            name, secret = re.search(r'key "(.*?)".*secret "(.*?)"',
-                                     text.read(), re.S).groups()
+            name, secret = re.search(r'key "(.*?)".*secret "(.*?)"', text.read(), re.S).groups()
         return dns.tsigkeyring.from_text({name: secret})
 
     def update(self, *adds):
@@ -66,8 +71,9 @@ class Fixture(unittest.TestCase):
         message = dns.update.Update(fixture.ZONE, keyring=self.keyring())
         for name, kind, text in adds:
             message.add(name, 300, kind, text)
-        return dns.query.tcp(message, fixture.LOOPBACK, fixture.PATIENCE,
-                             self.registrar.port).rcode()
+        return dns.query.tcp(
+            message, fixture.LOOPBACK, fixture.PATIENCE, self.registrar.port
+        ).rcode()
 
     def write(self, text, name="file.csv"):
         path = os.path.join(self.registrar.directory, name)
@@ -79,28 +85,34 @@ class Fixture(unittest.TestCase):
         return self.ctl("backup", self.backups).stdout.split(": good")[0]
 
     def restore(self, *words, **options):
-        return self.ctl("backup", "restore", *words, "--private-key",
-                        self.private_key, **options)
+        return self.ctl("backup", "restore", *words, "--private-key", self.private_key, **options)
 
     def back_up_days_ago(self, days):
-        return self.ctl("backup", self.backups, env={
-            **os.environ, **hosts.Clock(-days * 86400).env}).stdout.split(": good")[0]
+        return self.ctl(
+            "backup", self.backups, env={**os.environ, **hosts.Clock(-days * 86400).env}
+        ).stdout.split(": good")[0]
 
     def slot(self):
         return self.registrar.status()["slot_applied"]
 
     def events(self, *words):
         """The history without old and new values, which a backup lacks."""
-        return "\n".join(str([item for item in event.items()
-                              if not item[0].endswith(("changes", "contacts"))])
-                         for event in self.registrar.history(*words))
+        return "\n".join(
+            str([item for item in event.items() if not item[0].endswith(("changes", "contacts"))])
+            for event in self.registrar.history(*words)
+        )
 
     def state(self, registrar=None):
         """All that is served, without the serial, and the whois data."""
         ctl = (registrar or self.registrar).ctl
-        return ([line for line in ctl("export", "--format", "zone").stdout.splitlines()
-                 if "SOA" not in line and not line.startswith(";")],
-                ctl("export", "--format", "csv").stdout)
+        return (
+            [
+                line
+                for line in ctl("export", "--format", "zone").stdout.splitlines()
+                if "SOA" not in line and not line.startswith(";")
+            ],
+            ctl("export", "--format", "csv").stdout,
+        )
 
     def port(self, number, giver, taker):
         code = self.by(giver, "port-code", number, "--for", taker).stdout.strip()
@@ -113,15 +125,15 @@ class Fixture(unittest.TestCase):
     def work(self):
         """Changes of all kinds."""
         for words in (
-                ("1510", "allocate", A, B, C, "cnam=OLD", "assignee=Ann",
-                 "route=sip:a@old.test"),
-                ("1510", "allocate", "1201556*", "route=sip:b@old.test"),
-                ("1510", "set", D, "cnam=INSIDE", "zip=07030"),
-                ("1510", "release", B),
-                ("1510", "set", "1201556*", "lrn=+12015550000"),
-                ("1510", "reinstate", B),
-                ("1510", "release", C),
-                ("authority", "release", "1201556*", "--force")):
+            ("1510", "allocate", A, B, C, "cnam=OLD", "assignee=Ann", "route=sip:a@old.test"),
+            ("1510", "allocate", "1201556*", "route=sip:b@old.test"),
+            ("1510", "set", D, "cnam=INSIDE", "zip=07030"),
+            ("1510", "release", B),
+            ("1510", "set", "1201556*", "lrn=+12015550000"),
+            ("1510", "reinstate", B),
+            ("1510", "release", C),
+            ("authority", "release", "1201556*", "--force"),
+        ):
             self.by(*words)
         self.port(A, "1510", "5678")
         self.ctl("pool", "close", "1201")
@@ -140,29 +152,35 @@ class Files(Fixture):
         with open(backup, "rb") as data:
             good = data.read()
         self.assertEqual(os.stat(backup).st_mode & 0o777, 0o600)
-        wrong = [good[:-1], good[:len(good) // 2], good + b"x", b""]
-        wrong += [good[:at] + bytes([good[at] ^ 4]) + good[at + 1:]
-                  for at in (0, 12, 30, 500, len(good) // 2, len(good) - 1)]
+        wrong = [good[:-1], good[: len(good) // 2], good + b"x", b""]
+        wrong += [
+            good[:at] + bytes([good[at] ^ 4]) + good[at + 1 :]
+            for at in (0, 12, 30, 500, len(good) // 2, len(good) - 1)
+        ]
         for data in wrong:
             with open(backup, "wb") as out:
                 out.write(data)
-            self.assertIn(backup, self.ctl("backup", "verify", self.backups,
-                                           expect=1).stderr)
+            self.assertIn(backup, self.ctl("backup", "verify", self.backups, expect=1).stderr)
         self.lose()
         self.restore(self.backups, expect=1)
         self.assertEqual(glob.glob(f"{self.registrar.state}/*"), [])
 
         label = good[8:15] + b"\143" + good[16:488]
         with open(backup, "wb") as out:
-            out.write(good[:8] + label + hashlib.blake2b(
-                label, digest_size=32).digest() + good[520:])
-        self.assertIn(f"{backup} needs cluster version 99, but",
-                      self.ctl("backup", "verify", backup, expect=1).stderr)
+            out.write(
+                good[:8] + label + hashlib.blake2b(label, digest_size=32).digest() + good[520:]
+            )
+        self.assertIn(
+            f"{backup} needs cluster version 99, but",
+            self.ctl("backup", "verify", backup, expect=1).stderr,
+        )
 
     def test_a_restore_leaves_what_exists_alone(self):
         """A running registrar, its state, and the files of others."""
+
         def refused():
             return self.restore(backup, expect=1).stderr
+
         backup = self.back_up()
         self.by("1510", "allocate", B)
         state = self.state()
@@ -185,8 +203,7 @@ class Files(Fixture):
             when, slot = re.fullmatch(r"(\d+) (\d+)\n", text.read()).groups()
         self.assertLessEqual(began, int(when))
         self.assertEqual(int(slot), self.slot())
-        self.assertIn("the last backup is 0 h old",
-                      self.ctl("check", expect=None).stdout)
+        self.assertIn("the last backup is 0 h old", self.ctl("check", expect=None).stdout)
 
     def back_up_change(self, days_ago):
         self.by("1510", "set", A, f"cnam=DAY{self.slot()}")
@@ -194,12 +211,19 @@ class Files(Fixture):
 
     def test_only_expired_backups_of_this_registry_go(self):
         """Three good ones stay at any age, and files of others for ever."""
+
         def files():
             return set(glob.glob(f"{self.backups}/*"))
+
         old = [self.back_up_change(days) for days in (300, 200, 100)]
-        others = {self.write("x" * 999, f"backups/{name}") for name in (
-            "customers.backup", "2020-01-01T000000Z.backup.new",
-            "2020-01-01T000000Z-slot1.backup")}
+        others = {
+            self.write("x" * 999, f"backups/{name}")
+            for name in (
+                "customers.backup",
+                "2020-01-01T000000Z.backup.new",
+                "2020-01-01T000000Z-slot1.backup",
+            )
+        }
         for other in others:
             os.utime(other, (0, 0))
         cut = self.back_up_change(2)
@@ -216,19 +240,24 @@ class Files(Fixture):
         made = [self.back_up_change(days) for days in (500, 200, 2, 1)]
         self.registrar.stop()
         self.registrar.child = fixture.spawn(
-            [fixture.program("e164d"), "--config", self.registrar.config,
-             "--set", "retention=365d"], self.registrar.log)
+            [
+                fixture.program("e164d"),
+                "--config",
+                self.registrar.config,
+                "--set",
+                "retention=365d",
+            ],
+            self.registrar.log,
+        )
         self.ctl("wait")
         made.append(self.back_up())
         self.assertEqual(sorted(glob.glob(f"{self.backups}/*")), made[1:])
 
     def test_a_wrong_clock_neither_removes_nor_wins(self):
-        made = [self.back_up_change(days) for days in
-                (3, 2, 1, -365, -366, -367, 0)]
+        made = [self.back_up_change(days) for days in (3, 2, 1, -365, -366, -367, 0)]
         self.assertEqual(len(os.listdir(self.backups)), len(made))
         self.lose()
-        self.assertIn(made[-1],
-                      self.restore(self.backups).stdout)
+        self.assertIn(made[-1], self.restore(self.backups).stdout)
 
     def test_a_link_is_not_one_of_the_three(self):
         made = [self.back_up_change(days) for days in (400, 200)]
@@ -249,13 +278,18 @@ class Files(Fixture):
         self.back_up()
         self.lose()
         self.restore(self.backups)
-        shutil.copy(f"{self.registrar.state}/snapshot",
-                    f"{self.backups}/2020-01-01T000000Z-slot99999.backup")
+        shutil.copy(
+            f"{self.registrar.state}/snapshot",
+            f"{self.backups}/2020-01-01T000000Z-slot99999.backup",
+        )
         shutil.rmtree(self.registrar.state)
         for verb in "verify", "restore":
-            self.assertIn("a snapshot, not a backup", self.ctl(
-                "backup", verb, self.backups, "--private-key",
-                self.private_key, expect=1).stderr)
+            self.assertIn(
+                "a snapshot, not a backup",
+                self.ctl(
+                    "backup", verb, self.backups, "--private-key", self.private_key, expect=1
+                ).stderr,
+            )
 
     def test_two_registries_do_not_share_a_directory(self):
         """Not even with the same zone."""
@@ -263,31 +297,29 @@ class Files(Fixture):
         other = fixture.Registrar()
         other.init()
         self.addCleanup(other.start().stop)
-        self.assertIn("another registry",
-                      other.ctl("backup", self.backups, expect=1).stderr)
+        self.assertIn("another registry", other.ctl("backup", self.backups, expect=1).stderr)
         self.assertEqual(len(os.listdir(self.backups)), 1)
-        shutil.move(other.ctl("backup", self.backups + "2").stdout
-                    .split(": good")[0], self.backups)
+        shutil.move(other.ctl("backup", self.backups + "2").stdout.split(": good")[0], self.backups)
         self.lose()
-        self.assertIn("another registry",
-                      self.restore(self.backups, expect=1).stderr)
+        self.assertIn("another registry", self.restore(self.backups, expect=1).stderr)
 
     @fixture.slow
     def test_the_units(self):
         """systemd takes them, and the command of the service works."""
         directory = self.registrar.directory
         with open(f"{fixture.Options.builddir}/contrib/e164d-backup.service") as text:
-            unit = re.sub(r"ExecStart=\S+",
-                          "ExecStart=" + fixture.program("e164ctl"), text.read())
+            unit = re.sub(r"ExecStart=\S+", "ExecStart=" + fixture.program("e164ctl"), text.read())
         self.write(unit, "e164d-backup.service")
-        timer = shutil.copy(f"{fixture.Options.top}/contrib/e164d-backup.timer",
-                            directory)
-        said = fixture.run([fixture.tool("systemd-analyze"), "verify", "--man=no",
-                            timer]).stderr
+        timer = shutil.copy(f"{fixture.Options.top}/contrib/e164d-backup.timer", directory)
+        said = fixture.run([fixture.tool("systemd-analyze"), "verify", "--man=no", timer]).stderr
         self.assertNotIn("e164d-backup", said)
-        fixture.run(re.search("ExecStart=(.*)", unit).group(1)
-                    .replace("/etc/e164d/e164d.yaml", self.registrar.config)
-                    .replace("/var/backups/e164d", self.backups).split())
+        fixture.run(
+            re.search("ExecStart=(.*)", unit)
+            .group(1)
+            .replace("/etc/e164d/e164d.yaml", self.registrar.config)
+            .replace("/var/backups/e164d", self.backups)
+            .split()
+        )
         self.ctl("backup", "verify", self.backups)
 
 
@@ -323,8 +355,9 @@ class Encryption(Fixture):
         self.registrar.stop()
         shutil.copy(f"{other.state}/secrets", self.registrar.state)
         self.registrar.start()
-        done = self.ctl("backup", "verify", self.back_up(), "--private-key",
-                        self.private_key, expect=1)
+        done = self.ctl(
+            "backup", "verify", self.back_up(), "--private-key", self.private_key, expect=1
+        )
         self.assertIn("do not open", done.stdout + done.stderr)
 
     def test_each_backup_names_the_key_that_it_needs(self):
@@ -333,38 +366,36 @@ class Encryption(Fixture):
                 return re.search(r"(?m)^id (\w{16})$", text.read()).group(1)
 
         def verify(backup, key, **options):
-            return self.ctl("backup", "verify", backup, "--private-key", key,
-                            **options)
+            return self.ctl("backup", "verify", backup, "--private-key", key, **options)
+
         self.begin()
         old_key, new_key = self.private_key, self.private_key + ".2"
         old = self.back_up()
-        self.assertIn("exists", self.ctl("backup", "rekey", old_key,
-                                         expect=1).stderr)
+        self.assertIn("exists", self.ctl("backup", "rekey", old_key, expect=1).stderr)
         said = self.ctl("backup", "rekey", new_key).stdout
         self.assertIn(key_id(new_key), said)
         done = self.ctl("backup", self.backups)
-        self.assertIn(f"from {key_id(old_key)} to {key_id(new_key)}",
-                      done.stderr)
+        self.assertIn(f"from {key_id(old_key)} to {key_id(new_key)}", done.stderr)
         new = done.stdout.split(": good")[0]
         self.assertEqual(
-            re.findall(r"key (\w+)",
-                       self.ctl("backup", "verify", self.backups).stdout),
-            [key_id(new_key), key_id(old_key)])
+            re.findall(r"key (\w+)", self.ctl("backup", "verify", self.backups).stdout),
+            [key_id(new_key), key_id(old_key)],
+        )
         with open(old_key, encoding="utf-8") as text:
             verify(old, "-", input=text.read())
-        self.assertIn(f"needs the private key {key_id(old_key)}",
-                      verify(old, new_key, expect=1).stderr)
-        self.assertIn("not a private key",
-                      verify(new, self.key("1510"), expect=1).stderr)
+        self.assertIn(
+            f"needs the private key {key_id(old_key)}", verify(old, new_key, expect=1).stderr
+        )
+        self.assertIn("not a private key", verify(new, self.key("1510"), expect=1).stderr)
 
         self.lose()
         self.ctl("backup", "restore", new, expect=2)
-        self.assertIn(f"needs the private key {key_id(new_key)}",
-                      self.restore(self.backups, expect=1).stderr)
+        self.assertIn(
+            f"needs the private key {key_id(new_key)}", self.restore(self.backups, expect=1).stderr
+        )
         self.assertEqual(glob.glob(f"{self.registrar.state}/*"), [])
         self.private_key = new_key
-        self.assertIn(f"\nbackup key {key_id(new_key)}\n",
-                      self.restore(self.backups).stdout)
+        self.assertIn(f"\nbackup key {key_id(new_key)}\n", self.restore(self.backups).stdout)
         self.registrar.start()
         verify(self.back_up(), new_key)
 
@@ -416,27 +447,34 @@ class Lost(Fixture):
             self.assertGreater(now["slot_first"], lost["slot_applied"])
             self.assertGreater(now["serial"], lost["serial"])
             self.assertNotEqual(now["cluster"], lost["cluster"])
-            answer = next(dns.query.xfr(
-                fixture.LOOPBACK, fixture.ZONE, "IXFR", port=self.registrar.port,
-                keyring=self.keyring(), serial=lost["serial"])).answer
+            answer = next(
+                dns.query.xfr(
+                    fixture.LOOPBACK,
+                    fixture.ZONE,
+                    "IXFR",
+                    port=self.registrar.port,
+                    keyring=self.keyring(),
+                    serial=lost["serial"],
+                )
+            ).answer
             self.assertNotEqual(answer[1].rdtype, dns.rdatatype.SOA)
             values = journals.read(self.registrar.state)
             self.assertGreater(min(values), lost["slot_applied"])
             for slot in sorted(values)[1:]:  # each names the one before it
-                self.assertEqual(values[slot][24:56],
-                                 journals.blake2b(values[slot - 1]))
+                self.assertEqual(values[slot][24:56], journals.blake2b(values[slot - 1]))
         self.by("5678", "set", A, "cnam=AGAIN")
         self.by("5678", "undo", f"+{A}")
-        self.assertIn("AGAIN", self.ctl("history", "--raw", "--since",
-                                        now["slot_applied"]).stdout)
+        self.assertIn("AGAIN", self.ctl("history", "--raw", "--since", now["slot_applied"]).stdout)
         self.back_up()
         self.ctl("backup", "verify", self.backups)
 
     def test_history_survives(self):
         """A restore, and then a rebuild of the store from the snapshot that
         the restore has left. Later events follow behind the gap."""
+
         def history():
             return [self.events(one) for one in (A, "1201556*")]
+
         self.begin()
         self.work()
         before = history()
@@ -466,8 +504,9 @@ class Lost(Fixture):
         self.by("1510", "allocate", B)
         told = self.by("1510", "history", "--since", str(lost["slot_applied"]), expect=None)
         if told.returncode != 0:
-            told = self.by("1510", "history", "--since",
-                           re.search(r"is lost.* at (\d+-0)", told.stderr)[1])
+            told = self.by(
+                "1510", "history", "--since", re.search(r"is lost.* at (\d+-0)", told.stderr)[1]
+            )
         self.assertIn(B, told.stdout)
         return said
 
@@ -485,12 +524,12 @@ class Lost(Fixture):
         self.begin()
         backup = self.back_up()
         secondary.serial = 500_000_000
-        self.update(("@", "SOA", f"ns1 hostmaster {secondary.serial} 3600 600 "
-                     "604800 60"))
+        self.update(("@", "SOA", f"ns1 hostmaster {secondary.serial} 3600 600 " "604800 60"))
         self.assertEqual(self.registrar.status()["serial"], secondary.serial)
         absent = f"{fixture.LOOPBACK}:{fixture.free_port()}"
         self.registrar.write_config(
-            f"secondaries: [{absent}, {fixture.LOOPBACK}:{secondary.port}]\n")
+            f"secondaries: [{absent}, {fixture.LOOPBACK}:{secondary.port}]\n"
+        )
         self.assertIn(f"secondary {absent} does not", self.come_back(backup))
 
     def test_the_directory_goes_while_the_registrar_runs(self):
@@ -501,11 +540,9 @@ class Lost(Fixture):
         backup = self.back_up()
         shutil.rmtree(self.registrar.state)
         self.assertNotEqual(self.update(("sip", "A", "192.0.2.9")), 0)
-        self.assertIn("was removed", test_monitoring.turns(
-            self.registrar, changes=2))
+        self.assertIn("was removed", test_monitoring.turns(self.registrar, changes=2))
         self.assertIn(",OLD,", self.ctl("export").stdout)
-        self.assertIn("was removed or moved", self.ctl(
-            "backup", self.backups, expect=1).stderr)
+        self.assertIn("was removed or moved", self.ctl("backup", self.backups, expect=1).stderr)
         scrub = self.ctl("scrub", expect=1)
         self.assertNotIn("e164ctl backup", scrub.stdout + scrub.stderr)
         self.assertIn("still runs", self.restore(backup, expect=1).stderr)
@@ -517,8 +554,12 @@ class Lost(Fixture):
     def test_dnssec_keys_stay_and_their_ds_is_listed(self):
         def keys():
             return dns.query.tcp(
-                dns.message.make_query(fixture.ZONE, "DNSKEY"), fixture.LOOPBACK,
-                fixture.PATIENCE, self.registrar.port).answer[0]
+                dns.message.make_query(fixture.ZONE, "DNSKEY"),
+                fixture.LOOPBACK,
+                fixture.PATIENCE,
+                self.registrar.port,
+            ).answer[0]
+
         self.begin()
         self.ctl("dnssec", "enable")
         self.by("1510", "allocate", A)
@@ -526,8 +567,7 @@ class Lost(Fixture):
         self.back_up()
         self.lose()
         ds = dns.dnssec.make_ds(fixture.ZONE + ".", before[0], "SHA256")
-        self.assertIn(f"\nDS {ds.to_text().upper()}\n",
-                      self.restore(self.backups).stdout)
+        self.assertIn(f"\nDS {ds.to_text().upper()}\n", self.restore(self.backups).stdout)
         self.registrar.start()
         self.assertEqual(keys(), before)
 
@@ -546,9 +586,10 @@ class Lost(Fixture):
         self.begin()
         rows = numbers_fixture.generate(200000 if fixture.Options.is_long else 8000, 1)
         path = self.write(numbers_fixture.CSV_HEADER + "".join(rows))
-        importer = fixture.spawn([fixture.program("e164ctl"), "--config",
-                                  self.registrar.config, "import", path],
-                                 self.registrar.log + ".import")
+        importer = fixture.spawn(
+            [fixture.program("e164ctl"), "--config", self.registrar.config, "import", path],
+            self.registrar.log + ".import",
+        )
         fixture.until("the import runs", lambda: self.registrar.status()["numbers"])
         self.back_up()
         self.assertEqual(importer.wait(fixture.BULK_PATIENCE), 0)
@@ -579,20 +620,22 @@ class Lost(Fixture):
                 dns.query.send_tcp(tcp, wire)
                 self.assertTrue(tcp.recv(2))
             return second.status()["serial"]
+
         replay()
         first.kill()
-        fixture.until("no quorum", lambda: "without a quorum" in self.ctl(
-            "backup", self.backups).stderr)
-        self.assertIn("without a quorum",
-                      self.ctl("backup", "verify", self.backups).stderr)
+        fixture.until(
+            "no quorum", lambda: "without a quorum" in self.ctl("backup", self.backups).stderr
+        )
+        self.assertIn("without a quorum", self.ctl("backup", "verify", self.backups).stderr)
         second.stop()
         self.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
         second.start()
         self.assertEqual(self.ctl("backup", self.backups).stderr, "")
         undo = dns.update.Update(fixture.ZONE, keyring=self.keyring())
         undo.delete("sip")
-        self.assertEqual(dns.query.tcp(undo, fixture.LOOPBACK, fixture.PATIENCE,
-                                       second.port).rcode(), 0)
+        self.assertEqual(
+            dns.query.tcp(undo, fixture.LOOPBACK, fixture.PATIENCE, second.port).rcode(), 0
+        )
         serial = second.status()["serial"]
         self.assertEqual(replay(), serial)
 
@@ -608,11 +651,13 @@ class Lost(Fixture):
         cluster.stop()
         for one in first, second:
             shutil.rmtree(one.state)
-        self.assertIn("'r2' made the backup", first.ctl(
-            "backup", "restore", backup, "--private-key", self.private_key,
-            expect=1).stderr)
-        self.assertRegex(self.restore(backup, expect=1).stderr,
-                         "join it instead.*--as-only-member")
+        self.assertIn(
+            "'r2' made the backup",
+            first.ctl(
+                "backup", "restore", backup, "--private-key", self.private_key, expect=1
+            ).stderr,
+        )
+        self.assertRegex(self.restore(backup, expect=1).stderr, "join it instead.*--as-only-member")
         self.restore(backup, "--as-only-member")
         self.assertEqual(self.registrar.start().status()["voters"], 1)
         self.assertNotIn("ns1", self.ctl("show", "@").stdout)
@@ -628,11 +673,28 @@ class Interrupted(Fixture):
         """The finished command; None if it has made fewer such calls."""
         trace = f"{self.registrar.directory}/trace"
         done = fixture.run(
-            [fixture.tool("strace"), "-f", "-qq", "-o", trace, "-e", f"trace={call}",
-             "-e", f"inject={call}:{fault}:when={nth}", fixture.program("e164ctl"),
-             "--config", self.registrar.config, "backup", "restore", *words,
-             "--private-key", self.private_key],
-            expect=None, env={**os.environ, "ASAN_OPTIONS": "detect_leaks=0"})
+            [
+                fixture.tool("strace"),
+                "-f",
+                "-qq",
+                "-o",
+                trace,
+                "-e",
+                f"trace={call}",
+                "-e",
+                f"inject={call}:{fault}:when={nth}",
+                fixture.program("e164ctl"),
+                "--config",
+                self.registrar.config,
+                "backup",
+                "restore",
+                *words,
+                "--private-key",
+                self.private_key,
+            ],
+            expect=None,
+            env={**os.environ, "ASAN_OPTIONS": "detect_leaks=0"},
+        )
         with open(trace, errors="replace") as text:
             is_hit = re.search("INJECTED|killed by", text.read())
         return done if is_hit else None
@@ -652,14 +714,15 @@ class Interrupted(Fixture):
         if not os.path.exists(f"{registrar.state}/identity"):
             self.assertNotEqual(done.returncode, 0, where)
             self.assertRegex(
-                fixture.run([fixture.program("e164d"), "--config", registrar.config],
-                            expect=1).stderr,
+                fixture.run(
+                    [fixture.program("e164d"), "--config", registrar.config], expect=1
+                ).stderr,
                 "holds no registrar's state|backup restore' .* did not finish",
-                where)
+                where,
+            )
             done = self.restore(self.backups)
         self.assertIn("key k.1510", done.stdout, where)
-        self.assertTrue(glob.glob(notes) or "/restored-" in done.stderr,
-                        where)
+        self.assertTrue(glob.glob(notes) or "/restored-" in done.stderr, where)
         registrar.start()
         found = self.state(), self.events()
         registrar.kill()
@@ -698,8 +761,9 @@ class Interrupted(Fixture):
         for mebibytes in itertools.count(1, 12):
             fixture.leave_space(disk, mebibytes << 20)
             # On a full disk, store_close leaves the store open on purpose.
-            done = self.restore(self.backups, expect=None, env={
-                **os.environ, "ASAN_OPTIONS": "detect_leaks=0"})
+            done = self.restore(
+                self.backups, expect=None, env={**os.environ, "ASAN_OPTIONS": "detect_leaks=0"}
+            )
             if done.returncode == 0:
                 break
             self.assertRegex(done.stderr, "space|full|free")
@@ -708,4 +772,3 @@ class Interrupted(Fixture):
         fixture.leave_space(disk, 1 << 30)
         self.registrar.start()
         self.assertEqual(self.state(), self.saved[0])
-

@@ -14,15 +14,20 @@ class OtherVersion(unittest.TestCase):
         self.addCleanup(self.one.start().kill)
         self.state = pathlib.Path(self.one.state)
         self.one.ctl("pool", "open", "+1201", "--digits", 11)
-        self.losing, self.gaining = (api.Client(self.one, self.one.ctl(
-            "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
-            for ocn in ("1510", "5678"))
+        self.losing, self.gaining = (
+            api.Client(
+                self.one,
+                self.one.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout,
+            )
+            for ocn in ("1510", "5678")
+        )
         self.transfer_key = pathlib.Path(self.one.directory, "transfer.key")
         self.transfer_key.write_text(self.one.ctl("key", "add", "t", "--role", "transfer").stdout)
 
     def allocate(self, number):
-        return self.losing.ok("POST", "/v1/numbers", {"numbers": [number]},
-                              {"Idempotency-Key": number})
+        return self.losing.ok(
+            "POST", "/v1/numbers", {"numbers": [number]}, {"Idempotency-Key": number}
+        )
 
     def work(self, number):
         self.allocate(number)
@@ -33,14 +38,37 @@ class OtherVersion(unittest.TestCase):
     def observe(self, number, since):
         """All that is read from the store."""
         self.one.ctl("wait")
-        ixfr = fixture.run([fixture.tool("dig"), f"@{fixture.LOOPBACK}", "-p", str(self.one.port),
-                            "-k", str(self.transfer_key), "+noall", "+answer", fixture.ZONE,
-                            f"ixfr={since['serial']}"]).stdout
+        ixfr = fixture.run(
+            [
+                fixture.tool("dig"),
+                f"@{fixture.LOOPBACK}",
+                "-p",
+                str(self.one.port),
+                "-k",
+                str(self.transfer_key),
+                "+noall",
+                "+answer",
+                fixture.ZONE,
+                f"ixfr={since['serial']}",
+            ]
+        ).stdout
         self.assertEqual(ixfr.count("SOA"), 4, "incremental")
-        return [ixfr, self.allocate(number), self.gaining.get("/v1/events")["items"],
-                *(self.one.ctl(*command.split()).stdout for command in (
-                    "export", "history --json", "port list --json", "report --format csv",
-                    f"undo {number} --dry-run", f"ported --since {since['slot_applied']}"))]
+        return [
+            ixfr,
+            self.allocate(number),
+            self.gaining.get("/v1/events")["items"],
+            *(
+                self.one.ctl(*command.split()).stdout
+                for command in (
+                    "export",
+                    "history --json",
+                    "port list --json",
+                    "report --format csv",
+                    f"undo {number} --dry-run",
+                    f"ported --since {since['slot_applied']}",
+                )
+            ),
+        ]
 
     def disguise(self, store_format):
         (self.state / "store/FORMAT").write_text(f"e164d store {store_format}\n")
@@ -83,7 +111,8 @@ class OtherVersion(unittest.TestCase):
         (self.state / "snapshot").write_text("damaged")
         self.disguise(99)
         for done in (
-                fixture.run([fixture.program("e164d"), "--config", self.one.config], expect=1),
-                self.one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n", expect=1)):
+            fixture.run([fixture.program("e164d"), "--config", self.one.config], expect=1),
+            self.one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n", expect=1),
+        ):
             self.assertIn("first go back to the release", done.stderr)
         self.assertTrue((self.state / "store/tables").exists())

@@ -10,7 +10,7 @@ from fixtures import fixture, numbers_fixture as numbers
 from fixtures.numbers_fixture import rows_of
 
 SHORT, LONG = 100_000, 1_000_000  # numbers
-KILLS = 3                         # during the import
+KILLS = 3  # during the import
 
 
 def started_with_file(rows):
@@ -31,13 +31,24 @@ class Crash(unittest.TestCase):
         """Start an import, kill the registrar in the middle of it."""
         before = registrar.status()["slot_applied"]  # the next is the barrier's
         client = subprocess.Popen(
-            [fixture.program("e164ctl"), "--config", registrar.config, "import",
-             "--keep-going", path],
-            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+            [
+                fixture.program("e164ctl"),
+                "--config",
+                registrar.config,
+                "import",
+                "--keep-going",
+                path,
+            ],
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+        )
         try:
-            fixture.until("the import begins",
-                          lambda: client.poll() is not None or
-                          registrar.status()["slot_applied"] > before + 1, fixture.BULK_PATIENCE)
+            fixture.until(
+                "the import begins",
+                lambda: client.poll() is not None
+                or registrar.status()["slot_applied"] > before + 1,
+                fixture.BULK_PATIENCE,
+            )
             # up to half a second into it
             try:
                 client.wait(rng.random() / 2)
@@ -85,16 +96,26 @@ class Crash(unittest.TestCase):
     def test_killed_with_image_written_during_import(self):
         """The image from that file and the journal has every row that was
         served before the kill, and is the one that the store gives."""
-        registrar, path = started_with_file(
-            sorted(numbers.generate(2 * SHORT, 8)))
+        registrar, path = started_with_file(sorted(numbers.generate(2 * SHORT, 8)))
         export = os.path.join(registrar.directory, "export.csv")
         image = os.path.join(registrar.state, "image")
         wanted = rows_of(path)
-        client = fixture.spawn([fixture.program("e164ctl"), "--config",
-                                registrar.config, "import", "--keep-going", path],
-                               os.path.join(registrar.directory, "import.log"))
-        fixture.until("half of the import",
-                      lambda: registrar.status()["numbers"] > SHORT, fixture.BULK_PATIENCE)
+        client = fixture.spawn(
+            [
+                fixture.program("e164ctl"),
+                "--config",
+                registrar.config,
+                "import",
+                "--keep-going",
+                path,
+            ],
+            os.path.join(registrar.directory, "import.log"),
+        )
+        fixture.until(
+            "half of the import",
+            lambda: registrar.status()["numbers"] > SHORT,
+            fixture.BULK_PATIENCE,
+        )
         fixture.until("an image file", lambda: os.path.exists(image))
         served = registrar.status()["numbers"]
         registrar.kill()
@@ -128,8 +149,10 @@ class Crash(unittest.TestCase):
             registrar.kill()
         registrar.start()
         self.assertEqual(registrar.status()["serial"], serial)
-        self.assertEqual(len(rows_of(registrar.export(
-            "csv", os.path.join(registrar.directory, "out.csv")))), 2000)
+        self.assertEqual(
+            len(rows_of(registrar.export("csv", os.path.join(registrar.directory, "out.csv")))),
+            2000,
+        )
         registrar.stop()
 
     def test_killed_while_the_store_is_made_again(self):
@@ -157,8 +180,9 @@ class Crash(unittest.TestCase):
                 pass
             registrar.kill()
         registrar.start()
-        self.assertEqual(rows_of(registrar.export("csv", os.path.join(
-            registrar.directory, "out.csv"))), wanted)
+        self.assertEqual(
+            rows_of(registrar.export("csv", os.path.join(registrar.directory, "out.csv"))), wanted
+        )
         registrar.stop()
 
     def test_init_killed(self):
@@ -167,9 +191,17 @@ class Crash(unittest.TestCase):
         rng = random.Random(5)
         for _ in range(8):
             registrar = fixture.Registrar()
-            child = fixture.spawn([fixture.program("e164ctl"), "--config",
-                                   registrar.config, "init", "--zone", fixture.ZONE],
-                                  registrar.log)
+            child = fixture.spawn(
+                [
+                    fixture.program("e164ctl"),
+                    "--config",
+                    registrar.config,
+                    "init",
+                    "--zone",
+                    fixture.ZONE,
+                ],
+                registrar.log,
+            )
             try:
                 child.wait(rng.random() / 4)
             except subprocess.TimeoutExpired:
@@ -194,9 +226,19 @@ class Crash(unittest.TestCase):
                 name = f"k{turn}-{i}"
                 registrar.ctl("key", "add", name, "--role", "transfer")
                 printed.append(name)
-            last = fixture.spawn([fixture.program("e164ctl"), "--config",
-                                  registrar.config, "key", "add", f"l{turn}",
-                                  "--role", "transfer"], registrar.log)
+            last = fixture.spawn(
+                [
+                    fixture.program("e164ctl"),
+                    "--config",
+                    registrar.config,
+                    "key",
+                    "add",
+                    f"l{turn}",
+                    "--role",
+                    "transfer",
+                ],
+                registrar.log,
+            )
             try:
                 last.wait(rng.random() / 20)
             except subprocess.TimeoutExpired:

@@ -56,8 +56,7 @@ class Case:
         """Offset of the mark's half that is in force."""
         with open(self.path("journal-end"), "rb") as data:
             text = data.read()
-        first, second = (int.from_bytes(text[at + 24:at + 32], "big")
-                         for at in (0, HALF))
+        first, second = (int.from_bytes(text[at + 24 : at + 32], "big") for at in (0, HALF))
         return 0 if first > second else HALF
 
 
@@ -78,76 +77,70 @@ AGAIN = ("removed and rebuilt from the journal",)
 # what was done -> what must be said; it serves everything if the words are
 # for a log of one that serves
 REFUSES = {
-    **{f"journal: last {n} bytes zero": (cut(n), LOST)
-       for n in (1024, 4096)},
+    **{f"journal: last {n} bytes zero": (cut(n), LOST) for n in (1024, 4096)},
     "journal: cut by 4096 bytes": (shorten(4096), LOST),
-    "journal: flip in the middle":
-        (lambda c: c.flip(SEGMENT, (c.end() + BLOCK) // 2), BROKEN),
-    "journal: first block zero":
-        (lambda c: c.put(SEGMENT, 0, bytes(BLOCK)), ("00000001.seg",)),
-    "journal: flip in the first block":
-        (lambda c: c.flip(SEGMENT, 40), ("00000001.seg",)),
-    "journal: empty":
-        (lambda c: [c.remove("journal/" + name)
-                    for name in os.listdir(c.path("journal"))],
-         ("journal has no segments",)),
-    "journal: deleted":
-        (lambda c: c.remove("journal"), ("journal",)),
-    "journal: from an older time":
-        (lambda c: c.take(c.older, "journal"), LOST),
-    "journal and mark: from an older time, the store not":
-        (lambda c: (c.take(c.older, "journal"), c.take(c.older, "journal-end")),
-         LOST),
+    "journal: flip in the middle": (lambda c: c.flip(SEGMENT, (c.end() + BLOCK) // 2), BROKEN),
+    "journal: first block zero": (lambda c: c.put(SEGMENT, 0, bytes(BLOCK)), ("00000001.seg",)),
+    "journal: flip in the first block": (lambda c: c.flip(SEGMENT, 40), ("00000001.seg",)),
+    "journal: empty": (
+        lambda c: [c.remove("journal/" + name) for name in os.listdir(c.path("journal"))],
+        ("journal has no segments",),
+    ),
+    "journal: deleted": (lambda c: c.remove("journal"), ("journal",)),
+    "journal: from an older time": (lambda c: c.take(c.older, "journal"), LOST),
+    "journal and mark: from an older time, the store not": (
+        lambda c: (c.take(c.older, "journal"), c.take(c.older, "journal-end")),
+        LOST,
+    ),
     "mark: deleted": (lambda c: c.remove("journal-end"), ("journal-end is missing",)),
     "mark: empty": (lambda c: os.truncate(c.path("journal-end"), 0), ("journal-end",)),
-    "mark: both halves damaged":
-        (lambda c: (c.flip("journal-end", 100), c.flip("journal-end", HALF + 100)),
-         ("both halves",)),
-    "mark: from an older time":
-        (lambda c: c.take(c.older, "journal-end"), ("old journal-end",)),
-    "mark: of another registrar":
-        (lambda c: c.take(c.other, "journal-end"), ("journal-end",)),
-    "journal and mark: of another registrar":
-        (lambda c: (c.take(c.other, "journal-end"), c.take(c.other, "journal")),
-         ("journal",)),
-    "store and journal damaged":
-        (lambda c: (c.remove("store/records.db"),
-                    c.flip(SEGMENT, (c.end() + BLOCK) // 2)), BROKEN),
-    "secrets: of mode 644":
-        (lambda c: os.chmod(c.path("secrets"), 0o644), ("chmod 600",)),
-    "all deleted": (lambda c: [c.remove(name)
-                               for name in os.listdir(c.state)],
-                    ("init",)),
+    "mark: both halves damaged": (
+        lambda c: (c.flip("journal-end", 100), c.flip("journal-end", HALF + 100)),
+        ("both halves",),
+    ),
+    "mark: from an older time": (lambda c: c.take(c.older, "journal-end"), ("old journal-end",)),
+    "mark: of another registrar": (lambda c: c.take(c.other, "journal-end"), ("journal-end",)),
+    "journal and mark: of another registrar": (
+        lambda c: (c.take(c.other, "journal-end"), c.take(c.other, "journal")),
+        ("journal",),
+    ),
+    "store and journal damaged": (
+        lambda c: (c.remove("store/records.db"), c.flip(SEGMENT, (c.end() + BLOCK) // 2)),
+        BROKEN,
+    ),
+    "secrets: of mode 644": (lambda c: os.chmod(c.path("secrets"), 0o644), ("chmod 600",)),
+    "all deleted": (lambda c: [c.remove(name) for name in os.listdir(c.state)], ("init",)),
 }
 
 SERVES = {
     "nothing": (lambda c: None, ()),
-    "journal: something behind the last record":
-        (lambda c: c.put(SEGMENT, (c.end() + 7) // 8 * 8, b"\x5a" * 100), ()),
+    "journal: something behind the last record": (
+        lambda c: c.put(SEGMENT, (c.end() + 7) // 8 * 8, b"\x5a" * 100),
+        (),
+    ),
     **{f"journal: last {n} bytes zero": (cut(n), ()) for n in (1, 7, 8)},
     "journal: cut by 1 byte": (shorten(1), ()),
-    "journal: flip in the last record":
-        (lambda c: c.flip(SEGMENT, c.end() - 5), ()),
-    "mark: newer half damaged":
-        (lambda c: c.flip("journal-end", c.newer_half() + 200), ()),
-    "mark: older half damaged":
-        (lambda c: c.flip("journal-end", HALF - c.newer_half() + 200), ()),
+    "journal: flip in the last record": (lambda c: c.flip(SEGMENT, c.end() - 5), ()),
+    "mark: newer half damaged": (lambda c: c.flip("journal-end", c.newer_half() + 200), ()),
+    "mark: older half damaged": (lambda c: c.flip("journal-end", HALF - c.newer_half() + 200), ()),
     "store: deleted": (lambda c: c.remove("store"), ()),
-    "store: log empty":
-        (lambda c: [os.truncate(c.path("store/" + name), 0)
-                    for name in os.listdir(c.path("store"))
-                    if name.startswith("log.")], ()),
-    "store: KEYS of another registrar":
-        (lambda c: c.take(c.other, "store/KEYS"), AGAIN),
-    "store: first page of records.db zero":
-        (lambda c: c.put("store/records.db", 0, bytes(8192)), AGAIN),
-    "store: records.db empty":
-        (lambda c: os.truncate(c.path("store/records.db"), 0), AGAIN),
+    "store: log empty": (
+        lambda c: [
+            os.truncate(c.path("store/" + name), 0)
+            for name in os.listdir(c.path("store"))
+            if name.startswith("log.")
+        ],
+        (),
+    ),
+    "store: KEYS of another registrar": (lambda c: c.take(c.other, "store/KEYS"), AGAIN),
+    "store: first page of records.db zero": (
+        lambda c: c.put("store/records.db", 0, bytes(8192)),
+        AGAIN,
+    ),
+    "store: records.db empty": (lambda c: os.truncate(c.path("store/records.db"), 0), AGAIN),
     "store: from an older time": (lambda c: c.take(c.older, "store"), ()),
-    "store: records.db from an older time":
-        (lambda c: c.take(c.older, "store/records.db"), AGAIN),
-    "store: meta.db from an older time":
-        (lambda c: c.take(c.older, "store/meta.db"), AGAIN),
+    "store: records.db from an older time": (lambda c: c.take(c.older, "store/records.db"), AGAIN),
+    "store: meta.db from an older time": (lambda c: c.take(c.older, "store/meta.db"), AGAIN),
     "image: of another registrar": (lambda c: c.take(c.other, "image"), ()),
     "image: from an older time": (lambda c: c.take(c.older, "image"), ()),
 }
@@ -162,7 +155,7 @@ class Damage(unittest.TestCase):
         cls.original.start()
         rows = numbers.generate(NUMBERS, 7)
         path = os.path.join(cls.original.directory, "numbers.csv")
-        for part in (rows[:NUMBERS // 2], rows[NUMBERS // 2:]):
+        for part in (rows[: NUMBERS // 2], rows[NUMBERS // 2 :]):
             with open(path, "w") as out:
                 out.write(numbers.CSV_HEADER)
                 out.writelines(part)
@@ -171,8 +164,10 @@ class Damage(unittest.TestCase):
             copy(cls.original.state, cls.older)
             cls.original.start()
             cls.original.ctl("import", path)
-        fixture.until("the next segment", lambda: os.path.exists(os.path.join(
-            cls.original.state, "journal/00000002.seg")))
+        fixture.until(
+            "the next segment",
+            lambda: os.path.exists(os.path.join(cls.original.state, "journal/00000002.seg")),
+        )
         cls.original.ctl("key", "add", "k1", "--role", "transfer")
         cls.serial = cls.original.status()["serial"]
         with open(cls.original.export("zone", path)) as text:
@@ -198,15 +193,19 @@ class Damage(unittest.TestCase):
     def fingerprint(registrar):
         """Of everything but the store, which Berkeley DB changes by being
         opened: what it has is in the journal."""
-        return {name: value for name, value
-                in fixture.fingerprint(registrar.state).items()
-                if not name.startswith("store")}
+        return {
+            name: value
+            for name, value in fixture.fingerprint(registrar.state).items()
+            if not name.startswith("store")
+        }
 
     def serve(self, registrar):
         """Start; once more if it ended by itself and said so."""
         registrar.launch()
-        fixture.until("an end or a start", lambda: not registrar.is_alive() or
-                      "event=ready" in registrar.log_text())
+        fixture.until(
+            "an end or a start",
+            lambda: not registrar.is_alive() or "event=ready" in registrar.log_text(),
+        )
         # the first change waits until the store was looked through: these
         # are copies, not the files that were closed
         registrar.ctl("pool", "close", "999", expect=None)
@@ -254,23 +253,30 @@ class Damage(unittest.TestCase):
         if fixture.Options.has_coverage:
             self.skipTest("another user cannot write gcov's counters")
         for name, mode, words in (
-                ("", 0o000, ("denied",)),
-                ("identity", 0o000, ("identity", "denied")),
-                ("secrets", 0o000, ("secrets", "denied")),
-                ("journal-end", 0o000, ("journal-end", "denied")),
-                ("journal-end", 0o400, ("journal-end", "denied")),
-                (SEGMENT, 0o000, (SEGMENT, "denied")),
-                (SEGMENT, 0o400, (SEGMENT, "denied")),
-                ("store", 0o000, ("store", "denied"))):
+            ("", 0o000, ("denied",)),
+            ("identity", 0o000, ("identity", "denied")),
+            ("secrets", 0o000, ("secrets", "denied")),
+            ("journal-end", 0o000, ("journal-end", "denied")),
+            ("journal-end", 0o400, ("journal-end", "denied")),
+            (SEGMENT, 0o000, (SEGMENT, "denied")),
+            (SEGMENT, 0o400, (SEGMENT, "denied")),
+            ("store", 0o000, ("store", "denied")),
+        ):
             with self.subTest(f"{name} {mode:o}"):
                 registrar = self.case(lambda c: None)
-                subprocess.run(["chown", "-R", str(NOBODY),
-                                registrar.directory], check=True)
+                subprocess.run(["chown", "-R", str(NOBODY), registrar.directory], check=True)
                 os.chmod(os.path.join(registrar.state, name), mode)
                 registrar.child = fixture.spawn(
-                    ["setpriv", f"--reuid={NOBODY}", "--clear-groups",
-                     fixture.program("e164d"), "--config", registrar.config],
-                    registrar.log)
+                    [
+                        "setpriv",
+                        f"--reuid={NOBODY}",
+                        "--clear-groups",
+                        fixture.program("e164d"),
+                        "--config",
+                        registrar.config,
+                    ],
+                    registrar.log,
+                )
                 self.assertNotEqual(registrar.child.wait(fixture.PATIENCE), 0)
                 for word in words:
                     self.assertIn(word, registrar.log_text())

@@ -41,7 +41,7 @@ def pages(path):
     size = damage.SECTOR
     if path.suffix == ".db" and data:
         size = int.from_bytes(data[20:24], sys.byteorder)
-    return {at: data[at:at + size] for at in range(0, len(data), size)}
+    return {at: data[at : at + size] for at in range(0, len(data), size)}
 
 
 def middle(items):
@@ -57,7 +57,7 @@ class Registry:
         self.key = self.directory / "carrier.key"
         self.cluster = cluster_fixture.Cluster(0)
         rows = numbers.generate(NUMBERS, 7)
-        self.numbers = sorted(row.split(",")[0] for row in rows)[::NUMBERS // 4]
+        self.numbers = sorted(row.split(",")[0] for row in rows)[:: NUMBERS // 4]
 
         # Expired changes leave a snapshot and a trimmed journal, but that takes long.
         age = 100 * DAY if fixture.Options.is_long else 0
@@ -66,8 +66,9 @@ class Registry:
             self.load(rows[0::3])
             self.one.stop()
         self.one.start().ctl("clock", "accept")
-        self.key.write_text(self.one.ctl(
-            "key", "add", "admin.1510", "--role", "carrier", "--ocn", "1510").stdout)
+        self.key.write_text(
+            self.one.ctl("key", "add", "admin.1510", "--role", "carrier", "--ocn", "1510").stdout
+        )
         if age:
             fixture.until("a purge", lambda: self.one.status()["slot_first"] > 1)
         for number in range(2, size + 1):
@@ -97,8 +98,9 @@ class Registry:
     def load(self, rows):
         """In several requests, so that the history has several slots."""
         for part in range(4):
-            self.one.ctl("import", "-", "--format", "csv",
-                         input=numbers.CSV_HEADER + "".join(rows[part::4]))
+            self.one.ctl(
+                "import", "-", "--format", "csv", input=numbers.CSV_HEADER + "".join(rows[part::4])
+            )
 
     def list_files(self):
         state = pathlib.Path(self.one.state)
@@ -107,6 +109,7 @@ class Registry:
     def read(self, one):
         """What must survive, without the serial and the membership, which
         remedies change."""
+
         def lines(*words):
             return one.ctl(*words).stdout.splitlines()
 
@@ -117,18 +120,24 @@ class Registry:
             return [event.partition(',"changes":')[0].rstrip("}") for event in events]
 
         events = history("--since", "2000-01-01")
-        signed = dns.query.tcp(dns.message.make_query(fixture.ZONE, "DNSKEY", want_dnssec=True),
-                               fixture.LOOPBACK, fixture.PATIENCE, one.port)
+        signed = dns.query.tcp(
+            dns.message.make_query(fixture.ZONE, "DNSKEY", want_dnssec=True),
+            fixture.LOOPBACK,
+            fixture.PATIENCE,
+            one.port,
+        )
         return {
             "zone": lines("export", "--format", "csv"),
             "history": without_values(events),
-            "index": without_values(event for number in self.numbers
-                                    for event in history(f"+{number}")),
+            "index": without_values(
+                event for number in self.numbers for event in history(f"+{number}")
+            ),
             "retained changes": events,
             "fence": ["fenced" in one.ctl("member", "list").stdout],
             "reports": lines("report", "--by", "carrier", "--format", "csv"),
             "zone key": (signed.answer[:1], len(signed.answer)),
-            "carrier key": ["1510" in one.remote(self.key, "whoami").stdout]}
+            "carrier key": ["1510" in one.remote(self.key, "whoami").stdout],
+        }
 
     def kill(self):
         for one in *self.cluster.members, self.spare:
@@ -163,8 +172,12 @@ class Operator:
             return
         path = fixture.scratch()
         self.one.ctl("backup", path, expect=None)
-        if self.one.ctl("backup", "verify", path, "--private-key", self.one.backup_key,
-                        expect=None).returncode == 0:
+        if (
+            self.one.ctl(
+                "backup", "verify", path, "--private-key", self.one.backup_key, expect=None
+            ).returncode
+            == 0
+        ):
             self.backup = path
 
     def complaint(self):
@@ -174,14 +187,19 @@ class Operator:
         if not one.is_alive():
             starts = self.log().count("event=ready")
             one.launch()
-            fixture.until("a start or an end", lambda: not one.is_alive() or
-                          self.log().count("event=ready") > starts, log=one.log)
+            fixture.until(
+                "a start or an end",
+                lambda: not one.is_alive() or self.log().count("event=ready") > starts,
+                log=one.log,
+            )
         self.back_up()
         # The scrub would wait for a registrar that has ended.
-        scrub = fixture.spawn([fixture.program("e164ctl"), "--config", one.config, "scrub"],
-                              f"{one.directory}/scrub")
-        fixture.until("the scrub", lambda: scrub.poll() is not None or not one.is_alive(),
-                      log=one.log)
+        scrub = fixture.spawn(
+            [fixture.program("e164ctl"), "--config", one.config, "scrub"], f"{one.directory}/scrub"
+        )
+        fixture.until(
+            "the scrub", lambda: scrub.poll() is not None or not one.is_alive(), log=one.log
+        )
         fixture.stop(scrub)
         return fixture.until("a verdict", self.verdict, log=one.log)[0]
 
@@ -200,13 +218,20 @@ class Operator:
 
     def follow(self, advice):
         """Apply the first remedy that the advice offers for this registry."""
-        remedies = {"replace this|join (the cluster )?again": self.join} if self.has_peers else {
-            r"/state/(?P<name>[\w.]+).*restore a backup.*copy this file": self.copy_from_backup,
-            "e164ctl recover": self.recover,
-            "restore (a|the newest) backup": self.restore}
-        remedies |= {r"(?P<path>/\S+) is corrupt: remove it": self.remove,
-                     r"move the files in (?P<path>/\S+) elsewhere": self.move_away,
-                     "start again|event=fatal": self.restart}
+        remedies = (
+            {"replace this|join (the cluster )?again": self.join}
+            if self.has_peers
+            else {
+                r"/state/(?P<name>[\w.]+).*restore a backup.*copy this file": self.copy_from_backup,
+                "e164ctl recover": self.recover,
+                "restore (a|the newest) backup": self.restore,
+            }
+        )
+        remedies |= {
+            r"(?P<path>/\S+) is corrupt: remove it": self.remove,
+            r"move the files in (?P<path>/\S+) elsewhere": self.move_away,
+            "start again|event=fatal": self.restart,
+        }
         for pattern, remedy in remedies.items():
             if found := re.search(pattern, advice):
                 fixture.stop(self.one.child)
@@ -227,14 +252,24 @@ class Operator:
             shutil.move(f"{path}/{name}", elsewhere)
 
     def recover(self):
-        return self.one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n",
-                            expect=None).returncode == 0
+        return (
+            self.one.ctl(
+                "recover", "--as-only-member", input=fixture.ZONE + "\n", expect=None
+            ).returncode
+            == 0
+        )
 
     def restore(self, one=None, backup=None):
         one = one or self.one
         shutil.rmtree(one.state, ignore_errors=True)
-        one.ctl("backup", "restore", backup or self.registry.directory / "nightly",
-                "--as-only-member", "--private-key", self.one.backup_key)
+        one.ctl(
+            "backup",
+            "restore",
+            backup or self.registry.directory / "nightly",
+            "--as-only-member",
+            "--private-key",
+            self.one.backup_key,
+        )
 
     def copy_from_backup(self, name):
         spare = self.registry.spare
@@ -246,7 +281,9 @@ class Operator:
         peer.ctl("wait")
         peer.ctl("member", "remove", self.one.name)
         shutil.rmtree(self.one.state)
-        self.one.ctl("join", "--invitation", peer.ctl("member", "invite", self.one.name).stdout.strip())
+        self.one.ctl(
+            "join", "--invitation", peer.ctl("member", "invite", self.one.name).stdout.strip()
+        )
 
     def attend(self):
         for _ in range(ATTEMPTS):
@@ -259,7 +296,11 @@ class Operator:
     def outcome(self):
         if self.remedies:
             return self.remedies[-1]
-        return "repaired" if re.search("corrupt|removed and rebuilt|ignored", self.log()) else "harmless"
+        return (
+            "repaired"
+            if re.search("corrupt|removed and rebuilt|ignored", self.log())
+            else "harmless"
+        )
 
 
 class Table:
@@ -329,11 +370,16 @@ class Table:
         self.addCleanup(registry.kill)
         self.sector = damage.BadSector()
         # Berkeley DB does not free its memory after it has given up on a store.
-        self.enterContext(unittest.mock.patch.dict(
-            os.environ, self.sector.env, LSAN_OPTIONS="detect_leaks=0"))
+        self.enterContext(
+            unittest.mock.patch.dict(os.environ, self.sector.env, LSAN_OPTIONS="detect_leaks=0")
+        )
         wanted = os.environ.get("CELLS", "" if fixture.Options.is_long else self.sample)
-        cells = [(name, kind) for name in registry.files for kind in KINDS
-                 if re.search(wanted, f"{name} {kind}")]
+        cells = [
+            (name, kind)
+            for name in registry.files
+            for kind in KINDS
+            if re.search(wanted, f"{name} {kind}")
+        ]
         self.assertTrue(cells)
         for name, kind in cells:
             with self.subTest(f"{name} {kind}"):

@@ -17,8 +17,7 @@ from fixtures import fixture, fleet, numbers_fixture as numbers, update_fixture 
 
 def allow_leaks(test):
     """A registrar does not close a store that it cannot write."""
-    test.enterContext(unittest.mock.patch.dict(os.environ,
-                                               LSAN_OPTIONS="detect_leaks=0"))
+    test.enterContext(unittest.mock.patch.dict(os.environ, LSAN_OPTIONS="detect_leaks=0"))
 
 
 @unittest.skipUnless(os.getuid() == 0, "needs root, to mount a tmpfs")
@@ -27,8 +26,10 @@ class Full(unittest.TestCase):
     def setUp(self):
         allow_leaks(self)
         self.directory = fixture.scratch()
-        done = subprocess.run(["mount", "-t", "tmpfs", "-o", "size=230m",
-                               "tmpfs", self.directory], capture_output=True)
+        done = subprocess.run(
+            ["mount", "-t", "tmpfs", "-o", "size=230m", "tmpfs", self.directory],
+            capture_output=True,
+        )
         if done.returncode != 0:
             self.skipTest("a tmpfs cannot be mounted here")
         self.addCleanup(subprocess.run, ["umount", "-l", self.directory])
@@ -37,7 +38,8 @@ class Full(unittest.TestCase):
     def begin(self, low_disk, cache="8M"):
         self.registrar = fixture.Registrar(
             extra=f"low-disk: {low_disk}\nballast-size: 8M\nstore-cache-size: {cache}\n",
-            directory=self.directory)
+            directory=self.directory,
+        )
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.path = os.path.join(fixture.scratch(), "numbers.csv")
@@ -45,22 +47,25 @@ class Full(unittest.TestCase):
             out.write(numbers.CSV_HEADER)
             out.writelines(numbers.generate(1000, 3))
         self.registrar.ctl("import", self.path)
-        fixture.until("the journal has made its next segment", lambda: os.path.exists(
-            f"{self.registrar.state}/journal/00000002.seg"))
+        fixture.until(
+            "the journal has made its next segment",
+            lambda: os.path.exists(f"{self.registrar.state}/journal/00000002.seg"),
+        )
 
     def fill(self, left):
         """Somebody else's file takes all but left bytes."""
         info = os.statvfs(self.directory)
         free = info.f_bavail * info.f_frsize
         with open(self.big, "ab") as out:
-            os.posix_fallocate(out.fileno(), 0,
-                               os.path.getsize(self.big) + free - left)
+            os.posix_fallocate(out.fileno(), 0, os.path.getsize(self.big) + free - left)
 
     def start_import(self):
         """(process, what it said): until it waits for space or has ended."""
         child = subprocess.Popen(
-            [fixture.program("e164ctl"), "--config", self.registrar.config,
-             "import", self.path], stderr=subprocess.PIPE, text=True)
+            [fixture.program("e164ctl"), "--config", self.registrar.config, "import", self.path],
+            stderr=subprocess.PIPE,
+            text=True,
+        )
         said = ""
         for line in child.stderr:
             said += line
@@ -70,8 +75,10 @@ class Full(unittest.TestCase):
         return child, said
 
     def answers(self):
-        return wire.gist(wire.ask_udp(self.registrar.address, wire.query(
-            fixture.ZONE, "SOA")))[0] == wire.NOERROR
+        return (
+            wire.gist(wire.ask_udp(self.registrar.address, wire.query(fixture.ZONE, "SOA")))[0]
+            == wire.NOERROR
+        )
 
     def numbers(self):
         path = self.registrar.export("csv", os.path.join(fixture.scratch(), "x"))
@@ -84,18 +91,21 @@ class Full(unittest.TestCase):
         self.begin("32M")
         before = self.numbers()
         self.fill(20 << 20)
-        fixture.until("low", lambda: "disk-low" in self.registrar.log_text() or
-                      "nearly full" in self.registrar.log_text() or
-                      "too little" in self.registrar.log_text())
+        fixture.until(
+            "low",
+            lambda: "disk-low" in self.registrar.log_text()
+            or "nearly full" in self.registrar.log_text()
+            or "too little" in self.registrar.log_text(),
+        )
         done = self.registrar.ctl("pool", "open", "1201", expect=1)
         self.assertIn("full", done.stderr)
-        self.assertIn("too little free space",
-                      self.registrar.status()["problem"])
+        self.assertIn("too little free space", self.registrar.status()["problem"])
         self.assertTrue(self.answers())
         self.assertEqual(self.numbers(), before)
         os.remove(self.big)
-        fixture.until("space", lambda: self.registrar.ctl(
-            "pool", "open", "1201", expect=None).returncode == 0)
+        fixture.until(
+            "space", lambda: self.registrar.ctl("pool", "open", "1201", expect=None).returncode == 0
+        )
         self.registrar.kill()
         self.registrar.start()
         self.assertEqual(self.numbers(), before)
@@ -159,21 +169,28 @@ class Full(unittest.TestCase):
         one = self.registrar
         with open(self.path) as text:
             number = next(csv.DictReader(text))["number"]
-        fixture.until("the history has the import", lambda: one.ctl(
-            "history", number, expect=None).returncode == 0)
-        fixture.until("half of the ballast is free", lambda:
-                      fixture.leave_space(self.directory, 0) or
-                      os.path.getsize(f"{one.state}/ballast") == 4 << 20)
+        fixture.until(
+            "the history has the import",
+            lambda: one.ctl("history", number, expect=None).returncode == 0,
+        )
+        fixture.until(
+            "half of the ballast is free",
+            lambda: fixture.leave_space(self.directory, 0)
+            or os.path.getsize(f"{one.state}/ballast") == 4 << 20,
+        )
         for end in (one.stop, one.kill):
             fixture.leave_space(self.directory, 0)  # another program takes that, too
             end()
             one.launch()
-            fixture.until("status says why", lambda: "space" in one.ctl(
-                "status", expect=None).stdout, child=one.child, log=one.log)
+            fixture.until(
+                "status says why",
+                lambda: "space" in one.ctl("status", expect=None).stdout,
+                child=one.child,
+                log=one.log,
+            )
             self.assertTrue(self.answers())
         fixture.leave_space(self.directory, 200 << 20)
-        fixture.until("space", lambda: one.ctl("pool", "open", "1201",
-                                              expect=None).returncode == 0)
+        fixture.until("space", lambda: one.ctl("pool", "open", "1201", expect=None).returncode == 0)
         self.assertEqual(len(self.numbers()), 1000)
         one.stop()
 
@@ -181,15 +198,13 @@ class Full(unittest.TestCase):
         """A file system that became read-only keeps it from starting."""
         self.begin("1M")
         self.registrar.stop()
-        subprocess.run(["mount", "-o", "remount,ro", self.directory],
-                       check=True)
+        subprocess.run(["mount", "-o", "remount,ro", self.directory], check=True)
         self.registrar.log = os.path.join(fixture.scratch(), "log")
         self.registrar.launch()
         self.assertEqual(self.registrar.child.wait(fixture.PATIENCE), 1)
         self.assertIn("Read-only file system", self.registrar.log_text())
         self.assertIn(self.registrar.state, self.registrar.log_text())
-        subprocess.run(["mount", "-o", "remount,rw", self.directory],
-                       check=True)
+        subprocess.run(["mount", "-o", "remount,rw", self.directory], check=True)
         self.registrar.start()
         self.assertEqual(len(self.numbers()), 1000)
         self.registrar.stop()
@@ -217,19 +232,30 @@ class Failing(unittest.TestCase):
 
     def strace(self, calls, error, pattern):
         """A command that lets these system calls fail at these files."""
-        return [fixture.tool("strace"), "-f", "-qq", "-o", os.devnull, "-e",
-                f"trace={calls}", "-e", f"inject={calls}:error={error}",
-                *(f"-P{path}" for path in
-                  glob.glob(f"{self.registrar.state}/{pattern}"))]
+        return [
+            fixture.tool("strace"),
+            "-f",
+            "-qq",
+            "-o",
+            os.devnull,
+            "-e",
+            f"trace={calls}",
+            "-e",
+            f"inject={calls}:error={error}",
+            *(f"-P{path}" for path in glob.glob(f"{self.registrar.state}/{pattern}")),
+        ]
 
     def play(self, calls, error, pattern, provoke=lambda: None):
         pid = self.registrar.child.pid
-        trace = fixture.spawn([*self.strace(calls, error, pattern), "-p", str(pid)],
-                              os.devnull)
+        trace = fixture.spawn([*self.strace(calls, error, pattern), "-p", str(pid)], os.devnull)
         self.addCleanup(fixture.stop, trace)
-        fixture.until("strace has all threads", lambda: all(
-            "TracerPid:\t0" not in task.read_text() for task in
-            pathlib.Path(f"/proc/{pid}/task").glob("*/status")))
+        fixture.until(
+            "strace has all threads",
+            lambda: all(
+                "TracerPid:\t0" not in task.read_text()
+                for task in pathlib.Path(f"/proc/{pid}/task").glob("*/status")
+            ),
+        )
         provoke()
         self.serves_on(error)
         fixture.stop(trace)
@@ -237,22 +263,30 @@ class Failing(unittest.TestCase):
 
     def load(self, count, expect=0):
         path = pathlib.Path(fixture.scratch(), "numbers.csv")
-        path.write_text("number,ocn,assignee\n" + "".join(
-            f"1202{i:07},1510,{i:0200}\n" for i in range(count)))
+        path.write_text(
+            "number,ocn,assignee\n" + "".join(f"1202{i:07},1510,{i:0200}\n" for i in range(count))
+        )
         self.registrar.ctl("import", path, expect=expect)
 
     def serves_on(self, error):
         one = self.registrar
         self.allocate(2)
         one.ctl("key", "list", expect=None)  # makes the store write at once
-        fixture.until("the log says why", lambda: "write-failed" in one.log_text(),
-                      child=one.child, log=one.log)
+        fixture.until(
+            "the log says why",
+            lambda: "write-failed" in one.log_text(),
+            child=one.child,
+            log=one.log,
+        )
         self.assertEqual(self.allocate(3), "SERVFAIL")
         self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))
         one.ctl("key", "list", expect=None)  # must not hang
         self.load(1, expect=None)  # must not wait for space
-        fixture.until("status says why", lambda: os.strerror(getattr(errno, error))
-                      in " ".join(one.ctl("status", expect=None).stdout.split()))
+        fixture.until(
+            "status says why",
+            lambda: os.strerror(getattr(errno, error))
+            in " ".join(one.ctl("status", expect=None).stdout.split()),
+        )
 
     def recovers(self):
         one = self.registrar
@@ -274,8 +308,7 @@ class Failing(unittest.TestCase):
     def test_read_of_the_store(self):
         self.load(6000)  # more than the cache holds
         self.registrar.ctl("key", "list")
-        self.play("read,pread64", "EIO", "store/records.db",
-                  lambda: self.load(6000, expect=None))
+        self.play("read,pread64", "EIO", "store/records.db", lambda: self.load(6000, expect=None))
 
     def test_limit_of_file_size(self):
         """ulimit -f"""

@@ -27,14 +27,22 @@ def host_at(one):
 
 
 def route_to(one, host):
-    fixture.until("a change", lambda: one.ctl(
-        "set", f"+{NUMBER}", f"route=sip:jo@{host}.example", expect=None).returncode == 0)
+    fixture.until(
+        "a change",
+        lambda: one.ctl("set", f"+{NUMBER}", f"route=sip:jo@{host}.example", expect=None).returncode
+        == 0,
+    )
 
 
 def prepare(cluster):
     first = cluster.members[0]
-    first.ctl("import", "-", "--format", "csv",
-              input=f"number,ocn,route\n+{NUMBER},A,sip:jo@old.example\n")
+    first.ctl(
+        "import",
+        "-",
+        "--format",
+        "csv",
+        input=f"number,ocn,route\n+{NUMBER},A,sip:jo@old.example\n",
+    )
     cluster.settle()
 
 
@@ -91,6 +99,7 @@ class FullDisks(unittest.TestCase):
         def resolve():
             while not is_over.wait(0.1):
                 self.assertEqual([host_at(r1), host_at(r2)], ["new", "new"])
+
         resolver = self.enterContext(concurrent.futures.ThreadPoolExecutor()).submit(resolve)
         self.addCleanup(is_over.set)
         self.fill(r2)
@@ -114,14 +123,23 @@ class OtherCauses(unittest.TestCase):
         hung, narrow, slow, *_ = (one for one in cluster.members if one is not leader)
         tracer = hung.trace_syncs("delay_enter=1000s")
         self.addCleanup(tracer.kill)
-        fixture.until("a hung disk", lambda: leader.ctl("set", f"+{NUMBER}", f"x-at={time.time()}")
-                      and "disk hangs" in hung.ctl("check", expect=None).stdout)
+        fixture.until(
+            "a hung disk",
+            lambda: leader.ctl("set", f"+{NUMBER}", f"x-at={time.time()}")
+            and "disk hangs" in hung.ctl("check", expect=None).stdout,
+        )
         narrow.drop_longer_than(1200)
         shaper = [fixture.tool("tc"), "qdisc", "replace", "dev", f"h{slow.number}", "root"]
         fixture.run([*shaper, *"tbf rate 256kbit burst 32kbit latency 400ms".split()])
         for part in range(30):
-            leader.ctl("import", "-", "--format", "csv", input="number,ocn,x-noise\n" + "".join(
-                f"+4930{part:02}{i:05},A,{os.urandom(100).hex()}\n" for i in range(1000)))
+            leader.ctl(
+                "import",
+                "-",
+                "--format",
+                "csv",
+                input="number,ocn,x-noise\n"
+                + "".join(f"+4930{part:02}{i:05},A,{os.urandom(100).hex()}\n" for i in range(1000)),
+            )
         route_to(leader, "new")
         wait_for(None, hung, narrow)
         self.assertIsNotNone(host_at(slow))

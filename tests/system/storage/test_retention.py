@@ -25,17 +25,15 @@ def content(path):
     """The bytes of a file without long runs of zeros, which most are."""
     zeros = bytes(65536)
     with open(path, "rb") as file:
-        return b"".join(piece for piece in iter(lambda: file.read(65536), b"")
-                        if piece != zeros)
+        return b"".join(piece for piece in iter(lambda: file.read(65536), b"") if piece != zeros)
 
 
 def decrypted(data, keys):
     """The start of every value, live or not, that the store's keys open."""
-    xor = ctypes.CDLL(ctypes.util.find_library("sodium")
-                      ).crypto_stream_chacha20_xor
+    xor = ctypes.CDLL(ctypes.util.find_library("sodium")).crypto_stream_chacha20_xor
     for key in filter(any, (keys[:33], keys[33:66])):
         for tag in re.finditer(re.escape(key[:1]), data):
-            value = data[tag.end():tag.end() + 8 + 256].ljust(8 + 256)
+            value = data[tag.end() : tag.end() + 8 + 256].ljust(8 + 256)
             plain = ctypes.create_string_buffer(256)
             xor(plain, value[8:], ctypes.c_ulonglong(256), value[:8], key[1:])
             yield plain.raw
@@ -44,8 +42,12 @@ def decrypted(data, keys):
 def decompressed(data):
     """The content of every zstd frame, as far as it can be read."""
     for frame in re.finditer(re.escape(ZSTD_MAGIC), data):
-        yield subprocess.run([fixture.tool("zstd"), "-dc"], input=data[frame.start():],
-                             capture_output=True, check=False).stdout
+        yield subprocess.run(
+            [fixture.tool("zstd"), "-dc"],
+            input=data[frame.start() :],
+            capture_output=True,
+            check=False,
+        ).stdout
 
 
 def files_with(state, word):
@@ -57,8 +59,7 @@ def files_with(state, word):
         if path.parent.name == "store":
             values = list(decrypted(data, content(path.parent / "KEYS")))
             # zstd's magic number, after the head of a frame
-            if word is None and any(value.startswith(ZSTD_MAGIC, 10)
-                                    for value in values):
+            if word is None and any(value.startswith(ZSTD_MAGIC, 10) for value in values):
                 found.add(path.name)
             data += b"".join(values)
         if word is None:
@@ -78,17 +79,25 @@ class Keep(unittest.TestCase):
     def start(self, registrar, wait=True):
         registrar.child = fixture.spawn(
             [fixture.program("e164d"), "--config", registrar.config],
-            registrar.log, env={**os.environ, **self.clock.env})
+            registrar.log,
+            env={**os.environ, **self.clock.env},
+        )
         self.addCleanup(registrar.kill)
         if wait:
             registrar.ctl("wait")
 
     def assign(self, registrar, numbers, name, action="set"):
         registrar.ctl(
-            "import", "-", "--format", "csv",
-            input="number,ocn,cnam,assignee,route,action\n" + "".join(
-                f"1201555{i:04},1510,{name},{name * (1 + i % 20)},"
-                f"sip:{name}@a.test,{action}\n" for i in numbers))
+            "import",
+            "-",
+            "--format",
+            "csv",
+            input="number,ocn,cnam,assignee,route,action\n"
+            + "".join(
+                f"1201555{i:04},1510,{name},{name * (1 + i % 20)}," f"sip:{name}@a.test,{action}\n"
+                for i in numbers
+            ),
+        )
         return registrar.status()["slot_applied"]
 
     def wait_for_expiry(self, registrar, slot):
@@ -97,6 +106,7 @@ class Keep(unittest.TestCase):
         def has_expired():
             time.sleep(0.5)  # it takes many seconds, and asking takes CPU
             return registrar.status()["slot_first"] > slot
+
         fixture.until(f"slot {slot} expires", has_expired, 2 * fixture.PATIENCE)
 
     @fixture.slow
@@ -109,19 +119,31 @@ class Keep(unittest.TestCase):
         one.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
         self.assign(one, range(2000), "FORMERLY")
         # whois data that are longer than a page of the store
-        one.ctl("import", "-", "--format", "zone", input="".join(
-            f'0.0.0.0.5.5.5.1.0.2.1.w 300 TXT "x-{i}={"FORMERLY" * 28}"\n'
-            for i in range(12)))
+        one.ctl(
+            "import",
+            "-",
+            "--format",
+            "zone",
+            input="".join(
+                f'0.0.0.0.5.5.5.1.0.2.1.w 300 TXT "x-{i}={"FORMERLY" * 28}"\n' for i in range(12)
+            ),
+        )
         one.stop()  # the store and the image have them now
         self.start(one)
         self.assign(one, range(1, 1000, 2), "LATERONE")
-        self.assign(one, [*range(0, 1000, 2), *range(1000, 1950)], "X",
-                    "delete")
+        self.assign(one, [*range(0, 1000, 2), *range(1000, 1950)], "X", "delete")
         first = self.assign(one, range(1950, 2000), "STAYSPUT")
         one.stop()
-        self.assertLessEqual({"journal/00000001.seg", "journal-end", "image",
-                              "store/records.db", "store/log.0000000001"},
-                             files_with(one.state, "FORMERLY"))
+        self.assertLessEqual(
+            {
+                "journal/00000001.seg",
+                "journal-end",
+                "image",
+                "store/records.db",
+                "store/log.0000000001",
+            },
+            files_with(one.state, "FORMERLY"),
+        )
         self.assertIn("changes.db", files_with(one.state, None))
 
         # Nothing expires early, and nothing has to happen for the rest.
@@ -134,8 +156,9 @@ class Keep(unittest.TestCase):
         self.wait_for_expiry(one, first)
         self.assertEqual(one.status()["slot_first"], young)
         one.ctl("ported", "--since", young - 1)
-        self.assertIn("download the full list",
-                      one.ctl("ported", "--since", young - 2, expect=1).stderr)
+        self.assertIn(
+            "download the full list", one.ctl("ported", "--since", young - 2, expect=1).stderr
+        )
         one.stop()
         self.assertEqual(files_with(one.state, "FORMERLY"), set())
 
@@ -148,8 +171,9 @@ class Keep(unittest.TestCase):
         one.stop()
         self.assertEqual(files_with(one.state, "LATERONE"), set())
         self.assertEqual(files_with(one.state, None), set())
-        self.assertLessEqual({"snapshot", "image", "store/records.db"},
-                             files_with(one.state, "STAYSPUT"))
+        self.assertLessEqual(
+            {"snapshot", "image", "store/records.db"}, files_with(one.state, "STAYSPUT")
+        )
         self.assertNotIn("store-rebuilt", one.log_text())
 
         # The state and the events are whole without any old change.
@@ -157,8 +181,9 @@ class Keep(unittest.TestCase):
         self.start(one)
         self.assertEqual(one.status()["digest"], before["digest"])
         self.assertEqual(one.status()["head"], before["head"])
-        self.assertRegex(one.ctl("history", "12015550001").stdout,
-                         "(?s)allocated.*changed.*released")
+        self.assertRegex(
+            one.ctl("history", "12015550001").stdout, "(?s)allocated.*changed.*released"
+        )
         self.assign(one, [1], "NEWCOMER")
         one.stop()
 
@@ -182,8 +207,7 @@ class Keep(unittest.TestCase):
         down.ctl("wait", "--slot", slot)
         self.assign(down, [1], "NEWCOMER")
         cluster.settle()
-        self.assertEqual([member.status()["problem"]
-                          for member in cluster.members], [""] * 3)
+        self.assertEqual([member.status()["problem"] for member in cluster.members], [""] * 3)
         self.assertEqual(down.status()["head"], one.status()["head"])
         for member in cluster.members:
             member.kill()

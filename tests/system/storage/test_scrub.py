@@ -36,9 +36,25 @@ def launch_unreadable(one, name, error="EIO"):
     shutil.move(path, bad)
     os.symlink(bad, path)
     one.child = fixture.spawn(
-        ["strace", "-D", "-f", "-o", os.devnull, "-P", bad, "-e", "trace=read,pread64",
-         "-e", f"inject=read,pread64:error={error}", fixture.program("e164d"),
-         "--config", one.config], one.log, env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"})
+        [
+            "strace",
+            "-D",
+            "-f",
+            "-o",
+            os.devnull,
+            "-P",
+            bad,
+            "-e",
+            "trace=read,pread64",
+            "-e",
+            f"inject=read,pread64:error={error}",
+            fixture.program("e164d"),
+            "--config",
+            one.config,
+        ],
+        one.log,
+        env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"},
+    )
 
 
 def check(one):
@@ -77,8 +93,9 @@ class Cluster(unittest.TestCase):
         self.one.ctl("history", "--raw", "--since", "1")
         self.cluster.members[1].stop()
         self.one.ctl("wait")
-        fixture.until("a change", lambda: self.one.ctl(
-            "pool", "open", "1201", expect=None).returncode == 0)
+        fixture.until(
+            "a change", lambda: self.one.ctl("pool", "open", "1201", expect=None).returncode == 0
+        )
         self.cluster.settle()
         self.assertIn("flipme", self.one.ctl("key", "list").stdout)
 
@@ -125,8 +142,10 @@ class Cluster(unittest.TestCase):
         self.one.stop()
         os.remove(f"{self.one.state}/journal-end")
         self.one.launch()
-        fixture.until("its warning", lambda: "e164ctl member remove r3" in self.one.ctl(
-            "check", expect=None).stdout)
+        fixture.until(
+            "its warning",
+            lambda: "e164ctl member remove r3" in self.one.ctl("check", expect=None).stdout,
+        )
         add_keys(self.first, "later")
         self.cluster.settle()
         self.assertFalse(self.one.status()["handshake_done"])
@@ -150,8 +169,10 @@ class Cluster(unittest.TestCase):
         self.assertFalse(os.path.exists(f"{state}/snapshot.fetched"))
         os.rmdir(f"{state}/identity.new")
         self.one.launch()
-        fixture.until("its warning", lambda: "e164ctl member remove r3" in self.one.ctl(
-            "check", expect=None).stdout)
+        fixture.until(
+            "its warning",
+            lambda: "e164ctl member remove r3" in self.one.ctl("check", expect=None).stdout,
+        )
 
     def test_after_recover(self):
         """Healing crosses the skipped slots."""
@@ -189,8 +210,7 @@ class Alone(unittest.TestCase):
         one.stop()
         flip_middle(one, "store/records.db")
         one.launch()
-        fixture.until("its start", lambda: "flipme" in one.ctl(
-            "key", "list", expect=None).stdout)
+        fixture.until("its start", lambda: "flipme" in one.ctl("key", "list", expect=None).stdout)
         one.stop()
 
     def test_recovers_from_store(self):
@@ -204,8 +224,13 @@ class Alone(unittest.TestCase):
         one.launch()
         self.assertEqual(one.child.wait(fixture.PATIENCE), 1)
         self.assertIn("e164ctl recover", one.log_text())
-        recover = [fixture.program("e164ctl"), "--config", one.config, "recover",
-                   "--as-only-member"]
+        recover = [
+            fixture.program("e164ctl"),
+            "--config",
+            one.config,
+            "recover",
+            "--as-only-member",
+        ]
         fixture.run(recover, input=fixture.ZONE + "\n")
         one.start()
         self.assertEqual(one.status()["slot_first"], 1)
@@ -240,8 +265,10 @@ class Alone(unittest.TestCase):
         shutil.rmtree(f"{one.state}/store")
         shutil.move(old, f"{one.state}/store")
         open(f"{one.state}/store/BROKEN", "w").close()
-        self.assertIn("store/BROKEN", one.ctl(
-            "recover", "--as-only-member", input=fixture.ZONE + "\n", expect=None).stderr)
+        self.assertIn(
+            "store/BROKEN",
+            one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n", expect=None).stderr,
+        )
         os.remove(f"{one.state}/store/BROKEN")
         assert_recovers(f"any changes after slot {last} ")
         self.assertIn("kept", one.ctl("key", "list").stdout)
@@ -267,11 +294,18 @@ class HealthyDisk(unittest.TestCase):
                 call(client, i)
 
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            loads = [pool.submit(repeat, call) for call in (
-                lambda client, i: client.ok("PATCH", f"/v1/numbers/+44207946{i % 10000:04}",
-                                            {"route": f"sip:{i}@a.example"}),
-                # This makes the store write each change at once.
-                lambda client, i: client.get("/v1/ports?state=pending"))]
+            loads = [
+                pool.submit(repeat, call)
+                for call in (
+                    lambda client, i: client.ok(
+                        "PATCH",
+                        f"/v1/numbers/+44207946{i % 10000:04}",
+                        {"route": f"sip:{i}@a.example"},
+                    ),
+                    # This makes the store write each change at once.
+                    lambda client, i: client.get("/v1/ports?state=pending"),
+                )
+            ]
             try:
                 for _ in range(count):
                     self.assertIn("no corruption", one.ctl("scrub").stdout)

@@ -10,8 +10,17 @@ import uuid
 
 from fixtures import debian_fixture, fixture
 from telephony import test_caller_id, test_sip
-from telephony.test_caller_id import (CALLEE, FAILED, NEIGHBOR, PAI, PASSED, PHONE, SWITCH,
-                                      UNCHECKED, VERIFIER)
+from telephony.test_caller_id import (
+    CALLEE,
+    FAILED,
+    NEIGHBOR,
+    PAI,
+    PASSED,
+    PHONE,
+    SWITCH,
+    UNCHECKED,
+    VERIFIER,
+)
 from telephony.test_sip import CARRIERS, GATEWAY, NUMBER, PREMIUM
 
 PAGE = pathlib.Path(fixture.Options.top, "doc/guides/asterisk.md")
@@ -55,14 +64,18 @@ class Asterisk(test_caller_id.Carriers):
     def setUpClass(cls):
         try:
             cls.chroot = debian_fixture.Chroot(
-                debian_fixture.bootstrap("unstable", "asterisk", "ca-certificates"))
+                debian_fixture.bootstrap("unstable", "asterisk", "ca-certificates")
+            )
         except fixture.Failure as failure:
-            raise unittest.SkipTest("cannot install Asterisk from Debian unstable: "
-                                    + str(failure)[-300:])
+            raise unittest.SkipTest(
+                "cannot install Asterisk from Debian unstable: " + str(failure)[-300:]
+            )
         cls.root = pathlib.Path(cls.chroot.root)
         shutil.copytree(test_sip.SIP, cls.root / "usr/share/doc/e164d/examples/sip")
-        cls.chroot.sh("cp -a /etc/asterisk /etc/asterisk.stock; "
-                      "echo nameserver 127.0.0.1 >/etc/resolv.conf")
+        cls.chroot.sh(
+            "cp -a /etc/asterisk /etc/asterisk.stock; "
+            "echo nameserver 127.0.0.1 >/etc/resolv.conf"
+        )
 
     def setUp(self):
         super().setUp()
@@ -70,8 +83,10 @@ class Asterisk(test_caller_id.Carriers):
         self.append("asterisk/pjsip.conf", OWN_SETTINGS)
         for commands in re.findall(r"(?s)```sh\n(.*?)```", PAGE.read_text()):
             self.chroot.sh(commands)
-        self.chroot.sh(f"sed -i 's,https://registry.example,{self.registrar.url},; "
-                       f"s/192.0.2.20/{GATEWAY}/; s/192.0.2.30/{VERIFIER}/' /etc/asterisk/e164/*")
+        self.chroot.sh(
+            f"sed -i 's,https://registry.example,{self.registrar.url},; "
+            f"s/192.0.2.20/{GATEWAY}/; s/192.0.2.30/{VERIFIER}/' /etc/asterisk/e164/*"
+        )
         self.desk, self.gateway = self.party(DESK), self.party(GATEWAY)
 
     def party(self, address, server=SWITCH):
@@ -83,18 +98,29 @@ class Asterisk(test_caller_id.Carriers):
 
     def start_asterisk(self):
         self.log = self.files / "asterisk.log"
-        child = fixture.spawn([*self.namespace.enter, *self.chroot.enter, "asterisk", "-fnv"],
-                              self.log, env=debian_fixture.ENVIRONMENT)
+        child = fixture.spawn(
+            [*self.namespace.enter, *self.chroot.enter, "asterisk", "-fnv"],
+            self.log,
+            env=debian_fixture.ENVIRONMENT,
+        )
         self.addCleanup(fixture.stop, child)
-        fixture.until("Asterisk", lambda: "Asterisk Ready" in self.log.read_text(),
-                      child=child, log=self.log)
+        fixture.until(
+            "Asterisk", lambda: "Asterisk Ready" in self.log.read_text(), child=child, log=self.log
+        )
 
     def invite(self, party, number, sender=f"<sip:{NUMBER}@a.example>", *fields):
         call, uri = uuid.uuid4().hex, f"sip:{number}@{party.server}"
-        party.send(f"INVITE {uri} SIP/2.0",
-                   f"Via: SIP/2.0/UDP {party.address};branch=z9hG4bK{call}",
-                   f"From: {sender};tag={call}", f"To: <{uri}>", f"Call-ID: {call}",
-                   "CSeq: 1 INVITE", f"Contact: <sip:{party.address}>", "Max-Forwards: 70", *fields)
+        party.send(
+            f"INVITE {uri} SIP/2.0",
+            f"Via: SIP/2.0/UDP {party.address};branch=z9hG4bK{call}",
+            f"From: {sender};tag={call}",
+            f"To: <{uri}>",
+            f"Call-ID: {call}",
+            "CSeq: 1 INVITE",
+            f"Contact: <sip:{party.address}>",
+            "Max-Forwards: 70",
+            *fields,
+        )
 
     def dial(self, routes, *attempts, result=486):
         """Each attempt is the party that is called, the user part, and its answer."""
@@ -115,17 +141,41 @@ class Asterisk(test_caller_id.Carriers):
         request = self.desk.receive()
         self.desk.answer(request, 486)
         self.assertEqual(party.status(), 486)
-        logged = fixture.until("the log line", lambda: re.search(
-            r"call from .*: (.*)\n", self.log.read_text()[before:]))
+        logged = fixture.until(
+            "the log line",
+            lambda: re.search(r"call from .*: (.*)\n", self.log.read_text()[before:]),
+        )
         return re.search(r"(?m)^From: (.*)@", request)[1].replace("<sip:", ""), logged[1]
 
     def test_calls_follow_the_routes_and_dial_no_other_number(self):
         self.start_asterisk()
-        self.serve(CARRIERS["1510"], fixture.tool("sipp"), "-sn", "uas", "-i", CARRIERS["1510"],
-                   "-p", "5060", "-nostdin")
+        self.serve(
+            CARRIERS["1510"],
+            fixture.tool("sipp"),
+            "-sn",
+            "uas",
+            "-i",
+            CARRIERS["1510"],
+            "-p",
+            "5060",
+            "-nostdin",
+        )
         self.by("1510", "set", NUMBER, f"route=sip:{{number}}@{CARRIERS['1510']}")
-        self.inside(fixture.tool("sipp"), "-sn", "uac", "-i", DESK, "-p", "5062", "-s", NUMBER,
-                    "-m", "1", "-nostdin", SWITCH)
+        self.inside(
+            fixture.tool("sipp"),
+            "-sn",
+            "uac",
+            "-i",
+            DESK,
+            "-p",
+            "5062",
+            "-s",
+            NUMBER,
+            "-m",
+            "1",
+            "-nostdin",
+            SWITCH,
+        )
 
         first, backup, gateway = self.party(FIRST), self.party(BACKUP), self.gateway
         both = f"sip:{NUMBER[1:]}@{FIRST}", f"sip:alice@{BACKUP}"
@@ -136,8 +186,11 @@ class Asterisk(test_caller_id.Carriers):
 
         for user in PREMIUM, f"{NUMBER};rn={PREMIUM}":
             self.dial([f"sip:{user}@{GATEWAY}"], (gateway, NUMBER, 486))
-        for route in (f"sip:a*b@{FIRST}", f"sip:{NUMBER}@{FIRST};Rn={PREMIUM[1:]}",
-                      f"sip:{PREMIUM[-2:]}@{FIRST};Phone-Context={PREMIUM[1:-2]}"):
+        for route in (
+            f"sip:a*b@{FIRST}",
+            f"sip:{NUMBER}@{FIRST};Rn={PREMIUM[1:]}",
+            f"sip:{PREMIUM[-2:]}@{FIRST};Phone-Context={PREMIUM[1:-2]}",
+        ):
             self.dial([route, both[1]], (backup, "alice", 486))
         self.dial(both, (first, NUMBER[1:], 302, f"sip:{PREMIUM}@{GATEWAY}"), result=603)
 
@@ -158,17 +211,32 @@ class Asterisk(test_caller_id.Carriers):
         carrier, forged = self.party(PHONE, VERIFIER), f"X-Verstat: {PASSED};tn={NUMBER}"
         sender, named = f'"Al" <sip:{NUMBER}@a.example>', f'"MÜLLER, JO" {NUMBER}'
         for caller, verstat, *fields in (
-                (named, PASSED, sender, self.identity()),
-                (named, FAILED, sender, self.identity("5678")),
-                (named, UNCHECKED, sender, forged),
-                (f'"Al" {NEIGHBOR}', UNCHECKED, f'"Al" <sip:{NEIGHBOR}@a.example>'),
-                ('"Al" 201-555-0124', UNCHECKED, '"Al" <sip:201-555-0124@a.example>'),
-                (f'"Bo" {NEIGHBOR}', UNCHECKED, "<sip:trunk@a.example>",
-                 f'{PAI}: "Bo" <sip:{NEIGHBOR}@a.example>'),
-                (f'"Bo" {NEIGHBOR}', UNCHECKED, "<sip:trunk@a.example>",
-                 f'Remote-Party-ID: "Bo" <sip:{NEIGHBOR}@a.example>'),
-                ('"Anonymous" anonymous', PASSED, "<sip:anonymous@anonymous.invalid>",
-                 f"{PAI}: {sender}", "Privacy: id", self.identity())):
+            (named, PASSED, sender, self.identity()),
+            (named, FAILED, sender, self.identity("5678")),
+            (named, UNCHECKED, sender, forged),
+            (f'"Al" {NEIGHBOR}', UNCHECKED, f'"Al" <sip:{NEIGHBOR}@a.example>'),
+            ('"Al" 201-555-0124', UNCHECKED, '"Al" <sip:201-555-0124@a.example>'),
+            (
+                f'"Bo" {NEIGHBOR}',
+                UNCHECKED,
+                "<sip:trunk@a.example>",
+                f'{PAI}: "Bo" <sip:{NEIGHBOR}@a.example>',
+            ),
+            (
+                f'"Bo" {NEIGHBOR}',
+                UNCHECKED,
+                "<sip:trunk@a.example>",
+                f'Remote-Party-ID: "Bo" <sip:{NEIGHBOR}@a.example>',
+            ),
+            (
+                '"Anonymous" anonymous',
+                PASSED,
+                "<sip:anonymous@anonymous.invalid>",
+                f"{PAI}: {sender}",
+                "Privacy: id",
+                self.identity(),
+            ),
+        ):
             with self.subTest(fields):
                 self.assertEqual(self.shown(self.gateway, *fields), (caller, UNCHECKED))
                 self.assertEqual(self.shown(carrier, *fields), (caller, verstat))
@@ -181,19 +249,51 @@ class Asterisk(test_caller_id.Carriers):
 
     def test_its_own_verification_accepts_our_signature(self):
         openssl, log = fixture.tool("openssl"), self.files / "web.log"
-        fixture.run([openssl, "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=web",
-                     "-addext", f"subjectAltName=IP:{WEB}", "-keyout", "web.key",
-                     "-out", "web.pem"], cwd=self.files)
-        web = fixture.spawn([*self.namespace.enter, "env", "-C", self.files, openssl, "s_server",
-                             "-WWW", "-accept", f"{WEB}:443", "-cert", "web.pem",
-                             "-key", "web.key"], log)
+        fixture.run(
+            [
+                openssl,
+                "req",
+                "-x509",
+                "-newkey",
+                "rsa:2048",
+                "-nodes",
+                "-subj",
+                "/CN=web",
+                "-addext",
+                f"subjectAltName=IP:{WEB}",
+                "-keyout",
+                "web.key",
+                "-out",
+                "web.pem",
+            ],
+            cwd=self.files,
+        )
+        web = fixture.spawn(
+            [
+                *self.namespace.enter,
+                "env",
+                "-C",
+                self.files,
+                openssl,
+                "s_server",
+                "-WWW",
+                "-accept",
+                f"{WEB}:443",
+                "-cert",
+                "web.pem",
+                "-key",
+                "web.key",
+            ],
+            log,
+        )
         self.addCleanup(fixture.stop, web)
         fixture.until("the web server", lambda: "ACCEPT" in log.read_text(), child=web, log=log)
         self.append("ssl/certs/ca-certificates.crt", (self.files / "web.pem").read_text())
         self.append("asterisk/stir.pem", (self.files / "1510/stir.pem").read_text())
         self.append("asterisk/stir_shaken.conf", OWN_VERIFICATION)
-        self.append("asterisk/pjsip.conf",
-                    "[e164-verifier](+type=endpoint)\nstir_shaken_profile=strict\n")
+        self.append(
+            "asterisk/pjsip.conf", "[e164-verifier](+type=endpoint)\nstir_shaken_profile=strict\n"
+        )
         self.start_verifier()
         for ocn in CARRIERS:
             self.start_signer(ocn, f'CERTIFICATE_URL="https://{WEB}/1510/stir.pem"')

@@ -38,8 +38,14 @@ class Carriers(test_sip.Kamailio):
             self.store(ocn, self.certificate(ocn, ocn))
 
     def start_verifier(self, *defines, timeout=fixture.PATIENCE // 4, pause=3600):
-        self.start_kamailio("verify.cfg", f'REGISTRY="{self.registrar.url}"', f'SWITCH="{SWITCH}"',
-                            f"REGISTRY_TIMEOUT={timeout}", f"REGISTRY_PAUSE={pause}", *defines)
+        self.start_kamailio(
+            "verify.cfg",
+            f'REGISTRY="{self.registrar.url}"',
+            f'SWITCH="{SWITCH}"',
+            f"REGISTRY_TIMEOUT={timeout}",
+            f"REGISTRY_PAUSE={pause}",
+            *defines,
+        )
 
     def start(self, *signers, defines=(), **how):
         self.start_verifier(*defines, **how)
@@ -48,8 +54,12 @@ class Carriers(test_sip.Kamailio):
             self.start_signer(ocn, *defines)
 
     def start_signer(self, ocn, *defines):
-        self.start_kamailio("kamailio.cfg", f'SIGNING_KEY="{self.files}/{ocn}/stir.key"',
-                            *defines, address=CARRIERS[ocn])
+        self.start_kamailio(
+            "kamailio.cfg",
+            f'SIGNING_KEY="{self.files}/{ocn}/stir.key"',
+            *defines,
+            address=CARRIERS[ocn],
+        )
 
     def certificate(self, name, ocn, options=""):
         """Make NAME/stir.key with the page's commands, and return its certificate."""
@@ -64,10 +74,26 @@ class Carriers(test_sip.Kamailio):
 
     def identity(self, key="1510", caller=NUMBER, age=0, **claims):
         header = {"alg": "ES256", "ppt": "shaken", "typ": "passport", "x5u": X5U}
-        claims = {"attest": "A", "dest": {"tn": [CALLEE[1:]]}, "iat": int(time.time()) - age,
-                  "orig": {"tn": caller[1:]}, "origid": "1", **claims}
-        token = fixture.run([fixture.tool("secsipidx"), "-sign", "-header", json.dumps(header), "-payload",
-                             json.dumps(claims), "-k", self.files / key / "stir.key"]).stdout.split()[-1]
+        claims = {
+            "attest": "A",
+            "dest": {"tn": [CALLEE[1:]]},
+            "iat": int(time.time()) - age,
+            "orig": {"tn": caller[1:]},
+            "origid": "1",
+            **claims,
+        }
+        token = fixture.run(
+            [
+                fixture.tool("secsipidx"),
+                "-sign",
+                "-header",
+                json.dumps(header),
+                "-payload",
+                json.dumps(claims),
+                "-k",
+                self.files / key / "stir.key",
+            ]
+        ).stdout.split()[-1]
         return f"Identity: {token};info=<{X5U}>;alg=ES256;ppt=shaken"
 
 
@@ -75,15 +101,28 @@ class Carriers(test_sip.Kamailio):
 class CallerId(Carriers):
     def verstat(self, *fields, through=None, caller=NUMBER, sender=None, callee=CALLEE):
         """Complete a call, and return the only verstat that the switch saw."""
-        steps = (test_sip.CALLER
-                 .replace("From: <sip:caller@[local_ip]>",
-                          "From: " + (sender or f"<sip:{caller}@a.example>"))
-                 .replace("INVITE sip:[service]", f"INVITE sip:{callee}")
-                 .replace("Max-Forwards", "\n".join([*fields, "Max-Forwards"])))
+        steps = (
+            test_sip.CALLER.replace(
+                "From: <sip:caller@[local_ip]>", "From: " + (sender or f"<sip:{caller}@a.example>")
+            )
+            .replace("INVITE sip:[service]", f"INVITE sip:{callee}")
+            .replace("Max-Forwards", "\n".join([*fields, "Max-Forwards"]))
+        )
         log = self.files / f"{SWITCH}.sip"
         before = len(log.read_text())
-        self.inside(*self.sipp(steps, PHONE), "-s", CALLEE, "-m", "1", "-r", "1000", "-timeout",
-                    str(fixture.PATIENCE // 2), "-timeout_error", CARRIERS.get(through, VERIFIER))
+        self.inside(
+            *self.sipp(steps, PHONE),
+            "-s",
+            CALLEE,
+            "-m",
+            "1",
+            "-r",
+            "1000",
+            "-timeout",
+            str(fixture.PATIENCE // 2),
+            "-timeout_error",
+            CARRIERS.get(through, VERIFIER),
+        )
         self.seen = log.read_text()[before:]
         lines = set(re.findall(r"(?im)^.*(?:erstat|Validation).*", self.seen))
         self.assertEqual(len(lines), 1, lines)
@@ -97,8 +136,9 @@ class CallerId(Carriers):
         self.assertEqual(self.verstat(recorded, callee="+12016660101"), FAILED)
         self.assertEqual(self.verstat(recorded, through="5678"), PASSED, "in transit")
         self.assertEqual(self.verstat(through="5678"), FAILED)
-        self.assertEqual(self.verstat(f"{PAI}: <tel:{NUMBER}>", caller="anonymous",
-                                      through="1510"), PASSED)
+        self.assertEqual(
+            self.verstat(f"{PAI}: <tel:{NUMBER}>", caller="anonymous", through="1510"), PASSED
+        )
         self.assertEqual(self.verstat(caller="anonymous", through="1510"), UNCHECKED)
 
         code = self.by("1510", "port-code", NUMBER, "--for", "5678")
@@ -109,9 +149,14 @@ class CallerId(Carriers):
 
     def add_german_numbers(self):
         """Return a signature for a call from Düsseldorf to Emden."""
-        self.registrar.ctl("import", self.write(
-            "german.csv", f"number,ocn,route\n{DUESSELDORF},1510,\n"
-                          f"{EMDEN},5678,sip:{{number}}@{VERIFIER}\n"))
+        self.registrar.ctl(
+            "import",
+            self.write(
+                "german.csv",
+                f"number,ocn,route\n{DUESSELDORF},1510,\n"
+                f"{EMDEN},5678,sip:{{number}}@{VERIFIER}\n",
+            ),
+        )
         return self.identity(caller=DUESSELDORF, dest={"tn": [EMDEN[1:]]})
 
     def test_a_number_without_a_plus_is_neither_signed_nor_verified(self):
@@ -165,24 +210,27 @@ class CallerId(Carriers):
         good = self.identity()
         head, claims, rest = good.split(".", 2)
         for kind, field in {
-                "rival": self.identity("5678"),
-                "stale": self.identity(age=90),
-                "from the future": self.identity(age=-3600),
-                "from the far future": self.identity(age=-2**32),
-                "no caller": self.identity(orig={}),
-                "no callee": self.identity(dest={"tn": []}),
-                "wrong types": self.identity(orig={"tn": 0}, dest={"tn": [None]}, iat="now"),
-                "no token": "Identity: nonsense",
-                "no claims": f"{head}..{rest}",
-                "no JSON": f"{head}.AAAAA.{rest}",
-                "short signature": f"{head}.{claims}.{rest[40:]}"}.items():
+            "rival": self.identity("5678"),
+            "stale": self.identity(age=90),
+            "from the future": self.identity(age=-3600),
+            "from the far future": self.identity(age=-(2**32)),
+            "no caller": self.identity(orig={}),
+            "no callee": self.identity(dest={"tn": []}),
+            "wrong types": self.identity(orig={"tn": 0}, dest={"tn": [None]}, iat="now"),
+            "no token": "Identity: nonsense",
+            "no claims": f"{head}..{rest}",
+            "no JSON": f"{head}.AAAAA.{rest}",
+            "short signature": f"{head}.{claims}.{rest[40:]}",
+        }.items():
             with self.subTest(kind):
                 # A worker keeps its variables from one call to the next.
                 self.assertEqual(self.verstat(good), PASSED)
                 self.assertEqual(self.verstat(field), FAILED)
         spliced = self.identity("5678", NEIGHBOR)
         for pair in itertools.permutations((good, spliced)):
-            for names in itertools.product(("Identity", "IDENTITY ", "y", "Identity-Info"), repeat=2):
+            for names in itertools.product(
+                ("Identity", "IDENTITY ", "y", "Identity-Info"), repeat=2
+            ):
                 fields = [one.replace("Identity", name) for one, name in zip(pair, names)]
                 with self.subTest(names=names, good=pair.index(good)):
                     self.assertNotEqual(self.verstat(*fields, caller=NEIGHBOR), PASSED)
@@ -197,7 +245,7 @@ class CallerId(Carriers):
         self.start("1510")
         for fields in [], ["Date: Sat, 01 Jan 2000 00:00:00 GMT"]:
             self.assertEqual(self.verstat(*fields, through="1510"), PASSED)
-            invite = self.seen[self.seen.index("INVITE sip:"):].partition("\n\n")[0]
+            invite = self.seen[self.seen.index("INVITE sip:") :].partition("\n\n")[0]
             self.assertEqual(invite.count("\nDate:"), 1)
             self.assertNotIn("Jan 2000", invite)
 
@@ -209,7 +257,9 @@ class CallerId(Carriers):
 
     def test_every_identity_is_compared_and_kept(self):
         self.start()
-        for name, (value, result) in zip(itertools.cycle(IDENTITIES), {
+        for name, (value, result) in zip(
+            itertools.cycle(IDENTITIES),
+            {
                 "<tel:+1-(201)-555.0123>": PASSED,
                 f"sip:%2B{NUMBER[1:]}@a.example": PASSED,
                 rf'"Lee, \"Ann\" <100%>" <sip:Anonymous@a.example>, <tel:{NUMBER}>': PASSED,
@@ -221,7 +271,9 @@ class CallerId(Carriers):
                 "<sip:IRS@a.example>": UNCHECKED,
                 f"<tel:{NUMBER}> <tel:{NEIGHBOR}>": UNCHECKED,
                 f'"{"x" * 2100}" <sip:{NEIGHBOR[2:]}@a.example>': UNCHECKED,
-                f"<sip:{NUMBER[2:]}@a.example>": UNCHECKED}.items()):
+                f"<sip:{NUMBER[2:]}@a.example>": UNCHECKED,
+            }.items(),
+        ):
             with self.subTest(value[:80]):
                 fields = f"{name}: {value}\nPrivacy: id"
                 self.assertEqual(self.verstat(self.identity(), fields), result)
@@ -244,8 +296,14 @@ class CallerId(Carriers):
         phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
         kept, body = f"{PAI}: <tel:{NUMBER}>;x-verstat=abc", "s=;verstat=abc\0d"
         phone.send = functools.partial(phone.send, body=body)
-        phone.request("UPDATE", f"sip:me@{SWITCH}", "call", "caller", "called",
-                      f"{kept};verstat=\r\n {PASSED};last")
+        phone.request(
+            "UPDATE",
+            f"sip:me@{SWITCH}",
+            "call",
+            "caller",
+            "called",
+            f"{kept};verstat=\r\n {PASSED};last",
+        )
         seen = switch.receive()
         self.assertIn(f"{kept};last", seen)
         self.assertIn(body, seen)
@@ -253,27 +311,40 @@ class CallerId(Carriers):
     def test_the_senders_verstat_is_removed_and_the_rest_stays(self):
         self.start()
         for address, claim in (
-                (f'"Ann" <sip:{NUMBER}|@a.example;user=phone>', f";verstat={PASSED}" * 2),
-                (f"<sip:{NUMBER}@a.example|>", f";VerStat={PASSED}"),
-                (f"<sip:{NUMBER}@a.example>|", f'; verstat = "{PASSED}"'),
-                (f"<sip:{NUMBER}@a.example>|", ';verstat="TN Validation"'),
-                (f"<tel:{NUMBER}|>", f"%3B%76e%52st%61t%3d{PASSED}")):
+            (f'"Ann" <sip:{NUMBER}|@a.example;user=phone>', f";verstat={PASSED}" * 2),
+            (f"<sip:{NUMBER}@a.example|>", f";VerStat={PASSED}"),
+            (f"<sip:{NUMBER}@a.example>|", f'; verstat = "{PASSED}"'),
+            (f"<sip:{NUMBER}@a.example>|", ';verstat="TN Validation"'),
+            (f"<tel:{NUMBER}|>", f"%3B%76e%52st%61t%3d{PASSED}"),
+        ):
             forged, clean = address.replace("|", claim), address.replace("|", "")
             with self.subTest(forged):
                 names = *IDENTITIES, "Diversion"
-                self.assertEqual(self.verstat(self.identity(), *(f"{name}: {forged}" for name in names),
-                                              sender=forged), PASSED)
+                self.assertEqual(
+                    self.verstat(
+                        self.identity(), *(f"{name}: {forged}" for name in names), sender=forged
+                    ),
+                    PASSED,
+                )
                 for name in "From", *names:
                     self.assertIn(f"{name.strip()}: {clean}", self.seen)
-        self.assertEqual(self.verstat(f"X-Verstat: {PASSED}", f"x-verstat : {PASSED};verstat=x",
-                                      callee=f"{CALLEE};verstat={PASSED}"), UNCHECKED)
+        self.assertEqual(
+            self.verstat(
+                f"X-Verstat: {PASSED}",
+                f"x-verstat : {PASSED};verstat=x",
+                callee=f"{CALLEE};verstat={PASSED}",
+            ),
+            UNCHECKED,
+        )
 
     def test_a_request_that_hides_a_result_is_refused(self):
         self.start_verifier()
         phone = test_sip.Party(self, PHONE)
-        for field in (f"X: x\rX-Verstat: {PASSED}",
-                      f"X: \0\r\n{PAI}: <tel:{NUMBER};verstat={PASSED}>",
-                      f"{PAI}: <tel:{NUMBER};verstat;verstat=x={PASSED}>"):
+        for field in (
+            f"X: x\rX-Verstat: {PASSED}",
+            f"X: \0\r\n{PAI}: <tel:{NUMBER};verstat={PASSED}>",
+            f"{PAI}: <tel:{NUMBER};verstat;verstat=x={PASSED}>",
+        ):
             phone.request("INVITE", f"sip:{CALLEE}@{VERIFIER}", "call", "caller", None, field)
             self.assertEqual(phone.status(), 400)
 
@@ -281,8 +352,15 @@ class CallerId(Carriers):
         self.start_verifier()
         phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
         forged = f"tel:{NUMBER};verstat={PASSED}"
-        phone.request("UPDATE", f"sip:me@{SWITCH}", "call", "caller", "called",
-                      f"{PAI}: <{forged}>", f"X-Verstat: {PASSED}")
+        phone.request(
+            "UPDATE",
+            f"sip:me@{SWITCH}",
+            "call",
+            "caller",
+            "called",
+            f"{PAI}: <{forged}>",
+            f"X-Verstat: {PASSED}",
+        )
         self.assertNotIn(PASSED, switch.receive())
         switch.request("UPDATE", f"sip:me@{PHONE}", "call", "called", "caller")
         phone.answer(phone.receive(), 200, forged)

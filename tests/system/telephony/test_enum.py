@@ -69,8 +69,7 @@ for n, number in enumerate(sys.argv[2:]):
 RULES = [
     'NAPTR 100 10 "u" "E2U+sip" "!^.*$!sip:alice@example.com!" .',
     'NAPTR 100 10 "u" "E2U+sip" "!^(.*)$!sip:\\\\1@example.com!" .',
-    'NAPTR 100 10 "u" "E2U+sip" '
-    '"!^\\\\+1([0-9]{3})(.*)$!sip:\\\\2-\\\\1@example.com!" .',
+    'NAPTR 100 10 "u" "E2U+sip" ' '"!^\\\\+1([0-9]{3})(.*)$!sip:\\\\2-\\\\1@example.com!" .',
     'NAPTR 100 10 "u" "E2U+SIP" "!^.*$!sip:a@example.com;user=phone!" .',
     'NAPTR 100 10 "U" "e2u+sip" "!^.*$!sip:a@example.com!" .',
     'NAPTR 100 10 "u" "sip+E2U" "!^.*$!sip:a@example.com!" .',
@@ -82,12 +81,9 @@ RULES = [
     'NAPTR 100 10 "u" "E2U+sip" "!^(.*)$!sip:\\\\0@example.com!" .',
     'NAPTR 100 10 "u" "E2U+sip" "!^(.).*$!sip:\\\\12@example.com!" .',
     'NAPTR 100 10 "u" "E2U+sip" "!^\\\\+44(.*)$!sip:\\\\1@example.com!" .',
-    'NAPTR 100 10 "u" "E2U+sip" '
-    '"!^\\\\+1(44)?(.*)$!sip:x\\\\1\\\\2@example.com!" .',
-    'NAPTR 100 10 "u" "E2U+sip" '
-    '"!^\\\\+(1|12|120)(.*)$!sip:\\\\2@example.com!" .',
-    'NAPTR 100 10 "u" "E2U+sip" '
-    '"!^(.)(.)(.)(.)(.)(.)(.*)$!sip:\\\\1@example.com!" .',
+    'NAPTR 100 10 "u" "E2U+sip" ' '"!^\\\\+1(44)?(.*)$!sip:x\\\\1\\\\2@example.com!" .',
+    'NAPTR 100 10 "u" "E2U+sip" ' '"!^\\\\+(1|12|120)(.*)$!sip:\\\\2@example.com!" .',
+    'NAPTR 100 10 "u" "E2U+sip" ' '"!^(.)(.)(.)(.)(.)(.)(.*)$!sip:\\\\1@example.com!" .',
     'NAPTR 100 10 "u" "E2U+sip" "!^.*$!sip:a$1b@example.com!" .',
     'NAPTR 100 10 "" "E2U+sip" "!^.*$!sip:a@example.com!" .',
     'NAPTR 100 10 "" "" "" other.example.',
@@ -111,14 +107,31 @@ class Namespace:
         rights = [] if os.geteuid() == 0 else ["--user", "--map-root-user"]
         ready = os.path.join(directory, "namespace")
         self.holder = fixture.spawn(
-            [fixture.tool("unshare"), *rights, "--net", "--mount", "sh", "-c",
-             '"$1" link set lo up && mount --bind "$0" /etc/resolv.conf && '
-             'echo ready && exec sleep 3600', resolv, fixture.tool("ip")], ready)
-        fixture.until("network namespace", lambda: "ready" in open(ready).read(),
-                      child=self.holder, log=ready)
-        self.enter = [fixture.tool("nsenter"), "--target", str(self.holder.pid),
-                      *(["--user", "--preserve-credentials"] if rights else
-                        []), "--net", "--mount"]
+            [
+                fixture.tool("unshare"),
+                *rights,
+                "--net",
+                "--mount",
+                "sh",
+                "-c",
+                '"$1" link set lo up && mount --bind "$0" /etc/resolv.conf && '
+                "echo ready && exec sleep 3600",
+                resolv,
+                fixture.tool("ip"),
+            ],
+            ready,
+        )
+        fixture.until(
+            "network namespace", lambda: "ready" in open(ready).read(), child=self.holder, log=ready
+        )
+        self.enter = [
+            fixture.tool("nsenter"),
+            "--target",
+            str(self.holder.pid),
+            *(["--user", "--preserve-credentials"] if rights else []),
+            "--net",
+            "--mount",
+        ]
 
     def close(self):
         self.holder.kill()
@@ -138,8 +151,8 @@ class Registrar(fixture.Registrar):
 
     def launch(self):
         self.child = fixture.spawn(
-            [*self.namespace.enter, fixture.program("e164d"), "--config",
-             self.config], self.log)
+            [*self.namespace.enter, fixture.program("e164d"), "--config", self.config], self.log
+        )
         return self
 
     def inside(self, *command, **how):
@@ -159,13 +172,28 @@ class Kamailio(unittest.TestCase):
             raise fixture.Failure("kamailio is not installed")
         config = os.path.join(cls.directory, "kamailio.cfg")
         with open(config, "w") as out:
-            out.write(ROUTE.format(port=SIP_PORT, zone=fixture.ZONE,
-                                   modules=os.path.dirname(modules[0])))
+            out.write(
+                ROUTE.format(port=SIP_PORT, zone=fixture.ZONE, modules=os.path.dirname(modules[0]))
+            )
         cls.server = fixture.spawn(
-            [*cls.registrar.namespace.enter, fixture.tool("kamailio"), "-f",
-             config, "-DD", "-E", "-m", "32", "-M", "4", "-w", cls.directory,
-             "-Y", cls.directory],
-            os.path.join(cls.directory, "kamailio.log"))
+            [
+                *cls.registrar.namespace.enter,
+                fixture.tool("kamailio"),
+                "-f",
+                config,
+                "-DD",
+                "-E",
+                "-m",
+                "32",
+                "-M",
+                "4",
+                "-w",
+                cls.directory,
+                "-Y",
+                cls.directory,
+            ],
+            os.path.join(cls.directory, "kamailio.log"),
+        )
 
     @classmethod
     def tearDownClass(cls):
@@ -182,63 +210,75 @@ class Kamailio(unittest.TestCase):
     def contacts(self, *numbers):
         """For each number [(URI, q)], in the order of the answer."""
         answers = self.registrar.inside(
-            "/usr/bin/python3", "-c", PHONE, str(SIP_PORT),
-            *numbers).stdout.split("SIP/2.0 ")[1:]
+            "/usr/bin/python3", "-c", PHONE, str(SIP_PORT), *numbers
+        ).stdout.split("SIP/2.0 ")[1:]
         self.assertEqual(len(answers), len(numbers))
         found = []
         for answer in answers:
             lines = re.findall(r"(?m)^Contact: (.*?)\r?$", answer)
-            found.append(re.findall(r"<([^>]*)>(?:;q=([0-9.]+))?",
-                                    ",".join(lines)))
+            found.append(re.findall(r"<([^>]*)>(?:;q=([0-9.]+))?", ",".join(lines)))
             self.assertEqual(answer[:3], "302" if found[-1] else "404")
         return found
 
     def dialed(self, *numbers):
-        return [[uri for uri, _ in found]
-                for found in self.contacts(*numbers)]
+        return [[uri for uri, _ in found] for found in self.contacts(*numbers)]
 
     def test_number_and_block(self):
         """A number with records of its own, and two of its neighbors, for
         whom the block answers, also beside that number."""
-        self.take('*.5.5.5.1.0.2.1 TXT "ocn=1510"\n'
-                  '  NAPTR 100 10 "u" "E2U+sip" '
-                  '"!^(.*)$!sip:\\\\1@block.example.com!" .\n'
-                  '3.2.1.0.5.5.5.1.0.2.1 NAPTR 100 10 "u" "E2U+sip" '
-                  '"!^.*$!sip:alice@example.com!" .\n')
+        self.take(
+            '*.5.5.5.1.0.2.1 TXT "ocn=1510"\n'
+            '  NAPTR 100 10 "u" "E2U+sip" '
+            '"!^(.*)$!sip:\\\\1@block.example.com!" .\n'
+            '3.2.1.0.5.5.5.1.0.2.1 NAPTR 100 10 "u" "E2U+sip" '
+            '"!^.*$!sip:alice@example.com!" .\n'
+        )
         self.assertEqual(
             self.dialed("+12015550123", "+12015550124", "+12015559999"),
-            [["sip:alice@example.com"],
-             ["sip:+12015550124@block.example.com"],
-             ["sip:+12015559999@block.example.com"]])
+            [
+                ["sip:alice@example.com"],
+                ["sip:+12015550124@block.example.com"],
+                ["sip:+12015559999@block.example.com"],
+            ],
+        )
         for number, uri in (
-                ("+12015550123", "sip:alice@example.com"),
-                ("+12015550124", "sip:+12015550124@block.example.com")):
+            ("+12015550123", "sip:alice@example.com"),
+            ("+12015550124", "sip:+12015550124@block.example.com"),
+        ):
             self.assertEqual(self.registrar.show(number)["uri"], uri)
         self.assertEqual(self.dialed("+12016660000"), [[]])
 
     def test_ported_number(self):
         """What other carriers need (pstn:tel with npdi and rn) is not taken
         for a SIP address; of several addresses each has its turn."""
-        self.take('1.2.1.0.6.5.5.1.0.2.1 TXT "ocn=5678"\n'
-                  '  TXT "lrn=+12015559999"\n'
-                  '  NAPTR 100 30 "u" "E2U+sip" '
-                  '"!^.*$!sip:third@example.com!" .\n'
-                  '  NAPTR 100 10 "u" "E2U+sip" '
-                  '"!^.*$!sip:first@example.com!" .\n'
-                  '  NAPTR 100 20 "u" "E2U+sip" '
-                  '"!^(.*)$!sip:\\\\1@second.example.com!" .\n'
-                  '  NAPTR 100 40 "u" "E2U+email:mailto" '
-                  '"!^.*$!mailto:a@example.com!" .\n')
+        self.take(
+            '1.2.1.0.6.5.5.1.0.2.1 TXT "ocn=5678"\n'
+            '  TXT "lrn=+12015559999"\n'
+            '  NAPTR 100 30 "u" "E2U+sip" '
+            '"!^.*$!sip:third@example.com!" .\n'
+            '  NAPTR 100 10 "u" "E2U+sip" '
+            '"!^.*$!sip:first@example.com!" .\n'
+            '  NAPTR 100 20 "u" "E2U+sip" '
+            '"!^(.*)$!sip:\\\\1@second.example.com!" .\n'
+            '  NAPTR 100 40 "u" "E2U+email:mailto" '
+            '"!^.*$!mailto:a@example.com!" .\n'
+        )
         found = self.contacts("+12015560121")[0]
-        self.assertEqual([uri for uri, _ in found],
-                         ["sip:first@example.com",
-                          "sip:+12015560121@second.example.com",
-                          "sip:third@example.com"])
+        self.assertEqual(
+            [uri for uri, _ in found],
+            [
+                "sip:first@example.com",
+                "sip:+12015560121@second.example.com",
+                "sip:third@example.com",
+            ],
+        )
         turns = [float(q) for _, q in found]
         self.assertEqual(turns, sorted(turns, reverse=True))
         self.assertEqual(len(set(turns)), 3)
-        self.assertEqual(json.loads(self.registrar.ctl(
-            "show", "+12015560121", "--json").stdout)["uri"], found[0][0])
+        self.assertEqual(
+            json.loads(self.registrar.ctl("show", "+12015560121", "--json").stdout)["uri"],
+            found[0][0],
+        )
 
     def test_carriers_may_write_what_is_dialed(self):
         """Each rule by UPDATE with a carrier's key: it is taken, and then
@@ -246,18 +286,24 @@ class Kamailio(unittest.TestCase):
         self.registrar.ctl("pool", "open", "1201592")
         key = os.path.join(self.directory, "key")
         with open(key, "w") as out:
-            out.write(self.registrar.ctl("key", "add", "carrier.key",
-                                         "--role", "carrier", "--ocn",
-                                         "1510").stdout)
+            out.write(
+                self.registrar.ctl(
+                    "key", "add", "carrier.key", "--role", "carrier", "--ocn", "1510"
+                ).stdout
+            )
         taken = {}
         for i, rule in enumerate(RULES):
             number = f"1201592{i:04}"
             name = f"{owner(number)}.{fixture.ZONE}."
             done = self.registrar.inside(
-                fixture.tool("nsupdate"), "-k", key, expect=None,
+                fixture.tool("nsupdate"),
+                "-k",
+                key,
+                expect=None,
                 input=f"server 127.0.0.1\nzone {fixture.ZONE}\n"
-                f"update add {name} 300 TXT \"ocn=1510\"\n"
-                f"update add {name} 300 {rule}\nsend\n")
+                f'update add {name} 300 TXT "ocn=1510"\n'
+                f"update add {name} 300 {rule}\nsend\n",
+            )
             if done.returncode == 0:
                 taken["+" + number] = rule
             else:  # some rules nsupdate itself does not send
@@ -265,6 +311,5 @@ class Kamailio(unittest.TestCase):
         # the log has the first ten of a kind
         with open(self.registrar.log) as log:
             self.assertIn("NAPTR: the delimiter is not !", log.read())
-        self.assertEqual(list(taken.values()),
-                         [RULES[i] for i in (0, 1, 2, 6)])
+        self.assertEqual(list(taken.values()), [RULES[i] for i in (0, 1, 2, 6)])
         self.assertNotIn([], self.dialed(*taken))

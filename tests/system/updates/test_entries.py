@@ -44,8 +44,11 @@ class Entries(unittest.TestCase):
         for ocn in "1510", "5678":
             cls.keys[ocn] = f"{cls.registrar.directory}/{ocn}.key"
             with open(cls.keys[ocn], "w", encoding="ascii") as out:
-                out.write(cls.registrar.ctl(
-                    "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
+                out.write(
+                    cls.registrar.ctl(
+                        "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn
+                    ).stdout
+                )
             cls.registrar.ctl("carrier", "set", ocn, f"default_route=sip:a@default.{ocn}.test")
 
     def setUp(self):
@@ -60,8 +63,12 @@ class Entries(unittest.TestCase):
         self.assertEqual(uf.rcode_of(done), rcode, (lines, done.stdout))
 
     def ask(self, owner, kind):
-        answer = dns.query.tcp(dns.message.make_query(owner, kind), fixture.LOOPBACK,
-                               fixture.PATIENCE, self.registrar.port).answer
+        answer = dns.query.tcp(
+            dns.message.make_query(owner, kind),
+            fixture.LOOPBACK,
+            fixture.PATIENCE,
+            self.registrar.port,
+        ).answer
         return " ".join(sorted(str(one) for rrset in answer for one in rrset))
 
     def host(self, owner):
@@ -72,12 +79,17 @@ class Entries(unittest.TestCase):
         return [self.host(name(self.code + line)) for line in lines]
 
     def transfer(self, old, new, *lines):
-        self.send("authority", f'prereq yxrrset _has.{block(self.code)} TXT "ocn={old}"',
-                  text(block(self.code), f"ocn={new}"), *lines)
+        self.send(
+            "authority",
+            f'prereq yxrrset _has.{block(self.code)} TXT "ocn={old}"',
+            text(block(self.code), f"ocn={new}"),
+            *lines,
+        )
 
     def test_a_value_at_a_wildcard_goes_to_the_holders_entry(self):
-        self.assertEqual([self.host(entry("1510", one)) for one in (self.code, self.pbx)],
-                         ["block", "pbx"])
+        self.assertEqual(
+            [self.host(entry("1510", one)) for one in (self.code, self.pbx)], ["block", "pbx"]
+        )
         self.send("authority", text(block(self.pbx), "cnam=CLINIC"))
         self.assertEqual(self.ask(entry("1510", self.pbx), "TXT"), '"cnam=CLINIC" "ocn=1510"')
         self.assertEqual(self.ask(name(self.pbx + "00"), "TXT"), '"cnam=CLINIC" "ocn=1510"')
@@ -85,15 +97,20 @@ class Entries(unittest.TestCase):
 
     def test_one_message_allocates_a_block_and_routes_a_part_of_it(self):
         self.code = str(next(self.codes))
-        self.send("1510", route(block(self.code + "02"), "pbx.test"), text(block(self.code), "ocn=1510"))
+        self.send(
+            "1510", route(block(self.code + "02"), "pbx.test"), text(block(self.code), "ocn=1510")
+        )
         self.assertEqual(self.hosts("0199", "0200"), ["default.1510", "pbx"])
 
     def test_every_form_of_delete_ends_an_entry_and_leaves_the_block(self):
-        for line in (f"update delete {block(self.pbx)}", f"update delete {block(self.pbx)} NAPTR",
-                     f'update delete {block(self.pbx)} TXT "route"',
-                     f"update delete {entry('1510', self.pbx)}",
-                     f"update delete {entry('1510', self.pbx)} NAPTR",
-                     text(block(self.pbx), "status=released")):
+        for line in (
+            f"update delete {block(self.pbx)}",
+            f"update delete {block(self.pbx)} NAPTR",
+            f'update delete {block(self.pbx)} TXT "route"',
+            f"update delete {entry('1510', self.pbx)}",
+            f"update delete {entry('1510', self.pbx)} NAPTR",
+            text(block(self.pbx), "status=released"),
+        ):
             with self.subTest(line):
                 self.send("1510", route(block(self.pbx), "pbx.test"))
                 self.send("1510", line)
@@ -104,13 +121,22 @@ class Entries(unittest.TestCase):
         self.assertEqual(self.hosts("0200"), ["default.1510"])
 
     def test_prerequisites_see_the_holders_entry(self):
-        self.send("1510", f"prereq yxdomain {block(self.pbx)}", f"prereq yxrrset {block(self.pbx)} NAPTR")
+        self.send(
+            "1510", f"prereq yxdomain {block(self.pbx)}", f"prereq yxrrset {block(self.pbx)} NAPTR"
+        )
         self.send("1510", f"prereq nxdomain {block(self.pbx)}", rcode="YXDOMAIN")
         self.transfer("1510", "5678")
         self.send("5678", f"prereq nxdomain {block(self.pbx)}")
 
     def test_an_entry_holds_only_values(self):
-        for value in "ocn=5678", "frozen=yes", "locality=Anytown", "lock=port", "inherit=table", "digits=11":
+        for value in (
+            "ocn=5678",
+            "frozen=yes",
+            "locality=Anytown",
+            "lock=port",
+            "inherit=table",
+            "digits=11",
+        ):
             with self.subTest(value):
                 self.send("1510", text(entry("1510", self.pbx), value), rcode="REFUSED")
         self.send("authority", route(entry("9999", self.pbx), "nobody.test"), rcode="REFUSED")
@@ -121,8 +147,11 @@ class Entries(unittest.TestCase):
         self.transfer("1510", "5678", route(block(self.code), "next.test"))
         self.assertEqual(self.hosts(*lines), ["block", "next", "pbx", "next"])
         self.send("1510", route(block(self.pbx), "moved.test"), rcode="REFUSED")
-        self.send("1510", f"update delete {entry('1510', self.pbx)} NAPTR",
-                  route(entry("1510", self.pbx), "moved.test"))
+        self.send(
+            "1510",
+            f"update delete {entry('1510', self.pbx)} NAPTR",
+            route(entry("1510", self.pbx), "moved.test"),
+        )
         self.assertEqual(self.hosts(*lines), ["block", "next", "moved", "next"])
         self.transfer("5678", "1510")
         self.assertEqual(self.hosts(*lines), ["block", "block", "moved", "moved"])
@@ -130,7 +159,9 @@ class Entries(unittest.TestCase):
     def test_a_number_that_is_ported_in_skips_the_table_until_told_otherwise(self):
         number = name(self.code + "0100")
         self.send("authority", route(entry("5678", self.code), "table.test"))
-        self.send("authority", f'prereq yxrrset _has.{number} TXT "ocn=1510"', text(number, "ocn=5678"))
+        self.send(
+            "authority", f'prereq yxrrset _has.{number} TXT "ocn=1510"', text(number, "ocn=5678")
+        )
         self.assertEqual(self.host(number), "default.5678")
         for value, host in ("table", "table"), ("defaults", "default.5678"):
             self.send("5678", text(number, f"inherit={value}"))
@@ -145,5 +176,7 @@ class Entries(unittest.TestCase):
         undo = f'update add _undo.{block(self.pbx)} 0 TXT "last"'
         for who, left in ("1510", '"cnam=NEW" "ocn=5678"'), ("authority", ""):
             self.send(who, undo)
-            self.assertEqual([self.ask(entry(ocn, self.pbx), "TXT") for ocn in ("1510", "5678")],
-                             ['"ocn=1510"', left])
+            self.assertEqual(
+                [self.ask(entry(ocn, self.pbx), "TXT") for ocn in ("1510", "5678")],
+                ['"ocn=1510"', left],
+            )

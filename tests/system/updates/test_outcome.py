@@ -16,8 +16,10 @@ class Forwarded(unittest.TestCase):
         cls.addClassCleanup(cluster.stop)
         leader = cluster.members[0]
         leader.ctl("pool", "open", "+1201", "--digits", 11)
-        keys = [leader.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
-                for ocn in ("1510", "5678")]
+        keys = [
+            leader.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            for ocn in ("1510", "5678")
+        ]
         cls.follower = cluster.add("r2", "--learner")
         cls.first, cls.second = (api.Client(cls.follower, key) for key in keys)
 
@@ -28,14 +30,16 @@ class Forwarded(unittest.TestCase):
         for path in ("/v1/ports?dry_run=true", "/v1/ports"):
             done = self.second.ok("POST", path, {**body, "code": code})
             self.assertEqual((done["state"], done["from"]["ocn"]), ("completed", "1510"))
-            self.assertEqual(subjects(done["warnings"]),
-                             [("no-route", number) for number in body["numbers"]])
+            self.assertEqual(
+                subjects(done["warnings"]), [("no-route", number) for number in body["numbers"]]
+            )
 
     def test_a_refusal_names_its_number(self):
         self.first.ok("POST", "/v1/numbers", {"numbers": ["+12015550201"]})
         self.second.ok("POST", "/v1/numbers", {"numbers": ["+12015550202"]})
-        answer = self.first.call("POST", "/v1/numbers/release",
-                                 {"numbers": ["+12015550201", "+12015550202"]})
+        answer = self.first.call(
+            "POST", "/v1/numbers/release", {"numbers": ["+12015550201", "+12015550202"]}
+        )
         self.assertEqual(answer.body["number"], "+12015550202")
 
     def test_a_dry_run_lists_more_revoked_keys_than_fit_a_message(self):

@@ -24,8 +24,17 @@ class Joined(unittest.TestCase):
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
         for ocn in ("1510", "6666"):
-            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over", "--force",
-                                      input=f"number,ocn\n{NUMBER},{ocn}\n"))
+            bad = action_of(
+                first.ctl(
+                    "import",
+                    "-",
+                    "--format",
+                    "csv",
+                    "--take-over",
+                    "--force",
+                    input=f"number,ocn\n{NUMBER},{ocn}\n",
+                )
+            )
         asked = ("history", "--raw", "--since", "2000-01-01", NUMBER)
         changes = first.ctl(*asked).stdout
 
@@ -36,8 +45,7 @@ class Joined(unittest.TestCase):
         assert_changes(second)
 
         third = cluster_fixture.registrar("r3")
-        third.ctl("join", "--invitation",
-                  first.ctl("member", "invite", "r3").stdout.strip())
+        third.ctl("join", "--invitation", first.ctl("member", "invite", "r3").stdout.strip())
         cluster.members.append(third.start())
         assert_changes(third)
         fixture.until("a voter", lambda: third.status()["role"] == "voter")
@@ -56,8 +64,17 @@ class Joined(unittest.TestCase):
         self.addCleanup(cluster.stop)
         first = cluster.members[0]
         for ocn in ("1510", "6666"):
-            bad = action_of(first.ctl("import", "-", "--format", "csv", "--take-over", "--force",
-                                      input=f"number,ocn\n{NUMBER},{ocn}\n"))
+            bad = action_of(
+                first.ctl(
+                    "import",
+                    "-",
+                    "--format",
+                    "csv",
+                    "--take-over",
+                    "--force",
+                    input=f"number,ocn\n{NUMBER},{ocn}\n",
+                )
+            )
         slot = first.status()["slot_applied"]
         before = first.ctl("history", "--raw", "--since", 0).stdout
         first.stop()
@@ -69,9 +86,10 @@ class Joined(unittest.TestCase):
         for one in cluster.members:
             for since in 0, "2000-01-01":
                 after = one.ctl("history", "--raw", "--since", since).stdout
-                self.assertEqual(after[:len(before)], before)
-            self.assertIn("history-lost", one.ctl(
-                "history", "--raw", "--since", slot + 99, expect=1).stderr)
+                self.assertEqual(after[: len(before)], before)
+            self.assertIn(
+                "history-lost", one.ctl("history", "--raw", "--since", slot + 99, expect=1).stderr
+            )
         first.ctl("undo", "--dry-run", f"+{NUMBER}")
         first.ctl("undo", bad)
         self.assertIn("1510", first.ctl("show", NUMBER).stdout)
@@ -95,19 +113,18 @@ class Undo(unittest.TestCase):
 
     @classmethod
     def add_key(cls, name):
-        text = cls.registrar.ctl("key", "add", name, "--role", "carrier",
-                                 "--ocn", name[-4:]).stdout
+        text = cls.registrar.ctl("key", "add", name, "--role", "carrier", "--ocn", name[-4:]).stdout
         with open(cls.key(name), "w", encoding="utf-8") as out:
             out.write(text)
         return api.Client(cls.registrar, text)
 
     def allocate(self, *numbers, **values):
-        return self.first.ok("POST", "/v1/numbers",
-                             {"numbers": numbers, **values})["action_id"]
+        return self.first.ok("POST", "/v1/numbers", {"numbers": numbers, **values})["action_id"]
 
     def rename(self, number, cnam, client=None):
-        return (client or self.first).ok("PATCH", f"/v1/numbers/{number}", {
-            "cnam": cnam})["action_id"]
+        return (client or self.first).ok("PATCH", f"/v1/numbers/{number}", {"cnam": cnam})[
+            "action_id"
+        ]
 
     def show(self, number):
         return self.operator.get(f"/v1/numbers/{number}")
@@ -121,14 +138,27 @@ class Undo(unittest.TestCase):
         self.assertEqual((lines[0]["type"], lines[0]["done"]), ("progress", 0))
         self.assertTrue(lines[-1]["ok"], lines)
         self.assertEqual("action_id" in lines[-1], "dry_run" not in query)
-        return {name: lines[-1][name] for name in (
-            "added", "changed", "removed", "unchanged", "refused") if lines[-1][name]}
+        return {
+            name: lines[-1][name]
+            for name in ("added", "changed", "removed", "unchanged", "refused")
+            if lines[-1][name]
+        }
 
     def test_a_wrong_plan_is_taken_back_with_all_values(self):
         """It transfers, splits, joins and withdraws blocks."""
+
         def sync(*rows):
-            return self.registrar.ctl("import", "-", "--format", "csv", "--sync", "plan", "--max-affected",
-                                      50000, input="\n".join(("number,ocn", *rows, "")))
+            return self.registrar.ctl(
+                "import",
+                "-",
+                "--format",
+                "csv",
+                "--sync",
+                "plan",
+                "--max-affected",
+                50000,
+                input="\n".join(("number,ocn", *rows, "")),
+            )
 
         blocks = ["1204551*", "1204552*", "12045530*", "1204554*"]
         sync(*(block + ",1510" for block in blocks))
@@ -144,12 +174,15 @@ class Undo(unittest.TestCase):
         self.assertEqual(self.registrar.ctl(*export).stdout, before)
         wrong = sync("1204551*,5678", "12045520*,1510", "12045521*,5678", "1204553*,1510")
         self.registrar.ctl("undo", action_of(wrong))
-        self.assertEqual(set(before.splitlines()) - set(self.registrar.ctl(*export).stdout.splitlines()),
-                         set())
+        self.assertEqual(
+            set(before.splitlines()) - set(self.registrar.ctl(*export).stdout.splitlines()), set()
+        )
 
     def test_the_undo_of_a_transfer_leaves_new_subscribers_their_route(self):
         self.allocate("+1201888*")
-        self.registrar.ctl("transfer", "+1201888*", "--from", 1510, "--to", 5678, "route=sip:a@b.test")
+        self.registrar.ctl(
+            "transfer", "+1201888*", "--from", 1510, "--to", 5678, "route=sip:a@b.test"
+        )
         action = self.operator.get("/v1/events?number=1201888*")["items"][-1]["action_id"]
         self.second.ok("POST", "/v1/numbers", {"numbers": ["+12018880000..+12018880999"]})
         self.undo(self.operator, action_id=action)
@@ -162,15 +195,18 @@ class Undo(unittest.TestCase):
         action = self.allocate(*numbers)
         self.rename(numbers[0], "LATER")
         for other in action, "0" * 24, "4711":
-            self.assertEqual(self.second.refusal(
-                "POST", "/v1/undo", {"action_id": other}), (404, "not-found"))
-        self.assertEqual(self.undo(self.first, "?dry_run=true", action_id=action),
-                         {"removed": 3, "refused": 1})
+            self.assertEqual(
+                self.second.refusal("POST", "/v1/undo", {"action_id": other}), (404, "not-found")
+            )
+        self.assertEqual(
+            self.undo(self.first, "?dry_run=true", action_id=action), {"removed": 3, "refused": 1}
+        )
         for number, counts in zip(numbers, ({"refused": 1}, {"removed": 1})):
-            self.assertEqual(self.undo(self.first, action_id=action, number=number),
-                             counts)
-        self.assertEqual(self.undo(self.first, "?force=true", action_id=action),
-                         {"removed": 2, "unchanged": 1, "refused": 1})
+            self.assertEqual(self.undo(self.first, action_id=action, number=number), counts)
+        self.assertEqual(
+            self.undo(self.first, "?force=true", action_id=action),
+            {"removed": 2, "unchanged": 1, "refused": 1},
+        )
         self.assertEqual(self.cnam(numbers[0]), "LATER")
         self.undo(self.operator, "?force=true", action_id=action)
         self.assertEqual(self.show(numbers[0])["status"], "available")
@@ -179,8 +215,7 @@ class Undo(unittest.TestCase):
         number = "+12015550210"
         self.allocate(number, cnam="BOB", route="sip:a@b.test")
         before = self.show(number)
-        code = self.first.ok("POST", "/v1/port-codes",
-                             {"numbers": [number], "for": "5678"})["code"]
+        code = self.first.ok("POST", "/v1/port-codes", {"numbers": [number], "for": "5678"})["code"]
         self.second.ok("POST", "/v1/ports", {"numbers": [number], "code": code})
         self.registrar.remote(self.key("k.1510"), "undo", number, expect=1)
         done = self.registrar.ctl("undo", number)
@@ -193,24 +228,37 @@ class Undo(unittest.TestCase):
 
     def test_an_import_prints_how_to_undo_it(self):
         def load(cnam):
-            return action_of(self.registrar.ctl(
-                "import", "-", "--format", "csv", input="number,ocn,cnam\n" + "".join(
-                    f"1201{i:07d},1510,{cnam}{i}\n" for i in range(2500))))
+            return action_of(
+                self.registrar.ctl(
+                    "import",
+                    "-",
+                    "--format",
+                    "csv",
+                    input="number,ocn,cnam\n"
+                    + "".join(f"1201{i:07d},1510,{cnam}{i}\n" for i in range(2500)),
+                )
+            )
+
         load("")
         action = load("N")
         self.rename("12010000009", "LATER")
-        self.assertIn("+12010000009: it has changed since",
-                      self.registrar.ctl("undo", action, expect=1).stderr)
+        self.assertIn(
+            "+12010000009: it has changed since",
+            self.registrar.ctl("undo", action, expect=1).stderr,
+        )
         for i in (0, 7, 999, 1000, 2499):
             self.assertEqual(self.cnam(f"1201{i:07d}"), str(i))
         self.assertEqual(self.cnam("12010000009"), "LATER")
 
     def test_a_repeated_undo_keeps_its_action_id(self):
-        call = ("POST", "/v1/undo", {"action_id": self.allocate("+12015550220")},
-                {"Idempotency-Key": "undo"})
+        call = (
+            "POST",
+            "/v1/undo",
+            {"action_id": self.allocate("+12015550220")},
+            {"Idempotency-Key": "undo"},
+        )
         one, two = (self.first.ok(*call)[-1] for _ in range(2))
-        self.assertEqual((one["action_id"], one["removed"]),
-                         (two["action_id"], two["unchanged"]))
+        self.assertEqual((one["action_id"], one["removed"]), (two["action_id"], two["unchanged"]))
 
     def test_all_actions_of_a_stolen_key(self):
         one, two, three = (f"+1201555023{i}" for i in range(3))
@@ -221,7 +269,9 @@ class Undo(unittest.TestCase):
             thief.ok("PATCH", f"/v1/numbers/{one}", {"pin": "random"})
         self.rename(three, "ANN")
         thief.ok("POST", "/v1/numbers/release", {"numbers": [two]})
-        self.assertIn("found no action", self.registrar.restore("stolen.1510", "2200-01-01", expect=1).said)
+        self.assertIn(
+            "found no action", self.registrar.restore("stolen.1510", "2200-01-01", expect=1).said
+        )
         self.registrar.restore("stolen.1510", "1h")
         self.assertEqual([*map(self.cnam, (one, two, three))], ["BOB", "BOB", "ANN"])
         self.assertFalse(self.show(one)["has_pin"])
@@ -235,21 +285,30 @@ class Undo(unittest.TestCase):
         self.assertEqual(self.undo(self.operator, action_id=action), {"removed": 1})
 
     def test_an_action_without_numbers_is_not_undone(self):
-        action = action_of(self.registrar.ctl(
-            "import", "-", "--format", "zone",
-            input=f"4712._pool.{fixture.ZONE}. 3600 TXT digits=10\n"))
-        self.assertIn("settings stay as they are",
-                      self.registrar.ctl("undo", action, expect=1).stderr)
+        action = action_of(
+            self.registrar.ctl(
+                "import",
+                "-",
+                "--format",
+                "zone",
+                input=f"4712._pool.{fixture.ZONE}. 3600 TXT digits=10\n",
+            )
+        )
+        self.assertIn(
+            "settings stay as they are", self.registrar.ctl("undo", action, expect=1).stderr
+        )
 
     def test_by_nsupdate(self):
         self.allocate(NUMBER, cnam="BOB")
-        done = uf.nsupdate(self.registrar, [
-            f'update add {name_of(NUMBER)} 300 TXT "cnam=EVE"'],
-            self.key("k.1510"))
+        done = uf.nsupdate(
+            self.registrar, [f'update add {name_of(NUMBER)} 300 TXT "cnam=EVE"'], self.key("k.1510")
+        )
         record = re.search(r'^_undo\..*"$', done.stdout, re.M)[0]
-        for key, line, wanted in (("k.5678", record, "REFUSED"),
-                                  ("k.1510", record[:-25] + '4711"', "REFUSED"),
-                                  ("k.1510", record, "NOERROR")):
+        for key, line, wanted in (
+            ("k.5678", record, "REFUSED"),
+            ("k.1510", record[:-25] + '4711"', "REFUSED"),
+            ("k.1510", record, "NOERROR"),
+        ):
             self.assertEqual(self.cnam(NUMBER), "EVE")
             done = uf.nsupdate(self.registrar, ["update add " + line], self.key(key))
             self.assertEqual(uf.rcode_of(done), wanted, line)

@@ -59,18 +59,18 @@ class Prerequisites(Case):
 
     def setUp(self):
         self.there = self.name()
-        self.change(("add", self.there, 300, "A", "192.0.2.1"),
-                    ("add", self.there, 300, "A", "192.0.2.2"),
-                    ("add", self.there, 300, "TXT", "x"))
+        self.change(
+            ("add", self.there, 300, "A", "192.0.2.1"),
+            ("add", self.there, 300, "A", "192.0.2.2"),
+            ("add", self.there, 300, "TXT", "x"),
+        )
         self.missing = self.name()
 
     def validated(self, *prereqs, expect="NOERROR"):
         """The update is done exactly when the answer is NOERROR."""
         mark = self.name()
-        self.change(*prereqs, ("add", mark, 60, "TXT", "done"),
-                    expect=expect)
-        self.assertEqual(self.at(mark), ['60 TXT "done"']
-                         if expect == "NOERROR" else [])
+        self.change(*prereqs, ("add", mark, 60, "TXT", "done"), expect=expect)
+        self.assertEqual(self.at(mark), ['60 TXT "done"'] if expect == "NOERROR" else [])
 
     def test_rrset_exists(self):
         """3.2.1: value independent"""
@@ -81,12 +81,11 @@ class Prerequisites(Case):
     def test_rrset_exists_value(self):
         """3.2.3: exactly these records, in any order, TTL does not count"""
         self.validated(("present", self.there, "A", "192.0.2.2", "192.0.2.1"))
-        self.validated(("present", self.there, "A", "192.0.2.1"),
-                    expect="NXRRSET")
-        self.validated(("present", self.there, "A", "192.0.2.1", "192.0.2.2",
-                     "192.0.2.3"), expect="NXRRSET")
-        self.validated(("present", self.missing, "A", "192.0.2.1"),
-                    expect="NXRRSET")
+        self.validated(("present", self.there, "A", "192.0.2.1"), expect="NXRRSET")
+        self.validated(
+            ("present", self.there, "A", "192.0.2.1", "192.0.2.2", "192.0.2.3"), expect="NXRRSET"
+        )
+        self.validated(("present", self.missing, "A", "192.0.2.1"), expect="NXRRSET")
 
     def test_rrset_does_not_exist(self):
         """3.2.2"""
@@ -121,8 +120,12 @@ class Prerequisites(Case):
         self.validated(("absent", self.there.upper()), expect="YXDOMAIN")
 
     def test_first_that_fails_decides(self):
-        self.validated(("present", self.there), ("absent", self.there),
-                    ("present", self.missing), expect="YXDOMAIN")
+        self.validated(
+            ("present", self.there),
+            ("absent", self.there),
+            ("present", self.missing),
+            expect="YXDOMAIN",
+        )
 
     def test_prerequisites_alone(self):
         """No update section: validated, nothing changes."""
@@ -147,8 +150,7 @@ class Updates(Case):
     def test_delete_record(self):
         """3.4.2.4"""
         name = self.name()
-        self.change(("add", name, 300, "A", "192.0.2.1"),
-                    ("add", name, 300, "A", "192.0.2.2"))
+        self.change(("add", name, 300, "A", "192.0.2.1"), ("add", name, 300, "A", "192.0.2.2"))
         self.change(("delete", name, "A", "192.0.2.1"))
         self.assertEqual(self.at(name), ["300 A 192.0.2.2"])
         self.change(("delete", name, "A", "192.0.2.9"))
@@ -158,8 +160,7 @@ class Updates(Case):
     def test_delete_rrset_and_name(self):
         """3.4.2.3"""
         name = self.name()
-        self.change(("add", name, 300, "A", "192.0.2.1"),
-                    ("add", name, 300, "TXT", "x"))
+        self.change(("add", name, 300, "A", "192.0.2.1"), ("add", name, 300, "TXT", "x"))
         self.change(("delete", name, "A"))
         self.assertEqual(self.at(name), ['300 TXT "x"'])
         self.change(("add", name, 300, "A", "192.0.2.1"))
@@ -169,19 +170,18 @@ class Updates(Case):
 
     def test_long_ttl_is_lowered_and_logged(self):
         name, dry = self.name(), self.name()
-        self.change(("present", "_dryrun", "TXT", '"1"'),
-                    ("add", dry, 86400, "TXT", "x"))
+        self.change(("present", "_dryrun", "TXT", '"1"'), ("add", dry, 86400, "TXT", "x"))
         self.change(("add", name, 86400, "TXT", "x"))
         self.assertIn("900", self.at(name, "TXT")[0].split())
-        fixture.until("the warning", lambda: re.search(
-            f"update-warning.*{name}.*900 s", registrar.log_text()))
+        fixture.until(
+            "the warning", lambda: re.search(f"update-warning.*{name}.*900 s", registrar.log_text())
+        )
         self.assertNotRegex(registrar.log_text(), f"update-warning.*{dry}")
 
     def test_soa(self):
         """3.4.2.2: only a newer serial; 3.4.2.3, 4: it is not deleted"""
         old = self.serial()
-        soa = "update.e164.example. hostmaster.e164.example. {} 7200 900 " \
-              "604800 300"
+        soa = "update.e164.example. hostmaster.e164.example. {} 7200 900 " "604800 300"
         self.change(("add", "@", 300, "SOA", soa.format(old - 1)))
         self.assertEqual(self.serial(), old)
         self.change(("add", "@", 300, "SOA", soa.format(old + 1000)))
@@ -205,10 +205,8 @@ class Updates(Case):
         self.assertEqual(self.at("@", "NS"), before)
         self.change(("add", "@", 3600, "NS", "ns2.e164.example."))
         self.change(("delete", "@", "NS", target))
-        self.assertEqual([line.split()[2] for line in self.at("@", "NS")],
-                         ["ns2.e164.example."])
-        self.change(("add", "@", 3600, "NS", target),
-                    ("delete", "@", "NS", "ns2.e164.example."))
+        self.assertEqual([line.split()[2] for line in self.at("@", "NS")], ["ns2.e164.example."])
+        self.change(("add", "@", 3600, "NS", target), ("delete", "@", "NS", "ns2.e164.example."))
         self.assertEqual(len(self.at("@", "NS")), 1)
 
     def test_delete_apex_keeps_soa_and_ns(self):
@@ -230,22 +228,24 @@ class Updates(Case):
         self.change(("add", other, 60, "A", "192.0.2.1"))
         self.change(("add", other, 60, "CNAME", "a.example."))
         self.assertEqual(self.at(other), ["60 A 192.0.2.1"])
-        self.change(("delete", other, "A"),
-                    ("add", other, 60, "CNAME", "a.example."))
+        self.change(("delete", other, "A"), ("add", other, 60, "CNAME", "a.example."))
         self.assertEqual(self.at(other, "CNAME"), ["60 CNAME a.example."])
 
     def test_order_counts(self):
         name = self.name()
-        self.change(("add", name, 60, "TXT", "first"), ("delete", name),
-                    ("add", name, 60, "TXT", "second"))
+        self.change(
+            ("add", name, 60, "TXT", "first"), ("delete", name), ("add", name, 60, "TXT", "second")
+        )
         self.assertEqual(self.at(name), ['60 TXT "second"'])
 
     def test_atomic(self):
         """3.4.2.5: a change that is refused takes the others with it"""
         name = self.name()
-        answer = self.change(("add", name, 60, "TXT", "x"),
-                             ("add", self.name(), 60, "NSEC3PARAM", "1 0 0 -"),
-                             expect="REFUSED")
+        answer = self.change(
+            ("add", name, 60, "TXT", "x"),
+            ("add", self.name(), 60, "NSEC3PARAM", "1 0 0 -"),
+            expect="REFUSED",
+        )
         self.assertIn("signer", answer.reason)
         self.assertEqual(answer.ede, 18)
         self.assertEqual(self.at(name), [])
@@ -258,8 +258,7 @@ class Updates(Case):
         self.assertEqual(self.serial(), before + 1)
         self.change(("add", name, 60, "TXT", "x"))
         self.change(("delete", name, "A"))
-        self.change(("add", name, 60, "TXT", "y"),
-                    ("delete", name, "TXT", '"y"'))
+        self.change(("add", name, 60, "TXT", "y"), ("delete", name, "TXT", '"y"'))
         self.assertEqual(self.serial(), before + 1)
         self.change(("delete", name))
         self.assertEqual(self.serial(), before + 2)
@@ -268,12 +267,10 @@ class Updates(Case):
         """RFC 3597 4: expanded when they come, equal when they are deleted"""
         name = self.name()
         zone = wire.name_wire(fixture.ZONE)
-        head = struct.pack("!6H", 7, 0x2800, 1, 0, 1, 0) + zone + \
-            struct.pack("!HH", 6, 1)
+        head = struct.pack("!6H", 7, 0x2800, 1, 0, 1, 0) + zone + struct.pack("!HH", 6, 1)
         owner = bytes([len(name)]) + name.encode() + b"\xc0\x0c"
         rdata = b"\0\12\4mail\xc0\x0c"
-        data = head + owner + struct.pack("!HHIH", 15, 1, 60, len(rdata)) + \
-            rdata
+        data = head + owner + struct.pack("!HHIH", 15, 1, 60, len(rdata)) + rdata
         answer = uf.send_bytes(registrar.address, uf.sign(data, key))
         self.assertEqual(answer.rcode, "NOERROR")
         self.assertEqual(self.at(name), ["60 MX 10 mail.e164.example."])
@@ -299,8 +296,7 @@ class Updates(Case):
                     count += 1
                 answer = self.send(message, transport)
                 self.assertEqual(answer.rcode, "NOERROR", answer)
-                self.assertEqual(self.at(f"n{count - 1}.{top}"),
-                                 [f'60 TXT "{"x" * 100}"'])
+                self.assertEqual(self.at(f"n{count - 1}.{top}"), [f'60 TXT "{"x" * 100}"'])
                 message = uf.message(key)
                 message.add(f"m.{top}", 60, "TXT", "x")
                 message.present(f"n{count}.{top}")
@@ -315,13 +311,27 @@ class Updates(Case):
 class Refusals(Case):
     """What the message alone decides: RFC 2136 3.1, 3.2, 3.4.1"""
 
-    def raw(self, zone=fixture.ZONE, ztype=6, zclass=1, counts=None, prereqs=b"",
-            updates=b"", signed=True, additional=b"", transport="udp"):
-        counts = counts or (1, prereqs.count(b"\xc0\x0c"),
-                            updates.count(b"\xc0\x0c"), 0)
-        data = struct.pack("!6H", 77, 0x2800, *counts) + \
-            wire.name_wire(zone) + struct.pack("!HH", ztype, zclass) + \
-            prereqs + updates + additional
+    def raw(
+        self,
+        zone=fixture.ZONE,
+        ztype=6,
+        zclass=1,
+        counts=None,
+        prereqs=b"",
+        updates=b"",
+        signed=True,
+        additional=b"",
+        transport="udp",
+    ):
+        counts = counts or (1, prereqs.count(b"\xc0\x0c"), updates.count(b"\xc0\x0c"), 0)
+        data = (
+            struct.pack("!6H", 77, 0x2800, *counts)
+            + wire.name_wire(zone)
+            + struct.pack("!HH", ztype, zclass)
+            + prereqs
+            + updates
+            + additional
+        )
         if signed:
             data = uf.sign(data, key)
         answer = uf.send_bytes(registrar.address, data, transport)
@@ -330,8 +340,7 @@ class Refusals(Case):
         return answer
 
     def record(self, rrtype, rrclass, ttl=0, rdata=b"", owner=b"\1r\xc0\x0c"):
-        return owner + struct.pack("!HHIH", rrtype, rrclass, ttl,
-                                   len(rdata)) + rdata
+        return owner + struct.pack("!HHIH", rrtype, rrclass, ttl, len(rdata)) + rdata
 
     def test_zone_section(self):
         """3.1.1, 3.1.2; class first (CVE-2026-5946)"""
@@ -340,21 +349,25 @@ class Refusals(Case):
             self.assertEqual(self.raw(ztype=rrtype).rcode, "FORMERR")
         for zclass in (0, 3, 4, 254, 255, 65535):
             self.assertEqual(self.raw(zclass=zclass).rcode, "NOTAUTH")
-        for zone in ("example", "other.example", "1.e164.example", "",
-                     "xe164.example", "w.w.e164.example"):
+        for zone in (
+            "example",
+            "other.example",
+            "1.e164.example",
+            "",
+            "xe164.example",
+            "w.w.e164.example",
+        ):
             self.assertEqual(self.raw(zone=zone).rcode, "NOTAUTH", zone)
         for zone in ("E164.EXAMPLE", "w.e164.example", "W.e164.Example"):
             self.assertEqual(self.raw(zone=zone).rcode, "NOERROR", zone)
         for count in (0, 2):
-            self.assertEqual(self.raw(counts=(count, 0, 0, 0),
-                                      signed=False).rcode, "FORMERR")
+            self.assertEqual(self.raw(counts=(count, 0, 0, 0), signed=False).rcode, "FORMERR")
 
     def test_unsigned(self):
         """3.3: an unsigned update is refused"""
         answer = self.raw(signed=False)
         self.assertEqual((answer.rcode, answer.is_signed), ("REFUSED", False))
-        self.assertEqual(self.raw(signed=False, zone="other.example").rcode,
-                         "NOTAUTH")
+        self.assertEqual(self.raw(signed=False, zone="other.example").rcode, "NOTAUTH")
         self.assertEqual(self.raw(signed=False, ztype=1).rcode, "FORMERR")
         message = uf.message()
         message.add("x", 60, "TXT", "x")
@@ -372,61 +385,74 @@ class Refusals(Case):
             self.assertEqual(answer.rcode, "NOTZONE", section)
         # the whois zone is smaller than the zone
         line = self.record(16, 255, owner=b"\1r" + wire.name_wire(fixture.ZONE))
-        self.assertEqual(self.raw(zone="w." + fixture.ZONE, updates=line,
-                                  counts=(1, 0, 1, 0)).rcode, "NOTZONE")
+        self.assertEqual(
+            self.raw(zone="w." + fixture.ZONE, updates=line, counts=(1, 0, 1, 0)).rcode, "NOTZONE"
+        )
 
     def test_prerequisite_form(self):
         """3.2: TTL, data, class"""
         good = [(16, 255), (255, 255), (16, 254), (255, 254)]
         for rrtype, rrclass in good:
-            self.assertIn(self.raw(prereqs=self.record(
-                rrtype, rrclass)).rcode, ("NOERROR", "NXRRSET", "NXDOMAIN"))
-            for bad in (self.record(rrtype, rrclass, ttl=1),
-                        self.record(rrtype, rrclass, rdata=b"\1x")):
+            self.assertIn(
+                self.raw(prereqs=self.record(rrtype, rrclass)).rcode,
+                ("NOERROR", "NXRRSET", "NXDOMAIN"),
+            )
+            for bad in (
+                self.record(rrtype, rrclass, ttl=1),
+                self.record(rrtype, rrclass, rdata=b"\1x"),
+            ):
                 self.assertEqual(self.raw(prereqs=bad).rcode, "FORMERR")
-        for bad in (self.record(16, 3), self.record(16, 0),
-                    self.record(16, 1, ttl=5, rdata=b"\1x"),
-                    self.record(16, 1), self.record(1, 1, rdata=b"\1\2\3"),
-                    self.record(255, 1, rdata=b"x")):
+        for bad in (
+            self.record(16, 3),
+            self.record(16, 0),
+            self.record(16, 1, ttl=5, rdata=b"\1x"),
+            self.record(16, 1),
+            self.record(1, 1, rdata=b"\1\2\3"),
+            self.record(255, 1, rdata=b"x"),
+        ):
             self.assertEqual(self.raw(prereqs=bad).rcode, "FORMERR")
 
     def test_update_form(self):
         """3.4.1.2"""
         meta = (0, 41, 249, 251, 252, 253, 254)
-        bad = [self.record(16, rrclass, rdata=b"\1x")
-               for rrclass in (0, 2, 3, 4, 100, 65535)]
-        bad += [self.record(rrtype, rrclass, rdata=rdata)
-                for rrtype in meta for rrclass, rdata in
-                ((1, b"\1x"), (255, b""), (254, b"\1x"))]
-        bad += [self.record(255, 1), self.record(255, 254),
-                self.record(16, 255, ttl=1), self.record(255, 255, ttl=1),
-                self.record(16, 255, rdata=b"\1x"),
-                self.record(255, 255, rdata=b"\1x"),
-                self.record(16, 254, ttl=1, rdata=b"\1x"),
-                self.record(16, 1), self.record(16, 254),
-                self.record(1, 1, rdata=b"\1\2\3"),
-                self.record(2, 1, rdata=b"\3abc"),
-                self.record(16, 1, rdata=b"\5abc")]
+        bad = [self.record(16, rrclass, rdata=b"\1x") for rrclass in (0, 2, 3, 4, 100, 65535)]
+        bad += [
+            self.record(rrtype, rrclass, rdata=rdata)
+            for rrtype in meta
+            for rrclass, rdata in ((1, b"\1x"), (255, b""), (254, b"\1x"))
+        ]
+        bad += [
+            self.record(255, 1),
+            self.record(255, 254),
+            self.record(16, 255, ttl=1),
+            self.record(255, 255, ttl=1),
+            self.record(16, 255, rdata=b"\1x"),
+            self.record(255, 255, rdata=b"\1x"),
+            self.record(16, 254, ttl=1, rdata=b"\1x"),
+            self.record(16, 1),
+            self.record(16, 254),
+            self.record(1, 1, rdata=b"\1\2\3"),
+            self.record(2, 1, rdata=b"\3abc"),
+            self.record(16, 1, rdata=b"\5abc"),
+        ]
         before = self.serial()
         for line in bad:
-            self.assertEqual(self.raw(updates=line, counts=(1, 0, 1, 0)).rcode,
-                             "FORMERR", line)
+            self.assertEqual(self.raw(updates=line, counts=(1, 0, 1, 0)).rcode, "FORMERR", line)
         self.assertEqual(self.serial(), before)
 
     def test_counts(self):
         """Bytes that no record accounts for, records that are not there"""
         line = self.record(16, 1, 60, b"\1x")
-        for counts in ((1, 0, 0, 0), (1, 0, 2, 0), (1, 1, 1, 0),
-                       (1, 65535, 65535, 65535)):
-            self.assertEqual(self.raw(updates=line, counts=counts,
-                                      signed=False).rcode, "FORMERR")
+        for counts in ((1, 0, 0, 0), (1, 0, 2, 0), (1, 1, 1, 0), (1, 65535, 65535, 65535)):
+            self.assertEqual(self.raw(updates=line, counts=counts, signed=False).rcode, "FORMERR")
 
     def test_pseudo_names_hold_text_only(self):
         """A client cannot write a PIN's verifier directly"""
         for name in ("_pin", "_has", "_code"):
             message = uf.message(key)
-            message.add(f"{name}.3.2.1.0.5.5.5.1.0.2.1", 0,
-                        dns.rdatatype.RdataType.make(65282), "\\# 1 00")
+            message.add(
+                f"{name}.3.2.1.0.5.5.5.1.0.2.1", 0, dns.rdatatype.RdataType.make(65282), "\\# 1 00"
+            )
             self.assertEqual(self.send(message).rcode, "REFUSED")
 
     def test_responses_and_short_messages_get_silence(self):
@@ -434,8 +460,12 @@ class Refusals(Case):
         message = uf.message(key)
         message.add("x", 60, "TXT", "x")
         answer = self.send(message)
-        for data in (answer.data, message.to_wire()[:2] + b"\xa8\0" +
-                     message.to_wire()[4:], message.to_wire()[:11], b"(" * 3):
+        for data in (
+            answer.data,
+            message.to_wire()[:2] + b"\xa8\0" + message.to_wire()[4:],
+            message.to_wire()[:11],
+            b"(" * 3,
+        ):
             self.assertIsNone(wire.ask_udp(registrar.address, data, 0.3))
         # and the server is there
         self.assertEqual(self.raw().rcode, "NOERROR")
@@ -449,19 +479,21 @@ class Refusals(Case):
         message = uf.message(key, edns=False)
         message.add("x", 60, "NSEC3PARAM", "1 0 0 -")
         answer = self.send(message)
-        self.assertEqual((answer.rcode, answer.message.edns),
-                         ("REFUSED", -1))
+        self.assertEqual((answer.rcode, answer.message.edns), ("REFUSED", -1))
 
     def test_tsig_must_be_last_and_one(self):
         """CVE-2016-7074"""
-        data = struct.pack("!6H", 77, 0x2800, 1, 0, 0, 0) + \
-            wire.name_wire(fixture.ZONE) + struct.pack("!HH", 6, 1)
+        data = (
+            struct.pack("!6H", 77, 0x2800, 1, 0, 0, 0)
+            + wire.name_wire(fixture.ZONE)
+            + struct.pack("!HH", 6, 1)
+        )
         signed = uf.sign(data, key)
-        self.assertEqual(uf.Answer(uf.exchange(
-            registrar.address, uf.sign(signed, key))).rcode, "FORMERR")
+        self.assertEqual(
+            uf.Answer(uf.exchange(registrar.address, uf.sign(signed, key))).rcode, "FORMERR"
+        )
         trailing = signed[:10] + b"\0\2" + signed[12:] + wire.EDNS
-        self.assertEqual(uf.Answer(uf.exchange(
-            registrar.address, trailing)).rcode, "FORMERR")
+        self.assertEqual(uf.Answer(uf.exchange(registrar.address, trailing)).rcode, "FORMERR")
 
     def test_errors_are_never_signed_for_unknown_keys(self):
         """CVE-2017-3142, 3143; RFC 8945 5.3.2"""
@@ -474,16 +506,19 @@ class Refusals(Case):
         self.assertEqual(head["rcode"], 9)
         tsig = [rr for rr in additional if rr[1] == 250][0][3]
         after = wire._name(tsig, 0)[1]
-        _, fudge, mac_len = struct.unpack("!6sHH", tsig[after:after + 10])
+        _, fudge, mac_len = struct.unpack("!6sHH", tsig[after : after + 10])
         self.assertEqual(mac_len, 0)
-        error = struct.unpack("!H", tsig[after + 12:after + 14])[0]
+        error = struct.unpack("!H", tsig[after + 12 : after + 14])[0]
         self.assertEqual(error, 16)  # BADSIG
         self.assertEqual(self.at("never"), [])
 
     def test_time(self):
         """CVE-2017-11104, 2016-7073: MAC first, then time; other data"""
-        data = struct.pack("!6H", 77, 0x2800, 1, 0, 0, 0) + \
-            wire.name_wire(fixture.ZONE) + struct.pack("!HH", 6, 1)
+        data = (
+            struct.pack("!6H", 77, 0x2800, 1, 0, 0, 0)
+            + wire.name_wire(fixture.ZONE)
+            + struct.pack("!HH", 6, 1)
+        )
         for shift in (-400, 400, -100000):
             signed = uf.sign(data, key, int(time.time()) + shift, 65535)
             answer = wire.ask_udp(registrar.address, signed)
@@ -491,9 +526,9 @@ class Refusals(Case):
             self.assertEqual(head["rcode"], 9)
             tsig = [rr for rr in additional if rr[1] == 250][0][3]
             after = wire._name(tsig, 0)[1]
-            mac_len = struct.unpack("!H", tsig[after + 8:after + 10])[0]
+            mac_len = struct.unpack("!H", tsig[after + 8 : after + 10])[0]
             self.assertEqual(mac_len, 32)  # signed
-            rest = tsig[after + 10 + mac_len:]
+            rest = tsig[after + 10 + mac_len :]
             _, error, other = struct.unpack("!HHH", rest[:6])
             self.assertEqual((error, other), (18, 6))
             now = int.from_bytes(rest[6:], "big")
@@ -530,8 +565,7 @@ class Connections(Case):
         message.add(self.name(), 60, "TXT", "x")
         with wire.Tcp(registrar.address, 10) as connection:
             connection.send(message.to_wire(), wire.query(fixture.ZONE, "SOA", 2))
-            seen = {wire.sections(connection.recv())[0]["id"]
-                    for _ in range(2)}
+            seen = {wire.sections(connection.recv())[0]["id"] for _ in range(2)}
         self.assertEqual(seen, {1, 2})
 
     def test_half_closed(self):
@@ -544,15 +578,16 @@ class Connections(Case):
                 connection.send(message.to_wire())
             connection.sock.shutdown(1)
             for _ in names:
-                self.assertEqual(wire.sections(connection.recv())[0]["rcode"],
-                                 0)
+                self.assertEqual(wire.sections(connection.recv())[0]["rcode"], 0)
             self.assertIsNone(connection.recv())
 
     def test_gone_meanwhile(self):
         """A client that does not wait: the change is made, descriptors come
         back (CVE-2022-0396)"""
+
         def open_files():
             return len(os.listdir(f"/proc/{registrar.child.pid}/fd"))
+
         before = open_files()
         names = [self.name() for _ in range(100)]
         for name in names:
@@ -562,10 +597,8 @@ class Connections(Case):
                 connection.send(message.to_wire())
                 connection.sock.setsockopt(1, 13, struct.pack("ii", 1, 0))
         for name in names:
-            fixture.until("the change is made",
-                          lambda: self.at(name, "TXT") == ['60 TXT "x"'])
-        fixture.until("the descriptors are back",
-                      lambda: open_files() <= before + 2)
+            fixture.until("the change is made", lambda: self.at(name, "TXT") == ['60 TXT "x"'])
+        fixture.until("the descriptors are back", lambda: open_files() <= before + 2)
 
     @fixture.slow
     def test_stopping_answers_what_is_in_hand(self):
@@ -587,8 +620,7 @@ class Connections(Case):
                 answers += 1
         self.assertEqual(other.child.wait(fixture.PATIENCE), 0)
         other.start()
-        found = sum(uf.records(other.address, f"stop{i}", "TXT") != []
-                    for i in range(200))
+        found = sum(uf.records(other.address, f"stop{i}", "TXT") != [] for i in range(200))
         self.assertGreaterEqual(found, answers)
         other.stop()
 
@@ -603,22 +635,31 @@ class Clients(Case):
                     name = f"{self.name()}.{fixture.ZONE}."
                     short = name.split(".", maxsplit=1)[0]
                     done = uf.nsupdate(
-                        registrar, [f"prereq nxdomain {name}",
-                                    f"update add {name} 300 TXT \"one\"",
-                                    f"update add {name} 300 A 192.0.2.7"],
-                        program=program, words=words)
+                        registrar,
+                        [
+                            f"prereq nxdomain {name}",
+                            f'update add {name} 300 TXT "one"',
+                            f"update add {name} 300 A 192.0.2.7",
+                        ],
+                        program=program,
+                        words=words,
+                    )
                     self.assertEqual(done.returncode, 0, done)
                     self.assertEqual(uf.rcode_of(done), "NOERROR", done)
                     self.assertEqual(len(self.at(short)), 2)
                     done = uf.nsupdate(
-                        registrar, [f"prereq nxdomain {name}",
-                                    f"update add {name} 300 TXT \"two\""],
-                        program=program, words=words)
+                        registrar,
+                        [f"prereq nxdomain {name}", f'update add {name} 300 TXT "two"'],
+                        program=program,
+                        words=words,
+                    )
                     self.assertIn("YXDOMAIN", done.stdout + done.stderr)
                     done = uf.nsupdate(
-                        registrar, [f"prereq yxrrset {name} TXT \"one\"",
-                                    f"update delete {name}"],
-                        program=program, words=words)
+                        registrar,
+                        [f'prereq yxrrset {name} TXT "one"', f"update delete {name}"],
+                        program=program,
+                        words=words,
+                    )
                     self.assertEqual(done.returncode, 0, done)
                     self.assertEqual(self.at(short), [])
 
@@ -629,18 +670,14 @@ class Limits(Case):
     def test_records_of_a_type(self):
         """100 records an RRset, 100 types a name; one more: REFUSED"""
         name = self.name()
-        self.change(*[("add", name, 60, "A", f"192.0.2.{i}")
-                      for i in range(100)])
-        answer = self.change(("add", name, 60, "A", "192.0.2.200"),
-                             expect="REFUSED")
+        self.change(*[("add", name, 60, "A", f"192.0.2.{i}") for i in range(100)])
+        answer = self.change(("add", name, 60, "A", "192.0.2.200"), expect="REFUSED")
         self.assertIn("100", answer.reason)
         self.assertEqual(len(self.at(name, "A")), 100)
         name = self.name()
         types = [dns.rdatatype.RdataType.make(1000 + i) for i in range(101)]
-        self.change(*[("add", name, 60, one, "\\# 1 00")
-                      for one in types[:100]])
-        self.change(("add", name, 60, types[100], "\\# 1 00"),
-                    expect="REFUSED")
+        self.change(*[("add", name, 60, one, "\\# 1 00") for one in types[:100]])
+        self.change(("add", name, 60, types[100], "\\# 1 00"), expect="REFUSED")
 
     def padded(self, length):
         """A signed message of exactly so many bytes: many TXT records."""
@@ -667,13 +704,29 @@ class Limits(Case):
 
     @staticmethod
     def head(count):
-        return struct.pack("!6H", 7, 0x2800, 1, 0, count, 0) + \
-            wire.name_wire(fixture.ZONE) + struct.pack("!HH", 6, 1)
+        return (
+            struct.pack("!6H", 7, 0x2800, 1, 0, count, 0)
+            + wire.name_wire(fixture.ZONE)
+            + struct.pack("!HH", 6, 1)
+        )
 
     def test_sizes(self):
         """Around the limits of pointers, of our buffers, of messages"""
-        for length in (511, 512, 513, 1232, 4095, 4096, 4097, 16383, 16384,
-                       16385, 65507, 65534, 65535):
+        for length in (
+            511,
+            512,
+            513,
+            1232,
+            4095,
+            4096,
+            4097,
+            16383,
+            16384,
+            16385,
+            65507,
+            65534,
+            65535,
+        ):
             for transport in ("udp", "tcp"):
                 if transport == "udp" and length > 65507:
                     continue
@@ -681,25 +734,29 @@ class Limits(Case):
                     data, name = self.padded(length)
                     self.assertEqual(len(data), length)
                     answer = uf.send_bytes(registrar.address, data, transport)
-                    self.assertEqual((answer.rcode, answer.is_signed),
-                                     ("NOERROR", True))
+                    self.assertEqual((answer.rcode, answer.is_signed), ("NOERROR", True))
                     self.assertNotEqual(self.at(name, "TXT"), [])
 
     def test_compression_traps(self):
         """CVE-2015-1868 and kin: pointers go strictly backwards"""
         head = self.head(1)
-        for owner in (b"\xc0" + bytes([len(head)]), b"\xc0\xff", b"\xff\xff",
-                      b"\1a\xc0" + bytes([len(head)]),
-                      b"\x40a\0", b"\x80a\0", b"\xc0\0"):
-            data = uf.sign(head + owner + struct.pack(
-                "!HHIH", 16, 1, 60, 2) + b"\1x", key)
+        for owner in (
+            b"\xc0" + bytes([len(head)]),
+            b"\xc0\xff",
+            b"\xff\xff",
+            b"\1a\xc0" + bytes([len(head)]),
+            b"\x40a\0",
+            b"\x80a\0",
+            b"\xc0\0",
+        ):
+            data = uf.sign(head + owner + struct.pack("!HHIH", 16, 1, 60, 2) + b"\1x", key)
             answer = uf.send_bytes(registrar.address, data)
             self.assertEqual(answer.rcode, "FORMERR", owner)
         for rdata in (b"\xc0\xff", b"\1a\xc0\xff", b"\xc0\x0c\xc0\x0c", b""):
-            data = uf.sign(head + b"\1x\xc0\x0c" + struct.pack(
-                "!HHIH", 2, 1, 60, len(rdata)) + rdata, key)
-            self.assertEqual(uf.send_bytes(registrar.address, data).rcode,
-                             "FORMERR", rdata)
+            data = uf.sign(
+                head + b"\1x\xc0\x0c" + struct.pack("!HHIH", 2, 1, 60, len(rdata)) + rdata, key
+            )
+            self.assertEqual(uf.send_bytes(registrar.address, data).rcode, "FORMERR", rdata)
 
     def test_names_by_the_thousand(self):
         """The work is not quadratic in the number of names"""
@@ -711,17 +768,19 @@ class Limits(Case):
 
     def test_dnssec_types(self):
         """CVE-2023-50868: what the signer makes is not taken by UPDATE"""
-        for rrtype, text in (("NSEC3PARAM", "1 0 100 ab"),
-                             ("NSEC", "a.example. A"),
-                             ("RRSIG", "A 13 2 60 20300101000000 "
-                              "20200101000000 1 e164.example. AAAA")):
-            self.change(("add", "@" if rrtype == "NSEC3PARAM" else
-                         self.name(), 60, rrtype, text), expect="REFUSED")
+        for rrtype, text in (
+            ("NSEC3PARAM", "1 0 100 ab"),
+            ("NSEC", "a.example. A"),
+            ("RRSIG", "A 13 2 60 20300101000000 " "20200101000000 1 e164.example. AAAA"),
+        ):
+            self.change(
+                ("add", "@" if rrtype == "NSEC3PARAM" else self.name(), 60, rrtype, text),
+                expect="REFUSED",
+            )
 
     def test_sig0_is_not_looked_at(self):
         """A SIG(0) record signs nothing here: REFUSED as unsigned"""
-        rdata = struct.pack("!HBBIIIHH", 0, 13, 0, 0, 2**31 - 1, 0, 1, 0) + \
-            b"\0" * 32
+        rdata = struct.pack("!HBBIIIHH", 0, 13, 0, 0, 2**31 - 1, 0, 1, 0) + b"\0" * 32
         sig = b"\0" + struct.pack("!HHIH", 24, 255, 0, len(rdata)) + rdata
         data = bytearray(self.head(0) + sig)
         data[11] = 1
@@ -734,8 +793,7 @@ class Limits(Case):
         with wire.Tcp(registrar.address, 20) as connection:
             connection.send(*[message] * 5000)
             for _ in range(5000):
-                self.assertEqual(wire.sections(connection.recv())[0]["rcode"],
-                                 wire.REFUSED)
+                self.assertEqual(wire.sections(connection.recv())[0]["rcode"], wire.REFUSED)
 
     def test_sender_that_does_not_read(self):
         """CVE-2024-0760: its answers wait in its own buffers; others go on"""
@@ -760,18 +818,28 @@ class Limits(Case):
         """Messages of all kinds, as bytes."""
         number = "3.2.1.0.5.5.5.1.0.2.1"
         kinds = (
-            (("absent", "mutant"), ("add", "mutant", 60, "TXT", "x"),
-             ("add", "mutant", 60, "NS", "ns1.e164.example."),
-             ("delete", "mutant", "A")),
-            (("present", f"_has.{number}", "TXT", "ocn=1510"),
-             ("add", number, 300, "TXT", "ocn=5678"),
-             ("add", number, 300, "NAPTR",
-              '100 10 "u" "E2U+sip" "!^.*$!sip:a@example.net!" .'),
-             ("add", number + ".w", 300, "TXT", "zip=00476")),
-            (("present", f"_pin.{number}", "TXT", "493821"),
-             ("add", f"_pin.{number}", 0, "TXT", "493822")),
-            (("add", "*.5.5.5.1.0.2.1", 300, "TXT", "status=released"),
-             ("delete", "@"), ("delete", "1510._ocn", "TXT", '"name=A"')))
+            (
+                ("absent", "mutant"),
+                ("add", "mutant", 60, "TXT", "x"),
+                ("add", "mutant", 60, "NS", "ns1.e164.example."),
+                ("delete", "mutant", "A"),
+            ),
+            (
+                ("present", f"_has.{number}", "TXT", "ocn=1510"),
+                ("add", number, 300, "TXT", "ocn=5678"),
+                ("add", number, 300, "NAPTR", '100 10 "u" "E2U+sip" "!^.*$!sip:a@example.net!" .'),
+                ("add", number + ".w", 300, "TXT", "zip=00476"),
+            ),
+            (
+                ("present", f"_pin.{number}", "TXT", "493821"),
+                ("add", f"_pin.{number}", 0, "TXT", "493822"),
+            ),
+            (
+                ("add", "*.5.5.5.1.0.2.1", 300, "TXT", "status=released"),
+                ("delete", "@"),
+                ("delete", "1510._ocn", "TXT", '"name=A"'),
+            ),
+        )
         made = []
         for steps in kinds:
             message = uf.message(by)
@@ -805,8 +873,7 @@ class Limits(Case):
         answers = wire.ask_many(registrar.address, asked, patience=5)
         for data, answer in zip(asked, answers):
             head, _ = wire.sections(answer)
-            self.assertEqual((head["qr"], head["opcode"]),
-                             (True, data[2] >> 3), (data, answer))
+            self.assertEqual((head["qr"], head["opcode"]), (True, data[2] >> 3), (data, answer))
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
             for data in batch:
                 if data[2] >= 0x80:
@@ -823,8 +890,7 @@ class Limits(Case):
         seeds = signed + self.seeds(None)
         before = registrar.status()
         for _ in range(100 if fixture.Options.is_long else 4):
-            self.ask_all([self.mutated(rng, rng.choice(seeds))
-                          for _ in range(1000)])
+            self.ask_all([self.mutated(rng, rng.choice(seeds)) for _ in range(1000)])
         after = registrar.status()
         for what in ("slot_applied", "serial"):
             self.assertEqual(after[what], before[what], what)
@@ -836,8 +902,12 @@ class Limits(Case):
         seeds = self.seeds(None)
         often = (100, 100, 1, 100)  # the third has PINs, which take long
         for _ in range(100 if fixture.Options.is_long else 2):
-            self.ask_all([uf.sign(self.mutated(rng, data), key)
-                          for data in rng.choices(seeds, often, k=1000)])
+            self.ask_all(
+                [
+                    uf.sign(self.mutated(rng, data), key)
+                    for data in rng.choices(seeds, often, k=1000)
+                ]
+            )
         self.assertTrue(registrar.is_alive())
 
 
@@ -869,8 +939,7 @@ class Batches(Case):
     def test_together(self):
         self.assertEqual(self.slots_of(1), 1)
         # The scheduler may let the engine keep pace with the query threads.
-        fixture.until("200 updates share a few slots",
-                      lambda: self.slots_of(200) < 20)
+        fixture.until("200 updates share a few slots", lambda: self.slots_of(200) < 20)
 
 
 class Disk(unittest.TestCase):
@@ -883,8 +952,7 @@ class Disk(unittest.TestCase):
         message = uf.message(by)
         message.add("x", 60, "TXT", "x")
         answer = uf.send(other.address, message)
-        self.assertEqual((answer.rcode, answer.is_signed),
-                         ("SERVFAIL", True))
+        self.assertEqual((answer.rcode, answer.is_signed), ("SERVFAIL", True))
         self.assertIn("space", answer.reason)
         self.assertNotIn("/", answer.reason)
         self.assertIn("not-decided", other.log_text())
@@ -897,8 +965,11 @@ class Reasons(Case):
         """A refusal is in the log with an id that explain knows"""
         name = self.name()
         self.change(("present", name), expect="NXDOMAIN")
-        lines = [line for line in registrar.log_text().splitlines()
-                 if "update-refused" in line and name in line]
+        lines = [
+            line
+            for line in registrar.log_text().splitlines()
+            if "update-refused" in line and name in line
+        ]
         self.assertEqual(len(lines), 1)
         self.assertIn("name-missing", lines[0])
         self.assertIn("127.0.0.1:", lines[0])
@@ -912,29 +983,38 @@ class Reasons(Case):
         answer = wire.ask_udp(registrar.address, data)
         head, (_, _, additional) = wire.sections(answer)
         option = [rr[3] for rr in additional if rr[1] == 41][0]
-        return (head["rcode"], *struct.unpack("!H", option[4:6]),
-                option[6:].decode())
+        return (head["rcode"], *struct.unpack("!H", option[4:6]), option[6:].decode())
 
     def test_refused_at_once(self):
         """RFC 8914: an unauthenticated client also gets the reason, which is logged. "Not
         authoritative" is about zones, not about keys."""
+
         def data(zone=fixture.ZONE):
-            return struct.pack("!6H", 77, 0x2800, 1, 0, 0, 1) + \
-                wire.name_wire(zone) + struct.pack("!HH", 6, 1) + wire.EDNS
-        anonymous = uf.Key('key "nobody" { algorithm hmac-sha256; '
-                          'secret "c2VjcmV0IG9mIG5vYm9keQ=="; };')
-        liar = uf.Key('key "authority" { algorithm hmac-sha256; '
-                      'secret "c2VjcmV0IG9mIG5vYm9keQ=="; };')
+            return (
+                struct.pack("!6H", 77, 0x2800, 1, 0, 0, 1)
+                + wire.name_wire(zone)
+                + struct.pack("!HH", 6, 1)
+                + wire.EDNS
+            )
+
+        anonymous = uf.Key(
+            'key "nobody" { algorithm hmac-sha256; ' 'secret "c2VjcmV0IG9mIG5vYm9keQ=="; };'
+        )
+        liar = uf.Key(
+            'key "authority" { algorithm hmac-sha256; ' 'secret "c2VjcmV0IG9mIG5vYm9keQ=="; };'
+        )
         long_lived = uf.sign(data(), key).replace(
-            struct.pack("!HHI", 250, 255, 0), struct.pack("!HHI", 250, 255, 1))
+            struct.pack("!HHI", 250, 255, 0), struct.pack("!HHI", 250, 255, 1)
+        )
         for message, rcode, ede, words in (
-                (uf.sign(data(), anonymous), 9, 18, "BADKEY"),
-                (uf.sign(data(), liar), 9, 18, "BADSIG"),
-                (uf.sign(data(), key, 1), 9, 18, "signed"),
-                (uf.sign(data("other.example"), key), 9, 20, "no zone"),
-                (data("other.example"), 9, 20, "no zone"),
-                (long_lived, 1, 0, "TSIG"),
-                (uf.sign(data(), key) + b"x", 1, 0, "malformed")):
+            (uf.sign(data(), anonymous), 9, 18, "BADKEY"),
+            (uf.sign(data(), liar), 9, 18, "BADSIG"),
+            (uf.sign(data(), key, 1), 9, 18, "signed"),
+            (uf.sign(data("other.example"), key), 9, 20, "no zone"),
+            (data("other.example"), 9, 20, "no zone"),
+            (long_lived, 1, 0, "TSIG"),
+            (uf.sign(data(), key) + b"x", 1, 0, "malformed"),
+        ):
             before = len(registrar.log_text())
             told = self.told(message)
             self.assertEqual(told[:2], (rcode, ede), words)
@@ -947,8 +1027,7 @@ class Reasons(Case):
         self.change(("absent", "@"), expect="YXDOMAIN")
         self.send(uf.message())
         after = registrar.status()
-        for counter, step in (("received", 3), ("done", 1), ("refused", 1),
-                              ("unverified", 1)):
+        for counter, step in (("received", 3), ("done", 1), ("refused", 1), ("unverified", 1)):
             name = f"update_{counter}"
             self.assertEqual(after[name] - before[name], step, name)
 
@@ -968,34 +1047,38 @@ class Races(unittest.TestCase):
         for ocn in ("1510", "5678"):
             path = os.path.join(other.directory, ocn)
             with open(path, "w") as out:
-                out.write(other.ctl("key", "add", f"k{ocn}", "--role",
-                                    "carrier", "--ocn", ocn).stdout)
+                out.write(
+                    other.ctl("key", "add", f"k{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+                )
             script = os.path.join(other.directory, f"script{ocn}")
             with open(script, "w") as out:
-                out.write(f"server {fixture.LOOPBACK} {other.port}\n"
-                          f"zone {fixture.ZONE}.\n")
+                out.write(f"server {fixture.LOOPBACK} {other.port}\n" f"zone {fixture.ZONE}.\n")
                 for number in numbers:
                     name = wire.owner_of(number, fixture.ZONE)
-                    out.write(f"prereq nxdomain {name}.\n"
-                              f"update add {name}. 300 TXT \"ocn={ocn}\"\n"
-                              "send\nanswer\n")
+                    out.write(
+                        f"prereq nxdomain {name}.\n"
+                        f'update add {name}. 300 TXT "ocn={ocn}"\n'
+                        "send\nanswer\n"
+                    )
             children[ocn] = subprocess.Popen(
                 [fixture.tool("nsupdate"), "-k", path, script],
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+            )
         won = {}
         for ocn, child in children.items():
             text = child.communicate(timeout=fixture.PATIENCE)[0]
-            won[ocn] = [code == "NOERROR" for code in
-                        re.findall(r"status: (\w+)", text)]
-            self.assertEqual(set(re.findall(r"status: (\w+)", text)) -
-                             {"NOERROR", "YXDOMAIN"}, set())
+            won[ocn] = [code == "NOERROR" for code in re.findall(r"status: (\w+)", text)]
+            self.assertEqual(
+                set(re.findall(r"status: (\w+)", text)) - {"NOERROR", "YXDOMAIN"}, set()
+            )
             self.assertEqual(len(won[ocn]), count)
         for i, number in enumerate(numbers):
             self.assertNotEqual(won["1510"][i], won["5678"][i], number)
             winner = "1510" if won["1510"][i] else "5678"
             name = wire.owner_of(number, fixture.ZONE).removesuffix("." + fixture.ZONE)
-            self.assertEqual(uf.records(other.address, name, "TXT"),
-                             [f'300 TXT "ocn={winner}"'])
+            self.assertEqual(uf.records(other.address, name, "TXT"), [f'300 TXT "ocn={winner}"'])
         other.stop()
 
     @fixture.slow
@@ -1007,12 +1090,25 @@ class Races(unittest.TestCase):
         path = os.path.join(other.directory, "updates")
         with open(path, "w") as out:
             for i in range(3000):
-                out.write(f"{fixture.ZONE}\nprohibit p{i}\n"
-                          f"add p{i} 300 TXT \"x\"\nsend\n")
-        done = fixture.run([fixture.tool("dnsperf"), "-u", "-y",
-                            uf.authority(other).for_dnsperf(), "-s",
-                            fixture.LOOPBACK, "-p", str(other.port), "-d", path,
-                            "-n", "1", "-q", "64"])
+                out.write(f"{fixture.ZONE}\nprohibit p{i}\n" f'add p{i} 300 TXT "x"\nsend\n')
+        done = fixture.run(
+            [
+                fixture.tool("dnsperf"),
+                "-u",
+                "-y",
+                uf.authority(other).for_dnsperf(),
+                "-s",
+                fixture.LOOPBACK,
+                "-p",
+                str(other.port),
+                "-d",
+                path,
+                "-n",
+                "1",
+                "-q",
+                "64",
+            ]
+        )
         self.assertIn("NOERROR 3000 (100.00%)", done.stdout)
         self.assertRegex(done.stdout, r"Updates lost: +0 ")
         other.stop()
@@ -1023,10 +1119,15 @@ class BesideBind(Case):
     Other names than numbers, where RFC 2136 alone rules."""
 
     NAMES = ["x1", "x2", "a.x1", "*.x2", "@"]
-    DATA = {"A": ["192.0.2.1", "192.0.2.2"], "TXT": ['"a"', '"b" "c"'],
-            "MX": ["10 mx.example."], "CNAME": ["x1", "c.example."],
-            "NS": ["ns1", "ns2.example."], "AAAA": ["2001:db8::1"],
-            "SRV": ["1 2 3 srv.example."]}
+    DATA = {
+        "A": ["192.0.2.1", "192.0.2.2"],
+        "TXT": ['"a"', '"b" "c"'],
+        "MX": ["10 mx.example."],
+        "CNAME": ["x1", "c.example."],
+        "NS": ["ns1", "ns2.example."],
+        "AAAA": ["2001:db8::1"],
+        "SRV": ["1 2 3 srv.example."],
+    }
 
     def lines(self, rng):
         """One random message as steps."""
@@ -1040,9 +1141,14 @@ class BesideBind(Case):
             elif form < 4:
                 steps.append((("present", "absent")[form - 2], name, rrtype))
             else:
-                steps.append(("present", name, rrtype, *rng.sample(
-                    self.DATA[rrtype], rng.randint(
-                        1, len(self.DATA[rrtype])))))
+                steps.append(
+                    (
+                        "present",
+                        name,
+                        rrtype,
+                        *rng.sample(self.DATA[rrtype], rng.randint(1, len(self.DATA[rrtype]))),
+                    )
+                )
         for _ in range(rng.randint(1, 3)):
             name = rng.choice(self.NAMES)
             rrtype = rng.choice(list(self.DATA))
@@ -1051,8 +1157,7 @@ class BesideBind(Case):
             data = rng.choice(self.DATA[rrtype])
             form = rng.randrange(6)
             if form < 3:
-                steps.append(("add", name, rng.choice((60, 300)), rrtype,
-                              data))
+                steps.append(("add", name, rng.choice((60, 300)), rrtype, data))
             elif form == 3:
                 steps.append(("delete", name, rrtype, data))
             elif form == 4:
@@ -1086,14 +1191,14 @@ class BesideBind(Case):
                     self.assertEqual(
                         self.public(bind.address, name),
                         self.public(other.address, name),
-                        (seed, turn, name, steps))
+                        (seed, turn, name, steps),
+                    )
         bind.stop()
         other.stop()
 
     @staticmethod
     def public(address, name):
-        return [line for line in uf.records(address, name)
-                if " SOA " not in line]
+        return [line for line in uf.records(address, name) if " SOA " not in line]
 
 
 class BindWithKey(stock.Bind):
@@ -1105,10 +1210,12 @@ class BindWithKey(stock.Bind):
 
     def conf(self):
         return super().conf().replace(
-            f'file "{self.zone_file}";', f'file "{self.zone_file}"; '
-            f'allow-update {{ key "{self.by.name}"; }};') + (
+            f'file "{self.zone_file}";',
+            f'file "{self.zone_file}"; ' f'allow-update {{ key "{self.by.name}"; }};',
+        ) + (
             f'key "{self.by.name}" {{ algorithm {self.by.algorithm}; '
-            f'secret "{self.by.secret}"; }};\n')
+            f'secret "{self.by.secret}"; }};\n'
+        )
 
 
 if __name__ == "__main__":

@@ -20,18 +20,19 @@ class Lines(unittest.TestCase):
         for ocn in ("1510", "5678"):
             files[ocn] = f"{registrar.directory}/admin.{ocn}.key"
             with open(files[ocn], "w") as out:
-                out.write(registrar.ctl("key", "add", f"admin.{ocn}", "--role",
-                                        "carrier", "--ocn", ocn).stdout)
+                out.write(
+                    registrar.ctl(
+                        "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn", ocn
+                    ).stdout
+                )
         with open(os.path.join(fixture.Options.top, "doc/reference/update.md")) as page:
             page_text = page.read()
-        blocks = re.findall(r"^```nsupdate\n; (\w+): (\w+)\n(.*?)^```",
-                            page_text, re.S | re.M)
+        blocks = re.findall(r"^```nsupdate\n; (\w+): (\w+)\n(.*?)^```", page_text, re.S | re.M)
         self.assertEqual(len(blocks), page_text.count("```nsupdate"))
         for who, rcode, lines in blocks:
             with self.subTest(lines=lines):
                 for _ in range(ATTEMPTS):
-                    done = update_fixture.nsupdate(
-                        registrar, lines.splitlines(), files[who])
+                    done = update_fixture.nsupdate(registrar, lines.splitlines(), files[who])
                     got = update_fixture.rcode_of(done)
                     if got != "SERVFAIL":
                         break
@@ -43,7 +44,8 @@ class Lines(unittest.TestCase):
         """What is typed into a shell, on the state that the lines left; with
         the port that is free here."""
         script = "".join(re.findall(r"^```sh\n(.*?)^```", page, re.S | re.M))
-        done = fixture.run(["sh", "-e"], cwd=registrar.directory,
-                           input=script.replace("5300", str(registrar.port)))
+        done = fixture.run(
+            ["sh", "-e"], cwd=registrar.directory, input=script.replace("5300", str(registrar.port))
+        )
         self.assertEqual(done.stderr, "")
         self.assertIn('"id=', done.stdout)

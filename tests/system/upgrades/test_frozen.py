@@ -21,19 +21,23 @@ def known_part(new, old):
     if isinstance(new, dict) and isinstance(old, dict):
         return {name: known_part(new[name], old[name]) for name in old if name in new}
     if isinstance(new, list) and isinstance(old, list):
-        return [*map(known_part, new, old), *new[len(old):]]
+        return [*map(known_part, new, old), *new[len(old) :]]
     return new
 
 
 def has_serial(line):
     """Whether a line of the AXFR is the SOA record or its signature."""
     _, _, rrtype, data = line.split(" ")
-    return int(rrtype) == dns.rdatatype.SOA or \
-        int(rrtype) == dns.rdatatype.RRSIG and data.startswith("%00%06")
+    return (
+        int(rrtype) == dns.rdatatype.SOA
+        or int(rrtype) == dns.rdatatype.RRSIG
+        and data.startswith("%00%06")
+    )
 
 
 class Release:
     """The tests of one folder."""
+
     folder = None
 
     def setUp(self):
@@ -53,24 +57,40 @@ class Release:
     def assert_same(self, name, new, old):
         new, old = ([str(row) for row in rows] for rows in (known_part(new, old), old))
         if new != old:
-            self.fail(f"{name} differs\n" + "\n".join(difflib.unified_diff(
-                old, new, self.folder.name, "this build", n=0, lineterm="")))
+            self.fail(
+                f"{name} differs\n"
+                + "\n".join(
+                    difflib.unified_diff(old, new, self.folder.name, "this build", n=0, lineterm="")
+                )
+            )
 
     def assert_same_data(self, is_restored):
         """A restore raises the serial, and a backup has no changesets."""
-        self.assert_same("axfr.txt", *(
-            [line for line in lines if not (is_restored and has_serial(line))] for lines in (
-                self.registrar.axfr(self.folder / "transfer.key"),
-                self.text("axfr.txt").splitlines())))
-        self.assert_same("export.csv", *(
-            list(csv.DictReader(text.splitlines())) for text in (
-                self.by("authority", "export").stdout, self.text("export.csv"))))
+        self.assert_same(
+            "axfr.txt",
+            *(
+                [line for line in lines if not (is_restored and has_serial(line))]
+                for lines in (
+                    self.registrar.axfr(self.folder / "transfer.key"),
+                    self.text("axfr.txt").splitlines(),
+                )
+            ),
+        )
+        self.assert_same(
+            "export.csv",
+            *(
+                list(csv.DictReader(text.splitlines()))
+                for text in (self.by("authority", "export").stdout, self.text("export.csv"))
+            ),
+        )
         old = [json.loads(line) for line in self.text("history.jsonl").splitlines()]
         if is_restored:
-            old = [{name: value for name, value in event.items() if name not in FROM_CHANGESETS}
-                   for event in old]
+            old = [
+                {name: value for name, value in event.items() if name not in FROM_CHANGESETS}
+                for event in old
+            ]
         # A restore adds events, and so does the registrar's new address.
-        self.assert_same("history.jsonl", self.registrar.history()[:len(old)], old)
+        self.assert_same("history.jsonl", self.registrar.history()[: len(old)], old)
 
     def assert_ports(self, number, key, *words, **kwargs):
         losing = self.registrar.holder(number)
@@ -85,28 +105,33 @@ class Release:
 
     def test_a_follower_would_accept_every_slot(self):
         first, last = self.facts["slots"]
-        self.assertEqual(self.registrar.unpack(self.folder).verify_journal(),
-                         list(range(first, last + 1)))
+        self.assertEqual(
+            self.registrar.unpack(self.folder).verify_journal(), list(range(first, last + 1))
+        )
 
     def test_the_state_has_the_same_data_and_its_orders_go_on(self):
         self.registrar.unpack(self.folder)
         self.start()
         self.assert_same_data(is_restored=False)
-        self.assert_same("orders.json", self.registrar.orders(),
-                         json.loads(self.text("orders.json")))
+        self.assert_same(
+            "orders.json", self.registrar.orders(), json.loads(self.text("orders.json"))
+        )
         self.assert_secrets_work()
         number, code = self.facts["code"]
         self.assert_ports(number, "gaining", "--code", code)
-        for number, key, step in ((self.facts["pending"], "losing", "approve"),
-                                  (self.facts["confirmed"], "gaining", "activate")):
+        for number, key, step in (
+            (self.facts["pending"], "losing", "approve"),
+            (self.facts["confirmed"], "gaining", "activate"),
+        ):
             self.assert_ports(number, key, step)
             self.assertEqual(self.registrar.show(number)["cnam"], "ORDERED")
 
     def test_the_backup_has_the_same_data(self):
         # A restore leaves a note beside the backup.
         backup = shutil.copy(self.folder / "backup", self.registrar.directory)
-        self.registrar.ctl("backup", "restore", backup, "--private-key", "-",
-                           input=self.text("backup.key"))
+        self.registrar.ctl(
+            "backup", "restore", backup, "--private-key", "-", input=self.text("backup.key")
+        )
         self.start()
         self.assert_same_data(is_restored=True)
         self.assert_secrets_work()

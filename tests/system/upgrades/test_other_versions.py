@@ -18,13 +18,21 @@ class OtherProtocol(unittest.TestCase):
         for version in peer_fixture.VERSION - 1, peer_fixture.VERSION + 1:
             line, answer = peer_fixture.greet(r1, r2, "9.9", version)
             line.close()
-            self.assertEqual(answer, (peer_fixture.REFUSAL,
-                                      bytes([peer_fixture.OTHER_VERSION])))
-            fixture.until("the line in the log", lambda: re.search(
-                f"supports cluster versions {version} to {version}, and this e164d .*: upgrade", r1.log_text()))
+            self.assertEqual(answer, (peer_fixture.REFUSAL, bytes([peer_fixture.OTHER_VERSION])))
+            fixture.until(
+                "the line in the log",
+                lambda: re.search(
+                    f"supports cluster versions {version} to {version}, and this e164d .*: upgrade",
+                    r1.log_text(),
+                ),
+            )
         self.addCleanup(peer_fixture.Liar(r2, peer_fixture.OTHER_VERSION).close)
-        fixture.until("the line in the log", lambda: re.search(
-            "r2 .*no cluster version in common with this one: upgrade", r1.log_text()))
+        fixture.until(
+            "the line in the log",
+            lambda: re.search(
+                "r2 .*no cluster version in common with this one: upgrade", r1.log_text()
+            ),
+        )
         line, answer = peer_fixture.greet(r1, r2, "9.9")
         line.close()
         self.assertEqual(answer[0], peer_fixture.GREETING)
@@ -50,10 +58,14 @@ class OtherFormat(unittest.TestCase):
                 file.seek(0)
                 file.write(with_journal_format(good, 99))
                 before = fixture.fingerprint(registrar.state)
-                said = fixture.run([fixture.program("e164d"), "--config",
-                                    registrar.config], expect=1).stderr
-                self.assertRegex(said, f"{name} needs cluster version 99, but .*: "
-                                 "install a newer release. The state is intact")
+                said = fixture.run(
+                    [fixture.program("e164d"), "--config", registrar.config], expect=1
+                ).stderr
+                self.assertRegex(
+                    said,
+                    f"{name} needs cluster version 99, but .*: "
+                    "install a newer release. The state is intact",
+                )
                 self.assertEqual(fixture.fingerprint(registrar.state), before, name)
                 file.seek(0)
                 file.write(good)

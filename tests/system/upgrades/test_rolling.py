@@ -43,8 +43,11 @@ def versions(registrar):
 def start(registrar, build):
     registrar.builddir = build
     registrar.start()
-    fixture.until(f"{registrar.name} catches up", lambda: registrar.ctl(
-        "wait", "--timeout", 10, expect=None).returncode == 0, log=registrar.log)
+    fixture.until(
+        f"{registrar.name} catches up",
+        lambda: registrar.ctl("wait", "--timeout", 10, expect=None).returncode == 0,
+        log=registrar.log,
+    )
 
 
 def install(registrar, build):
@@ -59,8 +62,11 @@ class Case(unittest.TestCase):
         self.addCleanup(self.cluster.stop)
 
     def lead(self, registrar):
-        fixture.until(f"{registrar.name} leads", lambda: registrar.ctl(
-            "transfer-leadership", registrar.name, expect=None).returncode == 0)
+        fixture.until(
+            f"{registrar.name} leads",
+            lambda: registrar.ctl("transfer-leadership", registrar.name, expect=None).returncode
+            == 0,
+        )
 
     def finalize_without(self, *absent, version=2):
         """They are connected, as they must be, but die before they see the slot."""
@@ -70,8 +76,10 @@ class Case(unittest.TestCase):
         for one in absent:
             one.child.send_signal(signal.SIGSTOP)
         try:
-            self.assertIn(f"finalized: the cluster version is {version}",
-                          first.ctl("upgrade", "--finalize").stdout)
+            self.assertIn(
+                f"finalized: the cluster version is {version}",
+                first.ctl("upgrade", "--finalize").stdout,
+            )
         finally:
             for one in absent:
                 one.kill()
@@ -82,8 +90,9 @@ class Case(unittest.TestCase):
 
     def run_old(self, registrar, version=2):
         """The old release exits by itself, and says why. Returns its log."""
-        said = fixture.run([fixture.program("e164d"), "--config", registrar.config],
-                           expect=1).stderr
+        said = fixture.run(
+            [fixture.program("e164d"), "--config", registrar.config], expect=1
+        ).stderr
         self.assert_too_old(said, version)
         return said
 
@@ -93,9 +102,18 @@ class Case(unittest.TestCase):
         source.ctl("backup", backups, timeout=fixture.BULK_PATIENCE)
         target = cluster_fixture.registrar(source.name)
         target.builddir = build
-        return target, target.ctl(
-            "backup", "restore", backups, "--as-only-member", "--private-key",
-            self.cluster.members[0].backup_key, expect=expect).stderr
+        return (
+            target,
+            target.ctl(
+                "backup",
+                "restore",
+                backups,
+                "--as-only-member",
+                "--private-key",
+                self.cluster.members[0].backup_key,
+                expect=expect,
+            ).stderr,
+        )
 
 
 class Load:
@@ -109,8 +127,9 @@ class Load:
         self.answers = {one.name: [] for one in registrars}
         self.ended = threading.Event()
         pool = concurrent.futures.ThreadPoolExecutor(2 * len(registrars))
-        self.clients = [pool.submit(work, one) for one in registrars
-                        for work in (self.write, self.query)]
+        self.clients = [
+            pool.submit(work, one) for one in registrars for work in (self.write, self.query)
+        ]
 
     def change(self, registrar, ocn, *request):
         """Repeat it until its registrar is back."""
@@ -126,6 +145,7 @@ class Load:
 
     def write(self, registrar):
         """An order is always open, so that each release finishes the other's."""
+
         def order():
             number = f"+{next(self.numbers)}"
             self.change(registrar, "L", "POST", "/v1/numbers", {"numbers": [number]})
@@ -135,8 +155,7 @@ class Load:
             for (number, made), _ in itertools.pairwise(iter(order, None)):
                 route = f"sip:{made['id']}@g.example"
                 self.change(registrar, "L", "POST", f"/v1/ports/{made['id']}/approve", {})
-                self.change(registrar, "G", "PATCH", f"/v1/numbers/{number}",
-                            {"route": route})
+                self.change(registrar, "G", "PATCH", f"/v1/numbers/{number}", {"route": route})
                 self.ported[number] = route
 
     def query(self, registrar):
@@ -158,14 +177,19 @@ class Load:
             for one in registrars:
                 assert "value-refused" not in whole_log(one), one.log_text()
             return all(len(self.changes[name]) >= goal for name, goal in goals.items())
+
         fixture.until("changes at each registrar", is_reached)
 
     def longest_pauses(self):
         """In seconds, so far."""
-        series = {"changes": sum(self.changes.values(), []),
-                  **{f"queries at {name}": times for name, times in self.answers.items()}}
-        return {what: max(b - a for a, b in itertools.pairwise(sorted([*times, time.monotonic()])))
-                for what, times in series.items()}
+        series = {
+            "changes": sum(self.changes.values(), []),
+            **{f"queries at {name}": times for name, times in self.answers.items()},
+        }
+        return {
+            what: max(b - a for a, b in itertools.pairwise(sorted([*times, time.monotonic()])))
+            for what, times in series.items()
+        }
 
     def stop(self):
         self.ended.set()
@@ -182,13 +206,21 @@ class Rolling(Case):
             self.cluster.add(name, conf=f"secondaries: [127.0.0.1@{fleet.PORTS['knot']}]\n")
         self.all = self.cluster.members
         r1 = self.all[0]
-        keys = {ocn: r1.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
-                for ocn in "LG"}
+        keys = {
+            ocn: r1.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+            for ocn in "LG"
+        }
         r1.ctl("pool", "open", "+1", "--digits", 11)
         r1.ctl("allocate", NUMBER, "--ocn", "L")
-        r1.ctl("import", "-", "--format", "csv", timeout=fixture.BULK_PATIENCE,
-               input="number,ocn,lrn\n+1202*,L,\n" + "".join(
-                   f"+{12022000000 + i},G,+12015550000\n" for i in range(N_PORTS)))
+        r1.ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            timeout=fixture.BULK_PATIENCE,
+            input="number,ocn,lrn\n+1202*,L,\n"
+            + "".join(f"+{12022000000 + i},G,+12015550000\n" for i in range(N_PORTS)),
+        )
         self.key_file = pathlib.Path(r1.directory, "secondary.key")
         self.key_file.write_text(r1.ctl("key", "add", "secondary", "--role", "transfer").stdout)
         self.cluster.settle()
@@ -233,9 +265,22 @@ class Rolling(Case):
 
     def transfer(self, server):
         """A hash of its AXFR. dnspython is too slow for large zones."""
-        lines = fixture.run([fixture.tool("dig"), "-k", self.key_file, "@127.0.0.1", "-p",
-                             str(server.address[1]), "+noall", "+answer", "+timeout=60",
-                             fixture.ZONE, "AXFR"], fixture.BULK_PATIENCE).stdout.splitlines()
+        lines = fixture.run(
+            [
+                fixture.tool("dig"),
+                "-k",
+                self.key_file,
+                "@127.0.0.1",
+                "-p",
+                str(server.address[1]),
+                "+noall",
+                "+answer",
+                "+timeout=60",
+                fixture.ZONE,
+                "AXFR",
+            ],
+            fixture.BULK_PATIENCE,
+        ).stdout.splitlines()
         self.assertGreater(len(lines), N_PORTS + len(self.load.ported))
         return hashlib.sha256("\n".join(sorted(lines)).encode()).hexdigest()
 
@@ -247,8 +292,10 @@ class Rolling(Case):
         for build in self.new, self.old, self.new:
             self.roll(build)
         pauses = self.load.longest_pauses()
-        print(f"longest pauses with {N_PORTS} ports:",
-              ", ".join(f"{what} {seconds:.2f} s" for what, seconds in pauses.items()))
+        print(
+            f"longest pauses with {N_PORTS} ports:",
+            ", ".join(f"{what} {seconds:.2f} s" for what, seconds in pauses.items()),
+        )
 
         self.assert_restores(self.old, version)
         self.crash_into(self.old)
@@ -269,8 +316,11 @@ class Rolling(Case):
         self.load.stop()
         self.cluster.settle()
         self.assert_has(r3, self.load.ported)
-        fixture.until("Knot is current", lambda: self.knot.serial() == r1.status()["serial"],
-                      log=self.knot.log)
+        fixture.until(
+            "Knot is current",
+            lambda: self.knot.serial() == r1.status()["serial"],
+            log=self.knot.log,
+        )
         self.assertEqual(len({self.transfer(one) for one in (*self.all, self.knot)}), 1)
         for one in self.all:
             self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
@@ -283,8 +333,11 @@ class PatchRelease(Case):
     """The fixes of tests/releases/fixes.patch, in a cluster that is never finalized."""
 
     # The patch refuses these hosts. They are those of a number, an entry and a carrier.
-    STORED = {"+12015550001": "own_1.example", "+12015560001": "entry_1.example",
-              "+12015570001": "default_1.example"}
+    STORED = {
+        "+12015550001": "own_1.example",
+        "+12015560001": "entry_1.example",
+        "+12015570001": "default_1.example",
+    }
 
     def setUp(self):
         super().setUp()
@@ -297,8 +350,13 @@ class PatchRelease(Case):
         for number in NUMBER, *self.STORED:
             ctl("allocate", number, "--ocn", "L", "contact=jo@example.net")
         ctl("set", "+12015550001", "route=sip:a@own_1.example")
-        ctl("import", "-", "--format", "csv",
-            input="route_prefix,ocn,route\n+1201556*,L,sip:{number}@entry_1.example\n")
+        ctl(
+            "import",
+            "-",
+            "--format",
+            "csv",
+            input="route_prefix,ocn,route\n+1201556*,L,sip:{number}@entry_1.example\n",
+        )
 
     def assert_leader_decides(self, leader):
         """Whichever registrar is asked. Each stores the leader's result, and
@@ -336,15 +394,18 @@ class PatchRelease(Case):
 @fixture.slow
 class Finalizing(Case):
     def await_refusal(self, registrar, why):
-        fixture.until(why, lambda: f"but {why};" in registrar.ctl(
-            "upgrade", "--finalize", expect=1).stderr)
+        fixture.until(
+            why, lambda: f"but {why};" in registrar.ctl("upgrade", "--finalize", expect=1).stderr
+        )
 
     def await_warning(self, registrar, text):
         """In `check`, and for each member on the console's cluster page. None: no warning."""
+
         def is_shown():
             members = api.operator(registrar).get("/v1/cluster/checks")["items"]
             reports = [registrar.ctl("check", expect=None).stdout, *map(str, members)]
             return all(text in one if text else "unfinished" not in one for one in reports)
+
         fixture.until(f"the warning {text}", is_shown)
 
     def test_it_waits_for_every_member_and_enables_the_new_attribute(self):
@@ -444,8 +505,11 @@ class TooOld(Case):
         self.assertIn("snapshot needs", self.run_old(late))
 
         late.launch()
-        fixture.until("the start with the snapshot", lambda: "event=ready" in
-                      whole_log(late).partition("snapshot-received")[2], log=late.log)
+        fixture.until(
+            "the start with the snapshot",
+            lambda: "event=ready" in whole_log(late).partition("snapshot-received")[2],
+            log=late.log,
+        )
         self.assertEqual(versions(late)[0], 2)
         self.assertNotRegex(whole_log(late), DAMAGE)
         self.cluster.settle()
