@@ -564,6 +564,11 @@ class SecondSteps(Zones):
         self.ctl("set", "+" + self.NUMBER, "cnam=ACME")
         self.assertEqual(self.hosts(self.NUMBER), ["h0"])
 
+    def test_a_first_holder_takes_no_lone_routing_number_away(self):
+        self.load(lines_of({"1201555*": "pstn"}))
+        said = self.rows("number,ocn", f"+{self.NUMBER},A", expect=1).stderr
+        self.assertIn("route of +1201555*", said)
+
     def test_a_block_above_a_pbx_is_refused_with_the_rows_that_work(self):
         for main, digits in (
             ("49305551230", "11-14"),
