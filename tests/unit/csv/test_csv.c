@@ -51,7 +51,8 @@ csv_read__no_ocn__needs_a_value(void **state)
 	    "4:6! the row has only a number: add its carrier in a column 'ocn', or a value such as "
 	    "'route'\n"
 	    "5:8! zip: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
-	    "'number', also for a PBX (assignments)\nend\n");
+	    "'number', also for a PBX. For a block, empty the cell, or begin the column's name "
+	    "with # (assignments)\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty

@@ -153,7 +153,8 @@ zone_reader_next__faults__said_and_passed(void **state)
 	    "11:1! nothing follows a '\\'\n"
 	    "12:1! control characters are not allowed\n"
 	    "13:1! other.example. is not in the zone e164.example.\n"
-	    "14:1! '$GENERATE' is not supported: expected $ORIGIN, $TTL or $INCLUDE\n"
+	    "14:1! '$GENERATE' is not supported: expected $ORIGIN, $TTL or $INCLUDE; "
+	    "named-compilezone expands $GENERATE\n"
 	    "15:1! expected $ORIGIN and one name\n"
 	    "16:1! 'a..b' is not a domain name\n"
 	    "17: a. 1 TXT \"good\"\nend\n");
