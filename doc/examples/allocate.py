@@ -6,15 +6,12 @@ from urllib.request import Request, urlopen
 
 prefix, route = sys.argv[1:]
 body = {"prefix": prefix, "count": 1, "route": route, "pin": "random"}
-request = Request(
-    os.environ["API"] + "/v1/numbers",
-    json.dumps(body).encode(),
-    {
-        "Authorization": "Basic " + base64.b64encode(os.environ["KEY"].encode()).decode(),
-        "Content-Type": "application/json",
-        "Idempotency-Key": str(uuid.uuid4()),  # makes a retry safe
-    },
-)
+headers = {
+    "Authorization": "Basic " + base64.b64encode(os.environ["KEY"].encode()).decode(),
+    "Content-Type": "application/json",
+    "Idempotency-Key": str(uuid.uuid4()),  # makes a retry safe
+}
+request = Request(os.environ["API"] + "/v1/numbers", json.dumps(body).encode(), headers)
 for retries in reversed(range(60)):
     try:
         answer = json.load(urlopen(request))

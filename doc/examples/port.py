@@ -8,15 +8,12 @@ number, route, *pin = sys.argv[1:]
 body = {"numbers": [number], "set": {"route": route}}
 if pin:
     body["pin"] = pin[0]
-request = Request(
-    os.environ["API"] + "/v1/ports",
-    json.dumps(body).encode(),
-    {
-        "Authorization": "Basic " + base64.b64encode(os.environ["KEY"].encode()).decode(),
-        "Content-Type": "application/json",
-        "Idempotency-Key": str(uuid.uuid4()),  # makes a retry safe
-    },
-)
+headers = {
+    "Authorization": "Basic " + base64.b64encode(os.environ["KEY"].encode()).decode(),
+    "Content-Type": "application/json",
+    "Idempotency-Key": str(uuid.uuid4()),  # makes a retry safe
+}
+request = Request(os.environ["API"] + "/v1/ports", json.dumps(body).encode(), headers)
 for retries in reversed(range(60)):
     try:
         answer = json.load(urlopen(request))
