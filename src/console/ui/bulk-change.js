@@ -77,9 +77,10 @@ async function run(title, edits, isDryRun) {
 		field,
 		why: api.sentence(detail, number, field),
 	});
-	const results = done
-		.map(part => part.result)
-		.filter(result => result.changed + result.added > 0);
+	// Only edits that change something are applied. An import that resumes after an outage finds its
+	// earlier rows unchanged, and has the same action id.
+	const countOf = ({ changed, added, unchanged }) => changed + added + unchanged;
+	const results = done.map(part => part.result).filter(countOf);
 	return {
 		isComplete,
 		changed: linesOf('changed'),
@@ -95,7 +96,7 @@ async function run(title, edits, isDryRun) {
 			),
 		],
 		notes: api.warningsOf({ warnings: linesOf('warning') }),
-		n: results.reduce((n, result) => n + result.changed + result.added, 0),
+		n: results.reduce((n, result) => n + countOf(result), 0),
 		ids: results.map(result => result.action_id),
 	};
 }

@@ -151,6 +151,7 @@ class Shell(ProxyFixture, ConsoleTest):
             window.fetch = (real => async (path, options) => {
                 const answer = await real(path, options);
                 if (options.method == 'GET' || path.includes('dry_run')) return answer;
+                await answer.clone().text();
                 const isLost = ++answered == 1;
                 await gate;
                 return isLost ? new Response('', { status: 502 }) : answer;
@@ -158,7 +159,7 @@ class Shell(ProxyFixture, ConsoleTest):
         )
         page.fill(cnam="SURVIVES")
         page.press("Preview", f"Apply {size} changes")
-        page.until("the import has begun", "answered > 0")
+        page.until("the import has ended", "answered > 0")
         victim.kill()
         self.addCleanup(self.wait_for_majority)
         self.addCleanup(victim.start)
@@ -170,3 +171,9 @@ class Shell(ProxyFixture, ConsoleTest):
         )
         changed = [one["number"] for one in events if "SURVIVES" in str(one)]
         self.assertEqual((len(changed), len(set(changed))), (size, size))
+        page.press("Undo")
+        page.until(
+            "the undo has reached every number",
+            """import('/console/base/api.js').then(async m =>
+            !(await m.getAll('numbers', { q: 'SURVIVES' })).length)""",
+        )
