@@ -630,6 +630,18 @@ class SecondSteps(Zones):
                 self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "NOERROR")
             self.assertEqual(self.hosts(number), ["h0"] if key else [])
 
+    def test_numbers_with_and_without_a_holder_are_changed_in_any_order(self):
+        self.ctl("allocate", "+1201555*", "--ocn", "A")
+        self.load(lines_of({"13125550111": "sip"}))
+        for host, numbers in (
+            ("a", ["+13125550111", "+12015550124"]),
+            ("b", ["+12015550125", "+13125550111"]),
+        ):
+            refused = self.ctl("set", *numbers, "+13125550112", "cnam=TYPO", expect=1)
+            self.assertIn("+13125550112: nobody holds it", refused.stderr)
+            self.ctl("set", *numbers, f"route=sip:x@{host}.example")
+            self.assertEqual([self.hosts(number[1:]) for number in numbers], [[host]] * 2)
+
     def test_a_route_of_any_rank_is_listed_and_can_be_changed(self):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
         self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1312*", "13125550111"), "sip")))
