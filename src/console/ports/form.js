@@ -49,8 +49,8 @@ function wrongSecret(secret) {
 }
 
 // Note in an item what a dry run of its order says.
-async function dryRun(item, proof) {
-	const body = { numbers: [item.number], from: item.from, to: item.to, ...proof };
+async function dryRun(item, terms) {
+	const body = { numbers: [item.number], from: item.from, to: item.to, ...terms };
 	const order = await api.change('POST', 'ports', body, { query: { dry_run: true } });
 	item.from = order.from.ocn;
 	item.isPending = !item.secret && order.state === 'pending';
@@ -72,7 +72,13 @@ async function check(item, to) {
 		throw new Problem(t('{carrier} already has this number.', { carrier: carrierName(to) }));
 	const [proof] = item.secret ? proofsOf(item.secret) : [{}];
 	Object.assign(item, { from: carrier?.ocn, to, proof, isPending: false });
-	await dryRun(item).catch(problem => {
+	await dryRun(item).catch(async problem => {
+		if (item.from === OTHER && problem.code === 'invalid-value') {
+			// It may only lack the route that the next step asks for.
+			await dryRun(item, { set: { route: 'none' } });
+			item.losesRoute = true;
+			return;
+		}
 		if (!item.secret || problem instanceof Outage) throw problem;
 		// The proof may overcome this refusal.
 		item.doubt = problem.message;
@@ -275,7 +281,13 @@ function termsForm(onDone) {
 		};
 		// A lone carrier's own routing number leads no further than to its switch.
 		const hasRouting = terms.set.route || (terms.set.lrn && !registry.sole_carrier);
-		if (!hasRouting && items.some(item => item.losesRoute) && !isWarned) {
+		const unrouted = items.filter(item => item.losesRoute && !hasRouting);
+		if (unrouted.some(item => item.from === OTHER))
+			throw new Problem(
+				t('Without a route, calls to these numbers fail. Write one, or "none".'),
+				'route',
+			);
+		if (unrouted.length && !isWarned) {
 			isWarned = true;
 			throw new Problem(
 				t(

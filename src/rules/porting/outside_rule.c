@@ -58,8 +58,7 @@ check_right(struct validation *validation, const struct write_set_name *name)
 	if (holder_is_explicit_in(name->before.rrsets) || is_ported_out(name, NOW))
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
 		    "your carrier may not record ports with carriers outside this registry: ask "
-		    "the "
-		    "authority to set its outside_ports");
+		    "the authority to set its outside_ports");
 	return refuse(validation, name, ERROR_CODE_NOT_ALLOCATED,
 	    "nobody holds it, so there is nothing to port; if it comes from outside this registry, "
 	    "ask the authority to set your carrier's outside_ports");

@@ -128,12 +128,30 @@ class Ports(LoneCarrier):
             self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
             self.assertEqual(self.registrar.holder(order["numbers"][0][1:]), holder)
 
+    def test_a_port_in_says_where_calls_go(self):
+        for terms in {}, {"activation": "manual"}:
+            body = {"numbers": [STRANGER], "set": {"assignee": "Jo"}, **terms}
+            self.assertEqual(self.clerk.refusal("POST", "/v1/ports", body), (422, "invalid-value"))
+        words = "port", STRANGER, "--from", "OTHER", "--to", "LOCAL"
+        self.assertIn("route=none", self.ctl(*words, expect=1).stderr)
+        self.ctl(*words, "route=none")
+        self.port_out(ANN)
+        self.port_in(ANN, set={})
+        self.assertIn("sbc.example", self.routes(ANN))
+
+    def test_a_scheduled_port_in_outlasts_the_default_route(self):
+        self.ctl("carrier", "set", "LOCAL", "default_route=sip:{number}@default.example")
+        order = self.port_in(STRANGER, set={}, activation="manual")
+        self.ctl("carrier", "set", "LOCAL", "default_route=")
+        self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
+        self.assertEqual(self.registrar.holder(STRANGER[1:]), "LOCAL")
+
     def test_a_port_in_overlaps_nothing(self):
         self.ctl("pool", "close", "+441174960", "--digits", "12")
         self.ctl("reserve", "+441184960100", "--reason", "tests")
         self.ctl("release", "+493023125129")
         self.add_key("rival", "all", "5678")
-        self.ctl("carrier", "set", "5678", "outside_ports=yes")
+        self.ctl("carrier", "set", "5678", "outside_ports=yes", "default_route=sip:a@b.example")
         for number in (
             "441174960100",
             "44117496",
@@ -151,7 +169,7 @@ class Ports(LoneCarrier):
     def test_a_port_in_displaces_no_order(self):
         self.port_in("+494066969100", activation="manual")
         rival = self.add_key("rival", "all", "5678")
-        self.ctl("carrier", "set", "5678", "outside_ports=yes")
+        self.ctl("carrier", "set", "5678", "outside_ports=yes", "default_route=sip:a@b.example")
         for number in "+494066969100", "+49406696910", "+4940669691001":
             for activation in "automatic", "manual":
                 self.assertEqual(
@@ -178,7 +196,7 @@ class Ports(LoneCarrier):
     def test_the_authority_names_the_outside(self):
         self.ctl("port", STRANGER, "--from", "LOCAL", "--to", "OTHER", f"lrn={LRN}", expect=1)
         self.ctl("port", ANN, "--from", "LOCAL", "--to", "OTHER", expect=1)
-        self.assertIn("[no-route]", self.ctl("port", STRANGER, "--from", "OTHER").stderr)
+        self.ctl("port", STRANGER, "--from", "OTHER", "route=sip:a@b.example")
         self.ctl("key", "add", "other", "--role", "carrier", "--ocn", "OTHER", expect=1)
 
     def test_a_restore_reverses_all_recorded_ports(self):
@@ -192,7 +210,7 @@ class Ports(LoneCarrier):
         self.registrar.restore("clerk", "1h")
         self.assertEqual(self.ctl("export").stdout, before)
         self.assertEqual(self.authority.get("/v1/ports?state=open")["items"], [])
-        self.ctl("port", STRANGER, "--from", "OTHER")
+        self.ctl("port", STRANGER, "--from", "OTHER", "route=sip:a@b.example")
 
     def test_lists_may_name_the_outside_but_reverse_no_port(self):
         self.port_in(STRANGER)

@@ -618,6 +618,7 @@ play_port_back(unsigned i)
 	become(roll(3) == 0 ? AUTHORITY : new.to);
 	new.proof = actor == AUTHORITY ? ORDER_BY_AUTHORITY : ORDER_RECORDED;
 	put(plan[i].owner, join("ocn=", ocns[new.to]), true);
+	put(plan[i].owner, "lrn=+12015550000", true);
 	put("_port", "order", true);
 	submit(place(new) && (actor == AUTHORITY || (actor == home && actor < RECORDERS)));
 }
