@@ -204,11 +204,6 @@ class SyncPlan(Sync):
                 facts.remove(name)
             else:
                 age(facts, name, "sync")
-        ordered = {
-            number: Fact(ASSIGNMENT, order.losing, inherit=TABLE)  # they stay behind too
-            for order in facts.orders
-            for number in order.numbers
-        }
         for key in list(facts.entries):
             prefix, ocn = key
             is_named = prefix in rows and rows[prefix].carrier == ocn
@@ -223,7 +218,7 @@ class SyncPlan(Sync):
                 and (fact.carrier, fact.inherit) == (ocn, TABLE)
                 and facts.around(number)[1:3] != (ocn, HELD)
                 and fact.state == HELD
-                for number, fact in {**ordered, **facts.of_kind(ASSIGNMENT)}.items()
+                for number, fact in facts.of_kind(ASSIGNMENT).items()
             ):
                 facts.met.add("a row's values stay for the numbers that stay")
             else:

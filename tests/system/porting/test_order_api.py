@@ -244,6 +244,7 @@ class Orders(unittest.TestCase):
         self.loser.ok("POST", "/v1/numbers", {"numbers": ["+1201777*"]})
         path = self.order(
             ["+12017770000..+12017770999"],
+            activation="manual",
             set={
                 "route": "sip:{number}@sbc.clinic.example",
                 "cnam": "CITY CLINIC",
@@ -259,15 +260,31 @@ class Orders(unittest.TestCase):
         self.assertEqual(
             self.loser.refusal("POST", "/v1/numbers", {"numbers": ["+12017770999"]})[0], 409
         )
+        self.loser.ok("POST", path + "/approve")
         self.assertIn(
             "1000 ordered numbers stay",
             self.registrar.ctl("transfer", "+1201777*", "--from", "L", "--to", "T").stderr,
         )
-        self.assertEqual(self.loser.ok("POST", path + "/approve")["state"], "completed")
+        self.assertEqual(self.gainer.ok("POST", path + "/activate")["state"], "completed")
         last = self.gainer.get("/v1/numbers/+12017770999")
         self.assertEqual(
             (last["uri"], last["zip"]), ("sip:+12017770999@sbc.clinic.example", "00476")
         )
+
+    def test_a_mere_claim_keeps_no_number_from_the_next_holder_of_its_block(self):
+        self.loser.ok("POST", "/v1/numbers", {"numbers": ["+1201778*"]})
+        numbers = [f"+1201778000{i}" for i in range(4)]
+        self.loser.ok("POST", "/v1/numbers", {"numbers": numbers[:1]})
+        assigned, rejected, approved, repeated = [self.order([one]) for one in numbers]
+        self.registrar.ctl("transfer", "+1201778*", "--from", "L", "--to", "T")
+        self.assertEqual([self.registrar.holder(one[1:]) for one in numbers], [*"LTTT"])
+        self.assertEqual(self.loser.ok("POST", assigned + "/approve")["state"], "completed")
+        self.loser.ok("POST", rejected + "/reject", {"reason": "not-in-service"})
+        self.assertEqual(self.loser.ok("POST", approved + "/approve")["state"], "failed")
+        self.third.ok("POST", "/v1/numbers", {"numbers": numbers[1:3]})
+        self.third.ok("POST", self.order(numbers[3:]) + "/approve")
+        self.assertEqual(self.gainer.get(repeated)["state"], "failed")
+        self.assertEqual([self.registrar.holder(one[1:]) for one in numbers], [*"GTTG"])
 
     def test_a_relabeling_waits_for_an_open_order(self):
         (number,) = self.numbers()

@@ -795,7 +795,7 @@ play_undo(unsigned i)
 	submit(actor == AUTHORITY);
 }
 
-/* A transfer takes only the numbers that are not in use. */
+/* A transfer takes only the numbers that are neither assigned nor in a confirmed order. */
 static void
 play_transfer(unsigned n)
 {
@@ -806,7 +806,8 @@ play_transfer(unsigned n)
 	model.block_holder = to;
 	EACH_NAME(i, INSIDE) {
 		struct name *name = &model.names[i];
-		if (order_of(i) != NULL && name->holder != to)
+		if (order_of(i) != NULL && order_of(i)->proof != ORDER_UNPROVEN &&
+		    name->holder != to)
 			name->is_assigned = true;
 		if (!name->is_assigned)
 			name->holder = to;

@@ -482,12 +482,34 @@ ordered_number__block_leaves__order_completes(void **state)
 	for (size_t i = 0; i < 4; i++, name[6]++) {
 		allocate(fixture, "digits=4");
 		order(fixture, number);
+		fixture_add_txt(fixture, "_port", "activation=manual");
 		fixture_done(fixture);
+		set(fixture, "1510", name, "approve");
 		set(fixture, NULL, "*.9.2.1", ways[i]);
 		assert_true(fixture_has_txt(fixture, number, "ocn=1510"));
 		assert_true(fixture_has_txt(fixture, number, "lrn=+1290"));
-		set(fixture, "1510", name, "approve");
+		set(fixture, "5678", name, "activate");
 		assert_true(fixture_has_txt(fixture, number, "ocn=5678"));
+	}
+}
+
+static void
+pending_order__block_leaves__takes_no_number(void **state)
+{
+	struct fixture *fixture = *state;
+
+	static const char *const ways[] = { "ocn=9999", "status=released", "status=returned" };
+	char name[] = "_port.0.9.2.1";
+	const char *number = name + 6;
+
+	for (size_t i = 0; i < 3; i++, name[6]++) {
+		allocate(fixture, "digits=4");
+		order(fixture, number);
+		fixture_done(fixture);
+		set(fixture, NULL, "*.9.2.1", ways[i]);
+		assert_false(fixture_has_txt(fixture, number, "ocn=1510"));
+		set(fixture, "1510", name, "approve");
+		assert_false(fixture_has_txt(fixture, number, "ocn=5678"));
 	}
 }
 
@@ -616,6 +638,7 @@ main(void)
 		TEST(steps__damaged_records__valid_transactions),
 		TEST(order__block_or_extension__refused),
 		TEST(ordered_number__block_leaves__order_completes),
+		TEST(pending_order__block_leaves__takes_no_number),
 		TEST(ordered_number__allocated_again__refused),
 		TEST(ordered_number__name_above_or_below__refused),
 	};
