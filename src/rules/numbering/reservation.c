@@ -38,22 +38,6 @@ reservation_refuse(struct validation *validation, size_t at, struct blob owner,
 	    (int)why.len, (const char *)why.data);
 }
 
-enum status
-reservation_check_around(struct validation *validation, struct write_set_name *name)
-{
-	struct holder around = { .by = name };
-	enum status status;
-
-	if (validation_is_privileged(validation))
-		return OK;
-	do
-		status = holder_find_around(&around, &validation->write_set, around.by, BEFORE);
-	while (status == OK && around.ages);
-	if (status != OK || !around.is_reserved)
-		return status;
-	return reservation_refuse(validation, name->change, name->owner, around.by);
-}
-
 /* The reason that other attributes imply, or NULL. */
 static const char *
 implied_reason(const struct write_set_name *name, enum moment moment)

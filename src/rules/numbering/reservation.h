@@ -1,9 +1,9 @@
 /*
  * The authority closes a number or block with TXT reserved=REASON. A reserved
  * name has no holder and inherits nothing, even inside a carrier's block. Names
- * inside it that have their own ocn= keep their holder. No carrier allocates or
- * reinstates at or inside it, or allocates around it. The authority's ocn= ends
- * the reservation. The engine thread calls this.
+ * inside it that have their own ocn= keep their holder, and age as usual. No
+ * carrier allocates at, inside or around it. The authority's ocn= ends the
+ * reservation. The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_RESERVATION_H
 #define RULES_NUMBERING_RESERVATION_H
@@ -19,11 +19,6 @@ MUST_CHECK enum status reservation_permit(
  * @param at index of the change. @return ERR_REFUSED. */
 MUST_CHECK enum status reservation_refuse(struct validation *validation, size_t at,
     struct blob owner, const struct write_set_name *reserved);
-
-/* Refuse to give a name back to a carrier inside a reserved block, unless the
- * authority asks. @return see validation.h. */
-MUST_CHECK enum status reservation_check_around(
-    struct validation *validation, struct write_set_name *name);
 
 /*
  * Reserve each written name without a holder while it has frozen=yes or

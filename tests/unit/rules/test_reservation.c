@@ -80,9 +80,10 @@ reserved__in_held_block__no_holder(void **state)
 	refused(fixture, "3.1.5.2.1", "cnam=X", ERROR_CODE_RESERVED);
 }
 
-/* What ages in a block that was reserved later does not come back. */
+/* A reservation ends no assignment, so a release there is as reversible as elsewhere. Otherwise it
+ * would let the losing carrier escape a port order. */
 static void
-reserved__around_aging__not_reinstated(void **state)
+reserved__around_aging__reinstated_or_ported(void **state)
 {
 	struct fixture *fixture = *state;
 
@@ -95,10 +96,19 @@ reserved__around_aging__not_reinstated(void **state)
 	fixture_as_authority(fixture);
 	set(fixture, "*.9.2.1", "reserved=x");
 	fixture_as(fixture, "1510");
-	refused(fixture, "1.9.2.1", "status=reinstated", ERROR_CODE_RESERVED);
 	fixture_change(fixture, "_undo", CLASS_IN, TYPE_TXT, 0,
 	    fixture_txt(fixture, fixture_action(fixture, release)));
-	fixture_expect(fixture, REFUSED, ERROR_CODE_RESERVED);
+	fixture_done(fixture);
+	set(fixture, "1.9.2.1", "status=released");
+	set(fixture, "1.9.2.1", "status=reinstated");
+
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "_port", "order");
+	set(fixture, "1.9.2.1", "ocn=5678");
+	fixture_as(fixture, "1510");
+	set(fixture, "1.9.2.1", "status=released");
+	set(fixture, "_port.1.9.2.1", "approve");
+	assert_true(fixture_has_txt(fixture, "1.9.2.1", "ocn=5678"));
 }
 
 /* A block without a holder is closed for as long as it is frozen. */
@@ -151,7 +161,7 @@ main(void)
 		TEST(reserved__assigned__ends),
 		TEST(reserved__implied_by_a_lock__is_a_numbering_fact),
 		TEST(reserved__in_held_block__no_holder),
-		TEST(reserved__around_aging__not_reinstated),
+		TEST(reserved__around_aging__reinstated_or_ported),
 		TEST(lock__no_holder__reserves),
 		TEST(lock__beside_port_lock__reserves),
 	};
