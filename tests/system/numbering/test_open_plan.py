@@ -1,7 +1,9 @@
 """In Germany and Austria, a firm's switchboard and extensions follow its range
 (doc/guides/pbx.md). test_model.py checks the same laws in random stories."""
 
-from fixtures import update_fixture
+import json
+
+from fixtures import fixture, update_fixture
 from numbering import test_ranges
 
 OLD, NEW = (f"sip:{{number}}@{host}.example" for host in ("old", "new"))
@@ -36,6 +38,31 @@ class OpenPlan(test_ranges.Registry):
                 ["5678"] * 3 + ["1510"] * 2,
             )
             self.assertEqual(self.routing(firm + "0"), ("5678", NEW))
+
+    def test_extensions_that_are_released_with_their_number_return_with_it(self):
+        firm, fax, all_of_them = "+4315550123", "+431555012399", "+4315550123*"
+        self.ctl(f"allocate {firm} --ocn 1510 route={OLD}")
+        self.by("1510", f"set {fax} {all_of_them} route={NEW}")
+        for way_back in f"reinstate {firm}", f"reinstate {fax} {firm}", "undo {}":
+            done = self.by("1510", f"--json release {fax} {firm} {all_of_them}")
+            self.assertEqual(self.holders(fax[1:]), [None])
+            self.by("1510", way_back.format(json.loads(done.stdout)["action_id"]))
+            self.assertEqual(
+                [self.routing(one[1:])[1] for one in (firm, fax, firm + "7")], [OLD, NEW, NEW]
+            )
+
+    def test_an_update_that_releases_an_extension_and_then_its_number_is_undone(self):
+        firm, fax = "4315550124", "431555012499"
+        self.ctl(f"allocate +{firm} --ocn 1510 route={OLD}")
+        self.by("1510", f"set +{fax} route={NEW}")
+        key = update_fixture.Key(self.ctl("key add script --role carrier --ocn 1510").stdout)
+        update = update_fixture.message(key, fixture.ZONE)
+        for number in fax, firm:
+            update.add(".".join(reversed(number)), 300, "TXT", "status=released")
+        self.assertEqual(update_fixture.send(self.registrar.address, update).rcode, "NOERROR")
+        action = self.by("1510", f"history +{firm}").stdout.split("action ")[-1][:24]
+        self.by("1510", f"undo {action}")
+        self.assertEqual([self.routing(one)[1] for one in (firm, fax)], [OLD, NEW])
 
     def test_another_length_is_refused_with_the_right_one(self):
         self.load("block_first,block_last,ocn,digits", "+494066969000,+494066969999,1510,8-15")
