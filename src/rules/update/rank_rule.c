@@ -34,8 +34,7 @@ warn_of_removal(struct validation *validation, const struct write_set_name *name
 	else
 		validation_warn(validation, WARNING_CODE_NAPTR_REMOVED, name->owner,
 		    "this also removes its call route with order %u and preference %u: to keep it "
-		    "as a "
-		    "backup, give it in naptr together with route, ranked after 100 10",
+		    "as a backup, give it in naptr together with route, ranked after 100 10",
 		    rank >> 16, rank & 0xffffu);
 }
 
@@ -51,9 +50,10 @@ warn_of_backup(struct validation *validation, const struct write_set_name *name,
 
 /*
  * Remove the SIP records that a change of the route makes obsolete, and that the request does not
- * mention. Backups stay while the same holder has a route. But a list's new route removes the
- * backups, since the list's mark would keep the holder from doing so. A route that is set or
- * deleted by name also removes higher-ranking records, which would take the route's calls.
+ * mention. Backups stay with the same holder, unless it deletes the route by name: deleting a
+ * record deletes no other (RFC 2136 2.5.4). But a list's new route removes the backups, since the
+ * list's mark would keep the holder from doing so. A route that is set or deleted by name also
+ * removes higher-ranking records, which would take the route's calls.
  */
 static void
 settle_backups(struct validation *validation, struct write_set_name *name)
@@ -74,7 +74,7 @@ settle_backups(struct validation *validation, struct write_set_name *name)
 	/* port.h decides which values pass to another carrier */
 	const bool has_same_holder =
 	    blob_equal(ocn[BEFORE], ocn[NOW]) || name->move == MOVE_RELABELING;
-	const bool stays = old.len > 0 && new.len > 0 &&
+	const bool stays = old.len > 0 && (new.len > 0 || !name->is_route_deleted) &&
 	    (blob_equal(old, new) || (has_same_holder && !validation->is_sync));
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
 		if (stays && !blob_equal(old, new) && !(*at)->is_added &&

@@ -140,8 +140,20 @@ class Edits(Block):
                     *more,
                 )
                 self.assertEqual(self.hosts(), hosts)
-            self.update(f"delete {at} NAPTR {record('next', 10)}")
+            self.assertEqual(self.update(f"delete {at} NAPTR {record('next', 10)}"), "REFUSED")
+            self.update(f'delete {at} TXT "route"')
             self.assertEqual(self.hosts(), "one two")
+
+    def test_deleting_one_record_deletes_no_other(self):
+        for name in self.each_name():
+            first, second = (
+                f"{owner(name)} 300 NAPTR {record(*one)}" for one in (("a", 10), ("b", 50))
+            )
+            self.update(f"add {first}", f"add {second}")
+            self.update(f"delete {first}")
+            self.assertEqual(self.hosts(), "b")
+            self.update(f"add {first}")
+            self.assertEqual(self.hosts(), "a b")
 
     def write_back(self, number, **properties):
         answer = self.a.get(f"/v1/numbers/{number}")
