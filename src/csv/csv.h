@@ -38,6 +38,7 @@ struct csv_options {
 	 * empty cell removes its value. */
 	bool is_sheet;
 	bool checks_areas; /* refuse a number that lacks a digit for its area; this is slow */
+	bool sets_lengths; /* `block_first` outranks the lengths that the registry has there */
 	bool assigns;      /* a range in `number` stands for its numbers */
 	/* Whether the registry has a record at a name. Such a cell is not checked. May be NULL. */
 	bool (*is_stored)(void *arg, struct blob owner, uint16_t type, struct blob rdata);

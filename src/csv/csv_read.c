@@ -54,7 +54,8 @@ check_numbers(
 
 	if (reader->is_table && !range.is_block)
 		return "expected a prefix, such as +1201555*";
-	if (has_ends && is_too_short(range, plan))
+	if (has_ends && is_too_short(range, plan) &&
+	    (!options->sets_lengths || !spelling_fits(range, &(struct dial_plan){ .find = NULL })))
 		return "the numbers have too few digits: check their country code, or give their "
 		       "length in the column 'digits'";
 	if (has_ends || range.is_block)
@@ -100,6 +101,29 @@ refuse_numbers(struct row_error *error, const struct csv_reader *reader, const s
 	return ERR_MALFORMED;
 }
 
+/* Parse block_first..block_last. A plan may reissue a block with another length, so it need not
+ * agree with the registry, if the country or the column `digits` allows that length. */
+static enum status
+parse_allocation(
+    struct spelling *out, const struct csv_reader *reader, struct blob text, struct reason *why)
+{
+	const struct digits_range digits = reader->digits;
+	struct dial_plan plan = reader->options.dial_plan;
+	struct spelling reissued;
+	struct reason unused;
+
+	plan.lengths = UINT32_MAX;
+	const enum status status = spelling_parse(out, text, &plan, why);
+	if (status == OK || !reader->options.sets_lengths)
+		return status;
+	plan.find = NULL;
+	plan.lengths = (2u << digits.max) - (1u << digits.min);
+	if (spelling_parse(&reissued, text, &plan, &unused) != OK)
+		return status;
+	*out = reissued;
+	return OK;
+}
+
 /* Read the column `number`, or else `block_first` and `block_last`; and `digits`. */
 static enum status
 read_numbers(struct csv_reader *reader, struct row_error *error)
@@ -133,12 +157,10 @@ read_numbers(struct csv_reader *reader, struct row_error *error)
 		known->lengths |= (2u << digits->max) - (1u << digits->min);
 	else
 		*digits = (struct digits_range){ 0, 0 };
-	struct dial_plan plan = *known;
-	if (has_ends)
-		plan.lengths = UINT32_MAX;
+	const enum status status = has_ends ? parse_allocation(&number, reader, text, &why) :
+					      spelling_parse(&number, text, known, &why);
 	const char *problem = why.text;
-	if (spelling_parse(&number, text, &plan, &why) == OK &&
-	    !spelling_is_ambiguous(&number, &why))
+	if (status == OK && !spelling_is_ambiguous(&number, &why))
 		problem = check_numbers(reader, number.range, has_ends, &number.advice);
 	if (problem != NULL)
 		return refuse_numbers(error, reader, field, text, &number, problem);

@@ -91,6 +91,7 @@ open_file(struct import *import)
 		.fallback = import->sole_carrier[0] != '\0' ? import->sole_carrier : NULL,
 		.is_sheet = import->options.mode->is_sheet,
 		.checks_areas = import->options.ocn != NULL || import->options.mode->is_sheet,
+		.sets_lengths = !is_by_carrier && !import->options.mode->is_sheet,
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
 		.assigns = import->options.assigns,
 		.dial_plan = import->call->dial_plan,
