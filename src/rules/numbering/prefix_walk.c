@@ -10,7 +10,7 @@ prefix_walk_begin(
 {
 	const struct name_class *class = write_set_class(name);
 
-	require(class->kind == NAME_BLOCK || class->kind == NAME_ENTRY);
+	require(name_has_numbering(class->kind));
 	*walk = (struct prefix_walk){ .validation = validation,
 		.change = name->change,
 		.top = subject_owner((struct subject){ .tn = class->tn }, "", "") };

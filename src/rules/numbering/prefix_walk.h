@@ -23,7 +23,7 @@ struct prefix_walk {
 };
 
 /* Begin a walk, which prefix_walk_end must end.
- * @param name a block or entry. Its prefix is walked, and its change is charged. */
+ * @param name a number, block or entry. Its prefix is walked, and its change is charged. */
 void prefix_walk_begin(
     struct prefix_walk *walk, struct validation *validation, struct write_set_name *name);
 

@@ -8,6 +8,10 @@
 #include "rules/numbering/lineage.h"
 #include "rules/numbering/numbering_rule.h"
 #include "rules/numbering/pool_rule.h"
+#include "rules/numbering/prefix_walk.h"
+#include "rules/porting/open_orders.h"
+
+#include <string.h>
 
 static enum status
 refuse(struct validation *validation, const struct write_set_name *name, enum error_code code,
@@ -145,6 +149,65 @@ has_only_lrns(struct validation *validation)
 	return true;
 }
 
+/* --- what a port-in needs */
+
+/* A port ends the routes of the losing carrier. Those from a zone file may have no holder, and
+ * would keep the calls of the number or its extensions. */
+static enum status
+check_unheld(struct validation *validation, struct write_set_name *number)
+{
+	struct write_set_name *name;
+	struct prefix_walk walk;
+	enum status status = OK;
+	struct blob why;
+
+	prefix_walk_begin(&walk, validation, number);
+	while (status == OK && (name = prefix_walk_next(&walk)) != NULL) {
+		if (numbering_of(name, BEFORE).kind != NUMBERING_NONE ||
+		    attribute_before(name, ATTRIBUTE_RESERVED, &why))
+			continue;
+		status = validation_refuse_name(validation, number->change, ERROR_CODE_OVERLAP,
+		    number->owner,
+		    "the records at %s have no holder, and would outlast the port: the authority "
+		    "must first import the number and its extensions with the ocn OTHER",
+		    validation_name(validation, name->owner));
+	}
+	return prefix_walk_end(&walk, status);
+}
+
+/* Until its port-in, a number is served outside. An early assignment would take its calls, and make
+ * the order fail. A sync reports what has happened, and no carrier's order may stop it. */
+static enum status
+check_early(struct validation *validation, struct write_set_name *number)
+{
+	const struct order_source source = orders_source(validation);
+	struct port_order order;
+	struct order_book book;
+
+	if (!validation_is_privileged(validation) || validation->is_sync || !number->is_new_fact ||
+	    number->losing.len > 0 || number->is_reverted || is_ported_out(number, NOW))
+		return OK;
+	enum status status = orders_book(&book, validation);
+	if (status != OK || !order_book_has_open(&book))
+		return status;
+	status = order_find_terms(&order, &source, number->class.tn);
+	if (status != OK || strcmp(order.from, OCN_OTHER) != 0)
+		return status == ERR_NOT_FOUND ? OK : status;
+	return validation_violation(validation, number->change, ERROR_CODE_ORDER_OPEN,
+	    number->owner,
+	    "an open order ports it in: add it after the port, or cancel that order");
+}
+
+static enum status
+check_port_in(struct validation *validation, struct write_set_name *number)
+{
+	if (!number->is_in_order || validation->order == NULL)
+		return check_early(validation, number);
+	if (strcmp(validation->order->from, OCN_OTHER) == 0)
+		return check_unheld(validation, number);
+	return OK;
+}
+
 /* --- what a ported-out number may have */
 
 static enum status
@@ -211,6 +274,8 @@ outside_rule_check(struct validation *validation)
 		const bool decides = outside_rule_decides(validation, name);
 		if (decides)
 			status = authorize(validation, name);
+		if (status == OK && kind == NAME_NUMBER)
+			status = check_port_in(validation, name);
 		if (status != OK || !is_ported_out(name, NOW))
 			continue;
 		status = check_values(validation, name);

@@ -8,7 +8,8 @@
  *	take back    a ported-out number from its own blocks and numbers, or from nobody's
  *	redirect     such a number, by a new lrn=
  *
- * Whoever asks, OCN_OTHER gets no block, and its numbers get no route or subscriber.
+ * Whoever asks, OCN_OTHER gets no block, and its numbers get no route or subscriber. A port-in
+ * is refused over records without a holder, and nothing but a sync or force assigns its number early.
  *
  * doc/guides/outside-ports.md explains this to carriers. The engine thread calls this.
  */

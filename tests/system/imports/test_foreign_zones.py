@@ -609,6 +609,27 @@ class SecondSteps(Zones):
         self.ctl("set", "+4930231254*", "route=sip:a@firm.example")
         self.assertEqual([self.hosts("4930231254"), self.hosts("493023125412")], [["h1"], ["firm"]])
 
+    def test_a_port_in_leaves_no_route_to_the_old_carrier(self):
+        self.ctl("carrier", "set", "A", "outside_ports=yes", "default_route=sip:x@own.example")
+        for number, digits, names in (
+            ("442079460123", "", ["442079460123"]),
+            ("43158801", "8-15", ["43158801", "43158801*", "4315880112"]),
+            ("4930231251", "10-15", ["4930231251*"]),
+        ):
+            dialed = [name.replace("*", "7") for name in names]
+            self.load(lines_of(dict.fromkeys(names, "sip")))
+            before = [*map(self.hosts, dialed)]
+            order = "POST", "/v1/ports", {"numbers": ["+" + number], "activation": "manual"}
+            self.assertGreaterEqual(self.carrier.refusal(*order)[0], 400)
+            refused = self.ctl("port", "+" + number, "--from", "OTHER", "--to", "A", expect=1)
+            self.assertIn("import", refused.stderr)
+            more = (f"+{name},OTHER," for name in names if name != number)
+            self.rows("number,ocn,digits", f"+{number},OTHER,{digits}", *more)
+            path = "/v1/ports/" + self.carrier.ok(*order)["id"]
+            self.assertEqual([*map(self.hosts, dialed)], before)
+            self.assertEqual(self.carrier.ok("POST", path + "/activate")["state"], "completed")
+            self.assertEqual([*map(self.hosts, dialed)], [["own"]] * len(names))
+
     def test_an_old_scripts_port_out_is_refused_with_the_line_that_works(self):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
         self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1201556*"), "sip")))

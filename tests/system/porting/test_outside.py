@@ -146,6 +146,16 @@ class Ports(LoneCarrier):
         self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
         self.assertEqual(self.registrar.holder(STRANGER[1:]), "LOCAL")
 
+    def test_a_row_takes_no_calls_before_the_day_of_its_port_in(self):
+        order = self.port_in(STRANGER, activation="manual")
+        sheet = SHEET + f"{STRANGER},sip:{{number}}@new.example,Jo,\n"
+        self.assertIn("after the port", self.load(sheet, "--sheet", expect=1).stderr)
+        self.load(f"number,ocn,route\n{STRANGER},LOCAL,sip:jo@new.example\n", expect=1)
+        self.assertEqual(self.routes(STRANGER), "")
+        done = self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
+        self.assertEqual(done["state"], "completed")
+        self.load(sheet, "--sheet")
+
     def test_a_port_in_overlaps_nothing(self):
         self.ctl("pool", "close", "+441174960", "--digits", "12")
         self.ctl("reserve", "+441184960100", "--reason", "tests")
