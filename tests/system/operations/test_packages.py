@@ -283,8 +283,7 @@ class CleanRoot(unittest.TestCase):
         self.port_with_pin_and_notice()
         self.back_up()
         self.serve_https()
-        self.come_back_after("KILL", "signal")
-        self.come_back_after("STOP", "watchdog")
+        self.come_back_after_a_kill()
         self.upgrade()
         machine.reboot()
         self.sh("systemctl is-active e164d e164d-backup.timer")
@@ -356,10 +355,10 @@ class CleanRoot(unittest.TestCase):
         )
         self.soon("curl -f --cacert /root/r1.crt https://127.0.0.1/healthz")
 
-    def come_back_after(self, signal, result):
+    def come_back_after_a_kill(self):
         (pid,) = self.unit("e164d", "MainPID")
-        self.sh(f"kill -{signal} {pid}")
-        self.soon(f"journalctl -u e164d | grep \"with result '{result}'\"")
+        self.sh(f"kill -KILL {pid}")
+        self.soon("journalctl -u e164d | grep \"with result 'signal'\"")
         self.soon("e164ctl check")
 
     def upgrade(self):

@@ -158,6 +158,10 @@ class Unit(unittest.TestCase):
         with open(unit()) as text:
             return re.findall(rf"(?m)^{key}=(.*)$", text.read())
 
+    def test_a_hung_disk_does_not_get_it_killed(self):
+        """The thread that would feed a watchdog waits for the disk, while others still answer."""
+        self.assertEqual(self.lines("WatchdogSec"), [])
+
     def test_commands(self):
         """It checks the configuration, then starts; both from sbindir."""
         (start,), (check,) = self.lines("ExecStart"), self.lines("ExecStartPre")
