@@ -207,7 +207,7 @@ read_sheet_holder(struct csv_reader *reader, struct row_error *error)
 	if (blob_is(ocn, OCN_OTHER))
 		return cell_fail(error, reader, field,
 		    "a sheet has no rows for ported-out numbers: delete them, or export only your "
-		    "carrier");
+		    "carrier, as with 'e164ctl export --ocn'");
 	if (reader->holder[0] == '\0' && ocn.len == 0 && reader->options.fallback == NULL) {
 		(void)csv_fail(error, reader, NULL, CSV_NO_CARRIER);
 		error->advice = ADVICE_OCN;
