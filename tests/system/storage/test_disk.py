@@ -282,6 +282,10 @@ class Failing(unittest.TestCase):
         self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))
         one.ctl("key", "list", expect=None)  # must not hang
         self.load(1, expect=None)  # must not wait for space
+        backup = one.ctl("backup", fixture.scratch(), expect=None)
+        if backup.returncode != 0:
+            self.assertIn("export --format zone", backup.stderr)
+        self.assertIn("ocn=1510", one.ctl("export", "--format", "zone").stdout)
         fixture.until(
             "status says why",
             lambda: os.strerror(getattr(errno, error))
