@@ -9,6 +9,7 @@
 #include "http/fields.h"
 #include "model/ended_list.h"
 #include "model/inherit.h"
+#include "model/port_order.h"
 #include "rules/numbering/holder.h"
 #include "rules/numbering/import_check.h"
 
@@ -517,6 +518,8 @@ planner_begin(struct planner *out, struct import *import)
 	    &out->sandbox, service, import_is_by_carrier(import) ? CARRIER_SANDBOX_LEN : IMAGE_MAX);
 	if (status != OK)
 		import_interrupt(import, status, "");
+	else
+		out->has_orders = planner_records(out, order_book_owner).len > 0;
 	json_object_foreach(import->carriers, ocn, noted)
 	{
 		if (!planner_next_row(out))

@@ -251,6 +251,7 @@ target_is_certain(struct planner *planner, const struct target *target)
 
 	if (import_is_by_carrier(import) || import_rehearses_all(import) ||
 	    import->options.mode->relabels || target->ocn.len == 0 ||
+	    (planner->has_orders && target->state.holder.len == 0) ||
 	    !import_can_skip_rules(&planner->sandbox.view, target->subject, &target->state) ||
 	    subject_index_has_inside(&import->names, target->subject.tn))
 		return false;

@@ -94,7 +94,7 @@ check_claim(struct validation *validation, struct write_set_name *name)
 		return status;
 	if (number->before.rrsets.len > 0)
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
-		    "the authority has records there: ask it to port the number in");
+		    "the authority has records there: ask it to give them the ocn OTHER");
 	return overlap_rule_check(validation, number);
 }
 
@@ -151,20 +151,55 @@ has_only_lrns(struct validation *validation)
 
 /* --- what a port-in needs */
 
-/* A port ends the routes of the losing carrier. Those from a zone file may have no holder, and
- * would keep the calls of the number or its extensions. */
+/* Whether a name has records but no holder, like a route from a zone file. */
+static bool
+is_unheld(struct write_set_name *name)
+{
+	struct blob why;
+
+	return name->before.rrsets.len > 0 && numbering_of(name, BEFORE).kind == NUMBERING_NONE &&
+	    !attribute_before(name, ATTRIBUTE_RESERVED, &why);
+}
+
+/* In an open plan, the switchboard -0 follows the number -00, unless it has records of its own. */
 static enum status
-check_unheld(struct validation *validation, struct write_set_name *number)
+check_switchboard(struct validation *validation, struct write_set_name *number)
+{
+	const struct tn tn = number->class.tn;
+	struct write_set_name *name;
+
+	if (!plan_is_open(tn))
+		return OK;
+	for (unsigned n = tn_count(tn) - 1;
+	    tn_digit(tn, n) == 0 && n + SHORTENED_MAX >= tn_count(tn); n--) {
+		const enum status status =
+		    write_set_get_prefix(&name, &validation->write_set, number, n, false);
+		if (status != OK)
+			return status;
+		if (is_unheld(name))
+			return validation_refuse_name(validation, number->change,
+			    ERROR_CODE_OVERLAP, number->owner,
+			    "the authority must first release %s, whose records have no holder and "
+			    "would keep the switchboard's calls",
+			    validation_name(validation, name->owner));
+	}
+	return OK;
+}
+
+/* A port ends only the routes of the losing carrier. Any without a holder would keep the calls. */
+static enum status
+check_port_in(struct validation *validation, struct write_set_name *number)
 {
 	struct write_set_name *name;
 	struct prefix_walk walk;
-	enum status status = OK;
-	struct blob why;
 
+	if (!number->is_in_order || validation->order == NULL ||
+	    strcmp(validation->order->from, OCN_OTHER) != 0)
+		return OK;
+	enum status status = check_switchboard(validation, number);
 	prefix_walk_begin(&walk, validation, number);
 	while (status == OK && (name = prefix_walk_next(&walk)) != NULL) {
-		if (numbering_of(name, BEFORE).kind != NUMBERING_NONE ||
-		    attribute_before(name, ATTRIBUTE_RESERVED, &why))
+		if (!is_unheld(name))
 			continue;
 		status = validation_refuse_name(validation, number->change, ERROR_CODE_OVERLAP,
 		    number->owner,
@@ -175,37 +210,24 @@ check_unheld(struct validation *validation, struct write_set_name *number)
 	return prefix_walk_end(&walk, status);
 }
 
-/* Until its port-in, a number is served outside. An early assignment would take its calls, and make
+/* Until its port-in, a number is served outside. An early holder would take its calls, and make
  * the order fail. A sync reports what has happened, and no carrier's order may stop it. */
 static enum status
-check_early(struct validation *validation, struct write_set_name *number)
+check_early(struct validation *validation, struct write_set_name *name)
 {
-	const struct order_source source = orders_source(validation);
-	struct port_order order;
-	struct order_book book;
+	struct holder before;
+	bool is_awaited = false;
 
-	if (!validation_is_privileged(validation) || validation->is_sync || !number->is_new_fact ||
-	    number->losing.len > 0 || number->is_reverted || is_ported_out(number, NOW))
+	if (!validation_is_privileged(validation) || validation->is_sync || !name->is_new_fact ||
+	    validation->order != NULL || name->is_reverted || is_ported_out(name, NOW))
 		return OK;
-	enum status status = orders_book(&book, validation);
-	if (status != OK || !order_book_has_open(&book))
+	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
+	if (status == OK && before.by == NULL)
+		status = orders_has_port_in(&is_awaited, validation, name);
+	if (status != OK || !is_awaited)
 		return status;
-	status = order_find_terms(&order, &source, number->class.tn);
-	if (status != OK || strcmp(order.from, OCN_OTHER) != 0)
-		return status == ERR_NOT_FOUND ? OK : status;
-	return validation_violation(validation, number->change, ERROR_CODE_ORDER_OPEN,
-	    number->owner,
-	    "an open order ports it in: add it after the port, or cancel that order");
-}
-
-static enum status
-check_port_in(struct validation *validation, struct write_set_name *number)
-{
-	if (!number->is_in_order || validation->order == NULL)
-		return check_early(validation, number);
-	if (strcmp(validation->order->from, OCN_OTHER) == 0)
-		return check_unheld(validation, number);
-	return OK;
+	return validation_violation(validation, name->change, ERROR_CODE_ORDER_OPEN, name->owner,
+	    "an open order ports in a number there: add it after the port, or cancel that order");
 }
 
 /* --- what a ported-out number may have */
@@ -276,6 +298,8 @@ outside_rule_check(struct validation *validation)
 			status = authorize(validation, name);
 		if (status == OK && kind == NAME_NUMBER)
 			status = check_port_in(validation, name);
+		if (status == OK)
+			status = check_early(validation, name);
 		if (status != OK || !is_ported_out(name, NOW))
 			continue;
 		status = check_values(validation, name);

@@ -630,6 +630,15 @@ class SecondSteps(Zones):
             self.assertEqual(self.carrier.ok("POST", path + "/activate")["state"], "completed")
             self.assertEqual([*map(self.hosts, dialed)], [["own"]] * len(names))
 
+    def test_a_port_in_leaves_no_switchboard_with_the_old_carrier(self):
+        firm = "4971145678"
+        self.load(lines_of({firm + "0": "sip", firm + "*": "sip"}))
+        words = f"port +{firm}00..+{firm}29 --from OTHER --to A route=sip:x@own.example".split()
+        self.assertIn(f"release +{firm}0,", self.ctl(*words, expect=1).stderr)
+        self.ctl("release", f"+{firm}0")
+        self.ctl(*words)
+        self.assertEqual([self.hosts(firm + tail) for tail in ("0", "12")], [["own"]] * 2)
+
     def test_an_old_scripts_port_out_is_refused_with_the_line_that_works(self):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
         self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1201556*"), "sip")))

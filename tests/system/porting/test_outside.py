@@ -156,6 +156,22 @@ class Ports(LoneCarrier):
         self.assertEqual(done["state"], "completed")
         self.load(sheet, "--sheet")
 
+    def test_nor_does_a_row_above_or_below_its_numbers(self):
+        self.ctl("carrier", "set", "LOCAL", "default_route=sip:{number}@default.example")
+        for ordered, number, digits in (
+            ("+12125550100..+12125550199", "+121255501*", ""),
+            ("+494066969100..+494066969129", "+4940669691", "10-15"),
+            ("+4315550123", "+431555012312", ""),
+        ):
+            order = self.port_in(ordered, activation="manual")
+            refused = self.load(f"{SHEET}{number},,,{digits}\n", "--sheet", expect=1)
+            self.assertIn("after the port", refused.stderr)
+            self.load(
+                f"number,ocn,digits\n+12015550100,LOCAL,\n{number},LOCAL,{digits}\n", expect=1
+            )
+            self.assertEqual(self.routes("+12015550100"), "")
+            self.clerk.ok("POST", f"/v1/ports/{order['id']}/cancel", {})
+
     def test_a_port_in_overlaps_nothing(self):
         self.ctl("pool", "close", "+441174960", "--digits", "12")
         self.ctl("reserve", "+441184960100", "--reason", "tests")
