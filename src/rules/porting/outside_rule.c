@@ -9,7 +9,6 @@
 #include "rules/numbering/numbering_rule.h"
 #include "rules/numbering/pool_rule.h"
 #include "rules/numbering/prefix_walk.h"
-#include "rules/porting/open_orders.h"
 
 #include <string.h>
 
@@ -210,26 +209,6 @@ check_port_in(struct validation *validation, struct write_set_name *number)
 	return prefix_walk_end(&walk, status);
 }
 
-/* Until its port-in, a number is served outside. An early holder would take its calls, and make
- * the order fail. A sync reports what has happened, and no carrier's order may stop it. */
-static enum status
-check_early(struct validation *validation, struct write_set_name *name)
-{
-	struct holder before;
-	bool is_awaited = false;
-
-	if (!validation_is_privileged(validation) || validation->is_sync || !name->is_new_fact ||
-	    validation->order != NULL || name->is_reverted || is_ported_out(name, NOW))
-		return OK;
-	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
-	if (status == OK && before.by == NULL)
-		status = orders_has_port_in(&is_awaited, validation, name);
-	if (status != OK || !is_awaited)
-		return status;
-	return validation_violation(validation, name->change, ERROR_CODE_ORDER_OPEN, name->owner,
-	    "an open order ports in a number there: add it after the port, or cancel that order");
-}
-
 /* --- what a ported-out number may have */
 
 static enum status
@@ -298,8 +277,6 @@ outside_rule_check(struct validation *validation)
 			status = authorize(validation, name);
 		if (status == OK && kind == NAME_NUMBER)
 			status = check_port_in(validation, name);
-		if (status == OK)
-			status = check_early(validation, name);
 		if (status != OK || !is_ported_out(name, NOW))
 			continue;
 		status = check_values(validation, name);

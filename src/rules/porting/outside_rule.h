@@ -9,7 +9,7 @@
  *	redirect     such a number, by a new lrn=
  *
  * Whoever asks, OCN_OTHER gets no block, and its numbers get no route or subscriber. A port-in
- * is refused over records without a holder, and only a sync or force gives it a holder early.
+ * is refused over records without a holder.
  *
  * doc/guides/outside-ports.md explains this to carriers. The engine thread calls this.
  */
