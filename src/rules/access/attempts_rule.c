@@ -5,6 +5,7 @@
  */
 #include "rules/access/attempts_rule.h"
 
+#include "base/check.h"
 #include "model/failed_attempts.h"
 #include "model/pin.h"
 #include "rules/history/events.h"
@@ -68,7 +69,7 @@ oldest_attempts(struct write_set_rrset *set)
 	for (struct write_set_record **at = &set->records; *at != NULL; at = &(*at)->next) {
 		struct attempts_record attempts;
 		if (attempts_decode(&attempts, (*at)->rdata) != OK)
-			return at;
+			never("put_attempts has dropped the malformed counters");
 		if (attempts.last_ms < oldest_ms) {
 			oldest_ms = attempts.last_ms;
 			oldest = at;
