@@ -449,7 +449,7 @@ read_history(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 
 	(void)arena;
 	fixture->n_slots_read++;
-	if (slot == 0 || slot > fixture->n_slots)
+	if (slot <= fixture->n_slots_expired || slot > fixture->n_slots)
 		return ERR_NOT_FOUND;
 	*value = fixture->slots[slot - 1];
 	return OK;
@@ -512,7 +512,8 @@ find_slots(void *arg, const struct history_query *query)
 {
 	struct fixture *fixture = arg;
 
-	if (fixture->has_huge_blocks && query->with_longer && query->n_numbers > 0)
+	if (fixture->has_huge_history ||
+	    (fixture->has_huge_blocks && query->with_longer && query->n_numbers > 0))
 		return ERR_TOO_LONG;
 	for (size_t slot = fixture->n_slots; slot > query->after; slot--) {
 		struct changeset_header header;

@@ -37,9 +37,11 @@ struct fixture {
 	struct arena history; /* of the changesets */
 	struct blob *slots;   /* [n]: the value of slot n + 1 */
 	size_t n_slots;
-	bool has_huge_blocks; /* too large for a search of the index */
-	size_t n_slots_read;  /* by undos */
-	uint64_t import;      /* a bit for each slot of one action */
+	bool has_huge_blocks;   /* too large for a search of the index */
+	bool has_huge_history;  /* so is every number */
+	size_t n_slots_expired; /* the oldest ones */
+	size_t n_slots_read;    /* by undos */
+	uint64_t import;        /* a bit for each slot of one action */
 };
 
 /* An empty zone; the actor is the authority over UPDATE. */

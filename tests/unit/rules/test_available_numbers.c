@@ -433,6 +433,51 @@ available_numbers_find__own_block__nothing_in_use(void **state)
 	(void)expect_of(fixture, query, "132");
 }
 
+static void
+available_numbers_find__cursor_of_another_prefix__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct available_numbers_query query = {
+		.prefix = tn("12"), .after = tn("130"), .digits = 3, .count = 1
+	};
+	struct available_numbers found;
+	struct reason reason;
+
+	assert_int_equal(available_numbers_find(&found, &fixture->arena, &fixture->arena,
+			     &fixture->fake.view, &query, &reason),
+	    ERR_BAD_VALUE);
+	assert_string_equal(reason.text, "the cursor does not belong to the prefix");
+}
+
+static void
+available_numbers_find__pool_of_one_15_digit_number__found(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "139999999999999._pool", "pool=open");
+	expect(fixture, "13", 15, 2, "139999999999999");
+}
+
+/* The exception is the entry of an allocation that includes its prefix as a number. */
+static void
+available_numbers_find__entry_for_longer_numbers__prefix_not_offered(void **state)
+{
+	struct fixture *fixture = *state;
+	struct available_numbers_query query = {
+		.prefix = tn("1310"), .count = 1, .holder = "1510"
+	};
+
+	fixture_add_txt(fixture, "*.1.3.1", "digits=4-5");
+	put(fixture, "*.1.3.1", "ocn=1510");
+	put(fixture, "*.0.1.3.1", "cnam=PBX");
+	fixture_add_txt(fixture, "*.1.1.3.1", "digits=4-5");
+	fixture_add_txt(fixture, "*.1.1.3.1", "ocn=1510");
+	put(fixture, "*.1.1.3.1", "cnam=BLOCK");
+	(void)expect_of(fixture, query, "no number is available in the block at +1310");
+	query.prefix = tn("1311");
+	(void)expect_of(fixture, query, "1311");
+}
+
 int
 main(void)
 {
@@ -458,6 +503,9 @@ main(void)
 		TEST(available_numbers_find__digits_not_given__least_of_the_pool),
 		TEST(available_numbers_find__nested_pools__agrees_with_number_state),
 		TEST(available_numbers_find__own_block__nothing_in_use),
+		TEST(available_numbers_find__cursor_of_another_prefix__refused),
+		TEST(available_numbers_find__pool_of_one_15_digit_number__found),
+		TEST(available_numbers_find__entry_for_longer_numbers__prefix_not_offered),
 	};
 #undef TEST
 

@@ -217,6 +217,26 @@ log__clock_went_back__contact_precedes_order(void **state)
 	assert_true(contact_is_warned_at(&log.at[1], fixture->now_ms));
 }
 
+/* The authority's undo forgets an address only if it was no former contact before the action. */
+static void
+log__undo_of_a_returning_contact__still_warned(void **state)
+{
+	struct fixture *fixture = *state;
+	struct recipients all;
+
+	set_contact(fixture, "a@example.net");
+	set_contact(fixture, "b@example.net");
+	set_contact(fixture, "a@example.net");
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "_undo.3.2.1", "last");
+	fixture_done(fixture);
+	order(fixture);
+	assert_true(
+	    recipients_find(&all, fixture->out.transaction.recipients, tn_of_nibbles(0x123, 3)));
+	assert_int_equal(all.n, 2);
+	assert_true(blob_is(all.at[1].contact.address, "a@example.net"));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup_carriers, fixture_teardown)
 
 int
@@ -233,6 +253,7 @@ main(void)
 		TEST(recipients__order__present_and_former_but_hidden),
 		TEST(recipients__left_out__changeset_accepted),
 		TEST(log__clock_went_back__contact_precedes_order),
+		TEST(log__undo_of_a_returning_contact__still_warned),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -734,6 +734,86 @@ bootstrap_request__bad_options__bad_value(void **state)
 	assert_int_equal(bootstrap_request(&fixture->arena, &out, &bootstrap, NULL), ERR_BAD_VALUE);
 }
 
+/* The leader checks this too, because a faulty registrar can forward anything. */
+static void
+scope__read__changes_nothing(void **state)
+{
+	struct fixture *fixture = *state;
+
+	make(fixture, "admin.1510", "viewer.1510", "scope=read");
+	sign_with(fixture, "viewer.1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=A");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	assert_string_equal(fixture->out.reason.text, "this key may only read");
+}
+
+static void
+actor__impossible_key_name__unknown(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture->request.actor.key = name(".");
+	fixture_add_txt(fixture, "3.2.1", "cnam=A");
+	assert_int_not_equal(fixture_send(fixture), NOERROR);
+	assert_string_equal(fixture->out.reason.text, "no such key");
+}
+
+/* With a short OCN, the private name of a key is longer than its name in the request. */
+static void
+name__too_long_for_its_record__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	uint8_t owner[OWNER_MAX] = "\4_ocn\1a\4_key";
+
+	for (size_t at = strlen((char *)owner); at < sizeof owner; at += 2)
+		memcpy(owner + at, "\1k", 2);
+	fixture_add_key(fixture, "k", "A");
+	fixture->changes[0].owner = (struct blob){ owner, sizeof owner };
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	assert_string_equal(fixture->out.reason.text, "the name of the key is too long");
+}
+
+static void
+scope__change__aging_of_an_unheld_number_is_no_release(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct dname robot = name("robot.");
+	struct key_record key = { .role = ROLE_AUTHORITY,
+		.scope = KEY_SCOPE_CHANGE,
+		.algorithm = MAC_SHA256,
+		.sealed = carrier().sealed };
+
+	add_key(fixture, &robot, &key);
+	assert_int_equal(key_of(fixture, "robot.").scope, KEY_SCOPE_CHANGE);
+	fixture->request.channel = CHANNEL_UPDATE;
+	fixture->request.actor =
+	    (struct actor){ .role = ROLE_AUTHORITY, .key = robot, .key_version = 1 };
+	fixture_add_txt(fixture, "3.2.1", "aging-until=1970-02-01");
+	fixture_done(fixture);
+}
+
+/* A faulty registrar can store such a list. */
+static void
+list__full_of_malformed_names__new_key_refused(void **state)
+{
+	struct fixture *fixture = *state;
+	struct record records[RRSET_RECORDS_MAX];
+	uint8_t bytes[RRSET_RECORDS_MAX];
+	struct node node = { 0 };
+	struct owner list;
+
+	for (uint8_t i = 0; i < RRSET_RECORDS_MAX; i++) {
+		bytes[i] = i;
+		records[i] = (struct record){ TYPE_KEY_NAME_RECORD, 0, { &bytes[i], 1 } };
+	}
+	assert_int_equal(
+	    rrsets_build(&fixture->arena, &node.rrsets, records, RRSET_RECORDS_MAX), OK);
+	key_list_owner(&list, "1510");
+	fake_view_put(&fixture->fake, owner_blob(&list), &node);
+	fixture_add_key(fixture, "new.1510", "1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
+}
+
 int
 main(void)
 {
@@ -761,6 +841,11 @@ main(void)
 		TEST(carrier_key__made_by_the_authority__outlives_its_key),
 		TEST(bootstrap_request__two_servers__whole_zone),
 		TEST(bootstrap_request__bad_options__bad_value),
+		FAMILY(scope__read__changes_nothing),
+		FAMILY(actor__impossible_key_name__unknown),
+		TEST(name__too_long_for_its_record__refused),
+		TEST(scope__change__aging_of_an_unheld_number_is_no_release),
+		FAMILY(list__full_of_malformed_names__new_key_refused),
 	};
 #undef FAMILY
 #undef TEST

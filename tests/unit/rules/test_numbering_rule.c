@@ -364,6 +364,58 @@ release__frozen_name_inside__refused(void **state)
 	refused(fixture, block, "status=released", ERROR_CODE_NOT_AUTHORIZED);
 }
 
+static void
+inherit__at_a_block__refused_even_by_force(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_force(fixture);
+	refused(fixture, block, "inherit=table", ERROR_CODE_INVALID_VALUE);
+}
+
+static void
+since_or_return__by_a_carrier__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as(fixture, "1510");
+	set(fixture, number, "cnam=A");
+	refused(fixture, number, "since=1970-01-01", ERROR_CODE_NOT_AUTHORIZED);
+	refused(fixture, number, "status=returned", ERROR_CODE_NOT_AUTHORIZED);
+}
+
+static void
+lengths__block_of_15_digits_without_a_pool__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	refused(fixture, "*.5.4.3.2.1.0.9.8.7.6.5.4.3.9.9", "ocn=1510", ERROR_CODE_LENGTH);
+	assert_non_null(strstr(fixture->out.reason.text, "1 to 15 digits"));
+}
+
+static void
+lrn__national_without_a_country_code__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_force(fixture);
+	refused(fixture, "4", "lrn=D123", ERROR_CODE_INVALID_VALUE);
+	assert_non_null(strstr(fixture->out.reason.text, "no complete country code"));
+}
+
+static void
+status__at_an_entry__value_but_no_command(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char entry[] = "1510._route.5.2.1";
+
+	set(fixture, block, "status=assigned");
+	assert_true(fixture_has_txt(fixture, entry, "status=assigned"));
+	refused(fixture, entry, "status=released", ERROR_CODE_INVALID_VALUE);
+	refused(fixture, entry, "status=returned", ERROR_CODE_INVALID_VALUE);
+	refused(fixture, entry, "status=reinstated", ERROR_CODE_INVALID_VALUE);
+}
+
 int
 main(void)
 {
@@ -386,6 +438,11 @@ main(void)
 		TEST(release__keeping_an_extension__refused),
 		TEST(release__with_foreign_ocn__refused),
 		TEST(release__frozen_name_inside__refused),
+		TEST(inherit__at_a_block__refused_even_by_force),
+		TEST(since_or_return__by_a_carrier__refused),
+		TEST(lengths__block_of_15_digits_without_a_pool__refused),
+		TEST(lrn__national_without_a_country_code__refused),
+		TEST(status__at_an_entry__value_but_no_command),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

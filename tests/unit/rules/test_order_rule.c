@@ -104,6 +104,28 @@ order__malformed_or_more_than_a_port__refused(void **state)
 	}
 }
 
+static void
+command__malformed__reason_given(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const rows[][2] = { { "id=1", "the id of one order" },
+		{ "note=n", "expected one of" }, { "order", "gaining carrier's ocn=" } };
+	char id[64];
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		fixture_add_txt(fixture, "_port", rows[i][0]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+		assert_non_null(strstr(fixture->out.reason.text, rows[i][1]));
+	}
+	snprintf(id, sizeof id, "id=%s", fixture_action(fixture, 1));
+	order(fixture, "3.2.1");
+	fixture_add_txt(fixture, "_port", id);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture_add_txt(fixture, "_port.3.2.1", "cancel");
+	fixture_add_txt(fixture, "4.2.1", "cnam=A");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+}
+
 /* The 90 days count from the order, not from its postponement. */
 static void
 due__after_90_days__refused(void **state)
@@ -317,6 +339,56 @@ order__id_of_a_closed_one_with_a_file__refused(void **state)
 	set(fixture, "5678", "_port.3.2.1", "cancel");
 	order(fixture, "1.5.2.1");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_OPEN);
+}
+
+/* A faulty registrar can store such an index. */
+static void
+cancel__index_names_an_order_of_other_numbers__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct owner ordered = order_index_owner(tn_of_nibbles(0x1251, 4));
+	const struct owner own = order_index_owner(tn_of_nibbles(0x123, 3));
+
+	order(fixture, "1.5.2.1");
+	fixture_done(fixture);
+	const struct node entry = fake_view_get(&fixture->fake, owner_blob(&ordered));
+	fake_view_put(&fixture->fake, owner_blob(&own), &entry);
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "_port.3.2.1", "cancel");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NO_ORDER);
+}
+
+/* An order has too few steps to fill its file, but a faulty registrar can. */
+static void
+file__full__second_note_gives_way(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct order_source source = { &fixture->fake, fixture->fake.view.get,
+		&fixture->arena };
+	struct order_details file;
+	struct node node = { 0 };
+
+	order(fixture, "3.2.1");
+	set(fixture, "5678", "_port", "note=first");
+	const struct action id = action_of(&fixture->request.id);
+	const struct owner owner = order_owner(order_details_subtree, &id);
+	assert_int_equal(order_details_load(&file, &source, &id), OK);
+	for (; file.n_notes < ORDER_NOTES_MAX; file.n_notes++) {
+		file.notes[file.n_notes] = file.notes[0];
+		file.notes[file.n_notes].text =
+		    blob_of_text(file.n_notes == 1 ? "second" : "later");
+	}
+	struct record records[] = { { TYPE_ACCOUNT_RECORD, 0, blob_of_text("5678") },
+		{ TYPE_ORDER_RECORD, 0, order_details_encode(&fixture->arena, &file) } };
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, records, 2), OK);
+	fake_view_put(&fixture->fake, owner_blob(&owner), &node);
+	fixture_add_txt(fixture, "_port.3.2.1", "note=last");
+	set(fixture, "5678", "_port.3.2.1", "cancel");
+	assert_int_equal(order_details_load(&file, &source, &id), OK);
+	assert_true(blob_is(file.notes[0].text, "first"));
+	assert_true(blob_is(file.notes[1].text, "later"));
+	assert_true(blob_is(file.notes[ORDER_NOTES_MAX - 1].text, "last"));
 }
 
 /* Run an order's timers some days later. @return the files and timers left. */
@@ -619,6 +691,7 @@ main(void)
 		TEST(decode__encoded__same_but_not_if_cut),
 		TEST(timer_owner__later__sorts_behind),
 		TEST(order__malformed_or_more_than_a_port__refused),
+		TEST(command__malformed__reason_given),
 		TEST(due__after_90_days__refused),
 		TEST(postpone__sixth_time__refused),
 		TEST(refusal__for_exactly_30_days__no_consent_by_silence),
@@ -632,6 +705,8 @@ main(void)
 		TEST(order__of_others__not_revealed),
 		TEST(order__id_of_an_open_one__refused),
 		TEST(order__id_of_a_closed_one_with_a_file__refused),
+		TEST(cancel__index_names_an_order_of_other_numbers__refused),
+		TEST(file__full__second_note_gives_way),
 		TEST(file__30_days_after_the_order_closed__erased),
 		TEST(file__another_change_closed_its_order__erased),
 		TEST(undo__by_losing_carrier__order_completes),

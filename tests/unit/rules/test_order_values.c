@@ -109,12 +109,10 @@ order__values_of_some_numbers_differ__each_gets_its_own(void **state)
 	assert_false(fixture_has_pin(fixture, "3.5.2.1"));
 }
 
+/* Give 1510 the number 1291, with more extensions than one changeset can port. */
 static void
-port__extensions_exceed_a_changeset__closed_then_completed(void **state)
+add_large_number(struct fixture *fixture)
 {
-	static const char *const tricks[][2] = { { "1.9.2.1", "status=released" },
-		{ "1.9.2.1.w", "zip=1" }, { "9.9.9.9.1.9.2.1", "cnam=MORE" } };
-	struct fixture *fixture = *state;
 	char name[32];
 
 	fixture_add_txt(fixture, "1.9.2.1", "digits=4-8");
@@ -128,6 +126,26 @@ port__extensions_exceed_a_changeset__closed_then_completed(void **state)
 		if (i % 500 == 499)
 			fixture_done(fixture);
 	}
+}
+
+static void
+tick(struct fixture *fixture, const char *name)
+{
+	fixture->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_add_txt(fixture, name, "tick");
+	fixture_done(fixture);
+}
+
+static void
+port__extensions_exceed_a_changeset__closed_then_completed(void **state)
+{
+	static const char *const tricks[][2] = { { "1.9.2.1", "status=released" },
+		{ "1.9.2.1.w", "zip=1" }, { "9.9.9.9.1.9.2.1", "cnam=MORE" } };
+	struct fixture *fixture = *state;
+	const char *name = "9.9.9.1.1.9.2.1"; /* the last extension */
+
+	add_large_number(fixture);
 	fixture_pin(fixture, "1.9.2.1", true);
 	fixture_add_txt(fixture, "1.9.2.1", "ocn=5678");
 	set(fixture, "5678", "_port", "order");
@@ -140,15 +158,74 @@ port__extensions_exceed_a_changeset__closed_then_completed(void **state)
 		fixture_add_txt(fixture, tricks[i][0], tricks[i][1]);
 		fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
 	}
-	for (int i = 0; i < 6; i++) {
-		fixture->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
-		fixture->request.channel = CHANNEL_CONTROL;
-		fixture_add_txt(fixture, "_port.1.9.2.1", "tick");
-		fixture_done(fixture);
-	}
+	for (int i = 0; i < 6; i++)
+		tick(fixture, "_port.1.9.2.1");
 	assert_true(fixture_has_txt(fixture, name, "ocn=5678"));
 	assert_int_equal(fixture_count(fixture, name, TYPE_TXT), 1);
 	set(fixture, "5678", "1.9.2.1", "cnam=OURS");
+}
+
+static void
+order__values_too_large__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	char name[32];
+
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "_port", "order");
+	for (int i = 0; i < 400; i++) {
+		snprintf(name, sizeof name, "%d.%d.%d.5.2.1", i % 10, i / 10 % 10, i / 100);
+		fixture_add_txt(fixture, name, "ocn=5678");
+		pad(fixture, name, (char)('a' + i % 20), 12, 220 + i / 20); /* no two are equal */
+	}
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TOO_LARGE);
+	assert_non_null(strstr(fixture->out.reason.text, "the values of an order"));
+}
+
+static void
+port__approved_order_exceeds_a_changeset__in_parts(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add_large_number(fixture);
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_add_txt(fixture, "1.9.2.1", "ocn=5678");
+	set(fixture, "5678", "_port", "order");
+	set(fixture, "1510", "_port.3.2.1", "approve");
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "_port.3.2.1", "postpone=1970-02-01T00:00:00Z");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
+	tick(fixture, "_port.1.9.2.1");
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));
+	assert_true(fixture_has_txt(fixture, "1.9.2.1", "ocn=1510"));
+	for (int i = 0; i < 6; i++)
+		tick(fixture, "_port.1.9.2.1");
+	assert_true(fixture_has_txt(fixture, "1.9.2.1", "ocn=5678"));
+}
+
+/* Only extensions can be removed in parts. */
+static void
+port__routes_below_exceed_a_changeset__order_fails(void **state)
+{
+	struct fixture *fixture = *state;
+	static uint8_t rdata[60000];
+	char name[32];
+
+	memset(rdata, 'a', sizeof rdata);
+	fixture_as_authority(fixture);
+	for (uint8_t i = 0; i < 80; i++) {
+		snprintf(name, sizeof name, "host%u.3.2.1", i);
+		rdata[0] = i; /* equal records would be written once */
+		fixture_add(fixture, name, TYPE_URI, (struct blob){ rdata, sizeof rdata });
+		fixture_done(fixture);
+	}
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	set(fixture, "5678", "_port", "order");
+	set(fixture, "1510", "_port.3.2.1", "approve");
+	tick(fixture, "_port.3.2.1");
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1510"));
+	assert_int_equal(fixture->out.n_warnings, 1);
+	assert_non_null(strstr(fixture->out.warnings[0].reason.text, "too many records below"));
 }
 
 int
@@ -162,6 +239,9 @@ main(void)
 		TEST(whois__guess_without_an_order__same_refusal),
 		TEST(order__values_of_some_numbers_differ__each_gets_its_own),
 		TEST(port__extensions_exceed_a_changeset__closed_then_completed),
+		TEST(order__values_too_large__refused),
+		TEST(port__approved_order_exceeds_a_changeset__in_parts),
+		TEST(port__routes_below_exceed_a_changeset__order_fails),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

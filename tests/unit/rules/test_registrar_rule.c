@@ -237,6 +237,31 @@ registrar_rule__21st_voter__cannot_join(void **state)
 	assert_int_equal(step(fixture, name, record(21, REGISTRAR_SYNCING)), 0);
 }
 
+/* Rule: it gets no vote even if a faulty leader has let it join. */
+static void
+registrar_rule__21st_voter__not_promoted(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct registrar_record extra = record(21, REGISTRAR_JOINING);
+	uint8_t rdata[REGISTRAR_RDATA_MAX];
+	const struct record stored = { TYPE_REGISTRAR_RECORD, 0,
+		{ rdata, registrar_encode(rdata, &extra) } };
+	struct node node = { 0 };
+	char name[16];
+
+	begin_cluster(fixture);
+	for (unsigned id = 2; id <= 20; id++) {
+		snprintf(name, sizeof name, "r%u", id);
+		assert_int_equal(step(fixture, name, record(id, REGISTRAR_INVITED)), 0);
+		assert_int_equal(step(fixture, name, record(id, REGISTRAR_JOINING)), 0);
+		assert_int_equal(step(fixture, name, record(id, REGISTRAR_VOTER)), 0);
+	}
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, &stored, 1), OK);
+	fake_view_put(&fixture->fake, fixture_owner(fixture, "r21._registrar._registry"), &node);
+	assert_int_equal(step(fixture, "r21", record(21, REGISTRAR_VOTER)), REFUSED);
+	assert_non_null(strstr(fixture->out.reason.text, "maximum number of voters"));
+}
+
 /* R9: steps are taken one after the other, and the last voter stays. */
 static void
 registrar_rule__step_left_out__refused(void **state)
@@ -349,6 +374,7 @@ main(void)
 		TEST(registrar_rule__cluster_full__invited_anew),
 		TEST(registrar_rule__step_left_out__refused),
 		TEST(registrar_rule__21st_voter__cannot_join),
+		TEST(registrar_rule__21st_voter__not_promoted),
 		TEST(registrar_rule__key_of_newcomer_changed__refused),
 		TEST(semantic_check__id_of_registrar_falls__fault),
 		TEST(registrar_rule__deleted_or_two__refused),

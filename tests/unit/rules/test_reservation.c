@@ -39,6 +39,29 @@ reserved__carrier__refused(void **state)
 	set(fixture, "2.9.2.1", "ocn=1510");
 }
 
+/* One changeset cannot delete all its entries, so its aging cannot end at once. */
+static void
+reserved__aging_block_with_a_large_table__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	char name[32];
+	char text[256];
+
+	fixture_as_authority(fixture);
+	set(fixture, "12._pool", "aging=45");
+	for (int i = 0; i < 400; i++) {
+		snprintf(name, sizeof name, "*.%d.%d.%d.5.2.1", i % 10, i / 10 % 10, i / 100);
+		for (int k = 0; k < 12; k++) {
+			snprintf(text, sizeof text, "x-%d=%0240d", k, 0);
+			fixture_add_txt(fixture, name, text);
+		}
+	}
+	fixture_done(fixture);
+	set(fixture, "*.5.2.1", "status=released");
+	refused(fixture, "*.5.2.1", "reserved=x", ERROR_CODE_TOO_LARGE);
+	assert_non_null(strstr(fixture->out.reason.text, "end its aging first"));
+}
+
 /* The authority's assignment ends it, and an undo brings it back. */
 static void
 reserved__assigned__ends(void **state)
@@ -158,6 +181,7 @@ main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(reserved__carrier__refused),
+		TEST(reserved__aging_block_with_a_large_table__refused),
 		TEST(reserved__assigned__ends),
 		TEST(reserved__implied_by_a_lock__is_a_numbering_fact),
 		TEST(reserved__in_held_block__no_holder),

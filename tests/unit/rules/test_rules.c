@@ -142,6 +142,16 @@ prereq__soa__serial_of_the_zone(void **state)
 	assert_int_equal(fixture_send(fixture), NXRRSET);
 }
 
+static void
+prereq__two_types_at_a_name__each_compared(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_prereq(fixture, "@", CLASS_IN, TYPE_SOA, fixture_soa(fixture, "update", SERIAL));
+	fixture_prereq(fixture, "@", CLASS_IN, TYPE_NS, fixture_name(fixture, "ns1"));
+	fixture_done(fixture);
+}
+
 /* _has.N is true when N has that one string. */
 static void
 prereq__has__one_string_of_the_number(void **state)
@@ -159,6 +169,49 @@ prereq__has__one_string_of_the_number(void **state)
 	/* no PIN is set: answered like a wrong one */
 	fixture_prereq(fixture, "_pin.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "493821"));
 	assert_int_equal(fixture_send(fixture), NXRRSET);
+}
+
+/* Both are only for numbers and blocks, and _force.N takes only "1" or a holder. */
+static void
+prereq__etag_or_force_misused__fails(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const rows[][2] = { { "_has", "etag=*" },
+		{ "_force.3.2.1", "cnam=ACME" }, { "_force._has.3.2.1", "1" } };
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		fixture_prereq(
+		    fixture, rows[i][0], CLASS_IN, TYPE_TXT, fixture_txt(fixture, rows[i][1]));
+		fixture_expect(fixture, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
+	}
+}
+
+/* The parent of a name such as _force._has.N must not reach the write set, which would abort. */
+static void
+pseudo_name__below_another__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const labels[] = { "_has", "_pin", "_code", "_dryrun", "_force", "_undo",
+		"_port" };
+	static const char *const parents[] = { "", ".3.2.1", ".*.2.1", "._key.1510._ocn" };
+	static const char *const texts[] = { "1", "ocn=" OCN_OTHER, "etag=*" };
+	const size_t n = sizeof labels / sizeof labels[0];
+	char name[64];
+
+	fixture_as(fixture, "1510");
+	for (size_t i = 0; i < n * n * (sizeof parents / sizeof parents[0]); i++) {
+		snprintf(name, sizeof name, "%s.%s%s", labels[i % n], labels[i / n % n],
+		    parents[i / n / n]);
+		for (size_t k = 0; k < sizeof texts / sizeof texts[0]; k++) {
+			fixture_prereq(
+			    fixture, name, CLASS_IN, TYPE_TXT, fixture_txt(fixture, texts[k]));
+			assert_int_equal(fixture_send(fixture), NXRRSET);
+			fixture_add_txt(fixture, name, texts[k]);
+			assert_int_equal(fixture_send(fixture), REFUSED);
+		}
+		fixture_prereq(fixture, name, CLASS_ANY, TYPE_ANY, none);
+		assert_int_equal(fixture_send(fixture), NXDOMAIN);
+	}
 }
 
 /* 2.4: TTL must be zero; 2.4.1: no rdata. */
@@ -274,6 +327,31 @@ prescan__reserved_names__refused(void **state)
 	fixture->request.channel = CHANNEL_UPDATE;
 	fixture_add_txt(fixture, "x._registry", "x-a=b");
 	assert_int_equal(fixture_send(fixture), REFUSED);
+}
+
+static void
+prescan__pool_outside_the_prefix__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	assert_int_equal(dname_parse(&fixture->apex, "1.e164.example.", 15, NULL), OK);
+	fixture->apex.n_digits = 1;
+	fixture_add_txt(fixture, "12._pool", "aging=1");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "44._pool", "aging=1");
+	assert_int_not_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_OUTSIDE_ZONE);
+}
+
+static void
+prescan__numbering_record__neither_added_nor_deleted(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add(fixture, "3.2.1", TYPE_NUMBERING, fixture_txt(fixture, "x"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_delete_type(fixture, "3.2.1", TYPE_NUMBERING);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 }
 
 /* 3.4.2.2: an equal record is replaced, and its TTL is the RRset's. */
@@ -511,6 +589,19 @@ rules_validate__view_fails__status_passed_on(void **state)
 	    rules_validate(&fixture->arena, &env, &fixture->request, &fixture->out), ERR_CORRUPT);
 }
 
+/* The import planner validates without a history. */
+static void
+rules_validate__undo_without_history__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct rules_env env = { .view = &fixture->fake.view, .apex = &fixture->apex };
+
+	fixture_add_txt(fixture, "_undo.3.2.1", "last");
+	assert_int_equal(
+	    rules_validate(&fixture->arena, &env, &fixture->request, &fixture->out), OK);
+	assert_string_equal(fixture->out.reason.text, "no history is available here");
+}
+
 /* 100 records an RRset. */
 static void
 rules_validate__101_records__refused(void **state)
@@ -531,6 +622,20 @@ rules_validate__101_records__refused(void **state)
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	fixture_add(fixture, "host", TYPE_A, fixture_a(fixture, "\2\2\2\2"));
 	assert_int_equal(fixture_send(fixture), REFUSED);
+}
+
+static void
+rules_validate__no_room_for_the_naptr_of_lrn__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++)
+		fixture_add(fixture, "3.2.1", TYPE_NAPTR,
+		    fixture_naptr(fixture, i, "E2U+email:mailto", "!^.*$!mailto:a@example.net!"));
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "3.2.1", "lrn=+1290");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
+	assert_non_null(strstr(fixture->out.reason.text, "goes with an attribute"));
 }
 
 /* 100 types a name. */
@@ -779,12 +884,17 @@ main(void)
 		TEST(prereq__without_value__table_of_3_2),
 		TEST(prereq__with_value__whole_rrset),
 		TEST(prereq__soa__serial_of_the_zone),
+		TEST(prereq__two_types_at_a_name__each_compared),
 		TEST(prereq__has__one_string_of_the_number),
+		TEST(prereq__etag_or_force_misused__fails),
+		TEST(pseudo_name__below_another__refused),
 		TEST(prereq__ttl_or_rdata__formerr),
 		TEST(prescan__forms__table_of_3_4_1),
 		TEST(prescan__types_not_allowed__refused_with_reason),
 		TEST(prescan__record_longer_than_messages__refused),
 		TEST(prescan__reserved_names__refused),
+		TEST(prescan__pool_outside_the_prefix__refused),
+		TEST(prescan__numbering_record__neither_added_nor_deleted),
 		TEST(update__add_equal__ttl_of_the_rrset),
 		TEST(update__no_effect__serial_stays),
 		TEST(update__cname__alone_or_not_at_all),
@@ -796,7 +906,9 @@ main(void)
 		TEST(rules_validate__role__others_refused),
 		TEST(rules_validate__key_not_active__refused),
 		TEST(rules_validate__view_fails__status_passed_on),
+		TEST(rules_validate__undo_without_history__refused),
 		TEST(rules_validate__101_records__refused),
+		TEST(rules_validate__no_room_for_the_naptr_of_lrn__refused),
 		TEST(rules_validate__101_types__refused),
 		TEST(rules_validate__name_too_long__refused),
 		TEST(rules_validate__rrset_too_long__refused),

@@ -31,6 +31,7 @@ secondary_compat_error__each_rule__told(void **state)
 			 "x") },
 		{ TYPE_DNSKEY, DATA("\1\0\3\15x"), DATA("\1\0\3\375x") },
 		{ TYPE_SVCB, DATA("\0\1\0\0\3\0\2\1\273"), DATA("\0\1\0\0\3\0\1x") },
+		{ TYPE_SVCB, DATA("\0\1\0\0\10\0\0"), DATA("\0\1\0\0\10\0\1x") }, /* ohttp */
 		{ TYPE_HTTPS, DATA("\0\0\1a\0"), DATA("\0\0\1a\0\0\3\0\2\1\273") },
 		{ 65400, DATA("x"), DATA("") },
 		{ 1000, DATA("x"), DATA("") },

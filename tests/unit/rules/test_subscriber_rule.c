@@ -276,6 +276,28 @@ subscriber__after_wrong_pins__does_not_wait(void **state)
 	assert_int_equal(fixture_attempts(fixture, "3.2.1", "anon"), 1);
 }
 
+static void
+sign_out__malformed_or_unproven__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	static const struct {
+		size_t n_changes;
+		const char *session; /* 8 bytes with its length */
+		size_t n_pins;
+		bool is_right;
+	} rows[] = { { 0, "1234567", 1, true }, { 2, "1234567", 1, true }, { 1, "123456", 1, true },
+		{ 1, "1234567", 0, true }, { 1, "1234567", 1, false } };
+
+	fixture->request.channel = CHANNEL_SIGN_OUT;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		for (size_t k = 0; k < rows[i].n_changes; k++)
+			fixture_add_txt(fixture, "@", rows[i].session);
+		if (rows[i].n_pins > 0)
+			fixture_pin(fixture, "3.2.1", rows[i].is_right);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	}
+}
+
 int
 main(void)
 {
@@ -290,6 +312,7 @@ main(void)
 		TEST(subscriber__locked__no_code_and_no_unlock),
 		TEST(subscriber__anything_else__refused),
 		TEST(subscriber__after_wrong_pins__does_not_wait),
+		TEST(sign_out__malformed_or_unproven__refused),
 		TEST(subscriber__aging__gets_a_code),
 		TEST(subscriber__tests_whois_data__refused),
 	};

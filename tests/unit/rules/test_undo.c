@@ -33,6 +33,13 @@ set(struct fixture *fixture, const char *name, const char *text)
 	fixture_done(fixture);
 }
 
+static void
+refused(struct fixture *fixture, const char *reason)
+{
+	fixture_expect(fixture, REFUSED, ERROR_CODE_UNDO);
+	assert_non_null(strstr(fixture->out.reason.text, reason));
+}
+
 /* Records that were replaced or deleted are back, with their TTL. */
 static void
 undo__edit__as_before(void **state)
@@ -442,6 +449,8 @@ undo__slots_do_not_fit__refused(void **state)
 	fixture->slots[fixture->n_slots - 1] = fixture->slots[fixture->n_slots - 2];
 	undo(fixture, "_undo.3.2.1", fixture->n_slots);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_UNDO);
+	undo(fixture, "_undo.3.2.1", fixture->n_slots - 2);
+	refused(fixture, "do not lead to the present records");
 }
 
 /* Rule: an undo reads no slot that changed only other numbers. */
@@ -668,6 +677,137 @@ undo__huge_block__done_without_its_index(void **state)
 	assert_false(fixture_has_txt(fixture, "*.5.2.1", "cnam=BLOCK"));
 }
 
+static void
+undo__future_slot__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	char text[64];
+
+	snprintf(text, sizeof text, "%s %zu", fixture_action(fixture, 1), fixture->n_slots + 1);
+	fixture_add_txt(fixture, "_undo", text);
+	refused(fixture, "no such change");
+}
+
+static void
+undo__mixed_message__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	static const struct {
+		const char *first;
+		const char *second;
+		size_t slot;
+	} rows[] = { { "_undo", "_undo.3.2.1", 1 }, { "_undo.3.2.1", "_undo", 1 },
+		{ "_undo.3.2.1", "host", 1 }, { "_undo.3.2.1", "_undo.4.2.1", 2 } };
+
+	fixture_as_authority(fixture);
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		undo(fixture, rows[i].first, 1);
+		undo(fixture, rows[i].second, rows[i].slot);
+		refused(fixture, "for one action");
+	}
+}
+
+static void
+undo__slot_expired__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	set(fixture, "3.2.1", "cnam=A");
+	fixture->n_slots_expired = fixture->n_slots;
+	undo(fixture, "_undo.3.2.1", fixture->n_slots);
+	refused(fixture, "older than the retention period");
+}
+
+static void
+undo__index_search_too_long__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	set(fixture, "3.2.1", "cnam=A");
+	fixture->has_huge_history = true;
+	undo(fixture, "_undo.3.2.1", fixture->n_slots);
+	refused(fixture, "too much has changed since");
+}
+
+static void
+undo__large_slots_since__only_by_the_authority(void **state)
+{
+	struct fixture *fixture = *state;
+	static uint8_t rdatas[50][60000];
+	char name[16];
+
+	set(fixture, "3.2.1", "cnam=A");
+	const size_t slot = fixture->n_slots;
+	fixture_as_authority(fixture);
+	for (unsigned round = 0; round < 12; round++) { /* 3 MB each */
+		for (uint8_t i = 0; i < 50; i++) {
+			snprintf(name, sizeof name, "host%u", i);
+			rdatas[i][0] = i;
+			fixture_change(fixture, name, round % 2 ? CLASS_NONE : CLASS_IN, 65400, 0,
+			    (struct blob){ rdatas[i], sizeof rdatas[i] });
+		}
+		set(fixture, "3.2.1", round % 2 ? "cnam=A" : "cnam=B");
+	}
+	fixture_as(fixture, "1510");
+	undo(fixture, "_undo.3.2.1", slot);
+	refused(fixture, "too much has changed since");
+	fixture_as_authority(fixture);
+	set(fixture, "_undo.3.2.1", fixture_action(fixture, slot));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
+}
+
+static void
+undo__forced_after_block_is_gone__assignment_ends(void **state)
+{
+	struct fixture *fixture = *state;
+
+	allocate(fixture);
+	const size_t slot = force(fixture, "1.9.2.1", "cnam=A");
+	(void)force(fixture, "*.9.2.1", "status=returned");
+	assert_true(fixture_has_txt(fixture, "1.9.2.1", "ocn=1510"));
+	(void)force(fixture, "_undo", fixture_action(fixture, slot));
+	assert_true(fixture_is_empty(fixture, "1.9.2.1"));
+}
+
+static void
+undo__entry_forced_twice__counted_as_unchanged(void **state)
+{
+	struct fixture *fixture = *state;
+	const size_t slot = force(fixture, "*.5.2.1", "cnam=A");
+
+	(void)force(fixture, "_undo", fixture_action(fixture, slot));
+	(void)force(fixture, "_undo", fixture_action(fixture, slot));
+	assert_int_equal(fixture->out.undone[UNDO_CHANGED], 0);
+	assert_int_equal(fixture->out.undone[UNDO_UNCHANGED], 1);
+}
+
+static void
+undo__allocated_and_released_in_one_action__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	import(fixture, "1.4.4", "ocn=1510");
+	import(fixture, "1.4.4", "status=released");
+	undo(fixture, "_undo.1.4.4", fixture->n_slots);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+}
+
+/* The authority need not wait until the mistaken number has aged. */
+static void
+undo__extension_became_a_number_until_undone__restored(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "1.9.2.1", "digits=4-5");
+	(void)force(fixture, "1.9.2.1", "ocn=1510");
+	set(fixture, "0.1.9.2.1", "cnam=DESK");
+	const size_t slot = force(fixture, "1.9.2.1", "status=returned");
+	set(fixture, "0.1.9.2.1", "ocn=1510");
+	set(fixture, "_undo", fixture_action(fixture, fixture->n_slots));
+	set(fixture, "_undo", fixture_action(fixture, slot));
+	assert_true(fixture_has_txt(fixture, "0.1.9.2.1", "cnam=DESK"));
+}
+
 int
 main(void)
 {
@@ -686,6 +826,15 @@ main(void)
 		TEST(undo__port__holder_and_route_as_before),
 		TEST(undo__port_by_the_authority__pin_stays_void),
 		TEST(undo__huge_block__done_without_its_index),
+		TEST(undo__future_slot__refused),
+		TEST(undo__mixed_message__refused),
+		TEST(undo__slot_expired__refused),
+		TEST(undo__index_search_too_long__refused),
+		TEST(undo__large_slots_since__only_by_the_authority),
+		TEST(undo__forced_after_block_is_gone__assignment_ends),
+		TEST(undo__entry_forced_twice__counted_as_unchanged),
+		TEST(undo__allocated_and_released_in_one_action__refused),
+		TEST(undo__extension_became_a_number_until_undone__restored),
 		TEST(undo__block__numbers_inside_too),
 		TEST(undo__whole_action__own_changes_that_stand),
 		TEST(undo__import__only_its_requests),
