@@ -192,6 +192,27 @@ class ForeignZones(Zones):
     def test_a_first_holder_from_a_sync_keeps_the_route(self):
         self.give_holders(NESTED, "--sync", "all")
 
+    def test_a_name_that_is_no_number_is_not_taken_for_an_extension(self):
+        self.load(['note.0.3.2.1.5.5.5.0.3.9.4 TXT "hello"\n'])
+        self.give_holders({}, more_rows="+49305551230,A,11-14\n")
+        self.assertEqual(self.look_up("49305551230")["carrier"]["ocn"], "A")
+
+    def test_the_lengths_of_a_block_may_stand_apart_from_its_holder(self):
+        self.load(
+            ['*.0.3.9.4 TXT "ocn=A"\n', 'note TXT "hello"\n', '*.0.3.9.4 TXT "digits=10-12"\n']
+        )
+        self.assertEqual(self.look_up("4930123456")["digits"], "10-12")
+
+    def test_a_name_with_two_holders_is_refused_at_the_second(self):
+        text = "".join(f'*.5.5.5.1.0.2.1 60 TXT "ocn={ocn}"\n' for ocn in "AB")
+        done = self.registrar.ctl("import", "-", "--format", "zone", input=text, expect=1)
+        self.assertRegex(done.stderr, ":2:.* has the holder A already")
+        self.assertNotIn("carrier", self.look_up("12015550100"))
+
+    def test_only_the_first_soa_counts(self):
+        self.load(f"@ SOA ns.test. {who}.test. 1 3600 600 86400 300\n" for who in ("ann", "bob"))
+        self.assertIn("ann.test.", self.registrar.ctl("export", "--format", "zone").stdout)
+
     def test_a_first_holder_keeps_the_routes_of_extensions(self):
         for block, has_pool in ("4930550", False), ("4930551", True):
             if has_pool:

@@ -45,6 +45,34 @@ class LaterImports(sheets.Registry):
         self.run_import(head + "newer\n", "--force")
         self.assertEqual([self.served(f"+120155501{n}")[1] for n in ("00", "10")], ["newer", "pbx"])
 
+    def test_a_row_warns_of_an_aging_block_inside_it(self):
+        self.load("number,ocn", "+12015550*,A")
+        self.ctl("release", "+12015550*", "--force")
+        said = self.run_import("number,ocn,route\n+1201555*,A,sip:x@a\n")
+        self.assertIn("+12015550* lies inside this row, but is aging", said)
+        self.assertEqual(self.served("+12015550100"), NOTHING)
+
+    def test_a_carriers_range_assigns_no_number_at_its_edge(self):
+        self.ctl("pool", "open", "+1201")
+        text = "block_first,block_last,cnam\n+12015550100,+12015550101,X\n"
+        done = sheets.Outcome(self.carrier("A").load("", text))
+        self.assertEqual(done.errors, ["format"])
+        self.assertIn("the range does not consist of whole blocks", str(done))
+        self.assertEqual(self.served("+12015550100"), NOTHING)
+
+    def test_an_entry_is_deleted_only_if_its_carrier_is_beyond_doubt(self):
+        def host_after(cells):
+            self.ctl("set", "+12015550*", "route=sip:x@pbx")
+            self.load("action,number,ocn,from", f"delete,+12015550*,{cells}")
+            return self.served("+12015550100")[1]
+
+        self.load("number,ocn,route", "+1201555*,A,sip:x@block")
+        self.assertEqual(host_after(","), "block")
+        self.carrier("B")
+        self.assertEqual(
+            [host_after(cells) for cells in (",", "A,", ",A")], ["pbx", "block", "block"]
+        )
+
     def test_an_undone_import_leaves_nothing_to_the_next(self):
         self.undo(self.load("number,ocn,cnam,zip", "2015550100,A,X,1", "+1201556*,A,X,"))
         self.run_import("number,ocn,route\n2015550100,B,sip:x@b\n2015560000,B,sip:x@b\n")

@@ -39,6 +39,13 @@ class Marks(lists.Lists):
         self.assertEqual(self.table("A"), {"2*": {"lrn": "D101"}, "3*": {"route": route("list")}})
         self.expect(_2000="B new")
 
+    def test_an_entry_beyond_the_first_batch_goes_with_its_row(self):
+        rows = " ".join(f"{n:03}*,A,@list" for n in range(1000))
+        self.sync("plan", rows + " 9*,B,@list")
+        self.assertEqual(list(self.table("B")), ["9*"])
+        self.sync("plan", rows + " 9*,C")
+        self.assertEqual(self.table("B"), {})
+
     def test_an_entry_outlasts_its_row_while_numbers_stay_behind(self):
         self.sync("plan", "1*,A,@old,D101")
         self.edit(self.a, "1000", cnam="STAYS")

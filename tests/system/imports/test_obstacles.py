@@ -169,6 +169,39 @@ class Obstacles(unittest.TestCase):
             (self.holder("+49301111112"), self.holder("+49301111113")), ("5678", "1510")
         )
 
+    def test_a_deletion_warns_of_the_extensions_that_have_no_row(self):
+        self.load("", "number,from,ocn +4930111111,1510,5678")
+        self.ctl("set +49301111111 +49301111112 route=sip:fax@a.test")
+        said = self.load("", "action,number delete,+4930111111 delete,+49301111112")
+        self.assertEqual(self.holder("+49301111111"), "1510")
+        self.assertEqual(re.findall(r"(\+\d+).*also-removed", said), ["+49301111111"], said)
+
+    def test_a_row_that_returns_warns_of_the_extensions_that_get_no_new_route(self):
+        rows = "number,ocn,digits,route +4940222222,1510,,"
+        main = " +4950111111,1510,10-14,"
+        self.load("--sync ports", rows + main)
+        self.ctl("set +49501111111 +49501111112 route=sip:fax@a.test")
+        self.load("--sync ports", rows)
+        said = self.load("--sync ports", rows + main + " +49501111112,1510,,sip:fax@a.test")
+        self.assertEqual(re.findall(r"(\+\d+).*also-reinstated", said), ["+49501111111"], said)
+
+    def test_an_extension_whose_deletion_is_not_due_goes_with_its_number(self):
+        self.load("", "number,ocn +4930111111,1510")
+        self.ctl("set +49301111112 route=sip:fax@a.test")
+        self.load("", "action,number,since delete,+4930111111, delete,+49301111112,2099-01-01")
+        self.assertEqual(self.registrar.show("+49301111112")["status"], "aging")
+
+    def test_a_number_leaves_before_the_transfer_of_the_block_with_its_digits(self):
+        self.ctl("carrier add 9031 name=Third")
+        self.load("", "number,ocn,digits +4950111111*,1510,10")
+        self.load("", "number,from,ocn,digits +4950111111*,1510,5678,10 +4950111111,1510,9031,")
+        self.assertEqual(self.holder("+4950111111"), "9031")
+
+    def test_a_port_of_a_number_with_a_wrong_length_is_refused_for_its_length(self):
+        said = self.load("", "number,from,ocn +493011111,1510,5678", expect=1)
+        self.assertIn("[length]", said)
+        self.assertNotIn("5678", str(self.registrar.show("+493011111").get("carrier")))
+
     def test_a_released_short_main_number_is_ported_with_its_extensions(self):
         self.ctl("carrier add 9031 name=Third")
         for number, options, rows in (

@@ -336,6 +336,11 @@ class BesideLists(sheets.Registry):
     def test_an_empty_cell_leaves_a_marked_value(self):
         self.assertEqual(self.lrns(), ["D101", "D102"])
 
+    def test_a_missing_row_empties_a_number_that_has_only_subscriber_data(self):
+        self.apply("number,zip", "+13125550100,", f"{OTHER},10001")
+        self.assertEqual(self.apply("number,zip", "+13125550100,").plan, [(OTHER, "changed")])
+        self.assertFalse(fixture.private(self.show(OTHER)))
+
     def test_the_next_sync_leaves_the_sheets_values_because_they_are_not_marked(self):
         self.assertEqual(self.sync(), 0)
         self.assertEqual(

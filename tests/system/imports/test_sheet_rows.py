@@ -83,6 +83,17 @@ class RowsThatGo(sheets.Registry):
         self.assertEqual(self.asked(HEAD, BLOCK_ROW).plan, [("+120155501*", "removed")])
         self.assertEqual(self.served(ANN), ("A", "block", ""))
 
+    def test_an_entry_beyond_the_first_batch_is_deleted(self):
+        rows = [f"+1201{n:05}*,sip:x@pbx" for n in range(20000, 21001)]
+        self.apply(HEAD, "+1201*,sip:x@block", *rows)
+        done = self.apply(HEAD, "+1201*,sip:x@block", *rows[:-1])
+        self.assertEqual(done.plan, [("+120121000*", "removed")])
+
+    def test_a_number_beyond_the_first_batch_is_released(self):
+        self.load("number,ocn", "+12015500000..+12015520000,A", sync="ports", assignments=True)
+        self.apply(HEAD, STAYS, f"{ANN},")
+        self.assertEqual(self.apply(HEAD, STAYS).plan, [(ANN, "removed")])
+
     def test_a_number_that_outlives_its_block_is_not_ported(self):
         for rows in [BLOCK_ROW, f"{ANN},"], [f"{ANN},", f"{BOB},"]:
             self.apply(HEAD, BLOCK_ROW)
@@ -345,6 +356,13 @@ class EntriesAtNumbers(sheets.Registry):
             self.assertEqual(self.unattended(*self.HEAD, self.DESK, self.PBX).plan, [])
             self.undo(done)
             self.assertEqual(self.hosts(), before, earlier)
+
+    def test_a_new_route_for_the_entry_of_a_routed_number_is_for_its_extensions(self):
+        self.assign_under_entry()
+        self.ctl("set", self.MAIN, "route=sip:x@desk")
+        self.assertEqual(self.unattended(*self.HEAD, self.DESK, self.PBX).plan, [])
+        self.asked(*self.HEAD, self.DESK, f"{self.MAIN}*,sip:x@new,")
+        self.assertEqual(self.hosts(), ["desk", "new"])
 
     def test_deleting_the_entry_is_an_objection_and_can_be_undone(self):
         self.assign_under_entry()
