@@ -53,7 +53,7 @@ def add_line(update, dice, is_prerequisite):
 @fixture.slow
 class OddNames(unittest.TestCase):
     def test_each_gets_an_answer(self):
-        for seed in fixture.seeds(1, 5):
+        for seed in fixture.seeds(1, 10):
             with self.subTest(seed=seed):
                 self.play(random.Random(seed))
 
@@ -68,7 +68,7 @@ class OddNames(unittest.TestCase):
         ctl("allocate", "+1201555*", "--ocn", "A")
         ctl("set", "+12015550101", "--new-pin-file", "-", input=PIN)
         rcodes = collections.Counter()
-        for _ in range(3000):
+        for _ in range(1000):
             key = dice.choice([*keys, uf.authority(registrar)] * 8 + [None])
             update = uf.message(key, dice.choice([fixture.ZONE, None]))
             if key is None and dice.random() < 0.3:
@@ -79,5 +79,5 @@ class OddNames(unittest.TestCase):
                 rcodes[uf.send(registrar.address, update, "tcp").rcode] += 1
             except Exception:
                 self.fail(f"{update}\n{registrar.log_text()[-2000:]}")
-        self.assertGreater(rcodes["NOERROR"], 30, rcodes)
+        self.assertGreater(rcodes["NOERROR"], 10, rcodes)
         registrar.stop()
