@@ -237,6 +237,26 @@ class Contacts(Base):
         self.first.ctl("clock", "accept")
         fixture.until("its erasure", lambda: not is_remembered())
 
+    def test_contacts_from_the_future_are_warned_and_can_cancel(self):
+        operator, number = api.operator(self.first), "+12015550100"
+        key = self.first.ctl("key", "add", "api.5678", "--role", "carrier", "--ocn", "5678").stdout
+        operator.load("assignments=true", f"number,ocn\n{number},1510\n")
+        self.clock.set(YEAR)
+        self.restart(self.members)
+        self.first.ctl("clock", "accept")
+        for user in "ab":
+            self.first.ctl("set", number, f"contact={user}@example.net")
+        self.clock.set(0)
+        self.restart(self.members)
+        self.first.ctl("clock", "accept")
+        self.checks_turn(0, self.members)
+        api.Client(self.first, key).ok("POST", "/v1/ports", {"numbers": [number]})
+        (event,) = operator.get("/v1/events?type=port-pending")["items"]
+        self.assertEqual(event["previous_contacts"], [{"type": "mail", "address": "a@example.net"}])
+        for user in "ab":
+            link = {"E164-Link": event["cancel_tokens"][f"{user}@example.net"]}
+            self.assertIn(number, str(api.Client(self.first).get("/v1/cancellation", link)))
+
 
 class Search(Base):
     size = 1
@@ -294,7 +314,9 @@ class Search(Base):
         self.restart(self.members)
         self.first.ctl("clock", "accept")
         self.checks_turn(0, self.members)
-        self.allocate(2 * 86400, 10)
         key = api.operator(self.first).get("/v1/events?order=newest")["items"][0]["key"]
         tomorrow = time.strftime("%FT%TZ", time.gmtime(time.time() + 86400))
+        self.restart(self.members)  # the store redates slots when it writes the correction
+        self.assertIn("found no action", self.first.restore(key, tomorrow, expect=1).said)
+        self.allocate(2 * 86400, 10)
         self.assertIn("restored: 8;", self.first.restore(key, tomorrow).stdout)

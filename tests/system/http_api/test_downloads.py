@@ -217,6 +217,9 @@ class Downloads(unittest.TestCase):
     def test_a_slow_reader_delays_only_its_own_lists(self):
         answer = self.begin(self.carrier)
         self.assertEqual([self.short(one).status for one in (self.carrier, self.other)], [429, 200])
+        self.assertEqual(
+            self.carrier.refusal("GET", "/v1/events", None, {"Accept": "text/csv"}), (429, "busy")
+        )
         self.carrier.get("/v1/keys")
         answer.close()
         self.setUp()

@@ -7,7 +7,9 @@ import itertools
 import json
 import os
 import pathlib
+import shutil
 import time
+import unittest
 
 from fixtures import api, fixture, hosts, update_fixture as uf
 from updates import test_rules
@@ -247,6 +249,7 @@ class Pages(Events):
                     "type=",
                     "type=x",
                     "carrier=15-10",
+                    "key=admin..1510",
                     "wait=61",
                     "number=x",
                     "since=soon",
@@ -254,6 +257,11 @@ class Pages(Events):
             ),
         ):
             self.assertEqual(client.refusal("GET", f"/v1/{path}")[0], status, path)
+
+    def test_notices_are_not_offered_as_csv(self):
+        got = self.client(None).call("GET", "/v1/events?notices=true", None, {"Accept": "text/csv"})
+        self.assertEqual(got.status, 400)
+        self.assertIn("ask for JSON", got.body["detail"])
 
     def test_values_for_who_could_read_both(self):
         number = self.allocate(assignee="Jo", contact=["a@example.org"])
@@ -303,6 +311,63 @@ class Pages(Events):
         )
         self.assertNotRegex(json.dumps(events), "admin|action_id")
         self.assertEqual(own.refusal("GET", f"/v1/events?number={other}")[0], 403)
+
+
+@fixture.slow
+class Bounds(Events):
+    """The work for one page is limited."""
+
+    def test_a_page_ends_early_after_many_extensions_and_loses_no_event(self):
+        numbers = [f"+49305678{i}" for i in range(10, 22)]
+        self.registrar.ctl("allocate", "+4930567*", "--ocn", "1510", "--digits", "10-13")
+        self.registrar.ctl("set", *numbers, "cnam=MAIN")
+        self.registrar.ctl(
+            "set", *(f"{one}100..{one}999" for one in numbers), "contact=desk@a.example"
+        )
+        numbers.append(self.allocate())
+        for number in numbers:
+            self.order([number])
+        page = self.client(None).get("/v1/events?type=port-pending")
+        self.assertEqual((len(page["items"]), page["more"]), (12, True))
+        self.assertEqual([one["number"] for one in self.events(None, "type=port-pending")], numbers)
+
+    @unittest.skipUnless(fixture.Options.is_long, "only with --long")
+    def test_a_long_history_reveals_nothing_of_the_subscriber_before(self):
+        """Only the last 2,000 slots are searched for where a subscriber's history begins."""
+        number = self.allocate(assignee="Before")
+        self.patch(number, pin="4938217730", assignee="Jo")
+        slot = self.slot()
+        for is_frozen in (True, False) * 1000:
+            self.patch(number, None, frozen=is_frozen)
+        token = api.Client(self.registrar).ok(
+            "POST", "/v1/login", {"number": number, "pin": "4938217730"}
+        )["token"]
+        own = api.Client(self.registrar, headers={"Authorization": f"Bearer {token}"})
+        self.assertGreater(own.get("/v1/events?limit=1")["items"][0]["slot"], slot)
+
+
+class Expired(Events):
+    def test_changes_are_refused_only_if_some_that_were_asked_for_are_gone(self):
+        """A backup has the events, but no changesets."""
+        one, backup = self.registrar, fixture.scratch() + "/backup"
+        number = self.allocate()
+        one.stop()
+        one.start().ctl("wait")  # its barrier is a slot without events
+        one.ctl("backup", backup)
+        one.stop()
+        shutil.rmtree(one.state)
+        one.ctl("backup", "restore", backup, "--private-key", one.backup_key, "--as-only-member")
+        one.start()
+        self.patch(number, cnam="LATER")
+        gone, kept = self.events(None, f"number={number}")
+        after = datetime.datetime.fromisoformat(gone["time"]) + datetime.timedelta(milliseconds=1)
+        for query in "", f"number={number}&since={gone['time']}", f"since={after:%FT%T.%fZ}":
+            slots = [change["slot"] for change in self.events(None, query, "/v1/changes")]
+            self.assertIn(kept["slot"], slots, query)
+        for query in f"since={gone['time']}", f"cursor={gone['slot']}-0":
+            self.assertEqual(
+                self.client(None).refusal("GET", f"/v1/changes?{query}"), (410, "not-found")
+            )
 
 
 @fixture.slow

@@ -104,6 +104,10 @@ class Repeats(unittest.TestCase):
         one, two = (self.first.ok(*call)[-1] for _ in range(2))
         self.assertEqual(self.first.get(path)["cnam"], "OLD")
         self.assertEqual((one["action_id"], one["changed"]), (two["action_id"], two["unchanged"]))
+        other = {"number": "+12015550299", "last": True}
+        self.first.ok("POST", "/v1/numbers", {"numbers": [other["number"]]})
+        self.assertEqual(self.first.refusal("POST", "/v1/undo", other, call[3])[0], 422)
+        self.assertEqual(self.leader.holder(other["number"]), "1510")
 
     def test_numbers_chosen_in_an_own_block(self):
         self.first.ok("POST", "/v1/numbers", {"numbers": ["+1201556*"]})

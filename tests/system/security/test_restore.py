@@ -1,6 +1,7 @@
 """The plan of a restore, its confirmation, and its requests. test_stolen_key.py has what it reverts."""
 
 import concurrent.futures
+import json
 import re
 import shutil
 import struct
@@ -205,6 +206,27 @@ class Plans(Restores):
             [event["number"] for event in self.one.history("--by", "lost.1510")], [own(4)]
         )
 
+    def test_a_malformed_call_is_refused_with_its_field(self):
+        self.harm("set", own(0), "cnam=THIEF")
+        good = {"key": "lost.1510", "since": self.since, "confirm": self.lines()[-1]["plan_id"]}
+        for field, value, code in (
+            ("numbers", [], "format"),
+            ("numbers", own(1), "format"),
+            ("except", [], "format"),
+            ("numbers", [own(0), "+12012000000..+12012999999"], "too-large"),
+            ("key", "lost..1510", "format"),
+            ("key", "lost.1510,", "format"),
+            ("since", "soon", "format"),
+            ("confirm", "yes", "format"),
+            ("confirm", good["confirm"] + "0", "format"),
+        ):
+            with self.subTest(field=field, value=value):
+                got = self.operator.call("POST", "/v1/undo", {**good, field: value})
+                self.assertEqual(
+                    (got.status, got.body["code"], got.body["field"]), (400, code, f"/{field}")
+                )
+        self.assertEqual(self.names(0), ["THIEF"])
+
     def test_a_terminal_asks(self):
         self.harm("set", own(0), "cnam=THIEF")
         for answer, name, code in ("n\n", "THIEF", 1), ("y\n", "JO", 0):
@@ -375,6 +397,26 @@ class Plans(Restores):
         self.carriers["5678"].ok("POST", "/v1/numbers/release", {"numbers": [number]})
         self.assertIn("IS LOST", self.plan(expect=None).stderr)
 
+    def test_an_honest_lock_that_the_thief_has_removed_is_reported(self):
+        self.harm("set", own(0), own(1), "cnam=THIEF")
+        self.one.ctl("lock", own(0))
+        self.harm("unlock", own(0))
+        self.harm("set", own(0), own(1), "cnam=JO")
+        self.assertEqual(re.findall(r"(\+\d+): .*IS LOST", self.plan().stderr), [own(0)])
+
+    @unittest.skipUnless(fixture.Options.is_long, "only with --long")
+    def test_records_that_are_too_large_for_one_request_all_return(self):
+        """A request takes 250 names, but only 2 MB."""
+        ranges = [f"+12015551{i:02}0..+12015551{i:02}9" for i in range(25)]
+        names = [f"x-{i}" for i in range(36)]
+        for numbers in ranges:
+            self.one.ctl("set", numbers, *(f"{name}={'x' * 240}" for name in names))
+        before = self.one.ctl("export").stdout
+        for numbers in ranges:
+            self.harm("unset", numbers, *names)
+        self.assertIn("restored: 250; left as they are: 0", self.undo(expect=0).stdout)
+        self.assertTrue(self.one.ctl("export").stdout == before)
+
     def test_a_restore_that_was_undone_can_be_made_again(self):
         before = self.one.ctl("export").stdout
         self.harm("set", own(0), own(15), "+12015559*", "cnam=THIEF")
@@ -481,3 +523,44 @@ class Outages(unittest.TestCase):
         )
         self.other.ctl(*self.words)
         self.assertEqual(self.other.ctl("export").stdout.count("JO"), 19999)
+
+
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
+class LostQuorum(unittest.TestCase):
+    """The quorum is lost halfway, for longer than a request waits."""
+
+    def setUp(self):
+        cluster = cluster_fixture.Cluster(2)
+        self.addCleanup(cluster.stop)
+        self.one, self.other = cluster.members
+        self.operator = api.operator(self.one)
+        thief = api.Client(
+            self.one, self.one.ctl("key", "add", "lost", "--role", "authority").stdout
+        )
+        for client, name in (self.operator, "JO"), (thief, "THIEF"):
+            text = f"number,ocn,cnam\n+12015540000..+12015544999,1510,{name}\n"
+            self.action = client.load("assignments=true", text)[-1]["action_id"]
+
+    def assert_finishes(self, body):
+        connection = self.operator.connect()
+        self.addCleanup(connection.close)
+        connection.request(
+            "POST", "/v1/undo", json.dumps(body), {"Content-Type": "application/json"}
+        )
+        lines = map(json.loads, connection.getresponse())
+        self.assertEqual(next(lines)["type"], "progress")
+        self.other.kill()
+        for _ in range(2):  # the second one is younger than the request that is under way
+            got = self.operator.call_once("PATCH", "/v1/numbers/+12015530000", {"cnam": "X"})
+            self.assertEqual(got.status, 503)
+        self.other.start()
+        self.assertTrue(list(lines)[-1]["ok"])
+        self.assertEqual(self.one.ctl("export").stdout.count("JO"), 5000)
+
+    def test_a_restore_waits_for_its_return(self):
+        body = {"key": "lost", "since": "2020-01-01"}
+        plan_id = self.operator.ok("POST", "/v1/undo", body)[-1]["plan_id"]
+        self.assert_finishes({**body, "confirm": plan_id})
+
+    def test_an_undo_waits_for_its_return(self):
+        self.assert_finishes({"action_id": self.action})

@@ -211,6 +211,27 @@ class Undo(unittest.TestCase):
         self.undo(self.operator, "?force=true", action_id=action)
         self.assertEqual(self.show(numbers[0])["status"], "available")
 
+    def test_a_malformed_call_undoes_nothing(self):
+        number = "+12015550290"
+        action = self.allocate(number, cnam="JO")
+        for query, more in ("", {"number": 12015550290}), ("?force=perhaps", {}):
+            self.assertEqual(
+                self.first.refusal("POST", "/v1/undo" + query, {"action_id": action, **more}),
+                (400, "format"),
+            )
+        self.assertEqual(self.cnam(number), "JO")
+
+    def test_a_rejected_order_is_not_reopened(self):
+        number = "+12015550291"
+        self.allocate(number)
+        path = "/v1/ports/" + self.second.ok("POST", "/v1/ports", {"numbers": [number]})["id"]
+        self.first.ok("POST", f"{path}/reject", {"reason": "other"})
+        action = self.first.get(f"/v1/events?number={number}")["items"][-1]["action_id"]
+        *_, error, result = self.first.ok("POST", "/v1/undo", {"action_id": action})
+        self.assertEqual((error["code"], result["ok"]), ("order-state", False))
+        self.assertIn("can order again", error["detail"])
+        self.assertEqual(self.second.get(path)["state"], "rejected")
+
     def test_a_port_is_taken_back(self):
         number = "+12015550210"
         self.allocate(number, cnam="BOB", route="sip:a@b.test")
