@@ -14,7 +14,6 @@ from numbering.model_facts import (
     RESERVED,
     ROUTING,
     TABLE,
-    Fact,
     blocks_of,
     brief,
     covers,
