@@ -755,6 +755,10 @@ release__without_aging__ordered_number_keeps_its_entry(void **state)
 	fixture_as(fixture, "B");
 	add(fixture, "125000", "ocn=B");
 	fixture_add_txt(fixture, "_port", "order");
+	fixture_add_txt(fixture, "_port", "activation=manual");
+	fixture_done(fixture);
+	fixture_as(fixture, "A");
+	fixture_add_txt(fixture, "_port.0.0.0.5.2.1", "approve");
 	fixture_done(fixture);
 	fixture_as_authority(fixture);
 	put(fixture, "12*", "status=released");
