@@ -404,6 +404,7 @@ class Laws(sheets.Registry):
         for seed in seeds:
             with self.subTest(seed=seed):
                 self.doCleanups()
+                self.registrar.discard()
                 self.setUp()
                 self.told = []
                 try:

@@ -594,6 +594,7 @@ class RandomRaids(unittest.TestCase):
                     harms = story.play()
                 finally:
                     story.registry.stop()
+                    story.registry.discard()
                 steps += story.steps
                 self.assertEqual(harms, [], "\n".join([*story.steps, story.said]))
         self.assertIn(f"{RIVAL}: ('POST', '/v1/numbers/release'", "".join(steps))
@@ -610,5 +611,6 @@ class RandomThefts(unittest.TestCase):
                     harms = story.play()
                 finally:
                     story.registry.stop()
+                    story.registry.discard()
                 self.assertGreater(len(story.steps), STEPS // 3)
                 self.assertEqual(harms, [], "\n".join([*story.steps, story.said]))
