@@ -586,7 +586,7 @@ class LoneAuthority(Tasks, ClerkTest):
         self.has("outside_ports", "checked", "true")
         self.screen("carrier-lone", "jo.1510")
         clerk = api.Client(self.registrar, uf.Key.of_file(page.saved("jo.1510.key")))
-        clerk.ok("POST", "/v1/ports", {"numbers": ["+13125550142"]})
+        clerk.ok("POST", "/v1/ports", {"numbers": ["+13125550142"], "set": {"route": "sip:a@b"}})
         page.tick("outside_ports")
         page.press("Save")
         page.sees("Saved.")
