@@ -194,7 +194,7 @@ pseudo_name__below_another__refused(void **state)
 	static const char *const labels[] = { "_has", "_pin", "_code", "_dryrun", "_force", "_undo",
 		"_port" };
 	static const char *const parents[] = { "", ".3.2.1", ".*.2.1", "._key.1510._ocn" };
-	static const char *const texts[] = { "1", "ocn=" OCN_OTHER, "etag=*" };
+	static const char *const texts[] = { "1", "ocn=OTHER", "etag=*" };
 	const size_t n = sizeof labels / sizeof labels[0];
 	char name[64];
 
