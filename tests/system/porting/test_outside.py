@@ -192,6 +192,17 @@ class Ports(LoneCarrier):
             update.add(".".join(reversed(number)), 300, "TXT", "ocn=5678")
             self.assertEqual(uf.send(self.registrar.address, update).rcode, "REFUSED", number)
 
+    def test_a_refused_port_in_names_the_reservation(self):
+        for reserved, number in (
+            ("+441184960100", "+441184960100"),
+            ("+441184961*", "+441184961100"),
+            ("+4940669692", "+494066969200"),
+            ("+4940669691001", "+494066969100"),
+        ):
+            self.ctl("reserve", reserved, "--reason", "tests")
+            body = {"numbers": [number], "set": {"route": "sip:jo@new.example"}}
+            self.assertEqual(self.clerk.refusal("POST", "/v1/ports", body), (409, "reserved"))
+
     def test_a_port_in_displaces_no_order(self):
         self.port_in("+494066969100", activation="manual")
         rival = self.add_key("rival", "all", "5678")
