@@ -10,8 +10,6 @@
 #include "rules/numbering/pool_rule.h"
 #include "rules/numbering/prefix_walk.h"
 
-#include <string.h>
-
 static enum status
 refuse(struct validation *validation, const struct write_set_name *name, enum error_code code,
     const char *why)
@@ -193,7 +191,7 @@ check_port_in(struct validation *validation, struct write_set_name *number)
 	struct prefix_walk walk;
 
 	if (!number->is_in_order || validation->order == NULL ||
-	    strcmp(validation->order->from, OCN_OTHER) != 0)
+	    !order_is_port_in(validation->order))
 		return OK;
 	enum status status = check_switchboard(validation, number);
 	prefix_walk_begin(&walk, validation, number);
