@@ -21,7 +21,7 @@ struct planner {
 	struct sandbox sandbox;
 	struct arena arena;            /* valid until the next row */
 	bool is_new_list;              /* a sync whose list holds no number yet */
-	bool has_orders;               /* some port order was open when planning began */
+	bool has_orders;               /* orders_guard_port_ins may refuse a row */
 	struct image_states published; /* reads sandbox.base */
 	json_t *deferred;              /* of import->carriers; see planner_need_carrier */
 	uint64_t start_ms;             /* so that all rows see the same day */
