@@ -102,7 +102,7 @@ refuse_numbers(struct row_error *error, const struct csv_reader *reader, const s
 }
 
 /* Parse block_first..block_last. A plan may reissue a block with another length, so it need not
- * agree with the registry, if the country or the column `digits` allows that length. */
+ * agree with the registry, unless its numbers seem to lack a digit (spelling_lacks_digit). */
 static enum status
 parse_allocation(
     struct spelling *out, const struct csv_reader *reader, struct blob text, struct reason *why)
