@@ -28,7 +28,10 @@ class Registry(Client):
     """A registrar with a clock that can be advanced. Silence confirms after an hour."""
 
     def __init__(self):
-        self.clock, self.ahead = hosts.Clock(), 0
+        # Start at the next midnight. Aging would end in a story that crosses one, and at another
+        # step than in its twin.
+        self.ahead = DAY - int(time.time()) % DAY
+        self.clock = hosts.Clock(self.ahead)
         with unittest.mock.patch.dict(os.environ, self.clock.env):
             super().__init__(prefers_update=False)
         self.operator = api.operator(self.registrar)
