@@ -35,7 +35,8 @@ class Events(test_rules.Carriers):
         made = uf.message(self.keys[ocn] if ocn else uf.authority(self.registrar))
         for owner, text in lines:
             made.add(owner, 300, "TXT", f'"{text}"')
-        self.assertEqual(uf.send(self.registrar.address, made, "tcp").rcode, "NOERROR")
+        answer = uf.send(self.registrar.address, made, "tcp", is_slow=True)
+        self.assertEqual(answer.rcode, "NOERROR", answer)
 
     def allocate(self, **subscriber):
         """A new number of 1510."""
