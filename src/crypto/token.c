@@ -53,14 +53,14 @@ token_issue(char out[TOKEN_TEXT], struct token *token, const struct cluster_secr
 
 bool
 token_verify(
-    struct token *out, const char *text, const struct cluster_secrets *secrets, uint64_t now_s)
+    struct token *out, struct blob text, const struct cluster_secrets *secrets, uint64_t now_s)
 {
 	uint8_t bytes[BYTES_MAX];
 	uint8_t tag[TAG_LEN];
 	size_t len = 0;
 
-	if (sodium_base642bin(bytes, sizeof bytes, text, strlen(text), NULL, &len, NULL, B64) !=
-		0 ||
+	if (sodium_base642bin(bytes, sizeof bytes, (const char *)text.data, text.len, NULL, &len,
+		NULL, B64) != 0 ||
 	    len < HEAD_LEN + TAG_LEN)
 		return false;
 	len -= TAG_LEN;

@@ -44,6 +44,6 @@ char *token_issue(char out[TOKEN_TEXT], struct token *token, const struct cluste
 /* Read a token. The caller must still check its version and session.
  * @return false: it is malformed, forged or expired. */
 MUST_CHECK bool token_verify(
-    struct token *out, const char *text, const struct cluster_secrets *secrets, uint64_t now_s);
+    struct token *out, struct blob text, const struct cluster_secrets *secrets, uint64_t now_s);
 
 #endif

@@ -226,7 +226,7 @@ http_is_caller_valid(const struct http_call *call, const struct keyring *keyring
 
 /* A subscriber's token is not yet proof: see http_subscriber_check. */
 static bool
-check_token(struct http_call *call, const char *text)
+check_token(struct http_call *call, struct blob text)
 {
 	struct token *token = &call->exchange->token;
 
@@ -282,15 +282,15 @@ static bool
 authenticate(struct http_call *call)
 {
 	const char *field = http_header(call, "Authorization");
-	const char *cookie = http_cookie(call);
+	const struct blob cookie = http_cookie(call);
 
 	if (http_value_is(field, "Bearer"))
-		return check_token(call, skip_scheme(field));
+		return check_token(call, blob_of_text(skip_scheme(field)));
 	if (is_cross_origin(call))
 		return true;
 	if (field != NULL)
 		return check_basic(call, field);
-	if (cookie != NULL && cookie[0] != '\0')
+	if (cookie.len > 0)
 		return check_token(call, cookie);
 	return call->proxy_user == NULL || check_user(call, call->proxy_user);
 }

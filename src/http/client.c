@@ -129,7 +129,7 @@ http_identify_client(struct http_call *call)
 	/* only a body can have a PIN */
 	return call->is_private ||
 	    (exchange->route->body == NULL && call->proxy_user == NULL &&
-		http_header(call, "Authorization") == NULL && http_cookie(call) == NULL) ||
+		http_header(call, "Authorization") == NULL && http_cookie(call).len == 0) ||
 	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL,
 		"this call reached the proxy in clear text: send keys and PINs by HTTPS");
 }

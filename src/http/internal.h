@@ -313,8 +313,8 @@ int http_revocation_timeout(const struct http_server *server, int timeout_ms);
 
 /* --- session_cookie.c */
 
-/* The token in the request's cookie, or NULL. */
-const char *http_cookie(const struct http_call *call);
+/* The token in the request's cookie; empty if there is none. */
+struct blob http_cookie(const struct http_call *call);
 
 /* Add the cookie to the answer. @param life_s 0 removes it. */
 void http_set_cookie(struct http_call *call, const char *token, uint64_t life_s);

@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <strings.h>
 
 /* The prefix keeps other hosts of the domain from planting a session. Not all
  * browsers accept it from http://localhost. */
@@ -17,30 +18,39 @@ cookie_name(const struct http_call *call)
 
 struct cookie_search {
 	const char *name;
-	const char *value;
+	struct blob value;
 };
 
+/* A proxy that speaks HTTP/2 may pass the cookies in several fields. */
 static enum MHD_Result
-match_cookie(void *arg, enum MHD_ValueKind kind, const char *name, const char *value)
+search_field(void *arg, enum MHD_ValueKind kind, const char *field, const char *text)
 {
 	struct cookie_search *cookie = arg;
+	const size_t name_len = strlen(cookie->name);
 
 	(void)kind;
-	if (strcmp(name, cookie->name) != 0)
+	if (strcasecmp(field, "Cookie") != 0)
 		return MHD_YES;
-	cookie->value = value;
-	return MHD_NO;
+	for (const char *at = text; at != NULL; at = strchr(at, ';')) {
+		at += strspn(at, "; \t");
+		if (strncmp(at, cookie->name, name_len) == 0 && at[name_len] == '=') {
+			at += name_len + 1;
+			cookie->value = (struct blob){ (const uint8_t *)at, strcspn(at, "; \t") };
+			return MHD_NO;
+		}
+	}
+	return MHD_YES;
 }
 
-/* The library's look-up ignores case, but older browsers guard only the exact
- * prefix. */
-const char *
+/* The library's parser gives up at the first cookie that breaks RFC 6265, as those of other sites
+ * in the domain often do. It also ignores case, but older browsers guard only the exact prefix. */
+struct blob
 http_cookie(const struct http_call *call)
 {
 	struct cookie_search cookie = { .name = cookie_name(call) };
 
 	(void)MHD_get_connection_values(
-	    call->exchange->mhd, MHD_COOKIE_KIND, match_cookie, &cookie);
+	    call->exchange->mhd, MHD_HEADER_KIND, search_field, &cookie);
 	return cookie.value;
 }
 

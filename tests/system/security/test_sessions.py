@@ -127,6 +127,18 @@ class Sessions(unittest.TestCase):
         for client in (self.here, self.operator, api.Client(self.second, None, proxied)):
             self.assertNotIn("Strict-Transport-Security", client.call("GET", LOGIN).headers)
 
+    def test_the_cookies_of_other_sites_do_not_matter(self):
+        ours = "e164=" + self.here.call("POST", LOGIN, self.key("jar", ocn="1510")).body["token"]
+        for other in 'consent={"ads":0}', "groups=a,b", "seen=3 Jan", 'screen=27"', "bare", "=":
+            for fields in (
+                {"Cookie": f"{other}; {ours}"},
+                {"Cookie": f"{ours};{other}"},
+                {"Cookie": other, "cookie": ours},
+            ):
+                self.assertEqual(self.here.call("GET", LOGIN, None, fields).status, 200, fields)
+        for field in f"x{ours}", f"x={ours}", f"x=1, {ours}", f"{ours}x":
+            self.assertEqual(self.here.call("GET", LOGIN, None, {"Cookie": field}).status, 401)
+
     def test_session_cannot_obtain_the_secret_of_its_key(self):
         for name, rights in (
             ("jo.1510", {"ocn": "1510", "scope": "all"}),

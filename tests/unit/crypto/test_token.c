@@ -20,12 +20,12 @@ token_verify__renewed__until_twelve_hours(void **state)
 	(void)state;
 	secrets_generate(&secrets);
 	token_issue(text, &token, &secrets, now_s);
-	assert_false(token_verify(&token, text, &secrets, now_s + 1800));
+	assert_false(token_verify(&token, blob_of_text(text), &secrets, now_s + 1800));
 	for (; now_s < NOW_S + 12 * 3600; now_s += 1200) {
-		assert_true(token_verify(&token, text, &secrets, now_s));
+		assert_true(token_verify(&token, blob_of_text(text), &secrets, now_s));
 		token_issue(text, &token, &secrets, now_s);
 	}
-	assert_false(token_verify(&token, text, &secrets, now_s));
+	assert_false(token_verify(&token, blob_of_text(text), &secrets, now_s));
 	assert_int_equal(token.version, 7);
 	assert_memory_equal(token.key.bytes, "\1a", 3);
 }
@@ -45,14 +45,14 @@ token_verify__altered_or_other_secrets__refused(void **state)
 	for (size_t i = 0; text[i] != '\0'; i++) {
 		const char was = text[i];
 		text[i] = was == 'A' ? 'Q' : 'A';
-		assert_false(token_verify(&token, text, &secrets, NOW_S));
+		assert_false(token_verify(&token, blob_of_text(text), &secrets, NOW_S));
 		text[i] = '\0';
-		assert_false(token_verify(&token, text, &secrets, NOW_S));
+		assert_false(token_verify(&token, blob_of_text(text), &secrets, NOW_S));
 		text[i] = was;
 	}
-	assert_true(token_verify(&token, text, &secrets, NOW_S));
+	assert_true(token_verify(&token, blob_of_text(text), &secrets, NOW_S));
 	secrets.newer = &newer;
-	assert_false(token_verify(&token, text, &secrets, NOW_S));
+	assert_false(token_verify(&token, blob_of_text(text), &secrets, NOW_S));
 }
 
 int
