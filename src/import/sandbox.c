@@ -132,6 +132,15 @@ walk_private(void *arg, struct blob subtree, enum status (*each)(void *each_arg,
 
 /* --- the sandbox */
 
+static bool
+reserve(struct sandbox *sandbox, size_t len)
+{
+	sandbox->region_len = len;
+	sandbox->region = mmap(
+	    NULL, len, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	return sandbox->region != MAP_FAILED;
+}
+
 enum status
 sandbox_init(struct sandbox *out, struct service *service, size_t len)
 {
@@ -142,14 +151,11 @@ sandbox_init(struct sandbox *out, struct service *service, size_t len)
 		    .next_below = next_below,
 		    .prefixes = prefixes,
 		    .is_delegated = is_delegated,
-		    .walk_private = walk_private },
-		.region = mmap(NULL, len, PROT_READ | PROT_WRITE,
-		    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0),
-		.region_len = len };
+		    .walk_private = walk_private } };
 	arena_init(&out->arena);
-	if (out->region == MAP_FAILED)
+	if (!reserve(out, len) && !reserve(out, (size_t)service->conf->image_bytes))
 		return ERR_NO_SPACE;
-	enum status status = image_create(&out->image, out->region, len);
+	enum status status = image_create(&out->image, out->region, out->region_len);
 	if (status == OK)
 		image_begin(out->image);
 	return status;

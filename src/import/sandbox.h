@@ -32,8 +32,9 @@ struct sandbox {
 /*
  * Make an empty sandbox, which must not be moved. Call sandbox_fini in any
  * case.
- * @param len bytes of address space for the changed names.
- * @return OK; ERR_NO_SPACE.
+ * @param len bytes of address space for the changed names. If the system grants less, as with
+ * strict overcommit accounting, the sandbox gets as much as the zone (zone-max-size).
+ * @return OK; ERR_NO_SPACE: not even that is available.
  */
 MUST_CHECK enum status sandbox_init(struct sandbox *out, struct service *service, size_t len);
 void sandbox_fini(struct sandbox *sandbox);

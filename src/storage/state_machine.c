@@ -33,8 +33,10 @@ state_machine_init(struct state_machine *machine, size_t len, struct reason *rea
 	void *region = mmap(
 	    NULL, len, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (region == MAP_FAILED) {
-		reason_set(reason, "no address space of %zu bytes for the image: %s", len,
-		    strerror(errno));
+		reason_set(reason,
+		    "cannot reserve %zu MiB of memory for the zone (%s): lower the setting "
+		    "'zone-max-size'",
+		    len >> 20, strerror(errno));
 		return ERR_NO_SPACE;
 	}
 	/* Lookups are random accesses, so huge pages save 20% to 33% of their

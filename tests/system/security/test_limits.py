@@ -71,6 +71,23 @@ class Descriptors(unittest.TestCase):
 
 
 class Image(unittest.TestCase):
+    def test_zone_max_size_fits_a_registrar_into_limited_address_space(self):
+        if "san.so" in fixture.run(["ldd", fixture.program("e164d")]).stdout:
+            self.skipTest("sanitizers reserve terabytes")
+        registrar = fixture.Registrar(extra="threads: 1\n")
+        registrar.init()
+        limited = [fixture.tool("prlimit"), f"--as={8 << 30}", fixture.program("e164d")]
+        limited += "--config", registrar.config
+        self.assertIn("'zone-max-size'", fixture.run(limited, expect=1).stderr)
+        for size, code, said in ("4G", 1, "'zone-max-size'"), ("256M", 0, "1 added"):
+            child = fixture.spawn([*limited, "--set", f"zone-max-size={size}"], registrar.log)
+            registrar.ctl("wait")
+            done = registrar.ctl(
+                "import", "--format=csv", "-", input="number,ocn\n+4930231251,D001\n", expect=code
+            )
+            self.assertIn(said, done.stdout + done.stderr)
+            fixture.stop(child)
+
     @fixture.slow
     def test_full(self):
         """The log and `status` warn, a change is refused with the name of the
