@@ -19,6 +19,7 @@
 #include <netinet/in.h>
 #include <poll.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -61,6 +62,7 @@ struct notifier {
 	const struct tsig_env *env;
 	pthread_t id;
 	int wakeup;
+	atomic_bool is_stale; /* see notifier_set_stale */
 	/* used by the notifier's thread alone: */
 	int fds[SOCKETS]; /* -1: the machine does not have this family */
 	struct publish_reader *reader;
@@ -397,7 +399,10 @@ on_serial(struct notifier *notifier, struct secondary *secondary, uint32_t seria
 	char text[NET_ADDRESS_TEXT];
 
 	const uint32_t here = notifier->published_serial;
-	if (!secondary_check_update(check, serial, here, clock_mono_ms()))
+	const uint64_t now_ms = clock_mono_ms();
+	if (atomic_load(&notifier->is_stale))
+		secondary_check_excuse(check, now_ms);
+	if (!secondary_check_update(check, serial, here, now_ms))
 		return;
 	const struct log_field fields[] = {
 		log_text("secondary", net_address_format(text, sizeof text, &secondary->address)),
@@ -606,6 +611,12 @@ notifier_on_publish(struct notifier *notifier, uint32_t serial)
 	pthread_mutex_unlock(&notifier->mutex);
 	if (is_new && is_wanted)
 		notifier_wake(notifier);
+}
+
+void
+notifier_set_stale(struct notifier *notifier, bool is_stale)
+{
+	atomic_store(&notifier->is_stale, is_stale);
 }
 
 size_t

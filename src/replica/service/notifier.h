@@ -48,6 +48,10 @@ void notifier_mute(struct notifier *notifier);
  * allowed. */
 void notifier_on_publish(struct notifier *notifier, uint32_t serial);
 
+/* Say whether the cluster may have changes that this registrar lacks. No secondary is found to be
+ * ahead meanwhile. Any thread may call it. */
+void notifier_set_stale(struct notifier *notifier, bool is_stale);
+
 /* Report the secondaries and their serials (replica/service/secondary_check.h).
  * Any thread may call it. NULL is allowed. @return how many. */
 size_t notifier_report(

@@ -72,6 +72,14 @@ secondary_check_update(
 	return check->state != before;
 }
 
+void
+secondary_check_excuse(struct secondary_check *check, uint64_t now_ms)
+{
+	require(now_ms > 0);
+	if (check->ahead_ms != 0)
+		check->ahead_ms = now_ms;
+}
+
 bool
 secondary_check_ask(struct secondary_check *check, uint64_t now_ms)
 {

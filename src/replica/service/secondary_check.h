@@ -58,6 +58,10 @@ const char *secondary_state_name(enum secondary_state state);
 bool secondary_check_update(
     struct secondary_check *check, uint32_t there, uint32_t here, uint64_t now_ms);
 
+/* Note that this registrar lacks changes, or cannot know. A secondary may then rightly be ahead,
+ * because it also transfers from other registrars. Call this before secondary_check_update. */
+void secondary_check_excuse(struct secondary_check *check, uint64_t now_ms);
+
 /* Note that the secondary is asked for its serial. Parameter and result as
  * above. */
 bool secondary_check_ask(struct secondary_check *check, uint64_t now_ms);

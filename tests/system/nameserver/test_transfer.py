@@ -392,6 +392,30 @@ class Source(unittest.TestCase):
             registrar.stop()
             secondary.close()
 
+    def test_a_registrar_without_a_quorum_blames_no_secondary_for_being_ahead(self):
+        """The advice of that event would delete a copy that is better than the registrar's."""
+        secondary = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        secondary.bind((fixture.LOOPBACK, 0))
+        secondary.settimeout(fixture.PATIENCE)
+        cluster = cluster_fixture.Cluster(2)
+        self.addCleanup(cluster.stop)
+        alone = cluster.add("r3", conf="secondaries: [%s:%d]\n" % secondary.getsockname())
+        alone.ctl("wait")
+
+        def is_blamed():
+            query, sender = secondary.recvfrom(4096)
+            secondary.sendto(soa_answer(query, 1000), sender)
+            return "secondary-ahead" in alone.log_text()
+
+        for other in cluster.members[:2]:
+            other.kill()
+        end = time.monotonic() + 12  # a registrar waits for 5 s, and polls every 2
+        while time.monotonic() < end:
+            self.assertFalse(is_blamed())
+        for other in cluster.members[:2]:
+            other.start()
+        fixture.until("the event, with a quorum", is_blamed)
+
     def test_several_networks(self):
         """Rule: of several addresses, NOTIFY leaves from the one on the way to
         the secondary."""
