@@ -104,7 +104,7 @@ class WithoutApt(unittest.TestCase):
 
     def test_it_names_only_what_is_missing(self):
         directory = pathlib.Path(fixture.scratch())
-        for name in "autoconf", "automake", "awk", "cat", "g++", "gcc", "make", "pkg-config":
+        for name in "autoconf automake awk cat dirname g++ gcc make pkg-config".split():
             # A wrapper such as ccache would not find its compiler in this PATH.
             (directory / name).symlink_to(shutil.which(name, path=os.defpath) or shutil.which(name))
         if shutil.which("make", path="/usr/sbin"):
