@@ -67,7 +67,7 @@ welcome_print(struct service *service, const struct conf_source *source)
 		char host[NET_ADDRESS_TEXT];
 		net_address_format(host, sizeof host, conf->n_http > 0 ? conf->http : conf->https);
 		if (conf->n_http > 0 && tn_count(number) > 0)
-			printf("  API      curl http://%s/v1/numbers/%s\n", host,
+			printf("  API      curl --noproxy '*' http://%s/v1/numbers/%s\n", host,
 			    tn_format(text, number));
 		printf("  Console  %s://%s/\n", scheme, host);
 		snprintf(text, sizeof text, "%s/authority.key", conf->state);

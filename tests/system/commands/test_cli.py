@@ -467,9 +467,14 @@ class Verbs(unittest.TestCase):
                 done = self.ctl(*words, expect=USAGE)
                 self.assertNotEqual(done.stderr.strip(), "")
         self.assertIn("did you mean 'show'?", self.ctl("shwo", "1201", expect=USAGE).stderr)
-        fixture.run([fixture.program("e164ctl"), "status"], expect=USAGE)
         fixture.run([fixture.program("e164d")], expect=USAGE)
         fixture.run([fixture.program("e164d"), "--frobnicate"], expect=USAGE)
+
+    def test_usage_without_a_registrar(self):
+        fixture.need_no_installed_registrar()
+        fixture.run([fixture.program("e164ctl"), "status"], expect=USAGE)
+        done = fixture.run([fixture.program("e164ctl"), "check"], expect=3)
+        self.assertRegex(done.stdout, r"\AE164D UNKNOWN - .*\n\Z")
 
     def test_help_and_version(self):
         for name in ("e164d", "e164ctl"):

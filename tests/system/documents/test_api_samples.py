@@ -10,7 +10,7 @@ from fixtures import api, cluster_fixture, fixture, update_fixture
 
 PAGES = [f"doc/reference/api-{tag['name']}.md" for tag in api.contract()["tags"]]
 CURL = """curl() {
-    command curl -s --noproxy '*' -w '%{stderr}%{http_code} %{content_type}' "$@"
+    command curl -s -w '%{stderr}%{http_code} %{content_type}' "$@"
 }
 """
 

@@ -39,7 +39,7 @@ SHEETS = "doc/reference/sheets.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090", "5403")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
-curl() { command curl -sS --fail --retry 5 --noproxy '*' "$@"; echo; }
+curl() { command curl -sS --fail --retry 5 "$@"; echo; }
 nsupdate() {
     lines=$(cat)
     for attempt in 1 2 3 4 5; do
@@ -90,6 +90,9 @@ def assert_output(test, script, said):
 
 
 class Pages(unittest.TestCase):
+    def setUp(self):
+        self.addCleanup(fixture.clean_up)  # with the manual's settings, a registrar takes 200 MB
+
     def test_commands_print_what_the_pages_say(self):
         self.follow(PAGES)
 
@@ -107,14 +110,16 @@ class Pages(unittest.TestCase):
 
     @fixture.slow
     def test_move_from_bind(self):
-        self.follow([BIND], ON_TEST_PORTS)
+        """test_stock_debian.py runs it in BIND's own directory, under AppArmor."""
+        stay_here = f'sudo() {{ :; }}; cd() {{ :; }}; alias named={fixture.tool("named")}\n'
+        self.follow([BIND], ON_TEST_PORTS + stay_here)
 
     def test_sheets(self):
         self.follow([SHEETS], ON_TEST_PORTS + AGREEING)
 
     @fixture.slow
     def test_recipes(self):
-        self.follow([PAGES[0], RECIPES], 'export PATH="$PWD/src/e164-notify:$PATH" no_proxy="*"\n')
+        self.follow([PAGES[0], RECIPES], 'export PATH="$PWD/src/e164-notify:$PATH"\n')
 
     @fixture.slow
     def test_from_a_spreadsheet_to_a_call(self):
@@ -159,7 +164,11 @@ class Pages(unittest.TestCase):
             stderr=subprocess.STDOUT,
             stdin=subprocess.DEVNULL,
             start_new_session=True,
-            env={**os.environ, "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"},
+            env={
+                **os.environ,
+                **fixture.BEHIND_PROXY,
+                "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}",
+            },
         ) as shell:
             try:
                 said = shell.communicate(timeout=2 * fixture.PATIENCE)[0]

@@ -32,6 +32,7 @@ class Generated(unittest.TestCase):
                 *PACKAGES,
             ],
             cwd=where,
+            env=fixture.USER_ENVIRONMENT,
         )
         shutil.copy(os.path.join(os.path.dirname(__file__), "generated_client.ts"), where)
         node(

@@ -123,7 +123,7 @@ class Edge(unittest.TestCase):
             (["-k", "--pinnedpubkey", f"sha256//{'A' * 43}="], 90),
         ):
             fixture.run(
-                [fixture.tool("curl"), "-fs", "--noproxy", "*", *words, f"{url}/healthz"],
+                [fixture.tool("curl"), "-fs", *words, f"{url}/healthz"],
                 expect=code,
             )
         registrar.client(registrar.first, is_tls=True).ok(

@@ -66,7 +66,7 @@ class PlainHttp(unittest.TestCase):
         yield "PATCH", f"{url}/{number}", CHANGE
 
     def run_tool(self, name, *words):
-        fixture.run([fixture.tool(name), *words], env={**os.environ, "no_proxy": fixture.LOOPBACK})
+        fixture.run([fixture.tool(name), *words])
 
     def opener(self):
         keys = urllib.request.HTTPPasswordMgrWithDefaultRealm()

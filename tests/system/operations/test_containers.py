@@ -17,9 +17,7 @@ ENGINE_ONLY = ("docker compose up", "kubectl apply", "kubectl wait")
 
 
 def curl(*words):
-    return fixture.run(
-        [fixture.tool("curl"), "-fsik", "--noproxy", "*", *words], expect=None
-    ).stdout
+    return fixture.run([fixture.tool("curl"), "-fsik", *words], expect=None).stdout
 
 
 @fixture.slow

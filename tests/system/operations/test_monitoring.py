@@ -130,7 +130,6 @@ class Alone(unittest.TestCase):
         """`check` exits with 3 (UNKNOWN) if it cannot run."""
         config = self.registrar.config
         for words in (
-            ["check"],
             ["--config", "/nowhere", "check"],
             ["--config", config, "check", "--nothing"],
             ["--config", config, "check", "more"],

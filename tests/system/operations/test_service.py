@@ -331,8 +331,6 @@ class Unit(unittest.TestCase):
             [
                 fixture.tool("curl"),
                 "-fs",
-                "--noproxy",
-                "*",
                 f"http://127.0.0.1:{http}/v1/numbers/+12015550123",
             ]
         )

@@ -179,7 +179,6 @@ class Notify(Events):
         )
         return [
             "env",
-            "no_proxy=*",
             NOTIFY,
             *source,
             "--state",
