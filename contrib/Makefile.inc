@@ -1,6 +1,6 @@
 EXTRA_DIST += README.md COPYING CONTRIBUTING.md SECURITY.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
-	contrib/demo-history contrib/outline \
+	contrib/demo-history contrib/jobs contrib/outline \
 	contrib/lint .prettierrc .shellcheckrc eslint.config.cjs \
 	contrib/e164d.lua contrib/Containerfile \
 	contrib/containers/Caddyfile contrib/containers/compose.yaml \

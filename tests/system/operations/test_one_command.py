@@ -9,6 +9,7 @@ import unittest
 
 from fixtures import fixture
 from fixtures.terminal import Terminal
+from operations import test_demo
 
 SHEET = "\ufeffNumber;Route\r\n" + "".join(
     f"(201) 555-01{n:02};sip:desk{n}@pbx.example\r\n" for n in range(50)
@@ -76,7 +77,7 @@ class OneCommand(unittest.TestCase):
             self.assertIn(
                 text,
                 fixture.run(
-                    ["sh", "-c", printed[label]], env={**os.environ, "no_proxy": "*"}
+                    ["sh", "-c", printed[label]], env={**os.environ, **fixture.BEHIND_PROXY}
                 ).stdout,
             )
         self.assertIn(f"{self.dir}/my #1/authority.key", self.log.read_text())
@@ -150,8 +151,7 @@ class OneCommand(unittest.TestCase):
         self.assertIn("3 added", self.log.read_text())
 
     def test_a_setting_alone_goes_with_the_default_file(self):
-        if os.path.exists("/etc/e164d"):
-            self.skipTest("e164d is installed")
+        fixture.need_no_installed_registrar()
         self.assertIn(
             "/etc/e164d/e164d.yaml",
             fixture.run(
@@ -244,17 +244,7 @@ class OneCommand(unittest.TestCase):
         self.assertNotIn("listen.dns", said)
 
     def use_demo(self):
-        """In a tree that has nothing to install or build."""
-        build = self.dir / "build/demo"
-        build.mkdir(parents=True)
-        (build / "Makefile").write_text("all:\n")
-        for name in "e164d", "e164ctl":
-            (build / name).symlink_to(fixture.program(name))
-        (self.dir / "contrib").mkdir()
-        for name in "configure", "contrib/packages":
-            (self.dir / name).symlink_to(shutil.which("true"))
-        demo = shutil.copy(f"{fixture.Options.top}/contrib/demo", self.dir / "contrib")
-        self.command[:1] = "env", f"DEMO_BUILD={build}", "sh", demo, "numbers.csv"
+        self.command[:1] = *test_demo.command(self.dir), "numbers.csv"
 
     def test_the_demo_serves_a_file_until_ctrl_c(self):
         self.use_demo()
