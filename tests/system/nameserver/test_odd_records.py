@@ -130,7 +130,7 @@ zone:
             "named.conf": f"""controls {{ }};
 options {{
   directory "."; pid-file "named.pid"; session-keyfile "session.key";
-  lock-file none; managed-keys-directory ".";
+  managed-keys-directory ".";
   listen-on port {PORTS[kind]} {{ 127.0.0.1; }}; listen-on-v6 {{ none; }};
   recursion no; dnssec-validation no; notify no;
   serial-query-rate 1000; transfers-in 50; transfers-per-ns 50;
