@@ -1,5 +1,6 @@
 # contrib/check at each push, with --all for a pull request, and with --long each
-# week or on request. Each part is a job.
+# week or on request. Each part is a job. Another job runs both commands of the
+# README as an ordinary user, under AppArmor and systemd, which containers lack.
 name: check
 
 on:
@@ -13,6 +14,20 @@ permissions:
   contents: read
 
 jobs:
+  readme:
+    name: ${{ matrix.command }} on Ubuntu
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [contrib/demo --once, contrib/check]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: ${{ matrix.command }}
+
   parts:
     runs-on: ubuntu-latest
     outputs:

@@ -33,7 +33,8 @@ class Parts(unittest.TestCase):
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(STUB)
             path.chmod(0o755)
-        shutil.copy(f"{fixture.Options.top}/contrib/check", self.top / "contrib")
+        for name in "check", "jobs":
+            shutil.copy(f"{fixture.Options.top}/contrib/{name}", self.top / "contrib")
 
     def check(self, *words, expect=0, broken=""):
         """Set self.calls, and self.parts to the verdict of each part."""
