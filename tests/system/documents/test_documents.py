@@ -37,6 +37,7 @@ TESTED = {
         *test_api_samples.PAGES,
     ),
     "nsupdate": ["doc/reference/update.md"],  # test_update_doc
+    "nft": ["doc/guides/sip.md", "doc/guides/caller-id.md"],  # test_sip
     "csv": ["doc/reference/csv.md"],  # test_csv
     "text": ["doc/reference/commands.md"],  # test_manual
     "yaml": PAGES,  # below

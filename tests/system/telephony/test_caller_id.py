@@ -394,3 +394,43 @@ class CallerId(Carriers):
             self.assertEqual(phone.status(), 200)
         switch.request("BYE", f"sip:me@{PHONE}", "call", "called", "caller")
         self.assertRegex(phone.receive(), "^BYE ")
+
+    def test_the_switch_hangs_up_without_a_look_up_of_the_callers_names(self):
+        """A worker would wait for the caller's name server. Nor does a caller get a digest."""
+        self.start_verifier()
+        name, address = test_sip.GATEWAY_NAME, "127.0.0.5"
+        phone, other, switch = (test_sip.Party(self, one) for one in (PHONE, address, SWITCH))
+        for call, (contact, hops, party) in enumerate(
+            (
+                (f"sip:me@{name}", [], phone),
+                (f"sip:me@{address};MADDR={name}", [], phone),
+                (f"sip:me@{address}", [f"<sip:{name};lr>"], phone),
+                (f"sip:me@{address}", [f"<sip:{name}>"], phone),
+                (f"sip:me@{address}", [f"<sip:{address};lr;maddr={name}>"], phone),
+                (f"sip:me@{address}", [], other),
+                (f"sip:me@{name}", [f"<sip:{address};lr>"], other),
+            )
+        ):
+            fields = (f"Record-Route: {one}" for one in hops)
+            phone.request("INVITE", f"sip:{CALLEE}@{VERIFIER}", call, "caller", None, *fields)
+            invite = switch.receive()
+            switch.answer(invite, 200)
+            self.assertEqual(phone.status(), 200)
+            route = ", ".join(test_sip.record_route(invite))
+            switch.request(
+                "BYE",
+                contact,
+                call,
+                "called",
+                "caller",
+                *test_sip.CREDENTIALS,
+                route=route,
+            )
+            bye = party.receive()
+            self.assertNotIn("5ec2e7", bye)
+            party.answer(bye, 200)
+            self.assertEqual(switch.status(), 200)
+
+        forged = f"<sip:{VERIFIER};lr;source={f'sip:{name}'.encode().hex()}>"
+        switch.request("BYE", f"sip:me@{name}", "call", "called", "caller", route=forged)
+        self.assertEqual(switch.status(), 403)
