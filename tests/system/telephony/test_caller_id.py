@@ -434,3 +434,12 @@ class CallerId(Carriers):
         forged = f"<sip:{VERIFIER};lr;source={f'sip:{name}'.encode().hex()}>"
         switch.request("BYE", f"sip:me@{name}", "call", "called", "caller", route=forged)
         self.assertEqual(switch.status(), 403)
+
+    def test_the_verifier_stays_in_every_dialog(self):
+        self.start_verifier()
+        phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
+        for method, tag in ("SUBSCRIBE", None), ("REFER", None), ("INVITE", "invented"):
+            phone.request(method, f"sip:{CALLEE}@{VERIFIER}", method, "caller", tag)
+            request = switch.receive()
+            switch.answer(request, 486)
+            self.assertRegex(" ".join(test_sip.record_route(request)), f"^<sip:{VERIFIER};")
