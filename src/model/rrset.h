@@ -182,8 +182,9 @@ MUST_CHECK enum status rrsets_build(
 
 /*
  * Get the records of a name as DNS serves them: own and inherited records of a
- * type are one RRset, with the lower TTL (RFC 2181 5.2).
- * @param node from image_get_served.
+ * type are one RRset, with the lower TTL (RFC 2181 5.2). As in the zone, the own records stand
+ * alone wherever both together would exceed a limit.
+ * @param node any two valid sets of RRsets, such as those of image_get_served.
  * @return in arena, or one of the node's own blobs.
  */
 struct blob node_served(struct arena *arena, const struct node *node);

@@ -459,6 +459,14 @@ unite_records(struct builder *b, const struct rrset *one, const struct rrset *ot
 	}
 }
 
+/* Whether the union of two RRsets is a valid one. */
+static bool
+fit_together(const struct rrset *one, const struct rrset *other)
+{
+	return one->count + other->count <= RRSET_RECORDS_MAX &&
+	    rrset_sent_len(one) + rrset_sent_len(other) <= RRSET_SENT_MAX;
+}
+
 struct blob
 node_served(struct arena *arena, const struct node *node)
 {
@@ -472,7 +480,9 @@ node_served(struct arena *arena, const struct node *node)
 		uint32_t type = front_lowest(UINT32_MAX, &own);
 		type = front_lowest(type, &more);
 		const struct rrset o = front_at(&own, type);
-		const struct rrset m = front_at(&more, type);
+		struct rrset m = front_at(&more, type);
+		if (o.count > 0 && !fit_together(&o, &m))
+			m = (struct rrset){ .type = o.type };
 		bool is_own_ttl = m.count == 0 || (o.count > 0 && o.ttl < m.ttl);
 		builder_open(&b, o.type, is_own_ttl ? o.ttl : m.ttl);
 		unite_records(&b, &o, &m);
@@ -480,5 +490,5 @@ node_served(struct arena *arena, const struct node *node)
 		front_pass(&own, type);
 		front_pass(&more, type);
 	}
-	return builder_blob(&b);
+	return b.n_types <= NODE_TYPES_MAX ? builder_blob(&b) : node->rrsets;
 }

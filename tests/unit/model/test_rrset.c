@@ -608,6 +608,24 @@ node_served__own_and_inherited__merged(void **state)
 	}
 }
 
+/* Rule: two valid sets of records give a valid one. The own records stand alone if both do not
+ * fit, as in DNS. */
+static void
+node_served__too_many_together__own_records_alone(void **state)
+{
+	struct fixture *f = *state;
+	const struct record *cases[] = { many_records(state, 101, 16, 0),
+		many_records(state, 101, 1000, 1) };
+
+	for (size_t i = 0; i < 2; i++) {
+		struct node node = { .rrsets = build(state, cases[i], 2),
+			.inherited = build(state, cases[i] + 2, 98) };
+		assert_blob(node_served(&f->arena, &node), build(state, cases[i], 100));
+		node.inherited = build(state, cases[i] + 2, 99);
+		assert_blob(node_served(&f->arena, &node), node.rrsets);
+	}
+}
+
 /* Rule: each invariant in rrset.h is asserted. */
 static void
 rrsets_check_invariants__each_broken__fails(void **state)
@@ -659,6 +677,7 @@ main(void)
 		FIXTURE(rrsets_patch__caps__full),
 		FIXTURE(rrsets_patch__random_lists__refused_or_valid),
 		FIXTURE(node_served__own_and_inherited__merged),
+		FIXTURE(node_served__too_many_together__own_records_alone),
 		FIXTURE(rrsets_check_invariants__each_broken__fails),
 	};
 
