@@ -17,7 +17,15 @@ struct arena_chunk;
 
 struct arena {
 	struct arena_chunk *newest;
-	size_t total; /* bytes handed out since init or reset */
+	size_t total;           /* bytes handed out since init or reset */
+	struct arena *children; /* newest first; see arena_create_child */
+	struct arena *sibling;  /* the next older child of the same parent */
+};
+
+/* The state of an arena, to which arena_rewind returns. */
+struct arena_mark {
+	struct arena arena;
+	size_t used; /* bytes of the newest chunk */
 };
 
 /* Initialize an empty arena. Allocates nothing yet. */
@@ -38,6 +46,19 @@ void *arena_copy(struct arena *arena, const void *data, size_t len)
 
 /* The same for a blob. */
 struct blob arena_copy_blob(struct arena *arena, struct blob blob);
+
+/*
+ * Make an empty arena for scratch data. Its user may reset or free it at any time. Otherwise it
+ * is freed with the parent's allocations, so it cannot leak if an assertion fails (check_try).
+ * @return in the parent.
+ */
+struct arena *arena_create_child(struct arena *parent) __attribute__((returns_nonnull));
+
+/* Note the current state. The mark is valid until a reset, or a rewind to an earlier mark. */
+struct arena_mark arena_mark(const struct arena *arena);
+
+/* Release all allocations since the mark. */
+void arena_rewind(struct arena *arena, const struct arena_mark *mark);
 
 /* Release all allocations, but keep one small chunk for the next ones. */
 void arena_reset(struct arena *arena);

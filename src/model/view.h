@@ -3,6 +3,8 @@
  * its pending changes (zone/image.h) for public names, and the on-disk store
  * for whois and private names (model/scope.h). Tests supply a small state of
  * their own. Only the engine thread uses it.
+ *
+ * A view keeps no pointer into the caller's arena, which the rules may rewind.
  */
 #ifndef MODEL_VIEW_H
 #define MODEL_VIEW_H

@@ -204,6 +204,7 @@ state_machine_begin(struct state_machine *machine)
 	require(!next->is_open);
 	image_begin(machine->image);
 	next->overlay = (struct overlay){ 0 };
+	next->overlay_arena = arena_create_child(&next->arena);
 	next->accounts = NULL;
 	next->more_aging = 0;
 	next->digest = machine->at.digest;
@@ -223,7 +224,7 @@ get_private(struct state_machine *machine, struct blob owner, struct arena *aren
 	enum status status = store_get(machine->store, owner, arena, out);
 	/* Cache it: every signed request reads its key's record. */
 	if (status == OK && out->rrsets.len > 0)
-		overlay_cache(&next->overlay, &next->arena, owner, out);
+		overlay_cache(&next->overlay, next->overlay_arena, owner, out);
 	return status;
 }
 
@@ -314,7 +315,7 @@ change_private(struct state_machine *machine, const struct name_change *change)
 		next->more_aging += (node.rrsets.len > 0) - was_there;
 	if (blob_equal(change->owner, version_owner))
 		next->version = version_read(node.rrsets);
-	overlay_put(&next->overlay, &next->arena, change->owner, &node);
+	overlay_put(&next->overlay, next->overlay_arena, change->owner, &node);
 	return status;
 }
 
@@ -392,7 +393,7 @@ state_machine_count_stored(struct state_machine *machine, const struct name_chan
 	if (status != OK)
 		return status;
 	note_account(next, change->owner, &node, -1);
-	overlay_put(&next->overlay, &next->arena, change->owner, &node);
+	overlay_put(&next->overlay, next->overlay_arena, change->owner, &node);
 	return OK;
 }
 

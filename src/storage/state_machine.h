@@ -39,6 +39,7 @@ struct candidate {
 	 * the end */
 	struct arena arena;
 	struct overlay overlay;             /* whois and private names */
+	struct arena *overlay_arena;        /* a child, because the rules rewind `arena` */
 	struct candidate_account *accounts; /* of private records that changed */
 	int64_t more_aging;                 /* net change of n_aging */
 	struct digest digest;

@@ -13,8 +13,8 @@ prefix_walk_begin(
 	require(name_has_numbering(class->kind));
 	*walk = (struct prefix_walk){ .validation = validation,
 		.change = name->change,
-		.top = subject_owner((struct subject){ .tn = class->tn }, "", "") };
-	arena_init(&walk->scratch);
+		.top = subject_owner((struct subject){ .tn = class->tn }, "", ""),
+		.scratch = arena_create_child(validation->arena) };
 }
 
 /* Move to the next name. The first is the prefix itself, which may be a number. */
@@ -41,9 +41,9 @@ load(struct prefix_walk *walk)
 
 	if (name != NULL)
 		return name;
-	arena_reset(&walk->scratch);
+	arena_reset(walk->scratch);
 	walk->copy = (struct write_set_name){ .owner = owner, .change = walk->change };
-	walk->status = view->get(view->arg, owner, &walk->scratch, &walk->copy.before);
+	walk->status = view->get(view->arg, owner, walk->scratch, &walk->copy.before);
 	walk->copy.now = walk->copy.before;
 	return walk->status == OK ? &walk->copy : NULL;
 }
@@ -78,6 +78,6 @@ prefix_walk_skip(struct prefix_walk *walk)
 enum status
 prefix_walk_end(struct prefix_walk *walk, enum status status)
 {
-	arena_fini(&walk->scratch);
+	arena_fini(walk->scratch);
 	return status != OK ? status : walk->status;
 }

@@ -18,7 +18,7 @@ struct prefix_walk {
 	struct owner top;
 	struct owner at; /* empty before the first name */
 	enum status status;
-	struct arena scratch; /* holds the records of `copy` */
+	struct arena *scratch; /* holds the records of `copy` */
 	struct write_set_name copy;
 };
 

@@ -57,6 +57,54 @@ arena_alloc__larger_than_chunk__whole(void **state)
 	arena_fini(&arena);
 }
 
+int __asan_address_is_poisoned(const volatile void *address) __attribute__((weak));
+
+/* Rule: a rewind releases only what came after its mark, children included. */
+static void
+arena_rewind__later_allocations__released(void **state)
+{
+	struct arena arena;
+
+	(void)state;
+	arena_init(&arena);
+	struct arena *older = arena_create_child(&arena);
+	const char *kept = arena_copy(older, "kept", 5);
+	const struct arena_mark mark = arena_mark(&arena);
+	const void *first = arena_alloc(&arena, 100);
+	(void)arena_alloc(arena_create_child(&arena), 100);
+	(void)arena_alloc(&arena, 5u << 20);
+	arena_rewind(&arena, &mark);
+	assert_int_equal(arena.total, mark.arena.total);
+	assert_ptr_equal(arena.children, older);
+	assert_string_equal(kept, "kept");
+	assert_ptr_equal(arena_alloc(&arena, 100), first);
+	arena_reset(&arena);
+	assert_null(arena.children);
+	arena_fini(&arena);
+}
+
+/* Rule: AddressSanitizer sees the byte after an allocation, and a use after a reset. */
+static void
+arena_alloc__with_asan__only_its_bytes_are_valid(void **state)
+{
+	struct arena arena;
+
+	(void)state;
+	if (__asan_address_is_poisoned == NULL)
+		SKIP_TEST("needs AddressSanitizer");
+	arena_init(&arena);
+	for (size_t len = 1; len <= 32; len++) {
+		const uint8_t *bytes = arena_alloc(&arena, len);
+		(void)arena_alloc(&arena, len);
+		assert_false(__asan_address_is_poisoned(bytes + len - 1));
+		assert_true(__asan_address_is_poisoned(bytes + len));
+	}
+	const uint8_t *stale = arena_alloc(&arena, 8);
+	arena_reset(&arena);
+	assert_true(__asan_address_is_poisoned(stale));
+	arena_fini(&arena);
+}
+
 int
 main(void)
 {
@@ -64,6 +112,8 @@ main(void)
 		cmocka_unit_test(arena_alloc__many_sizes__apart_and_zero),
 		cmocka_unit_test(arena_reset__used_memory__zero_again),
 		cmocka_unit_test(arena_alloc__larger_than_chunk__whole),
+		cmocka_unit_test(arena_rewind__later_allocations__released),
+		cmocka_unit_test(arena_alloc__with_asan__only_its_bytes_are_valid),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
