@@ -13,6 +13,7 @@ import unittest
 import unittest.mock
 
 from fixtures import fixture, fleet, numbers_fixture as numbers, update_fixture as uf, wire
+from fixtures.damage import flip
 
 
 def allow_leaks(test):
@@ -291,6 +292,9 @@ class Failing(unittest.TestCase):
             lambda: os.strerror(getattr(errno, error))
             in " ".join(one.ctl("status", expect=None).stdout.split()),
         )
+        flip(f"{one.state}/store/time.db", 100)
+        one.ctl("scrub", expect=None)  # must not restart it
+        self.assertNotIn("event=stopping", one.log_text())
 
     def recovers(self):
         one = self.registrar

@@ -7,7 +7,11 @@ import glob
 import itertools
 import json
 import os
+import pathlib
+import resource
 import shutil
+import signal
+import socket
 import threading
 import unittest
 
@@ -273,6 +277,56 @@ class Alone(unittest.TestCase):
         assert_recovers(f"any changes after slot {last} ")
         self.assertIn("kept", one.ctl("key", "list").stdout)
         one.stop()
+
+
+@fixture.slow
+class LastAnswers(unittest.TestCase):
+    """A registrar restarts by itself only if it can start again."""
+
+    def setUp(self):
+        self.one = one = fixture.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(one.start().stop)
+        one.ctl("allocate", "+442079460123", "--ocn", "A", "--force", "route=sip:jo@a.example")
+        self.assertIn("no corruption", one.ctl("scrub").stdout)
+        # e164ctl needs a file that stays valid.
+        self.config, one.config = pathlib.Path(one.config), shutil.copy(
+            one.config, fixture.scratch()
+        )
+
+    def assert_answers_after(self, n_starts):
+        self.assertIn("sip:jo@a.example", self.one.ctl("export", "--format", "zone").stdout)
+        self.assertEqual(pathlib.Path(self.one.log).read_text().count("event=starting"), n_starts)
+
+    def assert_repair_waits(self, why, repair):
+        flip(f"{self.one.state}/store/changes.db", 100)
+        self.assertIn(why, self.one.ctl("scrub", expect=1).stdout)
+        self.assertEqual(check(self.one)[0], 2)
+        self.assert_answers_after(1)
+        repair()
+        self.assertIn("repaired", self.one.ctl("scrub").stdout)
+        self.assert_answers_after(2)
+
+    def test_a_disk_that_has_begun_to_fail(self):
+        """No write has failed yet."""
+        limit = self.one.child.pid, resource.RLIMIT_FSIZE
+        before = resource.prlimit(*limit)
+        resource.prlimit(*limit, (12 << 20, before[1]))
+        self.assert_repair_waits("too large", lambda: resource.prlimit(*limit, before))
+
+    def test_a_configuration_with_an_error(self):
+        """Nobody has tried to reload it."""
+        good = self.config.read_text()
+        self.config.write_text(good + "treads: 2\n")
+        self.assert_repair_waits("treads", lambda: self.config.write_text(good))
+
+    def test_other_restarts_wait_too(self):
+        """They all begin with this signal. The new address is in use."""
+        taken = self.enterContext(socket.create_server((fixture.LOOPBACK, 0))).getsockname()[1]
+        self.config.write_text(self.config.read_text().replace(f"@{self.one.port}", f"@{taken}"))
+        self.one.child.send_signal(signal.SIGUSR1)
+        fixture.until("the event", lambda: "restart-postponed" in self.one.log_text())
+        self.assert_answers_after(1)
 
 
 class HealthyDisk(unittest.TestCase):
