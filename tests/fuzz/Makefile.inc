@@ -25,6 +25,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_tsig \
 	tests/fuzz/fuzz_update \
 	tests/fuzz/fuzz_snapshot \
+	tests/fuzz/fuzz_stories \
 	tests/fuzz/fuzz_zone
 FUZZ_COMMON = tests/fuzz/fuzz.h
 check_PROGRAMS += $(FUZZ_ENTRIES)
@@ -141,6 +142,13 @@ tests_fuzz_fuzz_restore_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_snapshot_SOURCES = tests/fuzz/fuzz_snapshot.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_snapshot_LDFLAGS = $(FUZZ_LINK)
+
+# an input is hundreds of requests
+tests_fuzz_fuzz_stories_SOURCES = tests/fuzz/fuzz_stories.c tests/fuzz/story.h \
+	tests/fuzz/story_registrar.c tests/fuzz/story_requests.c tests/fuzz/story_words.c \
+	$(FIXTURE) $(FUZZ_COMMON)
+tests_fuzz_fuzz_stories_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=1100
+tests_fuzz_fuzz_stories_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_link_LDFLAGS = $(FUZZ_LINK)

@@ -7,6 +7,7 @@
  */
 #include "fuzz/fuzz.h"
 
+#include "base/check.h"
 #include "thorough.h"
 
 #include <dirent.h>
@@ -48,6 +49,14 @@ const char *
 __asan_default_options(void)
 {
 	return "quarantine_size_mb=4";
+}
+
+/* Every assertion aborts, also one of which a registrar would only log. */
+void
+check_fail(const char *kind, const char *what, const char *file, int line)
+{
+	fprintf(stderr, "fatal: %s failed: %s (%s:%d)\n", kind, what, file, line);
+	abort();
 }
 
 /* A copy of exact size, so that a sanitizer sees a byte too far. */

@@ -627,7 +627,9 @@ fixture_send(struct fixture *fixture)
 		    .find_action = find_action },
 		.reply_cache = fixture->reply_cache,
 		.quotas = { &fixture->usage, fixture->has_usage ? find_usage : NULL },
-		.registrars = &registrars };
+		.registrars = &registrars,
+		.peers = fixture->peers,
+		.read_certificate = fixture->read_certificate };
 
 	for (size_t i = 0; i < fixture->fake.n; i++) {
 		const struct fake_name *name = &fixture->fake.names[i];

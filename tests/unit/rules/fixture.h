@@ -29,6 +29,9 @@ struct fixture {
 	struct reply_cache_view reply_cache;
 	struct carrier_usage usage; /* of every carrier; applies if has_usage */
 	bool has_usage;
+	struct peers_view peers;
+	const char *(*read_certificate)(
+	    struct certificate *out, struct arena *arena, struct blob rdata);
 	struct request_rr prereqs[FIXTURE_LINES_MAX];
 	struct request_rr changes[FIXTURE_LINES_MAX];
 	struct pin_result pin_results[REQUEST_PIN_RESULTS_MAX];
