@@ -2,9 +2,16 @@
  * Assertions. They stay enabled in release builds, and abort the process before
  * a bug can spread bad data. Input from sockets, peers, files and disks is
  * never asserted: it is validated and rejected.
+ *
+ * Code that has changed nothing yet has no data to protect, and may run in check_try.
  */
 #ifndef BASE_CHECK_H
 #define BASE_CHECK_H
+
+#include <stdbool.h>
+
+struct check_trap;
+struct reason;
 
 /*
  * Report a failed assertion on stderr and abort. A test may define its own.
@@ -12,6 +19,20 @@
  * @param what the condition as written.
  */
 _Noreturn void check_fail(const char *kind, const char *what, const char *file, int line);
+
+/*
+ * Call a function, and return at once if an assertion fails in it, on this thread. The function
+ * must hold no lock, change nothing that outlives the call, and allocate only from its caller's
+ * arena. A lack of memory still aborts, as does every assertion in a debug build.
+ * @param failure out: the assertion and its place in the source.
+ * @return false if an assertion has failed.
+ */
+bool check_try(void (*run)(void *arg), void *arg, struct reason *failure);
+
+/* Make assertions fatal again within check_try, around a call that breaks its conditions.
+ * @return what to pass to check_resume afterwards. */
+struct check_trap *check_suspend(void);
+void check_resume(struct check_trap *trap);
 
 /* A precondition: the caller's responsibility. */
 #define require(cond) ((cond) ? (void)0 : check_fail("require", #cond, __FILE__, __LINE__))

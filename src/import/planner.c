@@ -10,6 +10,7 @@
 #include "model/ended_list.h"
 #include "model/inherit.h"
 #include "model/port_order.h"
+#include "replica/rules_guard.h"
 #include "rules/numbering/holder.h"
 #include "rules/numbering/import_check.h"
 
@@ -320,7 +321,7 @@ validate(struct outcome *out, struct planner *planner, const struct row *step)
 		return ERR_TOO_LONG;
 	planner->reader = NULL;
 	for (unsigned i = 0; i < ATTEMPTS_MAX && status == ERR_DIVERGED; i++) {
-		status = rules_validate(arena, &env, &request, out);
+		status = rules_guard_validate(arena, &env, &request, out);
 		if (status == OK)
 			status = sandbox_apply(&planner->sandbox, arena, &out->transaction);
 	}

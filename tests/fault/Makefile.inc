@@ -11,3 +11,8 @@ endif
 # -U: the C library's inline versions of the calls that are defined here
 tests_fault_test_faults_CPPFLAGS = $(AM_CPPFLAGS) \
 	-U_FORTIFY_SOURCE
+
+# An e164d with a bug in a rule. System tests run after a plain `make`.
+noinst_PROGRAMS += tests/fault/e164d
+tests_fault_e164d_SOURCES = src/e164d/main.c tests/fault/planted_bug.c
+tests_fault_e164d_LDFLAGS = $(e164d_LDFLAGS) -Wl,--wrap=route_rule_check

@@ -25,3 +25,9 @@ def clean_up():
     """All tests share one process, and their files together would fill a disk."""
     yield
     fixture.clean_up()
+
+
+@pytest.fixture(autouse=True)
+def no_failed_assertions():
+    yield
+    fixture.check_no_failed_assertions()

@@ -527,6 +527,19 @@ check_orders(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
+check_assertions(const struct health_sample *f, struct reason *text)
+{
+	if (f->rules_failures.count == 0 ||
+	    health_sample_since_ms(f, f->rules_failures.last_ms) >= 24 * HOUR_S * 1000)
+		return HEALTH_OK;
+	reason_set(text,
+	    "a request has met a bug in e164d, and failed (%" PRIu64 " since the start): see "
+	    "'e164ctl explain assertion-failed'",
+	    f->rules_failures.count);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
 check_backup(const struct health_sample *f, struct reason *text)
 {
 	uint64_t now_s = f->wall_ms / 1000;

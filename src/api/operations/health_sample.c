@@ -185,6 +185,7 @@ health_sample_gather(struct service *service, const char *state)
 	if (sample->certificate_expiry_s == 0)
 		reason_set(&sample->certificate_lacks, "%s", service->tls_names.missing);
 	sample->reload_refusal = reload_refusal(&service->reload);
+	sample->rules_failures = rules_guard_failures();
 	scrubber_report(service->scrubber, &sample->scrub);
 	if (vital_files_are_wrong(engine_store(service->engine), engine_secrets(service->engine),
 		&sample->scrub.text))

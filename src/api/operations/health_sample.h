@@ -7,6 +7,7 @@
 #define API_OPERATIONS_HEALTH_SAMPLE_H
 
 #include "model/port_order.h"
+#include "replica/rules_guard.h"
 #include "replica/service/service.h"
 
 /* State of the file last-backup in the state directory. */
@@ -34,8 +35,9 @@ struct health_sample {
 	uint64_t disk_free;
 	uint64_t resident_bytes;
 	uint64_t cpu_us;
-	bool has_backup_timer;           /* e164d-backup.timer is enabled */
-	bool has_backup_key;             /* backup.key is in the state directory */
+	bool has_backup_timer; /* e164d-backup.timer is enabled */
+	bool has_backup_key;   /* backup.key is in the state directory */
+	struct rules_failures rules_failures;
 	struct reason reload_refusal;    /* of the last reload; "": none */
 	struct reason certificate_lacks; /* configured names, each after a space */
 	uint64_t certificate_expiry_s;   /* of tls.certificate; 0: none */
