@@ -7,6 +7,7 @@
 #include "e164ctl/answer.h"
 #include "e164ctl/history_table.h"
 #include "e164ctl/layout.h"
+#include "e164ctl/number_list.h"
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
 #include "e164ctl/wording.h"
@@ -119,7 +120,8 @@ port_order_print_state(FILE *out, const json_t *order)
 		fputs(text[0] != '\0' ? parts[i][0] : "", out);
 		terminal_plain(&terminal, text);
 	}
-	putc('\n', out);
+	const size_t n = json_array_size(json_object_get(order, "numbers"));
+	fprintf(out, "; %zu number%s\n", n, n == 1 ? "" : "s");
 }
 
 /* List the orders of the argument. @param state NULL: any that had it. */
@@ -131,6 +133,42 @@ list_orders(const struct tool *tool, const char *state, json_t **out)
 	if (query == NULL)
 		return tool_usage(tool, "the number is not UTF-8");
 	return rest_list(tool, "/v1/ports", query, out);
+}
+
+/* Whether an item of a number list, which is a number, range or prefix, covers a number. */
+static bool
+item_covers(const json_t *item, const char *number)
+{
+	const char *text = rest_text(item, "number");
+	const char *first = rest_text(item, "first");
+
+	if (strchr(text, '*') != NULL)
+		return strncmp(number, text, strcspn(text, "*")) == 0;
+	return strlen(number) == strlen(first) && strcmp(first, number) <= 0 &&
+	    strcmp(number, rest_text(item, "last")) <= 0;
+}
+
+/* The gaining carrier can replace an order while the losing one checks it. So an approval
+ * without an id must name all of the order's numbers. @return the exit code. */
+static int
+check_approval(const struct tool *tool, const json_t *order)
+{
+	const size_t n = json_array_size(json_object_get(order, "numbers"));
+	json_t *named = json_array();
+	size_t n_others = 0;
+
+	const int code = number_list_of_args(tool, named, 1);
+	for (size_t i = 0; i < n; i++)
+		n_others +=
+		    !item_covers(json_array_get(named, 0), rest_text_at(order, "numbers", i));
+	json_decref(named);
+	if (code != EXIT_DONE || n_others == 0)
+		return code;
+	fprintf(stderr,
+	    "e164ctl: %s: its order has %zu numbers, of which you did not name %zu: check them "
+	    "with 'e164ctl port show', and approve by the id that it prints\n",
+	    tool->args[0], n, n_others);
+	return EXIT_REFUSED;
 }
 
 /* Find the order that the argument names: its open order, or else for a single
@@ -168,6 +206,8 @@ find_order(const struct tool *tool, char id[ACTION_TEXT], bool is_step)
 				 none);
 		code = EXIT_REFUSED;
 	}
+	if (code == EXIT_DONE && n_open == 1 && strcmp(tool->verb, "port approve") == 0)
+		code = check_approval(tool, json_array_get(orders, 0));
 	snprintf(id, ACTION_TEXT, "%s", rest_text(json_array_get(orders, 0), "id"));
 	json_decref(orders);
 	return code;

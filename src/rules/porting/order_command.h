@@ -5,7 +5,7 @@
  *	order          the other changes of the request are the order's port;
  *	               with due=TIME, activation=manual and reference=TEXT
  *	               and claimant=, claimant-account= and claimant-zip=
- *	approve
+ *	approve        needs id= if the order has several numbers
  *	reject=REASON
  *	cancel
  *	postpone=TIME

@@ -29,7 +29,7 @@ class OpenPlan(test_ranges.Registry):
         for firm, digits in ("4930231251", "12"), ("4319990111", "8-15"):
             self.ctl(f"allocate {firm[:-1]}* --ocn 1510 --digits {digits} route={OLD}")
             self.by("5678", f"port +{firm}00..+{firm}29 route={NEW}")
-            self.by("1510", f"port approve +{firm}00")
+            self.by("1510", f"port approve +{firm}00..+{firm}29")
             for tail in "", "*", "0", "0*", "00*":
                 for command in f"set %s route={OLD}", f"allocate %s route={OLD}", "release %s":
                     self.by("1510", command % f"+{firm}{tail}", expect=None)

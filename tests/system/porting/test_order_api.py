@@ -432,6 +432,17 @@ class Orders(unittest.TestCase):
         self.registrar.ctl("carrier", "set", "T", "pending_limit=1")
         self.by("T", f"port {one} {two}", expect=1)
 
+    def test_an_approval_without_an_id_names_all_numbers(self):
+        for way in "id", "range":
+            numbers = self.numbers(3)
+            path = self.order(numbers)
+            for part in numbers[0], f"{numbers[1]}..{numbers[2]}":
+                said = self.registrar.remote(self.dir / "L", "port", "approve", part, expect=1)
+                self.assertIn("its order has 3 numbers", said.stderr)
+            self.assertEqual(self.loser.get(path)["state"], "pending")
+            whole = path[-24:] if way == "id" else f"{numbers[0]}..{numbers[2]}"
+            self.assertIn("completed; 3 numbers", self.by("L", f"port approve {whole}"))
+
     def test_a_failed_port_does_not_exit_0(self):
         (number,) = self.numbers()
         self.by("G", f"port {number} --manual")

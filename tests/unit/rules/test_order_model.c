@@ -654,10 +654,12 @@ play_step(unsigned i)
 	bool fits = o->proof == ORDER_UNPROVEN;
 
 	become_mostly(party, i);
-	if (actor != SUBSCRIBER && roll(2) == 0)
+	const bool has_id = actor != SUBSCRIBER && roll(2) == 0;
+	if (has_id)
 		put(at = "_port", join("id=", fixture_action(fixture, o->slot)), true);
 	if (verb == APPROVE) {
 		put(at, "approve", true);
+		fits &= has_id || o->names == BIT(i);
 		confirm(o, ORDER_BY_APPROVAL);
 	} else if (verb == REJECT) {
 		put(at, "reject=other", true);
