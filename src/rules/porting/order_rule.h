@@ -2,7 +2,8 @@
  * The life of a port order (doc/guides/porting.md):
  *
  *	pending --approve, silence--> confirmed --due, activate--> completed
- *	   `-> rejected, canceled, expired   `-> canceled, failed, expired
+ *	   |                                 `-> canceled, failed, expired
+ *	   `-> rejected, canceled, failed, expired
  *
  * An order with a proof starts as confirmed. If it is also due, it is an
  * ordinary port, and nothing is stored. Any other order stores its port as a

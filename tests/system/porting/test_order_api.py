@@ -286,6 +286,19 @@ class Orders(unittest.TestCase):
         self.assertEqual(self.gainer.get(repeated)["state"], "failed")
         self.assertEqual([self.registrar.holder(one[1:]) for one in numbers], [*"GTTG"])
 
+    def test_an_order_that_can_only_fail_is_not_confirmed(self):
+        self.loser.ok("POST", "/v1/numbers", {"numbers": ["+1201779*"]})
+        self.loser.ok("POST", "/v1/numbers", {"numbers": ["+12017790000"]})
+        self.order(["+12017790000"], activation="manual")
+        doomed = self.order(["+12017790001", "+12017790002"], activation="manual")
+        for options in ["--dry-run"], []:
+            said = self.registrar.ctl("transfer", "+1201779*", "--from", "L", "--to", "T", *options)
+            self.assertRegex(said.stderr, r"2 unassigned numbers .* \[pending-orders\]")
+        self.assertIn(
+            "failed, reason not-holder", self.by("L", f"port approve {doomed[-24:]}", expect=1)
+        )
+        self.assertNotIn("port-confirmed", self.by("G", f"port show {doomed[-24:]}"))
+
     def test_a_relabeling_waits_for_an_open_order(self):
         (number,) = self.numbers()
         path = self.order([number])

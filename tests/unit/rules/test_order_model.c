@@ -221,6 +221,12 @@ is_ready(const struct order *o)
 static void
 confirm(struct order *o, enum order_proof proof)
 {
+	const char *why = obstacle(o, proof);
+
+	if (why != NULL && strcmp(why, "not-holder") == 0) {
+		end(o, EVENT_PORT_FAILED, why, ALL);
+		return;
+	}
 	o->proof = proof;
 	o->confirmed_ms = fixture->now_ms;
 	report(o, EVENT_PORT_CONFIRMED, order_proof_names[proof], PARTY_NONE);
