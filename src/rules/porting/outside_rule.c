@@ -86,6 +86,9 @@ check_claim(struct validation *validation, struct write_set_name *name)
 	if (around.by != NULL || (home.len > 0 && !blob_is(home, OCN_OTHER)))
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
 		    "it comes from a block or number that is not yours: ask the authority");
+	/* The real port goes ahead, even if a pool or a record has come since it was ordered. */
+	if (validation->is_accepted && !holder_is_explicit_in(number->before.rrsets))
+		return OK;
 	status = pool_rule_outside(validation, number);
 	if (status != OK || is_ported_out(number, BEFORE))
 		return status;
@@ -183,14 +186,15 @@ check_switchboard(struct validation *validation, struct write_set_name *number)
 	return OK;
 }
 
-/* A port ends only the routes of the losing carrier. Any without a holder would keep the calls. */
+/* A port ends only the routes of the losing carrier. Any without a holder would keep the calls.
+ * Once the order is placed, orders_guard_port_ins keeps such records away. */
 static enum status
 check_port_in(struct validation *validation, struct write_set_name *number)
 {
 	struct write_set_name *name;
 	struct prefix_walk walk;
 
-	if (!number->is_in_order || validation->order == NULL ||
+	if (!number->is_in_order || validation->order == NULL || validation->is_accepted ||
 	    !order_is_port_in(validation->order))
 		return OK;
 	enum status status = check_switchboard(validation, number);

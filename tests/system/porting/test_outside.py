@@ -1,6 +1,7 @@
 """A lone carrier's ports with carriers outside the registry, and the rules that protect its
 customers from its own authority key."""
 
+import itertools
 import pathlib
 import unittest
 
@@ -12,6 +13,8 @@ SHEET = """number,route,assignee,digits
 +493023125100..+493023125129,sip:{number}@pbx.example,Bakery,
 """
 ANN, STRANGER, LRN = "+441134960100", "+442079460123", "+441614960000"
+FAX = '100 10 "u" "E2U+sip" "!^.*$!sip:fax@old.example!" .'
+SERIALS = itertools.count()
 
 
 class LoneCarrier(unittest.TestCase):
@@ -172,6 +175,55 @@ class Ports(LoneCarrier):
             self.assertEqual(self.routes("+12015550100"), "")
             self.clerk.ok("POST", f"/v1/ports/{order['id']}/cancel", {})
 
+    def by_authority(self, name, kind, data, is_forced=False):
+        key = uf.Key(self.ctl("key", "add", f"script{next(SERIALS)}", "--role", "authority").stdout)
+        update = uf.message(key, fixture.ZONE)
+        if is_forced:
+            update.present("_force", "TXT", '"1"')
+        update.add(".".join(reversed(name)), 300, kind, data)
+        return uf.send(self.registrar.address, update).rcode
+
+    def test_no_write_spoils_a_scheduled_port_in(self):
+        order = self.port_in("+494066969100..+494066969129", activation="manual")
+        for name in "494066969105", "4940669691051", "494066969105*", "49406696910":
+            self.assertEqual(self.by_authority(name, "NAPTR", FAX), "REFUSED", name)
+        self.assertEqual(self.by_authority("4940669", "NS", "ns.example."), "REFUSED")
+        self.ctl("reserve", "+4940669691*", "--reason", "tests", expect=1)
+        for name in "494066969130", "4940669*":
+            self.assertEqual(self.by_authority(name, "NAPTR", FAX), "NOERROR", name)
+        self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
+        self.assertIn("new.example", self.routes("+49406696910"))
+
+    def test_a_scheduled_port_in_outlasts_a_forced_record_and_a_new_pool(self):
+        order = self.port_in("+442079460120..+442079460129", activation="manual")
+        for name in "442079460123", "4420794601241":
+            self.assertEqual(self.by_authority(name, "NAPTR", FAX, is_forced=True), "NOERROR")
+        self.ctl("pool", "open", "+442079460", "--digits", "12", "--block-digits", "10")
+        rival = self.add_key("rival", "all", "5678")
+        for taken in "+4420794601*", "+442079460125":
+            self.assertEqual(rival.refusal("POST", "/v1/numbers", {"numbers": [taken]})[0], 409)
+        done = self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
+        self.assertEqual(done["state"], "completed", done)
+        self.assertIn("new.example", self.routes("+442079460123"))
+        self.assertNotIn("fax", self.routes("+442079460123"))
+
+    def test_a_port_in_with_only_a_routing_number_warns_a_carrier_that_uses_sip(self):
+        def warnings(client, lrn):
+            body = {"numbers": [STRANGER], "set": {"lrn": lrn}}
+            order = client.ok("POST", "/v1/ports?dry_run=true", body)
+            return [warning["code"] for warning in order.get("warnings", ())]
+
+        for lrn in "+441134960000", "D123":
+            self.assertEqual(warnings(self.clerk, lrn), ["no-route"])
+        self.ctl("carrier", "set", "LOCAL", "default_route=sip:{number}@default.example")
+        self.assertEqual(warnings(self.clerk, "D123"), [])
+        switched = self.add_key("tdm", "all", "5678")
+        self.ctl("carrier", "set", "5678", "outside_ports=yes")
+        self.ctl("allocate", "+441614960*", "--ocn", "5678", "--digits", "12")
+        for lrn in LRN, "D124":
+            self.assertEqual(warnings(switched, lrn), [])
+        switched.ok("POST", "/v1/ports", {"numbers": [STRANGER], "set": {"lrn": LRN}})
+
     def test_a_port_in_overlaps_nothing(self):
         self.ctl("pool", "close", "+441174960", "--digits", "12")
         self.ctl("reserve", "+441184960100", "--reason", "tests")
@@ -284,6 +336,32 @@ class Integrity(LoneCarrier):
     def test_a_switchboard_stays_with_its_range(self):
         self.ctl("set", "+49302312510", "cnam=BAKERY", expect=1)
         self.assertIn("pbx.example", self.routes("+49302312510"))
+
+    def test_a_main_number_warns_that_it_takes_the_calls_of_its_extensions(self):
+        def route(name, host):
+            body = {"route": f"sip:{{number}}@{host}.example"}
+            said = self.clerk.ok("PATCH", f"/v1/numbers/{name}", body)
+            return [warning["code"] for warning in said.get("warnings", ())]
+
+        self.load("number,ocn,route,digits\n+3902123*,LOCAL,sip:a@sbc.example,9-12\n")
+        self.assertEqual(route("+3902123666", "desk") + route("+3902123666*", "pbx"), [])
+        route("+3902123777*", "pbx")
+        self.assertEqual(route("+3902123777", "desk"), ["hidden-entry"])
+        self.assertEqual(route("+3902123777*", "pbx"), ["hidden-entry"])
+        self.assertIn("desk", self.routes("+390212377712"))
+        self.clerk.ok("PATCH", "/v1/numbers/+3902123777*", {"route": None})
+        self.assertEqual(route("+3902123777*", "pbx"), [])
+        self.assertIn("pbx", self.routes("+390212377712"))
+        # with one length, there are no extensions
+        self.assertEqual(route("+44113496020*", "pbx")[1:] + route("+441134960200", "desk"), [])
+
+    def test_the_end_of_a_reservation_names_a_block_that_is_still_reserved(self):
+        self.ctl("reserve", "+441184960100", "--reason", "tests")
+        self.ctl("reserve", "+441184960*", "--reason", "drama")
+        for name in "+441184960100", "+441184960101", "+4411849601*":
+            said = self.ctl("reserve", name, "--cancel").stderr
+            self.assertRegex(said, r"\+441184960\*.*\[still-reserved\]")
+        self.assertEqual(self.ctl("reserve", "+441184960*", "--cancel").stderr, "")
 
     def test_the_first_refusal_shows_a_whole_row_for_a_block(self):
         for text in "0114 496 0xxx", "0114 496 0*":
