@@ -76,7 +76,7 @@ async function check(item, to) {
 		if (item.from === OTHER && problem.code === 'invalid-value') {
 			// It may only lack the route that the next step asks for.
 			await dryRun(item, { set: { route: 'none' } });
-			item.losesRoute = true;
+			item.losesRoute = item.needsRoute = true;
 			return;
 		}
 		if (!item.secret || problem instanceof Outage) throw problem;
@@ -84,6 +84,15 @@ async function check(item, to) {
 		item.doubt = problem.message;
 		item.losesRoute = !carriers.get(to)?.default_route;
 	});
+}
+
+// Whether a routing number alone would leave some of these items without a route. Only the
+// registrar knows whether the carrier needs SIP routes for numbers from outside.
+async function needsSipRoute(items, lrn) {
+	const sample = { ...items.find(item => item.from === OTHER) };
+	if (!sample.number) return false;
+	await dryRun(sample, { set: { lrn } });
+	return sample.losesRoute;
 }
 
 // Try a line's code before ordering, so that one stale line does not fail the order of many. What
@@ -279,15 +288,14 @@ function termsForm(onDone) {
 			note,
 			set: patchOf(Object.fromEntries(values)),
 		};
-		// A lone carrier's own routing number leads no further than to its switch.
-		const hasRouting = terms.set.route || (terms.set.lrn && !registry.sole_carrier);
-		const unrouted = items.filter(item => item.losesRoute && !hasRouting);
-		if (unrouted.some(item => item.from === OTHER))
+		const { route, lrn } = terms.set;
+		const unrouted = items.filter(item => item.losesRoute && !route);
+		if (!lrn && unrouted.some(item => item.needsRoute))
 			throw new Problem(
 				t('Without a route, calls to these numbers fail. Write one, or "none".'),
 				'route',
 			);
-		if (unrouted.length && !isWarned) {
+		if (!isWarned && (lrn ? await needsSipRoute(unrouted, lrn) : unrouted.length)) {
 			isWarned = true;
 			throw new Problem(
 				t(

@@ -1,6 +1,7 @@
 /* Decides who may reserve what. The engine thread calls this. */
 #include "rules/numbering/reservation.h"
 
+#include "dns/rdata.h"
 #include "rules/access/lock_rule.h"
 #include "rules/numbering/holder.h"
 
@@ -76,4 +77,31 @@ enum status
 reservation_imply(struct validation *validation)
 {
 	return validation_each_written(validation, imply_at);
+}
+
+enum status
+reservation_warn_around(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	for (size_t i = 0; i < request->n_changes; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		struct holder holder;
+		struct blob why;
+		if (rr->rclass != CLASS_NONE || rr->type != TYPE_TXT ||
+		    !(blob_is(rr->rdata, "\010reserved") ||
+			attribute_is(rr->rdata, ATTRIBUTE_RESERVED, &why)))
+			continue;
+		struct write_set_name *name = write_set_peek(&validation->write_set, rr->owner);
+		if (name == NULL || !name_has_numbering(write_set_class(name)->kind))
+			continue;
+		const enum status status = holder_find(&holder, &validation->write_set, name, NOW);
+		if (status != OK)
+			return status;
+		if (holder.is_reserved && !holder.is_own)
+			validation_warn(validation, WARNING_CODE_STILL_RESERVED, name->owner,
+			    "it stays reserved, because %s is: cancel that reservation too",
+			    validation_name(validation, holder.by->owner));
+	}
+	return OK;
 }

@@ -27,4 +27,8 @@ MUST_CHECK enum status reservation_refuse(struct validation *validation, size_t 
  */
 MUST_CHECK enum status reservation_imply(struct validation *validation);
 
+/* Warn where the request ends a reservation inside a block that stays reserved.
+ * @return see validation.h. */
+MUST_CHECK enum status reservation_warn_around(struct validation *validation);
+
 #endif
