@@ -11,6 +11,7 @@
 #include "model/backup_route.h"
 #include "model/rdata_value.h"
 #include "model/rrset.h"
+#include "phone/spelling.h"
 
 #include <string.h>
 #include <strings.h>
@@ -162,6 +163,9 @@ value_compact_lrn(json_t *lrn)
 	const char *ignored = text[0] == '+' ? " ()-." : " ()-";
 	/* +44 (0)20 stays invalid, rather than gaining a digit */
 	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL)
+		return;
+	/* so do a float, and the difference that a spreadsheet makes of +1-201-555-0000 */
+	if (text[0] == '-' || spelling_is_float(blob_of_text(text)))
 		return;
 	for (; *text != '\0'; text++) {
 		if (strchr(ignored, *text) == NULL)

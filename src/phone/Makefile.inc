@@ -4,6 +4,8 @@ noinst_LIBRARIES += src/libphone.a
 src_libphone_a_SOURCES = \
 	src/phone/phone.cc \
 	src/phone/phone.h \
+	src/phone/shared_plan.c \
+	src/phone/shared_plan.h \
 	src/phone/spelling.c \
 	src/phone/spelling.h \
 	src/phone/spelling_list.c \

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "model/numbering.h"
+#include "phone/shared_plan.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -109,9 +110,8 @@ make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)
 	return plain + strlen("tel:");
 }
 
-/* Whether a program has written a number as 12015550123.0 or 1.20156E+10. */
-static bool
-is_float(struct blob text)
+bool
+spelling_is_float(struct blob text)
 {
 	size_t i = text.len > 0 && text.data[0] == '+';
 
@@ -121,6 +121,8 @@ is_float(struct blob text)
 		i++;
 	if (i + 1 >= text.len || text.data[i++] != '.')
 		return false;
+	if (memchr(text.data, 'E', text.len) != NULL || memchr(text.data, 'e', text.len) != NULL)
+		return true;
 	while (i < text.len && text.data[i] == '0')
 		i++;
 	return i == text.len;
@@ -132,7 +134,7 @@ read_written(struct written *out, struct blob text, struct reason *reason)
 	unsigned n = 0;
 
 	*out = (struct written){ 0 };
-	if (is_float(text))
+	if (spelling_is_float(text))
 		return refuse(
 		    reason, "it is written as a floating-point value: format the column as text");
 	for (size_t i = 0; i < text.len; i++) {
@@ -651,9 +653,38 @@ check_ends(struct spelling *spelling, const struct dial_plan *plan, struct reaso
 	return true;
 }
 
+/* Refuse a number that is dialed like a national one, but has another country code. With a '+',
+ * the wrong number can still be named, because a registry may have stored it. */
+static bool
+check_shared_plan(const struct spelling *spelling, struct reason *reason)
+{
+	const struct range range = spelling->range;
+	char digits[TN_DIGITS_MAX + 1];
+	char first[PHONE_TEXT];
+	char last[PHONE_TEXT];
+
+	if (!spelling->is_dialed)
+		return true;
+	(void)tn_digits(digits, range.first);
+	const bool is_first_foreign = shared_plan_correct(first, digits);
+	(void)tn_digits(digits, range.last);
+	const bool is_last_foreign = shared_plan_correct(last, digits);
+	if (is_first_foreign != is_last_foreign)
+		return refuse(reason, "the ends of the range have different country codes");
+	if (!is_first_foreign)
+		return true;
+	const bool is_range = range.first.packed != range.last.packed;
+	reason_set(reason,
+	    "it is dialed like a national number, but has another country code: write +%s%s%s",
+	    first, is_range ? "..+" : "", is_range ? last : "");
+	return false;
+}
+
 static enum status
 spelling_check(struct spelling *spelling, const struct dial_plan *plan, struct reason *reason)
 {
+	if (!check_shared_plan(spelling, reason))
+		return ERR_MALFORMED;
 	if (plan->is_unchecked || check_ends(spelling, plan, reason))
 		return OK;
 	advise_regular_length(reason, spelling->range, plan);

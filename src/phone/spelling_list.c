@@ -84,10 +84,41 @@ take_cell(struct blob *line, const char *separators)
 static bool
 continues_item(struct blob rest)
 {
+	static const char *const words[] = { "to", "bis", "\u00e0" };
+	static const char *const signs[] = { "-", "..", "\u2013", "\u2014", "\u2026" };
 	const struct blob word = take_until(&rest, " ");
 
-	return blob_is(word, "-") || blob_is(word, "to") || blob_is(word, "\u2013") ||
-	    blob_is(word, "\u2014") || (word.len >= 2 && memcmp(word.data, "..", 2) == 0);
+	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+		if (blob_is(word, words[i]))
+			return true;
+	}
+	for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++) {
+		const size_t len = strlen(signs[i]);
+		if (word.len >= len && memcmp(word.data, signs[i], len) == 0 &&
+		    (word.len == len || is_one_of(word.data[len], "0123456789+.")))
+			return true;
+	}
+	return false;
+}
+
+/* Whether a text begins with the last digits of a range, as "1000-1099", "1000 to 1099" and "10xx"
+ * do. A PIN has only digits, and a port code has letters. */
+static bool
+ends_range(struct blob text)
+{
+	const struct blob word = take_until(&text, " ");
+	bool has_sign = false;
+
+	if (word.len == 0 || !is_one_of(word.data[0], "0123456789"))
+		return false;
+	for (size_t i = 0; i < word.len; i++) {
+		/* such as the bytes of an en dash */
+		const bool is_sign = is_one_of(word.data[i], "-./*xX") || word.data[i] >= 0x80;
+		if (!is_sign && !is_one_of(word.data[i], "0123456789"))
+			return false;
+		has_sign |= is_sign;
+	}
+	return has_sign || continues_item(text_trim(text));
 }
 
 /* Whether the words behind a number at the start of a cell may be something
@@ -129,6 +160,8 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 {
 	struct blob rest = cell;
 	size_t n_words = 0;
+	bool has_dash = false;  /* among the words so far */
+	bool is_joined = false; /* the item is one number, although it has that dash */
 
 	*out = cell;
 	for (size_t n = 1; rest.len > 0 && n <= WORDS_MAX; n++) {
@@ -138,6 +171,7 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 		const struct blob run = text_trim((struct blob){ cell.data, cell.len - rest.len });
 		if (!charge(list, run))
 			break;
+		has_dash |= continues_item(rest);
 		if (continues_item(rest) ||
 		    spelling_read(&spelling, run, &list->plan->country, NULL) != OK)
 			continue;
@@ -155,9 +189,19 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 		}
 		*out = run;
 		n_words = n;
+		is_joined = has_dash && range_size(spelling.range) == 1;
 	}
-	if (n_words <= 1 || list->layout != LIST_NUMBERS ||
-	    is_delimiter(text_trim(skip(cell, out->len))))
+	rest = text_trim(skip(cell, out->len));
+	/* Where lengths vary, the beginning of a misspelled range is a number too. */
+	if ((ends_range(rest) && (n_words > 1 || out->len < WHOLE_WORD_MIN)) ||
+	    (is_joined && rest.len > 0 && is_one_of(rest.data[0], "0123456789"))) {
+		reason_set(reason,
+		    "it is not clear where the number ends: write a range as FIRST..LAST, with "
+		    "both "
+		    "numbers in full, and a comma before any other column");
+		return false;
+	}
+	if (n_words <= 1 || list->layout != LIST_NUMBERS || is_delimiter(rest))
 		return true;
 	reason_set(reason,
 	    "it is not clear where the number ends: check its length, and write commas between "

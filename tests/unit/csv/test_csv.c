@@ -6,6 +6,7 @@
 #include "unit/import_fixture.h"
 
 #include "csv/csv.h"
+#include "csv/values.h"
 
 #include <stdlib.h>
 
@@ -26,6 +27,24 @@ csv_read__number__public_and_whois(void **state)
 	    " | 2.1.w. 300 TXT \"location=New York\""
 	    " | 2.1. 300 NAPTR 100 10 \"u\" \"E2U+sip\" \"!^.*$!sip:a@b.example!\" ."
 	    "\nend\n");
+}
+
+/* Without its punctuation, each damaged one would be another routing number. */
+static void
+value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid(void **state)
+{
+	static const char *const rows[][2] = { { "+1.201.555.0000", "+12015550000" },
+		{ "+1 (201) 555-0000", "+12015550000" }, { "+1.2015550000", "+12015550000" },
+		{ "+12015550000.0", NULL }, { "+12015550000.00", NULL }, { "+1.2016E10", NULL },
+		{ "-755", NULL } };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		json_t *lrn = json_string(rows[i][0]);
+		value_compact_lrn(lrn);
+		assert_string_equal(json_string_value(lrn), rows[i][rows[i][1] != NULL]);
+		json_decref(lrn);
+	}
 }
 
 /* A prefix with '*' is a block; its locality is public. */
@@ -437,6 +456,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(csv_read__number__public_and_whois),
+		cmocka_unit_test(value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid),
 		cmocka_unit_test(csv_read__block__locality_is_public),
 		cmocka_unit_test(csv_read__no_ocn__needs_a_value),
 		cmocka_unit_test(csv_read_header__other_order__same_meaning),

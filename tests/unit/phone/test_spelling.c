@@ -147,6 +147,43 @@ spelling_parse__without_a_plus__clear_or_refused(void **state)
 	check(rows);
 }
 
+static void
+spelling_parse__dialed_across_country_codes__refused_with_the_number(void **state)
+{
+	static const struct row rows[] = {
+		{ "FR", "02 62 42 00 01", "+262262420001" },
+		{ "FR", "0033 6 90 00 12 34", "+590690001234" },
+		{ "FR", "0700 60 0000 001", "+594700600000001" },
+		{ "FR", "05 08 41 00 00", "+508410000" },
+		{ "FR", "0596300000..0596300099", "+596596300000..+596596300099" },
+		{ "RE", "01 99 00 00 01", "+33199000001" },
+		{ "GP", "06 96 20 12 34", "+596696201234" },
+		{ "IE", "048 9649 6001", "+442896496001" },
+		{ "IT", "0549 886377", "+3780549886377" },
+	};
+	static const struct row others[] = {
+		{ "FR", "+33 2 62 42 00 01", "+33262420001" }, /* it may be stored */
+		{ "FR", "02 61 91 00 01", "+33261910001" },
+		{ "FR", "0589999999..0590000000", "" },
+		{ "RE", "02 62 42 00 01", "+262262420001" },
+		{ "IE", "047 81234", "+3534781234" },
+		{ "SM", "0549 886377", "+3780549886377" },
+		{ 0 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct dial_plan plan = { .lengths = UINT32_MAX };
+		struct spelling read;
+		struct reason reason;
+		assert_true(phone_country_named(&plan.country, rows[i].country));
+		assert_int_equal(spelling_parse(&read, blob_of_text(rows[i].text), &plan, &reason),
+		    ERR_MALFORMED);
+		assert_string_equal(strchr(reason.text, '+'), rows[i].parts);
+	}
+	check(others);
+}
+
 /* An error is written "!", and a further column in brackets. */
 static void
 check_list(bool has_columns, const char *text, const char *expected)
@@ -187,6 +224,24 @@ spelling_parse_list__blanks__no_number_is_cut_or_dropped(void **state)
 	check_list(true, "# a\r\n+3391234, +3391235", "+3391234+3391235");
 	check_list(true, "+1 201 592 0050 493821", "+12015920050[493821]");
 	check_list(true, "+3391234;\"A, Inc\";;7", "+3391234[A, Inc][][7]");
+}
+
+static void
+spelling_parse_list__misspelled_range__refused_as_a_whole(void **state)
+{
+	static const char *const lines[] = { "+43 720 881020 - 0720 881029",
+		"+43 316 8720 1000-1099", "+43 316 8720 1000\u20131099 Huber",
+		"+43 316 8720 1000 bis 1099", "+43 316 8720 1000 -1099", "+43 316 8720 1000/1099",
+		"+43 316 8720 10xx", "+43 662 8044 2000..2099", "+43 662 8044 2000 \u2026 2099",
+		"+49 30 2312 5100 - 5129", "+1 201 555 0100 -0199" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++)
+		check_list(true, lines[i], "!");
+	check_list(true, "+1 201 555 0123 7K3M-9QX2", "+12015550123[7K3M-9QX2]");
+	check_list(true, "+1 201 555 0123,1234-5678", "+12015550123[1234-5678]");
+	check_list(true, "+12015550123 1234-5678", "+12015550123[1234-5678]");
+	check_list(true, "+49 30 23125 - 200 Huber - Fax", "+493023125200[Huber - Fax]");
 }
 
 static void
@@ -350,6 +405,9 @@ main(void)
 		cmocka_unit_test(spelling_parse__national__number),
 		cmocka_unit_test(spelling_parse__without_a_plus__clear_or_refused),
 		cmocka_unit_test(spelling_parse_list__blanks__no_number_is_cut_or_dropped),
+		cmocka_unit_test(
+		    spelling_parse__dialed_across_country_codes__refused_with_the_number),
+		cmocka_unit_test(spelling_parse_list__misspelled_range__refused_as_a_whole),
 		cmocka_unit_test(spelling_parse__bare_digits__same_as_with_a_blank),
 		cmocka_unit_test(spelling_parse__block__needs_a_plus),
 		cmocka_unit_test(spelling_parse__range__fewest_parts),
