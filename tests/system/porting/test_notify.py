@@ -290,6 +290,22 @@ class Notify(Events):
         self.assertEqual(self.subjects("stays@example.net"), [])
         self.assertIn(f"{number} was relabeled from", self.got["noc@example.org"][0].get_content())
 
+    def test_a_reversed_port_is_no_disconnection(self):
+        self.registrar.ctl("allocate", "+1305555*", "--ocn", "1510")
+        ported, assigned = "+13055550100", "+13055550101"
+        body = {"numbers": [ported], "set": {"contact": ["victim@example.net"]}}
+        order = self.client("5678").ok("POST", "/v1/ports", body)["id"]
+        self.step("1510", ported, "approve")
+        self.client("1510").ok("POST", "/v1/numbers", {"numbers": [assigned]})
+        self.since = self.slot()
+        self.registrar.ctl("undo", order)
+        self.registrar.ctl("undo", assigned)
+        events = self.client("1510").get(f"/v1/events?type=released&since={self.since}")["items"]
+        self.assertEqual([event.get("proof") for event in events], ["undo", None])
+        fixture.run(self.command("--once", "--carrier", "5678=noc@example.org"))
+        self.assertNotIn("given up", str(self.subjects("victim@example.net")))
+        self.assertIn(f"{ported} was ported from", self.got["noc@example.org"][0].get_content())
+
     def test_order_says_how_to_cancel(self):
         """Also to a contact that was just replaced. No daily limit hides an
         order."""
