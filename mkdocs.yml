@@ -25,6 +25,7 @@ nav:
       - Route your numbers: guides/routing.md
       - Port numbers: guides/porting.md
       - Port a PBX: guides/pbx.md
+      - Mobile portability: guides/mobile.md
       - Port with outside carriers: guides/outside-ports.md
       - Look numbers up: guides/reading.md
       - Follow history and events: guides/history.md

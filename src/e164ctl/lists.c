@@ -198,12 +198,16 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 {
 	json_t *query;
 	char since[RFC3339_TEXT];
+	char until[RFC3339_TEXT];
 
-	if (!tool_time(tool, "since", TOOL_REPORT, since) || (query = export_query(tool)) == NULL)
+	if (!tool_time(tool, "since", TOOL_REPORT, since) ||
+	    !tool_time(tool, "until", TOOL_REPORT, until) || (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	pass_on(tool, query, "by");
 	if (since[0] != '\0')
 		json_object_set_new(query, "since", json_string(since));
+	if (until[0] != '\0')
+		json_object_set_new(query, "until", json_string(until));
 	return table_list(tool, path, query, columns);
 }
 

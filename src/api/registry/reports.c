@@ -44,6 +44,7 @@ struct report {
 	char carrier[OCN_TEXT];
 	struct tn prefix;
 	uint64_t since_ms;
+	uint64_t until_ms; /* the last moment of a day; UINT64_MAX: no end */
 	const char *cursor;
 	size_t limit;
 	FILE *csv; /* NULL: JSON */
@@ -80,6 +81,8 @@ add_row(struct report *report, const char *key, json_t *row)
 struct sums {
 	struct report *report;
 	struct statistics_query query;
+	uint64_t last_day;
+	statistics_visit_fn *visit;
 	/* utilization: */
 	struct utilization_rows carriers;
 	uint64_t growth[GROWTH_BLOCK_SPACE + 1];
@@ -96,7 +99,8 @@ static struct sums
 sums_make(struct report *report, enum statistics_table table)
 {
 	return (struct sums){ .report = report,
-		.query = { table, report->carrier, (uint32_t)(report->since_ms / DAY_MS) } };
+		.query = { table, report->carrier, (uint32_t)(report->since_ms / DAY_MS) },
+		.last_day = report->until_ms / DAY_MS };
 }
 
 static bool
@@ -107,11 +111,20 @@ is_canceled(void *sums)
 	return http_is_canceled(call) || http_list_poll(call) != OK;
 }
 
+static bool
+visit_until_last_day(void *arg, const struct statistics_row *row)
+{
+	struct sums *sums = arg;
+
+	return row->key.day > sums->last_day || sums->visit(sums, row);
+}
+
 static enum status
 sums_read(struct sums *sums, struct tn prefix, statistics_visit_fn *visit)
 {
-	const struct statistics_sink sink = { visit, is_canceled, sums };
+	const struct statistics_sink sink = { visit_until_last_day, is_canceled, sums };
 
+	sums->visit = visit;
 	return statistics_read(sums->report->call->service, &sums->query, prefix, &sink);
 }
 
@@ -128,7 +141,7 @@ add_growth(void *arg, const struct statistics_row *row)
 	return true;
 }
 
-/* Find how many more numbers of a pool the carriers hold than at `since`. */
+/* Find how many more numbers of a pool the carriers held at `until` than at `since`. */
 static enum status
 find_growth(double *out, struct report *report, const struct utilization_row *pool)
 {
@@ -157,19 +170,20 @@ count_of(uint64_t count)
 	return count == UTILIZATION_UNKNOWN ? json_null() : json_integer((json_int_t)count);
 }
 
-/* When a pool runs out if carriers go on as they did since `since`. */
+/* When a pool runs out if carriers go on as they did from `since` to `until`. */
 static json_t *
 exhaust_date(const struct report *report, const struct utilization_row *row, double growth)
 {
 	const uint64_t left = row->counts[NUMBER_AVAILABLE];
 	const uint64_t now_ms = clock_wall_ms();
+	const uint64_t end_ms = report->until_ms < now_ms ? report->until_ms : now_ms;
 	char date[DATE_TEXT];
 
 	if (row->kind > UTILIZATION_RANGE || left == UTILIZATION_UNKNOWN ||
-	    (left > 0 && (growth <= 0 || report->since_ms >= now_ms)))
+	    (left > 0 && (growth <= 0 || report->since_ms >= end_ms)))
 		return json_null();
 	const double left_ms =
-	    left == 0 ? 0 : (double)left / growth * (double)(now_ms - report->since_ms);
+	    left == 0 ? 0 : (double)left / growth * (double)(end_ms - report->since_ms);
 	if (left_ms > (double)(FORECAST_DAYS * DAY_MS))
 		return json_null();
 	return json_string(date_format(date, now_ms + (uint64_t)left_ms));
@@ -251,6 +265,7 @@ add_carriers(struct sums *sums, struct tn prefix)
 	char key[KEY_TEXT];
 
 	sums->query.first_day = 0;
+	sums->last_day = UINT64_MAX;
 	enum status status = sums_read(sums, prefix, add_aging);
 	for (size_t i = 0; i < sums->carriers.n && status == OK && !report->has_more; i++) {
 		const struct utilization_row *row = &sums->carriers.at[i];
@@ -487,6 +502,26 @@ static const struct report_kind {
 	{ NULL, NULL, NULL },
 };
 
+/* Read `since` and `until`. @return false: the call is refused. */
+static bool
+read_period(struct report *report)
+{
+	struct http_call *call = report->call;
+	const uint64_t window_ms = WINDOW_DAYS * DAY_MS;
+	const bool has_until = http_parameter(call, "until") != NULL;
+	uint64_t end_ms = clock_wall_ms();
+
+	if (!http_parameter_until(call, &end_ms))
+		return false;
+	/* without `until`, a slot may be ahead of this registrar's clock */
+	report->until_ms = has_until ? end_ms - end_ms % DAY_MS + DAY_MS - 1 : UINT64_MAX;
+	report->since_ms = end_ms > window_ms ? end_ms - window_ms : 0;
+	if (!http_parameter_since(call, &report->since_ms))
+		return false;
+	return report->since_ms <= report->until_ms ||
+	    http_refuse_parameter(call, "until", "it is before `since`: swap them");
+}
+
 /* @return false: the call is refused. */
 static bool
 report_begin(struct report *report, unsigned *by, const char *by_words)
@@ -498,8 +533,7 @@ report_begin(struct report *report, unsigned *by, const char *by_words)
 	http_version_release(call);
 	if (!may_read || !http_parameter_limit(call, &report->limit) ||
 	    !http_parameter_word(call, "by", by, by_words) ||
-	    !http_parameter_prefix(call, "prefix", &report->prefix) ||
-	    !http_parameter_since(call, &report->since_ms))
+	    !http_parameter_prefix(call, "prefix", &report->prefix) || !read_period(report))
 		return false;
 	if (http_accepts(call, "text/csv")) {
 		if ((report->csv = http_list_open(call, "text/csv")) == NULL)
@@ -514,9 +548,7 @@ void
 http_get_report(struct http_call *call)
 {
 	const struct report_kind *kind = report_kinds;
-	struct report report = {
-		.call = call, .since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS, .cursor = ""
-	};
+	struct report report = { .call = call, .cursor = "" };
 	unsigned by = 3; /* none of the words */
 
 	while (kind->name != NULL && strcmp(kind->name, call->args[0]) != 0)

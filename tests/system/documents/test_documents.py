@@ -24,6 +24,7 @@ TESTED = {
         "doc/reference/update.md",
         *test_tutorials.CARRIER_GUIDES,
         test_tutorials.BIND,
+        test_tutorials.MOBILE,
         test_tutorials.OUTSIDE_PORTS,
         test_tutorials.PBX,
         test_tutorials.RECIPES,

@@ -31,6 +31,7 @@ CARRIER_GUIDES = [
     f"doc/guides/{page}.md" for page in ("porting", "reading", "history", "subscribers")
 ]
 BIND = "doc/guides/bind.md"
+MOBILE = "doc/guides/mobile.md"
 OUTSIDE_PORTS = "doc/guides/outside-ports.md"
 RECIPES = "doc/guides/recipes.md"
 ROUTING = "doc/guides/routing.md"
@@ -104,6 +105,9 @@ class Pages(unittest.TestCase):
 
     def test_pbx(self):
         self.follow([PAGES[0], PBX])
+
+    def test_mobile_portability(self):
+        self.follow([MOBILE], ON_TEST_PORTS)
 
     def test_outside_ports(self):
         self.follow([OUTSIDE_PORTS], ON_TEST_PORTS)

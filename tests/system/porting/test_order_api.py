@@ -172,6 +172,13 @@ class Orders(unittest.TestCase):
         self.registrar.ctl("pool", "close", "1305", "--consent-hours", 72)
         self.assertIn("consent_at", self.loser.get(self.order(["+13055550100"])))
 
+    def test_a_closed_pool_without_lengths_has_an_aging_period(self):
+        authority = api.operator(self.registrar)
+        self.registrar.ctl("pool", "close", "+234", "--aging", 60)
+        for body, days in ({}, 60), ({"aging_days": 90}, 90):
+            pool = authority.ok("PATCH", "/v1/pools/+234", body)
+            self.assertEqual((pool["open"], pool["aging_days"]), (False, days))
+
     def test_a_clerk_ports_but_releases_nothing_and_makes_no_keys(self):
         loser, gainer = (
             api.Client(

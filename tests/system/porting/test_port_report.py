@@ -1,5 +1,6 @@
 """However a losing carrier stops a port, the report shows it."""
 
+import datetime
 import itertools
 import time
 import unittest
@@ -114,6 +115,25 @@ class Report(unittest.TestCase):
             "unassigned\nL,G,canceled,gaining,,1,2,0\n",
             self.registrar.ctl(*command, "--format", "csv").stdout,
         )
+
+    def test_a_period_includes_its_last_day(self):
+        self.loser.ok("POST", self.order(self.numbers[0]) + "/approve")
+        (event,) = self.loser.get(f"/v1/events?type=ported&number={self.numbers[0][1:]}")["items"]
+        day = datetime.date.fromisoformat(event["time"][:10])
+        eve = day - datetime.timedelta(1)
+        for words in "ports", "ports --by carrier", "activity", f"ports +{self.prefix}":
+            for period, has_rows in (f"--since {day} --until {day}", True), (
+                f"--until {eve}",
+                False,
+            ):
+                said = self.registrar.ctl("report", *f"{words} {period} --format csv".split())
+                self.assertEqual("G," in said.stdout, has_rows, (words, period))
+        self.registrar.ctl("pool", "open", f"+{self.prefix}")
+        for until, has_trend in (day, True), (eve, False):
+            path = f"/v1/reports/utilization?by=pool&prefix={self.prefix}&until={until}"
+            (pool,) = self.operator.get(path)["items"]
+            self.assertEqual((pool["assigned"], pool["exhaust_date"] is not None), (5, has_trend))
+        self.operator.refusal("GET", f"/v1/reports/ports?since={day}&until={eve}")
 
     def test_what_prevents_an_order_is_counted(self):
         locked, changed, voided, parked, released = self.numbers
