@@ -113,6 +113,34 @@ order__trial_takes_most_of_the_limit__placed(void **state)
 	fixture_done(fixture);
 }
 
+/* The losing carrier must not be able to fail a port by what it stores after the order. */
+static void
+order__port_exceeds_the_limit__completed_in_parts(void **state)
+{
+	struct fixture *fixture = *state;
+	char id[64];
+
+	fixture_as(fixture, "5678");
+	add_to_each(fixture, TOO_MANY, "ocn=5678");
+	fixture_add_txt(fixture, "_port", "order");
+	fixture_done(fixture);
+	snprintf(id, sizeof id, "id=%s", fixture_action(fixture, fixture->n_slots));
+	make_heavy(fixture);
+	fixture_as(fixture, "1510");
+	for (unsigned i = 0;
+	    i < TOO_MANY && !fixture_has_txt(fixture, number(TOO_MANY - 1), "ocn=5678"); i++) {
+		fixture_add_txt(fixture, "_port", i == 0 ? "approve" : "tick");
+		fixture_add_txt(fixture, "_port", id);
+		fixture_done(fixture);
+		arena_reset(&fixture->arena);
+		fixture->request.channel = CHANNEL_CONTROL;
+		fixture->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
+	}
+	for (unsigned i = 0; i < TOO_MANY; i++)
+		assert_true(fixture_has_txt(fixture, number(i), "ocn=5678"));
+	assert_in_range(peak, 0, 2 * VALIDATION_MEMORY_MAX);
+}
+
 /* Otherwise the limit would let a carrier try PINs without their being counted. */
 static void
 pin__limit_is_reached_while_counting__counted(void **state)
@@ -140,6 +168,7 @@ main(void)
 		TEST(rules_validate__carrier_reads_too_much__refused),
 		TEST(rules_validate__authority_reads_as_much__accepted),
 		TEST(order__trial_takes_most_of_the_limit__placed),
+		TEST(order__port_exceeds_the_limit__completed_in_parts),
 		TEST(pin__limit_is_reached_while_counting__counted),
 	};
 
