@@ -164,3 +164,23 @@ text_trim(struct blob text)
 		text.len--;
 	return text;
 }
+
+bool
+text_is_float(struct blob text)
+{
+	size_t i = text.len > 0 && text.data[0] == '+';
+	bool has_exponent = false;
+
+	for (size_t k = 0; k < text.len; k++) {
+		if (text.data[k] == 'E' && k + 1 < text.len && text.data[k + 1] == '+')
+			return true;
+		has_exponent |= text.data[k] == 'E' || text.data[k] == 'e';
+	}
+	while (i < text.len && text.data[i] >= '0' && text.data[i] <= '9')
+		i++;
+	if (i + 1 >= text.len || text.data[i++] != '.')
+		return false;
+	while (i < text.len && text.data[i] == '0')
+		i++;
+	return i == text.len || has_exponent;
+}

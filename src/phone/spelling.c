@@ -110,31 +110,13 @@ make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)
 	return plain + strlen("tel:");
 }
 
-bool
-spelling_is_float(struct blob text)
-{
-	size_t i = text.len > 0 && text.data[0] == '+';
-
-	if (memmem(text.data, text.len, "E+", 2) != NULL)
-		return true;
-	while (i < text.len && text.data[i] >= '0' && text.data[i] <= '9')
-		i++;
-	if (i + 1 >= text.len || text.data[i++] != '.')
-		return false;
-	if (memchr(text.data, 'E', text.len) != NULL || memchr(text.data, 'e', text.len) != NULL)
-		return true;
-	while (i < text.len && text.data[i] == '0')
-		i++;
-	return i == text.len;
-}
-
 static bool
 read_written(struct written *out, struct blob text, struct reason *reason)
 {
 	unsigned n = 0;
 
 	*out = (struct written){ 0 };
-	if (spelling_is_float(text))
+	if (text_is_float(text))
 		return refuse(
 		    reason, "it is written as a floating-point value: format the column as text");
 	for (size_t i = 0; i < text.len; i++) {

@@ -77,9 +77,6 @@ bool spelling_is_ambiguous(const struct spelling *spelling, struct reason *reaso
  * up, but a change must refuse it, because it would leave the extensions behind. */
 bool spelling_is_letterhead(const struct spelling *spelling, struct reason *reason);
 
-/* Whether a program has written digits as 12015550123.0 or 1.20156E+10. */
-bool spelling_is_float(struct blob text);
-
 /* Write the warning for a spelling with is_unknown. */
 void spelling_describe_unknown(struct reason *out, struct range range);
 

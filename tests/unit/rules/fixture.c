@@ -729,3 +729,12 @@ fixture_ttl(struct fixture *fixture, const char *name, uint16_t type)
 
 	return rrset_find(node.rrsets, type, &rrset) ? rrset.ttl : 0;
 }
+
+void
+fixture_add_id(struct fixture *fixture, const char *name, size_t slot)
+{
+	char text[64];
+
+	snprintf(text, sizeof text, "id=%s", fixture_action(fixture, slot));
+	fixture_add_txt(fixture, name, text);
+}

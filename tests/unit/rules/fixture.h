@@ -126,6 +126,9 @@ uint16_t fixture_send(struct fixture *fixture);
 /* The action id of the request in a slot, as text. */
 const char *fixture_action(struct fixture *fixture, size_t slot);
 
+/* Add the id of the request in a slot, as a step of its order does. */
+void fixture_add_id(struct fixture *fixture, const char *name, size_t slot);
+
 /* Send, and fail the test unless it ends like this, or is done. */
 void fixture_expect(struct fixture *fixture, int rcode, enum error_code error_code);
 void fixture_done(struct fixture *fixture);

@@ -118,19 +118,18 @@ static void
 order__port_exceeds_the_limit__completed_in_parts(void **state)
 {
 	struct fixture *fixture = *state;
-	char id[64];
 
 	fixture_as(fixture, "5678");
 	add_to_each(fixture, TOO_MANY, "ocn=5678");
 	fixture_add_txt(fixture, "_port", "order");
 	fixture_done(fixture);
-	snprintf(id, sizeof id, "id=%s", fixture_action(fixture, fixture->n_slots));
+	const size_t slot = fixture->n_slots;
 	make_heavy(fixture);
 	fixture_as(fixture, "1510");
 	for (unsigned i = 0;
 	    i < TOO_MANY && !fixture_has_txt(fixture, number(TOO_MANY - 1), "ocn=5678"); i++) {
 		fixture_add_txt(fixture, "_port", i == 0 ? "approve" : "tick");
-		fixture_add_txt(fixture, "_port", id);
+		fixture_add_id(fixture, "_port", slot);
 		fixture_done(fixture);
 		arena_reset(&fixture->arena);
 		fixture->request.channel = CHANNEL_CONTROL;

@@ -252,6 +252,11 @@ order__1000_numbers__ported_but_no_more(void **state)
 		assert_int_equal(
 		    fixture->out.error_code, n > 1000 ? ERROR_CODE_TOO_LARGE : ERROR_CODE_NONE);
 	}
+	const size_t slot = fixture->n_slots;
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "_port.3.2.1", "approve");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture_add_id(fixture, "_port.3.2.1", slot);
 	set(fixture, "1510", "_port.3.2.1", "approve");
 	assert_true(fixture_has_txt(fixture, name, "ocn=5678"));
 }
@@ -442,9 +447,11 @@ undo__by_losing_carrier__order_completes(void **state)
 	order(fixture, "3.2.1");
 	order(fixture, "7.2.1");
 	fixture_done(fixture);
+	const size_t slot = fixture->n_slots;
 	set(fixture, "9999", "_undo.7.2.1", "last");
 	fixture_add_txt(fixture, "_undo.3.2.1", "last");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_OPEN);
+	fixture_add_id(fixture, "_port.3.2.1", slot);
 	set(fixture, "9999", "_port.3.2.1", "approve");
 	assert_true(fixture_has_txt(fixture, "7.2.1", "ocn=5678"));
 }
@@ -624,12 +631,9 @@ ordered_number__name_above_or_below__refused(void **state)
 static void
 by_link(struct fixture *fixture, const char *name, size_t slot)
 {
-	char text[64];
-
 	fixture->request.channel = CHANNEL_LINK;
 	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
-	snprintf(text, sizeof text, "id=%s", fixture_action(fixture, slot));
-	fixture_add_txt(fixture, name, text);
+	fixture_add_id(fixture, name, slot);
 }
 
 static void

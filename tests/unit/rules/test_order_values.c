@@ -102,6 +102,7 @@ order__values_of_some_numbers_differ__each_gets_its_own(void **state)
 	fixture_add_txt(fixture, "3.5.2.1.w", "zip=1");
 	fixture_set_pin(fixture, "1.5.2.1", 1);
 	set(fixture, "5678", "_port", "order");
+	fixture_add_id(fixture, "_port.1.5.2.1", fixture->n_slots);
 	set(fixture, "1510", "_port.1.5.2.1", "approve");
 	assert_true(fixture_is_empty(fixture, "2.5.2.1.w"));
 	assert_true(fixture_has_txt(fixture, "3.5.2.1.w", "zip=1"));
@@ -191,6 +192,7 @@ port__approved_order_exceeds_a_changeset__in_parts(void **state)
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
 	fixture_add_txt(fixture, "1.9.2.1", "ocn=5678");
 	set(fixture, "5678", "_port", "order");
+	fixture_add_id(fixture, "_port.3.2.1", fixture->n_slots);
 	set(fixture, "1510", "_port.3.2.1", "approve");
 	fixture_as(fixture, "5678");
 	fixture_add_txt(fixture, "_port.3.2.1", "postpone=1970-02-01T00:00:00Z");
