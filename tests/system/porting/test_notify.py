@@ -300,7 +300,7 @@ class Notify(Events):
         self.since = self.slot()
         self.registrar.ctl("undo", order)
         self.registrar.ctl("undo", assigned)
-        events = self.client("1510").get("/v1/events?type=released&number=1305555*")["items"]
+        events = self.client("1510").get("/v1/events?type=released")["items"][-2:]
         self.assertEqual([event.get("proof") for event in events], ["undo", None])
         fixture.run(self.command("--once", "--carrier", "5678=noc@example.org"))
         self.assertNotIn("given up", str(self.subjects("victim@example.net")))
