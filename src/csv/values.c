@@ -164,7 +164,7 @@ value_compact_lrn(json_t *lrn)
 	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL)
 		return;
 	/* so do a float, and the difference that a spreadsheet makes of +1-201-555-0000 */
-	if (text[0] == '-' || text_is_float(blob_of_text(text)))
+	if (text[text[0] == '+'] == '-' || text_is_float(blob_of_text(text)))
 		return;
 	for (; *text != '\0'; text++) {
 		if (strchr(ignored, *text) == NULL)

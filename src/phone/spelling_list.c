@@ -84,7 +84,7 @@ take_cell(struct blob *line, const char *separators)
 static bool
 continues_item(struct blob rest)
 {
-	static const char *const words[] = { "to", "bis", "\u00e0" };
+	static const char *const words[] = { "to", "thru", "through", "bis", "\u00e0" };
 	static const char *const signs[] = { "-", "..", "\u2013", "\u2014", "\u2026" };
 	const struct blob word = take_until(&rest, " ");
 

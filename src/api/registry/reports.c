@@ -519,7 +519,7 @@ read_period(struct report *report)
 	if (!http_parameter_since(call, &report->since_ms))
 		return false;
 	return report->since_ms <= report->until_ms ||
-	    http_refuse_parameter(call, "until", "it is before `since`: swap them");
+	    http_refuse_parameter(call, "until", "the period ends before it begins: swap its ends");
 }
 
 /* @return false: the call is refused. */

@@ -86,8 +86,8 @@ check_claim(struct validation *validation, struct write_set_name *name)
 	if (around.by != NULL || (home.len > 0 && !blob_is(home, OCN_OTHER)))
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
 		    "it comes from a block or number that is not yours: ask the authority");
-	/* The real port goes ahead, even if a pool or a record has come since it was ordered. */
-	if (validation->is_accepted && !holder_is_explicit_in(number->before.rrsets))
+	if (validation_is_placed_port_in(validation) &&
+	    !holder_is_explicit_in(number->before.rrsets))
 		return OK;
 	status = pool_rule_outside(validation, number);
 	if (status != OK || is_ported_out(number, BEFORE))

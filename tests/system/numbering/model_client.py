@@ -258,6 +258,9 @@ class Client:
                 made.present(owner, "TXT", f'"{text}"')
             elif verb == "delete":
                 made.delete(owner, "TXT", *[f'"{text}"'] * bool(text))
+            elif verb == "add-id":  # each registry has chosen its own
+                for order in self.get(f"/v1/ports?state=open&number={text}")["items"]:
+                    made.add(owner, 0, "TXT", f'"id={order["id"]}"')
             elif verb == "add-naptr":
                 made.add(owner, 300, "NAPTR", text)
             elif verb == "delete-naptr":

@@ -300,7 +300,7 @@ class Orders(unittest.TestCase):
         doomed = self.order(["+12017790001", "+12017790002"], activation="manual")
         for options in ["--dry-run"], []:
             said = self.registrar.ctl("transfer", "+1201779*", "--from", "L", "--to", "T", *options)
-            self.assertRegex(said.stderr, r"2 unassigned numbers .* \[pending-orders\]")
+            self.assertRegex(said.stderr, r"2 unassigned numbers .* \[order-spoiled\]")
         self.assertIn(
             "failed, reason not-holder", self.by("L", f"port approve {doomed[-24:]}", expect=1)
         )

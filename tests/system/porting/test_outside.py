@@ -206,6 +206,29 @@ class Ports(LoneCarrier):
         self.assertEqual(done["state"], "completed", done)
         self.assertIn("new.example", self.routes("+442079460123"))
         self.assertNotIn("fax", self.routes("+442079460123"))
+        self.assertEqual(len(self.clerk.get("/v1/events?type=ported")["items"]), 10)
+        self.ctl("undo", order["id"])
+        self.assertIn("fax", self.routes("+442079460123"))
+
+    def test_a_scheduled_port_in_outlasts_a_pool_of_another_length(self):
+        order = self.port_in("+4944123400", activation="manual")
+        self.ctl("pool", "close", "+4944", "--digits", "12")
+        done = self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
+        self.assertEqual(done["state"], "completed", done)
+
+    def test_a_sync_that_spoils_a_port_in_warns(self):
+        self.port_in(STRANGER, activation="manual")
+        plan = "number,ocn,digits\n+442079460*,5678,12\n"
+        for options in ["--dry-run"], []:
+            said = self.load(plan, "--sync", "plan", *options, expect=None)
+            self.assertIn("[order-spoiled]", said.stdout + said.stderr)
+
+    def test_a_number_that_comes_home_needs_no_routing_number(self):
+        self.ctl("allocate", "+441614960*", "--ocn", "LOCAL", "--digits", "12")
+        self.ctl("carrier", "add", "5678")
+        self.ctl("port", "+441614960101", "--from", "LOCAL", "--to", "5678", "lrn=D123")
+        said = self.ctl("port", "+441614960101", "--from", "5678", "--to", "LOCAL")
+        self.assertNotIn("no-route", said.stderr)
 
     def test_a_port_in_with_only_a_routing_number_warns_a_carrier_that_uses_sip(self):
         def warnings(client, lrn):

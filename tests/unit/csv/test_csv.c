@@ -36,7 +36,7 @@ value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid(void **state)
 	static const char *const rows[][2] = { { "+1.201.555.0000", "+12015550000" },
 		{ "+1 (201) 555-0000", "+12015550000" }, { "+1.2015550000", "+12015550000" },
 		{ "+12015550000.0", NULL }, { "+12015550000.00", NULL }, { "+1.2016E10", NULL },
-		{ "-755", NULL } };
+		{ "-755", NULL }, { "+-755", NULL } };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
