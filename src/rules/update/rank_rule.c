@@ -91,15 +91,22 @@ settle_backups(struct validation *validation, struct write_set_name *name)
 	}
 }
 
-/* The record of a new value of `route`, or NULL. */
+static bool
+is_call_route_up_to(struct blob rdata, uint32_t rank)
+{
+	return get_u32(rdata.data) <= rank &&
+	    inherit_category(TYPE_NAPTR, rdata) == CATEGORY_CALL_ROUTE;
+}
+
+/* The record of a new value of `route` or `backup_route`, or NULL. */
 static const struct write_set_record *
-find_new_route(const struct validation *validation, const struct write_set_name *name,
-    const struct write_set_rrset *set)
+find_new(const struct validation *validation, const struct write_set_name *name,
+    const struct write_set_rrset *set, uint32_t wanted)
 {
 	uint32_t rank;
 
 	for (const struct write_set_record *one = set->records; one != NULL; one = one->next) {
-		if (sip_route_rank(&rank, TYPE_NAPTR, one->rdata) && rank == ROUTE_RANK &&
+		if (sip_route_rank(&rank, TYPE_NAPTR, one->rdata) && rank == wanted &&
 		    change_rule_is_new(validation, name, TYPE_NAPTR, one->rdata))
 			return one;
 	}
@@ -116,15 +123,14 @@ check_outranked(struct validation *validation, struct write_set_name *name)
 {
 	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
 	const struct write_set_record *route =
-	    set != NULL ? find_new_route(validation, name, set) : NULL;
+	    set != NULL ? find_new(validation, name, set, ROUTE_RANK) : NULL;
 	struct blob rival = { .len = 0 };
 
 	if (route == NULL)
 		return OK;
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
 		const struct blob rdata = (*at)->rdata;
-		const bool outranks = *at != route && get_u32(rdata.data) <= ROUTE_RANK &&
-		    inherit_category(TYPE_NAPTR, rdata) == CATEGORY_CALL_ROUTE;
+		const bool outranks = *at != route && is_call_route_up_to(rdata, ROUTE_RANK);
 		if (outranks && !(*at)->is_added && validation_is_privileged(validation)) {
 			warn_of_removal(validation, name, rdata);
 			write_set_unlink(name, set, at);
@@ -143,6 +149,40 @@ check_outranked(struct validation *validation, struct write_set_name *name)
 	    rank >> 16, rank & 0xffffu);
 }
 
+/* Refuse a new backup_route unless it rings second. Only records that the name had before count,
+ * even if the request repeats them, as an edited export does: new ones state their own order. */
+static enum status
+check_backup_outranked(struct validation *validation, struct write_set_name *name)
+{
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	const struct write_set_record *backup =
+	    set != NULL ? find_new(validation, name, set, BACKUP_ROUTE_RANK) : NULL;
+	const struct write_set_record *first = NULL;
+
+	if (backup == NULL || validation->is_sync || name->is_in_order || name->move != MOVE_NONE)
+		return OK;
+	for (const struct write_set_record *one = set->records; one != NULL; one = one->next) {
+		if (one == backup || !is_call_route_up_to(one->rdata, BACKUP_ROUTE_RANK))
+			continue;
+		const struct write_set_record *second = one;
+		if (first == NULL || get_u32(one->rdata.data) < get_u32(first->rdata.data)) {
+			second = first;
+			first = one;
+		}
+		if (second == NULL ||
+		    change_rule_is_new(validation, name, TYPE_NAPTR, second->rdata))
+			continue;
+		const uint32_t rank = get_u32(second->rdata.data);
+		return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner,
+		    "calls would fail over to its record with order %u and preference %u before "
+		    "the new backup_route: change or remove that record",
+		    rank >> 16, rank & 0xffffu);
+	}
+	return OK;
+}
+
 enum status
 rank_rule_apply(struct validation *validation)
 {
@@ -152,8 +192,10 @@ rank_rule_apply(struct validation *validation)
 		    (name->is_targeted && name->is_written && !name->is_reverted &&
 			name_has_numbering(write_set_class(name)->kind)))
 			settle_backups(validation, name);
-		const enum status status =
+		enum status status =
 		    name->is_route_deleted ? check_outranked(validation, name) : OK;
+		if (status == OK && name->is_backup_deleted)
+			status = check_backup_outranked(validation, name);
 		if (status != OK)
 			return status;
 	}

@@ -2,6 +2,7 @@
 which, and the guide's cure works."""
 
 import concurrent.futures
+import json
 import re
 import unittest
 
@@ -39,6 +40,19 @@ class Obstacles(unittest.TestCase):
 
     def holder(self, number):
         return self.registrar.show(number)["carrier"]["ocn"]
+
+    def test_a_new_backup_rings_second_or_is_refused(self):
+        number, backup = "+4930444444", "backup_route=sip:new@a.test"
+        first, second = (
+            f'{order} 100 "u" "E2U+sip" "!^.*$!sip:{order}@a.test!" .' for order in (10, 20)
+        )
+        both = json.dumps([first, second])
+        self.ctl(f"allocate {number} --ocn 1510", f"naptr={both}")
+        self.ctl(f"set {number}", backup, expect=1)
+        self.ctl(f"set {number}", backup, f"naptr={both}", expect=1)  # as an edited export does
+        self.ctl(f"set {number}", backup, f"naptr={first}")
+        self.ctl(f"set {number}", f"naptr={both}")  # a raw record states its own place
+        self.ctl("allocate +4930444445 --ocn 1510", backup, f"naptr={both}")
 
     def test_other_records_stop_no_route_or_lrn_of_a_file(self):
         rows = "number,ocn,route,lrn {},1510,sip:list@a.test,+4930000000"
