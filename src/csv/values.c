@@ -202,9 +202,8 @@ emit(struct value_sink *sink, uint16_t rclass, uint16_t type, const struct write
 
 /* Add an attribute. @param text NULL: delete it by its name. */
 static bool
-emit_attribute(struct value_sink *sink, const char *text)
+emit_named(struct value_sink *sink, const char *name, const char *text)
 {
-	const char *name = sink->value->name;
 	uint8_t rdata[1 + UINT8_MAX] UNINITIALIZED;
 	struct writer w = writer_make(rdata, sizeof rdata);
 
@@ -222,10 +221,34 @@ emit_attribute(struct value_sink *sink, const char *text)
 }
 
 static bool
+emit_attribute(struct value_sink *sink, const char *text)
+{
+	return emit_named(sink, sink->value->name, text);
+}
+
+/* Find out whether a route or backup is written "rank ORDER PREFERENCE URI". It then replaces only
+ * the record of that rank, or without a URI removes it. @return as rank_read. */
+static size_t
+read_rank(uint32_t *out, const struct value *value)
+{
+	const char *text = json_string_value(value->json);
+
+	if (text == NULL || (value->form != FORM_ROUTE && value->form != FORM_BACKUP_ROUTE))
+		return 0;
+	return rank_read(out, blob_of_text(text));
+}
+
+static bool
 delete_value(struct value_sink *sink)
 {
 	const enum value_form form = sink->value->form;
+	char name[sizeof "rank 65535 65535"];
+	uint32_t rank;
 
+	if (read_rank(&rank, sink->value) > 0) {
+		snprintf(name, sizeof name, "rank %u %u", rank >> 16, rank & 0xffffu);
+		return emit_named(sink, name, NULL);
+	}
 	if (form != FORM_CERTIFICATE && form != FORM_COORDINATES)
 		return emit_attribute(sink, NULL);
 	sink->add(sink,
@@ -282,13 +305,17 @@ add_record(struct value_sink *sink, json_t *json)
 		return emit(sink, CLASS_IN, TYPE_CERT, &w, cert_from_text(&w, text));
 	if (form == FORM_NAPTRS)
 		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, naptr_from_text(&w, text));
-	const char *error;
-	if (form == FORM_BACKUP_ROUTE)
-		error = backup_route_encode(&w, blob_of_text(text));
-	else if (form == FORM_ROUTE && strcmp(text, "none") != 0)
-		error = route_template_encode(&w, blob_of_text(text));
-	else
+	if (form != FORM_BACKUP_ROUTE && (form != FORM_ROUTE || strcmp(text, "none") == 0))
 		return emit_attribute(sink, text);
+	uint32_t rank;
+	const size_t rank_len = read_rank(&rank, sink->value);
+	if (rank_len == 0)
+		rank = form == FORM_ROUTE ? ROUTE_RANK : BACKUP_ROUTE_RANK;
+	else if (text[rank_len] == '\0')
+		return true;
+	else
+		text += rank_len + strspn(text + rank_len, " ");
+	const char *error = ranked_route_encode(&w, rank, blob_of_text(text));
 	const char *advice = error != NULL ? advise_route(sink, text) : NULL;
 	return emit(sink, CLASS_IN, TYPE_NAPTR, &w, advice != NULL ? advice : error);
 }

@@ -18,15 +18,38 @@ write_with_rank(struct writer *out, uint32_t rank, struct blob rdata)
 }
 
 const char *
-backup_route_encode(struct writer *out, struct blob text)
+ranked_route_encode(struct writer *out, uint32_t rank, struct blob text)
 {
 	uint8_t route[ROUTE_RDATA_MAX];
 	struct writer w = writer_make(route, sizeof route);
 
 	const char *error = route_template_encode(&w, text);
 	if (error == NULL)
-		write_with_rank(out, BACKUP_ROUTE_RANK, (struct blob){ route, writer_len(&w) });
+		write_with_rank(out, rank, (struct blob){ route, writer_len(&w) });
 	return error;
+}
+
+size_t
+rank_read(uint32_t *out, struct blob text)
+{
+	size_t at = strlen("rank");
+
+	if (text.len < at || memcmp(text.data, "rank", at) != 0)
+		return 0;
+	*out = 0;
+	for (int field = 0; field < 2; field++) {
+		uint32_t value = 0;
+		if (at == text.len || text.data[at++] != ' ')
+			return 0;
+		const size_t first = at;
+		while (at < text.len && text.data[at] >= '0' && text.data[at] <= '9' &&
+		    value <= UINT16_MAX)
+			value = 10 * value + (uint32_t)(text.data[at++] - '0');
+		if (at == first || value > UINT16_MAX)
+			return 0;
+		*out = *out << 16 | value;
+	}
+	return at;
 }
 
 bool

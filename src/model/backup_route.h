@@ -10,8 +10,15 @@
 
 enum { BACKUP_ROUTE_RANK = 100 << 16 | 20 };
 
-/* Write the rdata for a value of `backup_route`. See route_template_encode. */
-const char *backup_route_encode(struct writer *out, struct blob text);
+/* Write the rdata for a template with any order and preference. See route_template_encode. */
+const char *ranked_route_encode(struct writer *out, uint32_t rank, struct blob text);
+
+/*
+ * Read "rank ORDER PREFERENCE" at the start of a text. Deleting that text as a TXT record deletes
+ * the SIP record of this rank, and no other. The console edits imported routes with it.
+ * @return its length in bytes; 0: the text does not begin like that.
+ */
+size_t rank_read(uint32_t *out, struct blob text);
 
 /* Get the value of `backup_route` that gives exactly this NAPTR record.
  * @return false: there is none. */
