@@ -106,6 +106,13 @@ is_number_selected(const struct event_query *query, const struct history_event *
 	return tn_count(query->number.tn) == 0 || is_about(event, query->number);
 }
 
+bool
+history_sees_action(const struct event_query *query, const struct history_entry *entry)
+{
+	return query->is_authority ||
+	    (query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0);
+}
+
 static bool
 is_selected(const struct event_query *query, const struct history_entry *entry,
     const struct history_event *event)
@@ -115,9 +122,10 @@ is_selected(const struct event_query *query, const struct history_entry *entry,
 	    (query->until_ms == 0 || entry->time_ms < query->until_ms) &&
 	    (query->carrier[0] == '\0' || history_event_concerns(event, query->carrier)) &&
 	    (query->key.len == 0 ||
-		(dname_equal(&query->key, &entry->key) &&
-		    (query->is_authority ||
-			(query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)))) &&
+		(dname_equal(&query->key, &entry->key) && history_sees_action(query, entry))) &&
+	    (query->action == NULL ||
+		(action_equal(query->action, &entry->action) &&
+		    history_sees_action(query, entry))) &&
 	    is_number_selected(query, event);
 }
 
@@ -149,7 +157,7 @@ remove_word(char *list, const char *word)
 }
 
 /* Put an event into the free end of the page, which serves as a ring. */
-static void
+static struct event_item *
 keep(struct reading *reading, const struct history_entry *entry, const struct history_event *event)
 {
 	struct history_page *page = reading->page;
@@ -159,12 +167,40 @@ keep(struct reading *reading, const struct history_entry *entry, const struct hi
 	item->position = reading->at;
 	item->entry = *entry;
 	item->event = *event;
+	item->n_more = 0;
 	copy_text(item->detail, event->detail);
 	if (event->kind == EVENT_CHANGED && is_subscriber(reading->query))
 		remove_word(item->detail, attribute_name(ATTRIBUTE_NOTE));
 	copy_text(item->order, event->order);
 	owner_set(&item->owner, event->owner);
 	copy_text(item->proposer, entry->proposer);
+	return item;
+}
+
+/* What a brief page has of one entry. */
+struct summary {
+	struct event_item *kept;    /* its last item; NULL: none yet */
+	struct history_event event; /* the last one that was selected */
+};
+
+/* Keep a selected event, or count it. */
+static void
+take(struct reading *reading, struct summary *summary, const struct history_entry *entry,
+    const struct history_event *event)
+{
+	const struct event_query *query = reading->query;
+	struct event_item *kept = summary->kept;
+	const bool is_new_name = kept != NULL && !history_event_same_name(&summary->event, event);
+
+	summary->event = *event;
+	if (kept == NULL || !query->is_brief || !history_sees_action(query, entry) ||
+	    (!is_new_name && kept->n_more == 0)) {
+		summary->kept = keep(reading, entry, event);
+		return;
+	}
+	kept->n_more += is_new_name;
+	if (!query->is_newest_first) /* the next page begins after all that was counted */
+		kept->position = reading->at;
 }
 
 static bool
@@ -174,6 +210,7 @@ on_entry(void *arg, const struct history_entry *entry)
 	const struct event_query *query = reading->query;
 	const bool is_forward = !query->is_newest_first;
 	struct history_page *page = reading->page;
+	struct summary summary = { .kept = NULL };
 	struct event_reader events;
 	struct history_event event;
 
@@ -201,7 +238,7 @@ on_entry(void *arg, const struct history_entry *entry)
 							 is_before(reading->at, query->cursor);
 		if (is_past_cursor && is_selected(query, entry, &event) &&
 		    (query->select == NULL || query->select(query->select_arg, entry, &event)))
-			keep(reading, entry, &event);
+			take(reading, &summary, entry, &event);
 		if (is_forward && page->n + reading->n_found == reading->cap)
 			return false;
 	}
@@ -339,7 +376,7 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 	return read_topics(reading, store, search);
 }
 
-/* --- one number */
+/* --- one number or action */
 
 static bool
 on_subscriber_entry(void *arg, const struct history_entry *entry)
@@ -402,6 +439,7 @@ static enum status
 read_number(struct reading *reading, uint64_t low, uint64_t high)
 {
 	const struct event_query *query = reading->query;
+	const char *ocn = query->is_authority ? query->carrier : query->ocn;
 	struct slots slots = { .n = 0 };
 	enum status status = OK;
 
@@ -411,9 +449,10 @@ read_number(struct reading *reading, uint64_t low, uint64_t high)
 	if (status == OK)
 		status = service_slots_of_number(reading->service, &slots,
 		    &(struct slots_query){ .number = query->number.tn,
+			.action = query->action,
 			.is_block = query->number.is_block,
 			.with_prefixes = query->wants_facts,
-			.ocn = query->is_authority ? query->carrier : query->ocn,
+			.ocn = query->action != NULL ? "" : ocn, /* actions are not by carrier */
 			.lightest =
 			    query->wants_facts ? WEIGHT_HOLDER : lightest_of(query->kinds) });
 	for (size_t i = 0; i < slots.n && status == OK; i++) {
@@ -446,7 +485,7 @@ history_page_read(
 	if (query->is_newest_first && query->cursor.slot <= high)
 		high = query->cursor.slot - (query->cursor.slot > 0 && query->cursor.rank == 0);
 	enum status status;
-	if (tn_count(query->number.tn) > 0)
+	if (tn_count(query->number.tn) > 0 || query->action != NULL)
 		status = read_number(&reading, low, high);
 	else
 		status = read_all(&reading, low, high);

@@ -335,7 +335,8 @@ orders_save_port(
 }
 
 enum status
-orders_load_port(struct request *out, struct validation *validation, const struct port_order *order)
+orders_read_port(
+    struct request *out, const struct order_source *source, const struct port_order *order)
 {
 	const struct owner owner = order_owner(order_values_subtree, &order->id);
 	struct rrset chunks = { .count = 0 };
@@ -343,18 +344,29 @@ orders_load_port(struct request *out, struct validation *validation, const struc
 	struct blob chunk;
 	struct node node;
 
-	enum status status = get_now(&validation->write_set, owner_blob(&owner), NULL, &node);
+	const enum status status =
+	    source->get(source->arg, owner_blob(&owner), source->arena, &node);
 	if (status != OK)
 		return status;
-	struct writer w =
-	    writer_make(arena_alloc(validation->arena, node.rrsets.len), node.rrsets.len);
+	struct writer w = writer_make(arena_alloc(source->arena, node.rrsets.len), node.rrsets.len);
 	(void)rrset_find(node.rrsets, TYPE_ORDER_RECORD, &chunks);
 	while (rrset_next_rdata(&chunks.rdatas, &chunk) && chunk.len > 0)
 		write_bytes(&w, chunk.data + 1, chunk.len - 1);
-	if (request_decode(
-		validation->arena, out, (struct blob){ w.start, writer_len(&w) }, &reason) == OK &&
-	    orders_unpack_values(out, validation->arena, order))
+	if (request_decode(source->arena, out, (struct blob){ w.start, writer_len(&w) }, &reason) ==
+		OK &&
+	    orders_unpack_values(out, source->arena, order))
 		return OK;
+	return ERR_NOT_FOUND;
+}
+
+enum status
+orders_load_port(struct request *out, struct validation *validation, const struct port_order *order)
+{
+	const struct order_source source = orders_source(validation);
+	const enum status status = orders_read_port(out, &source, order);
+
+	if (status != ERR_NOT_FOUND)
+		return status;
 	return validation_refuse(
 	    validation, 0, ERROR_CODE_FORMAT, "the values of the order cannot be read");
 }

@@ -327,6 +327,48 @@ class Orders(unittest.TestCase):
         relabel(0)
         self.assertEqual(self.gainer.get(f"/v1/numbers/{number}")["carrier"]["ocn"], "T")
 
+    def test_an_orders_values_are_for_its_carrier_and_the_authority(self):
+        numbers = self.numbers(2)
+        self.loser.ok("PATCH", "/v1/numbers", {"numbers": numbers, "assignee": "Oldname"})
+        values = {"route": "sip:{number}@secret.example", "assignee": "Zoë Secret"}
+        path = self.order(numbers, set={**values, "pin": "tulip-49382177"})
+        authority = api.operator(self.registrar)
+        reader = api.Client(
+            self.registrar, self.registrar.ctl("key", "add", "audit", "--role", "reader").stdout
+        )
+        for client in self.gainer, authority:
+            self.assertEqual(client.get(path)["values"], [{**values, "number": numbers[0]}])
+            self.assertEqual(len(self.listed(client, "&q=zoe+secret")), 1)
+        for client in self.loser, self.third, reader:
+            self.assertEqual(self.listed(client, "&q=secret"), [])
+            for page in path, "/v1/ports?state=open", "/v1/ports", "/v1/events?order=newest":
+                self.assertNotRegex(str(client.call("GET", page).body), "(?i)secret|tulip")
+        dry_run = self.loser.ok("POST", path + "/approve?dry_run=true")
+        self.assertNotRegex(str(dry_run), "(?i)secret")
+        self.assertEqual(self.loser.get(path)["subscriber"], "Oldname")
+        self.assertNotIn("Oldname", str(self.gainer.get(path)))
+        self.assertEqual(self.listed(self.gainer, "&q=oldname"), [])
+        self.assertNotIn("values", self.loser.ok("POST", path + "/approve"))
+
+    def test_brief_events_count_each_number_once_on_any_page(self):
+        made = [self.numbers(n) for n in (3, 1, 5)]
+        for order in "oldest", "newest":
+            for limit in 1, 2, 1000:
+                query, cursor, found = f"brief=true&order={order}&limit={limit}", "", {}
+                since = self.loser.get(f"/v1/events?number={made[0][0][1:]}")["items"][-1]["time"]
+                while cursor is not None:
+                    page = self.loser.get(f"/v1/events?{query}&since={since}{cursor}")
+                    for event in page["items"]:
+                        found[event["number"]] = found.get(event["number"], 0) + event.get(
+                            "others", 0
+                        )
+                    cursor = "&cursor=" + page["next"] if page["more"] else None
+                self.assertLessEqual({(one[0], len(one) - 1) for one in made}, {*found.items()})
+        action = self.loser.get(f"/v1/events?number={made[2][0][1:]}")["items"][-1]["action_id"]
+        for client, numbers in (self.loser, made[2]), (self.third, []):
+            events = client.get(f"/v1/events?action_id={action}")["items"]
+            self.assertEqual({event["number"] for event in events}, set(numbers))
+
     def test_strangers_learn_nothing(self):
         numbers = self.numbers()
         path = self.order(numbers)

@@ -1,0 +1,71 @@
+/* Puts the saved records back into a write set of its own, and asks the rules what is served. */
+#include "api/numbers/reinstated_routes.h"
+
+#include "api/numbers/number_lookup.h"
+#include "api/numbers/service_view.h"
+#include "base/text.h"
+#include "model/aging.h"
+#include "rules/numbering/lineage.h"
+
+/* @param out NULL if the name is not aging by itself, like an extension. */
+static enum status
+describe(json_t **out, struct write_set *write_set, struct arena *arena, struct subject subject)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+	struct write_set_name *name;
+	struct write_set_name *saved;
+	struct lineage lineage;
+	struct owner saved_owner;
+	struct blob date;
+
+	*out = NULL;
+	enum status status = write_set_get(&name, write_set, owner_blob(&owner));
+	if (status != OK || !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date) ||
+	    !date_is_valid(date))
+		return status;
+	aging_owner(&saved_owner, name->owner, date);
+	if ((status = write_set_get(&saved, write_set, owner_blob(&saved_owner))) != OK)
+		return status;
+	write_set_decode(write_set, name);
+	write_set_decode(write_set, saved);
+	name->sets = saved->sets;
+	if ((status = lineage_find(&lineage, write_set, name, NOW)) != OK)
+		return status;
+	const struct blob routes = lineage_records(&lineage, CATEGORY_CALL_ROUTE, arena);
+	const struct blob lrn = lineage_lrn(&lineage, arena);
+	*out = number_public_json(routes, NULL);
+	json_object_update_new(*out,
+	    json_pack("{so,so*,so*}", "number", number_string(subject), "first_route",
+		number_first_route(routes), "lrn",
+		lrn.len > 0 ? http_string(lrn.data, lrn.len) : NULL));
+	return OK;
+}
+
+json_t *
+reinstated_routes(struct http_call *call, const struct subject *subjects, size_t n)
+{
+	const struct image_version *version = http_version_acquire(call);
+	enum status status = version != NULL ? OK : ERR_BUSY;
+	json_t *items = json_array();
+	struct service_view view;
+	struct arena arena;
+
+	arena_init(&arena);
+	for (size_t i = 0; i < n && status == OK; i++) {
+		struct write_set write_set;
+		json_t *item;
+		arena_reset(&arena);
+		service_view_init(&view, call->service, version);
+		write_set_init(&write_set, &arena, &view.image.view, 1);
+		status = describe(&item, &write_set, &arena, subjects[i]);
+		if (item != NULL)
+			json_array_append_new(items, item);
+	}
+	arena_fini(&arena);
+	http_version_release(call);
+	if (status == OK)
+		return items;
+	json_decref(items);
+	http_fail(call, status, NULL);
+	return NULL;
+}

@@ -1,0 +1,48 @@
+/* Public names come from the image, and private ones from the store. */
+#include "api/numbers/service_view.h"
+
+static enum status
+view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	const struct service_view *view = arg;
+
+	if (owner_scope(owner) != SCOPE_PUBLIC)
+		return service_get(view->service, owner, arena, out);
+	image_get(view->image.version, owner, arena, out);
+	return OK;
+}
+
+struct private_walk {
+	enum status (*each)(void *arg, struct blob owner);
+	void *arg;
+};
+
+static enum status
+visit_private(void *arg, struct blob owner, const struct node *node)
+{
+	const struct private_walk *walk = arg;
+
+	(void)node;
+	return walk->each(walk->arg, owner);
+}
+
+static enum status
+view_walk_private(void *arg, struct blob subtree,
+    enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
+{
+	const struct service_view *view = arg;
+	struct private_walk walk = { each, each_arg };
+	struct reason reason;
+
+	return service_walk(view->service, subtree, visit_private, &walk, &reason);
+}
+
+void
+service_view_init(
+    struct service_view *out, struct service *service, const struct image_version *version)
+{
+	out->service = service;
+	image_view_init(&out->image, version);
+	out->image.view.get = view_get;
+	out->image.view.walk_private = view_walk_private;
+}
