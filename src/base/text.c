@@ -165,22 +165,27 @@ text_trim(struct blob text)
 	return text;
 }
 
+/* The index of the first byte from `at` on that is no digit up to `max`. */
+static size_t
+skip_digits(struct blob text, size_t at, uint8_t max)
+{
+	while (at < text.len && text.data[at] >= '0' && text.data[at] <= max)
+		at++;
+	return at;
+}
+
 bool
 text_is_float(struct blob text)
 {
-	size_t i = text.len > 0 && text.data[0] == '+';
-	bool has_exponent = false;
-
-	for (size_t k = 0; k < text.len; k++) {
-		if (text.data[k] == 'E' && k + 1 < text.len && text.data[k + 1] == '+')
+	for (size_t i = 0; i + 1 < text.len; i++) {
+		if (text.data[i] == 'E' && text.data[i + 1] == '+')
 			return true;
-		has_exponent |= text.data[k] == 'E' || text.data[k] == 'e';
 	}
-	while (i < text.len && text.data[i] >= '0' && text.data[i] <= '9')
-		i++;
-	if (i + 1 >= text.len || text.data[i++] != '.')
+	const size_t dot = skip_digits(text, text.len > 0 && text.data[0] == '+', '9');
+	if (dot + 1 >= text.len || text.data[dot] != '.')
 		return false;
-	while (i < text.len && text.data[i] == '0')
-		i++;
-	return i == text.len || has_exponent;
+	const size_t end = skip_digits(text, dot + 1, '9');
+	if (end + 1 < text.len && (text.data[end] == 'E' || text.data[end] == 'e'))
+		return skip_digits(text, end + 1, '9') == text.len;
+	return skip_digits(text, dot + 1, '0') == text.len;
 }
