@@ -1,6 +1,7 @@
 // The values of a number or block as form fields. A field has the name of its member in the API.
 import { t } from '../base/text.js';
 import { isBlock } from './number-format.js';
+import { withRoutes } from './routes.js';
 import { me, registry } from './session.js';
 
 export const LABELS = {
@@ -23,8 +24,9 @@ export const LABELS = {
 // The fields of an ordinary customer. Forms fold the other fields away.
 export const COMMON_FIELDS = ['assignee', 'route', 'backup_route', 'cnam', 'note'];
 
-// An assigned number also has the setting `inherit`.
-export const FORM_LABELS = { ...LABELS, inherit: t('Inherits from') };
+// An assigned number also has the setting `inherit`. The raw records are shown where there are any.
+export const FORM_LABELS = { ...LABELS, inherit: t('Inherits from'), naptr: t('Raw records') };
+export const NAPTR_HINT = t('NAPTR records as in a zone file, one per line');
 export const INHERIT_CHOICES = {
 	table: t('Routing table, then defaults'),
 	defaults: t('Defaults only'),
@@ -82,12 +84,14 @@ export function textOf(value) {
 }
 
 // The route to display for a Number or entry, whatever its rank and even without a holder
-export const shownRoute = row => row.first_route ?? row.route ?? row.published?.route;
+export const shownRoute = row => withRoutes({ ...row.published, ...row }).route;
 
 // The values that a Number has itself, by field
-export function ownValues(found) {
+export function ownValues(row) {
+	const found = withRoutes(row);
 	const own = name => (found.inherited?.includes(name) ? '' : fieldValue(found[name]));
 	const values = Object.fromEntries(Object.keys(LABELS).map(name => [name, own(name)]));
+	if (own('naptr')) values.naptr = found.naptr.join('\n');
 	return found.kind === 'assignment' ? { ...values, inherit: found.inherit } : values;
 }
 
@@ -100,8 +104,9 @@ export function readPoint(text) {
 // Convert a field's text for the API. Malformed text is passed on, for the registrar to refuse.
 function apiValue(name, text) {
 	if (name === 'coordinates') return readPoint(text) ?? text;
+	if (name === 'naptr') return readLines(text);
 	if (name !== 'contact') return text;
-	const contacts = readContacts(text.replace(/[,;]/g, '\n'));
+	const contacts = readLines(text.replace(/[,;]/g, '\n'));
 	return contacts.length ? contacts : text;
 }
 
@@ -114,8 +119,8 @@ export const patchOf = changed =>
 // The values that come from the same entry or default as another
 export const sourceField = name => (name === 'backup_route' ? 'route' : name);
 
-// The list of contacts in a text, one per line
-export const readContacts = text =>
+// The items of a list that has one per line
+export const readLines = text =>
 	text
 		.split('\n')
 		.map(line => line.trim())

@@ -19,14 +19,40 @@ export function rememberSource({ number, allocation }) {
 
 // The lowest free numbers of a block or pool. Where lengths vary, the numbers are as long as the
 // number that was taken there last, or else as short as possible.
-export async function freeNumbers(prefix, carrier, limit) {
+// With a `size`, the result has the prefixes of so many free numbers.
+export async function freeNumbers(prefix, carrier, limit, size) {
 	const digits = lastSource().prefix === prefix && lastSource().digits;
 	let page = {};
 	for (let n = 0; n < PAGES_MAX; n++) {
-		page = await api.get('available', { prefix, carrier, digits, limit, cursor: page.next });
+		page = await api.get('available', {
+			prefix,
+			carrier,
+			digits,
+			size,
+			limit,
+			cursor: page.next,
+		});
 		if (page.items.length || !page.next) break;
 	}
 	return page.items;
+}
+
+// The lowest free ranges of so many numbers. A range begins with as many zeros as possible, as a
+// PBX needs and a customer likes.
+export async function freeRanges(prefix, carrier, limit, count) {
+	for (let size = 10 ** Math.ceil(Math.log10(count)); size >= 1; size /= 10) {
+		const n = Math.ceil(count / size);
+		const free = await freeNumbers(prefix, carrier, n > 1 ? api.PAGE_MAX : limit, size);
+		const starts = free.map(item => Number(prefixOf(item)) * size);
+		const ranges = [];
+		for (let at = 0; at + n <= starts.length && ranges.length < limit; at++) {
+			if (starts[at + n - 1] !== starts[at] + (n - 1) * size) continue;
+			ranges.push(`+${starts[at]}..+${starts[at] + count - 1}`);
+			at += n - 1;
+		}
+		if (ranges.length) return ranges;
+	}
+	return [];
 }
 
 // Propose a number from the `wanted` prefix, or else from the block or pool that was used last, the

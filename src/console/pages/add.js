@@ -22,7 +22,8 @@ import {
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { t } from '../base/text.js';
 import { COMMON_FIELDS, LABELS, audienceOf, patchOf, shownRoute } from '../model/fields.js';
-import { freeNumbers, propose, rememberSource } from '../model/free-numbers.js';
+import { withRoutes } from '../model/routes.js';
+import { freeNumbers, freeRanges, propose, rememberSource } from '../model/free-numbers.js';
 import {
 	coverageNote,
 	followsNote,
@@ -34,7 +35,14 @@ import {
 	splitNote,
 	tel,
 } from '../model/number-format.js';
-import { carriers, isPortedOut, ownOcn, portsOutside, readCarriers } from '../model/session.js';
+import {
+	carriers,
+	isPortedOut,
+	ownOcn,
+	portsOutside,
+	readCarriers,
+	registry,
+} from '../model/session.js';
 import { inBatches, reasonFor } from '../ui/batch.js';
 import {
 	callFacts,
@@ -50,6 +58,8 @@ import { modeLinks } from './allocate.js';
 
 const TYPING_MS = 300;
 const OFFERS = 12; // under "Choose another number"
+const RANGE_OFFERS = 4;
+const RANGE_USUAL = 10; // numbers
 const ROUTE_EXAMPLE = 'sip:{number}@pbx.example';
 
 // The address may name the `prefix` to propose from, or the number `n`, and for the authority the
@@ -172,7 +182,8 @@ class AddForm {
 
 	constructor(ocn, { sources, source }) {
 		const options = sources.map(prefix => [prefix, spell(prefix)]);
-		const offer = onClick(() => this.#offer());
+		const offer = () => this.#offer();
+		const rangeButton = html`<button type="button" class="plain" @click=${() => this.#offerRanges()}>${t('Find a free range')}</button>`;
 		this.#ocn = ocn;
 		this.node = html`<div><form novalidate @submit=${submitting(values => this.#send(values))}>
 			<div class="number">
@@ -182,10 +193,11 @@ class AddForm {
 				<details hidden=${!sources.length} @toggle=${({ target }) => target.open && offer()}>
 					<summary>${t('Choose another number')}</summary>
 					${field({ label: t('Begins with'), name: 'source', options, value: source, '@change': offer })}
+					${field({ label: t('How many in a row'), name: 'count', value: 1, inputmode: 'numeric', '@input': offer, '@keydown': event => event.key === 'Enter' && event.preventDefault() })}
 					<p class="buttons" id="free"></p>
 				</details>
 			</div>
-			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Only for a range. A PBX is the range of its extensions, beginning with -00.'), '@input': () => this.#onNumber() })}
+			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: [t('Only for a range. A PBX is the range of its extensions, beginning with -00.'), ' ', sources.length > 0 && rangeButton], '@input': () => this.#onNumber() })}
 			${!ownOcn() && (carriers.size ? carrierField(t('Carrier')) : firstCarrierField())}
 			${COMMON_FIELDS.map(valueField)}${formError()}
 			<p class="buttons"><button class="main" data-write>${t('Add number')}</button></p>
@@ -203,8 +215,9 @@ class AddForm {
 	async setNumber(number) {
 		if (!number) return;
 		const wanted = await this.#check({ number });
-		this.#fields.number.value = spell(wanted.item);
-		this.#fields.last.value = '';
+		const [first, last = ''] = spell(wanted.item).split('..');
+		this.#fields.number.value = first;
+		this.#fields.last.value = last;
 		refuse(this.#form, 'number');
 		this.#describe(wanted);
 	}
@@ -228,13 +241,34 @@ class AddForm {
 	}
 
 	async #offer() {
-		const { value: source } = this.#fields.source;
-		const numbers = await freeNumbers(source, this.#ocn, OFFERS);
-		if (source !== this.#fields.source.value) return this.#offer();
-		const buttons = numbers.map(number => this.#pickButton(number));
-		$('#free', this.#form).replaceChildren(
-			html`${buttons.length ? buttons : t('No number is free here.')}`,
-		);
+		const wanted = () => [this.#fields.source.value, this.#fields.count.value.trim()];
+		const [source, text] = wanted();
+		const { numbers_max: max } = registry.limits;
+		const count = /^\d+$/.test(text) && Number(text);
+		let shown = t('Write a count from 1 to {max}.', { max: figure(max) });
+		if (count > 0 && count <= max) {
+			const search =
+				count > 1
+					? freeRanges(source, this.#ocn, RANGE_OFFERS, count)
+					: freeNumbers(source, this.#ocn, OFFERS);
+			const none =
+				count > 1 ? t('No such range is free here.') : t('No number is free here.');
+			shown = await search.then(
+				free => (free.length ? free.map(item => this.#pickButton(item)) : none),
+				problem => wrong(problem.message),
+			);
+		}
+		if (wanted().join() === [source, text].join())
+			$('#free', this.#form).replaceChildren(html`${shown}`);
+	}
+
+	#offerRanges() {
+		const { count } = this.#fields;
+		if (count.value === '1') count.value = RANGE_USUAL;
+		$('details', this.#form).open = true;
+		count.focus();
+		count.select();
+		this.#offer();
 	}
 
 	#onNumber() {
@@ -273,7 +307,7 @@ class AddForm {
 		const hasOwnRoute = route.value.trim() !== '';
 		route.placeholder = shownRoute(inherited) ?? (isFree ? t('No route: calls will fail') : '');
 		cnam.placeholder = inherited.cnam ?? '';
-		backup.placeholder = (!hasOwnRoute && inherited.backup_route) || '';
+		backup.placeholder = (!hasOwnRoute && withRoutes(inherited).backup_route) || '';
 		backup.disabled = !hasOwnRoute && !backup.value;
 	}
 

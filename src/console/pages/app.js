@@ -1,12 +1,11 @@
 // Routes each address to its page, draws the header and the notice, and handles the keyboard
 // shortcuts. README.md lists the modules.
 import { NoSuchPage, Problem } from '../base/api.js';
-import { $, ask, html, onClick, readQuery, toast } from '../base/dom.js';
+import { $, addressOf, ask, html, onClick, readQuery, toast } from '../base/dom.js';
 import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base/text.js';
-import { numberAddress, parse, parsePrefix, spell } from '../model/number-format.js';
+import { isBlock, numberAddress, parse, parsePrefix, spell } from '../model/number-format.js';
 import * as session from '../model/session.js';
 import { authority, isStaff, me, registry } from '../model/session.js';
-import { who } from '../ui/components.js';
 import { addNumber } from './add.js';
 import { allocate } from './allocate.js';
 import { cancelLink } from './cancel.js';
@@ -103,7 +102,7 @@ async function show({ isNew = true, news } = {}) {
 		if (readers && !isStaff())
 			[name, title, page, readers, number] = ['sign-in', t('Sign in'), signIn];
 		look = `page ${number ? 'one' : name || 'home'}${readers ? '' : ' public'}`;
-		header(name);
+		header(name, isStaff() && page !== numberList);
 		watch();
 		if (!page) throw new NoSuchPage();
 		if (readers && !isFor(readers))
@@ -177,7 +176,20 @@ function rights() {
 	);
 }
 
-function header(name) {
+// A whole number opens its page. Numbers finds anything else, and has this search itself.
+function searchForm() {
+	const find = onClick(async () => {
+		const q = $('#top [name=find]').value.trim();
+		const item = /^\P{L}+$/u.test(q) && (await parse(q).catch(() => {}));
+		const isNumber = item && !isBlock(item);
+		location.hash = isNumber ? numberAddress(item) : addressOf('numbers', { q });
+	});
+	return html`<form role="search" aria-label=${t('Whole registry')} @submit=${find}>
+		<input name="find" type="search" autocomplete="off" aria-label=${t('Number or customer')}
+			placeholder=${t('Number or customer')}></form>`;
+}
+
+function header(name, hasSearch) {
 	const links = [...PAGES]
 		.filter(([, page]) => isFor(page[2]) && page[3])
 		// the authority of several carriers reaches Routing through Carriers
@@ -186,10 +198,12 @@ function header(name) {
 			([to, page]) =>
 				html`<a href=${'#/' + to} aria-current=${to === name && 'page'}>${page[3]}</a>`,
 		);
+	const party = me?.ocn ? session.carrierName(me.ocn) : t('Numbering authority');
 	// Only the proxy can end a single sign-on.
 	const corner = isStaff()
 		? html`<button class="who" @click=${rights}>
-				${me.ocn ? who(me.ocn) : html`<bdi>${t('Numbering authority')}</bdi>`}</button>
+				<bdi>${me.name}</bdi>
+				${party !== me.ocn && html`<bdi class="hint">${party}</bdi>`}</button>
 			<button class="plain" hidden=${!!me.single_sign_on && !authority.sign_out_url}
 				@click=${onClick(session.signOut)}>${t('Sign out')}</button>`
 		: html`<a href="#/my-number">${t('My number')}</a><a href="#/sign-in">${t('Sign in')}</a>`;
@@ -203,6 +217,7 @@ function header(name) {
 		${languageChooser(isStaff() ? STAFF_LANGUAGES : Object.keys(LANGUAGES))}
 		<button class="menu" aria-expanded="false" @click=${toggle}>${t('Menu')}</button>
 		${isStaff() && html`<nav aria-label=${t('Pages')}>${links}</nav>`}
+		${hasSearch && searchForm()}
 		<div class="me">
 			${helpUrl && html`<a href=${helpUrl} target="_blank">${t('Help')}</a>`}${corner}
 		</div>`);
@@ -274,7 +289,8 @@ addEventListener('keydown', event => {
 	if (event.target.closest('input, textarea, select, dialog')) return;
 	if (event.key === '/') {
 		event.preventDefault();
-		if ($('[data-find]')) $('[data-find]').focus();
+		const search = $('[data-find]') ?? $('#top [name=find]');
+		if (search?.checkVisibility()) search.focus();
 		else location.hash = isStaff() ? searchPage() : '#/';
 	}
 	if (event.key === '?') help();

@@ -45,12 +45,15 @@ import {
 	portsOutside,
 	registry,
 } from '../model/session.js';
+import { withRoutes } from '../model/routes.js';
+import { orderLink, orderSummary } from '../ports/orders.js';
 import { askPortOut, portOutNote } from '../ports/outside.js';
 import { inBatches } from '../ui/batch.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
 import { addButton, failures, numberLink, state } from '../ui/components.js';
 import { Grid } from '../ui/grid.js';
+import { askReinstate } from '../ui/reinstate.js';
 import { undoButton } from '../ui/undo.js';
 import { goPort } from './ports.js';
 
@@ -60,6 +63,7 @@ const FILTERS = {
 	assigned: [t('Assigned'), { status: 'assigned' }],
 	own: [t('Own route'), { only: 'own-route' }],
 	ported: [t('Ported in'), { only: 'ported' }],
+	left: [t('Ported out'), { only: 'ported-out' }],
 	locked: [t('Locked'), { only: 'locked' }],
 	aging: [t('Aging'), { status: 'aging' }],
 	reserved: [t('Reserved'), { status: 'reserved' }],
@@ -74,6 +78,7 @@ const SORTS = {
 const SORT_MAX = 10000; // numbers and blocks
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
 const PAGE_ROWS = 100;
+const ORDERS_SHOWN = 2; // above the list
 const TYPING_MS = 150;
 const SETTLE_MS = 300; // of scrolling
 
@@ -104,6 +109,22 @@ export const listAddress = () =>
 const opened = new Set(); // numbers and blocks that are shown one by one
 const partsOf = row => row.parts ?? [row];
 const countOf = rows => rows.reduce((n, row) => n + partsOf(row).length, 0);
+// An entry of the routing table is listed, but it is no number.
+const isEntry = row => row.kind === 'entry';
+const entriesText = n => plural(n, '{n} entry', '{n} entries');
+const withEntries = (text, n) =>
+	n ? t('{numbers}, and {entries}', { numbers: text, entries: entriesText(n) }) : text;
+
+// "11 numbers and 1 entry"
+function countText(rows) {
+	const n = rows.filter(isEntry).length;
+	const [numbers, entries] = [
+		plural(rows.length - n, '{n} number', '{n} numbers'),
+		entriesText(n),
+	];
+	if (n && n < rows.length) return t('{numbers} and {entries}', { numbers, entries });
+	return n ? entries : numbers;
+}
 const valuesOf = ({ number, formatted, domain, uri, has_pin, latest, allocation, ...values }) =>
 	JSON.stringify([values, allocation?.carrier]);
 
@@ -184,7 +205,7 @@ function stateOf(row) {
 	if (isPortedOut(row)) return t('Ported out');
 	if (row.frozen) return state('locked', t('Frozen'));
 	if (row.locks?.port) return state('locked', t('Locked'));
-	if (row.kind === 'entry') return plural(parts?.length ?? 1, '{n} entry', '{n} entries');
+	if (isEntry(row)) return entriesText(parts?.length ?? 1);
 	if (parts && isBlock(number)) return t('{n} blocks', { n: figure(parts.length) });
 	const size = sizeOf({ number, digits });
 	if (isBlock(number)) return size ? t('Block of {n}', { n: figure(size) }) : t('Block');
@@ -235,7 +256,7 @@ function cellsOf(row) {
 		<span role="gridcell">
 			<bdi class=${ownOcn() && (!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
 		<span role="gridcell"><bdi title=${subscriber}>${subscriber}</bdi></span>
-		<span role="gridcell" class=${route && !inherits(row, row.first_route ? 'naptr' : 'route') ? 'route' : 'route shared'}
+		<span role="gridcell" class=${route && !inherits(withRoutes(row), 'route') ? 'route' : 'route shared'}
 			title=${target}>${target}</span>
 		<span role="gridcell">${stateOf(row)}</span>
 		${changedCell(row)}`;
@@ -270,6 +291,28 @@ const optionsOf = table => Object.entries(table).map(([value, [name]]) => [value
 const choice = (name, label, options) => html`<select name=${name} aria-label=${label}>
 	${options.map(([value, text]) => new Option(text, value))}</select>`;
 
+// "Ported out" means that a number has left the registry.
+const statusOptions = () =>
+	optionsOf(FILTERS).filter(([kind]) => kind !== 'left' || !me.ocn || portsOutside(me.ocn));
+
+// The open orders that a search finds. A number that is being ported in is in no list yet.
+async function foundOrders() {
+	const q = list.q.trim();
+	if (!q || list.field || list.kind !== 'all') return [];
+	const number = await searchedItem().catch(() => {});
+	const filter = number ? { number } : { q };
+	const query = { ...filter, state: 'open', brief: true };
+	const orders = await api.getAll('ports', query);
+	const line = order => html`<p class="open-order">
+		${t('Open port order: {numbers}.', { numbers: orderLink(order) })} ${orderSummary(order)}</p>`;
+	const all = addressOf('ports', number ? { n: number } : { q });
+	return [
+		orders.slice(0, ORDERS_SHOWN).map(line),
+		orders.length > ORDERS_SHOWN &&
+			html`<p><a href=${all}>${t('All {n} open orders that match', { n: figure(orders.length) })}</a></p>`,
+	];
+}
+
 // The button More, and the rarer filters and actions behind it. They start unfolded if one of the
 // filters is in use.
 function foldedControls() {
@@ -298,6 +341,7 @@ class ListView {
 	#input;
 	#choices;
 	#sum;
+	#orders;
 
 	constructor(failure) {
 		const title = ownOcn() ? t('Our numbers') : t('Numbers');
@@ -326,17 +370,19 @@ class ListView {
 				<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
 					placeholder=${t('Number, first..last, name, postal code, route')} autocomplete="off"
 					@input=${() => this.#onInput()} @keydown=${event => this.#onKey(event)}>
-				${choice('kind', t('Status'), optionsOf(FILTERS))}
+				${choice('kind', t('Status'), statusOptions())}
 				${foldedControls()}
 			</div>
-			${lastEditBar()}
+			${lastEditBar()}<div id="orders"></div>
 			<p class="tools under" id="sum" role="status"></p>
 			${this.#grid.node}`;
 		this.#input = $('#q', this.page);
 		this.#sum = $('#sum', this.page);
+		this.#orders = $('#orders', this.page);
 		this.#choices = this.page.querySelectorAll('select');
 		for (const one of this.#choices)
 			one.addEventListener('change', () => this.#setFilter({ [one.name]: one.value }));
+		this.#showOrders();
 		whenShown(() => {
 			this.#draw();
 			this.#grid.reveal();
@@ -389,7 +435,15 @@ class ListView {
 		reset(filter);
 		history.replaceState(null, '', listAddress());
 		this.#load(PAGE_ROWS, true);
+		this.#showOrders();
 		this.#draw();
+	}
+
+	async #showOrders() {
+		const address = listAddress();
+		this.#orders.replaceChildren();
+		const found = await foundOrders().catch(problem => wrong(problem.message));
+		if (address === listAddress()) this.#orders.replaceChildren(html`${found}`);
 	}
 
 	#draw() {
@@ -418,9 +472,13 @@ class ListView {
 				plain(t('Select none'), () => this.#select([])),
 			);
 		const n = countOf(found);
-		const total = next
-			? t('The first {n} numbers and blocks', { n: figure(n) })
-			: plural(n, '{n} number or block', '{n} numbers and blocks');
+		const entries = countOf(found.filter(isEntry));
+		const total = withEntries(
+			next
+				? t('The first {n} numbers and blocks', { n: figure(n - entries) })
+				: plural(n - entries, '{n} number or block', '{n} numbers and blocks'),
+			entries,
+		);
 		const incomplete =
 			this.#failure &&
 			!this.#failure.field &&
@@ -478,9 +536,9 @@ export const needsAuthority = ({ kind, status, number }) =>
 	!!me.ocn && (kind === 'allocation' || (status === 'aging' && isBlock(number)));
 
 // The numbers and the carrier for the port-out of some rows; nothing if they cannot leave together.
-// Extensions follow their number.
+// Extensions follow their number, and entries stay.
 function leaversIn(rows) {
-	const mains = rows.filter(row => row.kind !== 'extension');
+	const mains = rows.filter(row => row.kind !== 'extension' && !isEntry(row));
 	const from = mains[0]?.carrier?.ocn;
 	if (
 		portsOutside(from) &&
@@ -520,7 +578,7 @@ function actions() {
 			isAllowed && button(t('Release'), 'all', releaseMany),
 		];
 	}
-	return html`<strong>${plural(selected.length, '{n} number selected', '{n} numbers selected')}</strong>
+	return html`<strong>${t('{count} selected', { count: countText(selected) })}</strong>
 		${buttons}<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }
 
@@ -553,13 +611,13 @@ function conclude(text, { n, ids, notes, failed }) {
 	return failures(t('{done} done, {failed} not', counts), failed);
 }
 
-// Send one request for each batch of the rows. `resultOf(n)` says what was done.
+// Send one request for each batch of the rows. `resultOf` says what was done, given its rows.
 async function bulk(rows, title, resultOf, request, options) {
-	const items = rows.map(({ number }) => ({ number }));
+	const items = rows.map(({ number, kind }) => ({ number, kind }));
 	const answers = [];
 	const act = async some => answers.push(await request(some.map(item => item.number)));
 	const { done, failed } = await inBatches(title, items, act, options);
-	return conclude(resultOf(done.length), {
+	return conclude(resultOf(done), {
 		n: done.length,
 		ids: answers.map(answer => answer.action_id),
 		notes: api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }),
@@ -567,16 +625,18 @@ async function bulk(rows, title, resultOf, request, options) {
 	});
 }
 
-async function reinstateMany(rows) {
-	const rest = await bulk(
-		rows,
-		t('Reinstating'),
-		n => plural(n, '{n} number reinstated.', '{n} numbers reinstated.'),
-		numbers => api.change('POST', 'numbers/reinstate', { numbers }),
-		{ lanes: 1 },
+const reinstateMany = rows =>
+	askReinstate(
+		rows.map(row => row.number),
+		() =>
+			bulk(
+				rows,
+				t('Reinstating'),
+				done => plural(done.length, '{n} number reinstated.', '{n} numbers reinstated.'),
+				numbers => api.change('POST', 'numbers/reinstate', { numbers }),
+				{ lanes: 1 },
+			),
 	);
-	if (rest) ask(t('Not everything was reinstated'), rest);
-}
 
 const unreserveMany = rows =>
 	ask(
@@ -587,27 +647,26 @@ const unreserveMany = rows =>
 			bulk(
 				rows,
 				t('Ending reservations'),
-				n => plural(n, '{n} reservation ended.', '{n} reservations ended.'),
+				done => plural(done.length, '{n} reservation ended.', '{n} reservations ended.'),
 				numbers => api.change('PATCH', 'numbers', { numbers, reserved: null }),
 			),
 	);
 
 // Ask for new values, and give them to many numbers.
 export function changeMany(rows) {
-	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
+	const title = t('Change {count}', { count: countText(rows) });
 	function prepare(values) {
-		const edits = splitPatch(rows, bulkPatch(values));
-		const n = rows.length - edits.length;
+		const { edits, leftOut } = splitPatch(rows, bulkPatch(values));
+		const n = rows.length - edits.length - leftOut.length;
 		const note = n
 			? plural(n, '{n} more follows its block.', '{n} more follow their block.')
 			: '';
-		return { edits, note };
+		return { edits, leftOut, note };
 	}
-	const finish = (outcome, { note }) =>
-		conclude(
-			`${plural(outcome.n, '{n} number changed.', '{n} numbers changed.')} ${note}`.trim(),
-			outcome,
-		);
+	function finish(outcome, { note }) {
+		const count = countText(outcome.rows);
+		return conclude(`${t('{count} changed.', { count })} ${note}`.trim(), outcome);
+	}
 	askBulkChange(title, bulkFields(rows), prepare, finish);
 }
 
@@ -622,29 +681,33 @@ export const agingNote = days =>
 		: t('There is no aging period here: others can allocate at once what you release.');
 
 function releaseMany(rows) {
-	const days = rows.reduce((min, { number }) => Math.min(min, agingDays(number)), Infinity);
+	const numbers = rows.filter(row => !isEntry(row));
+	const entries = rows.length - numbers.length;
+	const n = numbers.length || entries;
+	const days = numbers.reduce((min, { number }) => Math.min(min, agingDays(number)), Infinity);
 	const blocks = rows.filter(row => row.kind === 'allocation').length;
 	const leavers = leaversIn(rows);
 	const again = field({
-		label: t('Type {n} to confirm', { n: rows.length }),
+		label: t('Type {n} to confirm', { n }),
 		name: 'again',
 		autofocus: true,
 		inputmode: 'numeric',
 	});
 	ask(
-		plural(rows.length, 'Release {n} number?', 'Release {n} numbers?'),
+		t('Release {count}?', { count: countText(rows) }),
 		html`<p>${
 			blocks > 0 &&
 			html`<strong>${plural(blocks, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>
 			${t('Assigned numbers stay unless you selected them too.')}`
 		}
-			${t('Calls to released numbers end.')} ${agingNote(days)}</p>
+			${numbers.length > 0 && `${t('Calls to released numbers end.')} ${agingNote(days)}`}</p>
+			${entries > 0 && html`<p>${plural(entries, 'The entry is deleted, so that its route reaches no later customer. Undo restores it, but Reinstate does not.', 'The {n} entries are deleted, so that their routes reach no later customer. Undo restores them, but Reinstate does not.')}</p>`}
 			${leavers && portOutNote(...leavers)}${again}`,
 		t('Release'),
 		values => {
-			if (values.again.replace(/\D/g, '') !== String(rows.length))
+			if (values.again.replace(/\D/g, '') !== String(n))
 				throw new Problem(
-					t('Type {n}, the count of the selected numbers.', { n: rows.length }),
+					t('Type {n}, the count of the selected numbers.', { n }),
 					'again',
 				);
 			const request = numbers =>
@@ -653,7 +716,7 @@ function releaseMany(rows) {
 			return bulk(
 				rows.toReversed(),
 				t('Releasing'),
-				n => plural(n, '{n} number released.', '{n} numbers released.'),
+				done => t('{count} released.', { count: countText(done) }),
 				request,
 				{ lanes: 1 },
 			);

@@ -38,6 +38,8 @@ import {
 	portsOutside,
 	registry,
 } from '../model/session.js';
+import { ROUTE_FIELDS, withRoutes } from '../model/routes.js';
+import { orderSummary } from '../ports/orders.js';
 import { askPortOut, lrnForm, portOutNote } from '../ports/outside.js';
 import {
 	askCancelCode,
@@ -56,6 +58,8 @@ import {
 } from '../ui/components.js';
 import { editor } from '../ui/editor.js';
 import { positionMap } from '../ui/map.js';
+import { askReinstate } from '../ui/reinstate.js';
+import { undoButton } from '../ui/undo.js';
 import { blockUse, listLink } from './block-use.js';
 import { agingNote, listAddress, needsAuthority, neighbors } from './number-list.js';
 
@@ -94,7 +98,7 @@ export async function numberPage(query, number) {
 			<span class="right">${isOurs ? actions(num) : portInButton(num)}</span>
 		</div>
 		${calls}
-		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)} ${!calls && routeNote(num)}</p>
+		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)} ${!calls && !form && routeNote(num)}</p>
 		${orders.flat().map(orderNotice)}${use}
 		<div class=${form && 'two'}>
 			${form}
@@ -125,9 +129,9 @@ async function extensionsOf({ number, extension_digits: n }) {
 	];
 }
 
-// A route that no field shows: one of another rank, or without a holder
+// A route that no field shows, because it has no holder or is ported out
 function routeNote(num) {
-	const route = num.carrier ? num.first_route : (num.uri ?? shownRoute(num));
+	const route = (!num.carrier || isPortedOut(num)) && (num.uri ?? shownRoute(num));
 	return (
 		route && route !== 'none' && t('Calls go to {route}', { route: html`<bdi>${route}</bdi>` })
 	);
@@ -150,13 +154,14 @@ function editorWithMap(num, notes) {
 	return { form, set, map: element };
 }
 
-function orderNotice({ id, state, to, due }) {
+function orderNotice(order) {
+	const { id, state, to, due } = order;
 	const carrier = who(to.ocn);
 	const news =
 		state === 'pending'
 			? t('A port to {carrier} is waiting for approval.', { carrier })
 			: t('A port to {carrier} is confirmed.', { carrier });
-	return html`<p class="open-order">${news}
+	return html`<p class="open-order">${news} ${orderSummary(order)}
 		${due && t('It is due {time}.', { time: minute(due) })}
 		<a href=${`#/ports?id=${encodeURIComponent(id)}`}>${t('Open the port order')}</a></p>`;
 }
@@ -164,7 +169,7 @@ function orderNotice({ id, state, to, due }) {
 // A Number with its own `values`, the `defaults` that apply where it has none, and the block of
 // the same carrier around it, `parent`
 async function readNumber(number) {
-	const found = await api.getNumber(number, { last_ported: true });
+	const found = withRoutes(await api.getNumber(number, { last_ported: true }));
 	const { carrier, block } = found;
 	const parent = carrier && block?.carrier?.ocn === carrier.ocn ? block.number : undefined;
 	const values = ownValues(found);
@@ -178,7 +183,7 @@ async function readNumber(number) {
 async function usageNotes(block) {
 	if (!isBlock(block) || !ownOcn()) return {};
 	const { items, next } = await api.get('numbers', { prefix: prefixOf(block), limit: USAGE_MAX });
-	const inside = items.filter(one => one.number !== block);
+	const inside = items.filter(one => one.number !== block).map(withRoutes);
 	function note(name) {
 		const follows = one =>
 			['route', 'lrn'].includes(sourceField(name))
@@ -274,8 +279,17 @@ function valuesIn(event, num, set) {
 	if (others.length) words.push(inWords({ ...event, what: others }));
 	const older = edits.filter(([name, from]) => name in num.values && from !== num.values[name]);
 	const restore = () => older.forEach(([name, from]) => set(name, from).focus());
+	if (!set || event.number !== num.number) return { words };
+	// An event has only the records that differ, and not their places among the others. Only the
+	// registrar can put them back.
+	const isRanked = num.ranked?.length > 0 && ROUTE_FIELDS.some(name => name in event.changes);
+	if (isRanked || 'naptr' in event.changes)
+		return {
+			words,
+			button: event.action_id && undoButton([event.action_id], null, num.number),
+		};
 	const button = html`<button class="plain" @click=${restore}>${t('Restore')}</button>`;
-	return { words, button: set && event.number === num.number && older.length > 0 && button };
+	return { words, button: older.length > 0 && button };
 }
 
 // Back to the list, and on to its next number
@@ -306,10 +320,14 @@ function actions(num) {
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(frozen && me.ocn)} @click=${() => act(num)}>${name}</button>`;
 	const code = isPortable(num) && button(t('Port code'), askCode, 'port');
-	const reinstate = onClick(async () => {
-		await api.change('POST', 'numbers/reinstate', { numbers: [number] });
-		refresh(t('{number} is reinstated.', { number: spell(number) }));
-	});
+	const reinstate = onClick(() =>
+		askReinstate([number], async () =>
+			report(
+				t('{number} is reinstated.', { number: spell(number) }),
+				await api.change('POST', 'numbers/reinstate', { numbers: [number] }),
+			),
+		),
+	);
 	if (num.status === 'aging') return [code, button(t('Reinstate'), reinstate, 'change', 'main')];
 	return [
 		locks.port &&

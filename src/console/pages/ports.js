@@ -1,5 +1,5 @@
-// Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`
-// and `n` filter the list of orders.
+// Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`,
+// `n` and `q` filter the list of orders.
 import { NoSuchPage } from '../base/api.js';
 import { addressOf, field, html, pageHeading, refresh, submitting } from '../base/dom.js';
 import { t } from '../base/text.js';
@@ -43,10 +43,12 @@ function head(current) {
 async function listPage(query, number) {
 	const state = query.get('state') ?? 'open';
 	const direction = me.ocn && query.get('direction');
+	const q = query.get('q');
 	const isOpen = name => ['open', 'pending', 'confirmed'].includes(name);
 	const tab = isOpen(state) ? 'open' : 'closed';
 	const find = submitting(async ({ number, ...values }) => {
-		if (number.trim()) values.n = await parseNumberOrBlock(number, 'number');
+		if (/\p{L}/u.test(number)) values.q = number.trim();
+		else if (number.trim()) values.n = await parseNumberOrBlock(number, 'number');
 		history.replaceState(null, '', addressOf('ports', values));
 		refresh();
 	});
@@ -55,11 +57,11 @@ async function listPage(query, number) {
 		.map(([name, [, word]]) => [name, word]);
 	const fields = [
 		{
-			label: t('Number'),
+			label: t('Number or customer'),
 			name: 'number',
-			type: 'tel',
+			type: 'search',
 			'data-find': true,
-			value: number && spell(number),
+			value: number ? spell(number) : q,
 		},
 		{ label: t('Status'), name: 'state', value: state, options: [[tab, t('All')], ...states] },
 		me.ocn && {
@@ -76,7 +78,7 @@ async function listPage(query, number) {
 	return html`${head(tab)}
 		<form class="row port-filter" @submit=${find}>${fields.filter(Boolean).map(field)}
 			<p class="buttons"><button>${t('Find')}</button></p></form>
-		${await orderList({ state, direction, number }, isOpen(state))}`;
+		${await orderList({ state, direction, number, q }, isOpen(state))}`;
 }
 
 export async function ports(query) {

@@ -6,12 +6,13 @@ import { $, addressOf, field, figure, html, refresh, table, toast } from '../bas
 import { plural, t } from '../base/text.js';
 import { labelOf } from '../model/events.js';
 import { isBlock } from '../model/number-format.js';
+import { ROUTE_FIELDS, readRecord, replaceUris } from '../model/routes.js';
 import { me, ownOcn } from '../model/session.js';
+import { orderLink } from '../ports/orders.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { failures, numberLink, paragraphs, sheetNote } from '../ui/components.js';
 import { undoButton } from '../ui/undo.js';
 
-const ROUTES = ['route', 'backup_route'];
 // What precedes the host of a SIP URI, and the host (RFC 3261 19.1.1)
 const SIP_HOST = /^(sips?:(?:[^@]*@)?)(\[[^\]]*\]|[^:;?]*)/i;
 
@@ -60,12 +61,8 @@ async function prepare(ocn, values) {
 	if (hosts.from === canonical(hosts.to)) throw new Problem(t('This is the old host.'), 'to');
 	const { rows, usual } = await readRoutes(ocn, hosts.from);
 	const edits = rows.flatMap(row => {
-		const pairs = ownNames(row, ROUTES)
-			.map(name => [name, replaced(row[name], hosts)])
-			.filter(([, route]) => route);
-		// A new route would remove the records that outrank it, unless they are repeated.
-		const kept = row.first_route && { naptr: row.naptr };
-		return pairs.length ? { row, values: { ...Object.fromEntries(pairs), ...kept } } : [];
+		const values = replaceUris(row, uri => replaced(uri, hosts));
+		return Object.keys(values).length ? { row, values } : [];
 	});
 	const prepared = { edits, more: [], host: hosts.from };
 	const next = replaced(usual, hosts);
@@ -85,48 +82,74 @@ async function prepare(ocn, values) {
 	}
 }
 
-// What still has the old host. The API does not show the routes of aging numbers and open orders.
-async function remainder(ocn, host) {
-	const [{ rows, usual }, aging, orders] = await Promise.all([
-		readRoutes(ocn, host),
-		api.getAll('numbers', { carrier: ocn, status: 'aging' }),
-		api.getAll('ports', { state: 'open', brief: true, direction: me.ocn && 'in' }),
-	]);
+// The routes of a Number, entry or order that have a host, as { name, text }
+function routesWith(host, row) {
 	const hasHost = text =>
 		text
 			.match(/\[[^\]]*\]|[\w.-]+/g)
 			?.map(canonical)
 			.includes(host);
-	const values = rows
-		.map(row => ({ ...row, ...row.published }))
-		.flatMap(row =>
-			ownNames(row, [...ROUTES, 'naptr']).flatMap(name =>
-				[row[name]]
-					.flat()
-					.map(text => ({ number: row.route_prefix ?? row.number, name, text })),
-			),
-		);
-	const left = [{ name: 'route', text: usual ?? '' }, ...values].filter(one => hasHost(one.text));
-	const cells = ({ number, name, text }) => [
-		number ? numberLink(number) : t('Default route'),
+	const shown = (name, text) => {
+		const route = name === 'naptr' && readRecord(text);
+		return route ? { name: 'route', text: route.text } : { name, text };
+	};
+	return ownNames(row, [...ROUTE_FIELDS, 'naptr']).flatMap(name =>
+		[row[name]]
+			.flat()
+			.filter(hasHost)
+			.map(text => shown(name, text)),
+	);
+}
+
+// What still has the old host, and what this key cannot check
+async function remainder(ocn, host) {
+	const seesAll = !me.ocn && !!ownOcn();
+	const [{ rows, usual }, leavers, aging, orders] = await Promise.all([
+		readRoutes(ocn, host),
+		seesAll ? [] : api.getAll('numbers', { q: host, carrier: ocn, only: 'ported-out' }),
+		api.getAll('numbers', { carrier: ocn, status: 'aging' }),
+		api.getAll('ports', { state: 'open', brief: true, direction: me.ocn && 'in' }),
+	]);
+	const incoming = orders.filter(order => order.to.ocn === ocn);
+	// A brief item has only the values of its first number.
+	const read = order => (order.count > 1 && order.values ? api.get(`ports/${order.id}`) : order);
+	const found = (row, where) => routesWith(host, row).map(route => ({ ...route, where }));
+	const left = [
+		...found({ route: usual }, () => t('Default route')),
+		...[...rows, ...leavers].flatMap(row =>
+			found({ ...row, ...row.published }, () => numberLink(row.route_prefix ?? row.number)),
+		),
+	];
+	for (const order of incoming)
+		for (const values of (await read(order)).values ?? [])
+			left.push(
+				...found(values, () => t('Port of {numbers}', { numbers: orderLink(order) })),
+			);
+	const cells = ({ where, name, text }) => [
+		where(),
 		html`<div>${labelOf(name)}: <bdi>${text}</bdi></div>`,
 	];
 	const heading = t('These still have {host}', { host });
-	const ordered = orders.filter(order => order.to.ocn === ocn).length;
+	const clear = seesAll
+		? t('No route in use has {host} now.', { host })
+		: t('None of this carrier’s numbers and entries has {host} now.', { host });
+	const unseen = incoming.filter(order => !order.values).length;
 	const link = (page, query, text) => html`<a href=${addressOf(page, query)}>${text}</a>`;
-	return html`<p><strong>${left.length ? heading : t('No route in use has {host} now.', { host })}</strong></p>
+	return html`<p><strong>${left.length ? heading : clear}</strong></p>
 		${left.length > 0 && table(heading, [t('Number'), t('Value')], left, cells)}
 		${paragraphs([
-			ordered > 0 &&
-				t('{orders} may still have it. Replace the host again after the ports.', {
-					orders: link(
-						'ports',
-						{},
-						plural(ordered, '{n} open port order', '{n} open port orders'),
-					),
+			incoming.length > 0 &&
+				t('An open port order keeps its route. Replace the host again after its port.'),
+			unseen > 0 &&
+				t('{orders} of the authority may still have it.', {
+					orders: link('ports', {}, plural(unseen, '{n} port order', '{n} port orders')),
 				}),
+			!seesAll &&
+				t(
+					'Routes without a holder, such as those to gateways, and other carriers’ routes were not checked. Have the authority search for the host before you turn it off.',
+				),
 			aging.length > 0 &&
-				t('{numbers} may still have it. Check the route if you reinstate one.', {
+				t('{numbers} may still have it. Reinstate shows the route first.', {
 					numbers: link(
 						'numbers',
 						{ kind: 'aging', carrier: ocn },

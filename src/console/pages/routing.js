@@ -14,8 +14,18 @@ import {
 	whenShown,
 } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { LABELS, fieldValue, lineTypeOptions, patchOf, textOf } from '../model/fields.js';
+import {
+	FORM_LABELS,
+	LABELS,
+	NAPTR_HINT,
+	fieldValue,
+	lineTypeOptions,
+	patchOf,
+	shownRoute,
+	textOf,
+} from '../model/fields.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
+import { ROUTE_FIELDS, keepRanks, readRecord, whyReadOnly, withRoutes } from '../model/routes.js';
 import { carriers, ownOcn, readCarriers } from '../model/session.js';
 import { paragraphs, report, routingAddress, state, who } from '../ui/components.js';
 import { pagedTable } from '../ui/paged-table.js';
@@ -64,12 +74,21 @@ const valueFields = entry =>
 		field({
 			label: LABELS[name],
 			name,
-			hint,
+			hint: whyReadOnly(entry, name) ?? hint,
 			value: entry[name],
+			readonly: !!whyReadOnly(entry, name),
 			spellcheck: 'false',
 			options: name === 'line_type' ? lineTypeOptions(entry[name], t('Not set')) : undefined,
 		}),
 	);
+
+// They are folded away unless a route can be edited only there.
+const rawField = entry =>
+	entry.naptr &&
+	html`<details open=${ROUTE_FIELDS.some(name => whyReadOnly(entry, name))}>
+		<summary>${t('More fields')}</summary>
+		${field({ label: FORM_LABELS.naptr, name: 'naptr', hint: NAPTR_HINT, area: 4, value: entry.naptr.join('\n'), spellcheck: 'false' })}
+	</details>`;
 
 // Only the fields that were edited are sent, so a colleague's change of another one stays.
 const editedValues = (values, shown) =>
@@ -104,18 +123,22 @@ const askAdd = ocn =>
 		},
 	);
 
-function askChange(entry) {
+function askChange(stored) {
+	const entry = withRoutes(stored);
 	const names = { prefix: spell(entry.route_prefix) };
 	ask(
 		t('Change the entry {prefix}', names),
 		html`<p>${t('Where a field is empty, an entry with a shorter prefix or the default applies.')}</p>
-			${valueFields(entry)}`,
+			${valueFields(entry)}${rawField(entry)}`,
 		t('Save'),
 		async values => {
-			const changed = editedValues(values, entry);
+			const changed = editedValues(values, { ...entry, naptr: entry.naptr?.join('\n') });
 			if (!Object.keys(changed).length) return;
 			const current = (await readEntry(entry)) ?? entry; // the page may be old
-			report(t('The entry {prefix} is saved.', names), await write(current, changed));
+			report(
+				t('The entry {prefix} is saved.', names),
+				await write(current, keepRanks(current, changed)),
+			);
 		},
 	);
 }
@@ -151,15 +174,18 @@ function stateOf({ ocn, holder, unused, foreign_lrn: hasForeignLrn }) {
 
 function cellsOf(entry) {
 	const prefix = spell(entry.route_prefix);
-	const other = name => html`<div>${LABELS[name] ?? name}:
-		<bdi>${textOf(fieldValue(entry[name]))}</bdi></div>`;
+	const { route, backup_route: backup, ranked = [] } = withRoutes(entry);
+	const values = { ...entry, naptr: entry.naptr?.filter(record => !readRecord(record)) };
+	const line = (name, value) => html`<div>${FORM_LABELS[name] ?? name}:
+		<bdi>${textOf(fieldValue(value))}</bdi></div>`;
+	const other = name => line(name, values[name]);
+	const backups = [backup, ...ranked.slice(2).map(one => one.text)].filter(Boolean);
 	const routes = [
-		entry.first_route && html`<div>${entry.first_route}</div>`,
-		entry.route && html`<div>${entry.route}</div>`,
-		entry.backup_route && other('backup_route'),
+		route && html`<div>${route}</div>`,
+		...backups.map(text => line('backup_route', text)),
 	].filter(Boolean);
 	const others = valueNames(entry).filter(
-		name => !['route', 'backup_route', 'lrn'].includes(name),
+		name => ![...ROUTE_FIELDS, 'lrn'].includes(name) && fieldValue(values[name]),
 	);
 	return [
 		tel(entry.route_prefix),
@@ -188,7 +214,7 @@ async function routingTable(ocn, query) {
 		cellsOf,
 		keys: [
 			one => prefixOf(one.route_prefix).padEnd(16, '0'),
-			one => one.route ?? '',
+			one => shownRoute(one) ?? '',
 			one => one.lrn ?? '',
 		],
 	});

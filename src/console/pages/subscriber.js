@@ -15,7 +15,7 @@ import {
 } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
-import { LABELS, fieldValue, readContacts } from '../model/fields.js';
+import { LABELS, fieldValue, readLines } from '../model/fields.js';
 import { tel } from '../model/number-format.js';
 import { carrierName, carriers, me, registry, signOut } from '../model/session.js';
 import {
@@ -277,7 +277,7 @@ function contactTask({ number, contact = [] }) {
 			}),
 			t('Change contact'),
 			async values => {
-				const typed = readContacts(values.contact);
+				const typed = readLines(values.contact);
 				await patch(number, { contact: typed }).catch(problem => {
 					if (problem.code !== 'invalid-value') throw problem;
 					throw new Problem(

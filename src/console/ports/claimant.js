@@ -57,11 +57,11 @@ async function onRecord(numbers) {
 }
 
 // `compares`: the order is open, and we may read the subscriber data of its numbers.
-export async function claimantOf({ claimant, numbers }, compares) {
+export async function claimantOf({ claimant, numbers, proof }, compares) {
 	if (!claimant && !compares) return;
 	const fact = ([name, label]) => [label, shown(claimant?.[name], t('Not given'))];
 	return html`<div class="beside more">
-		<section><h2>${t('Requested by')}</h2>${facts(Object.entries(CLAIMANT).map(fact))}</section>
+		${(claimant || proof !== 'recorded') && html`<section><h2>${t('Requested by')}</h2>${facts(Object.entries(CLAIMANT).map(fact))}</section>`}
 		${compares && (await onRecord(numbers))}
 	</div>`;
 }

@@ -260,8 +260,13 @@ function termsFields() {
 			),
 		},
 	];
+	const named = names => names.map(name => field(fields.find(one => one.name === name)));
 	return html`${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
-		${fields.map(field)}${noteField()}`;
+		${named(['assignee', 'route'])}
+		<div class="claimant">${named(Object.keys(CLAIMANT))}</div>
+		<details><summary>${t('More fields')}</summary>
+			${named(['activation', 'backup_route', 'lrn', 'contact', 'reference'])}${noteField()}
+		</details>`;
 }
 
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
@@ -335,6 +340,11 @@ function termsForm(onDone) {
 		const none = items.some(item => item.losesRoute) ? t('No route: calls will fail') : '';
 		form.elements.route.placeholder = route ?? none;
 		form.elements.lrn.placeholder = lrn ?? '';
+		// A carrier outside the registry reads no claimant, and its ports need few fields.
+		const isOutside = items.every(item => item.from === OTHER);
+		$('.claimant', form).hidden = isOutside;
+		for (const name of Object.keys(CLAIMANT)) form.elements[name].disabled = isOutside;
+		$('details', form).open ||= !isOutside;
 		$('button', form).textContent = plural(
 			ordersOf(items).length,
 			'Place {n} order',
@@ -470,7 +480,7 @@ export function orderForm(text) {
 						!column &&
 							hasColumns &&
 							html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`,
-						plan(orders),
+						orders.some(order => !order.isNew) && plan(orders),
 						coverage(done.filter(item => item.isNew)),
 						refusals(refused),
 						termsFor(done, carriers.get(to)),

@@ -4,8 +4,19 @@ import { Problem } from '../base/api.js';
 import { ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
+import { LABELS, TEXT_FIELDS, fieldValue, shownRoute } from '../model/fields.js';
 import { spell, tel } from '../model/number-format.js';
-import { actsFor, carrierName, carriers, mayChange, me, registry } from '../model/session.js';
+import { withRoutes } from '../model/routes.js';
+import {
+	OTHER,
+	actsFor,
+	carrierName,
+	carriers,
+	mayChange,
+	me,
+	ownOcn,
+	registry,
+} from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import { contactLink, failures, numberLink, state, who } from '../ui/components.js';
 import { pagedTable } from '../ui/paged-table.js';
@@ -48,6 +59,25 @@ function titleOf(order) {
 }
 
 export const orderLink = order => html`<a href=${`#/ports?id=${order.id}`}>${titleOf(order)}</a>`;
+
+// The gaining carrier sees the customer that it has named, and the losing one its own.
+function customerOf({ values: [first] = [], subscriber, claimant }) {
+	return first?.assignee ?? first?.cnam ?? subscriber ?? claimant?.name;
+}
+
+// Where calls will go, if this key may see that
+function routeOf({ values: [first] = [] }) {
+	if (!first) return;
+	const lrn = first.lrn && t('The routing number {lrn}', first);
+	return shownRoute(first) ?? lrn ?? t('Inherited');
+}
+
+// The customer and the route of an open order, as sentences
+export const orderSummary = order => [
+	customerOf(order) && t('Customer: {name}.', { name: html`<bdi>${customerOf(order)}</bdi>` }),
+	' ',
+	routeOf(order) && t('Route: {route}.', { route: html`<bdi>${routeOf(order)}</bdi>` }),
+];
 
 // When the next thing happens to an open order by itself; 0 if nothing does
 export function deadlineOf(order) {
@@ -193,9 +223,10 @@ const actions = () =>
 // ---- pages
 
 function partiesOf({ from, to }) {
-	if (!me.ocn) return [who(from.ocn), who(to.ocn)];
+	if (!ownOcn()) return [who(from.ocn), who(to.ocn)];
+	if ([from.ocn, to.ocn].includes(OTHER)) return [to.ocn === OTHER ? t('Out') : t('In')];
 	return [
-		actsFor(to)
+		to.ocn === ownOcn()
 			? t('In from {carrier}', { carrier: who(from.ocn) })
 			: t('Out to {carrier}', { carrier: who(to.ocn) }),
 	];
@@ -213,13 +244,16 @@ export const orderList = (query, areOpen) =>
 		none: areOpen ? t('No open orders found.') : t('No closed orders found.'),
 		heads: [
 			t('Numbers'),
-			...(me.ocn ? [t('Direction')] : [t('From'), t('To')]),
+			t('Customer'),
+			...(ownOcn() ? [t('Direction')] : [t('From'), t('To')]),
 			t('Status'),
 			areOpen ? t('Next') : t('Reason'),
 			areOpen ? t('Due') : t('Ordered'),
 		],
 		cellsOf: order => [
 			html`${orderLink(order)}<div class="hint"><bdi>${order.reference}</bdi></div>`,
+			html`<div><bdi>${customerOf(order)}</bdi></div>
+				<div class="hint"><bdi>${routeOf(order)}</bdi></div>`,
 			...partiesOf(order),
 			stateOf(order),
 			outlookOf(order),
@@ -227,8 +261,9 @@ export const orderList = (query, areOpen) =>
 		],
 		keys: [
 			order => order.numbers[0],
-			...(me.ocn
-				? [order => !actsFor(order.to)]
+			order => customerOf(order) ?? '',
+			...(ownOcn()
+				? [order => order.to.ocn !== ownOcn()]
 				: [order => carrierName(order.from.ocn), order => carrierName(order.to.ocn)]),
 			order => STATES[order.state][1],
 			areOpen && deadlineOf,
@@ -260,6 +295,21 @@ function timeline(order) {
 		${isOpen(order) && html`<li class="ahead">${outlookOf(order)}</li>`}</ol>`;
 }
 
+// What an open order will store. The first item stands for all numbers without one of their own.
+function valuesOf({ values = [] }) {
+	function section(item, index) {
+		const row = withRoutes(item);
+		const names = [...new Set(['assignee', ...TEXT_FIELDS])].filter(name => row[name]);
+		const fact = name => [LABELS[name], html`<bdi>${fieldValue(row[name])}</bdi>`];
+		const heading = index
+			? t('Only for {number}', { number: tel(item.number) })
+			: t('After the port');
+		const inherits = !row.route && !row.lrn && [LABELS.route, t('Inherited')];
+		return html`<section><h2>${heading}</h2>${facts([...names.map(fact), inherits])}</section>`;
+	}
+	return values.length > 0 && html`<div class="beside more">${values.map(section)}</div>`;
+}
+
 // `orderAgain` gets the numbers of an order that came to nothing.
 export async function orderPage(id, orderAgain) {
 	const order = await api.get(`ports/${encodeURIComponent(id)}`).catch(problem => {
@@ -289,7 +339,8 @@ export async function orderPage(id, orderAgain) {
 	]);
 	return html`<div class="tools"><h1>${t('Port of {numbers}', { numbers: titleOf(order) })}</h1>
 			${stateOf(order)}<span class="right">${steps.map(button)}</span></div>
-		${await claimantOf(order, isOpen(order) && (!me.ocn || actsFor(order.from)))}
+		${await claimantOf(order, isOpen(order) && order.from.ocn !== OTHER && actsFor(order.from))}
+		${valuesOf(order)}
 		<div class="beside more">
 			<section><h2>${t('Timeline')}</h2>${timeline(order)}</section>
 			<section><h2>${t('Order')}</h2>${terms}

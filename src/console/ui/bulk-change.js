@@ -8,6 +8,7 @@ import { Problem } from '../base/api.js';
 import { $, formError, html, openDialog, submitting, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { patchOf } from '../model/fields.js';
+import { withRoutes } from '../model/routes.js';
 import { inBatches } from './batch.js';
 import { failures, paragraphs } from './components.js';
 import { grouped, planCells, runImport } from './preview.js';
@@ -102,12 +103,12 @@ async function run(title, edits, isDryRun) {
 }
 
 // The registrar reports only stored values. Callers got the inherited ones.
-function withInherited({ number, changes = {}, edit: { row } }) {
+function withInherited({ number, changes = {}, edit }) {
+	const row = withRoutes(edit.row);
 	const inherited = name => (row.inherited?.includes(name) ? row[name] : null);
-	const served = name => (name === 'route' && row.first_route) || inherited(name);
 	const pairs = Object.entries(changes).map(([name, [from, to]]) => [
 		name,
-		[from ?? served(name), to],
+		[from ?? inherited(name), to],
 	]);
 	// An inherited backup ends with the inherited route.
 	if (changes.route && !changes.backup_route && inherited('backup_route'))
@@ -116,9 +117,10 @@ function withInherited({ number, changes = {}, edit: { row } }) {
 }
 
 // Returns nothing if the user stops it.
-async function makePlan({ edits, note, rest, more = [] }) {
-	const { isComplete, changed, failed, notes } = await run(t('Checking'), edits, true);
+async function makePlan({ edits, note, rest, more = [], leftOut = [] }) {
+	const { isComplete, changed, notes, ...checked } = await run(t('Checking'), edits, true);
 	if (!isComplete) return;
+	const failed = [...checked.failed, ...leftOut];
 	const shown = { lines: changed.map(withInherited), more, failed, notes: [note, ...notes] };
 	return { ...shown, rest, id: JSON.stringify(shown), edits: changed.map(line => line.edit) };
 }
@@ -134,8 +136,8 @@ function previewOf({ lines, more, failed, notes, rest }) {
 // Open the dialog of a bulk change.
 // - `prepare` gets the values of the `fields`. It returns the `edits`, perhaps a `note`, and
 //   perhaps `more` lines for the preview: { label, changes } each, which `finish` must apply.
-//   Its `rest` is shown below the preview.
-// - `finish` gets the outcome { n, ids, notes, failed, isComplete } and what was prepared. What it
+//   Its `rest` is shown below the preview, and so is what it has `leftOut`: { number, why } each.
+// - `finish` gets the outcome { n, rows, ids, notes, failed, isComplete } and what was prepared. What it
 //   returns takes the place of the preview.
 export function askBulkChange(title, fields, prepare, finish) {
 	const close = () => dialog.close();
@@ -162,8 +164,10 @@ export function askBulkChange(title, fields, prepare, finish) {
 				),
 			);
 		const outcome = await run(t('Changing'), plan.edits, false);
+		const left = new Set(outcome.failed.map(one => one.number));
+		const rows = plan.edits.filter(edit => !left.has(numberOf(edit))).map(edit => edit.row);
 		const rest = await finish(
-			{ ...outcome, failed: [...plan.failed, ...outcome.failed] },
+			{ ...outcome, rows, failed: [...plan.failed, ...outcome.failed] },
 			prepared,
 		);
 		if (rest) show(step(rest, html`<button class="main">${t('Done')}</button>`, close));

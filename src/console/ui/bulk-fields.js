@@ -13,6 +13,7 @@ import {
 	lineTypeOptions,
 	sourceField,
 } from '../model/fields.js';
+import { keepRanks, withRoutes } from '../model/routes.js';
 import { ownOcn } from '../model/session.js';
 import { routingAddress } from './components.js';
 
@@ -44,7 +45,8 @@ function clearableField(rows, name) {
 }
 
 // `rows` are Numbers.
-export function bulkFields(rows) {
+export function bulkFields(numbers) {
+	const rows = numbers.map(withRoutes);
 	const heir = rows.find(row => row.inherited?.includes('route'));
 	const isOffered = name => rows.every(row => isAllowedAt(name, row.number));
 	const fieldsOf = names => names.filter(isOffered).map(name => clearableField(rows, name));
@@ -69,16 +71,23 @@ export function bulkPatch(values) {
 	return Object.fromEntries(changed);
 }
 
-// Who needs which part of a patch: a list of { row, values }. If +12015550123 inherits a value from
-// the selected block +1201555*, the number does not get that value: a copy would hide the block's
-// backup and its next change.
+// Who needs which part of a patch: `edits`, { row, values } each, and the rows that are `leftOut`.
+// If +12015550123 inherits a value from the selected block +1201555*, the number does not get that
+// value: a copy would hide the block's backup and its next change.
 export function splitPatch(rows, patch) {
 	const selected = new Set(rows.map(row => row.number));
 	const follows = (row, name) =>
 		row.inherited?.includes(name) && selected.has(row.from_entry?.[name]);
-	return rows.flatMap(row => {
+	const [edits, leftOut] = [[], []];
+	for (const row of rows.map(withRoutes)) {
 		const names = Object.keys(patch).filter(name => !follows(row, sourceField(name)));
 		const part = Object.fromEntries(names.map(name => [name, patch[name]]));
-		return names.length ? { row, values: part } : [];
-	});
+		try {
+			if (names.length) edits.push({ row, values: keepRanks(row, part) });
+		} catch (problem) {
+			if (!(problem instanceof Problem)) throw problem;
+			leftOut.push({ number: row.number, why: problem.message });
+		}
+	}
+	return { edits, leftOut };
 }

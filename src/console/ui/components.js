@@ -17,6 +17,7 @@ import {
 import { t } from '../base/text.js';
 import { actorOf, inWords } from '../model/events.js';
 import { LABELS, shownRoute } from '../model/fields.js';
+import { withRoutes } from '../model/routes.js';
 import { numberAddress, spell, tel } from '../model/number-format.js';
 import {
 	carrierName,
@@ -67,7 +68,8 @@ export function addButton() {
 		: html`<a class="button main" href="#/assign">${t('Allocate')}</a>`;
 }
 
-function destinationOf(num) {
+// Where the calls of a Number go
+export function destinationOf(num) {
 	const { status, uri, lrn, naptr } = num;
 	const route = shownRoute(num);
 	if (status === 'aging') return wrong(t('Nowhere: it is released'));
@@ -78,13 +80,15 @@ function destinationOf(num) {
 }
 
 // The subscriber of a Number, the destination of calls, and `more` facts
-export const callFacts = (num, ...more) =>
-	html`<div class="calls">${facts([
+export function callFacts(num, ...more) {
+	const { backup_route: backup } = withRoutes(num);
+	return html`<div class="calls">${facts([
 		[LABELS.assignee, num.assignee ? html`<bdi>${num.assignee}</bdi>` : t('Not recorded')],
 		[t('Calls go to'), destinationOf(num)],
-		num.backup_route && [t('If that fails'), html`<bdi>${num.backup_route}</bdi>`],
+		backup && [t('If that fails'), html`<bdi>${backup}</bdi>`],
 		...more,
 	])}</div>`;
+}
 
 export function contactLink(contact) {
 	if (/^\+\d+$/.test(contact)) return html`<a href=${`tel:${contact}`}>${spell(contact)}</a>`;

@@ -11,6 +11,7 @@ import {
 	INHERIT_CHOICES,
 	LABELS,
 	LINE_TYPES,
+	NAPTR_HINT,
 	audienceOf,
 	isAllowedAt,
 	isPublic,
@@ -22,6 +23,7 @@ import {
 	textOf,
 } from '../model/fields.js';
 import { isBlock, spell } from '../model/number-format.js';
+import { keepRanks, whyReadOnly, withRoutes } from '../model/routes.js';
 import { me } from '../model/session.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
@@ -59,7 +61,7 @@ async function save(num, changed, seen) {
 		}
 		try {
 			const headers = { 'If-Match': num.etag };
-			const patch = patchOf(changed);
+			const patch = patchOf(keepRanks(num, changed));
 			return await api.change('PATCH', `numbers/${num.number}`, patch, { headers });
 		} catch (problem) {
 			if (problem.status !== 412) throw problem;
@@ -67,7 +69,9 @@ async function save(num, changed, seen) {
 		const fresh = await api.getNumber(num.number);
 		if (fresh.carrier?.ocn !== num.carrier.ocn)
 			throw new Problem(t('This number was ported or released meanwhile.'));
-		Object.assign(num, fresh, { values: ownValues(fresh) });
+		Object.assign(num, { naptr: [], ranked: undefined }, withRoutes(fresh), {
+			values: ownValues(fresh),
+		});
 	}
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
@@ -85,7 +89,9 @@ function emptyFieldHint(num, name) {
 }
 
 // An empty field that is rarely used is folded away.
-function isFolded({ values, defaults }, name) {
+function isFolded(num, name) {
+	const { values, defaults } = num;
+	if (name === 'naptr') return !['route', 'backup_route'].some(one => whyReadOnly(num, one));
 	if (name === 'inherit') return values.inherit === 'table';
 	return !COMMON_FIELDS.includes(name) && !values[name] && !defaults[name];
 }
@@ -124,7 +130,7 @@ function valueFields(num, { source, note, set }) {
 			name,
 			html`<input id=${'v' + name} name=${name} value=${textOf(num.values[name])} dir="auto"
 				placeholder=${textOf(num.defaults[name] ?? '') || null} autocomplete="off" spellcheck="false"
-				aria-describedby=${`s${name} e${name}`}
+				readonly=${!!whyReadOnly(num, name)} aria-describedby=${`s${name} e${name}`}
 				@input=${({ target }) => note(name, target.value.trim())}>
 			${name === 'certificate' && chooser}`,
 		);
@@ -137,11 +143,12 @@ function valueFields(num, { source, note, set }) {
 				@change=${({ target }) => note(name, target.value)}>
 				${options.map(one => option(name, one))}</select>`,
 		);
-	// The value is one line, but it wraps, so that all of it can be read.
+	// A note is one line, but it wraps, so that all of it can be read.
 	function longRow(name) {
+		const read = text => (name === 'note' ? text.replaceAll('\n', ' ') : text).trim();
 		const area = html`<textarea id=${'v' + name} name=${name} rows="3" dir="auto"
 			aria-describedby=${`s${name} e${name}`}
-			@input=${({ target }) => note(name, target.value.replaceAll('\n', ' ').trim())}></textarea>`;
+			@input=${({ target }) => note(name, read(target.value))}></textarea>`;
 		area.firstElementChild.append(num.values[name]);
 		return labeled(name, area);
 	}
@@ -160,6 +167,7 @@ function valueFields(num, { source, note, set }) {
 	return html`${!isBlock(number) && subscriberRows()}
 		<h2>${audienceOf('route')}</h2>
 		${names.filter(isPublic).map(publicRow)}
+		${num.values.naptr && longRow('naptr')}
 		${num.values.inherit && choiceRow('inherit', Object.entries(INHERIT_CHOICES))}
 		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
 		${!isBlock(number) && html`<h2>${audienceOf('note')}</h2>${longRow('note')}`}
@@ -170,6 +178,7 @@ function valueFields(num, { source, note, set }) {
 // Enter moves to the Save button, and Ctrl Enter presses it.
 function onKey(event) {
 	if (event.key !== 'Enter' || !event.target.matches('input[name], textarea')) return;
+	if (event.target.name === 'naptr' && !event.ctrlKey && !event.metaKey) return;
 	event.preventDefault();
 	const button = $('.bar .main', event.currentTarget);
 	if (event.ctrlKey || event.metaKey) button?.click();
@@ -192,6 +201,8 @@ export function editor(num, notes, onPoint) {
 		if (name in changed)
 			return html`<button type="button" class="plain"
 				@click=${() => set(name, num.values[name]).focus()}>${t('Undo')}</button>`;
+		if (name === 'naptr') return NAPTR_HINT;
+		if (whyReadOnly(num, name)) return whyReadOnly(num, name);
 		if (name === 'backup_route' && losesBackup())
 			return t('With its own route, it inherits no backup');
 		return num.values[name] ? (notes[name] ?? '') : emptyFieldHint(num, name);
@@ -249,7 +260,9 @@ export function editor(num, notes, onPoint) {
 		${formError()}
 		<div class="bar" hidden></div>
 	</form>`.firstElementChild;
-	for (const [name, value] of Object.entries(changed)) set(name, value);
+	for (const [name, value] of Object.entries(changed))
+		if (form.elements[name] && !whyReadOnly(num, name)) set(name, value);
+		else delete changed[name]; // the records have changed since the draft
 	return { form, set };
 }
 
@@ -260,7 +273,7 @@ function curl(num, changed) {
 	return [
 		`curl -u ${quote(me.name)} -X PATCH ${quote(`${location.origin}/v1/numbers/${number}`)}`,
 		`-H ${quote(`If-Match: ${etag}`)}`,
-		`--json ${quote(JSON.stringify(patchOf(changed)))}`,
+		`--json ${quote(JSON.stringify(patchOf(keepRanks(num, changed))))}`,
 	].join(' \\\n    ');
 }
 

@@ -27,14 +27,15 @@ export async function undo(actions, onDone) {
 	return failures(t('{done} undone, {failed} not', counts), [...refused, ...failed]);
 }
 
-// A button that undoes the actions with these ids, the last one first
-export function undoButton(ids, onDone) {
+// A button that undoes the actions with these ids, the last one first. `number` limits that to one
+// number.
+export function undoButton(ids, onDone, number) {
 	const act = onClick(async () => {
 		const rest = await undo(
-			ids.toReversed().map(action_id => ({ action_id })),
+			ids.toReversed().map(action_id => ({ action_id, number })),
 			onDone,
 		);
 		if (rest) ask(t('Not everything was undone'), rest);
 	});
-	return html`<button type="button" data-write @click=${act}>${t('Undo')}</button>`;
+	return html`<button type="button" class=${number && 'plain'} data-write @click=${act}>${t('Undo')}</button>`;
 }

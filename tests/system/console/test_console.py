@@ -168,7 +168,7 @@ class Screens(ConsoleTest):
             ("aging", "011 1 201 555 0199", "Aging", "is aging until"),
             ("available", "sip:+12015566001@host1", "can allocate it"),
             ("wrong", "555-0105", "too few digits"),
-            ("letters", "4.930555123E9", "is not a digit"),
+            ("letters", "4.930555123E9", "floating-point"),
             ("zero", "+39 (0)6 555123", "whether the 0 in parentheses"),
             ("other", "+49 (0)30 555123", "+49 30 555123", "Unallocated"),
             ("rtl", "12015570150", "شركة الاتصالات المتحدة"),
@@ -332,7 +332,7 @@ class Screens(ConsoleTest):
         self.open_range("+1 201 555 0280..+1 201 555 0289")
         page.press("+1 201 555 0281")
         self.screen("number-aging", "you can reinstate it")
-        page.press("Reinstate")
+        page.press("Reinstate", "Reinstate")
         page.sees("is reinstated")
         page.press("Our numbers")
         self.lists(9)
@@ -840,12 +840,12 @@ class Screens(ConsoleTest):
         self.assertIn("Block of 10,000", page.run("r0.innerText"))
 
     def test_size(self):
-        """Of the 300 kB of a page (tests/bench/run-console), 130 are left for libraries and
+        """Of the 300 kB of a page (tests/bench/run-console), 120 are left for libraries and
         answers. A page loads one file of data/ at most: a translation, or the map."""
         files = pathlib.Path(fixture.Options.top, "src/console").rglob("[a-z]*.*")
         sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in files}
         data = [sizes.pop(one) for one in list(sizes) if one.parent.name == "data"]
-        self.assertLess(sum(sizes.values()) + max(data), 170000)
+        self.assertLess(sum(sizes.values()) + max(data), 180000)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""

@@ -133,7 +133,7 @@ class Tasks:
         page.press("Port out")
         page.sees("The port is due")
         page.press("Ports")
-        self.screen(f"ports-outside-{self.key}", "Another carrier")
+        self.screen(f"ports-outside-{self.key}", "Hotel The routing number +12125550000 Out")
         page.press("+1 201 554 0000 and 9 more", "Cancel order", "Cancel order")
         page.sees("1 order canceled")
 
@@ -146,6 +146,7 @@ class Tasks:
         self.screen(f"port-in-{self.key}", "30 numbers, and every longer one")
         page.press("Place 1 order")
         page.sees("Without a route, calls to these numbers fail")
+        page.press("More fields")
         page.fill(lrn="+12015550000")
         page.press("Place 1 order")
         page.sees("Write one, or order again without")
@@ -162,7 +163,7 @@ class Tasks:
         self.ctl("release", "+12015550001")
         page = self.sign_in(self.key, "numbers?q=Bob")
         self.screen(f"search-aging-{self.key}", "0001", "Aging until")
-        page.press("Select all", "Reinstate")
+        page.press("Select all", "Reinstate", "Reinstate")
         page.sees("1 number reinstated", "Dismiss")
         page.press("Add a number", "Add number", "Numbers")
         page.sees("Our numbers")
@@ -231,18 +232,19 @@ class Tasks:
             "Default route",
             "→ sips:{last4}@new.example:5061;transport=tls",
         )
-        page.press("Apply 7 changes")
+        page.press("Apply 8 changes")
         self.screen(
             f"host-done-{self.key}",
-            "7 changes applied",
+            "8 changes applied",
             "still have sbc.example",
-            "sip:raw@",
+            "sip:sbc.example@my-sbc",
             "1 aging number",
         )
         self.assertEqual(
             self.zone(),
-            sorted(re.sub(r"(?<!raw)@sbc.example(?!\.)", "@new.example", one) for one in before),
+            sorted(re.sub(r"@sbc.example(?!\.)", "@new.example", one) for one in before),
         )
+        self.assertEqual("were not checked" in page.text(), self.key != "authority")
         page.press("Undo")
         page.sees("changes undone")
         self.assertEqual(self.zone(), before)
@@ -570,14 +572,14 @@ class LoneAuthority(Tasks, ClerkTest):
         )
         page = self.sign_in("authority", "numbers?q=old.example")
         self.screen("numbers-imported", "sip:own@old.example", "sip:transit@old.example")
-        for address, user in ("+33*", "transit"), ("+12015561*", "own"):
-            page.open("numbers/" + address)
-            page.sees(f"Calls go to sip:{user}@old.example")
-        self.has("route", "value", "")
+        page.open("numbers/+33*")
+        page.sees("Calls go to sip:transit@old.example")
+        page.open("numbers/+12015561*")
+        self.has("route", "value", "sip:own@old.example")
         page.press("Routing", "Replace a host")
         page.fill(**{"from": "old.example", "to": "new.example"})
-        page.press("Preview")
-        self.screen("host-imported", "sip:own@old.example", "sip:transit@old.example")
+        page.press("Preview", "Apply 1 change")
+        self.screen("host-holderless", "still have old.example", "sip:transit@old.example")
 
     def test_colleagues_key_comes_with_the_right_to_port(self):
         page = self.sign_in("authority", "settings")

@@ -166,7 +166,7 @@ class Ports(ConsoleTest):
         self.screen("ports-note", "Note")
         page.press("Reject")
         page.sees("Rejected", "0311 is not hers")
-        page.press("First Telephone 1510")
+        page.press("clerk.1510 First Telephone")
         self.screen("rights-clerk", "Order and answer ports")
         self.assertNotIn("revoke keys", page.text())
         self.sign_in("1510", "carrier").press("Add a key")

@@ -1,0 +1,120 @@
+// What the fields Route and Backup route stand for: the records that callers try first and second.
+// The API has only the ranks 100 10 and 100 20 as `route` and `backup_route`. An imported zone may
+// use any others, which are raw records in `naptr`.
+import { Problem } from '../base/api.js';
+import { t } from '../base/text.js';
+
+export const ROUTE_FIELDS = ['route', 'backup_route'];
+const PREFERENCES = { route: 10, backup_route: 20 }; // of the order 100
+const BACKUP_STEP = 10;
+
+// Order, preference, flags, services and regular expression (RFC 3403 4.1)
+const RECORD = /^(\d+) (\d+) "(.*?)" "(.*?)" "(.*)" \S+$/;
+const CALL_SERVICE = /(^|\+)(sips?|voice|h323|iax)([:+]|$)/i;
+// The patterns of templates (doc/reference/records.md), by their number of groups
+const PATTERNS = [
+	/^\^\.\*\$$/,
+	/^\^\(\.\*\)\$$/,
+	/^\^\(\\\+\?\(\.\*\)\)\$$/,
+	/^\^\(\\\+\?\(\.\*\((\.{1,12})\)\)\)\$$/,
+];
+
+// The template that does what a regular expression does, if there is one
+function templateOf(regexp) {
+	const [, pattern, uri] = /^!([^!]*)!(sips?:[^!{}]*)!$/.exec(regexp) ?? [];
+	const groups = PATTERNS.findIndex(one => one.test(pattern));
+	if (groups < 0) return;
+	const last = PATTERNS[groups].exec(pattern)[1]?.length;
+	const placeholders = [null, '{number}', '{digits}', `{last${last}}`].slice(0, groups + 1);
+	const template = uri.replace(/\\(\d)/g, (all, group) => placeholders[group] ?? all);
+	return template.includes('\\') ? undefined : template;
+}
+
+// The call route in an element of `naptr`: its rank, and as `text` a template, or else the regular
+// expression of a record that `isCustom`. Nothing for a record of another service.
+export function readRecord(record) {
+	const [, order, preference, flags, services, quoted] = RECORD.exec(record) ?? [];
+	if (!CALL_SERVICE.test(services)) return;
+	const regexp = quoted.replace(/\\(["\\])/g, '$1');
+	const template = flags === 'u' && services === 'E2U+sip' && templateOf(regexp);
+	return {
+		order: Number(order),
+		preference: Number(preference),
+		text: template || regexp || record,
+		isCustom: !template,
+	};
+}
+
+const rankOf = name => ({ order: 100, preference: PREFERENCES[name] });
+const compare = (a, b) => a.order - b.order || a.preference - b.preference;
+
+// `inherited` names `naptr` only if all its records are, so the source of the route counts too.
+const inheritsRecords = ({ inherited, from_entry: entries, number }) =>
+	inherited?.includes('naptr') || (!!entries?.route && entries.route !== number);
+
+// A Number or entry whose `route` and `backup_route` are those that get the calls. If it has raw
+// call routes of its own, `ranked` lists all its call routes in the order in which they ring.
+export function withRoutes(row) {
+	const raw = row.naptr?.map(readRecord).filter(Boolean) ?? [];
+	if (!raw.length || row.ranked) return row;
+	const usual = ROUTE_FIELDS.filter(name => row[name] && row[name] !== 'none');
+	const all = [...raw, ...usual.map(name => ({ ...rankOf(name), text: row[name] }))].sort(
+		compare,
+	);
+	const isInherited = inheritsRecords(row);
+	const inherited = [
+		...(row.inherited ?? []).filter(name => !ROUTE_FIELDS.includes(name)),
+		...ROUTE_FIELDS.slice(0, isInherited ? all.length : 0),
+	];
+	const [route, backup] = all.map(one => one.text);
+	return { ...row, route, backup_route: backup, inherited, ranked: isInherited ? [] : all };
+}
+
+// Why a field cannot be edited; nothing if it can
+export function whyReadOnly(row, name) {
+	const { ranked = [] } = withRoutes(row);
+	const own = ranked[ROUTE_FIELDS.indexOf(name)];
+	if (own?.isCustom) return t('It has a pattern of its own. Edit its raw records.');
+	if (own && ranked.some(other => other !== own && !compare(other, own)))
+		return t('Several routes share its calls. Edit its raw records.');
+}
+
+// The registrar replaces only the record of this rank. Without a text, it removes that record.
+const atRank = ({ order, preference }, text) => `rank ${order} ${preference} ${text}`.trim();
+
+// The texts to send for changed fields, so that each route keeps its rank
+export function keepRanks(row, changed) {
+	const [first, second] = withRoutes(row).ranked ?? [];
+	const names = ROUTE_FIELDS.filter(name => name in changed);
+	for (const name of names)
+		if (whyReadOnly(row, name)) throw new Problem(whyReadOnly(row, name), name);
+	// The backups end with the route.
+	if (!first || ['', 'none'].includes(changed.route)) return changed;
+	const isEarly = compare(first, rankOf('backup_route')) < 0;
+	const ranks = {
+		route: first,
+		backup_route:
+			second ??
+			(isEarly
+				? rankOf('backup_route')
+				: { ...first, preference: first.preference + BACKUP_STEP }),
+	};
+	const ranked = names.map(name => [name, atRank(ranks[name], changed[name])]);
+	return { ...changed, ...Object.fromEntries(ranked) };
+}
+
+// The texts to send so that each of a row's own SIP URIs becomes what `replace` returns for it, if
+// that is anything. Ranks and patterns stay.
+export function replaceUris(row, replace) {
+	const isRanked = withRoutes(row).ranked?.length > 0;
+	const changed = {};
+	for (const name of ROUTE_FIELDS) {
+		const next = row[name] && !row.inherited?.includes(name) && replace(row[name]);
+		if (next) changed[name] = isRanked ? atRank(rankOf(name), next) : next;
+	}
+	const isOwn = record => !readRecord(record) || !inheritsRecords(row);
+	const records = row.inherited?.includes('naptr') ? [] : (row.naptr?.filter(isOwn) ?? []);
+	const naptr = records.map(one => one.replace(/(?<=!)sips?:[^!]*/i, uri => replace(uri) ?? uri));
+	if (naptr.some((record, i) => record !== records[i])) changed.naptr = naptr.join('\n');
+	return changed;
+}

@@ -1,0 +1,43 @@
+// The question before a reinstatement. A number gets its own values back, but the entry that routed
+// it may have been deleted or changed. So a dry run first shows where its calls will go.
+import * as api from '../base/api.js';
+import { ask, html, table } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
+import { tel } from '../model/number-format.js';
+import { inBatches } from './batch.js';
+import { destinationOf, failures } from './components.js';
+
+function routeTable(routes) {
+	const groups = Map.groupBy(routes, route => JSON.stringify({ ...route, number: null }));
+	function cells([first, ...more]) {
+		const number = tel(first.number);
+		return [
+			more.length
+				? plural(more.length, '{number} and {n} more', '{number} and {n} more', { number })
+				: number,
+			destinationOf(first),
+		];
+	}
+	return table(t('Routes'), [t('Numbers'), t('Calls will go to')], [...groups.values()], cells);
+}
+
+// `act` reinstates the numbers. What it returns takes the place of the question.
+export async function askReinstate(numbers, act) {
+	const routes = [];
+	async function check(some) {
+		const body = { numbers: some.map(item => item.number) };
+		const query = { dry_run: true };
+		routes.push(...(await api.change('POST', 'numbers/reinstate', body, { query })).routes);
+	}
+	const items = numbers.map(number => ({ number }));
+	const { done, failed, isComplete } = await inBatches(t('Checking'), items, check, { lanes: 1 });
+	if (!isComplete) return;
+	ask(
+		plural(numbers.length, 'Reinstate {n} number?', 'Reinstate {n} numbers?'),
+		html`${routes.length > 0 && routeTable(routes)}
+			<p>${t('This does not bring back an entry that was deleted. For that, undo the release under Changes.')}</p>
+			${failures(t('These cannot be reinstated'), failed)}`,
+		t('Reinstate'),
+		done.length > 0 && act,
+	);
+}
