@@ -29,6 +29,7 @@ import {
 	isRange,
 	numberAddress,
 	parse,
+	prefixOf,
 	rangeOf,
 	sizeOf,
 	spell,
@@ -680,7 +681,24 @@ export const agingNote = days =>
 			)
 		: t('There is no aging period here: others can allocate at once what you release.');
 
-function releaseMany(rows) {
+// The rows, and the entries that serve only numbers among them. A search for a customer does not
+// find the entry of its range, which would send the next customer's calls to the old PBX.
+function withTheirEntries(rows) {
+	const selected = new Set(rows.map(row => row.number));
+	const mains = rows.filter(row => row.kind === 'assignment');
+	const entries = [...Map.groupBy(mains, row => row.from_entry?.route)].filter(
+		([number, [{ allocation, digits }]]) =>
+			number &&
+			!selected.has(number) &&
+			number.length > allocation?.number.length &&
+			mains.filter(row => row.number.startsWith(prefixOf(number))).length ===
+				sizeOf({ number, digits }),
+	);
+	return [...entries.map(([number]) => ({ number, kind: 'entry' })), ...rows];
+}
+
+function releaseMany(selected) {
+	const rows = withTheirEntries(selected);
 	const numbers = rows.filter(row => !isEntry(row));
 	const entries = rows.length - numbers.length;
 	const n = numbers.length || entries;

@@ -69,14 +69,14 @@ function customerOf({ values: [first] = [], subscriber, claimant }) {
 function routeOf({ values: [first] = [] }) {
 	if (!first) return;
 	const lrn = first.lrn && t('The routing number {lrn}', first);
-	return shownRoute(first) ?? lrn ?? t('Inherited');
+	return shownRoute(first) ?? lrn ?? t('The inherited route');
 }
 
 // The customer and the route of an open order, as sentences
 export const orderSummary = order => [
 	customerOf(order) && t('Customer: {name}.', { name: html`<bdi>${customerOf(order)}</bdi>` }),
 	' ',
-	routeOf(order) && t('Route: {route}.', { route: html`<bdi>${routeOf(order)}</bdi>` }),
+	routeOf(order) && t('After the port: {route}.', { route: html`<bdi>${routeOf(order)}</bdi>` }),
 ];
 
 // When the next thing happens to an open order by itself; 0 if nothing does

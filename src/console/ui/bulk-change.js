@@ -2,13 +2,13 @@
 // values, which a dialog shows first. An import has no plan id, so the dry run is repeated at Apply.
 //
 // An *edit* is { row, values }: a Number or an entry, and the texts of the fields that change. An
-// empty text clears its field.
+// empty text clears its field. `typed` may have the same texts without their ranks (routes.js).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { $, formError, html, openDialog, submitting, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { patchOf } from '../model/fields.js';
-import { withRoutes } from '../model/routes.js';
+import { ROUTE_FIELDS, withRoutes } from '../model/routes.js';
 import { inBatches } from './batch.js';
 import { failures, paragraphs } from './components.js';
 import { grouped, planCells, runImport } from './preview.js';
@@ -102,9 +102,18 @@ async function run(title, edits, isDryRun) {
 	};
 }
 
+// The registrar names imported routes by their records. Name them as the form does.
+function byRole({ route, backup_route, naptr, ...others }, row, typed) {
+	const texts = { ...(typed.route === '' && { backup_route: '' }), ...typed };
+	const names = ROUTE_FIELDS.filter(name => name in texts && texts[name] !== (row[name] ?? ''));
+	const routes = names.map(name => [name, [row[name] ?? null, texts[name] || null]]);
+	return { ...Object.fromEntries(routes), ...others };
+}
+
 // The registrar reports only stored values. Callers got the inherited ones.
-function withInherited({ number, changes = {}, edit }) {
+function withInherited({ number, changes: stored = {}, edit }) {
 	const row = withRoutes(edit.row);
+	const changes = row.ranked?.length && edit.typed ? byRole(stored, row, edit.typed) : stored;
 	const inherited = name => (row.inherited?.includes(name) ? row[name] : null);
 	const pairs = Object.entries(changes).map(([name, [from, to]]) => [
 		name,
@@ -113,7 +122,7 @@ function withInherited({ number, changes = {}, edit }) {
 	// An inherited backup ends with the inherited route.
 	if (changes.route && !changes.backup_route && inherited('backup_route'))
 		pairs.push(['backup_route', [row.backup_route, null]]);
-	return { number, code: 'changed', changes: Object.fromEntries(pairs) };
+	return { number, code: 'changed', stored, changes: Object.fromEntries(pairs) };
 }
 
 // Returns nothing if the user stops it.

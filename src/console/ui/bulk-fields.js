@@ -71,7 +71,7 @@ export function bulkPatch(values) {
 	return Object.fromEntries(changed);
 }
 
-// Who needs which part of a patch: `edits`, { row, values } each, and the rows that are `leftOut`.
+// Who needs which part of a patch: `edits` (bulk-change.js), and the rows that are `leftOut`.
 // If +12015550123 inherits a value from the selected block +1201555*, the number does not get that
 // value: a copy would hide the block's backup and its next change.
 export function splitPatch(rows, patch) {
@@ -83,7 +83,7 @@ export function splitPatch(rows, patch) {
 		const names = Object.keys(patch).filter(name => !follows(row, sourceField(name)));
 		const part = Object.fromEntries(names.map(name => [name, patch[name]]));
 		try {
-			if (names.length) edits.push({ row, values: keepRanks(row, part) });
+			if (names.length) edits.push({ row, typed: part, values: keepRanks(row, part) });
 		} catch (problem) {
 			if (!(problem instanceof Problem)) throw problem;
 			leftOut.push({ number: row.number, why: problem.message });

@@ -4,6 +4,7 @@ import * as api from '../base/api.js';
 import { ask, html, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { tel } from '../model/number-format.js';
+import { withRoutes } from '../model/routes.js';
 import { inBatches } from './batch.js';
 import { destinationOf, failures } from './components.js';
 
@@ -11,11 +12,15 @@ function routeTable(routes) {
 	const groups = Map.groupBy(routes, route => JSON.stringify({ ...route, number: null }));
 	function cells([first, ...more]) {
 		const number = tel(first.number);
+		const { backup_route: backup } = withRoutes(first);
 		return [
 			more.length
 				? plural(more.length, '{number} and {n} more', '{number} and {n} more', { number })
 				: number,
-			destinationOf(first),
+			[
+				destinationOf(first),
+				backup && html`<div>${t('If that fails')}: <bdi>${backup}</bdi></div>`,
+			],
 		];
 	}
 	return table(t('Routes'), [t('Numbers'), t('Calls will go to')], [...groups.values()], cells);

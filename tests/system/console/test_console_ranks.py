@@ -112,7 +112,10 @@ class Tasks:
         self.assertTrue(page.run(MAIN_IS_IN_VIEW))
         page.press("Preview")
         self.screen(
-            f"bulk-{self.name}", "@ann.example → sip", "1 is left out", "pattern of its own"
+            f"bulk-{self.name}",
+            "Route: sip:{number}@ann.example → sip",
+            "1 is left out",
+            "pattern of its own",
         )
         page.press("Apply 2 changes")
         page.sees("2 done, 1 not")
@@ -139,10 +142,10 @@ class Tasks:
         self.assertIn(CUSTOM.replace("sbc", "new"), self.answer("61255501002", "NAPTR"))
 
     def test_range_with_an_entry_is_released_and_reinstated(self):
-        def release():
-            page.open("numbers?q=yarra")
+        def release(search, selected):
+            page.open("numbers?q=" + search)
             page.press("Select all")
-            page.sees("10 numbers and 1 entry selected", "Port out")
+            page.sees(f"{selected} selected", "Port out")
             page.press("Release")
             page.fill(again="10")
             self.screen(f"release-entry-{self.name}", "Undo restores it, but Reinstate does not")
@@ -151,15 +154,14 @@ class Tasks:
             self.assertEqual(self.routes(IN_RANGE), [])
 
         page = self.sign_in("1510")
-        release()
+        release("yarra", "10 numbers and 1 entry")
         page.press("Undo")
         page.sees("changes undone")
         self.rings(IN_RANGE, "yarra")
-        page.press("Select none")
-        release()
+        release("Yarra&field=assignee", "10 numbers")  # its entry goes all the same
         page.open("numbers?kind=aging")
         page.press("Select all", "Reinstate")
-        self.screen(f"reinstate-{self.name}", "1200 and 9 more sip:{number}@sbc.example")
+        self.screen(f"reinstate-{self.name}", "and 9 more sip:{number}@sbc.example", "@spare")
         self.assertEqual(self.routes(IN_RANGE), [])
         page.press("Reinstate")
         page.sees("10 numbers reinstated")
