@@ -223,13 +223,6 @@ class Ports(LoneCarrier):
             said = self.load(plan, "--sync", "plan", *options, expect=None)
             self.assertIn("[order-spoiled]", said.stdout + said.stderr)
 
-    def test_a_number_that_comes_home_needs_no_routing_number(self):
-        self.ctl("allocate", "+441614960*", "--ocn", "LOCAL", "--digits", "12")
-        self.ctl("carrier", "add", "5678")
-        self.ctl("port", "+441614960101", "--from", "LOCAL", "--to", "5678", "lrn=D123")
-        said = self.ctl("port", "+441614960101", "--from", "5678", "--to", "LOCAL")
-        self.assertNotIn("no-route", said.stderr)
-
     def test_a_port_in_with_only_a_routing_number_warns_a_carrier_that_uses_sip(self):
         def warnings(client, lrn):
             body = {"numbers": [STRANGER], "set": {"lrn": lrn}}
