@@ -3,7 +3,6 @@
 import ctypes
 import itertools
 import json
-import os
 import pathlib
 import unittest
 import urllib.request
