@@ -93,7 +93,10 @@ reservation_warn_around(struct validation *validation)
 			attribute_is(rr->rdata, ATTRIBUTE_RESERVED, &why)))
 			continue;
 		struct write_set_name *name = write_set_peek(&validation->write_set, rr->owner);
-		if (name == NULL || !name_has_numbering(write_set_class(name)->kind))
+		if (name == NULL)
+			continue;
+		const enum name_kind kind = write_set_class(name)->kind;
+		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 			continue;
 		const enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 		if (status != OK)
