@@ -60,8 +60,18 @@ class Base(unittest.TestCase):
             ],
         )
 
+    def query(self, who, number):
+        made = dns.message.make_query(f"_port.{name(number)}.w.{fixture.ZONE}", "TXT")
+        made.use_tsig(dns.tsig.Key(self.keys[who].name, self.keys[who].secret))
+        got = dns.query.tcp(made, fixture.LOOPBACK, fixture.PATIENCE, self.cluster.members[0].port)
+        if got.rcode() != 0:
+            return dns.rcode.to_text(got.rcode())
+        return dict(one.strings[0].decode().split("=") for one in got.answer[0])
+
     def approve(self, number):
-        self.send("L", [(f"_port.{name(number)}", "approve")])
+        """The whole order that has this number."""
+        owner, order = f"_port.{name(number)}", self.query("L", number)
+        self.send("L", [(owner, "approve"), (owner, f"id={order['id']}")])
 
     def events(self, kind):
         """Number and slot of each."""
@@ -89,14 +99,6 @@ class Base(unittest.TestCase):
 
 class Alone(Base):
     size = 1
-
-    def query(self, who, number):
-        made = dns.message.make_query(f"_port.{name(number)}.w.{fixture.ZONE}", "TXT")
-        made.use_tsig(dns.tsig.Key(self.keys[who].name, self.keys[who].secret))
-        got = dns.query.tcp(made, fixture.LOOPBACK, fixture.PATIENCE, self.cluster.members[0].port)
-        if got.rcode() != 0:
-            return dns.rcode.to_text(got.rcode())
-        return dict(one.strings[0].decode().split("=") for one in got.answer[0])
 
     def test_a_signed_query_shows_the_order_to_both_carriers(self):
         number = 12015551234
