@@ -192,13 +192,14 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 		is_joined = has_dash && range_size(spelling.range) == 1;
 	}
 	rest = text_trim(skip(cell, out->len));
-	/* Where lengths vary, the beginning of a misspelled range is a number too. */
-	if ((ends_range(rest) && (n_words > 1 || out->len < WHOLE_WORD_MIN)) ||
+	/* Where lengths vary, the beginning of a misspelled range is a number too. But no digit
+	 * can follow the wildcard of a block. */
+	const bool is_block = out->len > 0 && is_one_of(out->data[out->len - 1], "*xX");
+	if ((!is_block && ends_range(rest) && (n_words > 1 || out->len < WHOLE_WORD_MIN)) ||
 	    (is_joined && rest.len > 0 && is_one_of(rest.data[0], "0123456789"))) {
 		reason_set(reason,
 		    "it is not clear where the number ends: write a range as FIRST..LAST, with "
-		    "both "
-		    "numbers in full, and a comma before any other column");
+		    "both numbers in full, and a comma before any other column");
 		return false;
 	}
 	if (n_words <= 1 || list->layout != LIST_NUMBERS || is_delimiter(rest))
