@@ -226,7 +226,9 @@ class Orders(unittest.TestCase):
         self.assertEqual(
             (dry["state"], dry.get("id"), made.get("action_id")), ("pending", None, None)
         )
-        self.assertEqual([self.gainer.ok(*call), self.loser.get(path)], [made, made])
+        self.assertEqual(self.gainer.ok(*call), made)
+        del made["values"]  # only for the carrier that has ordered
+        self.assertEqual(self.loser.get(path), made)
         parse = datetime.datetime.fromisoformat
         self.assertEqual(parse(made["consent_at"]) - parse(made["created"]), datetime.timedelta(1))
         self.assertEqual(
