@@ -395,7 +395,7 @@ class AloneStopped(Table, unittest.TestCase):
 @fixture.slow
 class AloneRunning(Table, unittest.TestCase):
     size, is_running = 1, True
-    sample = "index.db older|tls.pem flip|records.db truncation"
+    sample = "index.db older|tls.pem flip|records.db truncation|changes.db EIO"
 
 
 @fixture.slow
