@@ -259,6 +259,9 @@ class Failing(unittest.TestCase):
         )
         provoke()
         self.serves_on(error)
+        # a store that only cannot be read is rebuilt by a restart: see test_damage_table
+        if "read" not in calls:
+            self.scrub_does_not_restart()
         fixture.stop(trace)
         self.recovers()
 
@@ -292,8 +295,11 @@ class Failing(unittest.TestCase):
             lambda: os.strerror(getattr(errno, error))
             in " ".join(one.ctl("status", expect=None).stdout.split()),
         )
+
+    def scrub_does_not_restart(self):
+        one = self.registrar
         flip(f"{one.state}/store/time.db", 100)
-        one.ctl("scrub", expect=None)  # must not restart it
+        one.ctl("scrub", expect=None)
         self.assertNotIn("event=stopping", one.log_text())
 
     def recovers(self):
@@ -325,5 +331,6 @@ class Failing(unittest.TestCase):
         before = resource.prlimit(*limit)
         resource.prlimit(*limit, (20000, before[1]))
         self.serves_on("EFBIG")
+        self.scrub_does_not_restart()
         resource.prlimit(*limit, before)
         self.recovers()
