@@ -9,6 +9,7 @@
 #include "rules/numbering/numbering_rule.h"
 #include "rules/numbering/pool_rule.h"
 #include "rules/numbering/prefix_walk.h"
+#include "rules/numbering/shortened.h"
 
 static enum status
 refuse(struct validation *validation, const struct write_set_name *name, enum error_code code,
@@ -165,15 +166,12 @@ is_unheld(struct write_set_name *name)
 static enum status
 check_switchboard(struct validation *validation, struct write_set_name *number)
 {
-	const struct tn tn = number->class.tn;
+	const struct shortened_forms forms = shortened_shorter_forms(number->class.tn);
 	struct write_set_name *name;
 
-	if (!plan_is_open(tn))
-		return OK;
-	for (unsigned n = tn_count(tn) - 1;
-	    tn_digit(tn, n) == 0 && n + SHORTENED_MAX >= tn_count(tn); n--) {
-		const enum status status =
-		    write_set_get_prefix(&name, &validation->write_set, number, n, false);
+	for (unsigned i = 0; i < forms.n; i++) {
+		const enum status status = write_set_get_prefix(
+		    &name, &validation->write_set, number, tn_count(forms.tn[i]), false);
 		if (status != OK)
 			return status;
 		if (is_unheld(name))

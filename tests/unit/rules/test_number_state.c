@@ -2,9 +2,12 @@
  * Sends random requests, most of them senseless or hostile, to a tiny numbering
  * plan. After each one that is accepted:
  *
- * - number_state_find agrees with the image's answer for every number;
+ * - number_state_dialed agrees with the image's answer for every number;
  * - the numbering records fit together;
  * - a carrier has gained and changed only what it has a right to.
+ *
+ * The stories play in a closed plan, +1, and in an open one, +43 1, where numbers are also dialed
+ * shortened and with extensions.
  *
  * A failure prints its seed and story. SEED=n runs one story, and SEEDS=n that
  * many.
@@ -20,8 +23,8 @@
 #include "rules/numbering/entry_rule.h"
 #include "rules/numbering/number_state.h"
 
-/* The names form a binary tree: 1 is +1, and 2i and 2i+1 append the digit 0 or
- * 1 to i. */
+/* The names form a binary tree: 1 is the plan's prefix, and 2i and 2i+1 append the digit 0 or 1 to
+ * i. */
 enum { FIRST = 2, NODES = 32, REQUESTS = 60, LOG_CAP = 1 << 15 };
 
 #define PICK(story, list) (list)[below(story, sizeof(list) / sizeof(list)[0])]
@@ -29,7 +32,20 @@ enum { FIRST = 2, NODES = 32, REQUESTS = 60, LOG_CAP = 1 << 15 };
 
 static const char *const carriers[] = { "AAAA", "BBBB", "CCCC" };
 
+struct plan {
+	const char *prefix;
+	const char *name; /* of that prefix */
+	const char *block_digits;
+	const char *lengths[5]; /* the pool has one of the last three */
+};
+
+static const struct plan closed_plan = { "+1", "1", "block-digits=2",
+	{ "digits=3", "digits=5", "digits=4", "digits=3-5", "digits=4-5" } };
+static const struct plan open_plan = { "+431", "1.3.4", "block-digits=4",
+	{ "digits=5", "digits=7", "digits=6", "digits=5-7", "digits=6-7" } };
+
 struct story {
+	const struct plan *plan;
 	struct fixture *fixture;
 	struct random random;
 	unsigned seed;
@@ -50,12 +66,16 @@ below(struct story *story, size_t limit)
 }
 
 static struct subject
-subject_for(unsigned i, bool is_block)
+subject_for(const struct story *story, unsigned i, bool is_block)
 {
+	const char *prefix = story->plan->prefix;
 	struct subject subject = { .is_block = is_block };
 
-	if (i > 1)
-		subject = subject_for(i / 2, is_block);
+	if (i == 1) {
+		assert_int_equal(tn_parse(&subject.tn, prefix, strlen(prefix), NULL), OK);
+		return subject;
+	}
+	subject = subject_for(story, i / 2, is_block);
 	assert_true(tn_push(&subject.tn, i % 2));
 	return subject;
 }
@@ -68,7 +88,7 @@ name_for(struct story *story, const char *front, unsigned i, const char *end)
 
 	for (; i > 1; i /= 2)
 		len += (size_t)snprintf(name + len, 32 - len, "%u.", i % 2);
-	snprintf(name + len, 32 - len, "1%s", end);
+	snprintf(name + len, 32 - len, "%s%s", story->plan->name, end);
 	return name;
 }
 
@@ -96,7 +116,7 @@ add_ocn(struct story *story, unsigned i, bool is_block)
 	} else if (!is_block && tn_count(story->proven) == 0 && fixture_has_pin(fixture, name) &&
 	    below(story, 4) > 0) {
 		fixture_pin(fixture, name, true);
-		story->proven = subject_for(i, false).tn;
+		story->proven = subject_for(story, i, false).tn;
 		note(story, name, "shows PIN");
 	}
 	if (ocn == NULL || below(story, 6) == 0)
@@ -113,15 +133,17 @@ add_change(struct story *story, unsigned i, bool is_block)
 		"whois", "route", "delete", "cnam=X", "lrn=111", "lrn=222", "route=none",
 		"status=released", "status=released", "status=released", "status=reinstated",
 		"inherit=table", "inherit=defaults", "entry" };
-	static const char *const by_authority[] = { "digits=3", "digits=4", "digits=5",
-		"digits=3-5", "digits=4-5", "list=plan", "status=returned", "reserved=x",
-		"locality=X", "frozen=yes", "origin=AAAA", "aging-until=1970-01-01", "expire" };
+	static const char *const by_authority[] = { "digits", "digits", "digits", "digits",
+		"digits", "list=plan", "status=returned", "reserved=x", "locality=X", "frozen=yes",
+		"origin=AAAA", "aging-until=1970-01-01", "expire" };
 	const char *name = name_for(story, is_block ? "*." : "", i, "");
 	const char *text = PICK(story, by_all);
 	struct fixture *fixture = story->fixture;
 
 	if (story->actor == NULL && below(story, 5) < 2)
 		text = PICK(story, by_authority);
+	if (strcmp(text, "digits") == 0)
+		text = PICK(story, story->plan->lengths);
 	if (strcmp(text, "ocn") == 0) {
 		add_ocn(story, i, is_block);
 		return;
@@ -233,23 +255,23 @@ value_in(struct blob records, enum attribute_id id)
 }
 
 static void
-check_answer(struct story *story, unsigned i)
+check_answer(struct story *story, struct number_reader *reader, unsigned i)
 {
-	const struct number_state *state = &story->states[i][false];
-	const struct subject subject = subject_for(i, false);
+	const struct subject subject = subject_for(story, i, false);
 	const struct owner owner = subject_owner(subject, "", "");
 	struct fixture *fixture = story->fixture;
+	struct number_state state;
 	struct rrset naptrs;
 	struct node node;
 
-	/* a wildcard also matches names of other lengths */
-	if (state->status == NUMBER_INVALID || tn_count(subject.tn) > state->digits.max)
-		return;
+	assert_int_equal(number_state_dialed(&state, reader, subject), OK);
+	if (state.status == NUMBER_INVALID)
+		return; /* a wildcard also matches names of other lengths */
 	fixture->fake.view.get_answer(&fixture->fake, owner_blob(&owner), &fixture->arena, &node);
 	const struct blob answer = node_served(&fixture->arena, &node);
-	EXPECT(blob_equal(state->holder, value_in(answer, ATTRIBUTE_OCN)));
-	EXPECT(blob_equal(state->lrn, value_in(answer, ATTRIBUTE_LRN)));
-	EXPECT(state->has_route == rrset_find(answer, TYPE_NAPTR, &naptrs));
+	EXPECT(blob_equal(state.holder, value_in(answer, ATTRIBUTE_OCN)));
+	EXPECT(blob_equal(state.lrn, value_in(answer, ATTRIBUTE_LRN)));
+	EXPECT(state.has_route == rrset_find(answer, TYPE_NAPTR, &naptrs));
 }
 
 /* The innermost allocation, or assignment with extensions, around an entry or an
@@ -263,7 +285,8 @@ anchor_of(const struct story *story, unsigned i)
 		const struct number_state *at = story->states[i];
 		if (at[false].stored.digits.max != 0 &&
 		    (at[true].stored.kind != NUMBERING_ALLOCATION ||
-			at[true].stored.digits.min == at[false].stored.digits.min))
+			lengths_enclose_prefix(
+			    at[true].stored.digits, subject_for(story, i, true).tn)))
 			return &at[false];
 		if (at[true].stored.kind == NUMBERING_ALLOCATION &&
 		    at[false].stored.kind != NUMBERING_EXTENSION)
@@ -310,7 +333,7 @@ check_record(struct story *story, unsigned i, bool is_block)
 {
 	const struct number_state *state = &story->states[i][is_block];
 	const struct number_state *anchor = anchor_of(story, i);
-	const struct subject subject = subject_for(i, is_block);
+	const struct subject subject = subject_for(story, i, is_block);
 	const enum numbering_kind kind = state->stored.kind;
 	const unsigned count = tn_count(subject.tn);
 
@@ -384,7 +407,7 @@ check_all(struct story *story)
 	    number_reader_make(&story->fixture->arena, &story->fixture->fake.view);
 
 	for (unsigned k = 2 * FIRST; k < 2 * NODES; k++) {
-		const struct subject subject = subject_for(k / 2, k % 2);
+		const struct subject subject = subject_for(story, k / 2, k % 2);
 		struct number_state *new = &story->states[k / 2][k % 2];
 		const struct number_state old = *new;
 		assert_int_equal(number_state_find(new, reader, subject), OK);
@@ -394,7 +417,7 @@ check_all(struct story *story)
 	for (unsigned i = FIRST; i < NODES; i++) {
 		check_record(story, i, false);
 		check_record(story, i, true);
-		check_answer(story, i);
+		check_answer(story, reader, i);
 	}
 }
 
@@ -403,16 +426,16 @@ check_all(struct story *story)
 static void
 begin(struct story *story)
 {
-	static const char *const lengths[] = { "digits=4", "digits=3-5", "digits=4-5" };
-	const char *digits = PICK(story, lengths);
+	const char *pool = name_for(story, "", 1, "._pool");
+	const char *digits = story->plan->lengths[2 + below(story, 3)];
 	const char *aging = below(story, 2) == 0 ? "aging=0" : "aging=9";
 	struct fixture *fixture = story->fixture;
 
 	fixture->is_unforced = true;
-	fixture_add_txt(fixture, "1._pool", "pool=open");
-	fixture_add_txt(fixture, "1._pool", "block-digits=2");
-	fixture_add_txt(fixture, "1._pool", digits);
-	fixture_add_txt(fixture, "1._pool", aging);
+	fixture_add_txt(fixture, pool, "pool=open");
+	fixture_add_txt(fixture, pool, story->plan->block_digits);
+	fixture_add_txt(fixture, pool, digits);
+	fixture_add_txt(fixture, pool, aging);
 	fixture_add_txt(fixture, "AAAA._ocn", "default-lrn=999");
 	fixture_add_txt(fixture, "BBBB._ocn", "default-route=sip:b@b.test");
 	fixture_add_txt(fixture, "CCCC._ocn", "default-lrn=888");
@@ -423,10 +446,10 @@ begin(struct story *story)
 
 /* @return whether all checks passed. */
 static bool
-play(unsigned seed, unsigned *n_accepted)
+play(const struct plan *plan, unsigned seed, unsigned *n_accepted)
 {
 	struct story story = {
-		.fixture = fixture_create(), .random = random_make(seed), .seed = seed
+		.plan = plan, .fixture = fixture_create(), .random = random_make(seed), .seed = seed
 	};
 	struct fixture *fixture = story.fixture;
 
@@ -447,7 +470,7 @@ play(unsigned seed, unsigned *n_accepted)
 }
 
 static void
-number_state__random_requests__consistent(void **state)
+play_all(const struct plan *plan)
 {
 	const char *one = getenv("SEED");
 	const char *many = getenv("SEEDS");
@@ -455,17 +478,30 @@ number_state__random_requests__consistent(void **state)
 	unsigned n_accepted = 0;
 	unsigned n_failed = 0;
 
-	(void)state;
 	if (one != NULL) {
-		assert_true(play((unsigned)atoi(one), &n_accepted));
+		assert_true(play(plan, (unsigned)atoi(one), &n_accepted));
 		return;
 	}
 	if (many != NULL)
 		last = (unsigned)atoi(many);
 	for (unsigned seed = 1; seed <= last; seed++)
-		n_failed += !play(seed, &n_accepted);
+		n_failed += !play(plan, seed, &n_accepted);
 	assert_int_equal(n_failed, 0);
 	assert_in_range(n_accepted / last, REQUESTS / 10, REQUESTS);
+}
+
+static void
+number_state__random_requests__consistent(void **state)
+{
+	(void)state;
+	play_all(&closed_plan);
+}
+
+static void
+number_state__random_requests_in_an_open_plan__consistent(void **state)
+{
+	(void)state;
+	play_all(&open_plan);
 }
 
 int
@@ -473,6 +509,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(number_state__random_requests__consistent),
+		cmocka_unit_test(number_state__random_requests_in_an_open_plan__consistent),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
