@@ -478,6 +478,15 @@ available_numbers_find__entry_for_longer_numbers__prefix_not_offered(void **stat
 	(void)expect_of(fixture, query, "1311");
 }
 
+/* In an open numbering plan, a block below a number would become its extensions. */
+static void
+available_numbers_find__block_below_in_an_open_plan__not_offered(void **state)
+{
+	put(*state, "49._pool", "pool=open");
+	put(*state, "*.5.0.0.3.9.4", "ocn=1510");
+	expect(*state, "4930", 5, 2, "49301 49302");
+}
+
 int
 main(void)
 {
@@ -506,6 +515,7 @@ main(void)
 		TEST(available_numbers_find__cursor_of_another_prefix__refused),
 		TEST(available_numbers_find__pool_of_one_15_digit_number__found),
 		TEST(available_numbers_find__entry_for_longer_numbers__prefix_not_offered),
+		TEST(available_numbers_find__block_below_in_an_open_plan__not_offered),
 	};
 #undef TEST
 
