@@ -116,6 +116,18 @@ port_in__undone__does_not_age(void **state)
 	assert_true(fixture_is_empty(fixture, STRANGE));
 }
 
+/* No pool gives the lengths of such a number, and a short one would cover a whole area. */
+static void
+port_in__fewer_than_seven_digits__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, "5.5.2.1.3.3", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LENGTH);
+	order(fixture, "5.5.5.2.1.3.3", "ocn=1510");
+	fixture_done(fixture);
+}
+
 static void
 other__record_block_or_entry__refused_despite_force(void **state)
 {
@@ -143,6 +155,8 @@ main(void)
 		    leaver__any_other_value__refused, setup, fixture_teardown),
 		cmocka_unit_test_setup_teardown(
 		    port_in__undone__does_not_age, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    port_in__fewer_than_seven_digits__refused, setup, fixture_teardown),
 		cmocka_unit_test_setup_teardown(
 		    other__record_block_or_entry__refused_despite_force, setup, fixture_teardown),
 	};
