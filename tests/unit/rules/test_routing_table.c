@@ -576,6 +576,25 @@ wildcard__gets_its_first_holder__values_move_to_the_entry(void **state)
 	assert_string_equal(served(fixture, "141000"), "B B03");
 }
 
+/* A new block may make an entry of N* only if N has no route, which would take its calls. */
+static void
+wildcard__of_a_pbx_in_a_new_block__refused_if_its_number_has_a_route(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct blob sip = fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:pbx@a.example!");
+
+	fixture_add(fixture, name(fixture, "4930555*"), TYPE_NAPTR, sip);
+	fixture_add(fixture, name(fixture, "4930555"), TYPE_NAPTR, sip);
+	fixture_done(fixture);
+	add(fixture, "4930*", "digits=7-15");
+	refused(fixture, name(fixture, "4930*"), "ocn=B", ERROR_CODE_OVERLAP);
+	fixture_delete_name(fixture, name(fixture, "4930555"));
+	fixture_done(fixture);
+	add(fixture, "4930*", "digits=7-15");
+	put(fixture, "4930*", "ocn=B");
+	assert_true(has_entry(fixture, "B", "4930555"));
+}
+
 /* An undo can bring a wildcard's values back beside an entry that has the same ones. */
 static void
 wildcard__has_the_value_of_its_entry__is_read(void **state)
@@ -820,6 +839,22 @@ undo__transfer_with_values__entry_goes_unless_it_is_needed(void **state)
 	}
 }
 
+/* The entry stays for a number that its carrier has kept, although the block has moved on. */
+static void
+undo__transfer_of_a_block_that_moved_on__needed_entry_stays(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "12*", "ocn=B");
+	put(fixture, "12*", "lrn=B01");
+	const size_t transfer = fixture->n_slots;
+	put(fixture, "129000", "cnam=NEW");
+	put(fixture, "12*", "ocn=A");
+	fixture->is_unforced = true;
+	undo_slot(fixture, transfer);
+	assert_string_equal(served(fixture, "129000"), "B B01");
+}
+
 /* --- where lengths vary */
 
 /* A has the block 13* with numbers of 4 to 10 digits, and acts. */
@@ -1050,6 +1085,7 @@ main(void)
 		TEST(release__extension_for_another_carrier__refused),
 		TEST(undo__entry_below_a_newer_number__stays_deleted),
 		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),
+		TEST(wildcard__of_a_pbx_in_a_new_block__refused_if_its_number_has_a_route),
 		TEST(wildcard__has_the_value_of_its_entry__is_read),
 		TEST(inherit__ported_in__skips_the_table_until_its_holder_says_so),
 		TEST(inherit__taken_outside_blocks_under_an_entry__defaults),
@@ -1062,6 +1098,7 @@ main(void)
 		TEST(release__without_aging__ordered_number_keeps_its_entry),
 		TEST(release__table_exceeds_a_changeset__block_ages_until_it_is_deleted),
 		TEST(undo__transfer_with_values__entry_goes_unless_it_is_needed),
+		TEST(undo__transfer_of_a_block_that_moved_on__needed_entry_stays),
 		TEST(number__with_an_entry_of_its_own__is_assigned_and_follows_it),
 		TEST(entries__of_a_former_holder__exhaust_nobodys_budget),
 		TEST(inherit__outside_blocks__no_old_entry_applies),
