@@ -269,6 +269,28 @@ list__port__leaves_it(void **state)
 	assert_true(fact(fixture, number).is_by_port);
 }
 
+/* An aging number counts as ported only if the request returns it, as the import of a late port
+ * does. The correction of an undone assignment is no port, and so does not outrank a list. */
+static void
+list__aging_number_assigned__by_port_only_if_returned(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const numbers[] = { "1.1.9.2.1", "2.1.9.2.1" };
+
+	set(fixture, "12._pool", "aging=45");
+	for (size_t i = 0; i < 2; i++) {
+		const bool is_returned = i == 1;
+		set(fixture, numbers[i], "ocn=1510");
+		set(fixture, "_undo", fixture_action(fixture, fixture->n_slots));
+		if (is_returned) {
+			fixture_force(fixture);
+			fixture_add_txt(fixture, numbers[i], "status=returned");
+		}
+		set(fixture, numbers[i], "ocn=5678");
+		assert_int_equal(fact(fixture, numbers[i]).is_by_port, is_returned);
+	}
+}
+
 /* The next sync could not withdraw a block that had left its list. */
 static void
 list__carrier__cannot_leave_it(void **state)
@@ -432,6 +454,7 @@ main(void)
 		TEST(digits__too_few_for_an_extension__refused),
 		TEST(give__attributes__authority_only),
 		TEST(list__port__leaves_it),
+		TEST(list__aging_number_assigned__by_port_only_if_returned),
 		TEST(list__carrier__cannot_leave_it),
 		TEST(origin__outside_blocks__survives_a_port),
 		TEST(nesting__assignment_above_a_fact__refused),
