@@ -808,6 +808,20 @@ undo__extension_became_a_number_until_undone__restored(void **state)
 	assert_true(fixture_has_txt(fixture, "0.1.9.2.1", "cnam=DESK"));
 }
 
+/* Only the authority ends or revives an allocation, but its holder may undo other changes of it. */
+static void
+undo__locality_of_an_allocation__by_its_holder(void **state)
+{
+	struct fixture *fixture = *state;
+
+	allocate(fixture);
+	fixture_as(fixture, "1510");
+	set(fixture, "*.9.2.1", "locality=HERE");
+	undo(fixture, "_undo.9.2.1", fixture->n_slots);
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, "*.9.2.1", "locality=HERE"));
+}
+
 int
 main(void)
 {
@@ -835,6 +849,7 @@ main(void)
 		TEST(undo__entry_forced_twice__counted_as_unchanged),
 		TEST(undo__allocated_and_released_in_one_action__refused),
 		TEST(undo__extension_became_a_number_until_undone__restored),
+		TEST(undo__locality_of_an_allocation__by_its_holder),
 		TEST(undo__block__numbers_inside_too),
 		TEST(undo__whole_action__own_changes_that_stand),
 		TEST(undo__import__only_its_requests),
