@@ -81,6 +81,21 @@ template_split__other_differences__apart(void **state)
 	arena_fini(&arena);
 }
 
+/* Rule: a name with an invalid OCN has no holder, rather than that of its block. */
+static void
+template_split__invalid_ocn__held_by_nobody(void **state)
+{
+	struct arena arena;
+	struct template head;
+
+	(void)state;
+	arena_init(&arena);
+	const struct template_parts parts = split(&arena, 12015550123, "!^.*$!sip:a@c!", "ocn=?");
+	memcpy((uint8_t *)&head + TEMPLATE_HEAD, parts.body.data, sizeof head - TEMPLATE_HEAD);
+	assert_int_equal(head.holder, TEMPLATE_NOBODY);
+	arena_fini(&arena);
+}
+
 /* Rule: bytes that are not the encoding of model/rrset.h are refused, cut
  * anywhere. */
 static void
@@ -176,6 +191,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(template_split__number_and_value__shared),
 		cmocka_unit_test(template_split__other_differences__apart),
+		cmocka_unit_test(template_split__invalid_ocn__held_by_nobody),
 		cmocka_unit_test(template_split__cut_short__malformed),
 		cmocka_unit_test(template_write__short_and_long__same),
 		cmocka_unit_test(template_write__capitals__same_from_less),
