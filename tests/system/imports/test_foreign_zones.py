@@ -730,6 +730,13 @@ class SecondSteps(Zones):
             [self.hosts(one) for one in probes[: len(copies)]], [["new"]] * len(copies)
         )
 
+    def test_a_wildcard_with_another_route_or_holder_is_no_copy(self):
+        self.load(lines_of({"44*": "sip", "4420*": "sip"}))
+        self.assertNotIn("repeats", self.said)
+        for block, inner in ("5.5.5.1.0.2.1", "B"), ("5.5.5.2.1.3.1", "A"):
+            self.load([f'*.{block} TXT "ocn=A"\n', f'*.1.{block} TXT "ocn={inner}"\n'])
+            self.assertEqual("repeats" in self.said, inner == "A", self.said)
+
     def test_scattered_records_and_an_export_draw_no_false_warning(self):
         self.rows(
             "number,route,digits",
