@@ -487,6 +487,14 @@ class Extensions(sheets.Registry):
             self.apply(*self.rows(*rows))
             self.assertEqual((self.show(self.FAX)["kind"], self.hosts()), (kind, hosts))
 
+    def test_an_entry_without_a_row_does_not_keep_a_number_above_a_row(self):
+        block = "+4930234*,sip:x@block,9-12"
+        self.apply(*self.rows(block, f"{self.MAIN}*,sip:x@old,"))
+        self.apply(*self.rows(block, f"{self.MAIN}*,sip:x@old,", f"{self.MAIN},,"))
+        self.apply(*self.rows(block, self.FAX_ROW))
+        self.assertEqual(self.show(self.FAX)["kind"], "assignment")
+        self.assertEqual(self.hosts(), ["block", "fax"])
+
     def test_an_undo_restores_a_number_that_a_longer_or_shorter_one_has_replaced(self):
         self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW))
         for row in (
