@@ -379,6 +379,14 @@ class Plans(Restores):
         )
         self.assertNotRegex(self.one.ctl("export").stdout, "DESK|THIEF")
 
+    def test_a_number_and_its_extension_stay_in_one_batch(self):
+        """They are the middle two of 252 names, which are too many for one request."""
+        self.one.ctl("allocate", "+4930123*", "--ocn", "1510", "--digits", "10-13")
+        self.harm("set", "+4930123000..+4930123250", "cnam=THIEF")
+        self.harm("set", "+493012312511", "cnam=THIEF")
+        self.undo(expect=0)
+        self.assertNotIn("THIEF", self.one.ctl("export").stdout)
+
     def test_a_stolen_number_returns_without_the_accomplices_extensions(self):
         self.one.ctl("allocate", "+49301234*", "--ocn", "1510", "--digits", "10-13")
         self.one.ctl("set", "+4930123400", "cnam=JO")
