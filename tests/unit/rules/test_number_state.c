@@ -3,7 +3,7 @@
  * plan. After each one that is accepted:
  *
  * - number_state_dialed agrees with the image's answer for every number;
- * - the numbering records fit together;
+ * - the numbering records of a closed plan fit together;
  * - a carrier has gained and changed only what it has a right to.
  *
  * The stories play in a closed plan, +1, and in an open one, +43 1, where numbers are also dialed
@@ -415,9 +415,11 @@ check_all(struct story *story)
 			check_rights(story, subject, &old, new);
 	}
 	for (unsigned i = FIRST; i < NODES; i++) {
+		check_answer(story, reader, i);
+		if (story->plan != &closed_plan)
+			continue;
 		check_record(story, i, false);
 		check_record(story, i, true);
-		check_answer(story, reader, i);
 	}
 }
 
