@@ -218,6 +218,43 @@ lock_rule_check_inside(struct validation *validation)
 	return OK;
 }
 
+static enum status
+refuse_unlocking(struct validation *validation, size_t at, struct blob owner)
+{
+	return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORIZED, owner,
+	    "this key may not release or unlock numbers: that needs the scope 'all'");
+}
+
+enum status
+lock_rule_check_scope(struct validation *validation)
+{
+	if (validation->scope == KEY_SCOPE_ALL)
+		return OK;
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	    name = name->next) {
+		if (name->is_written && write_set_class(name)->kind == NAME_NUMBER &&
+		    lock_rule_has(name, ATTRIBUTE_LOCK, BEFORE) &&
+		    !lock_rule_has(name, ATTRIBUTE_LOCK, NOW))
+			return refuse_unlocking(validation, name->change, name->owner);
+	}
+	return OK;
+}
+
+enum status
+lock_rule_check_order(struct validation *validation)
+{
+	const struct request *request = validation->request;
+
+	if (validation->scope == KEY_SCOPE_ALL)
+		return OK;
+	for (size_t i = 0; i < request->n_changes; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		if (rr->rclass == CLASS_NONE && lock_rule_is_lock(rr->type, rr->rdata))
+			return refuse_unlocking(validation, i, rr->owner);
+	}
+	return OK;
+}
+
 bool
 lock_rule_is_port_locked(const struct write_set_name *number)
 {

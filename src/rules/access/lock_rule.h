@@ -4,7 +4,8 @@
  * lock=port: the number can be ported only if the holder approves, or with a
  * port code that it issued for it, not with its PIN or the code of an enclosing
  * block. Setting the lock requires the PIN, from the subscriber or from the
- * holder on the subscriber's behalf. The holder removes it.
+ * holder on the subscriber's behalf. The holder removes it, with a key of the
+ * scope `all`.
  *
  * frozen=yes: only the authority can change anything, and only the authority sets
  * and removes the lock. At <ocn>._ocn it freezes everything that the carrier
@@ -76,5 +77,13 @@ MUST_CHECK enum status lock_rule_port(
 /* After reallocation_follow: refuse a carrier's request if a frozen extension or
  * part of a block would go along with the name around it. */
 MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
+
+/* Refuse a key of a limited scope if a number loses lock=port. The events cannot tell: a port or
+ * a reinstatement that removes a lock has no event `unlocked`. @return see validation.h. */
+MUST_CHECK enum status lock_rule_check_scope(struct validation *validation);
+
+/* Refuse such a key an open order that deletes a lock, even one that is not set yet. The order's
+ * port runs later, with all of the carrier's rights. @return see validation.h. */
+MUST_CHECK enum status lock_rule_check_order(struct validation *validation);
 
 #endif

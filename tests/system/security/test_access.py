@@ -225,7 +225,8 @@ class Access(unittest.TestCase):
                     self.assertEqual(self.by_dns(key, query).answer, [])
 
     def test_limited_keys_gain_nothing_by_update(self):
-        """The last key of each row shows that the update itself is valid."""
+        """A key's scope reaches the rules, whose full table is in test_permissions.c. The last key
+        of each row shows that the update itself is valid."""
         self.authority.ok(
             "POST", "/v1/numbers", {"numbers": ["+494044*"], "carrier": "1510", "digits": "9"}
         )

@@ -21,7 +21,8 @@
 
 /* Activate a key, and sign the following requests with it. */
 void
-fixture_use_key(struct fixture *fixture, const char *name, enum role role, const char *ocn)
+fixture_use_scoped_key(struct fixture *fixture, const char *name, enum role role, const char *ocn,
+    enum key_scope scope)
 {
 	struct actor *actor = &fixture->request.actor;
 	uint8_t rdata[KEY_RDATA_MAX];
@@ -30,6 +31,7 @@ fixture_use_key(struct fixture *fixture, const char *name, enum role role, const
 	struct key_record key = { .version = 1,
 		.state = KEY_ACTIVE,
 		.role = role,
+		.scope = scope,
 		.algorithm = MAC_SHA256,
 		.sealed = { (const uint8_t *)"sealed", 6 } };
 
@@ -42,6 +44,12 @@ fixture_use_key(struct fixture *fixture, const char *name, enum role role, const
 		.rdata = { rdata, key_encode(rdata, &key) } };
 	require(rrsets_build(&fixture->arena, &node.rrsets, &record, 1) == OK);
 	fake_view_put(&fixture->fake, owner_blob(&owner), &node);
+}
+
+void
+fixture_use_key(struct fixture *fixture, const char *name, enum role role, const char *ocn)
+{
+	fixture_use_scoped_key(fixture, name, role, ocn, KEY_SCOPE_ALL);
 }
 
 struct fixture *

@@ -7,6 +7,7 @@
 #define UNIT_RULES_FIXTURE_H
 
 #include "dns/rdata.h"
+#include "model/key.h"
 #include "rules/rules.h"
 #include "unit/rules/fake_view.h"
 
@@ -68,6 +69,8 @@ int fixture_setup_lengths(void **state);
 void fixture_as_authority(struct fixture *fixture);
 void fixture_as(struct fixture *fixture, const char *ocn);
 void fixture_use_key(struct fixture *fixture, const char *name, enum role role, const char *ocn);
+void fixture_use_scoped_key(struct fixture *fixture, const char *name, enum role role,
+    const char *ocn, enum key_scope scope);
 
 /* The PIN of a number, right or wrong, against the verifier that is there. */
 void fixture_pin(struct fixture *fixture, const char *number, bool is_right);
