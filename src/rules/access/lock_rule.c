@@ -299,8 +299,6 @@ is_by_holder(const struct validation *validation, const struct write_set_name *n
 enum status
 lock_rule_port(struct validation *validation, const struct write_set_name *name)
 {
-	if (has_lock(write_set_before(name), ATTRIBUTE_FROZEN))
-		return refuse(validation, name->change, name->owner, "the authority has frozen it");
 	if (!lock_rule_is_port_locked(name) || is_by_holder(validation, name))
 		return OK;
 	return refuse(validation, name->change, name->owner,

@@ -68,7 +68,8 @@ MUST_CHECK enum status lock_rule_frozen(
     struct validation *validation, size_t at, struct blob owner);
 
 /*
- * Check that no lock prevents a carrier's port.
+ * Check that lock=port does not prevent a carrier's port. lock_rule_check has
+ * refused that of a frozen number.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_port(
