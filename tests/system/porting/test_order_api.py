@@ -391,6 +391,10 @@ class Orders(unittest.TestCase):
         own = self.subscriber(numbers[1])
         path = self.order(numbers)
         self.assertEqual(own.get(path)["numbers"], numbers[1:])
+        self.assertEqual(len(own.get(f"/v1/ports?number={numbers[1][1:]}")["items"]), 1)
+        self.assertEqual(
+            own.refusal("GET", f"/v1/ports?number={numbers[0][1:]}"), (403, "not-holder")
+        )
         self.assertEqual(own.refusal("POST", path + "/approve")[0], 403)
         done = own.ok("POST", path + "/cancel")
         self.assertEqual((done["state"], done["numbers"]), ("canceled", numbers[1:]))

@@ -963,6 +963,46 @@ whois__foreign_ocn_among_them__holder_writes(void **state)
 	fixture_done(fixture);
 }
 
+/* Only an assigned number of a carrier in the registry can have a PIN. */
+static void
+take__without_proof__pin_suggested_only_if_there_can_be_one(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "4.2.1",
+		    "5678 holds it: port it (in an UPDATE, with 'prereq yxrrset _pin.NAME TXT "
+		    "PIN')" },
+		{ "1.6.2.1", "5678 holds it, by a block" },
+		{ "7.2.1", "OTHER holds it" },
+	};
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "7.2.1", "ocn=OTHER");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		fixture_add_txt(fixture, rows[i][0], "ocn=1510");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+		assert_string_equal(strchr(fixture->out.reason.text, ' ') + 1, rows[i][1]);
+	}
+}
+
+static void
+allocate__block_over_records_without_a_holder__names_the_authority(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", "digits=4");
+	fixture_add(fixture, "1.7.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.example!"));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "*.7.2.1", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
+	assert_non_null(strstr(fixture->out.reason.text, "the authority has records at +1271"));
+}
+
 int
 main(void)
 {
@@ -1011,6 +1051,8 @@ main(void)
 		TEST(block__much_data__refused),
 		TEST(block_in_own_block__gets_ocn),
 		TEST(whois__foreign_ocn_among_them__holder_writes),
+		TEST(take__without_proof__pin_suggested_only_if_there_can_be_one),
+		TEST(allocate__block_over_records_without_a_holder__names_the_authority),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -814,6 +814,56 @@ list__full_of_malformed_names__new_key_refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
 }
 
+static void
+setting__of_a_revoked_or_foreign_key__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	line(fixture, "other.1510", NULL);
+	line(fixture, "other.1510", "scope=read");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture_as_authority(fixture);
+	fixture_add_key(fixture, "new", "5678");
+	line(fixture, "new", "scope=read");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture_add_key(fixture, "new", "1510");
+	line(fixture, "new", "scope=read");
+	fixture_done(fixture);
+}
+
+/* A faulty registrar can forward such a record. */
+static void
+add__malformed_record__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_key(fixture, "new.1510", "1510");
+	fixture->changes[0].rdata.len--;
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+}
+
+/* A faulty registrar can store such a record. The next version would be 0. */
+static void
+add__name_at_its_last_version__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct dname key_name = name("other.1510");
+	uint8_t rdata[KEY_RDATA_MAX];
+	struct node node = { 0 };
+	struct owner owner;
+
+	line(fixture, "other.1510", NULL);
+	fixture_done(fixture);
+	struct key_record key = key_of(fixture, "other.1510");
+	key.version = UINT32_MAX;
+	const struct record record = { TYPE_KEY_RECORD, 0, { rdata, key_encode(rdata, &key) } };
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, &record, 1), OK);
+	assert_int_equal(key_owner(&owner, &key_name), OK);
+	fake_view_put(&fixture->fake, owner_blob(&owner), &node);
+	fixture_add_key(fixture, "other.1510", "1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_KEY_EXISTS);
+}
+
 int
 main(void)
 {
@@ -846,6 +896,9 @@ main(void)
 		TEST(name__too_long_for_its_record__refused),
 		TEST(scope__change__aging_of_an_unheld_number_is_no_release),
 		FAMILY(list__full_of_malformed_names__new_key_refused),
+		FAMILY(setting__of_a_revoked_or_foreign_key__refused),
+		FAMILY(add__malformed_record__refused),
+		FAMILY(add__name_at_its_last_version__refused),
 	};
 #undef FAMILY
 #undef TEST

@@ -218,6 +218,45 @@ lock__unknown__refused_for_the_authority(void **state)
 	}
 }
 
+/* The carrier must know what to ask the authority about. */
+static void
+frozen__refusal__says_what_is_frozen(void **state)
+{
+	static const char *const rows[][2] = { { "1510._ocn", "has frozen its carrier" },
+		{ "3.2.1", "has frozen it" } };
+	struct fixture *fixture = *state;
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		fixture_as_authority(fixture);
+		fixture_add_txt(fixture, rows[i][0], "frozen=yes");
+		fixture_done(fixture);
+		fixture_pin(fixture, "3.2.1", true);
+		port(fixture, "5678", "ocn=5678");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+		assert_string_equal(strstr(fixture->out.reason.text, "has frozen"), rows[i][1]);
+	}
+}
+
+/* The freeze has outlasted its block, and a new block would give the prefix a holder. */
+static void
+frozen__prefix_in_an_available_block__block_not_allocated(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", "digits=6");
+	fixture_add_txt(fixture, "*.1.5.2.1", "frozen=yes");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "*.5.2.1", "status=released");
+	fixture_add_txt(fixture, "*.6.2.1", "status=released");
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "*.5.2.1", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_add_txt(fixture, "*.6.2.1", "ocn=5678");
+	fixture_done(fixture);
+}
+
 int
 main(void)
 {
@@ -231,6 +270,8 @@ main(void)
 		TEST(frozen__block__inherited),
 		TEST(frozen__carrier__keys_and_numbers),
 		TEST(lock__unknown__refused_for_the_authority),
+		TEST(frozen__refusal__says_what_is_frozen),
+		TEST(frozen__prefix_in_an_available_block__block_not_allocated),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -687,6 +687,168 @@ file__another_change_closed_its_order__erased(void **state)
 	assert_int_equal(files_after(fixture, &id, ORDER_DETAILS_DAYS), 0);
 }
 
+/* Its due time has come, but the registry's timer has not run yet. */
+static void
+activate__automatic_order__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, "3.2.1");
+	set(fixture, "5678", "_port", "due=1970-01-02T00:00:00Z");
+	set(fixture, "1510", "_port.3.2.1", "approve");
+	fixture->now_ms += DAY_MS;
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "_port.3.2.1", "activate");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
+	fixture->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_add_txt(fixture, "_port.3.2.1", "tick");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));
+}
+
+static struct port_order
+order_of(struct fixture *fixture, const char *number)
+{
+	const struct order_source source = { &fixture->fake, fixture->fake.view.get,
+		&fixture->arena };
+	struct port_order found;
+
+	assert_int_equal(
+	    order_find(&found, &source, subject_at(fixture_owner(fixture, number)).tn), OK);
+	return found;
+}
+
+/* Replace the record of an open order, bypassing the rules. */
+static void
+store_order(struct fixture *fixture, const struct port_order *changed)
+{
+	const struct owner owner = order_owner(order_subtree, &changed->id);
+	const struct record records[] = {
+		{ TYPE_ORDER_RECORD, 0, order_encode(&fixture->arena, changed) },
+		{ TYPE_ORDER_NUMBERS, 0, order_encode_numbers(&fixture->arena, changed) },
+	};
+	struct node node = { 0 };
+
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, records, 2), OK);
+	fake_view_put(&fixture->fake, owner_blob(&owner), &node);
+}
+
+/* Some of its numbers have moved, and not even the authority may leave the rest waiting. */
+static void
+postpone__port_in_parts_has_begun__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, "3.2.1");
+	set(fixture, "5678", "_port", "activation=manual");
+	set(fixture, "1510", "_port.3.2.1", "approve");
+	set(fixture, "5678", "_port.3.2.1", "postpone=1970-02-01T00:00:00Z");
+	struct port_order begun = order_of(fixture, "3.2.1");
+	begun.is_porting = true;
+	store_order(fixture, &begun);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "_port.3.2.1", "postpone=1970-02-02T00:00:00Z");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
+	assert_non_null(strstr(fixture->out.reason.text, "the port has begun"));
+}
+
+/* A faulty registrar can store such an order. It would change values without a port. */
+static void
+approve__order_from_a_carrier_to_itself__fails(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, "3.2.1");
+	fixture_done(fixture);
+	struct port_order forged = order_of(fixture, "3.2.1");
+	memcpy(forged.to, forged.from, sizeof forged.to);
+	store_order(fixture, &forged);
+	set(fixture, "1510", "_port.3.2.1", "approve");
+	assert_int_equal(fixture->out.n_warnings, 1);
+	assert_non_null(strstr(fixture->out.warnings[0].reason.text, "no longer holds it"));
+}
+
+/* The prerequisite makes the rules load the other number, which must not pass for an ordered one. */
+static void
+order__changes_a_number_that_it_tests__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, "3.2.1");
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_prereq(fixture, "_has.4.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=5678"));
+	fixture_add_txt(fixture, "4.2.1", "cnam=OTHER");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	order(fixture, "3.2.1");
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_prereq(fixture, "_has.4.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=5678"));
+	fixture_done(fixture);
+}
+
+static void
+order__extension_with_records__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	allocate(fixture, "digits=4-6");
+	set(fixture, "1510", "1.9.2.1", "cnam=COMPANY");
+	set(fixture, "1510", "0.1.9.2.1", "cnam=DESK");
+	order(fixture, "0.1.9.2.1");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
+	assert_non_null(strstr(fixture->out.reason.text, "order the number that it extends"));
+}
+
+/* A PIN shows that its number's holder agrees, which says nothing about another's numbers. */
+static void
+order__by_pin_above_an_ordered_number__displaces_only_at_the_same_holder(void **state)
+{
+	static const char *const holders[] = { "ocn=9999", "ocn=1510" };
+	struct fixture *fixture = *state;
+	char longer[] = "2.1.9.2.1";
+	const char *shorter = longer + 2;
+
+	allocate(fixture, "digits=4-6");
+	set(fixture, NULL, "9999._ocn", "name=Nine");
+	for (size_t i = 0; i < 2; i++, longer[2]++) {
+		char has[32];
+		snprintf(has, sizeof has, "_has.%s", shorter);
+		order(fixture, longer);
+		fixture_done(fixture);
+		fixture_as_authority(fixture);
+		fixture_prereq(
+		    fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "import"));
+		fixture_prereq(fixture, has, CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+		fixture_add_txt(fixture, shorter, holders[i]);
+		fixture_set_pin(fixture, shorter, 9);
+		fixture_done(fixture);
+		order(fixture, shorter);
+		fixture_pin(fixture, shorter, true);
+		fixture_add_txt(fixture, "_port", "activation=manual");
+		if (i == 0)
+			fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_OPEN);
+		else
+			fixture_done(fixture);
+	}
+}
+
+/* The prerequisite makes the rules load a prefix that only follows the block. */
+static void
+pending_order__block_leaves__one_warning(void **state)
+{
+	struct fixture *fixture = *state;
+	unsigned n = 0;
+
+	allocate(fixture, "digits=5");
+	order(fixture, "1.1.9.2.1");
+	fixture_done(fixture);
+	fixture_prereq(fixture, "*.1.9.2.1", CLASS_NONE, TYPE_A, none);
+	set(fixture, NULL, "*.9.2.1", "ocn=9999");
+	for (size_t i = 0; i < fixture->out.n_warnings; i++)
+		n += fixture->out.warnings[i].code == WARNING_CODE_ORDER_SPOILED;
+	assert_int_equal(n, 1);
+}
+
 int
 main(void)
 {
@@ -720,6 +882,13 @@ main(void)
 		TEST(pending_order__block_leaves__takes_no_number),
 		TEST(ordered_number__allocated_again__refused),
 		TEST(ordered_number__name_above_or_below__refused),
+		TEST(activate__automatic_order__refused),
+		TEST(postpone__port_in_parts_has_begun__refused),
+		TEST(approve__order_from_a_carrier_to_itself__fails),
+		TEST(order__changes_a_number_that_it_tests__refused),
+		TEST(order__extension_with_records__refused),
+		TEST(order__by_pin_above_an_ordered_number__displaces_only_at_the_same_holder),
+		TEST(pending_order__block_leaves__one_warning),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

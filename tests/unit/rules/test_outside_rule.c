@@ -142,6 +142,82 @@ other__record_block_or_entry__refused_despite_force(void **state)
 	}
 }
 
+/* Both numbers have a holder, so the refusal must not say that there is nothing to port. */
+static void
+port__without_the_right__names_the_right(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as(fixture, "5678");
+	order(fixture, "1.6.2.1", "ocn=OTHER");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	fixture_as_authority(fixture);
+	order(fixture, "1.6.2.1", "ocn=OTHER");
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	order(fixture, "1.6.2.1", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	grant(fixture, "5678._ocn");
+	fixture_as(fixture, "5678");
+	order(fixture, "1.6.2.1", "ocn=5678");
+	fixture_done(fixture);
+}
+
+/* A reserved block has no holder, but is not nobody's. */
+static void
+leaver__in_a_reserved_block__stays(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, STRANGE, "ocn=OTHER");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, STRANGE, LRN);
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "*.5.5.5.2.1.3.1", "reserved=drama");
+	fixture_add_txt(fixture, "*.5.5.5.2.1.3.1", "digits=11");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, STRANGE, "lrn=+13125551111");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+}
+
+static void
+port_in__over_records_of_the_authority__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_add(fixture, STRANGE, TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.example!"));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	order(fixture, STRANGE, "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	assert_non_null(strstr(fixture->out.reason.text, "the authority has records there"));
+}
+
+/* An open order runs with all of its carrier's rights, so it must not be able to release. */
+static void
+order__deletes_its_ocn__number_stays_assigned(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, OWN, "ocn=OTHER");
+	fixture_done(fixture);
+	order(fixture, OWN, "ocn=1510");
+	fixture_add_txt(fixture, "_port", "activation=manual");
+	fixture_delete(fixture, OWN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	fixture_delete_name(fixture, OWN);
+	fixture_add_txt(fixture, OWN, LRN);
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "_port." OWN, "activate");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, OWN, "ocn=1510"));
+}
+
 int
 main(void)
 {
@@ -159,6 +235,14 @@ main(void)
 		    port_in__fewer_than_seven_digits__refused, setup, fixture_teardown),
 		cmocka_unit_test_setup_teardown(
 		    other__record_block_or_entry__refused_despite_force, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    port__without_the_right__names_the_right, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    leaver__in_a_reserved_block__stays, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    port_in__over_records_of_the_authority__refused, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    order__deletes_its_ocn__number_stays_assigned, setup, fixture_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

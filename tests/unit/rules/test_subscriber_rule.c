@@ -4,6 +4,7 @@
  */
 #include "unit/unit.h"
 
+#include "model/failed_attempts.h"
 #include "unit/rules/fixture.h"
 
 #include <stdio.h>
@@ -298,6 +299,25 @@ sign_out__malformed_or_unproven__refused(void **state)
 	}
 }
 
+/* Otherwise anybody could fill the history, and flood the subscriber with notices. */
+static void
+wrong_pin__again_within_an_hour__not_recorded(void **state)
+{
+	struct fixture *fixture = *state;
+	static const struct {
+		uint64_t wait_ms;
+		bool is_recorded;
+	} tries[] = { { 0, true }, { ATTEMPTS_REPORT_MS - 1, false }, { 1, true } };
+
+	for (size_t i = 0; i < sizeof tries / sizeof tries[0]; i++) {
+		fixture->now_ms += tries[i].wait_ms;
+		fixture_pin(fixture, "3.2.1", false);
+		fixture_add_txt(fixture, "3.2.1", "lock=port");
+		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
+		assert_int_equal(fixture->out.transaction.events.len > 0, tries[i].is_recorded);
+	}
+}
+
 int
 main(void)
 {
@@ -315,6 +335,7 @@ main(void)
 		TEST(sign_out__malformed_or_unproven__refused),
 		TEST(subscriber__aging__gets_a_code),
 		TEST(subscriber__tests_whois_data__refused),
+		TEST(wrong_pin__again_within_an_hour__not_recorded),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
