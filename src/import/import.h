@@ -23,6 +23,7 @@
 #include "http/call.h"
 #include "import/guard.h"
 #include "import/spool.h"
+#include "model/import_kind.h"
 #include "model/numbering.h"
 
 /* What a row does to the registry. */
@@ -49,20 +50,9 @@ enum {
 	IMPORT_ALIKE_MAX = 1000,      /* lines of one kind, so that they hide no others */
 };
 
-struct import;
-
-/* All that the shared passes know of a kind of import. api/numbers/imports.c defines them. */
-struct import_mode {
-	void (*plan)(struct import *import);
-	const char *force; /* the rdata of the authority's prerequisite _force */
-	bool is_complete;  /* a missing row means something: it is a sync or a sheet */
-	bool is_sheet;     /* see csv_options */
-	bool relabels;     /* a row that names another carrier is no port */
-};
-
 struct import_options {
-	const struct import_mode *mode;
-	bool is_raw; /* the file has raw records (csv/raw.h), not CSV */
+	enum import_kind kind; /* not IMPORT_NONE, even if a carrier sends it */
+	bool is_raw;           /* the file has raw records (csv/raw.h), not CSV */
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
@@ -231,7 +221,7 @@ import_goes_on(const struct import *import)
 static inline bool
 import_is_sync(const struct import *import)
 {
-	return import->options.list != NULL;
+	return import->options.kind == IMPORT_SYNC;
 }
 
 /* Whether every step goes through the sandbox, so that the planner knows all warnings before a plan
@@ -239,7 +229,8 @@ import_is_sync(const struct import *import)
 static inline bool
 import_rehearses_all(const struct import *import)
 {
-	return import->call->is_dry_run || import->options.mode->is_sheet || import->options.is_raw;
+	return import->call->is_dry_run || import->options.kind == IMPORT_SHEET ||
+	    import->options.is_raw;
 }
 
 static inline bool

@@ -57,7 +57,8 @@ check_authority(struct planner *planner, const struct target *target)
 	const struct number_state *state = &target->state;
 	const struct row *row = &target->row;
 
-	if (import->options.mode->relabels && target->subject.is_block && target_is_taken(target)) {
+	if (import->options.kind == IMPORT_RELABELING && target->subject.is_block &&
+	    target_is_taken(target)) {
 		import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
 		    "only numbers are relabeled: transfer the blocks in a plain import of their "
 		    "own");
@@ -176,7 +177,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 		return;
 	enum effect effect = target_effect(&target);
 	if (target_is_taken(&target) && asks_to_take(import, row))
-		effect = import->options.mode->relabels ? EFFECT_RELABEL : EFFECT_PORT;
+		effect = import->options.kind == IMPORT_RELABELING ? EFFECT_RELABEL : EFFECT_PORT;
 	const struct intent intent = {
 		.erases = target_leaves_last_holder(planner, &target),
 		.spares_allocation = target.ocn.len == 0 && target_is_number_entry(&target),
@@ -359,7 +360,7 @@ import_plan(struct import *import)
 	struct plan plan = { .early.n = 0 };
 	struct planner *planner = &plan.planner;
 
-	require(!import->options.mode->is_complete);
+	require(!import_kind_is_complete(import->options.kind));
 	planner_begin(planner, import);
 	find_early(&plan);
 	adoption_find_early(&plan.early, planner);

@@ -80,7 +80,7 @@ import_report(struct import *import, enum import_line type, const struct row *ro
 	va_list args;
 
 	if (++import->n_lines[type] > IMPORT_LINES_MAX && type == LINE_DIFFERENCE &&
-	    !import->options.mode->is_complete)
+	    !import_kind_is_complete(import->options.kind))
 		return NULL;
 	va_start(args, format);
 	reason_vset(&detail, format, args);
@@ -256,7 +256,7 @@ import_check_guard(struct import *import)
 	if (guard_allows(guard, options->confirm, &why))
 		return;
 	import->is_stopped = true;
-	if (options->mode->is_complete)
+	if (import_kind_is_complete(options->kind))
 		import_report(import, LINE_ERROR, NULL, nowhere,
 		    error_code_id(ERROR_CODE_UNCONFIRMED), "%s", why.text);
 	else /* any other import has only one objection, see planner_note_move */
@@ -342,7 +342,7 @@ describe_plan(const struct import *import)
 	const uint64_t *planned = import->planned;
 	json_t *totals = NULL;
 
-	if (import->options.mode->is_sheet)
+	if (import->options.kind == IMPORT_SHEET)
 		totals = json_pack("{sI sI sI}", "added", (json_int_t)planned[EFFECT_ADD],
 		    "changed", (json_int_t)planned[EFFECT_CHANGE], "removed",
 		    (json_int_t)planned[EFFECT_RELEASE]);
@@ -375,7 +375,7 @@ import_finish(struct import *import)
 	    describe_warning_counts(import), "slot", (json_int_t)import->slot, "stopped",
 	    import->is_stopped, "new_carriers", import->new_carriers, "action_id",
 	    http_action_id(import->call));
-	if (import->options.mode->is_complete)
+	if (import_kind_is_complete(import->options.kind))
 		json_object_update_new(result, describe_plan(import));
 	write_line(import, result);
 }

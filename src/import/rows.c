@@ -89,9 +89,9 @@ open_file(struct import *import)
 	struct csv_options options = {
 		.holder = is_by_carrier ? import->call->actor.ocn : import->options.ocn,
 		.fallback = import->sole_carrier[0] != '\0' ? import->sole_carrier : NULL,
-		.is_sheet = import->options.mode->is_sheet,
-		.checks_areas = import->options.ocn != NULL || import->options.mode->is_sheet,
-		.sets_lengths = !is_by_carrier && !import->options.mode->is_sheet,
+		.is_sheet = import->options.kind == IMPORT_SHEET,
+		.checks_areas = import->options.ocn != NULL || import->options.kind == IMPORT_SHEET,
+		.sets_lengths = !is_by_carrier && import->options.kind != IMPORT_SHEET,
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
 		.assigns = import->options.assigns,
 		.dial_plan = import->call->dial_plan,
@@ -110,7 +110,8 @@ open_file(struct import *import)
 	else if (status == OK)
 		status = csv_read_header(&import->csv, &import->source, options, &error);
 	if (status == OK && import->csv.is_table &&
-	    (import->options.mode->is_complete || import->options.mode->relabels)) {
+	    (import_kind_is_complete(import->options.kind) ||
+		import->options.kind == IMPORT_RELABELING)) {
 		error.at = (struct position){ 1, 1 };
 		reason_set(&error.reason,
 		    "'route_prefix' makes this a routing table, which has no holders: it is not "
@@ -190,7 +191,7 @@ check_holder(struct import *import, const struct row *row, struct blob ocn)
 			return false;
 		}
 	}
-	if (!import->options.mode->is_complete || ocn.len > 0 || row_reserves(row))
+	if (!import_kind_is_complete(import->options.kind) || ocn.len > 0 || row_reserves(row))
 		return true;
 	import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
 	    row->is_delete ? "a sync or sheet has no action 'delete': leave the row out" :

@@ -72,12 +72,11 @@ struct flight {
 
 /* --- requests */
 
-/* The prerequisite _force. @param rdata with its length byte. */
+/* The prerequisite _force. @param rdata of its TXT record. */
 static struct request_rr
-force_record(const char *rdata)
+force_record(struct blob rdata)
 {
-	return (struct request_rr){ blob_of_text("\6_force"), TYPE_TXT, CLASS_IN, 0,
-		blob_of_text(rdata) };
+	return (struct request_rr){ blob_of_text("\6_force"), TYPE_TXT, CLASS_IN, 0, rdata };
 }
 
 bool
@@ -95,9 +94,9 @@ import_request(struct request *request, const struct import *import, struct aren
 	request->prereqs = prereqs;
 	/* a zone file may come from a registry with other rules */
 	if (options->is_raw || options->forces)
-		prereqs[request->n_prereqs++] = force_record("\0011");
+		prereqs[request->n_prereqs++] = force_record(blob_of_text("\0011"));
 	if (!import_is_by_carrier(import))
-		prereqs[request->n_prereqs++] = force_record(options->mode->force);
+		prereqs[request->n_prereqs++] = force_record(import_kind_rdata(options->kind));
 	for (size_t i = 0; i < n; i++) {
 		for (size_t k = 0; k < steps[i].n; k++) {
 			const struct request_rr *rr = &steps[i].records[k].rr;
@@ -217,7 +216,7 @@ on_refused(struct import *import, const struct row *step, const struct outcome *
 		note_failure(import, name);
 	else /* the removals of a complete file may rely on any earlier step */
 		import->is_stopped =
-		    !import->options.keeps_going || import->options.mode->is_complete;
+		    !import->options.keeps_going || import_kind_is_complete(import->options.kind);
 }
 
 /* Pause before an undecided request is repeated, or give up. */

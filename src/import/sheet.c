@@ -779,7 +779,7 @@ import_plan_sheet(struct import *import)
 	struct sheet_names names = { .stored.n = 0 };
 	const uint64_t *n_errors = &import->n_lines[LINE_ERROR];
 
-	require(import->options.mode->is_sheet && !import->options.keeps_going);
+	require(import->options.kind == IMPORT_SHEET && !import->options.keeps_going);
 	if (import->names.n == 0 && *n_errors == 0)
 		import_refuse(import, NULL, (struct position){ 0, 0 }, ERROR_CODE_FORMAT,
 		    "the file has no rows: check that it is complete");

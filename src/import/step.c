@@ -162,7 +162,7 @@ precedes_block(struct planner *planner, const struct target *target)
 {
 	const struct import *import = planner->import;
 
-	return import->has_allocations && !import->options.mode->relabels &&
+	return import->has_allocations && import->options.kind != IMPORT_RELABELING &&
 	    !target->subject.is_block && target_is_taken(target) &&
 	    planner_file_allocates(planner, target->subject, &target->state, &target->ocn);
 }

@@ -209,8 +209,9 @@ target_leaves_last_holder(struct planner *planner, const struct target *target)
 
 	if (row->is_delete)
 		gaining = state->allocation.is_block ? state->allocated_to : blob_of_text("");
-	if (import_is_by_carrier(planner->import) || planner->import->options.mode->relabels ||
-	    target->subject.is_block || target->is_future || state->block_holder.len == 0)
+	if (import_is_by_carrier(planner->import) ||
+	    planner->import->options.kind == IMPORT_RELABELING || target->subject.is_block ||
+	    target->is_future || state->block_holder.len == 0)
 		return false;
 	return row->from.len > 0 && gaining.len > 0 && !blob_equal(gaining, row->from) &&
 	    blob_equal(row->from, released_holder(planner, target->subject, state));
@@ -250,7 +251,7 @@ target_is_certain(struct planner *planner, const struct target *target)
 	bool has_whois = false;
 
 	if (import_is_by_carrier(import) || import_rehearses_all(import) ||
-	    import->options.mode->relabels || target->ocn.len == 0 ||
+	    import->options.kind == IMPORT_RELABELING || target->ocn.len == 0 ||
 	    (planner->has_orders && target->state.holder.len == 0) ||
 	    !import_can_skip_rules(&planner->sandbox.view, target->subject, &target->state) ||
 	    subject_index_has_inside(&import->names, target->subject.tn))

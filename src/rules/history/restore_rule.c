@@ -88,12 +88,14 @@ read_name(struct undone **out, struct undo *undo, struct blob owner, struct read
 	const enum name_kind kind = name_classify(owner).kind;
 	const unsigned flags = read_u8(r);
 	const struct blob strangers = take(r, read_u16(r));
+	const bool can_be_released = kind == NAME_NUMBER || kind == NAME_BLOCK;
 	struct owner space;
 
 	if (r->bad || owner_scope(owner) != SCOPE_PUBLIC ||
-	    !blob_equal(name_of(&space, owner), owner) ||
-	    (strangers.len > 0 && kind != NAME_NUMBER) ||
-	    ((flags & RESTORE_RELEASE) != 0 && kind != NAME_NUMBER && kind != NAME_BLOCK))
+	    !blob_equal(name_of(&space, owner), owner))
+		return refuse_malformed(undo);
+	if ((strangers.len > 0 && kind != NAME_NUMBER) ||
+	    ((flags & RESTORE_RELEASE) != 0 && !can_be_released))
 		return refuse_malformed(undo);
 	const enum status status = undo_add_name(out, undo, owner, 0);
 	if (status != OK)

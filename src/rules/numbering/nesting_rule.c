@@ -59,11 +59,21 @@ check_above(struct validation *validation, struct write_set_name *name, unsigned
 	return OK;
 }
 
+/* Whether a name is below a number only in DNS: it is the entry for the number's own digits, which
+ * goes on serving it and its extensions, or a block that has the number. */
+static bool
+is_around(struct write_set_name *below, const struct write_set_name *number)
+{
+	if (tn_count(below->class.tn) != tn_count(number->class.tn))
+		return false;
+	return below->class.kind == NAME_ENTRY ||
+	    lengths_enclose_prefix(numbering_of(below, NOW).digits, number->class.tn);
+}
+
 /* Refuse a number below which something else is in use. */
 static enum status
 check_below(struct validation *validation, struct write_set_name *number)
 {
-	const unsigned count = tn_count(number->class.tn);
 	const struct numbering own = numbering_of(number, NOW);
 	struct holder around = { .by = NULL };
 	struct owner at = { .len = 0 };
@@ -77,14 +87,9 @@ check_below(struct validation *validation, struct write_set_name *number)
 	    (status = numbering_next_below(&below, validation, number, around.ocn, &at)) == OK &&
 	    below != NULL) {
 		const struct numbering numbering = numbering_of(below, NOW);
-		/* an entry for the number itself goes on serving it, with its extensions */
-		const bool is_own_entry =
-		    below->class.kind == NAME_ENTRY && tn_count(below->class.tn) == count;
-		if (numbering.kind == NUMBERING_NONE || numbering.kind == NUMBERING_EXTENSION ||
-		    is_own_entry ||
-		    (tn_count(below->class.tn) == count &&
-			lengths_enclose_prefix(numbering.digits, number->class.tn)) ||
-		    gives_way(validation, &own, &numbering))
+		if (numbering.kind == NUMBERING_NONE || numbering.kind == NUMBERING_EXTENSION)
+			continue; /* it has no subscriber of its own */
+		if (is_around(below, number) || gives_way(validation, &own, &numbering))
 			continue;
 		if (below->class.kind == NAME_ENTRY)
 			return validation_violation(validation, number->change, ERROR_CODE_OVERLAP,

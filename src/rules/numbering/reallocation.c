@@ -119,7 +119,7 @@ check_pbx(const struct reallocation *change, const struct write_set_name *wildca
 	struct write_set_name *number;
 	char ocn[OCN_TEXT];
 
-	if (validation->is_sheet || !ocn_is_valid(change->now.ocn) ||
+	if (validation->import == IMPORT_SHEET || !ocn_is_valid(change->now.ocn) ||
 	    (tn_count(tn) < numbering_of(change->block, NOW).digits.min && !plan_is_open(tn)) ||
 	    !write_set_has_type(wildcard, TYPE_NAPTR))
 		return OK;
@@ -162,7 +162,8 @@ static enum status
 visit_entry(const struct reallocation *change, struct write_set_name *entry)
 {
 	/* a sheet goes on to write or delete each entry in its carrier's blocks */
-	if (blob_is(change->now.ocn, entry->class.ocn) && !change->validation->is_sheet)
+	if (blob_is(change->now.ocn, entry->class.ocn) &&
+	    change->validation->import != IMPORT_SHEET)
 		warn_old_entry(change, entry);
 	if (change->had_route || !blob_is(change->before.ocn, entry->class.ocn))
 		return OK;

@@ -138,7 +138,7 @@ reroute_rule_check(struct validation *validation)
 {
 	enum status status = OK;
 
-	if (validation->relabels)
+	if (validation->import == IMPORT_RELABELING)
 		status = validation_each_written(validation, check_relabeled);
 	return status == OK ? validation_each_entry(validation, check_entry) : status;
 }

@@ -17,7 +17,7 @@ reservation_permit(struct validation *validation, struct write_set_name *name)
 	if (status != OK || holder.ocn.len == 0)
 		return status;
 	/* an export lists a block before the reserved names in it */
-	if (!holder.is_own && (validation->forces || validation->is_import))
+	if (!holder.is_own && (validation->forces || validation_is_import(validation)))
 		return OK;
 	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE, name->owner,
 	    "%.*s holds it%s", (int)holder.ocn.len, (const char *)holder.ocn.data,

@@ -192,8 +192,7 @@ check_port_in(struct validation *validation, struct write_set_name *number)
 	struct write_set_name *name;
 	struct prefix_walk walk;
 
-	if (!number->is_in_order || validation->order == NULL || validation->is_accepted ||
-	    !order_is_port_in(validation->order))
+	if (!validation_places_port_in(validation, number))
 		return OK;
 	enum status status = check_switchboard(validation, number);
 	prefix_walk_begin(&walk, validation, number);

@@ -193,7 +193,8 @@ check_name(struct validation *validation, size_t at)
 		if (validation_is_internal(validation))
 			return OK;
 		/* Only TXT is allowed, because a CNAME there would make all later syncs fail. */
-		if (validation->is_sync && rr->type == TYPE_TXT && synced_file_is_owner(owner))
+		if (validation->import == IMPORT_SYNC && rr->type == TYPE_TXT &&
+		    synced_file_is_owner(owner))
 			return OK;
 		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "the registry reserves that name");

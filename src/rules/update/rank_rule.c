@@ -75,7 +75,7 @@ settle_backups(struct validation *validation, struct write_set_name *name)
 	const bool has_same_holder =
 	    blob_equal(ocn[BEFORE], ocn[NOW]) || name->move == MOVE_RELABELING;
 	const bool stays = old.len > 0 && (new.len > 0 || !name->is_route_deleted) &&
-	    (blob_equal(old, new) || (has_same_holder && !validation->is_sync));
+	    (blob_equal(old, new) || (has_same_holder && validation->import != IMPORT_SYNC));
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
 		if (stays && !blob_equal(old, new) && !(*at)->is_added &&
 		    record_is_backup(TYPE_NAPTR, (*at)->rdata))
@@ -140,7 +140,8 @@ check_outranked(struct validation *validation, struct write_set_name *name)
 			rival = rdata;
 		at = &(*at)->next;
 	}
-	if (rival.len == 0 || validation->is_sync || name->is_in_order || name->move != MOVE_NONE)
+	if (rival.len == 0 || validation->import == IMPORT_SYNC || name->is_in_order ||
+	    name->move != MOVE_NONE)
 		return OK;
 	const uint32_t rank = get_u32(rival.data);
 	return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE, name->owner,
@@ -160,7 +161,8 @@ check_backup_outranked(struct validation *validation, struct write_set_name *nam
 	    set != NULL ? find_new(validation, name, set, BACKUP_ROUTE_RANK) : NULL;
 	const struct write_set_record *first = NULL;
 
-	if (backup == NULL || validation->is_sync || name->is_in_order || name->move != MOVE_NONE)
+	if (backup == NULL || validation->import == IMPORT_SYNC || name->is_in_order ||
+	    name->move != MOVE_NONE)
 		return OK;
 	for (const struct write_set_record *one = set->records; one != NULL; one = one->next) {
 		if (one == backup || !is_call_route_up_to(one->rdata, BACKUP_ROUTE_RANK))

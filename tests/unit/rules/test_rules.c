@@ -414,6 +414,24 @@ update__cname__alone_or_not_at_all(void **state)
 	assert_int_equal(fixture_count(fixture, "alias", TYPE_CNAME), 0);
 }
 
+/* Registrars of other releases send these texts. A request has one kind. */
+static void
+prereq__kinds_of_import__one_at_a_time(void **state)
+{
+	static const char *const kinds[] = { "import", "sync", "sheet", "relabel" };
+	struct fixture *fixture = *state;
+
+	for (size_t i = 0; i < 4; i++) {
+		for (size_t k = 0; k < 4; k++) {
+			fixture_prereq(
+			    fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, kinds[i]));
+			fixture_prereq(
+			    fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, kinds[k]));
+			assert_int_equal(fixture_send(fixture), i == k ? NOERROR : NXRRSET);
+		}
+	}
+}
+
 /* An import is told: exit 0 means that all of the file is there. */
 static void
 update__beside_cname_in_import__refused(void **state)
@@ -898,6 +916,7 @@ main(void)
 		TEST(update__add_equal__ttl_of_the_rrset),
 		TEST(update__no_effect__serial_stays),
 		TEST(update__cname__alone_or_not_at_all),
+		TEST(prereq__kinds_of_import__one_at_a_time),
 		TEST(update__beside_cname_in_import__refused),
 		TEST(update__soa__newer_serial_only),
 		TEST(update__soa__ttl_and_minimum_lowered),
