@@ -16,8 +16,7 @@ next_unheld(struct owner *at, struct planner *planner, struct tn prefix)
 		const enum name_kind kind = name_classify(name).kind;
 		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 			continue;
-		const struct blob records = planner_records(planner, name);
-		if (numbering_in(records, kind == NAME_BLOCK).kind == NUMBERING_NONE)
+		if (numbering_is_holderless(planner_records(planner, name)))
 			return true;
 		/* the names below an allocation or assignment have its holder */
 		owner_subtree_end(at, numbers_owner(subject_at(name).tn, false).len);

@@ -57,7 +57,7 @@ check_right(struct validation *validation, const struct write_set_name *name)
 	    holder_get_carrier(&carrier, &validation->write_set, validation_ocn(validation));
 	if (status != OK || attribute_before(carrier, ATTRIBUTE_OUTSIDE_PORTS, &yes))
 		return status;
-	if (holder_is_explicit_in(name->before.rrsets) || is_ported_out(name, NOW))
+	if (numbering_has_fact(name->before.rrsets) || is_ported_out(name, NOW))
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
 		    "your carrier may not record ports with carriers outside this registry: ask "
 		    "the authority to set its outside_ports");
@@ -87,8 +87,7 @@ check_claim(struct validation *validation, struct write_set_name *name)
 	if (around.by != NULL || (home.len > 0 && !blob_is(home, OCN_OTHER)))
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
 		    "it comes from a block or number that is not yours: ask the authority");
-	if (validation_is_placed_port_in(validation) &&
-	    !holder_is_explicit_in(number->before.rrsets))
+	if (validation_is_placed_port_in(validation) && !numbering_has_fact(number->before.rrsets))
 		return OK;
 	status = pool_rule_outside(validation, number);
 	if (status != OK || is_ported_out(number, BEFORE))
@@ -152,16 +151,6 @@ has_only_lrns(struct validation *validation)
 
 /* --- what a port-in needs */
 
-/* Whether a name has records but no holder, like a route from a zone file. */
-static bool
-is_unheld(struct write_set_name *name)
-{
-	struct blob why;
-
-	return name->before.rrsets.len > 0 && numbering_of(name, BEFORE).kind == NUMBERING_NONE &&
-	    !attribute_before(name, ATTRIBUTE_RESERVED, &why);
-}
-
 /* In an open plan, the switchboard -0 follows the number -00, unless it has records of its own. */
 static enum status
 check_switchboard(struct validation *validation, struct write_set_name *number)
@@ -174,7 +163,7 @@ check_switchboard(struct validation *validation, struct write_set_name *number)
 		    &name, &validation->write_set, number, tn_count(forms.tn[i]), false);
 		if (status != OK)
 			return status;
-		if (is_unheld(name))
+		if (numbering_is_holderless(name->before.rrsets))
 			return validation_refuse_name(validation, number->change,
 			    ERROR_CODE_OVERLAP, number->owner,
 			    "the authority must first release %s, whose records have no holder and "
@@ -197,7 +186,7 @@ check_port_in(struct validation *validation, struct write_set_name *number)
 	enum status status = check_switchboard(validation, number);
 	prefix_walk_begin(&walk, validation, number);
 	while (status == OK && (name = prefix_walk_next(&walk)) != NULL) {
-		if (!is_unheld(name))
+		if (!numbering_is_holderless(name->before.rrsets))
 			continue;
 		status = validation_refuse_name(validation, number->change, ERROR_CODE_OVERLAP,
 		    number->owner,

@@ -946,7 +946,7 @@ block_in_own_block__gets_ocn(void **state)
 	fixture_add_txt(fixture, "*.2.5.2.1", "locality=NEWARK NJ");
 	fixture_done(fixture);
 	struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "*.2.5.2.1"));
-	assert_false(holder_is_explicit_in(node.rrsets));
+	assert_false(numbering_has_fact(node.rrsets));
 }
 
 /* ocn= names no holder among whois data, where the authority can force it. */

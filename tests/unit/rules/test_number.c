@@ -434,7 +434,7 @@ lrn__naptr_deleted_inside_block__no_ocn(void **state)
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
 	struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "3.2.1"));
-	assert_false(holder_is_explicit_in(node.rrsets));
+	assert_false(numbering_has_fact(node.rrsets));
 }
 
 /* A number inside a block that gets records gets the ocn= too. */

@@ -337,7 +337,7 @@ check_record(struct story *story, unsigned i, bool is_block)
 	const enum numbering_kind kind = state->stored.kind;
 	const unsigned count = tn_count(subject.tn);
 
-	EXPECT((kind != NUMBERING_NONE) == holder_is_explicit_in(state->records));
+	EXPECT((kind != NUMBERING_NONE) == numbering_has_fact(state->records));
 	if (kind == NUMBERING_ALLOCATION && state->holder.len > 0)
 		EXPECT(state->stored.digits.min >= count);
 	if (kind == NUMBERING_ALLOCATION && state->holder.len > 0)
