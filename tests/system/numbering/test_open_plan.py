@@ -104,6 +104,19 @@ class OpenPlan(test_ranges.Registry):
         self.load("number,ocn,digits", "+498947101300,5678,12")
         self.assertEqual(self.holders("49894710130", "4989471013001"), ["5678", None])
 
+    def test_a_look_up_gives_the_routing_number_that_dns_gives(self):
+        """An entry for -00* routes -000, but not the switchboard."""
+        self.ctl("allocate +493023126* --ocn 1510 --digits 13 lrn=D111")
+        self.ctl("allocate +4930231263000 --ocn 1510")
+        self.ctl("set +493023126300* lrn=D222")
+        for number, lrn in ("4930231263000", "D222"), ("49302312630", "D111"):
+            owner = ".".join(reversed(number))
+            self.assertIn(lrn, str(update_fixture.records(self.registrar.address, owner, "TXT")))
+            answer = self.operator.call(
+                "POST", "/v1/lookups", {"numbers": [f"+{number}"]}, headers={"Accept": "text/csv"}
+            )
+            self.assertIn(f",{lrn},", str(answer.body))
+
     def test_closed_plans_have_only_their_stated_lengths(self):
         for block in "491712345", "468123456":
             self.ctl(f"allocate {block}* --ocn 1510 --digits 12")
