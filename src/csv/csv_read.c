@@ -64,8 +64,7 @@ check_numbers(
 	    !blob_is(cell_text(reader->columns[CSV_ACTION]), "delete") &&
 	    spelling_lacks_digit(range.first, plan))
 		return "the number has too few digits for its area: correct it, or give its length "
-		       "in "
-		       "the column 'digits'";
+		       "in the column 'digits'";
 	if (range.first.packed == range.last.packed)
 		return NULL;
 	if (!options->assigns) {

@@ -243,8 +243,7 @@ check_lost(const struct tool *tool, struct reason *reason)
 	if (is_running) {
 		reason_set(reason,
 		    "e164d still runs, without its state: save its numbers with 'e164ctl export' "
-		    "in both formats, "
-		    "stop it, and run this again");
+		    "in both formats, stop it, and run this again");
 		return ERR_LOCKED;
 	}
 	return OK;

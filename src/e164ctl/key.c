@@ -102,9 +102,8 @@ run_key_list(const struct tool *tool)
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
 	return table_list(tool, "/v1/keys", NULL,
-	    "NAME=name,ROLE=role,OCN=ocn,SCOPE=scope,EXPIRES=expires,USER=user,CREATED "
-	    "BY=created_by,LAST "
-	    "USED=last_used");
+	    "NAME=name,ROLE=role,OCN=ocn,SCOPE=scope,EXPIRES=expires,USER=user,"
+	    "CREATED BY=created_by,LAST USED=last_used");
 }
 
 int

@@ -215,8 +215,8 @@ int
 run_report(const struct tool *tool)
 {
 	return print_report(tool, "/v1/reports/utilization",
-	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,?ALLOCATED=allocated,?"
-	    "AGING=aging,?RESERVED=reserved,AVAILABLE=available,?PORTED=ported,USED%=utilization,"
+	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,?ALLOCATED=allocated,"
+	    "?AGING=aging,?RESERVED=reserved,AVAILABLE=available,?PORTED=ported,USED%=utilization,"
 	    "EXHAUSTED=exhaust_date");
 }
 
@@ -232,8 +232,8 @@ int
 run_report_ports(const struct tool *tool)
 {
 	const char *columns =
-	    "LOSING=losing,GAINING=gaining,OUTCOME=outcome,ENDED "
-	    "BY=ended_by,REASON=reason,ORDERS=orders,NUMBERS=numbers,UNASSIGNED=unassigned";
+	    "LOSING=losing,GAINING=gaining,OUTCOME=outcome,ENDED BY=ended_by,REASON=reason,"
+	    "ORDERS=orders,NUMBERS=numbers,UNASSIGNED=unassigned";
 
 	if (tool_value(tool, "by") != NULL)
 		columns = "OCN=ocn,PORTED OUT=ported_out,STOPPED=stopped,REFUSED=refused,PORTED "

@@ -65,9 +65,8 @@ try_join(const struct conf *conf, const struct join_options *options, struct rea
 	}
 	if (status == ERR_REFUSED)
 		reason_set(reason,
-		    "%.250s; if this registrar has lost its state, run 'e164ctl member remove %s' "
-		    "on "
-		    "another one, and invite it again",
+		    "%.250s; if this registrar has lost its state, run "
+		    "'e164ctl member remove %s' on another one, and invite it again",
 		    text, conf->registrar);
 	else if (status != OK)
 		reason_set(reason, "%s", text);

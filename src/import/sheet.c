@@ -643,8 +643,7 @@ plan_row(void *arg, struct subject_entry name)
 	if (marks_contradict(&row, intent.spared, target.state.records)) {
 		reason_set(&why,
 		    "its route, backup or lrn comes from the list '%.*s': empty that cell, or "
-		    "correct the "
-		    "list",
+		    "correct the list",
 		    (int)list.len, (const char *)list.data);
 		sheet_plan_keep(&sheet->plan, &target, why.text, ADVICE_NONE);
 		return;

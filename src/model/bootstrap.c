@@ -117,8 +117,7 @@ check(const struct builder *b, struct reason *reason)
 	if (bootstrap->apex->len > DNAME_MAX - OWN_NAME_MAX) {
 		reason_set(reason,
 		    "the zone's name leaves no room for the names of numbers and keys below it: "
-		    "choose "
-		    "one of at most %d characters",
+		    "choose one of at most %d characters",
 		    DNAME_MAX - OWN_NAME_MAX - 2);
 		return ERR_BAD_VALUE;
 	}

@@ -567,14 +567,12 @@ check_dialed(struct spelling *spelling, struct tn number, const struct dial_plan
 	if (is_possible(digits) || (plan->lengths >> n & 1) != 0)
 		reason_set(reason,
 		    "no such number is known in %s: check its length and area code, or write +%s "
-		    "if that is "
-		    "right",
+		    "if that is right",
 		    plan->country.region, digits);
 	else
 		reason_set(reason,
 		    "it has too %s digits for a number dialed in %s: correct it, or write + and "
-		    "the "
-		    "country code",
+		    "the country code",
 		    nearest_length(country_lengths(digits), n) > n ? "few" : "many",
 		    plan->country.region);
 	return false;

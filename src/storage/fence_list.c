@@ -60,8 +60,7 @@ fence_list_load(struct fence_list *out, const char *state, struct reason *reason
 	if (status == ERR_CORRUPT)
 		reason_set(reason,
 		    "%s is corrupt: remove it, start again, and run 'e164ctl member fence' for "
-		    "each "
-		    "registrar that was fenced",
+		    "each registrar that was fenced",
 		    path);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;

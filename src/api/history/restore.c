@@ -109,8 +109,7 @@ find_damage(struct restore *job)
 	if (status == ERR_NOT_FOUND)
 		return http_refuse(call, 409, ERROR_CODE_UNDO, "/since",
 		    "the key's first changes are older than the retention period, or than a "
-		    "restored "
-		    "backup: give a later time");
+		    "restored backup: give a later time");
 	if (status == ERR_TOO_LONG)
 		return http_refuse(call, 409, ERROR_CODE_UNDO, NULL,
 		    "the key has changed more than %d names: restore one prefix after another",

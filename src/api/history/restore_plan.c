@@ -173,9 +173,9 @@ restore_report_kept(struct restore *job)
 	}
 	if (job->damage.has_missed_secrets)
 		restore_fail(job, NULL, error_code_id(ERROR_CODE_TOO_LARGE),
-		    "the numbers that you have left out have too many PINs, port codes and orders "
-		    "of "
-		    "the stolen keys to void them all: restore each of their prefixes too");
+		    "the numbers that you have left out have too many PINs, port codes and "
+		    "orders of the stolen keys to void them all: restore each of their prefixes "
+		    "too");
 }
 
 /* Warn of the harm at a name that has no line in the plan. */

@@ -245,9 +245,8 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);
 	if (!is_learner && n_voters >= REGISTRAR_VOTERS_MAX)
 		return "a cluster has at most 20 voters, invitations included: remove a voter "
-		       "or an unused invitation ('e164ctl member list' lists them), or invite and "
-		       "join "
-		       "with --learner";
+		       "or an unused invitation ('e164ctl member list' lists them), or invite "
+		       "and join with --learner";
 	return NULL;
 }
 

@@ -152,8 +152,7 @@ describe(struct reason *out, struct subject name, enum gain gain, struct subject
 
 	reason_set(out,
 	    "%s would inherit %s from %s, unlike in standard DNS: give it %s, or split the "
-	    "wildcard "
-	    "so that it does not cover this name",
+	    "wildcard so that it does not cover this name",
 	    subject_format(texts[0], name), messages[gain].what, subject_format(texts[1], wildcard),
 	    messages[gain].remedy);
 }

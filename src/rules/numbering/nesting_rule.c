@@ -95,8 +95,7 @@ check_below(struct validation *validation, struct write_set_name *number)
 			return validation_violation(validation, number->change, ERROR_CODE_OVERLAP,
 			    number->owner,
 			    "%s is in the routing table of %s, and would become its extension: "
-			    "check "
-			    "whether a digit is missing, or unset that entry's values",
+			    "check whether a digit is missing, or unset that entry's values",
 			    validation_name(validation, below->owner), below->class.ocn);
 		return validation_violation(validation, number->change, ERROR_CODE_OVERLAP,
 		    number->owner,

@@ -275,8 +275,7 @@ csv_read__range__fewest_rows(void **state)
 	    "6:8! expected either 'number', or a number in both 'block_first' and 'block_last'\n"
 	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "8:1! '+99970..+99979': a range in 'number' is ambiguous, except in a sheet: for an "
-	    "allocation, use the "
-	    "columns 'block_first' and 'block_last' (assignments)\nend\n");
+	    "allocation, use the columns 'block_first' and 'block_last' (assignments)\nend\n");
 }
 
 /* After a valid number, a dash or slash may begin an extension or the end of a range. */
@@ -337,9 +336,8 @@ csv_read__digits__fit_the_range(void **state)
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "3:17! digits: 'block_first' and 'block_last' have a different length, 5\n"
 	    "4:17! '16': digits: expected a length with the country code, such as 11 or 9-12\n"
-	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their country "
-	    "code, or give their length "
-	    "in the column 'digits'\nend\n");
+	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their "
+	    "country code, or give their length in the column 'digits'\nend\n");
 }
 
 /* A delete has no values, and `since` goes only with a holder. */
@@ -382,8 +380,7 @@ csv_read__lists_and_dashes__replace_or_remove(void **state)
 	    "4:5! '[a': contact: expected a list, as in [\"TEXT\"]\n"
 	    "5:5! '[1]': contact: expected a string\n"
 	    "6:6! '[1]': coordinates: expected latitude and longitude in degrees, such as "
-	    "[40.6892, "
-	    "-74.0445]\nend\n");
+	    "[40.6892, -74.0445]\nend\n");
 }
 
 /* Read a file of at most three rows. @return the status that ends it. */
