@@ -127,6 +127,7 @@ print_metrics(void)
 #define METRIC(name, type, help)                                                                   \
 	puts(".It Cm " name " Pq " #type);                                                         \
 	mdoc_text(help ".\n");
+#define SOURCE(...)
 #define VALUE(...)
 #define LABELED(...)
 #define COUNTED(...)

@@ -10,6 +10,13 @@
 /* The table, for struct http_env. */
 extern const struct http_route api_routes[];
 
+/* The few routes of a secondary, and what it tells the callers of others. */
+extern const struct http_route api_secondary_routes[];
+#define API_SECONDARY_ADVICE "this is a secondary, and that needs a registrar: send it to one"
+
+/* Its GET /metrics. */
+void http_get_secondary_metrics(struct http_call *call);
+
 /* The function of each row. doc/openapi.yaml documents them. */
 #define ROUTE(method, path, right, mode, copy, stability, parameters, body, run)                   \
 	void run(struct http_call *call);

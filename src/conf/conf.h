@@ -49,6 +49,10 @@ struct conf {
 	/* source addresses for NOTIFY; the ports are ignored */
 	struct net_address notify_from[CONF_ADDRESSES_MAX];
 	size_t n_notify_from;
+	char primary_zone[256]; /* "": this is a registrar */
+	char primary_key[CONF_PATH_MAX];
+	struct net_address primaries[CONF_ADDRESSES_MAX];
+	size_t n_primaries;
 	enum log_format log_format;
 	enum log_level log_level;
 	unsigned threads;         /* query threads */
@@ -70,6 +74,13 @@ struct conf {
 	char version_bind[256]; /* "": such queries are refused */
 	char id_server[256];    /* "": such queries are refused */
 };
+
+/* Whether e164d is a secondary, and not a registrar. A reload does not change that. */
+static inline bool
+conf_is_secondary(const struct conf *conf)
+{
+	return conf->primary_zone[0] != '\0';
+}
 
 enum { CONF_SETTINGS_MAX = 64 };
 

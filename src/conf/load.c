@@ -218,14 +218,54 @@ load_section(struct loader *loader, const char *section, const yaml_node_t *map)
 }
 
 static void
+report_missing(struct loader *loader, const struct option *option)
+{
+	diagnostic_print(&loader->diagnostics, (struct location){ 0 }, "'%s' is missing: %s",
+	    option->path, option->help);
+}
+
+/* A secondary needs all of the section `primary`, and no name. It has neither peers, nor a
+ * certificate, nor secondaries of its own. */
+static void
+check_secondary(struct loader *loader)
+{
+	const struct conf *conf = &loader->conf;
+	const struct {
+		const char *path;
+		bool is_set;
+		bool is_needed; /* or else refused */
+	} settings[] = {
+		{ "primary.zone", conf->primary_zone[0] != '\0', true },
+		{ "primary.key", conf->primary_key[0] != '\0', true },
+		{ "primary.addresses", conf->n_primaries > 0, true },
+		{ "listen.peer", conf->n_peer > 0, false },
+		{ "advertise", conf->has_advertise, false },
+		{ "listen.tls", conf->n_tls > 0, false },
+		{ "listen.https", conf->n_https > 0, false },
+		{ "secondaries", conf->n_secondaries > 0, false },
+	};
+
+	if (!settings[0].is_set && !settings[1].is_set && !settings[2].is_set)
+		return;
+	loader->seen[option_find("registrar") - option_table] = 1;
+	for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
+		if (settings[i].is_needed && !settings[i].is_set)
+			report_missing(loader, option_find(settings[i].path));
+		else if (!settings[i].is_needed && settings[i].is_set)
+			diagnostic_print(&loader->diagnostics, (struct location){ 0 },
+			    "'%s' needs a registrar, but 'primary' makes this a secondary: remove "
+			    "one "
+			    "of them",
+			    settings[i].path);
+	}
+}
+
+static void
 check_required(struct loader *loader)
 {
-	const struct location whole = { 0 };
-
 	for (size_t i = 0; i < option_table_len; i++) {
 		if (option_table[i].default_text == NULL && loader->seen[i] == 0)
-			diagnostic_print(&loader->diagnostics, whole, "'%s' is missing: %s",
-			    option_table[i].path, option_table[i].help);
+			report_missing(loader, &option_table[i]);
 	}
 }
 
@@ -473,6 +513,7 @@ conf_load(struct conf *out, const struct conf_source *source, FILE *errors)
 	value_set_defaults(&loader->conf);
 	if (check_characters(loader) && load_text(loader)) {
 		load_command_line(loader, source);
+		check_secondary(loader);
 		check_required(loader);
 		drop_unsupported(loader->conf.dns, &loader->conf.n_dns);
 		drop_unsupported(loader->conf.tls, &loader->conf.n_tls);

@@ -17,6 +17,7 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 	out->udp_size = class_ < EDNS_UDP_PLAIN ? EDNS_UDP_PLAIN : class_;
 	out->has_padding = false;
 	out->cookie = NULL;
+	out->stored = NULL;
 	while (reader_left(&r) > 0) {
 		const uint8_t *option = r.pos;
 		uint16_t code = read_u16(&r);
@@ -24,6 +25,8 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 			out->cookie = option;
 		if (code == EDNS_OPTION_PADDING)
 			out->has_padding = true;
+		if (code == EDNS_OPTION_STORED)
+			out->stored = option;
 		reader_advance(&r, read_u16(&r));
 	}
 	return r.bad ? ERR_MALFORMED : OK;

@@ -1,7 +1,7 @@
 /*
  * EDNS(0): the OPT pseudo record (RFC 6891) and extended errors (RFC 8914). Of
- * a client's options we use the PIN, the cookie and padding, and ignore all
- * others (6.1.2).
+ * a client's options we use the cookie, padding and EDNS_OPTION_STORED, and
+ * ignore all others (6.1.2).
  *
  *	0  1  owner: the root
  *	1  2  TYPE 41
@@ -30,10 +30,11 @@ enum {
 	EDNS_PAD_BLOCK = 468, /* bytes; RFC 8467 4.1 */
 	EDNS_FLAG_DO = 0x8000,
 	EDNS_VERSION = 0,
-	EDNS_OPTION_HEAD = 4,     /* bytes of code and length */
-	EDNS_OPTION_COOKIE = 10,  /* RFC 7873 4 */
-	EDNS_OPTION_PADDING = 12, /* RFC 7830 3 */
-	EDNS_OPTION_ERROR = 15,   /* RFC 8914 2 */
+	EDNS_OPTION_HEAD = 4,       /* bytes of code and length */
+	EDNS_OPTION_COOKIE = 10,    /* RFC 7873 4 */
+	EDNS_OPTION_PADDING = 12,   /* RFC 7830 3 */
+	EDNS_OPTION_ERROR = 15,     /* RFC 8914 2 */
+	EDNS_OPTION_STORED = 65164, /* local use (RFC 6891 9); nameserver/xfr/stored.h */
 };
 
 /* Codes of extended errors that we send (RFC 8914 4). */
@@ -54,6 +55,7 @@ struct edns {
 	uint16_t udp_size; /* bytes, at least EDNS_UDP_PLAIN (6.2.3) */
 	bool has_padding;
 	const uint8_t *cookie; /* the first such option, at its code; or NULL */
+	const uint8_t *stored; /* likewise, the last EDNS_OPTION_STORED */
 };
 
 /*

@@ -448,9 +448,9 @@ tsig_sign_request(struct writer *message, const struct tsig_env *env, const stru
 	return sign(message, env, MAC_VARIABLES, &tsig, state);
 }
 
-enum status
-tsig_check_reply(struct tsig_state *state, const struct tsig_env *env, const struct message *m,
-    const struct tsig *tsig, uint64_t now_s)
+static enum status
+check_answer(struct tsig_state *state, const struct tsig_env *env, const struct message *m,
+    const struct tsig *tsig, enum mac_form form, uint64_t now_s)
 {
 	require(m->tsig >= MESSAGE_HEADER && m->tsig <= m->len);
 	if (!dname_equal(&tsig->key, &state->key->name) ||
@@ -460,9 +460,23 @@ tsig_check_reply(struct tsig_state *state, const struct tsig_env *env, const str
 		return ERR_REFUSED;
 	struct signed_message signed_message = unsigned_of(env, m, tsig, state->key);
 	signed_message.prior = prior_mac(state);
-	signed_message.form = MAC_VARIABLES;
+	signed_message.form = form;
 	enum status status = check_mac(state, &signed_message, tsig);
 	if (status != OK)
 		return status;
 	return is_within_fudge(tsig->time_signed_s, tsig->fudge_s, now_s) ? OK : ERR_REFUSED;
+}
+
+enum status
+tsig_check_reply(struct tsig_state *state, const struct tsig_env *env, const struct message *m,
+    const struct tsig *tsig, uint64_t now_s)
+{
+	return check_answer(state, env, m, tsig, MAC_VARIABLES, now_s);
+}
+
+enum status
+tsig_check_next(struct tsig_state *state, const struct tsig_env *env, const struct message *m,
+    const struct tsig *tsig, uint64_t now_s)
+{
+	return check_answer(state, env, m, tsig, MAC_TIMERS, now_s);
 }

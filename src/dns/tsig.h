@@ -146,4 +146,9 @@ MUST_CHECK enum status tsig_sign_request(struct writer *message, const struct ts
 MUST_CHECK enum status tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, uint64_t now_s);
 
+/* Check the next message of a multi-message answer (5.3.1). Its MAC covers the message before it,
+ * but not tsig->error. Otherwise as tsig_check_reply. */
+MUST_CHECK enum status tsig_check_next(struct tsig_state *state, const struct tsig_env *env,
+    const struct message *m, const struct tsig *tsig, uint64_t now_s);
+
 #endif

@@ -36,6 +36,15 @@ run(struct tool *tool, const struct command *command)
 	return EXIT_REFUSED;
 }
 
+/* Whether a command would treat a secondary's state as a registrar's. Those of the API get their
+ * refusal from the server. */
+static bool
+needs_registrar(const struct conf *conf, const struct command *command)
+{
+	return conf_is_secondary(conf) && command->way == WAY_CONFIG &&
+	    command->run != run_reload && command->run != run_stop;
+}
+
 static bool
 names_local_registrar(const struct tool *tool)
 {
@@ -97,7 +106,11 @@ run_here(struct tool *tool, const struct command *command)
 	tool->conf = conf;
 	tool->knows_http = source.path != NULL || has_http;
 	tool->has_conf_errors = conf_load(conf, &source, stderr) != OK;
-	if (!tool->has_conf_errors || reaches_despite_errors(conf, &source, command))
+	if (!tool->has_conf_errors && needs_registrar(conf, command))
+		fprintf(stderr,
+		    "e164ctl: '%s' needs a registrar, but 'primary' makes this a secondary\n",
+		    command->verb);
+	else if (!tool->has_conf_errors || reaches_despite_errors(conf, &source, command))
 		code = run(tool, command);
 	else if (command->run == run_reload)
 		fputs("nothing changed: the registrar keeps its configuration\n", stderr);

@@ -51,6 +51,7 @@ struct query_thread {
 struct server {
 	struct conf *conf;
 	struct service service;
+	struct secondary *secondary; /* NULL in a registrar */
 	struct http_server *socket;
 	struct http_server *http; /* NULL without listen.http(s) */
 	struct query_env query_env;

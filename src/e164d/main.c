@@ -10,6 +10,7 @@
 #include "crypto/tls.h"
 #include "e164d/arguments.h"
 #include "e164d/first_join.h"
+#include "e164d/secondary.h"
 #include "e164d/server.h"
 #include "storage/state_dir.h"
 #include "storage/state_owner.h"
@@ -42,6 +43,41 @@ check_cluster_options(const struct conf *conf, const struct arguments *arguments
 		fputs("e164d: --country cannot be used in a cluster: use 'e164ctl country'\n",
 		    stderr);
 	return arguments->zone == NULL && arguments->import == NULL && arguments->country == NULL;
+}
+
+/* Check what only a secondary's start would find. It has no registry of its own.
+ * @param config the name of the configuration. */
+static bool
+check_secondary_options(
+    const struct conf *conf, const struct arguments *arguments, const char *config)
+{
+	struct reason reason = { "" };
+	struct dname apex;
+
+	if (arguments->zone != NULL || arguments->invitation != NULL || arguments->import != NULL ||
+	    arguments->country != NULL) {
+		fputs(
+		    "e164d: --init, --join, --import and --country need a registrar, but 'primary' "
+		    "makes this a secondary: remove one of them\n",
+		    stderr);
+		return false;
+	}
+	if (secondary_check_conf(&apex, conf, &reason) == OK)
+		return true;
+	fprintf(stderr, "%s: error: %s\n", config, reason.text);
+	return false;
+}
+
+static void
+log_starting(const struct conf *conf, const char *config)
+{
+	const bool is_secondary = conf_is_secondary(conf);
+	const struct log_field fields[] = { log_text("version", PACKAGE_VERSION),
+		is_secondary ? log_text("zone", conf->primary_zone) :
+			       log_text("registrar", conf->registrar),
+		log_text("config", config) };
+
+	log_event(is_secondary ? LOG_SECONDARY_STARTING : LOG_STARTING, LOG_FIELDS(fields));
 }
 
 /* --init: create a registry, or check that the existing one has this zone. */
@@ -116,22 +152,21 @@ run(struct conf *conf, const struct arguments *arguments, char **argv)
 			log_reason(LOG_START_FAILED, "the configuration is not valid");
 		return EXIT_FAILURE;
 	}
-	if (!check_cluster_options(conf, arguments))
-		return EXIT_FAILURE;
-	if (arguments->is_check)
-		return check_files(conf, config);
 	if (sec_init() != OK) {
 		fputs("e164d: cannot start libsodium\n", stderr);
 		return EXIT_FAILURE;
 	}
+	if (conf_is_secondary(conf) ? !check_secondary_options(conf, arguments, config) :
+				      !check_cluster_options(conf, arguments))
+		return EXIT_FAILURE;
+	if (arguments->is_check)
+		return check_files(conf, config);
 	const char *offset_ms = getenv(CLOCK_VARIABLE);
 	if (offset_ms != NULL)
 		clock_pin(strtoll(offset_ms, NULL, 10));
 	server_block_signals();
 	log_configure(conf->log_format, conf->log_level);
-	const struct log_field fields[] = { log_text("version", PACKAGE_VERSION),
-		log_text("registrar", conf->registrar), log_text("config", config) };
-	log_event(LOG_STARTING, LOG_FIELDS(fields));
+	log_starting(conf, config);
 	enum status status = state_owner_claim(conf->state, &reason);
 	if (status == OK && geteuid() == 0)
 		log_event(LOG_RUNS_AS_ROOT, NULL, 0);

@@ -180,9 +180,8 @@ batch_begin_reading(void *thread_arg)
 		.proof = &own->proof,
 	};
 	if (own->view.version != NULL)
-		own->view.signing = engine_signing(own->server->service.engine, own->view.version);
-	const struct cluster_secrets *secrets =
-	    secrets_newest(engine_secrets(own->server->service.engine));
+		own->view.signing = service_signing(&own->server->service, own->view.version);
+	const struct cluster_secrets *secrets = secrets_newest(own->server->service.secrets);
 	if (own->cookie_day != cookie_last_day(own->view.now_s) || own->cookie_secrets != secrets) {
 		own->cookie_day = cookie_last_day(own->view.now_s);
 		own->cookie_secrets = secrets;

@@ -4,6 +4,7 @@
  *	start: engine -> published version -> engine thread -> net -> control
  *	stop:  control -> net -> engine thread -> engine
  *
+ * In a secondary, secondary.h takes the place of the engine and its thread.
  * doc/concepts/architecture.md lists the threads and the work queues.
  */
 #ifndef E164D_SERVER_H

@@ -115,7 +115,7 @@ begin(struct transfer *transfer, const struct turn *turn)
 		return false;
 	transfer->used = image_used(transfer->handler);
 	transfer->config.version = transfer->version;
-	transfer->config.signing = engine_signing(service->engine, transfer->version);
+	transfer->config.signing = service_signing(service, transfer->version);
 	transfer->xfr = xfr_create(&transfer->arena, &transfer->config);
 	if (transfer->xfr == NULL)
 		return false;

@@ -191,7 +191,7 @@ is_current(const struct http_call *call, const struct keyring_key *key, uint64_t
 static uint32_t
 secrets_version(const struct http_call *call)
 {
-	return secrets_newest(engine_secrets(call->service->engine))->version;
+	return secrets_newest(call->service->secrets)->version;
 }
 
 /* Accept a key if it is still active in this version. */
@@ -231,8 +231,7 @@ check_token(struct http_call *call, struct blob text)
 	struct token *token = &call->exchange->token;
 
 	call->exchange->secrets_version = secrets_version(call);
-	if (!token_verify(
-		token, text, engine_secrets(call->service->engine), clock_wall_ms() / 1000))
+	if (!token_verify(token, text, call->service->secrets, clock_wall_ms() / 1000))
 		return refuse_token(call);
 	call->is_session = true;
 	if (token->key.len == 0) {

@@ -710,7 +710,7 @@ bool
 http_refuse_no_zone(struct http_call *call)
 {
 	return http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-	    "this registrar has no current zone: ask another");
+	    "this server has no current zone: ask another");
 }
 
 unsigned

@@ -89,6 +89,7 @@ find_route(struct http_call *call, const char *method, const char *target)
 {
 	static const char methods[][8] = { "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE" };
 	const char *path = read_target(call, target);
+	const char *advice = call->exchange->server->env.route_advice;
 	const bool is_options = strcmp(method, "OPTIONS") == 0;
 	char allowed[sizeof methods + sizeof "OPTIONS"];
 	char *end = allowed;
@@ -103,14 +104,14 @@ find_route(struct http_call *call, const char *method, const char *target)
 	}
 	if (end == allowed)
 		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "there is no route %.16s %.100s; " HTTP_COMMON_CALLS, method, path);
+		    "there is no route %.16s %.100s; %s", method, path, advice);
 	strcpy(end, "OPTIONS");
 	if (is_options)
 		http_reply(call, 204, NULL);
 	else
 		http_refuse(call, 405, ERROR_CODE_FORMAT, NULL,
-		    "the method %.16s is not supported here; expected: %s; " HTTP_COMMON_CALLS,
-		    method, allowed);
+		    "the method %.16s is not supported here; expected: %s; %s", method, allowed,
+		    advice);
 	http_reply_header(call, "Allow", allowed);
 	return false;
 }

@@ -24,7 +24,9 @@ struct subscriber_worker;
 /* What a server uses. All of it must outlive the server. */
 struct http_env {
 	const struct http_route *routes; /* the last one has no method */
+	const char *route_advice;        /* for a call that matches none */
 	struct service *service;
+	bool is_read_only; /* no route changes the registry, so the next two are NULL */
 	struct pin_worker *pins;
 	struct subscriber_worker *subscribers;
 };

@@ -45,7 +45,7 @@ reply_with_token(struct http_call *call, bool is_shown)
 	json_t *login = describe_caller(call);
 	char text[TOKEN_TEXT];
 
-	token_issue(text, token, engine_secrets(call->service->engine), now_s);
+	token_issue(text, token, call->service->secrets, now_s);
 	if (is_shown)
 		json_object_set_new(login, "token", json_string(text));
 	http_reply(call, 200, login);

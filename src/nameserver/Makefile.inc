@@ -48,7 +48,14 @@ src_libxfr_a_SOURCES = \
 	src/nameserver/xfr/notify.h \
 	src/nameserver/xfr/pack.c \
 	src/nameserver/xfr/pack.h \
+	src/nameserver/xfr/primary_query.c \
+	src/nameserver/xfr/primary_query.h \
 	src/nameserver/xfr/signed.c \
 	src/nameserver/xfr/signed.h \
+	src/nameserver/xfr/stored.h \
+	src/nameserver/xfr/stored_receive.c \
+	src/nameserver/xfr/stored_receive.h \
+	src/nameserver/xfr/stored_send.c \
+	src/nameserver/xfr/stored_send.h \
 	src/nameserver/xfr/xfr.c \
 	src/nameserver/xfr/xfr.h

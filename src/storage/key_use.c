@@ -129,6 +129,7 @@ key_use_save(struct key_use *use)
 void
 key_use_close(struct key_use *use)
 {
-	key_use_save(use);
+	if (use != NULL)
+		key_use_save(use);
 	free(use);
 }

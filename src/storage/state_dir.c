@@ -98,7 +98,7 @@ lock_directory(struct state_dir *dir, struct reason *reason)
 	const long pid = lock_holder(fd);
 	if (pid > 0)
 		snprintf(holder, sizeof holder, "process %ld", pid);
-	reason_set(reason, "%s is in use by %s: each registrar needs a state directory of its own",
+	reason_set(reason, "%s is in use by %s: each e164d needs a state directory of its own",
 	    dir->path, holder);
 	close(fd);
 	return ERR_LOCKED;
@@ -276,6 +276,22 @@ state_dir_resume(struct state_dir *out, const char *path, const struct identity 
 	return status;
 }
 
+/* Refuse the directory of a secondary to a registrar. */
+static enum status
+check_not_secondary(const struct state_dir *dir, struct reason *reason)
+{
+	char file[STATE_FILE_MAX];
+
+	if (state_dir_is_finished(dir->path) ||
+	    access(state_dir_file(file, dir, STATE_SECONDARY_FILE), F_OK) != 0)
+		return OK;
+	reason_set(reason,
+	    "%s is the state of a secondary: give its settings 'primary', or choose another "
+	    "directory for a registrar",
+	    dir->path);
+	return ERR_NOT_OURS;
+}
+
 /* Refuse a directory that is neither missing, nor empty, nor unfinished. */
 static enum status
 check_unused(const struct state_dir *dir, const struct identity *identity, struct reason *reason)
@@ -308,6 +324,8 @@ state_dir_create(
 {
 	enum status status = set_path(out, path, reason);
 
+	if (status == OK)
+		status = check_not_secondary(out, reason);
 	if (status == OK)
 		status = check_unused(out, identity, reason);
 	if (status == OK)
@@ -364,6 +382,8 @@ state_dir_open(
 	size_t len = 0;
 
 	enum status status = set_path(out, path, reason);
+	if (status == OK)
+		status = check_not_secondary(out, reason);
 	if (status != OK)
 		return status;
 	if (is_unfinished(path)) {
@@ -399,6 +419,23 @@ state_dir_open(
 		return ERR_NOT_OURS;
 	}
 	return lock_directory(out, reason);
+}
+
+enum status
+state_dir_open_secondary(struct state_dir *out, const char *path, struct reason *reason)
+{
+	enum status status = set_path(out, path, reason);
+
+	if (status == OK && (state_dir_is_finished(path) || is_unfinished(path))) {
+		reason_set(reason,
+		    "%s is the state of a registrar: remove the settings 'primary', or choose "
+		    "another directory for a secondary",
+		    path);
+		return ERR_NOT_OURS;
+	}
+	if (status == OK)
+		status = make_directory(path, reason);
+	return status == OK ? lock_directory(out, reason) : status;
 }
 
 void

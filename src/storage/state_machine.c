@@ -30,21 +30,10 @@ state_machine_init(struct state_machine *machine, size_t len, struct reason *rea
 {
 	arena_init(&machine->next.arena);
 	reply_cache_init(&machine->reply_cache);
-	void *region = mmap(
-	    NULL, len, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-	if (region == MAP_FAILED) {
-		reason_set(reason,
-		    "cannot reserve %zu MiB of memory for the zone (%s): lower the setting "
-		    "'zone-max-size'",
-		    len >> 20, strerror(errno));
-		return ERR_NO_SPACE;
-	}
-	/* Lookups are random accesses, so huge pages save 20% to 33% of their
-	 * time. Not every kernel has them. */
-	(void)madvise(region, len, MADV_HUGEPAGE);
-	machine->region = region;
-	machine->region_len = len;
-	return OK;
+	const enum status status = memory_reserve_zone(&machine->region, len, reason);
+	if (status == OK)
+		machine->region_len = len;
+	return status;
 }
 
 void

@@ -187,8 +187,8 @@ health_sample_gather(struct service *service, const char *state)
 	sample->reload_refusal = reload_refusal(&service->reload);
 	sample->rules_failures = rules_guard_failures();
 	scrubber_report(service->scrubber, &sample->scrub);
-	if (vital_files_are_wrong(engine_store(service->engine), engine_secrets(service->engine),
-		&sample->scrub.text))
+	if (vital_files_are_wrong(
+		engine_store(service->engine), service->secrets, &sample->scrub.text))
 		sample->scrub.result = SCRUB_AT_RISK;
 	sample->is_purge_overdue = trim_is_overdue(service->engine);
 	if (service->reload.serves_network)
@@ -196,6 +196,21 @@ health_sample_gather(struct service *service, const char *state)
 	read_machine(sample, state);
 	read_backup(sample, state);
 	read_orders(sample, engine_store(service->engine));
+	return sample;
+}
+
+struct health_sample *
+health_sample_gather_secondary(struct service *service)
+{
+	struct health_sample *sample = xcalloc(1, sizeof *sample);
+
+	sample->n_counters = service_counters(service, sample->counters);
+	service_answer_times(service, &sample->measurements.answer_us);
+	sample->status.serial = service->copy.serial;
+	sample->status.usage.used = service->copy.zone_bytes;
+	sample->status.usage.max = service->conf->image_bytes;
+	sample->contact_age_ms = copy_status_age_ms(&service->copy);
+	read_machine(sample, service->conf->state);
 	return sample;
 }
 

@@ -46,13 +46,17 @@ struct health_sample {
 	uint64_t backup_slot;
 	bool has_orders; /* the next two could be read */
 	struct order_book orders;
-	uint64_t overdue_ms; /* since the oldest timer of an order ran out */
+	uint64_t overdue_ms;     /* since the oldest timer of an order ran out */
+	uint64_t contact_age_ms; /* of a secondary */
 };
 
 /* Take a sample, without waiting for the engine thread.
  * @param state the state directory.
  * @return never NULL; the caller frees it. */
 struct health_sample *health_sample_gather(struct service *service, const char *state);
+
+/* The same for a secondary. It has only what its metrics need. */
+struct health_sample *health_sample_gather_secondary(struct service *service);
 
 /* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */
 uint64_t health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms);

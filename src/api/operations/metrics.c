@@ -148,20 +148,23 @@ secondary_lag_ms(const struct health_sample *f)
 }
 
 char *
-metrics_format(const struct health_sample *f)
+metrics_format(const struct health_sample *f, enum metrics_source source)
 {
+	bool is_shown = false;
 	char *all = NULL;
 	size_t len = 0;
 	struct page page = { .out = open_memstream(&all, &len) };
 
 	if (page.out == NULL)
 		check_fail("memory", "metrics", __FILE__, __LINE__);
-#define METRIC(name, type, help) put_head(&page, name, #type, help);
-#define LABELED(label, text, x) put_value(&page, label, text, (double)(x));
+#define SHOW(call) is_shown ? call : (void)0;
+#define SOURCE(which) is_shown = (source & METRICS_OF_##which) != 0;
+#define METRIC(name, type, help) SHOW(put_head(&page, name, #type, help))
+#define LABELED(label, text, x) SHOW(put_value(&page, label, text, (double)(x)))
 #define VALUE(x) LABELED("", "", x)
-#define COUNTED(label, text, name) put_counter(&page, f, label, text, name);
-#define BUCKETS(x, unit, min, max) put_buckets(&page, x, unit, min, max);
-#define EACH(labels, function) function(&page, f);
+#define COUNTED(label, text, name) SHOW(put_counter(&page, f, label, text, name))
+#define BUCKETS(x, unit, min, max) SHOW(put_buckets(&page, x, unit, min, max))
+#define EACH(labels, function) SHOW(function(&page, f))
 #include "api/operations/metrics.def"
 	if (fclose(page.out) != 0)
 		check_fail("memory", "metrics", __FILE__, __LINE__);

@@ -7,7 +7,14 @@
 
 #include "api/operations/health_sample.h"
 
-/* Format all metrics. @return the text, never NULL; the caller frees it. */
-char *metrics_format(const struct health_sample *sample);
+/* The kinds of server that have a metric. */
+enum metrics_source {
+	METRICS_OF_REGISTRAR = 1,
+	METRICS_OF_SECONDARY = 2,
+	METRICS_OF_BOTH = METRICS_OF_REGISTRAR | METRICS_OF_SECONDARY,
+};
+
+/* Format the metrics of one kind of server. @return the text, never NULL; the caller frees it. */
+char *metrics_format(const struct health_sample *sample, enum metrics_source source);
 
 #endif

@@ -191,7 +191,7 @@ http_renew_secrets(struct http_call *call)
 
 	renewal->call = call;
 	renewal->service = call->service;
-	renewal->known = engine_secrets(call->service->engine);
+	renewal->known = call->service->secrets;
 	renewal->registrars = json_array();
 	renewal->submission = submission_create();
 	if (hand_out(renewal) && reseal_tsig_keys(renewal) && reseal_dnssec_keys(renewal))

@@ -294,16 +294,28 @@ http_get_cluster_checks(struct http_call *call)
 	free(sample);
 }
 
-void
-http_get_metrics(struct http_call *call)
+/* @param sample is freed. */
+static void
+reply_metrics(struct http_call *call, struct health_sample *sample, enum metrics_source source)
 {
-	struct health_sample *sample =
-	    health_sample_gather(call->service, call->service->conf->state);
-	char *text = metrics_format(sample);
+	char *text = metrics_format(sample, source);
 
 	http_reply_bytes(call, 200, "text/plain; version=0.0.4; charset=utf-8", blob_of_text(text));
 	free(text);
 	free(sample);
+}
+
+void
+http_get_metrics(struct http_call *call)
+{
+	reply_metrics(call, health_sample_gather(call->service, call->service->conf->state),
+	    METRICS_OF_REGISTRAR);
+}
+
+void
+http_get_secondary_metrics(struct http_call *call)
+{
+	reply_metrics(call, health_sample_gather_secondary(call->service), METRICS_OF_SECONDARY);
 }
 
 /* --- scrubs */

@@ -3,7 +3,10 @@
  */
 #include "base/sys/memory.h"
 
+#include <errno.h>
 #include <malloc.h>
+#include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 
 enum {
@@ -41,4 +44,23 @@ void
 memory_forbid_dumps(void)
 {
 	(void)setrlimit(RLIMIT_CORE, &(struct rlimit){ 1, 1 });
+}
+
+enum status
+memory_reserve_zone(void **out, size_t len, struct reason *reason)
+{
+	void *region = mmap(
+	    NULL, len, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (region == MAP_FAILED) {
+		reason_set(reason,
+		    "cannot reserve %zu MiB of memory for the zone (%s): lower the setting "
+		    "'zone-max-size'",
+		    len >> 20, strerror(errno));
+		return ERR_NO_SPACE;
+	}
+	/* Lookups are random accesses, so huge pages save 20% to 33% of their
+	 * time. Not every kernel has them. */
+	(void)madvise(region, len, MADV_HUGEPAGE);
+	*out = region;
+	return OK;
 }

@@ -1,8 +1,14 @@
 /*
- * Returns freed heap memory to the kernel, and keeps memory out of core dumps.
+ * Reserves memory for a zone, returns freed heap memory to the kernel, and keeps memory out of core
+ * dumps.
  */
 #ifndef BASE_SYS_MEMORY_H
 #define BASE_SYS_MEMORY_H
+
+#include "base/reason.h"
+#include "base/status.h"
+
+#include <stddef.h>
 
 /* Limit the free memory that each thread's arena keeps. Call it before any
  * thread starts. */
@@ -15,6 +21,11 @@ void memory_expect_bulk(void);
 /* Trim the heap, where the C library supports it (glibc). This costs about 1 ms
  * per 100 MB, so call it when idle. Thread-safe. */
 void memory_trim(void);
+
+/* Reserve the region of an image (zone/image.h). Its pages cost nothing until they are written.
+ * @param out set with OK; give it to munmap. @param len the setting zone-max-size, bytes.
+ * @return OK; ERR_NO_SPACE with reason. Thread-safe. */
+MUST_CHECK enum status memory_reserve_zone(void **out, size_t len, struct reason *reason);
 
 /* Disable core dumps of this process and its children, because their memory holds secrets and
  * subscriber data. A debugger can still attach. */

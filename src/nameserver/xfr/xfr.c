@@ -11,10 +11,14 @@
 #include "nameserver/xfr/axfr.h"
 #include "nameserver/xfr/ixfr.h"
 #include "nameserver/xfr/signed.h"
+#include "nameserver/xfr/stored.h"
+#include "nameserver/xfr/stored_send.h"
 
 #include <string.h>
 
 enum { COUNT_ADDITIONAL = 10 }; /* offset in the header */
+
+static const uint8_t serving_rules[] = { SERVING_RULES };
 
 struct xfr {
 	struct message message; /* the query: only header and question */
@@ -34,6 +38,7 @@ struct xfr {
 	bool is_comparing; /* it is not complete yet */
 	struct ixfr ixfr;
 	struct signed_xfr *signed_xfr; /* replaces axfr and ixfr */
+	struct stored_sender *stored;  /* likewise, if the query asks for stored records */
 };
 
 static bool
@@ -63,6 +68,11 @@ choose_kind(struct xfr *xfr, const struct xfr_config *config)
 	    !config->source->slot_of(config->source->arg, config->serial, &range.from_slot) ||
 	    range.from_slot >= image_slot(xfr->version))
 		return;
+	if (xfr->stored != NULL) {
+		stored_sender_since(xfr->stored, range.from_slot);
+		xfr->kind = XFR_CHANGES;
+		return;
+	}
 	xfr->diffs = config->diffs;
 	xfr->diff = diff_acquire(xfr->diffs, &range);
 	xfr->is_comparing = true;
@@ -92,7 +102,10 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	}
 	xfr->pack.n_digits = config->apex->n_digits;
 	axfr_init(&xfr->axfr, xfr->version, &xfr->soa, &xfr->arena);
-	if (config->signing != NULL) {
+	if (config->message->edns.stored != NULL) {
+		xfr->stored = arena_alloc(arena, sizeof *xfr->stored);
+		stored_sender_init(xfr->stored, xfr->version, config->source, &xfr->soa);
+	} else if (config->signing != NULL) {
 		xfr->signed_xfr = arena_alloc(arena, sizeof *xfr->signed_xfr);
 		signed_init(xfr->signed_xfr, config, &xfr->soa);
 	}
@@ -108,17 +121,20 @@ xfr_destroy(struct xfr *xfr)
 		return;
 	if (xfr->signed_xfr != NULL)
 		signed_fini(xfr->signed_xfr);
+	if (xfr->stored != NULL)
+		stored_sender_fini(xfr->stored);
 	diff_release(xfr->diffs, xfr->diff);
 	arena_fini(&xfr->arena);
 }
 
 /* The first message has OPT, and so has each that is padded (RFC 5936
- * 2.2.5). */
+ * 2.2.5) or has stored records. */
 static bool
 has_opt(const struct xfr *xfr)
 {
-	return xfr->has_sent_first ? message_wants_padding(&xfr->message) :
-				     xfr->message.edns.is_present;
+	if (!xfr->has_sent_first)
+		return xfr->message.edns.is_present;
+	return message_wants_padding(&xfr->message) || xfr->stored != NULL;
 }
 
 static void
@@ -131,6 +147,8 @@ begin_message(struct xfr *xfr, uint8_t *out)
 		limit -= EDNS_LEN;
 	if (message_wants_padding(&xfr->message))
 		limit -= EDNS_OPTION_HEAD;
+	if (xfr->stored != NULL)
+		limit -= EDNS_OPTION_HEAD + sizeof serving_rules;
 	pack_begin(&xfr->pack, &xfr->message, flags, out, limit);
 	xfr->is_open = true;
 }
@@ -148,6 +166,9 @@ finish_message(struct xfr *xfr, uint64_t now_s)
 		size_t others = xfr->pack.len + tsig_space(&xfr->tsig);
 		struct writer opt = writer_make(w.pos, MESSAGE_MAX - others);
 		edns_write(&opt, &xfr->message.edns, RCODE_NOERROR, EDNS_ERROR_NONE, no_text);
+		if (xfr->stored != NULL)
+			edns_add_option(&opt, EDNS_OPTION_STORED,
+			    (struct blob){ serving_rules, sizeof serving_rules });
 		if (message_wants_padding(&xfr->message))
 			edns_pad(&opt, others);
 		w.pos = opt.pos;
@@ -185,6 +206,8 @@ compare(struct xfr *xfr)
 static enum fill
 fill(struct xfr *xfr)
 {
+	if (xfr->stored != NULL && xfr->kind != XFR_CURRENT)
+		return stored_sender_fill(xfr->stored, &xfr->pack);
 	if (xfr->signed_xfr != NULL && xfr->kind != XFR_CURRENT)
 		return signed_fill(xfr->signed_xfr, &xfr->pack);
 	switch (xfr->kind) {
@@ -219,11 +242,13 @@ xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out, size_t *len)
 bool
 xfr_is_reading(const struct xfr *xfr)
 {
-	return xfr->kind == XFR_FULL || xfr->signed_xfr != NULL;
+	return xfr->kind == XFR_FULL || xfr->signed_xfr != NULL || xfr->stored != NULL;
 }
 
 enum xfr_kind
 xfr_kind(const struct xfr *xfr)
 {
+	if (xfr->stored != NULL && stored_sender_has_reset(xfr->stored))
+		return XFR_FULL;
 	return xfr->kind;
 }

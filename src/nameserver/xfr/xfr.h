@@ -7,6 +7,8 @@
  *	ours, or newer             our SOA
  *	older, slots retained      one diff for all serials since
  *	anything else              the whole zone: never an error
+ *
+ * A query with EDNS_OPTION_STORED gets stored records instead of served ones (stored.h).
  */
 #ifndef NAMESERVER_XFR_XFR_H
 #define NAMESERVER_XFR_XFR_H

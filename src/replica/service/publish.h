@@ -15,6 +15,8 @@
  * A reader never uses a version below its seen slot. A thread that needs a
  * version for longer than a batch holds it with publish_acquire_shared. We use
  * C11 atomics instead of liburcu so that ThreadSanitizer can follow them.
+ *
+ * In a secondary, the thread that follows the primaries acts as the engine thread.
  */
 #ifndef REPLICA_SERVICE_PUBLISH_H
 #define REPLICA_SERVICE_PUBLISH_H
@@ -43,6 +45,7 @@ void publish_set(
 enum shut_cause {
 	SHUT_BY_MEMBERSHIP = 1, /* removed or expired (replica/membership_state.h) */
 	SHUT_BY_LAG = 2,        /* left behind (replica/lag_guard.h) */
+	SHUT_BY_EXPIRY = 4,     /* a secondary has lost its primaries (e164d/secondary.h) */
 };
 
 /*

@@ -123,13 +123,20 @@ log_errors(struct reload *reload, const char *text)
 	}
 }
 
-/* Refuse to rename the registrar: its state directory belongs to the old name,
- * so the next start would fail. */
+/* Refuse to rename the registrar, or to exchange it for a secondary: its state directory belongs to
+ * the old one, so the next start would fail. */
 static enum status
 check_name(const struct conf *now, const struct conf *loaded, struct reason *reason)
 {
-	if (strcmp(now->registrar, loaded->registrar) == 0 ||
-	    strcmp(now->state, loaded->state) != 0)
+	if (strcmp(now->state, loaded->state) != 0)
+		return OK;
+	if (conf_is_secondary(now) != conf_is_secondary(loaded)) {
+		reason_set(reason, "%s is the state of a %s, so the settings 'primary' must %s",
+		    now->state, conf_is_secondary(now) ? "secondary" : "registrar",
+		    conf_is_secondary(now) ? "stay" : "go");
+		return ERR_NOT_OURS;
+	}
+	if (conf_is_secondary(now) || strcmp(now->registrar, loaded->registrar) == 0)
 		return OK;
 	reason_set(reason, "%s is the state of registrar '%s', not of '%s'", now->state,
 	    now->registrar, loaded->registrar);
@@ -166,6 +173,8 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 	*next = *reload->conf;
 	conf_apply(next, loaded, applied, waiting);
 	enum status status = check_name(reload->conf, loaded, &reason);
+	if (status == OK && reload->prepare != NULL)
+		status = reload->prepare(reload->arg, next, &reason);
 	/* A first TLS listener waits for the next start, which must be able to read the key. */
 	if (status == OK && (reload->tls->context != NULL || loaded->n_tls + loaded->n_https > 0))
 		status = load_chain(&chain, reload->tls, next, &reason);

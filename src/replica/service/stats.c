@@ -4,6 +4,7 @@
 #include "replica/service/service.h"
 
 #include "base/check.h"
+#include "base/sys/clock.h"
 
 static void
 add_counter(
@@ -54,11 +55,25 @@ read_pins(const struct pin_counters *pins)
 }
 
 void
+service_answer_times(struct service *service, struct histogram *out)
+{
+	for (unsigned t = 0; t < service->conf->threads; t++)
+		histogram_merge(out, &service->threads[t].answer_us);
+}
+
+uint64_t
+copy_status_age_ms(const struct copy_status *copy)
+{
+	const int64_t contact_ms = copy->contact_ms; /* first, so that it is not later than now */
+
+	return (uint64_t)((int64_t)clock_mono_ms() - contact_ms);
+}
+
+void
 service_measurements(struct service *service, struct engine_measurements *out)
 {
 	engine_measurements(service->engine, out);
-	for (unsigned t = 0; t < service->conf->threads; t++)
-		histogram_merge(&out->answer_us, &service->threads[t].answer_us);
+	service_answer_times(service, &out->answer_us);
 	out->carrier_pins = read_pins(&service->carrier_pins);
 	out->subscriber_pins = read_pins(&service->subscriber_pins);
 }
@@ -83,7 +98,7 @@ service_dnssec(struct service *service, struct engine_dnssec *out)
 	const struct image_version *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return;
-	const struct signing *signing = engine_signing(service->engine, version);
+	const struct signing *signing = service_signing(service, version);
 	if (signing != NULL) {
 		uint64_t oldest = signing->clock - (SIGNING_ROUND - 1);
 		out->signing = *signing;

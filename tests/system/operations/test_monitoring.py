@@ -180,6 +180,7 @@ class Alone(unittest.TestCase):
         status = self.registrar.status()
         for counter in re.findall(r'(?m)^COUNTED\(.*"(\w+)"\)$', table):
             self.assertIn(counter, status)
+        table = re.sub(r"(?s)SOURCE\(SECONDARY\).*?SOURCE", "", table)
         for name in re.findall(r'(?m)^METRIC\("(\w+)"', table):
             self.assertRegex(text, f"(?m)^{name}[ {{_]")
         page = pathlib.Path(fixture.Options.top, "doc/reference/metrics.md").read_text()

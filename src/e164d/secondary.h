@@ -1,0 +1,46 @@
+/*
+ * e164d as a secondary (doc/internals/stored-transfer.md). It takes the place of the engine: one
+ * thread follows the primaries, and publishes each complete transfer to the query threads. At the
+ * same serial, they then give a registrar's answers, because they run its code on its records.
+ *
+ * The main thread calls these functions, except where they say otherwise.
+ */
+#ifndef E164D_SECONDARY_H
+#define E164D_SECONDARY_H
+
+#include "replica/service/service.h"
+
+struct secondary;
+
+/* Check the settings of the section `primary`, and read the key file.
+ * @param apex out: the zone. @return OK; otherwise with reason. */
+MUST_CHECK enum status secondary_check_conf(
+    struct dname *apex, const struct conf *conf, struct reason *reason);
+
+/*
+ * Publish the saved copy of the zone, if there is one, and begin to follow the primaries.
+ * @param out set even after a failure; give it to secondary_stop.
+ * @param service has `conf` and `publish`. It gets `secrets` and `signing`, and `copy` is kept
+ * current.
+ * @return OK, also without a copy or a primary; otherwise with reason.
+ */
+MUST_CHECK enum status secondary_start(
+    struct secondary **out, struct service *service, struct reason *reason);
+
+/* The zone. Any thread may call it. */
+const struct dname *secondary_apex(const struct secondary *secondary);
+
+/*
+ * The two steps of a reload (replica/service/reload.h), on the thread that runs it. The first reads
+ * the key file, and changes nothing. After the second, the next poll uses that key and the new
+ * primaries.
+ * @return as secondary_check_conf.
+ */
+MUST_CHECK enum status secondary_prepare(
+    struct secondary *secondary, const struct conf *conf, struct reason *reason);
+void secondary_configure(struct secondary *secondary, const struct conf *conf);
+
+/* Stop following, and free the zone. No reader may be left. NULL is allowed. */
+void secondary_stop(struct secondary *secondary);
+
+#endif

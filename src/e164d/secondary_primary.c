@@ -1,0 +1,318 @@
+/*
+ * The sockets of a secondary. Each poll has a new UDP socket for each primary, so its port is
+ * unpredictable, and an ICMP error belongs to that query.
+ */
+#include "e164d/secondary_primary.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "crypto/crypto.h"
+#include "dns/rdata.h"
+#include "model/soa.h"
+#include "net/tcp.h"
+#include "replica/service/secondary_check.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+enum {
+	STRAGGLER_MS = 250, /* for a higher serial, once one primary has news */
+	SILENT_POLLS = 3,   /* in a row, before that is logged; UDP loses some */
+	CONNECT_MS = 3000,
+	MESSAGE_MS = 10000, /* for each whole message of a transfer */
+	BACKOFF_MS = 1000,  /* after the first failure; it doubles */
+	BACKOFF_DOUBLINGS_MAX = 6,
+};
+
+static const struct {
+	enum log_id event;
+	const char *text;
+} problems[] = {
+	[PRIMARY_UNVERIFIED] = { LOG_PRIMARY_UNREACHABLE, "no authentic answer has arrived" },
+	[PRIMARY_WRONG_KEY] = { LOG_PRIMARY_WRONG_KEY,
+	    "it has no active key of that name and secret" },
+	[PRIMARY_WRONG_CLOCK] = { LOG_PRIMARY_WRONG_CLOCK,
+	    "the two clocks differ by more than 5 minutes" },
+	[PRIMARY_WRONG_ROLE] = { LOG_PRIMARY_WRONG_KEY, "the key does not have the role transfer" },
+	[PRIMARY_WRONG_ZONE] = { LOG_PRIMARY_WRONG_ZONE, "it has no zone of that name" },
+	[PRIMARY_NOT_SERVING] = { LOG_PRIMARY_UNREACHABLE,
+	    "it answers SERVFAIL, so it is overloaded, left behind or removed" },
+};
+
+struct primary
+primary_make(const struct net_address *address)
+{
+	return (struct primary){ .address = *address, .logged = LOG_IDS, .fd = -1 };
+}
+
+static void
+log_primary(enum log_id event, const struct primary *primary, const char *reason)
+{
+	char text[NET_ADDRESS_TEXT];
+	const struct log_field fields[] = {
+		log_text("primary", net_address_format(text, sizeof text, &primary->address)),
+		log_text("reason", reason),
+	};
+
+	log_event(event, LOG_FIELDS(fields));
+}
+
+/* Open a socket that does not block, and begin to connect it. @return false with errno. */
+static bool
+open_socket(struct primary *primary, int type)
+{
+	const struct net_address *address = &primary->address;
+
+	primary->fd = socket(address->storage.ss_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	return primary->fd >= 0 &&
+	    (connect(primary->fd, (const struct sockaddr *)&address->storage, address->len) == 0 ||
+		errno == EINPROGRESS);
+}
+
+void
+primary_close(struct primary *primary)
+{
+	if (primary->fd >= 0)
+		close(primary->fd);
+	primary->fd = -1;
+}
+
+/* @param out PRIMARY_QUERY_MAX bytes. @return its length. */
+static size_t
+write_query(uint8_t *out, struct primary *primary, const struct primary_env *env, uint16_t qtype,
+    uint32_t serial)
+{
+	primary->query = (struct primary_query){ .apex = &env->apex,
+		.env = &env->tsig,
+		.key = &env->key,
+		.qtype = qtype,
+		.serial = serial };
+	primary->answer = PRIMARY_UNVERIFIED;
+	sec_random(&primary->query.id, sizeof primary->query.id);
+	return primary_query_write(&primary->query, out, clock_wall_ms() / 1000);
+}
+
+/* --- polls */
+
+/* Close the socket, and log a problem when it begins, and when it ends. */
+static void
+end_poll(struct primary *primary)
+{
+	const enum primary_answer answer = primary->answer;
+
+	primary_close(primary);
+	if (answer == PRIMARY_ANSWERED) {
+		if (primary->logged != LOG_IDS)
+			log_primary(LOG_PRIMARY_ANSWERS, primary, "its serial is known");
+		primary->logged = LOG_IDS;
+		primary->n_silent = 0;
+		return;
+	}
+	if (answer == PRIMARY_UNVERIFIED && ++primary->n_silent < SILENT_POLLS)
+		return;
+	if (primary->logged != problems[answer].event)
+		log_primary(problems[answer].event, primary, problems[answer].text);
+	primary->logged = problems[answer].event;
+}
+
+/* Read one datagram, if there is any. The socket stays open until an authentic one arrives. */
+static void
+receive_poll(struct primary *primary)
+{
+	uint8_t bytes[EDNS_UDP_SIZE];
+	struct message message;
+
+	const ssize_t len = recv(primary->fd, bytes, sizeof bytes, 0);
+	if (len < 0) {
+		if (errno != EAGAIN && errno != EINTR)
+			end_poll(primary);
+		return;
+	}
+	primary->answer = primary_query_check(
+	    &primary->query, &message, (struct blob){ bytes, (size_t)len }, clock_wall_ms() / 1000);
+	if (primary->answer == PRIMARY_UNVERIFIED || primary->answer == PRIMARY_WRONG_KEY)
+		return;
+	if (primary->answer == PRIMARY_ANSWERED) {
+		primary->has_serial =
+		    soa_answer_read(&primary->serial, bytes, (size_t)len, message.id);
+		if (!primary->has_serial) /* the name is an alias */
+			primary->answer = PRIMARY_WRONG_ZONE;
+	}
+	end_poll(primary);
+}
+
+static void
+begin_poll(struct primary *primary, const struct primary_env *env)
+{
+	uint8_t query[PRIMARY_QUERY_MAX];
+
+	/* a straggler of the last poll has had until now */
+	if (primary->fd >= 0)
+		receive_poll(primary);
+	if (primary->fd >= 0)
+		end_poll(primary);
+	const size_t len = write_query(query, primary, env, TYPE_SOA, 0);
+	primary->has_serial = false;
+	if (!open_socket(primary, SOCK_DGRAM) || send(primary->fd, query, len, 0) < 0)
+		end_poll(primary);
+}
+
+static bool
+has_news(const struct primary *primary, const uint32_t *own, uint64_t now_ms)
+{
+	return primary->has_serial && now_ms >= primary->retry_ms &&
+	    (own == NULL || serial_newer(primary->serial, *own));
+}
+
+void
+primary_poll_all(
+    struct primary *primaries, size_t n, const struct primary_env *env, const uint32_t *own)
+{
+	struct pollfd fds[NET_ADDRESSES_MAX + 1];
+	uint64_t until_ms = clock_mono_ms() + PRIMARY_POLL_MS;
+
+	require(n <= NET_ADDRESSES_MAX);
+	for (size_t i = 0; i < n; i++)
+		begin_poll(&primaries[i], env);
+	fds[n] = (struct pollfd){ .fd = env->stop, .events = POLLIN };
+	for (uint64_t now_ms; (now_ms = clock_mono_ms()) < until_ms;) {
+		size_t n_open = 0;
+		for (size_t i = 0; i < n; i++) {
+			fds[i] = (struct pollfd){ .fd = primaries[i].fd, .events = POLLIN };
+			n_open += fds[i].fd >= 0;
+			if (has_news(&primaries[i], own, now_ms) &&
+			    now_ms + STRAGGLER_MS < until_ms)
+				until_ms = now_ms + STRAGGLER_MS;
+		}
+		if (n_open == 0)
+			break;
+		if (poll(fds, n + 1, (int)(until_ms - now_ms)) > 0 && fds[n].revents != 0)
+			until_ms = 0;
+		for (size_t i = 0; i < n; i++) {
+			if (fds[i].revents != 0)
+				receive_poll(&primaries[i]);
+		}
+	}
+}
+
+/* --- transfers */
+
+static enum status
+fail_io(struct reason *reason, const char *doing, int error)
+{
+	reason_set(reason, "cannot %s over TCP: %s", doing, strerror(error));
+	return ERR_IO;
+}
+
+/* Wait until the connection is ready. @param until_ms monotonic. */
+static enum status
+await(const struct primary *primary, const struct primary_env *env, short events, uint64_t until_ms,
+    struct reason *reason)
+{
+	struct pollfd fds[] = { { .fd = primary->fd, .events = events },
+		{ .fd = env->stop, .events = POLLIN } };
+
+	for (uint64_t now_ms; (now_ms = clock_mono_ms()) < until_ms;) {
+		if (poll(fds, 2, (int)(until_ms - now_ms)) > 0)
+			return fds[1].revents != 0 ? ERR_CLOSED : OK;
+	}
+	return fail_io(reason, events == POLLOUT ? "connect" : "read", ETIMEDOUT);
+}
+
+enum status
+primary_begin_transfer(struct primary *primary, const struct primary_env *env, const uint32_t *own,
+    struct reason *reason)
+{
+	uint8_t query[TCP_PREFIX + PRIMARY_QUERY_MAX];
+	const size_t len = write_query(query + TCP_PREFIX, primary, env,
+	    own != NULL ? TYPE_IXFR : TYPE_AXFR, own != NULL ? *own : 0);
+
+	put_u16(query, (uint16_t)len);
+	if (!open_socket(primary, SOCK_STREAM))
+		return fail_io(reason, "connect", errno);
+	const enum status status =
+	    await(primary, env, POLLOUT, clock_mono_ms() + CONNECT_MS, reason);
+	if (status != OK)
+		return status;
+	/* this reports a failed connect too; an empty socket has space for the whole query */
+	if (send(primary->fd, query, TCP_PREFIX + len, MSG_NOSIGNAL) < 0)
+		return fail_io(reason, "connect", errno);
+	return OK;
+}
+
+static enum status
+read_exactly(const struct primary *primary, const struct primary_env *env, uint8_t *out, size_t len,
+    uint64_t until_ms, struct reason *reason)
+{
+	while (len > 0) {
+		const enum status status = await(primary, env, POLLIN, until_ms, reason);
+		if (status != OK)
+			return status;
+		const ssize_t n = recv(primary->fd, out, len, 0);
+		if (n == 0) {
+			reason_set(reason, "the connection was closed before its end");
+			return ERR_IO;
+		}
+		if (n < 0 && errno != EAGAIN && errno != EINTR)
+			return fail_io(reason, "read", errno);
+		if (n > 0) {
+			out += n;
+			len -= (size_t)n;
+		}
+	}
+	return OK;
+}
+
+enum status
+primary_read_transfer(struct primary *primary, const struct primary_env *env, struct message *out,
+    uint8_t *buffer, struct reason *reason)
+{
+	const uint64_t until_ms = clock_mono_ms() + MESSAGE_MS;
+
+	enum status status = read_exactly(primary, env, buffer, TCP_PREFIX, until_ms, reason);
+	if (status != OK)
+		return status;
+	const size_t len = get_u16(buffer);
+	status = read_exactly(primary, env, buffer, len, until_ms, reason);
+	if (status != OK)
+		return status;
+	primary->answer = primary_query_check(
+	    &primary->query, out, (struct blob){ buffer, len }, clock_wall_ms() / 1000);
+	if (primary->answer == PRIMARY_ANSWERED)
+		return OK;
+	if (primary->answer == PRIMARY_UNVERIFIED)
+		reason_set(
+		    reason, "a message is not authentic, so something on the path alters it");
+	else
+		reason_set(reason, "%s", problems[primary->answer].text);
+	return ERR_REFUSED;
+}
+
+static enum log_id
+event_of_failure(const struct primary *primary, enum status status)
+{
+	if (status == ERR_UNSUPPORTED)
+		return LOG_PRIMARY_UNSUPPORTED;
+	if (status == ERR_FULL)
+		return LOG_COPY_TOO_LARGE;
+	if (status == ERR_REFUSED && problems[primary->answer].event != LOG_PRIMARY_UNREACHABLE)
+		return problems[primary->answer].event;
+	return LOG_PRIMARY_TRANSFER_FAILED;
+}
+
+void
+primary_end_transfer(struct primary *primary, enum status status, const struct reason *reason)
+{
+	primary_close(primary);
+	if (status == OK || status == ERR_CLOSED) {
+		primary->n_failures = 0;
+		return;
+	}
+	log_primary(event_of_failure(primary, status), primary, reason->text);
+	primary->retry_ms = clock_mono_ms() + ((uint64_t)BACKOFF_MS << primary->n_failures);
+	if (primary->n_failures < BACKOFF_DOUBLINGS_MAX)
+		primary->n_failures++;
+}

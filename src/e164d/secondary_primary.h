@@ -1,0 +1,73 @@
+/*
+ * The primaries of a secondary: polls their serials over UDP, and reads their transfers over TCP.
+ * Each failure is logged with what to do about it. The secondary's thread calls this, and waits in
+ * it.
+ */
+#ifndef E164D_SECONDARY_PRIMARY_H
+#define E164D_SECONDARY_PRIMARY_H
+
+#include "base/reason.h"
+#include "base/sys/log.h"
+#include "nameserver/xfr/primary_query.h"
+#include "net/net.h"
+
+enum { PRIMARY_POLL_MS = 1000 }; /* between two polls, and the longest wait for an answer */
+
+/* What all queries need. */
+struct primary_env {
+	struct dname apex;
+	struct tsig_env tsig;
+	struct tsig_key key;
+	int stop; /* a wakeup (base/sys/thread.h) that ends every wait */
+};
+
+struct primary {
+	struct net_address address;
+	bool has_serial; /* it has answered the last poll */
+	uint32_t serial;
+	uint64_t retry_ms; /* no transfer before this time; monotonic */
+	/* private: */
+	unsigned n_failures; /* of transfers, in a row */
+	unsigned n_silent;   /* polls in a row */
+	enum log_id logged;  /* the problem of its polls; LOG_IDS: none */
+	int fd;              /* during a poll or a transfer, or -1 */
+	struct primary_query query;
+	enum primary_answer answer; /* to the current poll */
+};
+
+/* A primary that has not been polled yet. */
+struct primary primary_make(const struct net_address *address);
+
+/* Close its socket, if it has one. */
+void primary_close(struct primary *primary);
+
+/*
+ * Ask all primaries for their serial at once. This returns soon after the first one that is
+ * newer than the secondary's, so that a dead primary delays no change.
+ * @param n at most NET_ADDRESSES_MAX. @param own the secondary's serial; NULL: it has none.
+ */
+void primary_poll_all(
+    struct primary *primaries, size_t n, const struct primary_env *env, const uint32_t *own);
+
+/*
+ * Connect to a primary that has_serial, and ask for a transfer. Whatever the result,
+ * primary_end_transfer must follow.
+ * @param own the secondary's serial, for an IXFR; NULL: for an AXFR.
+ * @return OK; ERR_CLOSED: the secondary is stopping; ERR_IO with reason.
+ */
+MUST_CHECK enum status primary_begin_transfer(struct primary *primary,
+    const struct primary_env *env, const uint32_t *own, struct reason *reason);
+
+/*
+ * Read the next message of the transfer, and authenticate it.
+ * @param out points into buffer, which has MESSAGE_MAX bytes.
+ * @return as above; ERR_REFUSED: it is an error, or not authentic.
+ */
+MUST_CHECK enum status primary_read_transfer(struct primary *primary, const struct primary_env *env,
+    struct message *out, uint8_t *buffer, struct reason *reason);
+
+/* Close the connection. After a failure, log it, and set retry_ms.
+ * @param status of the transfer, also one of stored_receive. */
+void primary_end_transfer(struct primary *primary, enum status status, const struct reason *reason);
+
+#endif

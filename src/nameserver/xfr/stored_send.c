@@ -1,0 +1,232 @@
+/*
+ * Chooses the names of a transfer of stored records, and writes them in pieces. The changesets only
+ * say which names to send. Their records come from the version, so no diff is computed.
+ */
+#include "nameserver/xfr/stored_send.h"
+
+#include "model/attribute.h"
+#include "model/numbering.h"
+#include "nameserver/xfr/stored.h"
+
+#include <string.h>
+
+static const struct blob nothing = { .data = NULL }; /* also the owner of the apex */
+
+void
+stored_sender_init(struct stored_sender *sender, const struct image_version *version,
+    const struct xfr_source *source, const struct zone_soa *soa)
+{
+	*sender = (struct stored_sender){
+		.version = version, .source = source, .soa = soa, .phase = STORED_RESET
+	};
+	arena_init(&sender->changeset);
+	arena_init(&sender->records);
+	image_walk_begin(&sender->walk, version, WALK_STORED, nothing, nothing);
+}
+
+void
+stored_sender_fini(struct stored_sender *sender)
+{
+	arena_fini(&sender->changeset);
+	arena_fini(&sender->records);
+}
+
+void
+stored_sender_since(struct stored_sender *sender, uint64_t slot)
+{
+	require(slot < image_slot(sender->version));
+	sender->phase = STORED_CHANGES;
+	sender->slot = slot;
+}
+
+bool
+stored_sender_has_reset(const struct stored_sender *sender)
+{
+	return sender->has_reset;
+}
+
+/* --- one name */
+
+/* The part of a numbering record that answers depend on. Its list, its marks, and another carrier
+ * as its origin are not public. */
+static struct numbering
+public_numbering(struct blob owner, struct blob rrsets, struct blob rdata)
+{
+	const struct numbering own =
+	    numbering_read(rdata, name_is_prefix(name_classify(owner).kind));
+	struct numbering out = { .kind = own.kind,
+		.digits = own.digits,
+		.skips_table = own.skips_table,
+		/* the same for all, so that most assignments need no record */
+		.is_by_port = own.kind == NUMBERING_ASSIGNMENT };
+	struct blob ocn;
+
+	if (attribute_in(rrsets, ATTRIBUTE_OCN, &ocn) && blob_equal(ocn, own.origin))
+		out.origin = ocn;
+	return out;
+}
+
+/* Replace the numbering record of a name by its public part. @return in arena, or `rrsets`. */
+static struct blob
+public_records(struct arena *arena, struct blob owner, struct blob rrsets)
+{
+	uint8_t rdata[NUMBERING_RDATA_MAX];
+	struct blob old;
+
+	if (rrset_only(rrsets, TYPE_NUMBERING, &old) != OK)
+		return rrsets;
+	const struct numbering numbering = public_numbering(owner, rrsets, old);
+	const size_t len = numbering_write(rdata, &numbering);
+	const uint8_t *head = old.data - RDATA_HEAD_LEN - RRSET_HEAD_LEN;
+	const uint8_t *rest = old.data + old.len;
+	const size_t cap = rrsets.len + sizeof rdata;
+	struct writer w = writer_make(arena_alloc(arena, cap), cap);
+
+	write_bytes(&w, rrsets.data, (size_t)(head - rrsets.data));
+	if (len > 0) {
+		write_bytes(&w, head, RRSET_HEAD_LEN);
+		write_u16(&w, (uint16_t)len);
+		write_bytes(&w, rdata, len);
+	}
+	write_bytes(&w, rest, (size_t)(rrsets.data + rrsets.len - rest));
+	return (struct blob){ w.start, writer_len(&w) };
+}
+
+/* @param owner must live until the name is sent. */
+static void
+begin_name(struct stored_sender *sender, struct blob owner)
+{
+	struct node node;
+
+	arena_reset(&sender->records);
+	image_get(sender->version, owner, &sender->records, &node);
+	sender->has_name = true;
+	sender->owner = owner;
+	sender->unsent = public_records(&sender->records, owner, node.rrsets);
+}
+
+/* @return false: the message is full. */
+static bool
+send_piece(struct stored_sender *sender, struct pack *pack)
+{
+	struct blob *unsent = &sender->unsent;
+	const size_t len = unsent->len < STORED_PIECE_MAX ? unsent->len : STORED_PIECE_MAX;
+	const size_t n_left = unsent->len - len;
+
+	if (!pack_record(pack, sender->owner, TYPE_STORED_NAME, (uint32_t)n_left,
+		(struct blob){ len > 0 ? unsent->data : (const uint8_t *)"", len }))
+		return false;
+	sender->has_name = n_left > 0;
+	if (sender->has_name)
+		*unsent = (struct blob){ unsent->data + len, n_left };
+	return true;
+}
+
+/* --- the names of the changesets */
+
+/* Begin the next public name of the current changeset. @return false: there is none. */
+static bool
+begin_changed_name(struct stored_sender *sender)
+{
+	for (; sender->n_transactions > 0; sender->n_transactions--, sender->transactions++) {
+		while (sender->next_change < sender->transactions->n_changes) {
+			const struct blob owner =
+			    sender->transactions->changes[sender->next_change++].owner;
+			if (owner_scope(owner) == SCOPE_PUBLIC) {
+				begin_name(sender, owner);
+				return true;
+			}
+		}
+		sender->next_change = 0;
+	}
+	return false;
+}
+
+/* Read the next changeset, or turn to a reset if it is not there.
+ * @param n_bytes incremented by its length. @return false: try again later. */
+static bool
+read_changeset(struct stored_sender *sender, size_t *n_bytes)
+{
+	const struct xfr_source *source = sender->source;
+	struct changeset_header header;
+	struct blob value;
+
+	arena_reset(&sender->changeset);
+	enum status status =
+	    source->changeset(source->arg, sender->slot + 1, &sender->changeset, &value);
+	if (status == ERR_BUSY)
+		return false;
+	if (status == OK)
+		status = changeset_decode(&sender->changeset, &header, &sender->transactions,
+		    &sender->n_transactions, value);
+	if (status != OK) {
+		sender->phase = STORED_RESET;
+		return true;
+	}
+	sender->slot++;
+	*n_bytes += value.len;
+	return true;
+}
+
+/* Go on to the next changed name, or to the next phase. @return false: try again later. */
+static bool
+advance_changes(struct stored_sender *sender, unsigned *n_slots, size_t *n_bytes)
+{
+	if (begin_changed_name(sender))
+		return true;
+	if (sender->slot == image_slot(sender->version)) {
+		sender->phase = STORED_SOA;
+		return true;
+	}
+	return ++*n_slots <= DIFF_STEP_SLOTS && *n_bytes < DIFF_STEP_BYTES &&
+	    read_changeset(sender, n_bytes);
+}
+
+/* --- the transfer */
+
+/* @return false: the message must be sent first. */
+static bool
+send_reset(struct stored_sender *sender, struct pack *pack)
+{
+	if (pack->n_records > 0 ||
+	    !pack_record(pack, nothing, TYPE_STORED_RESET, 0, blob_of_text("")))
+		return false;
+	sender->has_reset = true;
+	sender->phase = STORED_ALL;
+	begin_name(sender, nothing); /* the walk omits the apex */
+	return true;
+}
+
+enum fill
+stored_sender_fill(struct stored_sender *sender, struct pack *pack)
+{
+	unsigned n_slots = 0;
+	size_t n_bytes = 0;
+
+	for (;;) {
+		while (sender->has_name) {
+			if (!send_piece(sender, pack))
+				return FILL_FULL;
+		}
+		switch (sender->phase) {
+		case STORED_CHANGES:
+			if (!advance_changes(sender, &n_slots, &n_bytes))
+				return FILL_LATER;
+			break;
+		case STORED_RESET:
+			if (!send_reset(sender, pack))
+				return FILL_FULL;
+			break;
+		case STORED_ALL:
+			if (image_walk_next(&sender->walk))
+				begin_name(sender, owner_blob(&sender->walk.owner));
+			else
+				sender->phase = STORED_SOA;
+			break;
+		case STORED_SOA:
+			if (!pack_soa(pack, sender->soa, image_serial(sender->version)))
+				return FILL_FULL;
+			return FILL_DONE;
+		}
+	}
+}

@@ -1,0 +1,56 @@
+/*
+ * Sends a transfer of stored records (stored.h). One thread at a time for each transfer.
+ */
+#ifndef NAMESERVER_XFR_STORED_SEND_H
+#define NAMESERVER_XFR_STORED_SEND_H
+
+#include "nameserver/xfr/diff.h"
+#include "nameserver/xfr/pack.h"
+#include "zone/walk.h"
+
+enum stored_phase {
+	STORED_CHANGES, /* the names of the changesets */
+	STORED_RESET,
+	STORED_ALL, /* all names */
+	STORED_SOA,
+};
+
+/* The members are private. */
+struct stored_sender {
+	const struct image_version *version;
+	const struct xfr_source *source;
+	const struct zone_soa *soa;
+	enum stored_phase phase;
+	bool has_reset;
+	uint64_t slot; /* whose changeset was read last */
+	struct arena changeset;
+	const struct transaction *transactions; /* those that are left */
+	size_t n_transactions;
+	size_t next_change; /* of the first one */
+	struct image_walk walk;
+	/* the name that is being sent: */
+	bool has_name;
+	struct blob owner;
+	struct blob unsent; /* of its records, in `records` */
+	struct arena records;
+};
+
+/*
+ * Begin a transfer of all names. The sender must not be moved afterwards.
+ * @param version, source, soa must live until stored_sender_fini.
+ */
+void stored_sender_init(struct stored_sender *sender, const struct image_version *version,
+    const struct xfr_source *source, const struct zone_soa *soa);
+void stored_sender_fini(struct stored_sender *sender);
+
+/* Send only the names that have changed after a slot, which is before that of the version. Call
+ * this before stored_sender_fill. If a changeset turns out to be missing, a reset follows. */
+void stored_sender_since(struct stored_sender *sender, uint64_t slot);
+
+/* Add records to a message, in bounded time. @return never FILL_FAILED. */
+enum fill stored_sender_fill(struct stored_sender *sender, struct pack *pack);
+
+/* Whether it has sent a reset, and so sends all names. */
+bool stored_sender_has_reset(const struct stored_sender *sender);
+
+#endif
