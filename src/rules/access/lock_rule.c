@@ -241,17 +241,28 @@ lock_rule_check_scope(struct validation *validation)
 }
 
 enum status
-lock_rule_check_order(struct validation *validation)
+lock_rule_limit_order(struct validation *validation, struct request *port)
 {
-	const struct request *request = validation->request;
-
 	if (validation->scope == KEY_SCOPE_ALL)
 		return OK;
-	for (size_t i = 0; i < request->n_changes; i++) {
-		const struct request_rr *rr = &request->changes[i];
-		if (rr->rclass == CLASS_NONE && lock_rule_is_lock(rr->type, rr->rdata))
+	struct request_rr *kept = arena_alloc(validation->arena, port->n_changes * sizeof *kept);
+	size_t n_kept = 0;
+
+	for (size_t i = 0; i < port->n_changes; i++) {
+		const struct request_rr *rr = &port->changes[i];
+		struct write_set_name *name;
+		if (rr->rclass != CLASS_NONE || !lock_rule_is_lock(rr->type, rr->rdata)) {
+			kept[n_kept++] = *rr;
+			continue;
+		}
+		const enum status status = write_set_get(&name, &validation->write_set, rr->owner);
+		if (status != OK)
+			return status;
+		if (lock_rule_has(name, ATTRIBUTE_LOCK, BEFORE))
 			return refuse_unlocking(validation, i, rr->owner);
 	}
+	port->changes = kept;
+	port->n_changes = n_kept;
 	return OK;
 }
 

@@ -83,8 +83,13 @@ MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
  * a reinstatement that removes a lock has no event `unlocked`. @return see validation.h. */
 MUST_CHECK enum status lock_rule_check_scope(struct validation *validation);
 
-/* Refuse such a key an open order that deletes a lock, even one that is not set yet. The order's
- * port runs later, with all of the carrier's rights. @return see validation.h. */
-MUST_CHECK enum status lock_rule_check_order(struct validation *validation);
+/*
+ * Keep such a key's open order from removing a lock, because its port runs later with all of the
+ * carrier's rights. It may not delete a lock that is set. Clients also delete one that is not, when
+ * they send all values. That has no effect now, and so is not stored.
+ * @param port the order's stored port; loses those deletions.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status lock_rule_limit_order(struct validation *validation, struct request *port);
 
 #endif

@@ -112,7 +112,7 @@ static const struct act {
 	    "add _undo." PARTNERS " last\n" },
 	{ "unlock in an order", MAY_ALL, LOCKED(PARTNERS),
 	    ORDER(PARTNERS, "1510") MANUAL UNLOCK(PARTNERS) },
-	{ "order that a later lock be removed", MAY_ALL, "",
+	{ "order a number as unlocked, which it is", MAY_PORT, "",
 	    ORDER(PARTNERS, "1510") MANUAL UNLOCK(PARTNERS) },
 	{ "unlock in a port-out", MAY_ALL, LOCKED(OWN), ORDER(OWN, "OTHER") UNLOCK(OWN) },
 	{ "unlock in taking back", MAY_ALL, LOCKED(OWN) PORTED_OUT,
@@ -320,11 +320,35 @@ act__by_each_client__allowed_only_as_documented(void **state)
 	assert_int_equal(n_wrong, 0);
 }
 
+/* Clients send all values, also "no lock". For a limited key, that must not remove a later one. */
+static void
+order__unlocks_what_is_locked_later__only_with_all_rights(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof senders / sizeof senders[0]; i++) {
+		void *made;
+		if (senders[i].client != ALL_KEY && senders[i].client != PORT_KEY)
+			continue;
+		assert_int_equal(fixture_setup_carriers(&made), 0);
+		struct fixture *fixture = made;
+		run_lines(fixture, "add 1510._ocn outside-ports=yes\nsend operator\n" PORTED_OUT);
+		run_lines(fixture, ORDER(OWN, "1510") MANUAL UNLOCK(OWN));
+		become(fixture, &senders[i]);
+		fixture_done(fixture);
+		run_lines(fixture, LOCKED(OWN) "add _port." OWN " activate\nsend 1510\n");
+		assert_true(fixture_has_txt(fixture, OWN, "ocn=1510"));
+		assert_int_equal(
+		    fixture_has_txt(fixture, OWN, "lock=port"), senders[i].client == PORT_KEY);
+		fixture_destroy(fixture);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(act__by_each_client__allowed_only_as_documented),
+		cmocka_unit_test(order__unlocks_what_is_locked_later__only_with_all_rights),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
