@@ -1,6 +1,6 @@
 /*
- * The thread of a secondary. Each second it polls all primaries, and transfers from the one with the
- * highest serial. Polling replaces NOTIFY, so the registrars need not know their secondaries.
+ * The thread of a secondary. Each second it polls all primaries, and transfers from the one with
+ * the highest serial. Polling replaces NOTIFY, so the registrars need not know their secondaries.
  *
  * There are two regions of memory. One has the image that is served, and a reset builds the next
  * image in the other. The file is replayed at the start by the code that receives a transfer.
