@@ -155,6 +155,21 @@ ttl__above_its_limit__lowered(void **state)
 	assert_int_equal(fixture_ttl(fixture, "4.7.7", TYPE_TXT), 900);
 }
 
+/* The checks are for what the authority stores. A delete that finds nothing is ignored, as in
+ * RFC 2136 3.4.2, even at a name that has the wrong length for a number. */
+static void
+authority_check__delete_at_an_empty_name__length_not_checked(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "44._pool", "digits=4");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "1.4.4", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LENGTH);
+	fixture_delete_type(fixture, "1.4.4", TYPE_NAPTR);
+	fixture_done(fixture);
+}
+
 int
 main(void)
 {
@@ -165,6 +180,7 @@ main(void)
 		TEST(authority__ports_a_number__names_its_holder),
 		TEST(authority__force_at_a_number__only_from_this_holder),
 		TEST(ttl__above_its_limit__lowered),
+		TEST(authority_check__delete_at_an_empty_name__length_not_checked),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

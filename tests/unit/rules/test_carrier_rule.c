@@ -1003,6 +1003,22 @@ allocate__block_over_records_without_a_holder__names_the_authority(void **state)
 	assert_non_null(strstr(fixture->out.reason.text, "the authority has records at +1271"));
 }
 
+/* In its own block, a carrier may release a number and assign a former extension in its place. */
+static void
+carrier_check__extension_detached_in_own_block__assigned(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "7.5.2.1", "cnam=FIRM");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "7.5.2.1", "status=released");
+	fixture_add_txt(fixture, "1.7.5.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "1.7.5.2.1", "cnam=OWN");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "1.7.5.2.1", "cnam=OWN"));
+	assert_true(fixture_has_txt(fixture, "1.7.5.2.1", "ocn=1510"));
+}
+
 int
 main(void)
 {
@@ -1053,6 +1069,7 @@ main(void)
 		TEST(whois__foreign_ocn_among_them__holder_writes),
 		TEST(take__without_proof__pin_suggested_only_if_there_can_be_one),
 		TEST(allocate__block_over_records_without_a_holder__names_the_authority),
+		TEST(carrier_check__extension_detached_in_own_block__assigned),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

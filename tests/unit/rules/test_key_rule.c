@@ -864,6 +864,22 @@ add__name_at_its_last_version__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_KEY_EXISTS);
 }
 
+/* The users are compared after all changes, but the refusal names the line that is at fault. */
+static void
+user__taken__refusal_names_its_line(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_key(fixture, "jo.1510", "1510");
+	line(fixture, "jo.1510", "user=jo@example.org");
+	fixture_done(fixture);
+	fixture_add_key(fixture, "other.1510", "1510");
+	fixture_add_key(fixture, "twin.1510", "1510");
+	line(fixture, "twin.1510", "user=jo@example.org");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_KEY_EXISTS);
+	assert_int_equal(fixture->out.at, 2);
+}
+
 int
 main(void)
 {
@@ -899,6 +915,7 @@ main(void)
 		FAMILY(setting__of_a_revoked_or_foreign_key__refused),
 		FAMILY(add__malformed_record__refused),
 		FAMILY(add__name_at_its_last_version__refused),
+		TEST(user__taken__refusal_names_its_line),
 	};
 #undef FAMILY
 #undef TEST

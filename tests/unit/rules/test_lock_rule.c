@@ -257,6 +257,27 @@ frozen__prefix_in_an_available_block__block_not_allocated(void **state)
 	fixture_done(fixture);
 }
 
+/* Success would let the authority believe that the number is no longer frozen. */
+static void
+frozen__lifted_inside_a_frozen_block__refused(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct blob frozen = fixture_txt(fixture, "frozen=yes");
+
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "1.5.2.1", "cnam=ONE");
+	fixture_add_txt(fixture, "*.5.2.1", "frozen=yes");
+	fixture_done(fixture);
+	fixture_delete(fixture, "1.5.2.1", TYPE_TXT, frozen);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_delete(fixture, "1.5.2.1", TYPE_TXT, frozen);
+	fixture_delete(fixture, "*.5.2.1", TYPE_TXT, frozen);
+	fixture_done(fixture);
+	/* nothing is frozen any more */
+	fixture_delete(fixture, "1.5.2.1", TYPE_TXT, frozen);
+	fixture_done(fixture);
+}
+
 int
 main(void)
 {
@@ -272,6 +293,7 @@ main(void)
 		TEST(lock__unknown__refused_for_the_authority),
 		TEST(frozen__refusal__says_what_is_frozen),
 		TEST(frozen__prefix_in_an_available_block__block_not_allocated),
+		TEST(frozen__lifted_inside_a_frozen_block__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

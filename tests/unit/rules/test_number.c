@@ -608,6 +608,23 @@ etag__change__only_for_those_who_see_it(void **state)
 	expect_etag(fixture, public, false);
 }
 
+/* A SIP route whose URI has the parameter rn is still a route, and not the routing number. */
+static void
+lrn__deleted_by_name__sip_route_with_rn_stays(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct blob route =
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:+123;rn=+12012000000@example.com!");
+
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "3.2.1", "lrn=+12012000000");
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR, route);
+	fixture_done(fixture);
+	delete_by_name(fixture, "3.2.1", "lrn");
+	assert_true(fixture_has(fixture, "3.2.1", TYPE_NAPTR, route));
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
+}
+
 int
 main(void)
 {
@@ -634,6 +651,7 @@ main(void)
 		TEST(naptr__deleted_by_name__the_others_stay),
 		TEST(contact__several_in_a_request__replace_the_old),
 		TEST(etag__change__only_for_those_who_see_it),
+		TEST(lrn__deleted_by_name__sip_route_with_rn_stays),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

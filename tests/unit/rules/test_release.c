@@ -9,6 +9,7 @@
 #include "rules/validation.h"
 #include "model/pin.h"
 #include "model/failed_attempts.h"
+#include "model/last_release.h"
 
 /* Digit i of a number with 4 digits below a name. */
 static const char *
@@ -460,6 +461,33 @@ release__many__no_quadratic_work(void **state)
 	assert_true(fixture->fake.n_gets - n_gets < 30 * N);
 }
 
+static bool
+has_last_release(struct fixture *fixture, const char *name)
+{
+	const struct owner owner = owner_join(last_release_subtree, fixture_owner(fixture, name));
+
+	return last_release_date(fake_view_get(&fixture->fake, owner_blob(&owner)).rrsets).len > 0;
+}
+
+/* The numbers of a block stay in service if the block around it has the same holder. */
+static void
+last_release_rule_note__block_inside_its_holders__no_date(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "*.1.5.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.1.5.2.1", "digits=6");
+	fixture_add_txt(fixture, "*.2.5.2.1", "ocn=5678");
+	fixture_add_txt(fixture, "*.2.5.2.1", "digits=6");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "*.1.5.2.1", "status=released");
+	fixture_add_txt(fixture, "*.2.5.2.1", "status=released");
+	fixture_done(fixture);
+	assert_false(has_last_release(fixture, "*.1.5.2.1"));
+	assert_true(has_last_release(fixture, "*.2.5.2.1"));
+}
+
 int
 main(void)
 {
@@ -482,6 +510,7 @@ main(void)
 		TEST(release__inside_block__falls_back),
 		TEST(release__block__assignments_stay),
 		TEST(release__many__no_quadratic_work),
+		TEST(last_release_rule_note__block_inside_its_holders__no_date),
 	};
 #undef TEST
 #undef WITH_LENGTHS

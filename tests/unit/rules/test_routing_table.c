@@ -1059,6 +1059,26 @@ entry__would_reroute_its_carriers_number__refused(void **state)
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 
+/* An UPDATE replaces the route's record without naming the route. It gets the same warning. */
+static void
+route__record_replaced__warns_of_its_backup(void **state)
+{
+	struct fixture *fixture = *state;
+	const char *number = name(fixture, "120001");
+	const struct blob old = fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@a!");
+	const struct blob new = fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:b@b!");
+	const struct blob backup = fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!");
+
+	fixture_add(fixture, number, TYPE_NAPTR, old);
+	fixture_add(fixture, number, TYPE_NAPTR, backup);
+	fixture_done(fixture);
+	fixture_delete(fixture, number, TYPE_NAPTR, old);
+	fixture_add(fixture, number, TYPE_NAPTR, new);
+	fixture_done(fixture);
+	assert_int_equal(warned(fixture, WARNING_CODE_BACKUP_STAYS), 1);
+	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
+}
+
 int
 main(void)
 {
@@ -1108,6 +1128,7 @@ main(void)
 		TEST(relabeling__value_only_in_the_new_table__refused),
 		TEST(entry__would_reroute_its_carriers_inner_block__refused),
 		TEST(entry__would_reroute_its_carriers_number__refused),
+		TEST(route__record_replaced__warns_of_its_backup),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -893,6 +893,17 @@ serial__arithmetic__rfc1982(void **state)
 	assert_true(serial_newer(0x80000000u, 1));
 }
 
+/* RFC 2136 allows an empty update section, and then there is no first change to read. */
+static void
+rules_validate__no_changes__none_is_read(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture->request.changes = NULL;
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+}
+
 int
 main(void)
 {
@@ -938,6 +949,7 @@ main(void)
 		TEST(rules_validate__bulk__all_or_nothing),
 		TEST(rules_validate__refused_after_warnings__names_number),
 		cmocka_unit_test(serial__arithmetic__rfc1982),
+		TEST(rules_validate__no_changes__none_is_read),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -822,6 +822,54 @@ undo__locality_of_an_allocation__by_its_holder(void **state)
 	assert_false(fixture_has_txt(fixture, "*.9.2.1", "locality=HERE"));
 }
 
+/* Both leave the number with the holder of its block, but only the release ends a subscription. */
+static void
+events_permit__limited_key_in_its_block__undoes_but_does_not_release(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_force(fixture);
+	set(fixture, "12._pool", "aging=0");
+	fixture_use_scoped_key(fixture, "robot.1510.", ROLE_CARRIER, "1510", KEY_SCOPE_CHANGE);
+	set(fixture, "7.5.2.1", "cnam=NEW");
+	const size_t slot = fixture->n_slots;
+	fixture_add_txt(fixture, "7.5.2.1", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	undo(fixture, "_undo.7.5.2.1", slot);
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, "7.5.2.1", "cnam=NEW"));
+}
+
+/* The authority need not wait until a number with a digit too many has aged. A carrier must. */
+static void
+nesting_rule_check__longer_number_undone__gives_way_to_the_authority(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	set(fixture, "1.9.2.1", "ocn=1510");
+	undo(fixture, "_undo.1.9.2.1", fixture->n_slots);
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
+	fixture_as_authority(fixture);
+	set(fixture, "9.2.1", "ocn=1510");
+}
+
+/* The subscriber's PIN outlasts a mistaken release. */
+static void
+undo__release__pin_stays(void **state)
+{
+	struct fixture *fixture = *state;
+
+	set(fixture, "3.2.1", "status=released");
+	undo(fixture, "_undo.3.2.1", fixture->n_slots);
+	fixture_done(fixture);
+	assert_true(fixture_has_pin(fixture, "3.2.1"));
+}
+
 int
 main(void)
 {
@@ -870,6 +918,9 @@ main(void)
 		TEST(undo__port__newer_extensions_go_back_too),
 		TEST(undo__assignment_with_newer_extension__needs_force),
 		TEST(undo__reinstated_block__keeps_its_lengths),
+		TEST(events_permit__limited_key_in_its_block__undoes_but_does_not_release),
+		TEST(nesting_rule_check__longer_number_undone__gives_way_to_the_authority),
+		TEST(undo__release__pin_stays),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
