@@ -489,7 +489,8 @@ play_all(const struct plan *plan)
 	for (unsigned seed = 1; seed <= last; seed++)
 		n_failed += !play(plan, seed, &n_accepted);
 	assert_int_equal(n_failed, 0);
-	assert_in_range(n_accepted / last, REQUESTS / 10, REQUESTS);
+	/* the stories are not empty; an open plan refuses more, because a number owns all longer ones */
+	assert_in_range(n_accepted / last, REQUESTS / 15, REQUESTS);
 }
 
 static void
