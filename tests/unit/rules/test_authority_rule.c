@@ -155,6 +155,21 @@ ttl__above_its_limit__lowered(void **state)
 	assert_int_equal(fixture_ttl(fixture, "4.7.7", TYPE_TXT), 900);
 }
 
+/* Lengths that end at 15 let a number be shortened in any country, not only in an open plan. */
+static void
+authority_check__record_at_a_shortened_number__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "0.0.7.2.2.5.3", "ocn=1510");
+	fixture_add_txt(fixture, "0.0.7.2.2.5.3", "digits=7-15");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "0.7.2.2.5.3", "cnam=X");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LENGTH);
+	fixture_add_txt(fixture, "1.7.2.2.5.3", "cnam=X");
+	fixture_done(fixture);
+}
+
 /* The checks are for what the authority stores. A delete that finds nothing is ignored, as in
  * RFC 2136 3.4.2, even at a name that has the wrong length for a number. */
 static void
@@ -180,6 +195,7 @@ main(void)
 		TEST(authority__ports_a_number__names_its_holder),
 		TEST(authority__force_at_a_number__only_from_this_holder),
 		TEST(ttl__above_its_limit__lowered),
+		TEST(authority_check__record_at_a_shortened_number__refused),
 		TEST(authority_check__delete_at_an_empty_name__length_not_checked),
 	};
 #undef TEST
