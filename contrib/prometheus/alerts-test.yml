@@ -194,3 +194,32 @@ tests:
           - {labels: '{alertname="E164NotifyDown", instance="bad"}', value: 1}
           - {labels: '{alertname="E164NoticesLate", instance="bad"}', value: 1}
           - {labels: '{alertname="E164NoticesDropped", instance="bad"}', value: 1}
+  - name: a secondary is down
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="good", job="e164d-secondary"}', values: 1 0 1x4}
+      - {series: 'up{instance="bad", job="e164d-secondary"}', values: 1 0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="E164dSecondaryDown", instance="bad"}', value: 1}
+  - name: a stale copy outlasts a full transfer
+    interval: 1m
+    input_series:
+      - {series: 'e164d_primary_contact_age_seconds{instance="bad"}', values: 0+60x7 1}
+      - {series: 'e164d_primary_contact_age_seconds{instance="good"}', values: 1x2 0+60x4 1}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="E164dSecondaryStale", instance="bad"}', value: 1}
+      - expr: *firing
+        eval_time: 8m
+        exp_samples: []

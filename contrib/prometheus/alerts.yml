@@ -97,6 +97,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets many wrong PINs"
           description: Look at e164ctl history --type pin-wrong, and for refusals in the log.
+      - alert: E164dSecondaryDown
+        expr: up{job="e164d-secondary"} == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The secondary {{ $labels.instance }} serves no metrics"
+          description: e164d is down, hangs, or is still loading its copy. Read its log.
+      - alert: E164dSecondaryStale
+        expr: e164d_primary_contact_age_seconds > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} was last known to be current {{ $value | humanizeDuration }} ago"
+          description: Its answers may lack recent ports. Look for the events primary-* and copy-* in its log.
       - alert: E164NotifyDown
         expr: up{job="e164-notify"} == 0
         for: 5m

@@ -17,7 +17,7 @@ import dns.query
 import dns.rcode
 import dns.rrset
 
-from fixtures import api, cluster_fixture, fixture, hosts, netns, update_fixture
+from fixtures import api, cluster_fixture, fixture, hosts, netns, secondary_fixture, update_fixture
 
 CONTRIB = pathlib.Path(fixture.Options.top, "contrib")
 NOBODY = 65534
@@ -117,6 +117,23 @@ class Alone(unittest.TestCase):
 
     def scrape(self):
         return self.registrar.ctl("metrics").stdout
+
+    def scrape_secondary(self, key_name):
+        key = secondary_fixture.transfer_key(self.registrar, key_name)
+        secondary = secondary_fixture.Secondary(key, [self.registrar]).start()
+        secondary.catch_up(self.registrar)
+        url = f"http://{fixture.LOOPBACK}:{secondary.http_port}/metrics"
+        text = fixture.run([fixture.tool("curl"), "-fsS", "--noproxy", "*", url]).stdout
+        secondary.stop()
+        return text
+
+    @fixture.slow
+    def test_secondary(self):
+        """A secondary lacks most metrics. That fires no alert, but a stale copy does."""
+        text = self.scrape_secondary("alerts")
+        alerts_fire(text)
+        stale = re.sub(r"(?m)^(e164d_primary_contact_age_seconds) .*", r"\1 301", text)
+        alerts_fire(stale, "E164dSecondaryStale")
 
     @fixture.slow
     def test_good(self):
@@ -246,7 +263,8 @@ class Alone(unittest.TestCase):
         path = pathlib.Path(fixture.scratch(), "rules.yml")
         path.write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
         promtool("check", "rules", path)
-        known = {series.partition("{")[0] for series in samples(self.scrape())}
+        both = self.scrape() + self.scrape_secondary("contrib")
+        known = {series.partition("{")[0] for series in samples(both)}
         self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules))) - known, set())
 
 
