@@ -8,7 +8,7 @@ import socket
 import time
 import unittest
 
-from fixtures import fixture, wire
+from fixtures import fixture, secondary_fixture, wire
 
 CONTRIB = os.path.join(fixture.Options.top, "contrib")
 
@@ -243,6 +243,25 @@ class Unit(unittest.TestCase):
 
     def test_system_calls(self):
         """From start to stop, e164d makes no system call that the unit forbids."""
+        self.assert_allowed(self.calls_of_a_life())
+
+    def test_system_calls_of_a_secondary(self):
+        """Nor does a secondary, which also tells systemd that it is ready."""
+        registrar = fixture.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(registrar.start().stop)
+        key = secondary_fixture.transfer_key(registrar)
+        secondary = secondary_fixture.Secondary(key, [registrar])
+        path = os.path.join(secondary.directory, "notify")
+        manager = Manager(path)
+        self.start_traced(secondary, "-E", f"NOTIFY_SOCKET={path}")
+        manager.until("READY=1")
+        secondary.catch_up(registrar)
+        registrar.ctl("pool", "open", "1201")
+        secondary.catch_up(registrar)
+        self.assert_allowed(self.calls_until_stop(secondary))
+
+    def assert_allowed(self, used):
         allowed = set()
         for line in self.lines("SystemCallFilter"):
             for group in line.lstrip("~").split():
@@ -250,8 +269,7 @@ class Unit(unittest.TestCase):
                 allowed = allowed - names if line[0] == "~" else allowed | names
         self.assertIn("openat", allowed)
         self.assertNotIn("chroot", allowed)
-        used = self.calls_of_a_life()
-        self.assertIn("fdatasync", used)
+        self.assertTrue({"fdatasync", "fsync"} & used)
         # what the manager itself does before the filter is in force
         self.assertEqual(used - allowed - {"execve"}, set())
 
@@ -292,27 +310,30 @@ class Unit(unittest.TestCase):
                 found.add(word)
         return found
 
-    def calls_of_a_life(self):
-        registrar = fixture.Registrar()
-        http = registrar.http_port
-        registrar.init("--ns", "ns1=127.0.0.1")
-        trace = os.path.join(registrar.directory, "trace")
-        registrar.child = fixture.spawn(
+    def start_traced(self, server, *options):
+        server.child = fixture.spawn(
             [
                 fixture.tool("strace"),
                 "-f",
                 "-qq",
                 "-o",
-                trace,
+                os.path.join(server.directory, "trace"),
                 # a process that is traced cannot look for leaks
                 "-E",
                 "ASAN_OPTIONS=detect_leaks=0",
+                *options,
                 fixture.program("e164d"),
                 "--config",
-                registrar.config,
+                server.config,
             ],
-            registrar.log,
+            server.log,
         )
+
+    def calls_of_a_life(self):
+        registrar = fixture.Registrar()
+        http = registrar.http_port
+        registrar.init("--ns", "ns1=127.0.0.1")
+        self.start_traced(registrar)
         registrar.ctl("wait")
         registrar.ctl("import", os.path.join(fixture.Options.top, "zones", "numbers.csv"))
         for how in ("+notcp", "+tcp"):
@@ -335,10 +356,13 @@ class Unit(unittest.TestCase):
             ]
         )
         registrar.export("csv", os.path.join(registrar.directory, "x"))
-        registrar.ctl("reload")
-        registrar.ctl("stop")
-        self.assertEqual(registrar.child.wait(fixture.PATIENCE), 0)
-        with open(trace, errors="replace") as text:
+        return self.calls_until_stop(registrar)
+
+    def calls_until_stop(self, server):
+        server.ctl("reload")
+        server.ctl("stop")
+        self.assertEqual(server.child.wait(fixture.PATIENCE), 0)
+        with open(os.path.join(server.directory, "trace"), errors="replace") as text:
             self.trace = text.read()
-        self.directory = registrar.directory
+        self.directory = server.directory
         return set(re.findall(r"(?m)^\d+ +(\w+)\(", self.trace))
