@@ -89,6 +89,7 @@ nav:
       - Design decisions: internals/decisions.md
       - Disk format: internals/disk-format.md
       - Peer protocol: internals/peer-protocol.md
+      - Transfer of stored records: internals/stored-transfer.md
       - Invariants: internals/invariants.md
       - RFC map: internals/rfc-map.md
       - Simulator: internals/simulator.md

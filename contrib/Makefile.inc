@@ -27,6 +27,7 @@ dist_proxy_DATA = contrib/proxy/Caddyfile \
 	contrib/proxy/nginx.conf
 secondariesdir = $(examplesdir)/secondaries
 dist_secondaries_DATA = contrib/secondaries/dnsdist.conf \
+	contrib/secondaries/e164d.yaml \
 	contrib/secondaries/knot.conf \
 	contrib/secondaries/named.conf \
 	contrib/secondaries/nsd.conf \

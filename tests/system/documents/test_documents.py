@@ -34,6 +34,7 @@ TESTED = {
         "doc/reference/csv.md",
         "doc/reference/syncs.md",  # test_operations
         "doc/guides/containers.md",  # test_containers, test_packages
+        # test_containers runs the section test_operations.CONTAINER.
         *(f"doc/guides/{page}.md" for page in test_operations.PAGES),
         *test_api_samples.PAGES,
     ),

@@ -274,8 +274,10 @@ class Examples(unittest.TestCase):
 
     def test_conf(self):
         blocks = literals("e164d.conf.5")
-        self.assertEqual(len(blocks), 2)
+        self.assertEqual(len(blocks), 3)
+        self.write("transfer.key", 'key "s1" { algorithm hmac-sha256; secret "%s"; };' % (44 * "A"))
+        os.chmod(f"{self.directory}/transfer.key", 0o600)
         for n, block in enumerate(blocks):
             path = f"example{n}.yaml"
-            self.write(path, block)
+            self.write(path, block.replace("/etc/e164d", self.directory))
             self.run_line(f"e164d --config {path} --check")

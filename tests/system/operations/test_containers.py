@@ -5,6 +5,8 @@ import ipaddress
 import json
 import pathlib
 import re
+import shlex
+import signal
 import unittest
 
 import yaml
@@ -140,6 +142,43 @@ class Containers(unittest.TestCase):
                 child=caddy.child,
                 log=caddy.log,
             )
+
+    def test_secondary(self):
+        """The commands of doc/guides/secondaries.md make the image a secondary, which takes a new
+        key at a reload, and starts again without a registrar."""
+        ((save_key, run, wait),) = guide("e164d as a secondary in a container", "secondaries")
+        engine = Engine(self, "192.0.2.254", ipaddress.ip_network("192.0.2.0/24").hosts())
+        volume = "/var/lib/e164d"
+        command = "e164d --config /etc/e164d/e164d.yaml --init e164.example --ns ns1=192.0.2.1"
+        registrar = Container(engine, "r1", command.split(), volume, 10164)
+        registrar.start("ready")
+        # Containers get their commands, which follow the name of the image.
+        save_key = save_key.partition(" e164d ")[2].removesuffix(" <s1.key")
+        run = run.partition(" e164d ")[2].replace(":53,", ":5300,", 1)
+        wait = wait.removeprefix("podman exec s1 ")
+        idle = ["sh", "-c", "echo idle; exec sleep infinity"]
+        secondary = Container(engine, "s1", idle, volume, 10164)
+        secondary.start("idle")
+        secondary.sh(save_key, input=registrar.sh("e164ctl key add s1 --role transfer"))
+        fixture.stop(secondary.child, signal.SIGKILL)
+        secondary.command = shlex.split(run)
+
+        def is_served():
+            name = "1.0.1.0.5.5.5.1.0.2.1.e164.example"
+            dig = [fixture.tool("dig"), f"@{secondary.ip}", "-p", "5300", "TXT", name]
+            return "ocn=1510" in fixture.run(dig).stdout
+
+        secondary.start()
+        secondary.sh(wait)
+        secondary.sh(save_key, input=registrar.sh("e164ctl key add s1-next --role transfer"))
+        secondary.sh("e164ctl reload")
+        registrar.sh("e164ctl key revoke s1")
+        registrar.sh("e164ctl import - --format csv", input="number,ocn\n12015550101,1510\n")
+        fixture.until("the number at the secondary", is_served, log=secondary.log)
+        self.assertEqual((registrar.stop(), secondary.stop()), (0, 0))
+        secondary.start()
+        secondary.sh(wait)
+        self.assertTrue(is_served())
 
     def pods(self, *options):
         """Make the StatefulSet's containers. Returns a function that probes one."""

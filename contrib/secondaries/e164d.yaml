@@ -1,0 +1,17 @@
+# e164d as a secondary (experimental): install this as /etc/e164d/e164d.yaml.
+#   e164ctl key add s1 --role transfer >s1.key                  on a registrar
+#   install -o e164d -m 600 s1.key /etc/e164d/transfer.key      here
+#   systemctl enable --now e164d
+# doc/guides/secondaries.md has the details.
+state: /var/lib/e164d
+primary:
+  zone: e164.example
+  key: /etc/e164d/transfer.key
+  # List every registrar: one that is cut off from the others looks current.
+  addresses: [192.0.2.1:53, 192.0.2.2:53, 192.0.2.3:53]
+listen:
+  dns: [192.0.2.54:53]
+  http: [127.0.0.1:8164]  # /healthz, /readyz and /metrics
+  control: /run/e164d/control.sock
+
+# allow-query: [192.0.2.0/24]  # who may query; default: all
