@@ -49,6 +49,8 @@ struct secondary {
 	pthread_t thread;
 	bool has_thread;
 	struct tsig_key prepared_key; /* during a reload */
+	struct hash prepared_digest;  /* of its file */
+	struct hash key_digest;       /* of the file whose key is configured */
 	pthread_mutex_t mutex;
 	struct settings next; /* under the mutex; waits for the thread if it has a key */
 
@@ -71,9 +73,9 @@ struct secondary {
 
 /* --- settings */
 
-/* @param out its mac must be released. */
+/* @param out its mac must be released. @param digest out: of the file. */
 static enum status
-load_key(struct tsig_key *out, const char *path, struct reason *reason)
+load_key(struct tsig_key *out, struct hash *digest, const char *path, struct reason *reason)
 {
 	char text[KEY_FILE_MAX];
 	struct reason why = { "" };
@@ -83,11 +85,13 @@ load_key(struct tsig_key *out, const char *path, struct reason *reason)
 	    text, sizeof text, path, "make one with 'e164ctl key add NAME --role transfer'", &why);
 	if (status == OK)
 		status = key_file_parse(&file, text, strlen(text), &why);
-	if (status == OK)
+	if (status == OK) {
 		*out = (struct tsig_key){ file.name, file.algorithm,
 			mac_ops_openssl.prepare(file.algorithm, file.secret, file.len) };
-	else
+		hash_ops_sodium.blake2b(digest, text, strlen(text));
+	} else {
 		reason_set(reason, "'primary.key': %.450s", why.text);
+	}
 	sec_wipe(text, sizeof text);
 	sec_wipe(&file, sizeof file);
 	return status;
@@ -97,13 +101,14 @@ enum status
 secondary_check_conf(struct dname *apex, const struct conf *conf, struct reason *reason)
 {
 	struct tsig_key key = { .mac = NULL };
+	struct hash digest;
 	struct reason why;
 
 	if (init_zone_parse(apex, conf->primary_zone, NULL, &why) != OK) {
 		reason_set(reason, "'primary.zone': %.450s", why.text);
 		return ERR_MALFORMED;
 	}
-	const enum status status = load_key(&key, conf->primary_key, reason);
+	const enum status status = load_key(&key, &digest, conf->primary_key, reason);
 	mac_ops_openssl.release(key.mac);
 	return status;
 }
@@ -113,7 +118,14 @@ secondary_prepare(struct secondary *secondary, const struct conf *conf, struct r
 {
 	mac_ops_openssl.release(secondary->prepared_key.mac);
 	secondary->prepared_key.mac = NULL;
-	return load_key(&secondary->prepared_key, conf->primary_key, reason);
+	return load_key(
+	    &secondary->prepared_key, &secondary->prepared_digest, conf->primary_key, reason);
+}
+
+bool
+secondary_has_new_key(const struct secondary *secondary)
+{
+	return memcmp(&secondary->prepared_digest, &secondary->key_digest, HASH_LEN) != 0;
 }
 
 void
@@ -128,6 +140,7 @@ secondary_configure(struct secondary *secondary, const struct conf *conf)
 	memcpy(next->addresses, conf->primaries, sizeof next->addresses);
 	pthread_mutex_unlock(&secondary->mutex);
 	secondary->prepared_key.mac = NULL;
+	secondary->key_digest = secondary->prepared_digest;
 }
 
 static void

@@ -174,7 +174,7 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 	conf_apply(next, loaded, applied, waiting);
 	enum status status = check_name(reload->conf, loaded, &reason);
 	if (status == OK && reload->prepare != NULL)
-		status = reload->prepare(reload->arg, next, &reason);
+		status = reload->prepare(reload->arg, next, applied, &reason);
 	/* A first TLS listener waits for the next start, which must be able to read the key. */
 	if (status == OK && (reload->tls->context != NULL || loaded->n_tls + loaded->n_https > 0))
 		status = load_chain(&chain, reload->tls, next, &reason);
@@ -215,7 +215,8 @@ reload_into(struct reload *reload, FILE *out, char **text)
 	}
 	if (status == OK) {
 		set_refusal(reload, "");
-		conf_apply(reload->conf, loaded, &applied, &waiting);
+		struct conf_changes again; /* try_conf has listed them */
+		conf_apply(reload->conf, loaded, &again, &waiting);
 		reload->serves_network = serves_network(reload->conf);
 		if (tls_expiry_s(reload->tls) != expiry_s)
 			applied.paths[applied.n++] = "the certificate";

@@ -19,8 +19,9 @@ struct reload {
 	struct net *net;
 	const struct tls *tls; /* not open without listen.tls */
 	/* Called before anything changes, to read what else the new configuration names. An error
-	 * refuses the reload. May be NULL. */
-	enum status (*prepare)(void *arg, const struct conf *conf, struct reason *reason);
+	 * refuses the reload. It adds to `changes` what differs there. May be NULL. */
+	enum status (*prepare)(void *arg, const struct conf *conf, struct conf_changes *changes,
+	    struct reason *reason);
 	/* Called after a successful reload. */
 	void (*on_change)(void *arg, const struct conf *conf);
 	void *arg;
