@@ -19,7 +19,7 @@ metrics_format__histogram__cumulative(void **state)
 	histogram_add(&f.measurements.commit_us, 200, 2);
 	histogram_add(&f.measurements.commit_us, 201, 1);
 	histogram_add(&f.measurements.commit_us, 60000000, 1);
-	char *text = metrics_format(&f);
+	char *text = metrics_format(&f, METRICS_OF_REGISTRAR);
 	assert_non_null(strstr(text,
 	    "histogram\ne164d_commit_seconds_bucket{le=\"0.0001\"} 1\n"
 	    "e164d_commit_seconds_bucket{le=\"0.0002\"} 3\n"
@@ -45,9 +45,25 @@ metrics_format__hostile_names__replaced(void **state)
 		row->record.state = REGISTRAR_VOTER;
 		f.cluster.peers[i].is_current = true;
 	}
-	char *text = metrics_format(&f);
+	char *text = metrics_format(&f, METRICS_OF_REGISTRAR);
 	assert_non_null(strstr(text, "{peer=\"?\?\?xx"));
 	free(text);
+}
+
+/* Rule: each kind of server has only the metrics that it can measure. */
+static void
+metrics_format__source__only_its_own(void **state)
+{
+	(void)state;
+	char *registrar = metrics_format(&f, METRICS_OF_REGISTRAR);
+	char *secondary = metrics_format(&f, METRICS_OF_SECONDARY);
+	assert_non_null(strstr(registrar, "\ne164d_serial "));
+	assert_non_null(strstr(secondary, "\ne164d_serial "));
+	assert_null(strstr(registrar, "e164d_primary_contact_age_seconds"));
+	assert_non_null(strstr(secondary, "\ne164d_primary_contact_age_seconds "));
+	assert_null(strstr(secondary, "e164d_commit_seconds"));
+	free(registrar);
+	free(secondary);
 }
 
 int
@@ -56,6 +72,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(metrics_format__histogram__cumulative),
 		cmocka_unit_test(metrics_format__hostile_names__replaced),
+		cmocka_unit_test(metrics_format__source__only_its_own),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
