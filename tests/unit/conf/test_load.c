@@ -179,7 +179,7 @@ static const struct {
 	    "    1 | - a\n"
 	    "      | ^\n"
 	    "f: error: 'registrar' is missing: unique name of this registrar: letters, digits, '-' "
-	    "and '_'\n"
+	    "and '_'; a secondary needs none\n"
 	    "f: error: 'state' is missing: directory with the state of the registrar\n"
 	    "f: error: 'listen.dns' is missing: where to answer DNS over UDP and TCP\n" },
 	/* values outside of their limits */
@@ -262,6 +262,58 @@ conf_load__bad_files__exact_words(void **state)
 		expect_said(bad_files[i].text, strlen(bad_files[i].text), bad_files[i].said);
 }
 
+#define LISTEN "state: /s\nlisten:\n  dns: [127.0.0.1@5300]\n"
+#define ZONE "  zone: e164.example\n"
+#define KEY "  key: /k\n"
+#define ADDRESSES "  addresses: [192.0.2.1@53, 192.0.2.2@53]\n"
+#define PRIMARY "primary:\n" ZONE KEY ADDRESSES
+
+/* Rule: the section `primary` makes a secondary, which needs no name. */
+static void
+conf_load__primary__secondary(void **state)
+{
+	(void)state;
+	expect_good(LISTEN PRIMARY);
+	assert_true(conf_is_secondary(&loaded));
+	assert_string_equal(loaded.primary_zone, "e164.example");
+	assert_string_equal(loaded.primary_key, "/k");
+	assert_int_equal(loaded.n_primaries, 2);
+	expect_good(HEAD PRIMARY);
+	assert_true(conf_is_secondary(&loaded));
+	expect_good(HEAD);
+	assert_false(conf_is_secondary(&loaded));
+}
+
+/* Rule: a secondary needs all of that section, and refuses what only a registrar can do. */
+static void
+conf_load__bad_secondary__refused(void **state)
+{
+	static const char *const cases[][2] = {
+		{ LISTEN, "'registrar' is missing" },
+		{ LISTEN "primary:\n" KEY ADDRESSES, "'primary.zone' is missing" },
+		{ LISTEN "primary:\n" ZONE ADDRESSES, "'primary.key' is missing" },
+		{ LISTEN "primary:\n" ZONE KEY, "'primary.addresses' is missing" },
+		{ HEAD "primary:\n" ADDRESSES, "'primary.zone' is missing" },
+		{ LISTEN "  peer: 127.0.0.1@7300\n" PRIMARY, "'listen.peer' needs a registrar" },
+		{ LISTEN "  tls: [127.0.0.1@853]\n" PRIMARY, "'listen.tls' needs a registrar" },
+		{ LISTEN "  https: [127.0.0.1@443]\n" PRIMARY, "'listen.https' needs a registrar" },
+		{ LISTEN "advertise: 192.0.2.9@7300\n" PRIMARY, "'advertise' needs a registrar" },
+		{ LISTEN "secondaries: [192.0.2.9@53]\n" PRIMARY,
+		    "'secondaries' needs a registrar" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		char *said = NULL;
+		assert_int_equal(
+		    load_bytes(cases[i][0], strlen(cases[i][0]), &said), ERR_MALFORMED);
+		if (strstr(said, cases[i][1]) == NULL)
+			fail_msg("'%s' lacks '%s'", said, cases[i][1]);
+		assert_true(i == 0 || strstr(said, "'registrar' is missing") == NULL);
+		free(said);
+	}
+}
+
 /* Rule: control characters are refused. */
 static void
 conf_load__control_characters__malformed(void **state)
@@ -342,6 +394,8 @@ main(void)
 		cmocka_unit_test(conf_load__yaml_words__are_text),
 		cmocka_unit_test(conf_load__bom_and_crlf__good),
 		cmocka_unit_test(conf_load__bad_files__exact_words),
+		cmocka_unit_test(conf_load__primary__secondary),
+		cmocka_unit_test(conf_load__bad_secondary__refused),
 		cmocka_unit_test(conf_load__control_characters__malformed),
 		cmocka_unit_test(conf_load__long_socket_path__refused),
 		cmocka_unit_test(conf_load__huge_and_full_of_faults__bounded),
