@@ -25,6 +25,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_tsig \
 	tests/fuzz/fuzz_update \
 	tests/fuzz/fuzz_snapshot \
+	tests/fuzz/fuzz_stored \
 	tests/fuzz/fuzz_stories \
 	tests/fuzz/fuzz_zone
 FUZZ_COMMON = tests/fuzz/fuzz.h
@@ -142,6 +143,11 @@ tests_fuzz_fuzz_restore_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_snapshot_SOURCES = tests/fuzz/fuzz_snapshot.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_snapshot_LDFLAGS = $(FUZZ_LINK)
+
+# an input is hundreds of queries
+tests_fuzz_fuzz_stored_SOURCES = tests/fuzz/fuzz_stored.c $(FUZZ_COMMON)
+tests_fuzz_fuzz_stored_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=2000
+tests_fuzz_fuzz_stored_LDFLAGS = $(FUZZ_LINK)
 
 # an input is hundreds of requests
 tests_fuzz_fuzz_stories_SOURCES = tests/fuzz/fuzz_stories.c tests/fuzz/story.h \
