@@ -601,6 +601,26 @@ transfer__changes_too_large__unchanged(void **state)
 	}
 }
 
+/* Rule: even the SOA alone needs space for a version. */
+static void
+transfer__no_space_for_version__full(void **state)
+{
+	(void)state;
+	follow(TYPE_AXFR);
+	const size_t len = image_memory(copy.image).len;
+	image_destroy(copy.image);
+	assert_int_equal(image_adopt(&copy.image, copy.region, len, len), OK);
+	for (unsigned i = 0; i < 10; i++) { /* versions that a reader keeps */
+		image_begin(copy.image);
+		if (image_candidate(copy.image) == image_current(copy.image))
+			image_abort(copy.image);
+		else
+			(void)image_commit(copy.image, ++copy.slot, world.serial);
+	}
+	assert_int_equal(transfer(TYPE_IXFR), ERR_FULL);
+	assert_serves(image_current(world.image));
+}
+
 /* --- messages that no registrar sends */
 
 static void
@@ -830,6 +850,7 @@ main(void)
 		TEST(transfer__numbering_record__only_public_part),
 		TEST(transfer__reset_too_large__unchanged),
 		TEST(transfer__changes_too_large__unchanged),
+		TEST(transfer__no_space_for_version__full),
 		TEST(stored_receive__bad_records__refused),
 		TEST(stored_receive__rrset_too_long__refused),
 		TEST(stored_receive__bad_messages__refused),
