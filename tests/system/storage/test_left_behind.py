@@ -12,7 +12,7 @@ import dns.message
 import dns.query
 import dns.rcode
 
-from fixtures import api, cluster_fixture, fixture, hosts
+from fixtures import api, cluster_fixture, fixture, hosts, secondary_fixture
 
 NUMBER = "442079460123"
 
@@ -80,16 +80,25 @@ class FullDisks(unittest.TestCase):
 
     def test_one_disk_fills_and_then_all(self):
         r1, r2, r3, learner = everybody = self.cluster.members
+        key = secondary_fixture.transfer_key(r1)
+        self.cluster.settle()
+        secondary = secondary_fixture.Secondary(key, [r3, r1]).start()
+        self.addCleanup(secondary.stop)
+        wait_for("old", secondary)
         self.fill(r3)
         self.fill(learner)
         route_to(r1, "new")
         wait_for(None, r3, learner)
+        secondary.logs("primary-unreachable", text="SERVFAIL")
+        wait_for("new", secondary)
         self.assert_says_so(r3)
 
         # Without the others, old routes are better than none.
         for one in r1, r2:
             one.stop()
         wait_for("old", r3, learner)
+        secondary.logs("primaries-behind")
+        self.assertEqual(host_at(secondary), "new")
         for one in r1, r2:
             one.start()
         wait_for(None, r3, learner)
