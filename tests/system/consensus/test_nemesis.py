@@ -3,8 +3,8 @@ cut off, with clocks that jump, disks that fail, fill or flip bits, links that
 drop large packets, unauthenticated clients that hold connections and logs that
 nobody reads. Clients claim, release and move the same few numbers and blocks
 through all of them meanwhile; afterwards their answers must be those of one
-registry (journals.py), the states equal, and a stock secondary has followed all
-the time."""
+registry (journals.py), the states equal, and both NSD and e164d as
+secondaries have followed all the time."""
 
 import collections
 import concurrent.futures
@@ -26,7 +26,8 @@ import unittest
 
 import dns.tsig
 
-from fixtures import clerk, fixture, fleet, hosts, journals, update_fixture as uf, wire
+from fixtures import clerk, fixture, fleet, hosts, journals, secondary_fixture
+from fixtures import update_fixture as uf, wire
 from fixtures.clerk import Call
 
 OCNS = ("1510", "5678", "ACME")
@@ -208,12 +209,15 @@ class Nemesis(unittest.TestCase):
         cls.nsd = fleet.Server("nsd", path)
         cls.nsd.follow(cls.cluster.members, hosts.CLIENTS)
         cls.nsd.start()
+        with open(path) as key:
+            cls.e164d = secondary_fixture.Secondary(key.read(), cls.cluster.members).start()
         cls.round = itertools.count()
         cls.ids = itertools.count()
 
     @classmethod
     def tearDownClass(cls):
         cls.nsd.stop()
+        cls.e164d.stop()
         cls.cluster.close()
 
     def owner(self, cluster, name):
@@ -292,6 +296,11 @@ class Nemesis(unittest.TestCase):
             "NSD has the same zone",
             lambda: self.nsd.content(key) == fleet.content(one.address, key),
             log=self.nsd.log,
+        )
+        numbers = [f"1201{self.offset:03}{n:03}{last}" for n in range(CLUSTERS) for last in "1234"]
+        self.e164d.ctl("reload")  # ends a backoff, which can last a minute
+        self.e164d.check_same(
+            one, secondary_fixture.queries_for(secondary_fixture.names_around(numbers))
         )
 
     def some(self, most=None):

@@ -3,7 +3,15 @@
 import random
 import unittest
 
-from fixtures import api, cluster_fixture, fixture, stock, update_fixture as uf, wire
+from fixtures import (
+    api,
+    cluster_fixture,
+    fixture,
+    secondary_fixture,
+    stock,
+    update_fixture as uf,
+    wire,
+)
 
 ZONE = "0.2.4.e164.arpa"
 ROUTE = '100 10 "u" "E2U+sip" "!^\\\\+420(.*)$!sip:\\\\1@b.test!" .'
@@ -125,7 +133,10 @@ class National(unittest.TestCase):
 
     @fixture.slow
     def test_others_get_the_same_zone(self):
-        """A file for a stock server, a carrier's list, a second registrar."""
+        """A file for a stock server, a carrier's list, a second registrar, a secondary."""
+        key = secondary_fixture.transfer_key(self.registrar)
+        secondary = secondary_fixture.Secondary(key, [self.registrar], ZONE).start()
+        self.addCleanup(secondary.stop)
         path = self.registrar.export("zone", f"{self.registrar.directory}/out.zone")
         nsd = stock.Nsd(path, ZONE).start()
         self.addCleanup(nsd.stop)
@@ -163,6 +174,9 @@ class National(unittest.TestCase):
                     theirs = wire.gist(wire.ask_udp(other.address, query))
                     self.assertEqual(ours[0], theirs[0], name)
                     self.assertEqual(sorted(ours[2]), sorted(theirs[2]), name)
+        names += secondary_fixture.names_around(["212512345", "212599999", "212600001"], ZONE)
+        answers = secondary.check_same(self.registrar, secondary_fixture.queries_for(names))
+        self.assertTrue(any(b";npdi;rn=+420999" in answer for answer in answers))
 
     def test_transfers(self):
         """AXFR has the names that the file has; so has a carrier's list."""
