@@ -208,10 +208,13 @@ secondary_file_append(struct secondary_file *file, struct blob message, bool is_
 	memcpy(record + LENGTH_LEN + message.len, checksum.bytes, HASH_LEN);
 	if (file_write_at(ops, is_new ? file->new_fd : file->fd,
 		is_new ? file->new_path : file->path, record, len, file->next.offset,
-		&reason) != OK)
+		&reason) != OK) {
 		give_up(file, &reason);
-	else
-		file->next = (struct position){ file->next.offset + len, checksum };
+		return;
+	}
+	file->next = (struct position){ file->next.offset + len, checksum };
+	if (!is_new) /* after a crash, the time of this write would count as a contact */
+		set_contact(file);
 }
 
 /* Replace the file by the new one. */

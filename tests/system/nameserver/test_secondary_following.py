@@ -329,6 +329,24 @@ class OwnMachine(Registry):
             self.check_same(after)
             secondary.stop()
 
+    def test_a_crash_during_a_transfer_is_no_contact(self):
+        """Otherwise a secondary that runs out of memory at each attempt would look current."""
+        proxy = Proxy(self, self.registrar)
+        secondary = self.start(proxy)
+        secondary.stop()
+        self.backdate_contact(8 * 86400)
+        saved = os.stat(secondary.file)
+        self.add_bulk(200)
+        proxy.alter, proxy.holds = lambda messages: messages[:1], True
+
+        def has_a_message():
+            now = os.stat(secondary.file)
+            return now.st_size > saved.st_size and now.st_mtime <= saved.st_mtime
+
+        secondary.start().until("a message, without a later contact", has_a_message)
+        secondary.kill()
+        self.assertIsNone(host_at(secondary.start()))
+
     def test_a_damaged_file_is_served_up_to_the_damage(self):
         secondary = self.start()
         first = os.path.getsize(secondary.file)
