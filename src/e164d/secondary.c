@@ -281,7 +281,8 @@ replay_transfer(
 }
 
 /* Load the saved transfers, up to the first damage.
- * @return OK; ERR_FULL with reason: the file is intact, and must not be lost. */
+ * @return OK; ERR_FULL or ERR_NOT_OURS with reason: a setting does not suit the file, which is
+ * intact and must not be lost. */
 static enum status
 replay(struct secondary *secondary, struct reason *reason)
 {
@@ -296,9 +297,14 @@ replay(struct secondary *secondary, struct reason *reason)
 			break;
 		commit(secondary, &receiver);
 	}
-	if (status == ERR_FULL) {
+	if (status == ERR_FULL || status == ERR_NOT_OURS) {
 		stored_receiver_abort(&receiver);
-		reason_set(reason, "%.400s: raise the setting 'zone-max-size'", why.text);
+		if (status == ERR_FULL)
+			reason_set(reason, "%.400s: raise the setting 'zone-max-size'", why.text);
+		else
+			reason_set(reason,
+			    "%.400s has another zone: correct 'primary.zone', or delete it",
+			    secondary_file_path(secondary->file));
 		return status;
 	}
 	discard(secondary, &receiver);

@@ -253,13 +253,15 @@ class Mistakes(Registry):
         self.check_same("old")
         self.secondary.stop()
 
-    def test_the_file_of_another_zone_is_not_served(self):
+    def test_a_mistyped_zone_does_not_cost_the_file(self):
         secondary = self.start()
         secondary.stop()
+        saved = os.path.getsize(secondary.file)
         secondary.zone = "other.example"
         secondary.write_config()
-        secondary.start().logs("copy-damaged", text="another zone")
-        self.assertIsNone(secondary.serial())
+        done = fixture.run([fixture.program("e164d"), "--config", secondary.config], expect=1)
+        self.assertIn("has another zone", done.stderr)
+        self.assertEqual(os.path.getsize(secondary.file), saved)
 
     def test_a_zone_that_is_too_large_ends_only_the_transfer(self):
         small = "zone-max-size: 16M\n"
