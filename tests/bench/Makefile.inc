@@ -27,6 +27,7 @@ dist_check_SCRIPTS += \
 	tests/bench/run-restart \
 	tests/bench/run-restore \
 	tests/bench/run-retention \
+	tests/bench/run-secondary \
 	tests/bench/run-soak \
 	tests/bench/run-updates \
 	tests/bench/smoke
@@ -43,6 +44,7 @@ bench: all
 	$(srcdir)/tests/bench/run-restore --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-retention --builddir $(builddir)
+	$(srcdir)/tests/bench/run-secondary --builddir $(builddir)
 	$(MAKE) $(AM_MAKEFLAGS) bench-readme
 # The table of README.md.
 CLEANFILES += ratios.md
@@ -55,6 +57,8 @@ bench-growth: all
 	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 bench-flood: all
 	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
+bench-secondary: all
+	$(srcdir)/tests/bench/run-secondary --builddir $(builddir)
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
-.PHONY: bench bench-flood bench-growth bench-readme bench-soak
+.PHONY: bench bench-flood bench-growth bench-readme bench-secondary bench-soak
