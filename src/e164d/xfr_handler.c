@@ -15,6 +15,7 @@
 #include "e164d/deferred.h"
 #include "nameserver/query_tsig.h"
 #include "net/tcp.h"
+#include "replica/intake/account_quota.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -41,6 +42,7 @@ struct transfer {
 	struct xfr_config config;
 	struct message message;
 	struct tsig_key key;
+	uint64_t account; /* of that key */
 	bool has_space;
 	bool is_done;
 	/* used by the job alone: */
@@ -73,10 +75,10 @@ struct xfr_handler {
 	bool is_overloaded; /* some transfers are queued */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
-	struct transfer_list queue; /* new ones */
-	unsigned n;                 /* all transfers */
-	uint32_t write_ms;          /* tcp.write-timeout */
-	uint64_t end_ms;            /* when all transfers are aborted */
+	struct transfer_list queue;    /* new ones */
+	struct account_quotas *quotas; /* all transfers */
+	uint32_t write_ms;             /* tcp.write-timeout */
+	uint64_t end_ms;               /* when all transfers are aborted */
 };
 
 /* Time and limits of one turn. */
@@ -358,7 +360,8 @@ transfer_destroy(struct transfer *transfer)
 	struct xfr_handler *handler = transfer->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	handler->n -= transfer->has_space;
+	if (transfer->has_space)
+		account_quotas_release(handler->quotas, transfer->account, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	handler->env->tsig.mac->release(transfer->key.mac);
 	arena_fini(&transfer->arena);
@@ -404,6 +407,7 @@ copy_query(struct transfer *transfer, const struct query_view *view, struct blob
 	ensure(signature_check(&signature, env, view, m) == RCODE_NOERROR &&
 	    signature.kind == SIGNATURE_GOOD);
 	transfer->key = signature.key->tsig;
+	transfer->account = account_of_key(signature.key);
 	transfer->key.mac = env->tsig.mac->hold(signature.key->tsig.mac);
 	transfer->config = (struct xfr_config){
 		.message = m,
@@ -425,8 +429,9 @@ reserve_space(struct transfer *transfer)
 	struct xfr_handler *handler = transfer->handler;
 
 	pthread_mutex_lock(&handler->mutex);
-	transfer->has_space = handler->n < XFR_QUEUE_MAX;
-	handler->n += transfer->has_space;
+	transfer->has_space =
+	    account_quotas_used(handler->quotas, transfer->account) < XFR_KEY_MAX &&
+	    account_quotas_acquire(handler->quotas, transfer->account, 0);
 	pthread_mutex_unlock(&handler->mutex);
 	return transfer->has_space;
 }
@@ -469,6 +474,7 @@ xfr_handler_start(struct xfr_handler **out, const struct query_env *env, struct 
 		free(handler);
 		return ERR_BUSY;
 	}
+	handler->quotas = account_quotas_create(XFR_QUEUE_MAX, 0);
 	handler->work = work_queue_create("transfer", WORK_NORMAL);
 	handler->job = (struct work_item){ .run = send_transfers, .arg = handler };
 	*out = handler;
@@ -500,7 +506,7 @@ xfr_handler_stop(struct xfr_handler *handler)
 	if (handler == NULL)
 		return;
 	work_queue_destroy(handler->work);
-	require(handler->n == 0);
+	account_quotas_destroy(handler->quotas);
 	close(handler->wakeup);
 	pthread_mutex_destroy(&handler->mutex);
 	diffs_fini(&handler->diffs);

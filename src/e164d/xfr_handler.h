@@ -31,6 +31,7 @@
 enum {
 	XFR_ACTIVE_MAX = 256,   /* transfers that are being sent */
 	XFR_QUEUE_MAX = 4096,   /* active and queued transfers */
+	XFR_KEY_MAX = 128,      /* those of one key, so that it makes no other wait */
 	XFR_OVERLOAD_MS = 1000, /* write timeout while others are queued */
 	XFR_END_MS = 500,       /* grace period when e164d stops */
 	/* growth of the image that one transfer may cause */

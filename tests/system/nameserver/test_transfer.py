@@ -159,13 +159,31 @@ class Transfers(unittest.TestCase):
         self.registrar.write_config("tcp:\n  write-timeout: 60s\n")
         self.registrar.ctl("reload")
         self.fill(20000)
-        data = query(self.key, AXFR)
-        stalled = [wire.Tcp(self.address, rcvbuf=4096) for _ in range(300)]
-        for connection in stalled:
-            connection.send(data)
-        self.assertGreater(len(stream(self.address, data)), 2000000)
-        for connection in stalled:
-            connection.close()
+        for name in "a", "b", "c":
+            self.stall(name, 100)
+        self.assertGreater(len(stream(self.address, query(self.key, AXFR))), 2000000)
+
+    def stall(self, name, count):
+        """Begin transfers with a new key, and read none of them."""
+        key = update_fixture.Key(
+            self.registrar.ctl("key", "add", name, "--role", "transfer").stdout
+        )
+        data = query(key, AXFR)
+        for _ in range(count):
+            self.enterContext(wire.Tcp(self.address, rcvbuf=4096)).send(data)
+
+    @fixture.slow
+    def test_one_key_cannot_take_all_slots(self):
+        """Each carrier has a transfer key, and none may hold up the ports at another's secondary."""
+        self.registrar.write_config("tcp:\n  write-timeout: 600s\n")
+        self.registrar.ctl("reload")
+        self.fill(20000)
+        self.stall("rival", 300)
+        fixture.until(
+            "the rest is refused", lambda: self.registrar.status()["query_servfail"] == 172
+        )
+        self.assertGreater(len(stream(self.address, query(self.key, AXFR))), 2000000)
+        self.assertEqual(self.registrar.status()["xfr_aborted"], 0)
 
     @fixture.slow
     def test_many_quick_ones_are_no_crowd(self):
