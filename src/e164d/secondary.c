@@ -4,6 +4,10 @@
  *
  * There are two regions of memory. One has the image that is served, and a reset builds the next
  * image in the other. The file is replayed at the start by the code that receives a transfer.
+ *
+ * Serials compare only within one registry, and only its key tells a registry from an earlier one
+ * with the same zone. So a copy belongs to the key that fetched its reset, and the file begins with
+ * a digest of that key. With any other key, the secondary fetches the whole zone again.
  */
 #include "e164d/secondary.h"
 
@@ -37,6 +41,7 @@ enum {
 /* The settings that a reload can change. */
 struct settings {
 	struct tsig_key key; /* mac is NULL if there is none */
+	struct hash digest;  /* of its secret */
 	struct net_address addresses[CONF_ADDRESSES_MAX];
 	size_t n_addresses;
 };
@@ -48,14 +53,15 @@ struct secondary {
 	struct keyring *keyring;        /* empty */
 	pthread_t thread;
 	bool has_thread;
-	struct tsig_key prepared_key; /* during a reload */
-	struct hash prepared_digest;  /* of its file */
-	struct hash key_digest;       /* of the file whose key is configured */
+	struct tsig_key prepared_key;  /* during a reload */
+	struct hash prepared_digest;   /* of its secret */
+	struct hash configured_digest; /* of the key that is configured */
 	pthread_mutex_t mutex;
 	struct settings next; /* under the mutex; waits for the thread if it has a key */
 
 	/* the thread's: */
 	struct primary_env env;
+	struct hash key_digest; /* of env.key */
 	struct primary primaries[CONF_ADDRESSES_MAX];
 	size_t n_primaries;
 	struct secondary_file *file;
@@ -64,6 +70,7 @@ struct secondary {
 	size_t region_len;
 	struct image *image;     /* NULL: there is no zone yet */
 	struct stored_zone zone; /* of the image */
+	struct hash copy_digest; /* of the key that has fetched it */
 	uint64_t slot;           /* counts the transfers, because `publish` frees by slot */
 	bool is_expired;
 	bool has_logged_behind;
@@ -73,7 +80,7 @@ struct secondary {
 
 /* --- settings */
 
-/* @param out its mac must be released. @param digest out: of the file. */
+/* @param out its mac must be released. @param digest out: of its secret. */
 static enum status
 load_key(struct tsig_key *out, struct hash *digest, const char *path, struct reason *reason)
 {
@@ -88,7 +95,7 @@ load_key(struct tsig_key *out, struct hash *digest, const char *path, struct rea
 	if (status == OK) {
 		*out = (struct tsig_key){ file.name, file.algorithm,
 			mac_ops_openssl.prepare(file.algorithm, file.secret, file.len) };
-		hash_ops_sodium.blake2b(digest, text, strlen(text));
+		hash_ops_sodium.blake2b(digest, file.secret, file.len);
 	} else {
 		reason_set(reason, "'primary.key': %.450s", why.text);
 	}
@@ -125,7 +132,7 @@ secondary_prepare(struct secondary *secondary, const struct conf *conf, struct r
 bool
 secondary_has_new_key(const struct secondary *secondary)
 {
-	return memcmp(&secondary->prepared_digest, &secondary->key_digest, HASH_LEN) != 0;
+	return memcmp(&secondary->prepared_digest, &secondary->configured_digest, HASH_LEN) != 0;
 }
 
 void
@@ -136,11 +143,12 @@ secondary_configure(struct secondary *secondary, const struct conf *conf)
 	pthread_mutex_lock(&secondary->mutex);
 	mac_ops_openssl.release(next->key.mac);
 	next->key = secondary->prepared_key;
+	next->digest = secondary->prepared_digest;
 	next->n_addresses = conf->n_primaries;
 	memcpy(next->addresses, conf->primaries, sizeof next->addresses);
 	pthread_mutex_unlock(&secondary->mutex);
 	secondary->prepared_key.mac = NULL;
-	secondary->key_digest = secondary->prepared_digest;
+	secondary->configured_digest = secondary->prepared_digest;
 }
 
 static void
@@ -161,6 +169,7 @@ take_settings(struct secondary *secondary)
 		close_primaries(secondary);
 		mac_ops_openssl.release(secondary->env.key.mac);
 		secondary->env.key = next->key;
+		secondary->key_digest = next->digest;
 		next->key.mac = NULL;
 		secondary->n_primaries = next->n_addresses;
 		for (size_t i = 0; i < next->n_addresses; i++)
@@ -259,6 +268,23 @@ discard(struct secondary *secondary, struct stored_receiver *receiver)
 
 /* @return OK; ERR_NOT_FOUND: the file has ended before it; otherwise with reason. */
 static enum status
+replay_digest(struct secondary *secondary, struct reason *reason)
+{
+	struct blob digest;
+
+	const enum status status = secondary_file_read(secondary->file, &digest, reason);
+	if (status != OK)
+		return status;
+	if (digest.len != HASH_LEN) {
+		reason_set(reason, "it does not begin with the digest of a key");
+		return ERR_MALFORMED;
+	}
+	memcpy(secondary->copy_digest.bytes, digest.data, HASH_LEN);
+	return OK;
+}
+
+/* @return as replay_digest. */
+static enum status
 replay_transfer(
     struct secondary *secondary, struct stored_receiver *receiver, struct reason *reason)
 {
@@ -288,14 +314,12 @@ replay(struct secondary *secondary, struct reason *reason)
 {
 	struct stored_receiver receiver;
 	struct reason why = { "" };
-	enum status status;
 
-	for (;;) {
-		begin_receiving(&receiver, secondary);
-		status = replay_transfer(secondary, &receiver, &why);
-		if (status != OK)
-			break;
+	enum status status = replay_digest(secondary, &why);
+	begin_receiving(&receiver, secondary);
+	while (status == OK && (status = replay_transfer(secondary, &receiver, &why)) == OK) {
 		commit(secondary, &receiver);
+		begin_receiving(&receiver, secondary);
 	}
 	if (status == ERR_FULL || status == ERR_NOT_OURS) {
 		stored_receiver_abort(&receiver);
@@ -332,11 +356,30 @@ recall_contact(struct secondary *secondary)
 
 /* --- following */
 
-/* The serial below which no transfer is taken. NULL: there is none, because nothing is served. */
+/* Whether there is a copy whose serial can be compared with those of the primaries. */
+static bool
+has_comparable_copy(const struct secondary *secondary)
+{
+	return secondary->image != NULL &&
+	    memcmp(&secondary->copy_digest, &secondary->key_digest, HASH_LEN) == 0;
+}
+
+static void
+save_message(struct secondary *secondary, const struct message *message)
+{
+	if (stored_begins_reset(message))
+		secondary_file_append(
+		    secondary->file, (struct blob){ secondary->key_digest.bytes, HASH_LEN }, true);
+	secondary_file_append(
+	    secondary->file, (struct blob){ message->bytes, message->len }, false);
+}
+
+/* The serial below which no transfer is taken. NULL: a reset may have any. */
 static const uint32_t *
 served_serial(const struct secondary *secondary)
 {
-	return secondary->image != NULL && !secondary->is_expired ? &secondary->zone.serial : NULL;
+	return has_comparable_copy(secondary) && !secondary->is_expired ? &secondary->zone.serial :
+									  NULL;
 }
 
 static enum status
@@ -352,9 +395,7 @@ receive_transfer(struct secondary *secondary, struct primary *primary,
 		if (status == OK)
 			status = stored_receive(receiver, &message, reason);
 		if (status == OK)
-			secondary_file_append(secondary->file,
-			    (struct blob){ message.bytes, message.len },
-			    stored_begins_reset(&message));
+			save_message(secondary, &message);
 		check_expiry(secondary);
 	}
 	if (status != OK)
@@ -404,8 +445,10 @@ transfer(struct secondary *secondary, struct primary *primary, bool is_full)
 	} else {
 		discard(secondary, &receiver);
 	}
-	if (status == OK && receiver.has_reset)
+	if (status == OK && receiver.has_reset) {
+		secondary->copy_digest = secondary->key_digest;
 		log_loaded(secondary, primary, began_ms);
+	}
 	/* a full disk or a failing AXFR must not hold up the incremental transfers */
 	const bool is_behind = secondary_file_is_behind(secondary->file);
 	if ((is_behind && (!was_behind || is_full)) || (is_full && status != OK))
@@ -421,8 +464,11 @@ find_highest(struct secondary *secondary, uint64_t now_ms)
 
 	for (size_t i = 0; i < secondary->n_primaries; i++) {
 		struct primary *primary = &secondary->primaries[i];
-		if (primary->has_serial && primary->retry_ms <= now_ms &&
-		    (best == NULL || serial_newer(primary->serial, best->serial)))
+		if (!primary->has_serial || primary->retry_ms > now_ms)
+			continue;
+		/* among equals, avoid the one that has failed last, because a failure takes time */
+		if (best == NULL || serial_newer(primary->serial, best->serial) ||
+		    (primary->serial == best->serial && primary->retry_ms < best->retry_ms))
 			best = primary;
 	}
 	return best;
@@ -435,7 +481,8 @@ judge_poll(struct secondary *secondary)
 	const struct primary *highest = find_highest(secondary, UINT64_MAX);
 	const uint32_t own = secondary->zone.serial;
 
-	if (highest == NULL || secondary->image == NULL || serial_newer(highest->serial, own))
+	if (highest == NULL || !has_comparable_copy(secondary) ||
+	    serial_newer(highest->serial, own))
 		return;
 	if (highest->serial == own) {
 		note_contact(secondary);
@@ -468,7 +515,7 @@ run_round(struct secondary *secondary)
 	if (primary == NULL)
 		return;
 	const uint32_t own = secondary->zone.serial;
-	if (secondary->image != NULL && serial_newer(primary->serial, own))
+	if (has_comparable_copy(secondary) && serial_newer(primary->serial, own))
 		transfer(secondary, primary, needs_new_file(secondary));
 	else if (served_serial(secondary) == NULL ||
 	    (primary->serial == own && needs_new_file(secondary)))

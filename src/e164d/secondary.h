@@ -40,7 +40,7 @@ MUST_CHECK enum status secondary_prepare(
     struct secondary *secondary, const struct conf *conf, struct reason *reason);
 void secondary_configure(struct secondary *secondary, const struct conf *conf);
 
-/* Between those steps: whether the key file has changed. */
+/* Between those steps: whether the key has changed. */
 bool secondary_has_new_key(const struct secondary *secondary);
 
 /* Stop following, and free the zone. No reader may be left. NULL is allowed. */

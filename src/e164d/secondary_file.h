@@ -2,7 +2,8 @@
  * The file in which a secondary saves its transfers, so that it can start without a primary. It is
  * only a cache: whatever is missing or damaged is fetched again. One thread at a time.
  *
- * STATE/copy has the messages of one reset, and then those of each later transfer:
+ * STATE/copy has the messages of one reset, and then those of each later transfer. Its first
+ * "message" is the digest of a key (secondary.c). Each is stored as:
  *
  *	0    2   length n of the message
  *	2    n   the message, as the primary sent it (nameserver/xfr/stored.h)

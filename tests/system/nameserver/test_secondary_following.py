@@ -253,6 +253,22 @@ class Mistakes(Registry):
         self.check_same("old")
         self.secondary.stop()
 
+    def test_a_registry_that_was_created_anew_is_fetched_whole(self):
+        """After a pilot, the new registry has the same zone and the same serials."""
+        secondary = self.start()
+        for takes_key in secondary.follow, lambda _: (secondary.stop(), secondary.start()):
+            host = f"after{self.n_resets()}"
+            anew = cluster_fixture.Cluster(1).members[0]
+            secondary.write_key(secondary_fixture.transfer_key(anew))
+            anew.ctl("carrier", "add", "1510")
+            anew.ctl("allocate", "+1201555*", "--ocn", "1510", f"route=sip:a@{host}.example")
+            self.assertEqual(secondary_fixture.serial_at(anew.address), secondary.serial())
+            secondary.primaries = [anew]
+            secondary.write_config()
+            earlier = self.n_resets()
+            takes_key(anew)
+            self.assertEqual(host_at(secondary.logs("copy-loaded", earlier)), host)
+
     def test_a_mistyped_zone_does_not_cost_the_file(self):
         secondary = self.start()
         secondary.stop()

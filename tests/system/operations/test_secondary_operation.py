@@ -139,6 +139,7 @@ class Control(Registry):
         secondary.write_key(self.key)
         secondary.address = fixture.LOOPBACK, fixture.free_port()
         secondary.follow(self.registrar)
+        secondary.logs("reloaded", text="the key")
         self.check_follows()
 
     def test_a_refused_reload_changes_nothing(self):

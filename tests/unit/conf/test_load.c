@@ -179,7 +179,7 @@ static const struct {
 	    "    1 | - a\n"
 	    "      | ^\n"
 	    "f: error: 'registrar' is missing: unique name of this registrar: letters, digits, '-' "
-	    "and '_'; a secondary needs none\n"
+	    "and '_'\n"
 	    "f: error: 'state' is missing: directory with the state of the registrar\n"
 	    "f: error: 'listen.dns' is missing: where to answer DNS over UDP and TCP\n" },
 	/* values outside of their limits */
