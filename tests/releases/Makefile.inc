@@ -2,14 +2,14 @@
 EXTRA_DIST += \
 	tests/releases/1.0 \
 	tests/releases/README.md \
+	tests/releases/build-last \
 	tests/releases/build-next \
-	tests/releases/fixes.patch \
 	tests/releases/freeze \
 	tests/releases/next.patch
 
 # System tests run after a plain `make`.
 noinst_PROGRAMS += tests/releases/verify_journal
 
-# What build-next makes.
+# What build-last and build-next make.
 clean-local:
-	rm -rf next
+	rm -rf last last.lock next

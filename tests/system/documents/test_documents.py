@@ -64,7 +64,6 @@ FOR_DEVELOPERS = [
     ("doc/internals/fuzzing.md", "mkdir build-fuzz"),
     ("doc/internals/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
     ("doc/internals/fuzzing.md", "SEED="),
-    ("doc/internals/releasing.md", "NEXT_BUILD="),
     ("doc/internals/simulator.md", "make tests/sim/run"),
     ("src/console/README.md", "tests/system/run"),
 ]

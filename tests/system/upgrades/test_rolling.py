@@ -1,8 +1,6 @@
-"""Upgrades to the pretend next release (tests/releases/README.md), and back.
+"""Upgrades from the last release, and to the pretend next one (tests/releases/README.md).
 
-UPGRADE_PORTS is how many ported numbers the rolling upgrade starts with.
-NEXT_BUILD is the build directory of a real release, for the class Rolling to
-upgrade to instead (doc/internals/releasing.md)."""
+UPGRADE_PORTS is how many ported numbers the rolling upgrade starts with."""
 
 import concurrent.futures
 import contextlib
@@ -12,7 +10,6 @@ import itertools
 import json
 import os
 import pathlib
-import re
 import shutil
 import signal
 import threading
@@ -20,10 +17,20 @@ import time
 import unittest
 import uuid
 
-from fixtures import api, cluster_fixture, fixture, fleet, netns, releases, update_fixture, wire
+from fixtures import (
+    api,
+    cluster_fixture,
+    fixture,
+    fleet,
+    netns,
+    releases,
+    secondary_fixture,
+    update_fixture,
+    wire,
+)
 
 N_PORTS = int(os.environ.get("UPGRADE_PORTS", 100))
-NEXT_BUILD = os.environ.get("NEXT_BUILD")
+THIS, NEXT = releases.VERSION, releases.VERSION + 1  # cluster versions
 PAUSE_MAX_S = 2  # of changes, while registrars restart one at a time
 NUMBER = "+12019990000"
 TOO_OLD = "needs cluster version {}, but e164d .* supports only up to version {}"
@@ -56,10 +63,19 @@ def install(registrar, build):
 
 
 class Case(unittest.TestCase):
+    def builds(self):
+        """The old one, and the new one."""
+        return fixture.Options.builddir, releases.next_build()
+
     def setUp(self):
-        self.old, self.new = fixture.Options.builddir, NEXT_BUILD or releases.next_build()
+        self.old, self.new = self.builds()
         self.cluster = cluster_fixture.Cluster(0)
         self.addCleanup(self.cluster.stop)
+
+    def add_old(self, name, conf=""):
+        made = cluster_fixture.registrar(name, conf)
+        made.builddir = self.old
+        return self.cluster.admit(made)
 
     def lead(self, registrar):
         fixture.until(
@@ -68,7 +84,7 @@ class Case(unittest.TestCase):
             == 0,
         )
 
-    def finalize_without(self, *absent, version=2):
+    def finalize_without(self, *absent, version=NEXT):
         """They are connected, as they must be, but die before they see the slot."""
         first = self.cluster.members[0]
         self.lead(first)
@@ -84,11 +100,11 @@ class Case(unittest.TestCase):
             for one in absent:
                 one.kill()
 
-    def assert_too_old(self, said, version=2):
+    def assert_too_old(self, said, version=NEXT):
         self.assertRegex(said, TOO_OLD.format(version, version - 1))
         self.assertNotRegex(said, DAMAGE)
 
-    def run_old(self, registrar, version=2):
+    def run_old(self, registrar, version=NEXT):
         """The old release exits by itself, and says why. Returns its log."""
         said = fixture.run(
             [fixture.program("e164d"), "--config", registrar.config], expect=1
@@ -203,7 +219,7 @@ class Rolling(Case):
         self.addCleanup(netns.Alone().close)
         super().setUp()
         for name in "r1", "r2", "r3":
-            self.cluster.add(name, conf=f"secondaries: [127.0.0.1@{fleet.PORTS['knot']}]\n")
+            self.add_old(name, conf=f"secondaries: [127.0.0.1@{fleet.PORTS['knot']}]\n")
         self.all = self.cluster.members
         r1 = self.all[0]
         keys = {
@@ -221,6 +237,7 @@ class Rolling(Case):
             input="number,ocn,lrn\n+1202*,L,\n"
             + "".join(f"+{12022000000 + i},G,+12015550000\n" for i in range(N_PORTS)),
         )
+        r1.ctl("dnssec", "enable")
         self.key_file = pathlib.Path(r1.directory, "secondary.key")
         self.key_file.write_text(r1.ctl("key", "add", "secondary", "--role", "transfer").stdout)
         self.cluster.settle()
@@ -302,7 +319,8 @@ class Rolling(Case):
         self.assert_restores(self.new, version)
         self.crash_into(self.new)
 
-        if not NEXT_BUILD:
+        is_pretend = self.new != fixture.Options.builddir
+        if is_pretend:
             self.assertEqual(r1.history("--type", "rerouted"), [])
         if version + 1 in versions(r1)[1]:  # a real release may have no new version
             self.finalize_without(r3, version=version + 1)
@@ -310,7 +328,7 @@ class Rolling(Case):
             self.run_old(r3, version + 1)
             start(r3, self.new)
             self.assert_restores(self.new, version + 1)
-        if not NEXT_BUILD:
+        if is_pretend:
             self.assertTrue(r3.history("--type", "rerouted"))
 
         self.load.stop()
@@ -328,58 +346,72 @@ class Rolling(Case):
             self.assertLess(pauses["changes"], PAUSE_MAX_S)
 
 
-@fixture.slow
-class PatchRelease(Case):
-    """The fixes of tests/releases/fixes.patch, in a cluster that is never finalized."""
+class FromLastRelease:
+    """Makes a Case begin with the last release, and upgrade to this one."""
 
-    # The patch refuses these hosts. They are those of a number, an entry and a carrier.
-    STORED = {
-        "+12015550001": "own_1.example",
-        "+12015560001": "entry_1.example",
-        "+12015570001": "default_1.example",
-    }
+    def builds(self):
+        return releases.last_build(), fixture.Options.builddir
+
+
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
+class RealRolling(FromLastRelease, Rolling):
+    pass
+
+
+@fixture.slow
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
+class RealFixes(FromLastRelease, Case):
+    """What this release corrects without a cluster version. Each release needs its own examples
+    (doc/internals/releasing.md)."""
 
     def setUp(self):
         super().setUp()
-        self.all = [self.cluster.add(name) for name in ("r1", "r2", "r3")]
-        self.serials = itertools.count()
-        ctl = self.all[0].ctl
-        ctl("pool", "open", "+1201", "--digits", 11)
-        ctl("carrier", "add", "L")
-        ctl("carrier", "set", "L", "default_route=sip:{number}@default_1.example")
-        for number in NUMBER, *self.STORED:
-            ctl("allocate", number, "--ocn", "L", "contact=jo@example.net")
-        ctl("set", "+12015550001", "route=sip:a@own_1.example")
-        ctl(
-            "import",
-            "-",
-            "--format",
-            "csv",
-            input="route_prefix,ocn,route\n+1201556*,L,sip:{number}@entry_1.example\n",
+        self.all = [self.add_old(name) for name in ("r1", "r2", "r3")]
+        self.serials = itertools.count(100)
+        self.all[0].ctl("pool", "open", "+1201", "--digits", 11)
+        self.all[0].ctl("reserve", "+1201555*", "--reason", "later")
+        self.all[0].ctl("carrier", "add", "L")
+        self.all[0].ctl("carrier", "set", "L", "outside_ports=yes")
+        self.clerk = (
+            self.all[0]
+            .ctl("key", "add", "clerk", "--role", "carrier", "--ocn", "L", "--scope", "port")
+            .stdout
         )
 
+    def assert_warns(self, asked, is_fixed):
+        """An older registrar passes on a warning whose code it does not know."""
+        number = f"+12015550{next(self.serials)}"
+        asked.ctl("reserve", number, "--reason", "too")
+        got = api.operator(asked).call("PATCH", f"/v1/numbers/{number}", {"reserved": None})
+        codes = [one["code"] for one in got.body.get("warnings", [])]
+        code = "still-reserved" if asked.builddir == self.new else "other-warning"
+        self.assertEqual(codes, [code] * is_fixed, got.body)
+
+    def assert_refuses(self, asked, is_fixed):
+        """A stricter rule: a clerk's key removes no lock in a port. Returns the number."""
+        number = f"+12015560{next(self.serials)}"
+        asked.ctl("allocate", number, "--ocn", "L")
+        asked.ctl("lock", number)
+        order = {
+            "numbers": [number],
+            "to": "OTHER",
+            "set": {"lrn": "+13125550000", "locks": {"port": False}},
+        }
+        got = api.Client(asked, self.clerk).call("POST", "/v1/ports", order)
+        self.assertEqual(got.status, 403 if is_fixed else 201, got.body)
+        return number
+
     def assert_leader_decides(self, leader):
-        """Whichever registrar is asked. Each stores the leader's result, and
-        serves the routes that the patch would refuse."""
-        is_fixed = leader.builddir == self.new
+        """Whichever registrar is asked. Each stores the leader's result."""
         self.lead(leader)
         for asked in self.all:
-            n = next(self.serials)
-            said = asked.ctl("set", NUMBER, f"x-note{n}=TODO", f"route=sip:{n}@a.example").stderr
-            code = "placeholder" if asked.builddir == self.new else "other-warning"
-            self.assertEqual(re.findall(r"a placeholder \[(.*)]", said), [code] * is_fixed, said)
-            self.assertEqual("contacts" in asked.history(NUMBER)[-1], is_fixed)
-
-            said = asked.ctl("set", NUMBER, f"route=sip:{n}@a_b.example", expect=is_fixed).stderr
-            self.assertEqual("an underscore in the host" in said, is_fixed, said)
-            asked.ctl("set", "+12015550001", "route=sip:a@own_1.example", f"cnam=NAME {n}")
+            self.assert_warns(asked, leader.builddir == self.new)
+            number = self.assert_refuses(asked, leader.builddir == self.new)
         self.cluster.settle()
         for one in self.all:
-            self.assertEqual(one.history(NUMBER), leader.history(NUMBER))
+            events = [[event["type"] for event in at.history(number)] for at in (one, leader)]
+            self.assertEqual(*events)
             self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
-            for number, host in self.STORED.items():
-                query = wire.query(wire.owner_of(number[1:], fixture.ZONE), "NAPTR")
-                self.assertIn(host.encode(), wire.ask_udp(one.address, query, fixture.PATIENCE))
 
     def test_a_fix_applies_while_an_upgraded_registrar_leads(self):
         """Forward and back, one registrar at a time. Each release leads the other."""
@@ -388,7 +420,16 @@ class PatchRelease(Case):
                 install(one, build)
                 for leader in filter(None, (one, following)):
                     self.assert_leader_decides(leader)
-        self.assertEqual(versions(self.all[0])[0], 1)
+
+    def test_a_secondary_waits_for_an_upgraded_registrar(self):
+        """It takes nothing from 1.0, which lacks the transfer of stored records."""
+        key = secondary_fixture.transfer_key(self.all[0])
+        secondary = secondary_fixture.Secondary(key, self.all).start()
+        self.addCleanup(secondary.stop)
+        self.assertIsNone(secondary.logs("primary-unsupported").serial())
+        install(self.all[2], self.new)
+        names = secondary_fixture.names_around(["12015550100"])
+        secondary.check_same(self.all[0], secondary_fixture.queries_for(names))
 
 
 @fixture.slow
@@ -417,9 +458,12 @@ class Finalizing(Case):
         self.assertIn("nothing to finalize", r1.ctl("upgrade", "--finalize").stdout)
         for one in r1, r2, learner:
             install(one, self.new)
-        fixture.until("the ranges", lambda: versions(r3) == (1, [2, 2, 1, 2]))
+        fixture.until("the ranges", lambda: versions(r3) == (THIS, [NEXT, NEXT, THIS, NEXT]))
         self.await_warning(r3, "an upgrade is unfinished: this registrar runs")
-        for leader, refusal in (r3, "no attribute smsc"), (r1, "'smsc' needs cluster version 2"):
+        for leader, refusal in (r3, "no attribute smsc"), (
+            r1,
+            f"'smsc' needs cluster version {NEXT}",
+        ):
             self.lead(leader)
             self.assertIn(refusal, r2.ctl("set", NUMBER, "smsc=a", expect=1).stderr)
             # The releases would derive different events from this.
@@ -483,7 +527,7 @@ class TooOld(Case):
         shutil.copy(identity, r1.state)
         self.run_old(r1)
         start(r1, self.new)
-        self.assertEqual(versions(r1), (2, [2]))
+        self.assertEqual(versions(r1), (NEXT, [NEXT]))
         self.assertNotRegex(whole_log(r1), DAMAGE)
 
     def test_it_stops_when_it_learns_of_the_slot(self):
@@ -510,6 +554,6 @@ class TooOld(Case):
             lambda: "event=ready" in whole_log(late).partition("snapshot-received")[2],
             log=late.log,
         )
-        self.assertEqual(versions(late)[0], 2)
+        self.assertEqual(versions(late)[0], NEXT)
         self.assertNotRegex(whole_log(late), DAMAGE)
         self.cluster.settle()
