@@ -300,7 +300,7 @@ event_of_failure(const struct primary *primary, enum status status)
 		return LOG_COPY_TOO_LARGE;
 	if (status == ERR_REFUSED && problems[primary->answer].event != LOG_PRIMARY_UNREACHABLE)
 		return problems[primary->answer].event;
-	return LOG_PRIMARY_TRANSFER_FAILED;
+	return LOG_COPY_TRANSFER_FAILED;
 }
 
 void

@@ -28,6 +28,7 @@ primary_query_write(struct primary_query *query, uint8_t *out, uint64_t now_s)
 	const struct blob empty = blob_of_text("");
 	struct writer w = writer_make(out, PRIMARY_QUERY_MAX);
 
+	require(out != NULL);
 	write_u16(&w, query->id);
 	write_u16(&w, 0); /* flags */
 	write_u16(&w, 1);

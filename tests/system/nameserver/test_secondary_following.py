@@ -24,7 +24,7 @@ NUMBER = "12015550123"
 QUERIES = secondary_fixture.queries_for(
     [fixture.ZONE, *secondary_fixture.names_around([NUMBER, "12015560000"])]
 )
-FAILED = "primary-transfer-failed"
+FAILED = "copy-transfer-failed"
 
 
 def host_at(server):
