@@ -12,6 +12,8 @@ from fixtures import fixture, stock, wire
 
 TICK = os.sysconf("SC_CLK_TCK")
 TURN_MS = 40
+# The columns of the README's table, and how each server tells its version.
+PEERS = {"Knot": "knotd -V", "NSD": "nsd -v", "BIND": "named -v", "etcd": "etcd --version"}
 
 
 def say(text):
@@ -188,18 +190,24 @@ class PinnedBind(stock.Bind):
         return on_cpu(0, super().command())
 
 
+def version(peer):
+    program, option = PEERS[peer].split()
+    done = fixture.run([fixture.tool(program), option])
+    return re.search(r"\d+\.\d+\.\d+", done.stdout + done.stderr)[0]
+
+
 def add_ratios(path, title, ratios):
     """Append a row to the README's table. ratios: by name of the other server."""
-    others = ("Knot", "NSD", "BIND", "etcd")
     with open(path, "a", encoding="utf-8") as out:
         if out.tell() == 0:
-            print("| relative to e164d |", " | ".join(others), "|", file=out)
-            print("| --- |" + " ---: |" * len(others), file=out)
+            heads = (f"{name} {version(name)}" for name in PEERS)
+            print("| relative to e164d |", " | ".join(heads), "|", file=out)
+            print("| --- |" + " ---: |" * len(PEERS), file=out)
         print(
             f"| {title} |",
             " | ".join(
                 f"{ratios[name]:.{int(ratios[name] < 10)}f}×" if name in ratios else ""
-                for name in others
+                for name in PEERS
             ),
             "|",
             file=out,

@@ -1,18 +1,23 @@
 /*
  * etcdload: create-if-absent at etcd in a closed loop, with latencies.
  *
- *	etcdload -p PORT [-s ADDRESS] [-W CONNECTIONS] [-l SECONDS] [-S SEED]
- *	         [-R RATE]
+ *	etcdload -p PORT [-s ADDRESS] [-W CLIENTS] [-l SECONDS] [-S SEED] [-R RATE]
  *
- * Each connection has one transaction on its way: put a random key if it was
- * never there; the value is as long as the record of an allocated number. Over
- * etcd's JSON gateway, which costs it more than gRPC does. Prints one line of
- * JSON, like updload. -R sends RATE transactions a second, each on an idle
- * connection (an open loop).
+ * Each client has one transaction in flight: put a new key if it was never
+ * there. The value is as long as the record of an allocated number. As with
+ * etcd's own client library, each transaction is a gRPC call, and all calls
+ * share one HTTP/2 connection. Prints one line of JSON, like updload. -R sends
+ * RATE transactions a second, each by an idle client (an open loop).
+ *
+ * The messages are those of etcd's api/etcdserverpb/rpc.proto.
  */
+#include <nghttp2/nghttp2.h>
+
 #include <arpa/inet.h>
+#include <err.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,9 +26,43 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CONNECTIONS = 1024, LATENCIES = 1 << 22, SPACE = 4096 };
+enum {
+	CLIENTS = 1024,
+	LATENCIES = 1 << 22,
+	GRPC_PREFIX = 5, /* a flag for compression, and the length of the message */
+};
 
-static uint32_t *latency_us;
+/* Protocol Buffers' tags: a field's number, then 0 for an integer or 2 for bytes. */
+enum {
+	TXN_COMPARE = 1 << 3 | 2,
+	TXN_SUCCESS = 2 << 3 | 2,
+	COMPARE_TARGET = 2 << 3,
+	COMPARE_KEY = 3 << 3 | 2,
+	COMPARE_CREATE_REVISION = 5 << 3,
+	OPERATION_PUT = 2 << 3 | 2,
+	PUT_KEY = 1 << 3 | 2,
+	PUT_VALUE = 2 << 3 | 2,
+	RESPONSE_HEADER = 1 << 3 | 2,
+	RESPONSE_SUCCEEDED = 2 << 3,
+};
+enum { TARGET_CREATE = 1 };
+
+/* Ours are short enough for each length to take one byte. */
+struct message {
+	uint8_t bytes[128];
+	size_t len;
+};
+
+struct client {
+	uint64_t sent_ns; /* 0: idle */
+	struct message request;
+	size_t sent_len;
+	struct message response;
+};
+
+static uint32_t latency_us[LATENCIES];
+static size_t n_answers;
+static size_t n_created;
 
 static uint64_t
 now_ns(void)
@@ -34,44 +73,175 @@ now_ns(void)
 	return (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec;
 }
 
-/* Base64 of 12 digits: 16 characters, no padding. */
 static void
-key_text(char out[17], uint64_t number)
+append(struct message *message, const void *bytes, size_t len)
 {
-	static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				     "abcdefghijklmnopqrstuvwxyz0123456789+/";
-	char text[13];
-
-	snprintf(text, sizeof text, "%012llu", (unsigned long long)(number % 1000000000000u));
-	for (int i = 0, o = 0; i < 12; i += 3, o += 4) {
-		unsigned bits =
-		    (unsigned)text[i] << 16 | (unsigned)text[i + 1] << 8 | (unsigned)text[i + 2];
-		for (int j = 0; j < 4; j++)
-			out[o + j] = digits[bits >> (18 - 6 * j) & 63];
-	}
-	out[16] = '\0';
+	if (len > sizeof message->bytes - message->len)
+		errx(1, "a message is too long");
+	memcpy(message->bytes + message->len, bytes, len);
+	message->len += len;
 }
 
 static void
-ask(int fd, uint64_t number)
+add_integer(struct message *message, uint8_t tag, uint8_t value)
 {
-	char body[512], head[1024], key[17];
+	append(message, (uint8_t[]){ tag, value }, 2);
+}
 
-	key_text(key, number);
-	int len = snprintf(body, sizeof body,
-	    "{\"compare\":[{\"key\":\"%s\","
-	    "\"target\":\"CREATE\",\"create_revision\":\"0\"}],\"success\":"
-	    "[{\"requestPut\":{\"key\":\"%s\",\"value\":"
-	    "\"b2NuPTE1MTAgc2lwOisxMjAxNTU1MDEyM0BzaXAuZXhhbXBsZS5uZXQ=\"}}]}",
-	    key, key);
-	int n = snprintf(head, sizeof head,
-	    "POST /v3/kv/txn HTTP/1.1\r\n"
-	    "Host: localhost\r\nContent-Length: %d\r\n\r\n%s",
-	    len, body);
-	if (write(fd, head, (size_t)n) != n) {
-		perror("write");
-		exit(1);
-	}
+static void
+add_bytes(struct message *message, uint8_t tag, const void *bytes, size_t len)
+{
+	add_integer(message, tag, (uint8_t)len);
+	append(message, bytes, len);
+}
+
+/* If(CreateRevision(key) == 0).Then(Put(key, value)), in gRPC's frame. */
+static struct message
+make_request(uint64_t number)
+{
+	static const char value[] = "ocn=1510 sip:+12015550123@sip.example.net";
+	struct message compare = { 0 }, put = { 0 }, operation = { 0 };
+	struct message request = { .len = GRPC_PREFIX };
+	char key[13];
+
+	snprintf(key, sizeof key, "%012llu", (unsigned long long)(number % 1000000000000u));
+	add_integer(&compare, COMPARE_TARGET, TARGET_CREATE);
+	add_bytes(&compare, COMPARE_KEY, key, strlen(key));
+	add_integer(&compare, COMPARE_CREATE_REVISION, 0);
+	add_bytes(&put, PUT_KEY, key, strlen(key));
+	add_bytes(&put, PUT_VALUE, value, strlen(value));
+	add_bytes(&operation, OPERATION_PUT, put.bytes, put.len);
+	add_bytes(&request, TXN_COMPARE, compare.bytes, compare.len);
+	add_bytes(&request, TXN_SUCCESS, operation.bytes, operation.len);
+	request.bytes[GRPC_PREFIX - 1] = (uint8_t)(request.len - GRPC_PREFIX);
+	return request;
+}
+
+/* The field `succeeded` follows the header. A call that fails has no message. */
+static bool
+has_succeeded(const struct message *response)
+{
+	const uint8_t *fields = response->bytes + GRPC_PREFIX;
+
+	if (response->len < GRPC_PREFIX + 2 || fields[0] != RESPONSE_HEADER)
+		return false;
+	const size_t at = 2u + fields[1];
+	return GRPC_PREFIX + at + 2 <= response->len && fields[at] == RESPONSE_SUCCEEDED &&
+	    fields[at + 1] == 1;
+}
+
+static ssize_t
+read_request(nghttp2_session *session, int32_t stream, uint8_t *out, size_t space, uint32_t *flags,
+    nghttp2_data_source *source, void *unused)
+{
+	struct client *client = source->ptr;
+	const size_t left = client->request.len - client->sent_len;
+	const size_t len = left < space ? left : space;
+
+	memcpy(out, client->request.bytes + client->sent_len, len);
+	client->sent_len += len;
+	if (len == left)
+		*flags |= NGHTTP2_DATA_FLAG_EOF;
+	return (ssize_t)len;
+}
+
+static int
+on_data(nghttp2_session *session, uint8_t flags, int32_t stream, const uint8_t *bytes, size_t len,
+    void *unused)
+{
+	struct client *client = nghttp2_session_get_stream_user_data(session, stream);
+
+	append(&client->response, bytes, len);
+	return 0;
+}
+
+static int
+on_close(nghttp2_session *session, int32_t stream, uint32_t error, void *unused)
+{
+	struct client *client = nghttp2_session_get_stream_user_data(session, stream);
+
+	if (n_answers < LATENCIES)
+		latency_us[n_answers] = (uint32_t)((now_ns() - client->sent_ns) / 1000);
+	n_answers++;
+	n_created += has_succeeded(&client->response);
+	client->sent_ns = 0;
+	return 0;
+}
+
+#define HEADER(name, value)                                                                        \
+	{ (uint8_t *)name, (uint8_t *)value, sizeof name - 1, sizeof value - 1, 0 }
+
+static void
+call(nghttp2_session *session, struct client *client, uint64_t number)
+{
+	static const nghttp2_nv headers[] = {
+		HEADER(":method", "POST"),
+		HEADER(":scheme", "http"),
+		HEADER(":path", "/etcdserverpb.KV/Txn"),
+		HEADER(":authority", "localhost"),
+		HEADER("content-type", "application/grpc"),
+		HEADER("te", "trailers"),
+	};
+	const nghttp2_data_provider body = { .source.ptr = client, .read_callback = read_request };
+
+	*client = (struct client){ .sent_ns = now_ns(), .request = make_request(number) };
+	if (nghttp2_submit_request(
+		session, NULL, headers, sizeof headers / sizeof *headers, &body, client) < 0)
+		errx(1, "cannot begin a call");
+}
+
+static nghttp2_session *
+open_session(void)
+{
+	nghttp2_session_callbacks *callbacks;
+	nghttp2_session *session;
+
+	if (nghttp2_session_callbacks_new(&callbacks) != 0)
+		errx(1, "out of memory");
+	nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
+	nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_close);
+	if (nghttp2_session_client_new(&session, callbacks, NULL) != 0 ||
+	    nghttp2_submit_settings(session, NGHTTP2_FLAG_NONE, NULL, 0) != 0)
+		errx(1, "out of memory");
+	nghttp2_session_callbacks_del(callbacks);
+	return session;
+}
+
+/* The stream's buffer joins the frames, so that they take one system call. */
+static void
+send_frames(nghttp2_session *session, FILE *out)
+{
+	const uint8_t *bytes;
+	ssize_t len;
+
+	while ((len = nghttp2_session_mem_send(session, &bytes)) > 0)
+		fwrite(bytes, 1, (size_t)len, out);
+	if (len < 0 || fflush(out) != 0)
+		errx(1, "cannot send to etcd");
+}
+
+static void
+receive_frames(nghttp2_session *session, int fd)
+{
+	uint8_t bytes[1 << 16];
+	const ssize_t len = read(fd, bytes, sizeof bytes);
+
+	if (len <= 0 || nghttp2_session_mem_recv(session, bytes, (size_t)len) != len)
+		errx(1, "etcd hung up, or does not speak HTTP/2");
+}
+
+static int
+connect_to(const char *address, int port)
+{
+	struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
+	const int fd = socket(AF_INET, SOCK_STREAM, 0);
+	const int one = 1;
+
+	inet_pton(AF_INET, address, &to.sin_addr);
+	if (connect(fd, (struct sockaddr *)&to, sizeof to) != 0)
+		err(1, "connect");
+	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+	return fd;
 }
 
 static int
@@ -115,67 +285,40 @@ main(int argc, char **argv)
 			return 2;
 		}
 	}
-	if (port == 0 || n < 1 || n > CONNECTIONS)
+	if (port == 0 || n < 1 || n > CLIENTS)
 		return 2;
-	latency_us = malloc(LATENCIES * sizeof *latency_us);
-	static struct pollfd fds[CONNECTIONS];
-	static uint64_t sent_ns[CONNECTIONS]; /* 0: idle */
-	struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
-	inet_pton(AF_INET, address, &to.sin_addr);
+	static struct client clients[CLIENTS];
+	static char buffer[1 << 16];
+	struct pollfd connection = { .fd = connect_to(address, port), .events = POLLIN };
+	FILE *out = fdopen(connection.fd, "w");
+	nghttp2_session *session = open_session();
+	setvbuf(out, buffer, _IOFBF, sizeof buffer);
 	seed = seed * 1000000007u + (uint64_t)time(NULL) * 40000000u;
-	for (int i = 0; i < n; i++) {
-		int one = 1;
-		fds[i].fd = socket(AF_INET, SOCK_STREAM, 0);
-		fds[i].events = POLLIN;
-		if (connect(fds[i].fd, (struct sockaddr *)&to, sizeof to) != 0) {
-			perror("connect");
-			return 1;
-		}
-		setsockopt(fds[i].fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
-	}
+
 	uint64_t begun = now_ns();
 	uint64_t end = begun + (uint64_t)(seconds * 1e9);
-	size_t answers = 0;
-	size_t created = 0;
 	uint64_t due = begun;
 	while (now_ns() < end) {
 		const uint64_t now = now_ns();
 		for (int i = 0; i < n && due <= now; i++) {
-			if (sent_ns[i] != 0)
+			if (clients[i].sent_ns != 0)
 				continue;
-			sent_ns[i] = now_ns();
-			ask(fds[i].fd, seed++);
+			call(session, &clients[i], seed++);
 			due += rate > 0 ? (uint64_t)(1e9 / rate) : 0;
 		}
-		if (poll(fds, (nfds_t)n, due > now ? (int)((due - now + 999999) / 1000000) : 100) <=
+		send_frames(session, out);
+		if (poll(&connection, 1, due > now ? (int)((due - now + 999999) / 1000000) : 100) >
 		    0)
-			continue;
-		for (int i = 0; i < n; i++) {
-			char in[SPACE];
-			if (fds[i].revents == 0)
-				continue;
-			/* an answer is small and comes in one piece */
-			ssize_t got = read(fds[i].fd, in, sizeof in - 1);
-			if (got <= 0) {
-				fprintf(stderr, "etcd hung up\n");
-				return 1;
-			}
-			in[got] = '\0';
-			if (answers < LATENCIES)
-				latency_us[answers] = (uint32_t)((now_ns() - sent_ns[i]) / 1000);
-			answers++;
-			created += strstr(in, "\"succeeded\":true") != NULL;
-			sent_ns[i] = 0;
-		}
+			receive_frames(session, connection.fd);
 	}
 	double spent = (double)(now_ns() - begun) / 1e9;
-	size_t kept = answers < LATENCIES ? answers : LATENCIES;
-	if (kept == 0)
-		return 1;
+	size_t kept = n_answers < LATENCIES ? n_answers : LATENCIES;
+	if (n_created == 0)
+		errx(1, "etcd has created no key");
 	qsort(latency_us, kept, sizeof *latency_us, compare);
 	printf(
 	    "{\"answers\": %zu, \"done\": %zu, \"per_s\": %.0f, \"p50_us\": %u, \"p99_us\": %u}\n",
-	    answers, created, (double)created / spent, latency_us[kept / 2],
+	    n_answers, n_created, (double)n_created / spent, latency_us[kept / 2],
 	    latency_us[kept * 99 / 100]);
 	return 0;
 }
