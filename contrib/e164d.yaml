@@ -13,7 +13,7 @@ listen:
 # advertise, secondaries, tls, proxy and chaos. e164d.conf(5) says which of
 # them 'e164ctl reload' can change.
 # advertise: 203.0.113.7:7300  # where others reach listen.peer through NAT
-# secondaries: [192.0.2.1:53 secondary]  # where NOTIFY goes, and its key
+# secondaries: [192.0.2.1:53]  # DNS servers that get NOTIFY
 # log:
 #   format: auto      # text on a terminal, else keyvalue; or json
 #   level: info       # error, warning, info, debug

@@ -18,23 +18,24 @@ INSTALL = "apt-get install -y --no-install-recommends"
 PURGE = "apt-get purge -y e164d e164ctl"
 
 
-def copy_source(target):
+def copy_source(target, top=None):
     """Without Git's files and what builds have left."""
     return pathlib.Path(
         shutil.copytree(
-            fixture.Options.top,
+            top or fixture.Options.top,
             target,
             ignore=shutil.ignore_patterns(".git", "build", "autom4te.cache", "__pycache__"),
         )
     )
 
 
-def build_packages(directory, version, skipped=(), builddir=None):
+def build_packages(directory, version, skipped=(), builddir=None, top=None):
     """Run debian/rules on the build under test or another, so that nothing is
-    compiled again, and without the skipped steps. Return {name: path}."""
+    compiled again, and without the skipped steps. top has debian/ and the
+    samples, if they are not ours. Return {name: path}."""
     if "san.so" in fixture.run(["ldd", fixture.program("e164d")]).stdout:
         raise unittest.SkipTest("nobody installs a build with sanitizers")
-    source = copy_source(f"{directory}/source")
+    source = copy_source(f"{directory}/source", top)
     (source / "debian/debhelper-build-stamp").write_text("e164d\ne164ctl\n")
     with open(source / "debian/rules", "a") as rules:
         # The units of that build name the directories of its own prefix.
@@ -267,14 +268,41 @@ class CleanRoot(unittest.TestCase):
             "systemctl daemon-reload"
         )
 
+    def boot(self):
+        """It has no network then, so fetch what the packages in /srv depend on."""
+        self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 bind9-dnsutils openssl")
+        self.sh(f"for one in /srv/*; do {INSTALL} --download-only $one/*; done")
+        machine = debian_fixture.Booted(self, self.root)
+        self.sh = machine.sh
+        return machine
+
+    def test_the_last_release_is_upgraded_without_a_question(self):
+        """Every operator edits the configuration. If the packaged one changed
+        too, dpkg would ask which to keep, and an unattended upgrade would fail."""
+        last = releases.last_build()
+        self.copy()
+        build_packages(f"{self.root}/srv/last", 1, builddir=last, top=f"{last}/../source")
+        build_packages(f"{self.root}/srv/this", 2)
+        self.boot()
+        self.sh(f"{INSTALL} /srv/last/*")
+        self.begin()
+        self.port_with_pin_and_notice()
+        old = self.sh("e164d --version")
+        for i, release in enumerate(("this", "last", "this")):
+            self.sh(f"e164ctl allocate 1201555020{i} --ocn 1510")
+            held = self.sh("e164ctl export")
+            self.sh(f"{INSTALL} --allow-downgrades /srv/{release}/*; e164ctl wait; e164ctl check")
+            (pid,) = self.unit("e164d", "MainPID")
+            self.assertEqual(self.sh(f"/proc/{pid}/exe --version") == old, release == "last")
+            self.assertEqual(self.sh("e164ctl export"), held)
+            self.assertIn("RRSIG", self.sh("dig @127.0.0.1 +dnssec e164.example SOA"))
+            self.sh("systemctl is-active e164-notify; systemctl start e164d-backup")
+
     def test_with_systemd(self):
         """A new administrator follows the documents."""
         self.copy()
-        self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 " "bind9-dnsutils openssl")
         build_packages(f"{self.root}/srv/1", 1)
-        self.sh(f"{INSTALL} --download-only /srv/1/*")
-        machine = debian_fixture.Booted(self, self.root)
-        self.sh = machine.sh
+        machine = self.boot()
         self.install(1)
         self.assertEqual(self.unit("e164d", "ActiveState"), ["inactive"])
         self.begin()
