@@ -285,6 +285,12 @@ class Ports(LoneCarrier):
                     number,
                 )
 
+    def test_the_next_free_number_of_a_new_pool_passes_over_a_port_in(self):
+        self.port_in("+33142000000", activation="manual")
+        self.ctl("pool", "open", "+33142")
+        self.add_key("rival", "all", "5678")
+        self.ctl("allocate", "+33142", "--count", "1", "--ocn", "5678")
+
     def test_an_undo_needs_the_right_like_the_port_that_it_makes(self):
         def undo(number):
             return self.clerk.ok("POST", "/v1/undo", {"number": number, "last": True})[-1]["ok"]
