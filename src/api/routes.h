@@ -12,7 +12,9 @@ extern const struct http_route api_routes[];
 
 /* The few routes of a secondary, and what it tells the callers of others. */
 extern const struct http_route api_secondary_routes[];
-#define API_SECONDARY_ADVICE "this is a secondary, and that needs a registrar: send it to one"
+#define API_SECONDARY_ADVICE                                                                       \
+	"this is a secondary, and that needs a registrar: send it to one. To check a "             \
+	"secondary, use 'e164ctl wait' or 'e164ctl metrics'"
 
 /* Its GET /metrics. */
 void http_get_secondary_metrics(struct http_call *call);

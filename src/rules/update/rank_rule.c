@@ -179,7 +179,7 @@ check_backup_outranked(struct validation *validation, struct write_set_name *nam
 		return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE,
 		    name->owner,
 		    "calls would fail over to its record with order %u and preference %u before "
-		    "the new backup_route: change or remove that record",
+		    "the new backup_route, so change or remove that record",
 		    rank >> 16, rank & 0xffffu);
 	}
 	return OK;
