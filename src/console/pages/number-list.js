@@ -697,6 +697,24 @@ function withTheirEntries(rows) {
 	return [...entries.map(([number]) => ({ number, kind: 'entry' })), ...rows];
 }
 
+// A function that releases some of the rows. It keeps the entry of a number that it could not
+// release, whose calls would otherwise leave the customer's PBX.
+function releaser(rows) {
+	const entries = new Set(rows.filter(isEntry).map(row => row.number));
+	let refused = [];
+	return async numbers => {
+		const others = refused.filter(one => !numbers.includes(one));
+		const routesOne = entry => others.some(one => one.startsWith(prefixOf(entry)));
+		refused = [...others, ...numbers.filter(one => !entries.has(one))];
+		if (numbers.some(one => entries.has(one) && routesOne(one)))
+			throw new Problem(t('It still routes a number that was not released.'));
+		const query = { force: true };
+		const answer = await api.change('POST', 'numbers/release', { numbers }, { query });
+		refused = others;
+		return answer;
+	};
+}
+
 function releaseMany(selected) {
 	const rows = withTheirEntries(selected);
 	const numbers = rows.filter(row => !isEntry(row));
@@ -728,14 +746,12 @@ function releaseMany(selected) {
 					t('Type {n}, the count of the selected numbers.', { n }),
 					'again',
 				);
-			const request = numbers =>
-				api.change('POST', 'numbers/release', { numbers }, { query: { force: true } });
 			// A block is released after what is in it.
 			return bulk(
 				rows.toReversed(),
 				t('Releasing'),
 				done => t('{count} released.', { count: countText(done) }),
-				request,
+				releaser(rows),
 				{ lanes: 1 },
 			);
 		},

@@ -198,6 +198,15 @@ class BackupHasTheUsualRank(Tasks, test_console_clerk.ClerkTest):
 class Typed(Tasks, test_console_clerk.ClerkTest):
     name, ranks = "typed", ("100 10", "100 20")
 
+    def test_entry_stays_for_a_number_that_cannot_be_released(self):
+        self.ctl("set", "+" + IN_RANGE, "frozen=yes")
+        page = self.sign_in("1510", "numbers?q=yarra")
+        page.press("Select all", "Release")
+        page.fill(again="10")
+        page.press("Release")
+        page.sees("9 done, 2 not", "still routes a number")
+        self.rings(IN_RANGE, "yarra")
+
     def test_open_orders_name_the_customer(self):
         page = self.sign_in("1510", "ports?view=new&n=+61870104455")
         page.resize(1366, 768)
