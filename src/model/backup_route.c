@@ -66,6 +66,20 @@ backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata)
 }
 
 bool
+routes_compete(struct blob a, struct blob b)
+{
+	char text[ROUTE_TEXT_MAX];
+	const uint32_t rank = get_u32(a.data);
+
+	if (rank != get_u32(b.data))
+		return false;
+	if (rank == ROUTE_RANK)
+		return route_template_exact(text, a) && route_template_exact(text, b);
+	return rank == BACKUP_ROUTE_RANK && backup_route_exact(text, a) &&
+	    backup_route_exact(text, b);
+}
+
+bool
 sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata)
 {
 	static const char *const services[] = { "sip", "voice:sip" };

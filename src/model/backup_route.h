@@ -24,6 +24,13 @@ size_t rank_read(uint32_t *out, struct blob text);
  * @return false: there is none. */
 bool backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
+/*
+ * Whether two valid NAPTR records both fit `route`, or both `backup_route`, as when an imported
+ * zone shares calls between two servers. That value is then the last such record in its RRset, and
+ * the others are elements of `naptr`.
+ */
+bool routes_compete(struct blob a, struct blob b);
+
 /* Get the order and preference of a NAPTR record for SIP calls, as one number. Its service is
  * E2U+sip, or in an imported zone also sip+E2U or E2U+voice:sip.
  * @return false: it is another record. */

@@ -54,21 +54,25 @@ put_quoted(char *out, struct blob text)
 	return stpcpy(out, "\" ");
 }
 
-/* Add `route` or `backup_route` if a template gives exactly this record, and else `naptr`. */
+/* Add `route` or `backup_route` if a template gives exactly this record, and none of the later
+ * ones in its RRset competes with it. Else add `naptr`. */
 static void
-add_naptr(const struct text_visitor *visitor, struct blob rdata)
+add_naptr(const struct text_visitor *visitor, struct blob rdata, struct blob later)
 {
 	char text[3 * (4 * UINT8_MAX + 3) + NAME_TEXT_MAX + 16];
 	struct naptr naptr;
 	struct dname name;
 	size_t at = 0;
+	bool is_raw = false;
 
 	_Static_assert(sizeof text >= ROUTE_TEXT_MAX, "a template fits");
-	if (route_template_exact(text, rdata)) {
+	for (struct blob other; !is_raw && rrset_next_rdata(&later, &other);)
+		is_raw = routes_compete(rdata, other);
+	if (!is_raw && route_template_exact(text, rdata)) {
 		emit(visitor, "route", blob_of_text(text), false);
 		return;
 	}
-	if (backup_route_exact(text, rdata)) {
+	if (!is_raw && backup_route_exact(text, rdata)) {
 		emit(visitor, "backup_route", blob_of_text(text), false);
 		return;
 	}
@@ -118,7 +122,7 @@ number_each_text(struct blob rrsets, const struct text_visitor *visitor)
 			if (rrset.type == TYPE_TXT)
 				add_attribute(visitor, rdata);
 			else if (rrset.type == TYPE_NAPTR && !lrn_is_naptr(lrn, rdata))
-				add_naptr(visitor, rdata);
+				add_naptr(visitor, rdata, rrset.rdatas);
 			else if (rrset.type == TYPE_CERT)
 				add_certificate(visitor, rdata);
 		}

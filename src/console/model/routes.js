@@ -70,13 +70,15 @@ export function withRoutes(row) {
 	return { ...row, route, backup_route: backup, inherited, ranked: isInherited ? [] : all };
 }
 
+const isShared = (ranked, rank) => ranked.filter(one => !compare(one, rank)).length > 1;
+const whyShared = () => t('Several routes share its calls. Edit its raw records.');
+
 // Why a field cannot be edited; nothing if it can
 export function whyReadOnly(row, name) {
 	const { ranked = [] } = withRoutes(row);
 	const own = ranked[ROUTE_FIELDS.indexOf(name)];
 	if (own?.isCustom) return t('It has a pattern of its own. Edit its raw records.');
-	if (own && ranked.some(other => other !== own && !compare(other, own)))
-		return t('Several routes share its calls. Edit its raw records.');
+	if (own && isShared(ranked, own)) return whyShared();
 }
 
 // The registrar replaces only the record of this rank. Without a text, it removes that record.
@@ -104,13 +106,15 @@ export function keepRanks(row, changed) {
 }
 
 // The texts to send so that each of a row's own SIP URIs becomes what `replace` returns for it, if
-// that is anything. Ranks and patterns stay.
+// that is anything. Ranks and patterns stay. It throws a Problem if another route would be deleted.
 export function replaceUris(row, replace) {
-	const isRanked = withRoutes(row).ranked?.length > 0;
+	const { ranked = [] } = withRoutes(row);
 	const changed = {};
 	for (const name of ROUTE_FIELDS) {
 		const next = row[name] && !row.inherited?.includes(name) && replace(row[name]);
-		if (next) changed[name] = isRanked ? atRank(rankOf(name), next) : next;
+		if (!next) continue;
+		if (isShared(ranked, rankOf(name))) throw new Problem(whyShared());
+		changed[name] = ranked.length ? atRank(rankOf(name), next) : next;
 	}
 	const isOwn = record => !readRecord(record) || !inheritsRecords(row);
 	const records = row.inherited?.includes('naptr') ? [] : (row.naptr?.filter(isOwn) ?? []);

@@ -60,11 +60,16 @@ async function prepare(ocn, values) {
 	const hosts = { from: canonical(readHost(values, 'from')), to: readHost(values, 'to') };
 	if (hosts.from === canonical(hosts.to)) throw new Problem(t('This is the old host.'), 'to');
 	const { rows, usual } = await readRoutes(ocn, hosts.from);
-	const edits = rows.flatMap(row => {
-		const values = replaceUris(row, uri => replaced(uri, hosts));
-		return Object.keys(values).length ? { row, values } : [];
-	});
-	const prepared = { edits, more: [], host: hosts.from };
+	const [edits, leftOut] = [[], []];
+	for (const row of rows)
+		try {
+			const values = replaceUris(row, uri => replaced(uri, hosts));
+			if (Object.keys(values).length) edits.push({ row, values });
+		} catch (problem) {
+			if (!(problem instanceof Problem)) throw problem;
+			leftOut.push({ number: row.route_prefix ?? row.number, why: problem.message });
+		}
+	const prepared = { edits, leftOut, more: [], host: hosts.from };
 	const next = replaced(usual, hosts);
 	if (!next) return { ...prepared, rest: !edits.length && (await remainder(ocn, hosts.from)) };
 	try {

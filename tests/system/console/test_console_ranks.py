@@ -141,6 +141,27 @@ class Tasks:
         self.rings(ANN, "ann", "new")
         self.assertIn(CUSTOM.replace("sbc", "new"), self.answer("61255501002", "NAPTR"))
 
+    def test_routes_that_share_a_rank_are_shown_and_kept(self):
+        number = "61255501003"
+        tied = [
+            f'{self.ranks[0]} "u" "E2U+sip" "!^.*$!sip:a@{host}.example!" .' for host in ("x", "y")
+        ]
+        self.ctl("import", self.file("tie.zone", "".join(line(number, one) for one in tied)))
+        page = self.sign_in("1510")
+        for host in "x", "y":
+            page.open("routing")
+            page.press("Replace a host")
+            page.fill(**{"from": f"{host}.example", "to": "new.example"})
+            page.press("Preview")
+            page.sees("Nothing would change", "1 is left out")
+            page.keys("Escape")
+        page.open("numbers/+" + number)
+        page.sees("Several routes share its calls")
+        self.has("backup_route", "readOnly", "true")
+        self.save(naptr=tied[1].replace(self.ranks[0], "200 10").replace("@y", "@z"))
+        hosts = [host for _, host in self.routes(number)]
+        self.assertEqual(hosts, ["y", "z"] if self.ranks[0] == "100 10" else ["z"])
+
     def test_range_with_an_entry_is_released_and_reinstated(self):
         def release(search, selected):
             page.open("numbers?q=" + search)
@@ -178,12 +199,6 @@ class Imported(Tasks, test_console_clerk.ClerkTest):
         self.screen("number-custom", "It has a pattern of its own", "Raw records")
         self.save(naptr=CUSTOM.replace("sbc", "raw"))
         self.rings("61255501002", "raw")
-
-    def test_tie_is_read_only(self):
-        tied = [f'10 100 "u" "E2U+sip" "!^.*$!sip:a@{host}.example!" .' for host in ("x", "y")]
-        self.ctl("import", self.file("tie.zone", "".join(line("61255501003", one) for one in tied)))
-        self.sign_in("1510", "numbers/+61255501003").sees("Several routes share its calls")
-        self.has("backup_route", "readOnly", "true")
 
 
 @fixture.slow
