@@ -1,6 +1,7 @@
 # Earlier releases and a pretend next one, for tests/system/upgrades.
 EXTRA_DIST += \
 	tests/releases/1.0 \
+	tests/releases/1.1 \
 	tests/releases/README.md \
 	tests/releases/build-last \
 	tests/releases/build-next \
