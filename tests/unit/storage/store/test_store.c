@@ -1980,7 +1980,9 @@ store_is_unreadable__writer_cannot_read__true(void **state)
 		change(f, name(f, "w", NAMES / 2), txt(f, NAMES / 2, 250), nothing);
 		if (store_wait_briefly(f->store, f->at.slot) != ERR_IO)
 			_exit(3);
-		_exit(store_is_unreadable(f->store) ? 0 : 1);
+		const bool is_unreadable = store_is_unreadable(f->store);
+		close_it(f); /* joins the writer */
+		_exit(is_unreadable ? 0 : 1);
 	}
 	int status;
 	assert_int_equal(waitpid(child, &status, 0), child);
