@@ -246,7 +246,7 @@ class Failing(unittest.TestCase):
             *(f"-P{path}" for path in glob.glob(f"{self.registrar.state}/{pattern}")),
         ]
 
-    def play(self, calls, error, pattern, provoke=lambda: None):
+    def inject(self, calls, error, pattern):
         pid = self.registrar.child.pid
         trace = fixture.spawn([*self.strace(calls, error, pattern), "-p", str(pid)], os.devnull)
         self.addCleanup(fixture.stop, trace)
@@ -257,11 +257,13 @@ class Failing(unittest.TestCase):
                 for task in pathlib.Path(f"/proc/{pid}/task").glob("*/status")
             ),
         )
+        return trace
+
+    def play(self, calls, error, pattern, provoke=lambda: None):
+        trace = self.inject(calls, error, pattern)
         provoke()
         self.serves_on(error)
-        # a store that only cannot be read is rebuilt by a restart: see test_damage_table
-        if "read" not in calls:
-            self.scrub_does_not_restart()
+        self.scrub_does_not_restart()
         fixture.stop(trace)
         self.recovers()
 
@@ -319,10 +321,26 @@ class Failing(unittest.TestCase):
     def test_write_of_the_store(self):
         self.play("write,pwrite64", "EROFS", "store/*")
 
-    def test_read_of_the_store(self):
+    def test_read_of_the_store_and_the_journal(self):
+        """Nothing is left from which a start could rebuild the store."""
         self.load(6000)  # more than the cache holds
         self.registrar.ctl("key", "list")
-        self.play("read,pread64", "EIO", "store/records.db", lambda: self.load(6000, expect=None))
+        self.play("read,pread64", "EIO", "*/*", lambda: self.load(6000, expect=None))
+
+    def test_a_bad_sector_in_the_store_is_repaired_at_once(self):
+        """The rest of the disk works, so changes do not wait for the daily scrub."""
+        one = self.registrar
+        self.load(6000)
+        one.ctl("key", "list")
+        one.ctl("scrub")  # the next one is due in a day
+        # Only this file is bad, and not the one that replaces it.
+        os.rename(f"{one.state}/store/records.db", f"{one.state}/bad")
+        os.symlink("../bad", f"{one.state}/store/records.db")
+        self.inject("read,pread64", "EIO", "bad")
+        self.load(6000, expect=None)
+        fixture.until("a restart", lambda: one.log_text().count("event=ready") == 2, log=one.log)
+        fixture.until("a change", lambda: self.allocate(2) == "NOERROR")
+        self.assertEqual(one.status()["numbers"], 6002)
 
     def test_limit_of_file_size(self):
         """ulimit -f"""
