@@ -120,24 +120,34 @@ monitor_on_leader(struct monitor *monitor, uint32_t leader)
 	log_event(LOG_LEADER, LOG_FIELDS(fields));
 }
 
-/* Find the largest carrier. Log once when it reaches the limit for carriers
- * that have no quota-percent=. */
+/* Find the largest carrier, and log once when the memory or the disk becomes too small for it to
+ * grow. This assumes that it has no quota-percent=. */
 static void
 check_largest(struct monitor *monitor, const struct image_usage *usage)
 {
 	struct image_carrier *largest = &monitor->largest;
+	const uint64_t space = monitor_space(monitor);
 
 	*largest = image_largest_carrier(monitor->machine->image);
-	if (!begins(&monitor->is_largest_full,
-		largest->bytes / QUOTA_IMAGE > usage->max - usage->used ||
-		    largest->bytes + largest->private_bytes > monitor_space(monitor) / QUOTA_DISK))
-		return;
-	const struct log_field fields[] = {
-		log_text("ocn", largest->ocn),
-		log_number("memory", largest->bytes >> 20),
-		log_number("private", largest->private_bytes >> 20),
-	};
-	log_event(LOG_QUOTA_EXCEEDED, LOG_FIELDS(fields));
+	if (begins(&monitor->is_largest_full,
+		largest->bytes / QUOTA_IMAGE > usage->max - usage->used)) {
+		const struct log_field fields[] = {
+			log_text("ocn", largest->ocn),
+			log_number("memory", largest->bytes >> 20),
+		};
+		log_event(LOG_QUOTA_EXCEEDED, LOG_FIELDS(fields));
+	}
+	const uint64_t used = largest->bytes + largest->private_bytes;
+	/* Once no space is left, disk-low says so. */
+	if (space > 0 && begins(&monitor->is_disk_tight, used > space / QUOTA_DISK)) {
+		const struct log_field fields[] = {
+			log_text("directory", monitor->dir->path),
+			log_number("free", space >> 20),
+			log_text("ocn", largest->ocn),
+			log_number("used", used >> 20),
+		};
+		log_event(LOG_DISK_TIGHT, LOG_FIELDS(fields));
+	}
 }
 
 /* Compare our clock, and the time of the last slot, with the cluster's time. */

@@ -26,7 +26,8 @@ struct monitor {
 	uint64_t logged_ms; /* last log of a write failure; monotonic */
 	bool is_image_low;
 	struct image_carrier largest; /* as of the last check */
-	bool is_largest_full;         /* it has used up its quota */
+	bool is_largest_full;         /* that carrier has used up its quota of memory */
+	bool is_disk_tight;           /* too little disk space is left for that carrier */
 	bool is_ahead;                /* the last slot is dated in the future */
 	bool is_skewed;               /* our clock differs from the cluster's */
 	bool is_slow;                 /* the disk */

@@ -203,7 +203,7 @@ class Attack(unittest.TestCase):
             answer = allocate("1510", 1)
             if answer.rcode == "REFUSED":
                 break
-        self.assertIn("registrar r3 has little disk space", answer.reason)
+        self.assertIn("registrar r3 has too little disk space", answer.reason)
         self.assertGreater(count, 60)
         for ocn, free in ("5678", 1), ("1510", 0):
             fixture.until(

@@ -5,8 +5,10 @@ the disk; mounting it needs root."""
 import csv
 import errno
 import glob
+import itertools
 import os
 import pathlib
+import re
 import resource
 import subprocess
 import unittest
@@ -111,6 +113,40 @@ class Full(unittest.TestCase):
         self.registrar.start()
         self.assertEqual(self.numbers(), before)
         self.registrar.stop()
+
+    def test_a_full_disk_is_not_blamed_on_a_carrier(self):
+        """A carrier's share of the free space shrinks as the disk fills."""
+        self.begin("1M")
+        one = self.registrar
+        key = uf.Key(one.ctl("key", "add", "clerk", "--role", "carrier", "--ocn", "1510").stdout)
+        one.ctl("pool", "open", "+44", "--digits", 12)
+        serials = itertools.count(442079460000)
+
+        def refusal():
+            made = uf.message(key)
+            made.add(".".join(reversed(str(next(serials)))), 300, "TXT", '"ocn=1510"')
+            return uf.send(one.address, made, "tcp").reason or ""
+
+        def leave(headroom):
+            def is_left():
+                now = int(
+                    re.search(r"\ne164d_disk_headroom_bytes (\d+)", one.ctl("metrics").stdout)[1]
+                )
+                info = os.statvfs(self.directory)
+                if now > headroom:
+                    self.fill(info.f_bavail * info.f_frsize - (now - headroom))
+                return now <= headroom
+
+            fixture.until("little space", is_left)
+
+        leave(32 << 10)
+        fixture.until("a warning", lambda: "event=disk-tight" in one.log_text(), log=one.log)
+        fixture.until("a refusal", lambda: "too little disk space" in refusal(), log=one.log)
+        self.fill(0)
+        fixture.until("a pause", lambda: "event=disk-low" in one.log_text(), log=one.log)
+        self.assertIn("no space left", refusal())
+        self.assertNotIn("quota-exceeded", pathlib.Path(one.log).read_text())
+        one.kill()
 
     def test_low_disk_below_the_cache(self):
         """Space for the store's cache is reserved regardless of low-disk, so changes are refused
