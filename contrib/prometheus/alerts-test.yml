@@ -103,6 +103,16 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="E164dUpdatesFail", instance="bad"}', value: 1}
+  - name: a failed disk
+    interval: 1m
+    input_series:
+      - {series: 'e164d_disk_failed{instance="bad"}', values: 0 1x5}
+      - {series: 'e164d_disk_failed{instance="good"}', values: 0x6}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="E164dDiskFailed", instance="bad"}', value: 1}
   - name: a slow disk
     interval: 1m
     input_series:

@@ -67,6 +67,12 @@ groups:
         annotations:
           summary: "More than 5% of the updates at {{ $labels.instance }} get SERVFAIL"
           description: The lines update-refused in its log have the reason.
+      - alert: E164dDiskFailed
+        expr: e164d_disk_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has failed: check it, then restart e164d"
+          description: Run e164ctl check there first. It says whether you must save data before the restart.
       - alert: E164dDiskSlow
         expr: histogram_quantile(0.9, rate(e164d_journal_write_seconds_bucket[5m])) > 0.1
         for: 10m

@@ -103,7 +103,7 @@ init_if_new(const struct conf *conf, const struct init_options *options, struct 
 	return ERR_NOT_OURS;
 }
 
-/* Restart with the fetched state. This re-executes the program, because threads
+/* Restart after SIGUSR1. This re-executes the program, because threads
  * that are waiting for disk space may never exit. */
 static int
 restart(char **argv)

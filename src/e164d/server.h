@@ -22,8 +22,8 @@
  * thread.
  * @param conf modified by a reload.
  * @param arguments say what to import first, and what a reload reads.
- * @param must_restart out: true if the server stopped only because it fetched
- * the state from another registrar; the caller restarts the program.
+ * @param must_restart out: true if SIGUSR1 stopped the server (service_restart). The caller then
+ * executes the program again.
  * @return OK after a clean stop; otherwise the reason why it could not start.
  */
 MUST_CHECK enum status server_run(struct conf *conf, const struct arguments *arguments,

@@ -682,7 +682,7 @@ bool
 http_fail(struct http_call *call, enum status status, const struct reason *reason)
 {
 	const char *text =
-	    reason != NULL && reason->text[0] != '\0' ? reason->text : status_text(status);
+	    reason != NULL && reason->text[0] != '\0' ? reason->text : update_failure_text(status);
 	enum error_code error_code = ERROR_CODE_FAILED;
 	unsigned code = 409;
 

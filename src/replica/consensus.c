@@ -80,6 +80,8 @@ write_output(struct consensus *consensus)
 		uint64_t began_us = clock_mono_us();
 		consensus->write_status = journal_append(
 		    consensus->journal, output->writes, output->n_writes, &consensus->write_reason);
+		if (consensus->write_status == ERR_IO)
+			consensus_fail(consensus, &consensus->write_reason);
 		if (consensus->write_status != OK)
 			return false;
 		histogram_add(&consensus->write_us, clock_mono_us() - began_us, 1);
@@ -287,6 +289,16 @@ consensus_stop(struct consensus *consensus, enum status status, const struct rea
 	consensus->write_status = status;
 	consensus->write_reason = *why;
 	consensus->deadline_ms = UINT64_MAX;
+}
+
+void
+consensus_fail(struct consensus *consensus, const struct reason *why)
+{
+	struct reason reason;
+
+	reason_set(&reason, "%.400s; check the disk, then restart e164d", why->text);
+	consensus_stop(consensus, ERR_IO, &reason);
+	consensus->has_disk_failed = true;
 }
 
 void

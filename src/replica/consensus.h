@@ -61,7 +61,8 @@ struct consensus {
 	 * was called. */
 	enum status write_status;
 	struct reason write_reason;
-	uint8_t *held; /* a value in that output; owned */
+	bool has_disk_failed; /* see consensus_fail */
+	uint8_t *held;        /* a value in that output; owned */
 	/* Why this registrar has permanently stopped voting and only follows
 	 * the cluster; empty: it votes. The caller sets this when px reports
 	 * lost state. */
@@ -117,6 +118,9 @@ MUST_CHECK enum status consensus_retry(
 
 /* Stop writing until the next restart. */
 void consensus_stop(struct consensus *consensus, enum status status, const struct reason *why);
+
+/* Stop writing after a disk error, and add the advice to restart e164d to the reason. */
+void consensus_fail(struct consensus *consensus, const struct reason *why);
 
 /* Send the leader's heartbeat if it is due. Call this during work that lasts
  * more than a few milliseconds. */

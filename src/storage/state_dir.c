@@ -535,29 +535,6 @@ state_dir_free(const struct state_dir *dir)
 	return (uint64_t)info.f_bavail * (uint64_t)info.f_frsize;
 }
 
-enum status
-state_dir_probe(const char *state, struct reason *reason)
-{
-	enum { PROBE_LEN = 16 << 20 };
-	char path[STATE_FILE_MAX];
-	uint8_t block[64 * 1024];
-	enum status status = OK;
-
-	snprintf(path, sizeof path, "%s/probe", state);
-	const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0)
-		return file_error(reason, "create", path);
-	(void)unlink(path);
-	for (uint64_t at = 0; at < PROBE_LEN && status == OK; at += sizeof block) {
-		sec_random(block, sizeof block); /* so that no layer below compresses it away */
-		status = file_write_at(&file_ops_system, fd, path, block, sizeof block, at, reason);
-	}
-	if (status == OK)
-		status = file_sync(&file_ops_system, fd, path, reason);
-	close(fd);
-	return status;
-}
-
 bool
 state_dir_make_ballast(const struct state_dir *dir, uint64_t len)
 {

@@ -130,14 +130,6 @@ bool state_dir_is_gone(const struct state_dir *dir);
 /* Bytes that this process can still write; UINT64_MAX if not known. */
 uint64_t state_dir_free(const struct state_dir *dir);
 
-/*
- * Test whether the disk still stores new data, by syncing a temporary file of some megabytes. Free
- * space does not tell: the pool below a thinly provisioned volume may be full.
- * @param state the directory. Any thread may call it.
- * @return OK; ERR_FULL, ERR_BUSY, ERR_IO with reason.
- */
-MUST_CHECK enum status state_dir_probe(const char *state, struct reason *reason);
-
 /* Create the ballast, a file that reserves disk space, if len is not 0 and
  * twice as much is free.
  * @return whether the file exists. */

@@ -77,16 +77,15 @@ check_node(void *arg, struct blob owner, const struct node *node)
 	return check->should_stop(check->arg) ? ERR_CLOSED : OK;
 }
 
-enum status
-state_machine_check_store(
-    struct state_machine *machine, bool (*should_stop)(void *arg), void *arg, struct reason *reason)
+void
+state_machine_check_store(struct state_machine *machine, bool (*should_stop)(void *arg), void *arg)
 {
 	struct check check = { should_stop, arg };
+	struct reason reason = { "" };
 
-	enum status status = store_load(machine->store, check_node, &check, reason);
-	if (status == ERR_CORRUPT)
-		state_machine_advise_rebuild(machine, reason);
-	return status == ERR_CLOSED ? OK : status;
+	const enum status status = store_load(machine->store, check_node, &check, &reason);
+	if (status != OK && status != ERR_CLOSED)
+		store_fail(machine->store, &reason);
 }
 
 /* Bytes that a private name's account is charged for it. */

@@ -88,13 +88,12 @@ MUST_CHECK enum status state_machine_load_image(
 
 /*
  * Read the entire store and compare it with its digest, to detect silent
- * corruption. Any thread, one at a time.
- * @param should_stop called for each name; true cancels the check with OK.
- * @return OK; as store_load, with reason: end the process; the next start
- * rebuilds the store.
+ * corruption. If that check does not pass, the store fails (store_fail). Any
+ * thread, one at a time.
+ * @param should_stop called for each name; true cancels the check.
  */
-MUST_CHECK enum status state_machine_check_store(struct state_machine *machine,
-    bool (*should_stop)(void *arg), void *arg, struct reason *reason);
+void state_machine_check_store(
+    struct state_machine *machine, bool (*should_stop)(void *arg), void *arg);
 
 /* If a read has found the store corrupt, add the remedy to a failure's reason. */
 void state_machine_advise_rebuild(const struct state_machine *machine, struct reason *reason);

@@ -159,7 +159,9 @@ check_changes(const struct health_sample *f, struct reason *text)
 		return HEALTH_CRITICAL;
 	}
 	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
-		reason_set(text, "%s (see the log, and 'e164ctl explain')", f->status.problem);
+		reason_set(text, "%s (see %s)", f->status.problem,
+		    f->status.has_disk_failed ? "'e164ctl explain write-failed' first" :
+						"the log, and 'e164ctl explain'");
 		return HEALTH_CRITICAL;
 	}
 	if (engine_status_is_fresh(&f->status, f->mono_ms))

@@ -34,6 +34,9 @@ void update_log_refused(struct refusal_log *log, uint64_t account, const struct 
 struct update_answer update_count_refusal(
     struct update_counters *counters, const struct update_refusal *refusal);
 
+/* What a client is told when its call fails with this status. The text names no file. */
+const char *update_failure_text(enum status status);
+
 /*
  * Count a request that the engine has returned, and log its warning.
  * @param logged out: the text of a refusal that the caller must log, or NULL.

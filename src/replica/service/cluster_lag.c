@@ -76,6 +76,7 @@ tick(void *arg)
 	struct cluster *cluster = arg;
 	struct service *service = cluster->service;
 	struct engine_status status;
+	struct reason unused;
 
 	engine_thread_status(service->engine_thread, &status);
 	send_progress(cluster, &status);
@@ -89,6 +90,12 @@ tick(void *arg)
 	if (publish_shut(service->publish, SHUT_BY_LAG, is_left_behind)) {
 		notifier_wake(service->notifier);
 		log_event(is_left_behind ? LOG_LEFT_BEHIND : LOG_SERVING_RESUMED, NULL, 0);
+	}
+	/* Only a start rebuilds a failed store. That start may fail too, but this registrar has no
+	 * answers left to lose. Ask only once, or the new process would inherit the signal. */
+	if (is_left_behind && store_has_failed(engine_store(service->engine), &unused)) {
+		service_restart();
+		return;
 	}
 	work_queue_schedule(cluster->lag_queue, &cluster->lag_job, TICK_MS);
 }

@@ -13,9 +13,7 @@
 
 #include <pthread.h>
 #include <stdio.h>
-#include <signal.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 enum {
 	TICK_MS = 1000,      /* between two calls of engine_tick */
@@ -187,11 +185,8 @@ load_reply_cache(struct engine_thread *thread)
 {
 	struct reason reason = { "" };
 	unsigned n_attempts = 0;
-	enum status status;
 
-	while ((status = engine_load_reply_cache(thread->engine, &reason)) != OK) {
-		if (status == ERR_CORRUPT)
-			kill(getpid(), SIGUSR1); /* as service_restart */
+	while (engine_load_reply_cache(thread->engine, &reason) != OK) {
 		if (n_attempts++ % LOG_TICKS == 0)
 			log_reason(LOG_START_DELAYED, reason.text);
 		if (!refuse_and_wait(thread, &reason))

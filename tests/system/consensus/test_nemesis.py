@@ -822,14 +822,12 @@ class Accidents(Nemesis):
             return status and json.loads(status)["problem"] != ""
 
         def scrubbed():
-            """A registrar may exit on the flipped bit while `scrub` waits for it."""
-            with concurrent.futures.ThreadPoolExecutor() as pool:
-                scrub = pool.submit(one.ctl, "scrub", expect=None)
-                while not scrub.done():
-                    if not one.is_alive():
-                        one.launch()  # as systemd does
-                    concurrent.futures.wait([scrub], 0.2)
-            done = scrub.result()
+            if not one.is_alive():
+                one.launch()  # as systemd does
+            done = one.ctl("scrub", expect=None)
+            if "restart e164d" in done.stdout:
+                one.stop()
+                return False
             return done.stdout if done.returncode == 0 else is_lost() and "lost"
 
         said = fixture.until(f"a scrub of {path}", scrubbed, log=one.log)

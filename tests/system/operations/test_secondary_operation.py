@@ -148,8 +148,6 @@ class Control(Registry):
         secondary.primaries = [fixture.Registrar()]
         secondary.write_config()
         self.assertIn("primary.key", secondary.ctl("reload", expect=1).stderr)
-        secondary.child.send_signal(signal.SIGUSR1)
-        secondary.logs("restart-postponed", text="primary.key")
         secondary.write_key(self.key)
         config = pathlib.Path(secondary.config)
         config.write_text(re.sub(r"primary:\n(  .*\n)*", "registrar: r1\n", config.read_text()))

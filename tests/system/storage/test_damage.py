@@ -200,20 +200,13 @@ class Damage(unittest.TestCase):
         }
 
     def serve(self, registrar):
-        """Start; once more if it ended by itself and said so."""
+        """Start it, and restart it if it asks for that."""
         registrar.launch()
-        fixture.until(
-            "an end or a start",
-            lambda: not registrar.is_alive() or "event=ready" in registrar.log_text(),
-        )
-        # the first change waits until the store was looked through: these
-        # are copies, not the files that were closed
-        registrar.ctl("pool", "close", "999", expect=None)
-        if registrar.is_alive() and "event=fatal" not in registrar.log_text():
-            return
-        registrar.child.wait(fixture.PATIENCE)
-        self.assertIn("start", registrar.log_text())
-        registrar.start()
+        fixture.until("a start", lambda: "event=ready" in registrar.log_text(), log=registrar.log)
+        # The first change waits for a check of the store, because these files are copies.
+        if "restart e164d" in registrar.ctl("pool", "close", "999", expect=None).stderr:
+            registrar.stop()
+            registrar.start()
 
     # Berkeley DB does not free its memory after it has given up on a store.
     @unittest.mock.patch.dict(os.environ, LSAN_OPTIONS="detect_leaks=0")

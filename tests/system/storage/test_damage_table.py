@@ -1,6 +1,6 @@
 """Each file of a state directory meets each kind of damage: alone and in a
 cluster, running and stopped. The damage is harmless, is repaired, or ends in
-advice that works. Nothing hangs or crashes, and every backup that verifies
+advice that works. Nothing hangs or crashes, no registrar that has begun to answer exits, and every backup that verifies
 restores the same zone, history and keys.
 
 --long runs the whole table, and otherwise a sample. CELLS=REGEX selects cells
@@ -193,21 +193,14 @@ class Operator:
                 log=one.log,
             )
         self.back_up()
-        # The scrub would wait for a registrar that has ended.
-        scrub = fixture.spawn(
-            [fixture.program("e164ctl"), "--config", one.config, "scrub"], f"{one.directory}/scrub"
-        )
-        fixture.until(
-            "the scrub", lambda: scrub.poll() is not None or not one.is_alive(), log=one.log
-        )
-        fixture.stop(scrub)
+        one.ctl("scrub", expect=None)
         return fixture.until("a verdict", self.verdict, log=one.log)[0]
 
     def verdict(self):
         """[complaint], or None while the registrar is looking for its peers."""
         one = self.one
         if not one.is_alive():
-            if one.child.returncode != 1:
+            if one.child.returncode != 1 or "event=ready" in self.log().split("event=starting")[-1]:
                 raise fixture.Failure(f"exit code {one.child.returncode}\n{one.log_text()}")
             return [re.findall(r".*level=error.*", self.log())[-1]]
         checks = json.loads(one.ctl("check", "--json", expect=None).stdout or "{}")
@@ -230,7 +223,7 @@ class Operator:
         remedies |= {
             r"(?P<path>/\S+) is corrupt: remove it": self.remove,
             r"move the files in (?P<path>/\S+) elsewhere": self.move_away,
-            "start again|event=fatal": self.restart,
+            "start again|restart e164d|event=fatal": self.restart,
         }
         for pattern, remedy in remedies.items():
             if found := re.search(pattern, advice):

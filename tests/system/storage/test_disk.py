@@ -316,11 +316,12 @@ class Failing(unittest.TestCase):
         one.ctl("key", "list", expect=None)  # makes the store write at once
         fixture.until(
             "the log says why",
-            lambda: "write-failed" in one.log_text(),
+            lambda: re.search("write-failed.*restart e164d", one.log_text()),
             child=one.child,
             log=one.log,
         )
         self.assertEqual(self.allocate(3), "SERVFAIL")
+        self.assertIn("\ne164d_disk_failed 1", one.ctl("metrics").stdout)
         self.assertIn("ocn=1510", str(fleet.content(one.address, self.key)))
         one.ctl("key", "list", expect=None)  # must not hang
         self.load(1, expect=None)  # must not wait for space
@@ -330,8 +331,7 @@ class Failing(unittest.TestCase):
         self.assertIn("ocn=1510", one.ctl("export", "--format", "zone").stdout)
         fixture.until(
             "status says why",
-            lambda: os.strerror(getattr(errno, error))
-            in " ".join(one.ctl("status", expect=None).stdout.split()),
+            lambda: os.strerror(getattr(errno, error)) in one.status()["problem"],
         )
 
     def scrub_does_not_restart(self):
@@ -362,21 +362,6 @@ class Failing(unittest.TestCase):
         self.load(6000)  # more than the cache holds
         self.registrar.ctl("key", "list")
         self.play("read,pread64", "EIO", "*/*", lambda: self.load(6000, expect=None))
-
-    def test_a_bad_sector_in_the_store_is_repaired_at_once(self):
-        """The rest of the disk works, so changes do not wait for the daily scrub."""
-        one = self.registrar
-        self.load(6000)
-        one.ctl("key", "list")
-        one.ctl("scrub")  # the next one is due in a day
-        # Only this file is bad, and not the one that replaces it.
-        os.rename(f"{one.state}/store/records.db", f"{one.state}/bad")
-        os.symlink("../bad", f"{one.state}/store/records.db")
-        self.inject("read,pread64", "EIO", "bad")
-        self.load(6000, expect=None)
-        fixture.until("a restart", lambda: one.log_text().count("event=ready") == 2, log=one.log)
-        fixture.until("a change", lambda: self.allocate(2) == "NOERROR")
-        self.assertEqual(one.status()["numbers"], 6002)
 
     def test_limit_of_file_size(self):
         """ulimit -f"""

@@ -7,11 +7,7 @@ import glob
 import itertools
 import json
 import os
-import pathlib
-import resource
 import shutil
-import signal
-import socket
 import threading
 import unittest
 
@@ -114,6 +110,9 @@ class Cluster(unittest.TestCase):
         self.assert_repaired("journal")
         self.assertEqual(self.one.log_text().count("event=ready"), 1)
         flip(f"{self.one.state}/store/changes.db", 100)
+        self.assertIn("restart e164d", self.one.ctl("scrub", expect=1).stdout)
+        self.one.stop()
+        self.one.start()
         self.assert_repaired("store")
         self.assert_votes()
 
@@ -281,52 +280,33 @@ class Alone(unittest.TestCase):
 
 @fixture.slow
 class LastAnswers(unittest.TestCase):
-    """A registrar restarts by itself only if it can start again."""
+    """The operator chooses when a sole registrar restarts to rebuild its store."""
 
     def setUp(self):
         self.one = one = fixture.Registrar()
         one.init("--ns", "ns1=127.0.0.1")
         self.addCleanup(one.start().stop)
+        add_keys(one, "flipme", "second")
         one.ctl("allocate", "+442079460123", "--ocn", "A", "--force", "route=sip:jo@a.example")
         self.assertIn("no corruption", one.ctl("scrub").stdout)
-        # e164ctl needs a file that stays valid.
-        self.config, one.config = pathlib.Path(one.config), shutil.copy(
-            one.config, fixture.scratch()
-        )
+        flip(f"{one.state}/store/time.db", 100)
 
-    def assert_answers_after(self, n_starts):
-        self.assertIn("sip:jo@a.example", self.one.ctl("export", "--format", "zone").stdout)
-        self.assertEqual(pathlib.Path(self.one.log).read_text().count("event=starting"), n_starts)
+    def test_changes_go_on_while_only_the_scrub_has_met_the_damage(self):
+        one = self.one
+        self.assertIn("restart e164d", one.ctl("scrub", expect=1).stdout)
+        self.assertEqual(check(one)[0], 2)
+        fixture.until("the metric", lambda: "\ne164d_disk_failed 1" in one.ctl("metrics").stdout)
+        one.ctl("set", "+442079460123", "route=sip:jo@b.example")
+        self.assertNotIn("event=stopping", one.log_text())
+        one.stop()
+        self.assertIn("repaired", one.start().ctl("scrub").stdout)
+        self.assertIn("sip:jo@b.example", one.ctl("export", "--format", "zone").stdout)
 
-    def assert_repair_waits(self, why, repair):
-        flip(f"{self.one.state}/store/changes.db", 100)
-        self.assertIn(why, self.one.ctl("scrub", expect=1).stdout)
-        self.assertEqual(check(self.one)[0], 2)
-        self.assert_answers_after(1)
-        repair()
-        self.assertIn("repaired", self.one.ctl("scrub").stdout)
-        self.assert_answers_after(2)
-
-    def test_a_disk_that_has_begun_to_fail(self):
-        """No write has failed yet."""
-        limit = self.one.child.pid, resource.RLIMIT_FSIZE
-        before = resource.prlimit(*limit)
-        resource.prlimit(*limit, (12 << 20, before[1]))
-        self.assert_repair_waits("too large", lambda: resource.prlimit(*limit, before))
-
-    def test_a_configuration_with_an_error(self):
-        """Nobody has tried to reload it."""
-        good = self.config.read_text()
-        self.config.write_text(good + "treads: 2\n")
-        self.assert_repair_waits("treads", lambda: self.config.write_text(good))
-
-    def test_other_restarts_wait_too(self):
-        """They all begin with this signal. The new address is in use."""
-        taken = self.enterContext(socket.create_server((fixture.LOOPBACK, 0))).getsockname()[1]
-        self.config.write_text(self.config.read_text().replace(f"@{self.one.port}", f"@{taken}"))
-        self.one.child.send_signal(signal.SIGUSR1)
-        fixture.until("the event", lambda: "restart-postponed" in self.one.log_text())
-        self.assert_answers_after(1)
+    def test_no_restart_is_advised_if_the_store_cannot_be_rebuilt(self):
+        flip_change(self.one, "flipme")
+        said = self.one.ctl("scrub", expect=1).stdout
+        self.assertIn("do not stop e164d", said)
+        self.assertNotIn("restart", said)
 
 
 class HealthyDisk(unittest.TestCase):

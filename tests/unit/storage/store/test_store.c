@@ -1946,47 +1946,6 @@ store_get__failed_store_in_a_known_gap__io(void **state)
 	store_tolerate_disk_errors(f->store);
 	env_fail(f->store, EIO, "write");
 	assert_int_equal(store_get(f->store, name(f, "w", 1), &f->arena, &node), ERR_IO);
-	assert_false(store_is_unreadable(f->store));
-}
-
-static ssize_t
-read_bad_sector(int fd, void *data, size_t len)
-{
-	(void)fd;
-	(void)data;
-	(void)len;
-	errno = EIO;
-	return -1;
-}
-
-/* Rule: a page is read before it is changed. If that read fails, the store is unreadable, and
- * nothing shows that the disk cannot write. */
-static void
-store_is_unreadable__writer_cannot_read__true(void **state)
-{
-	struct fixture *f = *state;
-
-	assert_int_equal(open_it(f), OK);
-	for (unsigned i = 0; i < NAMES; i++)
-		change(f, name(f, "w", i), nothing, txt(f, i, 250));
-	close_it(f);
-
-	/* in a child, because a failed store is never freed */
-	const pid_t child = fork();
-	if (child == 0) {
-		if (open_it(f) != OK || db_env_set_func_read(read_bad_sector) != 0)
-			_exit(2);
-		store_tolerate_disk_errors(f->store);
-		change(f, name(f, "w", NAMES / 2), txt(f, NAMES / 2, 250), nothing);
-		if (store_wait_briefly(f->store, f->at.slot) != ERR_IO)
-			_exit(3);
-		const bool is_unreadable = store_is_unreadable(f->store);
-		close_it(f); /* joins the writer */
-		_exit(is_unreadable ? 0 : 1);
-	}
-	int status;
-	assert_int_equal(waitpid(child, &status, 0), child);
-	assert_int_equal(status, 0);
 }
 
 int
@@ -2046,7 +2005,6 @@ main(void)
 		TEST(store_get__added_in_a_known_gap__found),
 		TEST(store_fill__in_a_known_gap__found),
 		TEST(store_get__failed_store_in_a_known_gap__io),
-		TEST(store_is_unreadable__writer_cannot_read__true),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
