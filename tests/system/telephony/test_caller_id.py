@@ -348,6 +348,35 @@ class CallerId(Carriers):
             phone.request("INVITE", f"sip:{CALLEE}@{VERIFIER}", "call", "caller", None, field)
             self.assertEqual(phone.status(), 400)
 
+    def test_a_request_that_the_verifier_cannot_edit_is_not_relayed(self):
+        self.start_verifier(WITHOUT_PLUS)
+        phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
+        for sender, receiver in (phone, switch), (switch, phone):
+            uri = f"sip:me@{receiver.address}"
+            for field in test_sip.UNPARSABLE, test_sip.LONE_CR, test_sip.NUL:
+                for method in "ACK", "UPDATE":
+                    sender.request(method, uri, "call", "a", "b", "Max-Forwards: 9", field)
+            # Kamailio cannot even answer the unparsable request.
+            self.assertEqual([sender.status(), sender.status()], [400, 400])
+            self.assertFalse(receiver.has_mail())
+        too_long = f"sip:{EMDEN[1:]}@{VERIFIER};x={'x' * 1500}"
+        phone.request("INVITE", too_long, "new", "caller")
+        self.assertEqual(phone.status(), 414)
+        self.assertFalse(switch.has_mail())
+
+    def test_a_reply_that_the_verifier_cannot_edit_is_dropped_and_logged(self):
+        self.start_verifier()
+        phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
+        switch.request("UPDATE", f"sip:me@{PHONE}", "call", "called", "caller")
+        update, start = phone.receive(), time.time()
+        for field in (test_sip.UNPARSABLE, test_sip.LONE_CR, test_sip.NUL) * 5:
+            phone.answer(update, 200, more=[f"X-Verstat: {PASSED}", field])
+        phone.answer(update, 488)
+        self.assertEqual(switch.status(), 488)
+        drops = self.logged_drops()
+        self.assertEqual(set(drops), {f"from {PHONE}"})
+        self.assertLessEqual(len(drops), 2 + time.time() - start)
+
     def test_a_result_within_a_call_is_removed(self):
         self.start_verifier()
         phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
