@@ -78,6 +78,17 @@ def as_nanpa_files(path, directory):
     return directory / "codes", directory / "blocks"
 
 
+def as_nkom_file(path, directory):
+    """The Norwegian sample is a third party's copy of Nkom's list, with other
+    columns and no heading. Rewrite it: that tests its rows, but not Nkom's layout."""
+    rows = [("Fra", "Til", "Tilbyder", "Status", "Kommentar", "Antall", "Kategori", "Punktkode")]
+    for first, last, count, name, status, kind in csv.reader(path.read_text("utf-8").splitlines()):
+        rows.append((first, last, name, status.capitalize(), "", count, kind, ""))
+    with open(directory / "E164.csv", "w", encoding="utf-8-sig", newline="") as out:
+        csv.writer(out).writerows(rows)
+    return directory / "E164.csv"
+
+
 def sync(registrar, plan, *options, expect=0):
     return registrar.ctl(
         "import",
@@ -109,6 +120,8 @@ class RealPlans(unittest.TestCase):
         form = paths[0].name[:2]
         if form == "us":
             paths = as_nanpa_files(*paths, self.directory)
+        elif form == "no":
+            paths = [as_nkom_file(*paths, self.directory)]
         return convert(form, *paths, "--ids", self.directory / "ids").stdout
 
     def registry(self, plan, *options):
@@ -127,8 +140,9 @@ class RealPlans(unittest.TestCase):
         if row["status"] in AVAILABLE:
             self.assertEqual((by_api["status"], by_dns), ("unallocated", {}))
         elif not (row["carrier"] or row["carrier_id"]) or row["status"] == "BLOKKERT":
-            # samples/answers.csv has only the first word of a Spanish status
-            reason = {"Libre": "Libre con Portados"}.get(row["status"], row["status"])
+            # samples/answers.csv spells two statuses differently
+            spellings = {"Libre": "Libre con Portados", "BLOKKERT": "Blokkert"}
+            reason = spellings.get(row["status"], row["status"])
             self.assertEqual((by_api["status"], by_dns), ("reserved", {"reserved": reason}))
         elif row["carrier_id"]:
             self.assertEqual(carrier.get("ocn"), row["carrier_id"], row)
