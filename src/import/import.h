@@ -81,10 +81,10 @@ struct import {
 	struct raw_record next; /* read ahead, to see where a row ends */
 	enum status next_status;
 	struct reason next_reason;
-	struct row soa; /* the apex's, in the call's arena; it is sent last */
 	struct spool rows;
 	struct offset_cache originals; /* rows, by their csv_write_key */
 	struct subject_index names;    /* each with the offset of its row */
+	bool has_soa;
 	bool has_deletes;
 	bool has_refused_rows; /* among the names */
 	bool has_assignments;

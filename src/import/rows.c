@@ -8,6 +8,7 @@
 #include "base/xalloc.h"
 #include "import/marks.h"
 #include "model/naptr.h"
+#include "model/soa.h"
 #include "model/zone_prefix.h"
 
 #include <fcntl.h>
@@ -25,7 +26,34 @@ enum { CARRIER_ROWS_MAX = 5000000, CARRIER_SPOOL_MAX = 6 * HTTP_BULK_MAX };
 /* The tag of a row without values that stands for a refused line, so that its duplicates show. */
 enum { ROW_REFUSED = 1 };
 
-/* Read ahead to the next raw record, and set the SOA aside. */
+/* Warn once if a zone file's SOA record has another contact or other timers than the registry's. */
+static void
+compare_soa(struct import *import, const struct row_record *record)
+{
+	struct publish *publish = import->call->service->publish;
+	struct reason differences;
+	struct node apex;
+	struct blob own;
+
+	if (import->has_soa)
+		return; /* a saved zone transfer repeats it at the end */
+	import->has_soa = true;
+	const struct image_version *version = publish_acquire_shared(publish);
+	if (version == NULL)
+		return;
+	image_get(version, record->rr.owner, &import->call->arena, &apex);
+	const bool differs = rrset_only(apex.rrsets, TYPE_SOA, &own) == OK &&
+	    soa_describe_differences(&differences, record->rr.rdata, own);
+	publish_release_shared(publish, version);
+	if (differs)
+		import_warn(import, &(struct row){ .at = record->at }, WARNING_CODE_SOA_KEPT,
+		    "the registry keeps its own SOA record, although the file has %s. To use these "
+		    "values, see \"Change the SOA record\" in doc/reference/update.md",
+		    differences.text);
+}
+
+/* Read ahead to the next raw record. The zone's SOA record is skipped, because its timers were
+ * chosen for another server. */
 static void
 read_ahead(struct import *import)
 {
@@ -33,12 +61,8 @@ read_ahead(struct import *import)
 
 	while ((import->next_status =
 		       raw_read(&import->next, &import->source, &import->next_reason)) == OK &&
-	    record->rr.type == TYPE_SOA && record->rr.owner.len == 0) {
-		if (import->soa.n > 0)
-			continue;
-		import->soa.at = record->at;
-		row_add(&import->soa, &import->call->arena, record->rr, record->at);
-	}
+	    record->rr.type == TYPE_SOA && record->rr.owner.len == 0)
+		compare_soa(import, record);
 }
 
 /* See struct csv_options. */

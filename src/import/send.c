@@ -18,7 +18,6 @@
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "import/pace.h"
-#include "model/soa.h"
 #include "rules/numbering/import_check.h"
 
 #include <semaphore.h>
@@ -30,7 +29,6 @@ enum {
 	/* in a carrier's batch: the changes of others wait for its slot */
 	CARRIER_ROWS = 250,
 	RECORD_HEAD_LEN = 11, /* bytes in a request, beside owner and data */
-	SOA_ATTEMPTS = 8,
 };
 
 /* Conditions that end by themselves, or once an operator has acted. */
@@ -383,54 +381,6 @@ send_phase(struct import *import, struct flight *flight, uint64_t *offset)
 		finish_oldest(import, flight);
 }
 
-/* Compare import->soa with the zone's, and give it the next serial.
- * @return whether they differ in anything but the serial. */
-static bool
-soa_differs(struct import *import)
-{
-	struct publish *publish = import->call->service->publish;
-	const struct image_version *version = publish_acquire_shared(publish);
-	struct request_rr *rr = &import->soa.records[0].rr;
-	struct arena *arena = &import->call->arena;
-	struct rrset soa;
-	struct node apex;
-
-	if (version == NULL) {
-		import_interrupt(import, ERR_BUSY, "");
-		return false;
-	}
-	image_get(version, rr->owner, arena, &apex);
-	rr->rdata = soa_without_serial(arena, rr->rdata);
-	const bool is_equal = rrset_find(apex.rrsets, TYPE_SOA, &soa) && soa.ttl == rr->ttl &&
-	    rrset_has_rdata(&soa, rr->rdata);
-	rr->rdata = soa_with_serial(arena, rr->rdata, serial_next(image_serial(version)));
-	publish_release_shared(publish, version);
-	return !is_equal;
-}
-
-/*
- * Give the zone's SOA the values of the file's, except for the serial. An
- * update of the SOA is ignored unless its serial is newer than the zone's (RFC
- * 2136 3.4.2.2), so it is sent last, and again if another change came first.
- */
-static void
-set_soa(struct import *import, struct batch *batch)
-{
-	const uint64_t n_refused = import->counts[EFFECT_REFUSED];
-
-	for (unsigned i = 0; import_goes_on(import) &&
-	    import->counts[EFFECT_REFUSED] == n_refused && soa_differs(import);
-	    i++) {
-		if (i == SOA_ATTEMPTS)
-			import_interrupt(import, ERR_BUSY,
-			    "the SOA could not be set, because other changes came first");
-		batch->effects[batch->n] = EFFECTS;
-		batch->steps[batch->n++] = import->soa;
-		submit(import, batch, 1);
-		finish_batch(import, batch);
-	}
-}
-
 void
 import_send(struct import *import)
 {
@@ -448,8 +398,6 @@ import_send(struct import *import)
 	}
 	while (offset < import->steps.len && import_goes_on(import))
 		send_phase(import, &flight, &offset);
-	if (import->soa.n > 0)
-		set_soa(import, &batches[0]);
 	for (size_t i = 0; i < window; i++) {
 		arena_fini(&batches[i].arena);
 		arena_fini(&batches[i].submission.arena);

@@ -5,7 +5,10 @@
 #include "model/soa.h"
 
 #include "base/check.h"
+#include "dns/name.h"
 #include "dns/rdata.h"
+
+#include <inttypes.h>
 
 uint32_t
 serial_next(uint32_t serial)
@@ -62,4 +65,41 @@ struct blob
 soa_without_serial(struct arena *arena, struct blob rdata)
 {
 	return soa_with_serial(arena, rdata, 0);
+}
+
+/* The contact is the second name. */
+static struct dname
+contact_of(struct blob rdata)
+{
+	size_t offset = dname_check(rdata.data, rdata.len);
+	struct dname contact;
+
+	const enum status status = dname_read(&contact, rdata.data, rdata.len, &offset);
+	require(status == OK);
+	return contact;
+}
+
+bool
+soa_describe_differences(struct reason *out, struct blob rdata, struct blob other)
+{
+	static const char *const timers[] = { "refresh", "retry", "expire", "negative TTL" };
+	const struct dname contacts[] = { contact_of(rdata), contact_of(other) };
+	char names[2][NAME_TEXT_MAX];
+
+	out->text[0] = '\0';
+	if (!dname_equal(&contacts[0], &contacts[1]))
+		reason_set(out, "contact %.60s instead of %.60s",
+		    dname_format(names[0], NAME_TEXT_MAX, &contacts[0]),
+		    dname_format(names[1], NAME_TEXT_MAX, &contacts[1]));
+	for (size_t i = 0; i < sizeof timers / sizeof timers[0]; i++) {
+		const size_t after_serial = 4 * (i + 1);
+		const uint32_t value = get_u32(rdata.data + serial_offset(rdata) + after_serial);
+		const uint32_t other_value =
+		    get_u32(other.data + serial_offset(other) + after_serial);
+		const struct reason before = *out;
+		if (value != other_value)
+			reason_set(out, "%s%s%s %" PRIu32 " instead of %" PRIu32, before.text,
+			    before.text[0] != '\0' ? ", " : "", timers[i], value, other_value);
+	}
+	return out->text[0] != '\0';
 }

@@ -1,5 +1,5 @@
 /*
- * The serial of SOA records. The registry stores them with serial 0, because
+ * The fields of SOA records. The registry stores them with serial 0, because
  * the serial belongs to the version of the zone (model/rrset.h).
  */
 #ifndef MODEL_SOA_H
@@ -7,6 +7,7 @@
 
 #include "base/arena.h"
 #include "base/bytes.h"
+#include "base/reason.h"
 
 #include <stdint.h>
 
@@ -27,5 +28,13 @@ struct blob soa_with_serial(struct arena *arena, struct blob rdata, uint32_t ser
 
 /* A copy with serial 0. */
 struct blob soa_without_serial(struct arena *arena, struct blob rdata);
+
+/*
+ * Describe how the contact and the timers of one SOA record differ from those of another, as in
+ * "expire 3600 instead of 604800". The primary server and the serial are not compared.
+ * @param rdata, other well-formed SOA rdata.
+ * @return false: they do not differ, and `out` is empty.
+ */
+bool soa_describe_differences(struct reason *out, struct blob rdata, struct blob other);
 
 #endif

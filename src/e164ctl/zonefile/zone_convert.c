@@ -44,7 +44,8 @@ write_record(
 	struct arena arena;
 
 	arena_init(&arena);
-	const char *limit = ttl_lower(&arena, &record.rr);
+	/* the registry does not store a file's SOA record, so there is nothing to lower */
+	const char *limit = record.rr.type == TYPE_SOA ? NULL : ttl_lower(&arena, &record.rr);
 	if (limit != NULL) {
 		reason_set(&where->reason, "lowered: %s", limit);
 		zone->report(zone->arg, where, true);

@@ -209,9 +209,42 @@ class ForeignZones(Zones):
         self.assertRegex(done.stderr, ":2:.* has the holder A already")
         self.assertNotIn("carrier", self.look_up("12015550100"))
 
-    def test_only_the_first_soa_counts(self):
-        self.load(f"@ SOA ns.test. {who}.test. 1 3600 600 86400 300\n" for who in ("ann", "bob"))
-        self.assertIn("ann.test.", self.registrar.ctl("export", "--format", "zone").stdout)
+    def soa(self):
+        """The fields of the registry's SOA record, without the serial."""
+        fields = self.registrar.ctl("show", "@").stdout.split(" SOA ")[1].split()[:7]
+        return fields[:2] + fields[3:]
+
+    def test_the_registry_keeps_its_soa_and_says_so_once(self):
+        own = self.soa()
+        soa = "@ SOA ns.test. ann.test. 4000000000 3600 600 3600 86400\n"
+        for words in ("--dry-run",), ():
+            self.load([soa, *lines_of({"4930550": "sip"}), soa], *words)
+            self.assertEqual(self.soa(), own)
+            (warning,) = re.findall(r":2:1: warning: (.*)", self.said)
+            self.assertEqual(self.said.count("SOA record,"), 1)
+            self.assertRegex(warning, r'"Change the SOA record" .* \[soa-kept\]$')
+            self.assertIn(
+                f"has contact ann.test. instead of {own[1]}, retry 600 instead of 900, "
+                "expire 3600 instead of 604800, negative TTL 86400 instead of 300.",
+                warning,
+            )
+
+    def test_another_primary_or_serial_draws_no_warning(self):
+        self.load(["@ SOA ns.test. HostMaster 7 3600 900 604800 300\n"])
+        self.assertIn(" 0 warnings", self.said)
+
+    def test_an_export_does_not_bring_its_soa_to_a_new_registry(self):
+        old = fixture.Registrar()
+        old.init("--serial", "1")
+        self.addCleanup(old.start().stop)
+        update = uf.message(uf.authority(old))
+        update.add("@", 900, "SOA", "update noc.example. 1000 3600 900 604800 60")
+        self.assertEqual(uf.send(old.address, update).rcode, "NOERROR")
+        own = self.soa()
+        export = old.ctl("export", "--format", "zone").stdout
+        said = self.registrar.ctl("import", "-", "--format", "zone", input=export).stderr
+        self.assertRegex(said, "contact noc.example. .*, negative TTL 60 instead of 300")
+        self.assertEqual(self.soa(), own)
 
     def test_a_first_holder_keeps_the_routes_of_extensions(self):
         for block, has_pool in ("4930550", False), ("4930551", True):

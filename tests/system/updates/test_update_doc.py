@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import unittest
 
 from fixtures import fixture, update_fixture
@@ -44,8 +45,10 @@ class Lines(unittest.TestCase):
         """What is typed into a shell, on the state that the lines left; with
         the port that is free here."""
         script = "".join(re.findall(r"^```sh\n(.*?)^```", page, re.S | re.M))
+        shutil.copy(f"{registrar.state}/authority.key", registrar.directory)
         done = fixture.run(
             ["sh", "-e"], cwd=registrar.directory, input=script.replace("5300", str(registrar.port))
         )
         self.assertEqual(done.stderr, "")
         self.assertIn('"id=', done.stdout)
+        self.assertRegex(done.stdout, r"(?m)^update\S+ noc.example.com. \d+ 3600 900 604800 300$")
