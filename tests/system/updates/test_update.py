@@ -1003,11 +1003,13 @@ class Reasons(Case):
         liar = uf.Key(
             'key "authority" { algorithm hmac-sha256; ' 'secret "c2VjcmV0IG9mIG5vYm9keQ=="; };'
         )
+        other_algorithm = uf.sign(data(), key).replace(b"\x0bhmac-sha256", b"\x0bhmac-sha512")
         long_lived = uf.sign(data(), key).replace(
             struct.pack("!HHI", 250, 255, 0), struct.pack("!HHI", 250, 255, 1)
         )
         for message, rcode, ede, words in (
-            (uf.sign(data(), anonymous), 9, 18, "BADKEY"),
+            (uf.sign(data(), anonymous), 9, 18, "BADKEY: no such key"),
+            (other_algorithm, 9, 18, "algorithm is hmac-sha256, but the client used hmac-sha512"),
             (uf.sign(data(), liar), 9, 18, "BADSIG"),
             (uf.sign(data(), key, 1), 9, 18, "signed"),
             (uf.sign(data("other.example"), key), 9, 20, "no zone"),
