@@ -183,13 +183,29 @@ print_values(json_t *values, const json_t *number)
 	}
 }
 
+/* Whether a carrier holds a number for which DNS has no NAPTR record. A block is left out, because
+ * the numbers in it may have routes of their own. */
+static bool
+lacks_route(const json_t *number)
+{
+	/* the records of an unassigned number may be a CNAME, which the API does not describe */
+	if (rest_flag(number, "stored") && strcmp(rest_text(number, "status"), "allocated") == 0)
+		return false;
+	return json_object_get(number, "carrier") != NULL &&
+	    strchr(rest_text(number, "number"), '*') == NULL &&
+	    json_object_get(number, "uri") == NULL &&
+	    json_array_size(json_object_get(number, "naptr")) == 0;
+}
+
 static void
 print_public(const json_t *number)
 {
 	const json_t *carrier = json_object_get(number, "carrier");
 	json_t *values = select_values(served_values(number), GROUP_PUBLIC);
 
-	if (strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
+	if (lacks_route(number))
+		layout_field("Calls go to", "nowhere: it has no route");
+	else if (strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
 		layout_field("Calls go to", rest_text(number, "uri"));
 	print_values(values, number);
 	json_decref(values);

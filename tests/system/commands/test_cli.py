@@ -163,6 +163,28 @@ class Verbs(unittest.TestCase):
         self.assertRegex(self.ctl("show", "@").stdout, rf"SOA .* {serial} ")
         self.assertIn("at most 15 digits", self.ctl("show", "1" * 17, expect=2).stderr)
 
+    def test_show_says_when_a_number_has_no_route(self):
+        rows = {
+            "+442079460001,1510,,,": True,
+            "+442079460002,1510,none,,": True,
+            "+442079460003,1510,sip:ann@pbx.example,,": False,
+            "+442079460004,1510,,+442079460000,": False,
+            "+4930231*,1510,sip:{number}@sbc.example,,10": False,
+            "+4930231001,1510,,,": False,
+            "+4930232*,1510,,,10": False,
+            "+4930232001,1510,,,": True,
+        }
+        registrar = fixture.Registrar()
+        registrar.init()
+        self.addCleanup(registrar.start().stop)
+        text = "\n".join(["number,ocn,route,lrn,digits", *rows, ""])
+        alias = "2.0.0.2.3.2.0.3.9.4 300 CNAME pbx.example.\n"
+        registrar.ctl("import", write(registrar.directory, "alias.zone", alias))
+        registrar.ctl("import", write(registrar.directory, "routes.csv", text))
+        for row, lacks_route in {**rows, "+4930232002": False, "+4930232003": True}.items():
+            shown = registrar.ctl("show", row.split(",")[0]).stdout
+            self.assertEqual("nowhere: it has no route" in shown, lacks_route, shown)
+
     def test_explain(self):
         """`explain` finds every id offline, in any case and without a configuration. It suggests
         similar ids for a wrong one."""
