@@ -115,7 +115,9 @@ print_checks(void)
 #define CHECK(name, help)                                                                          \
 	puts(".It Cm " #name);                                                                     \
 	mdoc_text(help "\n");
+#define CLIENT_CHECK CHECK
 #include "api/operations/checks.def"
+#undef CLIENT_CHECK
 #undef CHECK
 	puts(".El");
 }

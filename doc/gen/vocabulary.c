@@ -63,6 +63,11 @@ print_explained_ids(void)
 #undef WARNING_CODE
 #undef ERROR_CODE
 #undef EVENT
+#define CHECK(name, help) printf(" %s", #name);
+#define CLIENT_CHECK CHECK
+#include "api/operations/checks.def"
+#undef CLIENT_CHECK
+#undef CHECK
 }
 
 /* Print the choices of "csv|zone", or the "contact=" of "contact=ADDRESS". */

@@ -1,7 +1,6 @@
 /*
- * `explain`: what the ids in the log, in refusals and in warnings mean. They
- * come from base/sys/log.def, model/error_code.def and model/warning_code.def;
- * no registrar is asked.
+ * `explain`: what the ids in the log, in refusals, in warnings and in the output of `check` mean.
+ * They come from the tables that `topics` includes; no registrar is asked.
  */
 #include "e164ctl/terminal.h"
 #include "e164ctl/rest.h"
@@ -16,7 +15,7 @@
 
 enum { SIMILAR_MAX = 3 }; /* ids that are suggested at most */
 
-enum topic_kind { TOPIC_EVENT, TOPIC_ERROR, TOPIC_WARNING };
+enum topic_kind { TOPIC_EVENT, TOPIC_ERROR, TOPIC_WARNING, TOPIC_CHECK };
 
 static const struct {
 	const char *json;
@@ -26,6 +25,7 @@ static const struct {
 	[TOPIC_EVENT] = { "event", "log event", "log events" },
 	[TOPIC_ERROR] = { "error", "reason for a refusal", "reasons for a refusal" },
 	[TOPIC_WARNING] = { "warning", "warning", "warnings" },
+	[TOPIC_CHECK] = { "check", "health check", "health checks" },
 };
 
 struct topic {
@@ -37,6 +37,9 @@ struct topic {
 	const char *meaning;
 	const char *action;
 };
+
+static const char check_action[] = "'e164ctl check' prints what is wrong after the check's name.\n"
+				   "doc/guides/troubleshooting.md has the remedies.";
 
 static const struct topic topics[] = {
 #define EVENT(code, id, level, from, text, meaning, action)                                        \
@@ -51,6 +54,12 @@ static const struct topic topics[] = {
 	{ id, TOPIC_WARNING, 0, 0, text, meaning, action },
 #include "model/warning_code.def"
 #undef WARNING_CODE
+#define CHECK(name, help)                                                                          \
+	{ #name, TOPIC_CHECK, 0, 0, "a check of 'e164ctl check'", help, check_action },
+#define CLIENT_CHECK CHECK
+#include "api/operations/checks.def"
+#undef CLIENT_CHECK
+#undef CHECK
 };
 
 enum { TOPICS = sizeof topics / sizeof topics[0] };
@@ -61,7 +70,7 @@ is_event(const struct topic *topic)
 	return topic->kind == TOPIC_EVENT;
 }
 
-/* Level of an event, or RCODE of an error code: "warning", "REFUSED". */
+/* Level of an event, or RCODE of an error code: "warning", "REFUSED". A check has neither. */
 static const char *
 topic_class(const struct topic *topic)
 {
@@ -69,7 +78,7 @@ topic_class(const struct topic *topic)
 
 	if (is_event(topic))
 		return log_level_name(topic->level);
-	return rcode != NULL ? rcode : "";
+	return rcode != NULL && topic->kind != TOPIC_CHECK ? rcode : "";
 }
 
 /* ------------------------------------------------------------------ output */
@@ -92,8 +101,13 @@ print_topic(const struct topic *topic)
 	const struct terminal terminal = terminal_of(stdout);
 
 	terminal_put(&terminal, STYLE_TITLE, topic->id);
-	printf(": %s, %s\n", kinds[topic->kind].singular, topic_class(topic));
-	print_lines(topic->text);
+	printf(": %s", kinds[topic->kind].singular);
+	if (topic->kind == TOPIC_CHECK) {
+		putchar('\n');
+	} else {
+		printf(", %s\n", topic_class(topic));
+		print_lines(topic->text);
+	}
 	puts("\nWhat it means");
 	print_lines(topic->meaning);
 	puts("\nWhat to do");
@@ -123,33 +137,54 @@ describe(const struct topic *topic)
 	    topic->meaning, "action", topic->action);
 }
 
+/* ------------------------------------------------------------------ asking */
+
+static int
+fold(char c)
+{
+	return c == '_' ? '-' : tolower((unsigned char)c);
+}
+
+/* Find an id. Case is ignored, and '_' equals '-', as in NOT_AUTHORIZED.
+ * @param after NULL, or an earlier result: a check may share its name with another topic. */
+static const struct topic *
+topic_find(const char *asked, const struct topic *after)
+{
+	for (const struct topic *topic = after != NULL ? after + 1 : topics;
+	    topic < topics + TOPICS; topic++) {
+		size_t n = 0;
+		while (asked[n] != '\0' && fold(topic->id[n]) == fold(asked[n]))
+			n++;
+		if (topic->id[n] == '\0' && asked[n] == '\0')
+			return topic;
+	}
+	return NULL;
+}
+
+/* Print all topics, or one. A check of the same name becomes its member "check". */
 static void
 print_json(const struct topic *topic)
 {
 	json_t *out = topic != NULL ? describe(topic) : json_pack("{s[]}", "ids");
+	const struct topic *check = topic != NULL ? topic_find(topic->id, topic) : NULL;
 
+	if (check != NULL)
+		json_object_set_new(out, "check", describe(check));
 	for (size_t i = 0; topic == NULL && i < TOPICS; i++)
 		json_array_append_new(json_object_get(out, "ids"), describe(&topics[i]));
 	rest_print(out);
 	json_decref(out);
 }
 
-/* ------------------------------------------------------------------ asking */
-
-/* Find an id. Upper case and '_' are accepted, as in NOT_AUTHORIZED. */
-static const struct topic *
-topic_find(const char *asked)
+/* Print a topic, and the others of its name. */
+static void
+print_topics(const struct topic *topic)
 {
-	for (size_t i = 0; i < TOPICS; i++) {
-		const char *id = topics[i].id;
-		size_t n = 0;
-		while (id[n] != '\0' &&
-		    id[n] == (asked[n] == '_' ? '-' : tolower((unsigned char)asked[n])))
-			n++;
-		if (id[n] == '\0' && asked[n] == '\0')
-			return &topics[i];
+	print_topic(topic);
+	while ((topic = topic_find(topic->id, topic)) != NULL) {
+		putchar('\n');
+		print_topic(topic);
 	}
-	return NULL;
 }
 
 /* Whether a few letters differ, or one contains the other. */
@@ -170,10 +205,10 @@ print_unknown(const char *asked)
 	unsigned n = 0;
 
 	for (size_t i = 0; asked[i] != '\0' && i < SPELLING_MAX; i++)
-		word[i] = asked[i] == '_' ? '-' : (char)tolower((unsigned char)asked[i]);
+		word[i] = (char)fold(asked[i]);
 	fprintf(stderr, "e164ctl: explain: no id '%.64s'", asked);
 	for (size_t i = 0; i < TOPICS && n < SIMILAR_MAX; i++) {
-		if (is_similar(topics[i].id, word))
+		if (is_similar(topics[i].id, word) && topic_find(topics[i].id, NULL) == &topics[i])
 			fprintf(
 			    stderr, "%s'%s'", n++ == 0 ? "; did you mean " : " or ", topics[i].id);
 	}
@@ -189,13 +224,13 @@ run_explain(const struct tool *tool)
 
 	if (tool->n_args > 1)
 		return tool_usage(tool, "expected one id at most");
-	const struct topic *topic = id == NULL ? NULL : topic_find(id);
+	const struct topic *topic = id == NULL ? NULL : topic_find(id, NULL);
 	if (id != NULL && topic == NULL)
 		return print_unknown(id);
 	if (tool_flag(tool, "json"))
 		print_json(topic);
 	else if (topic != NULL)
-		print_topic(topic);
+		print_topics(topic);
 	else
 		print_all();
 	return EXIT_DONE;

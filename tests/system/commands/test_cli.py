@@ -207,6 +207,21 @@ class Verbs(unittest.TestCase):
         fixture.run([*explain, "ready", "stopped"], expect=USAGE)
         fixture.run([fixture.program("e164ctl"), "--config", "/nonexistent", "explain", "ready"])
 
+    def test_explain_knows_every_check(self):
+        checks = json.loads(self.ctl("check", "--json", expect=None).stdout)["checks"]
+        names = [check["name"] for check in checks]
+        self.assertLessEqual({"queries", "zone_size", "dnssec"}, set(names))
+        for name in names:
+            self.assertIn(f"{name}: health check\n", self.ctl("explain", name).stdout)
+        self.assertIn("zone-max-size", self.ctl("explain", "zone-size").stdout)
+
+    def test_explain_prints_both_meanings_of_a_name(self):
+        said = self.ctl("explain", "dnssec").stdout
+        self.assertRegex(said, r"(?s)^dnssec: reason for a refusal.*\ndnssec: health check")
+        both = json.loads(self.ctl("explain", "dnssec", "--json").stdout)
+        self.assertEqual((both["kind"], both["check"]["kind"]), ("error", "check"))
+        self.assertEqual(self.ctl("explain", "dnsec", expect=FAILED).stderr.count("'dnssec'"), 1)
+
     def test_show_says_whose_records_answer(self):
         """`show` agrees with DNS for numbers in, around and below nested blocks."""
         path = write(
