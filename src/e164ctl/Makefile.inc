@@ -31,6 +31,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/daemon.c \
 	src/e164ctl/defaults.c \
 	src/e164ctl/dnssec.c \
+	src/e164ctl/error_limit.c \
+	src/e164ctl/error_limit.h \
 	src/e164ctl/explain.c \
 	src/e164ctl/ended_ports.c \
 	src/e164ctl/ended_ports.h \

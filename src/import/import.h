@@ -50,6 +50,14 @@ enum {
 	IMPORT_ALIKE_MAX = 1000,      /* lines of one kind, so that they hide no others */
 };
 
+/* Errors that differ only in digits and quoted text, and so are probably one mistake. */
+struct error_group {
+	uint64_t first_line; /* in the file */
+	uint64_t last_line;
+	uint64_t n_allowed; /* how many more may be listed */
+	uint64_t n_omitted;
+};
+
 struct import_options {
 	enum import_kind kind; /* not IMPORT_NONE, even if a carrier sends it */
 	bool is_raw;           /* the file has raw records (csv/raw.h), not CSV */
@@ -104,10 +112,10 @@ struct import {
 
 	/* report.c */
 	json_t *lines;       /* not yet written */
-	json_t *error_kinds; /* kind: [count, last line] */
+	json_t *error_kinds; /* the text that a group's errors share: the group's index */
+	struct error_group error_groups[IMPORT_LINES_MAX];
 	uint64_t n_listed_errors;
-	uint64_t n_omitted_errors;
-	bool lacks_country; /* an error has already asked for the country */
+	uint64_t n_omitted_errors; /* that belong to no group */
 	uint64_t next_progress_ms;
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
@@ -170,7 +178,11 @@ bool import_omits_warning(struct import *import, enum warning_code code, unsigne
 json_t *import_refuse(struct import *import, const struct row *row, struct position at,
     enum error_code error_code, const char *text);
 
-/* The same for a step that the rules have refused in a request of its own. */
+/* List no more errors like one that has just been reported, but only count them.
+ * @param line from import_refuse; may be NULL. */
+void import_omit_alike(struct import *import, const json_t *line);
+
+/* Report and count a step that the rules have refused in a request of its own. */
 void import_refuse_step(
     struct import *import, const struct row *step, const struct outcome *outcome);
 

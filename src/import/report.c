@@ -40,10 +40,9 @@ make_line(const struct import *import, enum import_line type, const struct row *
 	    "detail", http_string(detail, strlen(detail)));
 }
 
-/* Decide whether to list an error. Two are of one kind if they differ only in digits and quoted
- * text. The numbers of a range share their line, and one error stands for all. */
-static bool
-lists_error(struct import *import, const char *detail, uint64_t line)
+/* Find the group of an error, or begin one. @return NULL: no more errors are listed. */
+static struct error_group *
+group_of(struct import *import, const char *detail, uint64_t line)
 {
 	char kind[REASON_CAP];
 	bool is_quoted = false;
@@ -57,18 +56,36 @@ lists_error(struct import *import, const char *detail, uint64_t line)
 		else if (*c >= 'a' && *c <= 'z')
 			kind[len++] = *c;
 	}
-	const json_t *seen = json_object_getn(import->error_kinds, kind, len);
-	const json_int_t count = json_integer_value(json_array_get(seen, 0));
-	if (line > 0 && json_integer_value(json_array_get(seen, 1)) == (json_int_t)line)
-		return false;
-	if (line > 0 &&
-	    (count == IMPORT_ALIKE_MAX || import->n_listed_errors >= IMPORT_LINES_MAX)) {
+	const json_t *known = json_object_getn(import->error_kinds, kind, len);
+	if (known != NULL)
+		return &import->error_groups[json_integer_value(known)];
+	if (import->n_listed_errors >= IMPORT_LINES_MAX)
+		return NULL;
+	const size_t index = json_object_size(import->error_kinds);
+	ensure(index <= import->n_listed_errors); /* each group has a listed error */
+	json_object_setn_new(import->error_kinds, kind, len, json_integer((json_int_t)index));
+	import->error_groups[index] =
+	    (struct error_group){ .first_line = line, .n_allowed = IMPORT_ALIKE_MAX };
+	return &import->error_groups[index];
+}
+
+/* Decide whether to list an error at a line of the file, and count it if not. The numbers of a
+ * range share their line, and one error stands for all. @param group from group_of. */
+static bool
+lists_error(struct import *import, struct error_group *group, uint64_t line)
+{
+	if (group == NULL) {
 		import->n_omitted_errors++;
 		return false;
 	}
-	json_object_setn_new(
-	    import->error_kinds, kind, len, json_pack("[II]", count + 1, (json_int_t)line));
-	import->n_listed_errors++;
+	if (group->last_line == line)
+		return false;
+	group->last_line = line;
+	if (group->n_allowed == 0 || import->n_listed_errors >= IMPORT_LINES_MAX) {
+		group->n_omitted++;
+		return false;
+	}
+	group->n_allowed--;
 	return true;
 }
 
@@ -76,6 +93,7 @@ json_t *
 import_report(struct import *import, enum import_line type, const struct row *row,
     struct position at, const char *code, const char *format, ...)
 {
+	struct error_group *group = NULL;
 	struct reason detail;
 	va_list args;
 
@@ -85,11 +103,26 @@ import_report(struct import *import, enum import_line type, const struct row *ro
 	va_start(args, format);
 	reason_vset(&detail, format, args);
 	va_end(args);
-	if (type == LINE_ERROR && !lists_error(import, detail.text, at.line))
-		return NULL;
+	if (type == LINE_ERROR && at.line > 0) {
+		group = group_of(import, detail.text, at.line);
+		if (!lists_error(import, group, at.line))
+			return NULL;
+	}
+	import->n_listed_errors += type == LINE_ERROR;
 	json_t *line = with_position(make_line(import, type, row, code, detail.text), at);
+	if (group != NULL)
+		json_object_set_new(line, "group", json_integer(group - import->error_groups));
 	json_array_append_new(import->lines, line);
 	return line;
+}
+
+void
+import_omit_alike(struct import *import, const json_t *line)
+{
+	const json_t *group = json_object_get(line, "group");
+
+	if (group != NULL)
+		import->error_groups[json_integer_value(group)].n_allowed = 0;
 }
 
 void
@@ -350,15 +383,40 @@ describe_plan(const struct import *import)
 	    guard->plan_id[0] != '\0' ? guard->plan_id : NULL, "planned", totals);
 }
 
+/* Say how many errors were not listed. */
+static void
+report_omitted(struct import *import)
+{
+	const char *code = error_code_id(ERROR_CODE_FORMAT);
+	const struct position nowhere = { 0, 0 };
+
+	for (size_t i = 0; i < json_object_size(import->error_kinds); i++) {
+		const struct error_group *group = &import->error_groups[i];
+		if (group->n_omitted == 0)
+			continue;
+		if (import->options.is_raw) { /* only the client can interpret its line numbers */
+			import->n_omitted_errors += group->n_omitted;
+			continue;
+		}
+		json_t *line = import_report(import, LINE_ERROR, NULL, nowhere, code,
+		    "%" PRIu64 " more error%s like the one in line %" PRIu64, group->n_omitted,
+		    group->n_omitted == 1 ? "" : "s", group->first_line);
+		json_object_update_new(line,
+		    json_pack("{sI sI}", "group", (json_int_t)i, "omitted",
+			(json_int_t)group->n_omitted));
+	}
+	if (import->n_omitted_errors > 0)
+		import_report(import, LINE_ERROR, NULL, nowhere, code,
+		    "more errors like those above: %" PRIu64, import->n_omitted_errors);
+}
+
 void
 import_finish(struct import *import)
 {
 	const uint64_t *counts = import->counts;
 
-	if (import->n_omitted_errors > 0 && !import->is_interrupted)
-		import_report(import, LINE_ERROR, NULL, (struct position){ 0, 0 },
-		    error_code_id(ERROR_CODE_FORMAT), "more errors like those above: %" PRIu64,
-		    import->n_omitted_errors);
+	if (!import->is_interrupted)
+		report_omitted(import);
 	import_flush(import, true);
 	if (import->is_interrupted)
 		return;

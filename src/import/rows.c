@@ -93,16 +93,13 @@ is_stored(void *arg, struct blob owner, uint16_t type, struct blob rdata)
 static void
 refuse_file(struct import *import, const struct row_error *error)
 {
+	json_t *line =
+	    import_refuse(import, NULL, error->at, ERROR_CODE_FORMAT, error->reason.text);
+
+	http_advise(line, error->advice);
 	/* One option corrects all rows that lack a country, so later errors are only counted. */
-	if (error->advice == ADVICE_COUNTRY && import->lacks_country) {
-		import->counts[EFFECT_REFUSED]++;
-		import->n_lines[LINE_ERROR]++;
-		import->n_omitted_errors++;
-		return;
-	}
-	import->lacks_country |= error->advice == ADVICE_COUNTRY;
-	http_advise(import_refuse(import, NULL, error->at, ERROR_CODE_FORMAT, error->reason.text),
-	    error->advice);
+	if (error->advice == ADVICE_COUNTRY)
+		import_omit_alike(import, line);
 }
 
 /* @return false after reporting an error that ends the reading. */

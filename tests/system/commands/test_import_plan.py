@@ -250,3 +250,35 @@ class Question(Registry):
         self.assertEqual(
             *(re.sub(r"\033\[\d+m|\r[^\n]*\033\[K", "", text) for text in (colored, plain))
         )
+
+
+class Errors(unittest.TestCase):
+    def setUp(self):
+        self.registrar = fixture.Registrar()
+        self.registrar.init()
+        self.addCleanup(self.registrar.start().stop)
+        self.path = pathlib.Path(self.registrar.directory, "numbers.csv")
+
+    def run_import(self, rows, *words, expect=1):
+        self.path.write_text("\n".join([*rows, ""]))
+        return self.registrar.ctl("import", self.path, *words, expect=expect)
+
+    def test_a_mistake_in_a_column_gets_three_examples_and_a_count(self):
+        rows = ["number,route", *(f"020 7946 {i:04},sbc{i}.example" for i in range(1200))]
+        said = self.run_import([*rows, "+12015550100,sip:a@b.example,x"], "--sheet").stderr
+        self.assertEqual(said.count("use --country"), 1)
+        self.assertIn(":2:1: 1199 more errors like this one\n", said)
+        self.assertEqual(said.count("try 'sip:{number}@sbc"), 3)
+        self.assertRegex(said, r":2:15: 1197 more errors like this one: see lines 5, 6, .*--json")
+        self.assertIn(":1202:", said)
+        self.assertEqual(len(said.splitlines()), 9, said)
+
+        stream = self.run_import(rows, "--sheet", "--json").stdout
+        self.assertEqual(stream.count("try 'sip:{number}@sbc"), 1000)
+        self.assertIn("200 more errors like the one in line 2", stream)
+
+    def test_the_lines_of_a_few_refused_rows_are_all_named(self):
+        rows = ["number,cnam", *(f"+493023100{i}0..+493023100{i}9,A" for i in range(5))]
+        said = self.run_import(rows, "--assignments").stderr
+        self.assertEqual(said.count("nobody holds it"), 3)
+        self.assertIn(":2:1: 2 more errors like this one: see lines 5, 6\n", said)

@@ -493,6 +493,6 @@ class Errors(sheets.Registry):
             "also in line 3",
             "format the column as text",
             "FIRST..LAST",
-            "more errors like",
+            "more errors like the one in line 2",
         ):
             self.assertTrue(text in said, text)
