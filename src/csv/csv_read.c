@@ -395,10 +395,13 @@ add_changes(struct builder *builder, struct row_error *error)
 		return OK;
 	if (builder->n == 0 && reader->digits.max == 0 && ocn == NULL && options->fallback != NULL)
 		take_holder(builder, options->fallback);
-	if (builder->n == 0 && reader->digits.max == 0)
-		return csv_fail(error, reader, ocn,
+	if (builder->n == 0 && reader->digits.max == 0) {
+		(void)csv_fail(error, reader, ocn,
 		    "the row has only a number: add its carrier in a column 'ocn', or a value such "
 		    "as 'route'");
+		error->advice = ocn == NULL ? ADVICE_OCN : ADVICE_NONE;
+		return ERR_MALFORMED;
+	}
 	const bool is_valid = values_convert(&sink, builder->values, builder->n);
 	for (size_t i = 0; i < builder->n; i++)
 		json_decref(builder->values[i].json);

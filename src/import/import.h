@@ -76,6 +76,7 @@ struct import {
 	struct import_options options;
 	struct dname apex;
 	char sole_carrier[OCN_TEXT]; /* the holder where the authority names none, or "" */
+	bool has_no_carriers;        /* the registry; set only for a CSV file of the authority */
 	/* Describes records as the API does. */
 	json_t *(*values_of)(struct blob rrsets);
 	/* When a name last changed its holder, from the history; 0: unknown. */
@@ -116,6 +117,7 @@ struct import {
 	struct error_group error_groups[IMPORT_LINES_MAX];
 	uint64_t n_listed_errors;
 	uint64_t n_omitted_errors; /* that belong to no group */
+	bool suits_sheet;          /* a row was refused that a sheet would accept */
 	uint64_t next_progress_ms;
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */

@@ -180,6 +180,8 @@ import_refuse(struct import *import, const struct row *row, struct position at,
     enum error_code error_code, const char *text)
 {
 	import->counts[EFFECT_REFUSED]++;
+	/* only a sheet creates the first carrier without naming it */
+	import->suits_sheet |= error_code == ERROR_CODE_NOT_ALLOCATED && import->has_no_carriers;
 	if (row != NULL && row->spelling.len > 0)
 		return import_report(import, LINE_ERROR, row, at, error_code_id(error_code),
 		    "'%.*s': %s", (int)row->spelling.len, (const char *)row->spelling.data, text);
@@ -435,5 +437,8 @@ import_finish(struct import *import)
 	    http_action_id(import->call));
 	if (import_kind_is_complete(import->options.kind))
 		json_object_update_new(result, describe_plan(import));
+	if (import->suits_sheet && import->options.kind == IMPORT_PLAIN &&
+	    !import_is_by_carrier(import) && !import->csv.is_table)
+		http_advise(result, ADVICE_SHEET);
 	write_line(import, result);
 }

@@ -97,6 +97,8 @@ refuse_file(struct import *import, const struct row_error *error)
 	    import_refuse(import, NULL, error->at, ERROR_CODE_FORMAT, error->reason.text);
 
 	http_advise(line, error->advice);
+	import->suits_sheet |= error->advice == ADVICE_ASSIGNMENTS ||
+	    (error->advice == ADVICE_OCN && import->has_no_carriers);
 	/* One option corrects all rows that lack a country, so later errors are only counted. */
 	if (error->advice == ADVICE_COUNTRY)
 		import_omit_alike(import, line);

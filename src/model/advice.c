@@ -14,6 +14,7 @@ static const struct {
 	[ADVICE_COUNTRY] = { "country", "read national numbers" },
 	[ADVICE_CONFIRM] = { "confirm", "apply that plan" },
 	[ADVICE_TAKE_OVER_IF_LATER] = { "take_over", "apply the row (only with a later export)" },
+	[ADVICE_SHEET] = { "sheet", "import the file as all that one carrier holds" },
 };
 
 const char *

@@ -282,3 +282,28 @@ class Errors(unittest.TestCase):
         said = self.run_import(rows, "--assignments").stderr
         self.assertEqual(said.count("nobody holds it"), 3)
         self.assertIn(":2:1: 2 more errors like this one: see lines 5, 6\n", said)
+
+    def test_an_import_that_needs_the_option_sheet_says_so(self):
+        number, block = ["number", "+12015550100"], ["number,digits", "+441134960*,12"]
+        range_ = ["number", "+4930231000..+4930231009"]
+        for rows in number, ["number,cnam", "+12015550100,ANN"], block, range_:
+            for words in (), ("--dry-run",):
+                said = self.run_import(rows, *words).stderr
+                self.assertEqual(said.count("import it with --sheet"), 1, said)
+        self.run_import(range_, "--sheet", expect=0)
+        self.assertIn("import it with --sheet", self.run_import(range_).stderr)
+
+    def test_no_sheet_is_suggested_where_it_would_not_help(self):
+        self.assertNotIn("--sheet", self.run_import(["number,route", "+12015550100,x"]).stderr)
+        for ocn in "1510", "5678":
+            self.registrar.ctl("carrier", "add", ocn)
+        self.assertNotIn("--sheet", self.run_import(["number", "+12015550100"]).stderr)
+
+        key = pathlib.Path(self.registrar.directory, "carrier.key")
+        key.write_text(
+            self.registrar.ctl("key", "add", "a", "--role", "carrier", "--ocn", "1510").stdout
+        )
+        self.path.write_text("number\n+4930231000..+4930231009\n")
+        said = self.registrar.remote(key, "import", self.path, expect=1).stderr
+        self.assertIn("use --assignments", said)
+        self.assertNotIn("--sheet", said)
