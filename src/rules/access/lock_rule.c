@@ -190,6 +190,23 @@ lock_rule_check(struct validation *validation)
 	return OK;
 }
 
+/* Refuse to move a frozen name, and blame the change of the name that it would follow. */
+static enum status
+refuse_side_effect(struct validation *validation, const struct write_set_name *frozen,
+    const struct holder *before, const struct holder *now)
+{
+	const struct write_set_name *cause = now->by;
+
+	if (cause == NULL || !cause->is_written)
+		cause = before->by;
+	if (cause == NULL || cause == frozen)
+		return refuse(
+		    validation, frozen->change, frozen->owner, "the authority has frozen it");
+	return validation_refuse_name(validation, cause->change, ERROR_CODE_LOCKED, cause->owner,
+	    "the authority has frozen %s, which would go along with it: ask the authority",
+	    validation_name(validation, frozen->owner));
+}
+
 enum status
 lock_rule_check_inside(struct validation *validation)
 {
@@ -200,20 +217,18 @@ lock_rule_check_inside(struct validation *validation)
 	for (struct write_set_name *name = write_set->names; name != NULL; name = name->next) {
 		struct holder before;
 		struct holder now;
-		if (name->is_targeted || !(name->is_written || name->follows_block))
+		if (name->is_targeted || !has_lock(name->before.rrsets, ATTRIBUTE_FROZEN))
 			continue;
 		const enum name_kind kind = write_set_class(name)->kind;
-		if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
-		    !has_lock(name->before.rrsets, ATTRIBUTE_FROZEN))
+		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 			continue;
 		enum status status = holder_find(&before, write_set, name, BEFORE);
 		if (status == OK)
 			status = holder_find(&now, write_set, name, NOW);
 		if (status != OK)
 			return status;
-		if (!holder_same(&before, &now) || before.is_own != now.is_own)
-			return refuse(
-			    validation, name->change, name->owner, "the authority has frozen it");
+		if (!holder_same(&before, &now) || before.by != now.by)
+			return refuse_side_effect(validation, name, &before, &now);
 	}
 	return OK;
 }

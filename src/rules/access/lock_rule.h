@@ -75,8 +75,16 @@ MUST_CHECK enum status lock_rule_frozen(
 MUST_CHECK enum status lock_rule_port(
     struct validation *validation, const struct write_set_name *name);
 
-/* After reallocation_follow: refuse a carrier's request if a frozen extension or
- * part of a block would go along with the name around it. */
+/*
+ * Refuse a carrier's request if a frozen name would get another holder, or would begin or cease to
+ * belong to a number. For example, the frozen range +4930555062* would go along if its main number
+ * +4930555062 were assigned, ported or released.
+ *
+ * This checks only the names in the write set, so call it after reallocation_follow. By then, the
+ * rules have loaded all names below a number that is new or changes hands (nesting_rule.h), and
+ * the frozen ones in a block that changes hands.
+ * @return see validation.h.
+ */
 MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
 
 /* Refuse a key of a limited scope if a number loses lock=port. The events cannot tell: a port or

@@ -144,12 +144,12 @@ visit_unheld(const struct reallocation *change, struct write_set_name *name)
 {
 	struct validation *validation = change->validation;
 
+	/* lock_rule_check_inside sees only the names in the write set. */
 	if (lock_rule_has(name, ATTRIBUTE_FROZEN, BEFORE)) {
 		const enum status status =
 		    write_set_get(&name, &validation->write_set, name->owner);
 		if (status != OK)
 			return status;
-		name->follows_block = true;
 	}
 	if (write_set_class(name)->kind == NAME_NUMBER || validation->undo != NULL)
 		return OK;

@@ -3,6 +3,7 @@
  */
 #include "unit/unit.h"
 
+#include "model/numbering.h"
 #include "unit/rules/fixture.h"
 
 enum { CODE = 77, HOUR = 3600 };
@@ -278,6 +279,119 @@ frozen__lifted_inside_a_frozen_block__refused(void **state)
 	fixture_done(fixture);
 }
 
+/* --- a frozen range below a main number */
+
+#define FIRM "2.6.5.9.4"
+#define SHORTER "6.5.9.4"
+
+/* In the open plan of +49, 1510 has the block +495* and has assigned nothing in it.
+ * @param aging of the pool, such as "aging=0". */
+static void
+open_germany(struct fixture *fixture, const char *aging)
+{
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "49._pool", "pool=open");
+	fixture_add_txt(fixture, "49._pool", "digits=4-8");
+	fixture_add_txt(fixture, "49._pool", aging);
+	fixture_add_txt(fixture, "*.5.9.4", "ocn=1510");
+	fixture_done(fixture);
+}
+
+static void
+freeze_range(struct fixture *fixture)
+{
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "*." FIRM, "frozen=yes");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+}
+
+/* Send 5678's order for a number. */
+static void
+order(struct fixture *fixture, const char *number)
+{
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, number, "ocn=5678");
+	fixture_add_txt(fixture, "_port", "order");
+}
+
+/* The refusal names the range, and blames the change that would move it. */
+static void
+frozen_range__main_number_released_assigned_or_ordered__refused(void **state)
+{
+	static const char *const numbers[] = { FIRM, SHORTER };
+	struct fixture *fixture = *state;
+
+	open_germany(fixture, "aging=30");
+	freeze_range(fixture);
+	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+		fixture_as(fixture, "1510");
+		fixture_add_txt(fixture, "3.2.1", "cnam=X");
+		fixture_add_txt(fixture, numbers[i], "status=released");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+		assert_int_equal(fixture->out.at, 1);
+		assert_non_null(strstr(fixture->out.reason.text, "+49562*"));
+		fixture_add_txt(fixture, numbers[i], "route=none");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+		order(fixture, numbers[i]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	}
+	order(fixture, "3.6.5.9.4");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, FIRM, "ocn=5678");
+	fixture_done(fixture);
+}
+
+static void
+frozen_range__order_is_older_than_the_freeze__not_ported(void **state)
+{
+	struct fixture *fixture = *state;
+
+	open_germany(fixture, "aging=30");
+	order(fixture, FIRM);
+	fixture_done(fixture);
+	freeze_range(fixture);
+	fixture_add_txt(fixture, "_port." FIRM, "approve");
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, FIRM, "ocn=5678"));
+	/* the order has failed, and does not wait for the freeze to end */
+	fixture_add_txt(fixture, "_port." FIRM, "approve");
+	assert_int_not_equal(fixture_send(fixture), NOERROR);
+}
+
+/* A range that has an entry does not become an extension when it is frozen. Without aging, the
+ * release would leave it with the same carrier, but take the firm's route from it. */
+static void
+frozen_range__main_number_is_assigned__keeps_it(void **state)
+{
+	struct fixture *fixture = *state;
+
+	open_germany(fixture, "aging=0");
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "1510._route." FIRM, "cnam=FIRM");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, FIRM, "lrn=4955");
+	fixture_done(fixture);
+	const size_t assignment = fixture->n_slots;
+	freeze_range(fixture);
+	const struct node range = fake_view_get(&fixture->fake, fixture_owner(fixture, "*." FIRM));
+	assert_false(numbering_has_fact(range.rrsets));
+
+	fixture_add_txt(fixture, FIRM, "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, assignment));
+	(void)fixture_send(fixture);
+	assert_true(fixture_has_txt(fixture, FIRM, "lrn=4955"));
+	order(fixture, FIRM);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+
+	/* the main number itself is not frozen */
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, FIRM, "cnam=NEW");
+	fixture_done(fixture);
+}
+
 int
 main(void)
 {
@@ -294,6 +408,9 @@ main(void)
 		TEST(frozen__refusal__says_what_is_frozen),
 		TEST(frozen__prefix_in_an_available_block__block_not_allocated),
 		TEST(frozen__lifted_inside_a_frozen_block__refused),
+		TEST(frozen_range__main_number_released_assigned_or_ordered__refused),
+		TEST(frozen_range__order_is_older_than_the_freeze__not_ported),
+		TEST(frozen_range__main_number_is_assigned__keeps_it),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);
