@@ -101,6 +101,12 @@ overlap_rule_check(struct validation *validation, struct write_set_name *name)
 	struct blob digits = write_set_digits(name);
 	struct owner at = { .len = 0 };
 
+	if (name->class.kind == NAME_BLOCK &&
+	    lengths_enclose_prefix(numbering_of(name, NOW).digits, name->class.tn)) {
+		const enum status status = check_one_below(validation, name, digits);
+		if (status != OK)
+			return status;
+	}
 	while (view->next_below(view->arg, digits, owner_blob(&at), &at)) {
 		const struct name_class class = name_classify(owner_blob(&at));
 		enum status status = validation_charge_name(validation, name->change, &class);

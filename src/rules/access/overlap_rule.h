@@ -5,7 +5,8 @@
 #include "rules/validation.h"
 
 /*
- * Refuse if others hold anything below an unallocated number or block.
+ * Refuse if others hold anything below an unallocated number or block. In an open numbering
+ * plan, the block +4956* also contains the number +4956.
  * @return see validation.h.
  */
 MUST_CHECK enum status overlap_rule_check(

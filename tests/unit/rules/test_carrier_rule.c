@@ -1003,6 +1003,26 @@ allocate__block_over_records_without_a_holder__names_the_authority(void **state)
 	assert_non_null(strstr(fixture->out.reason.text, "the authority has records at +1271"));
 }
 
+/* In an open numbering plan, the block +4956* also contains the number +4956. */
+static void
+allocate__block_whose_prefix_is_taken__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "49._pool", "pool=open");
+	fixture_add_txt(fixture, "49._pool", "block-digits=4");
+	fixture_add_txt(fixture, "49._pool", "digits=4-6");
+	fixture_add(fixture, "6.5.9.4", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.example!"));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "*.6.5.9.4", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
+	fixture_add_txt(fixture, "*.7.5.9.4", "ocn=1510");
+	fixture_done(fixture);
+}
+
 /* In its own block, a carrier may release a number and assign a former extension in its place. */
 static void
 carrier_check__extension_detached_in_own_block__assigned(void **state)
@@ -1069,6 +1089,7 @@ main(void)
 		TEST(whois__foreign_ocn_among_them__holder_writes),
 		TEST(take__without_proof__pin_suggested_only_if_there_can_be_one),
 		TEST(allocate__block_over_records_without_a_holder__names_the_authority),
+		TEST(allocate__block_whose_prefix_is_taken__refused),
 		TEST(carrier_check__extension_detached_in_own_block__assigned),
 	};
 #undef TEST
