@@ -3,7 +3,7 @@
  * plan. After each one that is accepted:
  *
  * - number_state_dialed agrees with the image's answer for every number;
- * - the numbering records of a closed plan fit together;
+ * - the numbering records fit together;
  * - a carrier has gained and changed only what it has a right to.
  *
  * The stories play in a closed plan, +1, and in an open one, +43 1, where numbers are also dialed
@@ -416,8 +416,6 @@ check_all(struct story *story)
 	}
 	for (unsigned i = FIRST; i < NODES; i++) {
 		check_answer(story, reader, i);
-		if (story->plan != &closed_plan)
-			continue;
 		check_record(story, i, false);
 		check_record(story, i, true);
 	}
@@ -428,11 +426,12 @@ check_all(struct story *story)
 static void
 begin(struct story *story)
 {
-	const char *pool = name_for(story, "", 1, "._pool");
 	const char *digits = story->plan->lengths[2 + below(story, 3)];
 	const char *aging = below(story, 2) == 0 ? "aging=0" : "aging=9";
 	struct fixture *fixture = story->fixture;
+	char pool[32];
 
+	snprintf(pool, sizeof pool, "%s._pool", story->plan->prefix + 1);
 	fixture->is_unforced = true;
 	fixture_add_txt(fixture, pool, "pool=open");
 	fixture_add_txt(fixture, pool, story->plan->block_digits);
