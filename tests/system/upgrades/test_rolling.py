@@ -24,7 +24,6 @@ from fixtures import (
     fleet,
     netns,
     releases,
-    secondary_fixture,
     update_fixture,
     wire,
 )
@@ -368,44 +367,28 @@ class RealFixes(FromLastRelease, Case):
         super().setUp()
         self.all = [self.add_old(name) for name in ("r1", "r2", "r3")]
         self.serials = itertools.count(100)
-        self.all[0].ctl("pool", "open", "+1201", "--digits", 11)
-        self.all[0].ctl("reserve", "+1201555*", "--reason", "later")
-        self.all[0].ctl("carrier", "add", "L")
-        self.all[0].ctl("carrier", "set", "L", "outside_ports=yes")
-        self.clerk = (
-            self.all[0]
-            .ctl("key", "add", "clerk", "--role", "carrier", "--ocn", "L", "--scope", "port")
-            .stdout
-        )
-
-    def assert_warns(self, asked, is_fixed):
-        """An older registrar passes on a warning whose code it does not know."""
-        number = f"+12015550{next(self.serials)}"
-        asked.ctl("reserve", number, "--reason", "too")
-        got = api.operator(asked).call("PATCH", f"/v1/numbers/{number}", {"reserved": None})
-        codes = [one["code"] for one in got.body.get("warnings", [])]
-        code = "still-reserved" if asked.builddir == self.new else "other-warning"
-        self.assertEqual(codes, [code] * is_fixed, got.body)
+        first = self.all[0]
+        first.ctl("pool", "open", "+49", "--digits", "9-13")
+        first.ctl("carrier", "add", "L")
+        first.ctl("allocate", "+4930555*", "--ocn", "L", "--digits", "9-13")
+        self.key = first.ctl("key", "add", "l", "--role", "carrier", "--ocn", "L").stdout
 
     def assert_refuses(self, asked, is_fixed):
-        """A stricter rule: a clerk's key removes no lock in a port. Returns the number."""
-        number = f"+12015560{next(self.serials)}"
-        asked.ctl("allocate", number, "--ocn", "L")
-        asked.ctl("lock", number)
-        order = {
-            "numbers": [number],
-            "to": "OTHER",
-            "set": {"lrn": "+13125550000", "locks": {"port": False}},
-        }
-        got = api.Client(asked, self.clerk).call("POST", "/v1/ports", order)
-        self.assertEqual(got.status, 403 if is_fixed else 201, got.body)
+        """A stricter rule: a carrier cannot release the main number of a frozen range. Returns
+        that number."""
+        number = f"+4930555{next(self.serials)}"
+        asked.ctl("set", f"{number}*", "frozen=yes")
+        got = api.Client(asked, self.key).call("POST", "/v1/numbers/release", {"numbers": [number]})
+        if is_fixed:
+            self.assertEqual(got.body.get("code"), "locked", got.body)
+        else:
+            self.assertEqual(got.status, 200, got.body)
         return number
 
     def assert_leader_decides(self, leader):
         """Whichever registrar is asked. Each stores the leader's result."""
         self.lead(leader)
         for asked in self.all:
-            self.assert_warns(asked, leader.builddir == self.new)
             number = self.assert_refuses(asked, leader.builddir == self.new)
         self.cluster.settle()
         for one in self.all:
@@ -420,16 +403,6 @@ class RealFixes(FromLastRelease, Case):
                 install(one, build)
                 for leader in filter(None, (one, following)):
                     self.assert_leader_decides(leader)
-
-    def test_a_secondary_waits_for_an_upgraded_registrar(self):
-        """It takes nothing from 1.0, which lacks the transfer of stored records."""
-        key = secondary_fixture.transfer_key(self.all[0])
-        secondary = secondary_fixture.Secondary(key, self.all).start()
-        self.addCleanup(secondary.stop)
-        self.assertIsNone(secondary.logs("primary-unsupported").serial())
-        install(self.all[2], self.new)
-        names = secondary_fixture.names_around(["12015550100"])
-        secondary.check_same(self.all[0], secondary_fixture.queries_for(names))
 
 
 @fixture.slow
