@@ -25,16 +25,15 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 static enum status
 peek_below(struct write_set_name *out, struct validation *validation, struct blob owner)
 {
-	const struct view *view = validation->env->view;
-	const struct write_set_name *name = write_set_peek(&validation->write_set, owner);
+	struct write_set_name *loaded;
+	struct node node = { .rrsets.len = 0 };
 
-	if (name != NULL) {
-		*out = *name;
-		return OK;
-	}
-	*out = (struct write_set_name){ .owner = owner };
-	enum status status = view->get(view->arg, owner, validation->arena, &out->before);
-	out->now = out->before;
+	const enum status status =
+	    write_set_read(&loaded, &node, &validation->write_set, owner, validation->arena);
+	if (loaded != NULL)
+		*out = *loaded;
+	else
+		*out = (struct write_set_name){ .owner = owner, .before = node, .now = node };
 	return status;
 }
 

@@ -24,16 +24,17 @@ check_renewal(struct validation *validation, const struct write_set_name *name)
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
-/* Read the secrets from the view: secrets_owner must not be added to a write
+/* Only read the secrets: secrets_owner must not be added to a write
  * set that is already sorted. */
 static enum status
 check_sealed(struct validation *validation, const struct write_set_name *name, struct blob sealed)
 {
-	const struct view *view = validation->env->view;
+	struct write_set_name *loaded;
 	struct secrets_record secrets;
 	struct node node;
 
-	enum status status = view->get(view->arg, secrets_owner, validation->arena, &node);
+	enum status status = write_set_read(
+	    &loaded, &node, &validation->write_set, secrets_owner, validation->arena);
 	if (status != OK)
 		return status;
 	if (!secrets_read(&secrets, node.rrsets))

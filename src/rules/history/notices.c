@@ -30,32 +30,23 @@ is_notified(const struct history_event *event)
 	}
 }
 
-/* The name stays out of the write set, whose size counts as work. */
-static enum status
-get_before(struct node *out, const struct write_set *write_set, struct blob owner)
-{
-	const struct write_set_name *name = write_set_peek(write_set, owner);
-	const struct view *view = write_set->view;
-
-	if (name == NULL)
-		return view->get(view->arg, owner, write_set->arena, out);
-	*out = name->before;
-	return OK;
-}
-
+/* The names stay out of the write set, whose size counts as work.
+ * @param scratch holds the records that `out` points into. */
 static enum status
 find_recipients(struct recipients *out, const struct write_set *write_set,
-    const struct transaction *transaction, const struct history_event *event)
+    const struct transaction *transaction, const struct history_event *event, struct arena *scratch)
 {
 	const struct subject number = { .tn = event->number };
 	const struct owner whois = subject_owner(number, "", "w");
 	struct node log = { .rrsets.len = 0 };
+	struct write_set_name *loaded;
 	struct node before;
 
-	enum status status = get_before(&before, write_set, owner_blob(&whois));
+	enum status status =
+	    write_set_read(&loaded, &before, write_set, owner_blob(&whois), scratch);
 	if (status == OK && history_event_is_port_news(event->kind)) {
 		const struct owner owner = contact_log_owner(event->number);
-		status = get_before(&log, write_set, owner_blob(&owner));
+		status = write_set_read(&loaded, &log, write_set, owner_blob(&owner), scratch);
 	}
 	if (status != OK)
 		return status;
@@ -65,15 +56,15 @@ find_recipients(struct recipients *out, const struct write_set *write_set,
 		const struct owner index = order_index_owner(event->number);
 		struct node order;
 		out->n = 0;
-		status = get_before(&order, write_set, owner_blob(&index));
+		status = write_set_read(&loaded, &order, write_set, owner_blob(&index), scratch);
 		if (status != OK || order.rrsets.len == 0)
 			return status;
 	}
 	const struct name_change *change = transaction_change_of(transaction, owner_blob(&whois));
 	struct blob after = before.rrsets;
 	if (change != NULL)
-		status = rrsets_patch(
-		    write_set->arena, &after, before.rrsets, change->removed, change->added);
+		status =
+		    rrsets_patch(scratch, &after, before.rrsets, change->removed, change->added);
 	if (status == OK)
 		recipients_read(out, log.rrsets, before.rrsets, after);
 	return status;
@@ -95,25 +86,33 @@ notices_address(struct transaction *transaction, bool *is_hidden, const struct w
 	if (transaction->events.len == 0)
 		return OK;
 	uint8_t *events = arena_copy(arena, transaction->events.data, transaction->events.len);
+	struct arena *scratch = arena_create_child(arena);
 	events_begin(&reader, transaction->events);
 	while (events_next(&reader, &event)) {
 		if (!is_notified(&event))
 			continue;
 		*is_hidden |=
 		    event.kind == EVENT_PIN_WRONG || history_event_is_port_news(event.kind);
-		const enum status status = find_recipients(&found, write_set, transaction, &event);
+		arena_reset(scratch);
+		const enum status status =
+		    find_recipients(&found, write_set, transaction, &event, scratch);
 		if (status != OK)
 			return status;
 		if (found.n == 0)
 			continue;
 		events_mark_recipients(&reader, events);
 		hidden_cap += HIDDEN_BYTES_PER_EVENT;
+		for (size_t i = 0; i < found.n; i++) {
+			struct blob *address = &found.at[i].contact.address;
+			*address = arena_copy_blob(arena, *address);
+		}
 		const size_t len = found.n * sizeof found.at[0];
 		const struct number_recipients one = { NULL, event.number,
 			arena_copy(arena, found.at, len), found.n };
 		*end = arena_copy(arena, &one, sizeof one);
 		end = &(*end)->next;
 	}
+	arena_fini(scratch);
 	if (list == NULL)
 		return OK;
 	size_t cap = transaction_recipients_cap(transaction);

@@ -35,17 +35,21 @@ advance(struct prefix_walk *walk)
 static struct write_set_name *
 load(struct prefix_walk *walk)
 {
-	const struct view *view = walk->validation->env->view;
 	const struct blob owner = owner_blob(&walk->at);
-	struct write_set_name *name = write_set_peek(&walk->validation->write_set, owner);
+	struct write_set_name *loaded;
+	struct node node;
 
-	if (name != NULL)
-		return name;
 	arena_reset(walk->scratch);
-	walk->copy = (struct write_set_name){ .owner = owner, .change = walk->change };
-	walk->status = view->get(view->arg, owner, walk->scratch, &walk->copy.before);
-	walk->copy.now = walk->copy.before;
-	return walk->status == OK ? &walk->copy : NULL;
+	walk->status =
+	    write_set_read(&loaded, &node, &walk->validation->write_set, owner, walk->scratch);
+	if (walk->status != OK)
+		return NULL;
+	if (loaded != NULL)
+		return loaded;
+	walk->copy = (struct write_set_name){
+		.owner = owner, .change = walk->change, .before = node, .now = node
+	};
+	return &walk->copy;
 }
 
 struct write_set_name *

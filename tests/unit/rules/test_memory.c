@@ -88,6 +88,27 @@ rules_validate__carrier_reads_too_much__refused(void **state)
 	expect_too_large(fixture);
 }
 
+/* The rules read the numbers below a new block without adding them to the write set. */
+static void
+rules_validate__one_prefix_has_too_much_below__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	make_heavy(fixture);
+	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
+	expect_too_large(fixture);
+}
+
+static void
+rules_validate__carrier_reads_nearly_the_limit__accepted(void **state)
+{
+	struct fixture *fixture = *state;
+
+	make_heavy(fixture);
+	add_to_each(fixture, VALIDATION_MEMORY_MAX / HEAVY - 2, "cnam=A");
+	fixture_done(fixture);
+}
+
 /* A carrier must not be able to block the authority by what it stores. */
 static void
 rules_validate__authority_reads_as_much__accepted(void **state)
@@ -165,6 +186,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(rules_validate__carrier_reads_too_much__refused),
+		TEST(rules_validate__one_prefix_has_too_much_below__refused),
+		TEST(rules_validate__carrier_reads_nearly_the_limit__accepted),
 		TEST(rules_validate__authority_reads_as_much__accepted),
 		TEST(order__trial_takes_most_of_the_limit__placed),
 		TEST(order__port_exceeds_the_limit__completed_in_parts),
