@@ -132,6 +132,23 @@ was_frozen(struct planner *planner, struct subject subject)
 	    attribute_in(answer.inherited, ATTRIBUTE_FROZEN, &value);
 }
 
+/* Whether a frozen range, such as +4930555062*, would go along with a main number. */
+static bool
+has_frozen_range(struct planner *planner, struct tn number)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct owner owner = numbers_owner(number, false);
+	struct owner at = { .len = 0 };
+	struct blob value;
+
+	while (view->next_below(view->arg, owner_blob(&owner), owner_blob(&at), &at)) {
+		if (attribute_in(
+			planner_records(planner, owner_blob(&at)), ATTRIBUTE_FROZEN, &value))
+			return true;
+	}
+	return false;
+}
+
 /* Without a confirmation, a sheet only adds and releases numbers, adds vacant blocks, and edits
  * values.
  * @return why a line needs a confirmation, or NULL. */
@@ -145,6 +162,8 @@ find_objection(struct planner *planner, struct subject subject, const struct pla
 		return "no row could restore what it loses";
 	if (was_frozen(planner, subject))
 		return "it is frozen";
+	if (!subject.is_block && has_frozen_range(planner, subject.tn))
+		return "some of its extensions are frozen";
 	if (line->is_routed && json_object_get(changes, "assignee") == NULL)
 		return "in a block with a route, only an 'assignee' shows that a customer comes or "
 		       "goes";

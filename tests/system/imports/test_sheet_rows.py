@@ -673,6 +673,15 @@ class OutsideData(sheets.Registry):
         self.apply(*rows)
         self.assertEqual((self.served(ANN)[1], self.show(ANN)["frozen"]), ("new", True))
 
+    def test_the_main_number_of_a_frozen_range_is_an_objection(self):
+        head, main = ("number,route,assignee,digits", "+4930555*,sip:x@block,,9-13"), "+4930555062"
+        firm = f"{main},sip:x@pbx,Firm,"
+        self.apply(*head)
+        self.ctl("set", f"{main}*", "frozen=yes")
+        self.assertEqual(self.objected(*head, firm).objections, [main])
+        self.apply(*head, firm)
+        self.assertEqual(self.objected(*head).objections, [main])
+
 
 class StoredValues(sheets.Registry):
     def test_only_cells_that_differ_from_the_stored_value_are_checked(self):
