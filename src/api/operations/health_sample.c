@@ -187,7 +187,9 @@ health_sample_gather(struct service *service, const char *state)
 	sample->reload_refusal = reload_refusal(&service->reload);
 	sample->rules_failures = rules_guard_failures();
 	scrubber_report(service->scrubber, &sample->scrub);
-	if (vital_files_are_wrong(
+	/* On a full disk, a read of the store may wait for a write that waits for space. */
+	if (!sample->status.is_disk_full &&
+	    vital_files_are_wrong(
 		engine_store(service->engine), service->secrets, &sample->scrub.text))
 		sample->scrub.result = SCRUB_AT_RISK;
 	sample->is_purge_overdue = trim_is_overdue(service->engine);

@@ -1948,6 +1948,31 @@ store_get__failed_store_in_a_known_gap__io(void **state)
 	assert_int_equal(store_get(f->store, name(f, "w", 1), &f->arena, &node), ERR_IO);
 }
 
+static bool are_writes_short;
+
+__typeof__(write) __real_write, __wrap_write;
+
+ssize_t
+__wrap_write(int fd, const void *data, size_t len)
+{
+	return __real_write(fd, data, are_writes_short && len > 8 ? len / 2 : len);
+}
+
+/* Rule: a short write, as when the disk fills up, is continued and does not fail the store. */
+static void
+store_submit__short_writes__stored(void **state)
+{
+	struct fixture *f = *state;
+
+	are_writes_short = true;
+	assert_int_equal(open_it(f), OK);
+	change(f, name(f, "w", 1), nothing, txt(f, 1, 250));
+	close_it(f);
+	are_writes_short = false;
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_position(f->store).slot, f->at.slot);
+}
+
 int
 main(void)
 {
@@ -2005,6 +2030,7 @@ main(void)
 		TEST(store_get__added_in_a_known_gap__found),
 		TEST(store_fill__in_a_known_gap__found),
 		TEST(store_get__failed_store_in_a_known_gap__io),
+		TEST(store_submit__short_writes__stored),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
