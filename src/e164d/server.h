@@ -22,7 +22,7 @@
  * thread.
  * @param conf modified by a reload.
  * @param arguments say what to import first, and what a reload reads.
- * @param must_restart out: true if SIGUSR1 stopped the server (service_restart). The caller then
+ * @param must_restart out: true if SIGUSR1 stopped the server (cluster_restart). The caller then
  * executes the program again.
  * @return OK after a clean stop; otherwise the reason why it could not start.
  */

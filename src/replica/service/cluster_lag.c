@@ -94,7 +94,7 @@ tick(void *arg)
 	/* Only a start rebuilds a failed store. That start may fail too, but this registrar has no
 	 * answers left to lose. Ask only once, or the new process would inherit the signal. */
 	if (is_left_behind && store_has_failed(engine_store(service->engine), &unused)) {
-		service_restart();
+		cluster_restart();
 		return;
 	}
 	work_queue_schedule(cluster->lag_queue, &cluster->lag_job, TICK_MS);
