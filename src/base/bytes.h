@@ -132,6 +132,12 @@ get_u32(const uint8_t *p)
 	return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
 }
 
+static inline uint64_t
+get_u64(const uint8_t *p)
+{
+	return (uint64_t)get_u32(p) << 32 | get_u32(p + 4);
+}
+
 static inline uint16_t
 read_u16(struct reader *r)
 {
@@ -164,6 +170,14 @@ read_bytes(struct reader *r, void *out, size_t len)
 		memset(out, 0, len);
 	else
 		memcpy(out, p, len);
+}
+
+/* Borrow the next len bytes from the input. The blob is empty after an error. */
+static inline struct blob
+read_blob(struct reader *r, size_t len)
+{
+	const uint8_t *p = reader_advance(r, len);
+	return (struct blob){ p, p == NULL ? 0 : len };
 }
 
 /* Reserve len bytes. @return where to write them, or NULL if there is no
@@ -243,6 +257,15 @@ write_bytes(struct writer *w, const void *data, size_t len)
 	uint8_t *p = writer_advance(w, len);
 	if (p != NULL && len > 0)
 		memcpy(p, data, len);
+}
+
+/* Append the length of a blob as one byte, and then its bytes. The caller has checked that there
+ * are at most 255. */
+static inline void
+write_short_blob(struct writer *w, struct blob blob)
+{
+	write_u8(w, (uint8_t)blob.len);
+	write_bytes(w, blob.data, blob.len);
 }
 
 /*

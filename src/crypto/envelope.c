@@ -43,8 +43,7 @@ envelope_key_id(const uint8_t public_key[ENVELOPE_KEY_LEN])
 	uint8_t hash[crypto_generichash_BYTES];
 
 	crypto_generichash(hash, sizeof hash, public_key, ENVELOPE_KEY_LEN, NULL, 0);
-	struct reader r = reader_make(hash, sizeof hash);
-	return read_u64(&r);
+	return get_u64(hash);
 }
 
 enum status

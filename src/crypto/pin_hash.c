@@ -81,6 +81,5 @@ code_id(const char *ocn, struct blob code, const struct cluster_secrets *secrets
 	crypto_generichash_update(&state, (const uint8_t *)ocn, strlen(ocn) + 1);
 	crypto_generichash_update(&state, code.data, code.len);
 	crypto_generichash_final(&state, bytes, sizeof bytes);
-	struct reader r = reader_make(bytes, sizeof bytes);
-	return read_u64(&r);
+	return get_u64(bytes);
 }

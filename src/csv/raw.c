@@ -18,8 +18,7 @@ raw_write(FILE *out, const struct row_record *record)
 	write_u32(&w, rr->ttl);
 	write_u16(&w, rr->type);
 	write_u16(&w, (uint16_t)rr->rdata.len);
-	write_u8(&w, (uint8_t)rr->owner.len);
-	write_bytes(&w, rr->owner.data, rr->owner.len);
+	write_short_blob(&w, rr->owner);
 	fwrite(head, 1, writer_len(&w), out);
 	fwrite(rr->rdata.data, 1, rr->rdata.len, out);
 }

@@ -74,12 +74,10 @@ tsig_read(struct tsig *out, const uint8_t *message, size_t len, size_t offset)
 	r = reader_make(message + pos, len - pos);
 	out->time_signed_s = read_time(&r);
 	out->fudge_s = read_u16(&r);
-	out->mac.len = read_u16(&r);
-	out->mac.data = reader_advance(&r, out->mac.len);
+	out->mac = read_blob(&r, read_u16(&r));
 	out->original_id = read_u16(&r);
 	out->error = read_u16(&r);
-	out->other.len = read_u16(&r);
-	out->other.data = reader_advance(&r, out->other.len);
+	out->other = read_blob(&r, read_u16(&r));
 	return reader_done(&r) ? OK : ERR_MALFORMED;
 }
 

@@ -23,14 +23,6 @@ write_blob(struct writer *w, struct blob blob)
 	write_bytes(w, blob.data, blob.len);
 }
 
-static struct blob
-read_blob(struct reader *r)
-{
-	const size_t len = read_varint(r);
-
-	return (struct blob){ reader_advance(r, len), len };
-}
-
 static void
 write_record(struct writer *w, const struct row *row, const struct row_record *record)
 {
@@ -70,7 +62,7 @@ read_record(struct row_record *out, struct reader *r, struct arena *arena, const
 	struct request_rr *rr = &out->rr;
 	const bool has_name = read_u8(r) != 0;
 
-	rr->owner = read_blob(r);
+	rr->owner = read_blob(r, read_varint(r));
 	if (has_name && rr->owner.len == 0)
 		rr->owner = row->name;
 	else if (has_name)
@@ -80,7 +72,7 @@ read_record(struct row_record *out, struct reader *r, struct arena *arena, const
 	rr->type = (uint16_t)read_varint(r);
 	rr->rclass = (uint16_t)read_varint(r);
 	rr->ttl = (uint32_t)read_varint(r);
-	rr->rdata = read_blob(r);
+	rr->rdata = read_blob(r, read_varint(r));
 }
 
 struct row_head {
@@ -206,9 +198,10 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out, uint6
 	out->at.line = head.line;
 	out->at.column = (uint32_t)read_varint(&r);
 	const size_t len = e164_name_write(digits, head.number);
-	out->name = concatenate(arena, (struct blob){ digits, len }, read_blob(&r));
-	out->from = read_blob(&r);
-	out->spelling = read_blob(&r);
+	out->name =
+	    concatenate(arena, (struct blob){ digits, len }, read_blob(&r, read_varint(&r)));
+	out->from = read_blob(&r, read_varint(&r));
+	out->spelling = read_blob(&r, read_varint(&r));
 	out->n = out->cap = read_varint(&r);
 	out->records = arena_alloc(arena, out->n * sizeof *out->records);
 	for (size_t i = 0; i < out->n; i++) {

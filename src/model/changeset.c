@@ -156,8 +156,7 @@ static void
 write_change(struct writer *w, const struct name_change *change)
 {
 	require(owner_is_valid(change->owner));
-	write_u8(w, (uint8_t)change->owner.len);
-	write_bytes(w, change->owner.data, change->owner.len);
+	write_short_blob(w, change->owner);
 	write_u32(w, (uint32_t)change->removed.len);
 	write_bytes(w, change->removed.data, change->removed.len);
 	write_u32(w, (uint32_t)change->added.len);
@@ -232,14 +231,6 @@ read_header(struct reader *r, struct changeset_header *header, size_t *n_transac
 	if (!actor_read_registrar(r, &header->proposer) || header->version < VERSION_FIRST)
 		return ERR_MALFORMED;
 	return header->version > VERSION_MAX ? ERR_NEWER : OK;
-}
-
-static struct blob
-read_blob(struct reader *r, size_t len)
-{
-	const uint8_t *data = reader_advance(r, len);
-
-	return (struct blob){ data, data != NULL ? len : 0 };
 }
 
 static bool

@@ -103,9 +103,7 @@ contact_log_id(struct tn number)
 bool
 contact_log_number(struct tn *out, const struct action *id)
 {
-	struct reader r = reader_make(id->bytes + 4, sizeof out->packed);
-
-	out->packed = read_u64(&r);
+	out->packed = get_u64(id->bytes + 4);
 	for (unsigned i = 0; i < tn_count(*out); i++) {
 		if (tn_digit(*out, i) > 9)
 			return false;

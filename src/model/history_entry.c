@@ -32,15 +32,6 @@ history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
 	memcpy(out->ocn, transaction->actor.ocn, sizeof out->ocn);
 }
 
-static void
-write_text(struct writer *w, const char *text)
-{
-	const size_t len = strlen(text);
-
-	write_u8(w, (uint8_t)len);
-	write_bytes(w, text, len);
-}
-
 struct blob
 history_entry_encode(struct arena *arena, const struct history_entry *entry)
 {
@@ -51,11 +42,11 @@ history_entry_encode(struct arena *arena, const struct history_entry *entry)
 
 	write_u64(&w, entry->time_ms);
 	write_u8(&w, (uint8_t)entry->role);
-	write_text(&w, entry->ocn);
+	write_short_blob(&w, blob_of_text(entry->ocn));
 	write_u8(&w, entry->key.len);
 	write_bytes(&w, entry->key.bytes, entry->key.len);
-	write_text(&w, entry->origin.registrar);
-	write_text(&w, entry->origin.user);
+	write_short_blob(&w, blob_of_text(entry->origin.registrar));
+	write_short_blob(&w, blob_of_text(entry->origin.user));
 	actor_write_registrar(&w, entry->proposer);
 	write_bytes(&w, entry->events.data, entry->events.len);
 	write_bytes(&w, entry->action.bytes, ACTION_LEN);
@@ -107,8 +98,7 @@ history_entry_decode(struct history_entry *out, struct blob data)
 	    (entry.ocn[0] != '\0' && !ocn_is_valid(blob_of_text(entry.ocn))) ||
 	    (entry.key.len > 0 && dname_check(entry.key.bytes, entry.key.len) != entry.key.len))
 		return false;
-	entry.events.len = reader_left(&r) - ACTION_LEN;
-	entry.events.data = reader_advance(&r, entry.events.len);
+	entry.events = read_blob(&r, reader_left(&r) - ACTION_LEN);
 	read_bytes(&r, entry.action.bytes, ACTION_LEN);
 	*out = entry;
 	return true;

@@ -188,14 +188,11 @@ key_decode(struct key_record *out, struct blob rdata)
 	unsigned algorithm = read_u8(&r);
 	read_bytes(&r, key.ocn, OCN_MAX);
 	key.made_ms = read_u64(&r);
-	key.sealed.len = read_u16(&r);
-	key.sealed.data = reader_advance(&r, key.sealed.len);
+	key.sealed = read_blob(&r, read_u16(&r));
 	key.scope = (enum key_scope)read_u8(&r);
 	key.until_ms = read_u64(&r);
-	key.user.len = read_u8(&r);
-	key.user.data = reader_advance(&r, key.user.len);
-	key.creator.len = reader_left(&r);
-	key.creator.data = reader_advance(&r, key.creator.len);
+	key.user = read_blob(&r, read_u8(&r));
+	key.creator = read_blob(&r, reader_left(&r));
 	if (!reader_done(&r) || !state_is_known(state) || !role_has_key(role))
 		return ERR_MALFORMED;
 	key.state = (enum key_state)state;

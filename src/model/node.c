@@ -16,8 +16,7 @@ void
 node_write(struct writer *w, struct blob owner, const struct node *node)
 {
 	require(owner.len <= OWNER_MAX && node->rrsets.len <= UINT32_MAX);
-	write_u8(w, (uint8_t)owner.len);
-	write_bytes(w, owner.data, owner.len);
+	write_short_blob(w, owner);
 	write_u32(w, (uint32_t)node->rrsets.len);
 	write_bytes(w, node->rrsets.data, node->rrsets.len);
 }
@@ -29,10 +28,8 @@ node_read(struct reader *r, struct blob *owner, struct node *out)
 		return ERR_NOT_FOUND;
 	struct blob name;
 	struct node node = { 0 };
-	name.len = read_u8(r);
-	name.data = reader_advance(r, name.len);
-	node.rrsets.len = read_u32(r);
-	node.rrsets.data = reader_advance(r, node.rrsets.len);
+	name = read_blob(r, read_u8(r));
+	node.rrsets = read_blob(r, read_u32(r));
 	if (r->bad || !owner_is_valid(name) || rrsets_check(node.rrsets) != OK)
 		return ERR_MALFORMED;
 	*owner = name;

@@ -22,20 +22,10 @@ order_text_is_valid(struct blob text)
 	return text.len <= ORDER_TEXT_MAX && utf8_is_text(text.data, text.len);
 }
 
-static void
-write_text(struct writer *w, struct blob text)
-{
-	write_u8(w, (uint8_t)text.len);
-	if (text.len > 0)
-		write_bytes(w, text.data, text.len);
-}
-
 static struct blob
 read_text(struct reader *r)
 {
-	const size_t len = read_u8(r);
-	const uint8_t *data = reader_advance(r, len);
-	const struct blob text = { data, r->bad ? 0 : len };
+	const struct blob text = read_blob(r, read_u8(r));
 
 	r->bad = r->bad || !order_text_is_valid(text);
 	return text;
@@ -48,15 +38,15 @@ order_details_encode(struct arena *arena, const struct order_details *file)
 	struct writer w = writer_make(bytes, sizeof bytes);
 
 	write_u64(&w, file->erase_ms);
-	write_text(&w, file->from);
+	write_short_blob(&w, file->from);
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++)
-		write_text(&w, file->claimant[i]);
+		write_short_blob(&w, file->claimant[i]);
 	for (size_t i = 0; i < file->n_notes; i++) {
 		const struct step_note *note = &file->notes[i];
 		write_bytes(&w, note->action.bytes, ACTION_LEN);
 		write_u64(&w, note->time_ms);
-		write_text(&w, note->by);
-		write_text(&w, note->text);
+		write_short_blob(&w, note->by);
+		write_short_blob(&w, note->text);
 	}
 	ensure(!w.bad);
 	return arena_copy_blob(arena, (struct blob){ bytes, writer_len(&w) });

@@ -199,9 +199,7 @@ pin_read(struct pin_record *out, struct blob rrsets)
 uint64_t
 pin_id(const struct pin_record *pin)
 {
-	struct reader r = reader_make(pin->salt, PIN_SALT_LEN);
-
-	return read_u64(&r);
+	return get_u64(pin->salt);
 }
 
 void

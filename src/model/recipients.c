@@ -91,8 +91,7 @@ write_list(struct writer *w, const struct number_recipients *list)
 		    w, (one->was_contact ? WAS_CONTACT : 0) | (one->is_contact ? IS_CONTACT : 0));
 		write_u64(w, one->contact.since_ms);
 		write_u64(w, one->contact.until_ms);
-		write_u8(w, (uint8_t)address.len);
-		write_bytes(w, address.data, address.len);
+		write_short_blob(w, address);
 	}
 }
 
@@ -152,8 +151,7 @@ read_list(struct recipients *out, struct blob encoded, size_t offset)
 		out->at[i].is_contact = (flags & IS_CONTACT) != 0;
 		contact->since_ms = read_u64(&r);
 		contact->until_ms = read_u64(&r);
-		contact->address.len = read_u8(&r);
-		contact->address.data = reader_advance(&r, contact->address.len);
+		contact->address = read_blob(&r, read_u8(&r));
 	}
 	out->n = r.bad ? 0 : n;
 	return !r.bad;

@@ -62,8 +62,7 @@ write_rrs(struct writer *w, const struct request_rr *rrs, size_t n)
 		const struct request_rr *rr = &rrs[i];
 		require(rr->owner.len <= OWNER_MAX);
 		require(rr->rdata.len <= RDATA_MAX);
-		write_u8(w, (uint8_t)rr->owner.len);
-		write_bytes(w, rr->owner.data, rr->owner.len);
+		write_short_blob(w, rr->owner);
 		write_u16(w, rr->type);
 		write_u16(w, rr->rclass);
 		write_u32(w, rr->ttl);
@@ -112,8 +111,7 @@ write_tail(struct writer *w, const struct request *request)
 		const struct pin_result *result = &request->pin_results[i];
 		require(result->number.len <= OWNER_MAX);
 		require(result->outcome <= PIN_SKIPPED);
-		write_u8(w, (uint8_t)result->number.len);
-		write_bytes(w, result->number.data, result->number.len);
+		write_short_blob(w, result->number);
 		write_u64(w, result->verifier);
 		write_u8(w, (uint8_t)result->outcome);
 	}
@@ -196,13 +194,11 @@ static enum status
 read_rr(
     struct reader *r, struct request_rr *rr, enum request_section section, struct reason *reason)
 {
-	rr->owner.len = read_u8(r);
-	rr->owner.data = reader_advance(r, rr->owner.len);
+	rr->owner = read_blob(r, read_u8(r));
 	rr->type = read_u16(r);
 	rr->rclass = read_u16(r);
 	rr->ttl = read_u32(r);
-	rr->rdata.len = read_u16(r);
-	rr->rdata.data = reader_advance(r, rr->rdata.len);
+	rr->rdata = read_blob(r, read_u16(r));
 	if (r->bad) {
 		reason_set(reason, "the request ends inside a record");
 		return ERR_MALFORMED;
@@ -266,8 +262,7 @@ request_check_invariants(const struct request *request)
 static bool
 read_pin_result(struct reader *r, struct pin_result *result)
 {
-	result->number.len = read_u8(r);
-	result->number.data = reader_advance(r, result->number.len);
+	result->number = read_blob(r, read_u8(r));
 	result->verifier = read_u64(r);
 	result->outcome = (enum pin_outcome)read_u8(r);
 	return !r->bad && pin_result_is_valid(result);
@@ -494,15 +489,13 @@ void
 actor_write_registrar(struct writer *w, struct blob name)
 {
 	require(name.len <= REGISTRAR_NAME_MAX);
-	write_u8(w, (uint8_t)name.len);
-	write_bytes(w, name.data, name.len);
+	write_short_blob(w, name);
 }
 
 bool
 actor_read_registrar(struct reader *r, struct blob *out)
 {
-	out->len = read_u8(r);
-	out->data = reader_advance(r, out->len);
+	*out = read_blob(r, read_u8(r));
 	return !r->bad && out->len <= REGISTRAR_NAME_MAX &&
 	    actor_registrar_is_valid((const char *)out->data, out->len);
 }

@@ -81,8 +81,7 @@ list_strangers(struct writer *list, struct sender *sender, const struct damaged 
 		const struct blob address = all.at[i].contact.address;
 		if (damage_contact_source(&job->damage, name, address) < least)
 			continue;
-		write_u8(list, (uint8_t)address.len);
-		write_bytes(list, address.data, address.len);
+		write_short_blob(list, address);
 	}
 	return status;
 }

@@ -76,8 +76,7 @@ write_outcome(struct writer *w, const struct outcome *outcome)
 	write_subject(w, outcome->subject);
 	write_u64(w, outcome->event_kinds);
 	write_u32(w, (uint32_t)outcome->dry_events.len);
-	if (outcome->dry_events.len > 0)
-		write_bytes(w, outcome->dry_events.data, outcome->dry_events.len);
+	write_bytes(w, outcome->dry_events.data, outcome->dry_events.len);
 	reason_write(w, &outcome->reason);
 	write_u8(w, (uint8_t)outcome->advice);
 	for (size_t i = 0; i < outcome->n_warnings; i++) {

@@ -64,15 +64,6 @@ base64_read(uint8_t *out, size_t cap, const char *text, size_t len)
 
 /* --- invitations */
 
-static void
-write_name(struct writer *w, const char *name)
-{
-	size_t len = strlen(name);
-
-	write_u8(w, (uint8_t)len);
-	write_bytes(w, name, len);
-}
-
 char *
 invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation)
 {
@@ -86,7 +77,7 @@ invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation
 	write_bytes(&w, invitation->secret, sizeof invitation->secret);
 	write_bytes(&w, &invitation->key, sizeof invitation->key);
 	endpoint_write(&w, &invitation->address);
-	write_name(&w, invitation->name);
+	write_short_blob(&w, blob_of_text(invitation->name));
 	write_bytes(&w, invitation->zone.bytes, invitation->zone.len);
 	apex_digits(prefix, &invitation->zone);
 	write_bytes(&w, prefix, strlen(prefix));
@@ -169,7 +160,7 @@ join_write(struct writer *w, const struct join *join)
 	uint8_t record[REGISTRAR_RDATA_MAX];
 
 	write_bytes(w, join->secret, sizeof join->secret);
-	write_name(w, join->name);
+	write_short_blob(w, blob_of_text(join->name));
 	write_bytes(w, record, registrar_encode(record, &join->record));
 	ensure(!w->bad);
 }

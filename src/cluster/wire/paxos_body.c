@@ -122,8 +122,7 @@ consensus_read(
 	read_run(&r, &m.remembered);
 	m.accepted.slot = read_u64(&r);
 	m.accepted.ballot = read_ballot(&r);
-	struct blob value = { .len = reader_left(&r) };
-	value.data = reader_advance(&r, value.len);
+	struct blob value = read_blob(&r, reader_left(&r));
 	if (r.bad || m.run.nonce == 0 || !is_consistent(&m, flags, value))
 		return ERR_MALFORMED;
 	m.accepted.is_set = (flags & FLAG_ACCEPTED) != 0;

@@ -283,8 +283,7 @@ read_fields(struct reader *r, struct entry *entry)
 		break;
 	}
 	read_hash(r, &entry->hash);
-	entry->value.len = reader_left(r);
-	entry->value.data = reader_advance(r, entry->value.len);
+	entry->value = read_blob(r, reader_left(r));
 	return !r->bad;
 }
 

@@ -34,13 +34,6 @@ struct update {
 	int error; /* the first one */
 };
 
-static void
-write_text(struct writer *w, const char *text)
-{
-	write_u8(w, (uint8_t)strlen(text));
-	write_bytes(w, text, strlen(text));
-}
-
 /* @param out zeroed, with space for max characters and NUL. */
 static void
 read_text(struct reader *r, char *out, size_t max)
@@ -59,11 +52,11 @@ make_key(uint8_t buffer[KEY_MAX], const char *subject, const struct statistics_k
 	struct writer w = writer_make(buffer, KEY_MAX);
 
 	write_u8(&w, key->table);
-	write_text(&w, subject);
+	write_short_blob(&w, blob_of_text(subject));
 	write_u32(&w, key->day);
-	write_text(&w, key->subject);
-	write_text(&w, key->gaining);
-	write_text(&w, key->reason);
+	write_short_blob(&w, blob_of_text(key->subject));
+	write_short_blob(&w, blob_of_text(key->gaining));
+	write_short_blob(&w, blob_of_text(key->reason));
 	write_u8(&w, key->outcome);
 	write_u8(&w, key->ended_by);
 	if (key->table == STATISTICS_SEEN)

@@ -113,13 +113,10 @@ value_make(struct cipher *cipher, struct blob owner, const struct node *node, st
 	if (is_ported(&ported, node->rrsets)) {
 		const struct blob numbering = ported.numbering;
 		write_u8(&w, numbering.len > 0 ? FORM_LISTED : FORM_PORTED);
-		if (numbering.len > 0) {
-			write_u8(&w, (uint8_t)numbering.len);
-			write_bytes(&w, numbering.data, numbering.len);
-		}
+		if (numbering.len > 0)
+			write_short_blob(&w, numbering);
 		write_u32(&w, ported.ttl);
-		write_u8(&w, (uint8_t)ported.ocn.len);
-		write_bytes(&w, ported.ocn.data, ported.ocn.len);
+		write_short_blob(&w, ported.ocn);
 		write_bytes(&w, ported.lrn.data, ported.lrn.len);
 	} else {
 		const uint8_t header[CIPHER_HEADER_LEN] = { 0 };
@@ -146,8 +143,7 @@ value_decode(const struct cipher *cipher, struct blob owner, uint8_t *value, siz
 		return DB_VERIFY_BAD;
 	ported.numbering.data = reader_advance(&r, ported.numbering.len);
 	ported.ttl = read_u32(&r);
-	ported.ocn.len = read_u8(&r);
-	ported.ocn.data = reader_advance(&r, ported.ocn.len);
+	ported.ocn = read_blob(&r, read_u8(&r));
 	ported.lrn = (struct blob){ r.pos, reader_left(&r) };
 	if (r.bad || ported.numbering.len > NUMBERING_RDATA_MAX || !ocn_is_valid(ported.ocn) ||
 	    !lrn_is_valid(ported.lrn))

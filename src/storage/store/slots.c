@@ -5,14 +5,6 @@
 
 enum { TIME_KEY_LEN = 16 }; /* bytes: time, slot */
 
-static uint64_t
-get_u64(const uint8_t *data)
-{
-	struct reader r = reader_make(data, 8);
-
-	return read_u64(&r);
-}
-
 /* Delete the times after time_ms, so that the index stays monotonic.
  * @param first in, out: lowered to the first slot that had such a time. */
 static int
