@@ -26,6 +26,41 @@ digits_of_number(uint8_t space[DIGITS_MAX], uint64_t number)
 	return (struct blob){ space + at, DIGITS_MAX - at };
 }
 
+/* --- classes of ASCII characters, which do not depend on the locale */
+
+static inline bool
+ascii_is_digit(uint8_t c)
+{
+	return c >= '0' && c <= '9';
+}
+
+static inline bool
+ascii_is_hex(uint8_t c)
+{
+	return ascii_is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
+}
+
+/* Whether a set has a character. Unlike strchr, this never finds the final NUL. */
+static inline bool
+ascii_is_one_of(uint8_t c, const char *set)
+{
+	while (*set != '\0' && (uint8_t)*set != c)
+		set++;
+	return *set != '\0';
+}
+
+/* Whether a text has only characters from `first` to `last`. For example, those from ' ' to '~'
+ * are printable. An empty text passes. */
+static inline bool
+ascii_all_between(struct blob text, uint8_t first, uint8_t last)
+{
+	for (size_t i = 0; i < text.len; i++) {
+		if (text.data[i] < first || text.data[i] > last)
+			return false;
+	}
+	return true;
+}
+
 /* --- UTF-8 (RFC 3629 4) */
 
 /*

@@ -23,12 +23,6 @@ enum {
 /* --- what a spreadsheet changes */
 
 static bool
-is_among(uint8_t c, const char *set)
-{
-	return c != '\0' && strchr(set, c) != NULL;
-}
-
-static bool
 is_word(struct blob text, const char *word)
 {
 	return text.len == strlen(word) &&
@@ -69,7 +63,7 @@ is_reformatted(struct blob text)
 	for (size_t i = 0; i < text.len; i++) {
 		if (text.data[i] >= '0' && text.data[i] <= '9') {
 			n_digits++;
-		} else if (!is_among(text.data[i], " .,:/+-%$()")) {
+		} else if (!ascii_is_one_of(text.data[i], " .,:/+-%$()")) {
 			const struct blob word = first_word(text.data + i, text.len - i);
 			const bool is_exponent =
 			    is_word(word, "e") && n_digits > 0 && i + 1 < text.len;
@@ -95,7 +89,7 @@ csv_needs_apostrophe(struct blob text)
 	while (at < text.len && text.data[at] <= ' ')
 		at++;
 	return at < text.len &&
-	    (is_among(text.data[at], FORMULA_SIGNS) || is_reformatted(text) ||
+	    (ascii_is_one_of(text.data[at], FORMULA_SIGNS) || is_reformatted(text) ||
 		is_word(text, "true") || is_word(text, "false"));
 }
 
@@ -105,8 +99,8 @@ csv_splits_off_formula(struct blob text, size_t at)
 	if (text.data[at] != ';')
 		return false;
 	for (at++; at < text.len; at++) {
-		if (text.data[at] > ' ' && !is_among(text.data[at], "'\""))
-			return is_among(text.data[at], FORMULA_SIGNS);
+		if (text.data[at] > ' ' && !ascii_is_one_of(text.data[at], "'\""))
+			return ascii_is_one_of(text.data[at], FORMULA_SIGNS);
 	}
 	return false;
 }
@@ -156,7 +150,7 @@ csv_write_token(struct csv_writer *writer, struct blob text)
 {
 	size_t n = 0;
 
-	while (n < text.len && (isalnum(text.data[n]) || is_among(text.data[n], "+-.*")))
+	while (n < text.len && (isalnum(text.data[n]) || ascii_is_one_of(text.data[n], "+-.*")))
 		n++;
 	write_field(writer, text, n < text.len && csv_needs_apostrophe(text));
 }

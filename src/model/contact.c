@@ -16,12 +16,6 @@ const struct blob contact_log_subtree = { (const uint8_t *)"\11_registry\11_cont
 const struct blob contact_timer_subtree = { (const uint8_t *)"\11_registry\7_forget", 18 };
 
 static bool
-is_among(uint8_t c, const char *set)
-{
-	return c != '\0' && strchr(set, c) != NULL;
-}
-
-static bool
 read_phone(struct tn *out, struct blob text)
 {
 	return text.len > 0 && text.data[0] == '+' &&
@@ -40,7 +34,7 @@ count_words(struct blob text, const char *others, size_t len_max)
 	for (size_t i = 0; i < text.len; i++) {
 		const uint8_t c = dns_lower(text.data[i]);
 		const bool is_allowed =
-		    (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || is_among(c, others);
+		    (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || ascii_is_one_of(c, others);
 		if (c == '.' && len > 0) {
 			n++;
 			len = 0;

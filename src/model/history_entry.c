@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/quick_hash.h"
+#include "base/text.h"
 #include "model/attribute.h"
 #include "model/request.h"
 
@@ -74,11 +75,7 @@ read_text(struct reader *r, char *out, size_t cap)
 		return false;
 	read_bytes(r, out, len);
 	out[len] = '\0';
-	for (size_t i = 0; i < len; i++) {
-		if (out[i] < ' ' || out[i] > '~')
-			return false;
-	}
-	return !r->bad;
+	return !r->bad && ascii_all_between((struct blob){ (const uint8_t *)out, len }, ' ', '~');
 }
 
 bool

@@ -4,6 +4,7 @@
 #include "model/pin.h"
 
 #include "base/check.h"
+#include "base/text.h"
 #include "model/attribute.h"
 #include "model/rrset.h"
 
@@ -21,13 +22,7 @@ static const uint8_t long_mark[4] = { 'l', 'o', 'n', 'g' };
 bool
 pin_is_valid(struct blob pin)
 {
-	if (pin.len < PIN_MIN || pin.len > PIN_MAX)
-		return false;
-	for (size_t i = 0; i < pin.len; i++) {
-		if (pin.data[i] < 0x21 || pin.data[i] > 0x7e)
-			return false;
-	}
-	return true;
+	return pin.len >= PIN_MIN && pin.len <= PIN_MAX && ascii_all_between(pin, '!', '~');
 }
 
 /* Whether pin repeats its first n characters to the end. */

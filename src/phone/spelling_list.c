@@ -25,12 +25,6 @@ struct list {
 	struct list_item **end;
 };
 
-static bool
-is_one_of(uint8_t c, const char *set)
-{
-	return c != '\0' && strchr(set, c) != NULL;
-}
-
 static struct blob
 skip(struct blob text, size_t n)
 {
@@ -43,7 +37,7 @@ take_until(struct blob *rest, const char *separators)
 {
 	struct blob piece = { rest->data, 0 };
 
-	while (piece.len < rest->len && !is_one_of(rest->data[piece.len], separators))
+	while (piece.len < rest->len && !ascii_is_one_of(rest->data[piece.len], separators))
 		piece.len++;
 	*rest = skip(*rest, piece.len + (piece.len < rest->len));
 	return text_trim(piece);
@@ -57,7 +51,7 @@ separators_of(struct blob line, enum list_layout layout)
 	for (size_t i = 0; layout == LIST_TABLE && i < line.len; i++) {
 		if (line.data[i] == '\t')
 			return "\t";
-		if (is_one_of(line.data[i], ",;"))
+		if (ascii_is_one_of(line.data[i], ",;"))
 			return line.data[i] == ',' ? "," : ";";
 	}
 	return "\t,;";
@@ -95,7 +89,7 @@ continues_item(struct blob rest)
 	for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++) {
 		const size_t len = strlen(signs[i]);
 		if (word.len >= len && memcmp(word.data, signs[i], len) == 0 &&
-		    (word.len == len || is_one_of(word.data[len], "0123456789+.")))
+		    (word.len == len || ascii_is_one_of(word.data[len], "0123456789+.")))
 			return true;
 	}
 	return false;
@@ -109,12 +103,13 @@ ends_range(struct blob text)
 	const struct blob word = take_until(&text, " ");
 	bool has_sign = false;
 
-	if (word.len == 0 || !is_one_of(word.data[0], "0123456789"))
+	if (word.len == 0 || !ascii_is_one_of(word.data[0], "0123456789"))
 		return false;
 	for (size_t i = 0; i < word.len; i++) {
 		/* such as the bytes of an en dash */
-		const bool is_sign = is_one_of(word.data[i], "-./*xX") || word.data[i] >= 0x80;
-		if (!is_sign && !is_one_of(word.data[i], "0123456789"))
+		const bool is_sign =
+		    ascii_is_one_of(word.data[i], "-./*xX") || word.data[i] >= 0x80;
+		if (!is_sign && !ascii_is_one_of(word.data[i], "0123456789"))
 			return false;
 		has_sign |= is_sign;
 	}
@@ -139,7 +134,7 @@ charge(struct list *list, struct blob run)
 	size_t n_digits = 0;
 
 	for (size_t i = 0; i < run.len; i++)
-		n_digits += is_one_of(run.data[i], "0123456789");
+		n_digits += ascii_is_one_of(run.data[i], "0123456789");
 	if (n_digits > RUN_DIGITS_MAX)
 		return false;
 	list->n_readings++;
@@ -194,9 +189,9 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 	rest = text_trim(skip(cell, out->len));
 	/* Where lengths vary, the beginning of a misspelled range is a number too. But no digit
 	 * can follow the wildcard of a block. */
-	const bool is_block = out->len > 0 && is_one_of(out->data[out->len - 1], "*xX");
+	const bool is_block = out->len > 0 && ascii_is_one_of(out->data[out->len - 1], "*xX");
 	if ((!is_block && ends_range(rest) && (n_words > 1 || out->len < WHOLE_WORD_MIN)) ||
-	    (is_joined && rest.len > 0 && is_one_of(rest.data[0], "0123456789"))) {
+	    (is_joined && rest.len > 0 && ascii_is_one_of(rest.data[0], "0123456789"))) {
 		reason_set(reason,
 		    "it is not clear where the number ends: write a range as FIRST..LAST, with "
 		    "both numbers in full, and a comma before any other column");
