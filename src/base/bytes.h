@@ -180,6 +180,21 @@ read_blob(struct reader *r, size_t len)
 	return (struct blob){ p, p == NULL ? 0 : len };
 }
 
+/* Read a length of one byte, and a string of that length.
+ * @param out has space for `max` characters and a NUL.
+ * @return false: the string is incomplete or too long, or it contains a NUL. */
+static inline bool
+read_short_string(struct reader *r, char *out, size_t max)
+{
+	const size_t len = read_u8(r);
+
+	if (len > max)
+		return false;
+	read_bytes(r, out, len);
+	out[len] = '\0';
+	return !r->bad && strlen(out) == len;
+}
+
 /* Reserve len bytes. @return where to write them, or NULL if there is no
  * space. */
 static inline uint8_t *

@@ -69,13 +69,7 @@ history_entry_sum(const struct history_entry *entry, struct blob encoded)
 static bool
 read_text(struct reader *r, char *out, size_t cap)
 {
-	const size_t len = read_u8(r);
-
-	if (len >= cap)
-		return false;
-	read_bytes(r, out, len);
-	out[len] = '\0';
-	return !r->bad && ascii_all_between((struct blob){ (const uint8_t *)out, len }, ' ', '~');
+	return read_short_string(r, out, cap - 1) && ascii_all_between(blob_of_text(out), ' ', '~');
 }
 
 bool

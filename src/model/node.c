@@ -26,9 +26,8 @@ node_read(struct reader *r, struct blob *owner, struct node *out)
 {
 	if (reader_done(r))
 		return ERR_NOT_FOUND;
-	struct blob name;
 	struct node node = { 0 };
-	name = read_blob(r, read_u8(r));
+	const struct blob name = read_blob(r, read_u8(r));
 	node.rrsets = read_blob(r, read_u32(r));
 	if (r->bad || !owner_is_valid(name) || rrsets_check(node.rrsets) != OK)
 		return ERR_MALFORMED;

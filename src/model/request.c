@@ -442,31 +442,13 @@ void
 actor_write(struct writer *w, const struct actor *actor)
 {
 	require(actor_is_valid(actor));
-	size_t ocn_len = strlen(actor->ocn);
-	size_t registrar_len = strlen(actor->registrar);
-
 	write_u8(w, (uint8_t)actor->role);
-	write_u8(w, (uint8_t)ocn_len);
-	write_bytes(w, actor->ocn, ocn_len);
+	write_short_blob(w, blob_of_text(actor->ocn));
 	write_u8(w, actor->key.len);
 	write_bytes(w, actor->key.bytes, actor->key.len);
 	write_u32(w, actor->key_version);
-	write_u8(w, (uint8_t)registrar_len);
-	write_bytes(w, actor->registrar, registrar_len);
+	write_short_blob(w, blob_of_text(actor->registrar));
 	write_u32(w, actor->uid);
-}
-
-/* Read a length-prefixed string. @return false if too long or it has a NUL. */
-static bool
-read_string(struct reader *r, char *out, size_t max)
-{
-	size_t len = read_u8(r);
-
-	if (len > max)
-		return false;
-	read_bytes(r, out, len);
-	out[len] = '\0';
-	return !r->bad && strlen(out) == len;
 }
 
 bool
@@ -474,12 +456,12 @@ actor_read(struct reader *r, struct actor *out)
 {
 	memset(out, 0, sizeof *out);
 	out->role = (enum role)read_u8(r);
-	if (!read_string(r, out->ocn, OCN_MAX))
+	if (!read_short_string(r, out->ocn, OCN_MAX))
 		return false;
 	out->key.len = read_u8(r);
 	read_bytes(r, out->key.bytes, out->key.len);
 	out->key_version = read_u32(r);
-	if (!read_string(r, out->registrar, REGISTRAR_NAME_MAX))
+	if (!read_short_string(r, out->registrar, REGISTRAR_NAME_MAX))
 		return false;
 	out->uid = read_u32(r);
 	return !r->bad && actor_is_valid(out);

@@ -103,13 +103,13 @@ ends_range(struct blob text)
 	const struct blob word = take_until(&text, " ");
 	bool has_sign = false;
 
-	if (word.len == 0 || !ascii_is_one_of(word.data[0], "0123456789"))
+	if (word.len == 0 || !ascii_is_digit(word.data[0]))
 		return false;
 	for (size_t i = 0; i < word.len; i++) {
 		/* such as the bytes of an en dash */
 		const bool is_sign =
 		    ascii_is_one_of(word.data[i], "-./*xX") || word.data[i] >= 0x80;
-		if (!is_sign && !ascii_is_one_of(word.data[i], "0123456789"))
+		if (!is_sign && !ascii_is_digit(word.data[i]))
 			return false;
 		has_sign |= is_sign;
 	}
@@ -134,7 +134,7 @@ charge(struct list *list, struct blob run)
 	size_t n_digits = 0;
 
 	for (size_t i = 0; i < run.len; i++)
-		n_digits += ascii_is_one_of(run.data[i], "0123456789");
+		n_digits += ascii_is_digit(run.data[i]);
 	if (n_digits > RUN_DIGITS_MAX)
 		return false;
 	list->n_readings++;
@@ -191,7 +191,7 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 	 * can follow the wildcard of a block. */
 	const bool is_block = out->len > 0 && ascii_is_one_of(out->data[out->len - 1], "*xX");
 	if ((!is_block && ends_range(rest) && (n_words > 1 || out->len < WHOLE_WORD_MIN)) ||
-	    (is_joined && rest.len > 0 && ascii_is_one_of(rest.data[0], "0123456789"))) {
+	    (is_joined && rest.len > 0 && ascii_is_digit(rest.data[0]))) {
 		reason_set(reason,
 		    "it is not clear where the number ends: write a range as FIRST..LAST, with "
 		    "both numbers in full, and a comma before any other column");

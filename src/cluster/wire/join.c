@@ -89,14 +89,7 @@ invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation
 static bool
 read_name(struct reader *r, char out[REGISTRAR_NAME_MAX + 1])
 {
-	size_t len = read_u8(r);
-	const uint8_t *name = reader_advance(r, len);
-
-	if (name == NULL || len == 0 || len > REGISTRAR_NAME_MAX || memchr(name, 0, len) != NULL)
-		return false;
-	memcpy(out, name, len);
-	out[len] = '\0';
-	return true;
+	return read_short_string(r, out, REGISTRAR_NAME_MAX) && out[0] != '\0';
 }
 
 static bool
