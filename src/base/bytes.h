@@ -50,6 +50,18 @@ blob_compare(struct blob a, struct blob b)
 	return (a.len > b.len) - (a.len < b.len);
 }
 
+/* Count the bytes that two blobs share at their start. */
+static inline size_t
+blob_common_len(struct blob a, struct blob b)
+{
+	size_t max = a.len < b.len ? a.len : b.len;
+	size_t n = 0;
+
+	while (n < max && a.data[n] == b.data[n])
+		n++;
+	return n;
+}
+
 struct reader {
 	const uint8_t *pos;
 	const uint8_t *end;

@@ -81,9 +81,8 @@ time_format(char out[TIME_TEXT], uint64_t time_ms)
 	return out;
 }
 
-/* Parse n digits. @return false: a character is not a digit. */
-static bool
-read_digits(unsigned *out, const uint8_t *text, size_t n)
+bool
+digits_read(unsigned *out, const uint8_t *text, size_t n)
 {
 	*out = 0;
 	for (size_t i = 0; i < n; i++) {
@@ -102,8 +101,8 @@ date_parse(uint64_t *out_ms, struct blob text)
 	unsigned day;
 
 	if (text.len != DATE_LEN || text.data[4] != '-' || text.data[7] != '-' ||
-	    !read_digits(&year, text.data, 4) || !read_digits(&month, text.data + 5, 2) ||
-	    !read_digits(&day, text.data + 8, 2) || year < YEAR_FIRST || month < 1 || month > 12 ||
+	    !digits_read(&year, text.data, 4) || !digits_read(&month, text.data + 5, 2) ||
+	    !digits_read(&day, text.data + 8, 2) || year < YEAR_FIRST || month < 1 || month > 12 ||
 	    day < 1 || day > days_of_month(year, month))
 		return false;
 	while (month > 1)

@@ -26,6 +26,10 @@ digits_of_number(uint8_t space[DIGITS_MAX], uint64_t number)
 	return (struct blob){ space + at, DIGITS_MAX - at };
 }
 
+/* Parse a decimal number of exactly n digits, where n is at most 9.
+ * @return false: a character is not a digit. */
+bool digits_read(unsigned *out, const uint8_t *text, size_t n);
+
 /* --- classes of ASCII characters, which do not depend on the locale */
 
 static inline bool

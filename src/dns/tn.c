@@ -85,6 +85,24 @@ tn_push(struct tn *tn, unsigned digit)
 	return true;
 }
 
+struct tn
+tn_pad(struct tn tn, unsigned digit, unsigned n_digits)
+{
+	while (tn_count(tn) < n_digits && tn_push(&tn, digit))
+		continue;
+	return tn;
+}
+
+uint64_t
+tn_to_integer(struct tn tn)
+{
+	uint64_t value = 0;
+
+	for (unsigned i = 0; i < tn_count(tn); i++)
+		value = 10 * value + tn_digit(tn, i);
+	return value;
+}
+
 bool
 tn_is_prefix(struct tn prefix, struct tn tn)
 {

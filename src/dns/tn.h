@@ -76,6 +76,12 @@ tn_nibbles(struct tn tn, unsigned n)
 /* Append a digit. @return false if there are 15 already. */
 bool tn_push(struct tn *tn, unsigned digit);
 
+/* Append the same digit until tn has n_digits, or is full. */
+struct tn tn_pad(struct tn tn, unsigned digit, unsigned n_digits);
+
+/* The digits as a decimal number. */
+uint64_t tn_to_integer(struct tn tn);
+
 /* Does tn begin with the digits of prefix? Each number begins with itself and
  * with the empty number. */
 bool tn_is_prefix(struct tn prefix, struct tn tn);

@@ -214,16 +214,6 @@ restore_lost(struct restore_job *job)
 
 /* --- the command */
 
-/* Whether the directory has no state, or only an unfinished one. */
-static bool
-is_lost(const char *state)
-{
-	char path[STATE_FILE_MAX];
-
-	snprintf(path, sizeof path, "%s/identity", state);
-	return file_is_missing(path);
-}
-
 /* A restore never changes a registry that exists. A registrar may outlive its
  * directory, and would then write into the new one. */
 static enum status
@@ -232,7 +222,7 @@ check_lost(const struct tool *tool, struct reason *reason)
 	struct reason unused;
 
 	const bool is_running = rest_try(tool, NULL, "GET", NULL, "/v1/status", &unused) == OK;
-	if (!is_lost(tool->conf->state)) {
+	if (state_dir_is_finished(tool->conf->state)) {
 		reason_set(reason,
 		    "%.200s holds a registry, and a restore needs an empty state directory. To "
 		    "take back a mistake, use 'e164ctl undo'. To replace the whole registry, "

@@ -4,6 +4,7 @@
  */
 #include "e164ctl/rest.h"
 
+#include "e164ctl/answer.h"
 #include "e164ctl/confirmation.h"
 #include "e164ctl/import_plan.h"
 #include "e164ctl/number_list.h"
@@ -12,16 +13,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-
-static void
-print_text(const char *prefix, const char *text)
-{
-	const struct terminal errors = terminal_of(stderr);
-
-	fputs(prefix, stderr);
-	terminal_plain(&errors, text);
-	putc('\n', stderr);
-}
 
 /* Print an error or warning, or add a line to a restore's plan. @param plan NULL in other undos. */
 static bool
@@ -32,9 +23,9 @@ on_line(void *plan, json_t *line)
 	if (strcmp(type, "difference") == 0 && plan != NULL)
 		import_plan_add(plan, line);
 	else if (strcmp(type, "warning") == 0)
-		print_text("warning: ", rest_text(line, "detail"));
+		answer_print_line(stderr, "warning:", rest_text(line, "detail"));
 	else if (strcmp(type, "error") == 0 && strcmp(rest_text(line, "code"), "unconfirmed") != 0)
-		print_text("error: ", rest_text(line, "detail"));
+		answer_print_line(stderr, "error:", rest_text(line, "detail"));
 	return true;
 }
 
@@ -152,7 +143,7 @@ print_restore(
 	const bool is_pending = rest_flag(result, "stopped");
 
 	for (size_t i = 0; i < json_array_size(json_object_get(totals, "keys")); i++)
-		print_text("key: ", rest_text_at(totals, "keys", i));
+		answer_print_line(stderr, "key:", rest_text_at(totals, "keys", i));
 	if (is_pending && is_confirmed)
 		puts("That id belongs to another plan. This command has the following one:\n");
 	if (!import_plan_print(plan, result))

@@ -21,17 +21,6 @@ certificate_names_carrier(const struct certificate *certificate, struct blob ocn
 	return false;
 }
 
-/* The value of a prefix that is filled up to `len` digits with one digit. */
-static uint64_t
-padded(struct tn prefix, unsigned len, unsigned digit)
-{
-	uint64_t value = 0;
-
-	for (unsigned i = 0; i < len; i++)
-		value = 10 * value + (i < tn_count(prefix) ? tn_digit(prefix, i) : digit);
-	return value;
-}
-
 bool
 certificate_names_number(const struct certificate *certificate, struct subject subject)
 {
@@ -40,10 +29,10 @@ certificate_names_number(const struct certificate *certificate, struct subject s
 	for (size_t i = 0; i < certificate->n_scope; i++) {
 		const struct certificate_scope *range = &certificate->scope[i];
 		const unsigned len = tn_count(range->first);
-		const uint64_t first = padded(range->first, len, 0);
+		const uint64_t first = tn_to_integer(range->first);
 		const bool fits = subject.is_block ? len > given : len == given;
-		if (fits && first <= padded(subject.tn, len, 9) &&
-		    padded(subject.tn, len, 0) < first + range->count)
+		if (fits && first <= tn_to_integer(tn_pad(subject.tn, 9, len)) &&
+		    tn_to_integer(tn_pad(subject.tn, 0, len)) < first + range->count)
 			return true;
 	}
 	return false;

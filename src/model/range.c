@@ -8,14 +8,6 @@
 
 #include <string.h>
 
-static struct tn
-pad(struct tn tn, unsigned digit, unsigned count)
-{
-	while (tn_count(tn) < count)
-		(void)tn_push(&tn, digit);
-	return tn;
-}
-
 bool
 range_next(struct range *range, struct subject *out)
 {
@@ -27,7 +19,7 @@ range_next(struct range *range, struct subject *out)
 		return false;
 	require(count == tn_count(range->last) && tn_compare(first, range->last) <= 0);
 	while (n > 1 && tn_digit(first, n - 1) == 0 &&
-	    tn_compare(pad(tn_prefix(first, n - 1), 9, count), range->last) <= 0)
+	    tn_compare(tn_pad(tn_prefix(first, n - 1), 9, count), range->last) <= 0)
 		n--;
 	*out = (struct subject){ tn_prefix(first, n), range->is_block || n < count };
 	if (tn_is_prefix(out->tn, range->last)) {
@@ -36,7 +28,7 @@ range_next(struct range *range, struct subject *out)
 	}
 	while (tn_digit(first, n - 1) == 9)
 		n--;
-	range->first = pad(tn_of_nibbles(tn_nibbles(first, n) + 1, n), 0, count);
+	range->first = tn_pad(tn_of_nibbles(tn_nibbles(first, n) + 1, n), 0, count);
 	return true;
 }
 
@@ -44,24 +36,14 @@ struct range
 range_of_block(struct tn prefix, unsigned n_digits)
 {
 	require(tn_count(prefix) <= n_digits && n_digits <= TN_DIGITS_MAX);
-	return (
-	    struct range){ .first = pad(prefix, 0, n_digits), .last = pad(prefix, 9, n_digits) };
-}
-
-static uint64_t
-to_integer(struct tn tn)
-{
-	uint64_t value = 0;
-
-	for (unsigned i = 0; i < tn_count(tn); i++)
-		value = 10 * value + tn_digit(tn, i);
-	return value;
+	return (struct range){ .first = tn_pad(prefix, 0, n_digits),
+		.last = tn_pad(prefix, 9, n_digits) };
 }
 
 static struct tn
 advance(struct tn tn, uint64_t n)
 {
-	uint64_t value = to_integer(tn) + n;
+	uint64_t value = tn_to_integer(tn) + n;
 	uint64_t nibbles = 0;
 
 	for (unsigned i = 0; i < tn_count(tn); i++, value /= 10)
@@ -74,7 +56,7 @@ range_size(struct range range)
 {
 	if (tn_count(range.first) == 0)
 		return 0;
-	return to_integer(range.last) - to_integer(range.first) + 1;
+	return tn_to_integer(range.last) - tn_to_integer(range.first) + 1;
 }
 
 struct range
@@ -96,7 +78,7 @@ bool
 range_extend(struct range *range, struct subject next)
 {
 	if (range->is_block || next.is_block || tn_count(range->last) != tn_count(next.tn) ||
-	    to_integer(range->last) + 1 != to_integer(next.tn))
+	    tn_to_integer(range->last) + 1 != tn_to_integer(next.tn))
 		return false;
 	range->last = next.tn;
 	return true;

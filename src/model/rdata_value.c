@@ -4,6 +4,7 @@
  */
 #include "model/rdata_value.h"
 
+#include "base/text.h"
 #include "model/certificate.h"
 
 #include <string.h>
@@ -13,26 +14,16 @@ static const char digits[] = "0123456789";
 
 /* --- NAPTR */
 
-/* Read a decimal number of n digits, where n is 1 to 5. */
-static unsigned
-decimal(const char *text, size_t n)
-{
-	unsigned value = 0;
-
-	for (size_t i = 0; i < n; i++)
-		value = value * 10 + (unsigned)(text[i] - '0');
-	return value;
-}
-
 /* The functions for fields return what follows; NULL: it is malformed. */
 static const char *
 copy_u16(struct writer *out, const char *text)
 {
 	const size_t n = strspn(text, digits);
+	unsigned value;
 
-	if (n == 0 || n > 5 || decimal(text, n) > UINT16_MAX)
+	if (n == 0 || n > 5 || !digits_read(&value, (const uint8_t *)text, n) || value > UINT16_MAX)
 		return NULL;
-	write_u16(out, (uint16_t)decimal(text, n));
+	write_u16(out, (uint16_t)value);
 	return text + n;
 }
 
@@ -48,7 +39,7 @@ copy_string(struct writer *out, const char *text)
 	    text++) {
 		unsigned byte = (uint8_t)*text;
 		if (byte == '\\' && strspn(text + 1, digits) >= 3) {
-			byte = decimal(text + 1, 3);
+			(void)digits_read(&byte, (const uint8_t *)text + 1, 3);
 			text += 3;
 		} else if (byte == '\\' && text[1] != '\0') {
 			byte = (uint8_t)*++text;

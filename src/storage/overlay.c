@@ -87,13 +87,11 @@ set(struct overlay *overlay, struct arena *arena, struct blob owner, const struc
 	struct overlay_entry *entry = overlay->slots[at];
 	if (entry == NULL) {
 		entry = arena_alloc(arena, sizeof *entry);
-		entry->owner.data = arena_copy(arena, owner.data, owner.len);
-		entry->owner.len = owner.len;
+		entry->owner = arena_copy_blob(arena, owner);
 		overlay->slots[at] = entry;
 		overlay->n++;
 	}
-	entry->node.rrsets.data = arena_copy(arena, node->rrsets.data, node->rrsets.len);
-	entry->node.rrsets.len = node->rrsets.len;
+	entry->node.rrsets = arena_copy_blob(arena, node->rrsets);
 	return entry;
 }
 

@@ -34,22 +34,11 @@ nearest(const uint8_t *base, uint32_t root, struct blob key)
 	return ref_at(base, root);
 }
 
-static size_t
-common_len(struct blob a, struct blob b)
-{
-	size_t max = a.len < b.len ? a.len : b.len;
-	size_t n = 0;
-
-	while (n < max && a.data[n] == b.data[n])
-		n++;
-	return n;
-}
-
 /* The first bit in which two different keys differ. */
 static unsigned
 first_difference(struct blob a, struct blob b)
 {
-	size_t n = common_len(a, b);
+	size_t n = blob_common_len(a, b);
 	unsigned x = n < a.len ? a.data[n] : 0;
 	unsigned y = n < b.len ? b.data[n] : 0;
 
@@ -81,7 +70,7 @@ trie_encloser(const uint8_t *base, uint32_t root, struct blob key, const struct 
 	if (root == 0)
 		return 0;
 	const struct leaf *leaf = nearest(base, root, key);
-	size_t common = common_len(leaf_key(leaf), key);
+	size_t common = blob_common_len(leaf_key(leaf), key);
 	while (len < common && len + 1 + key.data[len] <= common)
 		len += 1 + (size_t)key.data[len];
 	if (common == key.len && leaf->len == key.len)

@@ -7,6 +7,7 @@
 #include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "model/key.h"
+#include "model/numbering.h"
 #include "model/pin.h"
 #include "model/setting.h"
 #include "model/signing.h"
@@ -504,17 +505,6 @@ is_lost(struct damage *damage, struct subject subject)
 	    (name->since.is_released || name->since.is_ported || name->moved_ms != 0);
 }
 
-/* Whether records make a name held, aging or reserved. */
-static bool
-has_state(struct blob rrsets)
-{
-	struct blob value;
-
-	return attribute_in(rrsets, ATTRIBUTE_OCN, &value) ||
-	    attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, &value) ||
-	    attribute_in(rrsets, ATTRIBUTE_RESERVED, &value);
-}
-
 /* Whether a change takes a name out of a lost number or block, such as +12015557000 out of
  * +12015557*, which the thief has released. The block would return without that number. A mere
  * release takes it too, because whoever has released it can reinstate it. */
@@ -524,8 +514,8 @@ takes_from_lost(struct damage *damage, const struct name_change *change)
 	const struct subject taken = subject_at(change->owner);
 
 	if (owner_scope(change->owner) != SCOPE_PUBLIC ||
-	    damage_kind_of(change->owner) != DAMAGE_NUMBER || has_state(change->removed) ||
-	    !has_state(change->added))
+	    damage_kind_of(change->owner) != DAMAGE_NUMBER || numbering_has_fact(change->removed) ||
+	    !numbering_has_fact(change->added))
 		return false;
 	for (unsigned n = 1; n <= tn_count(taken.tn); n++) {
 		const struct tn prefix = tn_prefix(taken.tn, n);

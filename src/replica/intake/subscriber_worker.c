@@ -71,8 +71,7 @@ make_report(const struct subscriber_job *job, size_t n_wrong)
 
 	struct arena *arena = &submission->arena;
 	struct pin_result *pin_results = arena_alloc(arena, n * sizeof *pin_results);
-	struct blob number = job->number;
-	number.data = arena_copy(arena, number.data, number.len);
+	const struct blob number = arena_copy_blob(arena, job->number);
 	for (size_t i = 0; i < n; i++)
 		pin_results[i] = (struct pin_result){ number, job->verifier, PIN_IS_WRONG };
 	submission->request.channel = CHANNEL_UPDATE;

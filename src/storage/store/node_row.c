@@ -141,16 +141,6 @@ node_entries_add(
 	entries->at[entries->n++] = (struct node_entry){ owner, value };
 }
 
-static size_t
-common_len(struct blob a, struct blob b)
-{
-	size_t n = 0;
-
-	while (n < a.len && n < b.len && a.data[n] == b.data[n])
-		n++;
-	return n;
-}
-
 /* Bytes that an entry shares with the one before it. */
 struct shared {
 	size_t owner;
@@ -160,10 +150,10 @@ struct shared {
 static struct shared
 find_shared(const struct node_entry *before, const struct node_entry *entry)
 {
-	struct shared out = { common_len(before->owner, entry->owner), 0 };
+	struct shared out = { blob_common_len(before->owner, entry->owner), 0 };
 
 	if (entry->value.data[0] < CIPHER_TAG_MIN && entry->value.len <= NODE_ROW_SHARING_MAX)
-		out.value = common_len(before->value, entry->value);
+		out.value = blob_common_len(before->value, entry->value);
 	return out;
 }
 
