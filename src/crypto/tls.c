@@ -158,18 +158,13 @@ hash_key(struct hash *out, const X509 *certificate)
 	return true;
 }
 
-bool
-tls_peer_key(const SSL *ssl, struct hash *out)
-{
-	const X509 *certificate = SSL_get0_peer_certificate(ssl);
-
-	return SSL_is_init_finished(ssl) && certificate != NULL && hash_key(out, certificate);
-}
-
 static bool
 session_peer_key(struct tls_session *session, struct hash *out)
 {
-	return tls_peer_key(ssl_of(session), out);
+	const SSL *ssl = ssl_of(session);
+	const X509 *certificate = SSL_get0_peer_certificate(ssl);
+
+	return SSL_is_init_finished(ssl) && certificate != NULL && hash_key(out, certificate);
 }
 
 static void

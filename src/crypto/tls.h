@@ -90,11 +90,7 @@ void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
 /* tls_chain_expiry_s of the chain in use; 0 also if tls is not open. */
 uint64_t tls_expiry_s(const struct tls *tls);
 
-/* The hash of the public key that the other end presented.
- * @return false: it presented none, or the handshake is incomplete. */
-bool tls_peer_key(const struct ssl_st *ssl, struct hash *out);
-
-/* The hash of this registrar's key. Peers get the same from tls_peer_key. */
+/* The hash of this registrar's key. Peers get the same from peer_key in struct tls_ops. */
 struct hash tls_own_key(const struct tls *tls);
 
 /* The hash of the key that clients get, and may pin: that of the chain if there

@@ -56,12 +56,12 @@ answer_next_run(const json_t *answer, size_t *at, struct range *out)
 	const char *pin = rest_text(pins, text);
 	struct subject next;
 
-	if (subject_parse(&next, text, strlen(text), NULL) != OK)
+	if (subject_parse(&next, text, strlen(text)) != OK)
 		return false;
 	*out = (struct range){ next.tn, next.tn, next.is_block };
 	do
 		text = rest_text_at(answer, "numbers", ++*at);
-	while (subject_parse(&next, text, strlen(text), NULL) == OK &&
+	while (subject_parse(&next, text, strlen(text)) == OK &&
 	    strcmp(rest_text(pins, text), pin) == 0 && range_extend(out, next));
 	return true;
 }

@@ -702,10 +702,11 @@ rest_show(const struct tool *tool, const char *method, const char *path,
 }
 
 int
-rest_each(const struct tool *tool, const char *path, json_t *query, rest_item_fn *visit, void *arg)
+rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items)
 {
 	int code = EXIT_DONE;
 
+	*items = json_array();
 	if (query == NULL)
 		query = json_object();
 	if (json_object_get(query, "limit") == NULL)
@@ -713,29 +714,12 @@ rest_each(const struct tool *tool, const char *path, json_t *query, rest_item_fn
 	for (bool has_more = true; has_more && code == EXIT_DONE;) {
 		json_t *page = NULL;
 		code = rest_json(tool, &page, "GET", json_incref(query), NULL, "%s", path);
-		const json_t *items = json_object_get(page, "items");
-		for (size_t i = 0; i < json_array_size(items); i++) {
-			if (code == EXIT_DONE && !visit(arg, json_array_get(items, i)))
-				code = EXIT_REFUSED;
-		}
+		json_array_extend(*items, json_object_get(page, "items"));
 		has_more = json_object_set(query, "cursor", json_object_get(page, "next")) == 0;
 		json_decref(page);
 	}
 	json_decref(query);
 	return code;
-}
-
-static bool
-collect(void *items, json_t *item)
-{
-	return json_array_append(items, item) == 0;
-}
-
-int
-rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items)
-{
-	*items = json_array();
-	return rest_each(tool, path, query, collect, *items);
 }
 
 /* --- JSON */

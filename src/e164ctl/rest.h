@@ -17,7 +17,7 @@
 
 enum { REST_PATH_MAX = 512, KEY_FILE_READ_MAX = 8192 }; /* bytes */
 
-/* Receives an item of a list or a line of a stream, which stays the caller's.
+/* Receives a line of a stream, which stays the caller's.
  * @return false to stop: the command has failed and has said why. */
 typedef bool rest_item_fn(void *arg, json_t *item);
 
@@ -73,13 +73,10 @@ MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer, const 
 int rest_show(const struct tool *tool, const char *method, const char *path,
     void (*print)(const json_t *answer));
 
-/* Visit the items of a list, page after page, until a page has no `next`.
- * @param query consumed; may be NULL. @return the exit code. */
-int rest_each(
-    const struct tool *tool, const char *path, json_t *query, rest_item_fn *visit, void *arg);
-
-/* Collect all items likewise. @param items out: an array, for json_decref, also
- * after an error. */
+/* Collect the items of a list, page after page, until a page has no `next`.
+ * @param query consumed; may be NULL.
+ * @param items out: an array, for json_decref, also after an error.
+ * @return the exit code. */
 int rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items);
 
 /*

@@ -188,9 +188,6 @@ void import_omit_alike(struct import *import, const json_t *line);
 void import_refuse_step(
     struct import *import, const struct row *step, const struct outcome *outcome);
 
-/* The position in the file of a change of such a request. */
-struct position step_position(const struct row *step, size_t change);
-
 /* The code of a difference with an effect that changes something, such as "added". */
 const char *import_effect_code(enum effect effect);
 

@@ -125,6 +125,17 @@ import_omit_alike(struct import *import, const json_t *line)
 		import->error_groups[json_integer_value(group)].n_allowed = 0;
 }
 
+/* The position in the file of a change in a step's request. */
+static struct position
+step_position(const struct row *step, size_t change)
+{
+	for (size_t i = 0; i < step->n; i++) {
+		if (owner_scope(step->records[i].rr.owner) != SCOPE_UPDATE_ONLY && change-- == 0)
+			return step->records[i].at;
+	}
+	return step->at;
+}
+
 void
 import_report_warning(struct import *import, const struct row *row, const struct warning *warning)
 {
@@ -186,16 +197,6 @@ import_refuse(struct import *import, const struct row *row, struct position at,
 		return import_report(import, LINE_ERROR, row, at, error_code_id(error_code),
 		    "'%.*s': %s", (int)row->spelling.len, (const char *)row->spelling.data, text);
 	return import_report(import, LINE_ERROR, row, at, error_code_id(error_code), "%s", text);
-}
-
-struct position
-step_position(const struct row *step, size_t change)
-{
-	for (size_t i = 0; i < step->n; i++) {
-		if (owner_scope(step->records[i].rr.owner) != SCOPE_UPDATE_ONLY && change-- == 0)
-			return step->records[i].at;
-	}
-	return step->at;
 }
 
 /* Say why a step was refused. The text names the step's number, because a row that has left the

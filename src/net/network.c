@@ -37,7 +37,8 @@ network_parse(struct network *out, const char *text)
 	return true;
 }
 
-bool
+/* Whether an address is in the network. @param host its 4 or 16 bytes. */
+static bool
 network_has(const struct network *network, struct blob host)
 {
 	const uint8_t *own = network->bytes;

@@ -29,9 +29,6 @@ struct network network_of(const struct net_address *address, unsigned bits);
  * @return false: invalid. */
 bool network_parse(struct network *out, const char *text);
 
-/* Whether an address is in the network. @param host its 4 or 16 bytes. */
-bool network_has(const struct network *network, struct blob host);
-
 /* Whether an address is in one of the list's networks. */
 bool network_acl_has(const struct network_acl *acl, struct blob host);
 

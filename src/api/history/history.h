@@ -52,11 +52,6 @@ struct history_values {
 	struct changeset_part part; /* without transactions if that failed */
 };
 
-/* Find transaction `at` of a slot. It is valid until `values` reads another.
- * @return NULL: the store does not have it, or cannot read it. */
-const struct transaction *history_values_transaction(
-    struct history_values *values, uint64_t slot, size_t at);
-
 /* Add `changes` to the object of an event, if the store still has them. */
 void history_values_add(
     struct history_values *values, json_t *event, const struct event_item *item);

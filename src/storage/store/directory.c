@@ -108,7 +108,8 @@ directory_set_format(const struct store *store, unsigned format, struct reason *
 	    &file_ops_system, file_path(path, store, format_name), text, strlen(text), reason);
 }
 
-enum status
+/* Create BROKEN, durably. @return OK; as file_error. */
+static enum status
 directory_mark_broken(const struct store *store, struct reason *reason)
 {
 	char path[FILE_PATH_CAP];

@@ -23,7 +23,7 @@ subject_index_sort__numbers_and_blocks__order_of_a_zone(void **state)
 	for (size_t i = N; i > 0; i--) {
 		struct subject subject;
 		assert_int_equal(
-		    subject_parse(&subject, subjects[i - 1], strlen(subjects[i - 1]), NULL), OK);
+		    subject_parse(&subject, subjects[i - 1], strlen(subjects[i - 1])), OK);
 		const uint64_t key = subject_key(subject);
 		assert_int_equal(subject_key_is_block(key), subject.is_block);
 		subject_index_add(&names, (struct subject_entry){ key, i });

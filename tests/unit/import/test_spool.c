@@ -18,7 +18,7 @@ subject_of_row(unsigned i)
 	struct subject subject;
 
 	snprintf(text, sizeof text, "+1201%07u%s", i, i % 7 == 0 ? "*" : "");
-	assert_int_equal(subject_parse(&subject, text, strlen(text), NULL), OK);
+	assert_int_equal(subject_parse(&subject, text, strlen(text)), OK);
 	return subject;
 }
 

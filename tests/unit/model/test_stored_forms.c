@@ -45,7 +45,7 @@ is_rule(struct blob text)
 {
 	struct naptr_rule rule;
 
-	return naptr_rule_make(&rule, text, NULL) == OK;
+	return naptr_rule_make(&rule, text) == OK;
 }
 
 static bool

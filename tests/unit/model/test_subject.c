@@ -18,7 +18,7 @@ assert_name(const char *text, const char *label, const char *top, const char *ex
 	struct dname found;
 	char name[NAME_TEXT_MAX];
 
-	require(subject_parse(&subject, text, strlen(text), NULL) == OK);
+	require(subject_parse(&subject, text, strlen(text)) == OK);
 	const struct owner owner = subject_owner(subject, label, top);
 	require(owner_to_dname(&found, owner_blob(&owner), &zone) == OK);
 	assert_string_equal(dname_format(name, sizeof name, &found), expected);
@@ -43,26 +43,24 @@ subject_parse__what_people_type__one_title(void **state)
 
 	(void)state;
 	assert_int_equal(
-	    subject_parse(&subject, "+1 (201) 555-0123", strlen("+1 (201) 555-0123"), NULL), OK);
+	    subject_parse(&subject, "+1 (201) 555-0123", strlen("+1 (201) 555-0123")), OK);
 	assert_false(subject.is_block);
 	assert_string_equal(subject_format(text, subject), "+12015550123");
 	assert_int_equal(
-	    subject_parse(&subject, "123456789012345*", strlen("123456789012345*"), NULL), OK);
+	    subject_parse(&subject, "123456789012345*", strlen("123456789012345*")), OK);
 	assert_true(subject.is_block);
 	assert_string_equal(subject_format(text, subject), "+123456789012345*");
 }
 
 static void
-subject_parse__neither_number_nor_prefix__reason(void **state)
+subject_parse__neither_number_nor_prefix__refused(void **state)
 {
 	static const char *const bad[] = { "", "*", "x", "12a", "1*2", "12**", "1234567890123456" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		struct subject subject;
-		struct reason reason = { "" };
-		assert_int_not_equal(subject_parse(&subject, bad[i], strlen(bad[i]), &reason), OK);
-		assert_true(reason.text[0] != '\0');
+		assert_int_not_equal(subject_parse(&subject, bad[i], strlen(bad[i])), OK);
 	}
 }
 
@@ -72,7 +70,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(subject_owner__number_and_block__names_of_the_zone),
 		cmocka_unit_test(subject_parse__what_people_type__one_title),
-		cmocka_unit_test(subject_parse__neither_number_nor_prefix__reason),
+		cmocka_unit_test(subject_parse__neither_number_nor_prefix__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
