@@ -194,6 +194,9 @@ MUST_CHECK enum status owner_push(struct owner *owner, const void *label, size_t
 /* Copy an owner of at most OWNER_MAX bytes. */
 void owner_set(struct owner *out, struct blob owner);
 
+/* The owner one label below `parent`. The caller knows that owner_push accepts the label. */
+struct owner owner_child(struct blob parent, const void *label, size_t len);
+
 /* Format an owner as text, as dname_format does. */
 char *owner_format(char *out, size_t cap, struct blob owner, const struct dname *apex);
 

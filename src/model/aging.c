@@ -19,11 +19,8 @@ aging_owner(struct owner *out, struct blob subject, struct blob date)
 	require(date.len == DATE_LEN);
 	if (class.kind == NAME_BLOCK)
 		digits[n++] = '*';
-	owner_set(out, aging_subtree);
-	enum status status = owner_push(out, date.data, date.len);
-	if (status == OK)
-		status = owner_push(out, digits, n);
-	ensure(status == OK);
+	const struct owner day = owner_child(aging_subtree, date.data, date.len);
+	*out = owner_child(owner_blob(&day), digits, n);
 }
 
 bool

@@ -8,12 +8,7 @@ static const struct blob subtree = { (const uint8_t *)"\11_registry\6_ended", 17
 struct owner
 ended_list_owner(struct blob list)
 {
-	struct owner owner;
-
-	owner_set(&owner, subtree);
-	const enum status status = owner_push(&owner, list.data, list.len);
-	ensure(status == OK);
-	return owner;
+	return owner_child(subtree, list.data, list.len);
 }
 
 bool

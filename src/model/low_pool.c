@@ -12,12 +12,8 @@ low_pool_owner(struct tn prefix)
 {
 	char digits[TN_DIGITS_MAX + 1];
 	size_t n = tn_digits(digits, prefix);
-	struct owner owner;
 
-	owner_set(&owner, blob_of_text(subtree));
-	enum status status = owner_push(&owner, digits, n);
-	ensure(status == OK);
-	return owner;
+	return owner_child(blob_of_text(subtree), digits, n);
 }
 
 bool

@@ -8,14 +8,11 @@ static const struct blob subtree = { (const uint8_t *)"\11_registry\7_synced", 1
 struct owner
 synced_file_owner(struct blob list, struct blob fingerprint)
 {
-	struct owner owner;
+	const struct owner owner = owner_child(subtree, list.data, list.len);
 
-	owner_set(&owner, subtree);
-	enum status status = owner_push(&owner, list.data, list.len);
-	if (status == OK && fingerprint.len > 0)
-		status = owner_push(&owner, fingerprint.data, fingerprint.len);
-	ensure(status == OK);
-	return owner;
+	if (fingerprint.len == 0)
+		return owner;
+	return owner_child(owner_blob(&owner), fingerprint.data, fingerprint.len);
 }
 
 bool

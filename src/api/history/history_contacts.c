@@ -22,14 +22,6 @@ static const struct blob nothing = { .len = 0 };
 
 /* --- the number's own contacts */
 
-static bool
-is_number_release(void *arg, const struct history_entry *entry, const struct history_event *event)
-{
-	(void)arg;
-	(void)entry;
-	return !event->is_block;
-}
-
 /* Find recipients in the present state. If the number was released since the
  * event, there are none: its contacts may be another person's. */
 static enum status
@@ -50,7 +42,7 @@ find_in_log(struct recipients *out, struct history_values *values, const struct 
 	const struct event_query releases = { .is_authority = true,
 		.number.tn = item->event.number,
 		.kinds = EVENT_BIT(EVENT_RELEASED),
-		.select = is_number_release,
+		.omits_blocks = true,
 		.cursor.slot = item->entry.slot,
 		.last = service_history_last(service),
 		.limit = 1 };

@@ -237,6 +237,7 @@ on_entry(void *arg, const struct history_entry *entry)
 		const bool is_past_cursor = is_forward ? is_before(query->cursor, reading->at) :
 							 is_before(reading->at, query->cursor);
 		if (is_past_cursor && is_selected(query, entry, &event) &&
+		    !(query->omits_blocks && event.is_block) &&
 		    (query->select == NULL || query->select(query->select_arg, entry, &event)))
 			take(reading, &summary, entry, &event);
 		if (is_forward && page->n + reading->n_found == reading->cap)

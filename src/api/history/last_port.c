@@ -16,14 +16,6 @@
 
 enum { EVENTS_MAX = 100 };
 
-static bool
-is_relevant(void *arg, const struct history_entry *entry, const struct history_event *event)
-{
-	(void)arg;
-	(void)entry;
-	return !event->is_block;
-}
-
 /* Get the date of a port. An imported port took place before the import, so the date is known only
  * if the row had a `since`, such as 2019-03-01. Otherwise the first load would make a whole country
  * look ported today.
@@ -97,7 +89,7 @@ last_port_find(
 		.kinds = EVENT_BIT(EVENT_PORTED) | EVENT_BIT(EVENT_BACKDATED) |
 		    EVENT_BIT(EVENT_RELABELED) | EVENT_BIT(EVENT_ALLOCATED) |
 		    EVENT_BIT(EVENT_ASSIGNED),
-		.select = is_relevant,
+		.omits_blocks = true,
 		.is_newest_first = true,
 		.cursor.slot = UINT64_MAX,
 		.last = slot,

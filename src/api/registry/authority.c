@@ -73,12 +73,7 @@ is_valid(const struct member *member, const json_t *value)
 static struct owner
 member_owner(const struct member *member)
 {
-	struct owner owner;
-
-	owner_set(&owner, blob_of_text("\10_console"));
-	const enum status status = owner_push(&owner, member->name, strlen(member->name));
-	ensure(status == OK);
-	return owner;
+	return owner_child(blob_of_text("\10_console"), member->name, strlen(member->name));
 }
 
 /* @return NULL: it has no record. */
