@@ -4,8 +4,6 @@
  */
 #include "api/write_back.h"
 
-#include <string.h>
-
 /* Answers round coordinates, by less than a LOC record can express. */
 static const double tolerance_degrees = 1e-7;
 

@@ -4,7 +4,6 @@
  */
 #include "conf/schema.h"
 
-#include "base/check.h"
 #include "base/text.h"
 #include "conf/conf.h"
 

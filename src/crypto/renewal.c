@@ -9,7 +9,6 @@
 #include "model/rrset.h"
 
 #include <sodium.h>
-#include <string.h>
 
 enum { ENTRY_LEN = 4 + SEAL_KEY_LEN + PEPPER_LEN };
 

@@ -25,7 +25,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { SERIAL_LEN = 16 }; /* bytes; RFC 5280 4.1.2.2: up to 20 */
 

@@ -7,7 +7,6 @@
 #ifndef CSV_VALUES_H
 #define CSV_VALUES_H
 
-#include "base/arena.h"
 #include "model/request.h"
 
 #include <jansson.h>

@@ -23,7 +23,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 enum {
 	ALGORITHM_AT = 3, /* in the data of a DNSKEY, RFC 4034 2.1 */

@@ -8,7 +8,6 @@
 
 #include <stdarg.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum {
 	VALUE_COLUMN = 19,      /* leaves room for the labels of attribute.def */

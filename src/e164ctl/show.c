@@ -1,7 +1,6 @@
 /*
  * `show`: prints a number or block, or the records of any other name.
  */
-#include "e164ctl/answer.h"
 #include "e164ctl/certificates.h"
 #include "e164ctl/export.h"
 #include "e164ctl/history.h"
@@ -12,6 +11,7 @@
 #include "e164ctl/wording.h"
 
 #include "csv/values.h"
+#include "model/range.h"
 
 #include <ctype.h>
 #include <string.h>

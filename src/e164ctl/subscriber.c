@@ -10,7 +10,6 @@
 #include "e164ctl/port_orders.h"
 #include "model/subject.h"
 
-#include <string.h>
 #include <strings.h>
 
 /* @param number out: in E.164. @return the exit code. */

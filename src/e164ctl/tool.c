@@ -7,7 +7,6 @@
 
 #include <stdarg.h>
 #include <stdlib.h>
-#include <string.h>
 
 int
 tool_usage(const struct tool *tool, const char *format, ...)

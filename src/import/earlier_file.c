@@ -2,7 +2,6 @@
 #include "import/earlier_file.h"
 
 #include "base/check.h"
-#include "base/rfc3339.h"
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/synced_file.h"

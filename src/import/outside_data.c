@@ -3,7 +3,6 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
-#include "model/pin.h"
 #include "model/port_order.h"
 
 #include <string.h>

@@ -5,7 +5,6 @@
 #include "dns/rdata.h"
 #include "import/marks.h"
 #include "model/backup_route.h"
-#include "model/inherit.h"
 
 #include <string.h>
 

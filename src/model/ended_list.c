@@ -1,8 +1,6 @@
 /* Names the records of the lists that have ended. */
 #include "model/ended_list.h"
 
-#include "base/check.h"
-
 static const struct blob subtree = { (const uint8_t *)"\11_registry\6_ended", 17 };
 
 struct owner

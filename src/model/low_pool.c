@@ -1,7 +1,6 @@
 /* Names and parses the marks of pools that have run low. */
 #include "model/low_pool.h"
 
-#include "base/check.h"
 #include "dns/rdata.h"
 #include "model/rrset.h"
 

@@ -8,8 +8,6 @@
 #include "model/bootstrap.h"
 #include "model/rrset.h"
 
-#include <string.h>
-
 enum { CHANGES_MAX = 2 + 2 * BOOTSTRAP_SERVER_RRS };
 
 struct request_builder {

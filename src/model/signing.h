@@ -35,7 +35,6 @@
 
 #include "base/arena.h"
 #include "base/bytes.h"
-#include "base/reason.h"
 #include "base/status.h"
 #include "model/private_type.h"
 #include "model/request.h"

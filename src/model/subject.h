@@ -6,7 +6,6 @@
 #ifndef MODEL_SUBJECT_H
 #define MODEL_SUBJECT_H
 
-#include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
 #include "dns/tn.h"

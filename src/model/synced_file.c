@@ -1,8 +1,6 @@
 /* Builds the owner names at which a list's file fingerprints are stored. */
 #include "model/synced_file.h"
 
-#include "base/check.h"
-
 static const struct blob subtree = { (const uint8_t *)"\11_registry\7_synced", 18 };
 
 struct owner

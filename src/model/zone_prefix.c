@@ -1,6 +1,7 @@
 /* Checks numbers, blocks and prefixes against the digits of the apex. */
 #include "model/zone_prefix.h"
 
+#include "base/reason.h"
 #include "model/scope.h"
 
 static bool

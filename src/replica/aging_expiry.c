@@ -11,7 +11,6 @@
 #include "model/attribute.h"
 #include "replica/submission.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 enum {

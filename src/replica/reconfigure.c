@@ -9,7 +9,6 @@
 #include "model/registrar.h"
 #include "replica/submission.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

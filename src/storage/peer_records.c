@@ -6,12 +6,10 @@
 #include "storage/peer_records.h"
 
 #include "base/bytes.h"
-#include "base/sys/file.h"
 #include "storage/checksum_file.h"
 
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 enum {

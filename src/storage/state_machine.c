@@ -17,7 +17,6 @@
 #include "storage/members.h"
 #include "zone/tally.h"
 
-#include <errno.h>
 #include <string.h>
 #include <sys/mman.h>
 

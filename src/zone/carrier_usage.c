@@ -3,7 +3,6 @@
 #include "zone/carrier_usage.h"
 
 #include "base/check.h"
-#include "base/quick_hash.h"
 
 #include <string.h>
 

@@ -28,8 +28,6 @@
 #ifndef ZONE_REGION_H
 #define ZONE_REGION_H
 
-#include "base/status.h"
-
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>

@@ -21,7 +21,6 @@
 #include "base/status.h"
 #include "zone/region.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct fork {

@@ -18,7 +18,6 @@
 #include "storage/time_search.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 enum { SLOT_WORK = 1000, NAME_WORK = 200 }; /* as PAGE_WORK_MAX counts */
 

@@ -8,7 +8,6 @@
 #include "dns/rdata.h"
 #include "model/key.h"
 #include "model/numbering.h"
-#include "model/pin.h"
 #include "model/setting.h"
 #include "model/signing.h"
 #include "replica/engine.h"

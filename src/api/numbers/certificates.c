@@ -5,7 +5,6 @@
  */
 #include "api/numbers/certificates.h"
 
-#include "api/numbers/number_lookup.h"
 #include "api/routes.h"
 #include "base/sys/clock.h"
 #include "base/xalloc.h"

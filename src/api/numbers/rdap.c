@@ -10,7 +10,6 @@
 #include "replica/engine.h"
 #include "rules/numbering/holder.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* @param top is consumed. */

@@ -7,7 +7,6 @@
 #include "api/routes.h"
 
 #include "api/route_limits.h"
-#include "base/check.h"
 #include "dns/rdata.h"
 #include "model/rrset.h"
 

@@ -15,8 +15,6 @@
 #include "model/rrset.h"
 #include "replica/service/service.h"
 
-#include <string.h>
-
 /* What clients show in hints, or need to divide their work into calls. */
 static json_t *
 describe_limits(void)

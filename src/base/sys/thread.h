@@ -8,8 +8,6 @@
 #include "base/status.h"
 
 #include <pthread.h>
-#include <stdbool.h>
-#include <stdint.h>
 
 /*
  * Call run(arg) on a new thread. The caller joins or detaches it.

@@ -37,7 +37,6 @@
 #include "dns/name.h"
 #include "model/registrar.h"
 
-#include <stddef.h>
 #include <stdint.h>
 
 enum {

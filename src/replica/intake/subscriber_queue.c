@@ -10,7 +10,6 @@
 #include "model/failed_attempts.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 enum {
 	SETS = 32768,

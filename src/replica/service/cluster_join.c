@@ -10,7 +10,6 @@
 #include "crypto/renewal.h"
 #include "model/registrar.h"
 
-#include <stdio.h>
 #include <string.h>
 
 /* --- checks */

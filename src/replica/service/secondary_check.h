@@ -5,7 +5,6 @@
 #ifndef REPLICA_SERVICE_SECONDARY_CHECK_H
 #define REPLICA_SERVICE_SECONDARY_CHECK_H
 
-#include "base/bytes.h"
 #include "dns/name.h"
 
 #include <stdbool.h>

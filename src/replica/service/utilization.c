@@ -14,7 +14,6 @@
 #include "nameserver/image_states.h"
 #include "zone/tally.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 enum {

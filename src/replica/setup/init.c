@@ -18,7 +18,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { FIRST_ID = 1 }; /* of the registrar in its cluster */
 

@@ -14,7 +14,6 @@
 #include "storage/rebuild.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 struct restoring {

@@ -9,7 +9,6 @@
 #include "base/quick_hash.h"
 
 #include <assert.h>
-#include <string.h>
 
 enum { LANES = 4 };
 

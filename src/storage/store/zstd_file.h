@@ -11,7 +11,6 @@
 #ifndef STORAGE_STORE_ZSTD_FILE_H
 #define STORAGE_STORE_ZSTD_FILE_H
 
-#include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
 #include "base/sys/file.h"
