@@ -10,7 +10,7 @@
 #include "crypto/tls.h"
 #include "e164d/arguments.h"
 #include "e164d/first_join.h"
-#include "e164d/secondary.h"
+#include "secondary/secondary.h"
 #include "e164d/server.h"
 #include "storage/state_dir.h"
 #include "storage/state_owner.h"

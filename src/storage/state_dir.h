@@ -72,7 +72,7 @@ void state_dir_discard(struct state_dir *dir);
 MUST_CHECK enum status state_dir_open(
     struct state_dir *out, const char *path, const char *registrar, struct reason *reason);
 
-/* The one file in the state directory of a secondary (e164d/secondary_file.h). */
+/* The one file in the state directory of a secondary (secondary/copy_file.h). */
 #define STATE_SECONDARY_FILE "copy"
 
 /*

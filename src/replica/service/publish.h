@@ -45,7 +45,7 @@ void publish_set(
 enum shut_cause {
 	SHUT_BY_MEMBERSHIP = 1, /* removed or expired (replica/membership_state.h) */
 	SHUT_BY_LAG = 2,        /* left behind (replica/lag_guard.h) */
-	SHUT_BY_EXPIRY = 4,     /* a secondary has lost its primaries (e164d/secondary.h) */
+	SHUT_BY_EXPIRY = 4,     /* a secondary has lost its primaries (secondary/secondary.h) */
 };
 
 /*

@@ -9,7 +9,7 @@
  * with the same zone. So a copy belongs to the key that fetched its reset, and the file begins with
  * a digest of that key. With any other key, the secondary fetches the whole zone again.
  */
-#include "e164d/secondary.h"
+#include "secondary/secondary.h"
 
 #include "base/check.h"
 #include "base/sys/clock.h"
@@ -19,8 +19,8 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
-#include "e164d/secondary_file.h"
-#include "e164d/secondary_primary.h"
+#include "secondary/copy_file.h"
+#include "secondary/primary.h"
 #include "model/soa.h"
 #include "nameserver/xfr/stored_receive.h"
 #include "replica/setup/init.h"

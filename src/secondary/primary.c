@@ -2,7 +2,7 @@
  * The sockets of a secondary. Each poll has a new UDP socket for each primary, so its port is
  * unpredictable, and an ICMP error belongs to that query.
  */
-#include "e164d/secondary_primary.h"
+#include "secondary/primary.h"
 
 #include "base/check.h"
 #include "base/sys/clock.h"

@@ -3,8 +3,8 @@
  * Each failure is logged with what to do about it. The secondary's thread calls this, and waits in
  * it.
  */
-#ifndef E164D_SECONDARY_PRIMARY_H
-#define E164D_SECONDARY_PRIMARY_H
+#ifndef SECONDARY_PRIMARY_H
+#define SECONDARY_PRIMARY_H
 
 #include "base/reason.h"
 #include "base/sys/log.h"

@@ -5,8 +5,8 @@
  *
  * The main thread calls these functions, except where they say otherwise.
  */
-#ifndef E164D_SECONDARY_H
-#define E164D_SECONDARY_H
+#ifndef SECONDARY_SECONDARY_H
+#define SECONDARY_SECONDARY_H
 
 #include "replica/service/service.h"
 

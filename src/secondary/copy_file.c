@@ -2,7 +2,7 @@
  * Reads and writes the file of a secondary. Appends are not synced: after a power failure, the
  * checksums show where the file ends, and the next transfer brings the rest.
  */
-#include "e164d/secondary_file.h"
+#include "secondary/copy_file.h"
 
 #include "base/check.h"
 #include "base/sys/file.h"

@@ -5,7 +5,7 @@
 #include "unit/unit.h"
 
 #include "base/sys/file.h"
-#include "e164d/secondary_file.h"
+#include "secondary/copy_file.h"
 #include "unit/temp_dir.h"
 
 #define STATE "state"

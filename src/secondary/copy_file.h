@@ -11,8 +11,8 @@
  *
  * The time of its last modification is that of the last contact with a primary.
  */
-#ifndef E164D_SECONDARY_FILE_H
-#define E164D_SECONDARY_FILE_H
+#ifndef SECONDARY_COPY_FILE_H
+#define SECONDARY_COPY_FILE_H
 
 #include "base/bytes.h"
 #include "storage/state_dir.h"
