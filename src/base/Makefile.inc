@@ -40,6 +40,8 @@ src_libsys_a_SOURCES = \
 	src/base/sys/clock.h \
 	src/base/sys/compress.c \
 	src/base/sys/compress.h \
+	src/base/sys/dump.c \
+	src/base/sys/dump.h \
 	src/base/sys/duration.c \
 	src/base/sys/duration.h \
 	src/base/sys/fd_exhaustion.c \

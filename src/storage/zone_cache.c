@@ -5,17 +5,13 @@
  * that a power failure left incomplete. It becomes process memory, so it is
  * authenticated with a MAC under the cluster's secret. Runs on the engine
  * thread.
- *
- * The writer is a forked child, as in Redis: copy-on-write gives it a
- * consistent image of any size while the engine moves on.
  */
 #include "storage/zone_cache.h"
 
 #include "base/check.h"
 #include "base/sys/clock.h"
-#include "base/sys/file.h"
+#include "base/sys/dump.h"
 #include "base/sys/log.h"
-#include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/seal.h"
 #include "model/changeset.h"
@@ -25,25 +21,18 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 enum {
-	HEAD_LEN = 512, /* bytes in front of the image's memory */
 	MAGIC_LEN = 8,
 	VERSION_LEN = 32,    /* of the program, with NULs */
 	LEN_AT = 8 + 32 + 4, /* offset of the image's length in the head */
 	CHAIN_AT = LEN_AT + 8,
 	SLOT_AT = CHAIN_AT + HASH_LEN,
-	MAC_AT = HEAD_LEN - HASH_LEN,
-	PIECE_LEN = 1 << 20, /* written or read at once */
+	MAC_AT = DUMP_HEAD_LEN - HASH_LEN,
 	REPLAY_FRACTION = 4, /* a start replays up to 1/4 of the image's length */
 	BULK_FACTOR = 2,     /* or twice that length, after a crash in an import */
 	BULK_NAMES = 100,    /* in a slot of an import */
@@ -52,21 +41,11 @@ enum {
 
 static const uint8_t MAGIC[MAGIC_LEN] = { 'e', '1', '6', '4', 'i', 'm', 'g', 2 };
 
-/* Add a piece to the hash over all pieces. */
-static void
-add_piece(struct hash *chain, const void *data, size_t len)
-{
-	struct hash pair[2] = { *chain };
-
-	hash_ops_sodium.blake2b(&pair[1], data, len);
-	hash_ops_sodium.blake2b(chain, pair, sizeof pair);
-}
-
 /* Compute the MAC that ends the header. */
 static struct hash
 head_mac(const uint8_t *head, const uint8_t *key)
 {
-	uint8_t keyed[SEAL_KEY_LEN + HEAD_LEN] = { 0 };
+	uint8_t keyed[SEAL_KEY_LEN + DUMP_HEAD_LEN] = { 0 };
 	struct hash code;
 
 	memcpy(keyed, key, SEAL_KEY_LEN);
@@ -76,7 +55,7 @@ head_mac(const uint8_t *head, const uint8_t *key)
 	return code;
 }
 
-/* Encode a header. @param out HEAD_LEN bytes. @param at the image's position.
+/* Encode a header. @param out DUMP_HEAD_LEN bytes. @param at the image's position.
  * @param len of the image's memory. @param chain hash of it. */
 static void
 make_head(uint8_t *out, const struct zone_cache *cache, const struct store_position *at, size_t len,
@@ -85,7 +64,7 @@ make_head(uint8_t *out, const struct zone_cache *cache, const struct store_posit
 	char version[VERSION_LEN] = PACKAGE_VERSION;
 
 	_Static_assert(sizeof PACKAGE_VERSION <= VERSION_LEN, "it fits");
-	memset(out, 0, HEAD_LEN);
+	memset(out, 0, DUMP_HEAD_LEN);
 	struct writer w = writer_make(out, MAC_AT);
 	write_bytes(&w, MAGIC, sizeof MAGIC);
 	write_bytes(&w, version, sizeof version);
@@ -107,48 +86,22 @@ make_head(uint8_t *out, const struct zone_cache *cache, const struct store_posit
 
 /* --- reading */
 
-/* Read the image's memory. @param chain out: hash of it. */
-static enum status
-read_memory(struct zone_cache *cache, int fd, const char *path, size_t len, struct hash *chain,
-    struct reason *reason)
-{
-	uint8_t *region = cache->machine->region;
-
-	for (size_t at = 0; at < len; at += PIECE_LEN) {
-		size_t want = len - at < PIECE_LEN ? len - at : PIECE_LEN;
-		size_t got = 0;
-		enum status status = file_read_at(
-		    &file_ops_system, fd, path, region + at, want, HEAD_LEN + at, &got, reason);
-		if (status != OK)
-			return status;
-		if (got != want)
-			return ERR_CORRUPT;
-		add_piece(chain, region + at, want);
-	}
-	return OK;
-}
-
 /* Read the head. @param len out: of the image's memory; the file is as long. */
 static enum status
-read_head(uint8_t head[HEAD_LEN], uint64_t *len, int fd, const char *path, struct reason *reason)
+read_head(
+    uint8_t head[DUMP_HEAD_LEN], uint64_t *len, int fd, const char *path, struct reason *reason)
 {
-	struct stat info;
-	size_t got = 0;
+	const enum status status = dump_read_head(head, len, fd, path, reason);
+	struct reader r = reader_make(head + LEN_AT, 8);
 
-	enum status status =
-	    file_read_at(&file_ops_system, fd, path, head, HEAD_LEN, 0, &got, reason);
 	if (status != OK)
 		return status;
-	if (fstat(fd, &info) != 0 || got != HEAD_LEN)
-		return ERR_CORRUPT;
-	struct reader r = reader_make(head + LEN_AT, 8);
-	*len = read_u64(&r);
-	return (uint64_t)info.st_size - HEAD_LEN == *len ? OK : ERR_CORRUPT;
+	return read_u64(&r) == *len ? OK : ERR_CORRUPT;
 }
 
 /* The position that a head names. */
 static struct store_position
-head_position(const uint8_t head[HEAD_LEN])
+head_position(const uint8_t head[DUMP_HEAD_LEN])
 {
 	struct reader r = reader_make(head + SLOT_AT, MAC_AT - SLOT_AT);
 	struct store_position at = { .slot = read_u64(&r) };
@@ -170,8 +123,8 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
     struct reason *reason)
 {
 	struct state_machine *machine = cache->machine;
-	uint8_t head[HEAD_LEN];
-	uint8_t wanted[HEAD_LEN];
+	uint8_t head[DUMP_HEAD_LEN];
+	uint8_t wanted[DUMP_HEAD_LEN];
 	struct hash chain = { { 0 } };
 	uint64_t len = 0;
 
@@ -190,7 +143,7 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
 	    memcmp(head + SLOT_AT, wanted + SLOT_AT, MAC_AT - SLOT_AT) != 0)
 		return ERR_NOT_FOUND;
-	status = read_memory(cache, fd, path, (size_t)len, &chain, reason);
+	status = dump_read_memory(machine->region, &chain, len, fd, path, &hash_ops_sodium, reason);
 	if (status != OK)
 		return status;
 	make_head(wanted, cache, at, (size_t)len, &chain);
@@ -255,24 +208,17 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 bool
 zone_cache_is_corrupt(const char *path, const uint8_t *key)
 {
-	uint8_t head[HEAD_LEN] = { 0 };
+	uint8_t head[DUMP_HEAD_LEN] = { 0 };
 	struct hash chain = { { 0 } };
 	struct reason unused;
 	uint64_t len = 0;
-	size_t got = PIECE_LEN;
 
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 	if (fd < 0)
 		return false;
-	uint8_t *piece = xmalloc(PIECE_LEN);
 	enum status status = read_head(head, &len, fd, path, &unused);
-	for (uint64_t at = 0; status == OK && at < len; at += PIECE_LEN) {
-		status = file_read_at(
-		    &file_ops_system, fd, path, piece, PIECE_LEN, HEAD_LEN + at, &got, &unused);
-		if (status == OK)
-			add_piece(&chain, piece, got);
-	}
-	free(piece);
+	if (status == OK)
+		status = dump_read_memory(NULL, &chain, len, fd, path, &hash_ops_sodium, &unused);
 	(void)close(fd);
 	const struct hash code = head_mac(head, key);
 	return status != OK || memcmp(head + CHAIN_AT, &chain, HASH_LEN) != 0 ||
@@ -281,57 +227,12 @@ zone_cache_is_corrupt(const char *path, const uint8_t *key)
 
 /* --- writing */
 
-/* @return 0 or an errno. */
-static int
-write_at(int fd, const uint8_t *data, size_t len, size_t offset)
-{
-	for (size_t done = 0; done < len;) {
-		ssize_t n = pwrite(fd, data + done, len - done, (off_t)(offset + done));
-		if (n > 0)
-			done += (size_t)n;
-		else if (n == 0 || errno != EINTR)
-			return n == 0 ? EIO : errno;
-	}
-	return 0;
-}
-
-/*
- * Write the image's memory, then the header. This runs in the forked child of a
- * threaded process, so it must not use locks: no malloc, stdio or log.
- * @param parent abort when this is no longer the parent process; 0: never.
- * @return 0 or an errno.
- */
-static int
-write_file(const struct zone_cache *cache, int fd, pid_t parent)
-{
-	const struct blob memory = image_memory(cache->machine->image);
-	struct hash chain = { { 0 } };
-	uint8_t head[HEAD_LEN];
-
-	for (size_t at = 0; at < memory.len; at += PIECE_LEN) {
-		const size_t left = memory.len - at;
-		const size_t len = left < PIECE_LEN ? left : PIECE_LEN;
-		if (parent != 0 && getppid() != parent)
-			return ECANCELED;
-		int error = write_at(fd, memory.data + at, len, HEAD_LEN + at);
-		if (error != 0)
-			return error;
-		add_piece(&chain, memory.data + at, len);
-	}
-	make_head(head, cache, &cache->machine->at, memory.len, &chain);
-	return write_at(fd, head, sizeof head, 0);
-}
-
 void
 zone_cache_cancel(struct zone_cache *cache)
 {
 	char path[STATE_FILE_MAX];
 
-	if (cache->writer != 0) {
-		(void)kill(cache->writer, SIGKILL);
-		(void)waitpid(cache->writer, NULL, 0);
-	}
-	cache->writer = 0;
+	dump_cancel(&cache->writer);
 	cache->new_slot = 0;
 	(void)unlink(state_dir_file(path, cache->dir, "image.new"));
 }
@@ -360,23 +261,29 @@ give_up(struct zone_cache *cache, const char *why)
 	zone_cache_cancel(cache);
 }
 
-/* Create image.new for the present slot. It is always a new file, because the
- * writer of a killed process may still have the old one open.
- * @return its descriptor; -1: that failed, and is logged. */
-static int
-create_file(struct zone_cache *cache)
+/* See struct dump. */
+static void
+make_present_head(const void *arg, uint8_t head[DUMP_HEAD_LEN], const struct hash *checksum)
 {
-	char path[STATE_FILE_MAX];
+	const struct zone_cache *cache = arg;
+	const struct state_machine *machine = cache->machine;
 
+	make_head(head, cache, &machine->at, image_memory(machine->image).len, checksum);
+}
+
+/* Prepare to write image.new for the present slot. @param path out; the result points to it. */
+static struct dump
+prepare_dump(struct zone_cache *cache, char path[STATE_FILE_MAX])
+{
 	zone_cache_cancel(cache);
 	cache->new_slot = cache->machine->at.slot;
 	cache->replay_len = 0;
 	cache->has_begun = true;
-	int fd = open(state_dir_file(path, cache->dir, "image.new"),
-	    O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	if (fd < 0)
-		give_up(cache, strerror(errno));
-	return fd;
+	return (struct dump){ .path = state_dir_file(path, cache->dir, "image.new"),
+		.memory = image_memory(cache->machine->image),
+		.hash = &hash_ops_sodium,
+		.make_head = make_present_head,
+		.arg = cache };
 }
 
 void
@@ -403,45 +310,12 @@ zone_cache_is_due(const struct zone_cache *cache)
 void
 zone_cache_begin(struct zone_cache *cache)
 {
-	const pid_t parent = getpid();
+	char path[STATE_FILE_MAX];
+	const struct dump dump = prepare_dump(cache, path);
 
-	int fd = create_file(cache);
-	if (fd < 0)
-		return;
-	/* If this process inherited SIG_IGN, waitpid would lose the result. */
-	(void)signal(SIGCHLD, SIG_DFL);
-	const pid_t child = fork();
-	if (child == 0) {
-		/* It must not keep the locks and sockets of a killed parent. */
-		if (dup2(fd, 0) < 0)
-			_exit(errno);
-		closefrom(1);
-		(void)prctl(PR_SET_NAME, "e164d-cache"); /* not "engine" */
-		_exit(write_file(cache, 0, parent));
-	}
-	if (child > 0)
-		cache->writer = child;
-	else
-		give_up(cache, strerror(errno));
-	(void)close(fd);
-}
-
-/* Reap the writer if it has exited. */
-static void
-reap_writer(struct zone_cache *cache)
-{
-	int how = 0;
-
-	const pid_t ended = waitpid(cache->writer, &how, WNOHANG);
-	if (ended == 0)
-		return;
-	cache->writer = 0;
-	if (ended < 0)
-		give_up(cache, strerror(errno));
-	else if (WIFSIGNALED(how))
-		give_up(cache, "its writer was killed");
-	else if (WEXITSTATUS(how) != 0)
-		give_up(cache, strerror(WEXITSTATUS(how)));
+	const int error = dump_begin(&cache->writer, &dump);
+	if (error != 0)
+		give_up(cache, strerror(error));
 }
 
 void
@@ -449,9 +323,10 @@ zone_cache_step(struct zone_cache *cache)
 {
 	char from[STATE_FILE_MAX];
 	char to[STATE_FILE_MAX];
+	struct reason why;
 
-	if (cache->writer != 0)
-		reap_writer(cache);
+	if (cache->writer != 0 && dump_finish(&cache->writer, false, &why) == ERR_IO)
+		give_up(cache, why.text);
 	if (cache->writer != 0 || cache->new_slot == 0 ||
 	    store_position(cache->machine->store).slot < cache->new_slot)
 		return;
@@ -472,14 +347,12 @@ void
 zone_cache_write(struct zone_cache *cache)
 {
 	struct state_machine *machine = cache->machine;
+	char path[STATE_FILE_MAX];
 
 	if (cache->slot == machine->at.slot)
 		return;
-	int fd = create_file(cache);
-	if (fd < 0)
-		return;
-	const int error = write_file(cache, fd, 0);
-	(void)close(fd);
+	const struct dump dump = prepare_dump(cache, path);
+	const int error = dump_write(&dump);
 	if (error != 0)
 		give_up(cache, strerror(error));
 	else if (store_wait_briefly(machine->store, machine->at.slot) == OK)
