@@ -51,7 +51,8 @@ struct query_thread {
 struct server {
 	struct conf *conf;
 	struct service service;
-	struct secondary *secondary; /* NULL in a registrar */
+	struct secondary *secondary;    /* NULL in a registrar */
+	struct state_dir secondary_dir; /* locked while `secondary` exists */
 	struct http_server *socket;
 	struct http_server *http; /* NULL without listen.http(s) */
 	struct query_env query_env;

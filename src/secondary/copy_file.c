@@ -1,271 +1,298 @@
 /*
- * Reads and writes the file of a secondary. Appends are not synced: after a power failure, the
- * checksums show where the file ends, and the next transfer brings the rest.
+ * Loads the saved copy of a secondary, and decides when to save it again.
+ *
+ * Each save writes the whole image, so the pause between two saves grows with its size: about 7
+ * minutes for 10 million ports. A crash loses the changes of one pause. That matters only if no
+ * registrar answers afterwards, because a start fetches the missing changes before it serves.
  */
 #include "secondary/copy_file.h"
 
-#include "base/check.h"
+#include "base/sys/dump.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
-#include "base/xalloc.h"
 #include "crypto/crypto.h"
-#include "dns/message.h"
+#include "nameserver/xfr/stored.h"
 
 #include <fcntl.h>
-#include <stdlib.h>
+#include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 enum {
-	LENGTH_LEN = 2,
-	BLOATED_MIN = 16 << 20, /* bytes */
+	MAGIC_LEN = 8,
+	FORMAT_LEN = MAGIC_LEN + 4 + 1, /* the start of the head, which is the same in all files */
+	HEAD_SUM_AT = DUMP_HEAD_LEN - HASH_LEN,
+	/* A pause of 2 s for each MB limits the writes to 43 GB a day, whatever the zone's size. */
+	SAVED_BYTES_PER_MS = 500,
+	/* Without changes, the file is saved this often within the zone's expire time. After a
+	 * crash, the secondary would otherwise count the whole quiet period as an outage. */
+	QUIET_SAVES = 100,
+	OVERDUE_MS =
+	    10 * 1000, /* that a save may outlast its pause, before the disk counts as hung */
 };
 
-/* What the first checksum begins with. A file of another format therefore counts as damaged. */
-static const struct hash format = { "e164d secondary 1" };
+static const uint8_t MAGIC[MAGIC_LEN] = { 'e', '1', '6', '4', 'c', 'p', 'y', 1 };
 
-static const struct file_ops *const ops = &file_ops_system;
-
-/* A place between two messages. */
-struct position {
-	uint64_t offset;
-	struct hash checksum; /* of the message before it */
+/* The fields of a head that vary. */
+struct head {
+	uint64_t len;
+	struct hash checksum;
+	struct copy copy; /* without its image */
+	struct dname apex;
 };
-
-struct secondary_file {
-	struct state_dir dir;
-	char path[STATE_FILE_MAX];
-	char new_path[STATE_FILE_MAX];
-	int fd;               /* -1: there is no file yet */
-	int new_fd;           /* of a reset that is in progress, or -1 */
-	struct position kept; /* the end of the last complete transfer in fd */
-	struct position next; /* in new_fd if that is open, else in fd */
-	uint64_t reset_len;   /* bytes of the first transfer */
-	uint64_t contact_ms;  /* as recorded */
-	bool is_behind;       /* fd lacks a transfer */
-	/* the previous checksum, and a record */
-	uint8_t buffer[HASH_LEN + LENGTH_LEN + MESSAGE_MAX + HASH_LEN];
-};
-
-enum status
-secondary_file_open(struct secondary_file **out, const char *state, struct reason *reason)
-{
-	struct secondary_file *file = xcalloc(1, sizeof *file);
-	struct stat info;
-
-	const enum status status = state_dir_open_secondary(&file->dir, state, reason);
-	if (status != OK) {
-		free(file);
-		return status;
-	}
-	state_dir_file(file->path, &file->dir, STATE_SECONDARY_FILE);
-	state_dir_file(file->new_path, &file->dir, STATE_SECONDARY_FILE ".new");
-	(void)unlink(file->new_path);
-	file->fd = open(file->path, O_RDWR | O_CLOEXEC);
-	file->new_fd = -1;
-	file->kept = file->next = (struct position){ .checksum = format };
-	if (file->fd >= 0 && fstat(file->fd, &info) == 0 && info.st_mtim.tv_sec > 0)
-		file->contact_ms =
-		    (uint64_t)info.st_mtim.tv_sec * 1000 + (uint64_t)info.st_mtim.tv_nsec / 1000000;
-	*out = file;
-	return OK;
-}
 
 void
-secondary_file_close(struct secondary_file *file)
+copy_file_init(struct copy_file *file, const char *path, const struct dname *apex)
 {
-	if (file == NULL)
-		return;
-	require(file->new_fd < 0);
-	if (file->fd >= 0)
-		close(file->fd);
-	state_dir_close(&file->dir);
-	free(file);
+	*file = (struct copy_file){ .apex = apex };
+	snprintf(file->path, sizeof file->path, "%s", path);
+	snprintf(file->new_path, sizeof file->new_path, "%s.new", path);
 }
 
-const char *
-secondary_file_path(const struct secondary_file *file)
+/* --- the head */
+
+static void
+write_format(struct writer *w)
 {
-	return file->path;
+	write_bytes(w, MAGIC, MAGIC_LEN);
+	write_u32(w, image_layout());
+	write_u8(w, SERVING_RULES);
 }
 
-uint64_t
-secondary_file_contact_ms(const struct secondary_file *file)
+/* See struct dump. */
+static void
+encode_head(const void *arg, uint8_t out[DUMP_HEAD_LEN], const struct hash *checksum)
 {
-	return file->contact_ms;
+	const struct head *head = arg;
+	struct writer w = writer_make(out, HEAD_SUM_AT);
+	struct hash sum;
+
+	write_format(&w);
+	write_u64(&w, head->len);
+	write_bytes(&w, checksum->bytes, HASH_LEN);
+	write_u32(&w, head->copy.zone.serial);
+	write_u32(&w, head->copy.zone.expire_s);
+	write_u8(&w, head->copy.zone.is_signed);
+	write_u64(&w, head->copy.contact_ms);
+	write_bytes(&w, head->copy.key_digest.bytes, HASH_LEN);
+	write_u8(&w, head->apex.len);
+	write_bytes(&w, head->apex.bytes, head->apex.len);
+	hash_ops_sodium.blake2b(&sum, out, HEAD_SUM_AT);
+	memcpy(out + HEAD_SUM_AT, sum.bytes, HASH_LEN);
 }
 
-/* The checksum of the message in the buffer, if it is the next one. */
-static struct hash
-compute_checksum(struct secondary_file *file, size_t len)
+/* @return OK; ERR_CORRUPT with reason. */
+static enum status
+decode_head(struct head *out, const uint8_t bytes[DUMP_HEAD_LEN], struct reason *reason)
 {
-	struct hash checksum;
+	uint8_t format[FORMAT_LEN];
+	struct writer w = writer_make(format, sizeof format);
+	struct reader r = reader_make(bytes + FORMAT_LEN, HEAD_SUM_AT - FORMAT_LEN);
+	struct hash sum;
 
-	memcpy(file->buffer, file->next.checksum.bytes, HASH_LEN);
-	hash_ops_sodium.blake2b(&checksum, file->buffer, HASH_LEN + LENGTH_LEN + len);
-	return checksum;
-}
-
-enum status
-secondary_file_read(struct secondary_file *file, struct blob *out, struct reason *reason)
-{
-	uint8_t *record = file->buffer + HASH_LEN;
-	const uint64_t offset = file->next.offset;
-	size_t got = 0;
-
-	if (file->fd < 0) {
-		if (file_is_missing(file->path))
-			return ERR_NOT_FOUND;
-		reason_set(reason, "it cannot be opened for reading and writing");
-		return ERR_IO;
-	}
-	enum status status =
-	    file_read_at(ops, file->fd, file->path, record, LENGTH_LEN, offset, &got, reason);
-	if (status != OK || got == 0)
-		return status != OK ? status : ERR_NOT_FOUND;
-	const size_t len = get_u16(record);
-	status = file_read_at(ops, file->fd, file->path, record + LENGTH_LEN, len + HASH_LEN,
-	    offset + LENGTH_LEN, &got, reason);
-	if (status != OK)
-		return status;
-	const struct hash checksum = compute_checksum(file, len);
-	if (got != len + HASH_LEN ||
-	    memcmp(checksum.bytes, record + LENGTH_LEN + len, HASH_LEN) != 0) {
-		reason_set(reason,
-		    "the message at byte %llu is incomplete, or has a wrong checksum",
-		    (unsigned long long)offset);
+	write_format(&w);
+	if (memcmp(bytes, format, FORMAT_LEN) != 0) {
+		reason_set(reason, "it has another format, such as that of e164d 1.1");
 		return ERR_CORRUPT;
 	}
-	file->next = (struct position){ offset + LENGTH_LEN + len + HASH_LEN, checksum };
-	*out = (struct blob){ record + LENGTH_LEN, len };
+	hash_ops_sodium.blake2b(&sum, bytes, HEAD_SUM_AT);
+	if (memcmp(bytes + HEAD_SUM_AT, sum.bytes, HASH_LEN) != 0) {
+		reason_set(reason, "its head has a wrong checksum");
+		return ERR_CORRUPT;
+	}
+	*out = (struct head){ .len = read_u64(&r) };
+	read_bytes(&r, out->checksum.bytes, HASH_LEN);
+	out->copy.zone.serial = read_u32(&r);
+	out->copy.zone.expire_s = read_u32(&r);
+	out->copy.zone.is_signed = read_u8(&r) != 0;
+	out->copy.contact_ms = read_u64(&r);
+	read_bytes(&r, out->copy.key_digest.bytes, HASH_LEN);
+	out->apex.len = read_u8(&r);
+	read_bytes(&r, out->apex.bytes, out->apex.len);
 	return OK;
 }
 
-static void
-set_contact(const struct secondary_file *file)
-{
-	const struct timespec times[2] = { { .tv_nsec = UTIME_OMIT },
-		{ (time_t)(file->contact_ms / 1000), (long)(file->contact_ms % 1000) * 1000000 } };
+/* --- loading */
 
-	(void)futimens(file->fd, times);
-}
-
-void
-secondary_file_drop(struct secondary_file *file)
-{
-	struct stat info;
-
-	if (file->new_fd >= 0) {
-		close(file->new_fd);
-		(void)unlink(file->new_path);
-	}
-	file->new_fd = -1;
-	file->next = file->kept;
-	if (file->fd < 0 ||
-	    (fstat(file->fd, &info) == 0 && (uint64_t)info.st_size == file->kept.offset))
-		return;
-	/* if this fails, the next transfer overwrites the rest, or a start finds it damaged */
-	(void)!ftruncate(file->fd, (off_t)file->kept.offset);
-	set_contact(file);
-}
-
-static void
-give_up(struct secondary_file *file, const struct reason *reason)
-{
-	log_reason(LOG_COPY_UNSAVED, reason->text);
-	secondary_file_drop(file);
-	file->is_behind = true;
-}
-
+/* @return as copy_file_load; any other status with reason: the file is of no use. */
 static enum status
-begin_new_file(struct secondary_file *file, struct reason *reason)
+read_copy(struct copy *out, const struct copy_file *file, int fd, void *region, size_t cap,
+    struct reason *reason)
 {
-	secondary_file_drop(file);
-	file->new_fd = open(file->new_path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	file->next = (struct position){ .checksum = format };
-	return file->new_fd >= 0 ? OK : file_error(reason, "create", file->new_path);
-}
+	uint8_t bytes[DUMP_HEAD_LEN];
+	struct hash checksum;
+	struct head head;
+	uint64_t len = 0;
 
-void
-secondary_file_append(struct secondary_file *file, struct blob message, bool is_reset)
-{
-	const size_t len = LENGTH_LEN + message.len + HASH_LEN;
-	uint8_t *record = file->buffer + HASH_LEN;
-	struct reason reason;
-
-	require(message.len <= MESSAGE_MAX);
-	if (is_reset && begin_new_file(file, &reason) != OK) {
-		give_up(file, &reason);
-		return;
-	}
-	const bool is_new = file->new_fd >= 0;
-	if (!is_new && file->is_behind)
-		return;
-	put_u16(record, (uint16_t)message.len);
-	memcpy(record + LENGTH_LEN, message.data, message.len);
-	const struct hash checksum = compute_checksum(file, message.len);
-	memcpy(record + LENGTH_LEN + message.len, checksum.bytes, HASH_LEN);
-	if (file_write_at(ops, is_new ? file->new_fd : file->fd,
-		is_new ? file->new_path : file->path, record, len, file->next.offset,
-		&reason) != OK) {
-		give_up(file, &reason);
-		return;
-	}
-	file->next = (struct position){ file->next.offset + len, checksum };
-	if (!is_new) /* after a crash, the time of this write would count as a contact */
-		set_contact(file);
-}
-
-/* Replace the file by the new one. */
-static enum status
-install_new_file(struct secondary_file *file, struct reason *reason)
-{
-	const int fd = fcntl(file->new_fd, F_DUPFD_CLOEXEC, 0); /* file_install closes it */
-
-	if (fd < 0)
-		return file_error(reason, "open", file->new_path);
-	const enum status status = file_install(ops, fd, file->new_path, file->path, reason);
+	enum status status = dump_read_head(bytes, &len, fd, file->path, reason);
+	if (status == OK)
+		status = decode_head(&head, bytes, reason);
 	if (status != OK)
-		return status;
-	if (file->fd >= 0)
-		close(file->fd);
-	file->fd = file->new_fd;
-	file->new_fd = -1;
-	file->is_behind = false;
-	file->reset_len = 0;
+		return ERR_CORRUPT;
+	if (len != head.len) {
+		reason_set(reason, "it has the wrong length");
+		return ERR_CORRUPT;
+	}
+	if (!dname_equal(&head.apex, file->apex)) {
+		reason_set(reason, "%.400s has another zone: correct 'primary.zone', or delete it",
+		    file->path);
+		return ERR_NOT_OURS;
+	}
+	if (len > cap) {
+		reason_set(reason,
+		    "the saved copy needs more than %zu MiB of memory: raise the setting "
+		    "'zone-max-size'",
+		    cap >> 20);
+		return ERR_FULL;
+	}
+	if (dump_read_memory(region, &checksum, len, fd, file->path, &hash_ops_sodium, reason) !=
+	    OK)
+		return ERR_CORRUPT;
+	if (memcmp(&checksum, &head.checksum, HASH_LEN) != 0 ||
+	    image_adopt(&head.copy.image, region, cap, (size_t)len) != OK) {
+		reason_set(reason, "it has a wrong checksum");
+		return ERR_CORRUPT;
+	}
+	*out = head.copy;
 	return OK;
 }
 
-void
-secondary_file_keep(struct secondary_file *file)
+/* Note which copy the file has, or is about to get. */
+static void
+note_content(struct copy_file *file, const struct copy *copy, uint64_t now_ms)
+{
+	file->slot = image_slot(image_current(copy->image));
+	file->contact_ms = copy->contact_ms;
+	file->began_ms = now_ms;
+	file->is_requested = false;
+}
+
+enum status
+copy_file_load(struct copy_file *file, struct copy *out, void *region, size_t cap, uint64_t now_ms,
+    struct reason *reason)
+{
+	struct reason why = { "" };
+	enum status status;
+
+	*out = (struct copy){ .image = NULL };
+	const int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (fd < 0) {
+		status = file_open_error(&why, file->path);
+	} else {
+		status = read_copy(out, file, fd, region, cap, &why);
+		(void)close(fd);
+	}
+	if (status == ERR_FULL || status == ERR_NOT_OURS) {
+		*reason = why;
+		return status;
+	}
+	if (status == OK) {
+		note_content(file, out, now_ms);
+	} else if (status != ERR_NOT_FOUND) {
+		const struct log_field fields[] = { log_text("file", file->path),
+			log_text("reason", why.text) };
+		log_event(LOG_COPY_DAMAGED, LOG_FIELDS(fields));
+	}
+	return OK;
+}
+
+/* --- saving */
+
+/* Log the first of a series of failures. */
+static void
+note_unsaved(struct copy_file *file, const char *why)
 {
 	struct reason reason;
 
-	if (file->new_fd >= 0 && install_new_file(file, &reason) != OK)
-		give_up(file, &reason);
-	file->kept = file->next;
-	if (file->reset_len == 0)
-		file->reset_len = file->kept.offset;
+	reason_set(&reason, "cannot write %.300s: %.150s", file->new_path, why);
+	if (!file->is_unsaved)
+		log_reason(LOG_COPY_UNSAVED, reason.text);
+	file->is_unsaved = true;
+}
+
+/* @param error NULL if the save has succeeded. */
+static void
+end_save(struct copy_file *file, const char *error)
+{
+	if (error == NULL) {
+		file->is_unsaved = false;
+		return;
+	}
+	note_unsaved(file, error);
+	file->slot = 0;
+}
+
+static void
+begin_save(struct copy_file *file, const struct copy *copy, uint64_t now_ms)
+{
+	const struct blob memory = image_memory(copy->image);
+	const struct head head = { .len = memory.len, .copy = *copy, .apex = *file->apex };
+	const struct dump dump = { .path = file->new_path,
+		.final_path = file->path,
+		.memory = memory,
+		.hash = &hash_ops_sodium,
+		.make_head = encode_head,
+		.arg = &head };
+
+	note_content(file, copy, now_ms);
+	const int error = dump_begin(&file->writer, &dump);
+	if (error != 0)
+		end_save(file, strerror(error));
+}
+
+static void
+collect_writer(struct copy_file *file, bool must_wait)
+{
+	struct reason why;
+
+	if (file->writer == 0)
+		return;
+	const enum status status = dump_finish(&file->writer, must_wait, &why);
+	if (status != ERR_BUSY)
+		end_save(file, status == OK ? NULL : why.text);
+}
+
+static bool
+has_changed(const struct copy_file *file, const struct copy *copy)
+{
+	return image_slot(image_current(copy->image)) != file->slot;
 }
 
 void
-secondary_file_note_contact(struct secondary_file *file, uint64_t wall_ms)
+copy_file_tick(struct copy_file *file, const struct copy *copy, uint64_t now_ms)
 {
-	if (file->fd < 0 || file->is_behind)
+	if (copy->image == NULL)
 		return;
-	file->contact_ms = wall_ms;
-	set_contact(file);
+	const uint64_t due_ms = file->began_ms + image_memory(copy->image).len / SAVED_BYTES_PER_MS;
+	const uint64_t quiet_ms = (uint64_t)copy->zone.expire_s * 1000 / QUIET_SAVES;
+	const bool has_old_contact = copy->contact_ms > file->contact_ms + quiet_ms;
+
+	collect_writer(file, false);
+	if (file->writer != 0) {
+		if (now_ms >= due_ms + OVERDUE_MS)
+			note_unsaved(file, "the disk hangs, or is very slow");
+		return;
+	}
+	if (file->is_requested ||
+	    (now_ms >= due_ms && (has_changed(file, copy) || has_old_contact)))
+		begin_save(file, copy, now_ms);
 }
 
-bool
-secondary_file_is_behind(const struct secondary_file *file)
+void
+copy_file_request_save(struct copy_file *file)
 {
-	return file->is_behind;
+	file->is_requested = true;
 }
 
-bool
-secondary_file_is_bloated(const struct secondary_file *file)
+void
+copy_file_flush(struct copy_file *file, const struct copy *copy)
 {
-	return file->kept.offset >= BLOATED_MIN && file->kept.offset / 2 >= file->reset_len;
+	if (copy->image == NULL)
+		return;
+	collect_writer(file, false);
+	if (has_changed(file, copy) || copy->contact_ms != file->contact_ms) {
+		dump_cancel(&file->writer); /* it writes an older copy */
+		begin_save(file, copy, file->began_ms);
+	}
+	collect_writer(file, true);
 }

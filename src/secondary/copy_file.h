@@ -1,71 +1,82 @@
 /*
- * The file in which a secondary saves its transfers, so that it can start without a primary. It is
- * only a cache: whatever is missing or damaged is fetched again. One thread at a time.
+ * The saved copy of a secondary, from which a start answers at once, and without a registrar. It is
+ * a dump (base/sys/dump.h) of the image. The next transfer brings whatever the file lacks, so it is
+ * saved only from time to time. The secondary's thread calls these functions.
  *
- * STATE/copy has the messages of one reset, and then those of each later transfer. Its first
- * "message" is the digest of a key (secondary.c). Each is stored as:
+ * Every 1.x release must read this head, and the image behind it (tests/releases/README.md).
+ * Integers are big-endian.
  *
- *	0    2   length n of the message
- *	2    n   the message, as the primary sent it (nameserver/xfr/stored.h)
- *	2+n  32  BLAKE2b of the previous checksum, the length and the message
- *
- * The time of its last modification is that of the last contact with a primary.
+ *	0    8    "e164cpy", 1
+ *	8    4    image_layout()
+ *	12   1    SERVING_RULES
+ *	13   8    length of the image
+ *	21   32   checksum of the image
+ *	53   4    serial
+ *	57   4    expire time of the SOA record, in seconds
+ *	61   1    1 if the zone is signed, or 0
+ *	62   8    time of the last contact, in milliseconds since 1970
+ *	70   32   BLAKE2b-256 of the secret of the key that fetched the copy
+ *	102  1    length n of the zone's name
+ *	103  n    that name, in wire format; zeros follow
+ *	480  32   BLAKE2b-256 of the bytes before it
  */
 #ifndef SECONDARY_COPY_FILE_H
 #define SECONDARY_COPY_FILE_H
 
-#include "base/bytes.h"
-#include "storage/state_dir.h"
+#include "base/hash.h"
+#include "base/reason.h"
+#include "nameserver/xfr/stored_receive.h"
 
-struct secondary_file;
+#include <limits.h>
+#include <sys/types.h>
+
+/* A copy of the zone, with what the secondary must remember about it. */
+struct copy {
+	struct image *image; /* NULL: there is no copy yet */
+	struct stored_zone zone;
+	struct hash key_digest; /* of the key that fetched it */
+	uint64_t contact_ms;    /* when it was last known to be current; since 1970 */
+};
+
+struct copy_file {
+	bool is_unsaved; /* the last save has failed, or is overdue */
+	/* private: */
+	const struct dname *apex;
+	char path[PATH_MAX];
+	char new_path[PATH_MAX];
+	pid_t writer;        /* 0: no save is in progress */
+	bool is_requested;   /* by copy_file_request_save */
+	uint64_t began_ms;   /* of the last save; monotonic */
+	uint64_t slot;       /* of the image in that save; 0: there was none, or it failed */
+	uint64_t contact_ms; /* of the copy in that save */
+};
+
+/* @param path in a directory that this process has locked. @param apex must outlive the file. */
+void copy_file_init(struct copy_file *file, const char *path, const struct dname *apex);
 
 /*
- * Create the state directory if it is missing, lock it, and open the file for reading.
- * @param out set with OK; give it to secondary_file_close.
- * @return as state_dir_open_secondary.
+ * Load the saved copy. A file that is damaged, or of another format, is logged and ignored.
+ * @param out its image is NULL if there is no usable file.
+ * @param region cap bytes for the image (image_create). It may be written to in any case.
+ * @param now_ms monotonic.
+ * @return OK; ERR_FULL or ERR_NOT_OURS with reason: the file is larger than cap, or of another
+ * zone. The start must then fail, so that a mistyped setting does not cost the copy.
  */
-MUST_CHECK enum status secondary_file_open(
-    struct secondary_file **out, const char *state, struct reason *reason);
-
-/* NULL is allowed. */
-void secondary_file_close(struct secondary_file *file);
-
-/* Its path, for messages. */
-const char *secondary_file_path(const struct secondary_file *file);
-
-/* The last contact that it had recorded when it was opened, in milliseconds since 1970. */
-uint64_t secondary_file_contact_ms(const struct secondary_file *file);
-
-/* --- A transfer is read or appended message by message, and then kept or dropped. */
+MUST_CHECK enum status copy_file_load(struct copy_file *file, struct copy *out, void *region,
+    size_t cap, uint64_t now_ms, struct reason *reason);
 
 /*
- * Read the next message.
- * @param out valid until the next call.
- * @return OK; ERR_NOT_FOUND: the file ends here, or does not exist; any other status with reason:
- * the rest is lost, so call secondary_file_drop.
+ * Collect the result of the last save, and begin the next one if it is due. Call this about once a
+ * second, between two transfers. It never waits for the disk. A failure is logged.
+ * @param now_ms monotonic.
  */
-MUST_CHECK enum status secondary_file_read(
-    struct secondary_file *file, struct blob *out, struct reason *reason);
+void copy_file_tick(struct copy_file *file, const struct copy *copy, uint64_t now_ms);
 
-/* Append a message. If that fails, the file keeps its earlier transfers, and takes no more until
- * the next reset. The failure is logged.
- * @param is_reset it begins a new file, which replaces the old one when it is kept. */
-void secondary_file_append(struct secondary_file *file, struct blob message, bool is_reset);
+/* Let the next save begin without the usual pause. */
+void copy_file_request_save(struct copy_file *file);
 
-/* Note that the transfer is complete. After a reset, this waits for the disk. */
-void secondary_file_keep(struct secondary_file *file);
-
-/* Remove all that follows the last complete transfer. */
-void secondary_file_drop(struct secondary_file *file);
-
-/* Record a contact, unless the file lacks a transfer.
- * @param wall_ms milliseconds since 1970. */
-void secondary_file_note_contact(struct secondary_file *file, uint64_t wall_ms);
-
-/* Whether a write has failed since the last reset, so that it lacks transfers. */
-bool secondary_file_is_behind(const struct secondary_file *file);
-
-/* Whether it has grown so much that a reset would shorten it considerably. */
-bool secondary_file_is_bloated(const struct secondary_file *file);
+/* Save whatever the file lacks, and wait for that. The thread that has called copy_file_tick must
+ * call this before it ends. A failure is logged. */
+void copy_file_flush(struct copy_file *file, const struct copy *copy);
 
 #endif

@@ -3,10 +3,10 @@
  * the highest serial. Polling replaces NOTIFY, so the registrars need not know their secondaries.
  *
  * There are two regions of memory. One has the image that is served, and a reset builds the next
- * image in the other. The file is replayed at the start by the code that receives a transfer.
+ * image in the other. The served image is saved from time to time (copy_file.h).
  *
  * Serials compare only within one registry, and only its key tells a registry from an earlier one
- * with the same zone. So a copy belongs to the key that fetched its reset, and the file begins with
+ * with the same zone. So a copy belongs to the key that fetched its reset, and is saved with
  * a digest of that key. With any other key, the secondary fetches the whole zone again.
  */
 #include "secondary/secondary.h"
@@ -34,8 +34,8 @@
 #include <unistd.h>
 
 enum {
-	REFRESH_PAUSE_MS = 3600 * 1000, /* after a reset that has not renewed the file */
-	BEHIND_MS = 10 * 1000,          /* until primaries with older serials are logged */
+	FIRST_ROUND_MS = 2000, /* that a start waits for the changes since the last save */
+	BEHIND_MS = 10 * 1000, /* until primaries with older serials are logged */
 };
 
 /* The settings that a reload can change. */
@@ -53,6 +53,7 @@ struct secondary {
 	struct keyring *keyring;        /* empty */
 	pthread_t thread;
 	bool has_thread;
+	int first_round; /* a wakeup (base/sys/thread.h) that the thread signals after each round */
 	struct tsig_key prepared_key;  /* during a reload */
 	struct hash prepared_digest;   /* of its secret */
 	struct hash configured_digest; /* of the key that is configured */
@@ -64,17 +65,14 @@ struct secondary {
 	struct hash key_digest; /* of env.key */
 	struct primary primaries[CONF_ADDRESSES_MAX];
 	size_t n_primaries;
-	struct secondary_file *file;
+	struct copy_file file;
 	void *region; /* of the image */
 	void *spare;
 	size_t region_len;
-	struct image *image;     /* NULL: there is no zone yet */
-	struct stored_zone zone; /* of the image */
-	struct hash copy_digest; /* of the key that has fetched it */
-	uint64_t slot;           /* counts the transfers, because `publish` frees by slot */
+	struct copy copy;
+	uint64_t slot; /* counts the transfers, because `publish` frees by slot */
 	bool is_expired;
 	bool has_logged_behind;
-	uint64_t refresh_ms; /* no reset for the file's sake before this time; monotonic */
 	uint8_t buffer[MESSAGE_MAX];
 };
 
@@ -166,6 +164,8 @@ take_settings(struct secondary *secondary)
 
 	pthread_mutex_lock(&secondary->mutex);
 	if (next->key.mac != NULL) {
+		if (secondary->n_primaries > 0) /* this is a reload, and not the start */
+			copy_file_request_save(&secondary->file);
 		close_primaries(secondary);
 		mac_ops_openssl.release(secondary->env.key.mac);
 		secondary->env.key = next->key;
@@ -174,7 +174,6 @@ take_settings(struct secondary *secondary)
 		secondary->n_primaries = next->n_addresses;
 		for (size_t i = 0; i < next->n_addresses; i++)
 			secondary->primaries[i] = primary_make(&next->addresses[i]);
-		secondary->refresh_ms = 0;
 	}
 	pthread_mutex_unlock(&secondary->mutex);
 }
@@ -186,7 +185,8 @@ static void
 check_expiry(struct secondary *secondary)
 {
 	const uint64_t age_s = copy_status_age_ms(&secondary->service->copy) / 1000;
-	const bool is_expired = secondary->image != NULL && age_s >= secondary->zone.expire_s;
+	const bool is_expired =
+	    secondary->copy.image != NULL && age_s >= secondary->copy.zone.expire_s;
 
 	if (is_expired && !secondary->is_expired) {
 		const struct log_field fields[] = { log_number("seconds", age_s) };
@@ -201,7 +201,7 @@ note_contact(struct secondary *secondary)
 {
 	secondary->service->copy.contact_ms = (int64_t)clock_mono_ms();
 	secondary->has_logged_behind = false;
-	secondary_file_note_contact(secondary->file, clock_wall_ms());
+	secondary->copy.contact_ms = clock_wall_ms();
 	check_expiry(secondary);
 }
 
@@ -220,18 +220,23 @@ replace_image(struct secondary *secondary, struct image *image)
 	/* a reader leaves a version after one batch of queries */
 	while (publish_oldest(secondary->service->publish) < secondary->slot)
 		duration_sleep(1);
-	image_destroy(secondary->image);
-	secondary->image = image;
+	image_destroy(secondary->copy.image);
+	secondary->copy.image = image;
 	secondary->region = secondary->spare;
 	secondary->spare = old_region;
 	empty_spare(secondary);
 }
 
+/* Tell the metrics about the copy that is now served. */
 static void
-begin_receiving(struct stored_receiver *receiver, struct secondary *secondary)
+report_copy(struct secondary *secondary)
 {
-	stored_receiver_init(receiver, &secondary->env.apex, secondary->image, secondary->spare,
-	    secondary->region_len);
+	struct copy_status *status = &secondary->service->copy;
+	const struct image_usage usage = image_usage(secondary->copy.image);
+
+	status->serial = secondary->copy.zone.serial;
+	status->numbers = usage.numbers;
+	status->zone_bytes = usage.used;
 }
 
 /* Publish a complete transfer. */
@@ -244,15 +249,11 @@ commit(struct secondary *secondary, struct stored_receiver *receiver)
 	    secondary->keyring);
 	if (receiver->has_reset)
 		replace_image(secondary, receiver->image);
-	image_release(secondary->image, publish_oldest(service->publish));
-	if (receiver->zone.is_signed && !secondary->zone.is_signed)
+	image_release(secondary->copy.image, publish_oldest(service->publish));
+	if (receiver->zone.is_signed && !secondary->copy.zone.is_signed)
 		log_event(LOG_COPY_UNSIGNED, NULL, 0);
-	secondary->zone = receiver->zone;
-	const struct image_usage usage = image_usage(secondary->image);
-	service->copy.serial = secondary->zone.serial;
-	service->copy.numbers = usage.numbers;
-	service->copy.zone_bytes = usage.used;
-	secondary_file_keep(secondary->file);
+	secondary->copy.zone = receiver->zone;
+	report_copy(secondary);
 }
 
 static void
@@ -261,97 +262,33 @@ discard(struct secondary *secondary, struct stored_receiver *receiver)
 	stored_receiver_abort(receiver);
 	if (receiver->has_reset)
 		empty_spare(secondary);
-	secondary_file_drop(secondary->file);
 }
 
-/* --- the file */
-
-/* @return OK; ERR_NOT_FOUND: the file has ended before it; otherwise with reason. */
+/* Publish the saved copy, if there is one. @return as copy_file_load. */
 static enum status
-replay_digest(struct secondary *secondary, struct reason *reason)
+load(struct secondary *secondary, struct reason *reason)
 {
-	struct blob digest;
+	struct service *service = secondary->service;
+	struct copy *copy = &secondary->copy;
 
-	const enum status status = secondary_file_read(secondary->file, &digest, reason);
-	if (status != OK)
-		return status;
-	if (digest.len != HASH_LEN) {
-		reason_set(reason, "it does not begin with the digest of a key");
-		return ERR_MALFORMED;
-	}
-	memcpy(secondary->copy_digest.bytes, digest.data, HASH_LEN);
-	return OK;
-}
-
-/* @return as replay_digest. */
-static enum status
-replay_transfer(
-    struct secondary *secondary, struct stored_receiver *receiver, struct reason *reason)
-{
-	enum status status = OK;
-	struct message message;
-	struct blob bytes;
-
-	while (status == OK && !receiver->has_ended) {
-		status = secondary_file_read(secondary->file, &bytes, reason);
-		if (status != OK)
-			break;
-		if (bytes.len < MESSAGE_HEADER ||
-		    message_parse(&message, bytes.data, bytes.len) != OK) {
-			reason_set(reason, "a message is malformed");
-			return ERR_MALFORMED;
-		}
-		status = stored_receive(receiver, &message, reason);
-	}
-	return status;
-}
-
-/* Load the saved transfers, up to the first damage.
- * @return OK; ERR_FULL or ERR_NOT_OURS with reason: a setting does not suit the file, which is
- * intact and must not be lost. */
-static enum status
-replay(struct secondary *secondary, struct reason *reason)
-{
-	struct stored_receiver receiver;
-	struct reason why = { "" };
-
-	enum status status = replay_digest(secondary, &why);
-	begin_receiving(&receiver, secondary);
-	while (status == OK && (status = replay_transfer(secondary, &receiver, &why)) == OK) {
-		commit(secondary, &receiver);
-		begin_receiving(&receiver, secondary);
-	}
-	if (status == ERR_FULL || status == ERR_NOT_OURS) {
-		stored_receiver_abort(&receiver);
-		if (status == ERR_FULL)
-			reason_set(reason, "%.400s: raise the setting 'zone-max-size'", why.text);
-		else
-			reason_set(reason,
-			    "%.400s has another zone: correct 'primary.zone', or delete it",
-			    secondary_file_path(secondary->file));
+	const enum status status = copy_file_load(&secondary->file, copy, secondary->region,
+	    secondary->region_len, clock_mono_ms(), reason);
+	service->copy.contact_ms = (int64_t)clock_mono_ms();
+	if (copy->image == NULL) {
+		(void)madvise(secondary->region, secondary->region_len, MADV_DONTNEED);
 		return status;
 	}
-	discard(secondary, &receiver);
-	if (status != ERR_NOT_FOUND) {
-		const struct log_field fields[] = {
-			log_text("file", secondary_file_path(secondary->file)),
-			log_text("reason", why.text),
-		};
-		log_event(LOG_COPY_DAMAGED, LOG_FIELDS(fields));
-	}
-	return OK;
-}
-
-/* Go on counting from the contact that the file records. */
-static void
-recall_contact(struct secondary *secondary)
-{
-	const uint64_t then_ms = secondary_file_contact_ms(secondary->file);
+	/* A restart must not postpone the expiry. */
 	const uint64_t now_ms = clock_wall_ms();
-	const uint64_t age_ms = secondary->image != NULL && now_ms > then_ms ? now_ms - then_ms : 0;
-
-	secondary->service->copy.contact_ms = (int64_t)clock_mono_ms() - (int64_t)age_ms;
+	if (now_ms > copy->contact_ms)
+		service->copy.contact_ms -= (int64_t)(now_ms - copy->contact_ms);
 	check_expiry(secondary);
+	secondary->slot = image_slot(image_current(copy->image));
+	publish_set(service->publish, image_current(copy->image), secondary->keyring);
+	if (copy->zone.is_signed)
+		log_event(LOG_COPY_UNSIGNED, NULL, 0);
+	report_copy(secondary);
+	return OK;
 }
 
 /* --- following */
@@ -360,26 +297,17 @@ recall_contact(struct secondary *secondary)
 static bool
 has_comparable_copy(const struct secondary *secondary)
 {
-	return secondary->image != NULL &&
-	    memcmp(&secondary->copy_digest, &secondary->key_digest, HASH_LEN) == 0;
-}
-
-static void
-save_message(struct secondary *secondary, const struct message *message)
-{
-	if (stored_begins_reset(message))
-		secondary_file_append(
-		    secondary->file, (struct blob){ secondary->key_digest.bytes, HASH_LEN }, true);
-	secondary_file_append(
-	    secondary->file, (struct blob){ message->bytes, message->len }, false);
+	return secondary->copy.image != NULL &&
+	    memcmp(&secondary->copy.key_digest, &secondary->key_digest, HASH_LEN) == 0;
 }
 
 /* The serial below which no transfer is taken. NULL: a reset may have any. */
 static const uint32_t *
 served_serial(const struct secondary *secondary)
 {
-	return has_comparable_copy(secondary) && !secondary->is_expired ? &secondary->zone.serial :
-									  NULL;
+	return has_comparable_copy(secondary) && !secondary->is_expired ?
+	    &secondary->copy.zone.serial :
+	    NULL;
 }
 
 static enum status
@@ -394,8 +322,6 @@ receive_transfer(struct secondary *secondary, struct primary *primary,
 		    primary, &secondary->env, &message, secondary->buffer, reason);
 		if (status == OK)
 			status = stored_receive(receiver, &message, reason);
-		if (status == OK)
-			save_message(secondary, &message);
 		check_expiry(secondary);
 	}
 	if (status != OK)
@@ -403,8 +329,8 @@ receive_transfer(struct secondary *secondary, struct primary *primary,
 	/* Behind one address, another registrar may have answered the poll. */
 	const uint32_t serial = receiver->zone.serial;
 	const bool may_go_back = receiver->has_reset && served_serial(secondary) == NULL;
-	if (may_go_back || serial == secondary->zone.serial ||
-	    serial_newer(serial, secondary->zone.serial))
+	if (may_go_back || serial == secondary->copy.zone.serial ||
+	    serial_newer(serial, secondary->copy.zone.serial))
 		return OK;
 	reason_set(reason, "it ends at serial %u, which is older than this copy", serial);
 	return ERR_REFUSED;
@@ -416,7 +342,7 @@ log_loaded(const struct secondary *secondary, const struct primary *primary, uin
 	char text[NET_ADDRESS_TEXT];
 	const struct log_field fields[] = {
 		log_text("primary", net_address_format(text, sizeof text, &primary->address)),
-		log_number("serial", secondary->zone.serial),
+		log_number("serial", secondary->copy.zone.serial),
 		log_number("numbers", secondary->service->copy.numbers),
 		log_number("ms", clock_mono_ms() - began_ms),
 	};
@@ -429,13 +355,13 @@ static void
 transfer(struct secondary *secondary, struct primary *primary, bool is_full)
 {
 	const uint64_t began_ms = clock_mono_ms();
-	const bool was_behind = secondary_file_is_behind(secondary->file);
 	struct stored_receiver receiver;
 	struct reason reason = { "" };
 
-	begin_receiving(&receiver, secondary);
+	stored_receiver_init(&receiver, &secondary->env.apex, secondary->copy.image,
+	    secondary->spare, secondary->region_len);
 	enum status status = primary_begin_transfer(
-	    primary, &secondary->env, is_full ? NULL : &secondary->zone.serial, &reason);
+	    primary, &secondary->env, is_full ? NULL : &secondary->copy.zone.serial, &reason);
 	if (status == OK)
 		status = receive_transfer(secondary, primary, &receiver, &reason);
 	primary_end_transfer(primary, status, &reason);
@@ -446,13 +372,10 @@ transfer(struct secondary *secondary, struct primary *primary, bool is_full)
 		discard(secondary, &receiver);
 	}
 	if (status == OK && receiver.has_reset) {
-		secondary->copy_digest = secondary->key_digest;
+		secondary->copy.key_digest = secondary->key_digest;
+		copy_file_request_save(&secondary->file);
 		log_loaded(secondary, primary, began_ms);
 	}
-	/* a full disk or a failing AXFR must not hold up the incremental transfers */
-	const bool is_behind = secondary_file_is_behind(secondary->file);
-	if ((is_behind && (!was_behind || is_full)) || (is_full && status != OK))
-		secondary->refresh_ms = clock_mono_ms() + REFRESH_PAUSE_MS;
 }
 
 /* The primary with the highest serial, or NULL.
@@ -479,7 +402,7 @@ static void
 judge_poll(struct secondary *secondary)
 {
 	const struct primary *highest = find_highest(secondary, UINT64_MAX);
-	const uint32_t own = secondary->zone.serial;
+	const uint32_t own = secondary->copy.zone.serial;
 
 	if (highest == NULL || !has_comparable_copy(secondary) ||
 	    serial_newer(highest->serial, own))
@@ -495,14 +418,6 @@ judge_poll(struct secondary *secondary)
 	}
 }
 
-static bool
-needs_new_file(const struct secondary *secondary)
-{
-	return clock_mono_ms() >= secondary->refresh_ms &&
-	    (secondary_file_is_behind(secondary->file) ||
-		secondary_file_is_bloated(secondary->file));
-}
-
 static void
 run_round(struct secondary *secondary)
 {
@@ -514,11 +429,10 @@ run_round(struct secondary *secondary)
 	struct primary *primary = find_highest(secondary, clock_mono_ms());
 	if (primary == NULL)
 		return;
-	const uint32_t own = secondary->zone.serial;
+	const uint32_t own = secondary->copy.zone.serial;
 	if (has_comparable_copy(secondary) && serial_newer(primary->serial, own))
-		transfer(secondary, primary, needs_new_file(secondary));
-	else if (served_serial(secondary) == NULL ||
-	    (primary->serial == own && needs_new_file(secondary)))
+		transfer(secondary, primary, false);
+	else if (served_serial(secondary) == NULL)
 		transfer(secondary, primary, true);
 }
 
@@ -532,9 +446,12 @@ follow(void *arg)
 	do {
 		const uint64_t next_ms = clock_mono_ms() + PRIMARY_POLL_MS;
 		run_round(secondary);
+		wakeup_signal(secondary->first_round);
+		copy_file_tick(&secondary->file, &secondary->copy, clock_mono_ms());
 		const uint64_t now_ms = clock_mono_ms();
 		wait_ms = next_ms > now_ms ? next_ms - now_ms : 0;
 	} while (poll(&stop, 1, (int)wait_ms) <= 0);
+	copy_file_flush(&secondary->file, &secondary->copy);
 	return NULL;
 }
 
@@ -549,6 +466,7 @@ create(struct service *service)
 	secondary->region_len = service->conf->image_bytes;
 	secondary->keyring = keyring_create(&mac_ops_openssl, NULL);
 	secondary->env = (struct primary_env){ .tsig.mac = &mac_ops_openssl, .stop = -1 };
+	secondary->first_round = -1;
 	pthread_mutex_init(&secondary->mutex, NULL);
 	secrets_generate(&secondary->secrets);
 	service->secrets = &secondary->secrets;
@@ -557,35 +475,51 @@ create(struct service *service)
 	return secondary;
 }
 
+/* Start the thread. The saved copy may lack the last changes before a crash, so give the thread a
+ * moment to fetch them. Otherwise a restart would send calls back to a losing carrier. */
+static enum status
+start_following(struct secondary *secondary, struct reason *reason)
+{
+	const bool has_copy = secondary->copy.image != NULL;
+	int error;
+
+	if ((secondary->env.stop = wakeup_open()) < 0 ||
+	    (secondary->first_round = wakeup_open()) < 0)
+		error = errno;
+	else
+		error = thread_spawn(&secondary->thread, "secondary", follow, secondary);
+	if (error != 0) {
+		reason_set(reason, "cannot start a thread: %s", strerror(error));
+		return ERR_BUSY;
+	}
+	secondary->has_thread = true;
+	struct pollfd first_round = { .fd = secondary->first_round, .events = POLLIN };
+	if (has_copy)
+		(void)poll(&first_round, 1, FIRST_ROUND_MS);
+	return OK;
+}
+
 enum status
-secondary_start(struct secondary **out, struct service *service, struct reason *reason)
+secondary_start(
+    struct secondary **out, struct service *service, const char *path, struct reason *reason)
 {
 	const struct conf *conf = service->conf;
 	struct secondary *secondary = *out = create(service);
 
+	copy_file_init(&secondary->file, path, &secondary->env.apex);
 	enum status status = secondary_check_conf(&secondary->env.apex, conf, reason);
 	if (status == OK)
 		status = secondary_prepare(secondary, conf, reason);
-	if (status == OK)
-		status = secondary_file_open(&secondary->file, conf->state, reason);
 	if (status == OK)
 		status = memory_reserve_zone(&secondary->region, secondary->region_len, reason);
 	if (status == OK)
 		status = memory_reserve_zone(&secondary->spare, secondary->region_len, reason);
 	if (status == OK)
-		status = replay(secondary, reason);
+		status = load(secondary, reason);
 	if (status != OK)
 		return status;
-	recall_contact(secondary);
 	secondary_configure(secondary, conf);
-	secondary->env.stop = wakeup_open();
-	const int error = secondary->env.stop < 0 ?
-	    errno :
-	    thread_spawn(&secondary->thread, "secondary", follow, secondary);
-	secondary->has_thread = error == 0;
-	if (error != 0)
-		reason_set(reason, "cannot start a thread: %s", strerror(error));
-	return error == 0 ? OK : ERR_BUSY;
+	return start_following(secondary, reason);
 }
 
 const struct dname *
@@ -595,19 +529,27 @@ secondary_apex(const struct secondary *secondary)
 }
 
 void
+secondary_end(struct secondary *secondary)
+{
+	if (secondary == NULL || !secondary->has_thread)
+		return;
+	wakeup_signal(secondary->env.stop);
+	pthread_join(secondary->thread, NULL);
+	secondary->has_thread = false;
+}
+
+void
 secondary_stop(struct secondary *secondary)
 {
 	if (secondary == NULL)
 		return;
-	if (secondary->has_thread) {
-		wakeup_signal(secondary->env.stop);
-		pthread_join(secondary->thread, NULL);
-	}
+	require(!secondary->has_thread);
+	if (secondary->first_round >= 0)
+		close(secondary->first_round);
 	if (secondary->env.stop >= 0)
 		close(secondary->env.stop);
 	close_primaries(secondary);
-	secondary_file_close(secondary->file);
-	image_destroy(secondary->image);
+	image_destroy(secondary->copy.image);
 	if (secondary->region != NULL)
 		munmap(secondary->region, secondary->region_len);
 	if (secondary->spare != NULL)

@@ -18,14 +18,16 @@ MUST_CHECK enum status secondary_check_conf(
     struct dname *apex, const struct conf *conf, struct reason *reason);
 
 /*
- * Publish the saved copy of the zone, if there is one, and begin to follow the primaries.
+ * Publish the saved copy of the zone, if there is one, and begin to follow the primaries. With a
+ * copy, this waits up to 2 s for the changes that the copy lacks.
  * @param out set even after a failure; give it to secondary_stop.
  * @param service has `conf` and `publish`. It gets `secrets` and `signing`, and `copy` is kept
  * current.
+ * @param path of the saved copy, in a directory that the caller has locked.
  * @return OK, also without a copy or a primary; otherwise with reason.
  */
 MUST_CHECK enum status secondary_start(
-    struct secondary **out, struct service *service, struct reason *reason);
+    struct secondary **out, struct service *service, const char *path, struct reason *reason);
 
 /* The zone. Any thread may call it. */
 const struct dname *secondary_apex(const struct secondary *secondary);
@@ -43,7 +45,11 @@ void secondary_configure(struct secondary *secondary, const struct conf *conf);
 /* Between those steps: whether the key has changed. */
 bool secondary_has_new_key(const struct secondary *secondary);
 
-/* Stop following, and free the zone. No reader may be left. NULL is allowed. */
+/* Stop following, and save the copy. This waits for the disk, so call it while queries are still
+ * answered. NULL is allowed. */
+void secondary_end(struct secondary *secondary);
+
+/* After secondary_end, free the zone. No reader may be left. NULL is allowed. */
 void secondary_stop(struct secondary *secondary);
 
 #endif

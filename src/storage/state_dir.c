@@ -75,17 +75,10 @@ lock_holder(int fd)
 }
 
 static enum status
-lock_directory(struct state_dir *dir, struct reason *reason)
+lock_without_writing(struct state_dir *dir, struct reason *reason)
 {
 	char holder[32] = "another process";
 
-	if (faccessat(AT_FDCWD, dir->path, W_OK, AT_EACCESS) != 0) {
-		reason_set(reason, "%s: %s%s", dir->path, strerror(errno),
-		    errno == EROFS ? ": check the disk; under systemd, allow the directory with "
-				     "ReadWritePaths= in 'systemctl edit e164d'" :
-				     "");
-		return ERR_IO;
-	}
 	int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0) {
 		reason_set(reason, "%s: %s", dir->path, strerror(errno));
@@ -102,6 +95,18 @@ lock_directory(struct state_dir *dir, struct reason *reason)
 	    dir->path, holder);
 	close(fd);
 	return ERR_LOCKED;
+}
+
+static enum status
+lock_directory(struct state_dir *dir, struct reason *reason)
+{
+	if (faccessat(AT_FDCWD, dir->path, W_OK, AT_EACCESS) == 0)
+		return lock_without_writing(dir, reason);
+	reason_set(reason, "%s: %s%s", dir->path, strerror(errno),
+	    errno == EROFS ? ": check the disk; under systemd, allow the directory with "
+			     "ReadWritePaths= in 'systemctl edit e164d'" :
+			     "");
+	return ERR_IO;
 }
 
 static enum status
@@ -424,6 +429,7 @@ state_dir_open(
 enum status
 state_dir_open_secondary(struct state_dir *out, const char *path, struct reason *reason)
 {
+	char file[STATE_FILE_MAX];
 	enum status status = set_path(out, path, reason);
 
 	if (status == OK && (state_dir_is_finished(path) || is_unfinished(path))) {
@@ -435,7 +441,12 @@ state_dir_open_secondary(struct state_dir *out, const char *path, struct reason 
 	}
 	if (status == OK)
 		status = make_directory(path, reason);
-	return status == OK ? lock_directory(out, reason) : status;
+	if (status != OK)
+		return status;
+	/* A saved copy can be served from a disk that has become read-only. */
+	if (access(state_dir_file(file, out, STATE_SECONDARY_FILE), R_OK) == 0)
+		return lock_without_writing(out, reason);
+	return lock_directory(out, reason);
 }
 
 void

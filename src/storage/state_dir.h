@@ -72,11 +72,12 @@ void state_dir_discard(struct state_dir *dir);
 MUST_CHECK enum status state_dir_open(
     struct state_dir *out, const char *path, const char *registrar, struct reason *reason);
 
-/* The one file in the state directory of a secondary (secondary/copy_file.h). */
+/* The saved copy in the state directory of a secondary (secondary/copy_file.h). */
 #define STATE_SECONDARY_FILE "copy"
 
 /*
  * Lock the state directory of a secondary, and create it if it is missing. It has no identity.
+ * If it has a saved copy, it need not be writable.
  * @return OK; ERR_NOT_OURS: it is a registrar's; ERR_LOCKED, ERR_IO, ERR_FULL; with reason.
  */
 MUST_CHECK enum status state_dir_open_secondary(

@@ -25,7 +25,10 @@
 
 #include <stdint.h>
 
-/* Increment this whenever the format of the image changes. */
+/* The format of the image is frozen until 2.0, because a secondary saves it to its disk
+ * (secondary/copy_file.h). After a change, each upgraded secondary would answer nothing until it
+ * had fetched the whole zone again. The format includes the size of struct arena, and the hash
+ * functions of the image's tables. */
 enum { IMAGE_LAYOUT = 12 };
 
 struct image_version {

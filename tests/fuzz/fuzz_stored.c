@@ -432,7 +432,6 @@ receive(struct run *run, const uint8_t *bytes, size_t len)
 		FUZZ_CHECK(reason.text[0] != '\0');
 		abort_transfer(run);
 	} else if (run->receiver.has_ended) {
-		(void)stored_begins_reset(&message);
 		commit_transfer(run);
 	} else {
 		return;

@@ -5,6 +5,7 @@ EXTRA_DIST += \
 	tests/releases/README.md \
 	tests/releases/build-last \
 	tests/releases/build-next \
+	tests/releases/copy-1.2.xz \
 	tests/releases/freeze \
 	tests/releases/next.patch
 

@@ -82,7 +82,8 @@ dump_write(const struct dump *dump)
 	if (fd < 0)
 		return errno;
 	int error = write_content(dump, fd);
-	/* The directory needs no sync: if a power failure undoes the rename, the old file is back. */
+	/* The directory needs no sync. If a power failure undoes the rename, the old file is back,
+	 * and that is complete too. */
 	if (error == 0 && dump->final_path != NULL &&
 	    (fdatasync(fd) != 0 || rename(dump->path, dump->final_path) != 0))
 		error = errno;

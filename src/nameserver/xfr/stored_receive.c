@@ -209,15 +209,6 @@ stored_receive(
 	return status;
 }
 
-bool
-stored_begins_reset(const struct message *message)
-{
-	struct message_rr first;
-
-	(void)message_rr_at(message, message_records(message), &first);
-	return first.type == TYPE_STORED_RESET;
-}
-
 const struct image_version *
 stored_receiver_commit(struct stored_receiver *receiver, uint64_t slot)
 {

@@ -1,6 +1,6 @@
 /*
- * Receives one transfer of stored records (stored.h), from a primary or from the file in which a
- * secondary has saved it. The names go into the candidate of an image, so readers see all of a
+ * Receives one transfer of stored records (stored.h), from a primary.
+ * The names go into the candidate of an image, so readers see all of a
  * transfer or nothing. The messages may be hostile. One thread at a time.
  *
  *	stored_receiver_init -> stored_receive ... until has_ended -> stored_receiver_commit
@@ -54,10 +54,6 @@ void stored_receiver_init(struct stored_receiver *receiver, const struct dname *
  */
 MUST_CHECK enum status stored_receive(
     struct stored_receiver *receiver, const struct message *message, struct reason *reason);
-
-/* Whether a message that stored_receive has accepted begins with a reset. The messages from it on
- * are then a complete transfer. */
-bool stored_begins_reset(const struct message *message);
 
 /*
  * End a complete transfer, and make it the current version of receiver->image. After a reset, the

@@ -3,9 +3,12 @@ machine. It never serves a part of a transfer, and its log names each problem.
 storage/test_left_behind.py has the registrar that answers SERVFAIL."""
 
 import base64
+import concurrent.futures
 import contextlib
+import itertools
 import os
 import pathlib
+import random
 import shutil
 import signal
 import socket
@@ -32,6 +35,18 @@ def host_at(server):
     query = wire.query(wire.owner_of(NUMBER, fixture.ZONE), "NAPTR")
     rcode, _, records = wire.gist(wire.ask_udp(server.address, query))
     return None if rcode == wire.SERVFAIL else records[0][3].split(b"@")[1].split(b".")[0].decode()
+
+
+def is_unsaved(secondary):
+    return "\ne164d_copy_unsaved 1" in secondary.ctl("metrics").stdout
+
+
+def blocks_saves(secondary):
+    """Put a directory where the next save would write. False while a save is in progress."""
+    with contextlib.suppress(FileExistsError):
+        os.mkdir(f"{secondary.file}.new")
+        return True
+    return False
 
 
 class Registry(unittest.TestCase):
@@ -78,10 +93,6 @@ class Registry(unittest.TestCase):
 
     def n_resets(self):
         return len(self.secondary.events("copy-loaded"))
-
-    def backdate_contact(self, seconds):
-        """Of a stopped secondary."""
-        os.utime(self.secondary.file, (time.time() - seconds,) * 2)
 
 
 class Proxy:
@@ -325,108 +336,155 @@ class OwnMachine(Registry):
         secondary = self.secondary = Secondary(self.key, [proxy])
         self.addCleanup(secondary.stop)
 
-        def n_bytes():
-            total = 0
-            for path in secondary.file, f"{secondary.file}.new":
-                with contextlib.suppress(FileNotFoundError):
-                    total += os.path.getsize(path)
-            return total
+        def withhold(messages):
+            is_sent.set()
+            return messages[:-1]
 
+        is_sent = threading.Event()
         for before, after in (None, "first"), ("first", "second"):
             self.route_to(after)
             self.add_bulk(200, after)
-            proxy.alter, proxy.holds = lambda messages: messages[:-1], True
-            saved = n_bytes()
+            proxy.alter, proxy.holds = withhold, True
             for end in secondary.kill, secondary.stop:
-                secondary.start().until("most of it", lambda: n_bytes() > saved + 100000)
+                is_sent.clear()
+                secondary.start().until("most of it", is_sent.is_set)
                 self.assertEqual(host_at(secondary), before)
                 end()
-            self.assertEqual(n_bytes(), saved)
             proxy.alter = lambda messages: messages
             secondary.start()
             self.check_same(after)
             secondary.stop()
+        self.assertEqual(secondary.events("copy-damaged"), [])
 
-    def test_a_crash_during_a_transfer_is_no_contact(self):
-        """Otherwise a secondary that runs out of memory at each attempt would look current."""
+    def test_a_restart_needs_no_full_transfer_and_the_file_does_not_grow(self):
+        secondary = self.start()
+        sizes = []
+        for turn in range(6):
+            for change in range(20):
+                self.route_to(f"h{turn}x{change}")
+            self.check_same(f"h{turn}x19")
+            secondary.stop()
+            sizes.append(os.path.getsize(secondary.file))
+            secondary.start()
+        self.assertEqual(self.n_resets(), 1)
+        self.assertLess(sizes[-1], sizes[2] + 1000, sizes)
+
+    def test_a_crash_takes_no_port_back(self):
+        """The start fetches what the file lacks before it answers, even over a slow link."""
         proxy = Proxy(self, self.registrar)
         secondary = self.start(proxy)
-        secondary.stop()
-        self.backdate_contact(8 * 86400)
-        saved = os.stat(secondary.file)
-        self.add_bulk(200)
-        proxy.alter, proxy.holds = lambda messages: messages[:1], True
-
-        def has_a_message():
-            now = os.stat(secondary.file)
-            return now.st_size > saved.st_size and now.st_mtime <= saved.st_mtime
-
-        secondary.start().until("a message, without a later contact", has_a_message)
-        secondary.kill()
-        self.assertIsNone(host_at(secondary.start()))
-
-    def test_a_damaged_file_is_served_up_to_the_damage(self):
-        secondary = self.start()
-        first = os.path.getsize(secondary.file)
+        secondary.until("the save", lambda: os.path.exists(secondary.file))
+        secondary.until("no more saves", lambda: blocks_saves(secondary))
+        proxy.alter_poll = lambda answer: time.sleep(0.3) or answer
         self.route_to("new")
-        self.check_same("new")
-        secondary.stop()
-        file = pathlib.Path(secondary.file)
-        whole = file.read_bytes()
-        for harm, host in (
-            (lambda: damage.flip(file, len(whole) - 1), "old"),
-            (lambda: os.truncate(file, first + 1), "old"),
-            (lambda: damage.put(file, len(whole), bytes(4096)), "new"),
-            (lambda: damage.flip(file, first // 2), None),
-            (lambda: os.truncate(file, first - 1), None),
-        ):
-            file.write_bytes(whole)
-            harm()
-            earlier = len(secondary.events("copy-damaged"))
-            self.restart_alone().logs("copy-damaged", earlier)
-            self.assertEqual(host_at(secondary), host)
-            secondary.follow(self.registrar)
-            self.check_same("new")
-            self.assertEqual(host_at(self.restart_alone()), "new")
-            secondary.stop()
-            self.assertEqual(len(secondary.events("copy-damaged")), earlier + 1)
+        self.serves("new")
 
-    def restart_alone(self):
+        def first_answer():
+            secondary.kill()
+            secondary.launch().until("an answer", secondary.serial)
+            return host_at(secondary)
+
+        # A busy machine may need more than the 2 s for which a start waits.
+        self.assertTrue(any(first_answer() == "new" for _ in range(5)))
+        self.assertEqual(host_at(self.restart_alone()), "old")
+
+    def test_a_hundred_kills_leave_no_torn_copy(self):
+        """Changes keep coming, and each kill is aimed at a save. Most are those of a stop, which
+        begin without a pause."""
+        self.add_bulk(2000)
+        secondary = self.start()
+        secondary.until("the save", lambda: os.path.exists(secondary.file))
+        new_file = pathlib.Path(f"{secondary.file}.new")
+        is_over = threading.Event()
+
+        def load():
+            for i in itertools.takewhile(lambda _: not is_over.wait(0.02), itertools.count()):
+                self.update((f"load{i % 50}", dns.rdata.from_text("IN", "TXT", str(i))))
+
+        loader = self.enterContext(concurrent.futures.ThreadPoolExecutor()).submit(load)
+        self.addCleanup(is_over.set)
+        n_interrupted = 0
+        for turn in range(100):
+            secondary.child.send_signal(signal.SIGTERM if turn % 20 else signal.SIGHUP)
+            deadline = time.monotonic() + 2
+            while secondary.is_alive() and not new_file.exists() and time.monotonic() < deadline:
+                time.sleep(0.0005)
+            time.sleep(random.uniform(0, 0.005))
+            secondary.kill()
+            with contextlib.suppress(FileNotFoundError):
+                new_file.unlink()
+                n_interrupted += 1
+            self.assertEqual(host_at(secondary.start()), "old")
+        is_over.set()
+        loader.result()
+        self.assertGreater(n_interrupted, 0)
+        self.assertEqual(secondary.events("copy-damaged"), [])
+        self.assertEqual(self.n_resets(), 1)
+        names = [f"load{i}.{fixture.ZONE}" for i in range(50)]
+        secondary.check_same(self.registrar, secondary_fixture.queries_for(names))
+
+    def test_a_damaged_file_is_ignored_as_a_whole(self):
+        secondary = self.start()
+        secondary.stop()
+        damage.flip(secondary.file, os.path.getsize(secondary.file) - 1)
+        self.assertIsNone(host_at(self.restart_alone().logs("copy-damaged")))
+        secondary.follow(self.registrar)
+        self.check_same("old")
+        self.assertEqual(host_at(self.restart_alone()), "old")
+        self.assertEqual(len(secondary.events("copy-damaged")), 1)
+
+    def restart_alone(self, env=None):
         """With a primary that has never run."""
         self.secondary.stop()
         self.secondary.primaries = [fixture.Registrar()]
         self.secondary.write_config()
-        return self.secondary.start()
+        return self.secondary.start(env)
 
     @unittest.skipUnless(os.geteuid() == 0, "needs root for a disk of its own")
     def test_it_follows_with_a_full_disk(self):
         secondary = self.secondary = Secondary(self.key, [self.registrar])
         self.addCleanup(secondary.stop)
         fixture.disk(path=secondary.state)
-        secondary.start().logs("copy-loaded")
+        secondary.start().until("the save", lambda: os.path.exists(secondary.file))
         fixture.leave_space(secondary.state, 0)
-        self.add_bulk(48)
-        secondary.logs("copy-unsaved")
         self.route_to("new")
         self.check_same("new")
+        secondary.logs("copy-unsaved", text="No space left")
+        self.route_to("newer")
+        self.check_same("newer")
         self.assertEqual(len(secondary.events("copy-unsaved")), 1)
         self.assertEqual(host_at(self.restart_alone()), "old")
         secondary.follow(self.registrar)
-        self.check_same("new")
+        self.check_same("newer")
+        secondary.until("the metric", lambda: is_unsaved(secondary))
 
         fixture.leave_space(secondary.state, 1 << 20)
-        earlier = self.n_resets()
-        secondary.ctl("reload")
-        secondary.logs("copy-loaded", earlier)
-        self.assertEqual(host_at(self.restart_alone()), "new")
+        secondary.until("a save", lambda: not is_unsaved(secondary))
+        secondary.kill()
+        self.registrar.stop()
+        self.assertEqual(host_at(secondary.start()), "newer")
+        self.assertEqual(self.n_resets(), 1)
+
+    @unittest.skipUnless(os.geteuid() == 0, "needs root for a disk of its own")
+    def test_it_starts_from_a_disk_that_has_become_read_only(self):
+        secondary = self.secondary = Secondary(self.key, [self.registrar])
+        self.addCleanup(secondary.stop)
+        fixture.disk(path=secondary.state)
+        secondary.start().logs("copy-loaded").stop()
+        fixture.run([fixture.tool("mount"), "-o", "remount,ro", secondary.state])
+        self.assertEqual(host_at(self.restart_alone()), "old")
+        self.route_to("new")
+        secondary.follow(self.registrar)
+        self.check_same("new")
+        secondary.logs("copy-unsaved", text="Read-only")
 
     def test_the_copy_expires_and_resumes(self):
         secondary = self.start()
-        secondary.stop()
-        self.backdate_contact(8 * 86400)  # the default is a week
+        clock = hosts.Clock(8 * 86400)  # the default is a week
         for earlier in range(2):  # a start is no contact
-            self.restart_alone().logs("copy-expired", earlier)
+            self.restart_alone(clock.env).logs("copy-expired", earlier)
             self.assertIsNone(host_at(secondary))
+        clock.set(0)
         secondary.follow(self.registrar)
         self.check_same("old")
         self.assertEqual(host_at(self.restart_alone()), "old")

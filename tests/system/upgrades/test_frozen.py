@@ -4,13 +4,18 @@ did. If a test fails, the data is right: see the README there."""
 import csv
 import difflib
 import json
+import lzma
+import os
 import pathlib
+import re
 import shutil
+import struct
+import sys
 import unittest
 
 import dns.rdatatype
 
-from fixtures import frozen
+from fixtures import frozen, secondary_fixture
 
 # The members that an event has only while its changeset is retained.
 FROM_CHANGESETS = {"changes", "contacts", "cancel_tokens"}
@@ -135,6 +140,37 @@ class Release:
         self.start()
         self.assert_same_data(is_restored=True)
         self.assert_secrets_work()
+
+
+class SavedCopy(unittest.TestCase):
+    """An upgraded secondary serves the copy that it saved before, and does not fetch the zone
+    again. frozen.COPY is a copy of the registry in frozen.COPIED_RELEASE."""
+
+    def test_it_is_served_and_continued(self):
+        if struct.calcsize("P") != 8 or sys.byteorder != "little":
+            self.skipTest("the frozen copy is that of a 64-bit little-endian machine")
+        folder = frozen.COPIED_RELEASE
+        registrar, secondary = frozen.copied_registry()
+        self.addCleanup(registrar.stop)
+        names = {line.split()[0] for line in (folder / "axfr.txt").read_text().splitlines()}
+        numbers = re.findall(r"\+(\d+)", (folder / "export.csv").read_text())
+        names = sorted(name[:-1] for name in names) + secondary_fixture.names_around(numbers)
+        queries = secondary_fixture.queries_for(names)
+        os.mkdir(secondary.state, 0o700)
+        pathlib.Path(secondary.file).write_bytes(lzma.decompress(frozen.COPY.read_bytes()))
+
+        self.addCleanup(secondary.start(registrar.env).stop)
+        secondary.check_same(registrar, queries)
+        facts = json.loads((folder / "facts.json").read_text())
+        for key, *words in (
+            ("losing", "port", "approve", facts["pending"]),
+            ("gaining", "port", "activate", facts["confirmed"]),
+            ("losing", "reinstate", facts["aging"]),
+            ("losing", "release", facts["pin"][0]),
+        ):
+            registrar.remote(folder / f"{key}.key", *words)
+            secondary.check_same(registrar, queries)
+        self.assertEqual(secondary.events("copy-(damaged|loaded)"), [])
 
 
 # A class for each folder, such as Release_1_0

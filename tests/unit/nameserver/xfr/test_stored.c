@@ -125,7 +125,7 @@ relay(struct xfr *xfr, struct primary_query *query)
 		assert_int_equal(primary_query_check(query, &m, (struct blob){ out, len }, NOW_S),
 		    PRIMARY_ANSWERED);
 		status = stored_receive(&copy.receiver, &m, &reason);
-		if (status == OK && stored_begins_reset(&m))
+		if (copy.receiver.has_reset && last.reset_at == 0)
 			last.reset_at = last.n_messages;
 		assert_true(status != OK || copy.receiver.has_ended == (result == XFR_LAST));
 	}
