@@ -3,7 +3,7 @@
  * peer owns the private key of its certificate, regardless of the issuer;
  * cluster/ then compares the key's hash with those of the members. Session
  * resumption and early data are disabled, so every connection is authenticated
- * afresh.
+ * afresh. A secondary checks a registrar by that hash too, or by its certificate.
  */
 #include "crypto/tls.h"
 
@@ -23,7 +23,7 @@
 #include <openssl/pem.h>
 #include <openssl/sha.h>
 #include <openssl/ssl.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 #include <pthread.h>
 #include <signal.h>
 #include <sodium.h>
@@ -33,7 +33,11 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CHAIN_MAX = 4096 }; /* bytes of certificates that a peer may send */
+enum {
+	CHAIN_MAX = 4096,                 /* bytes of certificates that a peer may send */
+	SERVER_CHAIN_MAX = 16 * 1024,     /* those that a server may send to tls_connect */
+	SERVER_HANDSHAKE_MAX = 64 * 1024, /* all bytes that it may send before it is checked */
+};
 
 /*
  * Length-prefixed ALPN protocol names (RFC 7301). They make a client at the
@@ -595,4 +599,111 @@ tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key)
 {
 	return sodium_bin2base64(
 	    out, TLS_PIN_TEXT, key->bytes, sizeof key->bytes, sodium_base64_VARIANT_ORIGINAL);
+}
+
+/* --- the client of zone transfers */
+
+enum status
+tls_open_client(struct tls *out, const char *cacert, struct reason *reason)
+{
+	struct context *context = open_context(TLS_FOR_DNS);
+	SSL_CTX *ssl = context->ssl;
+
+	SSL_CTX_set_min_proto_version(ssl, TLS1_3_VERSION);
+	SSL_CTX_set_max_cert_list(ssl, SERVER_CHAIN_MAX);
+	/* A read must return after each record, even one without data, so that the caller can
+	 * enforce its deadline. The next record must then still be in the socket, for poll. */
+	SSL_CTX_clear_mode(ssl, SSL_MODE_AUTO_RETRY);
+	SSL_CTX_set_read_ahead(ssl, 0);
+	/* As with e164ctl --cacert, a certificate in the file need not be a root. */
+	X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl), X509_V_FLAG_PARTIAL_CHAIN);
+	ERR_clear_error();
+	if (cacert[0] != '\0' && SSL_CTX_load_verify_file(ssl, cacert) != 1) {
+		const enum status status = refuse_file(cacert, "certificates", reason);
+		close_context(context);
+		return status;
+	}
+	*out = (struct tls){ .ops = &tls_ops_openssl, .context = context };
+	return OK;
+}
+
+/*
+ * Fail the reads of a handshake that is too long. OpenSSL skips HelloRequest messages for as long
+ * as the socket has more, so a flood of them could hold SSL_do_handshake beyond any deadline.
+ */
+static long
+limit_handshake(BIO *bio, int operation, const char *data, size_t len, int argi, long argl, int rc,
+    size_t *done)
+{
+	(void)data;
+	(void)len;
+	(void)argi;
+	(void)argl;
+	(void)done;
+	if (operation != BIO_CB_READ || BIO_number_read(bio) <= SERVER_HANDSHAKE_MAX)
+		return rc;
+	BIO_clear_retry_flags(bio);
+	return -1;
+}
+
+struct tls_session *
+tls_connect(const struct tls *tls, int fd, const char *name)
+{
+	struct tls_session *session = session_open(tls->context, fd, TLS_CLIENT);
+
+	if (session == NULL)
+		return NULL;
+	SSL *ssl = ssl_of(session);
+	BIO_set_callback_ex(SSL_get_rbio(ssl), limit_handshake);
+	/* Only a subjectAltName counts (RFC 8310 8.1). */
+	SSL_set_hostflags(
+	    ssl, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+	if (name[0] != '\0' &&
+	    (SSL_set1_host(ssl, name) != 1 ||
+		SSL_set_tlsext_host_name(ssl, (char *)(uintptr_t)name) != 1)) {
+		session_close(session);
+		return NULL;
+	}
+	return session;
+}
+
+enum status
+tls_check_server(struct tls_session *session, const char *pin, struct reason *reason)
+{
+	const SSL *ssl = ssl_of(session);
+	const long verdict = SSL_get_verify_result(ssl);
+	const unsigned char *protocol;
+	unsigned protocol_len;
+	char presented[TLS_PIN_TEXT];
+	struct hash key;
+
+	if (!tls_peer_key(ssl, &key)) {
+		reason_set(reason, "it presents no certificate");
+		return ERR_NOT_OURS;
+	}
+	/* Do not log the presented pin, or an operator might copy an attacker's. */
+	if (pin[0] != '\0' && strcmp(tls_pin_format(presented, &key), pin) != 0) {
+		reason_set(reason, "its key does not have the pin %s", pin);
+		return ERR_NOT_OURS;
+	}
+	if (pin[0] == '\0' && verdict != X509_V_OK) {
+		reason_set(reason, "its certificate is refused (%s)",
+		    X509_verify_cert_error_string(verdict));
+		return ERR_NOT_OURS;
+	}
+	SSL_get0_alpn_selected(ssl, &protocol, &protocol_len);
+	if (protocol_len != dns_protocol[0] ||
+	    memcmp(protocol, dns_protocol + 1, protocol_len) != 0) {
+		reason_set(reason, "it has not agreed to the protocol dot");
+		return ERR_IO;
+	}
+	BIO_set_callback_ex(SSL_get_rbio(ssl), NULL);
+	return OK;
+}
+
+void
+tls_disconnect(struct tls_session *session)
+{
+	session_finish(session);
+	session_close(session);
 }

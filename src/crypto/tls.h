@@ -103,4 +103,35 @@ enum { TLS_PIN_TEXT = 45 }; /* bytes of a pin, with NUL */
  * out. */
 char *tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key);
 
+/*
+ * Create a context for a client of zone transfers (RFC 9103): it speaks only TLS 1.3, asks for the
+ * protocol "dot", and has no certificate of its own.
+ * @param out pass it to tls_close when all sessions have ended.
+ * @param cacert a PEM file with the certificates to trust; "": none, so only pins can be checked.
+ * @return OK; ERR_IO, ERR_MALFORMED with reason.
+ */
+MUST_CHECK enum status tls_open_client(struct tls *out, const char *cacert, struct reason *reason);
+
+/*
+ * Start a session of such a context on a non-blocking socket. The handshake succeeds with any
+ * server, so call tls_check_server before you send anything.
+ * @param name the host name that the server's certificate must have; "": you will check a pin.
+ * @return NULL: out of memory.
+ */
+struct tls_session *tls_connect(const struct tls *tls, int fd, const char *name);
+
+/*
+ * Check the server of tls_connect, once the handshake is done.
+ * @param pin that of the server's key, as tls_pin_format writes it; "": check the certificate's
+ * issuer, dates and name instead.
+ * @return OK; ERR_NOT_OURS with reason: it has another key, or a bad certificate; ERR_IO with
+ * reason: it has not agreed to "dot".
+ */
+MUST_CHECK enum status tls_check_server(
+    struct tls_session *session, const char *pin, struct reason *reason);
+
+/* Send close_notify if that does not block, and free a session of tls_connect. The caller then
+ * closes the socket. */
+void tls_disconnect(struct tls_session *session);
+
 #endif
