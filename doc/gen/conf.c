@@ -80,6 +80,7 @@ print_limits(const struct option *option)
 		break;
 	case KIND_ADDRESSES:
 	case KIND_SECONDARIES:
+	case KIND_PRIMARIES:
 	case KIND_SOURCES:
 	case KIND_NETWORKS:
 		printf("At most %" PRIu64 " of them.\n", option->max);

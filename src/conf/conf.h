@@ -9,6 +9,7 @@
 #include "base/endpoint.h"
 #include "base/status.h"
 #include "base/sys/log.h"
+#include "crypto/tls.h"
 #include "net/net.h"
 #include "net/network.h"
 
@@ -20,6 +21,13 @@
 enum {
 	CONF_ADDRESSES_MAX = NET_ADDRESSES_MAX,
 	CONF_PATH_MAX = 1024,
+};
+
+/* How a secondary reaches and checks one registrar over TLS. It has either a pin or a name. */
+struct conf_primary_tls {
+	uint16_t port;          /* 0: transfers use plain TCP */
+	char pin[TLS_PIN_TEXT]; /* of the registrar's key, or "" */
+	char name[256];         /* in the registrar's certificate, or "" */
 };
 
 struct conf {
@@ -52,7 +60,9 @@ struct conf {
 	char primary_zone[256]; /* "": this is a registrar */
 	char primary_key[CONF_PATH_MAX];
 	struct net_address primaries[CONF_ADDRESSES_MAX];
+	struct conf_primary_tls primary_tls[CONF_ADDRESSES_MAX]; /* all have a port, or none has */
 	size_t n_primaries;
+	char primary_cacert[CONF_PATH_MAX];
 	enum log_format log_format;
 	enum log_level log_level;
 	unsigned threads;         /* query threads */

@@ -260,6 +260,30 @@ check_secondary(struct loader *loader)
 	}
 }
 
+/* A tls-name cannot be checked without primary.cacert. And that setting alone would check nothing,
+ * although the operator expects it to. */
+static void
+check_cacert(struct loader *loader)
+{
+	const struct conf *conf = &loader->conf;
+	const bool has_cacert = conf->primary_cacert[0] != '\0';
+	bool has_name = false;
+
+	if (loader->diagnostics.n > 0) /* a refused value may be the missing one */
+		return;
+	for (size_t i = 0; i < conf->n_primaries; i++)
+		has_name = has_name || conf->primary_tls[i].name[0] != '\0';
+	if (has_name && !has_cacert)
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
+		    "'primary.cacert' is missing: a tls-name needs a file with the certificate "
+		    "authorities to trust, such as /etc/ssl/certs/ca-certificates.crt");
+	if (has_cacert && !has_name)
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
+		    "'primary.cacert' checks no registrar: remove it, or write primary.addresses "
+		    "as "
+		    "in '192.0.2.1:53 tls-port=853 tls-name=r1.example.net'");
+}
+
 static void
 check_required(struct loader *loader)
 {
@@ -515,6 +539,7 @@ conf_load(struct conf *out, const struct conf_source *source, FILE *errors)
 		load_command_line(loader, source);
 		check_secondary(loader);
 		check_required(loader);
+		check_cacert(loader);
 		drop_unsupported(loader->conf.dns, &loader->conf.n_dns);
 		drop_unsupported(loader->conf.tls, &loader->conf.n_tls);
 		drop_unsupported(loader->conf.https, &loader->conf.n_https);
@@ -567,6 +592,12 @@ _Static_assert(sizeof((struct conf *)0)->version_bind == sizeof((struct conf *)0
 _Static_assert(
     sizeof((struct conf *)0)->state == sizeof((struct conf *)0)->control, "paths have one size");
 
+static bool
+is_same_tls(const struct conf_primary_tls *a, const struct conf_primary_tls *b)
+{
+	return a->port == b->port && strcmp(a->pin, b->pin) == 0 && strcmp(a->name, b->name) == 0;
+}
+
 /* Whether two lists have the same items in the same order. */
 static bool
 is_same_list(const struct conf *a, const struct conf *b, const struct option *option)
@@ -583,6 +614,9 @@ is_same_list(const struct conf *a, const struct conf *b, const struct option *op
 			return false;
 		if (option->kind == KIND_SECONDARIES &&
 		    strcmp(a->secondary_keys[i], b->secondary_keys[i]) != 0)
+			return false;
+		if (option->kind == KIND_PRIMARIES &&
+		    !is_same_tls(&a->primary_tls[i], &b->primary_tls[i]))
 			return false;
 	}
 	return n_a == n_b;
@@ -624,6 +658,8 @@ copy(struct conf *now, const struct conf *loaded, const struct option *option)
 	    sizeof now->n_dns);
 	if (option->kind == KIND_SECONDARIES)
 		memcpy(now->secondary_keys, loaded->secondary_keys, sizeof now->secondary_keys);
+	if (option->kind == KIND_PRIMARIES)
+		memcpy(now->primary_tls, loaded->primary_tls, sizeof now->primary_tls);
 }
 
 void

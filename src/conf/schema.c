@@ -46,6 +46,7 @@ static const struct {
 	    sizeof(struct endpoint) },
 	[KIND_ADDRESSES] = { "a list of addresses such as [127.0.0.1:5300]", 0 },
 	[KIND_SECONDARIES] = { "a list of addresses such as [127.0.0.1:5401]", 0 },
+	[KIND_PRIMARIES] = { "a list of addresses such as [192.0.2.1:53]", 0 },
 	[KIND_SOURCES] = { "a list of addresses such as [192.0.2.1]", 0 },
 	[KIND_NETWORKS] = { "a list of networks such as [192.0.2.0/24]",
 	    sizeof(struct network_acl) },

@@ -16,6 +16,7 @@ enum option_kind {
 	KIND_ENDPOINT,    /* struct endpoint, and a flag */
 	KIND_ADDRESSES,   /* list of struct net_address, and its length */
 	KIND_SECONDARIES, /* the same, each with an optional key name */
+	KIND_PRIMARIES,   /* as KIND_ADDRESSES, each with optional settings for TLS */
 	KIND_SOURCES,     /* as KIND_ADDRESSES, but without ports */
 	KIND_NETWORKS,    /* struct network_acl */
 	KIND_COUNT,       /* unsigned */

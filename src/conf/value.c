@@ -11,6 +11,7 @@
 
 #include <inttypes.h>
 #include <sched.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -247,6 +248,98 @@ add_secondary(
 	return OK;
 }
 
+#define ALPHANUMERIC "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
+
+/* Parse one word after the address of a primary. @return NULL, or what is wrong with the word. */
+static const char *
+set_primary_tls(struct conf_primary_tls *tls, const char *word)
+{
+	const char *equals = strchr(word, '=');
+	const char *value = equals != NULL ? equals + 1 : "";
+	const size_t len = strlen(value);
+	struct dname name;
+
+	if (strncmp(word, "tls-port=", strlen("tls-port=")) == 0) {
+		const unsigned long port = strtoul(value, NULL, 10);
+		if (tls->port != 0)
+			return "is a second tls-port";
+		if (strspn(value, "0123456789") != len || port == 0 || port > UINT16_MAX)
+			return "needs a port from 1 to 65535";
+		tls->port = (uint16_t)port;
+		return NULL;
+	}
+	const bool is_pin = strncmp(word, "tls-pin=", strlen("tls-pin=")) == 0;
+	if (!is_pin && strncmp(word, "tls-name=", strlen("tls-name=")) != 0)
+		return "is unknown";
+	if (tls->pin[0] != '\0' || tls->name[0] != '\0')
+		return "is a second tls-pin or tls-name";
+	if (is_pin) {
+		if (len != TLS_PIN_TEXT - 1 ||
+		    strcmp(value + strspn(value, ALPHANUMERIC "+/"), "=") != 0)
+			return "needs all 44 characters of the TLS pin";
+		memcpy(tls->pin, value, len);
+		return NULL;
+	}
+	/* To OpenSSL, a leading dot would mean any name below that domain. */
+	if (len == 0 || len >= sizeof tls->name || value[0] == '.' ||
+	    strspn(value, ALPHANUMERIC "-_.") != len || dname_parse(&name, value, len, NULL) != OK)
+		return "needs a host name";
+	memcpy(
+	    tls->name, value, len - (value[len - 1] == '.')); /* certificates have no final dot */
+	return NULL;
+}
+
+static enum status
+refuse_primary(
+    const struct option *option, const char *subject, const char *problem, struct reason *reason)
+{
+	reason_set(reason,
+	    "'%s': '%.60s' %s; write '192.0.2.1:53 tls-port=853 tls-pin=PIN' with the TLS pin from "
+	    "'e164ctl status --verbose' on that registrar, or '192.0.2.1:53 tls-port=853 "
+	    "tls-name=r1.example.net' and set primary.cacert",
+	    option->path, subject, problem);
+	return ERR_BAD_VALUE;
+}
+
+/* Parse "address:port", which "tls-port=PORT" and either "tls-pin=PIN" or "tls-name=HOST" may
+ * follow, and append it. */
+static enum status
+add_primary(struct conf *out, const struct option *option, const char *text, struct reason *reason)
+{
+	struct conf_primary_tls tls = { 0 };
+	char words[512];
+	char *rest;
+
+	if ((size_t)snprintf(words, sizeof words, "%s", text) >= sizeof words)
+		return refuse(option, text, reason);
+	const char *address = strtok_r(words, " ", &rest);
+	if (address == NULL)
+		return refuse(option, text, reason);
+	if (strchr(address, '=') != NULL)
+		return refuse_primary(
+		    option, address, "must follow an address, without a comma", reason);
+	for (const char *word; (word = strtok_r(NULL, " ", &rest)) != NULL;) {
+		const char *problem = set_primary_tls(&tls, word);
+		if (problem != NULL)
+			return refuse_primary(option, word, problem, reason);
+	}
+	const bool has_check = tls.pin[0] != '\0' || tls.name[0] != '\0';
+	if (has_check && tls.port == 0)
+		return refuse_primary(option, address, "lacks tls-port", reason);
+	if (!has_check && tls.port != 0)
+		return refuse_primary(option, address, "lacks tls-pin or tls-name", reason);
+	/* An attacker could block the registrars with TLS, and read the zone from the other one. */
+	if (out->n_primaries > 0 && has_check != (out->primary_tls[0].port != 0))
+		return refuse_primary(option, address,
+		    "differs from the first address: either all registrars use TLS, or none does",
+		    reason);
+	const enum status status =
+	    add_address(out->primaries, &out->n_primaries, option, address, reason);
+	if (status == OK)
+		out->primary_tls[out->n_primaries - 1] = tls;
+	return status;
+}
+
 static enum status
 add_network(
     struct network_acl *acl, const struct option *option, const char *text, struct reason *reason)
@@ -348,6 +441,8 @@ value_set(struct conf *out, const struct option *option, const char *text, struc
 		return add_address(field, companion, option, text, reason);
 	case KIND_SECONDARIES:
 		return add_secondary(out, option, text, reason);
+	case KIND_PRIMARIES:
+		return add_primary(out, option, text, reason);
 	case KIND_SOURCES:
 		return add_source(out, option, text, reason);
 	case KIND_NETWORKS:

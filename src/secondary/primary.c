@@ -7,12 +7,15 @@
 #include "base/check.h"
 #include "base/sys/clock.h"
 #include "crypto/crypto.h"
+#include "crypto/tls.h"
 #include "dns/rdata.h"
 #include "model/soa.h"
 #include "net/tcp.h"
 #include "replica/service/secondary_check.h"
 
 #include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -22,8 +25,9 @@ enum {
 	STRAGGLER_MS = 250, /* for a higher serial, once one primary has news */
 	SILENT_POLLS = 3,   /* in a row, before that is logged; UDP loses some */
 	CONNECT_MS = 3000,
-	MESSAGE_MS = 10000, /* for each whole message of a transfer */
-	BACKOFF_MS = 1000,  /* after the first failure; it doubles */
+	HANDSHAKE_MS = 3000, /* for the whole of it */
+	MESSAGE_MS = 10000,  /* for each whole message of a transfer */
+	BACKOFF_MS = 1000,   /* after the first failure; it doubles */
 	BACKOFF_DOUBLINGS_MAX = 6,
 };
 
@@ -43,9 +47,9 @@ static const struct {
 };
 
 struct primary
-primary_make(const struct net_address *address)
+primary_make(const struct net_address *address, const struct conf_primary_tls *tls)
 {
-	return (struct primary){ .address = *address, .logged = LOG_IDS, .fd = -1 };
+	return (struct primary){ .address = *address, .tls = *tls, .logged = LOG_IDS, .fd = -1 };
 }
 
 static void
@@ -62,10 +66,8 @@ log_primary(enum log_id event, const struct primary *primary, const char *reason
 
 /* Open a socket that does not block, and begin to connect it. @return false with errno. */
 static bool
-open_socket(struct primary *primary, int type)
+open_socket(struct primary *primary, const struct net_address *address, int type)
 {
-	const struct net_address *address = &primary->address;
-
 	primary->fd = socket(address->storage.ss_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	return primary->fd >= 0 &&
 	    (connect(primary->fd, (const struct sockaddr *)&address->storage, address->len) == 0 ||
@@ -75,6 +77,9 @@ open_socket(struct primary *primary, int type)
 void
 primary_close(struct primary *primary)
 {
+	if (primary->session != NULL)
+		tls_disconnect(primary->session);
+	primary->session = NULL;
 	if (primary->fd >= 0)
 		close(primary->fd);
 	primary->fd = -1;
@@ -116,6 +121,7 @@ end_poll(struct primary *primary)
 	if (primary->logged != problems[answer].event)
 		log_primary(problems[answer].event, primary, problems[answer].text);
 	primary->logged = problems[answer].event;
+	primary->has_tried_tls = false; /* it may come back as a new machine, with a new key */
 }
 
 /* Read one datagram, if there is any. The socket stays open until an authentic one arrives. */
@@ -156,7 +162,8 @@ begin_poll(struct primary *primary, const struct primary_env *env)
 		end_poll(primary);
 	const size_t len = write_query(query, primary, env, TYPE_SOA, 0);
 	primary->has_serial = false;
-	if (!open_socket(primary, SOCK_DGRAM) || send(primary->fd, query, len, 0) < 0)
+	if (!open_socket(primary, &primary->address, SOCK_DGRAM) ||
+	    send(primary->fd, query, len, 0) < 0)
 		end_poll(primary);
 }
 
@@ -201,25 +208,97 @@ primary_poll_all(
 /* --- transfers */
 
 static enum status
-fail_io(struct reason *reason, const char *doing, int error)
+fail_io(const struct primary *primary, struct reason *reason, const char *doing, int error)
 {
-	reason_set(reason, "cannot %s over TCP: %s", doing, strerror(error));
+	if (primary->tls.port != 0)
+		reason_set(reason, "cannot %s over TLS at port %u: %s", doing, primary->tls.port,
+		    strerror(error));
+	else
+		reason_set(reason, "cannot %s over TCP: %s", doing, strerror(error));
 	return ERR_IO;
 }
 
-/* Wait until the connection is ready. @param until_ms monotonic. */
+/*
+ * Wait until the connection is ready, with or without TLS.
+ * @param need what the last call on the connection has returned. @param until_ms monotonic.
+ * @return OK; ERR_CLOSED: the secondary is stopping; ERR_IO with reason.
+ */
 static enum status
-await(const struct primary *primary, const struct primary_env *env, short events, uint64_t until_ms,
-    struct reason *reason)
+await(const struct primary *primary, const struct primary_env *env, enum tls_result need,
+    uint64_t until_ms, const char *doing, struct reason *reason)
 {
-	struct pollfd fds[] = { { .fd = primary->fd, .events = events },
-		{ .fd = env->stop, .events = POLLIN } };
-
-	for (uint64_t now_ms; (now_ms = clock_mono_ms()) < until_ms;) {
-		if (poll(fds, 2, (int)(until_ms - now_ms)) > 0)
-			return fds[1].revents != 0 ? ERR_CLOSED : OK;
+	if (need == TLS_ENDED || need == TLS_FAILED) {
+		reason_set(reason, "the connection was closed or broken before its end");
+		return ERR_IO;
 	}
-	return fail_io(reason, events == POLLOUT ? "connect" : "read", ETIMEDOUT);
+	const enum status status = tls_await(primary->fd, env->stop, need, until_ms);
+	if (status == OK || status == ERR_CLOSED)
+		return status;
+	return fail_io(primary, reason, doing, status == ERR_TIMED_OUT ? ETIMEDOUT : errno);
+}
+
+/* Make the TLS handshake, and check the registrar. @return as primary_begin_transfer. */
+static enum status
+start_tls(struct primary *primary, const struct primary_env *env, struct reason *reason)
+{
+	const uint64_t until_ms = clock_mono_ms() + HANDSHAKE_MS;
+	enum status status = OK;
+	struct reason why = { "" };
+
+	/* or the query would wait until the end of the handshake is acknowledged */
+	(void)setsockopt(primary->fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
+	primary->session = tls_connect(&env->tls, primary->fd, primary->tls.name);
+	if (primary->session == NULL)
+		return fail_io(primary, reason, "connect", ENOMEM);
+	for (enum tls_result result = TLS_WANT_WRITE; status == OK && result != TLS_DONE;) {
+		result = env->tls.ops->handshake(primary->session);
+		status = await(primary, env, result, until_ms, "connect", NULL);
+	}
+	if (status == OK)
+		status = tls_check_server(primary->session, primary->tls.pin, &why);
+	primary->is_untrusted = status == ERR_NOT_OURS;
+	if (status == ERR_IO)
+		reason_set(reason,
+		    "port %u completes no handshake for DNS over TLS 1.3: check that tls-port is "
+		    "the "
+		    "port of the registrar's listen.tls",
+		    primary->tls.port);
+	else if (status == ERR_NOT_OURS && primary->tls.pin[0] != '\0')
+		reason_set(reason,
+		    "%.200s: compare tls-pin with 'e164ctl status --verbose' on that registrar, "
+		    "and "
+		    "reload after a correction",
+		    why.text);
+	else if (status == ERR_NOT_OURS)
+		reason_set(reason,
+		    "%.200s: renew it on that registrar, or correct tls-name or primary.cacert and "
+		    "reload",
+		    why.text);
+	return status;
+}
+
+/* Connect over TLS if the primary has a port for it, and only otherwise over plain TCP.
+ * @return as primary_begin_transfer. */
+static enum status
+open_connection(struct primary *primary, const struct primary_env *env, struct reason *reason)
+{
+	struct net_address address = primary->address;
+	int error = 0;
+	socklen_t len = sizeof error;
+
+	if (primary->tls.port != 0) {
+		net_address_set_port(&address, primary->tls.port);
+		primary->has_tried_tls = true;
+	}
+	if (!open_socket(primary, &address, SOCK_STREAM))
+		return fail_io(primary, reason, "connect", errno);
+	const enum status status =
+	    await(primary, env, TLS_WANT_WRITE, clock_mono_ms() + CONNECT_MS, "connect", reason);
+	if (status != OK)
+		return status;
+	if (getsockopt(primary->fd, SOL_SOCKET, SO_ERROR, &error, &len) != 0 || error != 0)
+		return fail_io(primary, reason, "connect", error != 0 ? error : errno);
+	return primary->tls.port != 0 ? start_tls(primary, env, reason) : OK;
 }
 
 enum status
@@ -227,40 +306,57 @@ primary_begin_transfer(struct primary *primary, const struct primary_env *env, c
     struct reason *reason)
 {
 	uint8_t query[TCP_PREFIX + PRIMARY_QUERY_MAX];
-	const size_t len = write_query(query + TCP_PREFIX, primary, env,
-	    own != NULL ? TYPE_IXFR : TYPE_AXFR, own != NULL ? *own : 0);
+	size_t n_written;
+	bool is_sent;
 
-	put_u16(query, (uint16_t)len);
-	if (!open_socket(primary, SOCK_STREAM))
-		return fail_io(reason, "connect", errno);
-	const enum status status =
-	    await(primary, env, POLLOUT, clock_mono_ms() + CONNECT_MS, reason);
+	const enum status status = open_connection(primary, env, reason);
 	if (status != OK)
 		return status;
-	/* this reports a failed connect too; an empty socket has space for the whole query */
-	if (send(primary->fd, query, TCP_PREFIX + len, MSG_NOSIGNAL) < 0)
-		return fail_io(reason, "connect", errno);
-	return OK;
+	const size_t len = write_query(query + TCP_PREFIX, primary, env,
+	    own != NULL ? TYPE_IXFR : TYPE_AXFR, own != NULL ? *own : 0);
+	put_u16(query, (uint16_t)len);
+	/* a new socket has space for the whole query */
+	if (primary->session != NULL)
+		is_sent = env->tls.ops->write(
+			      primary->session, query, TCP_PREFIX + len, &n_written) == TLS_DONE;
+	else
+		is_sent = send(primary->fd, query, TCP_PREFIX + len, MSG_NOSIGNAL) >= 0;
+	return is_sent ? OK : fail_io(primary, reason, "send the query", errno);
+}
+
+/* Read what has arrived, with or without TLS. @param got out: the length, after TLS_DONE. */
+static enum tls_result
+read_some(const struct primary *primary, const struct primary_env *env, uint8_t *out, size_t cap,
+    size_t *got)
+{
+	if (primary->session != NULL)
+		return env->tls.ops->read(primary->session, out, cap, got);
+	const ssize_t n = recv(primary->fd, out, cap, 0);
+	if (n < 0)
+		return errno == EAGAIN || errno == EINTR ? TLS_WANT_READ : TLS_FAILED;
+	*got = (size_t)n;
+	return n > 0 ? TLS_DONE : TLS_ENDED;
 }
 
 static enum status
 read_exactly(const struct primary *primary, const struct primary_env *env, uint8_t *out, size_t len,
     uint64_t until_ms, struct reason *reason)
 {
+	enum tls_result result = TLS_DONE;
+
 	while (len > 0) {
-		const enum status status = await(primary, env, POLLIN, until_ms, reason);
+		size_t got = 0;
+		/* Wait even if the socket may have more, because that also notices a stop. */
+		if (result == TLS_DONE &&
+		    (primary->session == NULL || !env->tls.ops->has_more(primary->session)))
+			result = TLS_WANT_READ;
+		const enum status status = await(primary, env, result, until_ms, "read", reason);
 		if (status != OK)
 			return status;
-		const ssize_t n = recv(primary->fd, out, len, 0);
-		if (n == 0) {
-			reason_set(reason, "the connection was closed before its end");
-			return ERR_IO;
-		}
-		if (n < 0 && errno != EAGAIN && errno != EINTR)
-			return fail_io(reason, "read", errno);
-		if (n > 0) {
-			out += n;
-			len -= (size_t)n;
+		result = read_some(primary, env, out, len, &got);
+		if (result == TLS_DONE) {
+			out += got;
+			len -= got;
 		}
 	}
 	return OK;
@@ -296,6 +392,8 @@ event_of_failure(const struct primary *primary, enum status status)
 {
 	if (status == ERR_UNSUPPORTED)
 		return LOG_PRIMARY_UNSUPPORTED;
+	if (status == ERR_NOT_OURS && primary->is_untrusted)
+		return LOG_PRIMARY_UNTRUSTED;
 	if (status == ERR_FULL)
 		return LOG_COPY_TOO_LARGE;
 	if (status == ERR_REFUSED && problems[primary->answer].event != LOG_PRIMARY_UNREACHABLE)
@@ -315,4 +413,18 @@ primary_end_transfer(struct primary *primary, enum status status, const struct r
 	primary->retry_ms = clock_mono_ms() + ((uint64_t)BACKOFF_MS << primary->n_failures);
 	if (primary->n_failures < BACKOFF_DOUBLINGS_MAX)
 		primary->n_failures++;
+}
+
+void
+primary_probe_tls(struct primary *primaries, size_t n, const struct primary_env *env)
+{
+	for (size_t i = 0; i < n; i++) {
+		struct primary *primary = &primaries[i];
+		struct reason reason = { "" };
+		if (primary->tls.port == 0 || primary->has_tried_tls || !primary->has_serial)
+			continue;
+		const enum status status = open_connection(primary, env, &reason);
+		primary_end_transfer(primary, status, &reason);
+		return;
+	}
 }

@@ -1,13 +1,14 @@
 /*
- * The primaries of a secondary: polls their serials over UDP, and reads their transfers over TCP.
- * Each failure is logged with what to do about it. The secondary's thread calls this, and waits in
- * it.
+ * The primaries of a secondary: polls their serials over UDP, and reads their transfers over TCP or
+ * TLS (RFC 9103). Each failure is logged with what to do about it. The secondary's thread calls
+ * this, and waits in it.
  */
 #ifndef SECONDARY_PRIMARY_H
 #define SECONDARY_PRIMARY_H
 
 #include "base/reason.h"
 #include "base/sys/log.h"
+#include "conf/conf.h"
 #include "nameserver/xfr/primary_query.h"
 #include "net/net.h"
 
@@ -18,25 +19,30 @@ struct primary_env {
 	struct dname apex;
 	struct tsig_env tsig;
 	struct tsig_key key;
-	int stop; /* a wakeup (base/sys/thread.h) that ends every wait */
+	struct tls tls; /* from tls_open_client, if the primaries have a TLS port */
+	int stop;       /* a wakeup (base/sys/thread.h) that ends every wait */
 };
 
 struct primary {
 	struct net_address address;
+	struct conf_primary_tls tls;
 	bool has_serial; /* it has answered the last poll */
 	uint32_t serial;
 	uint64_t retry_ms; /* no transfer before this time; monotonic */
 	/* private: */
-	unsigned n_failures; /* of transfers, in a row */
-	unsigned n_silent;   /* polls in a row */
-	enum log_id logged;  /* the problem of its polls; LOG_IDS: none */
-	int fd;              /* during a poll or a transfer, or -1 */
+	unsigned n_failures;         /* of transfers, in a row */
+	unsigned n_silent;           /* polls in a row */
+	enum log_id logged;          /* the problem of its polls; LOG_IDS: none */
+	int fd;                      /* during a poll or a transfer, or -1 */
+	struct tls_session *session; /* during a transfer over TLS, or NULL */
+	bool has_tried_tls;          /* since the last reload, and since its polls last failed */
+	bool is_untrusted;           /* the last handshake has shown a wrong pin or certificate */
 	struct primary_query query;
 	enum primary_answer answer; /* to the current poll */
 };
 
 /* A primary that has not been polled yet. */
-struct primary primary_make(const struct net_address *address);
+struct primary primary_make(const struct net_address *address, const struct conf_primary_tls *tls);
 
 /* Close its socket, if it has one. */
 void primary_close(struct primary *primary);
@@ -53,7 +59,8 @@ void primary_poll_all(
  * Connect to a primary that has_serial, and ask for a transfer. Whatever the result,
  * primary_end_transfer must follow.
  * @param own the secondary's serial, for an IXFR; NULL: for an AXFR.
- * @return OK; ERR_CLOSED: the secondary is stopping; ERR_IO with reason.
+ * @return OK; ERR_CLOSED: the secondary is stopping; ERR_IO with reason; ERR_NOT_OURS with reason:
+ * its pin or certificate is wrong, and no query was sent.
  */
 MUST_CHECK enum status primary_begin_transfer(struct primary *primary,
     const struct primary_env *env, const uint32_t *own, struct reason *reason);
@@ -69,5 +76,12 @@ MUST_CHECK enum status primary_read_transfer(struct primary *primary, const stru
 /* Close the connection. After a failure, log it, and set retry_ms.
  * @param status of the transfer, also one of stored_receive. */
 void primary_end_transfer(struct primary *primary, enum status status, const struct reason *reason);
+
+/*
+ * Make a TLS handshake with one primary that answers polls and has had none yet, and log a failure.
+ * Transfers normally all come from the same primary. Without this, the operator would learn of
+ * another one's wrong pin only on the day when the secondary needs it.
+ */
+void primary_probe_tls(struct primary *primaries, size_t n, const struct primary_env *env);
 
 #endif

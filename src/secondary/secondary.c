@@ -19,6 +19,7 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "crypto/tls.h"
 #include "secondary/copy_file.h"
 #include "secondary/primary.h"
 #include "model/soa.h"
@@ -43,7 +44,9 @@ struct settings {
 	struct tsig_key key; /* mac is NULL if there is none */
 	struct hash digest;  /* of its secret */
 	struct net_address addresses[CONF_ADDRESSES_MAX];
+	struct conf_primary_tls primary_tls[CONF_ADDRESSES_MAX];
 	size_t n_addresses;
+	struct tls tls;
 };
 
 struct secondary {
@@ -57,6 +60,7 @@ struct secondary {
 	struct tsig_key prepared_key;  /* during a reload */
 	struct hash prepared_digest;   /* of its secret */
 	struct hash configured_digest; /* of the key that is configured */
+	struct tls prepared_tls;       /* during a reload */
 	pthread_mutex_t mutex;
 	struct settings next; /* under the mutex; waits for the thread if it has a key */
 
@@ -102,6 +106,20 @@ load_key(struct tsig_key *out, struct hash *digest, const char *path, struct rea
 	return status;
 }
 
+/* Read the CA file. @param out stays closed if transfers use plain TCP. */
+static enum status
+load_tls(struct tls *out, const struct conf *conf, struct reason *reason)
+{
+	struct reason why = { "" };
+
+	if (conf->primary_tls[0].port == 0)
+		return OK;
+	const enum status status = tls_open_client(out, conf->primary_cacert, &why);
+	if (status != OK)
+		reason_set(reason, "'primary.cacert': %.450s", why.text);
+	return status;
+}
+
 enum status
 secondary_check_conf(struct dname *apex, const struct conf *conf, struct reason *reason)
 {
@@ -113,7 +131,11 @@ secondary_check_conf(struct dname *apex, const struct conf *conf, struct reason 
 		reason_set(reason, "'primary.zone': %.450s", why.text);
 		return ERR_MALFORMED;
 	}
-	const enum status status = load_key(&key, &digest, conf->primary_key, reason);
+	struct tls tls = { 0 };
+	enum status status = load_tls(&tls, conf, reason);
+	tls_close(&tls);
+	if (status == OK)
+		status = load_key(&key, &digest, conf->primary_key, reason);
 	mac_ops_openssl.release(key.mac);
 	return status;
 }
@@ -121,6 +143,10 @@ secondary_check_conf(struct dname *apex, const struct conf *conf, struct reason 
 enum status
 secondary_prepare(struct secondary *secondary, const struct conf *conf, struct reason *reason)
 {
+	tls_close(&secondary->prepared_tls);
+	const enum status status = load_tls(&secondary->prepared_tls, conf, reason);
+	if (status != OK)
+		return status;
 	mac_ops_openssl.release(secondary->prepared_key.mac);
 	secondary->prepared_key.mac = NULL;
 	return load_key(
@@ -144,6 +170,10 @@ secondary_configure(struct secondary *secondary, const struct conf *conf)
 	next->digest = secondary->prepared_digest;
 	next->n_addresses = conf->n_primaries;
 	memcpy(next->addresses, conf->primaries, sizeof next->addresses);
+	memcpy(next->primary_tls, conf->primary_tls, sizeof next->primary_tls);
+	tls_close(&next->tls);
+	next->tls = secondary->prepared_tls;
+	secondary->prepared_tls = (struct tls){ 0 };
 	pthread_mutex_unlock(&secondary->mutex);
 	secondary->prepared_key.mac = NULL;
 	secondary->configured_digest = secondary->prepared_digest;
@@ -171,9 +201,13 @@ take_settings(struct secondary *secondary)
 		secondary->env.key = next->key;
 		secondary->key_digest = next->digest;
 		next->key.mac = NULL;
+		tls_close(&secondary->env.tls);
+		secondary->env.tls = next->tls;
+		next->tls = (struct tls){ 0 };
 		secondary->n_primaries = next->n_addresses;
 		for (size_t i = 0; i < next->n_addresses; i++)
-			secondary->primaries[i] = primary_make(&next->addresses[i]);
+			secondary->primaries[i] =
+			    primary_make(&next->addresses[i], &next->primary_tls[i]);
 	}
 	pthread_mutex_unlock(&secondary->mutex);
 }
@@ -448,6 +482,7 @@ follow(void *arg)
 		run_round(secondary);
 		wakeup_signal(secondary->first_round);
 		copy_file_tick(&secondary->file, &secondary->copy, clock_mono_ms());
+		primary_probe_tls(secondary->primaries, secondary->n_primaries, &secondary->env);
 		const uint64_t now_ms = clock_mono_ms();
 		wait_ms = next_ms > now_ms ? next_ms - now_ms : 0;
 	} while (poll(&stop, 1, (int)wait_ms) <= 0);
@@ -557,6 +592,9 @@ secondary_stop(struct secondary *secondary)
 	mac_ops_openssl.release(secondary->env.key.mac);
 	mac_ops_openssl.release(secondary->next.key.mac);
 	mac_ops_openssl.release(secondary->prepared_key.mac);
+	tls_close(&secondary->env.tls);
+	tls_close(&secondary->next.tls);
+	tls_close(&secondary->prepared_tls);
 	keyring_destroy(secondary->keyring);
 	pthread_mutex_destroy(&secondary->mutex);
 	sec_wipe(&secondary->secrets, sizeof secondary->secrets);

@@ -12,7 +12,7 @@
 
 struct secondary;
 
-/* Check the settings of the section `primary`, and read the key file.
+/* Check the settings of the section `primary`, and read the key file and the CA file.
  * @param apex out: the zone. @return OK; otherwise with reason. */
 MUST_CHECK enum status secondary_check_conf(
     struct dname *apex, const struct conf *conf, struct reason *reason);
@@ -34,8 +34,8 @@ const struct dname *secondary_apex(const struct secondary *secondary);
 
 /*
  * The two steps of a reload (replica/service/reload.h), on the thread that runs it. The first reads
- * the key file, and changes nothing. After the second, the next poll uses that key and the new
- * primaries.
+ * the key file and the CA file, and changes nothing. After the second, the next poll uses those
+ * and the new primaries.
  * @return as secondary_check_conf.
  */
 MUST_CHECK enum status secondary_prepare(

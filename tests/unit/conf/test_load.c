@@ -314,6 +314,65 @@ conf_load__bad_secondary__refused(void **state)
 	}
 }
 
+#define PIN "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwd+/8="
+#define FOLLOW(list) LISTEN "primary:\n" ZONE KEY "  addresses: [" list "]\n"
+#define BY_PIN " tls-port=853 tls-pin=" PIN
+#define BY_NAME " tls-name=r2.example. tls-port=8853"
+#define CACERT "  cacert: /ca.crt\n"
+
+/* Rule: each primary has its own TLS port, and its own pin or name. */
+static void
+conf_load__primaries_with_tls__each_its_own(void **state)
+{
+	(void)state;
+	expect_good(FOLLOW("192.0.2.1:53" BY_PIN ", '[2001:db8::2]:53" BY_NAME "'") CACERT);
+	assert_int_equal(loaded.primary_tls[0].port, 853);
+	assert_string_equal(loaded.primary_tls[0].pin, PIN);
+	assert_string_equal(loaded.primary_tls[0].name, "");
+	assert_int_equal(loaded.primary_tls[1].port, 8853);
+	assert_string_equal(loaded.primary_tls[1].pin, "");
+	assert_string_equal(loaded.primary_tls[1].name, "r2.example");
+}
+
+/* Rule: settings for TLS that are incomplete or ambiguous are refused, with an example. */
+static void
+conf_load__half_given_tls__refused(void **state)
+{
+	static const char *const cases[][2] = {
+		{ FOLLOW("192.0.2.1:53" BY_PIN ", 192.0.2.2:53" BY_PIN ", 192.0.2.3:53"),
+		    "'192.0.2.3:53' differs from the first address" },
+		{ FOLLOW("192.0.2.1:53, 192.0.2.2:53" BY_PIN), "all registrars use TLS, or none" },
+		{ FOLLOW("192.0.2.1:53 tls-port=853"), "lacks tls-pin or tls-name" },
+		{ FOLLOW("192.0.2.1:53 tls-port=853") CACERT, "lacks tls-pin or tls-name" },
+		{ FOLLOW("192.0.2.1:853 tls-pin=" PIN), "lacks tls-port" },
+		{ FOLLOW("192.0.2.1:53," BY_PIN), "without a comma" },
+		{ FOLLOW("192.0.2.1:53 " PIN), "is unknown" },
+		{ FOLLOW("192.0.2.1:53" BY_PIN " tls-port=854"), "a second tls-port" },
+		{ FOLLOW("192.0.2.1:53" BY_PIN " tls-name=r1") CACERT, "a second tls-pin or" },
+		{ FOLLOW("192.0.2.1:53 tls-port=65536 tls-pin=" PIN), "needs a port" },
+		{ FOLLOW("192.0.2.1:53 tls-port=853 tls-pin="), "44 characters" },
+		{ FOLLOW("192.0.2.1:53 tls-port=853 tls-pin=A" PIN), "44 characters" },
+		{ FOLLOW("192.0.2.1:53 tls-port=853 tls-name=") CACERT, "needs a host name" },
+		{ FOLLOW("192.0.2.1:53 tls-port=853 tls-name=.example") CACERT,
+		    "needs a host name" },
+		{ FOLLOW("192.0.2.1:53" BY_NAME), "'primary.cacert' is missing" },
+		{ FOLLOW("192.0.2.1:53") CACERT, "'primary.cacert' checks no registrar" },
+		{ FOLLOW("192.0.2.1:53" BY_PIN) CACERT, "'primary.cacert' checks no registrar" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		char *said = NULL;
+		assert_int_equal(
+		    load_bytes(cases[i][0], strlen(cases[i][0]), &said), ERR_MALFORMED);
+		if (strstr(said, cases[i][1]) == NULL)
+			fail_msg("'%s' lacks '%s'", said, cases[i][1]);
+		assert_true(strstr(said, "'192.0.2.1:53 tls-port=853 ") != NULL ||
+		    strstr(said, "such as /etc/ssl") != NULL);
+		free(said);
+	}
+}
+
 /* Rule: control characters are refused. */
 static void
 conf_load__control_characters__malformed(void **state)
@@ -396,6 +455,8 @@ main(void)
 		cmocka_unit_test(conf_load__bad_files__exact_words),
 		cmocka_unit_test(conf_load__primary__secondary),
 		cmocka_unit_test(conf_load__bad_secondary__refused),
+		cmocka_unit_test(conf_load__primaries_with_tls__each_its_own),
+		cmocka_unit_test(conf_load__half_given_tls__refused),
 		cmocka_unit_test(conf_load__control_characters__malformed),
 		cmocka_unit_test(conf_load__long_socket_path__refused),
 		cmocka_unit_test(conf_load__huge_and_full_of_faults__bounded),
