@@ -9,6 +9,15 @@ primary:
   key: /etc/e164d/transfer.key
   # List every registrar: one that is cut off from the others looks current.
   addresses: [192.0.2.1:53, 192.0.2.2:53, 192.0.2.3:53]
+  # To transfer over TLS, use this list instead. On each registrar,
+  # "e164ctl status --verbose" shows its TLS pin.
+  # addresses:
+  #   - 192.0.2.1:53 tls-port=853 tls-pin=PIN-OF-R1
+  #   - 192.0.2.2:53 tls-port=853 tls-pin=PIN-OF-R2
+  #   - 192.0.2.3:53 tls-port=853 tls-pin=PIN-OF-R3
+  # If a certificate authority issues their certificates, replace each tls-pin
+  # with a name, as in tls-name=r1.example.net, and add:
+  # cacert: /etc/ssl/certs/ca-certificates.crt
 listen:
   dns: [192.0.2.54:53]
   http: [127.0.0.1:8164]  # /healthz, /readyz and /metrics
