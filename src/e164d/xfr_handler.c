@@ -29,7 +29,8 @@
 enum {
 	CHUNK = 64 * 1024, /* bytes that are sent in one turn */
 	BUFFER = CHUNK + TCP_PREFIX + MESSAGE_MAX,
-	TICK_MS = 50, /* between two checks for slow clients */
+	TICK_MS = 50,         /* between two checks for slow clients */
+	FURTHER_PER_TURN = 4, /* further transfers that advance in one turn */
 };
 
 struct transfer {
@@ -47,7 +48,10 @@ struct transfer {
 	bool is_done;
 	/* used by the job alone: */
 	int fd;
-	struct xfr *xfr;                     /* NULL: not begun yet */
+	bool is_first;   /* its key has no older transfer */
+	bool is_resting; /* it has only just become the first, and skips one turn */
+	uint64_t round;  /* the last one in which it has advanced as a further transfer */
+	struct xfr *xfr; /* NULL: not begun yet */
 	const struct image_version *version; /* acquired; NULL: released */
 	size_t used;                         /* bytes of the image at the beginning */
 	uint8_t *buffer;                     /* BUFFER bytes */
@@ -72,7 +76,9 @@ struct xfr_handler {
 	/* used by the job alone: */
 	struct transfer_list transfers;
 	struct diffs diffs;
-	bool is_overloaded; /* some transfers are queued */
+	uint64_t round;        /* ends when each further transfer has had a turn */
+	bool has_queued;       /* some transfer has no slot */
+	bool has_queued_first; /* some first transfer has none */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
 	struct transfer_list queue;    /* new ones */
@@ -86,6 +92,7 @@ struct turn {
 	uint64_t now_ms;
 	uint64_t end_ms;
 	uint32_t write_ms;
+	unsigned n_due; /* further transfers that have asked to work in it */
 };
 
 enum progress {
@@ -168,8 +175,15 @@ fill(struct transfer *transfer, const struct turn *turn)
 static bool
 is_too_slow(const struct transfer *transfer, const struct turn *turn)
 {
-	return turn->now_ms - transfer->moved_ms >= turn->write_ms ||
-	    turn->now_ms - transfer->filled_ms >= (uint64_t)turn->write_ms * TCP_DRAIN_FACTOR;
+	const struct xfr_handler *handler = transfer->handler;
+	const bool is_in_the_way =
+	    transfer->is_first ? handler->has_queued_first : handler->has_queued;
+	uint64_t write_ms = turn->write_ms;
+
+	if (is_in_the_way && write_ms > XFR_OVERLOAD_MS)
+		write_ms = XFR_OVERLOAD_MS;
+	return turn->now_ms - transfer->moved_ms >= write_ms ||
+	    turn->now_ms - transfer->filled_ms >= write_ms * TCP_DRAIN_FACTOR;
 }
 
 /* Send as much of the buffer as the socket accepts. */
@@ -266,43 +280,102 @@ finish(struct transfer *transfer, enum progress progress)
 
 /* --- all transfers */
 
+/* Make the oldest transfer of a key its first, if it has any. Call this whenever one of its
+ * transfers comes or goes. A secondary may ask again before we have noticed that its last
+ * connection is dead, and the new transfer must not remain a further one after that.
+ * @return that transfer, or NULL. */
+static struct transfer *
+mark_first(struct xfr_handler *handler, uint64_t account)
+{
+	struct transfer *transfer;
+
+	TAILQ_FOREACH(transfer, &handler->transfers, entry) {
+		if (transfer->account == account) {
+			transfer->is_first = true;
+			break;
+		}
+	}
+	return transfer;
+}
+
 /* Fetch new transfers and limits. */
 static void
 prepare_turn(struct xfr_handler *handler, struct turn *turn)
 {
-	turn->now_ms = clock_mono_ms();
+	*turn = (struct turn){ .now_ms = clock_mono_ms() };
 	pthread_mutex_lock(&handler->mutex);
+	struct transfer *added = TAILQ_FIRST(&handler->queue);
 	TAILQ_CONCAT(&handler->transfers, &handler->queue, entry);
 	turn->end_ms = handler->end_ms;
 	turn->write_ms = handler->write_ms;
 	pthread_mutex_unlock(&handler->mutex);
-	if (handler->is_overloaded && turn->write_ms > XFR_OVERLOAD_MS)
-		turn->write_ms = XFR_OVERLOAD_MS;
+	for (; added != NULL; added = TAILQ_NEXT(added, entry))
+		(void)mark_first(handler, added->account);
 }
 
-/* Advance the first XFR_ACTIVE_MAX transfers. One that finishes makes way for
- * the next.
+/* Whether a transfer that has a slot may work in this turn. Further transfers take turns among
+ * themselves. Otherwise a carrier with 192 of them would make every other transfer take 192 times
+ * as long. */
+static bool
+claim_turn(struct transfer *transfer, struct turn *turn)
+{
+	const uint64_t round = transfer->handler->round;
+
+	if (transfer->is_waiting) /* it is only checked for its timeout */
+		return true;
+	if (transfer->is_first) {
+		const bool was_resting = transfer->is_resting;
+		transfer->is_resting = false;
+		return !was_resting;
+	}
+	if (transfer->round == round || ++turn->n_due > FURTHER_PER_TURN)
+		return false;
+	transfer->round = round;
+	return true;
+}
+
+/* Advance the transfers that have a slot. The slots go to the oldest transfers, and one that
+ * finishes makes way for the next.
  * @return true if any can continue immediately. */
 static bool
-advance_all(struct xfr_handler *handler, const struct turn *turn)
+advance_all(struct xfr_handler *handler, struct turn *turn)
 {
-	struct transfer *transfer = TAILQ_FIRST(&handler->transfers);
+	unsigned n_active = 0;
+	unsigned n_further = 0;
+	bool has_queued = false;
+	bool has_queued_first = false;
 	bool is_ready = false;
+	struct transfer *next;
 
-	for (unsigned n = 0; n < XFR_ACTIVE_MAX && transfer != NULL;) {
-		struct transfer *next = TAILQ_NEXT(transfer, entry);
-		enum progress progress = advance(transfer, turn);
+	for (struct transfer *transfer = TAILQ_FIRST(&handler->transfers); transfer != NULL;
+	    transfer = next) {
+		next = TAILQ_NEXT(transfer, entry);
+		if (n_active == XFR_ACTIVE_MAX ||
+		    (!transfer->is_first && n_further == XFR_FURTHER_MAX)) {
+			has_queued = true;
+			has_queued_first |= transfer->is_first;
+			continue;
+		}
+		const enum progress progress =
+		    claim_turn(transfer, turn) ? advance(transfer, turn) : READY;
 		transfer->is_waiting = progress == BLOCKED;
 		is_ready = is_ready || !transfer->is_waiting;
 		if (progress == DONE || progress == ABORTED) {
 			TAILQ_REMOVE(&handler->transfers, transfer, entry);
+			/* A key's short transfers must not all run in one turn, each as the next first. */
+			struct transfer *successor = mark_first(handler, transfer->account);
+			if (successor != NULL && transfer->is_first)
+				successor->is_resting = true;
 			finish(transfer, progress);
 		} else {
-			n++;
+			n_active++;
+			n_further += !transfer->is_first;
 		}
-		transfer = next;
 	}
-	handler->is_overloaded = transfer != NULL;
+	handler->has_queued = has_queued;
+	handler->has_queued_first = has_queued_first;
+	if (turn->n_due <= FURTHER_PER_TURN)
+		handler->round++;
 	return is_ready;
 }
 
@@ -475,6 +548,7 @@ xfr_handler_start(struct xfr_handler **out, const struct query_env *env, struct 
 		return ERR_BUSY;
 	}
 	handler->quotas = account_quotas_create(XFR_QUEUE_MAX, 0);
+	account_quotas_keep_half(handler->quotas);
 	handler->work = work_queue_create("transfer", WORK_NORMAL);
 	handler->job = (struct work_item){ .run = send_transfers, .arg = handler };
 	*out = handler;

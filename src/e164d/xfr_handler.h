@@ -3,11 +3,17 @@
  * detaches the connection. One worker serves all transfers round-robin, 64 KiB
  * at a time, so a slow secondary delays no other.
  *
- * A transfer is aborted if the secondary reads nothing within 
+ * Competing carriers hold the keys, and a secondary with a key of its own needs
+ * one transfer at a time. So the oldest transfer of each key is its *first*,
+ * and takes precedence. The *further* transfers of all keys together get only a
+ * part of the slots, of the queue and of the worker's time.
+ *
+ * A transfer is aborted if the secondary reads nothing within
  * tcp.write-timeout, or needs eight times that for 64 KiB, or if the transfer prevents
  * more than XFR_RETAINED_MAX bytes of old versions of the zone (zone/image.h)
  * from being freed. While other transfers are queued, the timeout is at most
- * XFR_OVERLOAD_MS.
+ * XFR_OVERLOAD_MS. A queued further transfer does not shorten the timeout of a
+ * first one.
  *
  *	query thread                                worker
  *	query_answer: wants_transfer
@@ -29,9 +35,13 @@
 #include <stdint.h>
 
 enum {
-	XFR_ACTIVE_MAX = 256,   /* transfers that are being sent */
-	XFR_QUEUE_MAX = 4096,   /* active and queued transfers */
-	XFR_KEY_MAX = 128,      /* those of one key, so that it makes no other wait */
+	XFR_ACTIVE_MAX = 256,              /* slots: transfers that are being sent */
+	XFR_RESERVED = XFR_ACTIVE_MAX / 4, /* slots that only first transfers get */
+	XFR_FURTHER_MAX = XFR_ACTIVE_MAX - XFR_RESERVED,
+	XFR_KEY_MAX = XFR_ACTIVE_MAX / 2, /* active and queued transfers of one key */
+	/* Active and queued transfers. Each holds a TCP connection that cannot be evicted, so half
+	 * of them are kept for keys that have few. */
+	XFR_QUEUE_MAX = XFR_ACTIVE_MAX * 4,
 	XFR_OVERLOAD_MS = 1000, /* write timeout while others are queued */
 	XFR_END_MS = 500,       /* grace period when e164d stops */
 	/* growth of the image that one transfer may cause */
@@ -62,7 +72,7 @@ void xfr_handler_stop(struct xfr_handler *handler);
  * Start a transfer. Called by the query thread that received the query.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
- * @return false if there are already XFR_QUEUE_MAX transfers.
+ * @return false if the queue has no space for another transfer of this key.
  */
 MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
     const struct net_origin *origin, struct blob in, const struct query_result *wanted);

@@ -4,6 +4,8 @@ clients that do not take theirs, messages to secondaries."""
 import base64
 import contextlib
 import os
+import pathlib
+import re
 import select
 import signal
 import socket
@@ -15,7 +17,7 @@ import dns.message
 import dns.opcode
 import dns.rdatatype
 
-from fixtures import cluster_fixture, fixture, netns, update_fixture, wire
+from fixtures import cluster_fixture, fixture, netns, secondary_fixture, update_fixture, wire
 
 AXFR, IXFR = "AXFR", "IXFR"
 
@@ -217,6 +219,74 @@ class Transfers(unittest.TestCase):
             fixture.until("it is on its way", lambda: self.registrar.status()["xfr_bytes"] > 0)
             self.registrar.stop()
             self.registrar.start()
+
+
+class Rivals(unittest.TestCase):
+    """Each carrier has a few transfer keys, and none may hold up another's secondary."""
+
+    def setUp(self):
+        self.registrar = fixture.Registrar(extra="threads: 1\ntcp:\n  write-timeout: 600s\n")
+        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(self.registrar.start().stop)
+        rows = "".join(f"+4930{i:07},A,{os.urandom(100).hex()}\n" for i in range(2000))
+        self.registrar.ctl("import", "-", "--format", "csv", input=f"number,ocn,x-noise\n{rows}")
+
+    def new_key(self, name):
+        return update_fixture.Key(secondary_fixture.transfer_key(self.registrar, name))
+
+    def ask_at_once(self, keys, rcvbuf=4096):
+        """Ask for a full transfer with each key, and return the connections. With the default
+        buffer, a transfer stalls until it is read."""
+        queries = {key: query(key, AXFR) for key in set(keys)}
+        connections = [
+            self.enterContext(wire.Tcp(self.registrar.address, rcvbuf=rcvbuf)) for _ in keys
+        ]
+        self.registrar.child.send_signal(signal.SIGSTOP)
+        for connection, key in zip(connections, keys):
+            connection.send(queries[key], wire.query(fixture.ZONE, "SOA", 7))
+        self.registrar.child.send_signal(signal.SIGCONT)
+        return connections
+
+    def counts(self, counter, at_least):
+        fixture.until(counter, lambda: self.registrar.status()[counter] >= at_least)
+
+    def read_to_the_end(self, connection):
+        while (message := connection.recv()) and message[:2] != b"\0\7":
+            pass
+        self.assertIsNotNone(message, "the transfer was aborted")
+
+    def test_two_keys_get_neither_all_slots_nor_another_transfer_aborted(self):
+        """The rival's transfers have to queue although 256 would fit, so its stalled ones are
+        aborted. The honest one has stalled for longer, and began while the registrar still counted
+        an earlier one of its key."""
+        honest = self.new_key("honest")
+        (dead,) = self.ask_at_once([honest])
+        dead.recv()
+        (paused,) = self.ask_at_once([honest])
+        paused.recv()
+        dead.close()
+        self.counts("xfr_aborted", 1)
+        self.ask_at_once([self.new_key("east")] * 128 + [self.new_key("west")] * 127)
+        self.counts("xfr_aborted", 2)
+        self.read_to_the_end(paused)
+
+    def test_many_keys_leave_connections_for_others(self):
+        """No client can evict the connection of a transfer, so the queue must refuse some."""
+        self.ask_at_once([self.new_key(f"rival{i}") for i in range(6)] * 128)
+        self.counts("query_servfail", 6 * 128 - 512 - 6 * 2)
+        self.read_to_the_end(*self.ask_at_once([self.new_key("honest")]))
+
+    def test_many_transfers_get_no_more_time_than_a_few(self):
+        """All transfers are equally long, and the honest one is asked for last."""
+        keys = [self.new_key("rival")] * 40 + [self.new_key("honest")]
+        connections = self.ask_at_once(keys, rcvbuf=1 << 20)
+        for connection in reversed(connections):
+            self.read_to_the_end(connection)
+        log = pathlib.Path(self.registrar.log)
+        ended = fixture.until(
+            "the log", lambda: re.findall(r"event=transfer-full .* key=(\w+)", log.read_text())
+        )
+        self.assertIn("honest", ended[:5])
 
 
 def notification(secondary):
