@@ -30,6 +30,7 @@ enum {
 	CHUNK = 64 * 1024, /* bytes that are sent in one turn */
 	BUFFER = CHUNK + TCP_PREFIX + MESSAGE_MAX,
 	TICK_MS = 50,         /* between two checks for slow clients */
+	SILENCE_MS = 1000,    /* after which a message does not wait for a full buffer */
 	FURTHER_PER_TURN = 4, /* further transfers that advance in one turn */
 };
 
@@ -165,7 +166,8 @@ fill(struct transfer *transfer, const struct turn *turn)
 	put_u16(to, (uint16_t)len);
 	transfer->end += TCP_PREFIX + len;
 	transfer->is_last = result == XFR_LAST;
-	transfer->is_filled = transfer->is_last || transfer->end >= CHUNK;
+	transfer->is_filled = transfer->is_last || transfer->end >= CHUNK ||
+	    turn->now_ms - transfer->moved_ms >= SILENCE_MS;
 	transfer->filled_ms = turn->now_ms;
 	return MADE_MESSAGE;
 }
@@ -219,6 +221,9 @@ advance(struct transfer *transfer, const struct turn *turn)
 		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
 	if (transfer->xfr == NULL && !begin(transfer, turn))
 		return ABORTED;
+	if (transfer
+		->is_first) /* the memory for that would be too much for all of a key's transfers */
+		xfr_skip_repeats(transfer->xfr);
 	while (!transfer->is_filled) {
 		enum progress progress = fill(transfer, turn);
 		if (progress != MADE_MESSAGE)

@@ -8,9 +8,25 @@
 #include "model/numbering.h"
 #include "nameserver/xfr/stored.h"
 
+#include <search.h>
 #include <string.h>
 
 static const struct blob nothing = { .data = NULL }; /* also the owner of the apex */
+
+static int
+compare_owners(const void *a, const void *b)
+{
+	return blob_compare(*(const struct blob *)a, *(const struct blob *)b);
+}
+
+static void
+forget_sent(struct stored_sender *sender)
+{
+	while (sender->sent != NULL) /* a tree node begins with the key pointer */
+		(void)tdelete(*(void **)sender->sent, &sender->sent, compare_owners);
+	sender->n_sent = 0;
+	arena_reset(&sender->sent_owners);
+}
 
 void
 stored_sender_init(struct stored_sender *sender, const struct image_version *version,
@@ -21,6 +37,7 @@ stored_sender_init(struct stored_sender *sender, const struct image_version *ver
 	};
 	arena_init(&sender->changeset);
 	arena_init(&sender->records);
+	arena_init(&sender->sent_owners);
 	image_walk_begin(&sender->walk, version, WALK_STORED, nothing, nothing);
 }
 
@@ -29,6 +46,8 @@ stored_sender_fini(struct stored_sender *sender)
 {
 	arena_fini(&sender->changeset);
 	arena_fini(&sender->records);
+	forget_sent(sender);
+	arena_fini(&sender->sent_owners);
 }
 
 void
@@ -37,6 +56,12 @@ stored_sender_since(struct stored_sender *sender, uint64_t slot)
 	require(slot < image_slot(sender->version));
 	sender->phase = STORED_CHANGES;
 	sender->slot = slot;
+}
+
+void
+stored_sender_skip_repeats(struct stored_sender *sender)
+{
+	sender->skips_repeats = true;
 }
 
 bool
@@ -124,6 +149,26 @@ send_piece(struct stored_sender *sender, struct pack *pack)
 
 /* --- the names of the changesets */
 
+/* Remember that a name is sent. Its records come from the version, so once is enough. Otherwise a
+ * carrier could outrun every secondary's link with small requests that change many large names.
+ * The set is a balanced tree because carriers choose the names, and could make them collide in a
+ * hash table. @return false: it was sent already. */
+static bool
+note_sent(struct stored_sender *sender, struct blob owner)
+{
+	if (!sender->skips_repeats)
+		return true;
+	if (tfind(&owner, &sender->sent, compare_owners) != NULL)
+		return false;
+	if (sender->n_sent == STORED_REMEMBERED_MAX)
+		forget_sent(sender);
+	struct blob *copy = arena_alloc(&sender->sent_owners, sizeof *copy);
+	*copy = arena_copy_blob(&sender->sent_owners, owner);
+	ensure(tsearch(copy, &sender->sent, compare_owners) != NULL);
+	sender->n_sent++;
+	return true;
+}
+
 /* Begin the next public name of the current changeset. @return false: there is none. */
 static bool
 begin_changed_name(struct stored_sender *sender)
@@ -132,7 +177,7 @@ begin_changed_name(struct stored_sender *sender)
 		while (sender->next_change < sender->transactions->n_changes) {
 			const struct blob owner =
 			    sender->transactions->changes[sender->next_change++].owner;
-			if (owner_scope(owner) == SCOPE_PUBLIC) {
+			if (owner_scope(owner) == SCOPE_PUBLIC && note_sent(sender, owner)) {
 				begin_name(sender, owner);
 				return true;
 			}
@@ -184,6 +229,19 @@ advance_changes(struct stored_sender *sender, unsigned *n_slots, size_t *n_bytes
 
 /* --- the transfer */
 
+/* End a step that has read enough changesets. A long run of them may have nothing new, but a
+ * secondary gives up on a silent connection. So some steps end the message. They repeat the apex,
+ * because a secondary refuses an empty message. */
+static enum fill
+pause_changes(struct stored_sender *sender, struct pack *pack)
+{
+	if (++sender->n_pauses % STORED_PAUSES_MAX != 0)
+		return FILL_LATER;
+	begin_name(sender, nothing);
+	(void)send_piece(sender, pack); /* what does not fit begins the next message */
+	return FILL_FULL;
+}
+
 /* @return false: the message must be sent first. */
 static bool
 send_reset(struct stored_sender *sender, struct pack *pack)
@@ -211,7 +269,7 @@ stored_sender_fill(struct stored_sender *sender, struct pack *pack)
 		switch (sender->phase) {
 		case STORED_CHANGES:
 			if (!advance_changes(sender, &n_slots, &n_bytes))
-				return FILL_LATER;
+				return pause_changes(sender, pack);
 			break;
 		case STORED_RESET:
 			if (!send_reset(sender, pack))

@@ -8,6 +8,11 @@
 #include "nameserver/xfr/pack.h"
 #include "zone/walk.h"
 
+enum {
+	STORED_REMEMBERED_MAX = 65536, /* names; about 5 MB for numbers */
+	STORED_PAUSES_MAX = 16,        /* steps that only read changesets, for each message */
+};
+
 enum stored_phase {
 	STORED_CHANGES, /* the names of the changesets */
 	STORED_RESET,
@@ -27,6 +32,11 @@ struct stored_sender {
 	const struct transaction *transactions; /* those that are left */
 	size_t n_transactions;
 	size_t next_change; /* of the first one */
+	unsigned n_pauses;  /* for reading changesets */
+	bool skips_repeats;
+	void *sent; /* a tree of tsearch(3) with the changed names that were sent */
+	size_t n_sent;
+	struct arena sent_owners;
 	struct image_walk walk;
 	/* the name that is being sent: */
 	bool has_name;
@@ -46,6 +56,10 @@ void stored_sender_fini(struct stored_sender *sender);
 /* Send only the names that have changed after a slot, which is before that of the version. Call
  * this before stored_sender_fill. If a changeset turns out to be missing, a reset follows. */
 void stored_sender_since(struct stored_sender *sender, uint64_t slot);
+
+/* From now on, send a changed name only once, however often it has changed. The sender remembers
+ * up to STORED_REMEMBERED_MAX names for that, and then starts over. */
+void stored_sender_skip_repeats(struct stored_sender *sender);
 
 /* Add records to a message, in bounded time. @return never FILL_FAILED. */
 enum fill stored_sender_fill(struct stored_sender *sender, struct pack *pack);

@@ -115,6 +115,13 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 }
 
 void
+xfr_skip_repeats(struct xfr *xfr)
+{
+	if (xfr->stored != NULL)
+		stored_sender_skip_repeats(xfr->stored);
+}
+
+void
 xfr_destroy(struct xfr *xfr)
 {
 	if (xfr == NULL)

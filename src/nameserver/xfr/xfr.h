@@ -49,6 +49,10 @@ struct xfr;
  */
 struct xfr *xfr_create(struct arena *arena, const struct xfr_config *config);
 
+/* From now on, send each changed name only once, if this is an IXFR of stored records. That takes
+ * some megabytes (stored_send.h), so the caller limits how many transfers do it. */
+void xfr_skip_repeats(struct xfr *xfr);
+
 /* End a transfer. Its arena is the caller's. NULL is allowed. */
 void xfr_destroy(struct xfr *xfr);
 

@@ -22,9 +22,11 @@ from fixtures import cluster_fixture, fixture, netns, secondary_fixture, update_
 AXFR, IXFR = "AXFR", "IXFR"
 
 
-def query(key, kind, serial=0):
+def query(key, kind, serial=0, is_stored=False):
     """A signed transfer query as bytes."""
     message = dns.message.make_query(fixture.ZONE, kind)
+    if is_stored:
+        message.use_edns(options=[secondary_fixture.STORED])
     message.flags = 0
     if kind == IXFR:
         message.authority.append(
@@ -287,6 +289,27 @@ class Rivals(unittest.TestCase):
             "the log", lambda: re.findall(r"event=transfer-full .* key=(\w+)", log.read_text())
         )
         self.assertIn("honest", ended[:5])
+
+    def test_only_the_oldest_transfer_of_a_key_remembers_names(self):
+        """So a secondary gets a name once, and 128 transfers cannot fill the memory with lists."""
+        key, serial = self.new_key("honest"), self.registrar.status()["serial"]
+        for i in range(5):
+            self.registrar.ctl("set", "+49300000007", f"cnam=NAME{i}")
+        data = query(key, IXFR, serial, is_stored=True)
+        self.assertEqual(stream(self.registrar.address, data).count(b"NAME4"), 1)
+        self.ask_at_once([key])[0].recv()
+        self.assertEqual(stream(self.registrar.address, data).count(b"NAME4"), 5)
+
+    @fixture.slow
+    def test_a_transfer_forgets_names_rather_than_grow(self):
+        key, serial = self.new_key("honest"), self.registrar.status()["serial"]
+        self.registrar.ctl("set", "+49300000007", "cnam=BEFORE")
+        rows = "".join(f"+3314{i:07},A\n" for i in range(65536))
+        self.registrar.ctl("import", "-", "--format", "csv", input=f"number,ocn\n{rows}")
+        for name in "BETWEEN", "AFTER":
+            self.registrar.ctl("set", "+49300000007", f"cnam={name}")
+        data = query(key, IXFR, serial, is_stored=True)
+        self.assertEqual(stream(self.registrar.address, data).count(b"AFTER"), 2)
 
 
 def notification(secondary):

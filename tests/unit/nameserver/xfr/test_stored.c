@@ -10,6 +10,7 @@
 #include "nameserver/xfr/primary_query.h"
 #include "nameserver/xfr/stored.h"
 #include "nameserver/xfr/stored_receive.h"
+#include "nameserver/xfr/stored_send.h"
 #include "thorough.h"
 #include "unit/blob.h"
 #include "unit/nameserver/xfr/world.h"
@@ -47,6 +48,7 @@ static struct {
 static struct {
 	enum xfr_kind kind;
 	unsigned n_messages;
+	unsigned n_records;
 	unsigned n_pauses;
 	unsigned reset_at;   /* the message that began with a reset, from 1; or 0 */
 	size_t longest_step; /* bytes of changesets */
@@ -124,6 +126,7 @@ relay(struct xfr *xfr, struct primary_query *query)
 		last.n_messages++;
 		assert_int_equal(primary_query_check(query, &m, (struct blob){ out, len }, NOW_S),
 		    PRIMARY_ANSWERED);
+		last.n_records += m.counts[SECTION_ANSWER];
 		status = stored_receive(&copy.receiver, &m, &reason);
 		if (copy.receiver.has_reset && last.reset_at == 0)
 			last.reset_at = last.n_messages;
@@ -161,6 +164,7 @@ transfer(uint16_t type)
 	assert_int_equal(tsig_check(&config.tsig, &env, &m, &tsig, &key), OK);
 	arena_init(&arena);
 	struct xfr *xfr = xfr_create(&arena, &config);
+	xfr_skip_repeats(xfr);
 	begin();
 	const enum status status = relay(xfr, &query);
 	xfr_destroy(xfr);
@@ -493,6 +497,31 @@ transfer__many_changesets__bounded_steps(void **state)
 	follow(TYPE_IXFR);
 	assert_in_range(last.longest_step, 1, DIFF_STEP_BYTES + sizeof large + 1000);
 	assert_int_equal(last.kind, XFR_CHANGES);
+}
+
+/* Rule: a name is sent once, however often it has changed. */
+static void
+transfer__repeated_changes__each_name_once(void **state)
+{
+	(void)state;
+	follow(TYPE_AXFR);
+	for (unsigned i = 0; i < 30; i++)
+		set_text(i % 3, i % 2 == 0 ? "a" : "b");
+	follow(TYPE_IXFR);
+	assert_int_equal(last.n_records, 3 + 1); /* and the SOA */
+}
+
+/* Rule: changesets that have nothing new do not keep the connection silent. */
+static void
+transfer__long_run_of_repeats__messages_go_on(void **state)
+{
+	(void)state;
+	follow(TYPE_AXFR);
+	for (unsigned i = 0; i < 3 * STORED_PAUSES_MAX * DIFF_STEP_SLOTS + 1; i++)
+		set_text(1, i % 2 == 0 ? "a" : "b");
+	follow(TYPE_IXFR);
+	assert_int_equal(last.kind, XFR_CHANGES);
+	assert_int_equal(last.n_messages, 3 + 1);
 }
 
 /* Rule: not even the names of private and whois records are sent. The receiver would refuse them. */
@@ -846,6 +875,8 @@ main(void)
 		TEST(transfer__unknown_serial__reset),
 		TEST(transfer__busy_journal__waits),
 		TEST(transfer__many_changesets__bounded_steps),
+		TEST(transfer__repeated_changes__each_name_once),
+		TEST(transfer__long_run_of_repeats__messages_go_on),
 		TEST(transfer__private_names__not_sent),
 		TEST(transfer__numbering_record__only_public_part),
 		TEST(transfer__reset_too_large__unchanged),
