@@ -233,3 +233,35 @@ tests:
       - expr: *firing
         eval_time: 8m
         exp_samples: []
+  - name: a secondary is cut off for longer than an election
+    interval: 1m
+    input_series:
+      - {series: 'e164d_primaries_current{instance="bad"}', values: 3 0x3 1}
+      - {series: 'e164d_primaries_current{instance="good"}', values: 3 0 0 1x2}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="E164dSecondaryCutOff", instance="bad"}', value: 1}
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+  - name: a secondary cannot save its copy
+    interval: 1m
+    input_series:
+      - {series: 'e164d_copy_unsaved{instance="bad"}', values: 0 1x6 0}
+      - {series: 'e164d_copy_unsaved{instance="good"}', values: 0 1x3 0x3}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="E164dSecondaryUnsaved", instance="bad"}', value: 1}
+      - expr: *firing
+        eval_time: 8m
+        exp_samples: []

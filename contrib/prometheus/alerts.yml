@@ -116,6 +116,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} was last known to be current {{ $value | humanizeDuration }} ago"
           description: Its answers may lack recent ports. Look for the events primary-* and copy-* in its log.
+      - alert: E164dSecondaryCutOff
+        expr: e164d_primaries_current == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no registrar that has a quorum"
+          description: Its answers may lack recent ports. Run e164ctl check on the registrars, and look for the events primary-* in its log.
+      - alert: E164dSecondaryUnsaved
+        expr: e164d_copy_unsaved == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot save its copy"
+          description: A restart would begin with older data, or none. The event copy-unsaved in its log says what is wrong with the disk.
       - alert: E164NotifyDown
         expr: up{job="e164-notify"} == 0
         for: 5m

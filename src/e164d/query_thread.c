@@ -99,6 +99,17 @@ client_may_sign(void *arg, bool is_proven)
 	return false;
 }
 
+/* Only a signed query gets here, so this never runs in a secondary, which knows no keys. */
+static bool
+registrar_is_current(void *arg)
+{
+	struct query_thread *own = arg;
+	struct engine_status status;
+
+	engine_thread_status(own->server->service.engine_thread, &status);
+	return engine_status_is_current(&status, clock_mono_ms());
+}
+
 void
 query_thread_configure(struct server *server, const struct conf *conf)
 {
@@ -134,6 +145,7 @@ thread_start(void *arg, unsigned thread)
 	own->client = (struct query_client){ .keys = &own->cookie_keys,
 		.address = client_address,
 		.may_sign = client_may_sign,
+		.is_current = registrar_is_current,
 		.arg = own };
 	own->cookie_day = UINT32_MAX;
 	own->reader = publish_register(own->server->service.publish);

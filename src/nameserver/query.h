@@ -46,7 +46,7 @@ enum rrl_action {
 };
 
 /* The sender of the current query. The callbacks run only for queries that have
- * a cookie, are subject to a limit or need new signatures. */
+ * a cookie, are subject to a limit, need new signatures or are polls. */
 struct query_client {
 	const struct cookie_keys *keys; /* for view.now_s */
 	/* Get its IP address. @return bytes. */
@@ -60,6 +60,9 @@ struct query_client {
 	 * @param is_proven TCP or a cookie proves its address.
 	 * @return false: its budget is spent. */
 	bool (*may_sign)(void *arg, bool is_proven);
+	/* Whether this registrar has the cluster's changes. It runs only for the signed polls of a
+	 * secondary that runs e164d. NULL: it always has. */
+	bool (*is_current)(void *arg);
 	void *arg;
 };
 

@@ -109,6 +109,7 @@ end_poll(struct primary *primary)
 	const enum primary_answer answer = primary->answer;
 
 	primary_close(primary);
+	primary->is_current &= answer == PRIMARY_ANSWERED;
 	if (answer == PRIMARY_ANSWERED) {
 		if (primary->logged != LOG_IDS)
 			log_primary(LOG_PRIMARY_ANSWERS, primary, "its serial is known");
@@ -142,6 +143,7 @@ receive_poll(struct primary *primary)
 	if (primary->answer == PRIMARY_UNVERIFIED || primary->answer == PRIMARY_WRONG_KEY)
 		return;
 	if (primary->answer == PRIMARY_ANSWERED) {
+		primary->is_current = (message.flags & FLAG_AA) != 0;
 		primary->has_serial =
 		    soa_answer_read(&primary->serial, bytes, (size_t)len, message.id);
 		if (!primary->has_serial) /* the name is an alias */

@@ -27,6 +27,7 @@ struct primary {
 	struct net_address address;
 	struct conf_primary_tls tls;
 	bool has_serial; /* it has answered the last poll */
+	bool is_current; /* it answers polls, and says that it has the cluster's changes */
 	uint32_t serial;
 	uint64_t retry_ms; /* no transfer before this time; monotonic */
 	/* private: */

@@ -431,6 +431,16 @@ find_highest(struct secondary *secondary, uint64_t now_ms)
 	return best;
 }
 
+static void
+count_current_primaries(struct secondary *secondary)
+{
+	unsigned n = 0;
+
+	for (size_t i = 0; i < secondary->n_primaries; i++)
+		n += secondary->primaries[i].is_current;
+	secondary->service->copy.n_current_primaries = n;
+}
+
 /* Count a poll as contact if no primary is ahead, and one has this very serial. */
 static void
 judge_poll(struct secondary *secondary)
@@ -458,6 +468,7 @@ run_round(struct secondary *secondary)
 	take_settings(secondary);
 	primary_poll_all(secondary->primaries, secondary->n_primaries, &secondary->env,
 	    served_serial(secondary));
+	count_current_primaries(secondary);
 	judge_poll(secondary);
 	check_expiry(secondary);
 	struct primary *primary = find_highest(secondary, clock_mono_ms());

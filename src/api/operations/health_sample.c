@@ -212,6 +212,8 @@ health_sample_gather_secondary(struct service *service)
 	sample->status.usage.used = service->copy.zone_bytes;
 	sample->status.usage.max = service->conf->image_bytes;
 	sample->contact_age_ms = copy_status_age_ms(&service->copy);
+	sample->n_current_primaries = service->copy.n_current_primaries;
+	sample->is_copy_unsaved = service->copy.is_unsaved;
 	read_machine(sample, service->conf->state);
 	return sample;
 }

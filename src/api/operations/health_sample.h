@@ -46,8 +46,10 @@ struct health_sample {
 	uint64_t backup_slot;
 	bool has_orders; /* the next two could be read */
 	struct order_book orders;
-	uint64_t overdue_ms;     /* since the oldest timer of an order ran out */
-	uint64_t contact_age_ms; /* of a secondary */
+	uint64_t overdue_ms;          /* since the oldest timer of an order ran out */
+	uint64_t contact_age_ms;      /* of a secondary */
+	unsigned n_current_primaries; /* of a secondary */
+	bool is_copy_unsaved;         /* of a secondary */
 };
 
 /* Take a sample, without waiting for the engine thread.

@@ -42,8 +42,8 @@ primary_query_write(struct primary_query *query, uint8_t *out, uint64_t now_s)
 		write_soa(&w, query->serial);
 	struct writer opt = writer_make(w.pos, (size_t)(w.end - w.pos));
 	edns_write(&opt, &(struct edns){ .flags = 0 }, RCODE_NOERROR, EDNS_ERROR_NONE, empty);
-	if (query->qtype != TYPE_SOA)
-		edns_add_option(&opt, EDNS_OPTION_STORED, empty);
+	/* in a poll, the option asks the registrar to clear AA unless it is current */
+	edns_add_option(&opt, EDNS_OPTION_STORED, empty);
 	w.pos = opt.pos;
 	query->has_answer = false;
 	ensure(tsig_sign_request(&w, query->env, query->key, &query->tsig, now_s) == OK);

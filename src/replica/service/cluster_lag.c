@@ -80,9 +80,7 @@ tick(void *arg)
 
 	engine_thread_status(service->engine_thread, &status);
 	send_progress(cluster, &status);
-	notifier_set_stale(service->notifier,
-	    !status.has_quorum || !status.is_caught_up ||
-		!engine_status_is_fresh(&status, clock_mono_ms()));
+	notifier_set_stale(service->notifier, !engine_status_is_current(&status, clock_mono_ms()));
 	pthread_mutex_lock(&cluster->lag_mutex);
 	lag_guard_tick(&cluster->lag_guard, &status, clock_mono_ms());
 	const bool is_left_behind = lag_guard_is_left_behind(&cluster->lag_guard);

@@ -12,6 +12,7 @@ import threading
 import time
 import unittest
 
+import dns.flags
 import dns.message
 import dns.query
 import dns.rcode
@@ -129,11 +130,13 @@ class Alone(unittest.TestCase):
 
     @fixture.slow
     def test_secondary(self):
-        """A secondary lacks most metrics. That fires no alert, but a stale copy does."""
+        """A secondary lacks most metrics. That fires no alert, but each of its own can."""
         text = self.scrape_secondary("alerts")
         alerts_fire(text)
         stale = re.sub(r"(?m)^(e164d_primary_contact_age_seconds) .*", r"\1 301", text)
         alerts_fire(stale, "E164dSecondaryStale")
+        unsaved = text.replace("\ne164d_copy_unsaved 0", "\ne164d_copy_unsaved 1")
+        alerts_fire(unsaved, "E164dSecondaryUnsaved")
 
     @fixture.slow
     def test_good(self):
@@ -535,6 +538,84 @@ class Outages(unittest.TestCase):
             secondary.serial = one.status()["serial"]
         for one in registrars:
             turns(one)
+
+
+@fixture.slow
+class CutOffSecondaries(unittest.TestCase):
+    """One secondary reaches only the registrar at its site, and the other reaches all three."""
+
+    def setUp(self):
+        self.cluster = hosts.Network(3)
+        self.addCleanup(self.cluster.close)
+        self.leader = self.cluster.leader()
+        self.near = next(one for one in self.cluster.members if one is not self.leader)
+        self.leader.ctl("carrier", "add", "A")
+        self.key = secondary_fixture.transfer_key(self.leader)
+        self.cluster.settle()
+        self.local, self.central = (
+            secondary_fixture.Secondary(self.key, primaries).start()
+            for primaries in ([self.near], self.cluster.members)
+        )
+        for one in self.local, self.central:
+            self.addCleanup(one.stop)
+            one.catch_up(self.near)
+        self.they_count(1, 3)
+
+    def they_count(self, *counts):
+        fixture.until(
+            f"{counts} current primaries",
+            lambda: counts
+            == tuple(metrics(one)["e164d_primaries_current"] for one in (self.local, self.central)),
+        )
+
+    def has_aa(self, is_signed, options):
+        query = dns.message.make_query(fixture.ZONE, "SOA", use_edns=0, options=options)
+        if is_signed:
+            query.use_tsig(update_fixture.Key(self.key).ring)
+        host, port = self.near.address
+        return bool(dns.query.udp(query, host, fixture.PATIENCE, port).flags & dns.flags.AA)
+
+    def test_a_partition(self):
+        self.cluster.split([self.near])
+        self.leader.ctl("allocate", "+442079460123", "--ocn", "A")
+        self.they_count(0, 2)
+        self.central.catch_up(self.leader)
+        self.assertEqual(self.local.serial(), secondary_fixture.serial_at(self.near.address))
+        alerts_fire(self.local.ctl("metrics").stdout, "E164dSecondaryCutOff")
+        alerts_fire(self.central.ctl("metrics").stdout)
+
+        # Resolvers, stock secondaries and those of release 1.1 must not see a difference.
+        self.assertTrue(self.has_aa(False, []))
+        self.assertTrue(self.has_aa(True, []))
+        self.assertTrue(self.has_aa(False, [secondary_fixture.STORED]))
+        self.assertFalse(self.has_aa(True, [secondary_fixture.STORED]))
+
+        self.cluster.heal()
+        self.they_count(1, 3)
+        self.local.catch_up(self.leader)
+        self.near.child.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.near.child.send_signal, signal.SIGCONT)
+        self.they_count(0, 2)
+
+    def break_disk(self, fault, symptom):
+        tracer = self.near.trace_syncs(fault)
+        self.addCleanup(tracer.kill)
+        self.leader.ctl("allocate", "+33142685300", "--ocn", "A")
+        fixture.until(
+            symptom,
+            lambda: self.leader.ctl("set", "+33142685300", f"x-at={time.time()}")
+            and symptom in check(self.near)[1],
+        )
+        self.they_count(0, 2)
+        self.assertIsNotNone(secondary_fixture.serial_at(self.near.address), "it still answers")
+        return tracer
+
+    def test_a_hung_disk(self):
+        self.break_disk("delay_enter=1000s", "disk hangs").kill()
+        self.they_count(1, 3)
+
+    def test_a_failed_disk(self):
+        self.break_disk("error=EIO", "write-failed")
 
 
 class Rights(unittest.TestCase):

@@ -55,12 +55,16 @@ static void
 metrics_format__source__only_its_own(void **state)
 {
 	(void)state;
+	f.n_current_primaries = 2;
+	f.is_copy_unsaved = true;
 	char *registrar = metrics_format(&f, METRICS_OF_REGISTRAR);
 	char *secondary = metrics_format(&f, METRICS_OF_SECONDARY);
 	assert_non_null(strstr(registrar, "\ne164d_serial "));
 	assert_non_null(strstr(secondary, "\ne164d_serial "));
 	assert_null(strstr(registrar, "e164d_primary_contact_age_seconds"));
 	assert_non_null(strstr(secondary, "\ne164d_primary_contact_age_seconds "));
+	assert_non_null(strstr(secondary, "\ne164d_primaries_current 2\n"));
+	assert_non_null(strstr(secondary, "\ne164d_copy_unsaved 1\n"));
 	assert_null(strstr(secondary, "e164d_commit_seconds"));
 	free(registrar);
 	free(secondary);

@@ -122,7 +122,7 @@ begin_transfer(size_t n)
 		assert_int_equal(check(&answers[i]), PRIMARY_ANSWERED);
 }
 
-/* Rule: only a transfer asks for stored records, and only an IXFR has the secondary's serial. */
+/* Rule: each query has the option for stored records, and only an IXFR has the secondary's serial. */
 static void
 primary_query_write__each_type__reads_back(void **state)
 {
@@ -135,7 +135,7 @@ primary_query_write__each_type__reads_back(void **state)
 		assert_int_equal(request.id, ID);
 		assert_int_equal(request.qtype, types[i]);
 		assert_memory_equal(message_qname(&request), apex.bytes, apex.len);
-		assert_int_equal(request.edns.stored != NULL, types[i] != TYPE_SOA);
+		assert_non_null(request.edns.stored);
 		assert_int_equal(request.counts[SECTION_AUTHORITY], types[i] == TYPE_IXFR);
 	}
 	(void)message_rr_at(&request, message_records(&request), &soa);
