@@ -3,6 +3,7 @@
  */
 #include "e164ctl/tool.h"
 
+#include "model/zone_prefix.h"
 #include "replica/setup/init.h"
 #include "storage/state_owner.h"
 
@@ -26,7 +27,7 @@ run_init(const struct tool *tool)
 		    "--zone is missing: the domain that the numbers will be in, such as "
 		    "e164.example");
 	enum status status =
-	    init_zone_parse(&options.zone, zone, tool_value(tool, "prefix"), &reason);
+	    zone_name_parse(&options.zone, zone, tool_value(tool, "prefix"), &reason);
 	if (status != OK)
 		return tool_usage(
 		    tool, "--%s: %s", status == ERR_MALFORMED ? "zone" : "prefix", reason.text);

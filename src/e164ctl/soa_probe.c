@@ -4,7 +4,8 @@
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
 #include "crypto/crypto.h"
-#include "replica/service/secondary_check.h"
+#include "dns/rdata.h"
+#include "nameserver/xfr/apex_query.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -19,13 +20,13 @@ soa_probe(
 {
 	const struct sockaddr *to = (const struct sockaddr *)&server->storage;
 	const struct timeval limit = duration_timeval(AGAIN_MS);
-	uint8_t query[SOA_QUERY_MAX];
+	uint8_t query[APEX_QUERY_MAX];
 	uint8_t answer[NET_UDP_SPACE];
 	bool has_come = false;
 	uint16_t id;
 
 	sec_random(&id, sizeof id);
-	const size_t len = soa_query_write(query, id, zone);
+	const size_t len = apex_query_write(query, id, zone, TYPE_SOA);
 	const int fd = socket(to->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
 		return false;

@@ -7,6 +7,12 @@
 
 #include "model/subject.h"
 
+/* Parse the name of a zone. 0.2.4.e164.arpa has the numbers of +420 (RFC 6116 3.2).
+ * @param prefix the digits that the user expects it to have; may be NULL.
+ * @return OK; ERR_MALFORMED: no domain name; ERR_BAD_VALUE: another prefix; with reason. */
+MUST_CHECK enum status zone_name_parse(
+    struct dname *out, const char *text, const char *prefix, struct reason *reason);
+
 /* The digits of the apex; none in a zone of all numbers. */
 struct tn zone_prefix(const struct dname *apex);
 

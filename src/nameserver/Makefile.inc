@@ -38,6 +38,8 @@ src_libnameserver_a_SOURCES = \
 
 noinst_LIBRARIES += src/libxfr.a
 src_libxfr_a_SOURCES = \
+	src/nameserver/xfr/apex_query.c \
+	src/nameserver/xfr/apex_query.h \
 	src/nameserver/xfr/axfr.c \
 	src/nameserver/xfr/axfr.h \
 	src/nameserver/xfr/diff.c \

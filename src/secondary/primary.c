@@ -10,8 +10,8 @@
 #include "crypto/tls.h"
 #include "dns/rdata.h"
 #include "model/soa.h"
+#include "nameserver/xfr/apex_query.h"
 #include "net/tcp.h"
-#include "replica/service/secondary_check.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -20,11 +20,11 @@
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 #include "crypto/tls.h"
+#include "model/zone_prefix.h"
 #include "secondary/copy_file.h"
 #include "secondary/primary.h"
 #include "model/soa.h"
 #include "nameserver/xfr/stored_receive.h"
-#include "replica/setup/init.h"
 #include "storage/signing_table.h"
 
 #include <errno.h>
@@ -127,7 +127,7 @@ secondary_check_conf(struct dname *apex, const struct conf *conf, struct reason 
 	struct hash digest;
 	struct reason why;
 
-	if (init_zone_parse(apex, conf->primary_zone, NULL, &why) != OK) {
+	if (zone_name_parse(apex, conf->primary_zone, NULL, &why) != OK) {
 		reason_set(reason, "'primary.zone': %.450s", why.text);
 		return ERR_MALFORMED;
 	}

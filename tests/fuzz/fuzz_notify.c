@@ -10,8 +10,8 @@
 #include "dns/message.h"
 #include "dns/rdata.h"
 #include "fuzz/fixture.h"
+#include "nameserver/xfr/apex_query.h"
 #include "nameserver/xfr/notify.h"
-#include "replica/service/secondary_check.h"
 
 #include <string.h>
 
@@ -44,14 +44,14 @@ static void
 check_writers(const uint8_t *data, size_t len)
 {
 	uint8_t notify[NOTIFY_MAX];
-	uint8_t query[SOA_QUERY_MAX];
+	uint8_t query[APEX_QUERY_MAX];
 	size_t at = MESSAGE_HEADER;
 	struct dname apex;
 
 	if (len <= at || dname_read(&apex, data, len, &at) != OK)
 		return;
 	check_question(notify, notify_write(notify, ID, &apex, fixture_version()), &apex);
-	check_question(query, soa_query_write(query, ID, &apex), &apex);
+	check_question(query, apex_query_write(query, ID, &apex, TYPE_SOA), &apex);
 }
 
 int

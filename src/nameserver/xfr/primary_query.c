@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "nameserver/xfr/apex_query.h"
 
 /* RFC 1995 3: the authority section of an IXFR has the client's SOA. Only its serial matters. */
 static void
@@ -29,15 +30,9 @@ primary_query_write(struct primary_query *query, uint8_t *out, uint64_t now_s)
 	struct writer w = writer_make(out, PRIMARY_QUERY_MAX);
 
 	require(out != NULL);
-	write_u16(&w, query->id);
-	write_u16(&w, 0); /* flags */
-	write_u16(&w, 1);
-	write_u16(&w, 0);
-	write_u16(&w, query->qtype == TYPE_IXFR);
-	write_u16(&w, 1); /* OPT */
-	write_bytes(&w, query->apex->bytes, query->apex->len);
-	write_u16(&w, query->qtype);
-	write_u16(&w, CLASS_IN);
+	w.pos += apex_query_write(out, query->id, query->apex, query->qtype);
+	put_u16(out + 8, query->qtype == TYPE_IXFR); /* NSCOUNT */
+	put_u16(out + 10, 1);                        /* ARCOUNT: the OPT record */
 	if (query->qtype == TYPE_IXFR)
 		write_soa(&w, query->serial);
 	struct writer opt = writer_make(w.pos, (size_t)(w.end - w.pos));

@@ -37,7 +37,7 @@ struct stored_receiver {
 
 /*
  * Begin a transfer.
- * @param apex as from init_zone_parse; must live as long as the receiver.
+ * @param apex as from zone_name_parse; must live as long as the receiver.
  * @param served the image that the transfer changes, without an open candidate; NULL: there is
  * none, so it must begin with a reset.
  * @param spare, spare_len the region for a new image (image_create). Nobody may use it.

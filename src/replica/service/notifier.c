@@ -11,6 +11,8 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "dns/message.h"
+#include "dns/rdata.h"
+#include "nameserver/xfr/apex_query.h"
 #include "nameserver/xfr/notify.h"
 #include "replica/service/secondary_check.h"
 #include "storage/members.h"
@@ -346,14 +348,14 @@ notify(struct notifier *notifier, struct secondary *secondary, const struct imag
 static void
 query_soa(struct notifier *notifier, struct secondary *secondary, uint64_t now_ms)
 {
-	uint8_t bytes[SOA_QUERY_MAX];
+	uint8_t bytes[APEX_QUERY_MAX];
 
 	if (secondary_check_remind(&secondary->check, now_ms))
 		secondary->has_answered = false;
 	if (secondary_check_ask(&secondary->check, now_ms))
 		log_secondary(LOG_SECONDARY_UNREACHABLE, secondary, "no SOA");
 	sec_random(&secondary->check_id, sizeof secondary->check_id);
-	size_t len = soa_query_write(bytes, secondary->check_id, notifier->apex);
+	size_t len = apex_query_write(bytes, secondary->check_id, notifier->apex, TYPE_SOA);
 	secondary->check_ms = now_ms + NOTIFIER_CHECK_MS;
 	send_message(notifier, &secondary->address, bytes, len);
 }

@@ -1,15 +1,10 @@
 /*
- * Classifies a secondary by comparing its serial with ours, and encodes the SOA
- * query that asks for it.
+ * Classifies a secondary by comparing its serial with ours.
  */
 #include "replica/service/secondary_check.h"
 
 #include "base/check.h"
-#include "dns/message.h"
-#include "dns/rdata.h"
 #include "model/soa.h"
-
-#include <string.h>
 
 const char *
 secondary_state_name(enum secondary_state state)
@@ -108,37 +103,5 @@ secondary_check_remind(struct secondary_check *check, uint64_t now_ms)
 	if (since_ms == 0 || now_ms < last_ms + pause_ms)
 		return false;
 	check->reminded_ms = now_ms;
-	return true;
-}
-
-size_t
-soa_query_write(uint8_t *out, uint16_t id, const struct dname *apex)
-{
-	memset(out, 0, MESSAGE_HEADER);
-	put_u16(out, id);
-	put_u16(out + 4, 1); /* question */
-	memcpy(out + MESSAGE_HEADER, apex->bytes, apex->len);
-	size_t len = MESSAGE_HEADER + (size_t)apex->len;
-	put_u16(out + len, TYPE_SOA);
-	put_u16(out + len + 2, CLASS_IN);
-	return len + 4;
-}
-
-bool
-soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len, uint16_t id)
-{
-	enum { NUMBERS_LEN = 20 }; /* serial, refresh, retry, expire, minimum */
-	struct message m;
-	struct message_rr rr;
-
-	if (len < MESSAGE_HEADER || message_parse(&m, bytes, len) != OK || m.id != id ||
-	    (m.flags & FLAG_QR) == 0 || message_opcode(&m) != OPCODE_QUERY ||
-	    (m.flags & FLAG_RCODE) != RCODE_NOERROR || m.counts[SECTION_ANSWER] == 0)
-		return false;
-	(void)message_rr_at(&m, message_records(&m), &rr);
-	if (rr.type != TYPE_SOA || rr.rdlen < NUMBERS_LEN)
-		return false;
-	struct reader r = reader_make(bytes + rr.rdata + rr.rdlen - NUMBERS_LEN, NUMBERS_LEN);
-	*serial = read_u32(&r);
 	return true;
 }

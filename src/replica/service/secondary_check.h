@@ -12,7 +12,6 @@
 #include <stdint.h>
 
 enum {
-	SOA_QUERY_MAX = 12 + DNAME_MAX + 4, /* bytes */
 	/* A secondary is behind if it lacks a serial of this age. */
 	SECONDARY_BEHIND_MS = 60 * 1000,
 	/* It is ahead if we have not reached its serial after this long. It may
@@ -73,13 +72,5 @@ bool secondary_check_ask(struct secondary_check *check, uint64_t now_ms);
  * secondary_check_ask.
  */
 bool secondary_check_remind(struct secondary_check *check, uint64_t now_ms);
-
-/* Write a query for the SOA of the zone. @param out SOA_QUERY_MAX bytes.
- * @return its length. */
-size_t soa_query_write(uint8_t *out, uint16_t id, const struct dname *apex);
-
-/* Read the serial in the answer to that query. @return false if the message is
- * not the answer, or has no SOA. */
-bool soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len, uint16_t id);
 
 #endif

@@ -24,32 +24,6 @@ enum { FIRST_ID = 1 }; /* of the registrar in its cluster */
 static const char authority_name[] = "authority.";
 
 enum status
-init_zone_parse(struct dname *out, const char *text, const char *prefix, struct reason *reason)
-{
-	char digits[APEX_DIGITS_CAP] = "";
-	char name[NAME_TEXT_MAX];
-	size_t n = 0;
-
-	if (dname_parse(out, text, strlen(text), NULL) != OK || out->len == 1) {
-		reason_set(reason,
-		    "'%.100s' is not a domain name; expected one such as e164.example", text);
-		return ERR_MALFORMED;
-	}
-	while (out->bytes[2 * n] == 1 && out->bytes[2 * n + 1] >= '0' &&
-	    out->bytes[2 * n + 1] <= '9' && n < sizeof digits - 1)
-		n++;
-	for (size_t i = 0; i < n; i++)
-		digits[i] = (char)out->bytes[2 * (n - 1 - i) + 1];
-	if (prefix != NULL && strcmp(prefix, digits) != 0) {
-		reason_set(reason, "the zone %s has %s%s, not those of '%.20s'",
-		    dname_format(name, sizeof name, out),
-		    n > 0 ? "the numbers of +" : "all numbers", digits, prefix);
-		return ERR_BAD_VALUE;
-	}
-	return apex_set_digits(out, digits);
-}
-
-enum status
 init_ns_parse(
     struct init_ns *out, const char *text, const struct dname *zone, struct reason *reason)
 {

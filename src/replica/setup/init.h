@@ -31,12 +31,6 @@ struct init_options {
 	size_t n_ns; /* 0: ns1.<zone>, at the first listen.dns address */
 };
 
-/* Parse the name of a new zone. 0.2.4.e164.arpa has the numbers of +420 (RFC 6116 3.2).
- * @param prefix the digits that the user expects it to have; may be NULL.
- * @return OK; ERR_MALFORMED: no domain name; ERR_BAD_VALUE: another prefix; with reason. */
-MUST_CHECK enum status init_zone_parse(
-    struct dname *out, const char *text, const char *prefix, struct reason *reason);
-
 /* Parse the value of --ns, NAME=ADDRESS. @param zone completes a relative name.
  * @return OK; ERR_MALFORMED with reason. */
 MUST_CHECK enum status init_ns_parse(

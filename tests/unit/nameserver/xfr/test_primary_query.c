@@ -5,6 +5,7 @@
 
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
+#include "nameserver/xfr/apex_query.h"
 #include "nameserver/xfr/primary_query.h"
 #include "unit/packet.h"
 
@@ -314,10 +315,38 @@ primary_query_check__error_in_later_message__unverified(void **state)
 	assert_int_equal(check(&answers[1]), PRIMARY_UNVERIFIED);
 }
 
+/* Rule: only the answer to our own query counts, and only with an SOA. */
+static void
+soa_answer_read__other_messages__refused(void **state)
+{
+	static const uint8_t soa[] = "\xc0\x0c\0\6\0\1\0\0\0\1\0\x16"
+				     "\0\0"
+				     "\1\2\3\4\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
+	struct dname zone;
+	uint8_t bytes[APEX_QUERY_MAX + sizeof soa];
+	uint32_t serial = 0;
+
+	(void)state;
+	assert_int_equal(dname_parse(&zone, "e164.example", 12, NULL), OK);
+	size_t len = apex_query_write(bytes, 77, &zone, TYPE_SOA);
+	assert_false(soa_answer_read(&serial, bytes, len, 77));
+	bytes[2] = 0x84; /* QR, AA */
+	assert_false(soa_answer_read(&serial, bytes, len, 77));
+	bytes[7] = 1;
+	memcpy(bytes + len, soa, sizeof soa);
+	len += sizeof soa;
+	assert_false(soa_answer_read(&serial, bytes, len, 78));
+	assert_true(soa_answer_read(&serial, bytes, len, 77));
+	assert_int_equal(serial, 0x01020304);
+	bytes[3] = 5; /* REFUSED */
+	assert_false(soa_answer_read(&serial, bytes, len, 77));
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(soa_answer_read__other_messages__refused),
 		cmocka_unit_test(primary_query_write__each_type__reads_back),
 		cmocka_unit_test(primary_query_write__longest_names__fit),
 		cmocka_unit_test(primary_query_check__any_order__only_next),

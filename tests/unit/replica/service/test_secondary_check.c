@@ -124,33 +124,6 @@ secondary_check_remind__behind__backs_off(void **state)
 	assert_int_equal(check.state, SECONDARY_NEWER);
 }
 
-/* Rule: only the answer to our own query counts, and only with an SOA. */
-static void
-soa_answer_read__other_messages__refused(void **state)
-{
-	static const uint8_t soa[] = "\xc0\x0c\0\6\0\1\0\0\0\1\0\x16"
-				     "\0\0"
-				     "\1\2\3\4\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
-	struct dname apex;
-	uint8_t bytes[SOA_QUERY_MAX + sizeof soa];
-	uint32_t serial = 0;
-
-	(void)state;
-	assert_int_equal(dname_parse(&apex, "e164.example", 12, NULL), OK);
-	size_t len = soa_query_write(bytes, 77, &apex);
-	assert_false(soa_answer_read(&serial, bytes, len, 77));
-	bytes[2] = 0x84; /* QR, AA */
-	assert_false(soa_answer_read(&serial, bytes, len, 77));
-	bytes[7] = 1;
-	memcpy(bytes + len, soa, sizeof soa);
-	len += sizeof soa;
-	assert_false(soa_answer_read(&serial, bytes, len, 78));
-	assert_true(soa_answer_read(&serial, bytes, len, 77));
-	assert_int_equal(serial, 0x01020304);
-	bytes[3] = 5; /* REFUSED */
-	assert_false(soa_answer_read(&serial, bytes, len, 77));
-}
-
 int
 main(void)
 {
@@ -160,7 +133,6 @@ main(void)
 		cmocka_unit_test(secondary_check_update__ahead_but_reached__current),
 		cmocka_unit_test(secondary_check_ask__no_serial_for_a_minute__silent),
 		cmocka_unit_test(secondary_check_remind__behind__backs_off),
-		cmocka_unit_test(soa_answer_read__other_messages__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
