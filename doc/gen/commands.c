@@ -97,7 +97,7 @@ print_counters(void)
 #include "net/net.def"
 #undef NET_COUNTER
 #define UPDATE_COUNTER(name, text) print_counter("update_" #name, text);
-#include "replica/service/update.def"
+#include "serving/update.def"
 #undef UPDATE_COUNTER
 #define XFR_COUNTER(name, text) print_counter("xfr_" #name, text);
 #include "replica/service/xfr.def"

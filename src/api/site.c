@@ -21,7 +21,7 @@ enum { SITE_NAME_MAX = 100 }; /* longer than the name of any file */
 static void
 add_policy(struct http_call *call)
 {
-	const struct conf *conf = call->service->conf;
+	const struct conf *conf = call->serving->conf;
 	const char *tiles = conf->console_tiles;
 	char policy[sizeof POLICY + sizeof conf->console_tiles] = POLICY;
 
@@ -82,5 +82,5 @@ void
 http_get_tiles(struct http_call *call)
 {
 	http_reply_bytes(call, 200, "text/plain; charset=utf-8",
-	    blob_of_text(call->service->conf->console_tiles));
+	    blob_of_text(call->serving->conf->console_tiles));
 }

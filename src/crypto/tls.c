@@ -162,13 +162,20 @@ hash_key(struct hash *out, const X509 *certificate)
 	return true;
 }
 
+/* Get the hash of the public key that the other end presented.
+ * @return false: it presented none, or the handshake is incomplete. */
 static bool
-session_peer_key(struct tls_session *session, struct hash *out)
+hash_peer_key(const SSL *ssl, struct hash *out)
 {
-	const SSL *ssl = ssl_of(session);
 	const X509 *certificate = SSL_get0_peer_certificate(ssl);
 
 	return SSL_is_init_finished(ssl) && certificate != NULL && hash_key(out, certificate);
+}
+
+static bool
+session_peer_key(struct tls_session *session, struct hash *out)
+{
+	return hash_peer_key(ssl_of(session), out);
 }
 
 static void
@@ -677,7 +684,7 @@ tls_check_server(struct tls_session *session, const char *pin, struct reason *re
 	char presented[TLS_PIN_TEXT];
 	struct hash key;
 
-	if (!tls_peer_key(ssl, &key)) {
+	if (!hash_peer_key(ssl, &key)) {
 		reason_set(reason, "it presents no certificate");
 		return ERR_NOT_OURS;
 	}

@@ -1,7 +1,7 @@
 /*
  * Dispatches each incoming message. Ordinary queries are answered immediately.
  * UPDATEs, transfers and whois queries are slower, so they go to their
- * handlers, which answer later. All functions except query_thread_configure run
+ * handlers, which answer later. All functions except the exported ones run
  * on a query thread.
  */
 #include "e164d/query_thread.h"
@@ -10,14 +10,24 @@
 #include "base/compiler.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
+#include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/seal.h"
 #include "dns/message.h"
 #include "dns/rdata.h"
 #include "e164d/deferred.h"
-#include "e164d/internal.h"
+#include "e164d/rate_limit.h"
+#include "e164d/whois_handler.h"
+#include "e164d/xfr_handler.h"
+#include "nameserver/dnssec_proof.h"
 #include "nameserver/query.h"
 #include "nameserver/query_counters.h"
+#include "serving/no_engine.h"
+#include "storage/key_use.h"
+#include "storage/signing_table.h"
+
+#include <pthread.h>
+#include <stdlib.h>
 
 /* Only one batch in this many is timed, because reading the clock costs a tenth
  * of an answer. It is prime to avoid aliasing with periodic clients. */
@@ -27,6 +37,51 @@ enum {
 	TURN_US = 500,         /* a batch yields after this time */
 	TURN_CLOCK_EVERY = 16, /* cheap messages between two clock readings */
 };
+
+/* State of one query thread. */
+struct query_thread {
+	struct query_threads *threads;
+	struct publish_reader *reader;
+	struct query_view view;        /* set during a batch of queries */
+	struct thread_stats *stats;    /* in serving.threads */
+	struct update_handler *update; /* only with keyed_handlers */
+	struct query_client client;
+	const struct net_origin *origin; /* of the current message */
+	struct cookie_keys cookie_keys;
+	uint32_t cookie_day; /* the last day that has a key there */
+	/* the source of these keys */
+	const struct cluster_secrets *cookie_secrets;
+	unsigned n_batches;
+	uint64_t began_us;  /* of this batch; 0: it is not timed */
+	uint64_t n_earlier; /* queries before this batch */
+	unsigned n_in_turn; /* messages in this batch */
+	/* first clock reading of this batch; 0: none yet */
+	uint64_t turn_us;
+	uint64_t n_signed;       /* signatures made up to the last reading */
+	uint64_t limited_s;      /* when it last logged a rate-limited client */
+	unsigned limits_version; /* last applied by this thread */
+	struct network_acl allow_query;
+	struct proof proof;
+};
+
+struct query_threads {
+	struct serving *serving;
+	const struct query_env *env;
+	const struct keyed_handlers *handlers;
+	struct rate_limit *rate_limit;
+	_Atomic unsigned limits_version; /* incremented by each reload */
+	pthread_mutex_t allow_query_mutex;
+	struct network_acl allow_query; /* each thread copies it */
+	struct query_thread *each;      /* conf->threads entries */
+};
+
+/* The handlers for a message that is signed with an active key. Only a registrar has keys. */
+static const struct keyed_handlers *
+handlers_of(const struct query_thread *own)
+{
+	ensure(own->threads->handlers != NULL);
+	return own->threads->handlers;
+}
 
 /* Only a query with a cookie needs the address. */
 static size_t
@@ -57,7 +112,7 @@ static enum rrl_action
 client_rrl(void *arg, const struct tsig_state *tsig)
 {
 	struct query_thread *own = arg;
-	struct rate_limit *limit = own->server->rate_limit;
+	struct rate_limit *limit = own->threads->rate_limit;
 
 	if (tsig != NULL && rate_limit_exempt(limit, tsig))
 		return RRL_PASS;
@@ -91,7 +146,7 @@ client_may_sign(void *arg, bool is_proven)
 	struct query_thread *own = arg;
 	const struct client_key client = net_origin_client(own->origin);
 
-	if (rate_limit_sign(own->server->rate_limit, &client, is_proven, own->view.now_s))
+	if (rate_limit_sign(own->threads->rate_limit, &client, is_proven, own->view.now_s))
 		return true;
 	counter_add(&own->stats->queries.counters[QUERY_COUNTER_over_budget], 1);
 	if (is_proven)
@@ -99,56 +154,53 @@ client_may_sign(void *arg, bool is_proven)
 	return false;
 }
 
-/* Only a signed query gets here, so this never runs in a secondary, which knows no keys. */
 static bool
 registrar_is_current(void *arg)
 {
-	struct query_thread *own = arg;
-	struct engine_status status;
+	const struct keyed_handlers *handlers = handlers_of(arg);
 
-	engine_thread_status(own->server->service.engine_thread, &status);
-	return engine_status_is_current(&status, clock_mono_ms());
+	return handlers->is_current(handlers->arg);
 }
 
 void
-query_thread_configure(struct server *server, const struct conf *conf)
+query_threads_configure(struct query_threads *threads, const struct conf *conf)
 {
 	rate_limit_set(
-	    server->rate_limit, conf->rate_answers, conf->rate_slip, conf->rate_signatures);
-	pthread_mutex_lock(&server->allow_query_mutex);
-	server->allow_query = conf->allow_query;
-	pthread_mutex_unlock(&server->allow_query_mutex);
-	server->limits_version++;
+	    threads->rate_limit, conf->rate_answers, conf->rate_slip, conf->rate_signatures);
+	pthread_mutex_lock(&threads->allow_query_mutex);
+	threads->allow_query = conf->allow_query;
+	pthread_mutex_unlock(&threads->allow_query_mutex);
+	threads->limits_version++;
 }
 
-/* Apply the limits that query_thread_configure has set. */
+/* Apply the limits that query_threads_configure has set. */
 static void
 apply_limits(struct query_thread *own)
 {
-	struct server *server = own->server;
+	struct query_threads *threads = own->threads;
 
-	own->limits_version = server->limits_version;
-	pthread_mutex_lock(&server->allow_query_mutex);
-	own->allow_query = server->allow_query;
-	pthread_mutex_unlock(&server->allow_query_mutex);
+	own->limits_version = threads->limits_version;
+	pthread_mutex_lock(&threads->allow_query_mutex);
+	own->allow_query = threads->allow_query;
+	pthread_mutex_unlock(&threads->allow_query_mutex);
 	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed : NULL;
-	own->client.rrl = rate_limit_is_on(server->rate_limit) ? client_rrl : NULL;
+	own->client.rrl = rate_limit_is_on(threads->rate_limit) ? client_rrl : NULL;
 }
 
 static void *
 thread_start(void *arg, unsigned thread)
 {
-	struct server *server = arg;
-	struct query_thread *own = &server->query_threads[thread];
+	struct query_threads *threads = arg;
+	struct query_thread *own = &threads->each[thread];
 
-	own->server = server;
+	own->threads = threads;
 	own->client = (struct query_client){ .keys = &own->cookie_keys,
 		.address = client_address,
 		.may_sign = client_may_sign,
 		.is_current = registrar_is_current,
 		.arg = own };
 	own->cookie_day = UINT32_MAX;
-	own->reader = publish_register(own->server->service.publish);
+	own->reader = publish_register(own->threads->serving->publish);
 	/* the configuration allows fewer threads than PUBLISH_READERS_MAX */
 	ensure(own->reader != NULL);
 	return own;
@@ -181,7 +233,7 @@ batch_begin_reading(void *thread_arg)
 	}
 	own->n_in_turn = 0;
 	own->turn_us = 0;
-	if (own->limits_version != own->server->limits_version)
+	if (own->limits_version != own->threads->limits_version)
 		apply_limits(own);
 	own->view = (struct query_view){
 		.version = publish_acquire(own->reader),
@@ -191,9 +243,10 @@ batch_begin_reading(void *thread_arg)
 		.has_rrl_or_acl = own->client.rrl != NULL || own->client.is_allowed != NULL,
 		.proof = &own->proof,
 	};
-	if (own->view.version != NULL)
-		own->view.signing = service_signing(&own->server->service, own->view.version);
-	const struct cluster_secrets *secrets = secrets_newest(own->server->service.secrets);
+	if (own->view.version != NULL && own->threads->handlers != NULL)
+		own->view.signing = signing_table_at(
+		    own->threads->handlers->signing, image_slot(own->view.version));
+	const struct cluster_secrets *secrets = secrets_newest(own->threads->serving->secrets);
 	if (own->cookie_day != cookie_last_day(own->view.now_s) || own->cookie_secrets != secrets) {
 		own->cookie_day = cookie_last_day(own->view.now_s);
 		own->cookie_secrets = secrets;
@@ -272,10 +325,11 @@ answer_later(struct query_thread *own, const struct net_origin *origin, const ui
 	if (wanted->key != NULL)
 		net_origin_trust(origin);
 	if (wanted->wants_transfer)
-		return xfr_handler_accept(own->server->xfr, &own->view, origin, query, wanted) ?
+		return xfr_handler_accept(
+			   handlers_of(own)->xfr, &own->view, origin, query, wanted) ?
 		    OK :
 		    ERR_BUSY;
-	return whois_handler_accept(own->server->whois, &requester, origin, query, wanted);
+	return whois_handler_accept(handlers_of(own)->whois, &requester, origin, query, wanted);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */
@@ -308,14 +362,23 @@ expect(void *thread_arg, const struct blob *messages, size_t n)
 static size_t
 answer_update(struct query_thread *own, const uint8_t *in, size_t in_len, uint8_t *out, size_t cap)
 {
-	struct tsig_state tsig;
-	size_t len = update_handler_accept(
-	    own->update, own->view.keyring, own->origin, in, in_len, out, cap, &tsig);
+	struct update_arrival arrival = { .apex = &own->threads->env->apex,
+		.env = &own->threads->env->tsig,
+		.counters = &own->stats->update,
+		.origin = own->origin,
+		.out = out,
+		.cap = cap };
+	struct tsig_state *tsig = &arrival.tsig;
 
+	size_t len = update_verify(&arrival, own->view.keyring, (struct blob){ in, in_len });
+	if (arrival.key != NULL) {
+		ensure(own->update != NULL);
+		len = update_handler_accept(own->update, &arrival);
+	}
 	if (len == 0 || own->client.rrl == NULL || net_origin_transport(own->origin) != NET_UDP)
 		return len;
-	bool is_valid = tsig.error == RCODE_NOERROR && tsig_check_time(&tsig, own->view.now_s);
-	if (client_rrl(own, is_valid ? &tsig : NULL) == RRL_DROP)
+	bool is_valid = tsig->error == RCODE_NOERROR && tsig_check_time(tsig, own->view.now_s);
+	if (client_rrl(own, is_valid ? tsig : NULL) == RRL_DROP)
 		return 0;
 	return len;
 }
@@ -332,10 +395,10 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in, siz
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
 	size_t len =
-	    query_answer(&own->server->query_env, &own->view, kind, in, in_len, out, cap, &result);
+	    query_answer(own->threads->env, &own->view, kind, in, in_len, out, cap, &result);
 	if (result.key != NULL)
 		key_use_note(
-		    own->server->service.key_use, &result.key->tsig.name, own->view.now_s * 1000);
+		    handlers_of(own)->key_use, &result.key->tsig.name, own->view.now_s * 1000);
 	if (result.wants_whois || result.wants_transfer) {
 		struct query_view view = own->view;
 		const struct cookie cookie = result.cookie;
@@ -343,8 +406,7 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in, siz
 			return 0;
 		view.admitted = &cookie;
 		view.version = NULL; /* makes the answer SERVFAIL */
-		len = query_answer(
-		    &own->server->query_env, &view, kind, in, in_len, out, cap, &result);
+		len = query_answer(own->threads->env, &view, kind, in, in_len, out, cap, &result);
 	}
 	query_count(&own->stats->queries, kind, &result, len);
 	if (result.rcode != RCODE_NOERROR &&
@@ -368,14 +430,15 @@ thread_tick(void *thread_arg)
 {
 	struct query_thread *own = thread_arg;
 
-	update_handler_tick(own->update);
+	if (own->update != NULL)
+		update_handler_tick(own->update);
 }
 
 struct net_service
-query_thread_service(struct server *server)
+query_threads_service(struct query_threads *threads)
 {
 	return (struct net_service){
-		.arg = server,
+		.arg = threads,
 		.thread_start = thread_start,
 		.thread_stop = thread_stop,
 		.batch_begin = batch_begin_reading,
@@ -388,4 +451,47 @@ query_thread_service(struct server *server)
 		.resume = thread_resume,
 		.tick = thread_tick,
 	};
+}
+
+struct query_threads *
+query_threads_create(
+    struct serving *serving, const struct query_env *env, const struct keyed_handlers *handlers)
+{
+	const struct conf *conf = serving->conf;
+	struct query_threads *threads = xmalloc(sizeof *threads);
+	uint64_t seed;
+
+	sec_random(&seed, sizeof seed);
+	*threads = (struct query_threads){ .serving = serving,
+		.env = env,
+		.handlers = handlers,
+		.rate_limit = rate_limit_create(seed),
+		.each = xcalloc(conf->threads, sizeof *threads->each) };
+	pthread_mutex_init(&threads->allow_query_mutex, NULL);
+	query_threads_configure(threads, conf);
+	serving->threads = xcalloc(conf->threads, sizeof *serving->threads);
+	for (unsigned i = 0; i < conf->threads; i++) {
+		struct query_thread *thread = &threads->each[i];
+		thread->stats = &serving->threads[i];
+		thread->stats->signer = &thread->proof.signer;
+		if (handlers == NULL)
+			continue;
+		thread->update = update_handler_create(&handlers->update, &thread->stats->update);
+		thread->proof.signer = handlers->signer;
+	}
+	return threads;
+}
+
+void
+query_threads_destroy(struct query_threads *threads)
+{
+	if (threads == NULL)
+		return;
+	for (unsigned i = 0; i < threads->serving->conf->threads; i++)
+		update_handler_destroy(threads->each[i].update);
+	free(threads->each);
+	free(threads->serving->threads);
+	rate_limit_destroy(threads->rate_limit);
+	pthread_mutex_destroy(&threads->allow_query_mutex);
+	free(threads);
 }

@@ -1,21 +1,44 @@
 /*
- * The callbacks that net runs on the query threads (net/net.h).
+ * The state of the query threads, and the callbacks that net runs on them (net/net.h).
  */
 #ifndef E164D_QUERY_THREAD_H
 #define E164D_QUERY_THREAD_H
 
-#include "net/net.h"
+#include "e164d/update_handler.h"
+#include "nameserver/query.h"
+#include "serving/serving.h"
 
-struct server;
-struct conf;
+/* What a registrar adds to the query path: all that needs a TSIG key or a DNSSEC key. */
+struct keyed_handlers {
+	struct key_use *key_use;
+	struct update_env update;
+	struct whois_handler *whois;
+	struct xfr_handler *xfr;
+	const struct signing_table *signing;
+	struct signer signer; /* each thread gets a copy */
+	/* Whether this registrar has the cluster's changes, for the signed polls of secondaries. */
+	bool (*is_current)(void *arg);
+	void *arg;
+};
 
-/* Get the callbacks for net_start.
- * @param server must outlive them; its query_threads must be allocated before
- * net_start. */
-struct net_service query_thread_service(struct server *server);
+struct query_threads;
+
+/*
+ * Make the state of all query threads, and set serving->threads. All arguments must outlive it.
+ * @param handlers NULL for a secondary. Its keyring is empty, so no message gets that far.
+ * @return never NULL.
+ */
+struct query_threads *query_threads_create(
+    struct serving *serving, const struct query_env *env, const struct keyed_handlers *handlers);
+
+/* Call this after net_stop. NULL is allowed. */
+void query_threads_destroy(struct query_threads *threads);
+
+/* Get the callbacks for net_start. */
+struct net_service query_threads_service(struct query_threads *threads);
 
 /* Pass allow-query and the rate limits on to the query threads, which apply
  * them from their next batch. Any thread. */
-void query_thread_configure(struct server *server, const struct conf *conf);
+void query_threads_configure(struct query_threads *threads, const struct conf *conf);
 
 #endif

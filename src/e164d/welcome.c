@@ -55,9 +55,9 @@ print_dig(const struct net_address *server, const struct dname *zone, struct tn 
 void
 welcome_print(struct service *service, const struct conf_source *source)
 {
-	const struct conf *conf = service->conf;
+	const struct conf *conf = service->serving->conf;
 	const struct dname *zone = &engine_identity(service->engine)->zone;
-	const struct tn number = find_example(service->publish);
+	const struct tn number = find_example(service->serving->publish);
 	char text[PATH_MAX];
 
 	puts("\nThe registry is running. Try it in another terminal:\n");

@@ -10,6 +10,7 @@
 #include "e164d/deferred.h"
 #include "replica/intake/account_quota.h"
 #include "nameserver/whois.h"
+#include "replica/service/service.h"
 
 #include <pthread.h>
 #include <stdbool.h>

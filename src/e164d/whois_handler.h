@@ -16,13 +16,13 @@
 #include "nameserver/query.h"
 #include "nameserver/query_counters.h"
 #include "net/net.h"
-#include "replica/service/service.h"
 
 #include <stddef.h>
 #include <stdint.h>
 
 enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries */
 
+struct service;
 struct whois_handler;
 
 /* The query thread's state that the answer needs; it must outlive the query. */

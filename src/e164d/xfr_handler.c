@@ -16,6 +16,7 @@
 #include "nameserver/query_tsig.h"
 #include "net/tcp.h"
 #include "replica/intake/account_quota.h"
+#include "replica/service/service.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -120,7 +121,7 @@ begin(struct transfer *transfer, const struct turn *turn)
 {
 	struct service *service = transfer->handler->service;
 
-	transfer->version = publish_acquire_shared(service->publish);
+	transfer->version = publish_acquire_shared(service->serving->publish);
 	if (transfer->version == NULL)
 		return false;
 	transfer->used = image_used(transfer->handler);
@@ -140,7 +141,7 @@ release_version(struct transfer *transfer)
 	struct service *service = transfer->handler->service;
 
 	if (transfer->version != NULL)
-		publish_release_shared(service->publish, transfer->version);
+		publish_release_shared(service->serving->publish, transfer->version);
 	transfer->version = NULL;
 }
 

@@ -28,7 +28,6 @@
 #include "nameserver/query.h"
 #include "nameserver/xfr/xfr.h"
 #include "net/net.h"
-#include "replica/service/service.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -48,6 +47,7 @@ enum {
 	XFR_RETAINED_MAX = 512 * 1024 * 1024,
 };
 
+struct service;
 struct xfr_handler;
 
 /*

@@ -10,6 +10,7 @@ src_libhttp_a_SOURCES = \
 	src/http/client.c \
 	src/http/connection.c \
 	src/http/control_socket.c \
+	src/http/credentials.c \
 	src/http/dispatch.c \
 	src/http/fields.c \
 	src/http/fields.h \

@@ -9,6 +9,7 @@
 #include "http/internal.h"
 
 #include "http/fields.h"
+#include "serving/no_engine.h"
 
 #include <stdlib.h>
 #include <string.h>

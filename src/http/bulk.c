@@ -8,6 +8,7 @@
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "model/account.h"
+#include "serving/no_engine.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -54,7 +55,7 @@ http_temporary_open(struct http_call *call)
 
 	if (!http_bulk_claim(call))
 		return NULL;
-	snprintf(path, sizeof path, "%s/spool.XXXXXX", call->service->conf->state);
+	snprintf(path, sizeof path, "%s/spool.XXXXXX", call->serving->conf->state);
 	const int fd = mkostemp(path, O_CLOEXEC);
 	FILE *file = fd < 0 ? NULL : fdopen(fd, "w+");
 	if (file == NULL)

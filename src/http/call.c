@@ -12,6 +12,7 @@
 #include "csv/values.h"
 #include "replica/intake/account_quota.h"
 #include "replica/intake/update_report.h"
+#include "serving/no_engine.h"
 
 #include <inttypes.h>
 #include <poll.h>
@@ -45,6 +46,7 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	pthread_mutex_init(&exchange->mutex, NULL);
 	duration_cond_init(&exchange->changed);
 	call->exchange = exchange;
+	call->serving = server->env.serving;
 	call->service = server->env.service;
 	call->client = exchange->connection->client;
 	arena_init(&call->arena);
@@ -178,6 +180,12 @@ http_is_unwanted(struct http_exchange *exchange)
 }
 
 bool
+http_is_secondary(const struct http_call *call)
+{
+	return call->service == NULL;
+}
+
+bool
 http_is_stopping(const struct http_call *call)
 {
 	return call->exchange->server->is_stopping;
@@ -196,7 +204,7 @@ const struct image_version *
 http_version_acquire(struct http_call *call)
 {
 	struct http_exchange *exchange = call->exchange;
-	struct publish *publish = call->service->publish;
+	struct publish *publish = call->serving->publish;
 	const struct image_version *version = NULL;
 
 	if (!exchange->is_away) {
@@ -220,7 +228,7 @@ http_version_release(struct http_call *call)
 		publish_release(exchange->server->reader);
 		publish_sleep(exchange->server->reader);
 	} else if (exchange->version != NULL) {
-		publish_release_shared(call->service->publish, exchange->version);
+		publish_release_shared(call->serving->publish, exchange->version);
 		exchange->version = NULL;
 	}
 }

@@ -18,6 +18,7 @@
 #include "phone/spelling.h"
 #include "replica/intake/update_reader.h"
 #include "rules/numbering/number_state.h"
+#include "serving/serving.h"
 
 #include <jansson.h>
 
@@ -137,8 +138,9 @@ struct http_change {
 };
 
 struct http_call {
-	struct service *service;
-	struct arena arena; /* freed with the call */
+	struct serving *serving;
+	struct service *service; /* as in struct http_env */
+	struct arena arena;      /* freed with the call */
 	enum http_caller caller;
 	/* The operator has ROLE_AUTHORITY; callers without a key ROLE_NONE. */
 	struct actor actor;
@@ -349,6 +351,9 @@ unsigned http_status_of(enum error_code error_code);
 
 /* Log that a call with a key is refused, as for an UPDATE. */
 void http_log_refusal(struct http_call *call, enum error_code error_code, const char *text);
+
+/* Whether e164d is a secondary, which knows no keys and changes nothing. */
+bool http_is_secondary(const struct http_call *call);
 
 /* Whether e164d is stopping. */
 bool http_is_stopping(const struct http_call *call);

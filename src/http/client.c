@@ -4,6 +4,8 @@
  */
 #include "http/internal.h"
 
+#include "serving/no_engine.h"
+
 #include <string.h>
 #include <strings.h>
 

@@ -14,6 +14,7 @@
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
 #include "replica/intake/account_quota.h"
+#include "serving/no_engine.h"
 
 #include <netinet/in.h>
 #include <stdlib.h>

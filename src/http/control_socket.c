@@ -3,6 +3,8 @@
  */
 #include "http/internal.h"
 
+#include "serving/no_engine.h"
+
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>

@@ -5,6 +5,7 @@
 #include "http/internal.h"
 
 #include "base/check.h"
+#include "serving/no_engine.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -239,7 +240,8 @@ begin_route(struct http_call *call)
 	}
 	if (!http_body_end(call))
 		return;
-	if (strcmp(route->method, "GET") != 0 && !idempotency_begin(call))
+	if (strcmp(route->method, "GET") != 0 && !http_is_secondary(call) &&
+	    !idempotency_begin(call))
 		return;
 	if (route->right & GRANTS_TO_WRITE)
 		http_change_create(call);
@@ -257,23 +259,6 @@ first_mode(const struct http_call *call)
 	if (route->mode != HTTP_INLINE || call->caller != CALLER_SUBSCRIBER)
 		return route->mode;
 	return strcmp(route->method, "GET") == 0 ? HTTP_READ : HTTP_CHANGE;
-}
-
-/* Count a change that was refused before it became a request. */
-static void
-count_refusal(struct http_exchange *exchange)
-{
-	struct update_counters *counters = &exchange->call.service->http_changes;
-
-	pthread_mutex_lock(&exchange->server->mutex);
-	counter_add(&counters->received, 1);
-	if (exchange->status == 401)
-		counter_add(&counters->unverified, 1);
-	else if (exchange->status == 429 || exchange->status == 503)
-		counter_add(&counters->undecided, 1);
-	else
-		counter_add(&counters->malformed, 1);
-	pthread_mutex_unlock(&exchange->server->mutex);
 }
 
 /* --- the library's callbacks */
@@ -359,7 +344,7 @@ http_dispatch_end(
 		http_change_collect(&exchange->call);
 	if (exchange->status >= 400 && !exchange->is_counted && exchange->route != NULL &&
 	    (exchange->route->right & GRANTS_TO_WRITE) && exchange->call.caller != CALLER_OPERATOR)
-		count_refusal(exchange);
+		http_count_refusal(exchange);
 	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK) {
 		/* the client's next call may arrive before the worker has let go */
 		http_bulk_release(exchange);

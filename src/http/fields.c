@@ -6,6 +6,7 @@
 #include "http/fields.h"
 
 #include "http/internal.h"
+#include "serving/no_engine.h"
 
 #include <stdlib.h>
 #include <string.h>

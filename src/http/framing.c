@@ -6,6 +6,7 @@
 #include "http/internal.h"
 
 #include "http/fields.h"
+#include "serving/no_engine.h"
 
 #include <string.h>
 #include <strings.h>

@@ -9,6 +9,7 @@
 #include "crypto/crypto.h"
 #include "http/fields.h"
 #include "http/internal.h"
+#include "replica/service/service.h"
 #include "storage/reply_cache.h"
 
 #include <string.h>
@@ -99,7 +100,7 @@ static void
 set_own_seed(struct http_call *call)
 {
 	set_seed(
-	    &call->exchange->idempotency, secrets_newest(call->service->secrets), time_of(call));
+	    &call->exchange->idempotency, secrets_newest(call->serving->secrets), time_of(call));
 }
 
 void
@@ -139,12 +140,12 @@ idempotency_begin(struct http_call *call)
 	const char *key = http_header(call, "Idempotency-Key");
 	const struct actor *actor = &call->actor;
 
-	if (key == NULL || call->is_dry_run || call->exchange->server->env.is_read_only)
+	if (key == NULL || call->is_dry_run)
 		return true;
 	if (key[0] == '\0' || strlen(key) > KEY_MAX)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "Idempotency-Key: expected 1 to %d characters", KEY_MAX);
-	begin_chain(&own->key, call->service->secrets, "idempotency key");
+	begin_chain(&own->key, call->serving->secrets, "idempotency key");
 	/* a new version of a key or of a subscriber's PIN is another caller */
 	mix(&own->key, actor->key.bytes, actor->key.len);
 	mix_number(&own->key, call->subscriber.packed);
@@ -200,7 +201,7 @@ idempotency_adopt(struct http_call *call, struct submission *submission)
 	own->has_key = outcome->rcode != RCODE_NOERROR;
 	if (outcome->validated != VALIDATED_REPEAT)
 		return true;
-	const struct cluster_secrets *secrets = call->service->secrets;
+	const struct cluster_secrets *secrets = call->serving->secrets;
 	while (secrets != NULL && fingerprint_of(own, secrets) != outcome->fingerprint)
 		secrets = secrets->newer;
 	if (secrets == NULL)

@@ -274,6 +274,14 @@ bool http_authorize(struct http_call *call);
  * number's. @return false: the call is refused. */
 bool http_authorize_number(struct http_call *call);
 
+/* --- credentials.c, on the HTTP thread */
+
+#define BASIC_ADVICE "send NAME:SECRET from your key file by HTTP Basic (curl -u)"
+
+/* Identify the caller by the credentials of the request, if it has any.
+ * @return false: the call is refused. */
+bool http_authenticate(struct http_call *call);
+
 /* Make a key the caller. @param secret in base64.
  * @return false: the call is refused. */
 bool http_authenticate_key(struct http_call *call, const char *name, const char *secret);
@@ -414,6 +422,9 @@ void http_unread_charge(struct http_exchange *exchange);
 /* Count and log the result of a request that the engine has returned, if there
  * is one. On the HTTP thread. */
 void http_change_collect(struct http_call *call);
+
+/* Count a change that was refused before it became a request. On the HTTP thread. */
+void http_count_refusal(struct http_exchange *exchange);
 
 /* The step before a route with HTTP_CURRENT: pass an empty request through the log. Once this
  * registrar has applied that, it has every earlier change, and the route runs. The request takes a

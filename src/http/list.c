@@ -16,6 +16,7 @@
 #include "base/check.h"
 #include "base/sys/clock.h"
 #include "base/xalloc.h"
+#include "replica/service/service.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -10,7 +10,7 @@
 #include "model/scope.h"
 #include "model/zone_prefix.h"
 #include "nameserver/image_states.h"
-#include "replica/service/service.h"
+#include "serving/no_engine.h"
 #include "zone/image.h"
 
 #include <string.h>
@@ -18,7 +18,7 @@
 static const struct dname *
 apex_of(const struct http_call *call)
 {
-	return &engine_identity(call->service->engine)->zone;
+	return &call->serving->apex;
 }
 
 /* A look at the zone that leaves the call as it was. */

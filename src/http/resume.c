@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/sys/clock.h"
+#include "serving/no_engine.h"
 
 enum { WAIT_TICK_MS = 10 }; /* between two looks at the waiting calls */
 
@@ -164,7 +165,7 @@ void
 http_check_waiting(void *arg)
 {
 	struct http_server *server = arg;
-	struct publish *publish = server->env.service->publish;
+	struct publish *publish = server->env.serving->publish;
 	const struct image_version *version = publish_acquire_shared(publish);
 	const uint64_t slot = version == NULL ? 0 : image_slot(version);
 	const uint64_t now_ms = clock_mono_ms();

@@ -16,6 +16,7 @@
 #include "http/internal.h"
 
 #include "base/sys/clock.h"
+#include "serving/no_engine.h"
 
 #include <string.h>
 

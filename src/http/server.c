@@ -17,6 +17,7 @@
 #include "net/relay.h"
 #include "net/sockets.h"
 #include "replica/intake/account_quota.h"
+#include "serving/no_engine.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -200,7 +201,7 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	server->env = *env;
 	server->listener = listener;
 	server->exhaustion.listener = "the control socket";
-	server->reader = publish_register(env->service->publish);
+	server->reader = publish_register(env->serving->publish);
 	ensure(server->reader != NULL); /* at most 256 are query threads */
 	publish_sleep(server->reader);
 	unauth_table_init(&server->evictable);
@@ -214,7 +215,7 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	server->wait_queue = work_queue_create("api-wait", WORK_NORMAL);
 	server->wait_job = (struct work_item){ .run = http_check_waiting, .arg = server };
 	pthread_mutex_init(&server->mutex, NULL);
-	http_server_configure(server, env->service->conf);
+	http_server_configure(server, env->serving->conf);
 	json_object_seed(0); /* before several threads use jansson */
 	server->daemon = start_daemon(server);
 	TAILQ_INIT(&server->deferred);
@@ -251,7 +252,7 @@ count_evictable(const struct conf *conf, unsigned *proxy_slots)
 enum status
 http_server_start(struct http_server **out, const struct http_env *env, struct reason *reason)
 {
-	const struct conf *conf = env->service->conf;
+	const struct conf *conf = env->serving->conf;
 	struct http_server *server = create(env, -1, reason);
 	enum status status = OK;
 
@@ -279,7 +280,7 @@ http_server_start(struct http_server **out, const struct http_env *env, struct r
 		status = relay_start(&server->relays[0], &config, reason);
 	config.addresses = conf->https;
 	config.n = conf->n_https;
-	config.tls = &env->service->tls;
+	config.tls = &env->serving->tls;
 	if (config.n > 0 && status == OK)
 		status = relay_start(&server->relays[1], &config, reason);
 	if (status == OK)
@@ -295,7 +296,7 @@ http_server_start_socket(
 {
 	int listener = -1;
 
-	enum status status = control_socket_open(&listener, env->service->conf->control, reason);
+	enum status status = control_socket_open(&listener, env->serving->conf->control, reason);
 	if (status != OK)
 		return status;
 	*out = create(env, listener, reason);
@@ -381,7 +382,7 @@ http_server_stop(struct http_server *server)
 	work_queue_destroy(server->wait_queue);
 	if (server->listener >= 0) {
 		close(server->listener);
-		(void)unlink(server->env.service->conf->control);
+		(void)unlink(server->env.serving->conf->control);
 	}
 	if (server->wakeup >= 0)
 		close(server->wakeup);

@@ -14,19 +14,22 @@
 #define HTTP_SERVER_H
 
 #include "conf/conf.h"
-#include "replica/service/service.h"
+#include "serving/serving.h"
 
 struct http_route;
 struct http_server;
 struct pin_worker;
+struct service;
 struct subscriber_worker;
 
 /* What a server uses. All of it must outlive the server. */
 struct http_env {
 	const struct http_route *routes; /* the last one has no method */
 	const char *route_advice;        /* for a call that matches none */
+	struct serving *serving;
+	/* A secondary has none of these three. The server then identifies no caller, and the routes
+	 * that it has cannot use them (serving/no_engine.h). */
 	struct service *service;
-	bool is_read_only; /* no route changes the registry, so the next two are NULL */
 	struct pin_worker *pins;
 	struct subscriber_worker *subscribers;
 };

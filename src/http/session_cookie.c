@@ -3,6 +3,7 @@
 #include "http/internal.h"
 
 #include "crypto/crypto.h"
+#include "serving/no_engine.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /*
- * The routes of /v1/login. They issue tokens (crypto/token.h), which auth.c
+ * The routes of /v1/login. They issue tokens (crypto/token.h), which credentials.c
  * accepts. A sign-out is a request like any change, so every registrar learns
  * of it (model/sign_outs.h).
  */
@@ -45,7 +45,7 @@ reply_with_token(struct http_call *call, bool is_shown)
 	json_t *login = describe_caller(call);
 	char text[TOKEN_TEXT];
 
-	token_issue(text, token, call->service->secrets, now_s);
+	token_issue(text, token, call->serving->secrets, now_s);
 	if (is_shown)
 		json_object_set_new(login, "token", json_string(text));
 	http_reply(call, 200, login);

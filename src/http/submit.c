@@ -13,6 +13,7 @@
 #include "http/warning.h"
 #include "model/attribute.h"
 #include "replica/intake/update_report.h"
+#include "replica/service/service.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -462,4 +463,20 @@ http_decide(struct http_call *call, struct submission *submission)
 	    "%s",
 	    outcome->reason.text[0] != '\0' ? outcome->reason.text :
 					      error_code_text(outcome->error_code));
+}
+
+void
+http_count_refusal(struct http_exchange *exchange)
+{
+	struct update_counters *counters = &exchange->call.service->http_changes;
+
+	pthread_mutex_lock(&exchange->server->mutex);
+	counter_add(&counters->received, 1);
+	if (exchange->status == 401)
+		counter_add(&counters->unverified, 1);
+	else if (exchange->status == 429 || exchange->status == 503)
+		counter_add(&counters->undecided, 1);
+	else
+		counter_add(&counters->malformed, 1);
+	pthread_mutex_unlock(&exchange->server->mutex);
 }

@@ -7,6 +7,8 @@
  */
 #include "http/internal.h"
 
+#include "serving/no_engine.h"
+
 #include <string.h>
 
 enum { ROUND_ANSWERS_MAX = 16 }; /* of one account */

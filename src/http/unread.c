@@ -6,6 +6,7 @@
 #include "http/internal.h"
 
 #include "replica/intake/account_quota.h"
+#include "serving/no_engine.h"
 
 #include <string.h>
 

@@ -3,6 +3,8 @@
  */
 #include "http/warning.h"
 
+#include "serving/no_engine.h"
+
 #include <string.h>
 
 json_t *

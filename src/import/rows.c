@@ -10,6 +10,7 @@
 #include "model/naptr.h"
 #include "model/soa.h"
 #include "model/zone_prefix.h"
+#include "replica/service/service.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -30,7 +31,7 @@ enum { ROW_REFUSED = 1 };
 static void
 compare_soa(struct import *import, const struct row_record *record)
 {
-	struct publish *publish = import->call->service->publish;
+	struct publish *publish = import->call->serving->publish;
 	struct reason differences;
 	struct node apex;
 	struct blob own;
@@ -74,13 +75,13 @@ is_stored(void *arg, struct blob owner, uint16_t type, struct blob rdata)
 	struct arena arena;
 
 	arena_init(&arena);
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->serving->publish);
 	if (version != NULL && owner_scope(owner) == SCOPE_PUBLIC)
 		image_get(version, owner, &arena, &node);
 	else if (store_get(engine_store(service->engine), owner, &arena, &node) != OK)
 		node.rrsets.len = 0;
 	if (version != NULL)
-		publish_release_shared(service->publish, version);
+		publish_release_shared(service->serving->publish, version);
 	if (type == TYPE_TXT)
 		rdata = attribute_normalize(&arena, rdata, name_classify(owner).kind);
 	else if (type == TYPE_NAPTR)

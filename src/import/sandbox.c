@@ -1,6 +1,7 @@
 /* Implements a view (model/view.h) that merges a sandbox with the registry. */
 #include "import/sandbox.h"
 
+#include "replica/service/service.h"
 #include "rules/numbering/holder.h"
 #include "zone/walk.h"
 
@@ -153,7 +154,7 @@ sandbox_init(struct sandbox *out, struct service *service, size_t len)
 		    .is_delegated = is_delegated,
 		    .walk_private = walk_private } };
 	arena_init(&out->arena);
-	if (!reserve(out, len) && !reserve(out, (size_t)service->conf->image_bytes))
+	if (!reserve(out, len) && !reserve(out, (size_t)service->serving->conf->image_bytes))
 		return ERR_NO_SPACE;
 	enum status status = image_create(&out->image, out->region, out->region_len);
 	if (status == OK)
@@ -173,7 +174,7 @@ sandbox_fini(struct sandbox *sandbox)
 bool
 sandbox_enter(struct sandbox *sandbox)
 {
-	sandbox->base = publish_acquire_shared(sandbox->service->publish);
+	sandbox->base = publish_acquire_shared(sandbox->service->serving->publish);
 	if (sandbox->base != NULL)
 		sandbox->view.serial = image_serial(sandbox->base);
 	return sandbox->base != NULL;
@@ -182,7 +183,7 @@ sandbox_enter(struct sandbox *sandbox)
 void
 sandbox_leave(struct sandbox *sandbox)
 {
-	publish_release_shared(sandbox->service->publish, sandbox->base);
+	publish_release_shared(sandbox->service->serving->publish, sandbox->base);
 	sandbox->base = NULL;
 }
 

@@ -18,6 +18,7 @@
 #include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "import/pace.h"
+#include "replica/service/service.h"
 #include "rules/numbering/import_check.h"
 
 #include <semaphore.h>

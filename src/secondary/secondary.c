@@ -25,7 +25,6 @@
 #include "secondary/primary.h"
 #include "model/soa.h"
 #include "nameserver/xfr/stored_receive.h"
-#include "storage/signing_table.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -50,9 +49,8 @@ struct settings {
 };
 
 struct secondary {
-	struct service *service;
+	struct serving *serving;
 	struct cluster_secrets secrets; /* random; only for DNS cookies */
-	struct signing_table signing;   /* empty */
 	struct keyring *keyring;        /* empty */
 	pthread_t thread;
 	bool has_thread;
@@ -218,7 +216,7 @@ take_settings(struct secondary *secondary)
 static void
 check_expiry(struct secondary *secondary)
 {
-	const uint64_t age_s = copy_status_age_ms(&secondary->service->copy) / 1000;
+	const uint64_t age_s = copy_status_age_ms(&secondary->serving->copy) / 1000;
 	const bool is_expired =
 	    secondary->copy.image != NULL && age_s >= secondary->copy.zone.expire_s;
 
@@ -227,13 +225,13 @@ check_expiry(struct secondary *secondary)
 		log_event(LOG_COPY_EXPIRED, LOG_FIELDS(fields));
 	}
 	secondary->is_expired = is_expired;
-	(void)publish_shut(secondary->service->publish, SHUT_BY_EXPIRY, is_expired);
+	(void)publish_shut(secondary->serving->publish, SHUT_BY_EXPIRY, is_expired);
 }
 
 static void
 note_contact(struct secondary *secondary)
 {
-	secondary->service->copy.contact_ms = (int64_t)clock_mono_ms();
+	secondary->serving->copy.contact_ms = (int64_t)clock_mono_ms();
 	secondary->has_logged_behind = false;
 	secondary->copy.contact_ms = clock_wall_ms();
 	check_expiry(secondary);
@@ -252,7 +250,7 @@ replace_image(struct secondary *secondary, struct image *image)
 	void *old_region = secondary->region;
 
 	/* a reader leaves a version after one batch of queries */
-	while (publish_oldest(secondary->service->publish) < secondary->slot)
+	while (publish_oldest(secondary->serving->publish) < secondary->slot)
 		duration_sleep(1);
 	image_destroy(secondary->copy.image);
 	secondary->copy.image = image;
@@ -265,7 +263,7 @@ replace_image(struct secondary *secondary, struct image *image)
 static void
 report_copy(struct secondary *secondary)
 {
-	struct copy_status *status = &secondary->service->copy;
+	struct copy_status *status = &secondary->serving->copy;
 	const struct image_usage usage = image_usage(secondary->copy.image);
 
 	status->serial = secondary->copy.zone.serial;
@@ -277,13 +275,13 @@ report_copy(struct secondary *secondary)
 static void
 commit(struct secondary *secondary, struct stored_receiver *receiver)
 {
-	struct service *service = secondary->service;
+	struct serving *serving = secondary->serving;
 
-	publish_set(service->publish, stored_receiver_commit(receiver, ++secondary->slot),
+	publish_set(serving->publish, stored_receiver_commit(receiver, ++secondary->slot),
 	    secondary->keyring);
 	if (receiver->has_reset)
 		replace_image(secondary, receiver->image);
-	image_release(secondary->copy.image, publish_oldest(service->publish));
+	image_release(secondary->copy.image, publish_oldest(serving->publish));
 	if (receiver->zone.is_signed && !secondary->copy.zone.is_signed)
 		log_event(LOG_COPY_UNSIGNED, NULL, 0);
 	secondary->copy.zone = receiver->zone;
@@ -302,12 +300,12 @@ discard(struct secondary *secondary, struct stored_receiver *receiver)
 static enum status
 load(struct secondary *secondary, struct reason *reason)
 {
-	struct service *service = secondary->service;
+	struct serving *serving = secondary->serving;
 	struct copy *copy = &secondary->copy;
 
 	const enum status status = copy_file_load(&secondary->file, copy, secondary->region,
 	    secondary->region_len, clock_mono_ms(), reason);
-	service->copy.contact_ms = (int64_t)clock_mono_ms();
+	serving->copy.contact_ms = (int64_t)clock_mono_ms();
 	if (copy->image == NULL) {
 		(void)madvise(secondary->region, secondary->region_len, MADV_DONTNEED);
 		return status;
@@ -315,10 +313,10 @@ load(struct secondary *secondary, struct reason *reason)
 	/* A restart must not postpone the expiry. */
 	const uint64_t now_ms = clock_wall_ms();
 	if (now_ms > copy->contact_ms)
-		service->copy.contact_ms -= (int64_t)(now_ms - copy->contact_ms);
+		serving->copy.contact_ms -= (int64_t)(now_ms - copy->contact_ms);
 	check_expiry(secondary);
 	secondary->slot = image_slot(image_current(copy->image));
-	publish_set(service->publish, image_current(copy->image), secondary->keyring);
+	publish_set(serving->publish, image_current(copy->image), secondary->keyring);
 	if (copy->zone.is_signed)
 		log_event(LOG_COPY_UNSIGNED, NULL, 0);
 	report_copy(secondary);
@@ -377,7 +375,7 @@ log_loaded(const struct secondary *secondary, const struct primary *primary, uin
 	const struct log_field fields[] = {
 		log_text("primary", net_address_format(text, sizeof text, &primary->address)),
 		log_number("serial", secondary->copy.zone.serial),
-		log_number("numbers", secondary->service->copy.numbers),
+		log_number("numbers", secondary->serving->copy.numbers),
 		log_number("ms", clock_mono_ms() - began_ms),
 	};
 
@@ -438,7 +436,7 @@ count_current_primaries(struct secondary *secondary)
 
 	for (size_t i = 0; i < secondary->n_primaries; i++)
 		n += secondary->primaries[i].is_current;
-	secondary->service->copy.n_current_primaries = n;
+	secondary->serving->copy.n_current_primaries = n;
 }
 
 /* Count a poll as contact if no primary is ahead, and one has this very serial. */
@@ -454,7 +452,7 @@ judge_poll(struct secondary *secondary)
 	if (highest->serial == own) {
 		note_contact(secondary);
 	} else if (!secondary->has_logged_behind &&
-	    copy_status_age_ms(&secondary->service->copy) >= BEHIND_MS) {
+	    copy_status_age_ms(&secondary->serving->copy) >= BEHIND_MS) {
 		const struct log_field fields[] = { log_number("highest", highest->serial),
 			log_number("serial", own) };
 		log_event(LOG_PRIMARIES_BEHIND, LOG_FIELDS(fields));
@@ -504,20 +502,19 @@ follow(void *arg)
 /* --- start and stop */
 
 static struct secondary *
-create(struct service *service)
+create(struct serving *serving)
 {
 	struct secondary *secondary = xcalloc(1, sizeof *secondary);
 
-	secondary->service = service;
-	secondary->region_len = service->conf->image_bytes;
+	secondary->serving = serving;
+	secondary->region_len = serving->conf->image_bytes;
 	secondary->keyring = keyring_create(&mac_ops_openssl, NULL);
 	secondary->env = (struct primary_env){ .tsig.mac = &mac_ops_openssl, .stop = -1 };
 	secondary->first_round = -1;
 	pthread_mutex_init(&secondary->mutex, NULL);
 	secrets_generate(&secondary->secrets);
-	service->secrets = &secondary->secrets;
-	service->signing = &secondary->signing;
-	publish_set(service->publish, NULL, secondary->keyring);
+	serving->secrets = &secondary->secrets;
+	publish_set(serving->publish, NULL, secondary->keyring);
 	return secondary;
 }
 
@@ -547,10 +544,10 @@ start_following(struct secondary *secondary, struct reason *reason)
 
 enum status
 secondary_start(
-    struct secondary **out, struct service *service, const char *path, struct reason *reason)
+    struct secondary **out, struct serving *serving, const char *path, struct reason *reason)
 {
-	const struct conf *conf = service->conf;
-	struct secondary *secondary = *out = create(service);
+	const struct conf *conf = serving->conf;
+	struct secondary *secondary = *out = create(serving);
 
 	copy_file_init(&secondary->file, path, &secondary->env.apex);
 	enum status status = secondary_check_conf(&secondary->env.apex, conf, reason);
@@ -564,14 +561,9 @@ secondary_start(
 		status = load(secondary, reason);
 	if (status != OK)
 		return status;
+	serving->apex = secondary->env.apex;
 	secondary_configure(secondary, conf);
 	return start_following(secondary, reason);
-}
-
-const struct dname *
-secondary_apex(const struct secondary *secondary)
-{
-	return &secondary->env.apex;
 }
 
 void

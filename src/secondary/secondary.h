@@ -8,7 +8,7 @@
 #ifndef SECONDARY_SECONDARY_H
 #define SECONDARY_SECONDARY_H
 
-#include "replica/service/service.h"
+#include "serving/serving.h"
 
 struct secondary;
 
@@ -21,19 +21,16 @@ MUST_CHECK enum status secondary_check_conf(
  * Publish the saved copy of the zone, if there is one, and begin to follow the primaries. With a
  * copy, this waits up to 2 s for the changes that the copy lacks.
  * @param out set even after a failure; give it to secondary_stop.
- * @param service has `conf` and `publish`. It gets `secrets` and `signing`, and `copy` is kept
+ * @param serving has `conf` and `publish`. It gets `apex` and `secrets`, and `copy` is kept
  * current.
  * @param path of the saved copy, in a directory that the caller has locked.
  * @return OK, also without a copy or a primary; otherwise with reason.
  */
 MUST_CHECK enum status secondary_start(
-    struct secondary **out, struct service *service, const char *path, struct reason *reason);
-
-/* The zone. Any thread may call it. */
-const struct dname *secondary_apex(const struct secondary *secondary);
+    struct secondary **out, struct serving *serving, const char *path, struct reason *reason);
 
 /*
- * The two steps of a reload (replica/service/reload.h), on the thread that runs it. The first reads
+ * The two steps of a reload (serving/reload.h), on the thread that runs it. The first reads
  * the key file and the CA file, and changes nothing. After the second, the next poll uses those
  * and the new primaries.
  * @return as secondary_check_conf.

@@ -8,6 +8,7 @@
 #include "base/sys/log.h"
 #include "base/xalloc.h"
 #include "crypto/sign.h"
+#include "storage/store/store.h"
 
 #include <stdlib.h>
 

@@ -19,12 +19,12 @@
 #include "model/changeset.h"
 #include "model/signing.h"
 #include "storage/overlay.h"
-#include "storage/store/store.h"
 
 #include <stddef.h>
 #include <stdint.h>
 
 struct signing_entry;
+struct store;
 
 struct signing_table {
 	_Atomic(struct signing_entry *) newest; /* NULL: not loaded yet */

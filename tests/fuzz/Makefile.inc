@@ -164,5 +164,5 @@ tests_fuzz_fuzz_routes_SOURCES = tests/fuzz/fuzz_routes.c tests/fuzz/calls.c \
 	tests/fuzz/calls.h $(FUZZ_COMMON)
 tests_fuzz_fuzz_routes_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=200
 tests_fuzz_fuzz_routes_LDFLAGS = $(FUZZ_LINK) -Wl,--wrap=hasher_create \
-	-Wl,--wrap=hasher_run,--wrap=http_wait,--wrap=service_stop \
+	-Wl,--wrap=hasher_run,--wrap=http_wait,--wrap=serving_stop \
 	-Wl,--wrap=priority_lower

@@ -86,7 +86,7 @@ __typeof__(hasher_create) __wrap_hasher_create;
 __typeof__(hasher_run) __wrap_hasher_run;
 __typeof__(http_wait) __wrap_http_wait, __real_http_wait;
 void __wrap_priority_lower(void);
-void __wrap_service_stop(void);
+void __wrap_serving_stop(void);
 
 void
 __wrap_priority_lower(void)
@@ -95,7 +95,7 @@ __wrap_priority_lower(void)
 }
 
 void
-__wrap_service_stop(void)
+__wrap_serving_stop(void)
 {
 	/* its signal would end the fuzzer */
 }

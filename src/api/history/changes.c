@@ -15,6 +15,7 @@
 #include "model/key.h"
 #include "model/pin.h"
 #include "model/signing.h"
+#include "replica/service/service.h"
 #include "storage/time_search.h"
 
 #include <inttypes.h>

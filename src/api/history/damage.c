@@ -11,6 +11,7 @@
 #include "model/setting.h"
 #include "model/signing.h"
 #include "replica/engine.h"
+#include "replica/service/service.h"
 #include "replica/trim.h"
 #include "rules/history/restore_rule.h"
 #include "storage/time_search.h"

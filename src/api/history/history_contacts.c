@@ -10,6 +10,7 @@
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "model/numbering.h"
+#include "replica/service/service.h"
 
 #include <stdlib.h>
 
@@ -113,14 +114,14 @@ static bool
 has_extensions(struct http_call *call, struct subject number)
 {
 	const struct owner owner = subject_owner(number, "", "");
-	const struct image_version *version = publish_acquire_shared(call->service->publish);
+	const struct image_version *version = publish_acquire_shared(call->serving->publish);
 	struct node node;
 
 	if (version == NULL)
 		return false;
 	image_get(version, owner_blob(&owner), &call->arena, &node);
 	const struct numbering numbering = numbering_in(node.rrsets, false);
-	publish_release_shared(call->service->publish, version);
+	publish_release_shared(call->serving->publish, version);
 	return numbering_has_extensions(&numbering);
 }
 

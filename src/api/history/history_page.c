@@ -9,6 +9,7 @@
 #include "model/attribute.h"
 #include "model/pin.h"
 #include "replica/engine.h"
+#include "replica/service/service.h"
 #include "storage/time_search.h"
 
 #include <stdlib.h>

@@ -5,6 +5,7 @@
 #include "api/history/history.h"
 
 #include "model/slot_gap.h"
+#include "replica/service/service.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

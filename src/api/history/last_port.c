@@ -10,6 +10,7 @@
 
 #include "api/history/history_page.h"
 #include "base/check.h"
+#include "replica/service/service.h"
 
 #include <stdlib.h>
 #include <string.h>

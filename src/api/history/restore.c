@@ -4,6 +4,7 @@
 #include "base/rfc3339.h"
 #include "model/key.h"
 #include "replica/engine.h"
+#include "replica/service/service.h"
 
 #include <string.h>
 

@@ -10,6 +10,7 @@
 #include "dns/rdata.h"
 #include "http/warning.h"
 #include "replica/engine.h"
+#include "replica/service/service.h"
 #include "rules/history/restore_rule.h"
 
 enum {

@@ -5,6 +5,7 @@
 
 #include "api/numbers/service_view.h"
 #include "model/zone_prefix.h"
+#include "replica/service/service.h"
 
 enum status
 available_search(struct available_numbers *out, struct http_call *call,
@@ -12,7 +13,7 @@ available_search(struct available_numbers *out, struct http_call *call,
     struct reason *reason)
 {
 	struct service_view view;
-	const struct tn own = zone_prefix(&engine_identity(call->service->engine)->zone);
+	const struct tn own = zone_prefix(&call->serving->apex);
 	struct arena work;
 
 	/* a pool may be wider than the zone */

@@ -9,6 +9,7 @@
 #include "csv/csv_write.h"
 #include "http/fields.h"
 #include "nameserver/image_states.h"
+#include "serving/no_engine.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,6 +6,7 @@
 #include "api/routes.h"
 #include "model/attribute.h"
 #include "model/letter.h"
+#include "serving/no_engine.h"
 #include "zone/image.h"
 
 #include <string.h>

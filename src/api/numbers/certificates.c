@@ -15,6 +15,7 @@
 #include "model/ttl.h"
 #include "nameserver/image_states.h"
 #include "rules/numbering/holder.h"
+#include "serving/no_engine.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -6,6 +6,7 @@
 
 #include "dns/rdata.h"
 #include "model/ended_list.h"
+#include "replica/service/service.h"
 #include "zone/walk.h"
 
 /* Whether a number, block or entry is in a list. */

@@ -14,6 +14,7 @@
 #include "model/lrn.h"
 #include "model/naptr.h"
 #include "rules/numbering/holder.h"
+#include "serving/no_engine.h"
 
 #include <stdlib.h>
 #include <string.h>

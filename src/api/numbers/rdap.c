@@ -130,7 +130,7 @@ describe_number(
 void
 http_get_rdap_domain(struct http_call *call)
 {
-	const struct dname *apex = &engine_identity(call->service->engine)->zone;
+	const struct dname *apex = &call->serving->apex;
 	char text[NAME_TEXT_MAX];
 	char handle[TN_TEXT_MAX];
 	struct dname name;

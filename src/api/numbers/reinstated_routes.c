@@ -5,6 +5,7 @@
 #include "api/numbers/service_view.h"
 #include "base/text.h"
 #include "model/aging.h"
+#include "replica/service/service.h"
 #include "rules/numbering/lineage.h"
 
 /* @param out NULL if the name is not aging by itself, like an extension. */

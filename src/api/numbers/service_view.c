@@ -1,6 +1,8 @@
 /* Public names come from the image, and private ones from the store. */
 #include "api/numbers/service_view.h"
 
+#include "replica/service/service.h"
+
 static enum status
 view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {

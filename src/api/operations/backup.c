@@ -9,6 +9,7 @@
 #include "base/sys/file.h"
 #include "dns/rdata.h"
 #include "model/backup_key.h"
+#include "replica/service/service.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -56,7 +57,7 @@ http_note_backup(struct http_call *call)
 
 	if (!http_unpack(call, "{sI}", "slot", &slot))
 		return;
-	snprintf(path, sizeof path, "%s/last-backup", call->service->conf->state);
+	snprintf(path, sizeof path, "%s/last-backup", call->serving->conf->state);
 	snprintf(
 	    line, sizeof line, "%" PRIu64 " %" PRIu64 "\n", clock_wall_ms() / 1000, (uint64_t)slot);
 	const enum status status =

@@ -7,6 +7,7 @@
 #include "api/operations/checks.h"
 
 #include "paxos/paxos.h"
+#include "replica/service/service.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -10,6 +10,7 @@
 #include "dns/rdata.h"
 #include "model/rollover_schedule.h"
 #include "model/soa.h"
+#include "replica/service/service.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -213,11 +214,11 @@ describe(json_t *out, struct service *service)
 	set_keys(out, signing);
 	set_steps(out, signing);
 	warn_of_clock(out, signing);
-	const struct image_version *version = publish_acquire_shared(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->serving->publish);
 	if (version == NULL)
 		return;
 	warn_of_zone(out, version, &status.apex);
-	publish_release_shared(service->publish, version);
+	publish_release_shared(service->serving->publish, version);
 }
 
 void

@@ -9,6 +9,7 @@
 #include "base/xalloc.h"
 #include "crypto/tls.h"
 #include "nameserver/xfr/notify.h"
+#include "replica/service/service.h"
 #include "replica/trim.h"
 #include "storage/state_dir.h"
 #include "storage/vital_files.h"
@@ -172,7 +173,7 @@ health_sample_gather(struct service *service, const char *state)
 	sample->wall_ms = clock_wall_ms();
 	sample->mono_ms = clock_mono_ms();
 	service_status(service, &sample->status);
-	sample->conf = conf_fingerprint(service->conf);
+	sample->conf = conf_fingerprint(service->serving->conf);
 	engine_thread_cluster(service->engine_thread, &sample->cluster);
 	for (unsigned i = 0; i < sample->cluster.members.n; i++)
 		sample->software[i] =
@@ -181,20 +182,20 @@ health_sample_gather(struct service *service, const char *state)
 	sample->n_counters = service_counters(service, sample->counters);
 	service_measurements(service, &sample->measurements);
 	service_dnssec(service, &sample->dnssec);
-	sample->certificate_expiry_s = tls_expiry_s(&service->tls);
+	sample->certificate_expiry_s = tls_expiry_s(&service->serving->tls);
 	if (sample->certificate_expiry_s == 0)
-		reason_set(&sample->certificate_lacks, "%s", service->tls_names.missing);
-	sample->reload_refusal = reload_refusal(&service->reload);
+		reason_set(&sample->certificate_lacks, "%s", service->serving->tls_names.missing);
+	sample->reload_refusal = reload_refusal(&service->serving->reload);
 	sample->rules_failures = rules_guard_failures();
 	scrubber_report(service->scrubber, &sample->scrub);
 	/* On a full disk, a read of the store may wait for a write that waits for space. */
 	if (!sample->status.is_disk_full &&
 	    vital_files_are_wrong(
-		engine_store(service->engine), service->secrets, &sample->scrub.text))
+		engine_store(service->engine), service->serving->secrets, &sample->scrub.text))
 		sample->scrub.result = SCRUB_AT_RISK;
 	sample->is_purge_overdue = trim_is_overdue(service->engine);
-	if (service->reload.serves_network)
-		read_name_servers(sample, service->publish);
+	if (service->serving->reload.serves_network)
+		read_name_servers(sample, service->serving->publish);
 	read_machine(sample, state);
 	read_backup(sample, state);
 	read_orders(sample, engine_store(service->engine));
@@ -202,19 +203,19 @@ health_sample_gather(struct service *service, const char *state)
 }
 
 struct health_sample *
-health_sample_gather_secondary(struct service *service)
+health_sample_gather_secondary(struct serving *serving)
 {
 	struct health_sample *sample = xcalloc(1, sizeof *sample);
 
-	sample->n_counters = service_counters(service, sample->counters);
-	service_answer_times(service, &sample->measurements.answer_us);
-	sample->status.serial = service->copy.serial;
-	sample->status.usage.used = service->copy.zone_bytes;
-	sample->status.usage.max = service->conf->image_bytes;
-	sample->contact_age_ms = copy_status_age_ms(&service->copy);
-	sample->n_current_primaries = service->copy.n_current_primaries;
-	sample->is_copy_unsaved = service->copy.is_unsaved;
-	read_machine(sample, service->conf->state);
+	sample->n_counters = serving_counters(serving, sample->counters);
+	serving_answer_times(serving, &sample->measurements.answer_us);
+	sample->status.serial = serving->copy.serial;
+	sample->status.usage.used = serving->copy.zone_bytes;
+	sample->status.usage.max = serving->conf->image_bytes;
+	sample->contact_age_ms = copy_status_age_ms(&serving->copy);
+	sample->n_current_primaries = serving->copy.n_current_primaries;
+	sample->is_copy_unsaved = serving->copy.is_unsaved;
+	read_machine(sample, serving->conf->state);
 	return sample;
 }
 

@@ -7,8 +7,12 @@
 #define API_OPERATIONS_HEALTH_SAMPLE_H
 
 #include "model/port_order.h"
+#include "replica/report.h"
 #include "replica/rules_guard.h"
-#include "replica/service/service.h"
+#include "replica/service/scrubber.h"
+#include "serving/serving.h"
+
+struct service;
 
 /* State of the file last-backup in the state directory. */
 enum backup_note { BACKUP_NEVER, BACKUP_NOTED, BACKUP_UNREADABLE };
@@ -29,7 +33,7 @@ struct health_sample {
 	size_t n_secondaries;
 	/* a name server whose loopback address we serve to a network; len 0: none */
 	struct dname loopback_server;
-	struct engine_counter counters[ENGINE_COUNTERS_MAX];
+	struct named_counter counters[NAMED_COUNTERS_MAX];
 	size_t n_counters;
 	uint64_t disk_bytes; /* of the state directory's file system */
 	uint64_t disk_free;
@@ -58,7 +62,7 @@ struct health_sample {
 struct health_sample *health_sample_gather(struct service *service, const char *state);
 
 /* The same for a secondary. It has only what its metrics need. */
-struct health_sample *health_sample_gather_secondary(struct service *service);
+struct health_sample *health_sample_gather_secondary(struct serving *serving);
 
 /* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */
 uint64_t health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms);

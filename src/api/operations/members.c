@@ -16,6 +16,7 @@
 #include "model/rollover_schedule.h"
 #include "model/version.h"
 #include "net/resolver.h"
+#include "replica/service/service.h"
 #include "storage/members.h"
 
 #include <string.h>
@@ -46,7 +47,7 @@ find_member(struct http_call *call, const struct engine_cluster *cluster, const 
 static bool
 is_self(const struct http_call *call, const struct registrar *row)
 {
-	return strcmp(row->name, call->service->conf->registrar) == 0;
+	return strcmp(row->name, call->serving->conf->registrar) == 0;
 }
 
 static struct software
@@ -255,7 +256,7 @@ http_invite_member(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
 	const struct registrar *own =
-	    registrar_find(&cluster->members, call->service->conf->registrar);
+	    registrar_find(&cluster->members, call->serving->conf->registrar);
 	struct registrar_record now = { .state = REGISTRAR_INVITED,
 		.id = cluster->members.last_id + 1 };
 	struct invitation invitation = { .version = cluster->version, .id = now.id };
@@ -319,7 +320,7 @@ void
 http_set_name_server(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
-	const struct registrar *own = find_member(call, cluster, call->service->conf->registrar);
+	const struct registrar *own = find_member(call, cluster, call->serving->conf->registrar);
 	struct bootstrap_server server;
 
 	if (own == NULL || !read_server(call, &server))

@@ -11,6 +11,7 @@
 #include "crypto/renewal.h"
 #include "model/key.h"
 #include "model/signing.h"
+#include "replica/service/service.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -191,7 +192,7 @@ http_renew_secrets(struct http_call *call)
 
 	renewal->call = call;
 	renewal->service = call->service;
-	renewal->known = call->service->secrets;
+	renewal->known = call->serving->secrets;
 	renewal->registrars = json_array();
 	renewal->submission = submission_create();
 	if (hand_out(renewal) && reseal_tsig_keys(renewal) && reseal_dnssec_keys(renewal))

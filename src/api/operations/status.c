@@ -1,6 +1,6 @@
 /*
  * The routes about this registrar: its status, health checks and metrics, its
- * clock, scrubs, and its process.
+ * clock, scrubs, and its certificate.
  */
 #include "api/operations/status.h"
 
@@ -11,26 +11,12 @@
 #include "base/sys/log.h"
 #include "replica/clock_guard.h"
 #include "replica/service/cluster_health.h"
+#include "replica/service/service.h"
 #include "storage/vital_files.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-json_t *
-status_text_of(const char *text)
-{
-	return http_string(text, strlen(text));
-}
-
-void
-status_log_request(const struct http_call *call, const char *what)
-{
-	const struct log_field fields[] = { log_number("uid", call->actor.uid),
-		log_text("what", what) };
-
-	log_event(LOG_CONTROL_REQUEST, LOG_FIELDS(fields));
-}
 
 /* --- status */
 
@@ -108,7 +94,7 @@ describe_secondaries(struct service *service)
 void
 http_get_status(struct http_call *call)
 {
-	struct engine_counter counters[ENGINE_COUNTERS_MAX];
+	struct named_counter counters[NAMED_COUNTERS_MAX];
 	struct engine_status now = { .serial = 0 };
 	struct engine_dnssec dnssec;
 	struct country country;
@@ -138,7 +124,7 @@ http_get_status(struct http_call *call)
 	set_number(out, "largest_private", now.largest.private_bytes);
 	set_number(out, "last_change_ms", now.time_ms);
 	set_number(out, "uptime_s", elapsed(now.started_ms, clock_wall_ms()) / 1000);
-	set_number(out, "retention_s", call->service->conf->retention_ms / 1000);
+	set_number(out, "retention_s", call->serving->conf->retention_ms / 1000);
 	json_object_set_new(out, "secondaries", describe_secondaries(call->service));
 	service_dnssec(call->service, &dnssec);
 	status_add_dnssec(out, &dnssec);
@@ -210,7 +196,7 @@ static json_t *
 describe_dns_addresses(struct service *service)
 {
 	struct net_address addresses[CONF_ADDRESSES_MAX];
-	const size_t n = reload_dns_addresses(&service->reload, addresses);
+	const size_t n = reload_dns_addresses(&service->serving->reload, addresses);
 	char text[NET_ADDRESS_TEXT];
 	json_t *list = json_array();
 
@@ -224,7 +210,7 @@ void
 http_get_checks(struct http_call *call)
 {
 	struct health_sample *sample =
-	    health_sample_gather(call->service, call->service->conf->state);
+	    health_sample_gather(call->service, call->serving->conf->state);
 	const struct engine_status *now = &sample->status;
 	json_t *checks = run_checks(sample, HEALTH_OK);
 	char zone[NAME_TEXT_MAX];
@@ -244,7 +230,7 @@ status_share_checks(struct service *service)
 {
 	if (!cluster_health_is_wanted(service->cluster))
 		return;
-	struct health_sample *sample = health_sample_gather(service, service->conf->state);
+	struct health_sample *sample = health_sample_gather(service, service->serving->conf->state);
 	json_t *failed = run_checks(sample, HEALTH_WARNING);
 	char report[CLUSTER_HEALTH_MAX];
 	const size_t len = json_dumpb(failed, report, sizeof report, JSON_COMPACT);
@@ -283,7 +269,7 @@ void
 http_get_cluster_checks(struct http_call *call)
 {
 	struct health_sample *sample =
-	    health_sample_gather(call->service, call->service->conf->state);
+	    health_sample_gather(call->service, call->serving->conf->state);
 	json_t *items = json_array();
 
 	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
@@ -294,28 +280,11 @@ http_get_cluster_checks(struct http_call *call)
 	free(sample);
 }
 
-/* @param sample is freed. */
-static void
-reply_metrics(struct http_call *call, struct health_sample *sample, enum metrics_source source)
-{
-	char *text = metrics_format(sample, source);
-
-	http_reply_bytes(call, 200, "text/plain; version=0.0.4; charset=utf-8", blob_of_text(text));
-	free(text);
-	free(sample);
-}
-
 void
 http_get_metrics(struct http_call *call)
 {
-	reply_metrics(call, health_sample_gather(call->service, call->service->conf->state),
+	status_reply_metrics(call, health_sample_gather(call->service, call->serving->conf->state),
 	    METRICS_OF_REGISTRAR);
-}
-
-void
-http_get_secondary_metrics(struct http_call *call)
-{
-	reply_metrics(call, health_sample_gather_secondary(call->service), METRICS_OF_SECONDARY);
 }
 
 /* --- scrubs */
@@ -339,7 +308,7 @@ http_start_scrub(struct http_call *call)
 	http_get_scrub(call);
 }
 
-/* --- the clock and the process */
+/* --- the clock and the certificate */
 
 void
 http_get_clock(struct http_call *call)
@@ -363,25 +332,9 @@ http_accept_clock(struct http_call *call)
 }
 
 void
-http_reload(struct http_call *call)
-{
-	char *text = NULL;
-
-	status_log_request(call, "reload");
-	const enum status status = reload_run(&call->service->reload, &text);
-	json_t *detail =
-	    json_pack("{so}", "detail", status_text_of(text != NULL ? text : status_text(status)));
-	if (status == OK)
-		http_reply(call, 200, detail);
-	else
-		http_refuse_with(call, 422, ERROR_CODE_FAILED, detail);
-	free(text);
-}
-
-void
 http_reissue_certificate(struct http_call *call)
 {
-	struct tls_names names = call->service->tls_names;
+	struct tls_names names = call->serving->tls_names;
 	enum status status = OK;
 	struct reason reason = { "" };
 
@@ -393,12 +346,4 @@ http_reissue_certificate(struct http_call *call)
 		http_reply(call, 200, json_pack("{sb}", "reissued", names.must_cover));
 	else
 		http_fail(call, status, &reason);
-}
-
-void
-http_stop(struct http_call *call)
-{
-	status_log_request(call, "stop");
-	http_reply(call, 202, NULL);
-	service_stop();
 }

@@ -4,6 +4,7 @@
 #ifndef API_OPERATIONS_STATUS_H
 #define API_OPERATIONS_STATUS_H
 
+#include "api/operations/metrics.h"
 #include "http/call.h"
 
 /* For the format "I" of json_pack. */
@@ -23,6 +24,10 @@ bool status_check_ready(struct http_call *call);
 /* Run the health checks, and send the failed ones to the other registrars. It
  * reads files, so a query thread must not call it. */
 void status_share_checks(struct service *service);
+
+/* Answer with the metrics of a sample. @param sample is freed. */
+void status_reply_metrics(
+    struct http_call *call, struct health_sample *sample, enum metrics_source source);
 
 /* Log that the operator has asked for something that concerns the process.
  * @param what the command, such as "reload". */

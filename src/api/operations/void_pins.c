@@ -11,6 +11,7 @@
 #include "model/pin.h"
 #include "model/scope.h"
 #include "nameserver/whois.h"
+#include "replica/service/service.h"
 
 #include <stdlib.h>
 #include <string.h>

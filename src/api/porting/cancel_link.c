@@ -22,7 +22,7 @@ struct cancel_link {
 static const struct cluster_secrets *
 secrets_of(const struct http_call *call, const struct port_order *order)
 {
-	return secrets_find(call->service->secrets, order->secrets_version);
+	return secrets_find(call->serving->secrets, order->secrets_version);
 }
 
 void
@@ -86,7 +86,7 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 	if (text == NULL || !link_token_parse(&link->token, text))
 		return ERR_NOT_FOUND;
 	/* a forgery must cost no read, nor reveal whether its order exists */
-	link->secrets = call->service->secrets;
+	link->secrets = call->serving->secrets;
 	while (link->secrets != NULL && !link_token_is_genuine(&link->token, link->secrets))
 		link->secrets = link->secrets->newer;
 	if (link->secrets == NULL)

@@ -15,6 +15,7 @@
 #include "dns/rdata.h"
 #include "model/event.h"
 #include "model/attribute.h"
+#include "replica/service/service.h"
 
 #include <string.h>
 

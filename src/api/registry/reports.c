@@ -12,6 +12,7 @@
 #include "csv/csv_write.h"
 #include "http/fields.h"
 #include "model/port_order.h"
+#include "replica/service/service.h"
 #include "replica/service/statistics_read.h"
 #include "replica/service/utilization.h"
 #include "zone/tally.h"

@@ -17,6 +17,7 @@
 #include "model/failed_attempts.h"
 #include "model/key.h"
 #include "model/pin.h"
+#include "replica/service/service.h"
 #include "rules/numbering/holder.h"
 
 #include <semaphore.h>

@@ -33,7 +33,9 @@
 #include "crypto/hasher.h"
 #include "crypto/seal.h"
 #include "nameserver/update_pins.h"
-#include "replica/service/service.h"
+#include "replica/submission.h"
+
+struct service;
 
 enum {
 	PIN_ROUNDS_MAX = 3, /* after that, a stale request fails */

@@ -10,6 +10,7 @@
 #include "crypto/crypto.h"
 #include "crypto/pin_hash.h"
 #include "model/pin.h"
+#include "replica/service/service.h"
 #include "replica/submission.h"
 
 #include <pthread.h>

@@ -8,8 +8,8 @@
 #include "base/sys/log.h"
 #include "base/sys/log_limit.h"
 #include "nameserver/update.h"
-#include "replica/service/service.h"
 #include "replica/submission.h"
+#include "serving/serving.h"
 
 /* Log a refusal. @param key the key name; NULL: there is none. */
 void update_log_refusal(enum log_id id, const struct dname *key, const char *client,

@@ -85,7 +85,7 @@ tick(void *arg)
 	lag_guard_tick(&cluster->lag_guard, &status, clock_mono_ms());
 	const bool is_left_behind = lag_guard_is_left_behind(&cluster->lag_guard);
 	pthread_mutex_unlock(&cluster->lag_mutex);
-	if (publish_shut(service->publish, SHUT_BY_LAG, is_left_behind)) {
+	if (publish_shut(service->serving->publish, SHUT_BY_LAG, is_left_behind)) {
 		notifier_wake(service->notifier);
 		log_event(is_left_behind ? LOG_LEFT_BEHIND : LOG_SERVING_RESUMED, NULL, 0);
 	}

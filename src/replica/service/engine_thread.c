@@ -9,7 +9,7 @@
 #include "base/sys/duration.h"
 #include "base/sys/thread.h"
 #include "base/xalloc.h"
-#include "replica/service/systemd.h"
+#include "serving/systemd.h"
 
 #include <pthread.h>
 #include <stdio.h>

@@ -12,7 +12,7 @@
 #include "conf/conf.h"
 #include "dns/tsig.h"
 #include "replica/report.h"
-#include "replica/service/publish.h"
+#include "serving/publish.h"
 
 #include <stdint.h>
 

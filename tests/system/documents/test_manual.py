@@ -14,7 +14,7 @@ TABLES = {
     "src/model/error_code.def": r'^ERROR_CODE\((?!NONE)\w+, "([^"]+)"',
     "src/nameserver/query.def": r"^QUERY_COUNTER\((\w+)",
     "src/net/net.def": r"^NET_COUNTER\((\w+)",
-    "src/replica/service/update.def": r"^UPDATE_COUNTER\((\w+)",
+    "src/serving/update.def": r"^UPDATE_COUNTER\((\w+)",
 }
 
 
@@ -97,7 +97,7 @@ class Pages(unittest.TestCase):
         )
         self.assert_items("e164ctl.8", ["net_" + name for name in table("src/net/net.def")])
         self.assert_items(
-            "e164ctl.8", ["update_" + name for name in table("src/replica/service/update.def")]
+            "e164ctl.8", ["update_" + name for name in table("src/serving/update.def")]
         )
         for path in ("src/base/sys/log.def", "src/model/error_code.def"):
             for word in table(path):

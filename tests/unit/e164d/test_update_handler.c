@@ -119,9 +119,16 @@ static size_t
 answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t in_len, uint8_t *out,
     size_t cap)
 {
+	struct update_arrival arrival = { .apex = &env.apex,
+		.env = &env.tsig,
+		.counters = &counters,
+		.origin = origin,
+		.out = out,
+		.cap = cap };
+
 	(void)arg;
-	return update_handler_accept(
-	    handler, keyring, origin, in, in_len, out, cap, &(struct tsig_state){ .key = NULL });
+	const size_t len = update_verify(&arrival, keyring, (struct blob){ in, in_len });
+	return arrival.key != NULL ? update_handler_accept(handler, &arrival) : len;
 }
 
 static void

@@ -8,6 +8,7 @@
 #include "model/failed_attempts.h"
 #include "model/rrset.h"
 #include "replica/intake/pin_worker.h"
+#include "replica/service/service.h"
 #include "unit/fake_clock.h"
 
 #include <pthread.h>

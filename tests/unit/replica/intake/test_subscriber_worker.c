@@ -7,6 +7,7 @@
 #include "base/sys/clock.h"
 #include "crypto/crypto.h"
 #include "replica/intake/subscriber_worker.h"
+#include "replica/service/service.h"
 
 #include <semaphore.h>
 

@@ -5,7 +5,7 @@
 #include "unit/unit.h"
 
 #include "model/rrset.h"
-#include "replica/service/publish.h"
+#include "serving/publish.h"
 
 #include <pthread.h>
 #include <stdatomic.h>

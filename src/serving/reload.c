@@ -2,13 +2,13 @@
  * Applies a new configuration to a copy first. The active configuration changes
  * last, when nothing can fail. All functions run under the mutex.
  */
-#include "replica/service/reload.h"
+#include "serving/reload.h"
 
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "base/xalloc.h"
 #include "crypto/tls.h"
-#include "replica/service/systemd.h"
+#include "serving/systemd.h"
 
 #include <inttypes.h>
 #include <stdio.h>

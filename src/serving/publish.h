@@ -18,8 +18,8 @@
  *
  * In a secondary, the thread that follows the primaries acts as the engine thread.
  */
-#ifndef REPLICA_SERVICE_PUBLISH_H
-#define REPLICA_SERVICE_PUBLISH_H
+#ifndef SERVING_PUBLISH_H
+#define SERVING_PUBLISH_H
 
 #include "model/key.h"
 #include "zone/image.h"

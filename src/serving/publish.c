@@ -8,7 +8,7 @@
  * these are sequentially consistent. So either the writer sees the reader, or
  * the reader sees the newest version.
  */
-#include "replica/service/publish.h"
+#include "serving/publish.h"
 
 #include "base/check.h"
 

@@ -3,8 +3,8 @@
  * socket named by NOTIFY_SOCKET, if there is one. Any thread may call the
  * functions.
  */
-#ifndef REPLICA_SERVICE_SYSTEMD_H
-#define REPLICA_SERVICE_SYSTEMD_H
+#ifndef SERVING_SYSTEMD_H
+#define SERVING_SYSTEMD_H
 
 #include <stdbool.h>
 

@@ -1,7 +1,7 @@
 /*
  * Implements the sd_notify(3) protocol without libsystemd.
  */
-#include "replica/service/systemd.h"
+#include "serving/systemd.h"
 
 #include <errno.h>
 #include <stddef.h>

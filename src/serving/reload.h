@@ -2,8 +2,8 @@
  * Reloads the configuration file of a running registrar. A reload is atomic: if
  * anything is invalid or cannot be applied, nothing changes.
  */
-#ifndef REPLICA_SERVICE_RELOAD_H
-#define REPLICA_SERVICE_RELOAD_H
+#ifndef SERVING_RELOAD_H
+#define SERVING_RELOAD_H
 
 #include "base/status.h"
 #include "conf/conf.h"

@@ -1,0 +1,81 @@
+/*
+ * The components that every running server has, be it a registrar or a secondary. e164d/server.c
+ * starts them, and they outlive the query threads and the HTTP server. What only a registrar has is
+ * in struct service (replica/service/service.h). Any thread may call these functions.
+ */
+#ifndef SERVING_SERVING_H
+#define SERVING_SERVING_H
+
+#include "base/counter.h"
+#include "base/sys/log_limit.h"
+#include "crypto/seal.h"
+#include "crypto/sign.h"
+#include "crypto/tls.h"
+#include "nameserver/query_counters.h"
+#include "serving/publish.h"
+#include "serving/reload.h"
+
+struct update_counters {
+#define UPDATE_COUNTER(name, text) struct counter name;
+#include "serving/update.def"
+#undef UPDATE_COUNTER
+	struct log_limit warnings; /* only the counting thread uses it */
+};
+
+/* What one query thread counts. */
+struct thread_stats {
+	struct query_counters queries;
+	struct histogram answer_us;
+	struct update_counters update;
+	const struct signer *signer;
+};
+
+/* The state of a secondary's copy of the zone. Its thread writes it. */
+struct copy_status {
+	_Atomic int64_t contact_ms; /* monotonic; before the start if the file recorded it */
+	_Atomic uint32_t serial;    /* 0: there is no copy */
+	_Atomic uint64_t numbers;
+	_Atomic uint64_t zone_bytes;
+	atomic_uint n_current_primaries; /* that answer, and have the cluster's changes */
+	atomic_bool is_unsaved;          /* the last save has failed, or is overdue */
+};
+
+/* Milliseconds since the last contact with a primary; without any, since the start. */
+uint64_t copy_status_age_ms(const struct copy_status *copy);
+
+struct serving {
+	const struct conf *conf;
+	struct dname apex;
+	struct reload reload;
+	struct publish *publish;
+	struct net *net;
+	struct tls tls;             /* for DNS over TLS, and HTTPS */
+	struct tls_names tls_names; /* of the self-signed certificate in use; set at the start */
+	/* The first version (crypto/seal.h). A secondary makes up its own, for DNS cookies. */
+	const struct cluster_secrets *secrets;
+	struct thread_stats *threads; /* conf->threads entries */
+	struct copy_status copy;      /* all zero in a registrar */
+};
+
+enum { NAMED_COUNTERS_MAX = 96 };
+
+/* One counter since the start of the process. */
+struct named_counter {
+	const char *name; /* stable, lower case, with '_'; static */
+	uint64_t value;
+};
+
+/* Append a counter to a list. @param n its length, which is incremented. */
+void named_counter_add(
+    struct named_counter list[NAMED_COUNTERS_MAX], size_t *n, const char *name, uint64_t value);
+
+/* Get the counters of queries and connections. @return how many. */
+size_t serving_counters(struct serving *serving, struct named_counter out[NAMED_COUNTERS_MAX]);
+
+/* Add the times of the answers to queries, in microseconds. */
+void serving_answer_times(struct serving *serving, struct histogram *out);
+
+/* Ask the server to stop, as SIGTERM does. */
+void serving_stop(void);
+
+#endif
