@@ -38,14 +38,14 @@ enum {
 	BEHIND_MS = 10 * 1000, /* until primaries with older serials are logged */
 };
 
-/* The settings that a reload can change. */
+/* The settings that a reload can change. A reload prepares them, and the thread takes them over. */
 struct settings {
-	struct tsig_key key; /* mac is NULL if there is none */
-	struct hash digest;  /* of its secret */
+	struct tsig_key key;    /* its mac is NULL if the settings are empty */
+	struct hash key_digest; /* of its secret */
+	struct tls tls;         /* closed if transfers use plain TCP */
 	struct net_address addresses[CONF_ADDRESSES_MAX];
 	struct conf_primary_tls primary_tls[CONF_ADDRESSES_MAX];
 	size_t n_addresses;
-	struct tls tls;
 };
 
 struct secondary {
@@ -55,18 +55,14 @@ struct secondary {
 	pthread_t thread;
 	bool has_thread;
 	int first_round; /* a wakeup (base/sys/thread.h) that the thread signals after each round */
-	struct tsig_key prepared_key;  /* during a reload */
-	struct hash prepared_digest;   /* of its secret */
-	struct hash configured_digest; /* of the key that is configured */
-	struct tls prepared_tls;       /* during a reload */
+	struct settings prepared; /* between the two steps of a reload */
 	pthread_mutex_t mutex;
-	struct settings next; /* under the mutex; waits for the thread if it has a key */
+	struct settings next; /* under the mutex; empty once the thread has taken them */
 
 	/* the thread's: */
-	struct primary_env env;
-	struct hash key_digest; /* of env.key */
+	struct settings settings;
+	struct primary_env env; /* borrows the key and TLS from `settings` */
 	struct primary primaries[CONF_ADDRESSES_MAX];
-	size_t n_primaries;
 	struct copy_file file;
 	void *region; /* of the image */
 	void *spare;
@@ -118,94 +114,99 @@ load_tls(struct tls *out, const struct conf *conf, struct reason *reason)
 	return status;
 }
 
+static void
+settings_clear(struct settings *settings)
+{
+	mac_ops_openssl.release(settings->key.mac);
+	settings->key.mac = NULL;
+	tls_close(&settings->tls);
+	settings->tls = (struct tls){ 0 };
+}
+
+/* Replace `to` by `from`, which becomes empty but keeps the digest of its key. */
+static void
+settings_move(struct settings *to, struct settings *from)
+{
+	settings_clear(to);
+	*to = *from;
+	from->key.mac = NULL;
+	from->tls = (struct tls){ 0 };
+}
+
+/* Read the CA file and the key file. @param out must be cleared, also after a failure. */
+static enum status
+settings_load(struct settings *out, const struct conf *conf, struct reason *reason)
+{
+	out->n_addresses = conf->n_primaries;
+	memcpy(out->addresses, conf->primaries, sizeof out->addresses);
+	memcpy(out->primary_tls, conf->primary_tls, sizeof out->primary_tls);
+	const enum status status = load_tls(&out->tls, conf, reason);
+	return status == OK ? load_key(&out->key, &out->key_digest, conf->primary_key, reason) :
+			      status;
+}
+
 enum status
 secondary_check_conf(struct dname *apex, const struct conf *conf, struct reason *reason)
 {
-	struct tsig_key key = { .mac = NULL };
-	struct hash digest;
+	struct settings settings = { .key.mac = NULL };
 	struct reason why;
 
 	if (zone_name_parse(apex, conf->primary_zone, NULL, &why) != OK) {
 		reason_set(reason, "'primary.zone': %.450s", why.text);
 		return ERR_MALFORMED;
 	}
-	struct tls tls = { 0 };
-	enum status status = load_tls(&tls, conf, reason);
-	tls_close(&tls);
-	if (status == OK)
-		status = load_key(&key, &digest, conf->primary_key, reason);
-	mac_ops_openssl.release(key.mac);
+	const enum status status = settings_load(&settings, conf, reason);
+	settings_clear(&settings);
 	return status;
 }
 
 enum status
 secondary_prepare(struct secondary *secondary, const struct conf *conf, struct reason *reason)
 {
-	tls_close(&secondary->prepared_tls);
-	const enum status status = load_tls(&secondary->prepared_tls, conf, reason);
-	if (status != OK)
-		return status;
-	mac_ops_openssl.release(secondary->prepared_key.mac);
-	secondary->prepared_key.mac = NULL;
-	return load_key(
-	    &secondary->prepared_key, &secondary->prepared_digest, conf->primary_key, reason);
+	settings_clear(&secondary->prepared);
+	return settings_load(&secondary->prepared, conf, reason);
 }
 
 bool
 secondary_has_new_key(const struct secondary *secondary)
 {
-	return memcmp(&secondary->prepared_digest, &secondary->configured_digest, HASH_LEN) != 0;
+	/* Only secondary_configure writes that digest, so this thread needs no lock. */
+	return memcmp(&secondary->prepared.key_digest, &secondary->next.key_digest, HASH_LEN) != 0;
 }
 
 void
-secondary_configure(struct secondary *secondary, const struct conf *conf)
+secondary_configure(struct secondary *secondary)
 {
-	struct settings *next = &secondary->next;
-
 	pthread_mutex_lock(&secondary->mutex);
-	mac_ops_openssl.release(next->key.mac);
-	next->key = secondary->prepared_key;
-	next->digest = secondary->prepared_digest;
-	next->n_addresses = conf->n_primaries;
-	memcpy(next->addresses, conf->primaries, sizeof next->addresses);
-	memcpy(next->primary_tls, conf->primary_tls, sizeof next->primary_tls);
-	tls_close(&next->tls);
-	next->tls = secondary->prepared_tls;
-	secondary->prepared_tls = (struct tls){ 0 };
+	settings_move(&secondary->next, &secondary->prepared);
 	pthread_mutex_unlock(&secondary->mutex);
-	secondary->prepared_key.mac = NULL;
-	secondary->configured_digest = secondary->prepared_digest;
 }
 
 static void
 close_primaries(struct secondary *secondary)
 {
-	for (size_t i = 0; i < secondary->n_primaries; i++)
+	for (size_t i = 0; i < secondary->settings.n_addresses; i++)
 		primary_close(&secondary->primaries[i]);
 }
 
-/* A reload also ends each backoff, because the operator may have removed its cause. */
+/* A reload also ends each backoff, and saves the copy, because the operator may have repaired
+ * something. */
 static void
 take_settings(struct secondary *secondary)
 {
-	struct settings *next = &secondary->next;
+	struct settings *settings = &secondary->settings;
 
 	pthread_mutex_lock(&secondary->mutex);
-	if (next->key.mac != NULL) {
-		if (secondary->n_primaries > 0) /* this is a reload, and not the start */
+	if (secondary->next.key.mac != NULL) {
+		if (settings->key.mac != NULL) /* this is a reload, and not the start */
 			copy_file_request_save(&secondary->file);
 		close_primaries(secondary);
-		mac_ops_openssl.release(secondary->env.key.mac);
-		secondary->env.key = next->key;
-		secondary->key_digest = next->digest;
-		next->key.mac = NULL;
-		tls_close(&secondary->env.tls);
-		secondary->env.tls = next->tls;
-		next->tls = (struct tls){ 0 };
-		secondary->n_primaries = next->n_addresses;
-		for (size_t i = 0; i < next->n_addresses; i++)
+		settings_move(settings, &secondary->next);
+		secondary->env.key = settings->key;
+		secondary->env.tls = settings->tls;
+		for (size_t i = 0; i < settings->n_addresses; i++)
 			secondary->primaries[i] =
-			    primary_make(&next->addresses[i], &next->primary_tls[i]);
+			    primary_make(&settings->addresses[i], &settings->primary_tls[i]);
 	}
 	pthread_mutex_unlock(&secondary->mutex);
 }
@@ -330,7 +331,7 @@ static bool
 has_comparable_copy(const struct secondary *secondary)
 {
 	return secondary->copy.image != NULL &&
-	    memcmp(&secondary->copy.key_digest, &secondary->key_digest, HASH_LEN) == 0;
+	    memcmp(&secondary->copy.key_digest, &secondary->settings.key_digest, HASH_LEN) == 0;
 }
 
 /* The serial below which no transfer is taken. NULL: a reset may have any. */
@@ -404,7 +405,7 @@ transfer(struct secondary *secondary, struct primary *primary, bool is_full)
 		discard(secondary, &receiver);
 	}
 	if (status == OK && receiver.has_reset) {
-		secondary->copy.key_digest = secondary->key_digest;
+		secondary->copy.key_digest = secondary->settings.key_digest;
 		copy_file_request_save(&secondary->file);
 		log_loaded(secondary, primary, began_ms);
 	}
@@ -417,7 +418,7 @@ find_highest(struct secondary *secondary, uint64_t now_ms)
 {
 	struct primary *best = NULL;
 
-	for (size_t i = 0; i < secondary->n_primaries; i++) {
+	for (size_t i = 0; i < secondary->settings.n_addresses; i++) {
 		struct primary *primary = &secondary->primaries[i];
 		if (!primary->has_serial || primary->retry_ms > now_ms)
 			continue;
@@ -434,7 +435,7 @@ count_current_primaries(struct secondary *secondary)
 {
 	unsigned n = 0;
 
-	for (size_t i = 0; i < secondary->n_primaries; i++)
+	for (size_t i = 0; i < secondary->settings.n_addresses; i++)
 		n += secondary->primaries[i].is_current;
 	secondary->serving->copy.n_current_primaries = n;
 }
@@ -464,7 +465,7 @@ static void
 run_round(struct secondary *secondary)
 {
 	take_settings(secondary);
-	primary_poll_all(secondary->primaries, secondary->n_primaries, &secondary->env,
+	primary_poll_all(secondary->primaries, secondary->settings.n_addresses, &secondary->env,
 	    served_serial(secondary));
 	count_current_primaries(secondary);
 	judge_poll(secondary);
@@ -491,7 +492,9 @@ follow(void *arg)
 		run_round(secondary);
 		wakeup_signal(secondary->first_round);
 		copy_file_tick(&secondary->file, &secondary->copy, clock_mono_ms());
-		primary_probe_tls(secondary->primaries, secondary->n_primaries, &secondary->env);
+		secondary->serving->copy.is_unsaved = secondary->file.is_unsaved;
+		primary_probe_tls(
+		    secondary->primaries, secondary->settings.n_addresses, &secondary->env);
 		const uint64_t now_ms = clock_mono_ms();
 		wait_ms = next_ms > now_ms ? next_ms - now_ms : 0;
 	} while (poll(&stop, 1, (int)wait_ms) <= 0);
@@ -562,7 +565,7 @@ secondary_start(
 	if (status != OK)
 		return status;
 	serving->apex = secondary->env.apex;
-	secondary_configure(secondary, conf);
+	secondary_configure(secondary);
 	return start_following(secondary, reason);
 }
 
@@ -592,12 +595,9 @@ secondary_stop(struct secondary *secondary)
 		munmap(secondary->region, secondary->region_len);
 	if (secondary->spare != NULL)
 		munmap(secondary->spare, secondary->region_len);
-	mac_ops_openssl.release(secondary->env.key.mac);
-	mac_ops_openssl.release(secondary->next.key.mac);
-	mac_ops_openssl.release(secondary->prepared_key.mac);
-	tls_close(&secondary->env.tls);
-	tls_close(&secondary->next.tls);
-	tls_close(&secondary->prepared_tls);
+	settings_clear(&secondary->settings);
+	settings_clear(&secondary->next);
+	settings_clear(&secondary->prepared);
 	keyring_destroy(secondary->keyring);
 	pthread_mutex_destroy(&secondary->mutex);
 	sec_wipe(&secondary->secrets, sizeof secondary->secrets);

@@ -37,7 +37,7 @@ MUST_CHECK enum status secondary_start(
  */
 MUST_CHECK enum status secondary_prepare(
     struct secondary *secondary, const struct conf *conf, struct reason *reason);
-void secondary_configure(struct secondary *secondary, const struct conf *conf);
+void secondary_configure(struct secondary *secondary);
 
 /* Between those steps: whether the key has changed. */
 bool secondary_has_new_key(const struct secondary *secondary);
