@@ -4,7 +4,6 @@
  */
 #include "nameserver/xfr/stored_send.h"
 
-#include "model/attribute.h"
 #include "model/numbering.h"
 #include "nameserver/xfr/stored.h"
 
@@ -72,23 +71,20 @@ stored_sender_has_reset(const struct stored_sender *sender)
 
 /* --- one name */
 
-/* The part of a numbering record that answers depend on. Its list, its marks, and another carrier
- * as its origin are not public. */
+/* The part of a numbering record that answers and look-ups depend on. Its list and its marks are
+ * not public. */
 static struct numbering
-public_numbering(struct blob owner, struct blob rrsets, struct blob rdata)
+public_numbering(struct blob owner, struct blob rdata)
 {
 	const struct numbering own =
 	    numbering_read(rdata, name_is_prefix(name_classify(owner).kind));
-	struct numbering out = { .kind = own.kind,
+
+	return (struct numbering){ .kind = own.kind,
 		.digits = own.digits,
 		.skips_table = own.skips_table,
 		/* the same for all, so that most assignments need no record */
-		.is_by_port = own.kind == NUMBERING_ASSIGNMENT };
-	struct blob ocn;
-
-	if (attribute_in(rrsets, ATTRIBUTE_OCN, &ocn) && blob_equal(ocn, own.origin))
-		out.origin = ocn;
-	return out;
+		.is_by_port = own.kind == NUMBERING_ASSIGNMENT,
+		.origin = own.origin };
 }
 
 /* Replace the numbering record of a name by its public part. @return in arena, or `rrsets`. */
@@ -100,7 +96,7 @@ public_records(struct arena *arena, struct blob owner, struct blob rrsets)
 
 	if (rrset_only(rrsets, TYPE_NUMBERING, &old) != OK)
 		return rrsets;
-	const struct numbering numbering = public_numbering(owner, rrsets, old);
+	const struct numbering numbering = public_numbering(owner, old);
 	const size_t len = numbering_write(rdata, &numbering);
 	const uint8_t *head = old.data - RDATA_HEAD_LEN - RRSET_HEAD_LEN;
 	const uint8_t *rest = old.data + old.len;

@@ -541,8 +541,7 @@ transfer__private_names__not_sent(void **state)
 	assert_int_equal(last.kind, XFR_CHANGES);
 }
 
-/* Rule: a numbering record is sent without its list, its marks, and an origin other than the
- * holder. */
+/* Rule: a numbering record is sent with its origin, but without its list and its marks. */
 static void
 transfer__numbering_record__only_public_part(void **state)
 {
@@ -554,7 +553,7 @@ transfer__numbering_record__only_public_part(void **state)
 			.digits = { (i & 2) != 0 ? 3 : 0, (i & 2) != 0 ? 5 : 0 },
 			.skips_table = (i & 4) != 0,
 			.is_by_port = true,
-			.origin = blob_of_text(is_own ? "A" : "") };
+			.origin = blob_of_text(is_own ? "A" : "RIVAL") };
 		const struct numbering own = { .kind = public.kind,
 			.digits = public.digits,
 			.skips_table = public.skips_table,
