@@ -15,7 +15,8 @@ scrape_configs:
   - job_name: e164-notify  # the address of its option --metrics
     static_configs:
       - targets: ["r1.example.net:9164"]
-  # e164d as a secondary serves its metrics only to its own machine.
+  # e164d as a secondary serves its metrics only to its own machine, and to
+  # the addresses in its allow-query.
   # - job_name: e164d-secondary  # alerts.yml knows this name
   #   static_configs:
   #     - targets: ["127.0.0.1:8164"]

@@ -20,7 +20,9 @@ primary:
   # cacert: /etc/ssl/certs/ca-certificates.crt
 listen:
   dns: [192.0.2.54:53]
-  http: [127.0.0.1:8164]  # /healthz, /readyz and /metrics
+  http: [127.0.0.1:8164]  # look-ups, /healthz, /readyz and /metrics
+  # https: [192.0.2.54:8443]
+  # tls: [192.0.2.54:853]
   control: /run/e164d/control.sock
 
 # allow-query: [192.0.2.0/24]  # who may query; default: all

@@ -16,7 +16,8 @@ extern const struct http_route api_secondary_routes[];
 	"this is a secondary, and that needs a registrar: send it to one. To check a "             \
 	"secondary, use 'e164ctl wait' or 'e164ctl metrics'"
 
-/* Its GET /metrics. */
+/* Its GET /v1/numbers/{number}, and its GET /metrics. */
+void http_get_secondary_number(struct http_call *call);
 void http_get_secondary_metrics(struct http_call *call);
 
 /* The function of each row. doc/openapi.yaml documents them. */

@@ -224,8 +224,8 @@ report_missing(struct loader *loader, const struct option *option)
 	    option->path, option->help);
 }
 
-/* A secondary needs all of the section `primary`, and no name. It has neither peers, nor a
- * certificate, nor secondaries of its own. */
+/* A secondary needs all of the section `primary`, and no name. It has neither peers, nor
+ * secondaries of its own. */
 static void
 check_secondary(struct loader *loader)
 {
@@ -240,8 +240,6 @@ check_secondary(struct loader *loader)
 		{ "primary.addresses", conf->n_primaries > 0, true },
 		{ "listen.peer", conf->n_peer > 0, false },
 		{ "advertise", conf->has_advertise, false },
-		{ "listen.tls", conf->n_tls > 0, false },
-		{ "listen.https", conf->n_https > 0, false },
 		{ "secondaries", conf->n_secondaries > 0, false },
 	};
 

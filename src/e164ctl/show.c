@@ -1,6 +1,7 @@
 /*
  * `show`: prints a number or block, or the records of any other name.
  */
+#include "e164ctl/answer.h"
 #include "e164ctl/certificates.h"
 #include "e164ctl/export.h"
 #include "e164ctl/history.h"
@@ -278,14 +279,36 @@ is_unknown(const json_t *number)
 	return !json_is_true(json_object_get(number, "stored"));
 }
 
+/* With a key, also ask for the day of the last port. A secondary refuses that, and is then asked
+ * without it. @param out as for rest_json. */
+static int
+look_up(const struct tool *tool, json_t **out, const char *text)
+{
+	const bool is_formatted = !tool_flag(tool, "json");
+	char path[REST_PATH_MAX];
+	struct rest_call call = { .path = path,
+		.query = json_pack(
+		    "{sb,sb}", "formatted", is_formatted, "last_ported", rest_has_key(tool)),
+		.is_quiet = true };
+
+	snprintf(path, sizeof path, "/v1/numbers/%s", text);
+	int code = rest_run(tool, &call);
+	*out = code == EXIT_DONE ? json_incref(call.answer) : NULL;
+	if (strcmp(rest_text(call.answer, "parameter"), "last_ported") == 0)
+		code = rest_json(tool, out, "GET", json_pack("{sb}", "formatted", is_formatted),
+		    NULL, "%s", path);
+	else if (call.error[0] != '\0')
+		answer_print_line(stderr, "e164ctl:", call.error);
+	json_decref(call.answer);
+	return code;
+}
+
 static int
 show_number(const struct tool *tool, const char *text)
 {
-	json_t *query = json_pack(
-	    "{sb,sb}", "formatted", !tool_flag(tool, "json"), "last_ported", rest_has_key(tool));
 	json_t *number;
 
-	int code = rest_json(tool, &number, "GET", query, NULL, "/v1/numbers/%s", text);
+	int code = look_up(tool, &number, text);
 	if (code != EXIT_DONE)
 		return code;
 	if (is_unknown(number)) {

@@ -1,19 +1,23 @@
 /*
- * DNS over TLS and HTTPS use the same key as the connections to other
- * registrars. Clients pin it (RFC 7858 4.2), or trust its self-signed
+ * DNS over TLS and HTTPS use the key in tls.pem, as a registrar's connections to its peers do.
+ * Clients pin it (RFC 7858 4.2), or trust its self-signed
  * certificate. The operator may replace both with a certificate chain, for
  * clients that authenticate by name (RFC 8310 8.1).
  */
 #include "e164d/tls_port.h"
 
 #include "base/sys/log.h"
+#include "crypto/crypto.h"
 #include "crypto/tls.h"
 #include "net/resolver.h"
 #include "net/sockets.h"
+#include "serving/no_engine.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
+
+enum { KEY_PATH_MAX = CONF_PATH_MAX + sizeof "/tls.pem" };
 
 /* Whether the last name, which begins at offset `last`, also appears earlier. */
 static bool
@@ -74,17 +78,17 @@ add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
 
 /* Put the configured names and addresses into the self-signed certificate. Those of the machine
  * stay out: a container gets new ones at each start, and clients would refuse the new certificate.
- * The zone's name gives all registrars one in common, which nginx needs for its upstreams. A full
- * disk must not prevent the start. */
-static void
-update_names(struct tls_names *out, struct vital_files *files, const struct conf *conf,
-    const struct dname *zone)
+ * The zone's name gives all registrars one in common, which nginx needs for its upstreams. */
+bool
+tls_port_list_names(struct serving *serving)
 {
-	char *names = out->others;
+	const struct conf *conf = serving->conf;
+	char *names = serving->tls_names.others;
 	char host[NAME_TEXT_MAX];
-	struct reason reason = { "" };
 
-	dname_format(host, sizeof host, zone);
+	if (conf->n_tls + conf->n_https == 0 || conf->tls_certificate[0] != '\0')
+		return false;
+	dname_format(host, sizeof host, &serving->apex);
 	host[strlen(host) - 1] = '\0'; /* the final dot */
 	add_name(names, "DNS", host);
 	add_endpoint(names, conf->advertise);
@@ -92,8 +96,45 @@ update_names(struct tls_names *out, struct vital_files *files, const struct conf
 		add_listener(names, &conf->https[i]);
 	for (size_t i = 0; i < conf->n_tls; i++)
 		add_listener(names, &conf->tls[i]);
-	if (vital_files_load(files, out, &reason) != OK)
-		log_reason(LOG_CERTIFICATE_KEPT, reason.text);
+	return true;
+}
+
+static const char *
+key_path(char out[KEY_PATH_MAX], const struct conf *conf)
+{
+	snprintf(out, KEY_PATH_MAX, "%s/tls.pem", conf->state);
+	return out;
+}
+
+enum status
+tls_port_certify_secondary(struct serving *serving, struct reason *reason)
+{
+	static const char name[] = "secondary";
+	const struct conf *conf = serving->conf;
+	struct tls_names *names = tls_port_list_names(serving) ? &serving->tls_names : NULL;
+	struct reason why = { "" };
+	char path[KEY_PATH_MAX];
+	char text[TLS_FILE_MAX];
+
+	if (conf->n_tls + conf->n_https == 0)
+		return OK;
+	enum status status = tls_file_make(key_path(path, conf), name, reason);
+	if (status != OK)
+		return status;
+	/* A secondary has no health check that would report a missing name. */
+	serving->tls_names.must_cover = true;
+	status = tls_file_certify(text, path, name, names, &why);
+	sec_wipe(text, sizeof text);
+	if (status == ERR_CORRUPT) {
+		reason_set(reason,
+		    "%.300s is corrupt: delete it, start again, and give clients the new "
+		    "certificate",
+		    path);
+		return status;
+	}
+	if (status != OK) /* a full disk must not prevent the start */
+		log_reason(LOG_CERTIFICATE_KEPT, why.text);
+	return OK;
 }
 
 static void
@@ -110,18 +151,14 @@ log_ready(const struct tls *tls, const struct conf *conf)
 }
 
 enum status
-tls_port_open(struct tls *tls, struct tls_names *names, struct vital_files *files,
-    const struct conf *conf, const struct dname *zone, struct reason *reason)
+tls_port_open(struct tls *tls, const struct conf *conf, struct reason *reason)
 {
-	char path[CONF_PATH_MAX + 16];
+	char path[KEY_PATH_MAX];
 	struct tls_chain *chain = NULL;
 
 	if (conf->n_tls + conf->n_https == 0)
 		return OK;
-	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
-	if (conf->tls_certificate[0] == '\0')
-		update_names(names, files, conf, zone);
-	enum status status = tls_open(tls, path, TLS_FOR_DNS, reason);
+	enum status status = tls_open(tls, key_path(path, conf), TLS_FOR_DNS, reason);
 	if (status == OK)
 		status = tls_chain_load(&chain, conf->tls_certificate, conf->tls_key, reason);
 	if (status == OK)

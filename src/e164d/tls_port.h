@@ -5,24 +5,27 @@
 #ifndef E164D_TLS_PORT_H
 #define E164D_TLS_PORT_H
 
-#include "base/reason.h"
-#include "base/status.h"
-#include "base/sys/tls.h"
-#include "conf/conf.h"
-#include "dns/name.h"
-#include "net/net.h"
-#include "storage/vital_files.h"
+#include "serving/serving.h"
+
+/* List the names that the self-signed certificate should have, in serving->tls_names.
+ * @return false: that certificate is not in use. */
+bool tls_port_list_names(struct serving *serving);
 
 /*
- * Load the registrar's key, and load the operator's certificate
- * chain. Does nothing without listen.tls or listen.https.
+ * Give a secondary a key, unless it has one, and a self-signed certificate with those names. A
+ * registrar has storage/vital_files.h for that. Does nothing without listen.tls or listen.https.
+ * @return OK; ERR_CORRUPT, or as tls_file_make, with reason.
+ */
+MUST_CHECK enum status tls_port_certify_secondary(struct serving *serving, struct reason *reason);
+
+/*
+ * Load the server's key, and the operator's certificate chain. Does nothing without listen.tls or
+ * listen.https.
  * @param tls initially zeroed; pass it to tls_port_close after net_stop.
- * @param names initially zeroed; out: those of the self-signed certificate, if it is used.
  * @return OK; as tls_open and tls_chain_load, with reason.
  */
-MUST_CHECK enum status tls_port_open(struct tls *tls, struct tls_names *names,
-    struct vital_files *files, const struct conf *conf, const struct dname *zone,
-    struct reason *reason);
+MUST_CHECK enum status tls_port_open(
+    struct tls *tls, const struct conf *conf, struct reason *reason);
 void tls_port_close(struct tls *tls);
 
 /* Start listening. Does nothing without listen.tls.

@@ -120,6 +120,27 @@ describe_need(const struct http_call *call, enum http_right right)
 	return "this needs a key of the authority";
 }
 
+/* A secondary ignores credentials, so that a client can fail over to it from a registrar. It
+ * refuses with 403, because 401 would ask for a key. */
+static bool
+authorize_at_secondary(struct http_call *call, enum http_right right)
+{
+	const char *need = "allow-query of this secondary does not list this address";
+
+	call->grants = find_grants(call);
+	/* Without keys, an address in allow-query is the only proof that a monitor can give. */
+	const bool is_listed = (call->grants & GRANT_QUERY) != 0 && !http_is_registry_open(call);
+	if ((call->grants & right) != 0 || (right == HTTP_MONITOR && is_listed))
+		return true;
+	if (right == HTTP_MONITOR)
+		need =
+		    "a secondary serves metrics only to loopback, and to addresses in allow-query";
+	if (right == HTTP_OPERATOR)
+		need = "only the operator may do this: run e164ctl on the secondary's machine, "
+		       "without --server";
+	return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL, "%s", need);
+}
+
 bool
 http_authorize(struct http_call *call)
 {
@@ -129,8 +150,9 @@ http_authorize(struct http_call *call)
 		identify_operator(call);
 		return true;
 	}
-	/* A secondary ignores credentials, so that a client can fail over to it from a registrar. */
-	if (right != HTTP_ANYBODY && !http_is_secondary(call) && !http_authenticate(call))
+	if (http_is_secondary(call))
+		return authorize_at_secondary(call, right);
+	if (right != HTTP_ANYBODY && !http_authenticate(call))
 		return false;
 	call->grants = find_grants(call);
 	if ((call->grants & right) == 0) {

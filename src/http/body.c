@@ -38,10 +38,13 @@ takes_file(const struct http_route *route)
 	return route->body != NULL && strchr(route->body, '/') != NULL;
 }
 
+/* At a secondary, POST /v1/lookups has only anonymous callers, and still takes 1,000 numbers. */
 static size_t
 json_max(const struct http_call *call)
 {
-	return call->caller == CALLER_ANONYMOUS ? ANONYMOUS_JSON_MAX : JSON_MAX;
+	if (call->caller == CALLER_ANONYMOUS && !http_is_secondary(call))
+		return ANONYMOUS_JSON_MAX;
+	return JSON_MAX;
 }
 
 static bool

@@ -570,7 +570,7 @@ http_respond(
 	if (exchange->is_https) /* RFC 6797; one year */
 		add_header(call, "Strict-Transport-Security", "max-age=31536000");
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
-	if (call->slot > 0)
+	if (call->slot > 0 && !http_is_secondary(call)) /* its slots only count its transfers */
 		add_header(call, "E164-Slot", slot);
 	/* Many clients send their key only after a Basic challenge. But a
 	 * browser would open its password dialog, and a client whose route has

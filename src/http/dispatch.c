@@ -195,6 +195,11 @@ catch_up(struct http_call *call)
 	if (text[0] < '0' || text[0] > '9' || *end != '\0')
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "E164-Min-Slot: expected the E164-Slot of an answer");
+	if (http_is_secondary(call))
+		return http_refuse(call, 503, ERROR_CODE_BUSY, NULL,
+		    "this is a secondary, and E164-Min-Slot needs a registrar: ask one, or omit "
+		    "the "
+		    "header field");
 	const bool is_serving = http_version_acquire(call) != NULL;
 	http_version_release(call);
 	if (!is_serving || call->slot >= slot)

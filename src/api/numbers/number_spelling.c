@@ -5,6 +5,7 @@
 #include "api/routes.h"
 
 #include "phone/spelling_list.h"
+#include "serving/no_engine.h"
 
 #include <string.h>
 

@@ -2,14 +2,17 @@
 registrar is refused, with that reason."""
 
 import contextlib
+import http.client
 import os
 import pathlib
 import re
 import signal
+import ssl
 import unittest
 
 import dns.message
 import dns.opcode
+import dns.query
 import dns.rcode
 
 from fixtures import api, fixture, secondary_fixture, update_fixture as uf, wire
@@ -20,6 +23,12 @@ NUMBER = "12015550123"
 NAME = wire.owner_of(NUMBER, fixture.ZONE)
 QUERIES = secondary_fixture.queries_for([fixture.ZONE, *secondary_fixture.names_around([NUMBER])])
 NEEDS_REGISTRAR = "needs? a registrar"
+PATH = f"/v1/numbers/+{NUMBER}"
+ROUTES = (
+    *(f"GET {path}" for path in ("/healthz", "/readyz", "/metrics")),
+    *(f"GET /v1/numbers/{{number}}{rest}" for rest in ("", "/cnam", "/certificates")),
+    *(f"POST /v1/{name}" for name in ("lookups", "parse", "reload", "stop")),
+)
 
 
 def e164d(config, *words, expect=1):
@@ -78,8 +87,6 @@ class Start(Registry):
             ("--join", self.secondary.key_file),
             ("--import", os.devnull),
             ("--set", f"listen.peer={address}"),
-            ("--set", f"listen.tls=[{address}]"),
-            ("--set", f"listen.https=[{address}]"),
             ("--set", f"secondaries=[{address}]"),
         ):
             self.assertRegex(e164d(self.secondary.config, *words), NEEDS_REGISTRAR, words)
@@ -168,22 +175,144 @@ class Control(Registry):
         self.assertEqual(secondary.child.wait(fixture.PATIENCE), 0)
 
 
+class LookUps(Registry):
+    def test_a_number_outside_any_block_has_its_first_carrier(self):
+        number = "4930123456"
+        self.registrar.ctl("carrier", "add", "5678")
+        self.registrar.ctl("pool", "open", "+4930", "--digits", "10")
+        self.registrar.ctl("allocate", f"+{number}", "--ocn", "1510")
+        secondary = self.start()
+        self.registrar.ctl("port", f"+{number}", "--from", "1510", "--to", "5678", "--force")
+        names = secondary_fixture.names_around([number])
+        secondary.check_same(self.registrar, secondary_fixture.queries_for(names))
+        found = api.Client(secondary).get(f"/v1/numbers/+{number}")
+        self.assertEqual(found["carrier"]["ocn"], "5678")
+        self.assertEqual(found["allocation"]["carrier"]["ocn"], "1510")
+
+    def test_credentials_are_ignored(self):
+        """So a client can fail over from a registrar. Nobody gets more than the public body."""
+        secondary = self.start()
+        public = api.Client(self.registrar).get(PATH)
+        for client in (
+            api.Client(secondary, uf.authority(self.registrar)),
+            api.Client(secondary, headers={"Authorization": "Bearer nonsense"}),
+            api.operator(secondary),
+        ):
+            self.assertEqual(client.get(PATH), public)
+            body, once = {"numbers": [f"+{NUMBER}"] * 1000}, {"Idempotency-Key": "once"}
+            items = client.ok("POST", "/v1/lookups", body, once)["items"]
+            self.assertEqual([one["result"] for one in items], [public] * 1000)
+
+    def test_what_needs_the_history_is_refused(self):
+        """An answer without the day would tell a bank that there was no recent port."""
+        client = api.Client(self.start(), uf.authority(self.registrar))
+        for name, value in ("last_ported", "true"), ("at", "2026-03-03"):
+            got = client.call_once("GET", f"{PATH}?{name}={value}")
+            self.assertEqual((got.status, got.body["parameter"]), (400, name))
+            self.assertRegex(got.body["detail"], NEEDS_REGISTRAR)
+        client.get(f"{PATH}?last_ported=false")
+
+    def test_it_has_no_slots(self):
+        client = api.Client(self.start())
+        self.assertIsNone(client.call_once("GET", PATH).headers["E164-Slot"])
+        got = client.call_once("GET", PATH, None, {"E164-Min-Slot": "1"})
+        self.assertEqual(got.status, 503)
+        self.assertRegex(got.body["detail"], NEEDS_REGISTRAR)
+
+    def test_without_a_zone_it_answers_503(self):
+        secondary = Secondary(self.key, [fixture.Registrar()]).start()
+        self.addCleanup(secondary.stop)
+        single, bulk = secondary_fixture.look_ups([f"+{NUMBER}"])
+        answers = secondary_fixture.http_answers(api.Client(secondary), single + bulk)
+        self.assertEqual({answer[0] for answer in answers}, {503})
+
+    def test_show_prints_what_a_registrar_shows_without_a_key(self):
+        secondary = self.start()
+        for words in [f"+{NUMBER}"], [f"+{NUMBER}", "--json"], ["201 555 0123", "--country", "US"]:
+            public = self.registrar.remote(None, "show", *words).stdout
+            for done in (
+                secondary.ctl("show", *words),
+                secondary.remote(None, "show", *words),
+                secondary.remote(secondary.key_file, "show", *words),
+            ):
+                self.assertEqual((done.stdout, done.stderr), (public, ""))
+        words, text = ("show", "--list", "-"), f"+{NUMBER}\n+442079460000\n"
+        self.assertEqual(
+            secondary.remote(None, *words, input=text).stdout,
+            self.registrar.ctl(*words, input=text).stdout,
+        )
+
+    def test_allow_query_decides_about_look_ups_and_metrics(self):
+        secondary = self.start()
+
+        def statuses(address):
+            client = api.Client(secondary, self.key, {"X-Forwarded-For": address})
+            return [client.call_once("GET", path).status for path in (PATH, "/metrics", "/readyz")]
+
+        def configure(text):
+            secondary.write_config(f"proxy:\n  trusted: [127.0.0.0/8]\n{text}")
+            secondary.ctl("reload")
+
+        configure("")
+        self.assertEqual(statuses("192.0.2.1"), [200, 403, 200])
+        configure("allow-query: [192.0.2.0/24]\n")
+        self.assertEqual(statuses("192.0.2.1"), [200, 200, 200])
+        self.assertEqual(statuses("198.51.100.1"), [403, 403, 200])
+        self.assertIn("allow-query", api.Client(secondary).call_once("GET", PATH).body["detail"])
+        api.Client(secondary).get("/metrics")
+
+
+class Tls(Registry):
+    def start_at(self, host):
+        """Start with both listeners, and return a context that trusts only its certificate."""
+        self.https, self.tls = fixture.free_port(), fixture.free_port()
+        self.secondary.write_config(f"  https: [{host}@{self.https}]\n  tls: [{host}@{self.tls}]\n")
+        self.pem = pathlib.Path(self.start().state, "tls.pem")
+        return ssl.create_default_context(cafile=self.pem)
+
+    def check_answers(self, host, context):
+        client = api.Client(
+            None, connect=lambda: http.client.HTTPSConnection(host, self.https, context=context)
+        )
+        self.assertEqual(client.get(PATH), api.Client(self.registrar).get(PATH))
+        query = dns.message.make_query(NAME, "TXT")
+        answer = dns.query.tls(
+            query, host, fixture.PATIENCE, self.tls, ssl_context=context, server_hostname=host
+        )
+        self.assertIn("ocn=1510", answer.to_text())
+
+    def test_its_certificate_lasts_and_follows_its_addresses(self):
+        first = self.start_at("127.0.0.1")
+        self.secondary.stop()
+        self.start_at("127.0.0.1")
+        self.check_answers("127.0.0.1", first)
+        self.secondary.stop()
+        self.check_answers("127.0.0.2", self.start_at("127.0.0.2"))
+        pins = [line.split("pin=")[1] for line in self.secondary.events("tls-ready")]
+        self.assertEqual(pins, pins[:1] * 3)
+
+    def test_a_corrupt_key_gets_the_advice_for_a_secondary(self):
+        self.start_at("127.0.0.1")
+        self.secondary.stop()
+        self.pem.write_text("no key")
+        self.assertIn("tls.pem is corrupt: delete it", e164d(self.secondary.config))
+
+
 class Refusals(Registry):
     def test_other_routes_need_a_registrar(self):
         secondary = self.start()
         for client in api.Client(secondary, self.key), api.operator(secondary):
             for template, operations in api.contract()["paths"].items():
-                if template in ("/healthz", "/readyz", "/metrics", "/v1/reload", "/v1/stop"):
-                    continue
                 for method in operations.keys() & {"get", "post", "put", "patch", "delete"}:
+                    if f"{method.upper()} {template}" in ROUTES:
+                        continue
                     path = re.sub("{[^}]*}", "1", template)
                     # not by the client, whose contract describes a registrar
                     with contextlib.closing(client.connect()) as connection:
                         connection.request(method.upper(), path, headers=client.headers)
                         answer = connection.getresponse()
-                        self.assertEqual(answer.status, 404, path)
-                        if not path.endswith("/cnam"):  # a PBX would display the text
-                            self.assertRegex(answer.read().decode(), NEEDS_REGISTRAR, path)
+                        self.assertIn(answer.status, (404, 405), path)
+                        self.assertRegex(answer.read().decode(), NEEDS_REGISTRAR, path)
 
     def test_no_header_reaches_for_a_registry(self):
         """The registrar's credentials mean nothing here, so nobody can stop it from outside."""
@@ -206,7 +335,7 @@ class Refusals(Registry):
             {"Host": "other.example", "Origin": "https://other.example"},
         ):
             for client in api.Client(secondary), api.operator(secondary):
-                for path in "/healthz", "/readyz", "/metrics", "/", "/console/", "/v1/status":
+                for path in "/healthz", "/readyz", "/metrics", "/", "/console/", "/v1/status", PATH:
                     for query in "", "?min_slot=9&dry_run=true":
                         self.assertLess(
                             client.call_once("GET", path + query, None, headers)[0], 500
@@ -222,7 +351,8 @@ class Refusals(Registry):
         for command in (
             "status",
             "check",
-            f"show +{NUMBER}",
+            f"show +{NUMBER} --at 2026-03-03",
+            "show 1510._ocn",
             f"set +{NUMBER} cnam=A",
             "list",
             "history",

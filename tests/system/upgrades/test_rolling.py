@@ -404,6 +404,23 @@ class RealFixes(FromLastRelease, Case):
                 for leader in filter(None, (one, following)):
                     self.assert_leader_decides(leader)
 
+    def test_a_secondary_follows_registrars_of_either_release(self):
+        """It is upgraded before them, and goes back after them."""
+        first = self.all[0]
+        secondary = secondary_fixture.Secondary(secondary_fixture.transfer_key(first), [first])
+        queries = secondary_fixture.queries_for(secondary_fixture.names_around(["4930123456"]))
+        for turn, (own, theirs) in enumerate(
+            ((self.old, self.old), (self.new, self.old), (self.new, self.new), (self.old, self.new))
+        ):
+            install(first, theirs)
+            secondary.builddir = own
+            self.addCleanup(secondary.start().stop)
+            route = f"route=sip:{turn}@a.example"
+            first.ctl("import", "-", "--format", "csv", input="number,ocn\n+4930123456,X\n")
+            first.ctl("set", "+4930123456", route)
+            secondary.check_same(first, queries, by_http=own == self.new)
+            secondary.stop()
+
 
 @fixture.slow
 class Finalizing(Case):
