@@ -84,7 +84,7 @@ class Asterisk(test_caller_id.Carriers):
         for commands in re.findall(r"(?s)```sh\n(.*?)```", PAGE.read_text()):
             self.chroot.sh(commands)
         self.chroot.sh(
-            f"sed -i 's,https://registry.example,{self.registrar.url},; "
+            f"sed -i 's,http://127.0.0.1:8164,{self.registrar.url},; "
             f"s/192.0.2.20/{GATEWAY}/; s/192.0.2.30/{VERIFIER}/' /etc/asterisk/e164/*"
         )
         self.desk, self.gateway = self.party(DESK), self.party(GATEWAY)
@@ -246,6 +246,31 @@ class Asterisk(test_caller_id.Carriers):
         self.assertEqual(impostor.status(), 401)
         self.registrar.stop()
         self.assertEqual(self.shown(self.gateway, sender), (f'"Al" {NUMBER}', UNCHECKED))
+
+    def test_calls_ring_through_a_secondary_while_the_registry_is_down(self):
+        carrier = self.party(CARRIERS["1510"])
+        self.add_secondary()
+        self.by("1510", "set", NUMBER, "cnam=JO", f"route=sip:{{number}}@{carrier.address}")
+        self.wait_for_route("1510")
+        self.registrar.stop()
+        self.chroot.sh(f"sed -i s,{self.registrar.url},{self.secondary.url}, /etc/asterisk/e164/*")
+        self.start_verifier(server=self.secondary)
+        self.start_asterisk()
+
+        self.invite(self.desk, NUMBER)
+        request = carrier.receive()
+        self.assertEqual(request.split()[1], f"sip:{NUMBER}@{carrier.address}")
+        carrier.answer(request, 180)
+        while (status := self.desk.status()) == 100:
+            continue
+        self.assertEqual(status, 180)
+        carrier.answer(request, 486)
+        self.assertEqual(self.desk.status(), 486)
+
+        fields = f'"Al" <sip:{NUMBER}@a.example>', self.identity()
+        self.assertEqual(
+            self.shown(self.party(PHONE, VERIFIER), *fields), (f'"JO" {NUMBER}', PASSED)
+        )
 
     def test_its_own_verification_accepts_our_signature(self):
         openssl, log = fixture.tool("openssl"), self.files / "web.log"

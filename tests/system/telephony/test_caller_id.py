@@ -37,10 +37,10 @@ class Carriers(test_sip.Kamailio):
         for ocn in CARRIERS:
             self.store(ocn, self.certificate(ocn, ocn))
 
-    def start_verifier(self, *defines, timeout=fixture.PATIENCE // 4, pause=3600):
+    def start_verifier(self, *defines, timeout=fixture.PATIENCE // 4, pause=3600, server=None):
         self.start_kamailio(
             "verify.cfg",
-            f'REGISTRY="{self.registrar.url}"',
+            f'REGISTRY="{(server or self.registrar).url}"',
             f'SWITCH="{SWITCH}"',
             f"REGISTRY_TIMEOUT={timeout}",
             f"REGISTRY_PAUSE={pause}",
