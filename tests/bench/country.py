@@ -7,6 +7,7 @@ of 10 to 200, as those of a carrier are. The same sizes give the same country.
 
 import bisect
 import collections
+import functools
 import itertools
 import random
 
@@ -15,6 +16,7 @@ CARRIERS = 200
 BLOCKS_PER_AREA = 400  # of the 800 exchanges that an area code can have
 
 Port = collections.namedtuple("Port", "ocn lrn")
+shared_port = functools.cache(Port)  # or 100 million ports would take 4 GB more
 
 
 class Country:
@@ -63,7 +65,7 @@ class Country:
             ocn = self.carrier()
             if ocn == self.holders[prefix] or ocn not in self.carriers:
                 continue
-            port = Port(ocn, self.pick(self.lrns[ocn]))
+            port = shared_port(ocn, self.pick(self.lrns[ocn]))
             length = min(run_length(), count - len(ported))
             first = prefix * BLOCK_SIZE + self.below(BLOCK_SIZE + 1 - length)
             for number in range(first, first + length):

@@ -24,6 +24,7 @@ from fixtures import (
     fleet,
     netns,
     releases,
+    secondary_fixture,
     update_fixture,
     wire,
 )
