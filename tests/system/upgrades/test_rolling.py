@@ -422,6 +422,27 @@ class RealFixes(FromLastRelease, Case):
             secondary.check_same(first, queries, by_http=own == self.new)
             secondary.stop()
 
+    def test_a_secondary_follows_the_last_release(self):
+        """1.1 withholds the first carrier of a ported number outside any block. A look-up then
+        lacks only `allocation`, until an upgraded registrar sends the number again."""
+        registrar, number = self.all[0], "+12015560100"
+        registrar.ctl("carrier", "add", "M")
+        registrar.ctl("allocate", number, "--ocn", "L")
+        registrar.ctl("port", number, "--from", "L", "--to", "M", "route=sip:a@m.example")
+        key = secondary_fixture.transfer_key(registrar)
+        secondary = secondary_fixture.Secondary(key, [registrar]).start()
+        self.addCleanup(secondary.stop)
+        queries = secondary_fixture.queries_for(secondary_fixture.names_around([number[1:]]))
+        secondary.check_same(registrar, queries, by_http=False)
+        found = api.Client(secondary).get(f"/v1/numbers/{number}")
+        self.assertEqual((found["carrier"]["ocn"], found["ported"]), ("M", True))
+        self.assertNotIn("allocation", found)
+        install(registrar, self.new)
+        whole = api.Client(registrar).get(f"/v1/numbers/{number}")
+        self.assertEqual({**found, "allocation": whole["allocation"]}, whole)
+        registrar.ctl("set", number, "cnam=BOB")
+        secondary.check_same(registrar, queries)
+
 
 @fixture.slow
 class Finalizing(Case):
