@@ -298,6 +298,52 @@ class CleanRoot(unittest.TestCase):
             self.assertIn("RRSIG", self.sh("dig @127.0.0.1 +dnssec e164.example SOA"))
             self.sh("systemctl is-active e164-notify; systemctl start e164d-backup")
 
+    def test_a_secondary_is_upgraded_and_follows_the_last_release(self):
+        """The unit's sandbox must allow the child that saves the copy, and a key for HTTPS."""
+        last = releases.last_build()
+        self.copy()
+        build_packages(f"{self.root}/srv/last", 1, builddir=last, top=f"{last}/../source")
+        build_packages(f"{self.root}/srv/this", 2)
+        machine = self.boot()
+        at_registrar = "/root/last/usr/bin/e164ctl --config /root/r1.yaml"
+        route = "dig @127.0.0.1 +short 6.5.4.3.2.1.0.3.9.4.e164.example NAPTR | grep"
+        self.sh(
+            f"""{INSTALL} /srv/last/*
+            for one in /srv/last/*.deb; do dpkg-deb -x $one /root/last; done
+            printf '%s\\n' 'registrar: r1' 'state: /root/r1' 'listen:' \\
+                '  dns: [127.0.0.2:53]' '  control: /root/r1.sock' >/root/r1.yaml
+            {at_registrar} init --zone e164.example --ns ns1=127.0.0.2
+            systemd-run --unit r1 /root/last/usr/sbin/e164d --config /root/r1.yaml
+            {at_registrar} wait
+            {at_registrar} allocate +4930123456 --ocn A --force route=sip:a@first.example
+            {at_registrar} key add s1 --role transfer >/root/s1.key
+            install -o e164d -m 600 /root/s1.key /etc/e164d/transfer.key
+            sed 's/addresses: .*/addresses: [127.0.0.2:53]/; s/dns: .*/dns: [127.0.0.1:53]/' \\
+                /usr/share/doc/e164d/examples/secondaries/e164d.yaml >{CONF}
+            systemctl enable --now e164d
+            e164ctl wait"""
+        )
+        for i, release in enumerate(("this", "last", "this")):
+            self.sh(f"{INSTALL} --allow-downgrades /srv/{release}/*; e164ctl wait")
+            self.sh(f"{at_registrar} set +4930123456 route=sip:a@host{i}.example")
+            self.soon(f"{route} host{i}")
+
+        # The unit is restarted after a crash, and needs no registrar after a reboot.
+        self.soon("grep -ac host2 /var/lib/e164d/copy")
+        (pid,) = self.unit("e164d", "MainPID")
+        self.sh(f"kill -KILL {pid}")
+        self.soon("journalctl -u e164d | grep \"with result 'signal'\"")
+        self.soon(f"{route} host2")
+        self.sh(f"sed -i 's/^listen:/&\\n  https: [127.0.0.1:443]/' {CONF}")
+        machine.reboot()
+        self.sh("systemctl is-active r1", 3)
+        self.sh(f"e164ctl wait; {route} host2; e164ctl show +4930123456 | grep host2")
+        self.sh(
+            "openssl x509 -in /var/lib/e164d/tls.pem -out /root/s1.crt; "
+            "curl -f --cacert /root/s1.crt https://127.0.0.1/v1/numbers/+4930123456 | grep host2"
+        )
+        self.assertNotIn("not being saved", self.sh("journalctl -u e164d"))
+
     def test_with_systemd(self):
         """A new administrator follows the documents."""
         self.copy()
