@@ -222,8 +222,8 @@ advance(struct transfer *transfer, const struct turn *turn)
 		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
 	if (transfer->xfr == NULL && !begin(transfer, turn))
 		return ABORTED;
-	if (transfer
-		->is_first) /* the memory for that would be too much for all of a key's transfers */
+	/* Lists of sent names for all of a key's transfers would take too much memory. */
+	if (transfer->is_first)
 		xfr_skip_repeats(transfer->xfr);
 	while (!transfer->is_filled) {
 		enum progress progress = fill(transfer, turn);
@@ -315,8 +315,11 @@ prepare_turn(struct xfr_handler *handler, struct turn *turn)
 	turn->end_ms = handler->end_ms;
 	turn->write_ms = handler->write_ms;
 	pthread_mutex_unlock(&handler->mutex);
-	for (; added != NULL; added = TAILQ_NEXT(added, entry))
+	for (; added != NULL; added = TAILQ_NEXT(added, entry)) {
+		/* It joins the next round, or a stream of new ones would never let this one end. */
+		added->round = handler->round;
 		(void)mark_first(handler, added->account);
+	}
 }
 
 /* Whether a transfer that has a slot may work in this turn. Further transfers take turns among
@@ -368,7 +371,8 @@ advance_all(struct xfr_handler *handler, struct turn *turn)
 		is_ready = is_ready || !transfer->is_waiting;
 		if (progress == DONE || progress == ABORTED) {
 			TAILQ_REMOVE(&handler->transfers, transfer, entry);
-			/* A key's short transfers must not all run in one turn, each as the next first. */
+			/* Without a rest, all of a key's short transfers could run in this
+			 * turn, each as the next first. */
 			struct transfer *successor = mark_first(handler, transfer->account);
 			if (successor != NULL && transfer->is_first)
 				successor->is_resting = true;
