@@ -1,4 +1,4 @@
-# e164d as a secondary (experimental): install this as /etc/e164d/e164d.yaml.
+# e164d as a secondary: install this as /etc/e164d/e164d.yaml.
 #   e164ctl key add s1 --role transfer >s1.key                  on a registrar
 #   install -o e164d -m 600 s1.key /etc/e164d/transfer.key      here
 #   systemctl enable --now e164d
@@ -7,7 +7,7 @@ state: /var/lib/e164d
 primary:
   zone: e164.example
   key: /etc/e164d/transfer.key
-  # List every registrar: one that is cut off from the others looks current.
+  # List every registrar: one that is cut off from the others has old data.
   addresses: [192.0.2.1:53, 192.0.2.2:53, 192.0.2.3:53]
   # To transfer over TLS, use this list instead. On each registrar,
   # "e164ctl status --verbose" shows its TLS pin.
