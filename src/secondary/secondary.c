@@ -68,7 +68,9 @@ struct secondary {
 	void *spare;
 	size_t region_len;
 	struct copy copy;
-	uint64_t slot; /* counts the transfers, because `publish` frees by slot */
+	uint64_t slot;           /* counts the transfers, because `publish` frees by slot */
+	bool is_awaiting;        /* a poll has shown a serial that the copy has not reached yet */
+	uint32_t awaited_serial; /* that serial */
 	bool is_expired;
 	bool has_logged_behind;
 	uint8_t buffer[MESSAGE_MAX];
@@ -123,7 +125,7 @@ settings_clear(struct settings *settings)
 	settings->tls = (struct tls){ 0 };
 }
 
-/* Replace `to` by `from`, which becomes empty but keeps the digest of its key. */
+/* Replace `to` by `from`, which becomes empty but keeps its addresses and its digest. */
 static void
 settings_move(struct settings *to, struct settings *from)
 {
@@ -189,8 +191,8 @@ close_primaries(struct secondary *secondary)
 		primary_close(&secondary->primaries[i]);
 }
 
-/* A reload also ends each backoff, and saves the copy, because the operator may have repaired
- * something. */
+/* A reload also ends each backoff, forgets the serials that it has seen, and saves the copy,
+ * because the operator may have repaired something. */
 static void
 take_settings(struct secondary *secondary)
 {
@@ -200,6 +202,7 @@ take_settings(struct secondary *secondary)
 	if (secondary->next.key.mac != NULL) {
 		if (settings->key.mac != NULL) /* this is a reload, and not the start */
 			copy_file_request_save(&secondary->file);
+		secondary->is_awaiting = false;
 		close_primaries(secondary);
 		settings_move(settings, &secondary->next);
 		secondary->env.key = settings->key;
@@ -209,6 +212,23 @@ take_settings(struct secondary *secondary)
 			    primary_make(&settings->addresses[i], &settings->primary_tls[i]);
 	}
 	pthread_mutex_unlock(&secondary->mutex);
+}
+
+/* Whether a reload has replaced the key, or has removed this primary. Other reloads can wait for
+ * the end of a transfer, which may have run for minutes. */
+static bool
+is_withdrawn(struct secondary *secondary, const struct primary *primary)
+{
+	const struct settings *next = &secondary->next;
+	bool is_listed = false;
+
+	pthread_mutex_lock(&secondary->mutex);
+	for (size_t i = 0; i < next->n_addresses; i++)
+		is_listed |= net_address_equal(&next->addresses[i], &primary->address);
+	const bool has_same_key =
+	    memcmp(&next->key_digest, &secondary->settings.key_digest, HASH_LEN) == 0;
+	pthread_mutex_unlock(&secondary->mutex);
+	return !is_listed || !has_same_key;
 }
 
 /* --- the served zone */
@@ -229,9 +249,15 @@ check_expiry(struct secondary *secondary)
 	(void)publish_shut(secondary->serving->publish, SHUT_BY_EXPIRY, is_expired);
 }
 
+/* A primary has no later changes than the copy. That proves nothing while the copy lacks a serial
+ * that another one has shown: this primary is then cut off, and the other has merely gone silent. */
 static void
 note_contact(struct secondary *secondary)
 {
+	if (secondary->is_awaiting &&
+	    serial_newer(secondary->awaited_serial, secondary->copy.zone.serial))
+		return;
+	secondary->is_awaiting = false;
 	secondary->serving->copy.contact_ms = (int64_t)clock_mono_ms();
 	secondary->has_logged_behind = false;
 	secondary->copy.contact_ms = clock_wall_ms();
@@ -355,6 +381,8 @@ receive_transfer(struct secondary *secondary, struct primary *primary,
 		    primary, &secondary->env, &message, secondary->buffer, reason);
 		if (status == OK)
 			status = stored_receive(receiver, &message, reason);
+		if (status == OK && is_withdrawn(secondary, primary))
+			status = ERR_CLOSED;
 		check_expiry(secondary);
 	}
 	if (status != OK)
@@ -400,6 +428,8 @@ transfer(struct secondary *secondary, struct primary *primary, bool is_full)
 	primary_end_transfer(primary, status, &reason);
 	if (status == OK) {
 		commit(secondary, &receiver);
+		if (receiver.has_reset) /* the serials may be those of another registry now */
+			secondary->is_awaiting = false;
 		note_contact(secondary);
 	} else {
 		discard(secondary, &receiver);
@@ -447,10 +477,14 @@ judge_poll(struct secondary *secondary)
 	const struct primary *highest = find_highest(secondary, UINT64_MAX);
 	const uint32_t own = secondary->copy.zone.serial;
 
-	if (highest == NULL || !has_comparable_copy(secondary) ||
-	    serial_newer(highest->serial, own))
+	if (highest == NULL || !has_comparable_copy(secondary))
 		return;
-	if (highest->serial == own) {
+	if (serial_newer(highest->serial, own)) {
+		/* Keep an earlier goal, or constant changes could prevent every contact. */
+		if (!secondary->is_awaiting)
+			secondary->awaited_serial = highest->serial;
+		secondary->is_awaiting = true;
+	} else if (highest->serial == own) {
 		note_contact(secondary);
 	} else if (!secondary->has_logged_behind &&
 	    copy_status_age_ms(&secondary->serving->copy) >= BEHIND_MS) {

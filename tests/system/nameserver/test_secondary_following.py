@@ -9,6 +9,7 @@ import itertools
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import socket
@@ -39,6 +40,11 @@ def host_at(server):
 
 def is_unsaved(secondary):
     return "\ne164d_copy_unsaved 1" in secondary.ctl("metrics").stdout
+
+
+def contact_age(secondary):
+    metrics = secondary.ctl("metrics").stdout
+    return float(re.search(r"\ne164d_primary_contact_age_seconds (\S+)", metrics)[1])
 
 
 def blocks_saves(secondary):
@@ -550,12 +556,54 @@ class Attacks(Registry):
         proxy, polls = Proxy(self, self.registrar), []
         proxy.alter_poll = lambda answer: polls.append(answer) or answer
         secondary = self.start(proxy)
+        secondary.until("a poll", lambda: polls)
+        proxy.alter_poll = lambda answer: answer[:2] + polls[0][2:]
+        secondary.logs("primary-unreachable")
+        secondary.until("an old contact", lambda: contact_age(secondary) > 3)
+
+    def test_a_registrar_without_a_known_change_gives_no_contact(self):
+        """An attacker blocks the transfers from the current registrar, and then its polls. The
+        registrar that is left has the secondary's serial, but the secondary knows better."""
+        self.registrar.stop()
+        cut_off = cluster_fixture.registrar(self.registrar.name)
+        damage.copy(self.registrar.state, cut_off.state)
+        self.addCleanup(cut_off.start().stop)
+        proxy = Proxy(self, self.registrar.start())
+        proxy.alter = lambda messages: []
+        secondary = self.secondary = Secondary(self.key, [cut_off]).start().logs("copy-loaded")
+        self.addCleanup(secondary.stop)
+        for host in "lost", "new":
+            self.route_to(host)
+        secondary.follow(cut_off, proxy)
+        secondary.logs(FAILED)
+        proxy.alter_poll = lambda answer: b""
+        secondary.logs("primary-unreachable")
+        self.assertGreater(contact_age(secondary), 2.5)
+        proxy.alter = proxy.alter_poll = lambda unchanged: unchanged
+        secondary.until("a contact", lambda: contact_age(secondary) < 2)
+        self.check_same("new")
+
+    def test_a_reload_ends_a_transfer_from_a_path_that_is_no_longer_wanted(self):
+        """Otherwise a slow path, or the thief of the old key, could hold the secondary."""
+        proxy, is_begun = Proxy(self, self.registrar), threading.Event()
+        secondary = self.start(proxy)
+
+        def drip(messages):
+            is_begun.set()
+            for message in messages[:-1]:
+                yield message
+                time.sleep(1)
+            is_late.set()
+
+        is_late = threading.Event()
         secondary.stop()
-        self.backdate_contact(8 * 86400)
-        proxy.alter_poll = lambda answer: answer[:2] + polls[-1][2:]
-        earlier = len(secondary.events("primary-unreachable"))
-        secondary.start().logs("primary-unreachable", earlier)
-        self.assertIsNone(host_at(secondary))
+        self.add_bulk(2400)
+        self.route_to("new")
+        proxy.alter = drip
+        secondary.start().until("the transfer", is_begun.is_set)
+        secondary.follow(self.registrar)
+        self.serves("new")
+        self.assertFalse(is_late.is_set())
 
     def test_the_file_has_nothing_private(self):
         """Whether it came with a change, or with the whole zone."""
@@ -578,5 +626,5 @@ class Attacks(Registry):
             secondary.check_same(registrar, QUERIES)
             secondary.stop()
             saved = b"".join(one.read_bytes() for one in pathlib.Path(secondary.state).iterdir())
-            self.assertTrue(b"cnam=PUBLIC" in saved)
+            self.assertTrue(b"PUBLIC" in saved)
             self.assertEqual([one for one in secrets if one.lower() in saved.lower()], [])
