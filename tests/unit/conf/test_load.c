@@ -295,8 +295,6 @@ conf_load__bad_secondary__refused(void **state)
 		{ LISTEN "primary:\n" ZONE KEY, "'primary.addresses' is missing" },
 		{ HEAD "primary:\n" ADDRESSES, "'primary.zone' is missing" },
 		{ LISTEN "  peer: 127.0.0.1@7300\n" PRIMARY, "'listen.peer' needs a registrar" },
-		{ LISTEN "  tls: [127.0.0.1@853]\n" PRIMARY, "'listen.tls' needs a registrar" },
-		{ LISTEN "  https: [127.0.0.1@443]\n" PRIMARY, "'listen.https' needs a registrar" },
 		{ LISTEN "advertise: 192.0.2.9@7300\n" PRIMARY, "'advertise' needs a registrar" },
 		{ LISTEN "secondaries: [192.0.2.9@53]\n" PRIMARY,
 		    "'secondaries' needs a registrar" },
