@@ -622,7 +622,7 @@ class Latecomer(unittest.TestCase):
         fixture.until("the snapshot", lambda: "event=snapshot-received" in third.log_text())
         fixture.until(
             "the start after it",
-            lambda: "event=ready" in third.log_text().partition("to restart with")[2],
+            lambda: "event=ready" in third.log_text().partition("why=restarting")[2],
         )
         self.assertTrue(uf.records(third.address, "late19", "TXT"))
         with open(f"/proc/{third.child.pid}/comm") as name:

@@ -405,7 +405,7 @@ class Late(Case):
         late.launch()
         fixture.until(
             "the start after it",
-            lambda: "event=ready" in late.log_text().partition("to restart with")[2],
+            lambda: "event=ready" in late.log_text().partition("why=restarting")[2],
         )
         there = re.search(r"event=snapshot-requested .*names=(\d+)", late.log_text())
         self.assertGreater(int(there[1]), NUMBERS // 10)

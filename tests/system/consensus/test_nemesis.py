@@ -299,9 +299,8 @@ class Nemesis(unittest.TestCase):
         )
         numbers = [f"1201{self.offset:03}{n:03}{last}" for n in range(CLUSTERS) for last in "1234"]
         self.e164d.ctl("reload")  # ends a backoff, which can last a minute
-        self.e164d.check_same(
-            one, secondary_fixture.queries_for(secondary_fixture.names_around(numbers))
-        )
+        queries = secondary_fixture.queries_for(secondary_fixture.names_around(numbers))
+        self.e164d.check_same(one, queries, by_http=False)  # these registrars have no HTTP
 
     def some(self, most=None):
         """A minority, at random."""
