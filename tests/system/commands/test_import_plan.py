@@ -282,6 +282,8 @@ class Errors(unittest.TestCase):
         said = self.run_import(rows, "--assignments").stderr
         self.assertEqual(said.count("nobody holds it"), 3)
         self.assertIn(":2:1: 2 more errors like this one: see lines 5, 6\n", said)
+        said = self.run_import(rows, "--assignments", "--keep-going").stderr
+        self.assertEqual(said.count("nobody holds it"), 5)
 
     def test_an_import_that_needs_the_option_sheet_says_so(self):
         number, block = ["number", "+12015550100"], ["number,digits", "+441134960*,12"]
