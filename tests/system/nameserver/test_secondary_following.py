@@ -185,7 +185,6 @@ class Registrars(Registry):
         self.check_same("new")
         self.registrar.stop()
         secondary.stop()
-        self.backdate_contact(60)
         stale.start()
         self.assertEqual(host_at(stale), "old")
         secondary.start().logs("primaries-behind")
@@ -605,10 +604,11 @@ class Attacks(Registry):
         self.serves("new")
         self.assertFalse(is_late.is_set())
 
-    def test_the_file_has_nothing_private(self):
-        """Whether it came with a change, or with the whole zone."""
+    def test_a_transfer_has_nothing_private(self):
+        """Neither a change nor the whole zone. The saved copy is packed, so look at the wire."""
         registrar, number = self.registrar, f"+{NUMBER}"
-        early = self.start()
+        proxies = [Proxy(self, registrar) for _ in range(2)]
+        early = self.start(proxies[0])
         registrar.ctl("carrier", "add", "5678")
         registrar.ctl(
             *("import", "-", "--format", "csv", "--sync", "planted-list"),
@@ -622,9 +622,8 @@ class Attacks(Registry):
         secrets.append(pins["pins"][number].encode())
         for key in uf.Key(carrier.stdout), uf.Key(self.key), uf.authority(registrar):
             secrets += [key.secret.encode(), base64.b64decode(key.secret)]
-        for secondary in early, self.start():
+        for secondary, proxy in zip((early, self.start(proxies[1])), proxies):
             secondary.check_same(registrar, QUERIES)
-            secondary.stop()
-            saved = b"".join(one.read_bytes() for one in pathlib.Path(secondary.state).iterdir())
-            self.assertTrue(b"PUBLIC" in saved)
-            self.assertEqual([one for one in secrets if one.lower() in saved.lower()], [])
+            sent = b"".join(itertools.chain(*proxy.transfers))
+            self.assertTrue(b"cnam=PUBLIC" in sent)
+            self.assertEqual([one for one in secrets if one.lower() in sent.lower()], [])

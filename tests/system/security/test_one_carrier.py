@@ -173,7 +173,7 @@ class Churns(unittest.TestCase):
             answer = send("1510", numbers, f"cnam={i}")
             if answer.rcode == "REFUSED":
                 break
-        self.assertIn("to the history", answer.reason)
+        self.assertIn("history from the last day", answer.reason)
         self.assertEqual(send("5678", [12019999999], "ocn=5678").rcode, "NOERROR")
 
 
