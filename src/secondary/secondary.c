@@ -249,8 +249,9 @@ check_expiry(struct secondary *secondary)
 	(void)publish_shut(secondary->serving->publish, SHUT_BY_EXPIRY, is_expired);
 }
 
-/* A primary has no later changes than the copy. That proves nothing while the copy lacks a serial
- * that another one has shown: this primary is then cut off, and the other has merely gone silent. */
+/* Note that a primary has no later changes than the copy. That proves nothing while the copy lacks
+ * a serial that another primary has shown: this one is then cut off, and the other has merely gone
+ * silent. */
 static void
 note_contact(struct secondary *secondary)
 {
