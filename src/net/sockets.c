@@ -136,9 +136,13 @@ sockets_probe(enum net_transport transport, struct net_address *address, struct 
 	int fd = -1;
 
 	enum status status = open_socket(&fd, transport, address, ALONE, reason);
-	if (status == OK)
-		close(fd);
-	return status;
+	if (status != OK)
+		return status;
+	/* If another thread has just forked to save the zone (base/sys/dump.h), the child keeps
+	 * this socket open for a moment. Share the address, so that we can still bind to it. */
+	(void)set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1);
+	close(fd);
+	return OK;
 }
 
 int

@@ -1,11 +1,49 @@
 /*
- * net/sockets: TCP clients leave enough descriptors for everything else.
+ * net/sockets: TCP clients leave enough descriptors for everything else, and a descriptor that a
+ * child process has inherited does not keep the server from listening.
  */
 #include "unit/unit.h"
 
 #include "net/sockets.h"
 
 #include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static bool is_inherited;
+
+/* This replaces the C library's function. With `is_inherited`, a socket outlives the call, as it
+ * does when a child process still has a descriptor of it. */
+int
+close(int fd)
+{
+	return is_inherited ? 0 : (int)syscall(SYS_close, fd);
+}
+
+/* Rule: a fork during the probe does not make the address look taken. The server forks whenever it
+ * saves its zone. */
+static void
+sockets_open__child_holds_the_probe__listens(void **state)
+{
+	const enum net_transport transports[] = { NET_UDP, NET_TCP };
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		struct net_address address;
+		struct reason reason;
+		int fd;
+
+		assert_true(net_address_parse_host(&address, "127.0.0.1", 9));
+		net_address_set_port(&address, 0);
+		is_inherited = true;
+		const enum status probed = sockets_probe(transports[i], &address, &reason);
+		is_inherited = false;
+		assert_int_equal(probed, OK);
+		assert_int_equal(sockets_open(&fd, transports[i], &address, &reason), OK);
+		assert_int_equal(sockets_probe(transports[i], &address, &reason), ERR_EXISTS);
+		close(fd);
+	}
+}
 
 static void
 set_limit(rlim_t soft, rlim_t hard)
@@ -48,6 +86,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(sockets_open__child_holds_the_probe__listens),
 		cmocka_unit_test(descriptors_for_clients__soft_limit_low__raised),
 		/* last, as a hard limit cannot be raised again */
 		cmocka_unit_test(descriptors_for_clients__hard_limit_low__fewer),
