@@ -36,7 +36,7 @@
 enum {
 	CHAIN_MAX = 4096,                 /* bytes of certificates that a peer may send */
 	SERVER_CHAIN_MAX = 16 * 1024,     /* those that a server may send to tls_connect */
-	SERVER_HANDSHAKE_MAX = 64 * 1024, /* all bytes that it may send before it is checked */
+	SERVER_HANDSHAKE_MAX = 64 * 1024, /* bytes that a server may send until it is verified */
 };
 
 /*

@@ -52,13 +52,13 @@ struct query_thread {
 	/* the source of these keys */
 	const struct cluster_secrets *cookie_secrets;
 	unsigned n_batches;
-	uint64_t began_us;  /* of this batch; 0: it is not timed */
+	uint64_t began_us;  /* when this batch began, or 0 if the batch is not timed */
 	uint64_t n_earlier; /* queries before this batch */
 	unsigned n_in_turn; /* messages in this batch */
 	/* first clock reading of this batch; 0: none yet */
 	uint64_t turn_us;
 	uint64_t n_signed;       /* signatures made up to the last reading */
-	uint64_t limited_s;      /* when it last logged a rate-limited client */
+	uint64_t limited_s;      /* when this thread last logged a rate-limited client */
 	unsigned limits_version; /* last applied by this thread */
 	struct network_acl allow_query;
 	struct proof proof;
@@ -71,7 +71,7 @@ struct query_threads {
 	struct rate_limit *rate_limit;
 	_Atomic unsigned limits_version; /* incremented by each reload */
 	pthread_mutex_t allow_query_mutex;
-	struct network_acl allow_query; /* each thread copies it */
+	struct network_acl allow_query; /* each query thread keeps a copy of this list */
 	struct query_thread *each;      /* conf->threads entries */
 };
 

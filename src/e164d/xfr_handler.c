@@ -50,9 +50,9 @@ struct transfer {
 	bool is_done;
 	/* used by the job alone: */
 	int fd;
-	bool is_first;   /* its key has no older transfer */
-	bool is_resting; /* it has only just become the first, and skips one turn */
-	uint64_t round;  /* the last one in which it has advanced as a further transfer */
+	bool is_first;   /* no older transfer is signed with the same key */
+	bool is_resting; /* this transfer has just become the first, and skips one turn */
+	uint64_t round;  /* the last round in which this transfer advanced without being first */
 	struct xfr *xfr; /* NULL: not begun yet */
 	const struct image_version *version; /* acquired; NULL: released */
 	size_t used;                         /* bytes of the image at the beginning */

@@ -27,7 +27,8 @@ enum { DUMP_HEAD_LEN = 512 }; /* bytes */
 
 /* What to write. */
 struct dump {
-	const char *path; /* replaced if it exists, and removed after a failure */
+	/* The writer replaces an existing file at this path, and removes it after a failure. */
+	const char *path;
 	/* If this is not NULL, the complete file is synced and then renamed to it. */
 	const char *final_path;
 	struct blob memory;
