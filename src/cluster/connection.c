@@ -115,7 +115,8 @@ void
 connection_flush(struct connection *connection)
 {
 	lock(connection);
-	bool is_blocked = link_flush(&connection->link) != TLS_DONE;
+	const bool is_blocked = link_flush(&connection->link) != TLS_DONE;
+	connection->is_blocked = is_blocked;
 	unlock(connection);
 	if (is_blocked)
 		event_add(&connection->writable, NULL);

@@ -51,9 +51,12 @@ struct connection {
 	bool has_more;         /* TLS may have buffered input */
 	uint64_t partial_ms;   /* when the next partial frame may be reported */
 	bool is_refused;       /* set by the owner: discard all input */
-	/* Protects link, except link.in, while other threads send. NULL: only
-	 * the peers' thread uses the connection. */
+	/* Protects is_blocked and link, except link.in, while other threads send.
+	 * NULL: only the peers' thread uses the connection. */
 	pthread_mutex_t *mutex;
+	/* The socket has refused part of the queue. The peers' thread sends the rest
+	 * when there is room, so other threads only append to the queue. */
+	bool is_blocked;
 	struct link link;
 
 	/* Set by connection_next: */

@@ -23,6 +23,7 @@
 #include <event2/event.h>
 #include <event2/event_struct.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 
 enum {
@@ -60,6 +61,9 @@ struct peer {
 	struct location location[ADDRESS_SOURCES];
 	/* Written with both mutexes held, so one is enough to read it. */
 	struct peer_entry entry; /* registrar 0: unused */
+	/* A connection may have held messages. This is atomic so that peers_flush can skip the
+	 * other peers without waiting for their mutexes. */
+	atomic_bool has_held;
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
 	struct endpoint reached;    /* the IP address of up[TLS_CLIENT] */

@@ -30,7 +30,8 @@ struct member {
 	unsigned n_mail;
 	uint64_t tag; /* of the last forwarded request */
 	unsigned n_forwarded;
-	uint32_t asked; /* the last registrar that was asked for changesets */
+	unsigned n_flushed; /* the value of n_forwarded at the last flush */
+	uint32_t asked;     /* the last registrar that was asked for changesets */
 	unsigned n_asked;
 	enum engine_membership_state membership_state; /* last reported */
 	bool is_slow;                                  /* time passes whenever it says busy */
@@ -61,6 +62,14 @@ on_forward(void *arg, uint32_t to, uint64_t tag, const struct request *request)
 	node->tag = tag;
 	node->n_forwarded++;
 	return OK;
+}
+
+static void
+on_flush(void *arg)
+{
+	struct member *node = arg;
+
+	node->n_flushed = node->n_forwarded;
 }
 
 static void
@@ -110,6 +119,7 @@ config_of(struct member *node, const char *name)
 		.segment_len = conf.segment_bytes,
 		.send = on_send,
 		.forward = on_forward,
+		.flush = on_flush,
 		.fetch = on_fetch,
 		.on_membership_state = on_membership_state,
 		.busy = on_busy,
@@ -334,6 +344,19 @@ engine_on_result__slot_not_here_yet__answered_when_it_is(void **state)
 	const struct digest two = status_of(r2.engine).digest;
 	assert_true(digest_equal(&one, &two));
 	forget(there);
+	forget(asked);
+}
+
+/* Rule: the turn that forwards a request also flushes it, so that it never waits for more
+ * traffic. */
+static void
+engine_run__request_forwarded__flushed_in_the_same_turn(void **state)
+{
+	(void)state;
+	join();
+	struct submission *asked = submit(r2.engine, add_number());
+	assert_int_equal(r2.n_flushed, 1);
+	engine_cancel(r2.engine);
 	forget(asked);
 }
 
@@ -1847,6 +1870,7 @@ main(void)
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		CASE(engine_on_result__slot_not_here_yet__answered_when_it_is),
+		CASE(engine_run__request_forwarded__flushed_in_the_same_turn),
 		CASE(engine_on_result__not_leader__asked_again),
 		CASE(engine_on_result__asked_before_the_restart__ignored),
 		CASE(engine_run__own_clock_off__dated_by_the_leaders),
