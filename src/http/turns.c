@@ -2,8 +2,8 @@
  * Shares the HTTP thread among the accounts. The library serves every ready
  * connection in each round, and a change needs several rounds, so a client with
  * many connections would delay all others, even if each of its calls is
- * refused. Therefore an account gets only a few answers in a round. Its other
- * answers wait, and so do the calls that would follow them.
+ * refused. Therefore an account gets a limited number of answers in a round. Its
+ * other answers wait, and so do the calls that would follow them.
  */
 #include "http/internal.h"
 
@@ -11,7 +11,9 @@
 
 #include <string.h>
 
-enum { ROUND_ANSWERS_MAX = 16 }; /* of one account */
+/* The answers that one account gets in a round. Deferring an answer takes several system calls, so
+ * this is above the number of connections that an ordinary SIP server has. */
+enum { ROUND_ANSWERS_MAX = 64 };
 
 static bool
 take_turn(struct http_exchange *exchange)
