@@ -46,13 +46,16 @@ bench: all
 	$(srcdir)/tests/bench/run-retention --builddir $(builddir)
 	$(srcdir)/tests/bench/run-secondary --builddir $(builddir)
 	$(MAKE) $(AM_MAKEFLAGS) bench-readme
-# The table of README.md.
-CLEANFILES += ratios.md
+# The two tables of README.md.
+CLEANFILES += ratios-dns.md ratios-etcd.md
 bench-readme: all
-	rm -f ratios.md
-	$(srcdir)/tests/bench/run --builddir $(builddir) --ratios ratios.md
-	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only allocation,distant --ratios ratios.md
-	@cat ratios.md
+	rm -f ratios-dns.md ratios-etcd.md
+	$(srcdir)/tests/bench/run --builddir $(builddir) --ratios ratios-dns.md
+	$(srcdir)/tests/bench/run-secondary --builddir $(builddir) --skip look-up,reset,churn \
+	    --ratios ratios-dns.md
+	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only allocation,distant \
+	    --ratios ratios-etcd.md
+	@cat ratios-dns.md && echo && cat ratios-etcd.md
 bench-growth: all
 	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 bench-flood: all

@@ -12,8 +12,23 @@ from fixtures import fixture, stock, wire
 
 TICK = os.sysconf("SC_CLK_TCK")
 TURN_MS = 40
-# The columns of the README's table, and how each server tells its version.
-PEERS = {"Knot": "knotd -V", "NSD": "nsd -v", "BIND": "named -v", "etcd": "etcd --version"}
+# The columns of the README's two tables, and how each server tells its version.
+DNS_SERVERS = {"Knot": "knotd -V", "NSD": "nsd -v", "BIND": "named -v"}
+ETCD = {"etcd": "etcd --version"}
+# For wrk: send the requests of a file in turn, and print the statuses.
+WRK_SCRIPT = r"""
+local requests, turn, only = {}, 0
+statuses = {}
+function setup(thread) only = thread end
+function init(args)
+    for one in io.open(args[1]):read("*a"):gmatch("[^%z]+") do table.insert(requests, one) end
+end
+function request() turn = turn % #requests + 1 return requests[turn] end
+function response(status) statuses[status] = (statuses[status] or 0) + 1 end
+function done()
+    for status, count in pairs(only:get("statuses")) do print("status", status, count) end
+end
+"""
 
 
 def say(text):
@@ -83,14 +98,14 @@ def cpu_seconds(pid):
     return spent
 
 
-def wait_idle(pid):
-    """Wait for a second in which the tree does nearly nothing. After a start
-    or an import a server has work in the background."""
+def wait_idle(*pids):
+    """Wait for a second in which each of these trees does nearly nothing. After
+    a start or an import a server has work in the background."""
 
     def is_idle():
-        before = cpu_seconds(pid)
+        before = [cpu_seconds(pid) for pid in pids]
         time.sleep(1)
-        return cpu_seconds(pid) - before < 0.025
+        return all(cpu_seconds(pid) - spent < 0.025 for pid, spent in zip(pids, before))
 
     fixture.until("an idle server", is_idle, 1800)
 
@@ -108,16 +123,16 @@ def megabytes(directory):
     )
 
 
-def wait_stored(registrar):
+def wait_stored(*registrars):
     """The store collects changes for some seconds before it writes them."""
 
     def is_stored():
         time.sleep(0.5)  # asking costs CPU time, too
-        status = registrar.status()
-        return status["slot_stored"] >= status["slot_applied"]
+        statuses = (registrar.status() for registrar in registrars)
+        return all(status["slot_stored"] >= status["slot_applied"] for status in statuses)
 
     fixture.until("the store", is_stored, 3600)
-    wait_idle(registrar.child.pid)
+    wait_idle(*(registrar.child.pid for registrar in registrars))
 
 
 def stolen_seconds():
@@ -190,24 +205,25 @@ class PinnedBind(stock.Bind):
         return on_cpu(0, super().command())
 
 
-def version(peer):
-    program, option = PEERS[peer].split()
+def version(command):
+    program, option = command.split()
     done = fixture.run([fixture.tool(program), option])
     return re.search(r"\d+\.\d+\.\d+", done.stdout + done.stderr)[0]
 
 
-def add_ratios(path, title, ratios):
-    """Append a row to the README's table. ratios: by name of the other server."""
+def add_ratios(path, title, ratios, columns=DNS_SERVERS):
+    """Append a row to one of the README's tables. `ratios` has a value for each server that
+    was measured."""
     with open(path, "a", encoding="utf-8") as out:
         if out.tell() == 0:
-            heads = (f"{name} {version(name)}" for name in PEERS)
+            heads = (f"{name} {version(command)}" for name, command in columns.items())
             print("| relative to e164d |", " | ".join(heads), "|", file=out)
-            print("| --- |" + " ---: |" * len(PEERS), file=out)
+            print("| --- |" + " ---: |" * len(columns), file=out)
         print(
             f"| {title} |",
             " | ".join(
                 f"{ratios[name]:.{int(ratios[name] < 10)}f}×" if name in ratios else ""
-                for name in PEERS
+                for name in columns
             ),
             "|",
             file=out,
@@ -244,6 +260,22 @@ def take_turns(where, queries, seconds, servers):
         say(f"    {name}: {line}")
         expect(json.loads(line)["odd"] == 0, f"{name} has refused queries")
     return dict(zip(servers, map(json.loads, lines)))
+
+
+def wrk_command(where, url, requests, connections, seconds):
+    """The command with which wrk sends these HTTP requests in turn. It reads files that this
+    function writes into the directory `where`."""
+    script, listed = pathlib.Path(where, "wrk.lua"), pathlib.Path(where, "requests")
+    script.write_text(WRK_SCRIPT)
+    listed.write_text("\0".join(requests))
+    options = "-t1", f"-c{connections}", f"-d{seconds}s", "-s", str(script)
+    return [fixture.tool("wrk"), *options, url, "--", str(listed)]
+
+
+def wrk_statuses(output):
+    """How often that command got each status, such as {"200": 5120}."""
+    found = re.findall(r"status\t(\d+)\t(\d+)", output)
+    return {status: int(count) for status, count in sorted(found)}
 
 
 def reset_peak(registrar):

@@ -4,10 +4,11 @@
  *	etcdload -p PORT [-s ADDRESS] [-W CLIENTS] [-l SECONDS] [-S SEED] [-R RATE]
  *
  * Each client has one transaction in flight: put a new key if it was never
- * there. The value is as long as the record of an allocated number. As with
- * etcd's own client library, each transaction is a gRPC call, and all calls
- * share one HTTP/2 connection. Prints one line of JSON, like updload. -R sends
- * RATE transactions a second, each by an idle client (an open loop).
+ * there. The keys are scattered like updload's numbers, and the value is as long
+ * as the record of an allocated number. As with etcd's own client library, each
+ * transaction is a gRPC call, and all calls share one HTTP/2 connection. Prints
+ * one line of JSON, like updload. -R sends RATE transactions a second, each by
+ * an idle client (an open loop).
  *
  * The messages are those of etcd's api/etcdserverpb/rpc.proto.
  */
@@ -31,6 +32,9 @@ enum {
 	LATENCIES = 1 << 22,
 	GRPC_PREFIX = 5, /* a flag for compression, and the length of the message */
 };
+
+/* Multiplying by this turns consecutive numbers into scattered ones (Fibonacci hashing). */
+#define SCATTER UINT64_C(0x9e3779b97f4a7c15)
 
 /* Protocol Buffers' tags: a field's number, then 0 for an integer or 2 for bytes. */
 enum {
@@ -303,7 +307,7 @@ main(int argc, char **argv)
 		for (int i = 0; i < n && due <= now; i++) {
 			if (clients[i].sent_ns != 0)
 				continue;
-			call(session, &clients[i], seed++);
+			call(session, &clients[i], seed++ * SCATTER);
 			due += rate > 0 ? (uint64_t)(1e9 / rate) : 0;
 		}
 		send_frames(session, out);
