@@ -222,7 +222,7 @@ def add_ratios(path, title, ratios, columns=DNS_SERVERS):
         print(
             f"| {title} |",
             " | ".join(
-                f"{ratios[name]:.{int(ratios[name] < 10)}f}×" if name in ratios else ""
+                f"{ratios[name]:.{int(ratios[name] < 10)}f}×" if name in ratios else "not run"
                 for name in columns
             ),
             "|",
