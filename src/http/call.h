@@ -273,6 +273,10 @@ const char *http_default_carrier(struct http_call *call);
  */
 bool http_read_range(
     struct http_call *call, const char *text, const char *field, struct range *out);
+
+/* If a text looks like an abbreviated range, add the full range to a JSON object as the member
+ * `suggestion` (spelling_suggest_range). */
+void http_suggest_range(json_t *object, struct blob text, const struct dial_plan *plan);
 bool http_read_subject(struct http_call *call, const char *text, const char *field);
 bool http_read_prefix(struct http_call *call, const char *text, const char *field, struct tn *out);
 

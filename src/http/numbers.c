@@ -209,6 +209,16 @@ takes_any_number(const struct http_route *route)
 		strcmp(route->path, "/v1/parse") == 0);
 }
 
+void
+http_suggest_range(json_t *object, struct blob text, const struct dial_plan *plan)
+{
+	char plain[RANGE_TEXT];
+	struct range range;
+
+	if (spelling_suggest_range(&range, text, plan))
+		json_object_set_new(object, "suggestion", json_string(range_format(plain, range)));
+}
+
 bool
 http_read_range(struct http_call *call, const char *text, const char *field, struct range *out)
 {
@@ -220,10 +230,12 @@ http_read_range(struct http_call *call, const char *text, const char *field, str
 		return false;
 	if (spelling_parse(&spelling, blob_of_text(text), plan, &reason) != OK ||
 	    (call->exchange->route->mode == HTTP_CHANGE &&
-		spelling_is_letterhead(&spelling, &reason)))
-		return http_refuse_with(call, 400, ERROR_CODE_NOT_A_NUMBER,
-		    http_advise(
-			http_problem(field, "'%.80s': %s", text, reason.text), spelling.advice));
+		spelling_is_letterhead(&spelling, &reason))) {
+		json_t *problem = http_problem(field, "'%.80s': %s", text, reason.text);
+		http_suggest_range(problem, blob_of_text(text), plan);
+		return http_refuse_with(
+		    call, 400, ERROR_CODE_NOT_A_NUMBER, http_advise(problem, spelling.advice));
+	}
 	*out = spelling.range;
 	const struct subject first = { out->first, out->is_block };
 	if (spelling.is_unknown) {

@@ -795,6 +795,78 @@ spelling_parse_prefix(
 	return spelling_check(&prefix, plan, reason);
 }
 
+/* --- abbreviated ranges */
+
+/* Read the end of a range that begins with `first`. It is either a whole number, or the digits that
+ * replace the last ones of `first`. */
+static bool
+read_abbreviated_end(
+    struct tn *out, struct tn first, const char *text, const struct dial_plan *plan)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	const size_t n = tn_digits(digits, first);
+	struct spelling whole;
+	struct written written;
+
+	if (spelling_read(&whole, blob_of_text(text), &plan->country, NULL) == OK &&
+	    tn_count(whole.range.first) == n) {
+		*out = whole.range.first;
+		return true;
+	}
+	if (!read_written(&written, text_trim(blob_of_text(text)), NULL) || written.has_plus ||
+	    strlen(written.digits) >= n)
+		return false;
+	strcpy(digits + n - strlen(written.digits), written.digits);
+	return tn_parse(out, digits, n, NULL) == OK;
+}
+
+/* Try to read `head` and `tail` as the two ends of a range. */
+static bool
+read_abbreviated(
+    struct range *out, struct blob head, const char *tail, const struct dial_plan *plan)
+{
+	char text[RANGE_TEXT];
+	struct spelling spelling;
+	struct reason unused;
+
+	if (spelling_parse(&spelling, head, plan, &unused) != OK || spelling.range.is_block ||
+	    range_size(spelling.range) != 1)
+		return false;
+	*out = spelling.range;
+	return read_abbreviated_end(&out->last, out->first, tail, plan) &&
+	    tn_compare(out->first, out->last) < 0 &&
+	    spelling_parse(&spelling, blob_of_text(range_format(text, *out)), plan, &unused) == OK;
+}
+
+/* Dashes, slashes, dots and words such as "to" or "bis" can stand between the ends of a range. */
+static bool
+is_range_mark(char c)
+{
+	return strchr("0123456789 ()+*", c) == NULL;
+}
+
+/* Numbers contain dashes too, so each run of marks may be the separator. The search begins at the
+ * right, where the shortest end is. */
+bool
+spelling_suggest_range(struct range *out, struct blob text, const struct dial_plan *plan)
+{
+	enum { SEPARATORS_TRIED = 3 };
+	char buffer[PLAIN_MAX];
+	const char *plain = make_plain(buffer, text, NULL);
+	size_t at = plain != NULL ? strlen(plain) : 0;
+
+	for (unsigned i = 0; i < SEPARATORS_TRIED && at > 0; i++) {
+		while (at > 0 && !is_range_mark(plain[at - 1]))
+			at--;
+		const char *tail = plain + at;
+		while (at > 0 && is_range_mark(plain[at - 1]))
+			at--;
+		if (read_abbreviated(out, (struct blob){ (const uint8_t *)plain, at }, tail, plan))
+			return true;
+	}
+	return false;
+}
+
 /* --- writing */
 
 void

@@ -77,6 +77,13 @@ bool spelling_is_ambiguous(const struct spelling *spelling, struct reason *reaso
  * up, but a change must refuse it, because it would leave the extensions behind. */
 bool spelling_is_letterhead(const struct spelling *spelling, struct reason *reason);
 
+/*
+ * Find the range that a text probably abbreviates, such as "020 7946 0100-0129" or
+ * "(11) 3333-0100 a 0129". This is a guess, so show it to a person and never store it unasked.
+ * @return false: the text does not begin with a valid number that a higher end follows.
+ */
+bool spelling_suggest_range(struct range *out, struct blob text, const struct dial_plan *plan);
+
 /* Write the warning for a spelling with is_unknown. */
 void spelling_describe_unknown(struct reason *out, struct range range);
 

@@ -70,15 +70,32 @@ describe_grouped(struct range range)
 	    "%s..%s", first, spelling_format(last, (struct subject){ .tn = range.last }));
 }
 
+/* The fewest blocks that cover a range, as for `block_first` and `block_last` in an import. */
+static json_t *
+describe_blocks(struct range rest)
+{
+	json_t *blocks = json_array();
+	char text[SUBJECT_TEXT];
+
+	for (struct subject block; range_next(&rest, &block);) {
+		block.is_block = true;
+		json_array_append_new(blocks, json_string(subject_format(text, block)));
+	}
+	return blocks;
+}
+
 /* A client sends the digits that it gets here, so it must refuse what a change would. It should
- * also tell its user if a number owns all longer ones. */
+ * also tell its user if a number owns all longer ones, or if it may have been meant as a range. */
 static void
-add_cautions(json_t *item, const struct spelling *spelling)
+add_cautions(
+    json_t *item, const struct spelling *spelling, struct blob text, const struct dial_plan *plan)
 {
 	struct reason reason;
 
 	if (spelling_is_letterhead(spelling, &reason))
 		json_object_set_new(item, "ambiguity", json_string(reason.text));
+	else if (spelling_is_ambiguous(spelling, &reason))
+		http_suggest_range(item, text, plan);
 	if (plan_is_open(spelling->range.first))
 		json_object_set_new(item, "open_plan", json_true());
 }
@@ -104,9 +121,11 @@ http_get_spelling(struct http_call *call)
 	json_t *answer = json_pack("{s[s],s[o]}", "numbers", range_format(plain, range),
 	    "formatted", describe_grouped(range));
 	json_object_update_new(answer, describe_extent(numbers));
+	if (!range.is_block && range_size(range) > 1)
+		json_object_set_new(answer, "blocks", describe_blocks(range));
 	struct spelling spelling;
 	if (spelling_read(&spelling, blob_of_text(text), &call->dial_plan.country, NULL) == OK)
-		add_cautions(answer, &spelling);
+		add_cautions(answer, &spelling, blob_of_text(text), &call->dial_plan);
 	if (call->warnings != NULL)
 		json_object_set(answer, "warning",
 		    json_object_get(json_array_get(call->warnings, 0), "detail"));
@@ -139,7 +158,8 @@ describe_parts(struct range rest, uint64_t split_max)
 
 /* @param numbers those of the item, if it is a block of one length. */
 static json_t *
-describe_item(const struct list_item *item, struct range numbers, uint64_t split_max)
+describe_item(const struct list_item *item, struct range numbers, uint64_t split_max,
+    const struct dial_plan *plan)
 {
 	json_t *cells = json_array();
 	char text[RANGE_TEXT];
@@ -148,8 +168,10 @@ describe_item(const struct list_item *item, struct range numbers, uint64_t split
 		json_array_append_new(cells, http_string(item->cells[i].data, item->cells[i].len));
 	json_t *out = json_pack("{sI,so,so,ss*}", "line", (json_int_t)item->line, "text",
 	    http_string(item->text.data, item->text.len), "cells", cells, "error", item->error);
-	if (item->error != NULL)
+	if (item->error != NULL) {
+		http_suggest_range(out, item->text, plan);
 		return http_advise(out, item->spelling.advice);
+	}
 	if (range_size(item->spelling.range) > SPLIT_NUMBERS_MAX) {
 		json_object_set_new(out, "error",
 		    json_sprintf(
@@ -161,7 +183,7 @@ describe_item(const struct list_item *item, struct range numbers, uint64_t split
 		spelling_describe_unknown(&warning, item->spelling.range);
 		json_object_set_new(out, "warning", json_string(warning.text));
 	}
-	add_cautions(out, &item->spelling);
+	add_cautions(out, &item->spelling, item->text, plan);
 	json_object_set_new(out, "number", json_string(range_format(text, item->spelling.range)));
 	json_object_update_new(out, describe_extent(numbers));
 	json_object_update_new(out, describe_parts(numbers, split_max));
@@ -202,7 +224,7 @@ http_read_list(struct http_call *call)
 	    item != NULL && is_good; item = item->next) {
 		struct range numbers = item->spelling.range;
 		is_good = item->error != NULL || http_block_to_range(call, &numbers);
-		json_t *described = describe_item(item, numbers, split_max);
+		json_t *described = describe_item(item, numbers, split_max, plan);
 		n_parts += json_array_size(json_object_get(described, "parts"));
 		json_array_append_new(items, described);
 		if (is_good && n_parts > PARTS_MAX)

@@ -395,10 +395,43 @@ spelling_parse__bare_digits__same_as_with_a_blank(void **state)
 	}
 }
 
+/* Rule: an abbreviated range is suggested in full, if its end comes after a valid number. */
+static void
+spelling_suggest_range__abbreviated__full_range(void **state)
+{
+	static const struct row rows[] = {
+		{ "GB", "020 7946 0100-0129", "+442079460100..+442079460129" },
+		{ "GB", "020 7946 0100 to 29", "+442079460100..+442079460129" },
+		{ "GB", "020 7946 0100..0129", "+442079460100..+442079460129" },
+		{ "GB", "020 7946 0100 - 020 7946 0129", "+442079460100..+442079460129" },
+		{ "BR", "(11) 3333-0100 a 3333-0129", "+551133330100..+551133330129" },
+		{ "US", "201-555-0100-0129", "+12015550100..+12015550129" },
+		{ "DE", "030 110000-20-29", "+493011000020..+493011000029" },
+		{ "GB", "020 7946 0129-0100", "" },
+		{ "GB", "020 7946 0100-0100", "" },
+		{ "GB", "0100-0129", "" },
+		{ "US", "201-555-0123", "" },
+		{ "GB", "020 7946 0100-", "" },
+		{ "GB", "-", "" },
+	};
+
+	(void)state;
+	for (const struct row *row = rows; row < rows + sizeof rows / sizeof rows[0]; row++) {
+		struct dial_plan plan = { .find = NULL };
+		char text[RANGE_TEXT] = "";
+		struct range range;
+		assert_true(phone_country_named(&plan.country, row->country));
+		if (spelling_suggest_range(&range, blob_of_text(row->text), &plan))
+			range_format(text, range);
+		assert_string_equal(text, row->parts);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(spelling_suggest_range__abbreviated__full_range),
 		cmocka_unit_test(phone_country_of__any_code__can_be_stored),
 		cmocka_unit_test(phone_lengths__prefix__longer_numbers_of_its_country),
 		cmocka_unit_test(spelling_parse__international__number),
