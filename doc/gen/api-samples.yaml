@@ -57,6 +57,11 @@ importFile: |
   number,route,cnam
   +12015920600,sip:bob@first.example,BOB
   EOF
+readColumns: |
+  curl -u $FIRST $API/v1/imports/columns -H 'Content-Type: text/csv' --data-binary @- <<EOF
+  Phone Number,Customer
+  +12015920600,Bob
+  EOF
 endList: |
   printf 'number,ocn\n+12015990000,1510\n' |
   curl -u $AUTHORITY "$API/v1/imports?sync=ports" \

@@ -4,9 +4,12 @@ noinst_LIBRARIES += src/libcsv.a
 src_libcsv_a_SOURCES = \
 	src/csv/cell.c \
 	src/csv/cell.h \
+	src/csv/column_map.c \
+	src/csv/column_map.h \
 	src/csv/csv.h \
 	src/csv/csv_header.c \
 	src/csv/csv_read.c \
+	src/csv/csv_sample.c \
 	src/csv/csv_write.c \
 	src/csv/csv_write.h \
 	src/csv/fields.c \

@@ -15,6 +15,19 @@ cell_is_control(uint8_t c)
 	return c < ' ' || c == 0x7f;
 }
 
+/* Prepare a reader, and read the first line of its file into reader->line.
+ * @return OK; ERR_MALFORMED or ERR_IO, with error. */
+MUST_CHECK enum status csv_read_first_line(struct csv_reader *out, struct source *source,
+    struct csv_options options, struct row_error *error);
+
+/* Find the name that a heading stands for: "Caller name" gives "cnam".
+ * @param out text.len + 1 bytes for the heading in lower case; it may be the text itself.
+ * @return out, or a constant. */
+const char *csv_name_of(char *out, struct blob text);
+
+/* Whether an import knows a column of this name. */
+bool csv_is_column(const char *name);
+
 /* Read the next line into reader->line. @return as fields_read. */
 MUST_CHECK enum status csv_read_fields(struct csv_reader *reader, struct row_error *error);
 

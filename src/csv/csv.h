@@ -5,6 +5,7 @@
 #ifndef CSV_CSV_H
 #define CSV_CSV_H
 
+#include "csv/column_map.h"
 #include "csv/fields.h"
 #include "csv/row.h"
 #include "csv/source.h"
@@ -31,8 +32,9 @@ enum csv_column {
 	"the registry has several carriers: the sheet must name its own, in a column 'ocn'"
 
 struct csv_options {
-	const char *holder;   /* for a file without the column ocn; may be NULL */
-	const char *fallback; /* the holder of a row that cannot do without one; may be NULL */
+	const char *holder;     /* for a file without the column ocn; may be NULL */
+	const char *fallback;   /* the holder of a row that cannot do without one; may be NULL */
+	const char *column_map; /* shorter than COLUMN_MAP_MAX; may be NULL */
 	struct dial_plan dial_plan;
 	/* All rows have one carrier: holder, or else that of the first row, or else fallback. An
 	 * empty cell removes its value. */
@@ -77,7 +79,9 @@ struct csv_reader {
 	} values[FIELDS_MAX];
 	size_t n_values;
 	char names[FIELDS_RECORD_MAX + FIELDS_MAX];
+	char column_map[COLUMN_MAP_MAX]; /* holds the names that it gives */
 	struct fields_record line;
+	bool is_line_unused; /* the file has no headings, so its first line is still to be used */
 	struct position refused_at; /* of the line's first error */
 	size_t n_checked;           /* fields that csv_next_error has passed */
 	struct range rest;          /* of the line */
@@ -95,6 +99,16 @@ struct csv_reader {
  */
 MUST_CHECK enum status csv_read_header(struct csv_reader *out, struct source *source,
     struct csv_options options, struct row_error *error);
+
+/*
+ * Read the first lines of a file, and describe its columns. This replaces csv_read_header, and the
+ * reader is of no further use.
+ * @param out an array with an object for each column: its `heading`, some `cells`, and the `name`
+ * that it obviously has, if any. The caller releases it.
+ * @return OK; ERR_MALFORMED if this is not a CSV file, or ERR_IO. Both set error.
+ */
+MUST_CHECK enum status csv_read_sample(json_t **out, struct csv_reader *reader,
+    struct source *source, struct csv_options options, struct row_error *error);
 
 /*
  * Read the next number or block. A line with a range yields several:

@@ -1,14 +1,15 @@
 /* Reads the first line of a CSV file: its separator, and the names of its columns. */
 #include "csv/csv.h"
 
+#include "base/check.h"
 #include "base/text.h"
 #include "csv/cell.h"
 
 #include <string.h>
 
-#define COMMON_COLUMNS                                                                             \
-	"'route', 'lrn', 'cnam' (the public caller name), 'assignee' (the subscriber) or 'ocn'; "  \
-	"put # before a name to ignore its column"
+#define COMMON_NAMES                                                                               \
+	"'route', 'lrn', 'cnam' (the public caller name), 'assignee' (the subscriber) or 'ocn'"
+#define COMMON_COLUMNS COMMON_NAMES "; put # before a name to ignore its column"
 
 const char *const csv_column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
 	[CSV_BLOCK_FIRST] = "block_first",
@@ -44,9 +45,8 @@ find_form(struct source *source)
 	return forms[best];
 }
 
-/* Copy the name of a column in lower case. A label gives its value's name. */
-static const char *
-copy_name(char *out, struct blob text)
+const char *
+csv_name_of(char *out, struct blob text)
 {
 	/* These values are all private, so a misread heading publishes nothing. */
 	static const char *const usual[][2] = { { "customer", "assignee" }, { "notes", "note" },
@@ -60,6 +60,16 @@ copy_name(char *out, struct blob text)
 			return usual[i][1];
 	}
 	return value_name_of(out);
+}
+
+bool
+csv_is_column(const char *name)
+{
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		if (strcmp(csv_column_names[i], name) == 0)
+			return true;
+	}
+	return strcmp(name, "route_prefix") == 0 || value_type_find(name) != NULL;
 }
 
 /* The columns that the registry does not know. One error names them together. */
@@ -207,13 +217,9 @@ check_table(struct csv_reader *reader, struct row_error *error)
 }
 
 enum status
-csv_read_header(struct csv_reader *out, struct source *source, struct csv_options options,
+csv_read_first_line(struct csv_reader *out, struct source *source, struct csv_options options,
     struct row_error *error)
 {
-	const struct field **columns = out->columns;
-	char *name = out->names;
-	struct unknown_columns unknown = { 0 };
-
 	/* Excel reads the separator from a line such as "sep=;". Skip it: the
 	 * header line reveals the separator as well. */
 	if (source_skip(source, "sep=") || source_skip(source, "\"sep=")) {
@@ -236,12 +242,71 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 		return csv_fail(error, out, NULL,
 		    "the file is empty; expected a first line such as number,ocn,route");
 	out->n_fields = out->line.n;
-	for (size_t i = 0; i < out->n_fields && status == OK; i++) {
-		const struct field *field = &out->line.fields[i];
-		status = add_column(
-		    out, field, copy_name(name, text_trim(field->text)), &unknown, error);
-		name += field->text.len + 1;
+	return status;
+}
+
+/* Find the name of each column: by the column map, or else by its heading. */
+static enum status
+find_names(const char *names[FIELDS_MAX], struct csv_reader *reader, struct row_error *error)
+{
+	char *mapped[FIELDS_MAX] = { NULL };
+	char *space = reader->names;
+	struct reason why;
+
+	if (reader->options.column_map != NULL) {
+		require(strlen(reader->options.column_map) < sizeof reader->column_map);
+		strcpy(reader->column_map, reader->options.column_map);
+		if (!column_map_apply(mapped, reader->column_map, &reader->line, &why))
+			return csv_fail(error, reader, NULL, "%s", why.text);
 	}
+	for (size_t i = 0; i < reader->n_fields; i++) {
+		const struct field *field = &reader->line.fields[i];
+		if (mapped[i] == NULL) {
+			names[i] = csv_name_of(space, text_trim(field->text));
+			space += field->text.len + 1;
+			continue;
+		}
+		names[i] = csv_name_of(mapped[i], blob_of_text(mapped[i]));
+		if (strcmp(names[i], COLUMN_IGNORE) == 0)
+			names[i] = "#";
+		else if (!csv_is_column(names[i]))
+			return csv_fail(error, reader, field,
+			    "a column cannot hold '%.40s': use 'number', " COMMON_NAMES
+			    ", or '" COLUMN_IGNORE "'",
+			    names[i]);
+	}
+	return OK;
+}
+
+/* Whether the first line has a number where a heading should be. That can happen only with a column
+ * map. Taking the line for headings would drop a row, and a sheet would then release its number. */
+static bool
+is_first_line_a_row(const struct csv_reader *reader)
+{
+	const struct field *field = reader->columns[CSV_NUMBER];
+	const struct blob text =
+	    cell_text(field != NULL ? field : reader->columns[CSV_BLOCK_FIRST]);
+	size_t n_digits = 0;
+
+	for (size_t i = 0; i < text.len; i++)
+		n_digits += text.data[i] >= '0' && text.data[i] <= '9';
+	return 2 * n_digits > text.len;
+}
+
+enum status
+csv_read_header(struct csv_reader *out, struct source *source, struct csv_options options,
+    struct row_error *error)
+{
+	const struct field **columns = out->columns;
+	struct unknown_columns unknown = { 0 };
+	const char *names[FIELDS_MAX] = { NULL };
+
+	enum status status = csv_read_first_line(out, source, options, error);
+	if (status == OK)
+		status = find_names(names, out, error);
+	for (size_t i = 0; i < out->n_fields && status == OK; i++)
+		status = add_column(out, &out->line.fields[i], names[i], &unknown, error);
+	out->is_line_unused = is_first_line_a_row(out);
 	const bool has_numbers =
 	    (columns[CSV_BLOCK_FIRST] == NULL) == (columns[CSV_BLOCK_LAST] == NULL) &&
 	    (columns[CSV_BLOCK_FIRST] != NULL || columns[CSV_NUMBER] != NULL);
@@ -249,6 +314,7 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 	    columns[CSV_OCN] != NULL || options.holder != NULL || options.fallback != NULL;
 	if (unknown.n > 0) {
 		(void)fail_unknown(error, out, &unknown, has_numbers);
+		error->advice = ADVICE_COLUMN;
 		return status == OK && has_numbers && has_holder ? ERR_BAD_VALUE : ERR_MALFORMED;
 	}
 	if (status == OK && out->is_table)

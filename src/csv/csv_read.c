@@ -266,7 +266,8 @@ read_line(struct csv_reader *reader, struct row_error *error)
 	reader->number = (struct spelling){ 0 };
 	reader->range_digits = 0;
 	reader->n_checked = reader->n_fields; /* until the cells are known */
-	enum status status = csv_read_fields(reader, error);
+	enum status status = reader->is_line_unused ? OK : csv_read_fields(reader, error);
+	reader->is_line_unused = false;
 	if (status != OK)
 		return status;
 	if (line->n != reader->n_fields)

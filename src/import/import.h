@@ -64,11 +64,12 @@ struct import_options {
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
-	bool assigns;          /* a range in the column `number` stands for assignments */
-	const char *list;      /* the name of the list to sync, or NULL */
-	const char *ocn;       /* the holder for a file without that column, or NULL */
-	const char *confirm;   /* the id of a plan, or NULL */
-	uint64_t max_affected; /* numbers; UINT64_MAX: the planner's limit applies */
+	bool assigns;           /* a range in the column `number` stands for assignments */
+	const char *list;       /* the name of the list to sync, or NULL */
+	const char *ocn;        /* the holder for a file without that column, or NULL */
+	const char *column_map; /* see csv/column_map.h; or NULL */
+	const char *confirm;    /* the id of a plan, or NULL */
+	uint64_t max_affected;  /* numbers; UINT64_MAX: the planner's limit applies */
 };
 
 struct import {

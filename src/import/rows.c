@@ -113,6 +113,7 @@ open_file(struct import *import)
 	struct csv_options options = {
 		.holder = is_by_carrier ? import->call->actor.ocn : import->options.ocn,
 		.fallback = import->sole_carrier[0] != '\0' ? import->sole_carrier : NULL,
+		.column_map = import->options.column_map,
 		.is_sheet = import->options.kind == IMPORT_SHEET,
 		.checks_areas = import->options.ocn != NULL || import->options.kind == IMPORT_SHEET,
 		.sets_lengths = !is_by_carrier && import->options.kind != IMPORT_SHEET,

@@ -15,6 +15,7 @@ static const struct {
 	[ADVICE_CONFIRM] = { "confirm", "apply that plan" },
 	[ADVICE_TAKE_OVER_IF_LATER] = { "take_over", "apply the row (only with a later export)" },
 	[ADVICE_SHEET] = { "sheet", "import the file as all that one carrier holds" },
+	[ADVICE_COLUMN] = { "column", "leave the file as it is and say what a column holds" },
 };
 
 const char *

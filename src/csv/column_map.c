@@ -1,0 +1,88 @@
+/* Matches the rules of a column map with the first line of a CSV file. */
+#include "csv/column_map.h"
+
+#include "base/text.h"
+#include "dns/name.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Remove the blanks around a text, in place. */
+static char *
+trim(char *text)
+{
+	size_t len = strlen(text);
+
+	while (len > 0 && text[len - 1] == ' ')
+		text[--len] = '\0';
+	return text + strspn(text, " ");
+}
+
+/* Find the column that a rule names. @param key a heading or a position. */
+static bool
+find_column(size_t *out, const char *key, const struct fields_record *header, struct reason *reason)
+{
+	const size_t len = strlen(key);
+	size_t n_found = 0;
+
+	if (strspn(key, "0123456789") == len) {
+		*out = strtoul(key, NULL, 10) - 1;
+		if (*out >= header->n)
+			reason_set(reason, "there is no column %.20s: the first line has %zu", key,
+			    header->n);
+		return *out < header->n;
+	}
+	for (size_t i = 0; i < header->n; i++) {
+		const struct blob heading = text_trim(header->fields[i].text);
+		if (heading.len == len && dns_equal(heading.data, key, len)) {
+			*out = i;
+			n_found++;
+		}
+	}
+	if (n_found == 0)
+		reason_set(reason,
+		    "no column has the heading '%.100s': check it against the first line", key);
+	else if (n_found > 1)
+		reason_set(reason,
+		    "%zu columns have the heading '%.100s': name one by its position, as in "
+		    "%zu=number",
+		    n_found, key, *out + 1);
+	return n_found == 1;
+}
+
+bool
+column_map_apply(
+    char *names[FIELDS_MAX], char *map, const struct fields_record *header, struct reason *reason)
+{
+	char *others = NULL; /* the name after '*' */
+
+	memset(names, 0, FIELDS_MAX * sizeof *names);
+	for (char *rest = map; rest != NULL;) {
+		const char *key = trim(strsep(&rest, "="));
+		char **name = &others;
+		size_t at = 0;
+		if (rest == NULL || key[0] == '\0') {
+			reason_set(reason,
+			    "'%.100s' does not say what a column holds: write HEADING=NAME, such "
+			    "as "
+			    "'Phone Number=number'",
+			    key);
+			return false;
+		}
+		if (strcmp(key, "*") != 0) {
+			if (!find_column(&at, key, header, reason))
+				return false;
+			name = &names[at];
+		}
+		if (*name != NULL) {
+			reason_set(reason, "the column '%.100s' is named twice", key);
+			return false;
+		}
+		*name = trim(strsep(&rest, ","));
+	}
+	for (size_t i = 0; i < header->n; i++) {
+		if (names[i] == NULL)
+			names[i] = others;
+	}
+	return true;
+}

@@ -1,0 +1,34 @@
+/*
+ * A column map says what the columns of a CSV file hold, so that a file with other headings than
+ * ours can be imported as it is. The map is a list of rules, separated by commas:
+ *
+ *	Phone Number=number,3=route,*=ignore
+ *
+ * A rule begins with a heading, whose case does not matter; with the position of a column, counted
+ * from 1; or with '*' for all columns that no other rule names. After '=' comes one of our column
+ * names, or "ignore". A heading may contain commas, but one that contains '=' needs its position.
+ *
+ * Any thread may call this.
+ */
+#ifndef CSV_COLUMN_MAP_H
+#define CSV_COLUMN_MAP_H
+
+#include "csv/fields.h"
+
+enum { COLUMN_MAP_MAX = 8192 }; /* bytes of a map, with its NUL */
+
+#define COLUMN_IGNORE "ignore"
+
+/*
+ * Find the name that a map gives to each column.
+ * @param names out, by position: a part of `map`, or NULL if no rule applies. The caller checks
+ * whether it is the name of a column.
+ * @param map is cut into pieces by NUL characters.
+ * @param header the first line of the file.
+ * @return false, with reason: a rule is malformed, names no column or several, or names a column
+ * that has a rule already. Import nothing.
+ */
+MUST_CHECK bool column_map_apply(
+    char *names[FIELDS_MAX], char *map, const struct fields_record *header, struct reason *reason);
+
+#endif

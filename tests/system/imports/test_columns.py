@@ -1,0 +1,79 @@
+"""A file with other headings than ours is imported as it is, by a column map."""
+
+import pathlib
+import unittest
+
+from fixtures import api, fixture
+from fixtures import update_fixture as uf
+
+ROUTE = "sip:{number}@pbx.example"
+EXPORT = f"""Account,"Phone Number, main",Kunde,Status,SIP
+A-1,020 7946 0100,Baker,active,{ROUTE}
+A-2,+55 11 3333-0100,Café Silva,active,{ROUTE}
+"""
+MAP = "phone number, main=number", "Kunde=Subscriber", "5=route", "*=ignore"
+
+
+class Columns(unittest.TestCase):
+    def setUp(self):
+        self.registrar = fixture.Registrar()
+        self.registrar.init("--country", "GB")
+        self.addCleanup(self.registrar.start().stop)
+        self.client = api.operator(self.registrar)
+
+    def run_import(self, text, *rules, expect=0):
+        path = pathlib.Path(self.registrar.directory, "export.csv")
+        path.write_text(text, encoding="utf-8")
+        words = [word for rule in rules for word in ("--column", rule)]
+        return self.registrar.ctl("import", path, "--sheet", *words, expect=expect)
+
+    def route_of(self, digits):
+        return " ".join(uf.records(self.registrar.address, ".".join(reversed(digits)), "NAPTR"))
+
+    def sample(self, text):
+        path = "/v1/imports/columns"
+        return self.client.ok("POST", path, text.encode(), {"Content-Type": "text/csv"})["columns"]
+
+    def test_headings_positions_and_the_rest(self):
+        self.assertIn("--column", self.run_import(EXPORT, expect=1).stderr)
+        self.run_import(EXPORT, *MAP)
+        for digits in "442079460100", "551133330100":
+            self.assertIn("pbx.example", self.route_of(digits))
+        number = self.client.get("/v1/numbers/+551133330100")
+        self.assertEqual(number["assignee"], "Café Silva")
+        self.assertNotIn("status_label", number)  # '*' also covers a heading that we know
+
+    def test_wrong_map_imports_nothing(self):
+        """A billing system may rename a column. Its values must not vanish unnoticed."""
+        for rules, words in (
+            ((*MAP, "Customer=note"), "no column has the heading 'Customer'"),
+            ((*MAP, "9=note"), "there is no column 9"),
+            ((*MAP, "0=note"), "there is no column 0"),
+            ((*MAP, "SIP=note"), "'SIP' is named twice"),
+            ((*MAP, "Account=acount"), "a column cannot hold 'acount'"),
+            ((*MAP, "Account=number"), "two columns 'number'"),
+            ((*MAP, "Account"), "write HEADING=NAME"),
+            (MAP[:3], "unknown column"),
+        ):
+            self.assertIn(words, self.run_import(EXPORT, *rules, expect=1).stderr)
+        twice = self.run_import("a,a\n1,2\n", "a=number", expect=1)
+        self.assertIn("2 columns have the heading 'a'", twice.stderr)
+        self.assertEqual(self.route_of("442079460100"), "")
+
+    def test_first_line_of_a_file_without_headings_is_a_row(self):
+        self.run_import(EXPORT.split("\n", 1)[1], "2=number", "5=route", "*=ignore")
+        self.assertIn("pbx.example", self.route_of("442079460100"))
+
+    def test_only_the_obvious_is_suggested(self):
+        def names(text):
+            return [column.get("name") for column in self.sample(text)]
+
+        self.assertEqual(
+            names(EXPORT.replace("Status", "Plan"))[:4], [None, "number", "assignee", None]
+        )
+        self.assertEqual(
+            self.sample(EXPORT)[4], {"heading": "SIP", "cells": [ROUTE] * 2, "name": "route"}
+        )
+        self.assertEqual(names("DDI;Mobile\n020 7946 0100;07400 123456\n"), [None, None])
+        self.assertEqual(names("number;Mobile\n020 7946 0100;07400 123456\n"), ["number", None])
+        self.assertEqual(names("Range\n020 7946 0100-0129\n"), ["number"])
