@@ -66,7 +66,8 @@ columns_of(const char *status, bool is_csv)
 		return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam,ROUTE=route,LRN=lrn,ASSIGNEE="
 		       "assignee";
 	return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam|published.cnam,"
-	       "ROUTE=first_route|route|published.route,LRN=lrn|published.lrn,ASSIGNEE=assignee";
+	       "ROUTE=call_routes.route|route|published.route,LRN=lrn|published.lrn,ASSIGNEE="
+	       "assignee";
 }
 
 /* Whether the second item is the number after the first. */
@@ -138,7 +139,7 @@ run_routes(const struct tool *tool)
 	if (query == NULL)
 		return EXIT_USAGE;
 	return table_list(tool, "/v1/routes", query,
-	    "PREFIX=route_prefix,OCN=ocn,ROUTE=first_route|route,LRN=lrn,?CNAM=cnam,"
+	    "PREFIX=route_prefix,OCN=ocn,ROUTE=call_routes.route|route,LRN=lrn,?CNAM=cnam,"
 	    "HOLDER=holder,UNUSED=unused");
 }
 

@@ -37,6 +37,8 @@ find_member(const json_t *row, const char *path)
 {
 	for (const json_t *value = row;; path++) {
 		const size_t len = strcspn(path, ".|");
+		if (json_is_array(value)) /* the path continues in its first element */
+			value = json_array_get(value, 0);
 		value = json_object_getn(value, path, len);
 		path += len;
 		if (*path == '\0' || (*path == '|' && value != NULL))

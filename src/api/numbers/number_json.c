@@ -6,11 +6,13 @@
 #include "api/numbers/number_lookup.h"
 
 #include "api/numbers/certificates.h"
+#include "base/check.h"
 #include "csv/values.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/backup_route.h"
 #include "model/certificate.h"
+#include "model/inherit.h"
 #include "model/lrn.h"
 #include "model/naptr.h"
 #include "rules/numbering/holder.h"
@@ -19,7 +21,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LOC_LEN = 16 }; /* RFC 1876 2 */
+enum {
+	LOC_LEN = 16, /* RFC 1876 2 */
+	NAPTR_TEXT_MAX = 3 * (4 * UINT8_MAX + 3) + NAME_TEXT_MAX + 16,
+};
+
+_Static_assert((int)NAPTR_TEXT_MAX >= (int)ROUTE_TEXT_MAX, "a template fits");
 
 static void
 emit(const struct text_visitor *visitor, const char *name, struct blob text, bool is_listed)
@@ -55,35 +62,43 @@ put_quoted(char *out, struct blob text)
 	return stpcpy(out, "\" ");
 }
 
-/* Add `route` or `backup_route` if a template gives exactly this record, and none of the later
- * ones in its RRset competes with it. Else add `naptr`. */
-static void
-add_naptr(const struct text_visitor *visitor, struct blob rdata, struct blob later)
+/*
+ * Write a NAPTR record as a value. It is `route` or `backup_route` if a template gives exactly this
+ * record, and none of the later ones in its RRset competes with it. Otherwise it is an element of
+ * `naptr`.
+ * @return the name of the value; NULL if the record is malformed.
+ */
+static const char *
+format_naptr(char text[NAPTR_TEXT_MAX], struct blob rdata, struct blob later)
 {
-	char text[3 * (4 * UINT8_MAX + 3) + NAME_TEXT_MAX + 16];
 	struct naptr naptr;
 	struct dname name;
 	size_t at = 0;
 	bool is_raw = false;
 
-	_Static_assert(sizeof text >= ROUTE_TEXT_MAX, "a template fits");
 	for (struct blob other; !is_raw && rrset_next_rdata(&later, &other);)
 		is_raw = routes_compete(rdata, other);
-	if (!is_raw && route_template_exact(text, rdata)) {
-		emit(visitor, "route", blob_of_text(text), false);
-		return;
-	}
-	if (!is_raw && backup_route_exact(text, rdata)) {
-		emit(visitor, "backup_route", blob_of_text(text), false);
-		return;
-	}
+	if (!is_raw && route_template_exact(text, rdata))
+		return "route";
+	if (!is_raw && backup_route_exact(text, rdata))
+		return "backup_route";
 	if (!naptr_read(&naptr, rdata) ||
 	    dname_read(&name, naptr.replacement.data, naptr.replacement.len, &at) != OK)
-		return;
+		return NULL;
 	char *end = text + sprintf(text, "%u %u ", naptr.order, naptr.preference);
 	end = put_quoted(put_quoted(put_quoted(end, naptr.flags), naptr.services), naptr.regexp);
 	dname_format(end, NAME_TEXT_MAX, &name);
-	emit(visitor, "naptr", blob_of_text(text), true);
+	return "naptr";
+}
+
+static void
+add_naptr(const struct text_visitor *visitor, struct blob rdata, struct blob later)
+{
+	char text[NAPTR_TEXT_MAX];
+	const char *name = format_naptr(text, rdata, later);
+
+	if (name != NULL)
+		emit(visitor, name, blob_of_text(text), strcmp(name, "naptr") == 0);
 }
 
 static void
@@ -169,18 +184,69 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 	return values;
 }
 
-json_t *
-number_first_route(struct blob rrsets)
+/* Describe a call route by the schema CallRoute.
+ * @param raw its text as an element of `naptr`; NULL if it is `route` or `backup_route`. */
+static json_t *
+describe_call_route(struct blob rdata, const char *raw)
 {
-	const struct blob rdata = call_route_first(rrsets);
-	char text[ROUTE_TEXT_MAX];
+	char template[ROUTE_TEXT_MAX];
 	struct naptr naptr;
 
-	if (rdata.len == 0 || route_template_exact(text, rdata) || !naptr_read(&naptr, rdata))
+	ensure(naptr_read(&naptr, rdata)); /* format_naptr has read it */
+	const bool is_template =
+	    blob_is(naptr.flags, "u") && route_template_decode(template, rdata);
+	struct blob shown = is_template ? blob_of_text(template) : naptr.regexp;
+	if (shown.len == 0 && raw != NULL)
+		shown = blob_of_text(raw);
+	return json_pack("{si,si,so,sb,ss*}", "order", naptr.order, "preference", naptr.preference,
+	    "route", http_string(shown.data, shown.len), "custom", !is_template, "naptr", raw);
+}
+
+static json_int_t
+rank_of(const json_t *route)
+{
+	return json_integer_value(json_object_get(route, "order")) << 16 |
+	    json_integer_value(json_object_get(route, "preference"));
+}
+
+json_t *
+number_call_routes(const json_t *values, struct blob rrsets)
+{
+	char text[NAPTR_TEXT_MAX];
+	bool has_raw_route = false;
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (json_object_get(values, "naptr") == NULL || !rrset_find(rrsets, TYPE_NAPTR, &rrset))
 		return NULL;
-	if (route_template_decode(text, rdata))
-		return http_string(text, strlen(text));
-	return naptr.regexp.len > 0 ? http_string(naptr.regexp.data, naptr.regexp.len) : NULL;
+	json_t *routes = json_array();
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		const char *name = format_naptr(text, rdata, rrset.rdatas);
+		if (name == NULL || inherit_category(TYPE_NAPTR, rdata) != CATEGORY_CALL_ROUTE)
+			continue;
+		const bool is_raw = strcmp(name, "naptr") == 0;
+		json_t *route = describe_call_route(rdata, is_raw ? text : NULL);
+		size_t at = json_array_size(routes);
+		while (at > 0 && rank_of(json_array_get(routes, at - 1)) > rank_of(route))
+			at--;
+		json_array_insert_new(routes, at, route);
+		has_raw_route |= is_raw;
+	}
+	if (has_raw_route)
+		return routes;
+	json_decref(routes);
+	return NULL;
+}
+
+json_t *
+number_routed_json(struct blob rrsets)
+{
+	json_t *values = number_public_json(rrsets, NULL);
+	json_t *routes = number_call_routes(values, rrsets);
+
+	if (routes != NULL)
+		json_object_set_new(values, "call_routes", routes);
+	return values;
 }
 
 /* This and the next function leave out what the authority has forced into the wrong place. In a

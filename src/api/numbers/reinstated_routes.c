@@ -34,10 +34,9 @@ describe(json_t **out, struct write_set *write_set, struct arena *arena, struct 
 		return status;
 	const struct blob routes = lineage_records(&lineage, CATEGORY_CALL_ROUTE, arena);
 	const struct blob lrn = lineage_lrn(&lineage, arena);
-	*out = number_public_json(routes, NULL);
+	*out = number_routed_json(routes);
 	json_object_update_new(*out,
-	    json_pack("{so,so*,so*}", "number", number_string(subject), "first_route",
-		number_first_route(routes), "lrn",
+	    json_pack("{so,so*}", "number", number_string(subject), "lrn",
 		lrn.len > 0 ? http_string(lrn.data, lrn.len) : NULL));
 	return OK;
 }

@@ -1,6 +1,7 @@
 // What the fields Route and Backup route stand for: the records that callers try first and second.
 // The API has only the ranks 100 10 and 100 20 as `route` and `backup_route`. An imported zone may
-// use any others, which are raw records in `naptr`.
+// use any others, which are raw records in `naptr`. The registrar then lists all call routes in
+// `call_routes`, so the console never parses a record.
 import { Problem } from '../base/api.js';
 import { t } from '../base/text.js';
 
@@ -8,42 +9,9 @@ export const ROUTE_FIELDS = ['route', 'backup_route'];
 const PREFERENCES = { route: 10, backup_route: 20 }; // of the order 100
 const BACKUP_STEP = 10;
 
-// Order, preference, flags, services and regular expression (RFC 3403 4.1)
-const RECORD = /^(\d+) (\d+) "(.*?)" "(.*?)" "(.*)" \S+$/;
-const CALL_SERVICE = /(^|\+)(sips?|voice|h323|iax)([:+]|$)/i;
-// The patterns of templates (doc/reference/records.md), by their number of groups
-const PATTERNS = [
-	/^\^\.\*\$$/,
-	/^\^\(\.\*\)\$$/,
-	/^\^\(\\\+\?\(\.\*\)\)\$$/,
-	/^\^\(\\\+\?\(\.\*\((\.{1,12})\)\)\)\$$/,
-];
-
-// The template that does what a regular expression does, if there is one
-function templateOf(regexp) {
-	const [, pattern, uri] = /^!([^!]*)!(sips?:[^!{}]*)!$/.exec(regexp) ?? [];
-	const groups = PATTERNS.findIndex(one => one.test(pattern));
-	if (groups < 0) return;
-	const last = PATTERNS[groups].exec(pattern)[1]?.length;
-	const placeholders = [null, '{number}', '{digits}', `{last${last}}`].slice(0, groups + 1);
-	const template = uri.replace(/\\(\d)/g, (all, group) => placeholders[group] ?? all);
-	return template.includes('\\') ? undefined : template;
-}
-
-// The call route in an element of `naptr`: its rank, and as `text` a template, or else the regular
-// expression of a record that `isCustom`. Nothing for a record of another service.
-export function readRecord(record) {
-	const [, order, preference, flags, services, quoted] = RECORD.exec(record) ?? [];
-	if (!CALL_SERVICE.test(services)) return;
-	const regexp = quoted.replace(/\\(["\\])/g, '$1');
-	const template = flags === 'u' && services === 'E2U+sip' && templateOf(regexp);
-	return {
-		order: Number(order),
-		preference: Number(preference),
-		text: template || regexp || record,
-		isCustom: !template,
-	};
-}
+// The call route that an element of `naptr` is; nothing for a record of another service.
+// `row` is the Number, entry or event that has the record.
+export const routeIn = (row, record) => row.call_routes?.find(one => one.naptr === record);
 
 const rankOf = name => ({ order: 100, preference: PREFERENCES[name] });
 const compare = (a, b) => a.order - b.order || a.preference - b.preference;
@@ -55,18 +23,14 @@ const inheritsRecords = ({ inherited, from_entry: entries, number }) =>
 // A Number or entry whose `route` and `backup_route` are those that get the calls. If it has raw
 // call routes of its own, `ranked` lists all its call routes in the order in which they ring.
 export function withRoutes(row) {
-	const raw = row.naptr?.map(readRecord).filter(Boolean) ?? [];
-	if (!raw.length || row.ranked) return row;
-	const usual = ROUTE_FIELDS.filter(name => row[name] && row[name] !== 'none');
-	const all = [...raw, ...usual.map(name => ({ ...rankOf(name), text: row[name] }))].sort(
-		compare,
-	);
+	const all = row.call_routes;
+	if (!all || row.ranked) return row;
 	const isInherited = inheritsRecords(row);
 	const inherited = [
 		...(row.inherited ?? []).filter(name => !ROUTE_FIELDS.includes(name)),
 		...ROUTE_FIELDS.slice(0, isInherited ? all.length : 0),
 	];
-	const [route, backup] = all.map(one => one.text);
+	const [route, backup] = all.map(one => one.route);
 	return { ...row, route, backup_route: backup, inherited, ranked: isInherited ? [] : all };
 }
 
@@ -77,7 +41,7 @@ const whyShared = () => t('Several routes share its calls. Edit its raw records.
 export function whyReadOnly(row, name) {
 	const { ranked = [] } = withRoutes(row);
 	const own = ranked[ROUTE_FIELDS.indexOf(name)];
-	if (own?.isCustom) return t('It has a pattern of its own. Edit its raw records.');
+	if (own?.custom) return t('It has a pattern of its own. Edit its raw records.');
 	if (own && isShared(ranked, own)) return whyShared();
 }
 
@@ -116,7 +80,7 @@ export function replaceUris(row, replace) {
 		if (isShared(ranked, rankOf(name))) throw new Problem(whyShared());
 		changed[name] = ranked.length ? atRank(rankOf(name), next) : next;
 	}
-	const isOwn = record => !readRecord(record) || !inheritsRecords(row);
+	const isOwn = record => !routeIn(row, record) || !inheritsRecords(row);
 	const records = row.inherited?.includes('naptr') ? [] : (row.naptr?.filter(isOwn) ?? []);
 	const naptr = records.map(one => one.replace(/(?<=!)sips?:[^!]*/i, uri => replace(uri) ?? uri));
 	if (naptr.some((record, i) => record !== records[i])) changed.naptr = naptr.join('\n');

@@ -6,7 +6,7 @@ import { $, addressOf, field, figure, html, refresh, table, toast } from '../bas
 import { plural, t } from '../base/text.js';
 import { labelOf } from '../model/events.js';
 import { isBlock } from '../model/number-format.js';
-import { ROUTE_FIELDS, readRecord, replaceUris } from '../model/routes.js';
+import { ROUTE_FIELDS, replaceUris, routeIn } from '../model/routes.js';
 import { me, ownOcn } from '../model/session.js';
 import { orderLink } from '../ports/orders.js';
 import { askBulkChange } from '../ui/bulk-change.js';
@@ -95,8 +95,8 @@ function routesWith(host, row) {
 			?.map(canonical)
 			.includes(host);
 	const shown = (name, text) => {
-		const route = name === 'naptr' && readRecord(text);
-		return route ? { name: 'route', text: route.text } : { name, text };
+		const route = name === 'naptr' && routeIn(row, text);
+		return route ? { name: 'route', text: route.route } : { name, text };
 	};
 	return ownNames(row, [...ROUTE_FIELDS, 'naptr']).flatMap(name =>
 		[row[name]]
