@@ -3,12 +3,13 @@
 import { FROM_CONSOLE, language, t } from './text.js';
 
 // A sentence for the person at the page, and the name of the form field that it is about. `status`,
-// `code` and perhaps `number` are set if the registrar refused.
+// `code` and perhaps `number` are set if the registrar refused. `suggestion` is the range that a
+// refused text probably means. A form shows the button `offer` after the sentence.
 export class Problem extends Error {
 	name = 'Problem';
-	constructor(message, field, { status, code, number } = {}) {
+	constructor(message, field, { status, code, number, suggestion, offer } = {}) {
 		super(message);
-		Object.assign(this, { field, status, code, number });
+		Object.assign(this, { field, status, code, number, suggestion, offer });
 	}
 }
 
@@ -232,19 +233,20 @@ export async function getAll(path, query, onPage) {
 
 // ---- changing
 
+const encode = body => (body instanceof Blob ? body : body && JSON.stringify(body));
+
 // Sign-ins, cancel links and dry runs have no Idempotency-Key.
 export const post = (path, body, query) =>
-	call('POST', path, query, JSON.stringify(body), null, []).then(jsonOf);
+	call('POST', path, query, encode(body), null, []).then(jsonOf);
 // Even a failure removes the cookie, so a repeat would only hide that failure.
 export const signOut = () => call('DELETE', 'login', null, null, null, []);
 
 // `consume` reads the Response. Until it has, the result counts as unknown.
 async function submit(method, path, body, { query, headers }, consume) {
-	const isFile = body instanceof Blob;
-	const data = isFile ? body : body && JSON.stringify(body);
+	const data = encode(body);
 	if (query?.dry_run)
 		return consume(await call(method, path, query, data, headers, READ_PAUSES_MS));
-	const id = isFile ? body : `${method} ${path} ${data}`;
+	const id = body instanceof Blob ? body : `${method} ${path} ${data}`;
 	const key = unanswered.get(id) ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
 	unanswered.delete(id);
 	try {

@@ -88,8 +88,15 @@ export function addressOf(page, values) {
 }
 export const readQuery = (text = '') => new URLSearchParams(text.replaceAll('+', '%2B'));
 
-// Act once the page that is being made is in the window.
+// The date and time in the browser's time zone, as a field holds them: 2024-03-03T08:00
+export const localTime = time =>
+	new Date(new Date(time) - new Date(time).getTimezoneOffset() * 60000)
+		.toISOString()
+		.slice(0, 16);
+
+// Act once the page or list that is being made is in the window.
 export const whenShown = act => $('#main').addEventListener('shown', () => act(), { once: true });
+export const announceShown = () => $('#main').dispatchEvent(new Event('shown'));
 
 // Refresh the page, and say what was done.
 export function refresh(text) {
@@ -143,13 +150,14 @@ export function readInteger(values, name) {
 // The element for problems that are about no field
 export const formError = () => html`<p class="wrong form-error" role="alert"></p>`;
 
-// Show a problem at its field, or else in the form's formError. An empty text clears it.
-export function refuse(form, name, text = '') {
+// Show a problem at its field, or else in the form's formError. An empty text clears it. `offer`
+// is a button that corrects the problem.
+export function refuse(form, name, text = '', offer) {
 	const input = (name && form.elements[name]) || (!$('.form-error', form) && form.elements[0]);
 	const place = input
 		? '#' + input.getAttribute('aria-describedby').split(' ').pop()
 		: '.form-error';
-	$(place, form).textContent = text;
+	$(place, form).replaceChildren(...(offer ? [text, ' ', offer] : [text].filter(Boolean)));
 	if (!input) return;
 	input.setAttribute('aria-invalid', !!text);
 	if (!text) return;
@@ -184,7 +192,7 @@ export const submitting =
 				refuse(form);
 				return act(Object.fromEntries(new FormData(form)), form);
 			},
-			problem => refuse(form, problem.field, problem.message),
+			problem => refuse(form, problem.field, problem.message, problem.offer),
 		);
 
 // Make the listener of a button. A dialog shows what `act` throws.

@@ -2,7 +2,7 @@
 import { t } from '../base/text.js';
 import { isBlock } from './number-format.js';
 import { withRoutes } from './routes.js';
-import { me, registry } from './session.js';
+import { carriers, me, registry } from './session.js';
 
 export const LABELS = {
 	cnam: t('Caller name'),
@@ -21,7 +21,7 @@ export const LABELS = {
 	note: t('Internal note'),
 };
 
-// The fields of an ordinary customer. Forms fold the other fields away.
+// The fields of an ordinary subscriber. Forms fold the other fields away.
 export const COMMON_FIELDS = ['assignee', 'route', 'backup_route', 'cnam', 'note'];
 
 // An assigned number also has the setting `inherit`. The raw records are shown where there are any.
@@ -64,6 +64,16 @@ export function audienceOf(name) {
 	return me.ocn
 		? t('Only for you, the subscriber and the authority')
 		: t('Only for its carrier, the subscriber and the authority');
+}
+
+// Say how to divert or suspend a number. A call to a mobile leaves through the carrier's own server,
+// which is probably the host of its default route.
+export function routeAdvice(ocn) {
+	const host = /@([^;?]+)/.exec(carriers.get(ocn)?.default_route)?.[1];
+	return t(
+		'To divert calls to a mobile, write {divert}, where MOBILE is its number with the country code. To suspend the number, write none.',
+		{ divert: `sip:+MOBILE@${host ?? t('your-gateway')}` },
+	);
 }
 
 // Whether a number or block can have a value of its own

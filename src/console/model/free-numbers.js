@@ -1,4 +1,4 @@
-// Finds numbers that a carrier can give to a new customer.
+// Finds numbers that a carrier can give to a new subscriber.
 import * as api from '../base/api.js';
 import { readPreference, writePreference } from '../base/drafts.js';
 import { digitsOf, prefixOf } from './number-format.js';
@@ -38,7 +38,7 @@ export async function freeNumbers(prefix, carrier, limit, size) {
 }
 
 // The lowest free ranges of so many numbers. A range begins with as many zeros as possible, as a
-// PBX needs and a customer likes.
+// PBX needs and a subscriber likes.
 export async function freeRanges(prefix, carrier, limit, count) {
 	for (let size = 10 ** Math.ceil(Math.log10(count)); size >= 1; size /= 10) {
 		const n = Math.ceil(count / size);
@@ -63,7 +63,7 @@ export async function propose(carrier, wanted) {
 		carrier && api.get('numbers', { carrier, only: 'blocks', limit: LISTED_MAX }),
 		readPools(),
 	]);
-	// Large blocks come first, because a small one may be a customer's PBX.
+	// Large blocks come first, because a small one may be a subscriber's PBX.
 	const blocks = (listed?.items ?? [])
 		.filter(item => item.kind === 'allocation' && !item.frozen)
 		.map(item => prefixOf(item.number))

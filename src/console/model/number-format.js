@@ -1,9 +1,10 @@
 // Shows telephone numbers, and has the registrar read those that people type. Everywhere else a
 // number is written as in the API: +12015550123, +1201555* for a block, or
-// +12015550100..+12015550149 for a range. The registrar reads back all that `spell` writes.
+// +12015550100..+12015550149 for a range. The registrar reads back all that `spell` writes, but not
+// the brief form in which a page shows a range.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { figure, html } from '../base/dom.js';
+import { figure, html, refuse } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { registry } from './session.js';
 
@@ -18,6 +19,12 @@ export function numbersOf(item) {
 	return Array.from({ length: last - first + 1 }, (_, i) => `+${first + i}`);
 }
 
+// How many numbers a range has; 1 for any other item
+export function countIn(item) {
+	const [first, last = first] = item.split('..').map(end => Number(digitsOf(end)));
+	return last - first + 1;
+}
+
 // How many numbers a block has, given the API's `digits`; 0 unless they have one known length
 export const sizeOf = ({ number, digits }) => 10 ** (digits - digitsOf(number).length) || 0;
 
@@ -25,29 +32,65 @@ export const digitsOf = text => text.replace(/\D/g, '');
 
 const readSpelling = (text, field) =>
 	api.get('parse', { text }).catch(problem => {
-		throw problem instanceof api.Outage ? problem : new Problem(problem.message, field);
+		if (problem instanceof api.Outage) throw problem;
+		throw new Problem(problem.message, field, { suggestion: problem.suggestion });
 	});
 
 // Have the registrar read a number, block or range, or refuse the text at a field.
 export const parse = async (text, field) => (await readSpelling(text, field)).numbers[0];
 
-// The same for a text that is to be stored. Returns the `item`, and perhaps a `warning` to show first.
-async function parseWithWarning(text, field) {
-	const { numbers, warning, ambiguity, open_plan: isOpenPlan } = await readSpelling(text, field);
-	if (ambiguity) throw new Problem(api.sentence(ambiguity), field);
-	return { item: numbers[0], warning, isOpenPlan };
+// The button that accepts the full range for a short one, such as 0100-0129. Only a click on it
+// turns the registrar's guess into input. `accept` gets the range as `spell` writes it.
+export function rangeOffer(range, accept) {
+	const [first, last] = range.split('..').map(end => tel(end));
+	const words = t('Use {first} to {last} ({n} numbers)', {
+		first,
+		last,
+		n: figure(countIn(range)),
+	});
+	return html`<button type="button" class="offer" @click=${() => accept(spell(range))}>${words}</button>`
+		.firstElementChild;
 }
 
-// The same for a form with two fields, `name` and an optional `last`. The result also has the
-// `parts` that each fit one request, and `isOpenPlan`.
-export async function parseEnds(values, name) {
-	let read = await parseWithWarning(values[name], name);
-	if (values.last?.trim())
-		read = await parseWithWarning(`${values[name]}..${values.last}`, 'last');
-	if (!isRange(read.item)) return { ...read, parts: [read.item] };
-	const [{ parts, error }] = await parseList(read.item);
-	if (error) throw new Problem(api.sentence(error), 'last');
-	return { ...read, parts };
+export const SHORT_RANGE = t('This looks like a range.');
+export const NUMBER_OR_RANGE = t('This may be one number or a range.');
+
+// Read a number, block or range that is to be stored, from a form's field `name` and its optional
+// field `last`. The result has the `item`, `isOpenPlan`, and for a range the `blocks` that it
+// consists of. It may also have a `warning` to show first, with the `offer` of a range.
+export async function parseEnds(form, name) {
+	const [first, last] = [form.elements[name], form.elements.last];
+	function accept(range) {
+		[first.value, last.value] = range.split('..');
+		for (const one of [name, 'last']) refuse(form, one);
+		last.dispatchEvent(new Event('input', { bubbles: true }));
+		last.focus();
+	}
+	async function read(text, field) {
+		const answer = await readSpelling(text, field).catch(problem => {
+			if (!problem.suggestion) throw problem;
+			throw new Problem(SHORT_RANGE, field, {
+				offer: rangeOffer(problem.suggestion, accept),
+			});
+		});
+		if (answer.ambiguity) throw new Problem(api.sentence(answer.ambiguity), field);
+		return answer;
+	}
+	let answer = await read(first.value, name);
+	if (last.value.trim()) answer = await read(`${first.value}..${last.value}`, 'last');
+	const { numbers, blocks, warning, suggestion, open_plan: isOpenPlan } = answer;
+	const found = { item: numbers[0], blocks, isOpenPlan, warning };
+	if (suggestion)
+		Object.assign(found, { warning: NUMBER_OR_RANGE, offer: rangeOffer(suggestion, accept) });
+	return found;
+}
+
+// Divide a number or range into parts that each fit one request, or refuse it at a field.
+export async function partsOf(item, field) {
+	if (!isRange(item)) return [item];
+	const [{ parts, error }] = await parseList(item);
+	if (error) throw new Problem(api.sentence(error), field);
+	return parts;
 }
 
 // The first digits of numbers, with or without a star
@@ -57,14 +100,21 @@ export const parsePrefix = (text, field) =>
 const LIST_PIECE = /[^]{1,12000}[^\n]*/g; // whole lines for one request
 
 // Have the registrar read a list; `layout` has more members of the request. Each item has its `text`
-// and the further `cells` of its line, and either `error`, or `number` and the `parts` that each fit
-// one request.
+// and the further `cells` of its line. It also has either `number` and the `parts` that each fit one
+// request, or else `error` and perhaps the `suggestion` of a range.
 export async function parseList(list, layout) {
 	const all = [];
 	for (const [text] of list.matchAll(LIST_PIECE))
 		all.push(...(await api.post('parse', { text, ...layout })).items);
-	const refused = ({ line, text, cells, ambiguity }) => ({ line, text, cells, error: ambiguity });
-	return all.map(item => (item.ambiguity ? refused(item) : item));
+	return all.map(item => {
+		const { line, text, cells, suggestion } = item;
+		let error = item.ambiguity ?? item.error;
+		if (suggestion)
+			error = error
+				? SHORT_RANGE
+				: `${NUMBER_OR_RANGE} ${t('Write one number without the dash.')}`;
+		return error ? { line, text, cells, error, suggestion } : item;
+	});
 }
 
 export const lengthNote = digits =>
@@ -91,7 +141,7 @@ export function followsNote(num, show) {
 
 // Say whose calls a number or range gets.
 export function coverageNote(item, isOpenPlan) {
-	const n = numbersOf(item).length;
+	const n = countIn(item);
 	return isOpenPlan
 		? plural(
 				n,
@@ -177,21 +227,30 @@ export function spell(number) {
 	return number.split('..').map(group).join('..');
 }
 
+const END_DIGITS = 4; // of a long group, unless more of them differ
+
+// A range in brief, so that it fits on one line: +1 201 555 0130–0152. Its end begins with the first
+// group of digits that differs. Any other item is spelled as usual.
+export function spellBriefly(range) {
+	if (!isRange(range)) return spell(range);
+	const [first, last] = range.split('..').map(group);
+	let at = 0;
+	while (at < first.length && first[at] === last[at]) at++;
+	const groupStart = last.lastIndexOf(' ', at) + 1;
+	return `${first}–${last.slice(Math.max(groupStart, Math.min(at, last.length - END_DIGITS)))}`;
+}
+
 // A number, block or range. The digits that a number shares with its block are grey.
 export function tel(number, block) {
-	if (isRange(number)) {
-		const [first, last] = number.split('..').map(end => tel(end));
-		return html`<span class="tel range" dir="ltr">${first}..<wbr>${last}</span>`
-			.firstElementChild;
-	}
 	const node = html`<span class="tel" dir="ltr"></span>`.firstElementChild;
+	node.classList.toggle('range', isRange(number));
 	function draw() {
-		const text = spell(number);
+		const text = spellBriefly(number);
 		const at = block && !isBlock(number) ? spell(prefixOf(block)).length : 0;
 		const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
 		node.replaceChildren(html`${shared}${text.slice(at)}`);
 	}
-	learnGrouping(number)?.then(draw);
+	for (const end of number.split('..')) learnGrouping(end)?.then(draw);
 	draw();
 	return node;
 }

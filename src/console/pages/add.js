@@ -1,4 +1,4 @@
-// "Add a number": one form for a new customer's number, range or PBX. A dry run tells whether it is
+// "Add a number": one form for a new subscriber's number, range or PBX. A dry run tells whether it is
 // free. The registrar refuses a number that is in use, so two clerks who are offered the same number
 // cannot overwrite each other.
 import * as api from '../base/api.js';
@@ -19,9 +19,8 @@ import {
 	whenShown,
 	wrong,
 } from '../base/dom.js';
-import { readDraft, writeDraft } from '../base/drafts.js';
 import { t } from '../base/text.js';
-import { COMMON_FIELDS, LABELS, audienceOf, patchOf, shownRoute } from '../model/fields.js';
+import { COMMON_FIELDS, shownRoute } from '../model/fields.js';
 import { withRoutes } from '../model/routes.js';
 import { freeNumbers, freeRanges, propose, rememberSource } from '../model/free-numbers.js';
 import {
@@ -31,16 +30,19 @@ import {
 	isRange,
 	numbersOf,
 	parseEnds,
+	partsOf,
 	spell,
 	splitNote,
 	tel,
 } from '../model/number-format.js';
 import {
+	LOCAL,
 	carriers,
 	isPortedOut,
 	ownOcn,
 	portsOutside,
 	readCarriers,
+	readPools,
 	registry,
 } from '../model/session.js';
 import { inBatches, reasonFor } from '../ui/batch.js';
@@ -54,18 +56,21 @@ import {
 	sheetNote,
 } from '../ui/components.js';
 import { undoButton } from '../ui/undo.js';
+import { rememberRoute, typedValues, valueField } from '../ui/value-fields.js';
+import { goList, listForm } from './add-list.js';
 import { modeLinks } from './allocate.js';
 
 const TYPING_MS = 300;
 const OFFERS = 12; // under "Choose another number"
 const RANGE_OFFERS = 4;
 const RANGE_USUAL = 10; // numbers
-const ROUTE_EXAMPLE = 'sip:{number}@pbx.example';
 
 // The address may name the `prefix` to propose from, or the number `n`, and for the authority the
-// carrier's `ocn`.
+// carrier's `ocn`. With `mode=list`, the page takes a pasted list instead.
 export async function addNumber(query) {
-	await readCarriers();
+	await Promise.all([readCarriers(), readPools()]);
+	if (query.get('mode') === 'list')
+		return html`${pageHeading(t('Add a list of numbers'), modeLinks('list'))}${listForm()}`;
 	const ocn = ownOcn() ?? query.get('ocn');
 	const proposal = await propose(ocn, query.get('prefix'));
 	const view = new AddForm(ocn, proposal);
@@ -74,18 +79,19 @@ export async function addNumber(query) {
 	return html`${pageHeading(t('Add a number'), modeLinks())}${view.node}`;
 }
 
-// What the fields name, as from `parseEnds`, with its first Number as `num`
-async function lookUp(values) {
-	if (!values.number.trim()) throw new Problem(t('Write the number.'), 'number');
-	const wanted = await parseEnds(values, 'number');
+// What the fields name, as from `parseEnds`, with its `parts` and its first Number as `num`
+async function lookUp(form) {
+	if (!form.elements.number.value.trim()) throw new Problem(t('Write the number.'), 'number');
+	const wanted = await parseEnds(form, 'number');
 	if (isBlock(wanted.item))
 		throw new Problem(
 			t(
-				'For a customer, write the first and the last number. Otherwise choose “A block” above.',
+				'For a subscriber, write the first and the last number. Otherwise choose “A block” above.',
 			),
 			'number',
 		);
-	return { ...wanted, num: await api.getNumber(numbersOf(wanted.parts[0])[0]) };
+	const parts = await partsOf(wanted.item, 'last');
+	return { ...wanted, parts, num: await api.getNumber(numbersOf(parts[0])[0]) };
 }
 
 const add = (part, body, query) =>
@@ -126,7 +132,7 @@ function verdictOn({ item, parts, refusal, isOpenPlan, num: { status, block, all
 		return `${t('This is new to the registry. Check its digits.')} ${coverageNote(item, isOpenPlan)}`;
 	if (!ocn) return null; // there was no dry run
 	if (block?.number !== allocation?.number)
-		return t('It lies in {prefix}, which may be a customer’s PBX.', {
+		return t('It lies in {prefix}, which may be a subscriber’s PBX.', {
 			prefix: numberLink(block.number),
 		});
 	if (!isRange(item)) return t('This number is free.');
@@ -134,41 +140,30 @@ function verdictOn({ item, parts, refusal, isOpenPlan, num: { status, block, all
 	return `${t('These {n} numbers are free.', { n })} ${parts.length > 1 ? splitNote() : ''}`;
 }
 
-const HINTS = {
-	route: t('Where calls go, such as {example}', { example: ROUTE_EXAMPLE }),
-	backup_route: t('Tried if the route that you type above fails.'),
-	cnam: t('Telephones show 15 letters.'),
-};
-
-const valueField = name =>
-	field({
-		label: LABELS[name],
-		name,
-		hint: [`${audienceOf(name)}.`, ' ', HINTS[name]],
-		dir: 'auto',
-		spellcheck: 'false',
-		suggestions: name === 'route' && readDraft('last-route') && [readDraft('last-route')],
-		disabled: name === 'backup_route',
-	});
-
 const firstCarrierField = () =>
 	field({
 		label: t('Your carrier code (OCN)'),
 		name: 'ocn',
-		value: 'LOCAL',
-		hint: t('Asked only once. If you have none, leave it as it is.'),
+		hint: t('Asked only once. If you have none, leave it empty.'),
 	});
 
 // Create the first carrier of a new registry, because a number needs a holder. Returns the OCN.
 async function addFirstCarrier(input) {
-	const ocn = input.value.trim().toUpperCase();
-	if (!ocn) throw new Problem(t('Write the code of the carrier.'), 'ocn');
+	const ocn = input.value.trim().toUpperCase() || LOCAL;
 	await api
 		.change('POST', `carriers/${encodeURIComponent(ocn)}`, { name: ocn })
 		.catch(api.atField('ocn'));
 	input.disabled = true;
 	await readCarriers();
 	return ocn;
+}
+
+// A field of one line would join the lines of a pasted list into one long number.
+function onPaste(event) {
+	const text = event.clipboardData.getData('text').trim();
+	if (!text.includes('\n') || !carriers.size) return;
+	event.preventDefault();
+	goList(text);
 }
 
 // `node` shows the form, and afterwards the result.
@@ -187,7 +182,7 @@ class AddForm {
 		this.#ocn = ocn;
 		this.node = html`<div><form novalidate @submit=${submitting(values => this.#send(values))}>
 			<div class="number">
-				${field({ label: t('Number'), name: 'number', type: 'tel', 'data-find': true, '@input': () => this.#onNumber() })}
+				${field({ label: t('Number'), name: 'number', type: 'tel', 'data-find': true, '@input': () => this.#onNumber(), '@paste': onPaste })}
 				<p id="about-number" role="status">
 					${sources.length > 0 && t('No free number was found. Type one, or choose another.')}</p>
 				<details hidden=${!sources.length} @toggle=${({ target }) => target.open && offer()}>
@@ -206,6 +201,7 @@ class AddForm {
 		this.#fields = this.#form.elements;
 		if (this.#fields.carrier) this.#fields.carrier.value = ocn ?? '';
 		this.#fields.route.addEventListener('input', () => this.#drawRoutes());
+		this.#drawRoutes();
 	}
 
 	focus() {
@@ -214,16 +210,20 @@ class AddForm {
 
 	async setNumber(number) {
 		if (!number) return;
-		const wanted = await this.#check({ number });
-		const [first, last = ''] = spell(wanted.item).split('..');
-		this.#fields.number.value = first;
-		this.#fields.last.value = last;
+		const show = item => {
+			const [first, last = ''] = item.split('..');
+			this.#fields.number.value = first;
+			this.#fields.last.value = last;
+		};
+		show(number);
+		const wanted = await this.#check();
+		show(spell(wanted.item));
 		refuse(this.#form, 'number');
 		this.#describe(wanted);
 	}
 
-	async #check(values) {
-		const wanted = await lookUp(values);
+	async #check() {
+		const wanted = await lookUp(this.#form);
 		if (this.#ocn)
 			await dryRun(wanted, { carrier: this.#ocn }).catch(problem =>
 				noteRefusal(wanted, problem),
@@ -272,16 +272,13 @@ class AddForm {
 	}
 
 	#onNumber() {
-		const { number, last } = this.#fields;
 		clearTimeout(this.#typing);
 		for (const name of ['number', 'last']) refuse(this.#form, name);
 		this.#describe(null);
 		const timer = setTimeout(async () => {
-			// the number may be incomplete
-			const wanted = await this.#check({ number: number.value, last: last.value }).catch(
-				() => null,
-			);
-			if (timer === this.#typing) this.#describe(wanted);
+			// A number that is refused may only be incomplete, so show nothing but an offer.
+			const found = await this.#check().catch(problem => ({ offer: problem.offer }));
+			if (timer === this.#typing) this.#describe(found.item && found, found.offer);
 		}, TYPING_MS);
 		this.#typing = timer;
 	}
@@ -314,28 +311,28 @@ class AddForm {
 	async #send(values) {
 		this.#typing = clearTimeout(this.#typing);
 		if (values.carrier !== undefined) this.#ocn = chosenCarrier(values.carrier);
-		const wanted = await lookUp(values);
+		const wanted = await lookUp(this.#form).catch(problem => {
+			this.#describe(null);
+			throw problem;
+		});
 		if (wanted.warning && this.#warned !== wanted.item) {
 			this.#warned = wanted.item;
+			this.#describe(wanted, wanted.offer);
 			throw new Problem(
 				`${api.sentence(wanted.warning)} ${t('Submit again to go ahead.')}`,
 				'number',
 			);
 		}
 		this.#ocn ??= await addFirstCarrier(this.#fields.ocn);
-		const typed = COMMON_FIELDS.map(name => [name, values[name]?.trim()]);
-		const body = {
-			carrier: this.#ocn,
-			...patchOf(Object.fromEntries(typed.filter(([, text]) => text))),
-		};
+		const body = { carrier: this.#ocn, ...typedValues(values) };
 		const outcome = await addAll(wanted, body).catch(problem => this.#explain(problem, wanted));
 		rememberSource(wanted.num);
-		if (body.route) writeDraft('last-route', body.route);
+		rememberRoute(body);
 		await showAdded(this.node, wanted.item, outcome);
 	}
 
 	// Throw a refusal as a Problem of the field concerned, and offer the next free number. The offer
-	// does not replace the typed number, which the customer may have been told.
+	// does not replace the typed number, which the subscriber may have been told.
 	async #explain(problem, wanted) {
 		if (COMMON_FIELDS.includes(problem.field)) throw problem;
 		await noteRefusal(wanted, problem);

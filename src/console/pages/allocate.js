@@ -1,5 +1,5 @@
 // A carrier allocates blocks, and numbers from a pool; the authority also reserves them. A
-// customer's numbers are added in add.js.
+// subscriber's numbers are added in add.js.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import {
@@ -20,16 +20,23 @@ import {
 import { plural, t } from '../base/text.js';
 import { LABELS } from '../model/fields.js';
 import {
+	SHORT_RANGE,
+	countIn,
+	digitsOf,
 	isBlock,
-	numbersOf,
+	isRange,
 	parseEnds,
 	parsePrefix,
+	partsOf,
 	spell,
+	spellBriefly,
 	splitNote,
 	tel,
 } from '../model/number-format.js';
 import {
 	carrierName,
+	carriers,
+	countryNote,
 	me,
 	ownOcn,
 	pools as allPools,
@@ -75,7 +82,8 @@ export function modeLinks(current) {
 		tab(mode, label, `#/${me.ocn ? 'allocate' : 'assign'}?mode=${mode}`),
 	);
 	return html`<div class="kinds" role="group" aria-label=${t('What')}>
-		${tab(undefined, t('A number or range'), '#/add')}${modes}</div>`;
+		${tab(undefined, t('A number or range'), '#/add')}
+		${carriers.size > 0 && tab('list', t('A list'), '#/add?mode=list')}${modes}</div>`;
 }
 
 export async function allocate(query) {
@@ -120,15 +128,16 @@ const effectOf = reserved =>
 		: t('The numbers of a block stay unassigned until they are given out.');
 
 // Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of numbers,
-// ranges or blocks. `what` names them all.
-async function confirm(requests, what, { carrier, route, reserved, digits, warning }, onDone) {
+// ranges or blocks. `what` names them all, and `extent` may say more about them.
+async function confirm(requests, what, values, onDone) {
+	const { carrier, route, reserved, digits, warning, extent } = values;
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
-	const values = reserved ? { reserved } : { route: route.trim() || undefined };
+	const stored = reserved ? { reserved } : { route: route.trim() || undefined };
 	const send = (numbers, query) =>
 		api.change(
 			reserved ? 'PATCH' : 'POST',
 			'numbers',
-			{ numbers, carrier: ocn, digits: digits?.trim() || undefined, ...values },
+			{ numbers, carrier: ocn, digits: digits?.trim() || undefined, ...stored },
 			{ query },
 		);
 	const check = numbers =>
@@ -146,6 +155,7 @@ async function confirm(requests, what, { carrier, route, reserved, digits, warni
 	const [verb, question, result] = wordsOf(reserved, names);
 	const notes = [
 		warning && wrong(api.sentence(warning)),
+		extent,
 		effectOf(reserved),
 		requests.length > 1 && splitNote(),
 		...api.warningsOf({ warnings }),
@@ -157,7 +167,8 @@ async function confirm(requests, what, { carrier, route, reserved, digits, warni
 			lanes: 1,
 		});
 		if (!done.length) throw new Problem(failed[0].why);
-		const count = some => figure(some.flatMap(part => part.numbers.flatMap(numbersOf)).length);
+		const count = some =>
+			figure(some.flatMap(part => part.numbers).reduce((n, one) => n + countIn(one), 0));
 		const heading = failed.length
 			? t('{done} done, {failed} not', { done: count(done), failed: count(failed) })
 			: result;
@@ -175,18 +186,12 @@ async function confirm(requests, what, { carrier, route, reserved, digits, warni
 	});
 }
 
-// `check` gets the values of the `fields` and what they name, and may throw.
-function rangeForm(fields, check) {
-	const send = submitting(async (values, form) => {
-		const { item, parts, warning } = await parseEnds(values, 'first');
-		check(values, item);
-		await confirm(
-			parts.map(part => [part]),
-			spell(item),
-			{ ...values, warning },
-			() => form.reset(),
-		);
-	});
+// `act` gets the values of the `fields`, what they name (parseEnds), and a function that empties the
+// form.
+function rangeForm(fields, act) {
+	const send = submitting(async (values, form) =>
+		act(values, await parseEnds(form, 'first'), () => form.reset()),
+	);
 	return html`<form novalidate @submit=${send}>
 			${fields}${formError()}
 			<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
@@ -194,48 +199,80 @@ function rangeForm(fields, check) {
 		<div id="allocated"></div>`;
 }
 
-const firstField = (label, hint) =>
-	field({ label, hint, name: 'first', type: 'tel', 'data-find': true });
+const endFields = (firstHint, lastHint) => [
+	field({
+		label: t('First number'),
+		hint: firstHint,
+		name: 'first',
+		type: 'tel',
+		'data-find': true,
+	}),
+	field({ label: t('Last number'), hint: lastHint, name: 'last', type: 'tel' }),
+];
+
+// Say how many numbers a range has, and which blocks it becomes.
+function extentOf(range, blocks) {
+	const numbers = figure(countIn(range));
+	const list = blocks.map((block, i) => [i > 0 && ', ', tel(block)]);
+	return plural(
+		blocks.length,
+		'That is {numbers} numbers, in {n} block: {list}.',
+		'That is {numbers} numbers, in {n} blocks: {list}.',
+		{ numbers, list },
+	);
+}
+
+// A range becomes its blocks, whose numbers are as long as its ends. Only the authority sets a
+// length: a carrier's block has that of its pool, and the registrar has checked the ends against it.
+function allocateBlocks(values, { item, blocks, warning, offer }, onDone) {
+	if (isBlock(item)) return confirm([[item]], spell(item), { ...values, warning }, onDone);
+	if (offer) throw new Problem(SHORT_RANGE, 'first', { offer });
+	if (!isRange(item)) throw new Problem(t('Write the last number of the block.'), 'last');
+	const length = !me.ocn && String(digitsOf(item.split('..')[0]).length);
+	const digits = values.digits?.trim() || length || undefined;
+	const extent = extentOf(item, blocks);
+	return confirm([blocks], spellBriefly(item), { ...values, digits, warning, extent }, onDone);
+}
+
+const digitsField = () => html`<details><summary>${t('More fields')}</summary>
+	${field({
+		label: t('Digits'),
+		name: 'digits',
+		hint: t(
+			'Only for an open numbering plan: the lengths of the numbers with the country code, such as 11-15',
+		),
+	})}</details>`;
 
 const blockForm = () =>
 	rangeForm(
 		[
-			firstField(t('Block'), t('Write +, its first digits and *')),
+			endFields(
+				countryNote(),
+				t('If the range is more than one block, you get all of them.'),
+			),
 			holderFields(),
-			!me.ocn &&
-				field({
-					label: t('Digits'),
-					name: 'digits',
-					hint: t(
-						'The length of a block’s numbers with the country code, such as 11. Optional inside a pool or block, or if the country has one length',
-					),
-				}),
+			!me.ocn && digitsField(),
 		],
-		(values, item) => {
-			if (!isBlock(item))
-				throw new Problem(
-					t('A block ends in *. For a customer, choose “A number or range” above.'),
-					'first',
-				);
-		},
+		allocateBlocks,
 	);
+
+async function reserve(values, { item, warning }, onDone) {
+	if (!values.reserved.trim())
+		throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
+	const requests = (await partsOf(item, 'last')).map(part => [part]);
+	return confirm(requests, spellBriefly(item), { ...values, warning }, onDone);
+}
 
 const reservationForm = () =>
 	rangeForm(
 		[
-			firstField(t('First number'), t('For a whole block, write +, its first digits and *')),
-			field({
-				label: t('Last number'),
-				name: 'last',
-				type: 'tel',
-				hint: t('Write it in full. Leave it empty for one number or block.'),
-			}),
+			endFields(
+				t('For a whole block, write +, its first digits and *'),
+				t('Leave it empty for one number or block.'),
+			),
 			field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }),
 		],
-		({ reserved }) => {
-			if (!reserved.trim())
-				throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
-		},
+		reserve,
 	);
 
 // ---- available numbers and blocks

@@ -1,7 +1,7 @@
 // Routes each address to its page, draws the header and the notice, and handles the keyboard
 // shortcuts. README.md lists the modules.
 import { NoSuchPage, Problem } from '../base/api.js';
-import { $, addressOf, ask, html, onClick, readQuery, toast } from '../base/dom.js';
+import { $, addressOf, announceShown, ask, html, onClick, readQuery, toast } from '../base/dom.js';
 import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base/text.js';
 import { isBlock, numberAddress, parse, parsePrefix, spell } from '../model/number-format.js';
 import * as session from '../model/session.js';
@@ -54,6 +54,7 @@ const PAGES = new Map(
 		settings: [t('Settings'), settings, 'authority', t('Settings')],
 	}),
 );
+const WRITING_PAGES = ['add', 'import', 'sync', 'assign', 'allocate']; // they show no data
 const WATCH_MS = 5000;
 
 const main = $('#main');
@@ -111,6 +112,8 @@ async function show({ isNew = true, news } = {}) {
 					? t('This page needs a key of the authority.')
 					: t('This page needs a carrier’s key.'),
 			);
+		if (WRITING_PAGES.includes(name) && !session.mayChange())
+			throw new NoSuchPage(t('This page needs a key that may make changes.'));
 		const proper = number && (await properAddress(name, number));
 		if (own !== turn) return;
 		if (proper) return location.replace(proper);
@@ -127,7 +130,7 @@ async function show({ isNew = true, news } = {}) {
 	if (own !== turn) return;
 	fill(look, body);
 	if (own > 1) main.focus({ preventScroll: true });
-	main.dispatchEvent(new Event('shown'));
+	announceShown();
 	if (news) toast(news);
 }
 
@@ -185,8 +188,8 @@ function searchForm() {
 		location.hash = isNumber ? numberAddress(item) : addressOf('numbers', { q });
 	});
 	return html`<form role="search" aria-label=${t('Whole registry')} @submit=${find}>
-		<input name="find" type="search" autocomplete="off" aria-label=${t('Number or customer')}
-			placeholder=${t('Number or customer')}></form>`;
+		<input name="find" type="search" autocomplete="off" aria-label=${t('Number or subscriber')}
+			placeholder=${t('Number or subscriber')}></form>`;
 }
 
 function header(name, hasSearch) {
@@ -245,16 +248,22 @@ async function watch() {
 	if (why !== $('#notice').textContent) $('#notice').textContent = why;
 }
 
-const LACKED_RIGHTS = { change: ['port', 'all'], port: ['all'] };
-
-// data-write marks a button that changes something; "port" or "all" if it needs that right. With
-// data-off it has a reason of its own to be off.
+// data-write marks a button or link that changes something; "port" or "all" if it needs that right.
+// It is hidden from a key without the right, and the fields of its form only show their values.
+// data-needs does the same for a form whose button comes later. With data-off, a button has a
+// reason of its own to be off.
 function guardButtons() {
 	const isClosed = $('#notice').textContent !== '';
-	for (const button of document.querySelectorAll('[data-write]')) {
-		const lacksRight = LACKED_RIGHTS[me?.scope]?.includes(button.dataset.write);
-		button.disabled = isClosed || lacksRight || 'off' in button.dataset;
-		if (lacksRight) button.title = t('Your key may not do this.');
+	for (const one of document.querySelectorAll('[data-write], form[data-needs]')) {
+		const isForm = one.matches('form');
+		const lacksRight = isStaff() && !session.may(one.dataset.write ?? one.dataset.needs);
+		if (!isForm) one.disabled = isClosed || 'off' in one.dataset;
+		if (!lacksRight) continue;
+		if (!isForm) one.hidden = true;
+		const form = isForm ? one : one.type === 'submit' && one.form;
+		for (const input of form ? form.querySelectorAll('input, textarea, select') : [])
+			input[input.matches('select, [type=file], [type=checkbox]') ? 'disabled' : 'readOnly'] =
+				true;
 	}
 }
 

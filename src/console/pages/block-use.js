@@ -54,8 +54,8 @@ async function nextFree({ prefix, carrier }) {
 	if (!number)
 		return html`<p>${t('No number is free here.')}</p>
 			<p class="hint">${t('A part that has its own values is not offered. To assign from it, open its prefix.')}</p>`;
-	// The form gets exactly the number shown, which a customer may already have been told.
+	// The form gets exactly the number shown, which a subscriber may already have been told.
 	const form = addressOf('add', { n: number, prefix, ocn: carrier });
 	return html`<p class="next">${tel(number)}
-		<a class="button main" href=${form}>${t('Add this number')}</a></p>`;
+		<a class="button main" data-write href=${form}>${t('Add this number')}</a></p>`;
 }

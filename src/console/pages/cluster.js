@@ -15,13 +15,18 @@ async function read() {
 	}));
 }
 
+// A lone server has no majority to speak of.
 function summary(members) {
 	const voters = members.filter(one => one.role === 'voter');
-	return html`<p>${t('{up} of {voters} voters are up. Changes need {quorum}.', {
+	const counts = {
 		up: voters.filter(one => one.status === 'up').length,
 		voters: voters.length,
 		quorum: Math.floor(voters.length / 2) + 1,
-	})}</p>`;
+	};
+	return (
+		voters.length > 1 &&
+		html`<p>${t('{up} of {voters} servers are up. Changes need {quorum}.', counts)}</p>`
+	);
 }
 
 function roleOf({ role, leader, status }) {
@@ -42,12 +47,9 @@ function healthOf({ status, level }) {
 const findings = ({ failed }) =>
 	failed.map(({ name, text }) => html`<p class="hint finding"><b>${name}</b>: ${text}</p>`);
 
-// The short form, for the overview
+// The short form, for the overview. Roles and findings are for the operator, who follows the link.
 export function clusterHealth() {
-	const item = one => html`<li>
-		<span><b>${one.name}</b> <span class="code">${roleOf(one)}</span></span>
-		${healthOf(one)}${findings(one)}
-	</li>`;
+	const item = one => html`<li><b>${one.name}</b>${healthOf(one) ?? roleOf(one)}</li>`;
 	return live(
 		REFRESH_MS,
 		read,

@@ -7,11 +7,11 @@ import { lengthNote, parseNumber, tel } from '../model/number-format.js';
 import {
 	carrierName,
 	countryNote,
-	hasName,
 	isPortedOut,
 	isStaff,
 	poolRule,
 	pools,
+	showsOcn,
 } from '../model/session.js';
 import { contactLink, state } from '../ui/components.js';
 
@@ -81,7 +81,6 @@ async function answer(number) {
 		block,
 		reserved,
 		digits,
-		ported,
 		allocation,
 		line_type: lineType,
 		aging_until: until,
@@ -93,11 +92,9 @@ async function answer(number) {
 		note = until && t('It was released, and is aging until {day}.', { day: day(until) }),
 	] = STATES[status];
 	const isOutside = isPortedOut({ carrier });
-	const {
-		name = carrier && carrierName(carrier.ocn),
-		contact,
-		website,
-	} = carrier && !isOutside ? await api.get(`carriers/${carrier.ocn}`) : {};
+	const name = carrier && carrierName(carrier.ocn, carrier.name);
+	const { contact, website } =
+		carrier && !isOutside ? await api.get(`carriers/${carrier.ocn}`) : {};
 	const around = block && (await api.getNumber(block.number));
 	const locality = (around?.published ?? around)?.locality ?? poolRule(number, 'locality');
 	const list = facts([
@@ -107,17 +104,16 @@ async function answer(number) {
 			html`<a href=${website} rel="noreferrer"><bdi>${website}</bdi></a>`,
 		],
 		reserved && [t('Reason'), html`<bdi>${reserved}</bdi>`],
-		carrier && hasName(carrier) && [t('Carrier code'), carrier.ocn],
+		carrier && showsOcn(carrier) && [t('Carrier code'), carrier.ocn],
 		carrier?.mcc && ['MCC', carrier.mcc],
 		carrier?.mnc && ['MNC', carrier.mnc],
 		lineType && [LABELS.line_type, lineTypeText(lineType)],
 		[t('Locality'), html`<bdi>${locality ?? t('Not known')}</bdi>`],
 		block?.carrier && [t('Block'), tel(block.number)],
-		ported &&
-			allocation?.carrier && [
-				t('Allocated to'),
-				html`<bdi>${allocation.carrier.name ?? allocation.carrier.ocn}</bdi>`,
-			],
+		allocation?.carrier && [
+			t('Allocated to'),
+			html`<bdi>${carrierName(allocation.carrier.ocn, allocation.carrier.name)}</bdi>`,
+		],
 		isStaff() && [
 			t('Earlier'),
 			html`<a href=${`#/holders?n=${number}`}>${t('Who held this number?')}</a>`,

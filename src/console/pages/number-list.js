@@ -23,6 +23,7 @@ import { comparing, plural, t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
 import { LABELS, TEXT_FIELDS, shownRoute } from '../model/fields.js';
 import {
+	SHORT_RANGE,
 	digitsOf,
 	follows,
 	isBlock,
@@ -31,6 +32,7 @@ import {
 	parse,
 	prefixOf,
 	rangeOf,
+	rangeOffer,
 	sizeOf,
 	spell,
 	tel,
@@ -40,6 +42,7 @@ import {
 	carrierName,
 	carriers,
 	isPortedOut,
+	mayChange,
 	me,
 	nameAndOcn,
 	ownOcn,
@@ -52,7 +55,8 @@ import { askPortOut, portOutNote } from '../ports/outside.js';
 import { inBatches } from '../ui/batch.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
-import { addButton, failures, numberLink, state } from '../ui/components.js';
+import { addButton, failures, numberLink, state, usageBar } from '../ui/components.js';
+import { filterBar, searchField } from '../ui/filter.js';
 import { Grid } from '../ui/grid.js';
 import { askReinstate } from '../ui/reinstate.js';
 import { undoButton } from '../ui/undo.js';
@@ -80,7 +84,6 @@ const SORT_MAX = 10000; // numbers and blocks
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
 const PAGE_ROWS = 100;
 const ORDERS_SHOWN = 2; // above the list
-const TYPING_MS = 150;
 const SETTLE_MS = 300; // of scrolling
 
 // It is kept while one looks at a number. `next` is the cursor after the rows in `found`.
@@ -129,12 +132,16 @@ function countText(rows) {
 const valuesOf = ({ number, formatted, domain, uri, has_pin, latest, allocation, ...values }) =>
 	JSON.stringify([values, allocation?.carrier]);
 
+// The list of blocks has a row for each, because it shows how full they are.
+const isBlockList = () => list.kind === 'block';
+
 // Add an item to the rows. A selected row does not grow.
 function append(rows, item, selected) {
 	const row = rows.at(-1);
 	const last = row && partsOf(row).at(-1);
 	const joins =
 		last &&
+		!isBlockList() &&
 		partsOf(row).length < registry.limits.numbers_max &&
 		!selected?.has(row.number) &&
 		!opened.has(last.number) &&
@@ -151,7 +158,7 @@ async function searchedItem() {
 	const { field, q } = list;
 	if (field || !digitsOf(q)) return;
 	return parse(q, 'q').catch(problem => {
-		if (!problem.field || isRange(q) || isBlock(q)) throw problem;
+		if (!problem.field || problem.suggestion || isRange(q) || isBlock(q)) throw problem;
 	});
 }
 
@@ -236,6 +243,28 @@ function changedCell(row) {
 	return cell;
 }
 
+let usageQueue = Promise.resolve(); // the registrar makes one report at a time for each carrier
+
+// How full a block is. Like the dates, this is read for each row that stays in sight.
+function usageCell(row) {
+	const cell = html`<span role="gridcell"></span>`.firstElementChild;
+	async function read() {
+		if (!cell.checkVisibility() || row.kind !== 'allocation') return;
+		const query = { prefix: prefixOf(row.number), carrier: row.carrier.ocn, limit: 1 };
+		row.usage ??= (await api.get('reports/utilization', { ...query, by: 'block' })).items[0];
+		show();
+	}
+	function show() {
+		if (row.usage?.number !== row.number) return;
+		const { assigned, size } = row.usage;
+		cell.title = t('{n} assigned', { n: figure(assigned) });
+		cell.replaceChildren(size ? usageBar(assigned, size) : cell.title);
+	}
+	if (row.usage) show();
+	else setTimeout(() => (usageQueue = usageQueue.then(read).catch(() => {})), SETTLE_MS);
+	return cell;
+}
+
 function nameOf(row) {
 	const { cnam, locality } = row;
 	const holder = (row.carrier ?? row.last_carrier)?.ocn;
@@ -256,7 +285,7 @@ function cellsOf(row) {
 	return html`<span role="gridcell">${title}</span>
 		<span role="gridcell">
 			<bdi class=${ownOcn() && (!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
-		<span role="gridcell"><bdi title=${subscriber}>${subscriber}</bdi></span>
+		${isBlockList() ? usageCell(row) : html`<span role="gridcell"><bdi title=${subscriber}>${subscriber}</bdi></span>`}
 		<span role="gridcell" class=${route && !inherits(withRoutes(row), 'route') ? 'route' : 'route shared'}
 			title=${target}>${target}</span>
 		<span role="gridcell">${stateOf(row)}</span>
@@ -287,10 +316,9 @@ export async function numberList(query) {
 }
 
 const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
-const link = (to, name) => html`<a class="button" href=${`#/${to}`}>${name}</a>`;
+const link = (to, name) => html`<a class="button" data-write href=${`#/${to}`}>${name}</a>`;
 const optionsOf = table => Object.entries(table).map(([value, [name]]) => [value, name]);
-const choice = (name, label, options) => html`<select name=${name} aria-label=${label}>
-	${options.map(([value, text]) => new Option(text, value))}</select>`;
+const choice = (name, label, options) => field({ name, label, options });
 
 // "Ported out" means that a number has left the registry.
 const statusOptions = () =>
@@ -320,16 +348,15 @@ function foldedControls() {
 	const fields = TEXT_FIELDS.map(name => [name, LABELS[name]]);
 	const holders = [...carriers.values()].map(one => [one.ocn, nameAndOcn(one)]);
 	const isOpen = !!(list.field || list.carrier || list.sort);
-	const panel = html`<div class="tools folded" hidden=${!isOpen}>
+	const panel = html`<div class="folded" hidden=${!isOpen}>
 		${choice('field', t('Search in'), [['', t('All fields')], ...fields])}
 		${!ownOcn() && choice('carrier', t('Carrier'), [['', t('All carriers')], ...holders])}
 		${choice('sort', t('Order'), [['', t('By number')], ...optionsOf(SORTS)])}
 		<span class="right">
-			${!me.ocn && [link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
-			<button @click=${onClick(() => exportCsv())}>${t('Export')}</button></span>
+			${!me.ocn && [link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}</span>
 	</div>`.firstElementChild;
 	const toggle = ({ target }) => (target.ariaExpanded = !panel.toggleAttribute('hidden'));
-	return html`<button class="fold" aria-expanded=${isOpen} @click=${toggle}>${t('More')}</button>
+	return html`<button type="button" class="fold" aria-expanded=${isOpen} @click=${toggle}>${t('More')}</button>
 		${panel}`;
 }
 
@@ -337,7 +364,8 @@ function foldedControls() {
 class ListView {
 	#loading = null; // the promise of the latest load
 	#failure; // its Problem
-	#typing; // the timer that starts a search
+	#filter;
+	#usageHead = html`<span></span>`.firstElementChild; // of the column that blocks use too
 	#grid;
 	#input;
 	#choices;
@@ -352,7 +380,7 @@ class ListView {
 			heads: [
 				t('Number'),
 				ownOcn() ? LABELS.cnam : t('Carrier'),
-				LABELS.assignee,
+				this.#usageHead,
 				LABELS.route,
 				t('Status'),
 				t('Changed'),
@@ -366,23 +394,29 @@ class ListView {
 			onSelectAll: () => this.#selectAll(),
 			onEnd: () => list.next && !this.#loading && !this.#failure && this.#loadMore(),
 		});
-		this.page = html`${pageHeading(title, [link('import', t('Import')), addButton()])}
-			<div class="tools search" role="search">
-				<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
-					placeholder=${t('Number, first..last, name, postal code, route')} autocomplete="off"
-					@input=${() => this.#onInput()} @keydown=${event => this.#onKey(event)}>
-				${choice('kind', t('Status'), statusOptions())}
-				${foldedControls()}
-			</div>
+		const search = searchField(
+			'q',
+			t('Number, range, subscriber, postal code, route'),
+			list.q,
+			{
+				'@input': ({ target }) => (list.q = target.value),
+				'@keydown': event => this.#onKey(event),
+			},
+		);
+		this.#filter = filterBar(
+			[search, choice('kind', t('Status'), statusOptions()), foldedControls()],
+			values => this.#setFilter(values),
+		);
+		const exportButton = html`<button @click=${onClick(() => exportCsv())}>${t('Export')}</button>`;
+		this.page = html`${pageHeading(title, [exportButton, link('import', t('Import')), addButton()])}
+			${this.#filter.form}
 			${lastEditBar()}<div id="orders"></div>
 			<p class="tools under" id="sum" role="status"></p>
 			${this.#grid.node}`;
-		this.#input = $('#q', this.page);
+		this.#input = this.#filter.form.elements.q;
 		this.#sum = $('#sum', this.page);
 		this.#orders = $('#orders', this.page);
 		this.#choices = this.page.querySelectorAll('select');
-		for (const one of this.#choices)
-			one.addEventListener('change', () => this.#setFilter({ [one.name]: one.value }));
 		this.#showOrders();
 		whenShown(() => {
 			this.#draw();
@@ -411,12 +445,16 @@ class ListView {
 
 	#empty() {
 		if (this.#loading) return t('Searching …');
+		if (this.#failure?.suggestion)
+			return html`${SHORT_RANGE} ${rangeOffer(this.#failure.suggestion, q => this.#setFilter({ q }))}`;
 		if (this.#failure) return this.#failure.message;
 		if (changedFilters(NO_FILTER).length)
 			return html`${t('No number matches.')}
 				${list.query?.range && t('Numbers of a larger block are listed only if they are assigned.')}
 				${plain(t('Show all'), () => this.#setFilter(NO_FILTER))}`;
-		return t('There are no numbers yet. Import a file, or add a number.');
+		return mayChange()
+			? t('There are no numbers yet. Import a file, or add a number.')
+			: t('There are no numbers yet');
 	}
 
 	// Returns whether all that was wanted is there.
@@ -432,7 +470,6 @@ class ListView {
 	}
 
 	#setFilter(filter) {
-		this.#typing = clearTimeout(this.#typing);
 		reset(filter);
 		history.replaceState(null, '', listAddress());
 		this.#load(PAGE_ROWS, true);
@@ -451,6 +488,7 @@ class ListView {
 		if (!this.#input.isConnected) return;
 		if (this.#input.value !== list.q) this.#input.value = list.q;
 		for (const one of this.#choices) one.value = list[one.name];
+		this.#usageHead.textContent = isBlockList() ? t('Utilization') : LABELS.assignee;
 		this.#drawSummary();
 		this.#grid.show();
 	}
@@ -490,22 +528,17 @@ class ListView {
 				${!!next && assigned > 0 && html`<strong>${plural(assigned, '{n} assigned number in all', '{n} assigned numbers in all')}</strong>`}
 				${!!(next && sort) && !this.#loading && !this.#failure && wrong(t('Not sorted: narrow the list to {n} numbers or fewer.', { n: figure(SORT_MAX) }))}
 				${found.length > 0 && plain(t('Select all'), () => this.#selectAll())}
+				${isBlockList() && found.length > 0 && plain(t('Export utilization'), onClick(exportUtilization))}
 				${typed && numberLink(typed, t('Open {number}', { number: spell(typed) }))}
 				<span class="hint">${this.#loading ? t('Loading …') : incomplete}</span>
 				<span class="legend hint">${t('Gray: inherited')}</span>`);
-	}
-
-	#onInput() {
-		list.q = this.#input.value;
-		clearTimeout(this.#typing);
-		this.#typing = setTimeout(() => this.#input.isConnected && this.#setFilter({}), TYPING_MS);
 	}
 
 	#onKey(event) {
 		if (event.key === 'Escape') this.#setFilter({ q: '' });
 		if (event.key !== 'ArrowDown' && event.key !== 'Enter') return;
 		event.preventDefault();
-		if (this.#typing) this.#setFilter({}); // the rows of the previous search must not get the focus
+		this.#filter.flush(); // the rows of the previous search must not get the focus
 		this.#grid.node.focus();
 	}
 }
@@ -568,6 +601,7 @@ function actions() {
 		buttons = [
 			button(t('Change'), 'change', changeMany),
 			me.ocn &&
+				!registry.sole_carrier &&
 				all('assigned') &&
 				button(t('Port codes'), 'port', () =>
 					goPort(
@@ -590,6 +624,13 @@ addEventListener('changed', ({ detail: body }) => {
 	if (!readDraft(LAST_EDIT)?.ids.includes(body?.action_id)) writeDraft(LAST_EDIT);
 });
 
+// It also ends once all its actions are undone, whether here or under Changes.
+addEventListener('undone', ({ detail: id }) => {
+	const lastEdit = readDraft(LAST_EDIT);
+	const ids = lastEdit?.ids.filter(one => one !== id);
+	writeDraft(LAST_EDIT, ids?.length > 0 && { ...lastEdit, ids });
+});
+
 function lastEditBar() {
 	const lastEdit = readDraft(LAST_EDIT);
 	if (!lastEdit) return null;
@@ -599,7 +640,7 @@ function lastEditBar() {
 	}
 	const bar =
 		html`<p class="tools last-edit"><strong>${lastEdit.text}</strong> ${lastEdit.notes.join(' ')}
-		${undoButton(lastEdit.ids, dismiss)}
+		${undoButton(lastEdit.ids)}
 		<button class="plain" @click=${dismiss}>${t('Dismiss')}</button></p>`.firstElementChild;
 	return bar;
 }
@@ -681,8 +722,8 @@ export const agingNote = days =>
 			)
 		: t('There is no aging period here: others can allocate at once what you release.');
 
-// The rows, and the entries that serve only numbers among them. A search for a customer does not
-// find the entry of its range, which would send the next customer's calls to the old PBX.
+// The rows, and the entries that serve only numbers among them. A search for a subscriber does not
+// find the entry of its range, which would send the next subscriber's calls to the old PBX.
 function withTheirEntries(rows) {
 	const selected = new Set(rows.map(row => row.number));
 	const mains = rows.filter(row => row.kind === 'assignment');
@@ -698,7 +739,7 @@ function withTheirEntries(rows) {
 }
 
 // A function that releases some of the rows. It keeps the entry of a number that it could not
-// release, whose calls would otherwise leave the customer's PBX.
+// release, whose calls would otherwise leave the subscriber's PBX.
 function releaser(rows) {
 	const entries = new Set(rows.filter(isEntry).map(row => row.number));
 	let refused = [];
@@ -737,7 +778,7 @@ function releaseMany(selected) {
 			${t('Assigned numbers stay unless you selected them too.')}`
 		}
 			${numbers.length > 0 && `${t('Calls to released numbers end.')} ${agingNote(days)}`}</p>
-			${entries > 0 && html`<p>${plural(entries, 'The entry is deleted, so that its route reaches no later customer. Undo restores it, but Reinstate does not.', 'The {n} entries are deleted, so that their routes reach no later customer. Undo restores them, but Reinstate does not.')}</p>`}
+			${entries > 0 && html`<p>${plural(entries, 'The entry is deleted, so that its route reaches no later subscriber. Undo restores it, but Reinstate does not.', 'The {n} entries are deleted, so that their routes reach no later subscriber. Undo restores them, but Reinstate does not.')}</p>`}
 			${leavers && portOutNote(...leavers)}${again}`,
 		t('Release'),
 		values => {
@@ -779,6 +820,21 @@ async function exportCsv(selected) {
 		ask(
 			t('CSV cannot hold every record'),
 			html`<p>${plural(skipped, 'The numbers in this list have {n} DNS record for which CSV has no column. It is not in numbers.csv.', 'The numbers in this list have {n} DNS records for which CSV has no column. They are not in numbers.csv.')}</p>
-				<p>${t('A zone file has all public records: {command}', { command: 'e164ctl export --format zone' })}</p>`,
+				<p hidden=${!!me.ocn}>${t('A zone file has all public records: {command}', { command: 'e164ctl export --format zone' })}</p>`,
 		);
+}
+
+// Save the report of utilization for the blocks in the list.
+async function exportUtilization() {
+	const query = await parameters();
+	const isSearch = query.q || query.range;
+	const found = isSearch && new Set((await api.getAll('numbers', query)).map(one => one.number));
+	const numberOf = (line, head) => line.split(',')[head.split(',').indexOf('number')];
+	const { pieces, n } = await api.getCsv(
+		'reports/utilization',
+		{ by: 'block', carrier: list.carrier },
+		(line, head) => !found || found.has(numberOf(line, head).replace("'", '')),
+	);
+	saveFile('utilization.csv', pieces);
+	toast(plural(n, '{n} block saved in utilization.csv.', '{n} blocks saved in utilization.csv.'));
 }

@@ -1,7 +1,18 @@
 // The page of one number or block: its values, what can be done with it, and what happened to it.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { addressOf, ask, day, field, figure, html, minute, onClick, refresh } from '../base/dom.js';
+import {
+	addressOf,
+	ask,
+	day,
+	facts,
+	field,
+	figure,
+	html,
+	minute,
+	onClick,
+	refresh,
+} from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
 import {
@@ -33,6 +44,7 @@ import {
 	agingDays,
 	carrierName,
 	isPortedOut,
+	mayChange,
 	me,
 	ownOcn,
 	portsOutside,
@@ -43,6 +55,7 @@ import { orderSummary } from '../ports/orders.js';
 import { askPortOut, lrnForm, portOutNote } from '../ports/outside.js';
 import {
 	askCancelCode,
+	blockHolder,
 	callFacts,
 	carrierField,
 	chosenCarrier,
@@ -77,14 +90,15 @@ export async function numberPage(query, number) {
 	const holder = num.carrier ?? num.last_carrier;
 	const isOurs = !!holder && actsFor(holder) && !isPortedOut(num);
 	const use = isBlock(number) && num.carrier && isOurs && (await blockUse(num));
-	const calls = !isBlock(number) && isOurs && (await summary(num));
+	const hasEditor = !!num.carrier && isOurs && !isOnlyDialed(num);
+	const calls = !isBlock(number) && isOurs && (await summary(num, hasEditor));
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
 	const mayRedirect = isPortedOut(num) && isPortable(num) && (!me.ocn || portsOutside(me.ocn));
 	const {
 		form = mayRedirect && lrnForm(num),
 		set,
 		map,
-	} = num.carrier && isOurs && !isOnlyDialed(num) ? makeEditor(num, notes) : {};
+	} = hasEditor ? makeEditor(num, notes) : {};
 	const word = isPortedOut(num) ? t('Ported out') : STATUS_WORDS[num.status];
 	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
 	const detailOf = event =>
@@ -108,10 +122,11 @@ export async function numberPage(query, number) {
 		</div>`;
 }
 
-// An extension without an assignee shows the subscriber of the main number.
-async function summary(num) {
-	const { assignee } = num.extension_of ? await api.getNumber(num.extension_of) : num;
-	return callFacts({ assignee, ...num }, await extensionsOf(num));
+// The facts above the form. The subscriber and the route are here only if no form shows them.
+async function summary(num, hasEditor) {
+	const extensions = await extensionsOf(num);
+	if (!hasEditor) return callFacts({ assignee: num.defaults.assignee, ...num }, extensions);
+	return extensions && html`<div class="calls">${facts([extensions])}</div>`;
 }
 
 // The fact that a number can be dialed with more digits, with the extensions that are exceptions
@@ -151,7 +166,7 @@ function editorWithMap(num, notes) {
 	const { element, show } = positionMap(point => set('coordinates', fieldValue(point)));
 	show(readPoint(num.values.coordinates));
 	const { form, set } = editor(num, notes, text => show(readPoint(text)));
-	return { form, set, map: element };
+	return { form, set, map: (mayChange() || num.values.coordinates) && element };
 }
 
 function orderNotice(order) {
@@ -176,6 +191,8 @@ async function readNumber(number) {
 	const defaults = Object.fromEntries(
 		Object.entries(found).filter(([name]) => found.inherited?.includes(name)),
 	);
+	// An extension without a subscriber of its own shows that of the main number.
+	if (found.extension_of) defaults.assignee = (await api.getNumber(found.extension_of)).assignee;
 	return { ...found, values, parent, defaults };
 }
 
@@ -204,7 +221,7 @@ const isPortable = num => !isBlock(num.number) && !num.extension_of && !hasIrreg
 const isOnlyDialed = num => isShortened(num) || hasIrregularLength(num);
 
 function about(num, isOurs, history) {
-	const { number, carrier, reserved, aging_until: until, parent, allocation } = num;
+	const { number, carrier, reserved, aging_until: until, parent } = num;
 	if (num.status === 'invalid')
 		return `${t('No number here has this length')}. ${lengthNote(num.digits)}`;
 	if (hasIrregularLength(num))
@@ -233,7 +250,8 @@ function about(num, isOurs, history) {
 		return html`${t('A carrier outside this registry serves it.')} ${lastPort}
 			${num.extension_of && followsNote(num, numberLink)}`;
 	if (!isOurs)
-		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}`;
+		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}
+			${blockHolder(num)}`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
 	// a port without an order was imported, and may be older than its event
 	const since = (move?.type === 'ported' && !move.port && portDay) || (move && day(move.time));
@@ -248,9 +266,7 @@ function about(num, isOurs, history) {
 		move?.type === 'ported' && t('Ported in from {carrier}.', { carrier: who(move.from) }),
 		!isPortTold && lastPort,
 		parent && t('In the block {block}.', { block: numberLink(parent) }),
-		num.ported &&
-			allocation?.carrier &&
-			t('It is allocated to {carrier}.', { carrier: who(allocation.carrier.ocn) }),
+		num.ported && blockHolder(num),
 		num.extension_of && followsNote(num, numberLink),
 		isUnassigned(num) &&
 			t('It is not assigned, so it moves with its block. Any value or PIN assigns it.'),
@@ -288,7 +304,7 @@ function valuesIn(event, num, set) {
 			words,
 			button: event.action_id && undoButton([event.action_id], null, num.number),
 		};
-	const button = html`<button class="plain" @click=${restore}>${t('Restore')}</button>`;
+	const button = html`<button class="plain" data-write @click=${restore}>${t('Restore')}</button>`;
 	return { words, button: older.length > 0 && button };
 }
 
@@ -310,7 +326,7 @@ const patch = (number, values) => api.change('PATCH', `numbers/${number}`, value
 const portInButton = num =>
 	(num.carrier || (num.status === 'unallocated' && portsOutside(ownOcn()))) &&
 	isPortable(num) &&
-	html`<a class="button" href=${`#/ports?view=new&n=${num.number}`}>${t('Port it in')}</a>`;
+	html`<a class="button" data-write="port" href=${`#/ports?view=new&n=${num.number}`}>${t('Port it in')}</a>`;
 
 const mayPortOut = num => isPortable(num) && portsOutside(num.carrier.ocn);
 
@@ -319,7 +335,8 @@ function actions(num) {
 	const { number, frozen, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(frozen && me.ocn)} @click=${() => act(num)}>${name}</button>`;
-	const code = isPortable(num) && button(t('Port code'), askCode, 'port');
+	const code =
+		isPortable(num) && !registry.sole_carrier && button(t('Port code'), askCode, 'port');
 	const reinstate = onClick(() =>
 		askReinstate([number], async () =>
 			report(

@@ -3,7 +3,15 @@ import * as api from '../base/api.js';
 import { figure, html, minute, pageHeading, table } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { actorOf } from '../model/events.js';
-import { me, ownOcn, pools, readCarriers, readPools, registry } from '../model/session.js';
+import {
+	mayChange,
+	me,
+	ownOcn,
+	pools,
+	readCarriers,
+	readPools,
+	registry,
+} from '../model/session.js';
 import { barChart, ringChart } from '../ui/chart.js';
 import { addButton, numberLink, usageBar, who } from '../ui/components.js';
 import { live } from '../ui/live.js';
@@ -11,7 +19,7 @@ import { attentionList } from './attention.js';
 import { clusterHealth } from './cluster.js';
 import { whatHappened } from './history.js';
 import { heldOf, poolCells, poolHeads } from './pools.js';
-import { SUSPICIONS, suspects } from './port-report.js';
+import { SUSPICIONS, readSuspects, suspects } from './port-report.js';
 
 const DAY_MS = 24 * 3600 * 1000;
 const CHANGES_MS = 30 * 1000;
@@ -131,11 +139,14 @@ function rankings(rows) {
 }
 
 function suspicions(period) {
-	const since = () => lastDays(period)[0];
-	const read = () => api.getAll('reports/ports', { by: 'carrier', since: since() });
-	const cards = totals =>
-		SUSPICIONS.map(one => card(one.title, suspects(one, totals, since()), { look: 'full' }));
-	return live(REPORT_MS, read, totals => html`<div class="cards">${cards(totals)}</div>`);
+	function cardOf(suspicion, found) {
+		const body = suspects(suspicion, found);
+		return body && card(suspicion.title, body, { look: 'full' });
+	}
+	return liveCards(
+		() => readSuspects(lastDays(period)[0]),
+		found => SUSPICIONS.map(one => cardOf(one, found)),
+	);
 }
 
 // ---- the numbers of a lone carrier
@@ -182,7 +193,7 @@ const beginCard = () =>
 		html`<p class="ways"><a href="#/import">${t('Import a file')}</a>
 				${t('Load your numbers from a spreadsheet that is saved as CSV.')}</p>
 			<p class="ways"><a href="#/add">${t('Add a number')}</a>
-				${t('Enter one customer, and where the calls go.')}</p>`,
+				${t('Enter one subscriber, and where the calls go.')}</p>`,
 		{ look: 'full' },
 	);
 
@@ -193,7 +204,7 @@ const statusCard = () =>
 	});
 
 const registrarsCard = () =>
-	card(t('Registrars'), clusterHealth(), { to: '#/cluster', link: t('Details') });
+	card(t('Servers'), clusterHealth(), { to: '#/cluster', link: t('Details') });
 
 const poolsCard = () =>
 	pools.some(pool => pool.open) &&
@@ -219,7 +230,7 @@ const authorityCards = (period, ifPorts) => [
 	poolsCard(),
 	ifPorts(
 		() => html`<div class="full">${live(REPORT_MS, activity('top', period), rankings)}</div>
-			<div class="full">${suspicions(period)}</div>`,
+			${suspicions(period)}`,
 	),
 ];
 
@@ -246,5 +257,5 @@ export async function overview(query) {
 		? carrierCards(period, ifPorts, isEmpty)
 		: authorityCards(period, ifPorts);
 	return html`${pageHeading(t('Overview'), [periods, addButton()])}
-		<div class="cards">${isEmpty && beginCard()}${cards}</div>`;
+		<div class="cards">${isEmpty && mayChange() && beginCard()}${cards}</div>`;
 }

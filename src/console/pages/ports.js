@@ -1,42 +1,51 @@
 // Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`,
 // `n` and `q` filter the list of orders.
 import { NoSuchPage } from '../base/api.js';
-import { addressOf, field, html, pageHeading, refresh, submitting } from '../base/dom.js';
+import { addressOf, field, html, pageHeading } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { parse, parseNumberOrBlock, spell } from '../model/number-format.js';
-import { mayChange, me, ownOcn, readCarriers, registry } from '../model/session.js';
+import { may, me, ownOcn, readCarriers, registry } from '../model/session.js';
 import { codeForm, openCodes } from '../ports/codes.js';
 import { orderForm } from '../ports/form.js';
 import { STATES, orderList, orderPage } from '../ports/orders.js';
+import { filteredList, searchField } from '../ui/filter.js';
 
-let handed = []; // numbers from another page: there may be too many for an address
+let handed; // what another page has passed on: there may be too many numbers for an address
 const kept = new Map(); // the forms keep their lists and results while one looks at other pages
 let keptFor; // the carrier that those forms do not ask for
 
-// Go to the form that ports these numbers 'in', or creates codes to port them 'out'.
-export function goPort(direction, numbers) {
-	handed = [...numbers];
+// Go to the form that ports these numbers 'in', or creates codes to port them 'out'. `earlier` is
+// the closed order that the new one repeats.
+export function goPort(direction, numbers, earlier) {
+	handed = { numbers: [...numbers], earlier };
 	location.hash = `#/ports?view=${direction === 'in' ? 'new' : 'new-codes'}`;
 }
 
+// A port code is for another carrier in the registry.
+const hasCodes = () => !!me.ocn && !registry.sole_carrier;
 const orderTitle = () => (registry.sole_carrier ? t('Port in') : t('New port order'));
 const back = () => html`<p class="back"><a href="#/ports">${t('All port orders')}</a></p>`;
 
-function formPage(title, make, numbers = handed.splice(0)) {
-	if (numbers.length || !kept.has(make)) kept.set(make, make(numbers.map(spell).join('\n')));
+function formPage(title, make, typed) {
+	const { numbers = typed ?? [], earlier } = handed ?? {};
+	handed = undefined;
+	if (!may('port')) throw new NoSuchPage(t('Your key may not do this.'));
+	if (numbers.length || !kept.has(make))
+		kept.set(make, make(numbers.map(spell).join('\n'), earlier));
 	return html`${back()}<h1>${title}</h1>${kept.get(make)}`;
 }
 
 function head(current) {
 	const tab = (name, query, text) =>
 		html`<a href=${`#/ports${query}`} aria-current=${name === current && 'page'}>${text}</a>`;
-	const actions = html`<a class="button" hidden=${!me.ocn} href="#/ports?view=new-codes">${t('Create port codes')}</a>
+	const actions = html`<a class="button" hidden=${!hasCodes()} href="#/ports?view=new-codes">${t('Create port codes')}</a>
 		<button class="main" data-write="port" @click=${() => goPort('in', [])}>${orderTitle()}</button>`;
-	return html`${pageHeading(t('Ports'), mayChange() && actions)}
+	return html`${pageHeading(t('Ports'), may('port') && actions)}
 		${registry.sole_carrier && html`<p>${t('To port numbers out, select them under {numbers}.', { numbers: html`<a href="#/numbers">${t('Numbers')}</a>` })}</p>`}
 		<nav class="port-tabs" aria-label=${t('Ports')}>
 			${tab('open', '', t('Open orders'))}${tab('closed', '?state=closed', t('Closed orders'))}
-			${me.ocn && tab('codes', '?view=codes', t('Port codes'))}
+			${hasCodes() && tab('codes', '?view=codes', t('Port codes'))}
+			<a href="#/port-report">${t('Port report')}</a>
 		</nav>`;
 }
 
@@ -46,39 +55,37 @@ async function listPage(query, number) {
 	const q = query.get('q');
 	const isOpen = name => ['open', 'pending', 'confirmed'].includes(name);
 	const tab = isOpen(state) ? 'open' : 'closed';
-	const find = submitting(async ({ number, ...values }) => {
-		if (/\p{L}/u.test(number)) values.q = number.trim();
-		else if (number.trim()) values.n = await parseNumberOrBlock(number, 'number');
-		history.replaceState(null, '', addressOf('ports', values));
-		refresh();
-	});
+	async function makeList({ q: text, ...values }) {
+		const search = /\p{L}/u.test(text)
+			? { q: text.trim() }
+			: { number: text.trim() && (await parseNumberOrBlock(text, 'q')) };
+		return orderList({ ...values, ...search }, isOpen(state));
+	}
 	const states = Object.entries(STATES)
 		.filter(([name]) => isOpen(name) === isOpen(state))
 		.map(([name, [, word]]) => [name, word]);
-	const fields = [
-		{
-			label: t('Number or customer'),
-			name: 'number',
-			type: 'search',
-			'data-find': true,
-			value: number ? spell(number) : q,
-		},
-		{ label: t('Status'), name: 'state', value: state, options: [[tab, t('All')], ...states] },
-		me.ocn && {
-			label: t('Direction'),
-			name: 'direction',
-			value: direction,
-			options: [
-				['', t('In and out')],
-				['in', t('In')],
-				['out', t('Out')],
-			],
-		},
+	const directions = [
+		['', t('In and out')],
+		['in', t('In')],
+		['out', t('Out')],
 	];
-	return html`${head(tab)}
-		<form class="row port-filter" @submit=${find}>${fields.filter(Boolean).map(field)}
-			<p class="buttons"><button>${t('Find')}</button></p></form>
-		${await orderList({ state, direction, number, q }, isOpen(state))}`;
+	const fields = [
+		searchField('q', t('Number or subscriber'), number ? spell(number) : q),
+		field({
+			label: t('Status'),
+			name: 'state',
+			value: state,
+			options: [[tab, t('All')], ...states],
+		}),
+		me.ocn &&
+			field({
+				label: t('Direction'),
+				name: 'direction',
+				value: direction,
+				options: directions,
+			}),
+	];
+	return html`${head(tab)}${await filteredList(fields, values => addressOf('ports', values), makeList)}`;
 }
 
 export async function ports(query) {
@@ -86,7 +93,7 @@ export async function ports(query) {
 	const numbers = typed && (await Promise.all(typed.map(text => parse(text))));
 	const view = query.get('view');
 	if (query.get('id'))
-		return html`${back()}${await orderPage(query.get('id'), again => goPort('in', again))}`;
+		return html`${back()}${await orderPage(query.get('id'), order => goPort('in', order.numbers, order))}`;
 	if (view?.startsWith('new')) await readCarriers();
 	if (keptFor !== ownOcn()) kept.clear();
 	keptFor = ownOcn();

@@ -25,9 +25,10 @@ import {
 	textOf,
 } from '../model/fields.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
-import { ROUTE_FIELDS, keepRanks, readRecord, whyReadOnly, withRoutes } from '../model/routes.js';
+import { ROUTE_FIELDS, keepRanks, routeIn, whyReadOnly, withRoutes } from '../model/routes.js';
 import { carriers, ownOcn, readCarriers } from '../model/session.js';
 import { paragraphs, report, routingAddress, state, who } from '../ui/components.js';
+import { filteredList, searchField } from '../ui/filter.js';
 import { pagedTable } from '../ui/paged-table.js';
 import { replaceHost } from './replace-host.js';
 
@@ -47,7 +48,7 @@ const READ_ONLY = [
 	'holder',
 	'unused',
 	'foreign_lrn',
-	'first_route',
+	'call_routes',
 	'status_label',
 ];
 
@@ -175,11 +176,11 @@ function stateOf({ ocn, holder, unused, foreign_lrn: hasForeignLrn }) {
 function cellsOf(entry) {
 	const prefix = spell(entry.route_prefix);
 	const { route, backup_route: backup, ranked = [] } = withRoutes(entry);
-	const values = { ...entry, naptr: entry.naptr?.filter(record => !readRecord(record)) };
+	const values = { ...entry, naptr: entry.naptr?.filter(record => !routeIn(entry, record)) };
 	const line = (name, value) => html`<div>${FORM_LABELS[name] ?? name}:
 		<bdi>${textOf(fieldValue(value))}</bdi></div>`;
 	const other = name => line(name, values[name]);
-	const backups = [backup, ...ranked.slice(2).map(one => one.text)].filter(Boolean);
+	const backups = [backup, ...ranked.slice(2).map(one => one.route)].filter(Boolean);
 	const routes = [
 		route && html`<div>${route}</div>`,
 		...backups.map(text => line('backup_route', text)),
@@ -200,16 +201,13 @@ function cellsOf(entry) {
 	];
 }
 
-// `query` may have the `prefix` and `only` of /v1/routes. They stay in the address, so that the
-// same entries are shown after a change.
-async function routingTable(ocn, query) {
-	const filter = { prefix: query.get('prefix') ?? '', only: query.get('only') ?? '' };
-	const isFiltered = filter.prefix || filter.only;
-	const list = await pagedTable({
+async function entryList(ocn, { prefix: text, only }) {
+	const prefix = text.trim() && (await parsePrefix(text, 'prefix'));
+	return pagedTable({
 		path: 'routes',
-		query: { carrier: ocn, ...filter },
+		query: { carrier: ocn, prefix, only },
 		caption: t('Routing table'),
-		none: isFiltered ? t('No entry matches.') : t('No entry yet.'),
+		none: prefix || only ? t('No entry matches.') : t('No entry yet.'),
 		heads: [t('Prefix'), LABELS.route, LABELS.lrn, t('Other values'), t('State'), ''],
 		cellsOf,
 		keys: [
@@ -218,15 +216,24 @@ async function routingTable(ocn, query) {
 			one => one.lrn ?? '',
 		],
 	});
-	const find = submitting(async ({ begin, only }) => {
-		const prefix = begin.trim() && (await parsePrefix(begin, 'begin'));
-		location.hash = routingAddress(ocn, { prefix, only });
-	});
+}
+
+// `query` may have the `prefix` and `only` of /v1/routes. They stay in the address, so that the
+// same entries are shown after a change.
+async function routingTable(ocn, query) {
 	const states = [
 		['', t('All entries')],
 		['unused', t('Serves no number')],
 		['foreign-lrn', t('Routing number is outside its blocks')],
 	];
+	const list = await filteredList(
+		[
+			searchField('prefix', t('First digits, with + and country code'), query.get('prefix')),
+			field({ label: t('State'), name: 'only', options: states, value: query.get('only') }),
+		],
+		values => routingAddress(ocn, values),
+		values => entryList(ocn, values),
+	);
 	if (query.has('prefix') || query.has('only')) whenShown(() => $('#routing-table').focus());
 	return html`<section class="routing-table more">
 		<div class="tools">
@@ -236,11 +243,6 @@ async function routingTable(ocn, query) {
 			</div>
 		</div>
 		<p class="hint">${t('Each entry serves the numbers that begin with its prefix, and the longest prefix wins. Numbers that were ported in normally skip this table.')}</p>
-		<form class="tools" novalidate @submit=${find}>
-			${field({ label: t('Prefix begins with'), name: 'begin', type: 'tel', value: filter.prefix })}
-			${field({ label: t('State'), name: 'only', options: states, value: filter.only })}
-			<button>${t('Find')}</button>
-		</form>
 		${list}
 	</section>`;
 }

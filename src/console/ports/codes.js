@@ -18,7 +18,7 @@ import {
 import { plural, t } from '../base/text.js';
 import { actorOf } from '../model/events.js';
 import { numbersOf, parseList, spell, splitNote, tel } from '../model/number-format.js';
-import { carrierName, me } from '../model/session.js';
+import { carrierName, may, me } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import {
 	carrierField,
@@ -30,6 +30,7 @@ import {
 	who,
 } from '../ui/components.js';
 import { pagedTable } from '../ui/paged-table.js';
+import { lineOffer } from '../ui/pasted-list.js';
 
 function cancel(items) {
 	const title = plural(items.length, 'Cancel {n} port code?', 'Cancel {n} port codes?');
@@ -64,7 +65,7 @@ export const openCodes = () =>
 		],
 		keys: [code => code.number, code => carrierName(code.for), null, code => code.expires],
 		nameOf: code => spell(code.number),
-		actions: [{ label: t('Cancel codes'), fits: () => true, act: cancel }],
+		actions: [{ label: t('Cancel codes'), fits: () => may('port'), act: cancel }],
 	});
 
 // One code covers all the numbers of a batch.
@@ -90,10 +91,13 @@ async function createCode(items, ocn, locked) {
 }
 
 export function codeForm(text) {
-	const make = submitting(async ({ lines, carrier }) => {
+	const make = submitting(async ({ lines, carrier }, form) => {
 		const written = await parseList(lines, { columns: false });
 		const bad = written.find(line => line.error);
-		if (bad) throw new Problem(`${bad.text}: ${api.sentence(bad.error)}`, 'lines');
+		if (bad)
+			throw new Problem(`${bad.text}: ${api.sentence(bad.error)}`, 'lines', {
+				offer: bad.suggestion && lineOffer(form, bad),
+			});
 		const parts = written.flatMap(line => line.parts);
 		const all = new Set(parts);
 		const numbers = [...all].flatMap(numbersOf);

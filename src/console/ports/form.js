@@ -16,7 +16,7 @@ import {
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
 import { LABELS, patchOf } from '../model/fields.js';
-import { coverageNote, numbersOf, parseList, splitNote, tel } from '../model/number-format.js';
+import { coverageNote, numbersOf, splitNote, tel } from '../model/number-format.js';
 import {
 	OTHER,
 	carrierName,
@@ -28,10 +28,12 @@ import {
 } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import { carrierField, chosenCarrier, formPage, sheetNote, who } from '../ui/components.js';
+import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js';
 import { undoButton } from '../ui/undo.js';
 import { CLAIMANT } from './claimant.js';
-import { itemsOf, proofsOf } from './list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './orders.js';
+import { proofsOf } from './proofs.js';
+import { fillIn, keptValues, otherValuesOf, whatIsLost } from './repeat.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
 const COLUMNS = [2, 3, 4, 5, 6]; // that may have the secrets
@@ -250,7 +252,7 @@ function termsFields() {
 		...Object.entries(CLAIMANT).map(([name, label]) => ({
 			label,
 			name,
-			hint: name === 'name' && t('Optional. Your customer, for all of these orders.'),
+			hint: name === 'name' && t('Optional. Your subscriber, for all of these orders.'),
 		})),
 		{
 			label: LABELS.contact,
@@ -270,9 +272,11 @@ function termsFields() {
 }
 
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
-// function that readies it for checked items and their gaining carrier.
-function termsForm(onDone) {
+// function that readies it for checked items and their gaining carrier. `earlier` is the closed order
+// that this one repeats, if any.
+function termsForm(earlier, onDone) {
 	let items, isWarned, areCodesTried;
+	let lost = earlier && whatIsLost(earlier); // asked about once
 	const send = submitting(async ({ when, due, activation, reference, note, ...more }) => {
 		const { name, account, zip, ...rest } = more;
 		if ((name || account || zip) && items.some(item => item.from !== items[0].from))
@@ -291,10 +295,15 @@ function termsForm(onDone) {
 			reference,
 			claimant: { name, account, zip },
 			note,
-			set: patchOf(Object.fromEntries(values)),
+			set: { ...otherValuesOf(earlier), ...patchOf(Object.fromEntries(values)) },
 		};
 		const { route, lrn } = terms.set;
-		const unrouted = items.filter(item => item.losesRoute && !route);
+		if (lost && (earlier.values || !(route || lrn))) {
+			const question = new Problem(lost, 'route');
+			lost = undefined;
+			throw question;
+		}
+		const unrouted = items.filter(item => item.losesRoute && !route && !terms.set.naptr);
 		if (!lrn && unrouted.some(item => item.needsRoute))
 			throw new Problem(
 				t('Without a route, calls to these numbers fail. Write one, or "none".'),
@@ -330,11 +339,16 @@ function termsForm(onDone) {
 		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
 		onDone(done, left);
 	});
-	const form = html`<form class="port more" novalidate @submit=${send}
-		@reset=${() => ($('.due', form).hidden = true)}>
-		${termsFields()}${formError()}
+	function onReset() {
+		earlier = lost = undefined;
+		$('.kept', form)?.remove();
+		$('.due', form).hidden = true;
+	}
+	const form = html`<form class="port more" novalidate @submit=${send} @reset=${onReset}>
+		${termsFields()}${keptValues(earlier)}${formError()}
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
+	if (earlier) fillIn(form, earlier);
 	return (checked, { default_route: route, default_lrn: lrn } = {}) => {
 		[items, isWarned, areCodesTried] = [checked, false, false];
 		const none = items.some(item => item.losesRoute) ? t('No route: calls will fail') : '';
@@ -344,7 +358,7 @@ function termsForm(onDone) {
 		const isOutside = items.every(item => item.from === OTHER);
 		$('.claimant', form).hidden = isOutside;
 		for (const name of Object.keys(CLAIMANT)) form.elements[name].disabled = isOutside;
-		$('details', form).open ||= !isOutside;
+		$('details', form).open ||= !isOutside || !!earlier;
 		$('button', form).textContent = plural(
 			ordersOf(items).length,
 			'Place {n} order',
@@ -352,19 +366,6 @@ function termsForm(onDone) {
 		);
 		return form;
 	};
-}
-
-function refusals(refused) {
-	const cells = item => [
-		item.number ? tel(item.number) : html`<bdi>${item.text}</bdi>`,
-		wrong(item.why),
-	];
-	return (
-		refused.length > 0 &&
-		html`<div class="more">
-		<p><strong>${t('These are left out. Correct the list and check it again.')}</strong></p>
-		${table(t('Left out'), [t('Number'), t('Reason')], refused, cells)}</div>`
-	);
 }
 
 function placedOrders(done) {
@@ -385,41 +386,29 @@ function placedOrders(done) {
 	return part;
 }
 
-async function readLines(lines, column, secret) {
-	const list = await parseList(lines, { table: true });
-	if (secret && (list.length > 1 || column))
+// Read the list, and give each item its `secret`: the one that was typed, or else that in `column`,
+// which counts from 1.
+async function readLines(text, column, typed) {
+	const { items, lines, hasColumns } = await readPasted(text);
+	if (typed && (lines.length > 1 || column))
 		throw new Problem(
 			t('This field is for one number or range. For a list, empty it and use a column.'),
 			'secret',
 		);
-	const hasColumns = list.some(line => line.cells.some(Boolean));
 	// Only the registrar can tell that a list has no secrets.
-	if (!hasColumns && !list.some(line => line.error)) writeDraft('port-order', lines);
-	// A heading has no digits.
-	const items = list
-		.filter(line => /\p{N}/u.test(line.text))
-		.flatMap(line => itemsOf(line, column, secret));
-	if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
+	if (!hasColumns && !lines.some(line => line.error)) writeDraft('port-order', text);
+	for (const item of items)
+		item.secret = (column ? item.cells?.[column - 2] : typed)?.replace(/\s/g, '');
 	return { items, hasColumns };
 }
 
 function listFields(text) {
-	const lines = field({
-		label: t('Numbers'),
-		name: 'lines',
-		area: 5,
-		'data-find': true,
-		spellcheck: 'false',
-		value: text || readDraft('port-order'),
-		hint: t(
-			'One number or range (FIRST..LAST) per line. You can paste a spreadsheet whose first column has the numbers.',
-		),
-	});
+	const lines = linesField(text || readDraft('port-order'));
 	const secret = field({
 		label: t('PIN or port code'),
 		name: 'secret',
 		spellcheck: 'false',
-		hint: t('Optional. The customer gets it from the losing carrier.'),
+		hint: t('Optional. The subscriber gets it from the losing carrier.'),
 	});
 	const column = field({
 		label: t('PINs or port codes'),
@@ -438,11 +427,12 @@ function showProofField({ elements: { lines, secret, column } }, hasColumns) {
 	column.closest('.field').hidden = (!isList || isAlone) && !column.value;
 }
 
-export function orderForm(text) {
+// `text` fills the list. `earlier` is a closed order whose terms are to be repeated.
+export function orderForm(text, earlier) {
 	const own = ownOcn();
 	let refused = []; // by the check
 
-	const termsFor = termsForm((done, left) => {
+	const termsFor = termsForm(earlier, (done, left) => {
 		refused = [...left, ...refused];
 		if (!refused.length) {
 			for (const form of page.querySelectorAll('form')) form.reset();
@@ -451,7 +441,7 @@ export function orderForm(text) {
 		}
 		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
 			done.length > 0 && [placedOrders(done), sheetNote()],
-			refusals(refused),
+			refusals(listForm, refused),
 		]);
 	});
 
@@ -472,7 +462,7 @@ export function orderForm(text) {
 			place,
 			t('{good} can be ported, {bad} not', {
 				good,
-				bad: figure(failed.flatMap(item => numbersOf(item.number ?? '')).length),
+				bad: figure(countOf(failed)),
 			}),
 			orders.length
 				? [
@@ -482,10 +472,10 @@ export function orderForm(text) {
 							html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`,
 						orders.some(order => !order.isNew) && plan(orders),
 						coverage(done.filter(item => item.isNew)),
-						refusals(refused),
+						refusals(listForm, refused),
 						termsFor(done, carriers.get(to)),
 					]
-				: refusals(refused),
+				: refusals(listForm, refused),
 		);
 	});
 	// What was checked cannot be ordered once the list says something else.

@@ -12,7 +12,7 @@ import {
 	actsFor,
 	carrierName,
 	carriers,
-	mayChange,
+	may,
 	me,
 	ownOcn,
 	registry,
@@ -60,8 +60,8 @@ function titleOf(order) {
 
 export const orderLink = order => html`<a href=${`#/ports?id=${order.id}`}>${titleOf(order)}</a>`;
 
-// The gaining carrier sees the customer that it has named, and the losing one its own.
-function customerOf({ values: [first] = [], subscriber, claimant }) {
+// The gaining carrier sees the subscriber that it has named, and the losing one its own.
+function subscriberOf({ values: [first] = [], subscriber, claimant }) {
 	return first?.assignee ?? first?.cnam ?? subscriber ?? claimant?.name;
 }
 
@@ -72,9 +72,10 @@ function routeOf({ values: [first] = [] }) {
 	return shownRoute(first) ?? lrn ?? t('The inherited route');
 }
 
-// The customer and the route of an open order, as sentences
+// The subscriber and the route of an open order, as sentences
 export const orderSummary = order => [
-	customerOf(order) && t('Customer: {name}.', { name: html`<bdi>${customerOf(order)}</bdi>` }),
+	subscriberOf(order) &&
+		t('Subscriber: {name}.', { name: html`<bdi>${subscriberOf(order)}</bdi>` }),
 	' ',
 	routeOf(order) && t('After the port: {route}.', { route: html`<bdi>${routeOf(order)}</bdi>` }),
 ];
@@ -137,14 +138,22 @@ export function readDue(text) {
 	return time.toISOString().replace('.000', '');
 }
 
+// When the numbers of an order move if it is approved now
+function effectOfApproval({ due, activation }) {
+	const time = Date.parse(due) > api.now() && minute(due);
+	if (activation !== 'manual') return time ? t('moves on {time}', { time }) : t('moves now');
+	return time
+		? t('moves when the gaining carrier activates it, from {time}', { time })
+		: t('moves when the gaining carrier activates it');
+}
+
 const STEPS = {
 	approve: {
 		label: t('Approve'),
 		fits: mayAnswer,
 		title: n => plural(n, 'Approve {n} order?', 'Approve {n} orders?'),
-		text: t(
-			'The numbers move at the due time, or at once if there is none. You cannot withdraw an approval.',
-		),
+		effect: effectOfApproval,
+		text: t('You cannot withdraw an approval.'),
 		done: n => plural(n, '{n} order approved.', '{n} orders approved.'),
 	},
 	reject: {
@@ -208,14 +217,20 @@ function take(name, orders) {
 		refresh(step.done(done.length));
 		return failures(t('These did not succeed'), failed);
 	}
-	const count = orders.reduce((sum, order) => sum + sizeOf(order), 0);
-	const body = html`<p>${titleOf({ ...orders[0], count })}</p><p>${step.text}</p>
+	// Orders on which the step has the same effect share a line.
+	function line([effect, alike]) {
+		const count = alike.reduce((sum, order) => sum + sizeOf(order), 0);
+		const numbers = titleOf({ ...alike[0], count });
+		return html`<p>${numbers}${effect && html`: <strong>${effect}</strong>`}</p>`;
+	}
+	const lines = [...Map.groupBy(orders, order => step.effect?.(order))].map(line);
+	const body = html`${lines}<p>${step.text}</p>
 		${step.input?.()}${noteField()}`;
 	ask(step.title(orders.length), body, step.label, act, 'main', t('Back'));
 }
 
 const actions = () =>
-	Object.entries(mayChange() ? STEPS : {}).map(([name, step]) => ({
+	Object.entries(may('port') ? STEPS : {}).map(([name, step]) => ({
 		...step,
 		act: orders => take(name, orders),
 	}));
@@ -244,7 +259,7 @@ export const orderList = (query, areOpen) =>
 		none: areOpen ? t('No open orders found.') : t('No closed orders found.'),
 		heads: [
 			t('Numbers'),
-			t('Customer'),
+			LABELS.assignee,
 			...(ownOcn() ? [t('Direction')] : [t('From'), t('To')]),
 			t('Status'),
 			areOpen ? t('Next') : t('Reason'),
@@ -252,7 +267,7 @@ export const orderList = (query, areOpen) =>
 		],
 		cellsOf: order => [
 			html`${orderLink(order)}<div class="hint"><bdi>${order.reference}</bdi></div>`,
-			html`<div><bdi>${customerOf(order)}</bdi></div>
+			html`<div><bdi>${subscriberOf(order)}</bdi></div>
 				<div class="hint"><bdi>${routeOf(order)}</bdi></div>`,
 			...partiesOf(order),
 			stateOf(order),
@@ -261,7 +276,7 @@ export const orderList = (query, areOpen) =>
 		],
 		keys: [
 			order => order.numbers[0],
-			order => customerOf(order) ?? '',
+			order => subscriberOf(order) ?? '',
 			...(ownOcn()
 				? [order => order.to.ocn !== ownOcn()]
 				: [order => carrierName(order.from.ocn), order => carrierName(order.to.ocn)]),
@@ -295,22 +310,23 @@ function timeline(order) {
 		${isOpen(order) && html`<li class="ahead">${outlookOf(order)}</li>`}</ol>`;
 }
 
-// What an open order will store. The first item stands for all numbers without one of their own.
-function valuesOf({ values = [] }) {
+// What an order will store, or would have stored. The first item stands for all numbers without one
+// of their own.
+function valuesOf(order) {
+	const { values = [] } = order;
+	const usual = isOpen(order) ? t('After the port') : t('Was to apply after the port');
 	function section(item, index) {
 		const row = withRoutes(item);
 		const names = [...new Set(['assignee', ...TEXT_FIELDS])].filter(name => row[name]);
 		const fact = name => [LABELS[name], html`<bdi>${fieldValue(row[name])}</bdi>`];
-		const heading = index
-			? t('Only for {number}', { number: tel(item.number) })
-			: t('After the port');
+		const heading = index ? t('Only for {number}', { number: tel(item.number) }) : usual;
 		const inherits = !row.route && !row.lrn && [LABELS.route, t('Inherited')];
 		return html`<section><h2>${heading}</h2>${facts([...names.map(fact), inherits])}</section>`;
 	}
 	return values.length > 0 && html`<div class="beside more">${values.map(section)}</div>`;
 }
 
-// `orderAgain` gets the numbers of an order that came to nothing.
+// `orderAgain` gets an order that came to nothing.
 export async function orderPage(id, orderAgain) {
 	const order = await api.get(`ports/${encodeURIComponent(id)}`).catch(problem => {
 		if (problem.status !== 404) throw problem;
@@ -320,7 +336,7 @@ export async function orderPage(id, orderAgain) {
 		<p>${t('The link is incomplete, or the order is between other carriers.')}</p>`;
 	const steps = actions().filter(step => step.fits(order));
 	if (!isOpen(order) && order.state !== 'completed' && order.to.ocn === me.ocn)
-		steps.push({ label: t('Order again'), act: () => orderAgain(order.numbers) });
+		steps.push({ label: t('Order again'), act: () => orderAgain(order) });
 	const button = ({ label, act }) =>
 		html`<button data-write="port" @click=${() => act([order])}>${label}</button>`;
 	const party = ({ ocn }) => [

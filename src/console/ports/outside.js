@@ -67,7 +67,7 @@ export function askPortOut(numbers, from) {
 	ask(
 		plural(n, 'Port out {n} number', 'Port out {n} numbers'),
 		html`<p>${which}</p>
-			<p>${t('The port removes the route and the subscriber. A ported-out number is not offered to new customers.')}</p>
+			<p>${t('The port removes the route and the subscriber. A ported-out number is not offered to new subscribers.')}</p>
 			${lrnField()}${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
 			${field({ label: t('Reference'), name: 'reference', hint: t('Optional') })}`,
 		t('Port out'),
@@ -75,13 +75,13 @@ export function askPortOut(numbers, from) {
 	);
 }
 
-// For the question before a release, after which the numbers go to new customers
+// For the question before a release, after which the numbers go to new subscribers
 export function portOutNote(numbers, from) {
 	function instead({ target }) {
 		target.closest('dialog').close();
 		askPortOut(numbers, from);
 	}
-	return html`<p><strong>${t('Is the customer moving to another carrier?')}</strong>
+	return html`<p><strong>${t('Is the subscriber moving to another carrier?')}</strong>
 		<button type="button" class="plain" data-write="port" @click=${instead}>${t('Port out instead')}</button></p>`;
 }
 

@@ -10,6 +10,7 @@ import {
 	audienceOf,
 	fieldValue,
 	isAllowedAt,
+	routeAdvice,
 	lineTypeOptions,
 	sourceField,
 } from '../model/fields.js';
@@ -33,12 +34,14 @@ function clearableField(rows, name) {
 			disabled: checked,
 			placeholder: checked ? '' : current,
 		});
+	const advice = name === 'route' && routeAdvice(rows[0].carrier?.ocn);
+	const hint = advice ? `${audienceOf(name)}. ${advice}` : audienceOf(name);
 	const control =
 		name === 'line_type'
 			? { options: lineTypeOptions('', current) }
 			: { placeholder: current, dir: 'auto', spellcheck: 'false' };
 	return html`<div class="clearable">
-		${field({ label, name, hint: audienceOf(name), ...control })}
+		${field({ label, name, hint, ...control })}
 		<label><input type="checkbox" name=${`clear_${name}`} @change=${onClear}
 			aria-label=${t('Clear {label}', { label })}> ${t('Clear')}</label>
 	</div>`;

@@ -22,18 +22,18 @@ import { numberAddress, spell, tel } from '../model/number-format.js';
 import {
 	carrierName,
 	carriers,
-	hasName,
 	mayChange,
 	me,
 	nameAndOcn,
 	ownOcn,
 	registry,
+	showsOcn,
 } from '../model/session.js';
 
 export function who(ocn) {
 	if (!ocn) return t('Nobody');
 	const name = html`<bdi>${carrierName(ocn)}</bdi>`;
-	return hasName(carriers.get(ocn) ?? { ocn })
+	return showsOcn(carriers.get(ocn) ?? { ocn })
 		? html`${name} <span class="code">${ocn}</span>`
 		: name;
 }
@@ -54,13 +54,22 @@ export const paragraphs = texts => texts.filter(Boolean).map(text => html`<p>${t
 export const numberLink = (number, text = tel(number), look) =>
 	html`<a class=${look} href=${numberAddress(number)}>${text}</a>`;
 
+// Say which carrier holds the block of a Number. After a port, that is not the number's own carrier.
+export const blockHolder = ({ number, allocation }) =>
+	allocation?.carrier &&
+	allocation.number !== number &&
+	t('Its block {block} is allocated to {carrier}.', {
+		block: tel(allocation.number),
+		carrier: who(allocation.carrier.ocn),
+	});
+
 // The addresses of a carrier's profile and routing, with the values of a query
 export const carrierAddress = (ocn, values) =>
 	me.ocn ? addressOf('carrier', values) : addressOf('carriers', { ocn, ...values });
 export const routingAddress = (ocn, values) =>
 	addressOf('routing', ownOcn() ? values : { ocn, ...values });
 
-// The main button of Overview and Numbers. The authority of several carriers has no customers.
+// The main button of Overview and Numbers. The authority of several carriers has no subscribers.
 export function addButton() {
 	if (!mayChange()) return null;
 	return ownOcn() || !carriers.size
@@ -190,9 +199,10 @@ export function confirmButton({
 // Refresh the page after a change, and say what was done and what the registrar warns of.
 export const report = (done, answer) => refresh([done, ...warningsOf(answer)].join(' '));
 
-// For a lone carrier that has just got or changed numbers
+// For a lone carrier that has just got or changed numbers. Only the authority's key imports sheets.
 export const sheetNote = () =>
 	registry.sole_carrier &&
+	!me.ocn &&
 	html`<p class="hint more">${t('If you keep your numbers in a spreadsheet, make this change there too. The next import of a sheet restores its values, and releases each number that has no row.')}</p>`;
 
 // The items for which inBatches has a reason; nothing if there are none

@@ -12,19 +12,19 @@ import {
 	LABELS,
 	LINE_TYPES,
 	NAPTR_HINT,
-	audienceOf,
 	isAllowedAt,
 	isPublic,
 	lineTypeOptions,
 	lineTypeText,
 	ownValues,
 	patchOf,
+	routeAdvice,
 	sourceField,
 	textOf,
 } from '../model/fields.js';
 import { isBlock, spell } from '../model/number-format.js';
 import { keepRanks, whyReadOnly, withRoutes } from '../model/routes.js';
-import { me } from '../model/session.js';
+import { mayChange, me } from '../model/session.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
 
@@ -69,9 +69,14 @@ async function save(num, changed, seen) {
 		const fresh = await api.getNumber(num.number);
 		if (fresh.carrier?.ocn !== num.carrier.ocn)
 			throw new Problem(t('This number was ported or released meanwhile.'));
-		Object.assign(num, { naptr: [], ranked: undefined }, withRoutes(fresh), {
-			values: ownValues(fresh),
-		});
+		Object.assign(
+			num,
+			{ naptr: [], call_routes: undefined, ranked: undefined },
+			withRoutes(fresh),
+			{
+				values: ownValues(fresh),
+			},
+		);
 	}
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
@@ -79,11 +84,11 @@ async function save(num, changed, seen) {
 // Where the inherited value comes from, or else what to type
 function emptyFieldHint(num, name) {
 	const entry = num.from_entry?.[sourceField(name)];
-	if (!num.defaults[name]) return HINTS[name] ?? '';
+	if (!num.defaults[name]) return (mayChange() && HINTS[name]) || '';
 	if (num.from_carrier?.includes(name)) return t('The carrier’s default');
 	if (entry) return t('From the entry {prefix}', { prefix: spell(entry) });
 	if (!num.extension_of) return t('From the routing table');
-	return ['route', 'lrn'].includes(sourceField(name))
+	return ['route', 'lrn', 'assignee'].includes(sourceField(name))
 		? t('From {number}', { number: spell(num.extension_of) })
 		: t('Inherited');
 }
@@ -101,7 +106,22 @@ function toggleFolded({ target }) {
 	if (target.ariaExpanded === 'true') $('.rare [name]', target.form)?.focus();
 }
 
-// The fields, grouped by who can read them. `note` gets a typed value, and `set` one from a file.
+// What an empty field shows: the inherited value, or a warning if calls have nowhere to go
+function placeholderOf({ number, defaults, uri, lrn, naptr }, name) {
+	if (defaults[name]) return textOf(defaults[name]);
+	const isUnrouted = name === 'route' && !isBlock(number) && !uri && !lrn && !naptr?.length;
+	return isUnrouted ? t('No route: calls will fail') : null;
+}
+
+// Say who can read the fields.
+function audienceNote(number) {
+	if (isBlock(number)) return t('Anybody can read these values.');
+	return t(
+		'Anybody can read the public values. The others are only for the carrier, the authority and, except for the internal note, the subscriber.',
+	);
+}
+
+// The fields of the form. `note` gets a typed value, and `set` one from a file.
 function valueFields(num, { source, note, set }) {
 	const { number } = num;
 
@@ -121,7 +141,8 @@ function valueFields(num, { source, note, set }) {
 		name,
 		control,
 	) => html`<div class=${isFolded(num, name) ? 'value rare' : 'value'}>
-		<label for=${'v' + name}>${FORM_LABELS[name]}</label>
+		<label for=${'v' + name}>${FORM_LABELS[name]}
+			${!isBlock(number) && name !== 'inherit' && isPublic(name) && html`<small>${t('public')}</small>`}</label>
 		<div>${control}<p class="wrong" id=${'e' + name}></p></div>
 		<span class="source" id=${'s' + name}>${source(name)}</span>
 	</div>`;
@@ -129,10 +150,11 @@ function valueFields(num, { source, note, set }) {
 		labeled(
 			name,
 			html`<input id=${'v' + name} name=${name} value=${textOf(num.values[name])} dir="auto"
-				placeholder=${textOf(num.defaults[name] ?? '') || null} autocomplete="off" spellcheck="false"
+				placeholder=${placeholderOf(num, name)} autocomplete="off" spellcheck="false"
 				readonly=${!!whyReadOnly(num, name)} aria-describedby=${`s${name} e${name}`}
 				@input=${({ target }) => note(name, target.value.trim())}>
-			${name === 'certificate' && chooser}`,
+			${name === 'certificate' && mayChange() && chooser}
+			${name === 'route' && !isBlock(number) && mayChange() && html`<p class="hint">${routeAdvice(num.carrier.ocn)}</p>`}`,
 		);
 	const option = (name, [value, text]) =>
 		new Option(text, value, value === num.values[name], value === num.values[name]);
@@ -155,24 +177,22 @@ function valueFields(num, { source, note, set }) {
 	const inheritedType = num.defaults.line_type
 		? t('Inherited: {value}', { value: lineTypeText(num.defaults.line_type) })
 		: t('Not set here');
-	const publicRow = name =>
-		name === 'line_type'
-			? choiceRow(name, lineTypeOptions(num.values[name], inheritedType))
-			: row(name);
+	function rowOf(name) {
+		if (name === 'line_type')
+			return choiceRow(name, lineTypeOptions(num.values[name], inheritedType));
+		return name === 'note' ? longRow(name) : row(name);
+	}
 	const names = [...new Set([...COMMON_FIELDS, ...Object.keys(LABELS)])].filter(name =>
 		isAllowedAt(name, number),
 	);
-	const subscriberRows = () => html`<h2>${audienceOf('assignee')}</h2>
-		${names.filter(name => !isPublic(name) && name !== 'note').map(row)}`;
-	return html`${!isBlock(number) && subscriberRows()}
-		<h2>${audienceOf('route')}</h2>
-		${names.filter(isPublic).map(publicRow)}
+	return html`${names.map(rowOf)}
 		${num.values.naptr && longRow('naptr')}
 		${num.values.inherit && choiceRow('inherit', Object.entries(INHERIT_CHOICES))}
-		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
-		${!isBlock(number) && html`<h2>${audienceOf('note')}</h2>${longRow('note')}`}
-		<p class="buttons"><button type="button" class="fold" aria-expanded="false" @click=${toggleFolded}>
-			${t('More fields')}</button></p>`;
+		<p class="buttons">
+			<button type="button" class="fold" aria-expanded="false" hidden=${!mayChange()}
+				@click=${toggleFolded}>${t('More fields')}</button></p>
+		<p class="hint">${audienceNote(number)}</p>
+		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}`;
 }
 
 // Enter moves to the Save button, and Ctrl Enter presses it.
@@ -254,7 +274,7 @@ export function editor(num, notes, onPoint) {
 		for (const name of Object.keys(changed)) set(name, num.values[name]).focus();
 	}
 
-	const form = html`<form class="values" novalidate
+	const form = html`<form class="values" novalidate data-needs="change"
 		@submit=${submit} @reset=${discard} @keydown=${onKey}>
 		${valueFields(num, { source, note, set })}
 		${formError()}

@@ -10,16 +10,17 @@ import { paragraphs } from './components.js';
 
 const GROUP_LINES = 5; // lines shown before "Show more"
 
+// A preview opens on the first group that has lines, so what can do harm comes before what is new.
 export const GROUPS = {
-	added: t('New'),
-	changed: t('Changed'),
+	refused: t('Refused'),
+	held: t('Held by others'),
+	removed: t('Removed'),
 	ported: t('New holder'),
 	relabeled: t('Relabeled'),
-	removed: t('Removed'),
+	changed: t('Changed'),
+	added: t('New'),
 	kept: t('Kept as they are'),
 	unlisted: t('Ported, but in no list'),
-	held: t('Held by others'),
-	refused: t('Refused'),
 };
 
 // The old and new values in an event, or in a line of an import's preview
@@ -35,17 +36,20 @@ export const editList = (event, showsOld = true) =>
 // A sync or sheet is all or nothing: with skipped rows the registry would not match the file.
 export const isWhole = ({ sync, sheet }) => !!sync || sheet;
 
-// Import, or make a dry run. Returns the result, and the reported lines by group. `unconfirmed` is
-// the registrar's reason why the plan needs a confirmation. If the file `isPart` of the work, the
-// caller shows the progress.
+// Import, or make a dry run. Returns the result, and the reported lines by group. `ranges` are the
+// lines that were refused because they need the option `assignments`. `unconfirmed` is the
+// registrar's reason why the plan needs a confirmation. If the file `isPart` of the work, the caller
+// shows the progress.
 export async function runImport({ csv, options, isPart }, isDryRun, consent) {
 	const lines = Object.fromEntries([...Object.keys(GROUPS), 'warning'].map(group => [group, []]));
+	const ranges = [];
 	let unconfirmed;
 	const query = { ...options, ...consent, keep_going: !isWhole(options), dry_run: isDryRun };
-	const offered = options.sheet ? ['ocn', 'take_over'] : ['assignments', 'force', 'take_over'];
+	const offered = options.sheet ? ['ocn', 'take_over'] : ['force', 'take_over'];
 	const result = await api
 		.stream('imports', csv, query, line => {
 			const { type, code, done, total } = line;
+			if (line.advice?.parameter === 'assignments') ranges.push(line);
 			if (!offered.includes(line.advice?.parameter)) delete line.advice;
 			if (type === 'progress' && !isPart)
 				toast(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
@@ -55,7 +59,7 @@ export async function runImport({ csv, options, isPart }, isDryRun, consent) {
 		})
 		.finally(() => toast(''));
 	lines.refused.sort((a, b) => a.line - b.line);
-	return { result, lines, unconfirmed };
+	return { result, lines, ranges, unconfirmed };
 }
 
 function problemOf({ line, number, detail, advice }) {

@@ -6,7 +6,8 @@ import { inBatches } from './batch.js';
 import { failures } from './components.js';
 
 // Undo `actions`, { action_id, number? } each, in their order. Returns a table of what stays.
-// `onDone` is called if the registrar has handled them all.
+// `onDone` is called if the registrar has handled them all. The event 'undone' announces each whole
+// action, so that other pages stop offering to undo it.
 export async function undo(actions, onDone) {
 	const refused = [];
 	let [undone, kept] = [0, 0];
@@ -16,6 +17,7 @@ export async function undo(actions, onDone) {
 			if (line.detail)
 				errors.push({ number: line.number, why: api.sentence(line.detail, line.number) });
 		});
+		if (!number) dispatchEvent(new CustomEvent('undone', { detail: action_id }));
 		refused.push(...errors);
 		undone += result.added + result.changed + result.removed;
 		kept += result.refused;

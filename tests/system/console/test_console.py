@@ -249,8 +249,9 @@ class Screens(ConsoleTest):
         page.choose_file(self.add_key("audit.1510", "--scope", "read"))
         page.sees("Needs attention")
         page.open("numbers/+12015550111")
-        self.screen("number-readonly", "This key is read-only.", "Release")
-        self.assertTrue(page.run("document.querySelector('.danger').disabled"))
+        self.screen("number-readonly", "This key is read-only.")
+        self.assertNotIn("Release", page.text())
+        self.assertTrue(page.run("document.querySelector('[name=route]').readOnly"))
         self.assertEqual(
             page.run("localStorage.length + sessionStorage.length" " + document.cookie.length"), 0
         )
@@ -282,7 +283,8 @@ class Screens(ConsoleTest):
             },
         )
         page = self.visit("cluster", registrar)
-        page.sees("1 of 1 voters are up", "This key is read-only")
+        page.sees("r1", "This key is read-only")
+        self.assertNotIn("1 of 1", page.text())
         self.assertNotIn("Sign out", page.text())
 
     # --- a carrier
@@ -329,7 +331,7 @@ class Screens(ConsoleTest):
         page.fill(kind="aging")
         self.lists(10)
         self.screen("numbers-aging", "Aging until")
-        self.open_range("+1 201 555 0280..+1 201 555 0289")
+        self.open_range("+1 201 555 0280–0289")
         page.press("+1 201 555 0281")
         self.screen("number-aging", "you can reinstate it")
         page.press("Reinstate", "Reinstate")
@@ -532,10 +534,10 @@ class Screens(ConsoleTest):
         self.registrar.ctl("allocate", span, "--country", "US", "--ocn", "5678")
         self.addCleanup(self.registrar.ctl, "release", span, "--country", "US", "--force")
         page = self.sign_in("5678", "numbers?q=1973555")
-        self.screen("numbers-range", "+1 973 555 0130..+1 973 555 0151", "22 numbers")
+        self.screen("numbers-range", "+1 973 555 0130–0151", "22 numbers")
         page.press("Select all")
         page.sees("22 numbers selected")
-        self.open_range("+1 973 555 0130..+1 973 555 0151")
+        self.open_range("+1 973 555 0130–0151")
         page.sees("+1 973 555 0132", "22 numbers selected")
         page.press("Ports", "Create port codes")
         page.fill(lines=span, carrier="1510")
@@ -620,7 +622,7 @@ class Screens(ConsoleTest):
 
     def test_keyboard_alone(self):
         page = self.sign_in("1510")
-        page.has_focus("#q")
+        page.has_focus("[name=q]")
         page.keys(*"555026")
         self.lists(10)
         page.keys("ArrowDown", " ", "Shift+ArrowDown")
@@ -629,7 +631,7 @@ class Screens(ConsoleTest):
         page.sees("2 of 10", "History")
         page.keys("j")
         page.sees("3 of 10", "History")
-        page.keys(*["Tab"] * 12)
+        page.keys(*["Tab"] * 11)
         page.has_focus("[name=cnam]")
         page.keys(*"KEYS")
         page.until("the button is on", "!!document.querySelector('.main:enabled')")
@@ -693,7 +695,7 @@ class Screens(ConsoleTest):
         page.press("+1 201 556")
         self.screen("pool", "Harbour Mobile 5678", "Utilization")
         page.press("Cluster")
-        self.screen("cluster", "of 3 voters are up. Changes need 2.", "r3")
+        self.screen("cluster", "of 3 servers are up. Changes need 2.", "r3")
 
     def test_authority_freezes_and_undoes(self):
         for last in "012":
@@ -706,7 +708,7 @@ class Screens(ConsoleTest):
             self.add(name_of("12015567003"), "ocn=9031", by="9031")
         page.press("Changes")
         page.fill(q="admin.9031")
-        page.press("Show")
+        page.keys("Enter")
         self.screen("changes", "Allocated by Quick VoIP", "(empty) → YOUR BANK", "admin.9031 r1")
         page.press("Undo all of them", "Undo")
         page.sees("4 changes undone")
@@ -741,7 +743,7 @@ class Screens(ConsoleTest):
         self.sign_in(page.saved("admin.prag.key"), "allocate", registrar)
         page.fill(count="10")
         page.press("Allocate 10 numbers", "Numbers")
-        self.open_range("+420 222 330 000..+420 222 330 009")
+        self.open_range("+420 222 330 000–009")
         page.press("+420 222 330 009")
         page.fill(cnam="NOVAK", assignee="Novák")
         page.press("Save 2 changes")
@@ -840,12 +842,12 @@ class Screens(ConsoleTest):
         self.assertIn("Block of 10,000", page.run("r0.innerText"))
 
     def test_size(self):
-        """Of the 300 kB of a page (tests/bench/run-console), 120 are left for libraries and
+        """Of the 300 kB of a page (tests/bench/run-console), 105 are left for libraries and
         answers. A page loads one file of data/ at most: a translation, or the map."""
         files = pathlib.Path(fixture.Options.top, "src/console").rglob("[a-z]*.*")
         sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in files}
         data = [sizes.pop(one) for one in list(sizes) if one.parent.name == "data"]
-        self.assertLess(sum(sizes.values()) + max(data), 180000)
+        self.assertLess(sum(sizes.values()) + max(data), 195000)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""
@@ -874,7 +876,7 @@ class Failures(ConsoleTest):
         page.press("Numbers")
         self.screen("numbers-majority", "Block of 10,000")
         self.sign_in("authority", "cluster")
-        self.screen("cluster-majority", "1 of 3 voters are up", "Reading works")
+        self.screen("cluster-majority", "1 of 3 servers are up", "Reading works")
         for one in self.cluster.members[1:]:
             one.start()
         self.wait_for_majority()

@@ -73,17 +73,19 @@ class SoleCarrier(SheetTest):
         page.sees("Backup route: (empty)")
         self.assertNotIn("Changed: Route", page.text())
 
-    def test_ocn_is_not_repeated_as_a_name(self):
+    def test_internal_words_are_hidden(self):
+        """The registry made up the code LOCAL, and the operator's import is by a uid."""
         page = self.sign_in("authority")
-        for address in (
-            "numbers/+12015550123",
-            "carriers",
-            "carriers?ocn=LOCAL",
-            "holders?n=+12015550123",
-            "?q=+12015550123",
+        for address, words in (
+            ("numbers/+12015550123", "Held by Our carrier"),
+            ("carriers?ocn=LOCAL", "Our carrier"),
+            ("holders?n=+12015550123", "Our carrier"),
+            ("?q=+12015550123", "Our carrier"),
+            ("changes", "r1"),
+            ("overview", "Latest changes"),
         ):
-            self.opens(address, "LOCAL")
-            self.assertNotRegex(page.text(), r"LOCAL\W+LOCAL|code\s+LOCAL", address)
+            self.opens(address, words)
+            self.assertNotRegex(page.text(), r"LOCAL|uid \d|voter|backup\.key", address)
 
     def test_address_is_read_like_typed_text(self):
         page = self.sign_in("authority")

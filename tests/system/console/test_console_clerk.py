@@ -359,19 +359,20 @@ class Tasks:
         page.run("r0.click()")
         self.screen(
             f"pbx-{self.key}",
-            "Subscriber Bakery Calls go to sip:+49305550123@pbx",
             "up to 4 more digits",
             "99 sip:fax@gateway.example",
         )
+        self.assertEqual(page.run("vassignee.value"), "Bakery")
         page.open("numbers/+4930555012312")
-        page.sees("Subscriber Bakery", "An extension of")
+        page.sees("An extension of")
+        self.assertEqual(page.run("vassignee.placeholder"), "Bakery")
         self.ctl("set", "+12015550000", "zip=07601")
         page.open("numbers/+12015550000")
-        page.sees("Subscriber Ann", "Public")
+        page.sees("Route public")
         self.assertNotIn("Extensions", page.text())
         self.assertEqual(
             page.run(f"{browser.USABLE}('.values [name]').map(one => one.name)"),
-            ["assignee", "zip", "route", "backup_route", "cnam", "note"],
+            ["assignee", "route", "backup_route", "cnam", "note", "zip"],
         )
         page.press("More fields")
         page.sees("Operating company", "Inherits from")

@@ -27,7 +27,7 @@ class Numbering(ConsoleTest):
         page.until("the dry runs are over", "window.waits")
         self.add(name_of("12015564500"), "ocn=5678", by="5678")
         page.run("openGate()")
-        self.screen("add-part", "Only a part of", "4000..+1 201 556 4999 +1 201 556 4500: ")
+        self.screen("add-part", "Only a part of", "4000–4999 +1 201 556 4500: ")
         self.assertEqual(
             self.holders("12015563999", "12015564000", "12015565009", "12015565010"),
             ["1510", None, "1510", None],
@@ -101,6 +101,7 @@ class Numbering(ConsoleTest):
     def test_allocation_decides_the_length(self):
         """Not the pool or the country."""
         page = self.sign_in("authority", "assign")
+        page.press("More fields")
         page.fill(first="+1 908 600*", carrier="1510", digits="12")
         page.press("Continue", "Allocate")
         page.sees("Allocated to First Telephone")
@@ -111,9 +112,11 @@ class Numbering(ConsoleTest):
     def test_import_reads_a_range_as_assignments_only_if_told(self):
         page = self.sign_in("1510", "import")
         page.choose_file(self.file("range.csv", "number,cnam\n12015558000..12015558019,INN\n"))
-        self.screen("import-range", "Refused 1", "the option above")
-        page.run("document.querySelector('[name=assignments]').click()")
-        page.press("Import 20 numbers")
+        self.screen("import-range", "The file has ranges, for example in line 2")
+        page.press("No, skip those lines")
+        page.sees("Refused 1")
+        page.choose_file(self.file("again.csv", "number,cnam\n12015558000..12015558019,INN\n"))
+        page.press("Yes, import each number of the ranges", "Import 20 numbers")
         page.sees("20 numbers imported")
         self.assertEqual(self.show("12015558019")["kind"], "assignment")
 

@@ -98,13 +98,12 @@ class Overview(ConsoleTest):
             "lost Harbour Mobile 5678 2",
             "rejected Harbour Mobile 5678 1",
             "+1 201 556 Hackensack",
-            "Ported out Harbour Mobile 5678 1 1 2",
-            "Ported in First Telephone 1510 1 0 0 2",
         )
-        page.press("Harbour Mobile 5678")
+        self.assertNotIn("Possible", page.text())  # two orders make no suspect
+        page.press("Port report")
+        page.fill(carrier="5678")
         self.screen(
             "port-report",
-            "Port report of Harbour Mobile",
             "Refused Registry the PIN or code was wrong or void 1 1 0",
         )
         self.sign_in("1510", "sign-in")
@@ -165,20 +164,20 @@ class Overview(ConsoleTest):
     def test_health_of_other_registrars_needs_no_click(self):
         _, second, third = self.cluster.members
         page = self.sign_in("authority", "sign-in")
-        page.sees("3 of 3 voters are up")
+        page.sees("3 of 3 servers are up")
         # Only the second registrar can know this.
         with open(f"{second.state}/last-backup", "w", encoding="ascii") as note:
             note.write("1 1\n")
-        page.sees("backup: the last backup is")
+        page.sees("r2 Warning")
         third.kill()
         self.addCleanup(third.start)
-        self.screen("overview-down", "2 of 3 voters are up", "r3 Voter Down")
+        self.screen("overview-down", "2 of 3 servers are up", "r3 Down")
         items = self.client("authority").get("/v1/cluster/checks")["items"]
         self.assertEqual(
             [one["name"] for one in items if "last backup" in str(one["failed"])], ["r2"]
         )
         page.press("Details")
-        self.screen("cluster-down", "r3 Voter Down", "Version")
+        self.screen("cluster-down", "r3 Voter Down", "Version", "backup: the last backup is")
         # A registrar that hangs keeps its connections.
         second.child.send_signal(signal.SIGSTOP)
         self.addCleanup(second.child.send_signal, signal.SIGCONT)

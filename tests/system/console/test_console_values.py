@@ -14,7 +14,7 @@ class Values(ConsoleTest):
         page = self.sign_in("1510", "numbers/+12015550110")
         page.press("More fields")
         page.fill(note=f"overdue {HOSTILE}", line_type="toll-free")
-        self.screen("number-note", "Only for you and the authority", "Locality: Hackensack, NJ")
+        self.screen("number-note", "except for the internal note", "Locality: Hackensack, NJ")
         page.press("Save 2 changes")
         page.sees("is saved")
         found = self.get("numbers/+12015550110")

@@ -1,0 +1,122 @@
+// "A list" on the page Add: gives a pasted list of numbers and ranges to one subscriber. A check with
+// dry runs comes first. The registrar refuses a number that is in use, so none is overwritten.
+import * as api from '../base/api.js';
+import { $, figure, formError, html, onClick, present, submitting, table } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
+import { COMMON_FIELDS } from '../model/fields.js';
+import { countIn, coverageNote, isBlock, tel } from '../model/number-format.js';
+import { ownOcn } from '../model/session.js';
+import { inBatches } from '../ui/batch.js';
+import { carrierField, chosenCarrier, formPage, paragraphs, sheetNote } from '../ui/components.js';
+import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js';
+import { undoButton } from '../ui/undo.js';
+import { rememberRoute, typedValues, valueField } from '../ui/value-fields.js';
+
+let handed; // the list that was pasted into the form for one number
+
+// Go to this form with a list.
+export function goList(text) {
+	handed = text;
+	location.hash = '#/add?mode=list';
+}
+
+// Add the items, or make dry runs. Returns those that are `done` and those that `failed`, and the
+// registrar's `answers`. A refused value is thrown instead, because it would fail every item.
+async function addItems(title, items, body, query) {
+	const answers = [];
+	let wrongValue;
+	async function add(some) {
+		if (wrongValue) throw wrongValue;
+		const numbers = some.map(item => item.number);
+		await api.change('POST', 'numbers', { numbers, ...body }, { query }).then(
+			answer => answers.push(answer),
+			problem => {
+				if (COMMON_FIELDS.includes(problem.field)) wrongValue = problem;
+				throw problem;
+			},
+		);
+	}
+	const outcome = await inBatches(title, items, add, { lanes: 1 });
+	if (wrongValue && !outcome.done.length) throw wrongValue;
+	return { ...outcome, answers };
+}
+
+const warningsIn = answers =>
+	paragraphs(api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }));
+
+// Divide the items of a list into those `wanted`, each only once, and those `unread`.
+function sortOut(items) {
+	const [wanted, unread] = [new Map(), []];
+	for (const item of items) {
+		if (item.error) unread.push({ ...item, why: item.error });
+		else if (isBlock(item.number))
+			unread.push({ ...item, why: t('This is a block. Choose “A block” above.') });
+		else wanted.set(item.number, { ...item, count: countIn(item.number) });
+	}
+	return { wanted: [...wanted.values()], unread };
+}
+
+function numberTable(caption, items) {
+	const cells = ({ number, isOpenPlan, warning }) => [
+		tel(number),
+		[coverageNote(number, isOpenPlan), ' ', warning && api.sentence(warning, number)],
+	];
+	return table(caption, [t('Numbers'), t('Covers')], items, cells);
+}
+
+export function listForm() {
+	async function add(items, body, leftOut) {
+		const { done, failed, answers } = await addItems(t('Adding numbers'), items, body);
+		const refused = [...failed, ...leftOut];
+		rememberRoute(body);
+		if (!refused.length) form.reset();
+		present(
+			place,
+			plural(countOf(done), '{n} number added', '{n} numbers added'),
+			html`${warningsIn(answers)}${refusals(form, refused)}
+				<p class="buttons" hidden=${!done.length}>
+					<a class="button" href="#/numbers">${t('Show the numbers')}</a>
+					${undoButton(answers.map(answer => answer.action_id))}</p>
+				${sheetNote()}`,
+		);
+	}
+
+	const check = submitting(async values => {
+		place.replaceChildren();
+		const body = { carrier: ownOcn() ?? chosenCarrier(values.carrier), ...typedValues(values) };
+		const { items, hasColumns } = await readPasted(values.lines);
+		const { wanted, unread } = sortOut(items);
+		const { done, failed, answers } = await addItems(t('Checking numbers'), wanted, body, {
+			dry_run: true,
+		});
+		const refused = [...unread, ...failed];
+		const n = countOf(done);
+		const columnNote = t(
+			'The text after the numbers is ignored. To give each number its own subscriber or route, use {link}.',
+			{ link: html`<a href="#/import">${t('Import')}</a>` },
+		);
+		const counts = { good: figure(n), bad: figure(countOf(refused)) };
+		present(place, t('{good} can be added, {bad} not', counts), [
+			hasColumns && html`<p><strong>${columnNote}</strong></p>`,
+			refusals(form, refused),
+			n > 0 &&
+				html`<div class="more">${warningsIn(answers)}${numberTable(t('To be added'), done)}</div>
+					<p class="buttons"><button class="main" data-write
+						@click=${onClick(() => add(done, body, refused))}>
+						${plural(n, 'Add {n} number', 'Add {n} numbers')}</button></p>`,
+		]);
+	});
+
+	// What was checked cannot be added once the form says something else.
+	const { page, place } = formPage(
+		t('All numbers of the list get the same values. A check adds nothing.'),
+		html`<form novalidate @submit=${check} @input=${() => place.replaceChildren()}>
+			${linesField(handed)}${!ownOcn() && carrierField(t('Carrier'))}
+			${COMMON_FIELDS.map(valueField)}${formError()}
+			<p class="buttons"><button class="main" data-write>${t('Check numbers')}</button></p>
+		</form>`,
+	);
+	const form = $('form', page);
+	handed = undefined;
+	return page;
+}

@@ -1,0 +1,88 @@
+// Shows the first rows of a CSV file, and asks which column is which. The registrar reads the rows
+// and suggests the obvious answers. The answers go back to it as the import's parameter `column`.
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { html, table } from '../base/dom.js';
+import { t } from '../base/text.js';
+import { COMMON_FIELDS, LABELS, TEXT_FIELDS, isPublic } from '../model/fields.js';
+import { me } from '../model/session.js';
+
+const SAMPLE_BYTES = 256 * 1024; // more than the first rows can have
+const CELLS_SHOWN = 3;
+const IGNORE = 'ignore';
+const NUMBER_COLUMNS = ['number', 'block_first', 'route_prefix'];
+
+// The label of each name that a column can be given
+function choices() {
+	const label = name =>
+		isPublic(name) ? t('{label} (public)', { label: LABELS[name] }) : LABELS[name];
+	const values = [...new Set([...COMMON_FIELDS, ...TEXT_FIELDS])];
+	return {
+		[IGNORE]: t('Ignore this column'),
+		number: t('Number or range'),
+		...Object.fromEntries(values.map(name => [name, label(name)])),
+		block_first: t('First number of a block'),
+		block_last: t('Last number of a block'),
+		...(!me.ocn && { ocn: t('Carrier code (OCN)') }),
+	};
+}
+
+// Read the columns of a file. If it has the same headings as the `earlier` columns, as a corrected
+// file does, then the answers for those stay.
+export async function readColumns(csv, earlier = []) {
+	const { columns } = await api
+		.post('imports/columns', csv.slice(0, SAMPLE_BYTES, csv.type))
+		.catch(api.atField('file'));
+	const headings = list => JSON.stringify(list.map(column => column.heading));
+	const isSame = headings(columns) === headings(earlier);
+	return columns.map((column, i) => ({
+		...column,
+		chosen: isSame ? earlier[i].chosen : (column.name ?? IGNORE),
+	}));
+}
+
+// The table with the questions. An answer changes the `chosen` name of its column.
+export function columnTable(columns) {
+	function cells(column) {
+		const position = columns.indexOf(column) + 1;
+		const heading = column.heading || t('Column {n}', { n: position });
+		const labels = choices();
+		if (column.name) labels[column.name] ??= column.name;
+		const option = ([name, label]) => new Option(label, name, false, name === column.chosen);
+		const sample = column.cells.filter(Boolean).slice(0, CELLS_SHOWN);
+		return [
+			html`<strong><bdi>${heading}</bdi></strong>`,
+			html`<div class="sample">${sample.map(cell => html`<bdi>${cell}</bdi>`)}</div>`,
+			html`<select name=${`column${position}`} aria-label=${t('Import {heading} as', { heading })}
+				@change=${({ target }) => (column.chosen = target.value)}>
+				${Object.entries(labels).map(option)}</select>`,
+		];
+	}
+	const heads = [t('Column'), t('First rows'), t('Import as')];
+	return table(t('Columns'), heads, columns, cells);
+}
+
+// The answers as the parameter `column`. It throws a Problem if they cannot be right.
+export function columnMap(columns) {
+	const names = columns.map(column => column.chosen).filter(name => name !== IGNORE);
+	const repeated = names.find((name, i) => names.indexOf(name) !== i);
+	if (!names.some(name => NUMBER_COLUMNS.includes(name)))
+		throw new Problem(t('Choose the column that has the numbers.'));
+	if (repeated)
+		throw new Problem(
+			t('Two columns are imported as “{label}”. Change one of them.', {
+				label: choices()[repeated] ?? repeated,
+			}),
+		);
+	return columns.map(({ chosen }, i) => `${i + 1}=${chosen}`).join();
+}
+
+// A sentence that names the ignored columns, unless they are empty or meant as comments
+export function ignoredNote(columns) {
+	const names = columns
+		.filter(one => one.chosen === IGNORE && one.heading[0] !== '#' && one.cells.some(Boolean))
+		.map(one => one.heading || t('Column {n}', { n: columns.indexOf(one) + 1 }));
+	return (
+		names.length > 0 && t('These columns are ignored: {names}.', { names: names.join(', ') })
+	);
+}

@@ -1,0 +1,66 @@
+// Describes an action that changed several numbers. It says only what is true of all of them: an
+// import may give each number another subscriber, and the first one must not stand for the rest.
+import * as api from '../base/api.js';
+import { html } from '../base/dom.js';
+import { t } from '../base/text.js';
+import { inWords } from '../model/events.js';
+import { editList } from './preview.js';
+
+const COMPARED_MAX = 1000; // numbers; a larger action is not read
+
+const descriptions = new Map(); // by action and count, because a list is drawn again as it grows
+let queue = Promise.resolve(); // a list may have a hundred such actions, so read one at a time
+
+const isSame = (a, b) => JSON.stringify(a) === JSON.stringify(b);
+
+// What happened to one number: its events in `words`, and its old and new values as `changes`
+const factsOf = events => ({
+	words: events.filter(event => event.type !== 'changed').map(inWords),
+	changes: Object.assign({}, ...events.map(event => event.changes)),
+	call_routes: events.flatMap(event => event.call_routes ?? []),
+});
+
+// Compare the events of an action. The result has what all numbers share: the `words`, the values
+// that changed in the `same` way, and those that only got the same new value, `sameNew`.
+function compare(events) {
+	const all = [...Map.groupBy(events, event => event.number).values()].map(factsOf);
+	const [first] = all;
+	const words = first.words.filter(text => all.every(one => one.words.includes(text)));
+	const [same, sameNew] = [{}, {}];
+	for (const [name, pair] of Object.entries(first.changes)) {
+		const pairs = all.map(one => one.changes[name]);
+		if (pairs.every(other => isSame(other, pair)) && pair[0] !== null) same[name] = pair;
+		else if (pairs.every(other => other && isSame(other[1], pair[1]))) sameNew[name] = pair;
+	}
+	const nShared = words.length + Object.keys({ ...same, ...sameNew }).length;
+	const differs = all.some(one => one.words.length + Object.keys(one.changes).length > nShared);
+	return { words, same, sameNew, differs, nShared, call_routes: first.call_routes };
+}
+
+function show({ words, same, sameNew, differs, nShared, call_routes }) {
+	if (!nShared) return differs ? t('The changes differ from number to number.') : t('Changed');
+	return html`${words.map(text => html`<div>${text}</div>`)}
+		${editList({ changes: same, call_routes })}${editList({ changes: sameNew, call_routes }, false)}
+		${differs && html`<div class="hint">${t('Other changes differ from number to number.')}</div>`}`;
+}
+
+// A cell for an action with `count` numbers. It is filled once the action has been read.
+export function sharedChanges(actionId, count) {
+	const cell = html`<div>${t('Changes to several numbers')}</div>`.firstElementChild;
+	const id = `${actionId} ${count}`;
+	async function fill() {
+		if (!cell.isConnected) return;
+		if (!descriptions.has(id)) {
+			const { items, more } = await api.get('events', {
+				action_id: actionId,
+				limit: api.PAGE_MAX,
+			});
+			const events = items.filter(event => event.number);
+			descriptions.set(id, !more && events.length > 0 && compare(events));
+		}
+		if (descriptions.get(id)) cell.replaceChildren(show(descriptions.get(id)));
+	}
+	// After a failure, the cell keeps its first text, which is true too.
+	if (count <= COMPARED_MAX) setTimeout(() => (queue = queue.then(fill).catch(() => {})));
+	return cell;
+}
