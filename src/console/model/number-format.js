@@ -1,7 +1,6 @@
 // Shows telephone numbers, and has the registrar read those that people type. Everywhere else a
 // number is written as in the API: +12015550123, +1201555* for a block, or
-// +12015550100..+12015550149 for a range. The registrar reads back all that `spell` writes, but not
-// the brief form in which a page shows a range.
+// +12015550100..+12015550149 for a range. The registrar reads back all that `spell` writes.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { figure, html, refuse } from '../base/dom.js';
@@ -227,30 +226,21 @@ export function spell(number) {
 	return number.split('..').map(group).join('..');
 }
 
-const END_DIGITS = 4; // of a long group, unless more of them differ
-
-// A range in brief, so that it fits on one line: +1 201 555 0130–0152. Its end begins with the first
-// group of digits that differs. Any other item is spelled as usual.
-export function spellBriefly(range) {
-	if (!isRange(range)) return spell(range);
-	const [first, last] = range.split('..').map(group);
-	let at = 0;
-	while (at < first.length && first[at] === last[at]) at++;
-	const groupStart = last.lastIndexOf(' ', at) + 1;
-	return `${first}–${last.slice(Math.max(groupStart, Math.min(at, last.length - END_DIGITS)))}`;
-}
-
 // A number, block or range. The digits that a number shares with its block are grey.
 export function tel(number, block) {
+	if (isRange(number)) {
+		const [first, last] = number.split('..').map(end => tel(end));
+		return html`<span class="tel range" dir="ltr">${first}..<wbr>${last}</span>`
+			.firstElementChild;
+	}
 	const node = html`<span class="tel" dir="ltr"></span>`.firstElementChild;
-	node.classList.toggle('range', isRange(number));
 	function draw() {
-		const text = spellBriefly(number);
+		const text = spell(number);
 		const at = block && !isBlock(number) ? spell(prefixOf(block)).length : 0;
 		const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
 		node.replaceChildren(html`${shared}${text.slice(at)}`);
 	}
-	for (const end of number.split('..')) learnGrouping(end)?.then(draw);
+	learnGrouping(number)?.then(draw);
 	draw();
 	return node;
 }

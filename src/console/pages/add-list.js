@@ -100,7 +100,8 @@ export function listForm() {
 			hasColumns && html`<p><strong>${columnNote}</strong></p>`,
 			refusals(form, refused),
 			n > 0 &&
-				html`<div class="more">${warningsIn(answers)}${numberTable(t('To be added'), done)}</div>
+				html`<div class="more"><p><strong>${t('To be added')}</strong></p>
+					${warningsIn(answers)}${numberTable(t('To be added'), done)}</div>
 					<p class="buttons"><button class="main" data-write
 						@click=${onClick(() => add(done, body, refused))}>
 						${plural(n, 'Add {n} number', 'Add {n} numbers')}</button></p>`,

@@ -29,7 +29,6 @@ import {
 	parsePrefix,
 	partsOf,
 	spell,
-	spellBriefly,
 	splitNote,
 	tel,
 } from '../model/number-format.js';
@@ -231,7 +230,7 @@ function allocateBlocks(values, { item, blocks, warning, offer }, onDone) {
 	const length = !me.ocn && String(digitsOf(item.split('..')[0]).length);
 	const digits = values.digits?.trim() || length || undefined;
 	const extent = extentOf(item, blocks);
-	return confirm([blocks], spellBriefly(item), { ...values, digits, warning, extent }, onDone);
+	return confirm([blocks], spell(item), { ...values, digits, warning, extent }, onDone);
 }
 
 const digitsField = () => html`<details><summary>${t('More fields')}</summary>
@@ -260,7 +259,7 @@ async function reserve(values, { item, warning }, onDone) {
 	if (!values.reserved.trim())
 		throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
 	const requests = (await partsOf(item, 'last')).map(part => [part]);
-	return confirm(requests, spellBriefly(item), { ...values, warning }, onDone);
+	return confirm(requests, spell(item), { ...values, warning }, onDone);
 }
 
 const reservationForm = () =>

@@ -50,7 +50,7 @@ export function lineOffer(form, { text, suggestion }) {
 export function refusals(form, refused) {
 	const cells = item => [
 		item.number ? tel(item.number) : html`<bdi>${item.text}</bdi>`,
-		[wrong(item.why), ' ', item.suggestion && lineOffer(form, item)],
+		html`<div>${wrong(item.why)}<div>${item.suggestion && lineOffer(form, item)}</div></div>`,
 	];
 	return (
 		refused.length > 0 &&

@@ -126,7 +126,7 @@ class Daily(ConsoleTest):
         page.sees("Order a port")
         page.fill(number="201 556 3005", last="201 556 3029", route="sip:a@pbx.example")
         page.press("Add numbers")
-        page.sees("+1 201 556 3005–3029 is added")
+        page.sees("+1 201 556 3005..+1 201 556 3029 is added")
         self.assertIn("pbx.example", self.answer("12015563029", "NAPTR"))
         self.assertNotIn("ocn=", self.answer("12015563030"))
         page.press("Thousands-blocks")

@@ -77,13 +77,16 @@ class Typed(IntakeTest):
         self.screen("add-short-range", "This looks like a range")
         self.rings("441614960100", "old")
         page.press("Use +44 161 496 0100 to +44 161 496 0129 (30 numbers)", "Add numbers")
-        page.sees("+44 161 496 0100–0129 is added")
+        page.sees("+44 161 496 0100..+44 161 496 0129 is added")
         self.rings("441614960129", "pbx")
         self.rings("441614960130", "old")
         page.open("numbers")
         page.fill(q="0161 496 0110 to 0119")
         page.press("Use +44 161 496 0110 to +44 161 496 0119 (10 numbers)")
-        page.sees("0110–0119")
+        self.screen("numbers-one-line", "0110..+44 161 496 0119")
+        tops = "[...document.querySelectorAll('.list .range > .tel')].map(end => end.offsetTop)"
+        first, last = page.run(tops)
+        self.assertEqual(first, last)
 
     def test_pasted_list(self):
         self.assign("+441614960205", assignee="Ann", route="sip:ann@ann.example")

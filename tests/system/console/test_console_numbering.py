@@ -27,7 +27,7 @@ class Numbering(ConsoleTest):
         page.until("the dry runs are over", "window.waits")
         self.add(name_of("12015564500"), "ocn=5678", by="5678")
         page.run("openGate()")
-        self.screen("add-part", "Only a part of", "4000–4999 +1 201 556 4500: ")
+        self.screen("add-part", "Only a part of", "4000..+1 201 556 4999 +1 201 556 4500: ")
         self.assertEqual(
             self.holders("12015563999", "12015564000", "12015565009", "12015565010"),
             ["1510", None, "1510", None],
