@@ -25,6 +25,7 @@ enum csv_column {
 	CSV_RESERVED,
 	CSV_DIGITS,
 	CSV_ORIGIN,
+	CSV_NUMBER_LAST,
 	CSV_COLUMNS
 };
 

@@ -21,7 +21,8 @@ const char *const csv_column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
 	[CSV_SINCE] = "since",
 	[CSV_RESERVED] = "reserved",
 	[CSV_DIGITS] = "digits",
-	[CSV_ORIGIN] = "origin" };
+	[CSV_ORIGIN] = "origin",
+	[CSV_NUMBER_LAST] = "number_last" };
 
 /* Guess the separator: the most frequent one in the header, outside quotes. */
 static enum fields_form
@@ -169,8 +170,8 @@ add_column(struct csv_reader *reader, const struct field *field, const char *nam
 	} else if (strcmp(name, "first") == 0 || strcmp(name, "last") == 0) {
 		return csv_fail(error, reader, field,
 		    "the column '%s' is ambiguous: to allocate a range, name the columns "
-		    "'block_first' and 'block_last'; to assign its numbers, write FIRST..LAST in "
-		    "'number'",
+		    "'block_first' and 'block_last'; to assign its numbers, name them "
+		    "'number' and 'number_last'",
 		    name);
 	} else if (strcmp(name, "pin") == 0) {
 		return csv_fail(error, reader, field,

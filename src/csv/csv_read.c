@@ -123,13 +123,25 @@ parse_allocation(
 	return OK;
 }
 
-/* Read the column `number`, or else `block_first` and `block_last`; and `digits`. */
+/* Write FIRST..LAST. */
+static struct blob
+join_ends(struct writer *w, struct blob first, struct blob last)
+{
+	write_bytes(w, first.data, first.len);
+	write_bytes(w, "..", 2);
+	write_bytes(w, last.data, last.len);
+	return (struct blob){ w->start, writer_len(w) };
+}
+
+/* Read the columns `number` and `number_last`, or else `block_first` and `block_last`; and
+ * `digits`. */
 static enum status
 read_numbers(struct csv_reader *reader, struct row_error *error)
 {
 	const struct field *field = reader->columns[CSV_NUMBER];
 	const struct blob first = cell_text(reader->columns[CSV_BLOCK_FIRST]);
 	const struct blob last = cell_text(reader->columns[CSV_BLOCK_LAST]);
+	const struct blob range_end = cell_text(reader->columns[CSV_NUMBER_LAST]);
 	const bool has_ends = first.len > 0 || last.len > 0 || field == NULL;
 	struct digits_range *digits = &reader->digits;
 	struct blob text = cell_text(field);
@@ -139,15 +151,17 @@ read_numbers(struct csv_reader *reader, struct row_error *error)
 	struct spelling number;
 
 	if (has_ends) {
+		const bool has_number = text.len + range_end.len > 0;
 		field = reader->columns[CSV_BLOCK_FIRST];
-		write_bytes(&w, first.data, first.len);
-		write_bytes(&w, "..", 2);
-		write_bytes(&w, last.data, last.len);
-		if (text.len > 0 || first.len == 0 || last.len == 0 || w.bad)
+		text = join_ends(&w, first, last);
+		if (has_number || first.len == 0 || last.len == 0 || w.bad)
 			return csv_fail(error, reader, field,
 			    "expected either 'number', or a number in both 'block_first' and "
 			    "'block_last'");
-		text = (struct blob){ joined, writer_len(&w) };
+	} else if (range_end.len > 0) {
+		text = join_ends(&w, text, range_end);
+		if (w.bad)
+			return csv_fail(error, reader, field, "it is too long for a range");
 	}
 	/* A plan may have lengths that the library does not know. They then
 	 * also hold for the numbers further down in the file. */

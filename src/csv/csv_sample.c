@@ -8,6 +8,7 @@
 #include "csv/cell.h"
 
 #include <string.h>
+#include <strings.h>
 
 enum { SAMPLE_ROWS = 5 };
 
@@ -26,6 +27,14 @@ is_route(const char *cell, const struct dial_plan *plan)
 {
 	(void)plan;
 	return strncmp(cell, "sip:", 4) == 0 || strncmp(cell, "sips:", 5) == 0;
+}
+
+/* A column of names has few digits, unlike one of customer numbers. */
+static bool
+is_name(const char *cell, const struct dial_plan *plan)
+{
+	(void)plan;
+	return strpbrk(cell, "0123456789") == NULL;
 }
 
 /* Whether most of a column's cells that are not empty pass a test. */
@@ -55,7 +64,7 @@ names_subscriber(const char *heading)
 		if (strcasestr(heading, words[i]) != NULL)
 			return true;
 	}
-	return false;
+	return strcasecmp(heading, "name") == 0;
 }
 
 /* @return what a column with an unknown heading seems to hold, or NULL. */
@@ -70,7 +79,7 @@ guess_name(const json_t *column, const struct dial_plan *plan)
 		return "route";
 	if (has_mostly(column, is_number, plan))
 		return "number";
-	return names_subscriber(heading) ? "assignee" : NULL;
+	return names_subscriber(heading) && has_mostly(column, is_name, plan) ? "assignee" : NULL;
 }
 
 /* Give a name to each column whose guess is obvious: no other column has or wants that name. For
@@ -83,8 +92,14 @@ suggest_names(json_t *columns, const struct dial_plan *plan)
 	bool has_blocks = false;
 
 	for (size_t i = 0; i < n; i++) {
-		const json_t *column = json_array_get(columns, i);
+		json_t *column = json_array_get(columns, i);
 		names[i] = json_string_value(json_object_get(column, "name"));
+		/* Our column `from` names a carrier, but "From" often begins a range. */
+		if (names[i] != NULL && strcmp(names[i], "from") == 0 &&
+		    has_mostly(column, is_number, plan)) {
+			json_object_del(column, "name");
+			names[i] = NULL;
+		}
 		if (names[i] == NULL)
 			names[i] = guess_name(column, plan);
 		else if (strcmp(names[i], "block_first") == 0 ||

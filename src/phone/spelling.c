@@ -715,17 +715,14 @@ spelling_is_letterhead(const struct spelling *spelling, struct reason *reason)
 
 /* --- both steps */
 
-/* Say how to write 0113 496 0xxx, which could be a block or a PBX.
+/* Read a text like 0113 496 0xxx. @param n_digits out: the length of its numbers.
  * @return false: the text has another form. */
 static bool
-advise_block(struct spelling *spelling, struct reason *reason, struct blob text,
-    const struct country *country)
+read_masked(struct tn *prefix, unsigned *n_digits, struct blob text, const struct country *country)
 {
 	char buffer[PLAIN_MAX];
 	char *plain = make_plain(buffer, text, NULL);
 	struct spelling first = { 0 };
-	char block[TN_TEXT_MAX];
-	char range[RANGE_TEXT];
 	unsigned n_masked = 0;
 
 	if (plain == NULL)
@@ -739,8 +736,23 @@ advise_block(struct spelling *spelling, struct reason *reason, struct blob text,
 	if (n_masked == 0 || !read_single(&first, blob_of_text(plain), country, NULL) ||
 	    tn_count(first.range.first) <= n_masked)
 		return false;
-	spelling->block_digits = tn_count(first.range.first);
-	const struct tn prefix = tn_prefix(first.range.first, spelling->block_digits - n_masked);
+	*n_digits = tn_count(first.range.first);
+	*prefix = tn_prefix(first.range.first, *n_digits - n_masked);
+	return true;
+}
+
+/* Say how to write 0113 496 0xxx, which could be a block or a PBX.
+ * @return false: the text has another form. */
+static bool
+advise_block(struct spelling *spelling, struct reason *reason, struct blob text,
+    const struct country *country)
+{
+	char block[TN_TEXT_MAX];
+	char range[RANGE_TEXT];
+	struct tn prefix;
+
+	if (!read_masked(&prefix, &spelling->block_digits, text, country))
+		return false;
 	reason_set(reason,
 	    "x is no digit: write %s for one subscriber's numbers, or %s* for a block",
 	    range_format(range, range_of_block(prefix, spelling->block_digits)),
@@ -854,7 +866,13 @@ spelling_suggest_range(struct range *out, struct blob text, const struct dial_pl
 	char buffer[PLAIN_MAX];
 	const char *plain = make_plain(buffer, text, NULL);
 	size_t at = plain != NULL ? strlen(plain) : 0;
+	unsigned n_digits;
+	struct tn prefix;
 
+	if (read_masked(&prefix, &n_digits, text, &plan->country)) {
+		*out = range_of_block(prefix, n_digits);
+		return true;
+	}
 	for (unsigned i = 0; i < SEPARATORS_TRIED && at > 0; i++) {
 		while (at > 0 && !is_range_mark(plain[at - 1]))
 			at--;

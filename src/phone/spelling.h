@@ -78,9 +78,10 @@ bool spelling_is_ambiguous(const struct spelling *spelling, struct reason *reaso
 bool spelling_is_letterhead(const struct spelling *spelling, struct reason *reason);
 
 /*
- * Find the range that a text probably abbreviates, such as "020 7946 0100-0129" or
- * "(11) 3333-0100 a 0129". This is a guess, so show it to a person and never store it unasked.
- * @return false: the text does not begin with a valid number that a higher end follows.
+ * Find the range that a text probably abbreviates, such as "020 7946 0100-0129",
+ * "(11) 3333-0100 a 0129" or "020 7946 01xx". This is a guess, so show it to a person and never
+ * store it unasked.
+ * @return false: the text has none of these forms, or its end is not above its beginning.
  */
 bool spelling_suggest_range(struct range *out, struct blob text, const struct dial_plan *plan);
 

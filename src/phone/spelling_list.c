@@ -2,6 +2,7 @@
 #include "phone/spelling_list.h"
 
 #include "base/text.h"
+#include "dns/name.h"
 
 #include <string.h>
 
@@ -78,12 +79,13 @@ take_cell(struct blob *line, const char *separators)
 static bool
 continues_item(struct blob rest)
 {
-	static const char *const words[] = { "to", "thru", "through", "bis", "\u00e0" };
+	static const char *const words[] = { "to", "thru", "through", "bis", "\u00e0", "au", "a",
+		"al", "hasta", "at\u00e9", "tot", "till" };
 	static const char *const signs[] = { "-", "..", "\u2013", "\u2014", "\u2026" };
 	const struct blob word = take_until(&rest, " ");
 
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-		if (blob_is(word, words[i]))
+		if (word.len == strlen(words[i]) && dns_equal(word.data, words[i], word.len))
 			return true;
 	}
 	for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++) {

@@ -151,7 +151,8 @@ export function readInteger(values, name) {
 export const formError = () => html`<p class="wrong form-error" role="alert"></p>`;
 
 // Show a problem at its field, or else in the form's formError. An empty text clears it. `offer`
-// is a button that corrects the problem.
+// is a button that corrects the problem. The field gets the event 'refused', with the element that
+// shows the text.
 export function refuse(form, name, text = '', offer) {
 	const input = (name && form.elements[name]) || (!$('.form-error', form) && form.elements[0]);
 	const place = input
@@ -161,6 +162,7 @@ export function refuse(form, name, text = '', offer) {
 	if (!input) return;
 	input.setAttribute('aria-invalid', !!text);
 	if (!text) return;
+	input.dispatchEvent(new CustomEvent('refused', { bubbles: true, detail: $(place, form) }));
 	input.closest('details')?.setAttribute('open', '');
 	input.focus();
 }

@@ -71,8 +71,8 @@ export function audienceOf(name) {
 export function routeAdvice(ocn) {
 	const host = /@([^;?]+)/.exec(carriers.get(ocn)?.default_route)?.[1];
 	return t(
-		'To divert calls to a mobile, write {divert}, where MOBILE is its number with the country code. To suspend the number, write none.',
-		{ divert: `sip:+MOBILE@${host ?? t('your-gateway')}` },
+		'To divert calls to a mobile or another number, write {divert}, where NUMBER begins with the country code. To suspend the number, write none.',
+		{ divert: `sip:+NUMBER@${host ?? t('your-gateway')}` },
 	);
 }
 

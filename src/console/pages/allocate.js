@@ -245,6 +245,8 @@ const digitsField = () => html`<details><summary>${t('More fields')}</summary>
 const blockForm = () =>
 	rangeForm(
 		[
+			me.ocn &&
+				html`<p class="field">${t('Your key takes blocks from an open pool. To enter any other block, sign in with the authority’s key.')}</p>`,
 			endFields(
 				countryNote(),
 				t('If the range is more than one block, you get all of them.'),

@@ -6,6 +6,7 @@ import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base
 import { isBlock, numberAddress, parse, parsePrefix, spell } from '../model/number-format.js';
 import * as session from '../model/session.js';
 import { authority, isStaff, me, registry } from '../model/session.js';
+import { offerRoute } from '../ui/route-offer.js';
 import { addNumber } from './add.js';
 import { allocate } from './allocate.js';
 import { cancelLink } from './cancel.js';
@@ -313,6 +314,7 @@ $('.skip').addEventListener('click', event => {
 addEventListener('submit', event => event.preventDefault(), true); // no form leaves the page
 for (const type of ['click', 'keydown']) addEventListener(type, session.keepAlive, true);
 addEventListener('beforeunload', event => $('dialog.batch') && event.preventDefault());
+addEventListener('refused', offerRoute);
 addEventListener('stale', ({ detail }) => show({ isNew: false, news: detail }));
 addEventListener('hashchange', () => {
 	for (const dialog of document.querySelectorAll('dialog')) dialog.close();

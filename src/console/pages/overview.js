@@ -253,9 +253,11 @@ export async function overview(query) {
 			periods.hidden = !isShown;
 			return isShown && makeCards();
 		});
+	const utilizationLink =
+		!isEmpty && html`<a class="button" href="#/numbers?kind=block">${t('Utilization')}</a>`;
 	const cards = ownOcn()
 		? carrierCards(period, ifPorts, isEmpty)
 		: authorityCards(period, ifPorts);
-	return html`${pageHeading(t('Overview'), [periods, addButton()])}
+	return html`${pageHeading(t('Overview'), [periods, utilizationLink, addButton()])}
 		<div class="cards">${isEmpty && mayChange() && beginCard()}${cards}</div>`;
 }

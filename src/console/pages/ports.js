@@ -1,5 +1,6 @@
-// Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`,
-// `n` and `q` filter the list of orders.
+// Ports. `id` in the address is one order; `again` repeats one; `view` is new, codes or new-codes;
+// `state`, `direction`, `n` and `q` filter the list of orders.
+import * as api from '../base/api.js';
 import { NoSuchPage } from '../base/api.js';
 import { addressOf, field, html, pageHeading } from '../base/dom.js';
 import { t } from '../base/text.js';
@@ -7,17 +8,16 @@ import { parse, parseNumberOrBlock, spell } from '../model/number-format.js';
 import { may, me, ownOcn, readCarriers, registry } from '../model/session.js';
 import { codeForm, openCodes } from '../ports/codes.js';
 import { orderForm } from '../ports/form.js';
-import { STATES, orderList, orderPage } from '../ports/orders.js';
+import { STATES, orderLink, orderList, orderPage } from '../ports/orders.js';
 import { filteredList, searchField } from '../ui/filter.js';
 
-let handed; // what another page has passed on: there may be too many numbers for an address
+let handed = []; // numbers from another page: there may be too many for an address
 const kept = new Map(); // the forms keep their lists and results while one looks at other pages
 let keptFor; // the carrier that those forms do not ask for
 
-// Go to the form that ports these numbers 'in', or creates codes to port them 'out'. `earlier` is
-// the closed order that the new one repeats.
-export function goPort(direction, numbers, earlier) {
-	handed = { numbers: [...numbers], earlier };
+// Go to the form that ports these numbers 'in', or creates codes to port them 'out'.
+export function goPort(direction, numbers) {
+	handed = [...numbers];
 	location.hash = `#/ports?view=${direction === 'in' ? 'new' : 'new-codes'}`;
 }
 
@@ -26,13 +26,27 @@ const hasCodes = () => !!me.ocn && !registry.sole_carrier;
 const orderTitle = () => (registry.sole_carrier ? t('Port in') : t('New port order'));
 const back = () => html`<p class="back"><a href="#/ports">${t('All port orders')}</a></p>`;
 
-function formPage(title, make, typed) {
-	const { numbers = typed ?? [], earlier } = handed ?? {};
-	handed = undefined;
+function requirePortRight() {
 	if (!may('port')) throw new NoSuchPage(t('Your key may not do this.'));
-	if (numbers.length || !kept.has(make))
-		kept.set(make, make(numbers.map(spell).join('\n'), earlier));
+}
+
+function formPage(title, make, numbers = handed.splice(0)) {
+	requirePortRight();
+	if (numbers.length || !kept.has(make)) kept.set(make, make(numbers.map(spell).join('\n')));
 	return html`${back()}<h1>${title}</h1>${kept.get(make)}`;
+}
+
+// This form is made from the address each time, and is not kept. So a reload cannot lose the terms
+// of the earlier order, and they cannot get into the next order for somebody else.
+async function againPage(id) {
+	requirePortRight();
+	const [earlier] = await Promise.all([
+		api.get(`ports/${encodeURIComponent(id)}`),
+		readCarriers(),
+	]);
+	return html`${back()}<h1>${t('Order again')}</h1>
+		<p>${t('The new order gets the terms of the order for {numbers}. Check the numbers, and then correct what was wrong.', { numbers: orderLink(earlier) })}</p>
+		${orderForm(earlier.numbers.map(spell).join('\n'), earlier)}`;
 }
 
 function head(current) {
@@ -92,8 +106,8 @@ export async function ports(query) {
 	const typed = query.get('n')?.split(',').filter(Boolean);
 	const numbers = typed && (await Promise.all(typed.map(text => parse(text))));
 	const view = query.get('view');
-	if (query.get('id'))
-		return html`${back()}${await orderPage(query.get('id'), order => goPort('in', order.numbers, order))}`;
+	if (query.get('id')) return html`${back()}${await orderPage(query.get('id'))}`;
+	if (query.get('again')) return againPage(query.get('again'));
 	if (view?.startsWith('new')) await readCarriers();
 	if (keptFor !== ownOcn()) kept.clear();
 	keptFor = ownOcn();

@@ -395,11 +395,10 @@ async function readLines(text, column, typed) {
 			t('This field is for one number or range. For a list, empty it and use a column.'),
 			'secret',
 		);
-	// Only the registrar can tell that a list has no secrets.
-	if (!hasColumns && !lines.some(line => line.error)) writeDraft('port-order', text);
 	for (const item of items)
 		item.secret = (column ? item.cells?.[column - 2] : typed)?.replace(/\s/g, '');
-	return { items, hasColumns };
+	// Only the registrar can tell that a list has no secrets.
+	return { items, hasColumns, isPlain: !hasColumns && !lines.some(line => line.error) };
 }
 
 function listFields(text) {
@@ -447,7 +446,9 @@ export function orderForm(text, earlier) {
 
 	const send = submitting(async ({ lines, column, secret, carrier }) => {
 		const to = own ?? chosenCarrier(carrier);
-		const { items, hasColumns } = await readLines(lines, column, secret.trim());
+		const { items, hasColumns, isPlain } = await readLines(lines, column, secret.trim());
+		// A draft has only the numbers, so it must not pass for a repeated order with its terms.
+		if (isPlain && !earlier) writeDraft('port-order', lines);
 		showProofField(listForm, hasColumns);
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),

@@ -1,7 +1,7 @@
 // Port orders: their lists, the page of one, and the steps that people take (doc/guides/porting.md).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';
+import { addressOf, ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
 import { LABELS, TEXT_FIELDS, fieldValue, shownRoute } from '../model/fields.js';
@@ -326,8 +326,7 @@ function valuesOf(order) {
 	return values.length > 0 && html`<div class="beside more">${values.map(section)}</div>`;
 }
 
-// `orderAgain` gets an order that came to nothing.
-export async function orderPage(id, orderAgain) {
+export async function orderPage(id) {
 	const order = await api.get(`ports/${encodeURIComponent(id)}`).catch(problem => {
 		if (problem.status !== 404) throw problem;
 	});
@@ -336,7 +335,10 @@ export async function orderPage(id, orderAgain) {
 		<p>${t('The link is incomplete, or the order is between other carriers.')}</p>`;
 	const steps = actions().filter(step => step.fits(order));
 	if (!isOpen(order) && order.state !== 'completed' && order.to.ocn === me.ocn)
-		steps.push({ label: t('Order again'), act: () => orderAgain(order) });
+		steps.push({
+			label: t('Order again'),
+			act: () => (location.hash = addressOf('ports', { again: id })),
+		});
 	const button = ({ label, act }) =>
 		html`<button data-write="port" @click=${() => act([order])}>${label}</button>`;
 	const party = ({ ocn }) => [

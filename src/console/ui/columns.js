@@ -19,7 +19,8 @@ function choices() {
 	const values = [...new Set([...COMMON_FIELDS, ...TEXT_FIELDS])];
 	return {
 		[IGNORE]: t('Ignore this column'),
-		number: t('Number or range'),
+		number: t('Number, or start of a range'),
+		number_last: t('Last number of a range'),
 		...Object.fromEntries(values.map(name => [name, label(name)])),
 		block_first: t('First number of a block'),
 		block_last: t('Last number of a block'),

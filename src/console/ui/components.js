@@ -44,7 +44,8 @@ export const state = (look, word) => html`<span class=${`state ${look}`}>${word}
 export function usageBar(part, size) {
 	if (!size) return figure(part);
 	const percent = Math.floor((part * 100) / size);
-	const bar = html`<span class="use"><i></i>${percent} %</span>`.firstElementChild;
+	const bar = html`<span class="use"><i></i>${part && !percent ? '<1' : percent} %</span>`
+		.firstElementChild;
 	bar.style.setProperty('--part', `${percent}%`);
 	return bar;
 }

@@ -261,6 +261,9 @@ export function editor(num, notes, onPoint) {
 		if (!Object.keys(changed).length) return;
 		const answer = await save(num, changed, seen).finally(drawBar);
 		writeDraft(number);
+		// Whoever suspends a number needs no warning that it has no route.
+		if (changed.route === 'none')
+			answer.warnings = answer.warnings?.filter(({ code }) => code !== 'no-route');
 		report(
 			t('{number} is saved. Public values reach callers within minutes.', {
 				number: spell(number),

@@ -4,6 +4,8 @@ import { field, html, table, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { countIn, parseList, rangeOffer, tel } from '../model/number-format.js';
 
+const BULLETS = /^ *[•·*–-] +/gm; // of a list in an e-mail
+
 export const linesField = value =>
 	field({
 		label: t('Numbers'),
@@ -20,7 +22,7 @@ export const linesField = value =>
 // Have the registrar read the list. Each line gives an item for each part of its range, or one item
 // with `error`. An item has the further `cells` of its line, and `hasColumns` says if any are filled.
 export async function readPasted(text) {
-	const lines = await parseList(text, { table: true });
+	const lines = await parseList(text.replace(BULLETS, ''), { table: true });
 	function itemsOf({ text, error, suggestion, parts, cells, warning, open_plan: isOpenPlan }) {
 		if (error) return [{ text, error: sentence(error), suggestion }];
 		const isPart = parts.length > 1;

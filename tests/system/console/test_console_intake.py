@@ -111,10 +111,20 @@ class Typed(IntakeTest):
             self.rings(number, "pbx")
         self.rings("441614960205", "ann")
 
+    def test_list_from_an_e_mail_drops_no_number_unnoticed(self):
+        lines = "• 0161 496 0400\n0161 496 0410 al 0161 496 0419\n0161 496 0420, 0161 496 0421"
+        page = self.sign_in("1510", "add?mode=list")
+        page.fill(lines=lines, route="pbx.example")
+        page.press("Check numbers", f"Use {PBX}", "Check numbers")
+        page.sees("1 can be added, 2 not", "Its line has another number", "(10 numbers)")
+        page.press("Add 1 number")
+        page.sees("1 number added")
+        self.rings("441614960400", "pbx")
+
     def test_route_field_says_how_to_divert_and_suspend(self):
         self.assign("+441614960300", assignee="Baker Dental", route=PBX)
         page = self.sign_in("1510", "numbers/+441614960300")
-        self.screen("number-one-form", "write sip:+MOBILE@", "To suspend the number, write none")
+        self.screen("number-one-form", "write sip:+NUMBER@", "To suspend the number, write none")
         self.assertEqual(page.run("document.querySelectorAll('main form').length"), 1)
         self.assertNotIn("Calls go to", page.text())
         page.fill(route="sip:+447700900123@gateway.example")
@@ -124,6 +134,7 @@ class Typed(IntakeTest):
         page.fill(route="none")
         page.press("Save 1 change")
         page.sees("→ none")
+        self.assertNotIn("set its route", page.text())
         self.is_unrouted("441614960300")
 
 
@@ -191,7 +202,10 @@ class Orders(IntakeTest):
 
     def order_again(self, order):
         page = self.sign_in("5678", f"ports?id={order}")
-        page.press("Order again", "Check numbers")
+        page.press("Order again")
+        page.sees("The new order gets the terms")
+        page.go(page.run("location.href").replace(page.run("location.search"), ""))  # a reload
+        page.press("Check numbers")
         page.sees("can be ported")
         return page
 
@@ -232,6 +246,18 @@ class Orders(IntakeTest):
         page.press("Approve")
         page.sees("Completed")
         self.rings("551133330100", "sbc")
+
+    def test_terms_do_not_get_into_the_next_order(self):
+        self.assign("+441614960300", "+441614960301")
+        page = self.order_again(self.rejected("+441614960300", set={"route": PBX}))
+        page.press("Ports", "New port order")
+        page.fill(lines="0161 496 0301")
+        page.press("Check numbers", "Place 1 order")
+        page.sees("1 order placed")
+        self.client("1510").ok(
+            "POST", f"/v1/ports/{self.open_order('+441614960301')['id']}/approve", {}
+        )
+        self.rings("441614960301", "sbc")
 
     def test_due_time_that_has_passed_is_asked_for(self):
         self.assign("+441614960200")

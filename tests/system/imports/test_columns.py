@@ -64,6 +64,13 @@ class Columns(unittest.TestCase):
         self.run_import(EXPORT.split("\n", 1)[1], "2=number", "5=route", "*=ignore")
         self.assertIn("pbx.example", self.route_of("442079460100"))
 
+    def test_range_in_two_columns(self):
+        rows = f"Start,End,Route\n020 7946 0100,020 7946 0109,{ROUTE}\n020 7946 0200,,{ROUTE}\n"
+        self.run_import(rows, "Start=number", "End=number_last")
+        for digits in "442079460109", "442079460200":
+            self.assertIn("pbx.example", self.route_of(digits))
+        self.assertEqual(self.route_of("442079460110"), "")
+
     def test_only_the_obvious_is_suggested(self):
         def names(text):
             return [column.get("name") for column in self.sample(text)]
@@ -76,4 +83,6 @@ class Columns(unittest.TestCase):
         )
         self.assertEqual(names("DDI;Mobile\n020 7946 0100;07400 123456\n"), [None, None])
         self.assertEqual(names("number;Mobile\n020 7946 0100;07400 123456\n"), ["number", None])
+        self.assertEqual(names("From,To\n020 7946 0100,020 7946 0129\n"), [None, None])
+        self.assertEqual(names("Client ID,Name\nC-17,Baker\n"), [None, "assignee"])
         self.assertEqual(names("Range\n020 7946 0100-0129\n"), ["number"])
