@@ -877,7 +877,7 @@ spelling_suggest_range(struct range *out, struct blob text, const struct dial_pl
 		while (at > 0 && !is_range_mark(plain[at - 1]))
 			at--;
 		const char *tail = plain + at;
-		while (at > 0 && is_range_mark(plain[at - 1]))
+		while (at > 0 && (is_range_mark(plain[at - 1]) || plain[at - 1] == ' '))
 			at--;
 		if (read_abbreviated(out, (struct blob){ (const uint8_t *)plain, at }, tail, plan))
 			return true;

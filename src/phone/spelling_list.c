@@ -10,8 +10,9 @@ enum {
 	WORDS_MAX = 16,     /* of one number or range */
 	WHOLE_WORD_MIN = 9, /* characters of a word that is no area code */
 	AREA_DIGITS = 4,
-	RUN_DIGITS_MAX = 40, /* of a range with its exit codes */
-	ALIKE_LEN = 3,       /* first characters that the numbers of a list share */
+	RUN_DIGITS_MAX = 40,   /* of a range with its exit codes */
+	ALIKE_LEN = 3,         /* first characters that the numbers of a list share */
+	LINKING_WORDS_MAX = 3, /* as in "tot en met" */
 };
 
 struct list {
@@ -74,20 +75,44 @@ take_cell(struct blob *line, const char *separators)
 	return take_until(line, separators);
 }
 
+/* Whether a text begins with a digit, perhaps behind a sign as in "+44", "(020)" and "-99". */
+static bool
+begins_with_digits(struct blob text)
+{
+	const size_t at = text.len > 0 && ascii_is_one_of(text.data[0], "+(-");
+
+	return at < text.len && ascii_is_digit(text.data[at]);
+}
+
+/* Whether a text begins with words that lead to more digits, as "to 0129", "t/m 0129" and "& 0101"
+ * do. A word with a capital letter is rather a name, as in "Suite 200". */
+static bool
+leads_to_digits(struct blob text)
+{
+	for (size_t n = 0; n < LINKING_WORDS_MAX; n++) {
+		const struct blob word = take_until(&text, " ");
+		text = text_trim(text);
+		for (size_t i = 0; i < word.len; i++) {
+			if (ascii_is_one_of(word.data[i], "0123456789+") ||
+			    word.data[i] != dns_lower(word.data[i]))
+				return false;
+		}
+		if (begins_with_digits(text))
+			return true;
+	}
+	return false;
+}
+
 /* Whether the text behind a number belongs to it. "A - B" must be refused as a whole, and not
  * pass for a number with a column. */
 static bool
 continues_item(struct blob rest)
 {
-	static const char *const words[] = { "to", "thru", "through", "bis", "\u00e0", "au", "a",
-		"al", "hasta", "at\u00e9", "tot", "till" };
 	static const char *const signs[] = { "-", "..", "\u2013", "\u2014", "\u2026" };
-	const struct blob word = take_until(&rest, " ");
 
-	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-		if (word.len == strlen(words[i]) && dns_equal(word.data, words[i], word.len))
-			return true;
-	}
+	if (leads_to_digits(rest))
+		return true;
+	const struct blob word = take_until(&rest, " ");
 	for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++) {
 		const size_t len = strlen(signs[i]);
 		if (word.len >= len && memcmp(word.data, signs[i], len) == 0 &&

@@ -4,7 +4,7 @@ import * as api from '../base/api.js';
 import { $, figure, formError, html, onClick, present, submitting, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { COMMON_FIELDS } from '../model/fields.js';
-import { countIn, coverageNote, digitsOf, isBlock, tel } from '../model/number-format.js';
+import { countIn, coverageNote, isBlock, tel } from '../model/number-format.js';
 import { ownOcn } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import { carrierField, chosenCarrier, formPage, paragraphs, sheetNote } from '../ui/components.js';
@@ -44,11 +44,6 @@ async function addItems(title, items, body, query) {
 const warningsIn = answers =>
 	paragraphs(api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }));
 
-// Whether the text after a line's number begins with another one. That may be the next number, the
-// end of a range or a contact, and ignoring it would add only a part of what was meant.
-const hasSecondNumber = ({ cells: [next = ''] }) =>
-	/^[+(\d][\d ().-]*$/.test(next) && digitsOf(next).length >= 7 && !/^\d{4}-\d\d-/.test(next);
-
 // Divide the items of a list into those `wanted`, each only once, and those `unread`.
 function sortOut(items) {
 	const [wanted, unread] = [new Map(), []];
@@ -56,11 +51,6 @@ function sortOut(items) {
 		if (item.error) unread.push({ ...item, why: item.error });
 		else if (isBlock(item.number))
 			unread.push({ ...item, why: t('This is a block. Choose “A block” above.') });
-		else if (hasSecondNumber(item))
-			unread.push({
-				...item,
-				why: t('Its line has another number. Write one number or range per line.'),
-			});
 		else wanted.set(item.number, { ...item, count: countIn(item.number) });
 	}
 	return { wanted: [...wanted.values()], unread };

@@ -226,7 +226,13 @@ function extentOf(range, blocks) {
 function allocateBlocks(values, { item, blocks, warning, offer }, onDone) {
 	if (isBlock(item)) return confirm([[item]], spell(item), { ...values, warning }, onDone);
 	if (offer) throw new Problem(SHORT_RANGE, 'first', { offer });
-	if (!isRange(item)) throw new Problem(t('Write the last number of the block.'), 'last');
+	if (!isRange(item))
+		throw new Problem(
+			t(
+				'Write the last number of the block. For a single number, choose “A number or range” above.',
+			),
+			'last',
+		);
 	const length = !me.ocn && String(digitsOf(item.split('..')[0]).length);
 	const digits = values.digits?.trim() || length || undefined;
 	const extent = extentOf(item, blocks);

@@ -339,11 +339,7 @@ function termsForm(earlier, onDone) {
 		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
 		onDone(done, left);
 	});
-	function onReset() {
-		earlier = lost = undefined;
-		$('.kept', form)?.remove();
-		$('.due', form).hidden = true;
-	}
+	const onReset = () => ($('.due', form).hidden = true);
 	const form = html`<form class="port more" novalidate @submit=${send} @reset=${onReset}>
 		${termsFields()}${keptValues(earlier)}${formError()}
 		<p class="buttons"><button class="main" data-write="port"></button></p>
@@ -389,7 +385,7 @@ function placedOrders(done) {
 // Read the list, and give each item its `secret`: the one that was typed, or else that in `column`,
 // which counts from 1.
 async function readLines(text, column, typed) {
-	const { items, lines, hasColumns } = await readPasted(text);
+	const { items, lines, hasColumns } = await readPasted(text, { hasSecrets: !!column });
 	if (typed && (lines.length > 1 || column))
 		throw new Problem(
 			t('This field is for one number or range. For a list, empty it and use a column.'),
@@ -433,7 +429,10 @@ export function orderForm(text, earlier) {
 
 	const termsFor = termsForm(earlier, (done, left) => {
 		refused = [...left, ...refused];
-		if (!refused.length) {
+		if (!refused.length && earlier) {
+			// The page promises the earlier terms, so it must not offer an empty form next.
+			listForm.remove();
+		} else if (!refused.length) {
 			for (const form of page.querySelectorAll('form')) form.reset();
 			showProofField(listForm);
 			writeDraft('port-order');
@@ -458,6 +457,10 @@ export function orderForm(text, earlier) {
 		);
 		const orders = ordersOf(done);
 		const good = figure(orders.flatMap(order => order.numbers).length);
+		const columnNote =
+			!column &&
+			hasColumns &&
+			html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`;
 		refused = failed;
 		present(
 			place,
@@ -468,15 +471,13 @@ export function orderForm(text, earlier) {
 			orders.length
 				? [
 						items.some(item => item.isPart) && html`<p>${splitNote()}</p>`,
-						!column &&
-							hasColumns &&
-							html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`,
+						columnNote,
 						orders.some(order => !order.isNew) && plan(orders),
 						coverage(done.filter(item => item.isNew)),
 						refusals(listForm, refused),
 						termsFor(done, carriers.get(to)),
 					]
-				: refusals(listForm, refused),
+				: [columnNote, refusals(listForm, refused)],
 		);
 	});
 	// What was checked cannot be ordered once the list says something else.

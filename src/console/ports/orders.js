@@ -334,7 +334,7 @@ export async function orderPage(id) {
 		return html`<h1>${t('No such order')}</h1>
 		<p>${t('The link is incomplete, or the order is between other carriers.')}</p>`;
 	const steps = actions().filter(step => step.fits(order));
-	if (!isOpen(order) && order.state !== 'completed' && order.to.ocn === me.ocn)
+	if (!isOpen(order) && order.state !== 'completed' && order.to.ocn === ownOcn())
 		steps.push({
 			label: t('Order again'),
 			act: () => (location.hash = addressOf('ports', { again: id })),

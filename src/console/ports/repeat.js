@@ -41,7 +41,7 @@ export function keptValues(order) {
 	]);
 	return (
 		list.length > 0 &&
-		html`<div class="kept more"><p>${t('The new order also keeps these values:')}</p>${facts(list)}</div>`
+		html`<div class="more"><p>${t('The new order also keeps these values:')}</p>${facts(list)}</div>`
 	);
 }
 

@@ -2,9 +2,11 @@
 import { Problem, sentence } from '../base/api.js';
 import { field, html, table, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { countIn, parseList, rangeOffer, tel } from '../model/number-format.js';
+import { countIn, digitsOf, parseList, rangeOffer, tel } from '../model/number-format.js';
 
 const BULLETS = /^ *[•·*–-] +/gm; // of a list in an e-mail
+const DATE = /^(\d{4}-\d\d-\d\d|\d\d[.-]\d\d[.-]\d{4})\b/;
+const NUMBER_DIGITS_MIN = 9;
 
 export const linesField = value =>
 	field({
@@ -19,12 +21,29 @@ export const linesField = value =>
 		),
 	});
 
+// Whether the text after a line's number begins with another one. That may be the next number, the
+// end of a range or a contact, and ignoring it would use only a part of what was meant. A date or a
+// short account number does not count.
+function hasSecondNumber({ text, cells: [next = ''] }) {
+	const [start = ''] = next.match(/^[+(\d][\d ().-]*/) ?? [];
+	const enough = Math.min(NUMBER_DIGITS_MIN, digitsOf(text).length);
+	return digitsOf(start).length >= enough && !DATE.test(start);
+}
+
 // Have the registrar read the list. Each line gives an item for each part of its range, or one item
 // with `error`. An item has the further `cells` of its line, and `hasColumns` says if any are filled.
-export async function readPasted(text) {
+// With `hasSecrets`, the cells have PINs, which may look like numbers.
+export async function readPasted(text, { hasSecrets } = {}) {
 	const lines = await parseList(text.replace(BULLETS, ''), { table: true });
 	function itemsOf({ text, error, suggestion, parts, cells, warning, open_plan: isOpenPlan }) {
 		if (error) return [{ text, error: sentence(error), suggestion }];
+		if (!hasSecrets && hasSecondNumber({ text, cells }))
+			return [
+				{
+					text,
+					error: t('Its line has another number. Write one number or range per line.'),
+				},
+			];
 		const isPart = parts.length > 1;
 		return parts.map(number => ({ number, cells, warning, isOpenPlan, isPart }));
 	}
