@@ -165,6 +165,18 @@ cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *err
 	return OK;
 }
 
+json_t *
+cell_value(const struct csv_reader *reader, const struct field *field, enum value_form form)
+{
+	const struct blob text = cell_text(field);
+	const struct blob host = text_trim(text);
+
+	if (field != reader->hosts || host.len == 0 || blob_is(host, "none") ||
+	    memchr(host.data, '@', host.len) != NULL)
+		return value_from_text(form, text);
+	return json_sprintf("sip:{number}@%.*s", (int)host.len, (const char *)host.data);
+}
+
 struct value_check {
 	const struct csv_reader *reader;
 	struct subject subject;
@@ -244,7 +256,7 @@ cell_check(const struct csv_reader *reader, size_t i, struct row_error *error)
 	if (status != OK || type == NULL || field->text.len == 0 || blob_is(field->text, "-"))
 		return status;
 	const struct value value = { .name = name,
-		.json = value_from_text(type->form, cell_text(field)),
+		.json = cell_value(reader, field, type->form),
 		.form = type->form,
 		.is_private = value_is_private(type) };
 	if (!values_convert(&sink, &value, 1))

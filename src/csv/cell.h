@@ -34,6 +34,11 @@ MUST_CHECK enum status csv_read_fields(struct csv_reader *reader, struct row_err
 /* The unescaped text of a cell. @param field NULL if the file has no such column. */
 struct blob cell_text(const struct field *field);
 
+/* The value of a cell that is not empty, as value_from_text reads it. A server in the column
+ * `route_host` becomes the route to it. @return a new reference; NULL: the cell is malformed. */
+json_t *cell_value(
+    const struct csv_reader *reader, const struct field *field, enum value_form form);
+
 /* The position of a cell. @param field NULL: the line as a whole. */
 struct position cell_position(const struct csv_reader *reader, const struct field *field);
 

@@ -73,6 +73,7 @@ struct csv_reader {
 	const char *column_names[FIELDS_MAX];
 	enum csv_column kinds[FIELDS_MAX];        /* CSV_COLUMNS: not a column of the importer */
 	const struct field *columns[CSV_COLUMNS]; /* NULL: absent */
+	const struct field *hosts; /* `route_host`, which `values` lists as "route" */
 	struct csv_value_column {
 		const char *name;
 		const struct value_type *type;

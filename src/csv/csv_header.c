@@ -70,7 +70,8 @@ csv_is_column(const char *name)
 		if (strcmp(csv_column_names[i], name) == 0)
 			return true;
 	}
-	return strcmp(name, "route_prefix") == 0 || value_type_find(name) != NULL;
+	return strcmp(name, "route_prefix") == 0 || strcmp(name, "route_host") == 0 ||
+	    value_type_find(name) != NULL;
 }
 
 /* The columns that the registry does not know. One error names them together. */
@@ -147,6 +148,10 @@ static enum status
 add_column(struct csv_reader *reader, const struct field *field, const char *name,
     struct unknown_columns *unknown, struct row_error *error)
 {
+	if (strcmp(name, "route_host") == 0) {
+		reader->hosts = field;
+		name = "route";
+	}
 	const struct value_type *type = value_type_find(name);
 	bool is_repeated = false;
 	size_t column = 0;
@@ -291,7 +296,8 @@ is_first_line_a_row(const struct csv_reader *reader)
 
 	for (size_t i = 0; i < text.len; i++)
 		n_digits += text.data[i] >= '0' && text.data[i] <= '9';
-	return 2 * n_digits > text.len;
+	const bool is_e164 = text.len > 0 && dns_lower(text.data[0]) == 'e'; /* or "E.164" */
+	return 2 * n_digits > text.len && !is_e164;
 }
 
 enum status

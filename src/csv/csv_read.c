@@ -316,7 +316,7 @@ take_value(struct builder *builder, const struct field *field, struct value valu
 	if (field->text.len == 0 || blob_is(field->text, "-"))
 		value.json = json_null();
 	else
-		value.json = value_from_text(value.form, cell_text(field));
+		value.json = cell_value(builder->reader, field, value.form);
 	builder->fields[builder->n] = field;
 	builder->values[builder->n++] = value;
 }

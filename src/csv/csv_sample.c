@@ -23,10 +23,17 @@ is_number(const char *cell, const struct dial_plan *plan)
 }
 
 static bool
-is_route(const char *cell, const struct dial_plan *plan)
+is_sip_address(const char *cell, const struct dial_plan *plan)
 {
 	(void)plan;
 	return strncmp(cell, "sip:", 4) == 0 || strncmp(cell, "sips:", 5) == 0;
+}
+
+/* Another SIP address may be a login or a contact, and must not replace a route unasked. */
+static bool
+is_route_template(const char *cell, const struct dial_plan *plan)
+{
+	return is_sip_address(cell, plan) && strstr(cell, "{number}") != NULL;
 }
 
 /* A column of names has few digits, unlike one of customer numbers. */
@@ -75,8 +82,8 @@ guess_name(const json_t *column, const struct dial_plan *plan)
 
 	if (heading == NULL || heading[0] == '#')
 		return NULL;
-	if (has_mostly(column, is_route, plan)) /* first, because a SIP URI can spell a number */
-		return "route";
+	if (has_mostly(column, is_sip_address, plan)) /* first, because it can spell a number */
+		return has_mostly(column, is_route_template, plan) ? "route" : NULL;
 	if (has_mostly(column, is_number, plan))
 		return "number";
 	return names_subscriber(heading) && has_mostly(column, is_name, plan) ? "assignee" : NULL;

@@ -12,6 +12,8 @@ const CELLS_SHOWN = 3;
 const IGNORE = 'ignore';
 const NUMBER_COLUMNS = ['number', 'block_first', 'route_prefix'];
 
+const isHost = cell => /^[a-z\d-]+(\.[a-z\d-]+)+(:\d+)?$/i.test(cell);
+
 // The label of each name that a column can be given
 function choices() {
 	const label = name =>
@@ -22,6 +24,7 @@ function choices() {
 		number: t('Number, or start of a range'),
 		number_last: t('Last number of a range'),
 		...Object.fromEntries(values.map(name => [name, label(name)])),
+		route_host: t('Server of the route, such as pbx.example'),
 		block_first: t('First number of a block'),
 		block_last: t('Last number of a block'),
 		...(!me.ocn && { ocn: t('Carrier code (OCN)') }),
@@ -73,6 +76,14 @@ export function columnMap(columns) {
 		throw new Problem(
 			t('Two columns are imported as “{label}”. Change one of them.', {
 				label: choices()[repeated] ?? repeated,
+			}),
+		);
+	const hosts = columns.find(({ chosen, cells }) => chosen === 'route' && cells.some(isHost));
+	if (hosts)
+		throw new Problem(
+			t('“{host}” is only a server. Import its column as “{label}”.', {
+				host: hosts.cells.find(isHost),
+				label: choices().route_host,
 			}),
 		);
 	return columns.map(({ chosen }, i) => `${i + 1}=${chosen}`).join();

@@ -155,6 +155,15 @@ class Imported(IntakeTest):
         self.rings("441614960401", "pbx")
         self.assertEqual(self.answer("447400123456"), "")
 
+    def test_column_of_servers(self):
+        page = self.sign_in("1510", "import")
+        page.choose_file(self.file("hosts.csv", "Number,Route\n0161 496 0410,pbx.example\n"))
+        page.sees("“pbx.example” is only a server")
+        page.fill(column2="route_host")
+        page.press("Import 1 number")
+        page.sees("1 number imported")
+        self.rings("441614960410", "pbx")
+
     def test_preview_opens_on_what_can_do_harm(self):
         self.assign("+441614960500", assignee="Ann", route="sip:ann@ann.example")
         rows = f"Phone,Customer,Route\n0161 496 0501,New Co,{PBX}\n0161 496 0500,New Co,{PBX}\n"
@@ -258,6 +267,20 @@ class Orders(IntakeTest):
             "POST", f"/v1/ports/{self.open_order('+441614960301')['id']}/approve", {}
         )
         self.rings("441614960301", "sbc")
+
+    def test_repeated_order_leaves_no_form_without_its_terms(self):
+        self.assign("+441614960310")
+        page = self.order_again(self.rejected("+441614960310", set={"route": PBX}))
+        page.press("Place 1 order")
+        page.sees("1 order placed")
+        self.assertEqual(page.run("document.querySelectorAll('form.port').length"), 0)
+
+    def test_list_ports_no_part_of_a_line(self):
+        self.assign("+441614960320..+441614960349")
+        page = self.sign_in("5678", "ports?view=new")
+        page.fill(lines="0161 496 0320 t/m 0329\n0161 496 0330, 0161 496 0331\n0161 496 0340 A Ly")
+        page.press("Check numbers")
+        page.sees("1 can be ported, 2 not", "Its line has another number", "(10 numbers)")
 
     def test_due_time_that_has_passed_is_asked_for(self):
         self.assign("+441614960200")

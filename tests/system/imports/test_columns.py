@@ -71,6 +71,17 @@ class Columns(unittest.TestCase):
             self.assertIn("pbx.example", self.route_of(digits))
         self.assertEqual(self.route_of("442079460110"), "")
 
+    def test_servers_become_routes(self):
+        rows = (
+            f"E164,PBX\n+442079460100,pbx.example:5061\n+442079460101,{ROUTE}\n+442079460102,none\n"
+        )
+        self.run_import(rows, "E164=number", "PBX=route_host")
+        self.assertIn("@pbx.example:5061!", self.route_of("442079460100"))
+        self.assertIn("1@pbx.example!", self.route_of("442079460101"))
+        self.assertEqual(self.route_of("442079460102"), "")
+        both = self.run_import("number,route,route_host\n+442079460100,,a.example\n", expect=1)
+        self.assertIn("two columns 'route'", both.stderr)
+
     def test_only_the_obvious_is_suggested(self):
         def names(text):
             return [column.get("name") for column in self.sample(text)]
@@ -85,4 +96,5 @@ class Columns(unittest.TestCase):
         self.assertEqual(names("number;Mobile\n020 7946 0100;07400 123456\n"), ["number", None])
         self.assertEqual(names("From,To\n020 7946 0100,020 7946 0129\n"), [None, None])
         self.assertEqual(names("Client ID,Name\nC-17,Baker\n"), [None, "assignee"])
+        self.assertEqual(names("SIP login\nsip:+442079460100@registrar.example\n"), [None])
         self.assertEqual(names("Range\n020 7946 0100-0129\n"), ["number"])
