@@ -82,7 +82,7 @@ const SORTS = {
 };
 const SORT_MAX = 10000; // numbers and blocks
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
-const PAGE_ROWS = 100;
+const PAGE_ROWS = 80;
 const ORDERS_SHOWN = 2; // above the list
 const SETTLE_MS = 300; // of scrolling
 

@@ -13,6 +13,7 @@ const IGNORE = 'ignore';
 const NUMBER_COLUMNS = ['number', 'block_first', 'route_prefix'];
 
 const isHost = cell => /^[a-z\d-]+(\.[a-z\d-]+)+(:\d+)?$/i.test(cell);
+const hasOnlyHosts = cells => cells.some(isHost) && !cells.some(cell => cell.includes('@'));
 
 // The label of each name that a column can be given
 function choices() {
@@ -78,7 +79,7 @@ export function columnMap(columns) {
 				label: choices()[repeated] ?? repeated,
 			}),
 		);
-	const hosts = columns.find(({ chosen, cells }) => chosen === 'route' && cells.some(isHost));
+	const hosts = columns.find(({ chosen, cells }) => chosen === 'route' && hasOnlyHosts(cells));
 	if (hosts)
 		throw new Problem(
 			t('“{host}” is only a server. Import its column as “{label}”.', {

@@ -6,7 +6,7 @@ import { t } from '../base/text.js';
 import { inWords } from '../model/events.js';
 import { editList } from './preview.js';
 
-const COMPARED_MAX = 1000; // numbers; a larger action is not read
+const COMPARED_MAX = 100; // numbers; reading a larger action would make the page too heavy
 
 const descriptions = new Map(); // by action and count, because a list is drawn again as it grows
 let queue = Promise.resolve(); // a list may have a hundred such actions, so read one at a time
@@ -44,8 +44,9 @@ function show({ words, same, sameNew, differs, nShared, call_routes }) {
 		${differs && html`<div class="hint">${t('Other changes differ from number to number.')}</div>`}`;
 }
 
-// A cell for an action with `count` numbers. It is filled once the action has been read.
-export function sharedChanges(actionId, count) {
+// A cell for an action with `count` numbers, or more if it `mayGrow`. The cell is filled once the
+// action has been read.
+export function sharedChanges(actionId, count, mayGrow) {
 	const cell = html`<div>${t('Changes to several numbers')}</div>`.firstElementChild;
 	const id = `${actionId} ${count}`;
 	async function fill() {
@@ -61,6 +62,7 @@ export function sharedChanges(actionId, count) {
 		if (descriptions.get(id)) cell.replaceChildren(show(descriptions.get(id)));
 	}
 	// After a failure, the cell keeps its first text, which is true too.
-	if (count <= COMPARED_MAX) setTimeout(() => (queue = queue.then(fill).catch(() => {})));
+	if (count <= COMPARED_MAX && !mayGrow)
+		setTimeout(() => (queue = queue.then(fill).catch(() => {})));
 	return cell;
 }

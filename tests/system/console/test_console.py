@@ -814,9 +814,9 @@ class Screens(ConsoleTest):
         listed = json.loads(self.registrar.ctl("list", "--ocn", "2207", "--json").stdout)
         total = sum("*" not in item["number"] for item in listed["items"])
         self.assertGreaterEqual(total, 800)
-        page.sees("The first 100 numbers", f"{total} assigned numbers in all")
+        page.sees("The first 80 numbers", f"{total} assigned numbers in all")
         page.run("document.querySelector('.list').scrollTop = 1e6")
-        page.sees("The first 200 numbers")
+        page.sees("The first 160 numbers")
         page.run("window.real = fetch; fetch = () => Promise.reject()")
         page.press("Select all")
         page.sees("This list is incomplete")
@@ -838,7 +838,7 @@ class Screens(ConsoleTest):
         )
         page.press("More")
         page.fill(sort="down")
-        page.sees("Not sorted", "The first 100")
+        page.sees("Not sorted", "The first 80")
         self.assertIn("Block of 10,000", page.run("r0.innerText"))
 
     def test_size(self):
