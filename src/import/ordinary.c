@@ -136,7 +136,8 @@ supply_holder(struct planner *planner, struct target *target)
 	if (row->digits.max == 0 && row->range_digits == 0 &&
 	    (target->subject.is_block || import->options.forces))
 		return;
-	if (json_array_size(import->new_carriers) + json_object_size(planner->deferred) > 0)
+	if (json_array_size(import->new_carriers) + json_object_size(planner->deferred_carriers) >
+	    0)
 		return; /* the file adds a second carrier */
 	target_give_to(planner, target, blob_of_text(import->sole_carrier));
 }
