@@ -45,7 +45,7 @@ limit_of(struct validation *validation)
 	const struct write_set_name *carrier =
 	    write_set_peek(&validation->write_set, owner_blob(&owner));
 
-	/* lock_rule_actor has read that name if the actor is a carrier */
+	/* If the actor is a carrier, lock_rule_actor has loaded its name into the write set. */
 	return carrier == NULL ? GUESSES_ALLOWANCE : guesses_limit(carrier->before.rrsets);
 }
 
@@ -346,7 +346,7 @@ attempts_rule_unauthenticated(
 	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
-	/* OCNs have no lowercase letters */
+	/* "anon" cannot collide with a real OCN, because OCNs have no lowercase letters. */
 	attempts_find(&record, records, "anon", now_ms);
 	if (record.wrong > 0 && now_ms < record.last_ms + ATTEMPTS_REPORT_MS)
 		return attempts_rule_refuse(validation, result);

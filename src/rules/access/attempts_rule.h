@@ -9,9 +9,10 @@
  * at its number, because a random code cannot be guessed. A carrier in PIN
  * backoff can therefore still port with codes.
  *
- * The numbers of a range share a PIN, and each would add to the guesses at it.
- * So a wrong PIN also counts at its verifier. During that backoff every PIN is
- * treated as wrong: another answer would reveal which numbers belong together.
+ * The numbers of a range share one PIN, so a guesser could get a fresh allowance at each of them.
+ * To prevent that, a wrong PIN also counts at its verifier, the stored hash that those numbers
+ * share. While the OCN is in backoff there, even the correct PIN is treated as wrong, because any
+ * other answer would reveal which numbers belong together.
  *
  * The counters are committed even if the request is refused; otherwise guessing
  * would cost nothing. The engine thread calls this.
@@ -30,15 +31,21 @@ MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
     const struct pin_result *result, struct write_set_name *attempts);
 
 /*
- * Count or reset the OCN's failed attempts at the verifier of a PIN.
- * @param is_barred out: the OCN is in backoff there, so treat the PIN as wrong.
+ * Update the OCN's counter at the verifier of a PIN: count a wrong PIN, or reset the counter after
+ * a correct one. This does nothing for a port code.
+ * @param is_barred out: the OCN is in backoff at the verifier, so the caller must treat the PIN as
+ * wrong.
  * @return see validation.h.
  */
 MUST_CHECK enum status attempts_rule_shared(
     bool *is_barred, struct validation *validation, const struct pin_result *result);
 
-/* Delete the counters of a PIN that a number loses.
- * @param pin the number's name at pin_owner. @return see validation.h. */
+/*
+ * Delete the counters at the verifier of a number's old PIN. Call this when the PIN is replaced or
+ * removed.
+ * @param pin the private name that stores the number's PIN (pin_owner).
+ * @return see validation.h.
+ */
 MUST_CHECK enum status attempts_rule_forget(
     struct validation *validation, const struct write_set_name *pin);
 
@@ -53,18 +60,20 @@ MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
     const struct pin_result *result, struct write_set_name *attempts);
 
 /*
- * Record the failed attempts of unauthenticated clients, one for each PIN
- * result of the request. The holder is notified at most once an hour. There is
- * no backoff here, because the handlers count per client (subscriber_queue.h).
+ * Refuse the wrong PIN of a client that has no key, and report it to the number's holder at most
+ * once an hour. The report counts one attempt for each PIN result of the request. There is no
+ * backoff here, because the handlers count the attempts of each client (subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h.
  */
 MUST_CHECK enum status attempts_rule_unauthenticated(struct validation *validation,
     const struct pin_result *result, struct write_set_name *attempts);
 
 /*
- * Refund failed attempts when the OCN ports a number with its PIN
- * (guesses_refund). A correct PIN alone is not enough: if the request were
- * refused, the counter at the number would remain and could be refunded again.
+ * Call this when the OCN ports a number with its PIN. If the OCN gave a wrong PIN for that number
+ * today, one failed attempt is refunded to its daily allowance (guesses_refund).
+ *
+ * Presenting the correct PIN earns no refund without the port. A refused request leaves the counter
+ * at the number in place, so the same attempt could be refunded again and again.
  * @return see validation.h.
  */
 MUST_CHECK enum status attempts_rule_port(struct validation *validation, struct blob number);

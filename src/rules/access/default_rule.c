@@ -36,7 +36,8 @@ loses_value(const struct write_set_name *carrier, enum attribute_id id)
 	    !(attribute_now(carrier, id, &now) && blob_equal(before, now));
 }
 
-/* @param i the index in `defaults`. */
+/* Record the time of a change of one default, or refuse the change if the limit is reached.
+ * @param i the index in `defaults`. */
 static enum status
 count_change(struct validation *validation, const struct write_set_name *carrier, size_t i)
 {

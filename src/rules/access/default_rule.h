@@ -4,8 +4,8 @@
  * secondary and switch. Replacing or deleting a default counts. Setting one that is
  * absent does not, so the limit never leaves a carrier without a route.
  *
- * One record at <ocn>._defaults._registry has the slot times of the last
- * changes, in milliseconds, oldest first; 0: none.
+ * One record at <ocn>._defaults._registry holds the times of the last four changes of each default,
+ * oldest first. They are slot times in milliseconds, and 0 marks an unused place.
  *
  *	0   4 x 8  of default-route=
  *	32  4 x 8  of default-lrn=

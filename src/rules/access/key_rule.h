@@ -13,13 +13,13 @@
  * So a revoked secret never comes back, and only one of two concurrent changes
  * to a key succeeds.
  *
- * A key records the key that made it as its creator. It has no
- * more rights and no later expiry than its creator, is revoked with it, and
- * cannot revoke or rotate its ancestors. An active key therefore always has an
- * active creator, so the creator's name identifies it even though names are
- * reused. Keys that the operator makes have no creator, and neither have the
- * carriers' keys that the authority makes. The engine thread
- * calls this.
+ * When one key makes another, it is recorded as the new key's creator. A key has no more rights and
+ * no later expiry than its creator, is revoked together with its creator, and cannot revoke or
+ * rotate its ancestors. So the creator of an active key is always active too, and its name
+ * identifies it even though names are reused. Two kinds of keys have no creator: those that the
+ * operator makes, and carriers' keys that the authority makes.
+ *
+ * The engine thread calls this.
  */
 #ifndef RULES_ACCESS_KEY_RULE_H
 #define RULES_ACCESS_KEY_RULE_H

@@ -1,11 +1,10 @@
 /*
  * Locks on numbers and blocks, stored as TXT records.
  *
- * lock=port: the number can be ported only if the holder approves, or with a
- * port code that it issued for it, not with its PIN or the code of an enclosing
- * block. Setting the lock requires the PIN, from the subscriber or from the
- * holder on the subscriber's behalf. The holder removes it, with a key of the
- * scope `all`.
+ * A number with lock=port can be ported only with its holder's approval, or with a port code that
+ * the holder has issued. The PIN is not enough. Setting the lock requires the PIN, from the
+ * subscriber or from the holder on the subscriber's behalf. The holder removes the lock, with a key
+ * of the scope `all`.
  *
  * frozen=yes: only the authority can change anything, and only the authority sets
  * and removes the lock. At <ocn>._ocn it freezes everything that the carrier
@@ -43,9 +42,9 @@ MUST_CHECK enum status lock_rule_recipient(
 bool lock_rule_is_lock(uint16_t type, struct blob rdata);
 
 /*
- * Check that the authority has not frozen what a request changes: numbers and
- * blocks, their whois data, PINs and port codes. The authority is refused only
- * if it tries to lift a freeze where that is inherited.
+ * Check that the authority has not frozen what a request changes: numbers and blocks, their whois
+ * data, PINs and port codes. The authority itself is refused only if it tries to unfreeze a name
+ * that inherits the freeze from its block or carrier, and so would stay frozen.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_check(struct validation *validation);
@@ -59,7 +58,8 @@ bool lock_rule_has(const struct write_set_name *name, enum attribute_id lock, en
 /* Whether a number has a lock now that it did not have before the request. */
 bool lock_rule_is_added(const struct write_set_name *number);
 
-/* The same for one of the two locks. */
+/* Whether the request gives a number a lock that it did not have before.
+ * @param lock ATTRIBUTE_LOCK or ATTRIBUTE_FROZEN. */
 bool lock_rule_adds(const struct write_set_name *number, enum attribute_id lock);
 
 /* Refuse if the authority has frozen a number or block.
@@ -68,8 +68,8 @@ MUST_CHECK enum status lock_rule_frozen(
     struct validation *validation, size_t at, struct blob owner);
 
 /*
- * Check that lock=port does not prevent a carrier's port. lock_rule_check has
- * refused that of a frozen number.
+ * Check that lock=port does not prevent a carrier's port. This ignores frozen=yes, because
+ * lock_rule_check has already refused the port of a frozen number.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_port(
@@ -87,15 +87,23 @@ MUST_CHECK enum status lock_rule_port(
  */
 MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
 
-/* Refuse a key of a limited scope if a number loses lock=port. The events cannot tell: a port or
- * a reinstatement that removes a lock has no event `unlocked`. @return see validation.h. */
+/*
+ * Refuse the request if a number loses lock=port and the key's scope is less than `all`. The check
+ * of the events against the key's scope would miss some cases, because a port or a reinstatement
+ * that removes a lock produces no event `unlocked`.
+ * @return see validation.h.
+ */
 MUST_CHECK enum status lock_rule_check_scope(struct validation *validation);
 
 /*
- * Keep such a key's open order from removing a lock, because its port runs later with all of the
- * carrier's rights. It may not delete a lock that is set. Clients also delete one that is not, when
- * they send all values. That has no effect now, and so is not stored.
- * @param port the order's stored port; loses those deletions.
+ * Prevent a key whose scope is less than `all` from removing a lock through an open order. The
+ * order's port runs later with all of the carrier's rights, so the key's scope must be enforced
+ * now.
+ *
+ * An order that deletes a lock is refused if the number has lock=port. Clients that send all values
+ * also delete locks that are not set. Such a deletion is dropped from the port, so that it cannot
+ * remove a lock that is set later.
+ * @param port in and out: the port that will be stored with the order.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_limit_order(struct validation *validation, struct request *port);

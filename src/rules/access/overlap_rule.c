@@ -5,8 +5,8 @@
 #include "rules/numbering/holder.h"
 #include "rules/numbering/reservation.h"
 
-/* @param ocn holder of `other`; empty if the records there are the
- * authority's. */
+/* Refuse `name` because it overlaps `other`.
+ * @param ocn the holder of `other`; empty if the records there are the authority's. */
 static enum status
 refuse_overlap(struct validation *validation, const struct write_set_name *name, struct blob other,
     struct blob ocn)
@@ -20,8 +20,8 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 	    validation_name(validation, other));
 }
 
-/* Read a name below as the write set has it, without adding it to the write
- * set: there may be very many. */
+/* Read the current state of a name without adding it to the write set, because a walk may visit
+ * very many names. */
 static enum status
 peek_below(struct write_set_name *out, struct validation *validation, struct blob owner)
 {

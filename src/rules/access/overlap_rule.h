@@ -1,4 +1,7 @@
-/* A carrier takes nothing that overlaps what others hold. The engine thread calls this. */
+/*
+ * Keeps a carrier from allocating a number or block that overlaps what others hold. The engine
+ * thread calls this.
+ */
 #ifndef RULES_ACCESS_OVERLAP_RULE_H
 #define RULES_ACCESS_OVERLAP_RULE_H
 

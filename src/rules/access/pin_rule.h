@@ -14,10 +14,10 @@
  * since, the handler must check again. A port code needs no such work: the
  * result carries its hash, and the rules compare it.
  *
- * Wrong PINs are counted only at held numbers; otherwise anybody could leave
- * counters at every possible number. Wrong codes are counted beside the code
- * while it is valid. A new PIN or a new holder resets both counters. Too many
- * failed attempts put the OCN into backoff (attempts_rule.h).
+ * Wrong PINs are counted only at numbers that are held or aging; otherwise anybody could leave
+ * counters at every possible number. Wrong codes are counted at the name that stores the code, and
+ * only while the code is valid. A new PIN or a new holder resets both counters. Too many failed
+ * attempts put the OCN into backoff (attempts_rule.h).
  *
  * The engine thread calls this.
  */
@@ -49,8 +49,9 @@ MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at)
 MUST_CHECK enum status pin_rule_settle(struct validation *validation);
 
 /*
- * Handle a number whose explicit ocn= changes: pin_rule_void, and
- * attempts_rule_port if its PIN was presented.
+ * Call this for a number whose explicit ocn= changes. It voids the number's PIN and port code
+ * (pin_rule_void). If a carrier presented the correct PIN, it may also refund a failed attempt
+ * (attempts_rule_port).
  * @return see validation.h.
  */
 MUST_CHECK enum status pin_rule_port(struct validation *validation, struct blob number);

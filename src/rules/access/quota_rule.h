@@ -11,14 +11,17 @@
  *	an entry     BLOCK_DATA_MAX, and likewise a block
  *	<ocn>._ocn   CARRIER_DATA_MAX
  *
- * The quota for a carrier's public records is QUOTA_IMAGE times the free space
- * in the image. So the largest carrier is refused first, some space always
- * remains for the others, and no configuration is needed. All its records,
- * public and private, are limited to a fraction of the free disk space, and so
- * is the history that it generates in a day (replica/history_quota.h). The
- * authority can override the defaults: `quota-percent=30` at <ocn>._ocn allows 30
- * percent of each. The disk that counts is the smallest among the voters
- * (replica/voter_disks.h).
+ * A carrier has three quotas:
+ *
+ * - Its public records may take QUOTA_IMAGE times the free space in the image.
+ * - All its records, public and private, may take a fraction of the free disk space.
+ * - So may the history that it generates in a day (replica/history_quota.h).
+ *
+ * Because the quotas follow the free space, the largest carrier is refused first, some space always
+ * remains for the others, and no configuration is needed. The disk that counts is the smallest
+ * among the voters (replica/voter_disks.h). The authority can override the defaults:
+ * `quota-percent=30` at <ocn>._ocn allows 30 percent of the whole image, and 30 percent of the free
+ * disk space for each of the other two quotas.
  *
  * Each registrar tracks the usage (zone/carrier_usage.h). For that purpose,
  * whois data name the account that they are charged to (model/account.h). The
@@ -36,17 +39,18 @@ enum {
 	/* Each port out of a block makes secondaries store several copies of
 	 * its records (zone/inheritance.h). */
 	BLOCK_DATA_MAX = 4096,
-	CARRIER_DATA_MAX = 20480, /* as much, and eight certificates of 2 KiB */
+	/* As much as a block, plus eight certificates of 2 KiB. */
+	CARRIER_DATA_MAX = 20480,
 	/* Four times the free memory, or 80% of the total for a sole
 	 * carrier. */
 	QUOTA_IMAGE = 4,
-	/* a quarter of the free disk: the store, its log and a snapshot need
-	 * several times the data */
+	/* A quarter of the free disk space, because the store, its log and a snapshot need several
+	 * times the size of the data. */
 	QUOTA_DISK = 4,
 	QUOTA_HISTORY = 16, /* a 16th of the free disk a day */
-	/* Above this multiple of its quota, a carrier cannot replace records
-	 * either: identical records share memory, and different ones of the
-	 * same length do not. */
+	/* A carrier that exceeds its quota may still replace records by others of the same length,
+	 * until its usage reaches this multiple of the quota. A limit is needed because identical
+	 * records share memory, so even such a replacement can use more. */
 	QUOTA_REPLACE = 2,
 };
 

@@ -43,7 +43,8 @@ sign_out_rule_apply(struct validation *validation)
 		    request->actor.key_version);
 	pin_owner(&owner, result->number);
 	const enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
-	/* a former PIN must not displace the sign-outs of the current one */
+	/* Ignore a session that began with a former PIN. Recording its end would displace the
+	 * sign-outs of the current PIN. */
 	if (status != OK || pin_read(&pin, name->before.rrsets) != OK ||
 	    pin_id(&pin) != result->verifier)
 		return status;

@@ -23,8 +23,8 @@ bool subscriber_rule_allows(const struct request_rr *rr, struct blob *number);
 bool subscriber_rule_is_subscriber(const struct validation *validation);
 
 /*
- * Check that the subscriber may make each change: it is one of those above, at
- * a number whose PIN was presented.
+ * Check that subscriber_rule_allows accepts each change, and that the request presents the PIN of
+ * each number that it changes.
  * @return see validation.h.
  */
 MUST_CHECK enum status subscriber_rule_permit(struct validation *validation);

@@ -28,7 +28,7 @@ is_step(enum registrar_state from, enum registrar_state to)
 	return false;
 }
 
-/* Read the record as it is in the write set now, if it is the only one. */
+/* Read the name's current registrar record. Return false unless that is its only record. */
 static bool
 read_now(struct validation *validation, struct write_set_name *name, struct registrar_record *out)
 {
@@ -98,7 +98,7 @@ step_error(const struct registrar_table *table, const struct registrar_record *o
 		return "the cluster has the maximum number of registrars";
 	if (was_voter && !is_voter && voters == 1)
 		return "the last voter cannot be removed";
-	/* or it would fetch a snapshot and then wait forever */
+	/* Refuse a surplus voter now, or it would fetch a snapshot and then wait forever. */
 	if (old->state == REGISTRAR_INVITED && now->state == REGISTRAR_JOINING &&
 	    voters + registrar_count(table, REGISTRAR_JOINING) >= REGISTRAR_VOTERS_MAX)
 		return "the cluster has the maximum number of voters: remove one, or join with "

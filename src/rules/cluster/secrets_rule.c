@@ -24,8 +24,8 @@ check_renewal(struct validation *validation, const struct write_set_name *name)
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
-/* Only read the secrets: secrets_owner must not be added to a write
- * set that is already sorted. */
+/* Check that a key was sealed with the newest secrets. This uses write_set_read, because
+ * secrets_owner must not be added to a write set that is already sorted. */
 static enum status
 check_sealed(struct validation *validation, const struct write_set_name *name, struct blob sealed)
 {

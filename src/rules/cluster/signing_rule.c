@@ -35,8 +35,8 @@ ds_error(struct validation *validation, struct write_set_name *name)
 	return NULL;
 }
 
-/* Registrars answer below w without signatures, and only a zone cut makes
- * resolvers accept that. Refuse a signed zone without it. */
+/* Refuse a signed zone without a zone cut at the whois subtree, `w`. Registrars answer below it
+ * without signatures, and resolvers accept that only below a zone cut. */
 static enum status
 check_whois_cut(struct validation *validation)
 {

@@ -1,8 +1,7 @@
 /*
- * A registrar stops when it learns a slot that its build does not support. So
- * the leader raises the cluster version only if it knows that none will. An
- * open invitation counts as a member, because nobody knows which release will
- * use it. The engine thread calls this.
+ * A registrar stops when it learns a slot that its build does not support. So the leader raises the
+ * cluster version only if it knows that no registrar will stop. An open invitation counts as a
+ * member, because nobody knows which release will use it. The engine thread calls this.
  */
 #include "rules/cluster/version_rule.h"
 

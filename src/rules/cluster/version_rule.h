@@ -9,7 +9,7 @@
 /*
  * Refuse a new cluster version unless every member, learners included, is
  * connected to the leader and supports it.
- * @return OK; ERR_REFUSED, with the names of the others.
+ * @return OK; ERR_REFUSED, with an error text that names the members that are not ready.
  */
 MUST_CHECK enum status version_rule_check(struct validation *validation);
 

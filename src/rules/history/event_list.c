@@ -6,7 +6,8 @@
 
 #include <string.h>
 
-/* The order of event.def, but a change of the holder precedes `changed`. */
+/* Return the sort position of a kind of event. This is the order of event.def, except that
+ * acquisitions and transfers are moved up, so that they precede `changed`. */
 static int
 rank(enum event_kind kind)
 {
@@ -85,8 +86,8 @@ append(
 	return n + 1;
 }
 
-/* The same for the event of an entry. Each carrier gets one `changed` for the block and its
- * entry. */
+/* Like append, for the event of an entry. The changes of a block and of the entry at its prefix are
+ * merged into one `changed` for each carrier. */
 static size_t
 append_of_entry(
     struct arena *arena, struct history_event *events, size_t n, const struct history_event *event)

@@ -1,7 +1,7 @@
 /*
- * The events of a transaction while they are derived. Several names can yield an
- * event about one number: its public, whois and PIN names, and the entries at a
- * block's prefix. The leader's engine thread calls this.
+ * Holds the events of a transaction while they are being derived. They need merging, because
+ * several names can yield an event about one number: its public, whois and PIN names, and the
+ * entries at a block's prefix. The leader's engine thread calls this.
  */
 #ifndef RULES_HISTORY_EVENT_LIST_H
 #define RULES_HISTORY_EVENT_LIST_H
@@ -12,11 +12,12 @@
 struct event_node {
 	struct event_node *next;
 	struct history_event event;
-	bool is_of_entry; /* of the carrier event.to */
+	bool is_of_entry; /* the event is about an entry of the carrier event.to */
 };
 
 /* Sort a list by number, merge events of one kind about the same number, and drop redundant ones.
- * @param node the first, or NULL; the list is consumed. @return events in arena. */
+ * @param node the head of the list, or NULL. The list is consumed.
+ * @return the events, allocated in the arena. */
 struct history_events events_sort(struct arena *arena, struct event_node *node);
 
 #endif

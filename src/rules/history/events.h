@@ -19,11 +19,11 @@
 #include "rules/validation.h"
 
 /*
- * Derive the events of a transaction. The result depends only on the view and
- * the records `before` and `now`. Any records are valid input.
- * @param out in the write set's arena, sorted by number. Ports lack their
- * authorization, and relabelings appear as ports.
- * @param write_set none of its names is decoded.
+ * Derive the events of a transaction. The result depends only on the view and on the records
+ * `before` and `now`. Any records are valid input.
+ * @param out the events, sorted by number, in the write set's arena. Ports lack their
+ * authorization, and relabelings appear as ports; events_collect completes both.
+ * @param write_set none of its names may be in decoded form (is_decoded).
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */
@@ -31,18 +31,19 @@ MUST_CHECK enum status events_derive(struct history_events *out, struct write_se
     struct write_set_name *const *changed, size_t n_changed);
 
 /*
- * Notify the holder of wrong PINs. The event is committed although the request
- * is refused.
- * @param number its owner name.
- * @param attempts consecutive failed attempts.
+ * Add the event that tells a number's holder of wrong PINs. The event is committed although the
+ * request is refused.
+ * @param number the owner name of the number.
+ * @param attempts how many attempts have failed in a row.
  * @return see validation.h.
  */
 MUST_CHECK enum status events_wrong_pin(
     struct validation *validation, struct blob number, uint32_t attempts);
 
 /*
- * After all rules: derive the events of the request, and add how each port was
- * authorized. Refuse the request if the other registrars would miss an event.
+ * Derive the events of the request, and add how each port was authorized. Call this after all rules
+ * have run. If a change lacks an event that the other registrars would demand (verify.h), the
+ * request is refused.
  * @return see validation.h.
  */
 MUST_CHECK enum status events_collect(struct validation *validation);
@@ -54,8 +55,9 @@ MUST_CHECK enum status events_collect(struct validation *validation);
  */
 MUST_CHECK enum status events_permit(struct validation *validation);
 
-/* Encode the events for the transaction; len 0: none.
- * @param is_done false: the request is refused, and only wrong PINs count. */
+/* Encode the events for the transaction. The result is empty if there are none.
+ * @param is_done false if the request is refused. Only the events of wrong PINs are encoded
+ * then. */
 struct blob events_of(struct validation *validation, bool is_done);
 
 #endif

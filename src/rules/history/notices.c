@@ -30,7 +30,8 @@ is_notified(const struct history_event *event)
 	}
 }
 
-/* The names stay out of the write set, whose size counts as work.
+/* Find whom to notify of one event. The names that this reads are not added to the write set,
+ * because the size of the write set counts as the request's work.
  * @param scratch holds the records that `out` points into. */
 static enum status
 find_recipients(struct recipients *out, const struct write_set *write_set,
@@ -50,7 +51,8 @@ find_recipients(struct recipients *out, const struct write_set *write_set,
 	}
 	if (status != OK)
 		return status;
-	/* A first contact is told only of an open order, whose warning it has missed. */
+	/* A number's first contact is notified only if a port order is open, because that contact
+	 * has missed the warning about the order. */
 	if (event->kind == EVENT_CHANGED &&
 	    !attribute_in(before.rrsets, ATTRIBUTE_CONTACT, &(struct blob){ .len = 0 })) {
 		const struct owner index = order_index_owner(event->number);

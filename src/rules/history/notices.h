@@ -10,10 +10,10 @@
 #include "rules/write_set.h"
 
 /*
- * Set the recipients of a transaction, and has_recipients in its events.
- * Recipients that do not fit are left out, so contacts cannot prevent a port.
- * @param is_hidden out: the sender may not read these contacts, so their size
- * must not show in its usage.
+ * Set the recipients of a transaction, and set has_recipients in its events. Recipients that do not
+ * fit are left out, so that a long list of contacts cannot prevent a port.
+ * @param is_hidden set to true if the sender of the request may not read these contacts. Their size
+ * must then not show in the sender's usage.
  * @param write_set only its records `before` are read.
  * @return OK; an error of the view.
  */

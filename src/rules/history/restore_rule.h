@@ -30,14 +30,14 @@ enum {
 	RESTORE_CODE = 2,    /* void the number's port code */
 	RESTORE_ORDER = 4,   /* remove the number from the port order */
 	RESTORE_LOCK = 8,    /* add a port lock to the earlier records */
-	RESTORE_FREEZE = 16, /* likewise a freeze */
-	RESTORE_RELEASE = 32 /* let the name age instead */
+	RESTORE_FREEZE = 16, /* add a freeze to the earlier records */
+	RESTORE_RELEASE = 32 /* release the name instead of restoring its records */
 };
 
 struct validation;
 
-/* Append the first item of a name, or the item of an owner. The caller checks w->bad. Any thread
- * may call these. */
+/* restore_write_name appends the item that begins a name, and restore_write_owner appends the item
+ * of an owner. The caller checks w->bad. Any thread may call these. */
 void restore_write_name(struct writer *w, struct blob owner, unsigned flags, struct blob contacts);
 void restore_write_owner(
     struct writer *w, struct blob owner, struct blob present, struct blob earlier);

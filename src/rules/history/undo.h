@@ -11,18 +11,23 @@
  * the action, so a client cannot forge them. The result is an ordinary transaction, which the other
  * registrars apply. The leader reads only the slots that the index lists for these numbers.
  *
- * Only the carrier that acted and the authority may undo an action. If the name has changed since,
- * the undo is refused; an undo of a whole action or of a part skips the name. A write that follows
- * an undo counts as a change, whatever the values. What is undone already is skipped, too. If the
- * authority forces the undo, the later changes are lost too. No PIN or port code comes back, since
- * a thief may know the secret. Undoing the allocation of an available number releases the number. A
- * number in a block goes back to the block; if the block has moved since, the number is assigned to
- * the earlier holder instead.
+ * Only the carrier that acted and the authority may undo an action. If a name has changed since the
+ * action, the undo of that name is refused. The undo of a whole action or of a part skips such a
+ * name instead. A write that follows an undo counts as a change, whatever the values. A name that
+ * has already been undone is skipped. If the authority forces the undo, the later changes are lost
+ * too.
  *
- * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. The entry stays if the
- * action also changed the allocation there, and the allocation stays, or if the undo would delete
- * an entry that serves numbers that stay behind. The latter counts as UNDO_REFUSED, because the
- * entry's values may be the very mistake.
+ * No PIN or port code comes back, since a thief may know the secret. Undoing the allocation of an
+ * available number releases the number. A number in a block goes back to the block; if the block
+ * has moved since, the number is assigned to the earlier holder instead.
+ *
+ * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. There are two cases in
+ * which the entry stays as it is:
+ *
+ * - The action also changed the allocation at that prefix, and that change is not undone.
+ * - The undo would delete the entry, although numbers that stay with the carrier inherit from it.
+ *   This counts as UNDO_REFUSED, because the entry's values may be the mistake that was to be
+ *   undone.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.
@@ -41,8 +46,9 @@ enum {
 /* Whether the request is an undo: its first change is at _undo. */
 bool undo_is_wanted(const struct request *request);
 
-/* Make the changes of an undo, and count them in the outcome. The outcome's
- * reason reports the numbers that stay. @return see validation.h. */
+/* Make the changes of an undo, and count them in the outcome. The outcome's reason reports the
+ * numbers that are not undone because they have changed since.
+ * @return see validation.h. */
 MUST_CHECK enum status undo_apply(struct validation *validation);
 
 #endif

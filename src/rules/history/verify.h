@@ -34,13 +34,13 @@ const char *verify_transactions(struct arena *arena, const struct verify_env *en
  *
  * 1. Each changed number, block, key and setting, and each new PIN and port code, needs an event
  *    that names it. The DNSSEC record is exempt, because routine signing has none.
- * 2. If the name stores an ocn=, or is a carrier, that is the event's `to`.
- * 3. If its ocn= changes, the event is a move, and a removed OCN is its `from`.
+ * 2. If the name stores an ocn=, or is a carrier's record, that carrier must be the event's `to`.
+ * 3. If the name's ocn= changes, the event must be a move, with the old OCN, if any, as `from`.
  * 4. A changed entry needs the event `changed` for its prefix, with its carrier as `to`.
  *
  * All else in events and recipients is the leader's choice, so that a patch release can correct it.
  * @param changed the names of the write set whose encoded records differ.
- * @return one of them, or NULL.
+ * @return a changed name that lacks its event, or NULL if all are reported.
  */
 const struct write_set_name *verify_find_unreported(struct write_set *write_set,
     struct write_set_name *const *changed, size_t n_changed, struct blob events);

@@ -24,10 +24,11 @@ struct blob words_blob(const struct words *words);
 /* Whether a text can be a word: printable ASCII without spaces or commas. */
 bool words_can_have(struct blob text);
 
-/* Add a word, unless it is none, is a duplicate or does not fit. */
+/* Add a word to the list. It is ignored if words_can_have rejects it, if the list already has it,
+ * or if it does not fit. */
 void words_add(struct words *words, struct blob word);
 
-/* Likewise for each word of another list. */
+/* Call words_add for each word of another comma-separated list. */
 void words_add_all(struct words *words, struct blob list);
 
 #endif

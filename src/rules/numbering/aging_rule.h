@@ -1,7 +1,7 @@
 /*
- * A released number or block ages (model/aging.h): for the aging period it has
- * no answers and cannot be allocated. Its records are saved, so that the last
- * holder can reinstate it and the subscriber can still port it.
+ * A released number or block ages (model/aging.h): during the aging period, it has no answers and
+ * cannot be allocated. Its records are saved, so that the last holder can reinstate it and the
+ * subscriber can still port it.
  *
  * Names with other labels below a number (_sip._tcp.N) stay in place until the
  * aging period ends. The engine thread calls this.
@@ -31,18 +31,18 @@ MUST_CHECK enum status aging_cancel(struct validation *validation, struct write_
 
 /*
  * Find the last holder of a name.
- * @param holder in: the name's holder. If the name itself is aging, this
- * becomes its last holder.
+ * @param holder in: the result of holder_find for the name. If the name itself is aging,
+ * holder->ocn becomes the OCN of its last holder. Otherwise nothing changes.
  * @return see validation.h.
  */
 MUST_CHECK enum status aging_find_last(
     struct holder *holder, struct validation *validation, struct write_set_name *name);
 
 /*
- * Check that a number or block is not aging before its records change. A
- * port order, a carrier with the PIN or port code, or the authority with force
- * may still write ocn= there, which cancels the aging.
- * @param is_ocn the change adds an ocn=.
+ * Check that a number or block is not aging, before its records change. A port order, a carrier
+ * with the PIN or port code, a sync, a sheet, or the authority with force may still write ocn=
+ * there, which cancels the aging.
+ * @param is_ocn whether the change adds an ocn=.
  * @return see validation.h.
  */
 MUST_CHECK enum status aging_permit(

@@ -33,14 +33,14 @@ enum {
 
 struct available_numbers_query {
 	struct tn prefix; /* with which the numbers begin */
-	/* number length, 1 to 15; 0: that of each pool or allocation */
+	/* The length of the numbers, 1 to 15, or 0 for the length of each pool or allocation. */
 	unsigned digits;
 	size_t count; /* numbers wanted, 1 to AVAILABLE_NUMBERS_MAX */
-	/* Find the prefixes of blocks of so many numbers: 10, 100, 1000 or
-	 * 10000. 0 or 1: find numbers. */
+	/* To find blocks, the count of numbers in each: 10, 100, 1000 or 10000. The results are
+	 * then the blocks' prefixes. To find single numbers, 0 or 1. */
 	unsigned size;
-	/* Must match all digits of a result. '?' stands for a digit, '*' for
-	 * any digits. NULL: none. */
+	/* A pattern that must match all digits of a result, or NULL. '?' stands for one digit, and
+	 * '*' for any sequence of digits. */
 	const char *pattern;
 	/* An OCN, or NULL. If the prefix is in a block of this carrier, find
 	 * the numbers there that are not assigned, aging or ordered, nor under
@@ -53,8 +53,8 @@ struct available_numbers_query {
 struct available_numbers {
 	struct tn *numbers; /* in the arena, in dialing order */
 	size_t n;
-	/* Where the search stopped, because of `count` or `steps_max`. Empty:
-	 * it has covered the whole prefix. */
+	/* Where the search stopped, because of `count` or `steps_max`. This is empty if the search
+	 * has covered the whole prefix. */
 	struct tn last;
 };
 
@@ -63,8 +63,8 @@ struct available_numbers {
  * @param arena holds *out.
  * @param work a scratch arena; it is reset.
  * @param reason out: the error text.
- * @return OK with at least one result, or with out->last; ERR_NOT_FOUND;
- * ERR_BAD_VALUE if the query is out of range; an error of the view.
+ * @return OK if there is a result, or if the search can continue from out->last; ERR_NOT_FOUND if
+ * nothing is available; ERR_BAD_VALUE if the query is out of range; an error of the view.
  */
 MUST_CHECK enum status available_numbers_find(struct available_numbers *out, struct arena *arena,
     struct arena *work, const struct view *view, const struct available_numbers_query *query,

@@ -8,7 +8,8 @@
 
 #include "rules/validation.h"
 
-/* A carrier chooses the size of its table, so one request deletes only about this much of it. */
+/* A carrier can make its routing table large, so one request deletes only about this many bytes of
+ * entries. */
 enum { ENTRY_EXPIRY_BYTES_MAX = CHANGESET_MAX / 4 };
 
 /*

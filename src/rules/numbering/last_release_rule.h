@@ -1,18 +1,20 @@
 /*
- * Keeps the dates of model/last_release.h. Functions return as described in validation.h.
- * The engine thread calls this.
+ * Maintains the date on which each number or block was last released (model/last_release.h).
+ * Functions return as described in validation.h. The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_LAST_RELEASE_RULE_H
 #define RULES_NUMBERING_LAST_RELEASE_RULE_H
 
 #include "rules/validation.h"
 
-/* Record that an assignment or allocation ends today, unless its carrier's block around it takes
- * a block's place. Entries and extensions get no date: a carrier can make any count of them. */
+/* Record that an assignment or allocation is released today. A block gets no date if the block
+ * around it belongs to the same carrier. Entries and extensions never get one, because a carrier
+ * can create any number of them. */
 MUST_CHECK enum status last_release_rule_note(
     struct validation *validation, struct write_set_name *name);
 
-/* Give each new assignment and allocation the date that has counted for its numbers so far. */
+/* Give each new assignment and allocation a copy of the release date that has applied to its
+ * numbers so far, which is that of a released block around it. */
 MUST_CHECK enum status last_release_rule_apply(struct validation *validation);
 
 #endif

@@ -9,20 +9,20 @@
 
 #include "rules/numbering/holder.h"
 
-/* Check that a new assignment or allocation is not inside an assignment, and
- * that a new assignment has none inside it. Nor may
- * an assignment take the calls of a longer entry of its block's carrier. */
+/* Check that a new assignment or allocation is not inside an assignment, and that a new assignment
+ * has neither of them inside it. A new assignment must also not take the calls of a longer prefix
+ * for which its block's carrier has an entry. */
 MUST_CHECK enum status nesting_rule_check_name(
     struct validation *validation, struct write_set_name *name);
 
-/* Visit the numbers that are aging after an undo, and would be extensions of a number or have it
- * as one. */
+/* Visit the numbers that are aging because of an undo, and that overlap `number`: either they would
+ * be its extensions, or it would be one of theirs. */
 MUST_CHECK enum status nesting_each_undone_overlap(struct validation *validation,
     struct write_set_name *number,
     enum status (*visit)(struct validation *validation, struct write_set_name *undone));
 
-/* After the request is authorized: check the nesting of its new facts, and that
- * each new allocation has a length. */
+/* After the request is authorized: check the nesting of its new assignments and allocations, and
+ * that each new allocation has a length. */
 MUST_CHECK enum status nesting_rule_check(struct validation *validation);
 
 /* After reallocation_follow: check that no extension is left without its

@@ -13,7 +13,7 @@
 
 #include <stdint.h>
 
-/* Find the lengths of the prefixes of pools: bit n stands for n digits. */
+/* Return a mask in which bit n is set if there may be a pool whose prefix has n digits. */
 uint32_t pool_lookup_lengths(struct write_set *write_set);
 
 /*
@@ -35,7 +35,7 @@ MUST_CHECK enum status pool_lookup_digits(
 
 /*
  * Find the innermost pool of a prefix.
- * @param out has no digits if there is none, or it is closed.
+ * @param out the pool's prefix. It has no digits if there is no pool, or the innermost is closed.
  * @return as pool_lookup_digits.
  */
 MUST_CHECK enum status pool_lookup_open(
@@ -50,7 +50,8 @@ MUST_CHECK enum status pool_lookup_calendar(
     struct calendar *out, struct write_set *write_set, struct tn prefix);
 
 /*
- * Find the local time by which a since= is due: that of the pool's utc-offset=, or else UTC.
+ * Find the local time at a prefix, which decides whether the date of a since= has come. It follows
+ * the utc-offset= of the innermost pool that has one, and is UTC otherwise.
  * @param out_ms to be compared with the result of date_parse.
  * @return as pool_lookup_digits.
  */

@@ -22,23 +22,26 @@ struct prefix_walk {
 	struct write_set_name copy;
 };
 
-/* Begin a walk, which prefix_walk_end must end.
- * @param name a number, block or entry. Its prefix is walked, and its change is charged. */
+/* Begin a walk. The caller must end it with prefix_walk_end.
+ * @param name a number, block or entry, whose prefix is walked. The work is charged to the change
+ * that touched this name. */
 void prefix_walk_begin(
     struct prefix_walk *walk, struct validation *validation, struct write_set_name *name);
 
 /*
- * Get the next name that had records before the request. It is classified.
- * @return NULL at the end, or after an error. A name that is not in the write set is a copy,
- * which is valid until the next call and must not be changed: get it with write_set_get for that.
+ * Get the next name that had records before the request. Its `class` is valid.
+ * @return NULL at the end, or after an error. A name that is not in the write set is returned as a
+ * read-only copy, which is valid until the next call. To change such a name, get it with
+ * write_set_get.
  */
 struct write_set_name *prefix_walk_next(struct prefix_walk *walk);
 
 /* Skip the remaining names that begin with the digits of the last one. */
 void prefix_walk_skip(struct prefix_walk *walk);
 
-/* Free the memory of a walk. @param status the caller's result so far.
- * @return that if it is an error, or else the walk's; see validation.h. */
+/* End a walk and free its memory.
+ * @param status the caller's result so far.
+ * @return `status` if it is an error, or else the walk's own result; see validation.h. */
 MUST_CHECK enum status prefix_walk_end(struct prefix_walk *walk, enum status status);
 
 #endif

@@ -1,12 +1,12 @@
 /*
- * Follows a change of allocations into the blocks that change hands. Such a change writes no
- * value, so there is little to do but to tell its sender:
+ * Handles the names inside the blocks that change hands. A change of allocations writes no values,
+ * so the main task is to warn its sender:
  *
  *	numbers-stay   how many assigned numbers stay with the losing carrier
  *	aging-numbers  how many aging numbers that carrier can still reinstate
  *	old-entry      which earlier entries of the gaining carrier begin to apply
  *
- * and what route_rule.h finds at the names inside. The engine thread calls this.
+ * Further warnings come from route_rule.h, for the names inside. The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_REALLOCATION_H
 #define RULES_NUMBERING_REALLOCATION_H

@@ -17,12 +17,12 @@
  *   unassigned numbers follow the allocation around it, or else age. Its
  *   assignments stay, and so do its carrier's entries until it is free
  *   (entry_expiry.h).
- * - An extension is removed. At any other prefix, the holder's entry is.
+ * - An extension is removed. At any other prefix, the holder's entry is removed.
  *
  * Names with other labels below a number (_sip._tcp.N) or below a block's own
  * name (*.P) belong to it and are deleted with it.
  *
- * If a carrier did not hold the name, nothing below it is removed. The records
+ * If a carrier releases a name that it did not hold, nothing below the name is removed. The records
  * at the name may come from this request; carrier_check validates them.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return see validation.h.
@@ -31,8 +31,8 @@ MUST_CHECK enum status release_apply(struct validation *validation, struct write
 
 /*
  * Remove a number or block with its private data, without aging:
- * `status=returned`. Only the authority may do this, and it needs force
- * unless a block takes the name back. A name without records is left alone.
+ * `status=returned`. Only the authority may do this. Unless a carrier's block around the name takes
+ * it back, this needs force, a sync or a sheet. A name without records is left alone.
  * @return see validation.h.
  */
 MUST_CHECK enum status release_return(struct validation *validation, struct write_set_name *name);
@@ -43,9 +43,10 @@ MUST_CHECK enum status release_reinstate(
     struct validation *validation, struct write_set_name *name);
 
 /*
- * Empty a name that is aging because its allocation was undone, before it is allocated again. Its
- * last holder and the authority may correct their mistake at once; for others it keeps aging. Any
- * other name is left alone.
+ * Before a name is allocated again, erase it if it is aging only because its allocation was undone.
+ * This lets its last holder or the authority correct a mistake at once. Other carriers are refused.
+ * Any other name is left alone, and so is a number that the request ports by an order, a PIN or a
+ * port code.
  * @return see validation.h.
  */
 MUST_CHECK enum status release_clear_undone(
@@ -57,10 +58,12 @@ MUST_CHECK enum status release_import_aging(
     struct validation *validation, struct write_set_name *name, struct blob date);
 
 /*
- * End the aging period: a delete of `aging-until=DATE`. This deletes all data
- * of the name, and does nothing if the date does not match. The leader does it
- * on that day; the authority may force it earlier. A block whose entries do not
- * fit into the request goes on aging until today, so the leader continues.
+ * End the aging period, for a delete of `aging-until=DATE`. This deletes all data of the name. It
+ * does nothing if the date does not match. The leader sends the delete on that day, and the
+ * authority may force it earlier.
+ *
+ * If a block has more entries than one request can delete, the block goes on aging with today's
+ * date, so that the leader sends another delete.
  * @param at index of the change.
  * @return see validation.h.
  */
@@ -68,8 +71,8 @@ MUST_CHECK enum status release_end_aging(
     struct validation *validation, struct write_set_name *name, size_t at, struct blob date);
 
 /*
- * Call visit for each name that belongs to `name`, as above, and has or had
- * explicit records.
+ * Call visit for each name that belongs to `name` (see release_apply), and that has or had explicit
+ * records.
  * @return see validation.h.
  */
 MUST_CHECK enum status release_each_below(struct validation *validation,

@@ -15,8 +15,8 @@ serve_the_same(
 
 /* --- relabeling */
 
-/* Whether two lineages agree on each value that the first inherits from an entry. route=none is
- * no value: only what it hides counts. */
+/* Whether two lineages agree on each value that the first inherits from an entry. route=none is not
+ * compared itself: only the values that it hides count. */
 static bool
 agree_on_entries(const struct lineage *a, const struct lineage *b, struct arena *arena)
 {
@@ -35,7 +35,7 @@ agree_on_entries(const struct lineage *a, const struct lineage *b, struct arena 
 	return true;
 }
 
-/* @return what a relabeled number would serve differently, or NULL. */
+/* Describe, for the error text, what a relabeled number would serve differently, or return NULL. */
 static const char *
 find_difference(const struct lineage *before, const struct lineage *now, struct arena *arena)
 {
@@ -97,7 +97,8 @@ reroutes(bool *out, struct validation *validation, const struct write_set_name *
 	if (status == OK)
 		status = lineage_find(&now, &validation->write_set, name, NOW);
 	for (size_t i = 0; i < sizeof categories / sizeof categories[0] && status == OK; i++) {
-		/* the request may give it new values of its own */
+		/* Ignore a value that comes from another name than the entry. The request may have
+		 * given this name new values of its own. */
 		const struct write_set_name *source = lineage_source(&now, categories[i]);
 		*out |= (source == entry || source == NULL) &&
 		    !serve_the_same(&before, &now, categories[i], validation->arena);

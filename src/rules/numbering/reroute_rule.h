@@ -1,6 +1,6 @@
 /*
  * The steps that move a network to another OCN (doc/guides/carrier-changes.md) must not move its
- * calls. Unless the authority forces them, two are refused with `reroutes`:
+ * calls. Two changes are therefore refused with `reroutes`, unless the authority forces them:
  *
  * - a relabeling that changes any value that the number serves. Only the default routing number
  *   may end, because the number rejoins its block.

@@ -16,7 +16,8 @@ reservation_permit(struct validation *validation, struct write_set_name *name)
 	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 	if (status != OK || holder.ocn.len == 0)
 		return status;
-	/* an export lists a block before the reserved names in it */
+	/* An import may reserve a name inside a carrier's block, because an export lists a block
+	 * before the reserved names in it. */
 	if (!holder.is_own && (validation->forces || validation_is_import(validation)))
 		return OK;
 	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE, name->owner,
@@ -39,7 +40,7 @@ reservation_refuse(struct validation *validation, size_t at, struct blob owner,
 	    (int)why.len, (const char *)why.data);
 }
 
-/* The reason that other attributes imply, or NULL. */
+/* Return the reason for the reservation that status=reserved or frozen=yes implies, or NULL. */
 static const char *
 implied_reason(const struct write_set_name *name, enum moment moment)
 {

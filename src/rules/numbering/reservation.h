@@ -1,9 +1,9 @@
 /*
- * The authority closes a number or block with TXT reserved=REASON. A reserved
- * name has no holder and inherits nothing, even inside a carrier's block. Names
- * inside it that have their own ocn= keep their holder, and age as usual. No
- * carrier allocates at, inside or around it. The authority's ocn= ends the
- * reservation. The engine thread calls this.
+ * The authority closes a number or block with TXT reserved=REASON. A reserved name has no holder
+ * and inherits nothing, even inside a carrier's block. Names inside it that have their own ocn=
+ * keep their holder, and age as usual. No carrier may allocate the name, or anything inside or
+ * around it. The reservation ends when the authority writes ocn= there. The engine thread calls
+ * this.
  */
 #ifndef RULES_NUMBERING_RESERVATION_H
 #define RULES_NUMBERING_RESERVATION_H
@@ -21,8 +21,9 @@ MUST_CHECK enum status reservation_refuse(struct validation *validation, size_t 
     struct blob owner, const struct write_set_name *reserved);
 
 /*
- * Reserve each written name without a holder while it has frozen=yes or
- * status=reserved. The authority can only mean to close it.
+ * Add reserved= to each written name without a holder that gets frozen=yes or status=reserved,
+ * because the authority can only mean to close it. Remove that reservation again when the attribute
+ * is deleted.
  * @return see validation.h.
  */
 MUST_CHECK enum status reservation_imply(struct validation *validation);

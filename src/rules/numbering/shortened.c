@@ -1,6 +1,6 @@
 /*
- * Follows prefix_full_number and inheritance_shortens of src/zone, on a write set.
- * test_number_state compares the two.
+ * Mirrors prefix_full_number and inheritance_shortens of src/zone, on a write set.
+ * test_number_state checks that both give the same results.
  */
 #include "rules/numbering/shortened.h"
 
@@ -38,7 +38,8 @@ shortened_shorter_forms(struct tn full)
 	return forms;
 }
 
-/* @param out NULL if nothing is stored there. */
+/* Get a name that had records before the request.
+ * @param out NULL if it had none. */
 static enum status
 get_stored(struct write_set_name **out, struct write_set *write_set, struct subject subject)
 {
@@ -91,7 +92,7 @@ shortened_find_full(
 	*out = NULL;
 	if (name->class.kind != NAME_NUMBER || name->before.rrsets.len > 0)
 		return OK;
-	/* the zone knows no pools, so their lengths do not count */
+	/* The zone knows no pools, so their lengths do not count here. */
 	enum status status = holder_find_stored_digits(&digits, write_set, name, BEFORE);
 	if (status != OK || (digits.max != 0 && !lengths_are_open(digits, tn)))
 		return status;

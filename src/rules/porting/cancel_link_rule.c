@@ -18,7 +18,8 @@ cancel_link_rule_prepare(struct validation *validation, struct port_order *order
 	return status;
 }
 
-/* @return false: the request is not that of a link. */
+/* Get the id of the order that the request names.
+ * @return false if the request does not have the form that a cancel link produces. */
 static bool
 read_id(struct action *out, const struct request *request)
 {

@@ -1,8 +1,8 @@
 /*
- * A request on CHANNEL_LINK comes from a subscriber who has confirmed the
- * cancel link of a warning. The registrar that took the call has verified the
- * link, as it verifies a PIN. The request adds TXT "id=ID" at _port.N for each
- * number that is to leave the order, and can do nothing else.
+ * The warning that a subscriber gets about a port order contains a cancel link. When the subscriber
+ * confirms that link, the registrar that receives the confirmation verifies it, as it would a PIN,
+ * and sends a request on CHANNEL_LINK. The request adds TXT "id=ID" at _port.N for each number that
+ * is to leave the order, and can do nothing else.
  *
  * Functions return as described in validation.h. The engine thread calls them.
  */
@@ -16,7 +16,8 @@
 MUST_CHECK enum status cancel_link_rule_prepare(
     struct validation *validation, struct port_order *order);
 
-/* Take the numbers of such a request out of their order. */
+/* Apply a request on CHANNEL_LINK: take the numbers that it names out of their order. This is
+ * refused if the order is closed, or if links can no longer cancel it. */
 MUST_CHECK enum status cancel_link_rule_apply(struct validation *validation);
 
 #endif

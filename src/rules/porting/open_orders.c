@@ -104,8 +104,8 @@ orders_save_book(struct validation *validation, const struct order_book *book)
 	    order_book_has_open(book) ? order_book_encode(validation->arena, book) : nothing);
 }
 
-/* Add an open order to the totals and the lists and start its timers, or do the
- * opposite. */
+/* If `adds`, add an open order to the totals and the lists, and start its timers. Otherwise remove
+ * it from them, and stop its timers. */
 static enum status
 account_for(struct validation *validation, struct order_book *book, const struct port_order *order,
     bool adds)
@@ -217,7 +217,7 @@ orders_note(struct validation *validation, const struct port_order *order, enum 
 
 _Static_assert(EVENT_PORT_FAILED - EVENT_PORT_PENDING == ORDER_FAILED, "an event for each state");
 
-/* Who gives an order its state, if that ends it without a port. */
+/* Return the party that ends an order, or PARTY_NONE if the order is still open or completed. */
 static enum order_party
 ending_party(struct validation *validation, const struct port_order *order)
 {

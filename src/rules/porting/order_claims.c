@@ -96,7 +96,8 @@ claims_count(
 	const uint64_t today = validation->env->now_ms / DAY_MS;
 	const uint64_t n_before = count_open(old);
 	const uint64_t n_now = count_open(now);
-	/* the carrier must be able to repeat what a restore cancels */
+	/* A claim that a restore cancels stops counting at once, so that the carrier can repeat
+	 * it. */
 	const bool is_restore = validation->request->channel == CHANNEL_BOOTSTRAP;
 	uint8_t bytes[ORDER_TALLY_VARINTS * VARINT_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
@@ -124,7 +125,7 @@ claims_count(
 
 /* --- a subscriber's refusal */
 
-/* The subtree of the refusals that expire in the same period as a time. */
+/* Return the subtree PERIOD._declined._registry for a refusal that expires at time_ms. */
 static struct owner
 period_owner(uint64_t time_ms)
 {

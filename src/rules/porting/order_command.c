@@ -18,7 +18,7 @@ read_time(uint64_t *out, struct blob value)
 	char text[UINT8_MAX + 1] = "";
 
 	memcpy(text, value.data, value.len);
-	/* 0 would stand for no due time, and port at once */
+	/* The time 0 is refused. It would mean that there is no due time, and so port at once. */
 	if (strlen(text) != value.len || !rfc3339_parse(out, text) || *out == 0)
 		return RFC3339_EXPECTED;
 	return NULL;
@@ -53,7 +53,8 @@ read_text(struct blob *out, struct blob value)
 	return NULL;
 }
 
-/* @param verb out: the step that the attribute belongs to, if to only one. */
+/* Read one attribute of a step.
+ * @param verb out: the step that the attribute implies. id= and note= leave it unchanged. */
 static const char *
 read_attribute(struct order_command *out, enum order_verb *verb, struct attribute pair)
 {

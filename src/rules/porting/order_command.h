@@ -37,15 +37,19 @@ struct order_command {
 	enum order_verb verb;
 	struct blob number; /* owner of N, or empty */
 	bool has_id;
-	/* The values of the records. The step adds the id and the carriers. */
+	/* The parts of an order that the records give, such as the due time. order_rule.c adds the
+	 * order's id and carriers. */
 	struct port_order given;
 	struct blob claimant[CLAIMANT_FIELDS];
 	struct step_note note;
 	const char *reason; /* of a rejection */
 };
 
-/* @param out has VERB_NONE if the request has no record at _port.
- * @return see validation.h. */
+/*
+ * Parse the request's records at _port, and refuse the request if they are not one valid step.
+ * @param out has VERB_NONE if the request has no record at _port.
+ * @return see validation.h.
+ */
 MUST_CHECK enum status order_command_read(struct order_command *out, struct validation *validation);
 
 /* Whether a change is at _port. */

@@ -76,7 +76,8 @@ file_command(struct validation *validation, const struct order_command *command)
 		return status;
 	if (command->verb == VERB_TICK)
 		return erase_if_due(validation, &order->id, &file);
-	/* otherwise another losing carrier could read the first order's file */
+	/* A new order must not reuse the id of an order that still has a file. Otherwise its losing
+	 * carrier could read the earlier order's file. */
 	if (command->verb == VERB_ORDER && status == OK)
 		return validation_refuse(validation, 0, ERROR_CODE_ORDER_OPEN,
 		    "this action has made an order already: send the next one with an idempotency "

@@ -1,7 +1,8 @@
 /*
- * Stores the values of a range once. A packed port begins with the changes of
- * its first number, which also apply to every number that has none of its own.
- * PINs are never shared that way. The engine thread calls this.
+ * Packs the changes of a stored port, so that values that all numbers of a range share are stored
+ * only once. A packed port begins with the changes of its first number. These also apply to every
+ * number that has no changes of its own. PINs are never shared that way. The engine thread calls
+ * this.
  */
 #include "rules/porting/open_orders.h"
 
@@ -69,7 +70,7 @@ are_same(const struct value *a, const struct value *b)
 	return a == b;
 }
 
-/* @return the new length. */
+/* Append a list to the first n elements of `changes`. @return the new length. */
 static size_t
 append(struct request_rr *changes, size_t n, const struct value *list)
 {
@@ -94,7 +95,7 @@ orders_pack_values(struct request *port, struct arena *arena, const struct port_
 	port->n_changes = n;
 }
 
-/* Append the changes of another number as those of this one. */
+/* Like append, but readdress the changes in the list to `number`. */
 static size_t
 append_as(struct request_rr *changes, size_t n, const struct value *list, struct arena *arena,
     struct subject number)

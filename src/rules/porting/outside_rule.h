@@ -8,8 +8,9 @@
  *	take back    a ported-out number from its own blocks and numbers, or from nobody's
  *	redirect     such a number, by a new lrn=
  *
- * Whoever asks, OCN_OTHER gets no block, and its numbers get no route or subscriber. A port-in
- * is refused over records without a holder.
+ * These rules also bind the authority: OCN_OTHER cannot hold a block, and its numbers get no route
+ * and no subscriber data, unless the authority forces those. A port-in is refused if the number or
+ * an extension has records without a holder.
  *
  * doc/guides/outside-ports.md explains this to carriers. The engine thread calls this.
  */
@@ -18,20 +19,25 @@
 
 #include "rules/numbering/holder.h"
 
-/* The carrier that an order takes a number from: OCN_OTHER if the registry knows nothing of it. */
+/* Return the carrier that an order takes a number from. That is OCN_OTHER if the number is neither
+ * held, aging nor reserved in this registry. */
 struct blob outside_rule_loser(const struct holder *holder);
 
 /* Whether a carrier's change of a number is authorized here, and not by carrier_check. */
 bool outside_rule_decides(const struct validation *validation, const struct write_set_name *name);
 
-/* A carrier's undo can port a number in or out again. Check that like a new port.
- * @param holder before the undo. @param earlier the records that it restores.
- * @return see validation.h. */
+/*
+ * Authorize a carrier's undo if it would port a number in or out again. The rules are those for a
+ * new port.
+ * @param holder the name's holder before the undo.
+ * @param earlier the records that the undo restores.
+ * @return see validation.h.
+ */
 MUST_CHECK enum status outside_rule_permit_undo(struct validation *validation,
     struct write_set_name *name, const struct holder *holder, struct blob earlier);
 
-/* After the changes are applied, check each name that comes from outside, or is there now.
- * @return see validation.h. */
+/* After the changes are applied, check each name that the request ports in, or that is ported out
+ * now. @return see validation.h. */
 MUST_CHECK enum status outside_rule_check(struct validation *validation);
 
 #endif

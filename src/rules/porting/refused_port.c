@@ -24,7 +24,8 @@ may_be_holders_doing(const struct outcome *refusal)
 	}
 }
 
-/* A wrong PIN ends validation before the outcome knows of a dry run. */
+/* Look for _dryrun in the request itself. A wrong PIN ends the validation before the prerequisites
+ * are evaluated, so the outcome's is_dry may not be set. */
 static bool
 is_dry_run(const struct request *request)
 {
@@ -35,8 +36,8 @@ is_dry_run(const struct request *request)
 	return false;
 }
 
-/* Find the number that the refusal names among those of a port, or else the
- * first. @return false: the request is no port. */
+/* Choose the number for the event: `named` if the request ports it, or else the first number of the
+ * port. @return false if the request is not a port. */
 static bool
 find_number(struct blob *out, const struct request *request, struct tn named)
 {
@@ -73,7 +74,7 @@ refused_port_record(const struct validation *refused, const struct request *requ
 {
 	struct outcome *out = refused->out;
 	struct outcome unused = { .error_code = ERROR_CODE_NONE };
-	/* the request's own write set has half of its changes */
+	/* Use a fresh write set, because the refused request may have changed its own halfway. */
 	struct validation clean = { .arena = refused->arena, .env = refused->env, .out = &unused };
 	struct write_set_name *name;
 	struct holder holder;

@@ -10,9 +10,9 @@
 #include "rules/validation.h"
 
 /*
- * Add that event to the transaction of a refused request, if it was such a
- * port. It names one number, and tells the sender no more than the refusal.
- * @param request as its client sent it.
+ * If a refused request was a port that the holder may have stopped, add the event port-refused to
+ * its transaction. The event names one number, and tells the sender no more than the refusal does.
+ * @param request the request as its client sent it.
  * @return OK; the error of the view.
  */
 MUST_CHECK enum status refused_port_record(

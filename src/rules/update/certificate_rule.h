@@ -1,12 +1,13 @@
 /*
- * Checks the CERT records that a request adds at a number, block or carrier,
- * or in whois data. A move to another carrier must not repeat the old ones.
+ * Checks the CERT records that a request adds at a number, block or carrier, or in whois data. A
+ * request that moves a name to another carrier must not add the previous holder's certificates
+ * again.
  *
- * Each is an https URL, or a STIR certificate that has not expired. Except at a
- * carrier, it must name the number or its holder. Records that are stored
- * already, or that the registry moves or restores, are exempt, so an old
- * certificate blocks nothing.
- * Readers must therefore check time and scope again (api/numbers/certificates.c).
+ * Each record must be an https URL, or a STIR certificate that has not expired. A certificate must
+ * name the number or its holder, unless it is stored at a carrier's own name. Records that are
+ * stored already, or that the registry moves or restores, are exempt, so that an old certificate
+ * never blocks a change. Readers must therefore check the expiry and the scope again
+ * (api/numbers/certificates.c).
  */
 #ifndef RULES_UPDATE_CERTIFICATE_RULE_H
 #define RULES_UPDATE_CERTIFICATE_RULE_H

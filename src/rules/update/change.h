@@ -23,10 +23,12 @@
  */
 MUST_CHECK enum status change_apply(struct validation *validation);
 
-/* Refuse to delete the whole name of a number or block whose holder would stay: the sender would
- * mistake the deletion for a release. An import, or a request that also adds records there, only
- * rewrites the name.
- * @return see validation.h. */
+/*
+ * Refuse a delete of all RRsets at a number or block that has an ocn=. The ocn= would stay, but the
+ * sender would believe that it had released the name. Such a delete is allowed in an import, or if
+ * the request also adds records there, because then it only rewrites the name.
+ * @return see validation.h.
+ */
 MUST_CHECK enum status change_check_deletes(struct validation *validation);
 
 /* Get the form in which a name stores a record. Additions, deletions and prerequisites all use it,

@@ -1,10 +1,11 @@
 /*
- * The input checks for a single record that a request adds. No record may harm those who use it.
- * At a registry name, its type must be allowed, and attributes and NAPTR records must be valid;
- * the authority can force those. The engine thread calls this.
+ * The input checks for a single record that a request adds. A record that could harm those who use
+ * it is always refused. At a registry name, the record's type must also be allowed, and attributes
+ * and NAPTR records must be valid; the authority can override these checks with force. The engine
+ * thread calls this.
  *
- * Any release may make these checks stricter, so they apply only to new values. Otherwise an
- * upgrade would fail open port orders, and each import that repeats a stored value.
+ * A new version of e164d may make these checks stricter, so they apply only to new values.
+ * Otherwise an upgrade would fail open port orders, and each import that repeats a stored value.
  */
 #ifndef RULES_UPDATE_CHANGE_RULE_H
 #define RULES_UPDATE_CHANGE_RULE_H
@@ -20,8 +21,11 @@
 MUST_CHECK enum status change_rule_check(
     struct validation *validation, struct write_set_name *name, size_t at, struct blob stored);
 
-/* Whether input checks apply to an added record: the name or entry did not have it before the
- * request, and it is not a value of an open order. */
+/*
+ * Whether the input checks apply to an added record. They do not if the name or entry already had
+ * the record before the request, or if it is a value of an open order and so was checked when the
+ * order was placed.
+ */
 bool change_rule_is_new(const struct validation *validation, const struct write_set_name *name,
     uint16_t type, struct blob rdata);
 

@@ -5,9 +5,10 @@
 #include "rules/validation.h"
 
 /*
- * Log the request's changes of contacts, erase the logs of released numbers,
- * and apply the timer of a log. Nothing in a log can refuse a request.
- * @return OK; ERR_REFUSED: too many contacts; an error of the view.
+ * Log the request's changes of contacts, and erase the logs of numbers that are given up for good.
+ * If the request is the tick of a log's timer, drop the expired contacts from that log. The
+ * contents of a log never cause a refusal.
+ * @return OK; ERR_REFUSED if a number would have too many contacts; an error of the view.
  */
 MUST_CHECK enum status contact_rule_apply(struct validation *validation);
 

@@ -55,7 +55,7 @@ check_type(struct validation *validation, size_t at)
 		return validation_refuse_name(
 		    validation, at, ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner, "%s", error);
 	error = secondary_compat_error(rr->type, rr->rdata);
-	/* change_rule.c refuses it at a block, with advice */
+	/* NS at a block is left to change_rule.c, whose refusal says what to do instead. */
 	if (rr->type == TYPE_NS && rr->owner.len > 0 &&
 	    name_classify(rr->owner).kind != NAME_BLOCK &&
 	    blob_is(owner_last_label(rr->owner), "*"))
@@ -184,7 +184,8 @@ check_name(struct validation *validation, size_t at)
 	case SCOPE_PUBLIC:
 		if (rr->rclass != CLASS_IN || !owner_means_secret(owner))
 			return OK;
-		/* everybody could read the secret there */
+		/* The name looks like one for a PIN or key, but is public. Everybody could read a
+		 * secret that was stored there. */
 		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "no PIN or key belongs at such a name: check the number or OCN in it");
 	case SCOPE_WHOIS:
