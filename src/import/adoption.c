@@ -32,8 +32,8 @@ has_unheld_below(struct planner *planner, struct tn prefix)
 	return next_unheld(&at, planner, prefix);
 }
 
-/* Whether a row gives a first holder to records at or below its name. A zone file's row has the
- * records themselves, and so loses none. */
+/* Whether a row gives a first holder to stored records at or below its name. This is false for a
+ * zone file, whose rows contain the records themselves and so cannot lose them. */
 static bool
 adopts(struct planner *planner, const struct target *target)
 {
@@ -45,7 +45,8 @@ adopts(struct planner *planner, const struct target *target)
 	return state->records.len > 0 || has_unheld_below(planner, target->subject.tn);
 }
 
-/* The lengths in a row, or else in the nearest row around it that has any. @return max 0: none. */
+/* Return the lengths that a row states, or else those of the nearest enclosing row that states any.
+ * If there are none, max is 0. */
 static struct digits_range
 find_stated_lengths(struct planner *planner, const struct target *target)
 {
@@ -88,7 +89,9 @@ adoption_precedes_block(struct planner *planner, const struct target *target)
 	    (!subject.is_block && has_unheld_below(planner, subject.tn));
 }
 
-/* @return false: the row sets nothing at a number or block, or the import has ended. */
+/* Read a row, and look up its number or block.
+ * @return false if the row is a deletion or has another kind of name, or if the import has
+ * ended. */
 static bool
 find_target(struct target *out, struct planner *planner, struct subject_entry name)
 {
@@ -116,7 +119,8 @@ adoption_find_early(struct subject_index *early, struct planner *planner)
 {
 	const struct subject_index *names = &planner->import->names;
 	struct subject_index found = { .n = 0 };
-	size_t block_end = 0; /* of the rows inside the last block that adopts anything */
+	/* The position after the rows inside the last block that adopts any records. */
+	size_t block_end = 0;
 	struct target target;
 
 	for (size_t i = 0; i < names->n;) {
@@ -162,7 +166,8 @@ adoption_check_extensions(struct planner *planner, const struct target *target)
 	    !adopts(planner, target))
 		return true;
 	for (struct owner at = { .len = 0 }; next_unheld(&at, planner, target->subject.tn);) {
-		/* in a list, each prefix is a block */
+		/* The extension needs a row with a carrier and without lengths. A sync cannot have
+		 * such a row, because it takes every prefix for a block. */
 		if (!import_is_sync(import) &&
 		    import_find_row(import, &planner->arena, &row, owner_blob(&at)) &&
 		    row_ocn(&row, &ocn) != NULL && row_lengths(&row).max == 0)

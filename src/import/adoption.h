@@ -15,16 +15,17 @@
 
 #include "import/target.h"
 
-/* Whether a row must be planned before the file's block around it. A row with `from` or a future
- * date never is, because it does mean a port or transfer. */
+/* Whether a row must be planned before the row that allocates the block around it. This is never so
+ * for a row with `from` or a future date, because such a row does ask for a port or transfer. */
 bool adoption_precedes_block(struct planner *planner, const struct target *target);
 
-/* Add all such rows to a sorted index, which stays sorted. Extensions are left out, because they
- * need their number first. */
+/* Add the rows for which adoption_precedes_block holds to a sorted index, which stays sorted.
+ * Extensions are left out, because their main number must be planned first. */
 void adoption_find_early(struct subject_index *early, struct planner *planner);
 
-/* The lengths that the step of such a number must state, since its block does not exist yet.
- * @return max 0 for other rows, and if the file states none. */
+/* Return the lengths that the step of a number must state if the number is planned before its
+ * block, and so cannot inherit them.
+ * @return a range with max 0 for any other row, and if the file states no lengths. */
 struct digits_range adoption_lengths(struct planner *planner, const struct target *target);
 
 /* Check that a number is adopted together with its stored extensions. An extension without a

@@ -9,12 +9,12 @@
 #include "import/planner.h"
 
 /*
- * Plan the step that makes the sync's file the list's latest file. Call this before the rows are
- * planned, so that the run which finishes an interrupted sync needs no second confirmation. This
- * function runs on the import's thread. If the store fails, the import is interrupted.
+ * Plan the step that records the sync's file as the list's latest file. Call this before the rows
+ * are planned, so that the run which finishes an interrupted sync needs no second confirmation.
+ * This function runs on the import's thread. If the store fails, the import is interrupted.
  *
- * @return true, with `objection` for the guard: the list has had this file, and a different file
- * since.
+ * @return true if this file has been synced before, and a different file since. `objection` then
+ * has a text that the caller can pass to guard_object.
  */
 bool earlier_file_plan(struct planner *planner, struct reason *objection);
 

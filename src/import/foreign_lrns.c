@@ -12,9 +12,9 @@
 
 struct search {
 	struct planner *planner;
-	struct entry_id last_entry;    /* of the last batch */
+	struct entry_id last_entry;    /* the last entry that has been checked */
 	struct tn from;                /* where the next batch begins */
-	struct offset_cache templates; /* the set of those that are checked */
+	struct offset_cache templates; /* the set of templates that have been checked */
 	json_t *reported;              /* the set of "LRN of OCN" */
 };
 
@@ -55,7 +55,8 @@ check_name(
     struct search *search, const struct image_version *version, const struct image_number *found)
 {
 	struct planner *planner = search->planner;
-	/* another template may have this address in a later version */
+	/* The key includes the hash, because a later version of the zone may have another template
+	 * at the same address. */
 	const uint64_t id[] = { (uintptr_t)found->template, found->template->hash };
 	const struct blob key = { (const uint8_t *)id, sizeof id };
 	struct number_state state;

@@ -7,8 +7,9 @@
 
 #include "import/planner.h"
 
-/* Warn of the routing numbers of numbers and blocks that the plan leaves outside their carrier's
- * blocks, once for each value and carrier. Call it on the import's thread, after the last step. */
+/* Warn of each number or block whose routing number would lie outside its carrier's blocks after
+ * the import. There is one warning for each pair of routing number and carrier. Call this on the
+ * import's thread, after the last step. */
 void foreign_lrns_warn(struct planner *planner);
 
 #endif

@@ -5,8 +5,8 @@
 #include "import/step.h"
 #include "nameserver/image_entries.h"
 
-/* Whether a carrier still has the block of an entry, and in this list. Then the block has a row,
- * or it stays because it is frozen or waits for a date. */
+/* Whether an entry's carrier still holds the block with that prefix, and the block is in the sync's
+ * list. Such a block either has a row, or stays because it is frozen or waits for a date. */
 static bool
 has_listed_block(struct planner *planner, const struct entry_id *entry)
 {
@@ -29,8 +29,9 @@ has_row(struct planner *planner, const struct entry_id *entry)
 	    row_ocn(&row, &ocn) != NULL && blob_is(ocn, entry->ocn);
 }
 
-/* Whether a name is a number of a carrier outside its blocks that follows its table. One that the
- * carrier took from a pool does not count as ported once no block has it. */
+/* Whether a name is a number that the carrier `ocn` serves outside its own blocks, and that
+ * inherits from that carrier's routing table. Testing is_ported is not enough: a number that the
+ * carrier took from a pool does not count as ported when no block contains it. */
 static bool
 is_left_behind(const struct view *view, struct arena *arena, struct blob owner, const char *ocn)
 {
@@ -44,7 +45,8 @@ is_left_behind(const struct view *view, struct arena *arena, struct blob owner, 
 	    blob_is(state.holder, ocn);
 }
 
-/* Whether the carrier of an entry has lost its prefix, but still needs it to route numbers. */
+/* Whether an entry's carrier no longer holds the prefix, but still has numbers there that need the
+ * entry. */
 static bool
 has_numbers_behind(struct planner *planner, const struct entry_id *entry)
 {
@@ -84,7 +86,9 @@ plan_entry(struct planner *planner, const struct entry_id *entry)
 	planner_try(planner, &step, EFFECTS);
 }
 
-/* Plan the next entries, from one version. @param at the last one. @return false at the end. */
+/* Plan the next batch of entries, from one version of the zone.
+ * @param at the last entry that was visited; this function advances it.
+ * @return false if no entries are left, or the import has ended. */
 static bool
 plan_batch(struct planner *planner, struct entry_id *at)
 {

@@ -1,6 +1,7 @@
 /*
- * The row of a block writes its values to its carrier's entry, and puts that entry into the list.
- * The row is gone for that carrier if it has left the file, or names another carrier.
+ * In a sync, the row of a block writes its values to the routing table entry of the block's
+ * carrier, and puts that entry into the list. An entry's row is "gone" if the file no longer has a
+ * row for that prefix, or if the row now names another carrier.
  */
 #ifndef IMPORT_GONE_ENTRIES_H
 #define IMPORT_GONE_ENTRIES_H

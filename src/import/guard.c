@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Carriers write some of the text, so the hash must resist an attempt to keep an id. */
+/* Carriers write some of the hashed text. The hash is cryptographic, so that they cannot alter a
+ * plan while keeping its id. */
 static void
 add_to_sum(struct guard *guard, uint64_t key, struct blob text)
 {

@@ -1,8 +1,8 @@
 /*
- * The guard stands between an import's plan and its first change. The planner tells it what a wrong
- * file would cost, and it decides whether somebody has to confirm that. Nothing is stored between
- * the plan and its confirmation: the id of a plan is a hash of what the guard was told, so any
- * registrar can plan again and compare. A guard belongs to one thread.
+ * The guard decides whether somebody has to confirm an import's plan before anything is changed.
+ * The planner tells the guard what would be lost if the file were wrong. Nothing is stored between
+ * the plan and its confirmation. Instead, the id of a plan is a hash of what the guard was told, so
+ * any registrar can plan again and compare the ids. A guard belongs to one thread.
  */
 #ifndef IMPORT_GUARD_H
 #define IMPORT_GUARD_H
@@ -21,7 +21,7 @@ enum {
 
 /* A zeroed struct allows only a plan that affects no number. */
 struct guard {
-	uint64_t limit;             /* of n_affected, without a confirmation */
+	uint64_t limit;             /* the highest n_affected that needs no confirmation */
 	uint64_t slot;              /* the slot that ends the id of a restore's plan; otherwise 0 */
 	uint64_t n_affected;        /* numbers */
 	struct reason objection;    /* the first one, or "" */
@@ -31,13 +31,13 @@ struct guard {
 	struct hash sum;
 };
 
-/* Add a part of the plan to the plan's id.
- * @param what happens to the subject.
- * @param n_affected numbers; may be 0. The count applies to the limit, but is not part of the id:
- * in a block, each assignment changes the count. */
+/* Tell the guard about one part of the plan, and hash that part into the plan's id.
+ * @param what describes what happens to the subject.
+ * @param n_affected how many numbers this part affects; may be 0. The count applies to the limit.
+ * It is not part of the id, because a block's count changes whenever a number in it is assigned. */
 void guard_note(struct guard *guard, struct subject subject, struct blob what, uint64_t n_affected);
 
-/* The same for a line of the plan. */
+/* Like guard_note, with a JSON line of the plan as the description. */
 void guard_note_line(
     struct guard *guard, struct subject subject, const json_t *line, uint64_t n_affected);
 
@@ -46,16 +46,16 @@ void guard_object(struct guard *guard, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /*
- * End the plan, and decide whether to apply it.
- * @param confirmed the id of the plan that the caller has seen, or NULL.
- * @return false, with `why`: somebody has to confirm guard->plan_id.
+ * End the plan, set guard->plan_id, and decide whether the plan may be applied.
+ * @param confirmed the id of the plan that the client has confirmed, or NULL.
+ * @return false if somebody has to confirm guard->plan_id first. `why` then has the message.
  */
 bool guard_allows(struct guard *guard, const char *confirmed, struct reason *why);
 
 /* Whether a text has the form of an id without a slot. */
 bool plan_id_is_valid(const char *text);
 
-/* The slot in which an id ends. @return 0 if the text is no such id. */
+/* Return the slot at the end of a plan's id, or 0 if the text is not an id with a slot. */
 uint64_t plan_id_slot(const char *text);
 
 #endif

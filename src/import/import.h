@@ -38,16 +38,20 @@ enum effect {
 	EFFECTS /* also: the step is not counted */
 };
 
-/* The tag of a step in its spool: an effect, and this flag. */
+/* A step's tag in the spool (spool_add) combines its enum effect, under the mask STEP_EFFECT, with
+ * the flag STEP_STARTS_PHASE. */
 enum { STEP_EFFECT = 0x07, STEP_STARTS_PHASE = 0x08 };
 
 enum import_line { LINE_ERROR, LINE_WARNING, LINE_DIFFERENCE, LINE_TYPES };
 
 enum {
 	IMPORT_BATCH_ROWS = 1000,
-	IMPORT_BATCH_BYTES = 1 << 20, /* that its rows occupy in an arena */
-	IMPORT_LINES_MAX = 10000,     /* of each type, but the differences of a complete file */
-	IMPORT_ALIKE_MAX = 1000,      /* lines of one kind, so that they hide no others */
+	IMPORT_BATCH_BYTES = 1 << 20, /* send.c fills a batch to about half of this, at most */
+	/* The most lines of each type that the progress stream lists. The differences of a sync or
+	 * sheet have no limit. */
+	IMPORT_LINES_MAX = 10000,
+	/* The most lines of one kind that are listed, so that they do not crowd out the others. */
+	IMPORT_ALIKE_MAX = 1000,
 };
 
 /* Errors that differ only in digits and quoted text, and so are probably one mistake. */
@@ -77,10 +81,13 @@ struct import {
 	struct import_options options;
 	struct dname apex;
 	char sole_carrier[OCN_TEXT]; /* the holder where the authority names none, or "" */
-	bool has_no_carriers;        /* the registry; set only for a CSV file of the authority */
-	/* Describes records as the API does. */
+	/* The registry has no carriers yet. This is set only if the authority imports a CSV
+	 * file. */
+	bool has_no_carriers;
+	/* Convert records to a new JSON object of values, as the API shows them. */
 	json_t *(*values_of)(struct blob rrsets);
-	/* When a name last changed its holder, from the history; 0: unknown. */
+	/* Find in the history when a name last changed its holder. This returns 0 if that is
+	 * unknown. */
 	uint64_t (*moved_ms)(struct service *service, struct subject subject);
 	bool is_stopped;     /* by an error in the file */
 	bool is_interrupted; /* the same file may succeed later */
@@ -92,29 +99,30 @@ struct import {
 	enum status next_status;
 	struct reason next_reason;
 	struct spool rows;
-	struct offset_cache originals; /* rows, by their csv_write_key */
+	struct offset_cache originals; /* offsets in `rows`, by csv_write_key */
 	struct subject_index names;    /* each with the offset of its row */
 	bool has_soa;
 	bool has_deletes;
-	bool has_refused_rows; /* among the names */
+	bool has_refused_rows; /* `names` includes placeholders for refused lines */
 	bool has_assignments;
 	bool has_allocations;
-	/* OCN: [its name or null, line, the least row_since of its rows], or true if a zone file
-	 * has its records */
+	/* The carriers that the file mentions, by OCN. Each value is an array: the carrier's name
+	 * or null, a line that mentions the carrier, and the earliest row_since of its rows. The
+	 * value is `true` instead if a zone file has the carrier's own records. */
 	json_t *carriers;
 
 	/* planner.c */
 	json_t *new_carriers; /* an array of the schema CarrierName */
 	struct spool steps;
 	struct guard guard;
-	uint64_t planned[EFFECTS]; /* names in the plan of a sheet */
+	uint64_t planned[EFFECTS]; /* how many names a sheet's plan has, by effect */
 
 	/* send.c */
 	json_t *failures; /* of a sync's steps, by prefix */
 
 	/* report.c */
 	json_t *lines;       /* not yet written */
-	json_t *error_kinds; /* the text that a group's errors share: the group's index */
+	json_t *error_kinds; /* maps the text that a group's errors share to its index */
 	struct error_group error_groups[IMPORT_LINES_MAX];
 	uint64_t n_listed_errors;
 	uint64_t n_omitted_errors; /* that belong to no group */
@@ -123,7 +131,7 @@ struct import {
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
 	uint64_t counts[EFFECTS];
-	uint64_t n_unlisted; /* ported numbers; see list_diff.h */
+	uint64_t n_unlisted; /* ported numbers that are in no list (list_diff.h) */
 	uint64_t n_not_due;  /* unchanged names whose rows are not yet due */
 	uint64_t n_total;
 	uint64_t n_done; /* rows */
@@ -148,8 +156,9 @@ void import_plan_sheet(struct import *import);
 
 /* --- send.c */
 
-/* Give a request the records of some steps. Records at pseudo-names become prerequisites.
- * @return false: the records do not fit into one request. */
+/* Fill a request with the records of n steps. Records at pseudo-names, such as _has and _force,
+ * become prerequisites, and all others become changes.
+ * @return false if the records do not fit into one request. */
 bool import_request(struct request *request, const struct import *import, struct arena *arena,
     const struct row *steps, size_t n);
 
@@ -160,8 +169,9 @@ void import_send(struct import *import);
 
 /*
  * Queue an error or a difference for the progress stream.
- * @param row NULL if it is not about a row.
- * @return the queued line, to which members may be added at once; NULL: it is not listed.
+ * @param row NULL if the line is not about a row.
+ * @return the queued line, to which the caller may add members before the next import_flush; NULL
+ * if the line is omitted because too many like it have been listed.
  */
 json_t *import_report(struct import *import, enum import_line type, const struct row *row,
     struct position at, const char *code, const char *format, ...)
@@ -174,29 +184,34 @@ void import_report_warning(
 void import_warn(struct import *import, const struct row *row, enum warning_code code,
     const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/* Whether a code has had `max` warnings. If so, another is counted, and must not be reported. */
+/* Whether `max` warnings with this code have been counted already. If so, this function counts one
+ * more, and the caller must not report that warning. */
 bool import_omits_warning(struct import *import, enum warning_code code, unsigned max);
 
 /* Report and count an error of the file or of a row. @return as import_report. */
 json_t *import_refuse(struct import *import, const struct row *row, struct position at,
     enum error_code error_code, const char *text);
 
-/* List no more errors like one that has just been reported, but only count them.
- * @param line from import_refuse; may be NULL. */
+/* From now on, only count the errors that resemble one that has just been reported, instead of
+ * listing them.
+ * @param line the result of import_refuse; may be NULL. */
 void import_omit_alike(struct import *import, const json_t *line);
 
 /* Report and count a step that the rules have refused in a request of its own. */
 void import_refuse_step(
     struct import *import, const struct row *step, const struct outcome *outcome);
 
-/* The code of a difference with an effect that changes something, such as "added". */
+/* Return the code by which a difference line names an effect, such as "added". The effect must not
+ * be EFFECT_NONE or EFFECT_REFUSED. */
 const char *import_effect_code(enum effect effect);
 
 /* Report what a step of a dry run does. @param changes see http_changes, or NULL; consumed. */
 void import_report_change(
     struct import *import, const struct row *step, enum effect effect, json_t *changes);
 
-/* Queue a line of a sheet's plan. @param members all but its type and position; consumed. */
+/* Queue a line of a sheet's plan.
+ * @param members a JSON object with all members of the line except its type and position;
+ * consumed. */
 void import_report_plan(struct import *import, struct position at, json_t *members);
 
 /* After the second pass, stop an import that lacks a confirmation, and report why. */
@@ -210,7 +225,8 @@ void import_count(struct import *import, enum effect effect);
  * @return whether the caller should report the row, with the warning not-due. */
 bool import_count_not_due(struct import *import);
 
-/* Seal a spool. @return false: the import has ended. */
+/* Seal a spool, and interrupt the import if that fails.
+ * @return false if the import has ended, for this or any other reason. */
 bool import_seal(struct import *import, struct spool *spool);
 
 /* End the import because the registrar cannot go on. Only the first call

@@ -7,7 +7,7 @@
 #include "zone/template.h"
 #include "zone/walk.h"
 
-/* Collect the blocks with a prefix that have no row. */
+/* Collect the stored blocks and entries that begin with a prefix and have no row. */
 static void
 find_inner(struct subject_index *out, const struct planner *planner, struct tn prefix)
 {
@@ -112,7 +112,8 @@ check_inner(struct planner *planner, struct subject subject)
 	    "%s lies inside this row, but keeps its own values: to make it follow the row, "
 	    "unset its%s",
 	    text, names.text);
-	/* a line has one error, so the warnings name the blocks */
+	/* Only one such error is listed for each line of the file, so it is the warnings above that
+	 * name the blocks. */
 	if (row.range_digits > 0 && !import->options.forces &&
 	    misses_new_routing(planner, subject_of(row.name), outer.records, inner.records))
 		import_refuse(import, &row, row.at, ERROR_CODE_FORMAT,

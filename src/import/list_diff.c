@@ -15,21 +15,23 @@
 /* The rows of an unsorted file are scattered over the spool. */
 enum { PREFETCH_ROWS = 4 };
 
-/* Replaces the offset of a number's row, until the merge has ended. */
+/* In import->names, this replaces the offset of an unchanged number's row. drop_unchanged removes
+ * those elements after the merge. */
 static const uint64_t UNCHANGED = UINT64_MAX;
 
-enum { UNLISTED_NAMED = 10 }; /* outside a dry run; the others are only counted */
+/* Outside a dry run, only this many names without a list get a warning. The rest are counted. */
+enum { UNLISTED_NAMED = 10 };
 
 enum { CONTENTS = 251 }; /* a prime, since the keys are aligned addresses */
 
 /* What a name has in the image. Valid for one batch. */
 struct content {
-	/* of the numbers that have the same; NULL: it is not shared */
+	/* The template of the numbers that share this content, or NULL if it is not shared. */
 	const struct template *template;
 	struct blob records;
 	struct numbering stored;
-	struct blob entry; /* of a block's holder, if the block has a row */
-	unsigned marked;   /* for a block, those of that entry */
+	struct blob entry; /* the records of the holder's entry, for a block with a row */
+	unsigned marked;   /* the marked routing values; for a block, those of its entry */
 	bool is_block;
 	bool is_listed;
 	uint64_t equal_row; /* 1 + the offset of a matching row, or 0 */
@@ -39,10 +41,10 @@ struct merge {
 	struct list_diff *diff;
 	struct planner *planner;
 	size_t next_row;      /* in import->names */
-	uint64_t last_key;    /* of the walk */
+	uint64_t last_key;    /* of the last name that the walk has visited */
 	struct tn outermost;  /* the last block that n_held includes */
-	bool reports_blocks;  /* that no list has */
-	bool reports_numbers; /* likewise, if they are ported */
+	bool reports_blocks;  /* report held blocks that are in no list */
+	bool reports_numbers; /* report ported numbers that are in no list */
 	/* The allocations around the walk, outermost first. A registry may have millions of
 	 * assignments in no list, too many to look up the state of each. */
 	struct {
@@ -50,7 +52,8 @@ struct merge {
 		char holder[OCN_TEXT];
 	} around[TN_DIGITS_MAX];
 	unsigned n_around;
-	/* The last name, if it is an assignment in no list. Its allocation may be the next name. */
+	/* The last name, if it is an assignment in no list. The verdict on it waits for the next
+	 * name, which may be the block with the same digits, and so may be its allocation. */
 	struct tn unlisted;
 	bool is_ported;
 	bool is_by_port;
@@ -95,7 +98,7 @@ deletes_nothing(const struct row *row, const struct request_rr *rr, struct blob 
 	return true;
 }
 
-/* Whether a name has a record of a row. It need not have the row's date. */
+/* Whether a name already has one of a row's records. A since= record need not match. */
 static bool
 has_record(const struct content *content, const struct request_rr *rr)
 {
@@ -234,7 +237,8 @@ report_unlisted(struct planner *planner, struct subject subject)
 		    subject_format(number, subject), why.text);
 }
 
-/* Leave the allocations that lack a name. @return the holder of the innermost other one, or "". */
+/* Pop the allocations that do not contain `tn` from merge->around.
+ * @return the holder of the innermost remaining allocation, or "". */
 static const char *
 holder_around(struct merge *merge, struct tn tn)
 {
@@ -288,8 +292,9 @@ finish_unlisted(struct merge *merge, struct tn next)
 
 /* --- the merge */
 
-/* Note the rows before a key as differences.
- * @return the next row, if it has that key. */
+/* Advance past the rows that sort before a key. None of them has been found unchanged, so the
+ * blocks among them go into diff->blocks.
+ * @return the next row if it has that key, otherwise NULL. */
 static struct subject_entry *
 pass_rows(struct merge *merge, uint64_t key)
 {
@@ -392,7 +397,7 @@ merge_name(struct merge *merge, const struct image_number *found)
 	}
 }
 
-/* Merge the next names, from one version. @return false at the end. */
+/* Merge the next batch of names, from one version of the zone. @return false at the end. */
 static bool
 merge_batch(struct merge *merge)
 {

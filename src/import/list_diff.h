@@ -8,24 +8,27 @@
 
 #include "import/planner.h"
 
-/* All names are sorted. */
+/* The result of the comparison. Each index is sorted. */
 struct list_diff {
 	struct subject_index blocks; /* the rows of blocks that may differ */
-	/* In the list, and not in the file. Each value repeats its key. */
+	/* The names that are in the list, but not in the file. They have no row, so the value of
+	 * each element repeats its key. */
 	struct subject_index gone_blocks;
 	struct subject_index gone_numbers;
-	/* Only with `take_over`: the numbers without a row that were ported or relabeled here to
-	 * the carrier of their block. The file agrees with such a port back. */
+	/* The numbers without a row that this registry has ported or relabeled to the carrier of
+	 * their block. The file agrees with such a port back, since it does not list the number as
+	 * ported. They are collected only with `take_over`. */
 	struct subject_index ports_back;
 	uint64_t n_held; /* numbers to which the list gives a holder so far */
 };
 
 /*
- * Compare, and count the unchanged rows as done. Unchanged numbers leave
- * import->names; all blocks stay there.
+ * Compare the file with the registry, and count the unchanged rows as done. This removes the
+ * unchanged numbers from import->names, but leaves all blocks there.
  *
- * This also warns of the held blocks or ported numbers that no list has, if the file has rows of
- * that kind. In a dry run, such numbers are differences.
+ * If the file allocates blocks, this also warns of held blocks that are in no list. If the file
+ * assigns numbers, it warns of ported numbers that are in no list; a dry run reports those as
+ * differences instead.
  */
 void list_diff_find(struct list_diff *out, struct planner *planner);
 

@@ -1,9 +1,12 @@
 /*
- * A route or lrn that a sync writes is marked (rules/numbering/list_rule.h). A sync removes only
- * marked values, and outside its list it replaces no others. A sheet leaves marked values alone.
- * The mark of a route covers its backups. The values of a block's row are in its carrier's entry.
+ * A route or lrn that a sync writes is marked as coming from the list
+ * (rules/numbering/list_rule.h). A sync removes only marked values. At a name outside its list, it
+ * also replaces only marked values. A sheet leaves marked values alone. The mark of a route also
+ * covers the route's backups. The values of a block's row are stored in the entry of the block's
+ * carrier.
  *
- * Sets of routing values are those of model/numbering.h. All functions run on the import's thread.
+ * A set of routing values is a mask of ROUTING_ROUTE and ROUTING_LRN (model/numbering.h). All
+ * functions run on the import's thread.
  */
 #ifndef IMPORT_MARKS_H
 #define IMPORT_MARKS_H
@@ -19,20 +22,23 @@ unsigned marks_columns(const struct import *import);
 /* The routing values that a row sets. */
 unsigned marks_filled(const struct import *import, const struct row *row);
 
-/* Find a backup that no mark would cover, because its row sets no route. @return it, or NULL. */
+/* Find a backup in a row that sets no route. No mark would cover such a backup.
+ * @return the backup's record, or NULL. */
 const struct row_record *marks_find_lone_backup(const struct import *import, const struct row *row);
 
-/* Whether a row leaves the marks of a name as they are, given that the name has its values.
- * @param is_listed the name is in the file's list. */
+/* Whether a row would leave a name's marks unchanged, provided that the name already has the row's
+ * values.
+ * @param marked the routing values that are marked now.
+ * @param is_listed whether the name is in the file's list. */
 bool marks_are_current(
     const struct import *import, const struct row *row, unsigned marked, bool is_listed);
 
-/* Whether the row of a sync has an empty cell for a backup_route that these records have, and that
- * the mark of their route covers. */
+/* Whether a sync must delete a stored backup_route. That is so if `records` have one, their route
+ * is among the `marked` values, and the row's cell backup_route is empty. */
 bool marks_drop_backup(
     const struct import *import, const struct row *row, unsigned marked, struct blob records);
 
-/* Whether a row sets one of some routing values to anything but what these records have. */
+/* Whether a row gives one of the values in the set `routing` a record that `records` lack. */
 bool marks_contradict(const struct row *row, unsigned routing, struct blob records);
 
 #endif

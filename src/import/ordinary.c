@@ -142,7 +142,8 @@ supply_holder(struct planner *planner, struct target *target)
 	target_give_to(planner, target, blob_of_text(import->sole_carrier));
 }
 
-/* Plan a row that sets values. @param is_last no later step reads the result. */
+/* Plan a row that sets values.
+ * @param is_last whether no later stage reads the result, so that the step may skip the sandbox. */
 static void
 plan_row(struct planner *planner, const struct row *row, bool is_last)
 {

@@ -60,7 +60,7 @@ has_attached_names(struct planner *planner, struct blob name)
 	while (view->next_below(view->arg, name, owner_blob(&at), &at)) {
 		const struct blob below = owner_blob(&at);
 		const struct blob child = { below.data, name.len + 1 + below.data[name.len] };
-		/* the names below an extension go with that */
+		/* skip an extension's subtree, whose names belong to that extension */
 		if (name_has_numbering(name_classify(child).kind))
 			owner_subtree_end(&at, child.len);
 		else if (name_classify(below).kind != NAME_ENTRY)
@@ -88,8 +88,9 @@ add_subscriber(json_t *words, struct planner *planner, const struct target *numb
 		outside_data_add(words, "port order");
 }
 
-/* Append how a name came to its carrier, if a new row would not give the same result. The file may
- * have changed the blocks around it by now, so this reads the published state. */
+/* Append a word for the way in which a name came to its carrier, such as "port", if a new row could
+ * not reproduce the result. This reads the published state, because earlier steps may have changed
+ * the blocks around the name in the sandbox. */
 static void
 add_provenance(json_t *words, struct planner *planner, const struct target *target,
     const struct numbering *stored)

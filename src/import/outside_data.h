@@ -9,10 +9,11 @@
 
 #include "import/target.h"
 
-/* Append a word to such an array, unless it has it already. */
+/* Append a word to an array of words, unless the array already has that word. */
 void outside_data_add(json_t *words, const char *word);
 
-/* Append the values among some records for which the file has no column. */
+/* Append a word for each value in `records` for which the file has no column, and for a lock, a
+ * freeze or records of other types. */
 void outside_data_add_records(json_t *words, const struct import *import, struct blob records);
 
 /* List the outside data of a stored or aging name. For a block, its entry and lengths are left out.

@@ -16,7 +16,8 @@ pace_on_commit(struct pace *pace, size_t in_flight, uint64_t elapsed_ms)
 		pace->fastest_ms = elapsed_ms;
 	/* A request waits for the slot in flight, and then for its own. */
 	const uint64_t target_ms = 2 * pace->fastest_ms + PACE_DELAY_MS;
-	/* What would have met the target, within a factor of two. */
+	/* Estimate the window that would have met the target, but stay between half and twice the
+	 * bytes that were in flight. */
 	size_t fitting = in_flight / 2;
 	if (2 * elapsed_ms <= target_ms)
 		fitting = 2 * in_flight;
@@ -24,7 +25,7 @@ pace_on_commit(struct pace *pace, size_t in_flight, uint64_t elapsed_ms)
 		fitting = (size_t)(in_flight * target_ms / elapsed_ms);
 	if (fitting < PACE_WINDOW_MIN)
 		fitting = PACE_WINDOW_MIN;
-	/* Only a late request shrinks it, and only an early one widens it. */
+	/* Only a late request shrinks the window, and only an early one widens it. */
 	if ((elapsed_ms > target_ms) == (fitting < pace->window))
 		pace->window = fitting;
 }

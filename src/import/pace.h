@@ -25,9 +25,9 @@ struct pace {
 struct pace pace_make(void);
 
 /*
- * Adapt the window to a committed request.
- * @param in_flight bytes at its submission, including its own.
- * @param elapsed_ms from then until it was decided.
+ * Adapt the window after a request has been committed.
+ * @param in_flight the bytes that were in flight when the request was submitted, including its own.
+ * @param elapsed_ms the time from the request's submission until it was decided.
  */
 void pace_on_commit(struct pace *pace, size_t in_flight, uint64_t elapsed_ms);
 

@@ -17,12 +17,14 @@ struct plan_run {
 	uint64_t count;
 };
 
-/* Add the next line. @param members the line without `number`; consumed.
- * @return as plan_run_end if the line begins a new run, otherwise NULL. */
+/* Add the next line of the plan. The line either extends the run, or ends it and begins a new one.
+ * @param members the line without `number`; consumed.
+ * @return the line of the run that has ended, as from plan_run_end; otherwise NULL. */
 json_t *plan_run_add(struct plan_run *run, struct subject subject, json_t *members);
 
 /* End the run.
- * @return the run's line, with `number` and `count`, for the caller; NULL: the run was empty. */
+ * @return the run's line, which the caller owns, or NULL if the run was empty. The line has
+ * `number`, and also `count` if the run has several names. */
 json_t *plan_run_end(struct plan_run *run);
 
 #endif

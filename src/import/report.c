@@ -40,7 +40,9 @@ make_line(const struct import *import, enum import_line type, const struct row *
 	    "detail", http_string(detail, strlen(detail)));
 }
 
-/* Find the group of an error, or begin one. @return NULL: no more errors are listed. */
+/* Find the group of an error, or begin one. Errors are grouped by the lowercase letters of their
+ * text, outside quotes.
+ * @return NULL if a new group is needed, but no more errors can be listed. */
 static struct error_group *
 group_of(struct import *import, const char *detail, uint64_t line)
 {
@@ -295,7 +297,7 @@ import_check_guard(struct import *import)
 	if (import_kind_is_complete(options->kind))
 		import_report(import, LINE_ERROR, NULL, nowhere,
 		    error_code_id(ERROR_CODE_UNCONFIRMED), "%s", why.text);
-	else /* any other import has only one objection, see planner_note_move */
+	else /* the only possible objection is an unknown carrier (planner_note_move) */
 		http_advise(import_report(import, LINE_ERROR, NULL, nowhere,
 				error_code_id(ERROR_CODE_UNKNOWN_OCN), "%s", guard->objection.text),
 		    ADVICE_FORCE);

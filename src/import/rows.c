@@ -17,14 +17,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-/* A longer run of raw records with one owner is divided. No name can hold that
- * much, so it only bounds the memory. */
+/* Consecutive raw records with one owner are split into rows of about this size. No name can hold
+ * that much, so the limit only bounds the memory. */
 enum { RAW_ROW_BYTES = REQUEST_BYTES_MAX / 2 };
 
-/* About as many as a carrier can upload without ranges. */
+/* The limits on a carrier's file after its ranges are expanded. They allow about as much as a
+ * carrier could upload without ranges. */
 enum { CARRIER_ROWS_MAX = 5000000, CARRIER_SPOOL_MAX = 6 * HTTP_BULK_MAX };
 
-/* The tag of a row without values that stands for a refused line, so that its duplicates show. */
+/* The spool tag of a placeholder for a refused line. The placeholder has no values, and only serves
+ * to detect other lines with the same name. */
 enum { ROW_REFUSED = 1 };
 
 /* Warn once if a zone file's SOA record has another contact or other timers than the registry's. */
@@ -120,7 +122,7 @@ open_file(struct import *import)
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
 		.assigns = import->options.assigns,
 		.dial_plan = import->call->dial_plan,
-		/* it would tell a carrier what others have stored */
+		/* this test would tell a carrier what others have stored */
 		.is_stored = is_by_carrier ? NULL : is_stored,
 		.arg = import->call->service,
 	};
@@ -226,7 +228,8 @@ check_holder(struct import *import, const struct row *row, struct blob ocn)
 
 /* --- the file */
 
-/* Note the carrier of a row. Its first name counts. */
+/* Note the carrier of a row in import->carriers. If the file gives a carrier several names, the
+ * first one is kept. */
 static void
 note_carrier(struct import *import, const struct row *row, struct blob ocn)
 {
@@ -359,7 +362,7 @@ add_csv_row(struct import *import, struct arena *arena, struct row_error *error)
 	if (status != OK)
 		return status;
 	warn_if_unknown(import);
-	/* a regulator's list is too long to keep them */
+	/* A sync keeps no spellings, because a regulator's list is too long for that. */
 	const struct blob spelling =
 	    import_is_sync(import) ? blob_of_text("") : csv_spelling(&import->csv);
 	if (!subject.is_block && !import_is_by_carrier(import) && spelling.len == 0)
@@ -505,8 +508,8 @@ have_same_name(const struct import *import, struct arena *arena, struct subject_
 	return strcmp(x.ocn, y.ocn) == 0;
 }
 
-/* Equal rows count as one. Of different ones none counts: nobody knows which is
- * right. */
+/* Reduce equal rows of one name to a single row. If the rows of a name differ, drop them all,
+ * because nobody knows which is right. */
 static void
 drop_duplicates(struct import *import, struct arena *arena)
 {

@@ -60,9 +60,8 @@ copy_name(struct sandbox *sandbox, struct owner name, struct arena *arena)
 		copy_name(sandbox, ocn_owner(ocn), arena);
 }
 
-/* An image computes inheritance, so copy the name's ancestors and their
- * carriers into ours. If it
- * is full, the next sandbox_apply says so. */
+/* Only an image can compute what a name inherits, so first copy the name's ancestors and their
+ * carriers into the sandbox's image. If that image is full, the next sandbox_apply reports it. */
 static void
 get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {

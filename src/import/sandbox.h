@@ -19,7 +19,7 @@
 
 struct sandbox {
 	struct view view;                 /* valid between sandbox_enter and sandbox_leave */
-	const struct image_version *base; /* likewise */
+	const struct image_version *base; /* the published zone; valid as long as `view` */
 	/* private: */
 	struct service *service;
 	struct image *image;
@@ -39,18 +39,21 @@ struct sandbox {
 MUST_CHECK enum status sandbox_init(struct sandbox *out, struct service *service, size_t len);
 void sandbox_fini(struct sandbox *sandbox);
 
-/* Acquire the published zone, or release it. Do not block in between.
- * @return false: there is no zone yet. */
+/* sandbox_enter acquires the published zone as `base`, and sandbox_leave releases it. Do not block
+ * between the two calls.
+ * @return false if there is no zone yet. */
 bool sandbox_enter(struct sandbox *sandbox);
 void sandbox_leave(struct sandbox *sandbox);
 
-/* The changed names, among copies of some others. Valid until the next change. */
+/* Return the sandbox's own image. It has the changed names, and also copies of some unchanged ones.
+ * The result is valid until the sandbox next changes. */
 const struct image_version *sandbox_changes(const struct sandbox *sandbox);
 
 /*
  * Apply a transaction that was validated against the view.
- * @return OK; ERR_DIVERGED, with nothing changed, if a private name has changed
- * since: validate again; ERR_FULL, ERR_IO, ERR_CORRUPT: give up.
+ * @return OK; ERR_DIVERGED if a private name has changed in the store since the validation, in
+ * which case nothing was applied and the caller should validate again; ERR_FULL, ERR_IO or
+ * ERR_CORRUPT, after which the caller should give up.
  */
 MUST_CHECK enum status sandbox_apply(
     struct sandbox *sandbox, struct arena *arena, const struct transaction *transaction);

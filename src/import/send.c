@@ -26,8 +26,9 @@
 
 enum {
 	WINDOW = 8,         /* batches in flight, at most */
-	CARRIER_WINDOW = 2, /* the same for a carrier */
-	/* in a carrier's batch: the changes of others wait for its slot */
+	CARRIER_WINDOW = 2, /* the limit instead of WINDOW, if a carrier imports */
+	/* The most steps in a carrier's batch. It is small because the changes of others wait for
+	 * the batch's slot. */
 	CARRIER_ROWS = 250,
 	RECORD_HEAD_LEN = 11, /* bytes in a request, beside owner and data */
 };
@@ -50,12 +51,12 @@ struct batch {
 	enum effect effects[IMPORT_BATCH_ROWS];
 	size_t n;
 	size_t next; /* the first step that is not done */
-	size_t span; /* steps from there in the request; 0: none is in flight */
+	size_t span; /* steps in flight, beginning at `next`; may be 0 */
 	struct submission submission;
 	sem_t decided;
 	size_t len;        /* bytes of the steps in a request */
 	size_t in_flight;  /* bytes of this batch and those ahead of it */
-	uint64_t begun_ms; /* monotonic, as the next */
+	uint64_t begun_ms; /* this and decided_ms are monotonic times */
 	uint64_t decided_ms;
 };
 
@@ -147,7 +148,7 @@ submit(struct import *import, struct batch *batch, size_t span)
 
 /* --- the steps of a sync that rely on a failed one */
 
-/* With more, the cause is hardly one carrier, so the sync stops. */
+/* If more prefixes than this have failures, the cause is hardly one carrier, so the sync stops. */
 enum { FAILED_PREFIXES_MAX = 20000 };
 
 /* What has failed at a prefix; flags in import->failures. */
@@ -222,7 +223,7 @@ on_refused(struct import *import, const struct row *step, const struct outcome *
 static void
 on_undecided(struct import *import, const struct submission *submission, unsigned n_attempts)
 {
-	/* The reason may contain a path. */
+	/* The reason may contain a file path, which a carrier should not see. */
 	const char *text = import_is_by_carrier(import) ? "" : submission->outcome.reason.text;
 	const struct retry *retry = NULL;
 
@@ -255,8 +256,9 @@ step_of(const struct batch *batch, const struct warning *warning)
 	return NULL;
 }
 
-/* Count the steps of an accepted request. The planner has reported the
- * warnings, except those that it would miss where it skips the sandbox. */
+/* Count the steps of an accepted request. The planner has already reported most warnings. It leaves
+ * to this function those that a step could draw without having been rehearsed
+ * (vacancy_may_warn). */
 static void
 on_accepted(struct import *import, struct batch *batch)
 {

@@ -8,10 +8,12 @@
 
 #include "import/planner.h"
 
-/* Both are sorted. They may have more than what will change, including names with a row. */
+/* Both indexes are sorted. They may include names that will not change, and names that have a
+ * row. */
 struct sheet_names {
-	/* The carrier's numbers, extensions and allocations; aging names near a row; and for a sole
-	 * carrier, the names without a holder. */
+	/* The carrier's numbers, extensions and allocations, and the aging names that lie around or
+	 * inside a row. If the carrier is the registry's only one, the names without a holder are
+	 * here too. */
 	struct subject_index stored;
 	struct subject_index entries; /* the prefixes of its entries, as blocks */
 };

@@ -27,8 +27,10 @@ append(struct sheet_plan *plan, struct subject subject, struct position at, json
 
 /* --- what a step changes */
 
-/* The values of a name. The date of an aging one is left out, or the id would change at midnight.
- * @param has_all also give the inherit and origin that go without saying for a new number. */
+/* Return the values of a name, for a line of the plan. An aging name has none: if its date were
+ * included, the plan's id would change at midnight.
+ * @param has_all whether to include `inherit` and `origin` even if they are as usual for a new
+ * number. */
 static json_t *
 values_at(struct planner *planner, struct blob owner, bool has_all)
 {
@@ -50,7 +52,8 @@ values_at(struct planner *planner, struct blob owner, bool has_all)
 	return values;
 }
 
-/* Whether a change of the holder involves no other carrier, and so goes without saying. */
+/* Whether a change of the holder, as a pair of old and new OCN, involves no carrier but the sheet's
+ * own. The plan does not show such a change. */
 static bool
 is_own_or_none(const struct import *import, const json_t *pair)
 {
@@ -101,7 +104,7 @@ was_vacant(struct planner *planner, struct subject subject)
 	    !image_next_below(version, owner_blob(&top), (struct blob){ .len = 0 }, &inside);
 }
 
-/* Count the numbers of a line, after its step. */
+/* Count the numbers that a line affects, for the guard. The line's step has been rehearsed. */
 static uint64_t
 count_affected(struct planner *planner, struct subject subject, enum effect effect)
 {
@@ -132,7 +135,7 @@ was_frozen(struct planner *planner, struct subject subject)
 	    attribute_in(answer.inherited, ATTRIBUTE_FROZEN, &value);
 }
 
-/* Whether a frozen range, such as +4930555062*, would go along with a main number. */
+/* Whether a main number has a frozen range of extensions, such as +4930555062*. */
 static bool
 has_frozen_range(struct planner *planner, struct tn number)
 {
@@ -227,7 +230,8 @@ sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line
 	json_t *changes = http_changes(before, values_at(planner, step->name, is_change));
 	if (is_own_or_none(import, json_object_get(changes, "ocn")))
 		json_object_del(changes, "ocn");
-	/* an equal row may still change the numbering record, which is not worth a question */
+	/* A row with the same values may still change the name's numbering record. Such a step is
+	 * dropped, so that it causes no line in the plan. */
 	const bool is_equal =
 	    rehearsal == STEP_CHANGES_NOTHING || (is_change && json_object_size(changes) == 0);
 	if (is_equal && is_row && rehearsal != STEP_REFUSED)

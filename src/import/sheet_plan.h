@@ -20,9 +20,10 @@ struct sheet_plan {
 /* What the planner says about a step. */
 struct plan_line {
 	enum effect effect;
-	const char *text; /* the action; NULL: it only adds the name, or changes its values */
-	json_t *loses;    /* see outside_data.h; may be NULL; consumed */
-	bool is_plain;    /* the step only adds, edits or releases, and so may run unattended */
+	/* What the step does, in words; NULL if it only adds the name or changes its values. */
+	const char *text;
+	json_t *loses;  /* see outside_data.h; may be NULL; consumed */
+	bool is_plain;  /* the step only adds, edits or releases, and so may run unattended */
 	bool is_routed; /* the step begins or ends the aging of a number that a block would route */
 };
 

@@ -18,7 +18,7 @@ struct spool {
 	FILE *file;
 	uint64_t len;                /* bytes; the offset of the next row */
 	void *map;                   /* once it is sealed */
-	uint64_t records_len;        /* given to spool_add, shared or not */
+	uint64_t records_len;        /* bytes of all records added, as if none were shared */
 	struct offset_cache records; /* private */
 };
 
@@ -32,7 +32,8 @@ void spool_add(struct spool *spool, struct arena *arena, const struct row *row, 
  */
 void spool_repeat(struct spool *spool, uint64_t original, struct tn number, uint64_t line);
 
-/* End the writing. @return false: it has failed, as on a full disk. */
+/* Finish writing, and map the file for reading.
+ * @return false if that or an earlier write has failed, as on a full disk. */
 bool spool_seal(struct spool *spool);
 
 /*
@@ -44,7 +45,8 @@ bool spool_seal(struct spool *spool);
 unsigned spool_get(
     const struct spool *spool, struct arena *arena, struct row *out, uint64_t *offset);
 
-/* The offset of the row that a row of a sealed spool repeats, or its own. */
+/* If the row at an offset of a sealed spool came from spool_repeat, return the offset of its
+ * original. Otherwise return `offset`. */
 uint64_t spool_original(const struct spool *spool, uint64_t offset);
 
 /* Hint that the row at an offset of a sealed spool will be read soon. */

@@ -9,12 +9,14 @@
 
 #include "import/target.h"
 
-/* Whether the rows N and N* have a route each, and change one of them. The second is meant for the
- * extensions. In an entry it would serve nobody, because they would follow N's own route. */
+/* Whether the row N* is meant for N's extensions, although N* is stored as an entry. That is
+ * assumed if N can have extensions, both rows have a route, and one of these routes changes. In the
+ * entry the route would serve nobody, because the extensions would follow N's own route. */
 bool star_row_routes_extensions(struct planner *planner, struct tn tn);
 
-/* Refuse to give values to a block of one number that is assigned, and has no entry yet. The rules
- * would store them for its extensions. @return false after refusing the row. */
+/* Refuse a row that gives values to a one-number block N*, if N is assigned and N* has no entry
+ * yet. The rules would store the values for N's extensions instead.
+ * @return false after refusing the row. */
 bool star_row_check_edge(struct planner *planner, const struct target *block);
 
 #endif

@@ -29,7 +29,7 @@ add_attribute(struct draft *draft, enum attribute_id id, struct blob value)
 	row_add_attribute(&draft->step, draft->arena, draft->step.name, ROW_TTL, id, value);
 }
 
-/* @param name with its length byte. */
+/* @param name the attribute's name after a length byte, such as "\3lrn". */
 static void
 delete_attribute(struct draft *draft, struct blob owner, const char *name)
 {
@@ -74,8 +74,9 @@ delete_name(struct draft *draft, struct blob owner)
 	    draft->step.at);
 }
 
-/* @param label "\4_has" expects an attribute. "\6_force" lets the step take its name from that
- * holder, and from no other. */
+/* Add a prerequisite to the step.
+ * @param label "\4_has" demands that the step's name has this attribute. "\6_force" lets the step
+ * take its name from the holder `value`, and from no other. */
 static void
 add_prereq(struct draft *draft, const char *label, enum attribute_id id, struct blob value)
 {
@@ -84,7 +85,8 @@ add_prereq(struct draft *draft, const char *label, enum attribute_id id, struct 
 	row_add_attribute(&draft->step, draft->arena, owner_blob(&name), 0, id, value);
 }
 
-/* Remove a name, unless it has another holder, date or reservation by then. */
+/* Remove a name by setting its status=. Prerequisites make the step fail if the name's holder,
+ * aging date or reservation has changed since the plan. */
 static void
 add_status(struct draft *draft, const struct number_state *state, const char *status)
 {
@@ -99,7 +101,8 @@ add_status(struct draft *draft, const struct number_state *state, const char *st
 	add_attribute(draft, ATTRIBUTE_STATUS, blob_of_text(status));
 }
 
-/* CSV has no TTLs, so existing RRsets keep theirs. @param records those of the step's own name. */
+/* CSV has no TTLs, so give each record the TTL that its RRset has now.
+ * @param records the stored records of the step's own name. */
 static void
 keep_ttls(struct planner *planner, struct row *step, struct blob records)
 {
@@ -166,7 +169,7 @@ precedes_block(struct planner *planner, const struct target *target)
 	    planner_file_allocates(planner, target->subject, &target->state, &target->ocn);
 }
 
-/* Add what a step says about the name's present holder. */
+/* Add the prerequisite about the name's present holder, if the step needs one. */
 static void
 add_holder(struct planner *planner, struct draft *draft, const struct target *target, bool expects)
 {
@@ -252,7 +255,8 @@ step_of_removal(struct planner *planner, const struct target *target, enum depar
 	if (departure == DEPART_RETURN && state->allocated_to.len == 0)
 		departure = DEPART_RELEASE;
 	if (departure == DEPART_RETURN && !state->allocation.is_block) {
-		/* this allocation would end with the assignment */
+		/* The allocation is not a block, and would end together with the assignment. So
+		 * move the number to the allocation's carrier instead of removing it. */
 		add_prereq(&draft, "\6_force", ATTRIBUTE_OCN, state->holder);
 		add_attribute(&draft, ATTRIBUTE_OCN, state->allocated_to);
 		keep_ttls(planner, &draft.step, state->records);

@@ -12,17 +12,17 @@
 struct intent {
 	bool erases;                /* first remove the name with all its data, without aging */
 	bool erases_entry;          /* first delete the entry that a block's row writes to */
-	bool expects_holder;        /* fail if it has changed hands since the plan */
-	bool spares_allocation;     /* of a block's row: write no holder and no lengths */
-	bool spares_locality;       /* likewise, no locality */
+	bool expects_holder;        /* fail if the holder has changed since the plan */
+	bool spares_allocation;     /* for a block: write no holder and no lengths */
+	bool spares_locality;       /* for a block: leave the locality as it is */
 	unsigned spared;            /* routing values (model/numbering.h) to leave as they are */
-	struct blob stored;         /* the records that have them */
+	struct blob stored;         /* the stored records that have the spared values */
 	unsigned deleted;           /* routing values to delete, although the row does not say so */
-	bool drops_backup_route;    /* likewise */
+	bool drops_backup_route;    /* delete backup_route, although the row does not say so */
 	bool joins_list;            /* the number or block joins the sync's list */
-	bool lists_entry;           /* and so does the entry that gets the block's values */
+	bool lists_entry;           /* the entry that gets the block's values joins the list */
 	bool is_origin;             /* the row's carrier counts as the number's origin */
-	struct digits_range digits; /* for a row that states none; max 0: see target_lengths */
+	struct digits_range digits; /* lengths for a row without any; max 0: target_lengths */
 };
 
 /* Make the step of a row. If it moves the name to another carrier, this calls planner_note_move. */
@@ -31,17 +31,18 @@ struct row step_of_row(struct planner *planner, const struct target *target, str
 /* Make the step of a row that is neither a number nor a block, such as an entry. */
 struct row step_of_other_row(struct planner *planner, const struct row *row);
 
-/* How a number or block goes (rules/numbering/release.h). */
+/* How a number or block is removed (rules/numbering/release.h). */
 enum departure {
-	DEPART_RELEASE, /* it ages */
-	DEPART_ERASE,   /* it does not */
+	DEPART_RELEASE, /* the name ages */
+	DEPART_ERASE,   /* the name is removed without aging */
 	DEPART_RETURN,  /* a number returns to its allocation, or ages if it has none */
 };
 
 /* What becomes of the entry that a block's holder has at that prefix. */
 enum entry_fate { ENTRY_STAYS, ENTRY_GOES };
 
-/* Make a step that removes a name, unless that changes hands first. */
+/* Make a step that removes a name. The step fails if the name has another holder by the time it is
+ * sent. */
 struct row step_of_removal(struct planner *planner, const struct target *target,
     enum departure departure, enum entry_fate entry);
 
@@ -51,13 +52,15 @@ struct row step_of_entry_removal(struct planner *planner, struct blob entry);
 /* The values that a number or entry loses because it has no row. */
 struct emptying {
 	unsigned routing;   /* model/numbering.h */
-	bool other_columns; /* all others for which the file has a column */
-	bool keeps_backups; /* except those, which belong to a route that stays */
+	bool other_columns; /* every other value for which the file has a column */
+	bool keeps_backups; /* but not the backups, because their route stays */
 	bool leaves_list;
-	struct blob holder; /* of a number: fail if it has another one by then; may be empty */
+	struct blob holder; /* if not empty, fail unless the number still has this holder */
 };
 
-/* Make a step that deletes them. @param name a number or entry. @return it may have no records. */
+/* Make a step that deletes the values that `emptying` selects.
+ * @param name the owner name of a number or entry.
+ * @return the step, which may have no records. */
 struct row step_of_emptying(struct planner *planner, struct blob name, struct emptying emptying);
 
 #endif

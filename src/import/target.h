@@ -8,7 +8,7 @@
 
 #include "import/planner.h"
 
-/* A number or block, as the sandbox has it and as its row wants it. */
+/* A number or block, with its state in the sandbox and its row in the file. */
 struct target {
 	struct row row; /* has no records if the name has no row */
 	struct subject subject;
@@ -33,15 +33,17 @@ bool target_is_stored(const struct target *target);
  * all the same if the row's lengths make N one of its numbers. */
 bool target_is_extensions(const struct target *target);
 
-/* Whether a row N* has lengths only to say that its entry serves the number N too. */
+/* Whether a row N* describes an entry, although it states lengths. The lengths then only say that
+ * the entry also serves the number N itself. */
 bool target_is_number_entry(const struct target *target);
 
 /* Whether the row takes the name from its holder by a port or block
  * transfer. */
 bool target_is_taken(const struct target *target);
 
-/* Whether a row waits for its date: its numbers or a block among them have a holder, or they get
- * one from a row around it. Any other row of the future is written now, without its date. */
+/* Whether a row with a future date must wait for that date. It waits if its name, or a block inside
+ * its name, has a holder, or if an enclosing row of the file gives the name a holder. Any other row
+ * with a future date is written now, without its date. */
 bool target_waits(struct planner *planner, const struct target *target);
 
 /* Count a name whose change waits for the date of a row (import_count_not_due).
@@ -52,48 +54,53 @@ void target_report_waiting(
 /* What the row does, if it changes anything. */
 enum effect target_effect(const struct target *target);
 
-/* Whether the authority's row takes an aging number in a block from the last holder. A losing
- * carrier often releases a number before the port arrives. */
+/* Whether the authority's row moves an aging number in a block away from its last holder, whom the
+ * column `from` names. This is allowed because a losing carrier often releases a number before the
+ * port arrives. */
 bool target_leaves_last_holder(struct planner *planner, const struct target *target);
 
-/* Check that the column `from` names the holder, the last holder (see above), or nobody. A
- * completed port is accepted too, so that an import can be repeated.
+/* Check that the column `from` is empty, names the holder, or names the last holder as described at
+ * target_leaves_last_holder. A port that is already complete is accepted too, so that an import can
+ * be repeated.
  * @return false after refusing the row. */
 bool target_check_from(struct planner *planner, const struct target *target);
 
-/* The lengths that the step of a row has to state. @return max 0: the rules know them. */
+/* Return the lengths that the step of a row has to state. If it need not state any, max is 0. */
 struct digits_range target_lengths(const struct planner *planner, const struct target *target);
 
-/* Check that a new allocation has a length, to advise what suits the file's format.
+/* Check that the length of a new allocation's numbers is known. The importer checks this itself, so
+ * that the error's advice suits the file's format.
  * @return false after refusing the row. */
 bool target_check_length(struct planner *planner, const struct target *target);
 
-/* The records that a name had before its release. @return empty unless it is aging itself. */
+/* Return the records that a name had before its release. They are empty unless this very name is
+ * aging, and not just a block around it. */
 struct blob released_records(
     struct planner *planner, struct subject subject, const struct number_state *state);
 
-/* The carrier in those records, or empty. */
+/* Return the holder in a name's released_records, or an empty blob. */
 struct blob released_holder(
     struct planner *planner, struct subject subject, const struct number_state *state);
 
-/* Whether the rules are certain to accept a row (rules/numbering/import_check.h), and no
- * row lies inside its number. */
+/* Whether a row need not be rehearsed, because the rules are certain to accept it
+ * (rules/numbering/import_check.h) and no other row lies inside its number. */
 bool target_is_certain(struct planner *planner, const struct target *target);
 
-/* The numbers of a block that no inner allocation has. */
+/* The numbers of a block that do not belong to a smaller allocation inside it. */
 struct share {
 	uint64_t n_numbers;
-	uint64_t n_unassigned; /* these follow the block */
+	uint64_t n_unassigned; /* of those, the ones that change hands with the block */
 };
 
-/* Count them. This visits the names inside the block. */
+/* Count a block's share. This visits the stored names inside the block. */
 struct share target_share(struct planner *planner, const struct target *block);
 
 /* Whether a number has extensions with records of their own. */
 bool target_has_extensions(struct planner *planner, const struct target *number);
 
-/* Check that the removal of a number takes no row of the same file along, as when the row
- * +493055501234 replaces +49305550123 and has been planned as an extension.
+/* Check that removing a number would not also remove an extension that the file sets. That happens
+ * if the row +493055501234 is meant to replace +49305550123, but has been planned as an extension
+ * of it.
  * @return false after reporting the error. */
 bool target_check_removal(struct planner *planner, const struct target *number);
 

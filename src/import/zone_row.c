@@ -7,7 +7,7 @@
 #include "model/naptr.h"
 #include "zone/walk.h"
 
-/* A larger name might not fit into one request, and stays in pieces. */
+/* A name with more records might not fit into one request, so its rows are not all joined. */
 enum { JOINED_RECORDS_MAX = 32 };
 
 struct row
@@ -33,7 +33,7 @@ zone_row_join(struct planner *planner, struct subject_entry name)
 	return row;
 }
 
-/* Whether a row gives a stored NAPTR record, as such or by lrn=. */
+/* Whether a row contains a stored NAPTR record, either literally or as the lrn= that yields it. */
 static bool
 gives_naptr(struct arena *arena, const struct row *row, struct blob stored)
 {
@@ -116,7 +116,8 @@ is_routed(const struct number_state *state)
 	    attribute_in(state->records, ATTRIBUTE_ROUTE, &none);
 }
 
-/* Whether a stored name is a carrier's block, or its number outside all blocks, and not routed. */
+/* Whether a stored name is a carrier's block, or a carrier's number outside all blocks, for which
+ * is_routed is false. */
 static bool
 needs_route(const struct view *view, struct arena *scratch, struct blob name)
 {
@@ -146,8 +147,9 @@ zone_has_branch(const struct import *import, struct tn prefix)
 	    subject_index_has_inside(&import->names, prefix);
 }
 
-/* The error has no position, since only one error of a kind is listed for each line of the file.
- * Half of the errors' limit is left for the rows. */
+/* Report a name that a wildcard would not route. The error has no position, because only one error
+ * of a kind is listed for each line of the file. These errors may use only half of
+ * IMPORT_LINES_MAX, so that the errors of rows are still listed. */
 static void
 report_unrouted(struct import *import, const struct row *wildcard, struct subject subject)
 {
@@ -198,8 +200,9 @@ list_matched(struct planner *planner, const struct row *row, struct tn wildcard)
 }
 
 /*
- * Only a wildcard with digits answers for the neighbors of a name below it. So the first customer
- * in +44 would hide a bare * from all of +4. Name the first digits that it serves in the file.
+ * Refuse a bare *. Only a wildcard with digits answers for the neighbors of a name below it, so the
+ * first customer in +44 would hide a bare * from all of +4. The error suggests a wildcard for each
+ * first digit for which the * answers in the file.
  * @return false.
  */
 static bool
@@ -261,8 +264,8 @@ values_at(const struct number_state *prefix)
 	return is_entry ? prefix->entry : prefix->records;
 }
 
-/* Find the wildcard from which a wildcard would inherit the very values that it has. That is not so
- * across a number, or a change of the holder. */
+/* Find the nearest enclosing wildcard, and return true if it has the same holder and values as
+ * `copy`. The search fails if a stored number lies between the two. */
 static bool
 find_original(struct subject *out, struct planner *planner, struct subject copy)
 {

@@ -8,8 +8,9 @@
 
 #include "import/target.h"
 
-/* Read a row. The records of one name may be scattered over a zone file, and the rules must see
- * them together. So the name's first row gets those of its later rows too. */
+/* Read a row, as planner_row does. The records of one name may be scattered over a zone file, and
+ * the rules must see them together. So the first row of a name also gets the records of that name's
+ * later rows. */
 struct row zone_row_join(struct planner *planner, struct subject_entry name);
 
 /* A zone file only adds records. Refuse a row whose routes would join routes that the file lacks,
@@ -18,15 +19,16 @@ struct row zone_row_join(struct planner *planner, struct subject_entry name);
  * @return false after refusing the row. */
 bool zone_row_check_routes(struct planner *planner, const struct row *row, struct blob stored);
 
-/* Allocated numbers follow only their holder's table. So refuse a zone file's wildcard, such
- * as +1201555*, that has no holder and by the file alone would answer for the block +12015551*.
- * Also refuse a bare *, which any number would hide.
+/* Refuse a wildcard of a zone file that would not route the calls that it routes in standard DNS.
+ * Allocated numbers inherit only from their holder's routing table. So if +1201555* has no holder,
+ * it would not answer for the allocated block +12015551*. A bare * is refused too, because any
+ * number would hide it.
  * @return false after refusing the row. */
 bool zone_row_check_wildcard(struct planner *planner, const struct row *row);
 
 /* In standard DNS, a name hides the wildcard around it from its neighbors, so zones repeat that
- * wildcard (RFC 4592 2.2.1). Once a row is planned, warn if it is such a copy, and removing it
- * would move no call. */
+ * wildcard (RFC 4592 2.2.1). Warn if a row is such a copy, and could be removed without rerouting
+ * any call. Call this after the row has been planned. */
 void zone_row_warn_of_copy(struct planner *planner, const struct target *target);
 
 #endif
