@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { CAP_MIN = 1024 }; /* bytes; enough for most numbers */
+enum { CAP_MIN = 1024 }; /* bytes; enough for the description of most numbers */
 
 static inline void
 put(struct json_text *text, const void *bytes, size_t len)
@@ -22,7 +22,8 @@ put(struct json_text *text, const void *bytes, size_t len)
 	text->len += len;
 }
 
-/* Write the first character of a string. @return its length there. */
+/* Write the first character of `rest`, escaped if necessary.
+ * @return the number of bytes of `rest` that it takes up. */
 static size_t
 put_escaped(struct json_text *text, struct blob rest)
 {
@@ -117,7 +118,6 @@ put_dumped(const char *bytes, size_t len, void *text)
 	return 0;
 }
 
-/* The library is slow to start a dump, so it gets only the rare types. */
 void
 json_text_members(struct json_text *text, json_t *object)
 {
@@ -150,6 +150,7 @@ json_text_value(struct json_text *text, const char *name, json_t *value)
 		const void *bytes = json_string_value(value);
 		json_text_blob(text, name, (struct blob){ bytes, json_string_length(value) });
 	} else if (value != NULL) {
+		/* Jansson is slow to start a dump, so it is used only for the remaining types. */
 		begin_value(text, name);
 		ensure(json_dump_callback(value, put_dumped, text, JSON_ENCODE_ANY) == 0);
 	}

@@ -1,9 +1,9 @@
 /*
- * Writes JSON (RFC 8259) straight into an arena, laid out as by json_dumps.
- * Building a tree of json_t costs more than the look-up that it describes.
+ * Writes JSON (RFC 8259) straight into an arena, in the same layout as json_dumps. The reason is
+ * speed: building a tree of json_t costs more than the look-up that it describes.
  *
- * `name` is that of the member, and NULL in an array or at the top. Only one
- * thread at a time may use a text.
+ * In all functions, `name` is the name of the new member. It is NULL for an element of an array,
+ * and for the top-level value. Only one thread at a time may use a text.
  */
 #ifndef API_JSON_TEXT_H
 #define API_JSON_TEXT_H
@@ -12,7 +12,7 @@
 
 #include <jansson.h>
 
-/* Zeroed, apart from the arena. */
+/* To begin a text, set `arena` and zero the rest. */
 struct json_text {
 	struct arena *arena;
 	/* private: */
@@ -25,13 +25,13 @@ struct json_text {
 /* Begin an object or array. @param bracket '{' or '['. */
 void json_text_open(struct json_text *text, const char *name, char bracket);
 
-/* End it. @param bracket '}' or ']'. */
+/* End the innermost open object or array. @param bracket '}' or ']'. */
 void json_text_close(struct json_text *text, char bracket);
 
 /* Add a string. A byte that is not UTF-8 becomes '?'. */
 void json_text_blob(struct json_text *text, const char *name, struct blob value);
 
-/* The same for a C string. */
+/* Like json_text_blob, but for a C string. */
 void json_text_string(struct json_text *text, const char *name, const char *value);
 
 /* Add true or false. */

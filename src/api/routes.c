@@ -11,8 +11,9 @@ const struct http_route api_routes[] = {
 	{ .method = NULL },
 };
 
-/* A secondary is ready whenever it answers queries. It knows no keys, so allow-query alone decides
- * who may look up numbers, even many at once. e164ctl show needs /v1/parse. */
+/* A secondary is ready whenever it answers queries. It knows no keys, so allow-query alone
+ * decides who may look up numbers, even many at once. It serves /v1/parse because e164ctl show
+ * needs that. */
 const struct http_route api_secondary_routes[] = {
 	{ "GET", "/healthz", HTTP_ANYBODY, HTTP_INLINE, HTTP_LOCAL, "", NULL, http_get_health },
 	{ "GET", "/readyz", HTTP_ANYBODY, HTTP_INLINE, HTTP_LOCAL, "", NULL, http_get_health },

@@ -11,7 +11,8 @@
 
 enum { SITE_NAME_MAX = 100 }; /* longer than the name of any file */
 
-/* The page talks to this server only. The server of map tiles is appended. */
+/* The Content-Security-Policy lets the console talk only to this server. add_policy appends the
+ * server of map tiles, if one is configured, as a source of images. */
 #define POLICY                                                                                     \
 	"default-src 'none'; script-src 'self'; style-src 'self'; "                                \
 	"connect-src 'self'; base-uri 'none'; form-action 'none'; "                                \

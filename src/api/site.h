@@ -15,7 +15,7 @@ struct site_file {
 	struct blob gzip;
 };
 
-/* The last one has no name. */
+/* The list ends with an element whose name is NULL. */
 extern const struct site_file site_files[];
 
 #endif

@@ -1,13 +1,11 @@
-/*
- * Compares a body with the current answer. api/routes.def lists the read-only
- * members of each route.
- */
+/* Finds what a client has edited, by comparing the body of its PATCH with what a GET would answer
+ * now. api/routes.def lists the read-only members of each route. */
 #include "api/write_back.h"
 
 /* Answers round coordinates, by less than a LOC record can express. */
 static const double tolerance_degrees = 1e-7;
 
-/* Either may be NULL. */
+/* Compare two JSON values, allowing for rounded coordinates. If either is NULL, they differ. */
 static bool
 is_same(const json_t *a, const json_t *b)
 {
@@ -49,7 +47,11 @@ drop_unedited(json_t *given, const json_t *current)
 	}
 }
 
-/* Other read-only members may differ, because the call may be a repeat. */
+/*
+ * Check that the body describes the thing that the path names, and has its present holder. Other
+ * read-only members may differ, because the call may repeat one that has already changed them.
+ * @return false: the call is refused.
+ */
 static bool
 check_subject(struct http_call *call, const json_t *current, const char *id)
 {

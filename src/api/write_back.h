@@ -9,11 +9,12 @@
 #include "http/call.h"
 
 /*
- * Reduce a body that has the member `id` to what the client has edited.
+ * Remove from call->body all read-only members, and all values that the client has not edited. Call
+ * this if the body has the member `id`, which marks it as the answer of a GET.
  * @param current what a GET answers now; it is consumed.
- * @param id the read-only member that says what the answer describes.
- * @return false: the call is refused, because the body describes something
- * else, or names another holder.
+ * @param id the name of the read-only member that identifies the thing described, such as "number".
+ * @return false: the call is refused, because the body describes something else, or names another
+ * holder.
  */
 bool write_back_reduce(struct http_call *call, json_t *current, const char *id);
 

@@ -1,8 +1,7 @@
 /*
- * GET /v1/changes: each request that the store retains, with the records that
- * it removed and added. Of private names it tells only that records were
- * removed or added, so no secret leaves the registrar. Derived records are left
- * out, because they follow from the others.
+ * GET /v1/changes lists each request that the store retains, with the records that it removed and
+ * added. For a private name, the list says only that records were removed or added, so no secret
+ * leaves the registrar. Derived records are left out, because they follow from the others.
  */
 #include "api/history/history.h"
 #include "api/routes.h"
@@ -20,7 +19,7 @@
 
 #include <inttypes.h>
 
-enum { SLOT_WORK = 1000, NAME_WORK = 200 }; /* as PAGE_WORK_MAX counts */
+enum { SLOT_WORK = 1000, NAME_WORK = 200 }; /* in the units of PAGE_WORK_MAX */
 
 struct listing {
 	struct history_paging paging;
@@ -34,8 +33,8 @@ struct listing {
 
 /* --- what is shown */
 
-/* Tell whether a name is the number's own, below it, its whois data or its PIN.
- * Every name belongs to the empty number. */
+/* Whether a name is at or below a number, or has the number's whois data or PIN. If `number` is
+ * empty, every name matches. */
 static bool
 belongs_to(struct blob owner, struct blob number)
 {
@@ -59,9 +58,9 @@ belongs_to(struct blob owner, struct blob number)
 	return false;
 }
 
-/* Replace private records by a TXT record that says "(not shown)", so that the
- * reader sees that a key or PIN was removed or added. A revoked key leaves a
- * record behind, which counts as none. */
+/* Replace private records by a TXT record that says "(not shown)", so that the reader sees that a
+ * key or PIN was removed or added. The record that a revoked key leaves behind is dropped, so that
+ * a revocation looks like a removal. */
 static struct blob
 without_secret(struct blob records)
 {
@@ -103,7 +102,7 @@ signing_in_words(struct arena *arena, struct blob records)
 	return out;
 }
 
-/* Whether a registrar has moved the signing clock on, and done nothing else. */
+/* Whether a transaction is only a registrar's advance of the signing clock. */
 static bool
 is_tick(struct arena *arena, const struct transaction *transaction)
 {
@@ -114,7 +113,7 @@ is_tick(struct arena *arena, const struct transaction *transaction)
 	    signing_is_tick(arena, change->removed, change->added);
 }
 
-/* @return false: nothing is left to show. */
+/* Remove from a change what the reader must not see. @return false: nothing is left to show. */
 static bool
 hide_secrets(struct arena *arena, struct name_change *change)
 {
@@ -150,8 +149,8 @@ describe_actor(const struct actor *actor)
 	    "%s at %s", origin.user[0] != '\0' ? origin.user : "no key", origin.registrar);
 }
 
-/* Add the number or block that a name is about, and which of its data it
- * has. */
+/* If a name belongs to a number or block, add the member `number` to its JSON object. For a name
+ * that is not public, also add `part`, which says what kind of data the name has. */
 static void
 add_number(json_t *name, struct blob owner)
 {
@@ -284,8 +283,11 @@ add_slot(struct listing *listing, struct service *service)
 	return OK;
 }
 
-/* Find the slot from which to read. It has expired only if an event since that
- * time has. @return false: the call is refused. */
+/*
+ * Find the slot from which to read the changes since a time. If that slot has expired, but no event
+ * since that time is in an expired slot, begin at the oldest readable slot instead.
+ * @return false: the call is refused.
+ */
 static bool
 find_since(
     uint64_t *out, struct http_call *call, uint64_t since_ms, const struct engine_status *now)
@@ -320,7 +322,8 @@ read_listing(struct listing *out, struct http_call *call)
 	out->apex = now.apex;
 	if (out->since_ms != 0 && !find_since(&first, call, out->since_ms, &now))
 		return false;
-	/* these ask for what there is, rather than for all since a point */
+	/* A client that names a number, or gives neither a time nor a cursor, wants whatever is
+	 * still retained. So skip the expired slots, rather than answer 410. */
 	if (first < now.slot_readable &&
 	    (number != NULL || (out->since_ms == 0 && !out->paging.has_cursor)))
 		first = now.slot_readable;
@@ -360,7 +363,7 @@ http_list_changes(struct http_call *call)
 	listing->work = 0;
 	arena_init(&listing->arena);
 	while (status == OK && cursor->slot <= call->slot && !is_full(listing)) {
-		/* a recovery skips slots */
+		/* The slots can have gaps, because a recovery skips some. */
 		const uint64_t slot = store_slot_after(store, cursor->slot - 1);
 		if (slot != cursor->slot)
 			*cursor = (struct position){ slot, 0 };

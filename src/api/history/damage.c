@@ -22,7 +22,8 @@
 
 /* --- the names */
 
-/* Why an untouched name should be tracked from now on. */
+/* Whether to begin tracking a name that is not tracked yet: no (IF_TRACKED), yes because its
+ * records change (FOR_VALUES), or yes because the thief gives it a secret (FOR_SECRET). */
 enum need { IF_TRACKED, FOR_VALUES, FOR_SECRET };
 
 static int
@@ -51,8 +52,9 @@ damage_kind_of(struct blob owner)
 	return name_has_numbering(kind) ? DAMAGE_NUMBER : DAMAGE_SETTING;
 }
 
-/* Whether to track one more excluded name. Excluding names is the way to stay within
- * DAMAGE_NAMES_MAX, so they have limits of their own. Those without a secret are only counted. */
+/* Whether to track one more left-out name. Leaving names out is how a client stays within
+ * DAMAGE_NAMES_MAX, so such names have limits of their own. Those without a secret are tracked only
+ * for the plan's count and warnings. */
 static bool
 admit_left_out(struct damage *damage, struct blob owner, enum need need)
 {
@@ -71,7 +73,7 @@ admit_left_out(struct damage *damage, struct blob owner, enum need need)
 	return false;
 }
 
-/* Begin to track a name. @return NULL for an excluded name beyond the limits. */
+/* Begin to track a name. @return NULL for a left-out name beyond the limits. */
 static struct damaged *
 create(struct damage *damage, struct blob owner, enum need need)
 {
@@ -89,8 +91,8 @@ create(struct damage *damage, struct blob owner, enum need need)
 	return name;
 }
 
-/* Find the name that an owner belongs to.
- * @return NULL: the name is untouched, or the owner is only bookkeeping. */
+/* Find the name that an owner belongs to, and begin to track it if `need` says so.
+ * @return NULL: the name is not tracked, or the owner has only the registry's bookkeeping. */
 static struct damaged *
 find(struct damage *damage, struct blob owner, enum need need)
 {
@@ -154,7 +156,8 @@ damage_piece_net(const struct damage_piece *piece)
 		.added = { removed + piece->removed_len, piece->added_len } };
 }
 
-/* The DNSSEC keys at the apex follow from a private record, which is not restored. */
+/* Return the records that a restore can put back. This omits the DNSSEC keys at the apex, because
+ * they are derived from a private record, which is not restored. */
 static struct blob
 restorable(struct arena *arena, struct blob owner, struct blob rrsets)
 {
@@ -263,8 +266,9 @@ only_locks(const struct damaged *name, struct arena *arena, struct name_change c
 	return change.removed.len + rest.len == 0;
 }
 
-/* Finish a name that differs only by the locks of others, or that is a new allocation and now
- * aging. */
+/* Mark a name as finished if it no longer differs, if it differs only by the locks of others, or if
+ * it is a new allocation and is now aging.
+ * @param is_carriers whether a carrier made the change. */
 static void
 settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carriers)
 {
@@ -276,8 +280,9 @@ settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carrie
 		only_locks(name, arena, damage_piece_net(name->pieces))) &&
 	    !(name->since.is_allocated && attribute_in(added, ATTRIBUTE_AGING_UNTIL, &date)))
 		return;
-	/* A restore or a repair discards somebody else's change on purpose. A carrier that ports
-	 * the number back does not. */
+	/* An honest change that finishes the name, such as a restore, discards somebody else's
+	 * change on purpose, so the plan need not warn of the loss. That is not so if a carrier
+	 * ports the number back. */
 	if (!is_thiefs && !(is_carriers && name->since.is_ported))
 		name->other_ms = 0;
 	else if (is_thiefs && (name->since.locks & ~locks_in(added)) != 0)
@@ -494,7 +499,7 @@ find_extended(struct damage *damage, const struct name_change *change)
 	return NULL;
 }
 
-/* Whether a damaged number or block has left its holder. */
+/* Whether a damaged number or block is *lost*: it has left its holder. */
 static bool
 is_lost(struct damage *damage, struct subject subject)
 {
@@ -505,9 +510,12 @@ is_lost(struct damage *damage, struct subject subject)
 	    (name->since.is_released || name->since.is_ported || name->moved_ms != 0);
 }
 
-/* Whether a change takes a name out of a lost number or block, such as +12015557000 out of
- * +12015557*, which the thief has released. The block would return without that number. A mere
- * release takes it too, because whoever has released it can reinstate it. */
+/*
+ * Whether a change takes a name out of a lost number or block, such as +12015557000 out of
+ * +12015557*, which the thief has released. Unless that name is restored too, the block would
+ * return without it. Even a mere release of the name counts, because whoever has released it can
+ * reinstate it.
+ */
 static bool
 takes_from_lost(struct damage *damage, const struct name_change *change)
 {
@@ -635,7 +643,8 @@ read_until(struct damage *damage, uint64_t last)
 	size_t n = 0;
 
 	while (status == OK && damage->slot < last) {
-		/* A second run needs these changesets too, so protect them from trimming. */
+		/* If the restore is interrupted, a second run needs these changesets too, so
+		 * protect them from trimming. */
 		trim_hold(damage->call->service->engine, damage->first - 1);
 		damage->slot = store_slot_after(store, damage->slot);
 		arena_reset(&damage->arena);
@@ -690,7 +699,8 @@ damage_find(struct damage *damage)
 	struct time_run run;
 
 	enum status status = time_search_next(&run, &search, store);
-	/* events that a wrong clock has dated in the future do not count */
+	/* Do not begin at an event that a wrong clock has dated in the future. Search by the time
+	 * of the slots instead. */
 	if (run.first_ms > clock_wall_ms() && !store_slot_at(store, damage->since_ms, &run.first))
 		run.first = 0;
 	for (size_t pass = 0; pass < 2 && status == OK && run.first != 0; pass++) {

@@ -1,6 +1,5 @@
 /*
- * Shared by the routes that read the history. The functions read the disk, so
- * they run on a worker.
+ * Functions that the routes of the history share. They may read the disk, so they run on a worker.
  */
 #ifndef API_HISTORY_HISTORY_H
 #define API_HISTORY_HISTORY_H
@@ -18,22 +17,25 @@ struct history_paging {
 	uint64_t wait_s;
 };
 
-/* Read `cursor`, `limit` and `wait`. @return false: the call is refused. */
+/* Read the parameters `cursor`, `limit` and `wait`. @return false: the call is refused. */
 bool history_paging_read(struct history_paging *out, struct http_call *call);
 
-/* Refuse a follower that has read lost history (model/slot_gap.h). Call it
- * after history_paging_begin. @return false: the call is refused. */
+/* Refuse with 410 if the cursor shows that the client has read slots which a restored backup or a
+ * recovery has since discarded (model/slot_gap.h). Call this after history_paging_begin.
+ * @return false: the call is refused. */
 bool history_paging_check_lost(const struct history_paging *paging, struct http_call *call);
 
-/* Set call->slot to the last slot that can be read, which the cursor must not
- * be beyond. @return false: the call is refused, or waits and runs again. */
+/* Set call->slot to the last slot that can be read. If the cursor is beyond that slot, this
+ * registrar may be lagging, so the call waits briefly, and is refused if that does not help.
+ * @return false: the route must return, because the call is refused or will run again. */
 bool history_paging_begin(const struct history_paging *paging, struct http_call *call);
 
-/* There is nothing yet: run the route again at the next slot.
- * @return false: the caller does not wait any longer, so answer now. */
+/* Implement a long poll. Call this if the page is empty, to run the route again at the next slot.
+ * @return false: the client did not ask to wait, or its time is up, so answer now. */
 bool history_paging_wait(const struct history_paging *paging, struct http_call *call);
 
-/* Answer with a page, or wait if there is nothing. @param items is consumed. */
+/* Answer with a page. If the page is empty and the last one, try history_paging_wait first.
+ * @param items is consumed. */
 void history_paging_reply(const struct history_paging *paging, struct http_call *call,
     json_t *items, struct position next, bool has_more);
 
@@ -42,17 +44,19 @@ json_t *history_position(struct position position);
 
 /* --- history_values.c */
 
-/* Reads from changesets what events do not store. Zero it, and set `call`. */
+/* Reads from changesets the values that events do not store. To begin, zero the struct, set `call`
+ * and initialize `arena`. */
 struct history_values {
 	struct http_call *call;
-	size_t work; /* as PAGE_WORK_MAX counts it */
-	/* the changeset that was read last: */
+	size_t work; /* done so far, in the units of PAGE_WORK_MAX */
+	/* The part of a changeset that was read last: */
 	uint64_t slot;
 	struct arena arena;
-	struct changeset_part part; /* without transactions if that failed */
+	struct changeset_part part; /* has no transactions if the read failed */
 };
 
-/* Add `changes` to the object of an event, if the store still has them. */
+/* Add the member `changes`, with the old and new values, to the JSON object of an event. This adds
+ * nothing if the store no longer has the event's changeset. */
 void history_values_add(
     struct history_values *values, json_t *event, const struct event_item *item);
 
@@ -69,25 +73,26 @@ MUST_CHECK enum status history_values_contacts(
 
 /* --- history_contacts.c */
 
-/* For the operator, add the lists of contacts and `cancel_tokens` to the object
- * of an event. @return as history_values_contacts. */
+/* If the caller is the operator, add to the JSON object of an event the lists of contacts to
+ * notify, and `cancel_tokens`. @return as history_values_contacts. */
 MUST_CHECK enum status history_contacts_add(
     struct history_values *values, json_t *event, const struct event_item *item);
 
 /* --- undo.c, restore.c */
 
 enum {
-	UNDO_OUTAGE_MS = 60 * 1000, /* of retries while nothing is decided */
+	UNDO_OUTAGE_MS = 60 * 1000, /* how long an undecided request is retried */
 	UNDO_RETRY_MS = 100,
 };
 
-/* Answer POST /v1/undo with `key`. */
+/* Answer a POST /v1/undo whose body has the member `key` (restore.h). */
 void http_restore(struct http_call *call);
 
 /* --- past_holders.c */
 
-/* Answer GET /v1/numbers/{number}?at=, as a step of that route in HTTP_READ.
- * @param vacant the status of the number while nobody held it. */
+/* Answer GET /v1/numbers/{number}?at=. That route calls this in the mode HTTP_READ.
+ * @param vacant the status to report if nobody held the number then, and it was not aging, reserved
+ * or invalid. */
 void http_reply_number_at(struct http_call *call, const char *vacant);
 
 #endif

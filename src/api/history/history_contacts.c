@@ -1,7 +1,7 @@
 /*
- * Tells the notifier whom to notify of an event. The event's transaction names
- * them (model/recipients.h). If it had no space for them, or this registrar
- * lacks its changeset, the contact log answers for the last CONTACT_DAYS.
+ * Tells the notifier whom to notify of an event. Normally the event's transaction lists the
+ * recipients (model/recipients.h). If it had no space for them, or this registrar lacks its
+ * changeset, they come from the contact log (model/contact.h), which covers the last CONTACT_DAYS.
  */
 #include "api/history/history.h"
 
@@ -23,8 +23,9 @@ static const struct blob nothing = { .len = 0 };
 
 /* --- the number's own contacts */
 
-/* Find recipients in the present state. If the number was released since the
- * event, there are none: its contacts may be another person's. */
+/* Find the recipients of an event from the number's present contacts and its contact log. If the
+ * number has been released since the event, nobody is notified, because its contacts may now be
+ * another person's. */
 static enum status
 find_in_log(struct recipients *out, struct history_values *values, const struct event_item *item)
 {
@@ -68,7 +69,8 @@ find_recipients(
 		return OK;
 	if (!history_values_recipients(out, values, item))
 		return find_in_log(out, values, item);
-	/* none came after the event, even if the clock has gone back */
+	/* The transaction lists these contacts, so none was added after the event. Correct the
+	 * times that say otherwise because the clock has gone back. */
 	for (size_t i = 0; i < out->n; i++) {
 		if (out->at[i].contact.since_ms > item->entry.time_ms)
 			out->at[i].contact.since_ms = item->entry.time_ms;
@@ -80,7 +82,7 @@ find_recipients(
 
 struct extension_walk {
 	struct history_values *values;
-	struct blob whois; /* of the number itself */
+	struct blob whois; /* the whois name of the number itself */
 	json_t *contacts;
 	struct arena arena;
 };
@@ -125,8 +127,8 @@ has_extensions(struct http_call *call, struct subject number)
 	return numbering_has_extensions(&numbering);
 }
 
-/* Note the present contacts of the extensions of an ordered number. Once the
- * number has left the order, they may be another subscriber's. */
+/* Add to `set` the present contacts of the extensions of an ordered number. Add none if the number
+ * is no longer in the event's order, because they may then be another subscriber's. */
 static enum status
 note_extension_contacts(json_t *set, struct history_values *values, const struct event_item *item)
 {
@@ -161,7 +163,7 @@ add_contact(json_t *event, const char *list, struct blob address)
 	const enum contact_type type = contact_type_of(address);
 
 	if (type == CONTACT_INVALID)
-		return; /* a dishonest registrar wrote it */
+		return; /* only a dishonest registrar would have stored this */
 	if (json_object_get(event, list) == NULL)
 		json_object_set_new(event, list, json_array());
 	json_array_append_new(json_object_get(event, list),
@@ -169,8 +171,8 @@ add_contact(json_t *event, const char *list, struct blob address)
 		(const char *)address.data, address.len));
 }
 
-/* Say whether an order is open now. If the notifier had to ask, an import of
- * contacts would delay the warnings behind it by a request for each number. */
+/* Add the member `ordered` if the number has an open order now. Otherwise the notifier would have
+ * to ask for each number, and an import of contacts would delay the warnings that follow it. */
 static enum status
 add_ordered(json_t *event, struct http_call *call, struct tn number)
 {

@@ -1,7 +1,7 @@
 /*
- * The index names the slots of a number, or of a carrier and some kinds of
- * events. A page is made of scans over these slots. The store reads entries
- * forward only, so a page with the newest first scans one slot at a time.
+ * The history index finds the slots that have events of a number, or events of certain kinds for a
+ * carrier. A page is filled by scanning those slots. The store can only read entries forward, so a
+ * page with the newest events first scans one slot at a time.
  */
 #include "api/history/history_page.h"
 
@@ -19,8 +19,8 @@ enum {
 	ENTRY_WORK = 10,
 	SCAN_WORK = 500,             /* to decode a row of events.db */
 	INDEX_WORK = 4000,           /* to look up a number or topics */
-	SKIPPED_BYTES = 64,          /* of events, for one unit of work */
-	SUBSCRIBER_SLOTS_MAX = 2000, /* searched for where a history begins */
+	SKIPPED_BYTES = 64,          /* skipping this many bytes of events costs one unit */
+	SUBSCRIBER_SLOTS_MAX = 2000, /* the most slots that find_subscriber searches */
 };
 
 /* A transaction's place in the history. */
@@ -37,9 +37,9 @@ struct reading {
 	size_t cap;          /* one more than the limit, to tell has_more */
 	uint64_t high;       /* the last slot of this scan */
 	struct position at;  /* of the last event that the reader may see */
-	size_t n_found;      /* by this scan; its last ones are in the page */
+	size_t n_found;      /* events found by this scan; the page keeps the last ones */
 	struct mark holder;  /* for a subscriber: the last allocation or port */
-	struct mark current; /* the same, or a later PIN from the carrier */
+	struct mark current; /* `holder`, or the carrier's last setting of a PIN if later */
 };
 
 static bool
@@ -86,12 +86,14 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 		return false;
 	if (event->kind == EVENT_CHANGED && blob_is(event->detail, attribute_name(ATTRIBUTE_NOTE)))
 		return false;
-	/* The new holder can set a PIN and sign in, and must not learn whose
-	 * order its port has superseded. */
+	/* Hide the order steps in the transaction that brought the number to its holder. The new
+	 * holder can set a PIN and sign in as the subscriber, and must not learn whose order its
+	 * port has superseded. */
 	if (history_event_is_order_step(event->kind) && entry->slot == reading->holder.slot &&
 	    entry->at == reading->holder.at)
 		return false;
-	/* a carrier's port code outlives a new PIN */
+	/* A port code that a carrier has issued survives a new PIN. So show it if it may still have
+	 * been valid when the PIN was set. */
 	if (event->kind == EVENT_PORT_CODE_ISSUED && entry->role != ROLE_NONE &&
 	    reading->current.time_ms < entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
 		return is_since(entry, reading->holder);
@@ -140,7 +142,7 @@ copy_text(char *out, struct blob text)
 	out[text.len] = '\0';
 }
 
-/* Remove a word from a list that is separated by commas, and has others. */
+/* Remove a word from a comma-separated list that also has other words. */
 static void
 remove_word(char *list, const char *word)
 {
@@ -157,7 +159,8 @@ remove_word(char *list, const char *word)
 	}
 }
 
-/* Put an event into the free end of the page, which serves as a ring. */
+/* Put an event into the unused part of the page. That part serves as a ring buffer, so that a scan
+ * for the newest events keeps the last ones that it finds. */
 static struct event_item *
 keep(struct reading *reading, const struct history_entry *entry, const struct history_event *event)
 {
@@ -178,13 +181,13 @@ keep(struct reading *reading, const struct history_entry *entry, const struct hi
 	return item;
 }
 
-/* What a brief page has of one entry. */
+/* What a brief page has taken so far from one history entry. */
 struct summary {
-	struct event_item *kept;    /* its last item; NULL: none yet */
-	struct history_event event; /* the last one that was selected */
+	struct event_item *kept;    /* the last item kept; NULL: none yet */
+	struct history_event event; /* the last event that was selected */
 };
 
-/* Keep a selected event, or count it. */
+/* Add a selected event to the page, or only count its name if is_brief leaves it out. */
 static void
 take(struct reading *reading, struct summary *summary, const struct history_entry *entry,
     const struct history_event *event)
@@ -278,7 +281,7 @@ scan(struct reading *reading, uint64_t low, uint64_t high)
 	return status;
 }
 
-/* Whether another scan may follow. If not, the page has more. */
+/* Whether the page has the space and the work budget for another scan. If not, set has_more. */
 static bool
 has_space(struct reading *reading)
 {
@@ -328,8 +331,9 @@ read_topics(struct reading *reading, struct store *store, struct topic_query sea
 	return status;
 }
 
-/* The same within the times of the query. The index is asked first: it is
- * cheaper, and for a rare kind of event it leaves little to search. */
+/* Like read_topics, but only within the period of the query. Before the search by time, the index
+ * is asked for the last slot with the topics. That is cheaper, and for a rare kind of event it
+ * leaves little to search. */
 static enum status
 read_period(struct reading *reading, struct store *store, struct topic_query search)
 {
@@ -454,7 +458,8 @@ read_number(struct reading *reading, uint64_t low, uint64_t high)
 			.action = query->action,
 			.is_block = query->number.is_block,
 			.with_prefixes = query->wants_facts,
-			.ocn = query->action != NULL ? "" : ocn, /* actions are not by carrier */
+			/* The index of actions is not divided by carrier. */
+			.ocn = query->action != NULL ? "" : ocn,
 			.lightest =
 			    query->wants_facts ? WEIGHT_HOLDER : lightest_of(query->kinds) });
 	for (size_t i = 0; i < slots.n && status == OK; i++) {

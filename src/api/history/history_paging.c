@@ -1,6 +1,6 @@
 /*
- * Cursors and long polls. A cursor is a position (api/history/history_page.h), so the
- * id of an item continues after that item, and "812-0" begins at slot 812.
+ * Cursors and long polls. A cursor is a position (api/history/history_page.h). So a client can pass
+ * the id of an item to continue after that item, or "812-0" to begin at slot 812.
  */
 #include "api/history/history.h"
 
@@ -12,7 +12,7 @@
 
 enum {
 	WAIT_MAX_S = 60,
-	CATCH_UP_MS = 1000, /* for a cursor from a registrar that is ahead */
+	CATCH_UP_MS = 1000, /* how long to wait if the cursor is ahead of this registrar */
 };
 
 json_t *
@@ -41,7 +41,7 @@ history_paging_read(struct history_paging *out, struct http_call *call)
 	    http_parameter_integer(call, "wait", &out->wait_s, 0, WAIT_MAX_S);
 }
 
-/* The last slot that a follower with this cursor has read, at least in part. */
+/* The last slot that a client with this cursor has read, at least in part. */
 static uint64_t
 last_read(struct position cursor)
 {

@@ -12,14 +12,15 @@
 /*
  * Find the day of a number's last port, in UTC. An extension has the day of its number.
  * @param out "" if the number was never ported, or if the day is unknown.
- * @param slot that of the version which `state` comes from.
+ * @param slot the slot of the zone version from which `state` was read.
  * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
  */
 MUST_CHECK enum status last_port_find(
     char out[DATE_TEXT], struct service *service, const struct number_state *state, uint64_t slot);
 
-/* Find when the registry last gave this very number or block a holder, in any way.
- * @return ms since 1970; 0 if it never did, or if the history cannot tell. */
+/* Find when a number or block last got a holder, by a port or in any other way. Events of the
+ * blocks around it do not count.
+ * @return ms since 1970; 0 if it never got one, or if the history cannot tell. */
 uint64_t last_move_ms(struct service *service, struct subject subject);
 
 #endif

@@ -1,7 +1,8 @@
 /*
- * Rebuilds the allocations and assignments around one number from their events,
- * which unlike changesets are kept forever. What follows from these facts is
- * left to number_state.h, so the past is read as the present is.
+ * Finds the past states of a number. It rebuilds the *facts*, which are the allocations and
+ * assignments around the number, from their events, because events are kept forever and changesets
+ * are not. number_state.h then derives the state from these facts, so the same rules apply to the
+ * past as to the present.
  *
  * This reads the disk, so it runs on a worker.
  */
@@ -12,17 +13,18 @@
 #include "replica/service/service.h"
 #include "rules/numbering/number_state.h"
 
-/* A carrier can change a number endlessly, and each change takes about 200 bytes of memory. */
+/* The limit on the events that are replayed. A carrier can change a number any number of times, and
+ * each change takes about 200 bytes of memory here. */
 enum { PAST_FACTS_MAX = 500000 };
 
-/* A time in which a number or block had one state. It ends with the next. */
+/* A period in which a number or block had one state. It ends when the next span begins. */
 struct past_span {
 	uint64_t since_ms;
-	/* Pools have no history, so it is never NUMBER_AVAILABLE. */
+	/* This is never NUMBER_AVAILABLE, because the replay knows nothing of pools. */
 	enum number_status status;
 	char holder[OCN_TEXT]; /* "": nobody */
 	struct subject by;     /* the holder's assignment or block */
-	char aging[DATE_TEXT]; /* the day on which it ends; "": none */
+	char aging[DATE_TEXT]; /* the day on which aging ends; "": not aging */
 };
 
 struct past_spans {
@@ -32,9 +34,9 @@ struct past_spans {
 
 /*
  * Find all states that a number or block has had.
- * @param out in arena.
- * @return OK; ERR_TOO_LONG: it has more than PAST_FACTS_MAX events that matter;
- *	ERR_IO, ERR_CORRUPT: the store cannot be read.
+ * @param out its array is allocated in `arena`.
+ * @return OK; ERR_TOO_LONG: more than PAST_FACTS_MAX events would have to be replayed; ERR_IO,
+ * ERR_CORRUPT: the store cannot be read.
  */
 MUST_CHECK enum status past_facts_read(
     struct past_spans *out, struct arena *arena, struct service *service, struct subject subject);

@@ -1,6 +1,6 @@
 /*
- * GET /v1/numbers/{number}?at=: who held a number then (past_facts.h), as far
- * as the caller may know. A worker calls this.
+ * GET /v1/numbers/{number}?at= tells who held a number at some time (past_facts.h). A carrier
+ * learns only of the times in which it was the holder. This runs on a worker.
  */
 #include "api/history/history.h"
 
@@ -70,8 +70,8 @@ reply_holders(struct http_call *call, json_t *holders, const char *status)
 	json_decref(holders);
 }
 
-/* Read a time, a date, or FIRST/LAST (ISO 8601), with which a client names a
- * day of its own time zone. */
+/* Read the parameter `at`: a time, a date, or an interval FIRST/LAST (ISO 8601). An interval lets a
+ * client name a day in its own time zone. */
 static bool
 read_at(struct http_call *call, struct period *out)
 {

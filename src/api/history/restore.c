@@ -35,7 +35,8 @@ read_numbers(
 	return true;
 }
 
-/* Read comma-separated key names. A mistyped name must not pass for a key that has done nothing.
+/* Read comma-separated key names. An unknown name is refused, because a typo would otherwise look
+ * like a key that has done nothing.
  * @return false: the call is refused. */
 static bool
 read_keys(struct stolen_keys *out, struct http_call *call, const char *text)

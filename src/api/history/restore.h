@@ -24,7 +24,7 @@ struct restore_totals {
 	uint64_t n_kept;
 	uint64_t n_assignments; /* assignments that end */
 	uint64_t n_ports;       /* reversed ports and block transfers */
-	uint64_t n_releases;    /* likewise */
+	uint64_t n_releases;    /* reversed releases */
 	uint64_t n_subscribers; /* numbers whose subscriber data is restored */
 	uint64_t n_left_out;
 };
@@ -45,17 +45,18 @@ struct restore {
 
 /* --- restore_plan.c */
 
-/* Make the plan: set job->guard and job->totals.
- * @param is_shown also write the plan to the stream. */
+/* Make the plan, and set job->guard and job->totals.
+ * @param is_shown whether to write the plan to the stream too. */
 void restore_plan(struct restore *job, bool is_shown);
 
 /* Whether a name's earlier records are restored. A name that changes after the plan is skipped. */
 bool restore_goes_back(const struct restore *job, const struct damaged *name);
 
-/* The flags of a name's request (rules/history/restore_rule.h). */
+/* Get the RESTORE_* flags to send for a name (rules/history/restore_rule.h). */
 unsigned restore_flags(const struct restore *job, const struct damaged *name);
 
-/* Write an error for each name that the plan keeps. */
+/* Write an error to the stream for each damaged name that the plan does not restore, unless the
+ * client has left it out. */
 void restore_report_kept(struct restore *job);
 
 /* Write an error or a warning to the stream. @param name NULL if the line is not about a name. */

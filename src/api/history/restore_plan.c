@@ -16,7 +16,8 @@
 
 /* --- decisions */
 
-/* Mark the names whose restore could end honest calls or protections. */
+/* Set needs_force at the names whose restore could stop honest calls, or remove somebody else's
+ * lock or freeze. */
 static void
 hold_back(struct restore *job)
 {
@@ -178,7 +179,7 @@ restore_report_kept(struct restore *job)
 		    "too");
 }
 
-/* Warn of the harm at a name that has no line in the plan. */
+/* For a name that has no line in the plan, warn of the harm that the restore does not repair. */
 static void
 warn_of_name(struct restore *job, const struct damaged *name)
 {
@@ -197,7 +198,8 @@ warn_of_name(struct restore *job, const struct damaged *name)
 	if (name->has_lost_pin)
 		restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 		    "it has lost its PIN or port code: issue a new one");
-	/* the thief has put the earlier records back */
+	/* The thief has put the earlier records back, and so has wiped out somebody else's
+	 * change. */
 	if (name->pieces == NULL && name->other_ms != 0)
 		restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 		    "it is as before already, so somebody else's change of %s IS LOST",
@@ -237,7 +239,7 @@ remark(json_t *line, const char *flag, const char *text)
 	json_array_append_new(json_object_get(line, "flags"), json_string(flag));
 }
 
-/* Flag the work of others that a name loses. */
+/* Flag a line if the name loses a change that somebody other than the thief made. */
 static void
 flag_lost_work(json_t *line, const struct damaged *name)
 {
@@ -255,7 +257,8 @@ flag_lost_work(json_t *line, const struct damaged *name)
 	}
 }
 
-/* Flag what a number's subscribers may suffer. @return whether any subscriber data is restored. */
+/* Flag a line if the number may have a new subscriber, or if erased subscriber data returns.
+ * @return whether any subscriber data is restored. */
 static bool
 flag_subscriber(json_t *line, const struct damaged *name)
 {
@@ -368,7 +371,7 @@ describe(struct restore *job, const struct damaged *name)
 
 /* --- the plan */
 
-/* @param line may be NULL; consumed. */
+/* Write a line to the stream if is_shown. @param line may be NULL; it is consumed. */
 static void
 show(struct restore *job, json_t *line, bool is_shown)
 {
@@ -412,7 +415,8 @@ restore_plan(struct restore *job, bool is_shown)
 		if (!is_different || !name->is_left_out)
 			continue;
 		job->totals.n_left_out++;
-		/* a default route, entry or block can take the calls of the restored numbers */
+		/* Warn unless the name is a number, because a default route, entry or block that is
+		 * left out can divert the calls of the restored numbers. */
 		if (is_shown && name_classify(name->owner).kind != NAME_NUMBER)
 			restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 			    "a stolen key has changed it too, but you have left it out");

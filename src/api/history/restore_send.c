@@ -28,7 +28,7 @@ struct task {
 
 struct sender {
 	struct restore *job;
-	struct arena arena; /* of one request */
+	struct arena arena; /* for one request */
 	uint8_t *batch;     /* BATCH_BYTES */
 	size_t n_tasks;
 	size_t n_done;
@@ -64,8 +64,8 @@ write_piece(struct writer *w, struct sender *sender, struct name_change net)
 	return status;
 }
 
-/* List the contacts that a number must forget: the thief's contacts, or all new contacts if the
- * number is restored. */
+/* List the contacts that a number must forget: those that the thief has added or, if the number's
+ * records are restored, all that were added since the theft. */
 static enum status
 list_strangers(struct writer *list, struct sender *sender, const struct damaged *name)
 {
@@ -99,7 +99,8 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 	    (struct blob){ bytes, writer_len(&strangers) });
 	if (status != OK || !restore_goes_back(sender->job, name))
 		return status;
-	/* The leader must compare even unchanged public and whois records. */
+	/* Send the public and whois records even if they do not differ, so that the leader can
+	 * detect a simultaneous change to them. */
 	status = write_piece(w, sender, damage_at(name, name->owner));
 	if (status == OK && name_classify(name->owner).kind == NAME_NUMBER) {
 		whois = owner_join(whois_subtree, name->owner);
@@ -116,7 +117,8 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 
 /* --- requests */
 
-/* @return OK; ERR_REFUSED, with `why`; another status if nothing is decided. */
+/* Submit an encoded batch, and wait for the result.
+ * @return OK; ERR_REFUSED, with the reason in `why`; another status if nothing is decided. */
 static enum status
 submit(struct restore *job, struct blob bytes, struct reason *why)
 {
@@ -333,7 +335,8 @@ restore_send(struct restore *job)
 	struct sender sender = { .job = job, .batch = arena_alloc(arena, BATCH_BYTES) };
 	struct task *tasks = arena_alloc(arena, job->n_names * sizeof *tasks);
 	size_t n = 0;
-	/* Carriers fill the end of the array, because a carrier's numbers must be removed first. */
+	/* Carriers go to the end of the array and are removed last, because their numbers must be
+	 * removed first. */
 	size_t carriers = job->n_names;
 
 	arena_init(&sender.arena);

@@ -9,7 +9,8 @@
 #include "http/fields.h"
 #include "rules/history/restore_rule.h"
 
-/* Add what the numbering record says. @param others the other side of the difference. */
+/* Add the values that are stored in the numbering record.
+ * @param others the records on the other side of the difference. */
 static void
 add_numbering(json_t *values, struct blob owner, struct blob rrsets, struct blob others)
 {
@@ -88,7 +89,8 @@ restore_subscriber_changes(const struct damaged *name)
 	    number_values_json(net.added, NULL), number_values_json(net.removed, NULL));
 	json_t *notes = json_object_get(changes, attribute_name(ATTRIBUTE_NOTE));
 
-	for (size_t i = 0; i < json_array_size(notes); i++) /* the history shows no note either */
+	/* Hide the text of a note, as the history does. */
+	for (size_t i = 0; i < json_array_size(notes); i++)
 		(void)json_string_set(json_array_get(notes, i), "...");
 	add_ttl(changes, net);
 	return changes;

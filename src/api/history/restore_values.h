@@ -9,7 +9,7 @@
  * NULL. */
 json_t *restore_changes(const struct damaged *name);
 
-/* The same for the subscriber data alone. */
+/* Like restore_changes, but only for the subscriber data of a number. */
 json_t *restore_subscriber_changes(const struct damaged *name);
 
 #endif

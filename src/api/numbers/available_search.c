@@ -16,7 +16,7 @@ available_search(struct available_numbers *out, struct http_call *call,
 	const struct tn own = zone_prefix(&call->serving->apex);
 	struct arena work;
 
-	/* a pool may be wider than the zone */
+	/* A pool may be wider than the zone, so narrow the search to the zone's own prefix. */
 	if (tn_count(query.prefix) > 0 && tn_is_prefix(query.prefix, own))
 		query.prefix = own;
 	service_view_init(&view, call->service, version);

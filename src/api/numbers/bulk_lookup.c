@@ -1,7 +1,7 @@
 /*
- * POST /v1/lookups: looks up many numbers in one version of the image, as a caller without a key
- * sees them. It runs in the queue of reads, which charges the caller's account for the time, and
- * so for each number.
+ * POST /v1/lookups looks up many numbers in one version of the image, and shows only their public
+ * values. It runs in the queue of reads, which charges the caller's account for the time spent, so
+ * a long list costs more than a short one.
  */
 #include "api/numbers/number_lookup.h"
 #include "api/routes.h"
@@ -16,15 +16,15 @@
 
 enum {
 	NUMBERS_MAX = 1000,
-	/* Bytes. Other carriers decide how many records their numbers have, so this bounds the
-	 * memory and the time of a call. */
+	/* The limit on the answer, in bytes. NUMBERS_MAX alone would not bound the memory and time
+	 * of a call, because other carriers decide how many records their numbers have. */
 	ANSWER_MAX = 8 << 20,
 };
 
 static const char *const columns[] = { "text", "number", "status", "ocn", "carrier", "ported",
 	"lrn", "line_type", "mcc", "mnc", "error", NULL };
 
-enum { NUMBER_COLUMNS = 2, HOLDER_COLUMNS = 7 }; /* between text and error */
+enum { NUMBER_COLUMNS = 2, HOLDER_COLUMNS = 7 }; /* between the columns text and error */
 
 struct lookups {
 	struct http_call *call;
@@ -37,7 +37,7 @@ struct lookups {
 
 /* --- one number */
 
-/* @param facts NULL: the text is no number. */
+/* Write one item of the JSON answer. @param facts NULL if the text is not a number. */
 static void
 write_item(struct lookups *lookups, struct blob text, const struct number_facts *facts)
 {
@@ -80,7 +80,7 @@ write_empty(struct csv_writer *row, unsigned n_cells)
 		csv_write_value(row, NULL);
 }
 
-/* @param facts as in write_item. */
+/* Write one row of the CSV answer. @param facts NULL if the text is not a number. */
 static void
 write_row(struct lookups *lookups, struct blob text, const struct number_facts *facts)
 {

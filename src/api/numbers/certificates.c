@@ -1,7 +1,7 @@
 /*
- * Describes and changes certificates, and tells verifiers which of them may
- * sign for a number (RFC 8226 10). That follows from the number's holder at the
- * time of the call, so a port needs no revocation.
+ * Describes and changes certificates, and tells verifiers which of them may sign for a number (RFC
+ * 8226 10). The answer depends on who holds the number when the verifier asks, so no certificate
+ * has to be revoked after a port.
  */
 #include "api/numbers/certificates.h"
 
@@ -93,8 +93,11 @@ certificates_describe(struct arena *arena, struct blob rrsets)
 	return list;
 }
 
-/* @param item PEM, or a Certificate that is written back.
- * @return NULL, or what is wrong with it. */
+/*
+ * Add one certificate to the request, and append its description to `described`.
+ * @param item a string in PEM, or an object of the schema Certificate from an earlier answer.
+ * @return NULL, or what is wrong with the item.
+ */
 static const char *
 add_item(struct http_call *call, struct blob owner, const json_t *item, json_t *described)
 {
@@ -154,7 +157,12 @@ expire_by(struct signers *signers, uint64_t time_ms)
 		signers->stale_ms = time_ms;
 }
 
-/* @param is_carrier the records are the holder's own, and count whatever their scope. */
+/*
+ * Append the certificates among some records that may sign for the number now. Bring stale_ms
+ * forward to when a TTL runs out, or when such a certificate becomes valid or expires.
+ * @param is_carrier the records are those of the holder itself, whose certificates count whatever
+ * their scope.
+ */
 static void
 add_signers(struct signers *signers, struct http_call *call, struct blob rrsets, bool is_carrier)
 {

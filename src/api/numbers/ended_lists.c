@@ -33,8 +33,11 @@ has_member(const struct image_version *version, struct blob list)
 	return is_found;
 }
 
-/* Check that a list has ended or has a member. Otherwise a mistyped name would leave the real
- * list in force. @return false: the call is refused. */
+/*
+ * Check that a list exists, which means that it has ended or has a member. Otherwise a client that
+ * mistypes the name would see success while the real list stays in force.
+ * @return false: the call is refused.
+ */
 static bool
 check_list(struct http_call *call, struct blob list)
 {

@@ -1,7 +1,8 @@
 /*
- * Importing an export must change nothing, but a DNS UPDATE can store more than a value expresses,
- * such as the altitude in a LOC record. So each value is converted back, and its cell stays empty
- * unless that gives the stored records. Records without a cell are counted.
+ * Importing an export must change nothing. However, a DNS UPDATE can store more than a value
+ * expresses, such as the altitude in a LOC record. So the exporter converts each value back into
+ * records, and leaves its cell empty unless the result equals the stored records. It counts the
+ * records that it omits.
  */
 #include "api/numbers/exporter.h"
 
@@ -15,7 +16,9 @@
 
 #include <string.h>
 
-enum { OWN_COLUMNS_MAX = 200 }; /* named x-...; the reader must accept them */
+/* The limit on custom columns (x-...). An import must still be able to read the file, so all
+ * columns together must stay within FIELDS_MAX. */
+enum { OWN_COLUMNS_MAX = 200 };
 
 void
 exporter_init(struct exporter *exporter, FILE *out)
@@ -57,7 +60,7 @@ exporter_add_own_columns(struct exporter *exporter, struct blob rrsets)
 		size_t i = exporter->n_columns - exporter->n_own_columns;
 		if (strncmp(name, "x-", 2) != 0 || name[len - 1] == ' ' ||
 		    !utf8_is_text((const uint8_t *)name, len) ||
-		    strchr(name, ';') != NULL) /* might pass for the separator */
+		    strchr(name, ';') != NULL) /* an import might take it for the separator */
 			continue;
 		while (i < exporter->n_columns && strcmp(exporter->columns[i].name, name) != 0)
 			i++;
@@ -99,7 +102,8 @@ note_imported(struct value_sink *sink, struct request_rr rr)
 		row_add(&exporter->imported, &exporter->arena, rr, (struct position){ 0, 0 });
 }
 
-/* Whether a field can hold a string: it has no control characters. */
+/* Whether a CSV field can hold a string, which must be non-empty UTF-8 without control
+ * characters. */
 static bool
 is_text(const json_t *string)
 {
@@ -107,7 +111,8 @@ is_text(const json_t *string)
 	    utf8_is_text((const uint8_t *)json_string_value(string), json_string_length(string));
 }
 
-/* Fill the public or the private cells, and note what they would import. */
+/* Fill the public or the private cells, and collect the records that an import of those cells would
+ * add in exporter->imported. */
 static void
 fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 {
@@ -127,7 +132,7 @@ fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 	}
 }
 
-/* Remove the values whose import would replace a record. */
+/* Remove from `values` those whose import would overwrite this record. */
 static void
 spare_record(json_t *values, uint16_t type, struct blob rdata)
 {
@@ -146,7 +151,8 @@ spare_record(json_t *values, uint16_t type, struct blob rdata)
 	}
 }
 
-/* Spare the records that the cells do not express. @return how many. */
+/* Find the records that an import of the cells would not reproduce, and remove the values that
+ * would overwrite them. @return the number of such records. */
 static size_t
 spare_records(const struct exporter *exporter, json_t *values, struct blob rrsets)
 {

@@ -1,7 +1,7 @@
 /*
- * Writes the values of numbers, blocks or entries as rows of CSV that an import reads. One worker
- * uses an exporter. It adds the columns, writes the header, and then for each row chooses the
- * cells and writes them.
+ * Writes the values of numbers, blocks or entries as rows of CSV that an import can read. An
+ * exporter belongs to one worker thread. The caller adds the columns and writes the header. Then,
+ * for each row, it calls exporter_begin_row, exporter_choose_cells and exporter_write_row.
  */
 #ifndef API_NUMBERS_EXPORTER_H
 #define API_NUMBERS_EXPORTER_H
@@ -12,14 +12,15 @@
 
 struct exporter {
 	uint64_t n_skipped; /* records that no cell expresses */
-	/* Of the current row, by column. They are borrowed; NULL: empty. */
+	/* The cells of the current row, by column. They are borrowed references; NULL is an empty
+	 * cell. */
 	json_t *cells[FIELDS_MAX];
 	/* private: */
 	FILE *out;
-	struct csv_value_column columns[FIELDS_MAX]; /* all but the first */
+	struct csv_value_column columns[FIELDS_MAX]; /* without the number or prefix */
 	size_t n_columns;
-	size_t n_own_columns; /* the last ones, named x-... */
-	struct arena names;   /* of these */
+	size_t n_own_columns; /* how many are custom columns (x-...), which come last */
+	struct arena names;   /* holds the names of the custom columns */
 	struct arena arena;   /* for one row */
 	struct row imported;  /* the records that an import of the row would add */
 };
@@ -30,15 +31,20 @@ void exporter_init(struct exporter *exporter, FILE *out);
 /* Free the memory. */
 void exporter_fini(struct exporter *exporter);
 
-/* Add a column. @param name must live as long as the exporter. @param type NULL: it has public
- * text. */
+/*
+ * Add a column.
+ * @param name must live as long as the exporter.
+ * @param type NULL for a column of public text.
+ */
 void exporter_add_column(
     struct exporter *exporter, const char *name, const struct value_type *type);
 
-/* After all other columns, add one for each x-... value in some records that has none yet. */
+/* Add a column for each custom value (x-...) in the records, unless it has one already. Call this
+ * only after all other columns have been added. */
 void exporter_add_own_columns(struct exporter *exporter, struct blob rrsets);
 
-/* Write the names of the columns. @param first that of the column of numbers or prefixes. */
+/* Write the names of the columns.
+ * @param first the name of the first column, which has the numbers or prefixes. */
 void exporter_write_header(const struct exporter *exporter, const char *first);
 
 /* Begin a row with empty cells. */
@@ -46,9 +52,9 @@ void exporter_begin_row(struct exporter *exporter);
 
 /*
  * Fill the public or the private cells of the row.
- * @param values by column, from number_values_json; may be NULL. It loses those that an import
- * would not turn into the same records, and must live until the row is written.
- * @param rrsets the records that the values stand for.
+ * @param values the result of number_values_json, or NULL. It must live until the row is written.
+ * Values that an import would not turn back into the same records are removed from it.
+ * @param rrsets the records from which the values were made.
  */
 void exporter_choose_cells(
     struct exporter *exporter, json_t *values, struct blob rrsets, bool is_private);

@@ -63,9 +63,10 @@ put_quoted(char *out, struct blob text)
 }
 
 /*
- * Write a NAPTR record as a value. It is `route` or `backup_route` if a template gives exactly this
- * record, and none of the later ones in its RRset competes with it. Otherwise it is an element of
- * `naptr`.
+ * Format a NAPTR record as a value. The value is `route` or `backup_route` if a template gives
+ * exactly this record, and no later record in its RRset competes with it. Otherwise it is an
+ * element of `naptr`.
+ * @param later the rdatas that follow this one in the RRset.
  * @return the name of the value; NULL if the record is malformed.
  */
 static const char *
@@ -116,7 +117,8 @@ add_certificate(const struct text_visitor *visitor, struct blob rdata)
 	}
 }
 
-/* LOC has thousandths of a second of arc, with 2^31 for zero. */
+/* Convert a LOC coordinate to degrees. Its unit is a thousandth of an arc second, and 2^31 is
+ * zero. */
 static double
 degrees_of(const uint8_t *bytes)
 {
@@ -249,9 +251,11 @@ number_routed_json(struct blob rrsets)
 	return values;
 }
 
-/* This and the next function leave out what the authority has forced into the wrong place. In a
- * flat object, such a value would pass for another member, or a private value for a public
- * value. */
+/*
+ * This function and number_private_json leave out values that the authority has forced into the
+ * wrong place. The answer is one flat object, so such a value could be mistaken for another member,
+ * or a private value for a public one.
+ */
 json_t *
 number_public_json(struct blob rrsets, struct number_locks *locks)
 {

@@ -117,7 +117,8 @@ number_add_private(struct json_text *number, struct etag_private *out, struct ht
 
 	if (is_subscriber && (subject.is_block || tn_compare(subject.tn, call->subscriber) != 0))
 		return ERR_REFUSED;
-	/* the holder is read last, so that a port in between shows */
+	/* Read the holder last. If the number is ported between the reads, the check below then
+	 * uses the new holder, and the old one cannot see the new data. */
 	enum status status = get_records(&out->whois, call, arena, &owner);
 	pin_owner(&owner, owner_blob(&public));
 	if (status == OK)
@@ -128,7 +129,9 @@ number_add_private(struct json_text *number, struct etag_private *out, struct ht
 		return status;
 	if (!is_subscriber && !number_may_read(call, whois.holder))
 		return ERR_REFUSED;
-	if (is_subscriber) { /* also from the entity tag, with which guesses could be tested */
+	/* A subscriber must not see the note. Omit it from the input of the entity tag too, or the
+	 * subscriber could use the tag to test guesses. */
+	if (is_subscriber) {
 		whois.rrsets = attribute_omit(arena, whois.rrsets, ATTRIBUTE_NOTE);
 		out->whois = attribute_omit(arena, out->whois, ATTRIBUTE_NOTE);
 	}
@@ -144,7 +147,7 @@ number_add_private(struct json_text *number, struct etag_private *out, struct ht
 
 /* --- the last release */
 
-/* Move a date on to the subject's last release, if that is later. */
+/* Replace *latest with the date of the subject's last release, if that is later. */
 static enum status
 find_later_release(struct blob *latest, struct http_call *call, struct subject subject)
 {
@@ -159,8 +162,11 @@ find_later_release(struct blob *latest, struct http_call *call, struct subject s
 	return status;
 }
 
-/* The release of a block counts for the numbers that follow it, and that of a
- * number for its extensions. */
+/*
+ * Add `last_released`, the date of the latest release that affected the subject. A number's release
+ * also counts for its extensions. For a name that is not assigned, so does the release of a block
+ * around it, as far out as its allocation.
+ */
 static enum status
 add_last_release(struct json_text *out, struct http_call *call, const struct number_facts *facts)
 {
@@ -215,8 +221,8 @@ add_last_port(struct json_text *out, struct http_call *call, const struct number
 
 /* --- routes */
 
-/* Add what needs credentials. @param etag out, if the caller sees more than the
- * public values. */
+/* Add the members that need credentials.
+ * @param etag is replaced if the client may see the private values. */
 static enum status
 add_restricted(struct json_text *number, char etag[ETAG_TEXT], struct http_call *call,
     const struct image_version *version, const struct number_facts *facts)

@@ -20,7 +20,7 @@ enum {
 	PUBLIC_ITEMS_MAX = 100,
 };
 
-/* Group a list of numbers and blocks, which commas separate. */
+/* Answer with a comma-separated list of numbers and blocks, their digits grouped for reading. */
 static void
 reply_grouped(struct http_call *call, const char *list)
 {
@@ -30,7 +30,7 @@ reply_grouped(struct http_call *call, const char *list)
 	char *rest;
 	size_t n = 0;
 
-	call->dial_plan.is_unchecked = true; /* they are only displayed */
+	call->dial_plan.is_unchecked = true; /* the numbers are only displayed, not used */
 	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
 	    one = strtok_r(NULL, ",", &rest)) {
 		if (n == GROUPED_MAX) {
@@ -84,8 +84,12 @@ describe_blocks(struct range rest)
 	return blocks;
 }
 
-/* A client sends the digits that it gets here, so it must refuse what a change would. It should
- * also tell its user if a number owns all longer ones, or if it may have been meant as a range. */
+/*
+ * Add the members that warn of a misreading. A client later sends the plain digits that it gets
+ * here, so the change itself can no longer detect an ambiguous spelling, and the client must refuse
+ * it. The client should also tell its user if the text may have been meant as a range, or if the
+ * number is in an open plan, and so owns all longer numbers that begin with it.
+ */
 static void
 add_cautions(
     json_t *item, const struct spelling *spelling, struct blob text, const struct dial_plan *plan)
@@ -132,8 +136,11 @@ http_get_spelling(struct http_call *call)
 	http_reply(call, 200, answer);
 }
 
-/* Divide numbers into parts that each fit a call. Too many stay in one, which that call refuses.
- * @param split_max how many are too many. */
+/*
+ * Divide a range into parts that each fit into one call.
+ * @param split_max a range with more numbers than this stays in one part, even if that is too large
+ * for a call.
+ */
 static json_t *
 describe_parts(struct range rest, uint64_t split_max)
 {
@@ -156,7 +163,9 @@ describe_parts(struct range rest, uint64_t split_max)
 	return json_pack("{so,so}", "parts", parts, "sizes", sizes);
 }
 
-/* @param numbers those of the item, if it is a block of one length. */
+/* Describe one item of a list.
+ * @param numbers the item's range. A block whose numbers have one length is given as their
+ * range. */
 static json_t *
 describe_item(const struct list_item *item, struct range numbers, uint64_t split_max,
     const struct dial_plan *plan)
@@ -201,7 +210,8 @@ http_read_list(struct http_call *call)
 	const struct list_limits limits = has_key ?
 	    (struct list_limits){ SIZE_MAX, READINGS_MAX } :
 	    (struct list_limits){ PUBLIC_ITEMS_MAX, PUBLIC_READINGS_MAX };
-	/* only a key can change a long range, and its parts would be most of the work */
+	/* Do not split ranges for a client without a key. It cannot change a long range anyway, and
+	 * listing the parts would be most of the work. */
 	const uint64_t split_max = has_key ? SPLIT_NUMBERS_MAX : 0;
 	size_t n_parts = 0;
 	bool is_good = true;

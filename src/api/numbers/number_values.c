@@ -106,7 +106,7 @@ set_members(struct number_edit *edit, json_t *object, const char *field)
 	return set_values(edit, values, n, field);
 }
 
-/* Add or delete a text, as a boolean member says. @param value NULL: do neither. */
+/* Add a TXT record if `value` is true, or delete it if `value` is false. With NULL, do nothing. */
 static bool
 set_flag(struct number_edit *edit, const json_t *value, const char *text, const char *field)
 {
@@ -123,7 +123,7 @@ set_flag(struct number_edit *edit, const json_t *value, const char *text, const 
 	return true;
 }
 
-/* @param locks NULL: there are none. */
+/* @param locks the member `locks`, or NULL if it is absent. */
 static bool
 set_locks(struct number_edit *edit, json_t *locks, const char *field)
 {

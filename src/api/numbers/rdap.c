@@ -19,13 +19,13 @@ reply(struct http_call *call, unsigned status, json_t *top)
 	json_object_set_new(top, "rdapConformance", json_pack("[s]", "rdap_level_0"));
 	http_reply(call, status, top);
 	http_reply_header(call, "Content-Type", "application/rdap+json");
-	/* RFC 7480 5.6. In a closed registry, any web page could then read
-	 * through a browser in a listed network. */
+	/* Allow cross-origin requests (RFC 7480 5.6), but not if allow-query is set. Any web page
+	 * could otherwise read the registry through a browser in one of the allowed networks. */
 	if (http_is_registry_open(call))
 		http_reply_header(call, "Access-Control-Allow-Origin", "*");
 }
 
-/* RFC 9083 6 */
+/* Answer with an RDAP error (RFC 9083 6). */
 static void
 refuse(struct http_call *call, unsigned status, const char *why)
 {
@@ -65,7 +65,7 @@ describe_status(struct blob rrsets)
 	return status;
 }
 
-/* A carrier's contact= is free text. Guess its property of RFC 6350. */
+/* A carrier's contact= is free text, so guess which vCard property (RFC 6350) fits it. */
 static json_t *
 describe_contact(const char *text)
 {
@@ -100,8 +100,8 @@ describe_holder(struct http_call *call, const struct image_version *version, str
 	    http_string(ocn.data, ocn.len), "roles", "registrant", "vcardArray", "vcard", card);
 }
 
-/* @return the members that depend on the zone; NULL: nobody holds the number,
- * and it is not aging. */
+/* Describe a number's status, and its holder or the end of its aging.
+ * @return a new object; NULL if nobody holds the number and it is not aging. */
 static json_t *
 describe_number(
     struct http_call *call, const struct image_version *version, const struct owner *owner)

@@ -1,4 +1,5 @@
-/* Puts the saved records back into a write set of its own, and asks the rules what is served. */
+/* Copies the records that were saved at a name's release into a scratch write set, and asks the
+ * rules which routes the name would then serve. */
 #include "api/numbers/reinstated_routes.h"
 
 #include "api/numbers/number_lookup.h"
@@ -8,7 +9,8 @@
 #include "replica/service/service.h"
 #include "rules/numbering/lineage.h"
 
-/* @param out NULL if the name is not aging by itself, like an extension. */
+/* Describe the routes of one name.
+ * @param out NULL if the name has no aging-until= of its own, as with an extension. */
 static enum status
 describe(json_t **out, struct write_set *write_set, struct arena *arena, struct subject subject)
 {

@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Unicode does not decompose a letter with a stroke, or the Turkish dotless i. */
+/* Map a letter with a stroke, or the Turkish dotless i, to its base letter. Unicode does not
+ * decompose these letters, so stripping marks would leave them as they are. */
 static utf8proc_int32_t
 base_letter(utf8proc_int32_t c, void *arg)
 {
@@ -28,9 +29,11 @@ base_letter(utf8proc_int32_t c, void *arg)
 	}
 }
 
-/* Fold case, drop accents, and normalize to NFKC (Unicode 3.13, caseless matching). Marks are
- * dropped before normalization would sort them, in quadratic time.
- * @return a string that the caller frees; NULL: no memory, or not UTF-8. */
+/*
+ * Fold case, drop accents, and normalize to NFKC (Unicode 3.13, caseless matching). Combining marks
+ * are dropped before normalization, which would take quadratic time to sort them.
+ * @return a string that the caller frees; NULL if memory runs out, or if the text is not UTF-8.
+ */
 static char *
 fold(struct blob text)
 {
@@ -50,7 +53,7 @@ search_text_is_in(struct blob text, const char *part)
 
 	while (n_ascii < text.len && text.data[n_ascii] < 0x80)
 		n_ascii++;
-	if (n_ascii == text.len) { /* as most values are: they need no copy */
+	if (n_ascii == text.len) { /* Most values are ASCII, and need no folded copy. */
 		for (size_t i = 0; i + len <= text.len; i++) {
 			if (dns_equal(text.data + i, part, len))
 				return true;
@@ -69,7 +72,7 @@ search_text_fold(struct http_call *call, const char **search)
 	if (*search == NULL)
 		return true;
 	char *folded = fold(blob_of_text(*search));
-	if (folded == NULL) { /* out of memory: parameters are UTF-8 */
+	if (folded == NULL) { /* Parameters are valid UTF-8, so memory has run out. */
 		http_fail(call, ERR_FULL, NULL);
 		return false;
 	}

@@ -13,7 +13,7 @@ struct service_view {
 	struct service *service;
 };
 
-/* @param out must not be moved afterwards. */
+/* Set up the view. @param out must not be moved in memory afterwards. */
 void service_view_init(
     struct service_view *out, struct service *service, const struct image_version *version);
 

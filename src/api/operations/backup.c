@@ -45,8 +45,8 @@ http_make_backup(struct http_call *call)
 	http_stream_abort(call);
 }
 
-/* Write slot and time into a file of the state directory, for monitoring
- * (api/operations/health_sample.h). */
+/* Record the present time and the backup's slot in the file last-backup in the state directory,
+ * where monitoring reads them (api/operations/health_sample.h). */
 void
 http_note_backup(struct http_call *call)
 {

@@ -20,13 +20,15 @@ enum {
 	ELECTION_S = 3,
 	DISK_LOW_DIVISOR = 10,
 	DISK_ENOUGH_MIB = 5 * 1024,
-	/* Warn before replica/trim.c, which needs space for two, gives up. */
+	/* Warn if there is no room for this many snapshots. That gives notice before replica/trim.c
+	 * gives up, which needs room for two. */
 	DISK_SNAPSHOTS = 3,
-	/* With NOTIFIER_CHECK_MS, an outage shows within 10 s. */
+	/* Secondaries are polled every NOTIFIER_CHECK_MS, so an outage shows within 10 s. */
 	SECONDARY_MS = 7000,
 	IMAGE_LOW_DIVISOR = 10,
 	IMAGE_FULL_DIVISOR = 50,
-	/* One carrier can use 80% (storage/reply_cache.h). */
+	/* A single carrier can fill 80% of the cache (storage/reply_cache.h), so warn before
+	 * that. */
 	REPLY_CACHE_HIGH_PERCENT = 70,
 	REPLY_CACHE_FULL_PERCENT = 95,
 	HOUR_S = 3600,
@@ -151,7 +153,8 @@ check_changes(const struct health_sample *f, struct reason *text)
 {
 	uint64_t stalled_ms = health_sample_since_ms(f, f->status.sampled_ms);
 
-	/* The usual remedy changes the membership, which takes a quorum. */
+	/* The usual remedy for a lost vote is to replace the registrar. That needs a quorum, so
+	 * give different advice if there is none. */
 	if (f->status.has_lost_vote && f->status.leaderless_s >= ELECTION_S) {
 		reason_set(text,
 		    "this registrar has lost its vote (state-lost in the log), and cannot be "

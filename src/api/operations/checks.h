@@ -31,8 +31,11 @@ struct health_finding {
 /* Run all checks. */
 void health_evaluate(struct health_finding out[HEALTH_CHECKS], const struct health_sample *sample);
 
-/* Whether the registrar has caught up with a leader and accepts changes. Any
- * thread. @param now_ms monotonic; a stalled engine leaves an old status. */
+/*
+ * Whether the registrar has caught up with a leader and accepts changes.
+ * @param now_ms the monotonic time. It is needed to detect a stalled engine, whose last status may
+ * still look good.
+ */
 bool health_is_ready(const struct engine_status *status, uint64_t now_ms);
 
 #endif

@@ -1,6 +1,4 @@
-/*
- * The routes for DNSSEC: commands, and the state in words for the operator.
- */
+/* The routes for DNSSEC. They run the operator's commands, and explain the state of signing. */
 #include "api/routes.h"
 
 #include "api/operations/status.h"
@@ -16,11 +14,12 @@
 #include <string.h>
 
 enum {
-	/* the rollover schedule holds for secondaries and caches up to these */
+	/* The rollover schedule is safe only if the SOA's expire and all TTLs are within these
+	 * limits. */
 	EXPIRE_MAX_S = 7 * 86400,
 	TTL_MAX_S = 86400,
-	BEHIND_TICKS = 6,   /* of the clock, then the operator hears of it */
-	NAMES_MAX = 100000, /* whose TTLs are looked at */
+	BEHIND_TICKS = 6,   /* warn if the signing clock is off by more ticks than this */
+	NAMES_MAX = 100000, /* the most names that find_long_ttl examines */
 };
 
 static void
@@ -74,7 +73,8 @@ set_keys(json_t *out, const struct signing *signing)
 	}
 }
 
-/* Set the registry's next step. @param tick 0: it waits for the operator. */
+/* Report the registry's next step, and when it is due.
+ * @param tick 0 if the step has no time yet, because it waits for the operator. */
 static void
 set_next(json_t *out, uint32_t tick, const char *what)
 {

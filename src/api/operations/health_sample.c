@@ -21,7 +21,7 @@
 #include <unistd.h>
 
 enum { SILENT_MS = 5000 }; /* without a heartbeat response */
-enum { DIGITS_MAX = 19 };  /* always fit into 64 bits */
+enum { DIGITS_MAX = 19 };  /* a number with this many digits fits into 64 bits */
 
 /* Read the two space-separated numbers at the start of a file.
  * @return OK; ERR_MALFORMED; otherwise as file_load. */
@@ -91,11 +91,12 @@ read_machine(struct health_sample *sample, const char *state)
 struct timer_search {
 	struct store *store;
 	struct arena arena;
-	uint64_t now_ms; /* on the clock of the subtree */
+	uint64_t now_ms; /* wall-clock time, or uptime for the consent timers */
 	uint64_t overdue_ms;
 };
 
-/* Note the first timer that is still set. ERR_CLOSED ends the walk. */
+/* Raise overdue_ms if this timer is still set, and is more overdue than any seen so far. The walk
+ * visits the oldest timers first, so ERR_CLOSED ends it once no later one can matter. */
 static enum status
 note_timer(void *arg, struct blob owner, const struct node *stored)
 {
@@ -104,7 +105,7 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 	struct node node;
 	uint64_t time_ms;
 
-	(void)stored; /* a pending change may have stopped the timer */
+	(void)stored; /* read it again below: a pending change may have stopped the timer */
 	if (!order_timer_read(&time_ms, &id, owner))
 		return OK;
 	if (time_ms >= search->now_ms || search->now_ms - time_ms <= search->overdue_ms)
@@ -131,7 +132,8 @@ read_orders(struct health_sample *sample, struct store *store)
 	struct timer_search search = { .store = store };
 	struct node node;
 
-	/* a disk that hangs or fails must not delay the report of it */
+	/* Do not read the store if the disk may be hanging or failing. That would delay the very
+	 * report that says so. */
 	if (sample->status.problem[0] != '\0' ||
 	    health_sample_since_ms(sample, sample->status.sampled_ms) > SILENT_MS)
 		return;
@@ -139,7 +141,9 @@ read_orders(struct health_sample *sample, struct store *store)
 	sample->has_orders = store_get(store, order_book_owner, &search.arena, &node) == OK;
 	if (sample->has_orders && node.rrsets.len > 0) {
 		sample->orders = order_book_read(node.rrsets);
-		/* without the leader's heartbeat, the time for consent stops */
+		/* The leader writes the order book regularly. If it has not done so for
+		 * ORDER_GAP_MS, the clock of the consent periods stops, so their timers never run
+		 * out. Count that as overdue too. */
 		const uint64_t stop_ms = sample->orders.time_ms + ORDER_GAP_MS;
 		if (sample->orders.n_open[ORDER_PENDING] > 0 && stop_ms < sample->wall_ms)
 			search.overdue_ms = sample->wall_ms - stop_ms;

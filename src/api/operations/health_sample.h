@@ -31,7 +31,8 @@ struct health_sample {
 	uint32_t conf; /* our conf_fingerprint */
 	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
 	size_t n_secondaries;
-	/* a name server whose loopback address we serve to a network; len 0: none */
+	/* A name server of the zone that has a loopback address, although we serve DNS to a
+	 * network. Its `len` is 0 if there is none. */
 	struct dname loopback_server;
 	struct named_counter counters[NAMED_COUNTERS_MAX];
 	size_t n_counters;
@@ -42,15 +43,16 @@ struct health_sample {
 	bool has_backup_timer; /* e164d-backup.timer is enabled */
 	bool has_backup_key;   /* backup.key is in the state directory */
 	struct rules_failures rules_failures;
-	struct reason reload_refusal;    /* of the last reload; "": none */
-	struct reason certificate_lacks; /* configured names, each after a space */
-	uint64_t certificate_expiry_s;   /* of tls.certificate; 0: none */
+	struct reason reload_refusal; /* why the last reload was refused, or "" */
+	/* The configured names that the self-signed certificate lacks, each preceded by a space. */
+	struct reason certificate_lacks;
+	uint64_t certificate_expiry_s; /* of tls.certificate; 0: none */
 	enum backup_note backup;
 	uint64_t backup_s; /* Unix time; 0 unless BACKUP_NOTED */
 	uint64_t backup_slot;
-	bool has_orders; /* the next two could be read */
+	bool has_orders; /* `orders` and `overdue_ms` could be read */
 	struct order_book orders;
-	uint64_t overdue_ms;          /* since the oldest timer of an order ran out */
+	uint64_t overdue_ms;          /* how late the most overdue timer of a port order is */
 	uint64_t contact_age_ms;      /* of a secondary */
 	unsigned n_current_primaries; /* of a secondary */
 	bool is_copy_unsaved;         /* of a secondary */
@@ -61,7 +63,7 @@ struct health_sample {
  * @return never NULL; the caller frees it. */
 struct health_sample *health_sample_gather(struct service *service, const char *state);
 
-/* The same for a secondary. It has only what its metrics need. */
+/* Like health_sample_gather, but for a secondary. The sample has only what its metrics need. */
 struct health_sample *health_sample_gather_secondary(struct serving *serving);
 
 /* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */

@@ -68,7 +68,7 @@ describe_member(struct http_call *call, const struct registrar *row, const struc
 	char text[ENDPOINT_TEXT];
 	struct endpoint address = row->record.peer;
 
-	(void)cluster_address(cluster, id, &address); /* it may have moved since */
+	(void)cluster_address(cluster, id, &address); /* its address may differ from the record's */
 	json_t *member = json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name", row->name, "id",
 	    JSON_INT(id), "state", registrar_state_name(row->record.state), "address",
 	    endpoint_is_set(&address) ? endpoint_format(text, &address) : NULL, "version",
@@ -180,9 +180,10 @@ http_transfer_leadership(struct http_call *call)
 /* --- changes of the membership */
 
 /*
- * Make the request that changes the record of a registrar.
- * @param step has its name, its new record and the table.
- * @return for submission_destroy; NULL: the call is refused.
+ * Build the request that changes the record of a registrar.
+ * @param step the caller sets its `name`, `now` and `table`; this function adds `apex` and
+ * `before`.
+ * @return a submission that the caller frees with submission_destroy; NULL: the call is refused.
  */
 static struct submission *
 prepare_step(struct http_call *call, struct registrar_step step)
@@ -210,7 +211,8 @@ prepare_step(struct http_call *call, struct registrar_step step)
 	return NULL;
 }
 
-/* Make and decide that request. @return false: the call is refused. */
+/* Build and submit the request of prepare_step, and wait for the decision.
+ * @return false: the call is refused. */
 static bool
 take_step(struct http_call *call, struct registrar_step step)
 {
@@ -240,7 +242,7 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 	/* a new invitation replaces one that was lost or not used */
 	if (old != NULL && old->record.state != REGISTRAR_INVITED)
 		return "a registrar of that name exists; remove it first, or choose another name";
-	/* any other invitation keeps a voter's place until it is removed */
+	/* Every other invitation counts as a voter until it is removed. */
 	unsigned n_voters = registrar_count(members, REGISTRAR_VOTER) +
 	    registrar_count(members, REGISTRAR_JOINING) +
 	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);
@@ -334,7 +336,8 @@ http_set_name_server(struct http_call *call)
 		http_reply(call, 204, NULL);
 }
 
-/* Say what remains to be done after a removal. @param zone_error may be NULL. */
+/* Tell the client what remains to be done after a removal, such as rolling the DNSSEC key.
+ * @param zone_error why the registrar's name server records were left in the zone, or NULL. */
 static void
 reply_removed(struct http_call *call, const char *zone_error)
 {
@@ -353,14 +356,16 @@ reply_removed(struct http_call *call, const char *zone_error)
 		zone_error != NULL ? status_text_of(zone_error) : NULL));
 }
 
-/* A stolen registrar must be removable even if the rules refuse to delete its
- * name server records. So the second attempt leaves them. */
+/* A stolen registrar must be removable even if the rules refuse to delete its name server
+ * records. So if the first request is refused, a second one removes the registrar but leaves
+ * those records. */
 void
 http_remove_member(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
 
-	/* it may have been invited since this registrar was cut off */
+	/* If this registrar is cut off, it may have missed the invitation. It must not then claim
+	 * that there is no such member. */
 	if (registrar_find(&cluster->members, call->args[0]) == NULL && !status_check_ready(call))
 		return;
 	const struct registrar *row = find_member(call, cluster, call->args[0]);

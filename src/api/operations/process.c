@@ -1,6 +1,5 @@
-/*
- * The routes about the process that a secondary has too: its health, metrics, reload and stop.
- */
+/* The routes about the process itself, which a secondary serves too: health, metrics, reload and
+ * stop. */
 #include "api/operations/status.h"
 
 #include "api/operations/metrics.h"

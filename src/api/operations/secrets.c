@@ -1,9 +1,11 @@
 /*
  * Renews the cluster's secrets (model/secrets.h).
  *
- * One slot gives all members the new secrets. Later slots seal the keys again.
- * Every registrar still opens what older versions sealed, so a renewal that is
- * interrupted breaks nothing, and the next one completes the work.
+ * The first request gives all members the new secrets in one slot. Later requests seal the TSIG and
+ * DNSSEC keys again with those secrets. Every registrar can still open what older versions sealed,
+ * so an interrupted renewal breaks nothing, and the next renewal completes the work.
+ *
+ * Each function here that returns bool returns false if it has refused the call.
  */
 #include "api/routes.h"
 #include "base/xalloc.h"
@@ -23,15 +25,14 @@ struct renewal {
 	struct service *service;
 	const struct cluster_secrets *known;
 	uint32_t version;
-	json_t *registrars;            /* that can read the new secrets */
+	json_t *registrars;            /* the names of those that get the new secrets */
 	struct submission *submission; /* the next request */
 	struct request_rr prereqs[KEYS_AT_ONCE];
 	struct request_rr changes[2 * KEYS_AT_ONCE];
-	uint64_t n_keys; /* sealed again */
+	uint64_t n_keys; /* how many keys have been sealed again */
 };
 
-/* Have the request decided, and begin the next one. @return false: the call is
- * refused. So it is for all steps below. */
+/* Submit the current request, wait for the decision, and begin an empty request. */
 static bool
 decide(struct renewal *renewal)
 {
@@ -42,8 +43,8 @@ decide(struct renewal *renewal)
 	return is_done;
 }
 
-/* An invited registrar has no key yet. It gets its wrapped key when it
- * joins. */
+/* Add the new seal key to the request, wrapped for each member. Skip a registrar that is only
+ * invited: it has no wrapping key yet, and gets its copy when it joins. */
 static bool
 put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
     const struct cluster_secrets *fresh)
@@ -65,8 +66,11 @@ put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
 	return true;
 }
 
-/* A registrar that cannot open its wrapped keys would leave the versions that
- * it lacks out of the list, and the PINs with those peppers would be lost. */
+/*
+ * Check that this registrar still has the key with which it joined. Otherwise it cannot open its
+ * wrapped keys, and would omit the versions that it lacks from the new list of secrets. The PINs
+ * that were hashed with those versions' peppers would then be lost.
+ */
 static bool
 check_own_key(struct renewal *renewal, const struct registrar_table *members)
 {

@@ -26,7 +26,7 @@ set_number(json_t *out, const char *name, uint64_t number)
 	json_object_set_new(out, name, json_integer(JSON_INT(number)));
 }
 
-/* How far one time is behind another; 0 if it is not. */
+/* Return the time from `from` to `to`, or 0 if that would be negative. */
 static uint64_t
 elapsed(uint64_t from, uint64_t to)
 {
@@ -173,7 +173,8 @@ run_checks(const struct health_sample *sample, enum health_level least)
 	return checks;
 }
 
-/* @return -1 if this is not a list as run_checks makes it. */
+/* Return the highest level in a list of checks, or -1 if the list is not in the form that
+ * run_checks produces. */
 static int
 worst_level(const json_t *checks)
 {

@@ -1,6 +1,4 @@
-/*
- * Shared by the operator's routes. Any thread may call the functions.
- */
+/* Helpers that the operator's routes share. Any thread may call these functions. */
 #ifndef API_OPERATIONS_STATUS_H
 #define API_OPERATIONS_STATUS_H
 
@@ -13,12 +11,15 @@
 /* Make a JSON string of a text that need not be UTF-8. Never NULL. */
 json_t *status_text_of(const char *text);
 
-/* Add the figures of DNSSEC to an object; their names begin with dnssec. */
+/* Add the DNSSEC statistics to an object, as members whose names begin with "dnssec". */
 void status_add_dnssec(json_t *out, const struct engine_dnssec *now);
 
-/* Refuse the call with 503 unless this registrar has caught up with a leader and accepts changes.
- * A route asks this before it denies that something exists, if the caller would then give up.
- * @return false: the call is refused. */
+/*
+ * Refuse the call with 503 unless this registrar has caught up with a leader and accepts changes.
+ * Call this before answering that something does not exist, if the client would then give up: a
+ * registrar that is behind may just not know of it yet.
+ * @return false: the call is refused.
+ */
 bool status_check_ready(struct http_call *call);
 
 /* Run the health checks, and send the failed ones to the other registrars. It

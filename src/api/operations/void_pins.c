@@ -1,8 +1,8 @@
 /*
- * Voids the PINs and port codes that a thief may know: those that were set
- * after a slot, as the events tell, or else the PINs of fewer than
- * PIN_SUBSCRIBER_MIN characters, which a thief of the state can try one by one.
- * The walk through the store ends before the first change.
+ * Voids the PINs and port codes that a thief may know. With the parameter `since`, those are the
+ * ones that the events show to have been set after that slot. Without it, they are the PINs of
+ * fewer than PIN_SUBSCRIBER_MIN characters, which someone who has stolen the state can find by
+ * brute force. The route finishes its walk through the store before it makes the first change.
  */
 #include "api/routes.h"
 
@@ -148,7 +148,8 @@ find(struct http_call *call, struct pin_walk *walk, uint64_t since, struct reaso
 	return service_walk(call->service, owner_blob(&subtree), visit_number, walk, reason);
 }
 
-/* Delete some secrets. @return false: the stream has got the error. */
+/* Delete some secrets in one request.
+ * @return false if that failed; the error has then been written to the stream. */
 static bool
 void_batch(struct http_call *call, const struct secret *secrets, size_t n)
 {

@@ -12,13 +12,14 @@ struct cancel_link {
 	struct link_token token;
 	const struct cluster_secrets *secrets;
 	struct port_view view;
-	struct subject *numbers; /* the contact's */
+	struct subject *numbers; /* the numbers of the order that have this contact */
 	size_t n_numbers;
-	bool has_ended;  /* the order will not move them */
-	bool is_present; /* not only a former contact */
+	bool has_ended;  /* the order will not move those numbers */
+	bool is_present; /* not just a former contact when the order was placed */
 };
 
-/* @return NULL if this registrar lacks that version. */
+/* Find the cluster secrets that sign an order's links.
+ * @return NULL if this registrar lacks that version of them. */
 static const struct cluster_secrets *
 secrets_of(const struct http_call *call, const struct port_order *order)
 {
@@ -50,7 +51,8 @@ cancel_link_add_tokens(const struct http_call *call, json_t *event, struct blob 
 	json_decref(tokens);
 }
 
-/* Set link->numbers to those among some numbers that had the link's contact. */
+/* Set link->numbers to those of `numbers` for which the link's contact was to be warned when the
+ * order was placed. */
 static enum status
 select_numbers(
     struct cancel_link *link, struct http_call *call, const struct subject *numbers, size_t n)
@@ -75,7 +77,8 @@ select_numbers(
 	return status;
 }
 
-/* @return OK; ERR_NOT_FOUND: the token is wrong; an error of the store. */
+/* Verify a token, and find its order and numbers.
+ * @return OK; ERR_NOT_FOUND: the token is wrong; an error of the store. */
 static enum status
 resolve(struct cancel_link *link, struct http_call *call, const char *text)
 {
@@ -85,7 +88,8 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 	*link = (struct cancel_link){ .numbers = NULL };
 	if (text == NULL || !link_token_parse(&link->token, text))
 		return ERR_NOT_FOUND;
-	/* a forgery must cost no read, nor reveal whether its order exists */
+	/* Verify the token first. A forged one must neither cost a read nor reveal whether its
+	 * order exists. */
 	link->secrets = call->serving->secrets;
 	while (link->secrets != NULL && !link_token_is_genuine(&link->token, link->secrets))
 		link->secrets = link->secrets->newer;
@@ -96,7 +100,8 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 		return status;
 	if (link->secrets->version != order->secrets_version)
 		return ERR_NOT_FOUND;
-	/* the authority may have stopped a port in parts after they moved */
+	/* A large order is ported in parts, and the authority may have stopped it after the
+	 * contact's numbers had moved. For this contact, the order is then completed. */
 	if (order->state >= ORDER_OPEN_STATES && order->state != ORDER_COMPLETED)
 		status = select_numbers(link, call, link->view.ported, link->view.n_ported);
 	if (status != OK || link->n_numbers > 0) {
@@ -118,7 +123,8 @@ read_link(struct http_call *call, const char *text)
 	struct cancel_link *link = arena_alloc(&call->arena, sizeof *link);
 	const enum status status = resolve(link, call, text);
 
-	/* the order may be one that this registrar has missed */
+	/* A registrar that is not ready may have missed the order, so it must not call the link
+	 * wrong. */
 	if (status == ERR_NOT_FOUND && !status_check_ready(call))
 		return NULL;
 	if (status == ERR_NOT_FOUND)

@@ -42,7 +42,7 @@ served_at(struct http_call *call, struct owner owner)
 
 /* --- port codes */
 
-/* Make the code of a call. The same call always gets the same one. */
+/* Derive the port code that a call issues. A repeat of the call gets the same code. */
 static void
 derive_code(char out[CODE_LEN + 1], struct http_call *call)
 {
@@ -95,7 +95,8 @@ http_create_code(struct http_call *call)
 		    "expected 1 to %d hours, not %lld", CODE_TTL_MAX / HOUR_S, (long long)hours);
 		return;
 	}
-	/* a code for a mistyped OCN would be useless, and void the last one */
+	/* Refuse a mistyped OCN. The code would be useless, and would still void the previous
+	 * one. */
 	if (served_at(call, ocn_owner(blob_of_text(ocn))).len == 0) {
 		http_refuse(call, 422, ERROR_CODE_UNKNOWN_OCN, "/for",
 		    "no carrier has the OCN %s: ask the gaining carrier for its OCN", ocn);
@@ -141,8 +142,9 @@ http_cancel_code(struct http_call *call)
 
 /* --- ports */
 
-/* A port spends its proof, so the rules refuse a second one for a wrong PIN.
- * Name the cause instead. @return false: the call is refused. */
+/* A port uses up its PIN or code, so the rules refuse a repeated port as having a wrong PIN. If the
+ * gaining carrier already holds the number, say that instead.
+ * @return false: the call is refused. */
 static bool
 check_repeated(struct number_edit *edit, const char *to)
 {
@@ -200,8 +202,7 @@ reply_port(struct http_call *call)
 	edit_reply(edit, 201, result);
 }
 
-/* Add the PIN or code, if there is one, as a prerequisite.
- * @return false, like the next three: the call is refused. */
+/* Add the PIN or code, if there is one, as a prerequisite. @return false: the call is refused. */
 static bool
 add_proof(struct number_edit *edit)
 {
@@ -227,8 +228,8 @@ add_proof(struct number_edit *edit)
 	return true;
 }
 
-/* Name the losing carrier as a prerequisite. The authority must say who it is,
- * unless it forces the port. */
+/* Name the losing carrier as a prerequisite, if the body has `from`. The authority must give that
+ * member, unless it forces the port. @return false: the call is refused. */
 static bool
 add_loser(struct number_edit *edit)
 {
@@ -243,7 +244,7 @@ add_loser(struct number_edit *edit)
 static bool
 read_due(struct http_call *call, const char *text, uint64_t *out)
 {
-	/* 0 would stand for no due time, and port at once */
+	/* Refuse the time 0, which would mean that there is no due time, and so port at once. */
 	return text == NULL || (rfc3339_parse(out, text) && *out != 0) ||
 	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/due", RFC3339_EXPECTED);
 }
@@ -270,8 +271,9 @@ read_terms(struct http_call *call, struct port_order *order)
 	return read_due(call, due, &order->due_ms);
 }
 
-/* Add a record at _port: at a subscriber's number, or else at the apex.
- * @param value NULL: the record is one word. */
+/* Add the TXT record "name=value" at _port: below the number if the caller is a subscriber, or else
+ * below the apex.
+ * @param value NULL: the record has only the name. */
 static void
 add_command(struct http_call *call, const char *name, const char *value)
 {
@@ -285,7 +287,7 @@ add_command(struct http_call *call, const char *name, const char *value)
 }
 
 /* Add a note or a claimant's field. @param value NULL: there is none.
- * @return false, like the next two: the call is refused. */
+ * @return false: the call is refused. */
 static bool
 add_text(struct http_call *call, const char *name, const json_t *value, const char *field)
 {
@@ -346,7 +348,8 @@ http_port(struct http_call *call)
 	add_command(call, "order", NULL);
 	if (order->due_ms != 0) {
 		add_command(call, "due", rfc3339_format(due, order->due_ms));
-		/* the rules refuse a distant time at the first record */
+		/* If the time is too far ahead, the rules blame the first record. Make that error
+		 * point to /due. */
 		edit->records->field = "/due";
 	}
 	if (order->is_manual)
@@ -372,8 +375,8 @@ static const struct {
 	[VERB_ACTIVATE] = { "activate", NULL },
 };
 
-/* The rules know only open orders. The history tells a closed one from one that
- * the caller may not see. */
+/* Answer a step that was refused. The rules know only open orders, so consult the history to tell a
+ * closed order (409) from one that the caller may not see (404). */
 static void
 refuse_step(struct http_call *call)
 {

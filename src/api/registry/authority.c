@@ -35,7 +35,8 @@ is_link(const char *text)
 	return begins_with(text, "https://") || text[0] == '/';
 }
 
-/* Only PNG, with its signature: an SVG image can contain scripts. */
+/* Accept only a data URL that has the signature of PNG, because an SVG image could contain
+ * scripts. */
 static bool
 is_logo(const char *text)
 {
@@ -75,7 +76,7 @@ member_owner(const struct member *member)
 	return owner_child(blob_of_text("\10_console"), member->name, strlen(member->name));
 }
 
-/* @return NULL: it has no record. */
+/* Read the stored value of a member. @return NULL: the member has no record. */
 static json_t *
 read_member(const struct image_version *version, struct arena *arena, const struct member *member)
 {
@@ -99,7 +100,7 @@ read_member(const struct image_version *version, struct arena *arena, const stru
 	return http_string(text, writer_len(&w));
 }
 
-/* Describe the members as the body, if any, leaves them.
+/* Describe the members, with the values in the call's body, if any, in place of the stored ones.
  * @return NULL: the call is refused. */
 static json_t *
 describe(struct http_call *call)

@@ -23,7 +23,7 @@
 	"A carrier's key has a scope (read, change, port or all), and a name that ends in its "    \
 	"OCN, such as billing.1510"
 
-enum { KEY_NAME_MAX = 227 }; /* bytes, so that change_owner has space */
+enum { KEY_NAME_MAX = 227 }; /* bytes; a longer name would not fit in change_owner */
 
 /* A key that a call is about. */
 struct key {
@@ -48,13 +48,13 @@ describe(struct http_call *call, const struct dname *name, const struct key_reco
 	    key->until_ms == 0 ? NULL : http_time(key->until_ms), "user",
 	    key->user.len == 0 ? NULL : http_string(key->user.data, key->user.len), "created_by",
 	    key_name(&creator, key->creator) ? http_dname(&creator) : NULL,
-	    "last_used", /* an earlier day is about an earlier secret */
+	    "last_used", /* a use before made_ms was that of an earlier secret */
 	    day >= key->made_ms / DAY_MS && day > 0 ? date_format(date, day * DAY_MS) : NULL,
 	    "algorithm", mac_name(key->algorithm), "created", http_time(key->made_ms), "version",
 	    (json_int_t)key->version);
 }
 
-/* Set a key's name and owner. @return false: it is no name for a key. */
+/* Set a key's name and owner. @return false: the text is not a valid key name. */
 static bool
 parse_name(struct key *out, const char *text)
 {
@@ -213,7 +213,8 @@ describe_with_secret(struct http_call *call, const struct key *key)
 	return result;
 }
 
-/* @param name NULL: leave it. @return false: the call is refused. */
+/* Set a key's algorithm. @param name NULL: keep the present one.
+ * @return false: the call is refused. */
 static bool
 read_algorithm(struct http_call *call, struct key *key, const char *name)
 {
@@ -224,7 +225,7 @@ read_algorithm(struct http_call *call, struct key *key, const char *name)
 
 /* --- creating */
 
-/* Role and OCN default to the caller's. @return false: the call is refused. */
+/* Set a key's role and OCN, which default to the caller's. @return false: the call is refused. */
 static bool
 read_role(struct http_call *call, struct key_record *key, const char *role, const char *ocn)
 {
@@ -247,8 +248,9 @@ read_role(struct http_call *call, struct key_record *key, const char *role, cons
 	return true;
 }
 
-/* Add "name=value" to the change, and to the record that a dry run shows.
- * @param field its JSON pointer. @return false: the call is refused. */
+/* Add "name=value" to the change, and apply it to key->record, which a dry run shows.
+ * @param value NULL: add nothing. @param field the JSON pointer for an error.
+ * @return false: the call is refused. */
 static bool
 add_setting(
     struct http_call *call, struct key *key, const char *name, const char *value, const char *field)
@@ -348,7 +350,8 @@ http_rotate_keys(struct http_call *call)
 		if (!find(call, &keys[i], json_string_value(json_array_get(names, i))) ||
 		    !read_algorithm(call, &keys[i], algorithm))
 			return;
-		/* the new secret would outlive the session */
+		/* A session must not rotate its own key, because it would learn a secret that
+		 * outlives the session. */
 		if (call->is_session && dname_equal(&keys[i].name, &call->actor.key)) {
 			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, "/names",
 			    "a session cannot rotate its own key: send the key's secret, or ask "
@@ -365,8 +368,8 @@ http_rotate_keys(struct http_call *call)
 
 /* --- revoking */
 
-/* Append the other keys that a transaction changes, if it changes this one.
- * @return whether it does. */
+/* If a transaction changes `key`, append the other keys that it changes to `names`.
+ * @return whether the transaction changes `key`. */
 static bool
 add_descendants(json_t *names, const struct transaction *transaction, const struct key *key)
 {
@@ -398,8 +401,9 @@ add_revoked(json_t *names, struct blob events)
 	}
 }
 
-/* A changeset says which keys have ended, also in a repeat. A dry run is not in
- * the store, so there the list comes from its events. */
+/* Answer with the revoked key and the keys that were revoked with it. The list comes from the
+ * changeset, which also works if the call is a repeat. A dry run has no changeset, so its list
+ * comes from its events. */
 static void
 reply_revoked(struct http_call *call)
 {

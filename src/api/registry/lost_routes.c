@@ -14,9 +14,9 @@
 #include <string.h>
 
 struct future_view {
-	struct image_states states; /* first member */
+	struct image_states states; /* must be first: future_get receives this address */
 	struct owner carrier;
-	struct blob defaults; /* in place of its records */
+	struct blob defaults; /* these replace the carrier's records */
 };
 
 static enum status
@@ -30,7 +30,7 @@ future_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	return OK;
 }
 
-/* Encode the new defaults. @param carrier its records now. */
+/* Encode the new defaults as records. @param carrier the carrier's present records. */
 static struct blob
 make_defaults(struct arena *arena, struct blob carrier, const char *route, const char *lrn)
 {
@@ -79,7 +79,8 @@ stands_alone(const struct image_version *version, struct arena *arena,
 	return name->is_block && node.rrsets.len > 0;
 }
 
-/* Count the numbers of a carrier's block or entry that no name inside it stands for. */
+/* Count the numbers of a carrier's block or entry, except those that belong to a name inside it
+ * which is counted by itself. */
 static uint64_t
 count_unassigned(const struct image_version *version, const char *ocn, struct tn prefix,
     struct digits_range digits)

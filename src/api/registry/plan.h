@@ -1,13 +1,13 @@
 /*
- * What other routes need from those of pools and carriers.
+ * The part of the routes of pools and carriers that other routes use too.
  */
 #ifndef API_REGISTRY_PLAN_H
 #define API_REGISTRY_PLAN_H
 
 #include "http/call.h"
 
-/* If the registry does not know a carrier, make the call's change create it,
- * with its OCN as its name, and warn of that. */
+/* If the registry does not know a carrier, extend the call's change so that it creates the carrier,
+ * and add a warning to the answer. The new carrier has its OCN as its name. */
 void carrier_create_if_unknown(struct http_call *call, const char *ocn);
 
 #endif

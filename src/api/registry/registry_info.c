@@ -1,6 +1,6 @@
 /*
- * /v1/registry: what a client needs to know of the registry as a whole, and
- * whether this registrar accepts changes now. The authority sets the country.
+ * /v1/registry tells a client what it needs to know about the registry as a whole, and whether this
+ * registrar accepts changes now. The authority also sets the registry's country here.
  */
 #include "api/routes.h"
 
@@ -15,7 +15,7 @@
 #include "model/rrset.h"
 #include "replica/service/service.h"
 
-/* What clients show in hints, or need to divide their work into calls. */
+/* List the limits that clients show in hints, or need for dividing their work into calls. */
 static json_t *
 describe_limits(void)
 {
@@ -41,8 +41,8 @@ describe_limits(void)
 	return out;
 }
 
-/* Make an e-mail address of the SOA's second name (RFC 1035 3.3.13).
- * @return NULL if that is no mailbox. */
+/* Convert the SOA's RNAME to an e-mail address (RFC 1035 3.3.13).
+ * @return NULL if the name has fewer than two labels. */
 static json_t *
 describe_mailbox(struct blob soa)
 {

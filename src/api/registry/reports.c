@@ -1,7 +1,7 @@
 /*
- * GET /v1/reports/{report}: utilization, activity and ports. Each call has a
- * thread. Utilization comes from the image's tallies (zone/tally.h), the rest
- * from the store's counters (storage/store/statistics.h).
+ * GET /v1/reports/{report}: utilization, activity and ports. Each call runs on a dedicated thread.
+ * Utilization comes from the image's tallies (zone/tally.h), and the rest from the store's counters
+ * (storage/store/statistics.h).
  */
 #include "api/routes.h"
 
@@ -21,10 +21,10 @@
 #include <string.h>
 
 enum {
-	WINDOW_DAYS = 30,      /* without `since` */
-	FORECAST_DAYS = 36500, /* the latest exhaust_date */
+	WINDOW_DAYS = 30,      /* the length of the period if `since` is not given */
+	FORECAST_DAYS = 36500, /* no exhaust_date is given beyond this */
 	TOP_CARRIERS = 5,      /* in each column, with by=top */
-	NAME_TEXT = 128,       /* of a row within its day */
+	NAME_TEXT = 128,       /* bytes for the part of a row's key after the day */
 	KEY_TEXT = DATE_TEXT + NAME_TEXT,
 };
 
@@ -38,7 +38,8 @@ static const char *const port_total_columns[] = { "ocn", "ported_out", "stopped"
 static const char *const port_columns[] = { "losing", "gaining", "outcome", "ended_by", "reason",
 	"orders", "numbers", "unassigned", NULL };
 
-/* The answer. Rows arrive in the order of their keys, which are the cursors. */
+/* A report that is being written. Rows must be added in the order of their keys, because the keys
+ * serve as cursors. */
 struct report {
 	struct http_call *call;
 	const char *const *columns; /* the last one is NULL */
@@ -55,7 +56,7 @@ struct report {
 	struct reason reason; /* of a failure */
 };
 
-/* Name the columns of CSV, before the first row. */
+/* Set the columns, and write the header if the answer is CSV. Call this before the first row. */
 static void
 set_columns(struct report *report, const char *const *columns)
 {
@@ -84,16 +85,16 @@ struct sums {
 	struct statistics_query query;
 	uint64_t last_day;
 	statistics_visit_fn *visit;
-	/* utilization: */
+	/* For the utilization report: */
 	struct utilization_rows carriers;
 	uint64_t growth[GROWTH_BLOCK_SPACE + 1];
 	bool has_growth;
-	/* activity and ports: */
-	const char *const *columns; /* those of the table; the last is NULL */
+	/* For the reports of activity and ports: */
+	const char *const *columns; /* the names of the table's counters; the last is NULL */
 	bool has_days;
 	bool has_carriers;
 	char day[DATE_TEXT]; /* "" unless has_days */
-	json_t *rows;        /* of that day, by the rest of their keys */
+	json_t *rows;        /* the rows of that day, by the rest of their keys */
 };
 
 static struct sums
@@ -171,7 +172,8 @@ count_of(uint64_t count)
 	return count == UTILIZATION_UNKNOWN ? json_null() : json_integer((json_int_t)count);
 }
 
-/* When a pool runs out if carriers go on as they did from `since` to `until`. */
+/* Forecast the day on which a pool runs out, if it keeps growing at the rate that it had from
+ * `since` to `until`. @return JSON null if there is no forecast. */
 static json_t *
 exhaust_date(const struct report *report, const struct utilization_row *row, double growth)
 {
@@ -293,7 +295,7 @@ report_utilization(struct report *report, unsigned by)
 		.limit = report->csv != NULL ? SIZE_MAX : report->limit + 1 };
 	struct sums sums = sums_make(report, STATISTICS_AGING);
 	struct utilization_rows ranges = { .n = 0 };
-	struct tn prefix = { 0 }; /* of the carriers' rows */
+	struct tn prefix = { 0 }; /* limits what the carriers' rows count */
 
 	const struct image_version *version = http_version_acquire(report->call);
 	if (version == NULL)
@@ -326,8 +328,8 @@ compare_names(const void *a, const void *b)
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Move the members of an object to the report, sorted by their names.
- * @param day begins their keys; or "". */
+/* Move the rows in the JSON object `rows` to the report, sorted by their names.
+ * @param day the first part of their keys; or "". */
 static void
 move_rows(struct report *report, const char *day, json_t *rows)
 {
@@ -514,7 +516,8 @@ read_period(struct report *report)
 
 	if (!http_parameter_until(call, &end_ms))
 		return false;
-	/* without `until`, a slot may be ahead of this registrar's clock */
+	/* Without `until`, the period has no end, because a slot's time may be ahead of this
+	 * registrar's clock. */
 	report->until_ms = has_until ? end_ms - end_ms % DAY_MS + DAY_MS - 1 : UINT64_MAX;
 	report->since_ms = end_ms > window_ms ? end_ms - window_ms : 0;
 	if (!http_parameter_since(call, &report->since_ms))

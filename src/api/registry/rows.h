@@ -1,7 +1,7 @@
 /*
- * Answers with a list of flat JSON objects: a page of them, or all as CSV if
- * the client accepts that. The first column identifies a row, and serves as the
- * cursor. Not for HTTP_INLINE.
+ * Answers with a list of flat JSON objects: one page of them, or all of them as CSV if the client
+ * accepts that. The first column identifies a row, and serves as the cursor. A route that runs in
+ * the mode HTTP_INLINE must not use this.
  */
 #ifndef API_REGISTRY_ROWS_H
 #define API_REGISTRY_ROWS_H
@@ -11,18 +11,20 @@
 struct rows {
 	struct http_call *call;
 	const char *const *columns; /* the last one is NULL */
-	const char *cursor;         /* the list begins after it; or NULL */
+	const char *cursor;         /* the list begins after this row; or NULL */
 	size_t limit;
 	json_t *items;
 	bool has_more;
 	FILE *csv; /* NULL: the answer is JSON */
 };
 
-/* Read `limit` and `cursor`. @return false: the call is refused. Otherwise call
- * rows_end. */
+/* Begin a list, and read the parameters `limit` and `cursor`. The caller must skip the rows up to
+ * the cursor itself, and finally call rows_end.
+ * @return false: the call is refused, so do not call rows_end. */
 bool rows_begin(struct rows *out, struct http_call *call, const char *const *columns);
 
-/* Add a row, which is consumed. @return false: add no more. */
+/* Add a row, which is consumed.
+ * @return false: add no more, because the page is full or the CSV stream has to stop. */
 bool rows_add(struct rows *rows, json_t *row);
 
 /* Set the answer: the list, or the problem if status is not OK. */
