@@ -9,7 +9,7 @@
 #include "model/request.h"
 #include "model/rrset.h"
 
-/* An account's number is its kind, then 60 bits that identify it. */
+/* An account's number has its kind in the top 4 bits, and a hash of its name in the other 60. */
 enum kind { KIND_CARRIER = 1, KIND_SUBSCRIBER, KIND_NETWORK, KIND_KEY };
 
 static uint64_t

@@ -1,12 +1,12 @@
 /*
- * An account is who is charged for work and storage. Every queue and quota
- * names it by the number that one of the account_of functions returns. Accounts
+ * An account is the party that is charged for work and storage, such as a carrier. Every queue and
+ * quota identifies an account by the number that one of the account_of functions returns. Accounts
  * of different kinds never collide. The number is the same on every host.
  *
- * Records that are stored but not published (model/scope.h) count against the
- * disk quota of one carrier, called their account (rules/access/quota_rule.h). Whois
- * data and port codes (model/pin.h) name their account in a record that clients
- * never see. Its type is higher than any that they can write, so it sorts last:
+ * Records that are stored but not published (model/scope.h) count against the disk quota of one
+ * carrier, called their account (rules/access/quota_rule.h). Whois data and port codes
+ * (model/pin.h) name their account in an account record, which clients never see. Its type is
+ * higher than any that clients can write, so it sorts after their records. Its rdata is:
  *
  *	0 n  OCN
  *
@@ -27,8 +27,7 @@ struct keyring_key;
 struct request;
 
 enum {
-	/* The authority, the operator and the registrars: they have no
-	 * quota. */
+	/* The authority, the operator and the registrars. This account has no quota. */
 	ACCOUNT_AUTHORITY = 0,
 	/* Clients that cannot be told apart. */
 	ACCOUNT_ANONYMOUS = 1,
@@ -46,26 +45,28 @@ uint64_t account_of_subscriber(struct tn number);
  * @param host 4 or 16 bytes. */
 uint64_t account_of_network(struct blob host);
 
-/* The account of a key. A reader's or a secondary's key has its own. */
+/* The account of a key. A carrier's key is charged to that carrier, and an authority's key to
+ * ACCOUNT_AUTHORITY. A reader's or a secondary's key has an account of its own. */
 uint64_t account_of_key(const struct keyring_key *key);
 
 /* The account of the sender of a request; ACCOUNT_ANONYMOUS without a key. */
 uint64_t account_of_actor(const struct actor *actor);
 
-/* The same, but a correct PIN or a cancel link identifies a subscriber. */
+/* Like account_of_actor, but a request without a key is charged to the subscriber if it has the
+ * correct PIN or comes from a cancel link. */
 uint64_t account_of_request(const struct request *request);
 
 /* Whether an account is that of a subscriber. */
 bool account_is_subscriber(uint64_t account);
 
 /*
- * Find the account of a name.
+ * Find the carrier whose disk quota the records of a name count against.
  * @param ocn out: a valid OCN.
  * @return false if the records are charged to no account.
  */
 bool account_find(struct blob *ocn, struct blob rrsets);
 
-/* The RRsets without the account record. */
+/* Return the RRsets that precede the account record, or all of them if there is no such record. */
 struct blob account_hide(struct blob rrsets);
 
 #endif

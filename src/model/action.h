@@ -1,16 +1,16 @@
 /*
- * An action is what a user does and may want to undo: one request, or all the
- * requests of an import or an undo. Its id is part of each request's id, so it
- * reaches the transaction and the history without a field of its own:
+ * An action is what a user does and may want to undo: one request, or all the requests of an import
+ * or an undo. The action id is part of the id of each of these requests. It thus reaches the
+ * transaction and the history without needing a field of its own. A request id has this layout:
  *
  *	 0 12  identifies the request in the reply cache
  *	12  8  unused
  *	20 12  the action id
  *
- * A registrar draws the request id at random, or derives it with a
- * cryptographic hash. Only the operator can choose one, so no carrier can add
- * its change to another's action. Nothing is counted, so a restore from a
- * backup does not repeat ids. Any thread may call these functions.
+ * A registrar draws the request id at random, or derives it with a cryptographic hash. Only the
+ * operator can choose one, so no carrier can add its change to another's action. Ids do not come
+ * from a counter, so they do not repeat after a restore from a backup. Any thread may call these
+ * functions.
  */
 #ifndef MODEL_ACTION_H
 #define MODEL_ACTION_H
@@ -31,11 +31,12 @@ struct action {
 	uint8_t bytes[ACTION_LEN];
 };
 
-/* The action of a request. @param id that of the request, or of the cached
- * reply in its transaction. */
+/* Return the action to which a request belongs.
+ * @param id the id of the request, or of the cached reply in its transaction. */
 struct action action_of(const struct hash *id);
 
-/* Make a request part of an action. @param id the request's, already drawn. */
+/* Make a request part of an action, by overwriting the end of its id.
+ * @param id the id of the request, which must have been generated already. */
 void action_assign(struct hash *id, const struct action *action);
 
 /* Compare two action ids. */
@@ -44,7 +45,7 @@ bool action_equal(const struct action *a, const struct action *b);
 /* Format an action id in lower-case hex. @return out. */
 char *action_format(char out[ACTION_TEXT], const struct action *action);
 
-/* Parse the output of action_format. @return false: it is no action id. */
+/* Parse the output of action_format. @return false if the text is not an action id. */
 MUST_CHECK bool action_parse(struct action *out, struct blob text);
 
 #endif

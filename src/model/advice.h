@@ -1,16 +1,17 @@
 /*
  * Advice to repeat a refused call with another parameter. Each channel spells a parameter in its
- * own way: `take_over` in the API is --take-over in e164ctl, and a check box in the console. So
- * an error's text names none. The advice travels beside it, and each client words it as "to
- * PURPOSE, use OPTION", or leaves it out if it has no such option.
+ * own way: `take_over` in the API is --take-over in e164ctl, and a check box in the console. The
+ * text of an error therefore names no parameter. The advice is sent beside the text, and each
+ * client words it as "to PURPOSE, use OPTION". A client that has no such option leaves the advice
+ * out.
  *
  * Any thread may call these functions.
  */
 #ifndef MODEL_ADVICE_H
 #define MODEL_ADVICE_H
 
-/* The numbers travel between registrars, so add only at the end. An older registrar leaves out
- * what it does not know. */
+/* Registrars send these numbers to each other, so add new ones only at the end. An older registrar
+ * leaves out advice that it does not know. */
 enum advice {
 	ADVICE_NONE,
 	ADVICE_FORCE,
@@ -25,10 +26,10 @@ enum advice {
 	ADVICE_COUNT
 };
 
-/* The parameter of the API, such as "take_over". @param advice not ADVICE_NONE. */
+/* Return the API parameter that is advised, such as "take_over". @param advice not ADVICE_NONE. */
 const char *advice_parameter(enum advice advice);
 
-/* What it achieves, such as "do it anyway". @param advice not ADVICE_NONE. */
+/* Return what that parameter achieves, such as "do it anyway". @param advice not ADVICE_NONE. */
 const char *advice_purpose(enum advice advice);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * A backup is a NAPTR record for SIP that ranks after a name's route, so callers fail over to it.
- * The value `backup_route` is the usual one: a template (route_template.h) with order 100 and
- * preference 20. Any thread may call these functions.
+ * The usual backup is the value `backup_route`, which is a template (route_template.h) with order
+ * 100 and preference 20. Any thread may call these functions.
  */
 #ifndef MODEL_BACKUP_ROUTE_H
 #define MODEL_BACKUP_ROUTE_H
@@ -14,9 +14,11 @@ enum { BACKUP_ROUTE_RANK = 100 << 16 | 20 };
 const char *ranked_route_encode(struct writer *out, uint32_t rank, struct blob text);
 
 /*
- * Read "rank ORDER PREFERENCE" at the start of a text. Deleting that text as a TXT record deletes
- * the SIP record of this rank, and no other. The console edits imported routes with it.
- * @return its length in bytes; 0: the text does not begin like that.
+ * Parse "rank ORDER PREFERENCE" at the start of a text. A client deletes a TXT record with this
+ * text in order to delete the SIP record of that rank, and no other. The console edits imported
+ * routes in this way.
+ * @param out the order in the high 16 bits, and the preference in the low ones.
+ * @return the number of bytes parsed, or 0 if the text does not begin like that.
  */
 size_t rank_read(uint32_t *out, struct blob text);
 
@@ -25,18 +27,21 @@ size_t rank_read(uint32_t *out, struct blob text);
 bool backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
 /*
- * Whether two valid NAPTR records both fit `route`, or both `backup_route`, as when an imported
- * zone shares calls between two servers. That value is then the last such record in its RRset, and
- * the others are elements of `naptr`.
+ * Whether two valid NAPTR records could both be the value `route`, or both be `backup_route`. This
+ * happens when an imported zone shares calls between two servers. The last such record in the RRset
+ * then counts as that value, and the others as elements of `naptr`.
  */
 bool routes_compete(struct blob a, struct blob b);
 
-/* Get the order and preference of a NAPTR record for SIP calls, as one number. Its service is
+/*
+ * Get the order and preference of a NAPTR record for SIP calls, as one number. Its service is
  * E2U+sip, or in an imported zone also sip+E2U or E2U+voice:sip.
- * @return false: it is another record. */
+ * @return false if the record is not a NAPTR record with one of these services.
+ */
 bool sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata);
 
-/* Whether a record is a backup: `backup_route`, or an element of `naptr`. */
+/* Whether a record is a backup, that is, a SIP record that ranks after ROUTE_RANK. The API shows it
+ * as `backup_route`, or as an element of `naptr`. */
 bool record_is_backup(uint16_t type, struct blob rdata);
 
 /* The rdata of the call route that callers try first, whatever its service; or empty.

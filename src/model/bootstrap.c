@@ -76,7 +76,8 @@ bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS], struct arena *
 	size_t n = 0;
 
 	out[n++] = ns;
-	out[n] = ns; /* only registrars can answer below w */
+	/* Delegate w, because only registrars can answer for the whois data below it. */
+	out[n] = ns;
 	out[n++].owner = whois_subtree;
 	if (owner_from_dname(&owner, &server->name, apex) == OK) {
 		out[n] = address;
@@ -190,7 +191,8 @@ bootstrap_request(struct arena *arena, struct request *out, const struct bootstr
 	enum status status = check(&b, reason);
 	if (status != OK)
 		return status;
-	/* SOA, registrar, key (2), backup key, version, country, and the servers */
+	/* Make room for the SOA, the registrar, two changes for the key, the backup key, the
+	 * version, the country, and the records of the servers. */
 	b.rrs =
 	    arena_alloc(arena, (7 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
 	status = explain(add_soa(&b), "zone name", reason);

@@ -30,8 +30,7 @@
 enum {
 	ZONE_REFRESH_S = 3600,
 	ZONE_RETRY_S = 900,
-	ZONE_EXPIRE_S = 604800, /* a registrar stops answering after 7 days
-	                         * without a quorum */
+	ZONE_EXPIRE_S = 604800, /* A registrar stops answering after 7 days without a quorum. */
 	ZONE_MINIMUM_S = 300,
 	ZONE_TTL_S = 3600, /* of name servers and their addresses */
 	BOOTSTRAP_SERVER_RRS = 4,
@@ -49,9 +48,10 @@ struct bootstrap {
 	const struct bootstrap_server *servers;
 	size_t n_servers;             /* at least one */
 	const struct dname *key_name; /* of the authority's key */
-	struct key_record key;        /* algorithm, made_ms, sealed */
+	struct key_record key;        /* set algorithm, made_ms and sealed */
 	const char *registrar;        /* name */
-	/* id, key and peer address are set; its name server is servers[0] */
+	/* The record of the first registrar. The caller sets its id, key and peer address. Its name
+	 * server will be servers[0]. */
 	struct registrar_record member;
 	uint8_t backup_key[BACKUP_KEY_LEN];
 	char country[COUNTRY_TEXT]; /* "": none */

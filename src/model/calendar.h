@@ -1,8 +1,8 @@
 /*
- * A pool's calendar says which days do not count towards a consent period,
- * because porting laws count working days. Its offset from UTC is fixed: all
- * registrars must compute the same deadline, whatever their time zone database.
- * Any thread may call these functions.
+ * A pool's calendar says which days do not count towards a consent period, because porting laws
+ * count working days. The calendar has a fixed offset from UTC instead of a time zone, because all
+ * registrars must compute the same deadline, whatever their time zone database. Any thread may call
+ * these functions.
  */
 #ifndef MODEL_CALENDAR_H
 #define MODEL_CALENDAR_H
@@ -24,7 +24,7 @@ struct calendar {
 
 /*
  * Parse the value of days-off=: weekdays such as "sat,sun", or "none".
- * @return false, with days_off unchanged, if it is invalid or has all seven.
+ * @return false, with days_off unchanged, if the value is invalid or names all seven days.
  */
 bool calendar_read_days_off(unsigned *days_off, struct blob value);
 

@@ -1,8 +1,8 @@
 /*
- * A carrier's defaults: default-route= and default-lrn= at OCN._ocn, in the form in
- * which its numbers serve them (zone/inheritance.h says which do). The rules
- * refuse an invalid default; should one be stored anyway, it counts as absent.
- * Any thread may call these functions.
+ * A carrier's defaults are the attributes default-route= and default-lrn= at OCN._ocn. These
+ * functions convert them to the records that the carrier's numbers serve. zone/inheritance.h says
+ * which numbers inherit them. The rules refuse an invalid default; should one be stored anyway, it
+ * counts as absent. Any thread may call these functions.
  */
 #ifndef MODEL_CARRIER_DEFAULTS_H
 #define MODEL_CARRIER_DEFAULTS_H
@@ -21,7 +21,9 @@ enum { DEFAULT_CHANGES_LEN = 64 }; /* bytes of the record in rules/access/defaul
 struct carrier_defaults {
 	uint16_t route_len;
 	uint8_t lrn_len;
-	uint8_t lrn_naptr_len; /* 0 also if it depends on the number */
+	/* This is also 0 if the NAPTR record depends on the number, as it does for a national
+	 * routing number. carrier_defaults_lrn then builds the record on each call. */
+	uint8_t lrn_naptr_len;
 	uint8_t lrn[1 + TN_DIGITS_MAX];
 	uint8_t lrn_naptr[LRN_RDATA_MAX];
 	uint8_t route[ROUTE_RDATA_MAX]; /* the rdata of a NAPTR */
@@ -38,8 +40,9 @@ bool carrier_defaults_differ(struct blob before, struct blob after);
  * Write a record of the default routing number.
  * @param out LRN_RDATA_MAX bytes.
  * @param type TYPE_TXT or TYPE_NAPTR.
- * @param number or the prefix of a block.
- * @return its length in bytes; 0: there is none, or it does not fit (lrn_fits).
+ * @param number the number that serves the record, or the prefix of a block.
+ * @return the length of the rdata in bytes. It is 0 if the carrier has no default routing number,
+ * or one that does not fit this number (lrn_fits).
  */
 size_t carrier_defaults_lrn(
     uint8_t *out, const struct carrier_defaults *defaults, uint16_t type, struct tn number);

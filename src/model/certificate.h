@@ -39,7 +39,8 @@ struct certificate {
 	size_t n_scope;
 };
 
-/* The data of a CERT record; empty unless the record has this type. */
+/* Return the certificate or URL in the rdata of a CERT record. The result is empty unless the
+ * record's certificate type is `type`, such as CERT_PKIX. */
 struct blob cert_data(struct blob rdata, uint16_t type);
 
 /* Whether the scope has this carrier. @param ocn may be empty. */

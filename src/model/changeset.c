@@ -25,7 +25,7 @@ enum {
 	TRANSACTION_LEN_MIN = TRANSACTION_FIXED_LEN + ACTOR_LEN_MIN,
 	CHANGE_LEN_MIN = 1 + 4 + 4, /* three lengths */
 	RCODE_MAX = 4095,           /* twelve bits, RFC 6891 6.1.3 */
-	HAS_RECIPIENTS = 128,       /* added to the channel */
+	HAS_RECIPIENTS = 128,       /* a flag in the byte of the channel */
 };
 
 /* version, count, serial, slot and time precede the previous hash */
@@ -411,7 +411,7 @@ sum_record(struct digest *digest, struct input *input, enum sign sign, const str
 	struct blob tail = record->rdata;
 	struct hash hash;
 
-	require(tail.len <= UINT16_MAX); /* or two records could collide */
+	require(tail.len <= UINT16_MAX); /* a truncated length could make two records collide */
 	put_u16(p, record->type);
 	put_u32(p + 2, record->ttl);
 	put_u16(p + 6, (uint16_t)record->rdata.len);

@@ -58,11 +58,13 @@ struct transaction {
 	struct cached_reply cached_reply;
 	const struct name_change *changes; /* owners strictly ascend */
 	size_t n_changes;
-	/* what the request did, encoded as in model/event.h; len 0: nothing
-	 * that concerns a carrier */
+	/* What the request did, encoded as in model/event.h. This is empty if the request did
+	 * nothing that concerns a carrier. */
 	struct blob events;
-	struct blob recipients; /* of their notices (model/recipients.h) */
-	/* copied from the header for the history; not encoded here */
+	struct blob recipients; /* whom to notify of the events (model/recipients.h) */
+	/*
+	 * A copy of the header's proposer, for the history. It is not encoded with the transaction.
+	 */
 	struct blob proposer;
 };
 
@@ -140,14 +142,14 @@ struct changeset_part {
 };
 
 /*
- * Advance to the next part of an encoded changeset, without decoding it. Each
- * but the last has at least min_len bytes.
+ * Advance to the next part of an encoded changeset, without decoding it. Every part except the last
+ * has at least min_len bytes.
  * @param part in, out; zero it to get the first, which follows the header.
  * @return false at the end, or at malformed bytes.
  */
 bool changeset_part_next(struct changeset_part *part, struct blob data, size_t min_len);
 
-/* Decode and validate the transactions of a part. They lack their proposer.
+/* Decode and validate the transactions of a part. Their field `proposer` is left empty.
  * @return false if they are malformed. */
 bool changeset_part_decode(struct changeset_part *part, struct arena *arena);
 
@@ -157,7 +159,8 @@ bool changeset_part_decode(struct changeset_part *part, struct arena *arena);
  */
 size_t transaction_len(const struct transaction *transaction);
 
-/* The bytes of recipients that a transaction without any has space for. */
+/* Return how many bytes of recipients can be added to a transaction that has none yet, so that it
+ * still fits into a changeset by itself. */
 size_t transaction_recipients_cap(const struct transaction *transaction);
 
 /* Find the change of a name. @return NULL: the transaction has none. */
@@ -171,8 +174,7 @@ bool transaction_changes_below(const struct transaction *transaction, struct blo
 size_t name_change_len(const struct name_change *change);
 
 /*
- * Apply the change of a name to a digest: subtract the removed records, add the
- * added ones. 
+ * Apply the change of a name to a digest: subtract the removed records, add the added ones.
  */
 void digest_change(
     struct digest *digest, const struct hash_ops *hash, const struct name_change *change);

@@ -54,7 +54,8 @@ is_mailbox(struct blob text)
 		return false;
 	const struct blob local = { text.data, (size_t)(sign - text.data) };
 	const struct blob domain = { sign + 1, text.len - local.len - 1 };
-	/* No '?': mail software would decode an encoded word (RFC 2047). */
+	/* The local part may not contain '?', because mail software would decode an encoded word
+	 * (RFC 2047). */
 	return local.len <= LOCAL_PART_MAX &&
 	    count_words(local, "!#$%&'*+-/=^_`{|}~", LOCAL_PART_MAX) > 0 &&
 	    count_words(domain, "-", DOMAIN_LABEL_MAX) > 1;
@@ -114,7 +115,7 @@ contact_log_read(struct contact_log *out, struct blob rrsets)
 	*out = (struct contact_log){ .n = 0 };
 	if (!rrset_find(rrsets, TYPE_ORDER_RECORD, &rrset))
 		return true;
-	/* records are sorted, and begin with since_ms */
+	/* The records are sorted and begin with since_ms, so the oldest contact comes first. */
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		struct reader r = reader_make(rdata.data, rdata.len);
 		const uint64_t time_ms = read_u64(&r);

@@ -1,13 +1,14 @@
 /*
- * A subscriber's contact is an address that notices can reach. The contact log
- * of a number remembers who was a contact and when, so that a thief who changes
- * the contact cannot hide a port. It is independent of changeset retention
- * period, and no key can read it.
+ * A subscriber's contact is an address that notices can reach. The contact log of a number
+ * remembers who was a contact and when, so that a thief who changes the contact cannot hide a port.
+ * The log does not depend on the retention period of changesets, and no client can read it,
+ * whatever its key.
  *
  *	ID._contacts._registry     the log; ID encodes the number
- *	ID.TIME._forget._registry  its timer, in the form of an order's
+ *	ID.TIME._forget._registry  its timer, named as in model/port_order.h
  *
- * The log has one record of 8 bytes with TIME, and one for each contact:
+ * The timer runs at TIME, so that expired contacts are removed. The log has one record of 8 bytes
+ * that holds TIME, and one record in this form for each contact:
  *
  *	 0  8  since_ms
  *	 8  8  until_ms
@@ -23,7 +24,7 @@
 enum {
 	CONTACTS_MAX = 8,     /* of a number at one time */
 	CONTACT_LOG_MAX = 32, /* present and former ones */
-	CONTACT_DAYS = 30,    /* for which a former contact is warned */
+	CONTACT_DAYS = 30,    /* how long a former contact still gets warnings */
 };
 
 enum contact_type { CONTACT_INVALID, CONTACT_MAIL, CONTACT_SMS };
@@ -56,7 +57,7 @@ struct blob contact_normalize(struct arena *arena, struct blob address);
 /* The ID in the names of a number's log and timer. */
 struct action contact_log_id(struct tn number);
 
-/* The reverse. @return false: it is not the ID of a log. */
+/* Get the number that contact_log_id has encoded. @return false if this is not the ID of a log. */
 bool contact_log_number(struct tn *out, const struct action *id);
 
 /* The name of a number's log. */
@@ -68,8 +69,11 @@ contact_log_owner(struct tn number)
 	return order_owner(contact_log_subtree, &id);
 }
 
-/* Decode the records of a log.
- * @param out points into rrsets. @return false: one is malformed. */
+/*
+ * Decode the records of a log.
+ * @param out points into rrsets.
+ * @return false if a record is malformed.
+ */
 bool contact_log_read(struct contact_log *out, struct blob rrsets);
 
 /* Encode the record of a contact. @return bytes in arena. */
@@ -78,7 +82,7 @@ struct blob contact_encode(struct arena *arena, const struct logged_contact *con
 /* When a contact stops being warned; UINT64_MAX for a present one. */
 uint64_t contact_expiry_ms(const struct logged_contact *contact);
 
-/* Whether it was a contact at a time, or in the CONTACT_DAYS before. */
+/* Whether the address was a contact at time_ms, or at some time in the CONTACT_DAYS before. */
 bool contact_is_warned_at(const struct logged_contact *contact, uint64_t time_ms);
 
 #endif

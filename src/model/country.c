@@ -12,7 +12,8 @@ enum { COUNTRY_TTL_S = 300 };
 
 const struct blob country_owner = { (const uint8_t *)"\10_country", 9 };
 
-/* The regions of libphonenumber, which neither the rules nor e164ctl may ask. */
+/* The regions that libphonenumber knows. They are copied here because neither the rules nor e164ctl
+ * may call that library. */
 static const char codes[] =
     "AC AD AE AF AG AI AL AM AO AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ "
     "BR BS BT BW BY BZ CA CC CD CF CG CH CI CK CL CM CN CO CR CU CV CW CX CY CZ DE DJ DK DM DO "

@@ -1,6 +1,7 @@
 /*
- * The registry's country, in which numbers without '+' are read: one TXT record at _country, with
- * a code of ISO 3166 such as "US". Only the API interprets it. Any thread may call these functions.
+ * The registry's country determines how numbers without '+' are read. It is stored as one TXT
+ * record at _country, with an ISO 3166 code such as "US". Only the API interprets it. Any thread
+ * may call these functions.
  */
 #ifndef MODEL_COUNTRY_H
 #define MODEL_COUNTRY_H
@@ -17,10 +18,11 @@ enum { COUNTRY_LEN = 2, COUNTRY_TEXT = COUNTRY_LEN + 1 }; /* letters; bytes with
 
 extern const struct blob country_owner;
 
-/* Read a code in either case. @return false: no country with a numbering plan has it. */
+/* Parse a country code in upper or lower case. "UK" is taken for "GB".
+ * @return false if no country with a numbering plan has this code. */
 bool country_parse(char out[COUNTRY_TEXT], const char *text);
 
-#ifndef __cplusplus /* which would need the definition of the result */
+#ifndef __cplusplus /* C++ would need the definition of struct request_rr */
 /* Make the change that adds the record, in arena. @param code COUNTRY_LEN capital letters. */
 struct request_rr country_change(struct arena *arena, const char *code);
 #endif

@@ -8,7 +8,7 @@
 
 #include "dns/name.h"
 
-/* The name of that record. @param list see list_name_is_valid. */
+/* The name of that record. @param list a name that passes list_name_is_valid. */
 struct owner ended_list_owner(struct blob list);
 
 /* Whether an owner is such a name. */

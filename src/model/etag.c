@@ -21,8 +21,11 @@ add_number(uint64_t sum, uint64_t number)
 	return fnv_add(sum, (struct blob){ bytes, sizeof bytes });
 }
 
-/* Add the records of one type. Whether a number has its own ocn= or its block's
- * makes no difference to a reader, so it is returned separately. */
+/*
+ * Add the records of one type to the hash, except for ocn=, whose value is returned in *ocn. The
+ * caller hashes that separately, because it makes no difference to a reader whether a number has
+ * its own ocn= or inherits its block's.
+ */
 static uint64_t
 add_records(uint64_t sum, struct blob rrsets, uint16_t type, struct blob *ocn)
 {

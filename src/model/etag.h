@@ -31,14 +31,14 @@ struct etag_private {
 /*
  * Write the tag, without the quotation marks of HTTP.
  * @param answer the records that answer a query, as from image_get_answer.
- * @param skips_table the name has inherit=defaults, which no answer shows.
+ * @param skips_table whether the name has inherit=defaults, which cannot be seen in `answer`.
  * @param private NULL: the reader sees only public values.
  * @return out.
  */
 char *etag_format(char out[ETAG_TEXT], const struct node *answer, bool skips_table,
     const struct etag_private *private);
 
-/* Whether a list of tags, separated by commas, has this one or its public part.
+/* Whether a list of tags, separated by commas, has the tag `current` or its public part.
  * @param current from etag_format. */
 bool etag_is_listed(struct blob list, const char *current);
 

@@ -15,8 +15,9 @@
  * A record with the OCN "anon" causes no backoff. It records when wrong PINs
  * from unauthenticated clients were last reported to the holder.
  *
- * Per PIN, which the numbers of a range share, the same records are at
- * <id>._attempts._registry, with the verifier's id in decimal.
+ * The numbers of a range can share one PIN, so failed attempts are also counted per PIN. These
+ * records have the same form, and are at <id>._attempts._registry, where <id> is the id of the
+ * PIN's verifier in decimal.
  *
  * Across all numbers, at <ocn>._guesses._registry, one record:
  *
@@ -42,8 +43,9 @@ enum {
 	GUESSES_RDATA_LEN = 17,
 	ATTEMPTS_ALLOWANCE = 5, /* wrong PINs at one number before the backoff starts */
 	GUESSES_ALLOWANCE = 100,
-	/* minimum interval between a number's events for unauthenticated
-	 * attempts */
+	/*
+	 * The minimum time between two events that report unauthenticated attempts at one number.
+	 */
 	ATTEMPTS_REPORT_MS = 3600 * 1000,
 };
 
@@ -65,10 +67,10 @@ struct guesses_record {
  */
 void attempts_owner(struct owner *out, struct blob number);
 
-/* The same for a PIN. @param verifier its pin_id. */
+/* Get the private owner that holds the counters of a PIN. @param verifier the PIN's pin_id. */
 void shared_attempts_owner(struct owner *out, uint64_t verifier);
 
-/* The same for an OCN. */
+/* Get the private owner that holds an OCN's daily count of wrong PINs. */
 void guesses_owner(struct owner *out, const char *ocn);
 
 /* Encode. @param out ATTEMPTS_RDATA_LEN bytes. */
@@ -127,9 +129,9 @@ unsigned guesses_limit(struct blob carrier);
 uint64_t guesses_until_ms(const struct guesses_record *guesses, unsigned limit);
 
 /*
- * After the OCN has ported a number with its PIN, refund its last wrong PIN at
- * that number if it was counted today. A corrected typo thus costs nothing, and
- * a port earns nothing.
+ * After the OCN has ported a number with its PIN, refund its last wrong PIN at that number if it
+ * was counted today. A corrected typo thus costs nothing, but a carrier cannot gain further
+ * attempts by porting numbers.
  * @return false if there is nothing to refund.
  */
 bool guesses_refund(struct guesses_record *guesses, const struct attempts_record *attempts);

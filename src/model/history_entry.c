@@ -65,7 +65,8 @@ history_entry_sum(const struct history_entry *entry, struct blob encoded)
 	return fnv_add(fnv_add(FNV_START, (struct blob){ place, sizeof place }), encoded);
 }
 
-/* @return false unless it is printable ASCII, and fits with its NUL. */
+/* Read a string with a length byte.
+ * @return false unless the string is printable ASCII, and fits into cap bytes with its NUL. */
 static bool
 read_text(struct reader *r, char *out, size_t cap)
 {
@@ -101,6 +102,6 @@ history_entry_actor(const struct history_entry *entry, enum event_kind kind)
 	if (entry->role == ROLE_NONE)
 		return kind == EVENT_PIN_WRONG ? "anonymous" : "subscriber";
 	if (entry->role == ROLE_REGISTRAR)
-		return "registry"; /* an aging period has ended */
+		return "registry"; /* for example, an aging period has ended */
 	return entry->ocn[0] != '\0' ? entry->ocn : "authority";
 }

@@ -10,22 +10,31 @@
 #include <stdbool.h>
 
 enum import_kind {
-	IMPORT_NONE,       /* a change by itself, or a carrier's import */
-	IMPORT_PLAIN,      /* its rows describe a state, so no record is ignored */
-	IMPORT_SYNC,       /* they are all rows of a list, and mark its values (list_rule.h) */
-	IMPORT_SHEET,      /* they are all that a carrier has, and the values are its own */
-	IMPORT_RELABELING, /* a row that names another carrier is no port (port.h) */
+	IMPORT_NONE,  /* not an import, or a carrier's import */
+	IMPORT_PLAIN, /* the rows describe a state, so no record is ignored */
+	/* The file is a complete list. Its routes and LRNs are marked (list_rule.h). */
+	IMPORT_SYNC,
+	/* The file has all that one carrier holds. The values count as that carrier's own. */
+	IMPORT_SHEET,
+	/* A row that names another carrier relabels the number, and does not port it (port.h). */
+	IMPORT_RELABELING,
 };
 
-/* The TXT data of the prerequisite, in static memory. Registrars of every release read it.
- * @param kind not IMPORT_NONE. */
+/*
+ * The TXT data of the prerequisite, in static memory. Registrars of every release must be able to
+ * read it.
+ * @param kind not IMPORT_NONE.
+ */
 struct blob import_kind_rdata(enum import_kind kind);
 
 /* The kind that such data names; IMPORT_NONE if it is unknown. */
 enum import_kind import_kind_read(struct blob rdata);
 
-/* Whether a missing row means something. Such a file says all that there is, so it overrules
- * aging, and withdraws blocks that route calls. It is confirmed by its plan, and never forced. */
+/*
+ * Whether the file of such an import is complete, so that a missing row means a removal. A complete
+ * file overrules aging, and can withdraw blocks that route calls. The client cannot force such an
+ * import, but confirms its plan instead.
+ */
 static inline bool
 import_kind_is_complete(enum import_kind kind)
 {

@@ -37,8 +37,8 @@ enum {
  */
 uint64_t inherit_category(uint16_t type, struct blob rdata);
 
-/* Whether route=none keeps a name from inheriting a category. It spares the routing number,
- * without which a switch would take a ported number for one that has not moved. */
+/* Whether route=none keeps a name from inheriting a category. The routing number is still
+ * inherited. Without it, a switch would treat a ported number as if it had not moved. */
 static inline bool
 inherit_stops_at_route_none(uint64_t category)
 {

@@ -228,7 +228,8 @@ key_replace_request(struct arena *arena, struct request *out, const struct dname
 	struct blob old = { .len = 0 };
 	if (rrset_only(before, TYPE_KEY_RECORD, &old) == OK)
 		old.data = arena_copy(arena, old.data, old.len);
-	/* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name */
+	/* Require that the name still has exactly the old record (RFC 2136 2.4.2), or still has no
+	 * records (2.4.5). */
 	if (old.len > 0)
 		rrs[0] = (struct request_rr){
 			.owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_IN, .rdata = old
@@ -356,7 +357,7 @@ key_apply_setting(struct key_record *key, struct blob txt)
 {
 	struct blob value;
 
-	/* the time 0 would mean never */
+	/* Refuse the time 0, which would be stored as "never expires". */
 	if (value_after(&value, "until=", txt))
 		return read_expiry(&key->until_ms, value) && key->until_ms > 0;
 	if (value_after(&key->user, "user=", txt))
@@ -483,7 +484,7 @@ keyring_destroy(struct keyring *keyring)
 	for (size_t i = 0; i < keyring->n; i++)
 		keyring->mac->release(keyring->keys[i]->tsig.mac);
 	struct arena arena = keyring->arena;
-	arena_fini(&arena); /* keyring is in it */
+	arena_fini(&arena); /* this also frees *keyring */
 }
 
 void

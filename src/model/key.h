@@ -55,8 +55,12 @@ enum key_state {
 /* A key may have fewer permissions than its role. Higher values allow less. */
 enum key_scope {
 	KEY_SCOPE_ALL = 0,
-	KEY_SCOPE_PORT = 1,   /* no release, unlock, key or carrier's record */
-	KEY_SCOPE_CHANGE = 2, /* nor a port, port code or later PIN */
+	/* The key may not release or unlock numbers, create or revoke keys, or change the carrier's
+	 * own record. */
+	KEY_SCOPE_PORT = 1,
+	/* In addition, the key may not port numbers or issue port codes. It may set a PIN only when
+	 * it allocates the number. */
+	KEY_SCOPE_CHANGE = 2,
 	KEY_SCOPE_READ = 3,
 };
 
@@ -73,15 +77,16 @@ struct key_record {
 	enum key_scope scope;
 	uint64_t until_ms;   /* 0: it never expires */
 	struct blob sealed;  /* points into the rdata it was read from */
-	struct blob user;    /* so does this; len 0: none */
-	struct blob creator; /* and this; len 0: none */
+	struct blob user;    /* points into that rdata; len 0: none */
+	struct blob creator; /* points into that rdata; len 0: none */
 };
 
 /* The name of a key's role: "authority", "carrier", "transfer", or "reader" for
  * an authority that may only read. */
 const char *key_role_name(enum role role, enum key_scope scope);
 
-/* Set role and may from such a name. @return false: there is no such role. */
+/* Set key->role and key->scope from a name that key_role_name returns.
+ * @return false: there is no such role. */
 bool key_set_role(struct key_record *key, struct blob name);
 
 #define KEY_SETTINGS_TEXT                                                                          \
@@ -131,15 +136,19 @@ struct blob key_subtree(void);
  */
 void key_list_owner(struct owner *out, const char *ocn);
 
-/* Get the owner <user>._user._registry. It has one record of that type, which
- * names the active key with this user. Case does not count. */
+/* Get the owner <user>._user._registry. It has one record of type TYPE_KEY_NAME_RECORD, which names
+ * the active key with this user. The case of `user` is ignored. */
 void key_user_owner(struct owner *out, struct blob user);
 
-/* Encode an entry of that list. @param key owner of the key's record.
- * @param out OWNER_MAX + 1 bytes. @return length, bytes. */
+/*
+ * Encode a record of type TYPE_KEY_NAME_RECORD.
+ * @param key owner of the key's record.
+ * @param out OWNER_MAX + 1 bytes.
+ * @return the length in bytes.
+ */
 size_t key_list_encode(uint8_t *out, struct blob key);
 
-/* The owner in an entry of that list; empty if the entry is malformed. */
+/* Return the owner in a record of type TYPE_KEY_NAME_RECORD; empty if the record is malformed. */
 struct blob key_list_decode(struct blob rdata);
 
 /*
@@ -239,7 +248,7 @@ void keyring_drop(struct keyring *keyring, const struct dname *name);
  */
 const struct keyring_key *keyring_find(const struct keyring *keyring, const struct dname *name);
 
-/* Likewise by its user, which must match exactly. */
+/* Find a key by its user, which must match exactly. @return the key, or NULL. */
 const struct keyring_key *keyring_find_user(const struct keyring *keyring, const char *user);
 
 /* Number of keys; 0 for NULL. */

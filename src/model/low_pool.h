@@ -13,8 +13,11 @@
 /* The name of a pool's mark. */
 struct owner low_pool_owner(struct tn prefix);
 
-/* Read a mark. @param n_available out: digits, in rrsets.
- * @return false: this name has no mark. */
+/*
+ * Read a mark.
+ * @param n_available out: the count as decimal text; points into rrsets.
+ * @return false: this name has no mark.
+ */
 bool low_pool_read(
     struct tn *prefix, struct blob *n_available, struct blob owner, struct blob rrsets);
 

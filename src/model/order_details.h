@@ -1,7 +1,7 @@
 /*
- * The file of a port order: who claims its numbers, and the notes on its steps.
- * These are subscriber data, so they stay out of the order, which events carry
- * forever. The file is erased ORDER_DETAILS_DAYS after the order has closed.
+ * The details of a port order, also called its file, say who claims its numbers, and hold the notes
+ * on its steps. They are subscriber data, so they are stored apart from the order, which events
+ * copy and keep forever. The file is erased ORDER_DETAILS_DAYS after the order has closed.
  *
  *	ID._file._registry        the file, charged to the gaining carrier
  *	ID.TIME._erase._registry  its timer, once the order is closed
@@ -27,8 +27,8 @@ enum {
 };
 
 struct claimant_field {
-	const char *member;    /* of `claimant` in the API */
-	const char *attribute; /* at _port */
+	const char *member;    /* its name in the API's object `claimant` */
+	const char *attribute; /* its name as an attribute at _port */
 };
 
 struct step_note {
@@ -52,10 +52,14 @@ extern const struct claimant_field claimant_fields[CLAIMANT_FIELDS];
 /* Whether a text may be a note, or a claimant's field. */
 bool order_text_is_valid(struct blob text);
 
-/* @return bytes in arena. */
+/* Encode the record of a file. @return bytes in arena. */
 struct blob order_details_encode(struct arena *arena, const struct order_details *file);
 
-/* Decode the records of a file. @param out points into them. @return false: they are malformed. */
+/*
+ * Decode the records of a file.
+ * @param out points into rrsets.
+ * @return false if the records are malformed.
+ */
 bool order_details_read(struct order_details *out, struct blob rrsets);
 
 /*

@@ -83,9 +83,11 @@ bool pin_is_valid(struct blob pin);
  */
 const char *pin_weakness(struct blob pin, struct tn number);
 
-/* The part of pin_weakness that depends on the number, and is fast: whether pin
- * contains PIN_MIN consecutive digits of it, or all digits of a shorter number,
- * ignoring other characters between them. */
+/*
+ * Run only the fast part of pin_weakness, which depends on the number. Return whether pin contains
+ * PIN_MIN consecutive digits of the number, or all digits of a shorter number, ignoring other
+ * characters between them.
+ */
 bool pin_has_number(struct blob pin, struct tn number);
 
 /*

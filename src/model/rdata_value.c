@@ -14,7 +14,8 @@ static const char digits[] = "0123456789";
 
 /* --- NAPTR */
 
-/* The functions for fields return what follows; NULL: it is malformed. */
+/* copy_u16 and copy_string each convert one field. They return the text after that field, or NULL
+ * if the field is malformed. */
 static const char *
 copy_u16(struct writer *out, const char *text)
 {

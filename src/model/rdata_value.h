@@ -1,9 +1,9 @@
 /*
- * Makes rdata from the values that the API has for NAPTR, CERT and LOC records.
- * The rules check what it means. Any thread may call these functions.
+ * These functions make rdata from the values that the API has for NAPTR, CERT and LOC records. The
+ * rules check what the record means. Any thread may call these functions.
  *
- * Each returns NULL, or what is wrong with the value. If the rdata is too long,
- * the writer goes bad.
+ * Each returns NULL, or what is wrong with the value. If the rdata is too long, it sets the flag
+ * `bad` of the writer.
  */
 #ifndef MODEL_RDATA_VALUE_H
 #define MODEL_RDATA_VALUE_H
@@ -12,14 +12,14 @@
 
 enum { RDATA_VALUE_MAX = 4096 }; /* bytes; no carrier may store more at a number or block */
 
-/* From the six fields of a zone file (RFC 3403 4.1). ENUM has no use for a
+/* Write NAPTR rdata from the six fields of a zone file (RFC 3403 4.1). ENUM has no use for a
  * replacement, so it must be ".". */
 const char *naptr_from_text(struct writer *out, const char *text);
 
-/* From one certificate in PEM, or an https URL (RFC 4398 2.1). */
+/* Write CERT rdata from one certificate in PEM, or an https URL (RFC 4398 2.1). */
 const char *cert_from_text(struct writer *out, const char *text);
 
-/* From degrees north and east, with the default precision (RFC 1876 3). */
+/* Write LOC rdata from degrees north and east, with the default precision (RFC 1876 3). */
 const char *loc_from_degrees(struct writer *out, double latitude, double longitude);
 
 #endif

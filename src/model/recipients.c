@@ -9,7 +9,8 @@
 enum { HEAD_LEN = 5, ENTRY_LEN = 12, RECIPIENT_HEAD_LEN = 18 };
 enum { WAS_CONTACT = 1, IS_CONTACT = 2 };
 
-/* Find or add an address. @return NULL: it exceeds what the rules allow. */
+/* Find or add an address.
+ * @return NULL if the address is too long, or there are more addresses than the rules allow. */
 static struct recipient *
 get(struct recipients *all, struct blob address)
 {

@@ -1,7 +1,7 @@
 /*
- * A transaction names whom to notify of its events, so a notifier that lags
- * reaches the contacts of that time. The addresses expire with the changeset.
- * Events are kept for ever, and have only the flag has_recipients.
+ * A transaction names whom to notify of its events, so even a notifier that lags behind reaches
+ * those who were contacts when the events happened. The addresses expire with the changeset. Events
+ * are kept for ever, and have only the flag has_recipients.
  *
  *	0  1  1: all numbers with recipients are listed; 0: some did not fit
  *	1  4  count of numbers, and for each of them, ascending:
@@ -51,16 +51,16 @@ void recipients_read(
 
 /*
  * Encode the recipients of as many numbers as fit into `cap` bytes.
- * @param list in any order, and is reordered. If it repeats a number, the entry
- * with the most recipients counts.
+ * @param list may be in any order; this function relinks it. If it repeats a number, the entry with
+ * the most recipients counts.
  * @return bytes in arena; len 0: nothing fits.
  */
 struct blob recipients_encode(struct arena *arena, struct number_recipients *list, size_t cap);
 
 /*
  * Find the recipients of a number. Any bytes are valid input.
- * @param out points into them.
- * @return false: they are unknown, because they did not fit or are malformed.
+ * @param out points into `encoded`.
+ * @return false if the recipients are unknown, because they did not fit or are malformed.
  */
 bool recipients_find(struct recipients *out, struct blob encoded, struct tn number);
 

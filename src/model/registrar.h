@@ -118,9 +118,10 @@ MUST_CHECK enum status registrar_table_apply(
     struct registrar_table *table, struct blob owner, struct blob rrsets);
 
 /*
- * Likewise, for a change that is proposed for a slot. The record must name that
- * slot, skip no id, and leave the cluster at least one voter.
- * @return false if the cluster could not continue after it; discard the table.
+ * Like registrar_table_apply, but for a change that is only proposed for a slot. The record must
+ * name that slot, skip no id, and leave the cluster at least one voter.
+ * @return false if the cluster could not continue after this change. The caller must then discard
+ * the table.
  */
 MUST_CHECK bool registrar_table_step(
     struct registrar_table *table, struct blob owner, struct blob rrsets, uint64_t slot);
@@ -148,9 +149,11 @@ struct registrar_step {
 	const char *name;                    /* of the registrar */
 	struct blob before;                  /* records at its owner now; len 0: none */
 	const struct registrar_record *now;  /* the record to be written */
-	/* Leave the zone unchanged. Otherwise a malicious registrar could block
-	 * its own removal by making the changes to its name server records
-	 * invalid. */
+	/*
+	 * Change only the registrar's record, and not its name server records in the zone. Without
+	 * this option, a malicious registrar could block its own removal by making the changes to
+	 * those records invalid.
+	 */
 	bool is_record_only;
 };
 

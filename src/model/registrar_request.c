@@ -85,7 +85,8 @@ add_server(struct request_builder *builder, const struct registrar_record *recor
 	}
 }
 
-/* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name. */
+/* Require that the name still has exactly the record in `before` (RFC 2136 2.4.2), or still has no
+ * records (2.4.5). */
 static void
 add_prereq(struct request_builder *builder, struct blob owner, struct blob before)
 {
@@ -122,8 +123,8 @@ registrar_request(struct arena *arena, struct request *out, const struct registr
 	    (is_server(&old) && is_server(step->now) &&
 		registrar_address_equal(&old.server, &step->now->server) &&
 		dname_equal(&old.server_name, &step->now->server_name));
-	/* add first, then delete: RFC 2136 3.4.2.4 keeps the last NS of the
-	 * apex */
+	/* Add the new records before deleting the old ones, because a delete of the last NS record
+	 * of the apex is ignored (RFC 2136 3.4.2.4). */
 	if (is_server(step->now) && !is_same)
 		add_server(&builder, step->now, CLASS_IN);
 	if (is_server(&old) && !is_same)

@@ -71,8 +71,8 @@ write_rrs(struct writer *w, const struct request_rr *rrs, size_t n)
 	}
 }
 
-/* Escape value: a count of this many PIN results or more follows in two
- * bytes. */
+/* If there are this many PIN results or more, their one-byte count has this value, and the real
+ * count follows in two bytes. */
 enum { PIN_RESULTS_MANY = 255 };
 
 static bool

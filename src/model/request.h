@@ -48,7 +48,8 @@ enum {
 /* Where a request entered the cluster. */
 struct actor_origin {
 	char registrar[REGISTRAR_NAME_MAX + 1];
-	/* of its control socket: "alice (uid 0)" or "uid 0"; else "" */
+	/* The user of the control socket, as "alice (uid 0)" or "uid 0". This is "" if the request
+	 * came in another way. */
 	char user[REGISTRAR_NAME_MAX + sizeof " (uid 4294967295)"];
 };
 
@@ -91,16 +92,16 @@ enum pin_outcome {
 	PIN_IS_RIGHT = 1,
 	PIN_NOT_CHECKED = 2, /* the sender is in backoff */
 	PIN_IS_CODE = 3,     /* a port code, which the rules compare */
-	/* not tried: the same PIN has failed at the number before, or the
-	 * message has used up its hashes */
+	/* The PIN was not checked, because the same PIN has just failed at the preceding number, or
+	 * the message has used up its allowance of hash computations. */
 	PIN_SKIPPED = 4,
 };
 
 /* Result of checking a PIN that came as a prerequisite. */
 struct pin_result {
 	struct blob number; /* owner N of the number */
-	/* id of the verifier used, or 0 if the number has none (model/pin.h);
-	 * for a port code, the code's id */
+	/* The id of the verifier against which the PIN was checked, or 0 if the number has none
+	 * (model/pin.h). For a port code, this is the id of the code. */
 	uint64_t verifier;
 	enum pin_outcome outcome;
 };
@@ -111,29 +112,32 @@ struct request {
 	struct hash id;         /* see model/action.h */
 	uint64_t time_signed_s; /* 0: not signed (control socket) */
 	uint16_t fudge_s;       /* as in the signature */
-	/* It has an Idempotency-Key: a repeat has another time signed, and is
-	 * recognized by its id alone (storage/reply_cache.h). */
+	/* The request has an Idempotency-Key. A repeat of it has a different time_signed_s, and so
+	 * is recognized by its id alone (storage/reply_cache.h). */
 	bool is_idempotent;
 	const struct request_rr *prereqs;
 	size_t n_prereqs;
 	const struct request_rr *changes;
 	size_t n_changes;
-	/* PINs and port codes among the prerequisites; they are not in prereqs.
-	 * A new PIN is a change of type TYPE_PIN_RECORD at _pin.N, a new port
-	 * code one of type TYPE_CODE_RECORD at _code.N. Nothing here holds a
-	 * PIN in clear text. */
+	/*
+	 * The results for the PINs and port codes that came as prerequisites. Those are not in
+	 * `prereqs`. In contrast, a new PIN is a change of type TYPE_PIN_RECORD at _pin.N, and a
+	 * new port code is a change of type TYPE_CODE_RECORD at _code.N. Nothing here holds a PIN
+	 * in clear text.
+	 */
 	const struct pin_result *pin_results;
 	size_t n_pin_results;
 };
 
-/* Write or read a time signed: 8 bytes, whose top bit is is_idempotent. */
+/* Write or read the field "time signed". It has 8 bytes, and its top bit holds is_idempotent. */
 void time_signed_write(struct writer *w, uint64_t time_s, bool is_idempotent);
 uint64_t time_signed_read(struct reader *r, bool *is_idempotent);
 
 /* The two sections of a request. A class has a different meaning in each. */
 enum request_section { SECTION_PREREQ, SECTION_UPDATE };
 
-/* Whether the record has data: it is added, deleted, or must exist. */
+/* Whether the class of a record calls for rdata. It does if that particular record is to be added
+ * or deleted, or must exist. */
 bool request_rr_has_data(const struct request_rr *rr, enum request_section section);
 
 /*
@@ -211,8 +215,11 @@ void actor_write(struct writer *w, const struct actor *actor);
  */
 bool actor_read(struct reader *r, struct actor *out);
 
-/* Likewise for a registrar name alone: a length byte, then the name.
- * @param out points into the bytes that r reads. */
+/*
+ * Write or read a registrar's name alone: a length byte, then the name.
+ * @param out points into the bytes that r reads.
+ * @return false if the name is malformed.
+ */
 void actor_write_registrar(struct writer *w, struct blob name);
 bool actor_read_registrar(struct reader *r, struct blob *out);
 

@@ -150,7 +150,8 @@ tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
 	if (rollover_is_stalled(signing, now))
 		return "the signing clock is more than 28 days behind: check the time, then run "
 		       "'e164ctl dnssec resign'";
-	/* if all names are due, small steps would only sign them twice */
+	/* Jump straight to `now` if time has gone back, or if all names are due. In the second
+	 * case, small steps would only sign names twice. */
 	bool is_jump = now < signing->clock || now - signing->clock > SIGNING_ROUND;
 	move_clock(
 	    signing, is_jump ? now : signing->clock + min(n_ticks, now - signing->clock), now);
@@ -208,7 +209,8 @@ ds_seen(struct signing *signing, uint32_t now)
 {
 	struct signing_key *key = &signing->keys[signing->n_keys - 1];
 
-	/* The operator may mean the old DS, and the old key must stay. */
+	/* Before the new key is ready, the operator may have seen the old DS. Refuse, because
+	 * taking that for the new DS could remove the old key while the parent still needs it. */
 	if (signing->n_keys == 2 && key->ready > signing->clock)
 		return "the parent must not have the new DS yet: 'e164ctl dnssec ds' says when it "
 		       "may";

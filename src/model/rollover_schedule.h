@@ -25,14 +25,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The bytes of an owner that determine its bucket: nine digits. The numbers of
- * a bucket form contiguous ranges, so a walk can skip the other buckets. */
+/*
+ * The bucket of an owner depends only on its first ROLLOVER_CELL bytes, which hold nine digits of a
+ * number. All numbers that share these digits are in one bucket, so a walk can skip them together.
+ */
 enum { ROLLOVER_CELL = 18 };
 
 /* The bucket of a name, below SIGNING_ROUND. Each tick re-signs one bucket. */
 unsigned rollover_bucket(struct blob owner);
 
-/* The last tick at which a bucket was signed: the time of its signatures. */
+/* Return the last tick at which a bucket was signed, which is the time of its signatures. */
 uint32_t rollover_turn(const struct signing *signing, unsigned bucket);
 
 /* The inception of signatures that are made at a tick, seconds since 1970. It
@@ -43,8 +45,8 @@ rollover_inception_s(uint32_t turn)
 	return (turn - SIGNING_BACKDATE) * SIGNING_TICK_S;
 }
 
-/* The key that signs at that tick. The key RRsets are an exception: all keys
- * sign them. */
+/* Return the key for the signatures that were made at the tick `turn`. The key RRsets are an
+ * exception: all keys sign them. */
 const struct signing_key *rollover_key(const struct signing *signing, uint32_t turn);
 
 /* The key whose DS the parent should have now, or NULL. */
@@ -61,7 +63,9 @@ uint32_t rollover_signing_ends(const struct signing *signing);
 /* The tick at which the rollover that is under way ends, if the operator causes no delay. */
 uint32_t rollover_earliest_end(const struct signing *signing);
 
-/* Whether the clock is so far behind that only SIGNING_RESIGN moves it. */
+/*
+ * Whether the signing clock is so far behind that only the command SIGNING_RESIGN can advance it.
+ */
 bool rollover_is_stalled(const struct signing *signing, uint32_t now);
 
 /*

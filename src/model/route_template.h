@@ -34,8 +34,11 @@ bool route_template_fits_all(struct blob text);
  * record. */
 bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
-/* The N of a NAPTR record that has the pattern of {lastN}; otherwise 0. A number with fewer digits
- * gets no route from it, or one with its plus sign. */
+/*
+ * If a NAPTR record has the pattern of {lastN}, return N, and otherwise 0. For a number with fewer
+ * than N digits, such a record gives either no route, or a route that includes the number's plus
+ * sign.
+ */
 unsigned route_template_digits_needed(struct blob rdata);
 
 /* As route_template_decode, but only if the template gives exactly this record again. The API

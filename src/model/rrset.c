@@ -48,7 +48,7 @@ rrset_is_distinct(const struct rrset *rrset)
 	struct blob rest = rrset->rdatas;
 	struct blob rdata;
 
-	/* without names in rdata the ascending order excludes equal records */
+	/* Sorted records can be equal only if their rdata has names, which may differ in case. */
 	if (rrset->count < 2 || !rdata_has_names(rrset->type))
 		return true;
 	while (rrset_next_rdata(&rest, &rdata)) {

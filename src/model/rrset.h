@@ -26,10 +26,10 @@ enum {
 	RRSET_RECORDS_MAX = 100,    /* records of one RRset */
 	NODE_TYPES_MAX = 100,       /* RRsets of one name */
 	NODE_LEN_MAX = 1024 * 1024, /* bytes of all records of a name, encoded */
-	RDATA_SENT_MAX = 64000,     /* bytes of rdata that fit into a message, with
-	                          * names and a signature */
-	RECORD_SENT_HEAD = 12,      /* bytes before the rdata in an answer */
-	/* bytes of an RRset in an answer: it must fit into one message, too */
+	/* The most bytes of rdata that fit into a message, together with names and a signature. */
+	RDATA_SENT_MAX = 64000,
+	RECORD_SENT_HEAD = 12, /* bytes before the rdata in an answer */
+	/* The most bytes of an RRset in an answer. The whole RRset must fit into one message. */
 	RRSET_SENT_MAX = RECORD_SENT_HEAD + RDATA_SENT_MAX,
 	TTL_MAX = 0x7fffffff, /* seconds, RFC 2181 8 */
 	RRSET_HEAD_LEN = 8,   /* bytes before the first record */
@@ -127,7 +127,7 @@ MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type, struct blob
 /* Whether the RRset has a record with equal rdata (rdata_equal). */
 bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
 
-/* The same for the RRset of a type among those of a node. */
+/* Whether encoded RRsets have a record of this type with equal rdata (rdata_equal). */
 bool rrsets_have(struct blob rrsets, uint16_t type, struct blob rdata);
 
 /* Whether no two records are equal (rdata_equal). They must be sorted. */
@@ -181,9 +181,9 @@ MUST_CHECK enum status rrsets_build(
     struct arena *arena, struct blob *out, const struct record *records, size_t n);
 
 /*
- * Get the records of a name as DNS serves them: own and inherited records of a
- * type are one RRset, with the lower TTL (RFC 2181 5.2). As in the zone, the own records stand
- * alone wherever both together would exceed a limit.
+ * Get the records of a name as DNS serves them: own and inherited records of a type are one RRset,
+ * with the lower TTL (RFC 2181 5.2). If both together would exceed a limit, the inherited records
+ * are left out, as they are in the zone.
  * @param node any two valid sets of RRsets, such as those of image_get_served.
  * @return in arena, or one of the node's own blobs.
  */

@@ -242,7 +242,7 @@ front_pass(struct front *front, uint32_t type)
 		front_next(front);
 }
 
-/* The lowest type of the next RRset in any of the lists. */
+/* Return the type of the list's next RRset if it is below `lowest`, and otherwise `lowest`. */
 static uint32_t
 front_lowest(uint32_t lowest, const struct front *front)
 {
@@ -387,7 +387,8 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before, struct b
 	return OK;
 }
 
-/* Write records that only `before` has to removed, others to added. */
+/* Write the records that only `before` has to `removed`, and those that only `after` has to
+ * `added`. */
 static void
 diff_records(struct builder *removed, struct builder *added, const struct rrset *before,
     const struct rrset *after)
@@ -442,7 +443,7 @@ rrsets_diff(struct arena *arena, struct blob before, struct blob after, struct b
 	*added = builder_blob(&fresh);
 }
 
-/* Add the records of two RRsets. One that both have is added once. */
+/* Add the records of two RRsets. A record that is in both is added only once. */
 static void
 unite_records(struct builder *b, const struct rrset *one, const struct rrset *other)
 {

@@ -62,8 +62,8 @@ append(struct arena *arena, const struct request_rr **rrs, size_t *n, struct req
 	*rrs = longer;
 }
 
-/* Delete records of all types first: an attacker may have left a CNAME there,
- * which would block ours. */
+/* Add changes that replace all records at an owner with one record. They delete all types, because
+ * an attacker may have left a CNAME there, which would block the new record. */
 static void
 replace(struct arena *arena, struct request *request, struct blob owner, uint16_t type,
     struct blob rdata)
@@ -101,7 +101,7 @@ secrets_put_wrapped_key(struct arena *arena, struct request *request, const char
 	    (struct blob){ arena_copy(arena, wrapped, WRAPPED_KEY_LEN), WRAPPED_KEY_LEN });
 }
 
-/* RFC 2136 2.4.2: exactly this record; 2.4.3: no record of the type. */
+/* Require exactly the present record (RFC 2136 2.4.2), or else no record of its type (2.4.3). */
 void
 secrets_require(struct arena *arena, struct request *request, struct blob rrsets)
 {

@@ -50,7 +50,7 @@ MUST_CHECK bool secrets_read(struct secrets_record *out, struct blob rrsets);
 /* The version of the secrets that sealed a key: its first four bytes. */
 uint32_t secrets_version_of(struct blob sealed);
 
-/* Get the owner of a registrar's wrapped key. @param name a valid one. */
+/* Get the owner of a registrar's wrapped key. @param name a valid name of a registrar. */
 void secrets_wrapped_owner(struct owner *out, const char *name);
 
 /* Add changes to a request: replace the record, or a registrar's wrapped key.
@@ -60,8 +60,11 @@ void secrets_put_record(
 void secrets_put_wrapped_key(struct arena *arena, struct request *request, const char *name,
     const uint8_t wrapped[WRAPPED_KEY_LEN]);
 
-/* Add the prerequisite that no renewal is decided before the request.
- * @param rrsets records at secrets_owner now; they must outlive the request. */
+/*
+ * Add the prerequisite that the secrets are not renewed between now and the time at which the
+ * request is decided.
+ * @param rrsets records at secrets_owner now; they must outlive the request.
+ */
 void secrets_require(struct arena *arena, struct request *request, struct blob rrsets);
 
 #endif

@@ -61,7 +61,7 @@ setting_member(struct attribute_member *out, enum name_kind kind, const char *at
 		return false;
 	*out = (struct attribute_member){ 0 };
 	while (attribute_next_member(out, kind == NAME_OCN ? AT_OCN : AT_POOL)) {
-		/* that of a flag goes on with its value */
+		/* For a flag, out->attribute continues with the value, as in "frozen=yes". */
 		if (strncmp(out->attribute, attribute, len) == 0 &&
 		    (out->attribute[len] == '\0' || out->attribute[len] == '='))
 			return true;

@@ -8,7 +8,7 @@ enum {
 	FLOOR_STEP_MS = 1000,
 };
 
-/* As long as key_subtree, so that every key's name fits. */
+/* This name has the same length as key_subtree, so that every key's name fits. */
 static const uint8_t keys[] = "\11_registry\4_out";
 static const uint8_t subscribers[] = "\11_registry\7_pinout";
 

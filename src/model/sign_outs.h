@@ -2,11 +2,10 @@
  * The sessions (crypto/token.h) that a key or a subscriber has ended by signing
  * out. Any thread may call these functions.
  *
- * Session ids sort by the time of the sign-in. When the list is full, its
- * oldest id moves into a floor, which ends all sessions up to it. So the record
- * is bounded, yet no sign-out is refused or forgotten. The floor rises by at
- * least a second each time, which limits a loop of sign-ins and sign-outs to
- * one write a second.
+ * Session ids sort by the time of the sign-in. When the list is full, its oldest id is removed, and
+ * a floor is raised to at least that id. All sessions with ids up to the floor count as ended. So
+ * the size of the record is bounded, yet no sign-out is refused or forgotten. The floor rises by at
+ * least a second each time, which limits a loop of sign-ins and sign-outs to one write a second.
  *
  * One record, at <key>._out._registry or <digits>._pinout._registry:
  *
@@ -27,10 +26,10 @@
 enum {
 	SIGN_OUTS_MAX = 32,
 	SIGN_OUTS_RDATA_MAX = 16 + 8 * SIGN_OUTS_MAX,
-	SIGN_OUT_KEPT_S = 24 * 3600, /* from the sign-in */
+	SIGN_OUT_KEPT_S = 24 * 3600, /* how long an id stays listed, from the sign-in */
 };
 
-/* All zero is empty. */
+/* A zeroed struct is an empty list. */
 struct sign_outs {
 	uint64_t version;
 	uint64_t floor;
@@ -38,7 +37,7 @@ struct sign_outs {
 	size_t n;
 };
 
-/* The name above the records of all keys, and of all subscribers. */
+/* The names above the sign-outs of all keys, and above those of all subscribers. */
 extern const struct blob key_sign_outs_subtree;
 extern const struct blob subscriber_sign_outs_subtree;
 
@@ -48,8 +47,8 @@ uint64_t session_id(uint64_t now_ms, uint32_t salt);
 /* The owner of a key's sign-outs. @param key the owner of its key record. */
 struct owner sign_outs_key_owner(struct blob key);
 
-/* Get the name of the key whose sign-outs an owner has.
- * @return false: it is no such owner. */
+/* Get the name of the key whose sign-outs are stored at an owner.
+ * @return false if the owner is not that of a key's sign-outs. */
 bool sign_outs_key_name(struct dname *out, struct blob owner);
 
 /* Whether sign_outs_read decodes all of a record. */
@@ -65,7 +64,7 @@ size_t sign_outs_encode(uint8_t *out, const struct sign_outs *list);
 bool sign_outs_has(const struct sign_outs *list, uint64_t version, uint64_t session);
 
 /* End a session, and drop those that have expired or are of another version.
- * @param version the current one. */
+ * @param version the current version of the key, or the id of the PIN's verifier. */
 void sign_outs_add(struct sign_outs *list, uint64_t version, uint64_t session, uint64_t now_ms);
 
 #endif

@@ -60,7 +60,7 @@ enum {
 	SIGNING_VALID = 4032,   /* 28 days: signature lifetime */
 	SIGNING_BACKDATE = 6,   /* 1 hour: for validators whose clock is slow */
 	SIGNING_SPREAD = 1152,  /* 8 days: SOA expire plus a day in a cache */
-	SIGNING_PARENT = 288,   /* 2 days: the same for the parent's DS */
+	SIGNING_PARENT = 288,   /* 2 days: for a change of the parent's DS to spread */
 	SIGNING_EMERGENCY = 12, /* 2 hours: twice the TTL of DNSKEY */
 };
 
@@ -83,7 +83,7 @@ struct signing {
 	uint32_t none;          /* when the parent withdrew the DS; 0: not yet */
 	/* when the new key signed the last name; 0: not yet */
 	uint32_t done;
-	/* of the signatures of DNSKEY, CDS and CDNSKEY; seconds since 1970 */
+	/* The inception of the signatures over DNSKEY, CDS and CDNSKEY, in seconds since 1970. */
 	uint32_t inception_s;
 	struct signing_key keys[SIGNING_KEYS_MAX]; /* the old one first */
 };
@@ -103,7 +103,8 @@ enum signing_verb {
 struct signing_command {
 	enum signing_verb verb;
 	uint32_t n_ticks; /* TICK: maximum advance of the clock */
-	/* ENABLE, ROLL, ROLL_NOW: a new one; RESEAL: one of the zone's */
+	/* For ENABLE, ROLL and ROLL_NOW, this is the new key. For RESEAL, it is one of the zone's
+	 * keys, with its private key sealed again. */
 	struct signing_key key;
 };
 

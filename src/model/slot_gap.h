@@ -1,7 +1,7 @@
 /*
- * The slots that a restore or `recover` has skipped. A client that knows one of
- * them has seen history that is lost. Changesets expire, and a backup has
- * none, so each gap is also a record at _gaps._registry:
+ * A gap is a run of slots that a restore or `recover` has skipped. A client that knows one of these
+ * slots has seen history that is now lost. Changesets expire, and a backup contains none, so each
+ * gap is also a record at _gaps._registry:
  *
  *	0  8  the last slot before the gap
  *	8  8  the first slot after it

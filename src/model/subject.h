@@ -41,14 +41,14 @@ subject_compare(struct subject a, struct subject b)
 /* The subject of the name of a number or block. */
 struct subject subject_of(struct blob owner);
 
-/* The subject whose public or whois records are at a name. For any other name,
- * it has no digits. */
+/* Return the subject whose public or whois records are at a name. For any other kind of name, the
+ * subject has no digits. */
 struct subject subject_at(struct blob name);
 
 /*
  * The name of the number or block that an owner belongs to, whether it is that
  * name itself, a name below it, or its whois, PIN or aging name.
- * @param space the result may point into it.
+ * @param space a buffer into which the result may point.
  * @return empty if there is none.
  */
 struct blob subject_name(struct owner *space, struct blob owner);

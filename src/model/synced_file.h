@@ -10,9 +10,11 @@
 
 #include "dns/name.h"
 
-/* Build one of these names.
- * @param list see list_name_is_valid.
- * @param fingerprint a label, or empty. */
+/*
+ * Build one of these names.
+ * @param list a name that passes list_name_is_valid.
+ * @param fingerprint the first label of the second name, or empty to get the first name.
+ */
 struct owner synced_file_owner(struct blob list, struct blob fingerprint);
 
 /* Whether an owner is such a name. */

@@ -41,7 +41,7 @@ ttl_lower(struct arena *arena, struct request_rr *rr)
 		return NULL;
 	const struct name_class class = name_classify(rr->owner);
 	if (class.scope == SCOPE_UPDATE_ONLY || class.scope == SCOPE_PRIVATE)
-		/* never cached; a port code's TTL is its lifetime */
+		/* These records are never cached, and the TTL of a port code is its lifetime. */
 		return NULL;
 	if ((rr->type == TYPE_A || rr->type == TYPE_AAAA) && class.kind != NAME_NUMBER &&
 	    class.kind != NAME_BLOCK)

@@ -20,7 +20,7 @@
 enum { ROUTE_TTL_MAX = 900 }; /* seconds */
 
 /*
- * Clamp a record's TTL to its limit, and likewise the MINIMUM field of an SOA.
+ * Clamp a record's TTL to its limit. In an SOA, also clamp the MINIMUM field.
  * @param arena holds the new rdata of an SOA.
  * @return a description of the limit, for a warning; NULL if the record was
  * within the limit and is unchanged.

@@ -5,10 +5,9 @@
  * change it; `e164ctl upgrade --finalize` raises it by one, in a slot of its
  * own. "Versions" in CONTRIBUTING.md says when a change needs a new one.
  *
- * It is a record at _version._registry, whose data is one byte. Changesets,
- * snapshots, invitations and the file `identity` begin with a copy, so that a
- * build that is too old finds out before it reads on. Any thread may call these
- * functions.
+ * The version is stored as a record at _version._registry, whose data is one byte. Changesets,
+ * snapshots, invitations and the file `identity` begin with a copy, so that a build that is too old
+ * finds out before it reads on. Any thread may call these functions.
  */
 #ifndef MODEL_VERSION_H
 #define MODEL_VERSION_H
@@ -47,8 +46,8 @@ uint8_t version_read(struct blob rrsets);
 /*
  * Check that this build can read data of a cluster version.
  * @param what names the data in the reason: a path, or "the invitation".
- * @return OK; ERR_NEWER: stop, and neither repair nor delete anything;
- * ERR_CORRUPT: the version is 0; with reason.
+ * @return OK; ERR_NEWER: the data needs a newer release, so the caller must stop, and neither
+ * repair nor delete anything; ERR_CORRUPT: the version is 0. Errors set reason.
  */
 MUST_CHECK enum status version_check(uint64_t version, const char *what, struct reason *reason);
 

@@ -20,8 +20,9 @@
 #include <stdint.h>
 
 /*
- * The position of a name among those that can enclose a number, from the
- * outside in: the number with its first n digits, then the block with them.
+ * Return the position of a name among those that can enclose a number, counted from the outside in.
+ * The number that consists of the first n digits comes just before the block with these digits: +1,
+ * +1*, +12, +12*, and so on.
  */
 static inline unsigned
 prefix_position(unsigned n, bool is_block)
@@ -56,9 +57,9 @@ struct view {
 	bool (*next_below)(void *arg, struct blob subtree, struct blob after, struct owner *out);
 	/*
 	 * Find the numbers and blocks whose digits are a prefix of these.
-	 * @return a mask with the bit prefix_position of each that has records.
-	 * A block's bit is also set if any carrier has an entry for its prefix.
-	 * Further bits only cost time.
+	 * @return a mask with the bit prefix_position of each that has records. A block's bit is
+	 * also set if any carrier has an entry for its prefix. A view may set further bits, which
+	 * only cost the caller time.
 	 */
 	uint32_t (*prefixes)(void *arg, struct tn digits);
 	/* Whether the number, or a prefix of it, is delegated. */
@@ -67,7 +68,7 @@ struct view {
 	 * Call `each` for every whois and private name at or below `subtree`
 	 * that may have records, in any order. It is slow: use it only for
 	 * blocks.
-	 * @return OK; ERR_IO, ERR_CORRUPT; an error of `each`, which ends it.
+	 * @return OK; ERR_IO, ERR_CORRUPT; an error of `each`, which ends the walk.
 	 */
 	enum status (*walk_private)(void *arg, struct blob subtree,
 	    enum status (*each)(void *each_arg, struct blob owner), void *each_arg);

@@ -12,7 +12,8 @@ enum warning_code {
 	WARNING_CODE_COUNT
 };
 
-/* The bound for all releases. A registrar leaves room for the codes of a newer leader. */
+/* No release may have more codes than this, so that a registrar has room for the codes of a leader
+ * that runs a newer release. */
 enum { WARNING_CODES_MAX = 128 };
 _Static_assert((int)WARNING_CODE_COUNT <= (int)WARNING_CODES_MAX, "older registrars have room");
 

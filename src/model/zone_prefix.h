@@ -1,15 +1,18 @@
 /*
- * The zone of a country or area has only the numbers that begin with the digits
- * of its apex. The API, imports and the rules all ask here. Any thread.
+ * The zone of a country or area has only the numbers that begin with the digits of its apex. The
+ * API, imports and the rules all check that with these functions. Any thread may call them.
  */
 #ifndef MODEL_ZONE_PREFIX_H
 #define MODEL_ZONE_PREFIX_H
 
 #include "model/subject.h"
 
-/* Parse the name of a zone. 0.2.4.e164.arpa has the numbers of +420 (RFC 6116 3.2).
- * @param prefix the digits that the user expects it to have; may be NULL.
- * @return OK; ERR_MALFORMED: no domain name; ERR_BAD_VALUE: another prefix; with reason. */
+/*
+ * Parse the name of a zone. 0.2.4.e164.arpa has the numbers of +420 (RFC 6116 3.2).
+ * @param prefix the digits with which the user expects the zone's numbers to begin; may be NULL.
+ * @return OK; ERR_MALFORMED: the text is not a domain name; ERR_BAD_VALUE: the zone has another
+ * prefix. Errors set reason.
+ */
 MUST_CHECK enum status zone_name_parse(
     struct dname *out, const char *text, const char *prefix, struct reason *reason);
 
@@ -17,10 +20,10 @@ MUST_CHECK enum status zone_name_parse(
 struct tn zone_prefix(const struct dname *apex);
 
 /* Whether the zone can have an owner. The apex's own digits are not a number.
- * @param reason out, if it cannot; may be NULL. */
+ * @param reason out: set if the result is false; may be NULL. */
 bool zone_admits_owner(const struct dname *apex, struct blob owner, struct reason *reason);
 
-/* The same for a number or block. */
+/* Like zone_admits_owner, for the owner of a number or block. */
 bool zone_admits_subject(const struct dname *apex, struct subject subject, struct reason *reason);
 
 /* Whether the zone can have some number with a prefix. The prefix may be
