@@ -18,9 +18,9 @@ const struct carrier_defaults *carrier_table_find(
     const struct image_version *version, const char *ocn);
 
 /*
- * Update a carrier's entry in the candidate. Engine thread only.
- * @param rrsets its new records; may be empty.
- * @return OK; ERR_FULL.
+ * Update a carrier's defaults in the candidate. Engine thread only.
+ * @param rrsets the new records at OCN._ocn; may be empty.
+ * @return OK, or ERR_FULL if the region has no space.
  */
 MUST_CHECK enum status carrier_table_put(struct image *image, const char *ocn, struct blob rrsets);
 

@@ -46,17 +46,18 @@ struct usage_table {
 uint32_t usage_table_find(
     const struct usage_table *usage_table, const uint8_t *base, const char *ocn);
 
-/* The same, but create it if needed. @return 0 if the region is full. */
+/* Find the usage entry of a carrier, and create it if there is none.
+ * @return its reference, or 0 if the region is full. */
 uint32_t usage_table_get(struct usage_table *usage_table, struct region *region, const char *ocn);
 
-/* Add to or subtract from the totals.
- * @param usage 0: no carrier. */
+/* Add bytes to, or subtract them from, both a carrier's total and that of all names.
+ * @param usage the reference to the carrier's usage entry, or 0 to charge no carrier. */
 void usage_table_add(
     struct usage_table *usage_table, struct region *region, uint32_t usage, size_t bytes);
 void usage_table_subtract(
     struct usage_table *usage_table, struct region *region, uint32_t usage, size_t bytes);
 
-/* The carrier with most bytes, or NULL. */
+/* Return the carrier with the greatest sum of bytes and private_bytes, or NULL if there is none. */
 const struct carrier_usage *usage_table_largest(
     const struct usage_table *usage_table, const uint8_t *base);
 

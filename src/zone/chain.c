@@ -1,7 +1,7 @@
 /*
- * Derives canonical order from an index in owner order. The two agree among
- * labels of equal length. So the neighbor of a label is the nearest of these: a
- * digit, '*', and one label of each length in the trie. Any thread may call
+ * Derives canonical order from an index in owner order. The two orders agree among labels of equal
+ * length. So to find the canonical neighbor of a label, a search takes the nearest of these
+ * candidates: a digit, '*', and the nearest label of each length in the trie. Any thread may call
  * this.
  */
 #include "zone/chain.h"
@@ -22,8 +22,8 @@ enum { AFTER_LABELS = LABEL_MAX + 1 }; /* above the length of any label */
 struct search {
 	const struct image_version *version;
 	enum direction direction;
-	struct blob from; /* len 0: from the edge */
-	struct blob best; /* len 0: none yet */
+	struct blob from; /* the label; if empty, find the first or last child */
+	struct blob best; /* the nearest label so far; empty if there is none yet */
 };
 
 /* Whether label a comes before b in the direction of the search. */
@@ -64,13 +64,15 @@ leaf_beside(const struct search *search, uint32_t trie, struct blob subtree, siz
 		key.len += is_edge || len < from.len;
 		return trie_previous(base, trie, key);
 	}
-	/* a label that begins with `from` comes after it */
+	/* A longer label that begins with `from` comes after `from`, so the padded key is itself a
+	 * candidate. */
 	const struct leaf *leaf = len > from.len ? trie_get(base, trie, key) : NULL;
 	key.len += len <= from.len;
 	return leaf != NULL ? leaf : trie_next(base, trie, key);
 }
 
-/* @param subtree the labels of the parent that are in the trie. */
+/* Search the children that are in a trie, one length of label at a time.
+ * @param subtree the parent's labels after its digits. */
 static void
 search_trie(struct search *search, uint32_t trie, struct blob subtree)
 {
@@ -101,7 +103,7 @@ is_served(const struct image_version *version, struct blob owner)
 	return image_find_exact(version, owner, &node);
 }
 
-/* @param prefix digits. */
+/* Whether the '*' below a prefix of digits is served. */
 static bool
 has_asterisk(const struct image_version *version, struct blob prefix)
 {
@@ -141,10 +143,11 @@ search_below(struct search *search, struct blob subtree, bool with_digits)
 }
 
 /*
- * Go from a name to its child that is next to a label. In a zone with a prefix,
- * the image has the apex's digits and its '*' below that prefix.
- * @param from len 0: the first or the last child.
- * @return false: there is none, and *name is unchanged.
+ * Go from a name to the child that comes next after the label `from`, in the given direction. If
+ * the apex itself has digits, the image keeps the apex's '*' and its children with digit labels
+ * below those digits, so they are searched there.
+ * @param from if it is empty, go to the first child, or to the last when going backward.
+ * @return false if there is no such child; *name is then unchanged.
  */
 static bool
 step_down(const struct image_version *version, const struct dname *apex, struct owner *name,

@@ -1,9 +1,9 @@
 /*
- * The NSEC chain: the names of a version of the image (image.h) in the
- * canonical order of RFC 4034 6.1. It differs from owner order, where a shorter
- * label comes first: w < ns1 < _ocn there, and _ocn < ns1 < w here. The chain
- * contains every name with records that is not occluded by a zone cut.
- * Any thread may call these functions; they allocate nothing.
+ * The NSEC chain: the names of a version of the image (image.h) in the canonical order of RFC 4034
+ * 6.1. That differs from owner order, in which a shorter label comes first. For example, w < ns1 <
+ * _ocn in owner order, but _ocn < ns1 < w in canonical order. The chain contains every name with
+ * records that is not occluded by a zone cut. Any thread may call these functions; they allocate
+ * nothing.
  */
 #ifndef ZONE_CHAIN_H
 #define ZONE_CHAIN_H
@@ -13,7 +13,7 @@
 
 #include <stdbool.h>
 
-/* Compare two owners of a zone. @return negative, 0 or positive. */
+/* Compare two owners of a zone in canonical order. @return negative, 0 or positive. */
 int chain_compare(const struct dname *apex, struct blob a, struct blob b);
 
 /*
@@ -35,7 +35,7 @@ bool chain_may_occlude(struct blob owner);
 /* Whether the name has NS records that occlude the names below it. */
 bool chain_is_cut(const struct image_version *version, struct blob owner);
 
-/* Whether the name is below such a name. */
+/* Whether the name is below a zone cut (chain_is_cut), and so is not in the chain. */
 bool chain_is_occluded(const struct image_version *version, struct blob owner);
 
 #endif

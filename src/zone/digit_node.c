@@ -270,8 +270,8 @@ resize(struct digit_node *node, enum group group, unsigned units)
 	ensure(node->end <= NODE_UNITS_MAX);
 }
 
-/* Move the node to a block of another size class if `units` words need one. Its
- * contents stay the same. */
+/* Prepare a node to have a size of `units` words. If that needs another size class, move the node
+ * to a new block. Its contents stay the same. */
 static enum status
 refit(struct region *region, uint32_t *ref, unsigned units)
 {

@@ -40,7 +40,7 @@
 enum group { GROUP_NEAR, GROUP_WILDCARDS, GROUP_TRIES, GROUP_FAR, GROUP_CHILDREN, GROUP_COUNT };
 
 enum {
-	DIGIT_NODE_SPAN = 3,   /* digits a level */
+	DIGIT_NODE_SPAN = 3,   /* digits for each level */
 	DIGIT_NODE_LEVELS = 6, /* nodes on the longest path */
 	KEY_SELF = 110,        /* the node's own prefix, in WILDCARDS and TRIES */
 	SPARSE_MAX = 16,       /* more entries get a bitmap */
@@ -51,7 +51,8 @@ enum {
 	WIDE_WORDS = 16,
 };
 
-/* In `filter`: WIDE_WORDS follow the last group. */
+/* This bit of digit_node.filter says that a wide filter of WIDE_WORDS words follows the last group
+ * (node_filter.h). */
 #define DIGIT_NODE_WIDE (UINT64_C(1) << 63)
 
 /*
@@ -70,9 +71,9 @@ struct digit_node {
 	uint16_t count[GROUP_COUNT];
 	uint16_t at[GROUP_COUNT]; /* offset of each group in words */
 	uint16_t end;             /* length of the node in words */
-	uint32_t cuts;            /* delegations in its groups and tries, not in its
-		        * children */
-	uint64_t filter;          /* node_filter.h */
+	/* The number of delegations in this node's groups and tries, not counting its children. */
+	uint32_t cuts;
+	uint64_t filter; /* node_filter.h */
 };
 
 _Static_assert(sizeof(struct digit_node) == 40, "layout");
@@ -98,9 +99,9 @@ tn_triple(struct tn tn, unsigned i)
 }
 
 /*
- * The key in NEAR, WILDCARDS or TRIES.
- * @param used length of the node's prefix.
- * @param depth 0 to 2 digits more.
+ * Return the key that a prefix of tn has in NEAR, WILDCARDS or TRIES.
+ * @param used the length of the node's own prefix, in digits.
+ * @param depth how many digits longer the prefix of tn is, 0 to 2.
  */
 static inline unsigned
 near_key(struct tn tn, unsigned used, unsigned depth)
@@ -213,22 +214,25 @@ void digit_node_drop(struct region *region, uint32_t ref);
 
 /*
  * Set a reference in a node of the candidate.
- * @param ref in, out: the node, as it may move.
- * @param value not 0.
- * @return OK; ERR_FULL.
+ * @param ref in, out: the reference to the node, which changes if the node has to move.
+ * @param value must not be 0.
+ * @return OK, or ERR_FULL if the region has no space.
  */
 MUST_CHECK enum status digit_node_put(
     struct region *region, uint32_t *ref, enum group group, unsigned key, uint32_t value);
 
-/* Append a wide filter to a node of the candidate that has none.
- * @param ref in, out: the node, as it may move. @return OK; ERR_FULL. */
+/*
+ * Append a wide filter to a node of the candidate that has none.
+ * @param ref in, out: the reference to the node, which changes if the node has to move.
+ * @return OK, or ERR_FULL if the region has no space.
+ */
 MUST_CHECK enum status digit_node_widen(
     struct region *region, uint32_t *ref, const uint64_t filter[WIDE_WORDS]);
 
 /*
- * Remove a reference that is set.
- * @param ref in, out: the node, as it may move.
- * @return OK; ERR_FULL.
+ * Remove a key from a node of the candidate. The key must be present.
+ * @param ref in, out: the reference to the node, which changes if the node has to move.
+ * @return OK, or ERR_FULL if the region has no space for the smaller node.
  */
 MUST_CHECK enum status digit_node_remove(
     struct region *region, uint32_t *ref, enum group group, unsigned key);
@@ -242,8 +246,8 @@ bool digit_node_entry(
 
 /*
  * Read all entries of a group that is not empty.
- * @param keys out: node->count[group] of them, ascending.
- * @return their references, in the node.
+ * @param keys out: the node->count[group] keys, in ascending order.
+ * @return the array of their references, which points into the node.
  */
 const uint32_t *digit_node_entries(
     const struct digit_node *node, enum group group, uint16_t keys[GROUP_ENTRIES_MAX]);

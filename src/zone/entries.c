@@ -30,7 +30,8 @@ entries_key(struct entry_key *out, const struct image_node *node)
 	uint8_t *label = out->bytes + entry_label.len;
 	uint8_t len = 0;
 	memcpy(out->bytes, entry_label.data, entry_label.len);
-	/* an OCN has only capitals and digits, and owners are in lower case */
+	/* Owners are in lower case. An OCN has only capitals and digits, so setting bit 0x20
+	 * converts it. */
 	for (; holder[len] != '\0'; len++)
 		label[1 + len] = (uint8_t)(holder[len] | 0x20);
 	label[0] = len;

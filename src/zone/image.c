@@ -34,7 +34,8 @@ check_versions(const struct image *image)
 void
 image_check_invariants(const struct image *image)
 {
-	enum { VERSIONS_MAX = 16 }; /* a slow reader may hold thousands */
+	/* Check only the oldest versions, because a slow reader may keep thousands alive. */
+	enum { VERSIONS_MAX = 16 };
 	const uint8_t *base = (const uint8_t *)image;
 	const struct region *region = &image->region;
 	const struct image_version *current = image_current(image);
@@ -147,8 +148,9 @@ image_begin(struct image *image)
 	const struct image_version *current = image_current(image);
 	uint32_t ref = region_alloc_unlogged(&image->region, sizeof(struct image_version));
 	if (ref == 0)
-		return; /* region.is_full is set, and the first change reports
-			 * it */
+		/* Without space for the candidate, region.is_full is now set, and the first change
+		 * will return ERR_FULL. */
+		return;
 	struct image_version *candidate = version_at(image, ref);
 	*candidate = (struct image_version){
 		.self = ref,
@@ -204,7 +206,7 @@ image_abort(struct image *image)
 	require(region->is_open);
 	bool is_bulk = region->is_bulk != 0;
 	if (!is_bulk) {
-		/* drop its references to templates, which may be shared */
+		/* Drop the candidate's references to templates, which older versions may share. */
 		struct ref_entry entry = { 0 };
 		while (ref_list_next(region, &region->log, &entry))
 			if (entry.kind == REF_DATA)
@@ -242,7 +244,8 @@ release_list(struct image *image, struct ref_list *list)
 void
 image_release(struct image *image, uint64_t oldest_slot_in_use)
 {
-	/* an abort needs the templates in the candidate's log */
+	/* Releasing a version can free templates. That must wait while a candidate is open, because
+	 * an abort needs the templates that the candidate's log refers to. */
 	if (image->region.is_open)
 		return;
 	while (image->oldest != image->current) {
@@ -323,7 +326,8 @@ image_count_private(struct image *image, struct blob ocn, int64_t bytes, int agi
 	if (ref == 0)
 		return ERR_FULL;
 	struct carrier_usage *usage = region_at(&image->region, ref);
-	/* records added while the image was full were never counted */
+	/* Do not let the totals drop below 0. Records that were added while the image was full may
+	 * never have been counted. */
 	if (bytes < 0 && (uint64_t)-bytes > usage->private_bytes)
 		usage->private_bytes = 0;
 	else

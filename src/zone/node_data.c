@@ -76,8 +76,8 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets, struct tn tn
 	if (!region->is_bulk && !ref_list_push(region, &region->log, REF_DATA, data, 0))
 		goto full;
 	if (template->refcount++ == 0) {
-		template->values = parts.n_values; /* a new template, which
-						   * nobody reads yet */
+		/* The template is new, so no reader sees this write. */
+		template->values = parts.n_values;
 		usage_table_add(
 		    &image->usage_table, region, template->usage, TEMPLATE_HEAD + template->len);
 	}
@@ -157,8 +157,11 @@ data_undo(struct image *image, uint32_t data)
 	template_unref(image, template_ref((const uint8_t *)image, data), true);
 }
 
-/* Upper bound for the length of the records in the encoding of model/rrset.h.
- * `fixed` includes the heads that records have in DNS, which are longer. */
+/*
+ * Return an upper bound for the length of the records in the encoding of model/rrset.h. The member
+ * `fixed` counts each record's head as in a DNS answer, which is longer than its head in that
+ * encoding.
+ */
 static size_t
 expanded_max(const struct template *template, const uint8_t *values)
 {

@@ -1,6 +1,7 @@
 /*
- * Says what the numbers, blocks and entries in and below a digit node may be, so
- * that a walk can skip the node (walk.h). The bits of digit_node.filter:
+ * A filter summarizes the carriers and traits of the numbers, blocks and entries in and below a
+ * digit node, so that a walk can skip a node that has nothing of interest (walk.h). The bits of
+ * digit_node.filter are:
  *
  *	0..55   a Bloom filter of their carriers
  *	56..62  their traits (template.h)
@@ -27,26 +28,32 @@ struct filter_key {
 	uint64_t hash; /* of the carrier; 0: none */
 };
 
-/* Make a key. @param ocn may be NULL or "". */
+/* Make the key for a carrier and a set of traits. @param ocn NULL or "" for no carrier. */
 struct filter_key node_filter_key(const char *ocn, unsigned traits);
 
-/* Whether the node may have names of that carrier, and names with each of those
- * traits. */
+/* Whether a node may have names of the key's carrier, and names with each of the key's traits. */
 bool node_filter_has(const struct digit_node *node, struct filter_key key);
 
-/* The traits of a name's data, of all entries in a trie, or of all names in a
- * child. A trie has those of its entries. @param ref or 0. */
+/*
+ * Return the traits of what a reference in a group refers to: of one name, of all routing table
+ * entries in a trie, or of all names in and below a child node.
+ * @param ref may be 0, which has no traits.
+ */
 unsigned node_filter_traits(const uint8_t *base, enum group group, uint32_t ref);
 
-/* The traits of an entry's data, with TRAIT_BLOCK and TRAIT_ENTRY. @param ref or 0. */
+/* Return the traits of a routing table entry, which always include TRAIT_BLOCK and TRAIT_ENTRY.
+ * @param ref the entry's data; or 0, which has no traits. */
 unsigned node_filter_entry_traits(const uint8_t *base, uint32_t ref);
 
-/* Note a name in or below a node.
- * @param ref in, out: the node, as it may move. @return OK; ERR_FULL. */
+/*
+ * Add the carrier and traits of a name to the filter of a node that it is in or below.
+ * @param ref in, out: the reference to the node, which may change if the node becomes wide.
+ * @return OK, or ERR_FULL if the region has no space.
+ */
 MUST_CHECK enum status node_filter_add(struct region *region, uint32_t *ref, struct filter_key key);
 
-/* Clear those of the traits that nothing in the node has any longer.
- * @return the cleared ones. */
+/* Clear from a node's filter each of the given traits that no name in or below the node still has.
+ * @return the traits that were cleared. */
 unsigned node_filter_clear(const uint8_t *base, struct digit_node *node, unsigned traits);
 
 #endif

@@ -25,15 +25,19 @@ struct nsec_types {
 	uint16_t types[NSEC_TYPES_MAX]; /* ascending */
 };
 
-/* Begin with RRSIG and NSEC. @param is_delegation the name has NS and is not
- * the apex. */
+/* Start a list of types that has only RRSIG and NSEC.
+ * @param is_delegation the name has NS records and is not the apex. */
 void nsec_types_init(struct nsec_types *types, bool is_delegation);
 
 /* Add a type of the name. At a delegation only NS and DS count (RFC 4035
  * 2.3). */
 void nsec_types_add(struct nsec_types *types, uint16_t type);
 
-/* Write the rdata. @return its length, bytes. */
+/*
+ * Write the rdata of an NSEC record.
+ * @param next the owner of the next name in the chain.
+ * @return the length of the rdata in bytes.
+ */
 size_t nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex, struct blob next,
     const struct nsec_types *types);
 

@@ -23,7 +23,7 @@ struct path {
 	struct tn tn;
 	unsigned level; /* of the last node */
 	uint32_t ref[DIGIT_NODE_LEVELS];
-	struct filter_key key; /* of the name after the change */
+	struct filter_key key; /* the name's holder and traits after the change */
 };
 
 /* Update the parent's reference after the node of this level has moved. */
@@ -71,7 +71,7 @@ path_own(struct path *path)
 	return OK;
 }
 
-/* The traits of the data of a number, block or entry. @param ref or 0. */
+/* Return the traits of a number, block or entry. @param ref its data, or 0. */
 static unsigned
 traits_at(const uint8_t *base, const struct tree_position *pos, uint32_t ref)
 {
@@ -88,7 +88,8 @@ path_filter(struct path *path, const struct tree_position *pos, uint32_t before,
 	const uint8_t *base = (const uint8_t *)path->image;
 	char ocn[OCN_TEXT];
 
-	/* of the names in tries, walks select only entries, and as blocks */
+	/* The only names in tries that a numbers_walk selects are entries, which it reports as
+	 * blocks. The filters ignore the other names. */
 	if (pos->kind == POSITION_LEAF && !entries_carrier(ocn, pos->rest))
 		return OK;
 	const unsigned traits = traits_at(base, pos, after);

@@ -35,7 +35,7 @@ struct tree_position {
 	unsigned key;
 };
 
-/* Whether the labels begin with '*'. */
+/* Whether the first of the labels is '*'. */
 static inline bool
 starts_with_asterisk(struct blob rest)
 {
@@ -51,19 +51,20 @@ is_asterisk(struct blob rest)
 /* Find where a name belongs, whether it exists or not. */
 void position_of(struct tree_position *out, struct blob owner);
 
-/* The node of a level along the digits of tn, or NULL. */
+/* Return the node for the first 3 * level digits of tn, or NULL if there is none. */
 const struct digit_node *position_node(
     const struct image_version *version, struct tn tn, unsigned level);
 
-/* The data at a position; 0: none. */
+/* Return the reference to the data of the name at a position, or 0 if the name has no records. */
 uint32_t position_data(const struct image_version *version, const struct tree_position *pos);
 
 /*
- * Helpers for descending one digit at a time. The prefix is the first n digits
- * of tn. Its node is the one that holds its children; NULL if there is none.
+ * The following functions descend one digit at a time. In each of them, the prefix is the first n
+ * digits of tn. The node of a prefix is the digit node that holds the names directly below it, or
+ * NULL if there is none. For example, the prefixes 120, 1201 and 12015 all have the node for 120.
  */
 
-/* The node of a prefix. @param above that of its parent. */
+/* Return the node of a prefix. @param above the node of the prefix that is one digit shorter. */
 static inline const struct digit_node *
 prefix_node(const uint8_t *base, const struct digit_node *above, struct tn tn, unsigned n)
 {
@@ -73,7 +74,8 @@ prefix_node(const uint8_t *base, const struct digit_node *above, struct tn tn, u
 	return ref != 0 ? ref_at(base, ref) : NULL;
 }
 
-/* The data at a prefix; 0: none. @param above the node of its parent. */
+/* Return the reference to the data of the name that consists of the prefix, or 0.
+ * @param above the node of the prefix that is one digit shorter. */
 static inline uint32_t
 prefix_number(const struct digit_node *above, struct tn tn, unsigned n)
 {
@@ -86,7 +88,11 @@ prefix_number(const struct digit_node *above, struct tn tn, unsigned n)
 	return digit_node_get(above, GROUP_NEAR, near_key(tn, n - depth, depth));
 }
 
-/* What a prefix has in WILDCARDS or TRIES of its node; 0: nothing. */
+/*
+ * Return the data of the '*' below a prefix (GROUP_WILDCARDS) or the root of its trie
+ * (GROUP_TRIES), or 0 if it has none.
+ * @param node the node of the prefix.
+ */
 static inline uint32_t
 prefix_get(const struct digit_node *node, enum group group, struct tn tn, unsigned n)
 {
@@ -97,11 +103,16 @@ prefix_get(const struct digit_node *node, enum group group, struct tn tn, unsign
 	return digit_node_get(node, group, near_key(tn, n - depth, depth));
 }
 
-/* Find the shortest stored number that adds only zeros to a prefix, at most SHORTENED_MAX.
- * @param node that of the prefix. @return its data; 0: none, or a block lies between them. */
+/*
+ * Find the stored number of which a prefix may be the shortened form (inheritance.h). That is the
+ * shortest one that consists of the prefix and 1 to SHORTENED_MAX zeros.
+ * @param node the node of the prefix.
+ * @return the number's data; 0 if there is no such number, or if a block lies between it and the
+ * prefix.
+ */
 uint32_t prefix_full_number(const uint8_t *base, const struct digit_node *node, struct tn prefix);
 
-/* Bit d is set if the prefix that is longer by digit d exists. */
+/* Return a mask in which bit d is set if the prefix exists with digit d appended. */
 static inline unsigned
 prefix_digits(const struct digit_node *node, struct tn tn, unsigned n)
 {

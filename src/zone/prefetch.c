@@ -30,7 +30,7 @@ fetch(const void *p, unsigned lines)
 		__builtin_prefetch((const uint8_t *)p + i * CACHE_LINE);
 }
 
-/* The prefix length of the last node on a number's path. */
+/* Return the length of the prefix of the last node on a number's path. */
 static unsigned
 last_used(struct tn tn)
 {
@@ -107,7 +107,8 @@ image_prefetch(const struct image_version *version, struct image_prefetch *batch
 		fetch(p->at, DATA_LINES);
 	}
 	for (p = batch; p < end; p++) {
-		/* 0: the data are a template */
+		/* The first word of the data refers to their template. If it is 0, the data are the
+		 * template itself. */
 		const uint32_t *template = p->at;
 		if (template != NULL)
 			fetch(*template != 0 ? ref_at(base, *template) : p->at, TEMPLATE_LINES);

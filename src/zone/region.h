@@ -72,26 +72,26 @@ struct region {
 	uint32_t top;       /* high-water mark, units */
 	uint32_t empty_top; /* top of an empty image */
 	uint32_t is_open;   /* a candidate is open */
-	uint32_t is_bulk;   /* it is the first one of an empty image */
-	uint32_t is_full;   /* it ran out of space and can only be aborted */
-	/* of the candidate, which may modify nodes of this generation in
-	 * place */
+	uint32_t is_bulk;   /* the candidate is the first one of an empty image */
+	uint32_t is_full;   /* the candidate ran out of space and can only be aborted */
+	/* The generation of the candidate; each new candidate gets the next one. Nodes record the
+	 * generation that made them, and the candidate modifies only its own in place. */
 	uint64_t generation;
-	uint64_t free_units; /* in the lists below */
+	uint64_t free_units; /* total size of the blocks in `free` */
 	struct ref_list log;
 	struct ref_list retired;
 	uint32_t free[REGION_CLASSES];
 	uint32_t own_free[REGION_CLASSES];
 };
 
-/* The address of a reference, whatever its mark. */
+/* Return the address that a reference points to. REF_MARK is ignored. */
 static inline void *
 region_at(struct region *region, uint32_t ref)
 {
 	return (uint8_t *)region + (size_t)(ref & ~REF_MARK) * REGION_UNIT;
 }
 
-/* The same for readers. */
+/* The read-only form of region_at. @param base the start of the region. */
 static inline const void *
 ref_at(const uint8_t *base, uint32_t ref)
 {
@@ -125,7 +125,11 @@ uint32_t region_class_units(unsigned class);
  */
 uint32_t region_alloc(struct region *region, size_t bytes);
 
-/* The same, but the block survives an abort. */
+/*
+ * Allocate a block without noting it in the candidate's log, so that it survives an abort, except
+ * that of a bulk load.
+ * @return as region_alloc.
+ */
 uint32_t region_alloc_unlogged(struct region *region, size_t bytes);
 
 /* Free a block that no version uses and that is not in the log. */
@@ -138,7 +142,8 @@ void region_free_own(struct region *region, uint32_t ref, size_t bytes);
 void region_retire(struct region *region, uint32_t ref, size_t bytes);
 
 /*
- * Add to a list.
+ * Append a reference to a list.
+ * @param class the size class of a REF_BLOCK.
  * @return false if there is no space; is_full is set then.
  */
 bool ref_list_push(
@@ -169,7 +174,8 @@ void region_check_invariants(const struct region *region);
 void region_open(struct region *region);
 /*
  * Commit the candidate.
- * @param retired out: what to free with the version that it replaces.
+ * @param retired out: the list of what the candidate has retired. The caller frees that when it
+ * releases the previous version.
  */
 void region_commit(struct region *region, struct ref_list *retired);
 /*

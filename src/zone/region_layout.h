@@ -92,8 +92,9 @@ version_base(const struct image_version *version)
 }
 
 /*
- * The template of a name's data.
- * @param values out: the values for it, or NULL if the name has none.
+ * Return the template of a name's data.
+ * @param data must not be 0.
+ * @param values out: the name's values for that template, or NULL if it has none.
  */
 static inline const struct template *
 data_template(const uint8_t *base, uint32_t data, const uint8_t **values)
@@ -108,7 +109,7 @@ data_template(const uint8_t *base, uint32_t data, const uint8_t **values)
 	return ref_at(base, block[0]);
 }
 
-/* The same as a struct, which is empty if data is 0. */
+/* Return the template and the values of a name's data. The result is empty if data is 0. */
 static inline struct image_data
 data_at(const uint8_t *base, uint32_t data)
 {
@@ -143,8 +144,10 @@ data_has_cut(const uint8_t *base, uint32_t data)
 
 /*
  * Store the records of a name for the candidate.
- * @param tn the name's number, or empty.
- * @return OK; ERR_MALFORMED; ERR_FULL.
+ * @param out the reference to the new data.
+ * @param tn the name's number, or empty if the name is not a number.
+ * @return OK; ERR_MALFORMED if rrsets is not in the encoding of model/rrset.h; ERR_FULL if the
+ * region has no space.
  */
 MUST_CHECK enum status data_create(
     struct image *image, uint32_t *out, struct blob rrsets, struct tn tn);
@@ -163,22 +166,22 @@ void data_undo(struct image *image, uint32_t data);
 size_t data_len(const uint8_t *base, uint32_t data);
 
 /*
- * Write the records in the encoding of model/rrset.h.
- * @param tn begins with the number of the name.
- * @return in arena; empty if the data are.
+ * Expand a name's data into records in the encoding of model/rrset.h.
+ * @param tn must begin with the number of the name.
+ * @return the records, allocated in arena; empty if data is empty.
  */
 struct blob data_expand(struct image_data data, struct tn tn, struct arena *arena);
 
-/* The same without the numbering record, which is never served. */
+/* Like data_expand, but omit the numbering record, which is never served. */
 struct blob data_expand_served(struct image_data data, struct tn tn, struct arena *arena);
 
 struct tree_position;
 
 /*
  * Replace the records of a name in the candidate.
- * @param rrsets may be empty: the name stays, with an empty template. Only the
+ * @param rrsets may be empty. The name then stays in the image, with an empty template. Only the
  * overlay of rewind.c has such names.
- * @return OK; ERR_MALFORMED; ERR_FULL.
+ * @return as data_create.
  */
 MUST_CHECK enum status image_put(
     struct image *image, const struct tree_position *pos, struct blob rrsets);

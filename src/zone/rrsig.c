@@ -10,10 +10,11 @@ struct rrsig_plan
 rrsig_plan(const struct signing *signing, const struct rrsig_set *set)
 {
 	uint32_t turn = rollover_turn(signing, rollover_bucket(set->owner));
-	/* RFC 4034 3.1.5: it wraps around */
+	/* The expiration time wraps around at 2^32 seconds (RFC 4034 3.1.5). */
 	uint32_t expiration_s = (turn + SIGNING_VALID) * SIGNING_TICK_S;
 
-	/* the parent may have the DS of either key */
+	/* All keys sign the key RRsets at the apex, because the parent may have the DS record of
+	 * either key. */
 	if (set->owner.len == 0 && signing_is_key_type(set->type))
 		return (struct rrsig_plan){ signing->keys, signing->n_keys, signing->inception_s,
 			expiration_s };
@@ -55,7 +56,7 @@ rrsig_lower(uint16_t type, uint8_t *rdata, size_t len)
 void
 rrsig_sort(struct rrsig_set *set)
 {
-	/* insertion sort: they are few, and nearly always in order */
+	/* Use insertion sort, because the records are few and nearly always in order. */
 	for (size_t i = 1; i < set->n; i++) {
 		const struct blob rdata = set->rdatas[i];
 		size_t at = i;

@@ -51,21 +51,25 @@ struct rrsig_plan {
 /* Choose the keys and validity period for an RRset. @param signing has keys. */
 struct rrsig_plan rrsig_plan(const struct signing *signing, const struct rrsig_set *set);
 
-/* Write a name of the zone in lower case. @return its length, bytes. */
+/* Write the full name of an owner, with the apex, in wire format and lower case.
+ * @return its length in bytes. */
 size_t rrsig_name(uint8_t out[RRSIG_NAME_MAX], const struct dname *apex, struct blob owner);
 
 /* Convert the names in well-formed rdata to lower case. */
 void rrsig_lower(uint16_t type, uint8_t *rdata, size_t len);
 
-/* Sort the records, after rrsig_lower. */
+/* Sort the records into canonical order. Call rrsig_lower on each of them first. */
 void rrsig_sort(struct rrsig_set *set);
 
-/* Length of the data for an RRset, bytes. */
+/* Return the number of bytes that rrsig_data_write will write for an RRset. */
 size_t rrsig_data_len(const struct dname *apex, const struct rrsig_set *set);
 
-/* Write the data for a sorted RRset.
- * @param out rrsig_data_len bytes. @param which of the plan's keys.
- * @return those bytes. */
+/*
+ * Write the data that a signature of a sorted RRset covers, with the public key before it.
+ * @param out must have rrsig_data_len bytes.
+ * @param which the index of the signing key in plan->keys.
+ * @return the bytes that were written.
+ */
 struct blob rrsig_data_write(uint8_t *out, const struct dname *apex, const struct rrsig_set *set,
     const struct rrsig_plan *plan, unsigned which);
 

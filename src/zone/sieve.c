@@ -3,7 +3,12 @@
 
 #include "zone/region_layout.h"
 
-/* Conclude from one name to the others with its template. */
+/*
+ * Record what the result for one name implies for the other names with its template. If the
+ * template has neither values nor digits, they all have the same result. If the test failed and
+ * only the TXT RRset can differ, only that RRset needs another test. Otherwise each name needs a
+ * full test.
+ */
 static void
 remember(struct sieve_result *out, const struct template *template, bool passes)
 {

@@ -11,10 +11,11 @@
 
 enum { SIEVE_BITS = 12 };
 
-/* Zeroed, apart from `test` and `arg`. Its user frees the arena. */
+/* To make a sieve, zero this struct and set `test` and `arg`. Call arena_fini on its arena when
+ * done. */
 struct sieve {
 	/* Whether one of the records, or the holder, is of interest.
-	 * @param holder NULL: there is none, or it was tested before. */
+	 * @param holder NULL if the name has none, or if the holder has been tested already. */
 	bool (*test)(void *arg, struct blob rrsets, const char *holder);
 	void *arg;
 	struct arena arena;
@@ -25,7 +26,7 @@ struct sieve {
 	} results[1 << SIEVE_BITS];
 };
 
-/* The result of the test for a name. @param tn its digits. */
+/* Return the result of the test for a name. @param tn the name's digits. */
 bool sieve_passes(struct sieve *sieve, struct image_data data, struct tn tn);
 
 #endif

@@ -27,7 +27,7 @@ struct signed_name {
 	struct blob rrsets; /* as stored (model/rrset.h); may be empty */
 	bool is_occluded;   /* below a cut: it has neither NSEC nor RRSIG */
 	bool is_cut;        /* see chain_is_cut */
-	struct blob next;   /* in the chain, unless it is occluded */
+	struct blob next;   /* the next name in the NSEC chain; unused if is_occluded */
 };
 
 struct signed_record {
@@ -35,18 +35,22 @@ struct signed_record {
 	struct blob owner;
 	uint16_t type;
 	uint32_t ttl;
-	/* For an RRSIG, data is that of zone/rrsig.h; else it is rdata. */
+	/* For an RRSIG, this is the data to be signed (zone/rrsig.h). For any other record it is
+	 * the rdata. */
 	struct blob data;
-	const struct signing_key *key; /* of an RRSIG; else NULL */
+	const struct signing_key *key; /* the key that signs an RRSIG; else NULL */
 };
 
-/* List the records, except the zone's SOA itself.
- * @return the list, in arena. It points into *zone and the blobs of *name. */
+/*
+ * List the records of a name, with its NSEC and RRSIG records. The zone's SOA is left out, but its
+ * RRSIG is listed.
+ * @return the list, in arena. It points into *zone and the blobs of *name.
+ */
 struct signed_record *signed_name_list(
     struct arena *arena, const struct signed_zone *zone, const struct signed_name *name);
 
-/* The records in `list` that are not in `other`, a list of the same name.
- * Consumes both. */
+/* Return the records of `list` that are not in `other`. Both must be lists of the same name. Both
+ * are relinked, so the caller must not use them afterwards. */
 struct signed_record *signed_name_subtract(struct signed_record *list, struct signed_record *other);
 
 #endif

@@ -16,9 +16,9 @@
 #include <stdint.h>
 
 /*
- * The signature cache is set-associative, and keyed by a hash of the key and
- * the signed data. So an entry is never stale, and losing it costs only time.
- * All threads read and write concurrently, without a lock.
+ * The signature cache is set-associative, and keyed by a hash of the public key and the signed
+ * data. So an entry is never stale, and losing it costs only time. All threads read and write
+ * concurrently, without a lock.
  *
  *	hash -> set: 8 hints -> 8 entries: check, signature
  *
@@ -34,7 +34,7 @@ enum {
 };
 
 struct signature_set {
-	_Atomic uint32_t hints[SIGNATURE_WAYS]; /* of the hash; 0: empty */
+	_Atomic uint32_t hints[SIGNATURE_WAYS]; /* part of each entry's hash; 0: empty */
 	struct {
 		_Atomic uint64_t check[2];
 		_Atomic uint64_t words[SIGNATURE_WORDS];
@@ -42,7 +42,7 @@ struct signature_set {
 };
 
 struct signature_cache {
-	struct signature_set *sets; /* the caller's; initially all zeroes */
+	struct signature_set *sets; /* the caller allocates and zeroes them */
 	size_t n_sets;
 	_Atomic uint64_t n_entries; /* in use */
 	_Atomic uint64_t n_replaced;
@@ -59,7 +59,7 @@ void signature_cache_put(struct signature_cache *cache, const struct hash *hash,
 /* A request for one signature. */
 struct sign_job {
 	const struct signing_key *key;
-	struct blob data;   /* of zone/rrsig.h, with the public key */
+	struct blob data;   /* as in zone/rrsig.h, beginning with the public key */
 	uint8_t *signature; /* out: RRSIG_SIGNATURE bytes */
 	struct hash hash;   /* private */
 };
@@ -71,8 +71,9 @@ struct sign_ops {
 	/* Make the signatures. Any thread may call it.
 	 * @return false: a private key cannot be opened. */
 	bool (*sign)(void *arg, const struct sign_job *jobs, size_t n);
-	/* Start signing on worker threads. May be NULL.
-	 * @return the work, for `end`; NULL: not started, use `sign`. */
+	/* Start signing on worker threads. This member may be NULL.
+	 * @return a handle to pass to `end`, or NULL if nothing was started. The caller then uses
+	 * `sign` instead. */
 	void *(*begin)(void *arg, const struct sign_job *jobs, size_t n);
 	/* Help to finish the work, then free it. @return as `sign`. */
 	bool (*end)(void *work);
@@ -89,7 +90,7 @@ struct signer {
 /* A batch of requests. Call signer_look_up, optionally signer_begin, then
  * signer_end. The jobs are overwritten. */
 struct sign_batch {
-	struct sign_job *jobs; /* they and their data live until signer_end */
+	struct sign_job *jobs; /* the jobs and their data must live until signer_end */
 	size_t n;
 	bool should_cache; /* put new signatures into the cache */
 	void *work;        /* private; initially NULL */

@@ -1,8 +1,10 @@
 /*
- * How a number counts depends only on its own records and on the names along
- * its digits. So a change subtracts the numbers at and below its prefix, and
- * adds them again afterwards. That is usually one number. Inner blocks are
- * skipped, because nothing around a block affects its numbers.
+ * Maintains and reads the tallies (tally.h).
+ *
+ * How a number counts depends only on its own records and on the names along its digits. So before
+ * a name changes, the numbers at and below its prefix are subtracted from their tallies, and
+ * afterwards they are added again. That is usually one number. Blocks further down are skipped,
+ * because nothing outside a block affects how its numbers count.
  */
 #include "zone/tally.h"
 
@@ -18,21 +20,21 @@ enum {
 	MARK_BLOCK = '*',
 	MARK_CARRIER = 'c',
 	KEY_MAX = 1 + OCN_MAX, /* bytes */
-	/* In place of a reference, until the first number: most blocks of a
-	 * country never have one. */
+	/* A range has this in place of a reference to its tally until its first number is counted.
+	 * Most blocks of a country never have a number, and so need no memory for a tally. */
 	NO_TALLY = 1,
 };
 _Static_assert((int)KEY_MAX > (int)TN_DIGITS_MAX, "a range's key fits");
 
 /* What the names along a prefix mean for the numbers below it. */
 struct place {
-	struct tn range; /* the innermost one; no digits: none */
+	struct tn range; /* the innermost range; empty if there is none */
 	bool is_block;
-	const struct template *block; /* the innermost one, or NULL */
+	const struct template *block; /* the innermost block, or NULL */
 	enum tally_cover cover;
 	struct tn block_prefix;
 	struct tn outer;              /* the range around `range` */
-	enum tally_cover outer_cover; /* of `range` in it */
+	enum tally_cover outer_cover; /* the cover of `range` in `outer` */
 };
 
 /* A depth-first pass over the numbers at and below a prefix. */
@@ -80,7 +82,8 @@ find_pool(const struct image_version *version, struct tn tn, unsigned n)
 	    version_base(version), version->tallies, range_key(key, tn_prefix(tn, n), false));
 }
 
-/* The template of a number or allocation; NULL for other data. */
+/* Return the template of a name that matters for the tallies: a number that is not an extension, or
+ * a block that is an allocation. For any other data, return NULL. */
 static inline const struct template *
 counted(const uint8_t *base, uint32_t data, bool is_block)
 {
@@ -95,7 +98,8 @@ counted(const uint8_t *base, uint32_t data, bool is_block)
 
 /* --- passes */
 
-/* @param block NULL: the range is a pool. */
+/* Make the range at a prefix the innermost one of a place.
+ * @param block the template of the block, or NULL if the range is a pool. */
 static void
 enter_range(struct place *place, struct tn prefix, const struct template *block)
 {
@@ -110,8 +114,11 @@ enter_range(struct place *place, struct tn prefix, const struct template *block)
 	}
 }
 
-/* Go down to the first n digits of tn, and visit the number there.
- * @param node in: that of the parent; out: that of the prefix. */
+/*
+ * Go down one digit, to the first n digits of tn. Update the place, and visit the number there if
+ * there is one.
+ * @param node in: the node of the prefix of n - 1 digits; out: that of n digits (position.h).
+ */
 static void
 step(const struct pass *pass, struct place *place, const struct digit_node **node, struct tn tn,
     unsigned n)
@@ -130,7 +137,8 @@ step(const struct pass *pass, struct place *place, const struct digit_node **nod
 		enter_range(place, tn_prefix(tn, n), NULL);
 	if (has_prefix)
 		enter_range(place, tn_prefix(tn, n), block);
-	/* in a block, a name without a holder is one of its blank numbers */
+	/* Inside a block, a name without a holder is just one of the block's unassigned numbers,
+	 * and does not count. */
 	if (number != NULL && (number->holder != 0 || place->block == NULL)) {
 		if (pass->visit != NULL)
 			pass->visit(pass->arg, place, n, number);
@@ -141,7 +149,7 @@ step(const struct pass *pass, struct place *place, const struct digit_node **nod
 		enter_range(place, tn_prefix(tn, n), block);
 }
 
-/* Find the place below the first n digits of tn. @return their node. */
+/* Find the place that applies below the first n digits of tn. @return the node of that prefix. */
 static const struct digit_node *
 find_place(struct place *out, const struct image_version *version, struct tn tn, unsigned n)
 {
@@ -154,8 +162,12 @@ find_place(struct place *out, const struct image_version *version, struct tn tn,
 	return node;
 }
 
-/* @param place, node those of the parent of tn.
- * @param enters_block also pass through a block at tn itself. */
+/*
+ * Visit the numbers at and below tn, depth first.
+ * @param place, node those of the prefix that is one digit shorter than tn.
+ * @param enters_block whether to go on below tn if a block is there. For blocks further down,
+ * pass->enters_blocks decides.
+ */
 static void
 pass_from(const struct pass *pass, struct place place, const struct digit_node *node, struct tn tn,
     bool enters_block)
@@ -192,7 +204,11 @@ add_status(struct tally *tally, const struct place *place, const struct template
 	}
 }
 
-/* Count a name in its range. @param tally of a pool, in a pool_tally. */
+/*
+ * Count a name in the tally of its range.
+ * @param tally if the range is a pool, this must be the first member of a pool_tally.
+ * @param sign 1, or -1 to subtract the name.
+ */
 static void
 add_to_range(struct tally *tally, const struct place *place, unsigned digits,
     const struct template *number, int sign)
@@ -219,8 +235,8 @@ add_to_range(struct tally *tally, const struct place *place, unsigned digits,
 struct update {
 	struct image *image;
 	int sign;
-	bool is_pool; /* which cannot change the carriers' tallies */
-	/* The last number's range, which its neighbors share: */
+	bool is_pool; /* the name is a pool, so the carriers' tallies cannot change */
+	/* The range of the last number and its tally, cached because neighbors share them. */
 	struct tn range;
 	bool is_block;
 	struct tally *tally;
@@ -233,7 +249,11 @@ tally_enable(struct image *image)
 	image->has_tallies = true;
 }
 
-/* The tally at a key, copied or made for the candidate. NULL: full. */
+/*
+ * Return the tally at a key for modification. It is copied or created first, unless the candidate
+ * has done so already.
+ * @return NULL if the region is full.
+ */
 static struct tally *
 own_tally(struct image *image, struct blob key)
 {
@@ -309,11 +329,12 @@ update_from(struct image *image, const struct tree_position *pos, int sign)
 	struct place place;
 
 	const struct digit_node *node = find_place(&place, pass.version, tn, tn_count(tn) - 1);
-	/* the number N may be in the block N*, and cover its other numbers */
+	/* Enter a block at the same prefix even if only the number N changes. N may be in the block
+	 * N*, and then covers the block's other numbers. */
 	pass_from(&pass, place, node, tn, !update.is_pool);
 }
 
-/* Add or remove the key of a range, whose numbers have been subtracted. */
+/* Add or remove the key of a range. Its numbers must have been subtracted already. */
 static enum status
 set_range(struct image *image, struct tn prefix, bool is_block, bool exists)
 {
@@ -359,7 +380,7 @@ tally_begin_change(
 	if (pos->kind == POSITION_SLOT &&
 	    count_alike(counted(base, before, is_block), counted(base, after, is_block)))
 		return false;
-	/* a new number at the end of a branch has nothing to subtract */
+	/* For a new number without longer prefixes below it, there is nothing to subtract. */
 	const unsigned n = tn_count(prefix);
 	if (before != 0 || pos->rest.len > 0 ||
 	    prefix_digits(
@@ -393,7 +414,11 @@ read_tally(struct pool_tally *out, const uint8_t *base, const struct leaf *leaf)
 		memcpy(out, ref_at(base, leaf->data), tally_len(leaf_key(leaf)));
 }
 
-/* Find what lies around a range. @return as find_place. */
+/*
+ * Fill in the members of a range that describe the block and the range around it.
+ * @return the node at which find_place has stopped: that of the prefix for a block, and that of its
+ * parent for a pool.
+ */
 static const struct digit_node *
 locate(struct tally_range *range, struct place *place, const struct image_version *version)
 {

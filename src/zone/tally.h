@@ -20,55 +20,66 @@
 struct tree_position;
 
 struct tally {
-	uint64_t generation; /* private */
-	uint64_t space;      /* numbering_space of those that have no cover */
+	uint64_t generation; /* private: the candidate that made this copy (region.h) */
+	/* The sum of numbering_space over the assigned, aging and reserved numbers. A number with a
+	 * cover (enum tally_cover) is left out, so that no space counts twice. */
+	uint64_t space;
 	uint32_t n_assigned;
-	uint32_t n_ported; /* of the assigned ones */
+	uint32_t n_ported; /* how many of the assigned numbers are ported */
 	uint32_t n_aging;
 	uint32_t n_reserved;
 };
 
 struct pool_tally {
 	struct tally numbers;
-	/* of delegations and the authority's other names without a holder */
+	/* The space taken by delegations and by the authority's other names without a holder. */
 	uint64_t authority_space;
-	uint32_t n_of_length[TN_DIGITS_MAX + 1]; /* of those in numbers.space */
+	/* How many of the numbers that count in numbers.space have each length. */
+	uint32_t n_of_length[TN_DIGITS_MAX + 1];
 };
 
-/* Which shorter name in the same range has the space of a prefix. */
+/*
+ * A prefix has a cover if a shorter name in the same range already takes up its space. That name is
+ * either a number that is assigned, aging or reserved (COVER_NUMBER), or one of the authority's
+ * names without a holder (COVER_AUTHORITY).
+ */
 enum tally_cover { COVER_NONE, COVER_NUMBER, COVER_AUTHORITY };
 
 struct tally_range {
 	struct tn prefix;
 	bool is_block;
-	/* The innermost block that it is or lies in: */
+	/* The next three members describe the innermost block that contains the range, which may be
+	 * the range itself. */
 	struct tn block;
 	const char *holder;      /* "": nobody; NULL: there is no block */
-	unsigned digits;         /* the least length that it states, or 0 */
-	struct tn outer;         /* the range around it */
-	enum tally_cover cover;  /* in that range */
+	unsigned digits;         /* the block's least length of numbers, or 0 */
+	struct tn outer;         /* the prefix of the range around this one */
+	enum tally_cover cover;  /* the cover of `prefix` in the outer range */
 	struct pool_tally tally; /* a block has only `numbers` */
 };
 
 /* Receives a carrier's tally, or a part of it. */
 typedef void tally_carrier_fn(void *arg, const char *ocn, const struct tally *tally);
 
-/* Make an empty image keep tallies. Overlays do without them. */
+/* Make an empty image keep tallies. The overlay of a rewind (rewind.h) does without them. */
 void tally_enable(struct image *image);
 
 /*
- * Call these around a change of the candidate, the second only if the first
- * returns true. A range that appears, disappears or changes its holder has its
- * numbers counted again. A lack of space sets region.is_full.
- * @param before, after the data of the name; 0: none.
+ * Call tally_begin_change before changing a name in the candidate. If it returns true, call
+ * tally_end_change after the change. When a range appears, disappears or changes its holder, its
+ * numbers are counted again. If the region has no space, these functions set region.is_full.
+ * @param before, after the name's data before and after the change; 0 if it has none.
  */
 bool tally_begin_change(
     struct image *image, const struct tree_position *pos, uint32_t before, uint32_t after);
 void tally_end_change(struct image *image, const struct tree_position *pos, uint32_t after);
 
-/* Advance to the next range in dialing order.
- * @param range in: only prefix and is_block matter, and it need not exist.
- * @return false at the end. */
+/*
+ * Advance to the next range in dialing order.
+ * @param range in: the range after which to look, which need not exist; only its prefix and
+ * is_block are read. out: the next range.
+ * @return false at the end.
+ */
 bool tally_next(const struct image_version *version, struct tally_range *range);
 
 /* Get the tally of the pool at a prefix. If there is none, count the numbers
@@ -76,16 +87,19 @@ bool tally_next(const struct image_version *version, struct tally_range *range);
 void tally_of_prefix(
     struct tally_range *out, const struct image_version *version, struct tn prefix);
 
-/* Whether all numbers of the zone begin with a prefix. It may say no because of
- * other names. */
+/* Whether all numbers of the zone begin with a prefix. The result is also false if some other name,
+ * such as a block, has digits that branch off from the prefix. */
 bool tally_is_whole_zone(const struct image_version *version, struct tn prefix);
 
-/* Count the assigned and ported numbers of a carrier, without reading them.
- * @param ocn "": of all carriers. */
+/* Get the counts of a carrier's assigned and ported numbers, without reading the numbers.
+ * @param ocn "" for the sum over all carriers. */
 struct tally tally_of_carrier(const struct image_version *version, const char *ocn);
 
-/* Visit the carriers that have assigned numbers.
- * @param prefix unless it is the whole zone, this reads all its numbers. */
+/*
+ * Visit the carriers that have assigned numbers with a prefix. If tally_is_whole_zone holds for the
+ * prefix, each carrier is visited once. Otherwise this reads all numbers with the prefix, and calls
+ * `visit` for each assigned one, so the caller must add up the tallies.
+ */
 void tally_carriers(
     const struct image_version *version, struct tn prefix, tally_carrier_fn *visit, void *arg);
 

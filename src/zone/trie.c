@@ -78,7 +78,8 @@ trie_encloser(const uint8_t *base, uint32_t root, struct blob key, const struct 
 	return len;
 }
 
-/* @param side 0: the first leaf; 1: the last. */
+/* Return the first leaf of a trie if side is 0, or the last if it is 1; NULL if the trie is
+ * empty. */
 static const struct leaf *
 edge_leaf(const uint8_t *base, uint32_t root, unsigned side)
 {
@@ -87,7 +88,8 @@ edge_leaf(const uint8_t *base, uint32_t root, unsigned side)
 	return root == 0 ? NULL : ref_at(base, root);
 }
 
-/* @param direction 1: the first leaf after key; 0: the last one before it. */
+/* Return the first leaf after key if direction is 1, or the last leaf before key if it is 0; NULL
+ * if there is none. */
 static const struct leaf *
 neighbor(const uint8_t *base, uint32_t root, struct blob key, unsigned direction)
 {
@@ -105,7 +107,8 @@ neighbor(const uint8_t *base, uint32_t root, struct blob key, unsigned direction
 			beyond = fork->child[direction];
 		root = fork->child[side];
 	}
-	/* all leaves below root first differ from key in the same bit */
+	/* All leaves below root first differ from key in the same bit, so they are all on the same
+	 * side of key. */
 	if (!is_same && key_bit(key, differs) != direction)
 		beyond = root;
 	return edge_leaf(base, beyond, 1 - direction);
@@ -133,7 +136,8 @@ stamp(const struct region *region, struct fork *fork)
 	fork->generation_high = (uint16_t)(region->generation >> 32);
 }
 
-/* The fork at *link, copied for the candidate if need be. NULL: full. */
+/* Return the fork at *link for modification. It is copied first, unless the candidate has made it.
+ * @return NULL if the region is full. */
 static struct fork *
 own_fork(struct region *region, uint32_t *link)
 {
@@ -178,9 +182,9 @@ leaf_retire(struct region *region, uint32_t ref)
 }
 
 /*
- * Follow key to a leaf, or to the first fork beyond `bit`, copying the forks on
- * the way.
- * @return the address of the reference to it; NULL: the region is full.
+ * Follow key to a leaf, or to the first fork that tests a bit after `bit`. The forks on the way are
+ * copied for the candidate.
+ * @return the address of the reference to that leaf or fork, or NULL if the region is full.
  */
 static uint32_t *
 own_path(struct region *region, uint32_t *link, struct blob key, unsigned bit)

@@ -48,9 +48,10 @@ enum {
 const struct leaf *trie_get(const uint8_t *base, uint32_t root, struct blob key);
 
 /*
- * Find how much of a name exists.
+ * Find the longest part of a name that exists in the trie, with records or as an empty
+ * non-terminal.
  * @param exact out: the leaf if key itself is in the trie, else NULL.
- * @return bytes of key, in whole labels, with which some key begins.
+ * @return the length in bytes of that part, which consists of the first labels of key.
  */
 size_t trie_encloser(
     const uint8_t *base, uint32_t root, struct blob key, const struct leaf **exact);
@@ -65,16 +66,16 @@ const struct leaf *trie_previous(const uint8_t *base, uint32_t root, struct blob
 
 /*
  * Add a key, or replace its data.
- * @param root in, out.
- * @return OK; ERR_FULL.
+ * @param root in, out: the reference to the trie, which may change; 0 for an empty trie.
+ * @return OK, or ERR_FULL if the region has no space.
  */
 MUST_CHECK enum status trie_put(
     struct region *region, uint32_t *root, struct blob key, uint32_t data);
 
 /*
  * Remove a key that is in the trie.
- * @param root in, out: 0 if it was the last.
- * @return OK; ERR_FULL.
+ * @param root in, out: the reference to the trie, which becomes 0 if this was the last key.
+ * @return OK, or ERR_FULL if the region has no space.
  */
 MUST_CHECK enum status trie_remove(struct region *region, uint32_t *root, struct blob key);
 
