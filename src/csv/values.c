@@ -25,7 +25,7 @@ enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 /* Rows without a group are not for clients. */
 static const struct value_type types[] = {
 #define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUP_AT(at), false, label },
-#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label, ...)                   \
+#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, version, label, ...)          \
 	{ name, (enum value_form)FORM_OF_##valued,                                                 \
 		(flags) & CLIENT_VALUE ? ATTRIBUTE_GROUP(ATTRIBUTE_##id, at) : 0,                  \
 		((at) & (AT_NUMBER | AT_BLOCK)) == AT_BLOCK, label },

@@ -1,6 +1,7 @@
 /* Implements a view (model/view.h) that merges a sandbox with the registry. */
 #include "import/sandbox.h"
 
+#include "model/version.h"
 #include "replica/service/service.h"
 #include "rules/numbering/holder.h"
 #include "zone/walk.h"
@@ -144,6 +145,8 @@ reserve(struct sandbox *sandbox, size_t len)
 enum status
 sandbox_init(struct sandbox *out, struct service *service, size_t len)
 {
+	struct node node;
+
 	*out = (struct sandbox){ .service = service,
 		.view = { .arg = out,
 		    .get = get,
@@ -155,7 +158,11 @@ sandbox_init(struct sandbox *out, struct service *service, size_t len)
 	arena_init(&out->arena);
 	if (!reserve(out, len) && !reserve(out, (size_t)service->serving->conf->image_bytes))
 		return ERR_NO_SPACE;
-	enum status status = image_create(&out->image, out->region, out->region_len);
+	enum status status = service_get(service, version_owner, &out->arena, &node);
+	if (status != OK)
+		return status;
+	out->view.version = version_read(node.rrsets);
+	status = image_create(&out->image, out->region, out->region_len);
 	if (status == OK)
 		image_begin(out->image);
 	return status;

@@ -34,7 +34,8 @@ struct sandbox {
  * case.
  * @param len bytes of address space for the changed names. If the system grants less, as with
  * strict overcommit accounting, the sandbox gets as much as the zone (zone-max-size).
- * @return OK; ERR_NO_SPACE: not even that is available.
+ * @return OK; ERR_NO_SPACE: not even that is available; or an error of service_get, which reads the
+ * cluster version. The import cannot go on after any of these.
  */
 MUST_CHECK enum status sandbox_init(struct sandbox *out, struct service *service, size_t len);
 void sandbox_fini(struct sandbox *sandbox);

@@ -502,6 +502,8 @@ class Finalizing(Case):
         self.assertEqual((event["what"], event["by"]), (["version"], "authority"))
         r2.ctl("set", NUMBER, "smsc=a")
         self.assertEqual(r2.show(NUMBER)["smsc"], "a")
+        r2.ctl("import", "-", "--format", "csv", input=f"number,smsc\n{NUMBER},b\n")
+        self.assertEqual(r2.show(NUMBER)["smsc"], "b")
         self.cluster.settle()
 
 

@@ -8,6 +8,7 @@
 #include "dns/rdata.h"
 #include "dns/tn.h"
 #include "model/scope.h"
+#include "model/version.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -190,7 +191,8 @@ fake_view_init(struct fake_view *fake)
 		.prefixes = prefixes,
 		.is_delegated = is_delegated,
 		.walk_private = walk_private,
-		.serial = 1 };
+		.serial = 1,
+		.version = VERSION_MAX };
 }
 
 void
