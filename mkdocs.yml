@@ -86,6 +86,9 @@ nav:
       - Security model: concepts/security.md
       - Scaling: concepts/scaling.md
   - Internals:
+      - Recipes for common additions: internals/recipes.md
+      - Stable names and versions: internals/versions.md
+      - Tests and gates: internals/testing.md
       - Design decisions: internals/decisions.md
       - Disk format: internals/disk-format.md
       - Peer protocol: internals/peer-protocol.md

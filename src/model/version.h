@@ -3,7 +3,7 @@
  * alike: frames, changesets, events, private records, the durable files, and
  * the zone that is served for a given state. Installing a release does not
  * change it; `e164ctl upgrade --finalize` raises it by one, in a slot of its
- * own. "Versions" in CONTRIBUTING.md says when a change needs a new one.
+ * own. doc/internals/versions.md says when a change needs a new one.
  *
  * The version is stored as a record at _version._registry, whose data is one byte. Changesets,
  * snapshots, invitations and the file `identity` begin with a copy, so that a build that is too old

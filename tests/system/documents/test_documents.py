@@ -61,6 +61,7 @@ TESTED_SINGLY = [
 FOR_DEVELOPERS = [
     ("CONTRIBUTING.md", "contrib/check"),
     ("CONTRIBUTING.md", "autoreconf"),
+    ("doc/internals/testing.md", "make bench"),
     ("doc/internals/fuzzing.md", "mkdir build-fuzz"),
     ("doc/internals/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
     ("doc/internals/fuzzing.md", "SEED="),

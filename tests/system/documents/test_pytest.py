@@ -1,4 +1,4 @@
-"""pytest can take the place of tests/system/run, as CONTRIBUTING.md says."""
+"""pytest can take the place of tests/system/run, as doc/internals/testing.md says."""
 
 import re
 import sys

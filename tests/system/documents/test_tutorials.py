@@ -21,7 +21,7 @@ PAGES = (
     "README.md",
     "doc/tutorials/first-day.md",
     "doc/guides/api.md",
-    "CONTRIBUTING.md",
+    "doc/internals/recipes.md",
     "zones/README.md",
     "doc/tutorials/first-port.md",
 )

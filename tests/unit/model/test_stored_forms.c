@@ -1,7 +1,7 @@
 /*
  * These functions look like input checks, but the store, the zone, notices and followers also use
  * them to read stored data. If one accepted less, data would vanish at an upgrade. If it accepted
- * more, registrars would disagree. So do not adjust a checksum: see "Versions" in CONTRIBUTING.md.
+ * more, registrars would disagree. So do not adjust a checksum: see doc/internals/versions.md.
  */
 #include "unit/unit.h"
 

@@ -4,7 +4,7 @@
  * value of its own, so that two cannot change places unseen. The frames of a snapshot are pinned by
  * the backups in tests/releases.
  *
- * Never change a sum. A new form needs a new cluster version (CONTRIBUTING.md, "Versions").
+ * Never change a sum. A new form needs a new cluster version (doc/internals/versions.md).
  */
 #include "unit/unit.h"
 
