@@ -128,7 +128,7 @@ on_signed(struct update_arrival *arrival, const struct keyring *keyring)
 		answer = refuse_unverified(arrival, &tsig.key,
 		    is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_BAD_SIGNATURE,
 		    is_late ? error_code_text(ERROR_CODE_BAD_TIME) :
-			      "BADTRUNC: too little of the MAC");
+			      "BADTRUNC: the TSIG MAC is truncated: send it in full");
 		goto refused;
 	}
 	arrival->tsig = state;

@@ -195,7 +195,7 @@ roll(struct signing *signing, const struct signing_command *command, uint32_t no
 	if (signing->n_keys == 2 && (!is_emergency || signing->is_emergency))
 		return "a rollover is under way: 'e164ctl dnssec status' says when it ends";
 	if (signing->n_keys == 1 && command->key.tag == signing->keys[0].tag)
-		return "by chance the new key has the tag of the old one: run the command again";
+		return "the new key's tag collides with the current key's: run the command again";
 	if (signing->n_keys == 1)
 		add_key(signing, &command->key, wait_begins(now) + SIGNING_SPREAD);
 	if (is_emergency)

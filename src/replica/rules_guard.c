@@ -253,8 +253,8 @@ rules_guard_validate(struct arena *arena, const struct rules_env *env,
 		.error_code = ERROR_CODE_FAILED,
 		.account = account_of_request(request) };
 	reason_set(&out->reason,
-	    "this request has met a bug in e164d, and changed nothing: tell the registry's "
-	    "operator");
+	    "this request failed because of an internal error in e164d, and changed nothing: tell "
+	    "the registry's operator");
 	return OK;
 }
 

@@ -539,8 +539,8 @@ check_assertions(const struct health_sample *f, struct reason *text)
 	    health_sample_since_ms(f, f->rules_failures.last_ms) >= 24 * HOUR_S * 1000)
 		return HEALTH_OK;
 	reason_set(text,
-	    "a request has met a bug in e164d, and failed (%" PRIu64 " since the start): see "
-	    "'e164ctl explain assertion-failed'",
+	    "a request failed because of an internal error in e164d (%" PRIu64
+	    " since the start): see 'e164ctl explain assertion-failed'",
 	    f->rules_failures.count);
 	return HEALTH_WARNING;
 }

@@ -67,7 +67,7 @@ class PlantedBug(unittest.TestCase):
         # The registrar that gets an import rehearses it.
         sheet = f"number,cnam\n{NUMBERS[1]},FINE\n{NUMBERS[2]},BUG\n"
         done = self.by("A", "import", "--assignments", "--format=csv", "-", input=sheet, expect=1)
-        self.assertIn("a bug in e164d", done.stdout + done.stderr)
+        self.assertIn("an internal error in e164d", done.stdout + done.stderr)
         self.assertEqual(self.failures(self.follower), 1)
 
         self.assertEqual(self.update(self.follower, "ANN"), "NOERROR")

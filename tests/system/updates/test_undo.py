@@ -264,7 +264,7 @@ class Undo(unittest.TestCase):
         action = load("N")
         self.rename("12010000009", "LATER")
         self.assertIn(
-            "+12010000009: it has changed since",
+            "+12010000009: a later action changed it",
             self.registrar.ctl("undo", action, expect=1).stderr,
         )
         for i in (0, 7, 999, 1000, 2499):
