@@ -48,8 +48,9 @@ drop_unedited(json_t *given, const json_t *current)
 }
 
 /*
- * Check that the body describes the thing that the path names, and has its present holder. Other
- * read-only members may differ, because the call may repeat one that has already changed them.
+ * Check that the body describes the thing that the path names, and that its `carrier`, if any, is
+ * the present holder. Other read-only members may differ, because the call may repeat one that has
+ * already changed them.
  * @return false: the call is refused.
  */
 static bool

@@ -7,8 +7,8 @@
 
 #include "import/planner.h"
 
-/* Warn of each number or block whose routing number would lie outside its carrier's blocks after
- * the import. There is one warning for each pair of routing number and carrier. Call this on the
+/* Warn if the routing number of a number or block would lie outside its carrier's blocks after the
+ * import. There is one warning for each pair of routing number and carrier. Call this on the
  * import's thread, after the last step. */
 void foreign_lrns_warn(struct planner *planner);
 

@@ -131,7 +131,7 @@ struct import {
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
 	uint64_t counts[EFFECTS];
-	uint64_t n_unlisted; /* ported numbers that are in no list (list_diff.h) */
+	uint64_t n_unlisted; /* ported numbers in no list; only a dry run counts them */
 	uint64_t n_not_due;  /* unchanged names whose rows are not yet due */
 	uint64_t n_total;
 	uint64_t n_done; /* rows */
@@ -171,7 +171,8 @@ void import_send(struct import *import);
  * Queue an error or a difference for the progress stream.
  * @param row NULL if the line is not about a row.
  * @return the queued line, to which the caller may add members before the next import_flush; NULL
- * if the line is omitted because too many like it have been listed.
+ * if the line is omitted, because a limit is reached or because such an error has already been
+ * listed for the same line of the file.
  */
 json_t *import_report(struct import *import, enum import_line type, const struct row *row,
     struct position at, const char *code, const char *format, ...)

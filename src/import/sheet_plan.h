@@ -34,7 +34,7 @@ void sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan
 void sheet_plan_keep(
     struct sheet_plan *plan, const struct target *target, const char *why, enum advice advice);
 
-/* Report the last lines, and free the memory. */
+/* End the plan, and report its last run of lines (plan_run.h), which is still held back. */
 void sheet_plan_end(struct sheet_plan *plan);
 
 #endif

@@ -18,7 +18,7 @@ struct spool {
 	FILE *file;
 	uint64_t len;                /* bytes; the offset of the next row */
 	void *map;                   /* once it is sealed */
-	uint64_t records_len;        /* bytes of all records added, as if none were shared */
+	uint64_t records_len;        /* bytes of records given to spool_add, shared or not */
 	struct offset_cache records; /* private */
 };
 

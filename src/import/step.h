@@ -22,7 +22,7 @@ struct intent {
 	bool joins_list;            /* the number or block joins the sync's list */
 	bool lists_entry;           /* the entry that gets the block's values joins the list */
 	bool is_origin;             /* the row's carrier counts as the number's origin */
-	struct digits_range digits; /* lengths for a row without any; max 0: target_lengths */
+	struct digits_range digits; /* lengths to write; if max is 0, target_lengths decides */
 };
 
 /* Make the step of a row. If it moves the name to another carrier, this calls planner_note_move. */

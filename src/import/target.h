@@ -42,8 +42,8 @@ bool target_is_number_entry(const struct target *target);
 bool target_is_taken(const struct target *target);
 
 /* Whether a row with a future date must wait for that date. It waits if its name, or a block inside
- * its name, has a holder, or if an enclosing row of the file gives the name a holder. Any other row
- * with a future date is written now, without its date. */
+ * its name, has a holder. It also waits if the name has no records yet, and an enclosing row of the
+ * file gives it a holder. Any other row with a future date is written now, without its date. */
 bool target_waits(struct planner *planner, const struct target *target);
 
 /* Count a name whose change waits for the date of a row (import_count_not_due).

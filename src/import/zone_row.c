@@ -116,8 +116,8 @@ is_routed(const struct number_state *state)
 	    attribute_in(state->records, ATTRIBUTE_ROUTE, &none);
 }
 
-/* Whether a stored name is a carrier's block, or a carrier's number outside all blocks, for which
- * is_routed is false. */
+/* Whether a stored name is a carrier's block, or a carrier's number outside all blocks, that lacks
+ * a route. The carrier's default route does not count as a route here, but route=none does. */
 static bool
 needs_route(const struct view *view, struct arena *scratch, struct blob name)
 {

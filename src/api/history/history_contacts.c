@@ -171,8 +171,9 @@ add_contact(json_t *event, const char *list, struct blob address)
 		(const char *)address.data, address.len));
 }
 
-/* Add the member `ordered` if the number has an open order now. Otherwise the notifier would have
- * to ask for each number, and an import of contacts would delay the warnings that follow it. */
+/* Add the member `ordered` if the number has an open order now. Without it, the notifier would
+ * have to ask for each number, and an import of contacts would delay the warnings that follow
+ * it. */
 static enum status
 add_ordered(json_t *event, struct http_call *call, struct tn number)
 {

@@ -20,7 +20,7 @@ enum {
 	PUBLIC_ITEMS_MAX = 100,
 };
 
-/* Answer with a comma-separated list of numbers and blocks, their digits grouped for reading. */
+/* Read a comma-separated list of numbers and blocks, and answer with their digits grouped. */
 static void
 reply_grouped(struct http_call *call, const char *list)
 {

@@ -242,7 +242,7 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 	/* a new invitation replaces one that was lost or not used */
 	if (old != NULL && old->record.state != REGISTRAR_INVITED)
 		return "a registrar of that name exists; remove it first, or choose another name";
-	/* Every other invitation counts as a voter until it is removed. */
+	/* An invitation counts as a voter until it is removed, unless this one replaces it. */
 	unsigned n_voters = registrar_count(members, REGISTRAR_VOTER) +
 	    registrar_count(members, REGISTRAR_JOINING) +
 	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);

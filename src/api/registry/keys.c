@@ -48,7 +48,7 @@ describe(struct http_call *call, const struct dname *name, const struct key_reco
 	    key->until_ms == 0 ? NULL : http_time(key->until_ms), "user",
 	    key->user.len == 0 ? NULL : http_string(key->user.data, key->user.len), "created_by",
 	    key_name(&creator, key->creator) ? http_dname(&creator) : NULL,
-	    "last_used", /* a use before made_ms was that of an earlier secret */
+	    "last_used", /* a use before the day of made_ms was of an earlier secret */
 	    day >= key->made_ms / DAY_MS && day > 0 ? date_format(date, day * DAY_MS) : NULL,
 	    "algorithm", mac_name(key->algorithm), "created", http_time(key->made_ms), "version",
 	    (json_int_t)key->version);

@@ -21,13 +21,14 @@
  * available number releases the number. A number in a block goes back to the block; if the block
  * has moved since, the number is assigned to the earlier holder instead.
  *
- * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. There are two cases in
- * which the entry stays as it is:
+ * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. An entry also stays as
+ * it is in these cases:
  *
  * - The action also changed the allocation at that prefix, and that change is not undone.
  * - The undo would delete the entry, although numbers that stay with the carrier inherit from it.
  *   This counts as UNDO_REFUSED, because the entry's values may be the mistake that was to be
  *   undone.
+ * - A deleted entry would come back below an assigned number, and the undo is not forced.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.
