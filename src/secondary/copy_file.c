@@ -27,8 +27,8 @@ enum {
 	/* Without changes, the file is saved this often within the zone's expire time. After a
 	 * crash, the secondary would otherwise count the whole quiet period as an outage. */
 	QUIET_SAVES = 100,
-	OVERDUE_MS =
-	    10 * 1000, /* that a save may outlast its pause, before the disk counts as hung */
+	/* If a save outlasts its pause by this long, the disk counts as hung. */
+	OVERDUE_MS = 10 * 1000,
 };
 
 static const uint8_t MAGIC[MAGIC_LEN] = { 'e', '1', '6', '4', 'c', 'p', 'y', 1 };
@@ -59,7 +59,7 @@ write_format(struct writer *w)
 	write_u8(w, SERVING_RULES);
 }
 
-/* See struct dump. */
+/* The make_head callback of struct dump. `arg` is a struct head. */
 static void
 encode_head(const void *arg, uint8_t out[DUMP_HEAD_LEN], const struct hash *checksum)
 {
@@ -291,7 +291,7 @@ copy_file_flush(struct copy_file *file, const struct copy *copy)
 		return;
 	collect_writer(file, false);
 	if (has_changed(file, copy) || copy->contact_ms != file->contact_ms) {
-		dump_cancel(&file->writer); /* it writes an older copy */
+		dump_cancel(&file->writer); /* a running save would write an older copy */
 		begin_save(file, copy, file->began_ms);
 	}
 	collect_writer(file, true);

@@ -45,13 +45,15 @@ struct copy_file {
 	char path[PATH_MAX];
 	char new_path[PATH_MAX];
 	pid_t writer;        /* 0: no save is in progress */
-	bool is_requested;   /* by copy_file_request_save */
-	uint64_t began_ms;   /* of the last save; monotonic */
-	uint64_t slot;       /* of the image in that save; 0: there was none, or it failed */
-	uint64_t contact_ms; /* of the copy in that save */
+	bool is_requested;   /* set by copy_file_request_save */
+	uint64_t began_ms;   /* when the last save began; monotonic */
+	uint64_t slot;       /* the image's slot in that save; 0 if none, or if it failed */
+	uint64_t contact_ms; /* the copy's contact_ms in that save */
 };
 
-/* @param path in a directory that this process has locked. @param apex must outlive the file. */
+/* Initialize `file`. This does not touch the disk.
+ * @param path in a directory that this process has locked.
+ * @param apex must outlive `file`. */
 void copy_file_init(struct copy_file *file, const char *path, const struct dname *apex);
 
 /*

@@ -22,10 +22,12 @@
 #include <unistd.h>
 
 enum {
-	STRAGGLER_MS = 250, /* for a higher serial, once one primary has news */
-	SILENT_POLLS = 3,   /* in a row, before that is logged; UDP loses some */
+	/* Once one primary has a newer serial, wait only this long for a still higher one. */
+	STRAGGLER_MS = 250,
+	/* Silence is logged only after this many polls in a row, because UDP loses some. */
+	SILENT_POLLS = 3,
 	CONNECT_MS = 3000,
-	HANDSHAKE_MS = 3000, /* for the whole of it */
+	HANDSHAKE_MS = 3000, /* for the whole TLS handshake */
 	MESSAGE_MS = 10000,  /* for each whole message of a transfer */
 	BACKOFF_MS = 1000,   /* after the first failure; it doubles */
 	BACKOFF_DOUBLINGS_MAX = 6,
@@ -157,7 +159,7 @@ begin_poll(struct primary *primary, const struct primary_env *env)
 {
 	uint8_t query[PRIMARY_QUERY_MAX];
 
-	/* a straggler of the last poll has had until now */
+	/* If the last poll is still open, check once more for a late answer, and then end it. */
 	if (primary->fd >= 0)
 		receive_poll(primary);
 	if (primary->fd >= 0)
@@ -247,7 +249,8 @@ start_tls(struct primary *primary, const struct primary_env *env, struct reason 
 	enum status status = OK;
 	struct reason why = { "" };
 
-	/* or the query would wait until the end of the handshake is acknowledged */
+	/* Without TCP_NODELAY, the query would wait until the end of the handshake is
+	 * acknowledged. */
 	(void)setsockopt(primary->fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
 	primary->session = tls_connect(&env->tls, primary->fd, primary->tls.name);
 	if (primary->session == NULL)
@@ -317,7 +320,7 @@ primary_begin_transfer(struct primary *primary, const struct primary_env *env, c
 	const size_t len = write_query(query + TCP_PREFIX, primary, env,
 	    own != NULL ? TYPE_IXFR : TYPE_AXFR, own != NULL ? *own : 0);
 	put_u16(query, (uint16_t)len);
-	/* a new socket has space for the whole query */
+	/* One write is enough, because a new socket has space for the whole query. */
 	if (primary->session != NULL)
 		is_sent = env->tls.ops->write(
 			      primary->session, query, TCP_PREFIX + len, &n_written) == TLS_DONE;

@@ -31,13 +31,15 @@ struct primary {
 	uint32_t serial;
 	uint64_t retry_ms; /* no transfer before this time; monotonic */
 	/* private: */
-	unsigned n_failures;         /* of transfers, in a row */
-	unsigned n_silent;           /* polls in a row */
-	enum log_id logged;          /* the problem of its polls; LOG_IDS: none */
+	unsigned n_failures;         /* consecutive failed transfers */
+	unsigned n_silent;           /* consecutive polls without an authentic answer */
+	enum log_id logged;          /* the poll problem that was logged; LOG_IDS if none */
 	int fd;                      /* during a poll or a transfer, or -1 */
 	struct tls_session *session; /* during a transfer over TLS, or NULL */
-	bool has_tried_tls;          /* since the last reload, and since its polls last failed */
-	bool is_untrusted;           /* the last handshake has shown a wrong pin or certificate */
+	/* A TLS connection has been attempted since the last reload, and since the primary's polls
+	 * last failed. */
+	bool has_tried_tls;
+	bool is_untrusted; /* the last handshake has shown a wrong pin or certificate */
 	struct primary_query query;
 	enum primary_answer answer; /* to the current poll */
 };
@@ -69,13 +71,14 @@ MUST_CHECK enum status primary_begin_transfer(struct primary *primary,
 /*
  * Read the next message of the transfer, and authenticate it.
  * @param out points into buffer, which has MESSAGE_MAX bytes.
- * @return as above; ERR_REFUSED: it is an error, or not authentic.
+ * @return OK, ERR_CLOSED or ERR_IO as primary_begin_transfer; ERR_REFUSED if the message reports an
+ * error, or is not authentic.
  */
 MUST_CHECK enum status primary_read_transfer(struct primary *primary, const struct primary_env *env,
     struct message *out, uint8_t *buffer, struct reason *reason);
 
 /* Close the connection. After a failure, log it, and set retry_ms.
- * @param status of the transfer, also one of stored_receive. */
+ * @param status the result of the transfer, which may be an error of stored_receive. */
 void primary_end_transfer(struct primary *primary, enum status status, const struct reason *reason);
 
 /*

@@ -34,14 +34,16 @@
 #include <unistd.h>
 
 enum {
-	FIRST_ROUND_MS = 2000, /* that a start waits for the changes since the last save */
-	BEHIND_MS = 10 * 1000, /* until primaries with older serials are logged */
+	/* A start waits this long for the changes since the last save. */
+	FIRST_ROUND_MS = 2000,
+	/* If all primaries have older serials, that is logged after this long without contact. */
+	BEHIND_MS = 10 * 1000,
 };
 
 /* The settings that a reload can change. A reload prepares them, and the thread takes them over. */
 struct settings {
 	struct tsig_key key;    /* its mac is NULL if the settings are empty */
-	struct hash key_digest; /* of its secret */
+	struct hash key_digest; /* the hash of the key's secret */
 	struct tls tls;         /* closed if transfers use plain TCP */
 	struct net_address addresses[CONF_ADDRESSES_MAX];
 	struct conf_primary_tls primary_tls[CONF_ADDRESSES_MAX];
@@ -59,7 +61,7 @@ struct secondary {
 	pthread_mutex_t mutex;
 	struct settings next; /* under the mutex; empty once the thread has taken them */
 
-	/* the thread's: */
+	/* The remaining fields belong to the secondary's thread. */
 	struct settings settings;
 	struct primary_env env; /* borrows the key and TLS from `settings` */
 	struct primary primaries[CONF_ADDRESSES_MAX];
@@ -78,7 +80,9 @@ struct secondary {
 
 /* --- settings */
 
-/* @param out its mac must be released. @param digest out: of its secret. */
+/* Read the key file.
+ * @param out the caller must release its `mac`.
+ * @param digest out: the hash of the key's secret. */
 static enum status
 load_key(struct tsig_key *out, struct hash *digest, const char *path, struct reason *reason)
 {
@@ -191,8 +195,8 @@ close_primaries(struct secondary *secondary)
 		primary_close(&secondary->primaries[i]);
 }
 
-/* A reload also ends each backoff, forgets the serials that it has seen, and saves the copy,
- * because the operator may have repaired something. */
+/* Take over new settings, if there are any. A reload also ends each backoff, forgets the serials
+ * that polls have shown, and saves the copy, because the operator may have repaired something. */
 static void
 take_settings(struct secondary *secondary)
 {
@@ -250,8 +254,8 @@ check_expiry(struct secondary *secondary)
 }
 
 /* Note that a primary has no later changes than the copy. That proves nothing while the copy lacks
- * a serial that another primary has shown: this one is then cut off, and the other has merely gone
- * silent. */
+ * a serial that another primary has shown: in that case this primary is cut off from the cluster,
+ * and the other has merely gone silent. */
 static void
 note_contact(struct secondary *secondary)
 {
@@ -277,7 +281,7 @@ replace_image(struct secondary *secondary, struct image *image)
 {
 	void *old_region = secondary->region;
 
-	/* a reader leaves a version after one batch of queries */
+	/* Wait for the readers of the old image. Each leaves it after one batch of queries. */
 	while (publish_oldest(secondary->serving->publish) < secondary->slot)
 		duration_sleep(1);
 	image_destroy(secondary->copy.image);
@@ -361,7 +365,7 @@ has_comparable_copy(const struct secondary *secondary)
 	    memcmp(&secondary->copy.key_digest, &secondary->settings.key_digest, HASH_LEN) == 0;
 }
 
-/* The serial below which no transfer is taken. NULL: a reset may have any. */
+/* Return the serial below which no transfer is accepted, or NULL if a reset may have any serial. */
 static const uint32_t *
 served_serial(const struct secondary *secondary)
 {
@@ -388,7 +392,8 @@ receive_transfer(struct secondary *secondary, struct primary *primary,
 	}
 	if (status != OK)
 		return status;
-	/* Behind one address, another registrar may have answered the poll. */
+	/* Check the serial again. If several registrars share one address, one may have answered
+	 * the poll and another sent the transfer. */
 	const uint32_t serial = receiver->zone.serial;
 	const bool may_go_back = receiver->has_reset && served_serial(secondary) == NULL;
 	if (may_go_back || serial == secondary->copy.zone.serial ||
@@ -453,7 +458,8 @@ find_highest(struct secondary *secondary, uint64_t now_ms)
 		struct primary *primary = &secondary->primaries[i];
 		if (!primary->has_serial || primary->retry_ms > now_ms)
 			continue;
-		/* among equals, avoid the one that has failed last, because a failure takes time */
+		/* Among equal serials, avoid the primary that failed last, because a failure takes
+		 * time. */
 		if (best == NULL || serial_newer(primary->serial, best->serial) ||
 		    (primary->serial == best->serial && primary->retry_ms < best->retry_ms))
 			best = primary;

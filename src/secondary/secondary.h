@@ -21,8 +21,8 @@ MUST_CHECK enum status secondary_check_conf(
  * Publish the saved copy of the zone, if there is one, and begin to follow the primaries. With a
  * copy, this waits up to 2 s for the changes that the copy lacks.
  * @param out set even after a failure; give it to secondary_stop.
- * @param serving has `conf` and `publish`. It gets `apex` and `secrets`, and `copy` is kept
- * current.
+ * @param serving has `conf` and `publish`. This function sets its `apex` and `secrets`, and the
+ * thread keeps its `copy` up to date.
  * @param path of the saved copy, in a directory that the caller has locked.
  * @return OK, also without a copy or a primary; otherwise with reason.
  */
@@ -39,7 +39,8 @@ MUST_CHECK enum status secondary_prepare(
     struct secondary *secondary, const struct conf *conf, struct reason *reason);
 void secondary_configure(struct secondary *secondary);
 
-/* Between those steps: whether the key has changed. */
+/* Whether the reload changes the key. Call this between secondary_prepare and
+ * secondary_configure. */
 bool secondary_has_new_key(const struct secondary *secondary);
 
 /* Stop following, and save the copy. This waits for the disk, so call it while queries are still

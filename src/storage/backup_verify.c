@@ -17,7 +17,9 @@ struct chain {
 	bool has_secrets;
 	bool has_key;
 	bool has_wrong_secrets;
-	bool is_torn; /* a slot changed the two nodes while the backup was made */
+	/* A slot changed `renewed` or `wrapped` while the backup was made, so the two may not
+	 * match. */
+	bool is_torn;
 	struct node renewed;
 	struct node wrapped;
 	struct arena arena;
@@ -49,7 +51,8 @@ on_file(void *arg, const char *name, struct blob content)
 	return OK;
 }
 
-/* Whether the node is a key of these secrets' version that they do not open. */
+/* Whether the node is an active key that was sealed with this version of the secrets, but that
+ * `secrets` cannot open. */
 static bool
 fails_to_open(const struct cluster_secrets *secrets, struct blob owner, const struct node *node)
 {

@@ -34,7 +34,7 @@ fence_list_set(struct fence_list *list, uint32_t registrar, bool is_fenced,
 		if (one != registrar && registrar_by_id(members, one) != NULL)
 			list->registrars[n++] = one;
 	}
-	/* it fits: all entries are members, and so is this one */
+	/* There is always space, because all entries are members, and so is this registrar. */
 	if (is_fenced && n < REGISTRARS_MAX)
 		list->registrars[n++] = registrar;
 	list->n = n;

@@ -16,7 +16,7 @@
 
 struct old_keyring {
 	struct keyring *keyring;
-	uint64_t slot; /* that replaced it */
+	uint64_t slot; /* the slot that replaced this keyring */
 	struct old_keyring *next;
 };
 

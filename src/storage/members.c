@@ -56,7 +56,7 @@ members_follow(struct registrar_table *table, const struct transaction *transact
 				continue;
 			is_changed = true;
 			ensure(overlay_get(overlay, owner, &node));
-			/* the rules have validated the record */
+			/* This cannot fail, because the rules have validated the record. */
 			ensure(registrar_table_apply(table, owner, node.rrsets) == OK);
 		}
 	}

@@ -15,7 +15,7 @@ enum { SLOTS_MIN = 64 };
 struct overlay_entry {
 	struct blob owner;
 	struct node node;
-	bool is_changed; /* by the candidate; false: as the store has it */
+	bool is_changed; /* the candidate has changed it; otherwise it is only cached */
 };
 
 static size_t

@@ -41,7 +41,7 @@ MUST_CHECK enum status overlay_walk(const struct overlay *overlay, struct blob s
 void overlay_cache(
     struct overlay *overlay, struct arena *arena, struct blob owner, const struct node *node);
 
-/* The same for a node that the candidate has changed. */
+/* Like overlay_cache, but for a node that the candidate has changed. */
 void overlay_put(
     struct overlay *overlay, struct arena *arena, struct blob owner, const struct node *node);
 

@@ -13,9 +13,9 @@
 #include "storage/state_dir.h"
 
 struct purge {
-	uint64_t slot;     /* the last one that it covers */
+	uint64_t slot;     /* the last slot that the purge covers */
 	uint64_t began_ms; /* since 1970 */
-	/* the oldest changeset when it began; 0: it has ended */
+	/* The slot of the oldest changeset when the purge began, or 0 if the purge has ended. */
 	uint64_t first_slot;
 };
 

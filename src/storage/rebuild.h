@@ -26,18 +26,19 @@ struct corruption {
 	bool is_rolled_back; /* the store is ahead of journal and mark */
 };
 
-/* The store keeps a pointer to it, and calls `fatal`. */
+/* The store keeps a pointer to this struct in order to call `fatal`, so the struct must outlive the
+ * store. */
 struct rebuild {
 	const struct state_dir *dir;
 	struct state_machine *machine; /* gets the store and its position */
-	size_t cache_bytes;            /* of Berkeley DB; 0: its default */
-	size_t segment_len;            /* of the journal; 0: its default */
+	size_t cache_bytes;            /* Berkeley DB's cache; 0 for the default */
+	size_t segment_len;            /* bytes per journal segment; 0 for the default */
 	uint64_t low_disk_bytes;       /* below this, delete the ballast */
 	/* Reports the current step, for the log. */
 	void (*progress)(void *arg, const char *what);
-	/* The store has failed: must not return. */
+	/* Called if the store fails. It must not return. */
 	void (*fatal)(void *arg, const char *why);
-	void *arg;                     /* of both */
+	void *arg;                     /* passed to both callbacks */
 	struct corruption *corruption; /* out */
 	bool is_superseded;            /* a newer snapshot replaces the store */
 };
@@ -62,7 +63,7 @@ struct envelope_key;
 /*
  * Fill an empty store from a snapshot or a backup.
  * @param key of the backup; NULL: the file is a snapshot.
- * @return OK; as backup_file_read: close the store; the next store_open
+ * @return OK, or an error of backup_file_read. After an error, close the store; the next store_open
  * empties it.
  */
 MUST_CHECK enum status rebuild_fill(

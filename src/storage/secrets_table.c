@@ -66,7 +66,8 @@ secrets_table_follow(struct secrets_table *table, const struct transaction *tran
 		if (!transaction_changes_below(&transactions[i], secrets_owner))
 			continue;
 		(void)overlay_get(overlay, owner_blob(&table->wrapped), &own);
-		/* a join writes only a wrapped key */
+		/* The secrets themselves may be unchanged, because a join writes only a wrapped
+		 * key. */
 		if (overlay_get(overlay, secrets_owner, &secrets))
 			secrets_table_adopt(table, &secrets, &own);
 		return;

@@ -17,15 +17,20 @@
 struct secrets_table {
 	struct cluster_secrets first; /* version 0 */
 	struct wrapping_key key;
-	struct owner wrapped; /* the name of this registrar's */
+	struct owner wrapped; /* the name that holds this registrar's wrapped key */
 };
 
-/* Read the files. @return as secrets_load, state_dir_wrapping_key. */
+/* Read version 0 from the file `secrets`, and derive the wrapping key from tls.pem.
+ * @return as secrets_load, state_dir_wrapping_key. */
 MUST_CHECK enum status secrets_table_open(
     struct secrets_table *table, const struct state_dir *dir, struct reason *reason);
 
-/* Adopt the versions in the node of secrets_owner. @param own the node of `wrapped`.
- * @return false: they cannot be opened, which is logged. */
+/*
+ * Open the renewed versions of the secrets, and add them to the table.
+ * @param secrets the node at secrets_owner.
+ * @param own the node at table->wrapped.
+ * @return false if the versions cannot be opened, which is logged.
+ */
 bool secrets_table_adopt(
     struct secrets_table *table, const struct node *secrets, const struct node *own);
 
@@ -34,7 +39,7 @@ bool secrets_table_adopt(
 MUST_CHECK enum status secrets_table_load(
     struct secrets_table *table, struct store *store, struct reason *reason);
 
-/* The same for a slot, before its keys are used.
+/* Adopt the versions that a slot adds. Call this before the slot's keys are used.
  * @param overlay has the private names after the slot. */
 void secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
     size_t n_transactions, const struct overlay *overlay);

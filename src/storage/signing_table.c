@@ -14,7 +14,7 @@
 
 struct signing_entry {
 	struct signing_entry *older;
-	uint64_t slot; /* the first with this state */
+	uint64_t slot; /* the first slot with this state */
 	struct signing signing;
 };
 
@@ -61,7 +61,8 @@ signing_table_follow(struct signing_table *table, const struct transaction *tran
 	for (size_t i = 0; i < n_transactions; i++) {
 		if (!transaction_changes_below(&transactions[i], signing_owner))
 			continue;
-		/* model/semantic_check.h rejects malformed records */
+		/* A malformed record does not get this far, because model/semantic_check.h rejects
+		 * it. */
 		if (overlay_get(overlay, signing_owner, &node) &&
 		    signing_read(&signing, node.rrsets))
 			push(table, &signing, slot);

@@ -214,7 +214,7 @@ mark_unfinished(const struct state_dir *dir, struct reason *reason)
 
 	state_dir_file(path, dir, unfinished);
 	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	errno = fd >= 0 ? ENOSPC : errno; /* a short write sets none */
+	errno = fd >= 0 ? ENOSPC : errno; /* a short write does not set errno */
 	enum status status = fd >= 0 && write(fd, text, len) == (ssize_t)len &&
 		fdatasync(fd) == 0 && (chmod(dir->path, 0700) == 0 || errno == EPERM) ?
 	    OK :

@@ -21,7 +21,7 @@
 
 enum {
 	STATE_PATH_MAX = 1024,      /* bytes of the directory's path, with NUL */
-	STATE_FILE_MAX = 1024 + 64, /* of the path of a file in it */
+	STATE_FILE_MAX = 1024 + 64, /* bytes of the path of a file in it */
 };
 
 struct state_dir {
@@ -109,10 +109,11 @@ struct wrapping_key;
 MUST_CHECK enum status state_dir_wrapping_key(
     struct wrapping_key *out, const struct state_dir *dir, struct reason *reason);
 
-/* The same key, from the result of tls_file_secret. */
+/* Derive the key of state_dir_wrapping_key from `own`, the result of tls_file_secret. */
 void state_dir_derive_wrapping_key(struct wrapping_key *out, const struct hash *own);
 
-/* Whether a directory entry counts as content. Those of a new file system do not. */
+/* Whether a directory entry counts as content. The entries of a new file system (".", ".." and
+ * "lost+found") do not. */
 bool state_dir_is_content(const char *name);
 
 /* Whether init, join or restore has finished in this directory. */

@@ -20,7 +20,8 @@
 #include <string.h>
 #include <sys/mman.h>
 
-enum { BULK_SLOT_LEN = 128 << 10 }; /* bytes; such slots come in series */
+/* After a changeset of this many bytes, more large ones are likely to follow. */
+enum { BULK_SLOT_LEN = 128 << 10 };
 
 /* --- setup and teardown */
 
@@ -350,8 +351,8 @@ state_machine_commit(struct state_machine *machine, uint64_t slot, const struct 
 		if (machine->key_use != NULL && transactions[i].actor.key.len > 0)
 			key_use_note(machine->key_use, &transactions[i].actor.key, next->time_ms);
 	}
-	/* before store_submit: a version in the store must be in the table
-	 * too */
+	/* Do this before store_submit, because every version of the secrets that the store has must
+	 * be in the table too. */
 	if (machine->has_tables)
 		secrets_table_follow(
 		    &machine->secrets, transactions, n_transactions, &next->overlay);

@@ -35,12 +35,13 @@ struct candidate_account;
 
 /* The uncommitted state after the next slot. */
 struct candidate {
-	/* overlay and transactions; the caller of state_machine_begin resets it at
-	 * the end */
+	/* This holds the overlay and the transactions. The caller of state_machine_begin resets it
+	 * when it has finished with the slot. */
 	struct arena arena;
-	struct overlay overlay;             /* whois and private names */
-	struct arena *overlay_arena;        /* a child, because the rules rewind `arena` */
-	struct candidate_account *accounts; /* of private records that changed */
+	struct overlay overlay; /* whois and private names read or changed */
+	/* The overlay has a child arena of its own, because the rules rewind `arena`. */
+	struct arena *overlay_arena;
+	struct candidate_account *accounts; /* changes in usage by private records */
 	int64_t more_aging;                 /* net change of n_aging */
 	struct digest digest;
 	uint64_t time_ms; /* of the slot */
@@ -51,21 +52,21 @@ struct candidate {
 
 struct state_machine {
 	struct store_position at; /* after the last applied slot */
-	uint8_t version;          /* of the cluster, after that slot */
-	struct image *image;      /* public names; versions for readers */
+	uint8_t version;          /* the cluster version after that slot */
+	struct image *image;      /* the public names, in versions for readers */
 	void *region;             /* the image's memory; owned */
 	size_t region_len;        /* bytes */
 	struct store *store;      /* all names, on disk; lags a little */
 	struct candidate next;
-	size_t n_changed; /* names in the last applied slot */
-	/* Loaded from the store by state_machine_load_tables, then kept up to date
-	 * with each slot. */
+	size_t n_changed; /* names that the last applied slot changed */
+	/* The tables below are loaded from the store by state_machine_load_tables, which sets this
+	 * flag. They are then kept up to date with each slot. */
 	bool has_tables;
 	struct secrets_table secrets;
 	struct key_table keys;
 	struct signing_table signing;
 	struct registrar_table members;
-	uint64_t members_slot; /* last change of members in this run */
+	uint64_t members_slot; /* the last slot since startup that changed `members` */
 	uint64_t n_aging;      /* numbers and blocks that are aging */
 	struct reply_cache reply_cache;
 	struct key_use *key_use; /* may be NULL */
@@ -123,8 +124,8 @@ MUST_CHECK enum status state_machine_walk_private(struct state_machine *machine,
 
 /*
  * Change the candidate.
- * @return OK; ERR_FULL: the image has no space: abort; ERR_DIVERGED, ERR_IO,
- * ERR_CORRUPT: the state is corrupt: end the process.
+ * @return OK; ERR_FULL if the image has no space, so call state_machine_abort; ERR_DIVERGED, ERR_IO
+ * or ERR_CORRUPT if the state is corrupt, so end the process.
  */
 MUST_CHECK enum status state_machine_change(
     struct state_machine *machine, const struct transaction *transaction);

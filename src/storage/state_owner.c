@@ -42,7 +42,8 @@ close_to_group(const char *path)
 			AT_SYMLINK_NOFOLLOW) != 0)
 			is_complete = false;
 	}
-	/* Last, so that the next start repeats an incomplete pass. */
+	/* Change the directory's own mode last, so that the next start repeats an incomplete
+	 * pass. */
 	if (is_complete)
 		(void)fchmod(dirfd(dir), 0700);
 	closedir(dir);

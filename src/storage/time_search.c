@@ -26,7 +26,8 @@ probe_at(struct probe *out, struct time_search *search, struct store *store, uin
 	return store_events_after(store, slot - 1, note_entry, out);
 }
 
-/* Among slots without a rewind, find the one after the last event before a time. */
+/* In a run of slots whose times never go back, find the slot after the last event that is dated
+ * before time_ms. */
 static enum status
 bisect(uint64_t *out, struct time_search *search, struct store *store, struct time_run run,
     uint64_t time_ms)

@@ -18,7 +18,7 @@ struct vital_files {
 	pthread_mutex_t mutex;
 	struct state_dir dir; /* a copy, whose identity records a lost vote */
 	const struct cluster_secrets *secrets;
-	char tls[TLS_FILE_MAX]; /* "": not loaded */
+	char tls[TLS_FILE_MAX]; /* the content of tls.pem; "" until it is loaded */
 };
 
 /* Initialize. @param secrets must outlive `files`, as must the lock of `dir`. */
@@ -36,7 +36,8 @@ void vital_files_fini(struct vital_files *files);
 MUST_CHECK enum status vital_files_load(
     struct vital_files *files, struct tls_names *names, struct reason *reason);
 
-/* As state_dir_mark_lost. A later repair keeps the mark. */
+/* Record in the identity that this registrar must not vote (state_dir_mark_lost). A later
+ * vital_files_repair keeps that mark. */
 void vital_files_mark_lost(struct vital_files *files, const char *why);
 
 /*
@@ -59,8 +60,9 @@ MUST_CHECK enum status vital_files_repair(
 
 struct store;
 
-/* Whether the store has renewed secrets that identity and tls.pem did not open.
- * Sets reason only then. @param known the versions that they opened. */
+/* Whether the store holds a renewed version of the cluster's secrets that this registrar could not
+ * open with its identity and tls.pem. Only then is `reason` set.
+ * @param known the versions that it has opened. */
 bool vital_files_are_wrong(
     struct store *store, const struct cluster_secrets *known, struct reason *reason);
 

@@ -1,9 +1,8 @@
 /*
- * Dumps the image to a file, loads it at startup, and replays the journal on
- * top. No failure here is fatal: without the file, the next start is merely
- * slower. The file is therefore not synced; the check at startup detects one
- * that a power failure left incomplete. It becomes process memory, so it is
- * authenticated with a MAC under the cluster's secret. Runs on the engine
+ * Dumps the image to a file, loads it at startup, and replays the journal on top. No failure here
+ * is fatal: without the file, the next start is merely slower. The file is therefore not synced;
+ * the check at startup detects one that a power failure left incomplete. Its content becomes
+ * process memory, so it is authenticated with a MAC under the cluster's secret. Runs on the engine
  * thread.
  */
 #include "storage/zone_cache.h"
@@ -28,15 +27,17 @@
 
 enum {
 	MAGIC_LEN = 8,
-	VERSION_LEN = 32,    /* of the program, with NULs */
+	VERSION_LEN = 32,    /* the program's version, padded with NULs */
 	LEN_AT = 8 + 32 + 4, /* offset of the image's length in the head */
 	CHAIN_AT = LEN_AT + 8,
 	SLOT_AT = CHAIN_AT + HASH_LEN,
 	MAC_AT = DUMP_HEAD_LEN - HASH_LEN,
 	REPLAY_FRACTION = 4, /* a start replays up to 1/4 of the image's length */
 	BULK_FACTOR = 2,     /* or twice that length, after a crash in an import */
-	BULK_NAMES = 100,    /* in a slot of an import */
-	BULK_MS = 2000,      /* without such a slot: the import has ended */
+	/* A slot that changes this many names counts as part of an import. */
+	BULK_NAMES = 100,
+	/* After this long without such a slot, the import counts as ended. */
+	BULK_MS = 2000,
 };
 
 static const uint8_t MAGIC[MAGIC_LEN] = { 'e', '1', '6', '4', 'i', 'm', 'g', 2 };
@@ -86,7 +87,8 @@ make_head(uint8_t *out, const struct zone_cache *cache, const struct store_posit
 
 /* --- reading */
 
-/* Read the head. @param len out: of the image's memory; the file is as long. */
+/* Read the header, and check that the file has the length that the header states.
+ * @param len out: the length of the image's memory, in bytes. */
 static enum status
 read_head(
     uint8_t head[DUMP_HEAD_LEN], uint64_t *len, int fd, const char *path, struct reason *reason)
@@ -193,7 +195,8 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 		cache->replay_len = replayed;
 		return true;
 	}
-	/* A power cut may have torn it, and the scrub would blame the disk for that. */
+	/* Remove the unusable file. A power cut may have torn it, and the scrub would blame the
+	 * disk for that. */
 	zone_cache_remove(cache);
 	machine->image = NULL;
 	(void)madvise(machine->region, machine->region_len, MADV_DONTNEED);
@@ -261,7 +264,7 @@ give_up(struct zone_cache *cache, const char *why)
 	zone_cache_cancel(cache);
 }
 
-/* See struct dump. */
+/* The make_head callback of struct dump. It describes the current image. */
 static void
 make_present_head(const void *arg, uint8_t head[DUMP_HEAD_LEN], const struct hash *checksum)
 {

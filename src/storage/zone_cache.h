@@ -1,16 +1,15 @@
 /*
- * The zone cache is a dump of the image in <state>/image (doc/internals/disk-format.md).
- * It saves startup from rebuilding the image from the store name by name.
+ * The zone cache is a dump of the image in <state>/image (doc/internals/disk-format.md). It saves
+ * startup from rebuilding the image from the store name by name.
  *
- * The cache is written on a clean shutdown, and whenever the changes since the
- * last one amount to a quarter of the image plus ZONE_CACHE_SLACK_LEN. A child
- * process writes image.new while changes continue, and the file replaces the
- * old cache once the store has reached its slot. Startup uses the cache only if
- * it is intact and the journal has all slots between it and the store.
+ * The cache is written on a clean shutdown, and whenever the changes since the last one amount to a
+ * quarter of the image plus ZONE_CACHE_SLACK_LEN. A child process writes image.new while changes
+ * continue, and the file replaces the old cache once the store has reached its slot. Startup uses
+ * the cache only if it is intact and the journal has all slots between it and the store.
  *
- * That rule writes four bytes for each byte of changes, which would be most of
- * an import's I/O. So while bulk changes keep coming, the limit is twice the
- * image instead of a quarter.
+ * Saving after a quarter of the image writes four bytes for each byte of changes, which would be
+ * most of an import's I/O. So while bulk changes keep coming, the limit is twice the image instead
+ * of a quarter.
  *
  * Runs on the engine thread.
  */
@@ -31,27 +30,29 @@ struct journal_config;
 struct state_machine;
 struct state_dir;
 
-/* Bytes of changes that are never worth a fork: a start replays them within
- * a tenth of a second. */
+/* Fewer bytes of changes than this do not justify forking a process to write the cache, because a
+ * start replays them within a tenth of a second. */
 enum { ZONE_CACHE_SLACK_LEN = 4 << 20 };
 
 struct zone_cache {
-	struct state_machine *machine; /* whose image it is */
+	struct state_machine *machine; /* owns the image that is cached */
 	const struct state_dir *dir;   /* where the file is */
 	const uint8_t *key;            /* SEAL_KEY_LEN bytes: authenticates the file */
-	uint64_t slot;                 /* of the file; 0: none, or unknown */
+	uint64_t slot;                 /* the file's slot; 0 if absent or unknown */
 	/* The work, in bytes, that startup would have to replay after the
 	 * newest file, complete or not. See REPLAY_NAME_BYTES. */
 	uint64_t replay_len;
-	uint64_t bulk_until_ms; /* the higher limit applies; monotonic */
-	bool has_begun;         /* a write started since startup or removal */
-	uint64_t new_slot;      /* of image.new; 0: there is none */
-	pid_t writer;           /* of image.new; 0: it has ended */
+	/* Until this monotonic time, the higher limit for bulk changes applies. */
+	uint64_t bulk_until_ms;
+	/* A write has begun since startup, or since the last zone_cache_remove. */
+	bool has_begun;
+	uint64_t new_slot; /* the slot of image.new; 0 if there is no such file */
+	pid_t writer;      /* the process that writes image.new; 0 if none runs */
 };
 
-/* Load the file into the state machine's region, and replay the journal up to the
- * store's slot.
- * @return false: there is no usable file, and any other is removed; the region is empty. */
+/* Load the file into the state machine's region, and replay the journal up to the store's slot.
+ * @return false if there is no usable file. The region is then empty, and a file that was read but
+ * is unusable has been removed. */
 bool zone_cache_load(struct zone_cache *cache, const struct journal_config *journal);
 
 /* Count a slot that was applied. @param len bytes of the changeset. */
@@ -60,8 +61,8 @@ void zone_cache_on_slot(struct zone_cache *cache, size_t len);
 /* Whether it is time for zone_cache_begin; never while a candidate is open. */
 bool zone_cache_is_due(const struct zone_cache *cache);
 
-/* Fork a process that writes the current image to image.new. No candidate may
- * be open. A failure does not bring the next attempt forward. */
+/* Fork a process that writes the current image to image.new. No candidate may be open. After a
+ * failure, the next attempt is due no sooner than after a success. */
 void zone_cache_begin(struct zone_cache *cache);
 
 /* Install image.new if it is complete and the store has reached its slot. Never
@@ -71,7 +72,7 @@ void zone_cache_step(struct zone_cache *cache);
 /* Kill the writer, if any, and remove image.new. */
 void zone_cache_cancel(struct zone_cache *cache);
 
-/* The same, and remove the cache, too. */
+/* Like zone_cache_cancel, but also remove the installed cache file. */
 void zone_cache_remove(struct zone_cache *cache);
 
 /* Write and install the cache synchronously, unless it is up to date. No

@@ -15,7 +15,7 @@ enum {
 	BALLOT_LEN = 12,
 	HEADER_HELD_AT = 216, /* offset of the fields that only a mark has */
 	HEADER_USED = 252,    /* bytes before the zeroes */
-	/* values of the field at 116 */
+	/* These are the values of the header's field at offset 116. */
 	HEADER_ACCEPTED = 1,
 	HEADER_JOURNAL_START = 2,
 };
@@ -307,7 +307,8 @@ entry_next(struct reader *entries, struct entry *out)
 static enum status
 apply_accepted(struct journal_state *state, const struct entry *entry, struct location at)
 {
-	/* one undecided slot at a time, and invariant P2 */
+	/* Only the slot after the applied one can be accepted, and never at a ballot below the
+	 * promised one (P2). */
 	if (entry->slot != state->applied_slot + 1 ||
 	    ballot_compare(entry->ballot, state->promised) < 0)
 		return ERR_CORRUPT;
@@ -340,7 +341,7 @@ enum status
 state_apply(struct journal_state *state, const struct entry *entry, struct location at,
     struct location *chosen)
 {
-	/* as in is_at_end */
+	/* A counter at its maximum would overflow, so we cannot have written this entry. */
 	if (entry->incarnation == UINT64_MAX || entry->slot == UINT64_MAX)
 		return ERR_CORRUPT;
 	switch (entry->kind) {

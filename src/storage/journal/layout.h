@@ -95,7 +95,7 @@ struct journal_state {
 	struct ballot promised;
 	uint64_t applied_slot;
 	struct hash applied_hash;
-	bool is_accepted; /* a value, for applied_slot + 1 */
+	bool is_accepted; /* a value is accepted for applied_slot + 1 */
 	struct ballot accepted_ballot;
 	struct hash accepted_hash;
 	struct location accepted_at;
@@ -112,10 +112,12 @@ struct header {
 	struct hash previous;
 	struct hash checksum; /* set by header_encode and header_decode */
 	struct journal_state state;
-	/* only in the mark */
-	uint32_t held_len;   /* bytes of the record that follows; 0: none */
-	struct hash before;  /* chain of the record before that one */
-	bool is_other_valid; /* set by mark_load: no newer half was lost */
+	/* The remaining fields are used only in the mark. */
+	uint32_t held_len;  /* bytes of the record that follows; 0: none */
+	struct hash before; /* chain of the record before that one */
+	/* mark_load sets this if the other half is valid too, which proves that no newer half was
+	 * lost. */
+	bool is_other_valid;
 };
 
 enum entry_kind {

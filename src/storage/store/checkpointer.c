@@ -5,7 +5,7 @@
 #include "storage/store/internal.h"
 
 enum {
-	QUIET_ROUNDS = 20, /* without changes before a checkpoint */
+	QUIET_ROUNDS = 20, /* rounds without changes, after which a checkpoint is made */
 };
 
 static void

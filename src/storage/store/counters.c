@@ -229,7 +229,7 @@ counters_read(struct store *store, const struct statistics_query *query, statist
 		pthread_rwlock_rdlock(&store->pages);
 		error = read_rows(rows, &n, store->meta, &key, query);
 		pthread_rwlock_unlock(&store->pages);
-		/* the extra row is the first of the next round */
+		/* Do not visit the extra row yet: the next round begins with it. */
 		for (size_t i = 0; i < n && i < ROWS_AT_ONCE; i++) {
 			if (!visit(arg, &rows[i]))
 				return 0;

@@ -38,7 +38,7 @@ static const char closed_name[] = "CLOSED";
 
 enum {
 	FORMAT_CAP = 64,                               /* bytes of the file, with NUL */
-	CLOSED_CAP = 256,                              /* the same */
+	CLOSED_CAP = 256,                              /* bytes of the file, with NUL */
 	FILE_PATH_CAP = STORE_PATH_CAP + NAME_MAX + 2, /* bytes with NUL */
 };
 
@@ -115,7 +115,8 @@ directory_mark_broken(const struct store *store, struct reason *reason)
 	char path[FILE_PATH_CAP];
 
 	running_marker_remove(store);
-	/* O_EXCL, because an operator's marker may belong to root */
+	/* Use O_EXCL rather than open an existing marker, which may belong to root if the operator
+	 * created it. */
 	int fd = open(
 	    file_path(path, store, broken_name), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd >= 0)
@@ -218,7 +219,8 @@ is_database(const char *name)
 	    strcmp(name, CIPHER_FILE) == 0;
 }
 
-/* Whether a file may belong to a store of another format, whose names we cannot know. */
+/* Whether a file may belong to a store of another format. We cannot know which file names that
+ * format uses, so almost any file may. */
 static bool
 is_content(const char *name)
 {
@@ -253,7 +255,7 @@ directory_reset(struct store *store, const char *why, struct reason *reason)
 	enum status status = store->config.remove(store->config.arg, true, words.text, reason);
 	if (status != OK)
 		return status;
-	/* so that the next store_open finishes an interrupted removal */
+	/* Create BROKEN first, so that the next store_open finishes an interrupted removal. */
 	status = directory_mark_broken(store, reason);
 	if (status == OK)
 		status = remove_files(store, is_database, reason);
@@ -283,7 +285,8 @@ reset_format(struct store *store, unsigned long format, struct reason *reason)
 		reason_set(&why, "another version of e164d wrote the store (format %lu, not %d)",
 		    format, STORE_FORMAT);
 	enum status status = store->config.remove(store->config.arg, false, why.text, reason);
-	/* It may be the only intact copy, and only its own release can read it. */
+	/* This store may be the only intact copy, and only the release that wrote it can read
+	 * it. */
 	if (status != OK && format != STORE_UNFINISHED) {
 		why = *reason;
 		reason_set(reason,
@@ -291,7 +294,8 @@ reset_format(struct store *store, unsigned long format, struct reason *reason)
 		    "follow its advice, because %.400s",
 		    why.text);
 	}
-	/* so that no version uses what an interrupted removal leaves */
+	/* Mark the store as unfinished first, so that no version uses what an interrupted removal
+	 * leaves. */
 	if (status == OK)
 		status = directory_set_format(store, STORE_UNFINISHED, reason);
 	if (status == OK)
@@ -389,7 +393,7 @@ static const char boot_path[] = "/proc/sys/kernel/random/boot_id";
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const struct store *holder;
 static int holder_fd;
-static unsigned n_writes; /* in progress */
+static unsigned n_writes; /* page writes in progress */
 
 static char *
 path_of(char out[PATH_CAP], const struct store *store, const char *name)
@@ -446,7 +450,8 @@ running_marker_is_valid(const struct store *store)
 	    describe_running(wanted, store, &info.st_mtim) && strcmp(text, wanted) == 0;
 }
 
-/* Set the time of the file. Under lock. @return false: that failed. */
+/* Set the mtime of RUNNING to 1970 if a write is in progress, and otherwise to the present. Under
+ * lock. @return false if that failed. */
 static bool
 set_time(void)
 {
@@ -492,8 +497,9 @@ running_marker_remove(const struct store *store)
 	pthread_mutex_unlock(&lock);
 }
 
-/* @param more 1, 0 or -1. @param is_valid false: invalidate the file by
- * truncating it. */
+/* Adjust the count of writes in progress, and update RUNNING.
+ * @param more 1, 0 or -1.
+ * @param is_valid if false, invalidate RUNNING by truncating it. */
 static void
 count_write(int more, bool is_valid)
 {

@@ -82,12 +82,14 @@ int history_index_verify(struct store *store, bool (*should_stop)(void *arg), vo
 int history_index_find_events(
     struct store *store, struct slots *out, const struct slots_query *query);
 
-/* The same for carriers and topics. It reads a few rows for each pair. */
+/* Like history_index_find_events, but for carriers and topics. This reads a few rows for each pair
+ * of carrier and topic. */
 int history_index_find_topics(
     struct store *store, struct slots *out, const struct topic_query *query);
 
-/* The same for an undo; the query's callback is not called.
- * @return also E2BIG: it needs more than rows_max rows. */
+/* Like history_index_find_events, but find the slots that changed the query's numbers, for an undo.
+ * The query's callback is not called.
+ * @return also E2BIG if the search needs more than rows_max rows. */
 int history_index_find_changes(
     struct store *store, struct slots *out, const struct history_query *query);
 

@@ -28,7 +28,7 @@ struct row {
 		uint64_t time_ms;
 		struct blob bytes; /* model/history_entry.h */
 	} items[HISTORY_ROW_ENTRIES];
-	size_t len; /* of packed; ROW_LEN: nothing can be added */
+	size_t len; /* bytes used in `packed`; ROW_LEN if nothing can be added */
 	uint8_t packed[ROW_LEN];
 };
 

@@ -24,7 +24,7 @@
 
 enum {
 	HISTORY_KEY_LEN = 8 + 2,
-	HISTORY_ROW_ENTRIES = 128, /* in a row at most */
+	HISTORY_ROW_ENTRIES = 128, /* the most entries that a row can have */
 };
 
 struct history_row {

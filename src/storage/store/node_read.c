@@ -16,11 +16,13 @@
 
 #include <stdlib.h>
 
-/* Read the node of a name from the database.
+/*
+ * Read the node of a name from the database.
  * @param out in `arena`; left as it is if the name has no records.
- * @param gap out: up to the first stored name from the owner on. `from` is empty unless the
- * previous name is in the same row.
- * @return 0 or a Berkeley DB error. */
+ * @param gap out: `to` is the first stored name at or after the owner. `from` is the last one
+ * before the owner if that is in the same row, and empty otherwise.
+ * @return 0 or a Berkeley DB error.
+ */
 static int
 cursor_get(const struct store *store, DBC *cursor, struct blob owner, struct arena *arena,
     struct node *out, struct gap *gap)
@@ -52,7 +54,7 @@ add_pending(struct store *store, struct blob owner, struct arena *arena, struct 
 	name = batch_find(store->filling, owner, store->seed);
 	if (name != NULL && status == OK)
 		status = pending_apply(name, arena, node);
-	/* the result may point into a batch, which will be emptied */
+	/* Copy the result, because it may point into a batch, which will be emptied. */
 	if (node->rrsets.len > 0)
 		node->rrsets.data = arena_copy(arena, node->rrsets.data, node->rrsets.len);
 	return status;
@@ -73,7 +75,7 @@ store_read_begin(struct store_reader **out, struct store *store)
 	struct reason reason;
 
 	reader->store = store;
-	/* this stops changes from moving from a batch to the databases */
+	/* This lock stops changes from moving from a batch to the databases. */
 	pthread_rwlock_rdlock(&store->pages);
 	int error = store->records->cursor(store->records, NULL, &reader->cursor, DB_CURSOR_BULK);
 	enum status status = env_status(store, error, "read names", &reason);

@@ -107,7 +107,7 @@ node_row_next(struct node_row *row)
 		row->value = memmove(row->joined, row->value, shared);
 		memcpy(row->joined + shared, value, len);
 	} else {
-		row->value = (uint8_t *)(uintptr_t)value; /* it is writable */
+		row->value = (uint8_t *)(uintptr_t)value; /* the row's data is writable */
 	}
 	r->bad = reader_left(r) == 0 && !blob_equal(owner_blob(&row->owner), owner_blob(&row->key));
 	return !r->bad;

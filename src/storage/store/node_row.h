@@ -23,8 +23,9 @@
 #include <db.h>
 
 enum {
-	NODE_ROW_LEN = 768,         /* bytes */
-	NODE_ROW_SHARING_MAX = 128, /* bytes of a value that shares some */
+	NODE_ROW_LEN = 768, /* bytes */
+	/* A value longer than this many bytes shares no prefix with the previous one. */
+	NODE_ROW_SHARING_MAX = 128,
 };
 
 /* An iterator over the entries of a row. It must not be copied. */
@@ -52,14 +53,16 @@ struct node_entries {
 void node_row_init(struct node_row *row, struct blob key, void *data, size_t len);
 
 /*
- * Read the row in which an owner belongs: the first whose key is not less.
- * The long row of another owner is not read, and appears to have no entries.
+ * Read the row in which an owner belongs: the first whose key is not less. If that row is longer
+ * than NODE_ROW_LEN and its one entry is for another owner, it is not read, and appears to have no
+ * entries.
  * @param arena receives its data.
  */
 int node_row_find(struct node_row *out, DBC *cursor, struct blob owner, struct arena *arena);
 
-/* Move the cursor back from the result of node_row_find, and read only the key of that row.
- * @param is_end that of the result. @param out len 0: there is no earlier row. */
+/* After node_row_find, move the cursor to the previous row, and read only its key.
+ * @param out has length 0 if there is no earlier row.
+ * @param is_end the field of that name in the row that node_row_find returned. */
 int node_row_previous_key(struct owner *out, DBC *cursor, bool is_end);
 
 /* Go to the next entry. @return false: there is none, or rest.bad is set. */

@@ -31,7 +31,7 @@ struct ported {
 	struct blob owner;
 	struct blob ocn;       /* valid */
 	struct blob lrn;       /* valid */
-	struct blob numbering; /* up to NUMBERING_RDATA_MAX bytes; or none */
+	struct blob numbering; /* at most NUMBERING_RDATA_MAX bytes; may be empty */
 };
 
 static void
@@ -65,7 +65,7 @@ ported_rrsets(uint8_t *out, const struct ported *ported)
 	uint8_t naptr[LRN_RDATA_MAX];
 
 	write_rrset_head(&w, TYPE_TXT, ported->ttl, 2);
-	/* in canonical order, the shorter text comes first */
+	/* In canonical order, the shorter text comes first. */
 	if (ported->ocn.len < ported->lrn.len) {
 		write_attribute(&w, ATTRIBUTE_OCN, ported->ocn);
 		write_attribute(&w, ATTRIBUTE_LRN, ported->lrn);
@@ -83,7 +83,8 @@ ported_rrsets(uint8_t *out, const struct ported *ported)
 	return (struct blob){ out, writer_len(&w) };
 }
 
-/* Whether ported_rrsets gives exactly these RRsets, and for which values. */
+/* Whether ported_rrsets can reproduce these RRsets exactly. If so, *out has the values from which
+ * it does. */
 static bool
 is_ported(struct ported *out, struct blob rrsets)
 {

@@ -1,11 +1,10 @@
 /*
- * The counters behind the reports, and what each event adds to them. The store
- * keeps them for the whole zone (storage/store/counters.c). A report on a
- * prefix counts its events in the same way.
+ * The counters behind the reports, and what each event adds to them. The store keeps them for the
+ * whole zone (storage/store/counters.c). A report on a prefix counts its events in the same way.
  *
- * Days are those of UTC. An order or number that must count only once in a row
- * counts on the last day that it occurred. Every report runs from some day to
- * the present, so it has each of them exactly once.
+ * Days are those of UTC. Some columns must count an order or number only once, even if it occurs on
+ * several days. It then counts on the last of those days. Every report runs from some day to the
+ * present, so it has each of them exactly once.
  *
  * Only one thread at a time may use a struct statistics.
  */
@@ -18,12 +17,13 @@
 /* The values of all these enums are stored. */
 enum statistics_table {
 	STATISTICS_ACTIVITY,    /* by day and carrier */
-	STATISTICS_PORT_TOTALS, /* likewise */
+	STATISTICS_PORT_TOTALS, /* by day and carrier */
 	STATISTICS_PORTS,       /* by day, both carriers and outcome */
 	STATISTICS_GROWTH,      /* by day and prefix */
 	STATISTICS_AGING,       /* by last holder; one column: its aging numbers */
-	/* By a key of STATISTICS_PORTS without its day, and an id. One column:
-	 * the day on which it counts, plus one. */
+	/* This table remembers which orders and numbers have been counted. Its key is that of
+	 * STATISTICS_PORTS without the day, plus an id. Its one column is the day on which that
+	 * order or number counts, plus one. */
 	STATISTICS_SEEN,
 };
 
@@ -78,8 +78,8 @@ struct statistics_row {
 
 struct statistics_query {
 	enum statistics_table table;
-	/* Only rows with this subject or gaining carrier; "": all. Growth needs
-	 * one. */
+	/* Select only the rows with this subject or gaining carrier, or all rows if this is "". A
+	 * query of STATISTICS_GROWTH must name a subject. */
 	const char *subject;
 	uint32_t first_day;
 };
@@ -90,8 +90,9 @@ typedef bool statistics_visit_fn(void *arg, const struct statistics_row *row);
 /* Rows in memory. Zero-initialize it, and set the options that you need. */
 struct statistics {
 	struct tn prefix;                     /* count only these numbers */
-	const struct statistics_query *query; /* count only what it needs */
-	/* Gets a row of STATISTICS_SEEN from earlier counts; 0: none. */
+	const struct statistics_query *query; /* count only what this query needs */
+	/* Looks up a row of STATISTICS_SEEN in earlier counts, and returns its value, or 0 if there
+	 * is no such row. May be NULL. */
 	uint64_t (*recall)(void *arg, const struct statistics_key *key);
 	void *arg;
 	/* private: */

@@ -28,14 +28,14 @@ struct walk {
 	struct store *store;
 	struct blob subtree;
 	struct owner next;  /* where the next bulk read begins */
-	uint8_t next_extra; /* 1: after that name, 0: at it */
+	uint8_t next_extra; /* 1 to begin after that name, 0 to begin at it */
 	void *buffer;
 	uint32_t buffer_len;
 	struct arena arena;
 	struct found *found; /* nodes of the last bulk read */
 	bool is_over;
-	store_piece_fn *piece; /* for store_dump; NULL: no pieces */
-	struct load *load;     /* for store_load; NULL: no sum */
+	store_piece_fn *piece; /* set by store_dump; otherwise NULL */
+	struct load *load;     /* set by store_load; otherwise NULL */
 };
 
 static void
@@ -189,7 +189,8 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg, struct reason *reaso
 			status = walk->piece(arg, &at);
 		for (const struct found *found = walk->found; found != NULL && status == OK;
 		    found = found->next) {
-			/* a walk of the whole store only copies or counts records */
+			/* A walk of the whole store only copies or counts records, so it need not
+			 * be able to interpret them. */
 			if (walk->subtree.len == 0 ||
 			    private_records_are_readable(found->owner, found->node.rrsets)) {
 				status = each(arg, found->owner, &found->node);
@@ -232,7 +233,8 @@ store_pending_below(
 	const struct batch *writing = store->writing;
 	const struct batch *filling = store->filling;
 	size_t max = filling->n_names + (writing == NULL ? 0 : writing->n_names);
-	/* not in the arena: a request may ask for thousands of blocks */
+	/* This array has space for all pending names. Keep it out of the arena, because one request
+	 * may call this for thousands of blocks. */
 	struct blob *names = xmalloc((max + 1) * sizeof *names);
 	size_t n = batch_list(filling, subtree, arena, names);
 	if (writing != NULL)

@@ -35,10 +35,10 @@ MUST_CHECK enum status zstd_file_write(
     struct zstd_file_writer *file, const void *data, size_t len, struct reason *reason);
 
 /*
- * Write the header, sync the file and rename it into place. Always frees
- * `file`.
+ * Write the header, sync the file and rename it into place. Always frees `file`.
  * @param len out: size of the file.
- * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason: it is removed.
+ * @return OK if the file is durable; ERR_IO, ERR_FULL or ERR_BUSY with reason, and the file is then
+ * removed.
  */
 MUST_CHECK enum status zstd_file_finish(
     struct zstd_file_writer *file, const void *header, uint64_t *len, struct reason *reason);
@@ -65,7 +65,7 @@ MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out, const str
 
 /*
  * Read the header of a file.
- * @param len bytes that it must have.
+ * @param len the length that the header must have, in bytes.
  * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status zstd_file_read_header(const struct file_ops *files, const char *path,
@@ -76,7 +76,8 @@ MUST_CHECK enum status zstd_file_read_header(const struct file_ops *files, const
 MUST_CHECK enum status zstd_file_open(struct zstd_file_reader **out, const struct file_ops *files,
     const char *path, struct reason *reason);
 
-/* The same for an unfinished file. @param header_len as in zstd_file_create. */
+/* Like zstd_file_open, but open the unfinished file PATH.new.
+ * @param header_len as in zstd_file_create. */
 MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
     const struct file_ops *files, const char *path, size_t header_len, struct reason *reason);
 
