@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 enum {
-	CONNECT_MS = 1000, /* TCP would retransmit the SYN then anyway */
-	GREET_MS = 5000,   /* for handshake, greeting and request */
+	CONNECT_MS = 1000, /* TCP would retransmit the SYN after this long anyway */
+	GREET_MS = 5000,   /* the timeout for handshake, greeting and request */
 	TURN_RECORDS = 16, /* TLS records per turn, for fairness */
 	PARTIAL_MS = 100,  /* between reports of a partial frame */
 };

@@ -47,7 +47,7 @@ struct connection {
 	struct event readable;
 	struct event writable;
 	struct event deadline;
-	unsigned records_left; /* budget of this turn */
+	unsigned records_left; /* TLS records that this turn may still read */
 	bool has_more;         /* TLS may have buffered input */
 	uint64_t partial_ms;   /* when the next partial frame may be reported */
 	bool is_refused;       /* set by the owner: discard all input */
@@ -60,7 +60,7 @@ struct connection {
 	struct link link;
 
 	/* Set by connection_next: */
-	struct hash key; /* the other end's */
+	struct hash key; /* the other end's key */
 	enum peer_frame type;
 	struct blob body;
 	enum status status;

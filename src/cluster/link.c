@@ -87,8 +87,11 @@ link_close(struct link *link)
 
 /* --- frames */
 
-/* Write the body of a PEER_COMPRESSED frame. @param out body.len bytes.
- * @return its length; 0: the frame is better sent as it is. */
+/*
+ * Write the body of a PEER_COMPRESSED frame.
+ * @param out has space for body.len bytes.
+ * @return the length written, or 0 if the frame is better sent uncompressed.
+ */
 static size_t
 wrap(uint8_t *out, enum peer_frame type, struct blob body)
 {

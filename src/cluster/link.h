@@ -75,7 +75,7 @@ void link_set_timeouts(const struct link *link, enum link_timeouts timeout);
  */
 MUST_CHECK enum status link_dial(int *fd, const struct net_address *address);
 
-/* @return 0: connected; else an errno. */
+/* Return the result of link_dial: 0 if the socket is connected, or else an errno. */
 int link_connected(const struct link *link);
 
 /* Bytes of frames that are not sent yet. */

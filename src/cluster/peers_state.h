@@ -42,7 +42,8 @@ enum address_source {
 struct location {
 	struct peer *peer;
 	struct endpoint endpoint; /* under the peer's mutex; unset: not known */
-	struct resolved resolved; /* its last known addresses, which outlast a resolver's failure */
+	/* The location's last known addresses, which are kept if the resolver fails. */
+	struct resolved resolved;
 	struct resolution *resolution; /* in progress; NULL: none */
 	struct event resolution_done;
 };
@@ -50,14 +51,15 @@ struct location {
 /* One registrar of the cluster. */
 struct peer {
 	struct peers *peers;
-	struct connection *dialing; /* not greeted yet; NULL: none */
+	struct connection *dialing; /* an outbound connection before the greeting, or NULL */
 	struct event redial;
 	uint32_t backoff_ms; /* current backoff */
 	uint64_t up_ms;      /* when it was connected */
 	uint64_t blocked_ms; /* its connections are refused until then */
-	uint64_t logged;     /* failures logged since it was up: a bit for each status */
-	bool is_resolving;   /* dialing waits for the resolver, until redial fires */
-	unsigned n_tried;    /* addresses of the location being dialed */
+	/* A bit for each status of failure that was logged since the peer was last up. */
+	uint64_t logged;
+	bool is_resolving; /* dialing waits for the resolver, until redial fires */
+	unsigned n_tried;  /* how many addresses of the dialed location were tried */
 	struct location location[ADDRESS_SOURCES];
 	/* Written with both mutexes held, so one is enough to read it. */
 	struct peer_entry entry; /* registrar 0: unused */
@@ -68,9 +70,9 @@ struct peer {
 	pthread_mutex_t mutex;
 	struct endpoint reached;    /* the IP address of up[TLS_CLIENT] */
 	enum address_source dialed; /* the location being dialed */
-	bool has_new_address;       /* overridden: dial at once */
+	bool has_new_address;       /* the operator has set an address, so dial at once */
 	struct connection *up[2];   /* by enum tls_side; NULL: none */
-	struct connection *newest;  /* of these; messages are sent over it */
+	struct connection *newest;  /* the newer of `up`; messages are sent over it */
 	struct software software;   /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
@@ -92,7 +94,7 @@ struct peers {
 	struct event wakeup_event;
 	int wakeup; /* signaled by other threads */
 	pthread_t thread;
-	struct unauth_table unauth_table; /* their owners are struct connection */
+	struct unauth_table unauth_table; /* the owner of each entry is a struct connection */
 	struct stream_threads threads;
 	struct peer peer[PEERS_MAX];
 	/* The counters of peers.def that the peers' thread increments: */

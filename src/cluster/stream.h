@@ -23,8 +23,8 @@
 
 enum {
 	STREAM_RESOLVE_MS = 12000, /* allows for two dead servers in resolv.conf */
-	STREAM_DIAL_MS = 5000,     /* connection, handshake and greeting */
-	STREAM_STALL_MS = 30000,   /* without progress */
+	STREAM_DIAL_MS = 5000,     /* the timeout for connection, handshake and greeting */
+	STREAM_STALL_MS = 30000,   /* the timeout without progress */
 };
 
 struct link;
@@ -34,7 +34,7 @@ struct stream;
 struct peer_self {
 	const struct tls *tls;
 	uint8_t cluster[PEER_CLUSTER_LEN];
-	uint32_t registrar; /* own id; 0: none yet, it wants to join */
+	uint32_t registrar; /* our id, or 0 while we are asking to join */
 	uint32_t conf;      /* as in struct software */
 };
 
@@ -53,8 +53,8 @@ struct stream_rpc {
 	const struct peer_target *target;
 	enum peer_frame type; /* one of the RPCs */
 	struct blob request;  /* its body; PEER_FIRST_MAX bytes at most */
-	/* a descriptor that cancels the stream with ERR_CLOSED when it becomes
-	 * readable; -1: none */
+	/* A descriptor that cancels the stream with ERR_CLOSED when it becomes readable, or -1 for
+	 * none. */
 	int stop;
 };
 
@@ -106,14 +106,14 @@ MUST_CHECK enum status stream_receive(
 
 enum stream_kind {
 	STREAM_OWN,       /* this registrar has opened it */
-	STREAM_OF_PEER,   /* another registrar of the cluster */
-	STREAM_OF_JOINER, /* a registrar that wants to join */
+	STREAM_OF_PEER,   /* another registrar of the cluster has opened it */
+	STREAM_OF_JOINER, /* a registrar that wants to join has opened it */
 	STREAM_KINDS
 };
 
 enum { STREAM_THREADS = 18 }; /* the sum of the limits on each kind */
 
-/* @param stop a descriptor: when it is readable, the function must return. */
+/* The function that a stream thread runs. It must return once the descriptor `stop` is readable. */
 typedef void stream_run_fn(void *job, int stop);
 
 struct stream_thread {
@@ -139,10 +139,10 @@ void stream_threads_init(struct stream_threads *threads);
 
 /*
  * Run a function on a thread of its own.
- * @param key of the registrar at the other end.
- * @param job argument of run, which frees it; stays the caller's on failure.
- * @return OK; ERR_BUSY: the limit for this kind is reached, or there is no
- * descriptor; ERR_CLOSED: stream_threads_end was called.
+ * @param key the key of the registrar at the other end.
+ * @param job the argument of `run`, which frees it. On failure it stays the caller's.
+ * @return OK; ERR_BUSY if the limit for this kind is reached, or there is no descriptor; ERR_CLOSED
+ * if stream_threads_end was called.
  */
 MUST_CHECK enum status stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
     const struct hash *key, stream_run_fn *run, void *job);

@@ -96,8 +96,7 @@ on_greeting(struct connection *unauth)
 	bool is_rpc = greeting.purpose == PEER_FOR_RPC;
 	unauth->registrar = greeting.registrar;
 	unauth->has_greeted = true;
-	/* a joining registrar has no id yet; its request carries an
-	 * invitation */
+	/* A joining registrar has no id yet. Its request carries an invitation instead. */
 	if (greeting.registrar == 0 && is_rpc)
 		return true;
 	struct peer *peer = peer_find(peers, greeting.registrar, &unauth->key, &status);
@@ -125,7 +124,7 @@ struct served {
 	uint8_t request[];
 };
 
-/* On a thread of its own. */
+/* Serve an RPC. This runs on a thread of its own. */
 static void
 serve(void *job, int stop)
 {

@@ -43,7 +43,7 @@ acceptor_accept(struct step *step, struct ballot ballot, const struct hash *hash
 	/* P3: one value in one ballot for one slot */
 	ensure(!old->is_set || ballot_compare(ballot, old->ballot) > 0);
 	ensure(value.len > 0 && value.len <= px->space_len);
-	/* the caller's buffer is valid only during the step */
+	/* Copy the value, because the caller's buffer is valid only during the step. */
 	if (value.data != px->space[0])
 		memcpy(px->space[0], value.data, value.len);
 	px->promised = ballot;

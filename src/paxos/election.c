@@ -54,7 +54,7 @@ start_prevote(struct step *step)
 	if (px->membership.n_voters > 1) {
 		struct paxos_message *m = step_message(step, PAXOS_PREVOTE);
 		m->nonce = px->prevote_nonce;
-		/* report a stalled leader */
+		/* Tell the voters which leader we consider stalled. */
 		if (leader_is_banned(px, px->leader_ballot.registrar))
 			m->ballot = px->leader_ballot;
 		step_send_voters(step, 0);
@@ -170,8 +170,7 @@ continue_to_lead(struct step *step)
 		leader_step_down(step);
 		return;
 	}
-	/* a removed leader commits its own removal, then transfers
-	 * leadership */
+	/* A removed leader commits its own removal, then transfers leadership. */
 	if (clock_is_wrong(step) || (!is_voter && paxos_membership_is_committed(px))) {
 		leader_transfer(step, 0);
 		return;
@@ -197,7 +196,7 @@ election_on_timeout(struct step *step)
 		return;
 	}
 	if (px->role == PAXOS_PREPARING && px->now_ms < px->prepared_ms + peer_timeout_ms(px)) {
-		/* promises are still arriving: retransmit the PREPARE */
+		/* Promises may still be arriving, so retransmit the PREPARE. */
 		px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS;
 		proposer_send_prepare(step);
 		return;

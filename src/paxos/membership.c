@@ -85,7 +85,7 @@ membership_set(struct paxos *px, const struct paxos_membership *membership)
 	px->n_peers = n;
 	add_peers(px, membership->voters, membership->n_voters);
 	add_peers(px, membership->learners, membership->n_learners);
-	/* a leader without peers sends no heartbeats; now it may have some */
+	/* A leader without peers sends no heartbeats, but now it may have peers. */
 	if (px->role == PAXOS_LEADER && px->next_ms == UINT64_MAX)
 		px->next_ms = px->now_ms;
 }
@@ -212,7 +212,7 @@ peer_ahead(const struct paxos *px)
 uint64_t
 peer_timeout_ms(const struct paxos *px)
 {
-	/* if our disk is slow, those of the others probably are, too */
+	/* If our disk is slow, those of the others probably are too. */
 	return paxos_is_slow(px) ? (uint64_t)2 * PAXOS_ELECTION_MS : PAXOS_ELECTION_MS;
 }
 

@@ -40,8 +40,7 @@ message_is_valid(const struct paxos *px, const struct paxos_message *m)
 {
 	if (m->from == 0 || m->from == px->registrar)
 		return false;
-	/* all of these rise by one: no cluster gets near the end of their
-	 * range */
+	/* All of these rise by one, so no cluster gets near the end of their range. */
 	if (m->applied_slot >= PAXOS_COUNT_MAX || m->slot >= PAXOS_COUNT_MAX ||
 	    m->ballot.round >= PAXOS_COUNT_MAX || m->run.incarnation >= PAXOS_COUNT_MAX)
 		return false;

@@ -266,7 +266,7 @@ proposer_on_heard(struct step *step, const struct paxos_message *m)
 	const struct paxos *px = step->px;
 	const struct paxos_peer *peer = step->peer;
 
-	/* a voter that names the slot in flight lacks its value */
+	/* A voter that names the slot in flight lacks its value, so send the value again. */
 	if (!is_about_proposal(px, m) || peer->has_accepted || px->now_ms < peer->resend_ms ||
 	    !membership_votes(&px->membership, peer->registrar))
 		return;

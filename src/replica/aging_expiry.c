@@ -16,7 +16,7 @@
 enum {
 	ENDED_MAX = 500,        /* aging periods per request */
 	PAUSE_MS = 10 * 1000,   /* scan interval when idle */
-	RETRY_MS = 3600 * 1000, /* until refused ones are retried */
+	RETRY_MS = 3600 * 1000, /* how long refused entries are skipped */
 };
 
 /* The rules refused a request: bisect to find the offending entry, then skip
@@ -46,7 +46,8 @@ on_done(struct submission *submission)
 		on_refused(expiry, submission->request.n_changes, now_ms);
 	else if (expiry->n_max < ENDED_MAX)
 		expiry->n_max *= 2;
-	/* a block with many entries takes several requests (rules/numbering/entry_expiry.h) */
+	/* Scan again at once, because ending the aging period of a block with many entries takes
+	 * several requests (rules/numbering/entry_expiry.h). */
 	if (submission->status == OK && submission->n_changed > 0)
 		expiry->next_ms = now_ms;
 	submission_destroy(submission);

@@ -19,20 +19,19 @@
 
 struct aging_expiry {
 	uint64_t next_ms; /* next scan; monotonic */
-	unsigned n_max;   /* size of the next request; 0: the maximum */
+	unsigned n_max;   /* the most entries in the next request; 0 means the maximum */
 	bool is_pending;  /* our request is pending */
-	/* Index names: the first in the pending request, and the last that was
-	 * refused. The next request starts after the refused one. */
+	/* These are names in the aging index: the first entry of the pending request, and the last
+	 * entry that the rules refused. The next request starts after the refused one. */
 	struct owner first;
-	struct owner refused; /* len 0: begin with the oldest */
+	struct owner refused; /* if empty, the next request starts with the oldest entry */
 	uint64_t retry_ms;    /* when to clear `refused`; monotonic */
 };
 
 /*
- * Build the next request to submit. Call this about once a second on the
- * leader.
- * @param out NULL: nothing is due.
- * @return OK; as store_walk: the store cannot be read.
+ * Build the next request to submit. Call this about once a second on the leader.
+ * @param out receives the request, or NULL if nothing is due.
+ * @return OK, or an error of store_walk if the store cannot be read.
  */
 MUST_CHECK enum status aging_expiry_next(
     struct aging_expiry *expiry, const struct state_machine *machine, struct submission **out);

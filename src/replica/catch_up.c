@@ -10,8 +10,8 @@
 #include <string.h>
 
 enum {
-	PAUSE_MS = 50,   /* between fetches; doubled after an empty one, */
-	DOUBLED_MAX = 4, /* at most this many times */
+	PAUSE_MS = 50,   /* between fetches; doubled after each empty one */
+	DOUBLED_MAX = 4, /* the pause is doubled at most this many times */
 	/* After this long without a new slot, ask a second registrar. Doubled
 	 * for each fetch in progress. */
 	SILENCE_MS = 500,
@@ -74,7 +74,7 @@ catch_up_note(
 			continue;
 		catch_up->reported[i].registrar = registrar;
 		catch_up->reported[i].slot = slot;
-		/* Only a fetch that brings nothing denies the slot that it has asked for. */
+		/* A voter denies the slot that we asked for only if the fetch brought nothing. */
 		const bool is_empty = slot <= catch_up->fetched_slot;
 		catch_up->reported[i].denied_slot = is_empty ? catch_up->fetched_slot + 1 : 0;
 		catch_up->reported[i].at_ms = clock_mono_ms();

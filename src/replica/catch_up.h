@@ -1,11 +1,9 @@
 /*
- * Decides when, and from whom, to fetch slots that other registrars have
- * applied and this one has not. The caller does the fetching. If a peer is
- * silent or has nothing to send, another is asked.
+ * Decides when, and from whom, to fetch slots that other registrars have applied and this one has
+ * not. The caller does the fetching. If a peer is silent or has nothing to send, another is asked.
  *
- * It also records the last slot that each voter has reported in these fetches,
- * because one registrar's claim must neither move our time nor replace our
- * state. Runs on the engine thread.
+ * This module also records the last slot that each voter has reported in these fetches, because one
+ * registrar's claim must neither move our time nor replace our state. Runs on the engine thread.
  */
 #ifndef REPLICA_CATCH_UP_H
 #define REPLICA_CATCH_UP_H
@@ -17,64 +15,65 @@
 struct catch_up {
 	unsigned n_fetches;       /* in progress */
 	unsigned n_empty_fetches; /* consecutive fetches without a slot */
-	uint64_t fetched_slot;    /* applied when the last fetch began */
-	uint64_t since_ms;        /* a fetch last began or ended; monotonic */
+	uint64_t fetched_slot;    /* our last applied slot when the last fetch began */
+	uint64_t since_ms;        /* when a fetch last began or ended; monotonic */
 	struct {
 		uint32_t registrar;
 		uint64_t slot;
-		uint64_t denied_slot; /* it was asked for this one, and lacks it; 0: none */
+		uint64_t denied_slot; /* the slot that this voter was asked for and lacks, or 0 */
 		uint64_t at_ms;       /* monotonic */
 	} reported[PAXOS_VOTERS_MAX]; /* in the order of the voters */
 };
 
 /*
- * When to begin the next fetch; monotonic. UINT64_MAX: no slot is missing, or
- * enough fetches are under way.
+ * Return when to begin the next fetch, in monotonic ms. The result is UINT64_MAX if no slot is
+ * missing, or if enough fetches are under way.
  * @param progress_ms when a slot was last applied.
  */
 uint64_t catch_up_due_ms(const struct catch_up *catch_up, const struct consensus *consensus,
     uint64_t applied_slot, uint64_t progress_ms);
 
-/* A fetch begins. @return the registrar to ask for the slots after
- * applied_slot. */
+/* Record that a fetch begins. @return the registrar to ask for the slots after applied_slot. */
 uint32_t catch_up_begin(
     struct catch_up *catch_up, const struct consensus *consensus, uint64_t applied_slot);
 
-/* A fetch has ended. */
+/* Record that a fetch has ended. */
 void catch_up_end(struct catch_up *catch_up);
 
 /* Record that a registrar has sent this slot, or reported it as its last. */
 void catch_up_note(struct catch_up *catch_up, const struct consensus *consensus, uint32_t registrar,
     uint64_t slot);
 
-/* Empty fetches until a disconnected voter counts as down: ten seconds. */
+/* A disconnected voter counts as down after this many empty fetches, or about ten seconds. */
 enum { CATCH_UP_RETRIES = 16 };
 
 enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_NOT_DOWN /* not down */ };
 
 /*
- * Whether a slot that we lack may be forged: we and the voters that have not
- * reported it form a quorum.
- * @param voters which of the others count.
+ * Whether a slot that we lack may be forged. That is so if this registrar and the voters that have
+ * not reported the slot form a quorum.
+ * @param voters whether to count all other voters, or only those that are not down.
  */
 bool catch_up_is_unconfirmed(const struct catch_up *catch_up, const struct consensus *consensus,
     uint64_t slot, enum catch_up_voters voters);
 
 enum { CATCH_UP_DENIAL_MS = 20000 }; /* long enough to ask all voters in turn */
 
-/* Whether a slot that we lack is forged: we and the voters that have reported an earlier one as
- * their last, within CATCH_UP_DENIAL_MS, form a quorum. Silence is no denial. */
+/*
+ * Whether a slot that we lack must be forged. That is so if this registrar and the voters that have
+ * denied the slot within CATCH_UP_DENIAL_MS form a quorum. A voter denies a slot by reporting an
+ * earlier one as its last; a silent voter does not count.
+ */
 bool catch_up_is_denied(
     const struct catch_up *catch_up, const struct consensus *consensus, uint64_t slot);
 
 /*
- * Converts replication lag from slots to time, by recording when this registrar
- * first learned of each slot. A single missing slot can hold a port, so a slot
- * count says nothing about how stale the answers are.
+ * Converts replication lag from slots to time, by recording when this registrar first learned of
+ * each slot. A single missing slot can hold a port, so a slot count says nothing about how stale
+ * the answers are.
  *
- * Times come from the monotonic clock, so a wrong wall clock neither raises an
- * alarm nor hides one. An age is a lower bound: it never exceeds the uptime of
- * the process. The engine thread.
+ * Times come from the monotonic clock, so a wrong wall clock neither raises an alarm nor hides one.
+ * An age is a lower bound: it never exceeds the uptime of the process. Runs on the engine thread.
  */
 
 enum { LAG_SAMPLES_MAX = 128 };

@@ -21,7 +21,8 @@ enum {
 	 * of the TSIG fudge. */
 	CLOCK_STEP_MAX_MS = 60 * 1000,
 	CLOCK_PROBATION_MS = 6 * 3600 * 1000,
-	/* consecutive updates; a leader with a wrong clock steps down sooner */
+	/* The other registrars must agree with a jump for this many consecutive updates before we
+	 * follow it. A leader with a wrong clock steps down sooner than that. */
 	CLOCK_AGREEMENTS = 3,
 };
 
@@ -36,10 +37,10 @@ struct clock_guard {
 };
 
 struct clock_state {
-	/* the system clock minus the time in use; 0: it has not jumped */
+	/* The system clock minus the time in use, or 0 if the system clock has not jumped. */
 	int64_t jump_ms;
-	uint64_t probation_ms; /* remaining */
-	bool is_trusted;       /* both are 0: data may expire */
+	uint64_t probation_ms; /* the time left in the probation */
+	bool is_trusted;       /* jump_ms and probation_ms are both 0, so data may expire */
 	bool is_confirmed;     /* trusted, and confirmed by an operator */
 };
 
@@ -51,11 +52,11 @@ void clock_guard_init(struct clock_guard *guard);
 void clock_guard_fini(struct clock_guard *guard);
 
 /*
- * Compare the system clock with the time in use. Call this about once a second.
- * Two kinds of jump count as corrections, which are followed and restart the
- * probation: a jump to the time of the other registrars, and a jump from before
- * the last slot to after it, as on a machine that booted in 1970.
- * @param others_agree with the system clock.
+ * Compare the system clock with the time in use. Call this about once a second. Two kinds of jump
+ * count as corrections, which are followed and restart the probation: a jump to the time of the
+ * other registrars, and a jump from before the last slot to after it, as on a machine that booted
+ * in 1970.
+ * @param others_agree whether the other registrars agree with our system clock.
  * @param slot_ms time of the last slot.
  */
 void clock_guard_update(struct clock_guard *guard, bool others_agree, uint64_t slot_ms);

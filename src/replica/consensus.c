@@ -15,7 +15,7 @@
 
 enum {
 	RETRY_MS = 1000, /* after a write that found no space */
-	/* how long a refused pre-vote implies that others have a leader */
+	/* A refused pre-vote counts for this long as a sign that the others have a leader. */
 	REFUSED_MS = 2 * PAXOS_ELECTION_MS,
 };
 
@@ -105,8 +105,8 @@ hold_output(struct consensus *consensus, const struct paxos_event *event)
 {
 	struct paxos_output *output = &consensus->output;
 
-	/* The event cannot be fed again: it is a message, and counts as
-	 * lost. */
+	/* The event belongs to the caller and cannot be fed again later. If Paxos wanted it again,
+	 * it is a message, and counts as lost. */
 	consensus->event = NULL;
 	consensus->is_again = false;
 	consensus->deadline_ms = is_waiting(consensus) ? clock_mono_ms() + RETRY_MS : UINT64_MAX;
@@ -230,8 +230,8 @@ note_leader(struct consensus *consensus, const struct paxos_event *event)
 	const struct paxos *px = &consensus->px;
 	const struct paxos_message *m = event->message;
 
-	/* the leader's long message is a proposal, and heartbeats wait behind
-	 * it */
+	/* A long message from the leader is a proposal. The heartbeats that would announce its slot
+	 * are queued behind it. */
 	if (event->kind == PAXOS_PARTIAL && event->from == px->leader)
 		consensus->proposed_slot = px->state.slot + 1;
 	if (event->kind != PAXOS_RECEIVE)

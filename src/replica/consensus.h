@@ -31,11 +31,11 @@ typedef void consensus_send_fn(void *arg, uint32_t to, const struct paxos_messag
 struct consensus {
 	struct paxos px;
 	struct journal *journal;
-	uint8_t *space;          /* two values, for px; owned */
+	uint8_t *space;          /* px's two buffers for values; owned */
 	consensus_send_fn *send; /* NULL: there are no other registrars */
 	void *arg;
 	uint64_t deadline_ms; /* when px wants a TIMEOUT; monotonic */
-	uint64_t newest_slot; /* applied by others, not here; 0: none */
+	uint64_t newest_slot; /* the newest slot that others have applied and we lack, or 0 */
 	uint32_t newest_at;   /* a registrar that has applied it */
 	/* The leader's wall clock minus our monotonic clock, so that a jump of
 	 * our wall clock does not move it. */
@@ -48,24 +48,22 @@ struct consensus {
 	uint64_t refused_ms;
 	uint32_t connected[PAXOS_PEERS_MAX];
 	unsigned n_connected;
-	/* while an event is processed: */
+	/* The state of the event that is being processed. */
 	bool is_busy;
-	const struct paxos_event *event; /* NULL: it cannot be fed again */
+	const struct paxos_event *event; /* NULL if the event cannot be fed to px again */
 	struct paxos_output output;
-	uint64_t write_seq; /* durable, but px has not been told; 0: none */
+	uint64_t write_seq; /* a durable write that px has not been told of yet, or 0 */
 	bool is_again;      /* px wants the event a second time */
-	/* writing: */
+	/* The state of writing to the journal. */
 	bool is_paused; /* the disk is nearly full; the caller sets this */
-	/* ERR_FULL, ERR_BUSY: `output` is waiting to be written. Other errors
-	 * last until a restart: a sync has failed (ERR_IO), or consensus_stop
-	 * was called. */
+	/* After ERR_FULL or ERR_BUSY, `output` is waiting to be written. Other errors last until a
+	 * restart: either a sync has failed (ERR_IO), or consensus_stop was called. */
 	enum status write_status;
 	struct reason write_reason;
 	bool has_disk_failed; /* see consensus_fail */
-	uint8_t *held;        /* a value in that output; owned */
-	/* Why this registrar has permanently stopped voting and only follows
-	 * the cluster; empty: it votes. The caller sets this when px reports
-	 * lost state. */
+	uint8_t *held;        /* a copy of the learnt value in a waiting `output`; owned */
+	/* Why this registrar has permanently stopped voting and only follows the cluster, or empty
+	 * if it still votes. The caller sets this when px reports lost state. */
 	struct reason lost_vote_reason;
 	struct histogram write_us; /* journal latency; any thread may read it */
 };
@@ -80,30 +78,30 @@ struct paxos_event consensus_event(enum paxos_event_kind kind);
  */
 bool consensus_can_write(const struct consensus *consensus);
 
-/* The known leader; 0: none, or this registrar cannot write. */
+/* Return the leader's id, or 0 if no leader is known or this registrar cannot write. */
 uint32_t consensus_leader(const struct consensus *consensus);
 
-/* The leader that other voters follow but this registrar cannot reach; 0: there
- * is no sign of one. */
+/* Return the leader that other voters follow but this registrar cannot reach, or 0 if there is no
+ * sign of one. */
 uint32_t consensus_unheard_leader(const struct consensus *consensus);
 
 /* The last slot that is known to be chosen or proposed. */
 uint64_t consensus_last_slot(const struct consensus *consensus);
 
 /*
- * Process an event until a slot is chosen, or to its end.
- * @param chosen out: apply it, then call consensus_applied. It is valid until
- * that call. NULL: the event is processed.
- * @return OK; as paxos_step: the event was refused, nothing has changed;
- * ERR_DIVERGED with reason: its state is wrong; end the process.
+ * Process an event until a slot is chosen, or until nothing is left to do.
+ * @param chosen out: the chosen value, or NULL if the event is fully processed. Apply the value,
+ * then call consensus_applied. It is valid until that call.
+ * @return OK; an error of paxos_step if the event was refused, in which case nothing has changed;
+ * ERR_DIVERGED, with reason, if this registrar's state is wrong and the process must exit.
  */
 MUST_CHECK enum status consensus_receive(struct consensus *consensus,
     const struct paxos_event *event, const struct paxos_chosen **chosen, struct reason *reason);
 
 /*
- * The chosen slot has been applied: continue with the event.
- * @param state after the slot.
- * @param membership after the slot; NULL: unchanged.
+ * Continue with the event after the chosen slot has been applied.
+ * @param state the state after the slot.
+ * @param membership the membership after the slot, or NULL if it is unchanged.
  * @return as consensus_receive.
  */
 MUST_CHECK enum status consensus_applied(struct consensus *consensus,
@@ -134,8 +132,8 @@ void consensus_note_clock(struct consensus *consensus, const struct paxos_event 
  * median of all clocks; a follower uses the leader's. */
 uint64_t consensus_clock_ms(const struct consensus *consensus);
 
-/* Whether our system clock agrees with the time that the other registrars use.
- * They ignore a clock that has jumped, so if all clocks jump, none agrees. */
+/* Whether our system clock agrees with the time that the other registrars use. A registrar ignores
+ * a jump of its own clock, so if all system clocks jump together, this is false everywhere. */
 bool consensus_others_agree(const struct consensus *consensus);
 
 /* A connection to a registrar was made, or has ended. */

@@ -19,18 +19,18 @@ struct expiry_hold {
 	pthread_mutex_t mutex;
 	struct {
 		uint64_t end_minute; /* since 1970 */
-		uint64_t after_slot; /* the lowest of the holds that end then */
+		uint64_t after_slot; /* the lowest slot among the holds that end in that minute */
 	} ring[EXPIRY_HOLD_MINUTES];
 };
 
-/* Begin without holds; free the mutex. */
+/* Initialize with no holds, and free the mutex, respectively. */
 void expiry_hold_init(struct expiry_hold *hold);
 void expiry_hold_fini(struct expiry_hold *hold);
 
 /* Hold all changesets after a slot. @param now_ms since 1970. */
 void expiry_hold_renew(struct expiry_hold *hold, uint64_t after_slot, uint64_t now_ms);
 
-/* The last slot that may expire; UINT64_MAX: nothing is held. */
+/* Return the last slot that may expire, or UINT64_MAX if nothing is held. */
 uint64_t expiry_hold_limit(struct expiry_hold *hold, uint64_t now_ms);
 
 #endif

@@ -46,7 +46,7 @@ fair_share_charge(
 	if (fair_share->accounts[at].account != account)
 		fair_share->accounts[at].resume_ms = 0;
 	fair_share->accounts[at].account = account;
-	/* use the debt before this request: one slow request is not abuse */
+	/* Judge by the debt before this request, because one slow request is not abuse. */
 	bool must_pause = paid_ms > now_ms + FAIR_SHARE_BURST_MS &&
 	    spent_ms >= FAIR_SHARE_SLOW_MS && now_ms < fair_share->others_until_ms + spent_ms;
 	paid_ms += spent_ms * FAIR_SHARE_DIVISOR;

@@ -35,10 +35,10 @@ enum {
 	FAIR_SHARE_DIVISOR = 4,       /* one carrier's share of the time: 1/4 */
 	FAIR_SHARE_BURST_MS = 200,    /* debt allowed without yielding */
 	FAIR_SHARE_DEBT_MS = 10000,   /* maximum debt */
-	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
-	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_TIMEOUT_MS */
-	FAIR_SHARE_OTHERS_MS = 2000,  /* another client counts as active */
-	FAIR_SHARE_ACCOUNTS_MAX = 16, /* the lowest debt is evicted */
+	FAIR_SHARE_SLOW_MS = 25,      /* a request this slow can get its account paused */
+	FAIR_SHARE_PAUSE_MS = 750,    /* the longest pause: half of UPDATE_TIMEOUT_MS */
+	FAIR_SHARE_OTHERS_MS = 2000,  /* how long a sender counts as active */
+	FAIR_SHARE_ACCOUNTS_MAX = 16, /* beyond this, the lowest debt is evicted */
 };
 
 struct fair_share {
@@ -47,9 +47,9 @@ struct fair_share {
 		uint64_t paid_ms;   /* when the debt is paid off; monotonic */
 		uint64_t resume_ms; /* when its pause ends; monotonic */
 	} accounts[FAIR_SHARE_ACCOUNTS_MAX];
-	uint64_t last_account;    /* of the last request */
-	uint64_t last_until_ms;   /* it counts as active until then */
-	uint64_t others_until_ms; /* the same for the sender before it */
+	uint64_t last_account;    /* the sender of the last request */
+	uint64_t last_until_ms;   /* that sender counts as active until this time */
+	uint64_t others_until_ms; /* the same time, for the sender before that one */
 };
 
 /* Charge an account for a request that ran for spent_ms and ended at now_ms.
@@ -57,8 +57,8 @@ struct fair_share {
 void fair_share_charge(
     struct fair_share *fair_share, uint64_t account, uint64_t spent_ms, uint64_t now_ms);
 
-/* When the pause of an account ends; monotonic. Not in the future if it has
- * none. */
+/* Return when an account's pause ends, in monotonic ms. If the account is not paused, the result is
+ * not in the future. */
 uint64_t fair_share_resume_ms(const struct fair_share *fair_share, uint64_t account);
 
 /* Whether a request must yield to others. */

@@ -14,7 +14,7 @@
 enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
-	TRANSACTION_BYTES = 64, /* its time, sender, position and action */
+	TRANSACTION_BYTES = 64, /* a transaction's time, sender, position and action */
 	COPIES = 2,             /* an event is stored in its entry and in an index */
 	ENTRIES = 2 * HISTORY_QUOTA_SETS * HISTORY_QUOTA_WAYS,
 };

@@ -26,22 +26,27 @@
 enum {
 	HISTORY_QUOTA_SETS = 2048,
 	HISTORY_QUOTA_WAYS = 8,
-	/* bytes of changesets a day: */
+	/* These quotas are in bytes of changesets per day. */
 	HISTORY_QUOTA_SUBSCRIBER = 64 * 1024,
-	HISTORY_QUOTA_WASTE_MIN = 4 * 1024 * 1024, /* however full the disk */
+	/* A carrier may waste this much, however full the disk is. */
+	HISTORY_QUOTA_WASTE_MIN = 4 * 1024 * 1024,
 };
 
 /* What an account has used in about a day. */
 struct daily_usage {
-	uint64_t history_bytes; /* of disk, for its events */
-	uint64_t written_bytes; /* of changesets, for requests with an effect */
-	uint64_t wasted_bytes;  /* the same for refusals, dry runs and no-ops */
+	uint64_t history_bytes; /* disk space used by its events */
+	uint64_t written_bytes; /* changeset bytes of requests that had an effect */
+	uint64_t wasted_bytes;  /* changeset bytes of refusals, dry runs and no-ops */
 };
 
 struct history_quota;
 
-/* @param seed random. @param n_pending_max charges between two commits.
- * @return never NULL. */
+/*
+ * Create the counters.
+ * @param seed a random number, for hashing.
+ * @param n_pending_max the most charges between two commits.
+ * @return never NULL.
+ */
 struct history_quota *history_quota_create(uint64_t seed, size_t n_pending_max);
 
 /* Free the counters. NULL is allowed. */
@@ -51,8 +56,11 @@ void history_quota_destroy(struct history_quota *quota);
  * monotonic. */
 void history_quota_advance(struct history_quota *quota, uint64_t now_ms);
 
-/* Whether a validated request must be refused for now. A subscriber's lock or
- * cancellation never is. @param disk_free bytes. */
+/*
+ * Whether a validated request must be refused for now. A subscriber's request to lock a number or
+ * cancel a port is never refused.
+ * @param disk_free in bytes.
+ */
 bool history_quota_throttles(const struct history_quota *quota, const struct request *request,
     const struct outcome *outcome, uint64_t disk_free);
 

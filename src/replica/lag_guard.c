@@ -14,7 +14,7 @@ lag_guard_on_heartbeat(struct lag_guard *guard, uint64_t slot)
 void
 lag_guard_on_follower(struct lag_guard *guard, uint64_t slot)
 {
-	/* one that is behind too says nothing about the leader's slot */
+	/* A follower that is itself behind tells us nothing about the leader's slot. */
 	if (slot > guard->applied_slot && slot >= guard->leader_slot)
 		lag_guard_on_heartbeat(guard, slot);
 }
@@ -38,7 +38,8 @@ lag_guard_on_snapshot(struct lag_guard *guard, uint64_t n_names)
 void
 lag_guard_tick(struct lag_guard *guard, const struct engine_status *status, uint64_t now_ms)
 {
-	/* Under load a slot is always in flight, so those of the last tick are enough. */
+	/* Under load a slot is always in flight, so it is enough to have applied the slots that the
+	 * leader had at the last tick. */
 	const bool has_caught_up = status->slot_applied >= guard->wanted_slot;
 	/* A faulty registrar must not silence the others by claiming slots that do not exist. */
 	const bool knows_better = status->has_all_slots && engine_status_is_fresh(status, now_ms);

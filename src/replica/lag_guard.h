@@ -1,12 +1,12 @@
 /*
- * Decides when a registrar is left behind: it hears a leader that has later
- * slots, and has applied none for a minute. It then stops answering, so that
- * resolvers ask the others instead of getting a losing carrier's routes.
+ * Decides when a registrar is left behind: it hears a leader that has later slots, and has applied
+ * none for a minute. It then stops answering, so that resolvers ask the others instead of getting a
+ * losing carrier's routes.
  *
- * The cause does not matter. The disk may be full, broken or hung, a slot may not
- * fit into memory, or a link may drop large packets. Only signs of a leader keep
- * a member silent, and a leader has a quorum and answers queries. So however many
- * disks fail, the cluster as a whole goes on answering.
+ * The cause does not matter. The disk may be full, broken or hung, a slot may not fit into memory,
+ * or a link may drop large packets. A member stays silent only while it sees signs of a leader, and
+ * a leader has a quorum and answers queries. So however many disks fail, the cluster as a whole
+ * goes on answering.
  *
  * It reads no clock and takes no lock. replica/service/cluster_lag.c drives it.
  */
@@ -26,14 +26,14 @@ enum {
 /* Initialize to zero. Seconds are counted in ticks, so that a process that was
  * suspended gets its minute to catch up. */
 struct lag_guard {
-	uint64_t leader_slot;  /* applied by the sender of the last heartbeat */
-	unsigned heard_s;      /* for which that heartbeat still counts */
-	bool is_removed;       /* a majority has said so since that heartbeat */
+	uint64_t leader_slot;  /* the last slot that the sender of the last heartbeat had applied */
+	unsigned heard_s;      /* seconds for which that heartbeat still counts */
+	bool is_removed;       /* since that heartbeat, a majority has said that we were removed */
 	uint64_t wanted_slot;  /* leader_slot at the last tick */
-	uint64_t applied_slot; /* ours at the last tick */
-	uint64_t n_names;      /* the most that the fetch of a snapshot has reached */
-	unsigned stuck_s;      /* behind a leader, since the last progress */
-	bool is_stale;         /* was stuck too long, and has not caught up since */
+	uint64_t applied_slot; /* our last applied slot at the last tick */
+	uint64_t n_names;      /* the most names that any snapshot fetch has received */
+	unsigned stuck_s;      /* seconds spent behind a leader without progress */
+	bool is_stale;         /* we were stuck for too long, and have not caught up since */
 };
 
 /* A heartbeat has arrived. @param slot the last that its sender has applied. */
@@ -43,16 +43,17 @@ void lag_guard_on_heartbeat(struct lag_guard *guard, uint64_t slot);
  * leader that joined after we got stuck, and whose key we therefore refuse. */
 void lag_guard_on_follower(struct lag_guard *guard, uint64_t slot);
 
-/* A majority says that we were removed. So we lack a slot, and no more heartbeats will come. An
- * engine that works draws its own conclusion sooner (engine_on_removed). */
+/* Record that a majority says we were removed. That means that we lack a slot, and that no more
+ * heartbeats will come. If the engine still works, it reacts sooner (engine_on_removed). */
 void lag_guard_on_removed(struct lag_guard *guard);
 
-/* The fetch of a snapshot has reached so many names. More than ever before is progress. */
+/* Record how many names a snapshot fetch has received. Only a count higher than any before it is
+ * progress. */
 void lag_guard_on_snapshot(struct lag_guard *guard, uint64_t n_names);
 
 /*
  * Call this once a second.
- * @param status the engine's newest, which is old if the engine hangs.
+ * @param status the engine's latest status, which is old if the engine hangs.
  * @param now_ms monotonic.
  */
 void lag_guard_tick(struct lag_guard *guard, const struct engine_status *status, uint64_t now_ms);
@@ -60,7 +61,7 @@ void lag_guard_tick(struct lag_guard *guard, const struct engine_status *status,
 /* Whether the registrar must not answer queries now. */
 bool lag_guard_is_left_behind(const struct lag_guard *guard);
 
-/* Add the verdict to the engine's status, and the lag that a stopped engine cannot see. */
+/* Set is_left_behind in the engine's status, and add the lag that a stopped engine cannot see. */
 void lag_guard_report(const struct lag_guard *guard, struct engine_status *status);
 
 #endif

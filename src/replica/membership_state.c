@@ -8,7 +8,7 @@
 #include "dns/rdata.h"
 #include "model/soa.h"
 
-/* A week, even if the SOA says more. */
+/* The zone expires after at most a week, even if the SOA allows more. */
 static const uint64_t EXPIRE_MAX_MS = (uint64_t)7 * 86400 * 1000;
 
 enum status
@@ -142,10 +142,11 @@ find_membership_state(struct membership_state *membership_state,
 		records->quorum_ms = now_ms;
 		return ENGINE_CURRENT;
 	}
-	/* Without the file, the last slot is the last sign of a quorum. */
+	/* If no time was saved, the last slot is the last sign of a quorum. */
 	if (records->quorum_ms == 0)
 		records->quorum_ms = machine->at.time_ms < now_ms ? machine->at.time_ms : now_ms;
-	/* A longer EXPIRE among the missing slots does not end the expiry. */
+	/* An expired zone stays expired until we have caught up, even if a slot that we apply on
+	 * the way raises EXPIRE. */
 	if (membership_state->now == ENGINE_EXPIRED ||
 	    now_ms > records->quorum_ms + expire_ms(machine))
 		return ENGINE_EXPIRED;

@@ -17,11 +17,14 @@
 
 struct membership_state {
 	struct peer_records records;          /* also in a file, for the next start */
-	uint32_t removed_by[PAXOS_PEERS_MAX]; /* say that we were removed */
+	uint32_t removed_by[PAXOS_PEERS_MAX]; /* the peers that say we were removed */
 	unsigned n_removed_by;
 	uint64_t wall_ms;      /* wall clock minus monotonic, at the last update */
-	uint64_t missing_slot; /* the leader's, at the last update; 0: none */
-	bool is_keeping_up;    /* has caught up, and no slot was missing at two updates since */
+	uint64_t missing_slot; /* the leader's slot that we lacked at the last update, or 0 */
+	/*
+	 * We have caught up, and since then no slot has stayed missing from one update to the next.
+	 */
+	bool is_keeping_up;
 	enum engine_membership_state now;
 };
 
@@ -40,10 +43,10 @@ bool membership_state_is_removed(const struct membership_state *membership_state
     const struct registrar_table *members, uint32_t registrar);
 
 /*
- * Registrar `by` says that this one was removed. One could be wrong, so a
- * majority of the other voters known here has to say it. If this registrar is
- * ENGINE_EXPIRED all of them may have left, and one is enough.
- * @return whether it counts as removed now.
+ * Record that registrar `by` says this one was removed. A single registrar could be wrong, so a
+ * majority of the other voters known here has to say it. But if this registrar is ENGINE_EXPIRED,
+ * most of those may have left the cluster, so one is enough.
+ * @return whether this registrar now counts as removed.
  */
 bool membership_state_on_removed(struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar, uint32_t by);

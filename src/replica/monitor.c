@@ -14,7 +14,7 @@
 enum {
 	HYSTERESIS_DIVISOR = 8,   /* hysteresis: see monitor_is_low */
 	STORE_WRITES = 2,         /* the store writes each byte twice: log and pages */
-	IMAGE_SPARE_DIVISOR = 10, /* of the image should be free */
+	IMAGE_SPARE_DIVISOR = 10, /* this fraction of the image should be free */
 	LEADERLESS_CHECKS = 5,    /* longer than an election */
 	AGAIN_MS = 60000,         /* log interval while writes fail */
 };
@@ -94,7 +94,7 @@ monitor_check_disk(struct monitor *monitor)
 
 /* --- edge detection */
 
-/* Store a condition. @return whether it has just begun. */
+/* Store the current value of a condition. @return whether it has just become true. */
 static bool
 begins(bool *is_so, bool now)
 {
@@ -138,7 +138,7 @@ check_largest(struct monitor *monitor, const struct image_usage *usage)
 		log_event(LOG_QUOTA_EXCEEDED, LOG_FIELDS(fields));
 	}
 	const uint64_t used = largest->bytes + largest->private_bytes;
-	/* Once no space is left, disk-low says so. */
+	/* Once no space is left, the log event disk-low reports that instead. */
 	if (space > 0 && begins(&monitor->is_disk_tight, used > space / QUOTA_DISK)) {
 		const struct log_field fields[] = {
 			log_text("directory", monitor->dir->path),
@@ -187,7 +187,8 @@ monitor_check(struct monitor *monitor, bool is_member)
 	    monitor->clock_guard, consensus_others_agree(consensus), monitor->machine->at.time_ms);
 	monitor->clock = clock_guard_state(monitor->clock_guard);
 	check_clocks(monitor);
-	/* Without a leader, nobody can say that a proposal was abandoned. */
+	/* A lower slot would mean that a proposal was abandoned, which we cannot know without a
+	 * leader. In that case keep the samples that we have. */
 	uint64_t slot = consensus_last_slot(consensus);
 	if (consensus_leader(consensus) != 0 ||
 	    lag_age_ms(&monitor->lag, slot, clock_mono_ms()) == 0)

@@ -25,20 +25,20 @@ struct monitor {
 	bool is_disk_low;
 	uint64_t logged_ms; /* last log of a write failure; monotonic */
 	bool is_image_low;
-	struct image_carrier largest; /* as of the last check */
+	struct image_carrier largest; /* the largest carrier, as of the last check */
 	bool is_largest_full;         /* that carrier has used up its quota of memory */
 	bool is_disk_tight;           /* too little disk space is left for that carrier */
 	bool is_ahead;                /* the last slot is dated in the future */
 	bool is_skewed;               /* our clock differs from the cluster's */
-	bool is_slow;                 /* the disk */
-	uint32_t leader;              /* last logged; 0: none */
+	bool is_slow;                 /* the disk is slow */
+	uint32_t leader;              /* the leader that was last logged, or 0 */
 	unsigned n_leaderless;        /* checks in a row without a leader */
-	uint64_t n_leaders;           /* that were logged */
+	uint64_t n_leaders;           /* how many new leaders were logged */
 	struct lag lag;
-	/* at the last check: */
+	/* These are the results of the last check. */
 	struct clock_state clock;
 	int64_t skew_ms;   /* the cluster's clock minus ours; 0: not known */
-	uint64_t ahead_ms; /* of the last slot, against the cluster's clock */
+	uint64_t ahead_ms; /* how far the last slot is ahead of the cluster's clock */
 };
 
 /*
@@ -49,8 +49,10 @@ struct monitor {
  */
 bool monitor_is_low(bool was_low, uint64_t free_bytes, uint64_t needed_bytes);
 
-/* Check everything except the disk's space. Call this about once a second.
- * @param is_member of a cluster, so that there should be a leader. */
+/*
+ * Check everything except disk space. Call this about once a second.
+ * @param is_member whether this registrar belongs to a cluster, and so should have a leader.
+ */
 void monitor_check(struct monitor *monitor, bool is_member);
 
 /* Check the disk space. @return whether changes may be accepted. */

@@ -9,7 +9,7 @@
 
 enum {
 	IN_FLIGHT_MAX = 64, /* requests */
-	NUMBERS_MAX = 1000, /* in their orders; the last one may exceed it */
+	NUMBERS_MAX = 1000, /* numbers in the orders in flight; the last order may exceed this */
 	HEARTBEAT_MS = 4 * 60 * 1000,
 	PAUSE_MS = 5 * 1000, /* after a request has failed */
 };
@@ -18,8 +18,8 @@ struct scan {
 	struct order_timer *timer;
 	struct store *store;
 	struct arena arena;
-	struct blob targets; /* the subtree of what the timers belong to */
-	uint64_t now_ms;     /* on the clock of the subtree */
+	struct blob targets; /* the subtree with the orders or logs that the timers belong to */
+	uint64_t now_ms;     /* on the clock that these timers use: wall time or uptime */
 };
 
 /* Note the order of a timer that has run out. ERR_CLOSED ends the walk. */
@@ -32,13 +32,16 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 	struct action id;
 	uint64_t time_ms;
 
-	(void)stored; /* a pending change may have stopped the timer */
+	/* Ignore the walk's copy and read the timer again below, because a change that is not yet
+	 * written may have stopped it. */
+	(void)stored;
 	if (!order_timer_read(&time_ms, &id, owner))
 		return OK;
 	if (time_ms > scan->now_ms || timer->n_due == ORDER_TIMER_BACKLOG)
 		return ERR_CLOSED;
 	enum status status = store_get(scan->store, owner, &scan->arena, &node);
-	/* timers that a dishonest registrar left must not fill the backlog */
+	/* Skip a timer without an order. A dishonest registrar could otherwise fill the backlog
+	 * with such timers. */
 	const struct owner order = order_owner(scan->targets, &id);
 	if (status == OK && node.rrsets.len > 0)
 		status = store_get(scan->store, owner_blob(&order), &scan->arena, &node);
@@ -122,7 +125,8 @@ on_done(struct submission *submission)
 	submission_destroy(submission);
 }
 
-/* Queue a tick. @param id NULL: it only advances the uptime. */
+/* Queue a tick: a request that applies an order's timers. If id is NULL, the tick only advances the
+ * uptime. */
 static void
 add_tick(struct order_timer *timer, const struct action *id, struct queue *out)
 {
@@ -167,7 +171,8 @@ order_timer_next(struct order_timer *timer, struct store *store, struct queue *o
 	while (timer->next < timer->n_due && timer->n_in_flight < IN_FLIGHT_MAX &&
 	    n_numbers < NUMBERS_MAX) {
 		const struct action *id = &timer->due[timer->next++];
-		/* the tick of a closed order erases its file */
+		/* Send the tick even if the order cannot be loaded: for a closed order, the tick
+		 * erases its file. */
 		if (order_load(&order, &source, id) == OK)
 			n_numbers += order.size;
 		add_tick(timer, id, out);

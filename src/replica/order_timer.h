@@ -20,9 +20,9 @@ enum { ORDER_TIMER_BACKLOG = 16384 };
 struct order_timer {
 	struct action due[ORDER_TIMER_BACKLOG];
 	unsigned n_due;
-	unsigned next; /* the first of them that is not submitted */
+	unsigned next; /* the index of the first order in `due` that is not submitted yet */
 	unsigned n_in_flight;
-	bool wants_heartbeat; /* to keep the uptime running */
+	bool wants_heartbeat; /* an empty tick is due, to advance the order book's uptime */
 	uint64_t scan_ms;     /* no scan before this time; monotonic */
 };
 

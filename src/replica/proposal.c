@@ -54,7 +54,8 @@ is_plausible(const struct state_machine *machine, const struct paxos *px,
 
 	snprintf(name, sizeof name, "%.*s", (int)proposer.len, (const char *)proposer.data);
 	const struct registrar *named = registrar_find(&machine->members, name);
-	/* a leader accepts its own value before it sends it */
+	/* The proposer must be a voter. It can be this registrar only if we have accepted a value
+	 * for the slot, because a leader accepts its own value before sending it. */
 	if (named == NULL || named->record.state != REGISTRAR_VOTER ||
 	    (named->record.id == px->registrar && !has_accepted)) {
 		log_value(LOG_VALUE_REFUSED, machine, m->from,
@@ -73,14 +74,15 @@ check_accept(struct state_machine *machine, const struct paxos *px, struct paxos
 	struct changeset_header header;
 
 	enum status status = proposal_check_value(machine, m->from, m->slot, m->value, &header);
-	if (status == ERR_NEWER) /* DIFFERS would tell the leader that it is corrupt */
+	if (status == ERR_NEWER) /* ignore it: DIFFERS would tell the leader that it is corrupt */
 		return status;
 	if (status != OK && status != ERR_DIVERGED)
 		return ERR_BAD_VALUE;
 	m->previous = header.previous;
 	m->digest = digest_hash(&header.before);
 	m->time_ms = header.time_ms;
-	/* Let Paxos answer DIFFERS, as to a value for another state. */
+	/* Spoil the digest, so that Paxos answers DIFFERS, as it does to a value that builds on
+	 * another state. */
 	if (status == ERR_DIVERGED ||
 	    (m->slot == machine->at.slot + 1 && digest_equal(&header.before, &machine->at.digest) &&
 		!is_plausible(machine, px, m, header.proposer)))
@@ -97,8 +99,10 @@ proposal_check(struct state_machine *machine, const struct paxos *px, struct pax
 		return check_accept(machine, px, m);
 	if (!m->accepted.is_set)
 		return OK;
-	/* A PROMISE. Its value may have been chosen, so a registrar that cannot
-	 * re-propose it must not become the leader: ignore the promise. */
+	/*
+	 * The message is a PROMISE with an accepted value. That value may have been chosen, so a
+	 * registrar that cannot re-propose it must not become the leader, and ignores the promise.
+	 */
 	enum status status =
 	    proposal_check_value(machine, m->from, m->accepted.slot, m->accepted.value, &header);
 	m->accepted.digest = digest_hash(&header.before);

@@ -23,10 +23,11 @@ struct reconfigure {
 };
 
 /*
- * The next request to submit.
- * @param caught_up_slot a registrar that has applied it counts as caught up:
- * the slot applied about a second ago; 0: not known.
- * @param out NULL: there is nothing to change. @return OK; as store_get.
+ * Build the next request to submit.
+ * @param caught_up_slot the slot that was applied about a second ago, or 0 if unknown. A registrar
+ * that has applied it counts as caught up.
+ * @param out receives the request, or NULL if there is nothing to change.
+ * @return OK, or an error of store_get.
  */
 MUST_CHECK enum status reconfigure_next(struct reconfigure *reconfigure,
     const struct state_machine *machine, const struct consensus *consensus,

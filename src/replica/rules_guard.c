@@ -1,6 +1,7 @@
 /*
- * Runs the rules in check_try. They get a copy of their environment, each of whose functions
- * suspends that while it calls the original. Runs on the engine thread, and on those of imports.
+ * Runs the rules inside check_try, which traps failed assertions. The rules get a copy of their
+ * environment. Each function of that copy suspends the trap while it calls the original. Runs on
+ * the engine thread, and on the threads of imports.
  */
 #include "replica/rules_guard.h"
 

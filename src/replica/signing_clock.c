@@ -11,7 +11,7 @@
 #include "replica/submission.h"
 
 enum {
-	STEP_NAMES = 10000, /* re-signed per step; at least one bucket */
+	STEP_NAMES = 10000, /* names re-signed per step, but at least one bucket */
 	STEP_MS = 10 * 1000,
 	STALLED_MS = 3600 * 1000, /* log interval while stalled */
 };
@@ -52,6 +52,6 @@ signing_clock_next(
 	submission->done = on_done;
 	submission->arg = clock;
 	clock->is_behind = now > signing->clock + order.n_ticks;
-	clock->next_ms = UINT64_MAX; /* until it is done */
+	clock->next_ms = UINT64_MAX; /* no further request until this one is done */
 	return submission;
 }

@@ -108,7 +108,7 @@ forward_result_write(struct arena *arena, const struct forward_result *result)
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
-/* @return false unless it is a number, a block, or all zeros. */
+/* Read a subject. @return false unless it is a number, a block, or all zeros. */
 static bool
 read_subject(struct reader *r, struct subject *out)
 {
@@ -123,7 +123,7 @@ read_subject(struct reader *r, struct subject *out)
 	return is_block == 0 || (is_block == 1 && tn_count(tn) > 0);
 }
 
-/* @return false unless there are none, or the valid events of a dry run. */
+/* Read the events. @return false unless there are none, or they are valid events of a dry run. */
 static bool
 read_events(struct reader *r, struct outcome *out)
 {
@@ -198,6 +198,6 @@ forward_result_read(struct arena *arena, struct forward_result *out, struct blob
 	out->n_changed = read_u32(&r);
 	if (r.bad || out->tag == 0)
 		return ERR_MALFORMED;
-	out->status = (enum status) - (int)status; /* may be a new one */
+	out->status = (enum status) - (int)status; /* may be unknown to us */
 	return read_outcome(arena, &r, &out->outcome);
 }

@@ -30,7 +30,7 @@
 enum { SOFTWARE_VERSION_MAX = 31 }; /* bytes */
 
 struct software {
-	char version[SOFTWARE_VERSION_MAX + 1]; /* "": it is not connected */
+	char version[SOFTWARE_VERSION_MAX + 1]; /* "" if the registrar is not connected */
 	struct version_range range;
 	uint32_t conf; /* conf_fingerprint; 0: not announced */
 };
@@ -73,9 +73,11 @@ size_t greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting
  * not overlap. */
 MUST_CHECK enum status greeting_read(struct greeting *out, struct blob body);
 
-/* Decode a REFUSAL.
- * @return for the refusals in the order of enum peer_refusal: ERR_NOT_OURS,
- * ERR_REFUSED, ERR_NEWER, ERR_BUSY, ERR_STALE; otherwise ERR_MALFORMED. */
+/*
+ * Decode a REFUSAL.
+ * @return the status that stands for the refusal. In the order of enum peer_refusal, these are
+ * ERR_NOT_OURS, ERR_REFUSED, ERR_NEWER, ERR_BUSY and ERR_STALE. Any other body gives ERR_MALFORMED.
+ */
 MUST_CHECK enum status refusal_read(struct blob body);
 
 /* Decode the first frame of the other side after our own greeting.
@@ -84,7 +86,7 @@ MUST_CHECK enum status refusal_read(struct blob body);
 MUST_CHECK enum status greeting_read_answer(
     struct greeting *out, enum peer_frame type, struct blob body);
 
-/* Explain a result of refusal_read; other values as status_text. */
+/* Explain a result of refusal_read. Any other status gets its status_text. */
 const char *refusal_text(enum status status);
 
 /* The refusal that refusal_read decodes to this status. */

@@ -58,7 +58,7 @@ base64_read(uint8_t *out, size_t cap, const char *text, size_t len)
 		n_bits -= 8;
 		out[n++] = (uint8_t)(bits >> n_bits);
 	}
-	/* the unused bits of the last digit must be 0 */
+	/* The unused bits of the last digit must be 0. */
 	return n_bits < 6 && (bits & ((1u << n_bits) - 1)) == 0 ? n : 0;
 }
 

@@ -82,7 +82,7 @@ struct welcome {
 void join_write(struct writer *w, const struct join *join);
 void welcome_write(struct writer *w, const struct welcome *welcome);
 
-/* Decode them. @return OK; ERR_MALFORMED; ERR_NEWER for a newer record. */
+/* Decode JOIN and WELCOME. @return OK; ERR_MALFORMED; ERR_NEWER for a newer record. */
 MUST_CHECK enum status join_read(struct join *out, struct blob body);
 MUST_CHECK enum status welcome_read(struct welcome *out, struct blob body);
 

@@ -52,8 +52,10 @@ void consensus_write(struct writer *w, const struct paxos_message *message);
 MUST_CHECK enum status consensus_read(
     struct paxos_message *out, uint32_t from, struct blob body, const struct hash_ops *hash);
 
-/* Whether a body begins as a HEARTBEAT. Unlike consensus_read, this hashes no value.
- * @param applied_slot out: that of its sender. */
+/*
+ * Whether a body begins like a HEARTBEAT. Unlike consensus_read, this hashes no value.
+ * @param applied_slot receives the last slot that the sender has applied.
+ */
 bool consensus_peek_heartbeat(uint64_t *applied_slot, struct blob body);
 
 #endif

@@ -17,12 +17,14 @@ enum { ACCOUNT_QUOTA_FEW = 2 };
 
 struct account_quotas;
 
-/* @param messages, bytes the total capacity. @return never NULL. */
+/* Create the quotas. `messages` and `bytes` are the total capacity. @return never NULL. */
 struct account_quotas *account_quotas_create(size_t messages, size_t bytes);
 
-/* Keep half of a new capacity for each account's first ACCOUNT_QUOTA_FEW
- * messages. Use this where accounts are cheap: otherwise about twenty that
- * flood one after the other take it all. */
+/*
+ * Reserve half of the capacity for the first ACCOUNT_QUOTA_FEW messages of each account. Call this
+ * right after creation, where accounts are cheap to get. Otherwise about twenty accounts that flood
+ * one after the other would take all the capacity.
+ */
 void account_quotas_keep_half(struct account_quotas *quotas);
 
 /* Free the quotas. NULL is allowed. */

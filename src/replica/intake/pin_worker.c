@@ -34,8 +34,11 @@ enum {
 	BATCH_PINS_MIN = 3,
 };
 
-/* Admits jobs of one kind to the "pin" queue, one at a time. There the gate is
- * their account: behind its sender's other jobs, one would hold up the rest. */
+/*
+ * A gate admits jobs of one kind to the "pin" queue, one at a time. In that queue a job uses the
+ * gate's account instead of its sender's. Otherwise it could wait behind its sender's other jobs,
+ * and so hold up everybody at the gate.
+ */
 struct pin_gate {
 	struct work_queue *queue;
 	uint64_t account;
@@ -184,7 +187,7 @@ seal_key(struct pin_worker *worker, struct submission *submission, const struct 
 
 	memcpy(key.ocn, pin->class.ocn, sizeof key.ocn);
 	enum status status = key_secret_parse(&file, (const char *)pin->pin.data, pin->pin.len);
-	/* checked here because the rules cannot see the configuration */
+	/* This is checked here because the rules cannot see the configuration. */
 	if (status == OK && file.algorithm == MAC_SHA1 && !worker->conf->is_sha1_allowed)
 		status = ERR_REFUSED;
 	if (status == OK) {
@@ -270,8 +273,8 @@ process_next(struct pin_worker *worker, struct pin_job *job)
 	return make_record(worker, job->submission, pin);
 }
 
-/* Whether a secret certainly costs a hash. A repeat does only if its number has
- * another verifier. */
+/* Whether a secret certainly costs a hash. A repeated PIN costs one only if its number has a
+ * different verifier. */
 static bool
 needs_hash(const struct update_pin *pin)
 {
@@ -349,7 +352,7 @@ run_turn(void *arg)
 		last--;
 	bool must_wait = last->result != NULL && last->result->outcome == PIN_NOT_CHECKED &&
 	    work_queue_length(worker->queue) == 1;
-	/* the job may be gone after this call */
+	/* The job may be freed during this call, so do not touch it afterwards. */
 	engine_thread_submit(worker->service->engine_thread, job->submission);
 	if (must_wait)
 		duration_sleep(SKIP_DELAY_MS);

@@ -38,8 +38,8 @@
 struct service;
 
 enum {
-	PIN_ROUNDS_MAX = 3, /* after that, a stale request fails */
-	PIN_WAIT_MS = 5000, /* for a job to begin */
+	PIN_ROUNDS_MAX = 3, /* a request that is still stale after this many checks fails */
+	PIN_WAIT_MS = 5000, /* how long a job may wait to begin */
 };
 
 /* A message with PINs. The PIN worker owns it from pin_worker_submit until its
@@ -49,17 +49,17 @@ struct pin_job {
 	struct pin_worker *worker;
 	struct submission *submission;
 	struct update_pins *pins;
-	uint64_t account;  /* is charged for the hashes */
+	uint64_t account;  /* the account that is charged for the hashes */
 	size_t n_done;     /* PINs checked in this round */
 	size_t n_tried;    /* verifiers that they were compared with */
 	uint64_t since_ms; /* arrival of the message, monotonic */
 	unsigned rounds;   /* how often its PINs have been checked */
-	/* Whether the client has left; NULL: that cannot be known. */
+	/* Tells whether the client has left. This is NULL if the handler cannot know. */
 	bool (*is_abandoned)(struct submission *submission);
 	bool has_begun;
-	struct pin_gate *gate; /* where it waits first; NULL: nowhere */
-	/* When the worker let go of the job, monotonic. 0: it never had it;
-	 * UINT64_MAX: it still has. Any thread may read this. */
+	struct pin_gate *gate; /* the gate at which the job waits first, or NULL */
+	/* When the worker finished with the job, in monotonic ms. This is 0 if the worker never had
+	 * the job, and UINT64_MAX while it still has it. Any thread may read this. */
 	_Atomic uint64_t finished_ms;
 };
 

@@ -30,14 +30,14 @@ enum {
 	SUBSCRIBER_ATTEMPTS = 5,
 	SUBSCRIBER_NETWORK_ATTEMPTS = 50,
 	SUBSCRIBER_FLOOD_RATE = 20,
-	SUBSCRIBER_WAIT_MS = 1000, /* then a job is dropped, and its client may retry */
+	SUBSCRIBER_WAIT_MS = 1000, /* after this, a job is dropped and its client may retry */
 	SUBSCRIBER_JOBS_MAX = 64,  /* queued jobs; at most one per client */
 };
 
 enum subscriber_result {
 	SUBSCRIBER_WAITS, /* no result yet */
 	SUBSCRIBER_RIGHT,
-	SUBSCRIBER_WRONG,   /* or the number has no PIN */
+	SUBSCRIBER_WRONG,   /* the PIN is wrong, or the number has none */
 	SUBSCRIBER_BACKOFF, /* not checked: the client is in backoff */
 	SUBSCRIBER_BUSY,    /* not checked: the client may retry */
 };

@@ -41,8 +41,11 @@ enum subscriber_result subscriber_worker_ask(
  * function returns. */
 void subscriber_worker_submit(struct subscriber_worker *worker, struct subscriber_job *job);
 
-/* Read the verifier of a number's PIN from the store.
- * @param id out; 0: the number has none. @return as service_get. */
+/*
+ * Read the verifier of a number's PIN from the store.
+ * @param id receives the verifier's id, or 0 if the number has no PIN.
+ * @return as service_get.
+ */
 MUST_CHECK enum status subscriber_verifier(
     struct pin_record *out, uint64_t *id, struct service *service, struct blob number);
 

@@ -11,7 +11,7 @@
 
 #include <stddef.h>
 
-enum { SUBSCRIBER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
+enum { SUBSCRIBER_SECRETS_MAX = 3 }; /* the current PIN, a new PIN, and a port code */
 
 /* Whether a request has only records that a subscriber may send. */
 static bool
@@ -89,7 +89,7 @@ update_reading_admit(struct update_reading *reading)
 		reason_set(&refusal->reason, "this key may not change anything");
 		return ERR_REFUSED;
 	}
-	/* PINs leave the request here: only the PIN worker sees them */
+	/* The PINs are taken out of the request here, so that only the PIN worker sees them. */
 	enum status status = update_extract_pins(arena, request, &reading->pins.pins, refusal);
 	if (status == OK && is_subscriber && request->channel != CHANNEL_LINK &&
 	    request->channel != CHANNEL_SIGN_OUT)

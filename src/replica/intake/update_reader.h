@@ -18,13 +18,13 @@ enum { UPDATE_SHORT_MAX = 2048 }; /* bytes; longer messages are "long" */
 /* A message with a valid signature, and the result of reading it. */
 struct update_reading {
 	/* Set by the caller: */
-	struct pin_job pins;    /* its submission, with the actor */
+	struct pin_job pins;    /* holds the submission, whose actor must be set */
 	struct message message; /* in the arena of the submission */
 	const struct dname *apex;
 	bool is_private;           /* it arrived over TLS or loopback */
 	bool can_check_pins;       /* there is a PIN worker */
-	struct net_ticket *ticket; /* of a long message */
-	/* Set by the reader: the request of the submission, pins.pins, and: */
+	struct net_ticket *ticket; /* posted once a long message has been read */
+	/* The reader sets the submission's request, pins.pins, and this field. */
 	struct update_refusal refusal; /* ERROR_CODE_NONE: the message is valid */
 };
 

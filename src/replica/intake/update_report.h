@@ -17,15 +17,17 @@ void update_log_refusal(enum log_id id, const struct dname *key, const char *cli
 
 enum { REFUSAL_LOG_BUCKETS = 1021 }; /* a prime */
 
-/* The lines of the current window. Initialize with zeroes. */
+/* Counts the lines logged in the current rate-limit window. Initialize it with zeroes. */
 struct refusal_log {
 	struct log_limit limit;
-	uint16_t n_of[REFUSAL_LOG_BUCKETS]; /* by account; a few collide */
+	uint16_t n_of[REFUSAL_LOG_BUCKETS]; /* lines by account; a few accounts collide */
 };
 
-/* Log a refusal for a known caller. An account may use as many lines as are
- * still free; further ones are only counted. So a runaway client can neither
- * fill the disk nor hide the refusals of others. */
+/*
+ * Log a refusal for a known caller. An account may log only while it has used fewer lines than are
+ * still free in the window. Its further refusals are only counted. So a runaway client can neither
+ * fill the disk nor hide the refusals of others.
+ */
 void update_log_refused(struct refusal_log *log, uint64_t account, const struct dname *key,
     const char *client, enum error_code error_code, const char *text);
 
@@ -45,12 +47,12 @@ const char *update_failure_text(enum status status);
 struct update_answer update_count_result(
     struct update_counters *counters, const struct submission *submission, const char **logged);
 
-/* Whether the engine has accepted a request whose sender belongs in the log: a
- * port, an approval, a change of a key, or a repeat, which may be any of them. */
+/* Whether the engine has accepted a request whose sender must be logged: a port, an approval, a
+ * change of a key, or a repeated request, which may have been any of these. */
 bool update_is_audited(const struct submission *submission);
 
-/* Log such a request. Only repeats are rate-limited, so that a thief cannot hide
- * one change behind others. Any thread. */
+/* Log a request for which update_is_audited is true. Only repeats are rate-limited, so that a thief
+ * cannot hide one change behind others. Any thread may call this. */
 void update_log_accepted(const struct submission *submission, const char *client);
 
 #endif

@@ -13,7 +13,8 @@ cluster_send_to_all(
 	pthread_mutex_lock(&cluster->mutex);
 	for (n = 0; n < cluster->members.n; n++)
 		ids[n] = cluster->members.rows[n].record.id;
-	/* a stuck registrar learns of its removal only when it connects again */
+	/* Send our progress to recently removed registrars too, because one whose engine is stuck
+	 * learns of its removal only when it connects again. */
 	for (unsigned i = 0; type == PEER_PROGRESS && i < cluster->n_removed; i++)
 		ids[n++] = cluster->removed[i].registrar.record.id;
 	pthread_mutex_unlock(&cluster->mutex);

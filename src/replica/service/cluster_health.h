@@ -26,8 +26,10 @@ void cluster_health_send(struct cluster *cluster, struct blob report);
 /* Keep a member's report in place of its last one. Takes ownership. */
 void cluster_health_receive(struct peer_message *report);
 
-/* Copy a member's last report into the arena. NULL is allowed for cluster.
- * @return empty if it has missed three reports in a row. */
+/*
+ * Copy a member's last report into the arena. cluster may be NULL.
+ * @return the copy, which is empty if the member has missed three reports in a row.
+ */
 struct blob cluster_health_get(struct cluster *cluster, uint32_t registrar, struct arena *arena);
 
 #endif

@@ -47,8 +47,8 @@ was_admitted(const struct registrar *row, const struct join *join)
 	    memcmp(&row->record.key, &join->record.key, sizeof row->record.key) == 0;
 }
 
-/* Reason to refuse a registrar that was admitted before, or NULL. One that has
- * already voted may not rejoin: its promises are in the state that it lost. */
+/* Return the reason to refuse a registrar that was admitted before, or NULL. A registrar that has
+ * already voted may not rejoin, because its promises are in the state that it lost. */
 static const char *
 rejoin_error(const struct registrar_record *was, const struct join *join)
 {
@@ -67,8 +67,10 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 	return NULL;
 }
 
-/* Reason to refuse a registrar, or NULL.
- * @param row the member with its name; may be NULL. */
+/*
+ * Return the reason to refuse a registrar, or NULL.
+ * @param row the member with the same name, or NULL if there is none.
+ */
 static const char *
 join_error(const struct registrar *row, const struct join *join, const struct peer_rpc *rpc)
 {

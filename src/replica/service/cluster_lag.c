@@ -89,8 +89,11 @@ tick(void *arg)
 		notifier_wake(service->notifier);
 		log_event(is_left_behind ? LOG_LEFT_BEHIND : LOG_SERVING_RESUMED, NULL, 0);
 	}
-	/* Only a start rebuilds a failed store. That start may fail too, but this registrar has no
-	 * answers left to lose. Ask only once, or the new process would inherit the signal. */
+	/*
+	 * A failed store is rebuilt only at startup, so restart. The start may fail too, but this
+	 * registrar answers no queries anyway. Ask only once, or the new process would inherit the
+	 * signal.
+	 */
 	if (is_left_behind && store_has_failed(engine_store(service->engine), &unused)) {
 		cluster_restart();
 		return;

@@ -65,9 +65,11 @@ can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 	return false;
 }
 
-/* Choose the most up-to-date voter.
- * @param wanted 0: any but the leader.
- * @return its id; 0 with reason: none is eligible. */
+/*
+ * Choose the most up-to-date eligible voter.
+ * @param wanted the only candidate, or 0 for any voter but the leader.
+ * @return the voter's id, or 0, with reason, if none is eligible.
+ */
 static uint32_t
 choose_successor(const struct engine_cluster *view, uint32_t wanted, struct reason *reason)
 {
@@ -92,9 +94,11 @@ choose_successor(const struct engine_cluster *view, uint32_t wanted, struct reas
 	return best;
 }
 
-/* Step down in favor of a registrar.
- * @return OK: we are that registrar, and the leader; ERR_BUSY: ask again;
- * ERR_REFUSED with reason. */
+/*
+ * Step down in favor of registrar `wanted`.
+ * @return OK if we are that registrar and already the leader; ERR_BUSY if the caller should ask
+ * again; ERR_REFUSED with reason.
+ */
 static enum status
 hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 {
@@ -186,7 +190,7 @@ cluster_transfer(struct service *service, const struct registrar_table *members,
 		if (row != NULL) {
 			uint32_t id = row->record.id;
 			first = first == 0 ? id : first;
-			/* without a name, any new leader is the successor */
+			/* If no successor was named, any new leader counts as the successor. */
 			enum status status = ask_leader(
 			    service, id, wanted == 0 && id != first ? id : wanted, reason);
 			snprintf(leader, sizeof now.leader, "%s", now.leader);

@@ -17,7 +17,7 @@
 
 enum {
 	TICK_MS = 1000,      /* between two calls of engine_tick */
-	LOG_TICKS = 60,      /* between two lines while the start is delayed */
+	LOG_TICKS = 60,      /* ticks between log lines while the start is delayed */
 	HAND_OVER_MS = 2000, /* timeout of the transfer at shutdown */
 };
 
@@ -31,7 +31,7 @@ struct engine_thread {
 	struct engine_task *first_task;
 	struct engine_task **last_task;
 	unsigned queued;
-	unsigned n_undecided; /* in the engine, as of its last turn */
+	unsigned n_undecided; /* requests in the engine, as of its last turn */
 	bool is_stopping;     /* accepts no more submissions */
 	bool is_ended;        /* accepts no more tasks */
 	bool is_running;
@@ -48,8 +48,10 @@ struct intake {
 	bool is_stopping;
 };
 
-/* Wait for work or for the deadline, then drain the queues.
- * @param may_stop engine_thread_stop also ends the wait. */
+/*
+ * Wait for work or for the deadline, then drain the queues.
+ * @param may_stop if true, engine_thread_stop also ends the wait.
+ */
 static struct intake
 wait_for_work(struct engine_thread *thread, uint64_t until_ms, bool may_stop)
 {
@@ -256,8 +258,7 @@ engine_thread_post(struct engine_thread *thread, struct engine_task *task)
 		thread->last_task = &task->next;
 	}
 	pthread_mutex_unlock(&thread->mutex);
-	/* signal after unlocking, or the thread would wake only to wait for the
-	 * mutex */
+	/* Signal after unlocking, or the thread would wake only to wait for the mutex. */
 	if (is_queued)
 		pthread_cond_signal(&thread->wake);
 	else

@@ -15,8 +15,8 @@ enum { ENGINE_QUEUE_MAX = 65536 }; /* undecided submissions */
 /* Work for the engine thread, done between two turns of the engine. Make it the
  * first member of a struct of your own. */
 struct engine_task {
-	/* Does the work and frees the struct. If engine is NULL the thread has
-	 * ended: only free. */
+	/* Does the work and frees the struct. If engine is NULL, the thread has ended, and the
+	 * function must only free the struct. */
 	void (*run)(struct engine_task *task, struct engine *engine);
 	struct engine_task *next;
 };

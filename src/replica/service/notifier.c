@@ -35,16 +35,16 @@ enum {
 struct secondary {
 	struct net_address address;
 	char key[sizeof((struct conf *)0)->secondary_keys[0]];
-	uint32_t serial;        /* in the last message */
-	bool has_answered;      /* that message */
+	uint32_t serial;        /* the serial in the last NOTIFY */
+	bool has_answered;      /* the secondary has answered that NOTIFY */
 	unsigned n_unanswered;  /* messages since the last answer */
 	uint64_t next_ms;       /* earliest time of the next message */
-	uint16_t id;            /* of the last message */
-	struct tsig_state tsig; /* of its signature */
-	struct tsig_key signer; /* mac is NULL if it was not signed */
+	uint16_t id;            /* the DNS id of the last NOTIFY */
+	struct tsig_state tsig; /* the state of that NOTIFY's signature */
+	struct tsig_key signer; /* its key; mac is NULL if it was not signed */
 	struct secondary_check check;
 	uint64_t check_ms; /* when to ask for the SOA again */
-	uint16_t check_id; /* of the last query for it */
+	uint16_t check_id; /* the DNS id of the last SOA query */
 };
 
 struct secondaries {
@@ -56,7 +56,7 @@ struct secondaries {
 struct sources {
 	struct net_address list[CONF_ADDRESSES_MAX];
 	size_t n;
-	bool is_notify_from; /* else they are those of listen.dns */
+	bool is_notify_from; /* the list is from notify-from, not from listen.dns */
 };
 
 struct notifier {
@@ -65,19 +65,19 @@ struct notifier {
 	pthread_t id;
 	int wakeup;
 	atomic_bool is_stale; /* see notifier_set_stale */
-	/* used by the notifier's thread alone: */
-	int fds[SOCKETS]; /* -1: the machine does not have this family */
+	/* Only the notifier's thread uses these fields. */
+	int fds[SOCKETS]; /* -1 if the machine lacks this address family */
 	struct publish_reader *reader;
 	struct secondaries secondaries;
 	struct sources sources;
 	uint32_t published_serial; /* as last seen */
 	pthread_mutex_t mutex;
-	/* under the mutex: */
+	/* The mutex protects all the fields below. */
 	struct secondaries configured; /* address and key only */
 	struct sources configured_sources;
 	struct engine_secondary report[NOTIFIER_TARGETS_MAX];
 	size_t n_report;
-	bool is_changed; /* configured or configured_sources */
+	bool is_changed; /* `configured` or configured_sources has changed */
 	uint32_t serial;
 	bool has_serial;
 	bool is_stopping;
@@ -152,7 +152,7 @@ update_list(struct notifier *notifier, const struct secondaries *configured)
 	for (size_t i = 0; i < before->n; i++)
 		release_signer(notifier, &before->list[i]);
 	*before = *next;
-	/* the entries have moved: point to their own signers again */
+	/* The entries have moved, so point each at its own signer again. */
 	for (size_t i = 0; i < before->n; i++)
 		before->list[i].tsig.key = &before->list[i].signer;
 	free(next);
@@ -175,7 +175,7 @@ kernel_source(struct registrar_address *out, const struct net_address *to)
 
 	if (fd < 0)
 		return false;
-	/* connecting a UDP socket sends nothing */
+	/* Connecting a UDP socket sends nothing. */
 	bool is_found = connect(fd, (const struct sockaddr *)&to->storage, to->len) == 0 &&
 	    getsockname(fd, (struct sockaddr *)&from.storage, &from.len) == 0 &&
 	    registrar_address_pack(out, &from) == OK;
@@ -197,12 +197,11 @@ sources_include(const struct sources *sources, const struct registrar_address *a
 }
 
 /*
- * Choose the source address for a message to a secondary. RFC 1996 3.10 lets a
- * secondary ignore a NOTIFY that is not from a known primary. Among the
- * listen.dns addresses it most likely knows the one that the kernel would
- * choose, because that is on its network. The order of notify-from is the
- * operator's preference. A loopback address reaches only this machine.
- * @return false: let the kernel choose.
+ * Choose the source address for a message to a secondary. RFC 1996 3.10 lets a secondary ignore a
+ * NOTIFY that is not from a known primary. Among the listen.dns addresses, the secondary most
+ * likely knows the one that the kernel would choose, because that is on its network. If notify-from
+ * is set, its order is the operator's preference. A loopback address reaches only this machine.
+ * @return false if the kernel should choose.
  */
 static bool
 choose_source(
@@ -226,7 +225,7 @@ choose_source(
 			return true;
 		}
 		if (is_loopback(&target) && !is_found) {
-			*out = source; /* unless there is a loopback address */
+			*out = source; /* a fallback, in case no source is a loopback address */
 			is_found = true;
 		}
 	}
@@ -267,7 +266,8 @@ send_message(
 	}
 	ssize_t n = sendmsg(fd, &message, MSG_DONTWAIT);
 	if (n < 0 && message.msg_control != NULL && errno != EAGAIN) {
-		/* the machine does not have that address (now) */
+		/* The machine may not have that source address at present, so let the kernel choose
+		 * one. */
 		message.msg_control = NULL;
 		message.msg_controllen = 0;
 		(void)!sendmsg(fd, &message, MSG_DONTWAIT);
@@ -448,7 +448,7 @@ read_answers(struct notifier *notifier, int fd)
 		struct net_address from = { .len = sizeof from.storage };
 		ssize_t n = recvfrom(fd, bytes, sizeof bytes, MSG_DONTWAIT,
 		    (struct sockaddr *)&from.storage, &from.len);
-		/* an error may be the ICMP reply to an earlier message */
+		/* Ignore errors, which may be ICMP replies to earlier messages. */
 		if (n >= 0)
 			on_answer(notifier, &from, bytes, (size_t)n);
 	}

@@ -48,8 +48,8 @@ void notifier_mute(struct notifier *notifier);
  * allowed. */
 void notifier_on_publish(struct notifier *notifier, uint32_t serial);
 
-/* Say whether the cluster may have changes that this registrar lacks. No secondary is found to be
- * ahead meanwhile. Any thread may call it. */
+/* Tell the notifier whether the cluster may have changes that this registrar lacks. While that is
+ * so, the notifier does not conclude that a secondary is ahead. Any thread may call it. */
 void notifier_set_stale(struct notifier *notifier, bool is_stale);
 
 /* Report the secondaries and their serials (replica/service/secondary_check.h).
@@ -57,7 +57,7 @@ void notifier_set_stale(struct notifier *notifier, bool is_stale);
 size_t notifier_report(
     struct notifier *notifier, struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
 
-/* Serving has stopped or resumed (publish_shut). Any thread may call it.
+/* Tell the notifier that serving has stopped or resumed (publish_shut). Any thread may call it.
  * NULL is allowed. */
 void notifier_wake(const struct notifier *notifier);
 

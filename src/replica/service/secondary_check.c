@@ -43,7 +43,7 @@ secondary_check_update(
 			check->ahead = there;
 			check->ahead_ms = now_ms;
 		} else if (has_reached(here, check->ahead) || !has_reached(there, check->ahead)) {
-			/* we have caught up with that serial, or it has dropped it */
+			/* We have reached that serial, or the secondary no longer has it. */
 			check->state = SECONDARY_CURRENT;
 			check->ahead = there;
 			check->ahead_ms = now_ms;
@@ -57,7 +57,7 @@ secondary_check_update(
 		check->state = SECONDARY_CURRENT;
 		check->since_ms = 0;
 	} else if (check->since_ms == 0 || !serial_newer(check->awaited, there)) {
-		/* it is progressing: wait for the current serial */
+		/* The secondary is making progress, so now wait for our current serial. */
 		check->state = SECONDARY_CURRENT;
 		check->awaited = here;
 		check->since_ms = now_ms;

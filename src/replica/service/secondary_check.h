@@ -26,7 +26,7 @@ enum secondary_state {
 	SECONDARY_UNKNOWN, /* it has not reported its serial yet */
 	SECONDARY_CURRENT,
 	SECONDARY_BEHIND,
-	SECONDARY_SILENT, /* it gives no serial for SECONDARY_BEHIND_MS */
+	SECONDARY_SILENT, /* it has given no serial for SECONDARY_BEHIND_MS */
 	/* Its serial is newer than ours, so it accepts no changes from us (RFC
 	 * 1982, RFC 1995 2). */
 	SECONDARY_NEWER,
@@ -35,11 +35,11 @@ enum secondary_state {
 struct secondary_check {
 	enum secondary_state state;
 	uint32_t serial;      /* of the secondary */
-	uint32_t awaited;     /* a serial that it lacked ... */
-	uint64_t since_ms;    /* ... at this time; 0: it lacked none */
-	uint32_t ahead;       /* a serial of it that we lacked ... */
-	uint64_t ahead_ms;    /* ... at this time; 0: we lacked none */
-	uint64_t asked_ms;    /* first query that got no serial; 0: none */
+	uint32_t awaited;     /* a serial of ours that the secondary lacked */
+	uint64_t since_ms;    /* when it lacked `awaited`; 0 if it lacks none */
+	uint32_t ahead;       /* a serial of the secondary's that we lacked */
+	uint64_t ahead_ms;    /* when we lacked `ahead`; 0 if we lack none */
+	uint64_t asked_ms;    /* the time of the first query that got no serial, or 0 */
 	uint64_t reminded_ms; /* time of the last reminder */
 };
 
@@ -60,16 +60,18 @@ bool secondary_check_update(
  * because it also transfers from other registrars. Call this before secondary_check_update. */
 void secondary_check_excuse(struct secondary_check *check, uint64_t now_ms);
 
-/* Note that the secondary is asked for its serial. Parameter and result as
- * above. */
+/*
+ * Note that the secondary is being asked for its serial.
+ * @param now_ms monotonic, above 0.
+ * @return true if the state has changed.
+ */
 bool secondary_check_ask(struct secondary_check *check, uint64_t now_ms);
 
 /*
- * Decide whether to repeat a NOTIFY that the secondary has acknowledged. Its
- * transfer may have failed, and it would then wait for the SOA's RETRY. It is
- * reminded, with exponential back-off, while it lacks a serial or reports none.
- * One that is ahead is not: it would ignore the NOTIFY. Call this before
- * secondary_check_ask.
+ * Decide whether to repeat a NOTIFY that the secondary has acknowledged. Its zone transfer may have
+ * failed, and it would then wait for the SOA's RETRY. So a secondary is reminded, with exponential
+ * back-off, while it lacks a serial or reports none. A secondary that is ahead is not reminded,
+ * because it would ignore the NOTIFY. Call this before secondary_check_ask.
  */
 bool secondary_check_remind(struct secondary_check *check, uint64_t now_ms);
 

@@ -13,15 +13,15 @@
 
 enum {
 	INDEX_ROWS_MAX = 4096,     /* a busier prefix leaves little to skip */
-	CARRIER_SLOTS_MAX = 65536, /* and so does a busier carrier */
-	SKIP_MIN = 4,              /* slots; nearer ones probably share a row */
+	CARRIER_SLOTS_MAX = 65536, /* a busier carrier leaves little to skip */
+	SKIP_MIN = 4, /* skip only gaps of more slots; nearer ones probably share a row */
 };
 
 struct recount {
 	const struct statistics_sink *sink;
 	struct statistics statistics;
-	bool reads_all;  /* or else only `slots` */
-	uint64_t *slots; /* that are left, descending */
+	bool reads_all;  /* read all slots, not only those in `slots` */
+	uint64_t *slots; /* the slots still to be read, descending */
 	size_t n_slots;
 	bool has_skipped; /* the last read stopped before the end */
 };
@@ -96,7 +96,8 @@ count_history(struct recount *recount, struct store *store)
 	if (status != OK)
 		return status;
 	search.after = run.low - 1;
-	/* Timing must not tell a carrier what others did with a number. */
+	/* For a carrier, find the slots by the carrier and not by the prefix. Otherwise the
+	 * response time would tell it what other carriers did with a number. */
 	if (query->subject[0] == '\0' || query->table == STATISTICS_GROWTH)
 		status = store_find_slots(store, &search);
 	else

@@ -6,16 +6,16 @@
 #include "storage/store/statistics.h"
 
 struct statistics_sink {
-	statistics_visit_fn *visit; /* in the order of days, without a lock */
+	statistics_visit_fn *visit; /* called in order of days, with no lock held */
 	bool (*is_canceled)(void *arg);
 	void *arg;
 };
 
 /*
- * Read the rows of a query. Call service_wait_for_store first, or the latest
- * changes may be missing.
- * @param prefix only these numbers. They have no stored counters, so unless it
- * is empty, this counts their events or aging names.
+ * Read the rows of a query. Call service_wait_for_store first, or the latest changes may be
+ * missing.
+ * @param prefix count only the numbers with this prefix, or all if it is empty. Prefixes have no
+ * stored counters, so for a prefix this counts events or aging names.
  * @return OK; ERR_CLOSED: canceled; ERR_IO, ERR_CORRUPT.
  */
 MUST_CHECK enum status statistics_read(struct service *service,

@@ -17,7 +17,8 @@
 #include <string.h>
 
 enum {
-	/* a pool and a block of each length, the prefix, and the whole zone */
+	/* The stack may hold a pool and a block of each length, the report's prefix, and the whole
+	 * zone. */
 	DEPTH_MAX = 2 * TN_DIGITS_MAX + 2,
 };
 
@@ -26,17 +27,21 @@ struct range {
 	struct utilization_row row;
 	unsigned digits; /* the least length of its numbers, or 0 */
 	bool is_shown;
-	/* of its numbers that have no records: */
+	/* The status and the holder of those numbers in the range that have no records. */
 	enum number_status status;
 	char holder[OCN_TEXT];
-	/* while the walk is inside it: */
-	size_t at;                                /* its index among the shown rows */
-	unsigned longest;                         /* digits of the longest number so far */
-	bool is_covered;                          /* it lies below a number that has its space */
-	uint64_t occupied;                        /* space of the numbers and ranges in it */
-	uint64_t available;                       /* space of available numbers */
-	uint64_t unallocated;                     /* and of unallocated ones */
-	uint64_t uncounted[UTILIZATION_STATUSES]; /* space of unknown length */
+	/* These are kept while the walk is inside the range. */
+	size_t at;        /* its index among the shown rows */
+	unsigned longest; /* digits of the longest number so far */
+	/* The range lies below a number that already occupies its space. */
+	bool is_covered;
+	uint64_t occupied;    /* space of the numbers and ranges in it */
+	uint64_t available;   /* space of available numbers */
+	uint64_t unallocated; /* space of unallocated numbers */
+	/*
+	 * Space that is not yet converted to counts, because the length of its numbers is unknown.
+	 */
+	uint64_t uncounted[UTILIZATION_STATUSES];
 };
 
 struct utilization {
@@ -112,7 +117,7 @@ describe_range(struct range *out, struct utilization *utilization, const struct 
 		ocn_copy(out->holder, blob_of_text(found->holder));
 		memcpy(out->row.ocn, out->holder, OCN_TEXT);
 	}
-	/* A look-up would take many times as long as all the rest. */
+	/* Avoid the look-up below if possible. It takes many times as long as all the rest. */
 	if (out->holder[0] != '\0' && out->digits != 0)
 		return;
 	const struct number_state state = state_at(utilization, found->prefix);
@@ -157,7 +162,7 @@ enter_range(struct utilization *utilization, const struct tally_range *found)
 			range->longest = n;
 	}
 	range->is_covered = found->cover == COVER_NUMBER;
-	/* the authority's names take space only from an open pool */
+	/* The authority's names take up space only inside an open pool. */
 	if (found->cover == COVER_AUTHORITY)
 		range->is_covered = tn_count(state_at(utilization, found->outer).pool) > 0;
 	range->is_shown = range->is_shown && (query->kinds >> row->kind & 1) != 0 &&

@@ -28,8 +28,8 @@ struct utilization_row {
 	uint64_t counts[UTILIZATION_STATUSES]; /* by enum number_status */
 	uint64_t size; /* their sum, without invalid and unallocated numbers */
 	uint64_t n_ported;
-	/* Of a pool. A short number weighs as much as the long ones that it
-	 * excludes. */
+	/* The share of a pool that is available. A short number weighs as much as all the long
+	 * numbers that it rules out. */
 	unsigned available_percent;
 };
 
@@ -40,21 +40,23 @@ struct utilization_rows {
 };
 
 struct utilization_query {
-	struct tn prefix;     /* only rows at or below it; may be empty */
-	struct subject after; /* and after this pool or block, if any */
+	struct tn prefix;     /* only rows at or below this prefix; may be empty */
+	struct subject after; /* only rows after this pool or block, if it is set */
 	unsigned kinds;       /* a bit for each enum utilization_kind */
 	const char *ocn;      /* only this carrier's blocks; "": all rows */
-	size_t limit;         /* rows */
+	size_t limit;         /* the maximum number of rows */
 };
 
 /* Count pools and blocks. @return their rows, in dialing order. */
 struct utilization_rows utilization_of_ranges(
     const struct image_version *version, const struct utilization_query *query);
 
-/* Count the carriers' assigned and allocated numbers. The image does not know
- * who released the aging ones.
- * @param prefix only these numbers; may be empty.
- * @return their rows, sorted by OCN. */
+/*
+ * Count the carriers' assigned and allocated numbers. Aging numbers are not counted, because the
+ * image does not know who released them.
+ * @param prefix count only the numbers with this prefix; it may be empty.
+ * @return the carriers' rows, sorted by OCN.
+ */
 struct utilization_rows utilization_of_carriers(
     const struct image_version *version, struct tn prefix);
 

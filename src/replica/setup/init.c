@@ -19,7 +19,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { FIRST_ID = 1 }; /* of the registrar in its cluster */
+enum { FIRST_ID = 1 }; /* the id of the cluster's first registrar */
 
 static const char authority_name[] = "authority.";
 

@@ -26,9 +26,9 @@ struct init_ns {
 struct init_options {
 	struct dname zone;
 	char country[COUNTRY_TEXT]; /* may be empty */
-	uint32_t serial;            /* of the first version; 0: 1 */
+	uint32_t serial;            /* the zone's first serial; 0 means 1 */
 	struct init_ns ns[INIT_NS_MAX];
-	size_t n_ns; /* 0: ns1.<zone>, at the first listen.dns address */
+	size_t n_ns; /* if 0, use ns1.<zone> at the first listen.dns address */
 };
 
 /* Parse the value of --ns, NAME=ADDRESS. @param zone completes a relative name.

@@ -40,7 +40,7 @@ struct joining {
 	struct tls tls;
 	struct stream *stream;
 	struct welcome welcome;
-	bool is_known; /* the cluster may know our key: keep it */
+	bool is_known; /* the cluster may know our key, so the key must be kept */
 };
 
 static void
@@ -165,8 +165,7 @@ make_directory(struct joining *joining, struct reason *reason)
 
 /* --- the invitation */
 
-/* Connect to the registrar that made the invitation.
- * @param id ours; 0: we have none yet. */
+/* Connect to the registrar that made the invitation. @param id our id, or 0 if we have none yet. */
 static enum status
 open_rpc(struct joining *joining, uint32_t id, enum peer_frame type, struct blob request,
     struct reason *reason)
@@ -285,8 +284,8 @@ on_progress(void *arg, uint64_t n, uint64_t of)
 		options->progress(options->arg, n, of);
 }
 
-/* Whether another attempt may succeed. REFUSED: the other registrar has not
- * applied the slot yet that makes us a member. */
+/* Whether another attempt may succeed. ERR_REFUSED can mean that the other registrar has not yet
+ * applied the slot that makes us a member. */
 static bool
 may_retry(enum status status)
 {
@@ -355,7 +354,7 @@ make_state(struct joining *joining, struct reason *reason)
 	if (status == OK)
 		engine_close(engine);
 	if (status == ERR_CORRUPT || status == ERR_MALFORMED || status == ERR_DIVERGED) {
-		/* Fetch it again next time. */
+		/* The snapshot is unusable, so fetch it again next time. */
 		(void)unlink(state_dir_file(path, &joining->dir, "snapshot"));
 		(void)unlink(state_dir_file(path, &joining->dir, "snapshot.fetched"));
 	}

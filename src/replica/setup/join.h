@@ -25,7 +25,7 @@ struct join_options {
 	void (*progress)(void *arg, uint64_t n, uint64_t of);
 	/* Reports the current step to the operator. May be NULL. */
 	void (*on_step)(void *arg, const char *what);
-	void *arg; /* of both */
+	void *arg; /* passed to both callbacks */
 };
 
 /*

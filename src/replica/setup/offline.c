@@ -44,7 +44,7 @@ offline_open(struct engine **out, const struct engine_config *config, const stru
 static void
 on_done(struct submission *submission)
 {
-	(void)submission; /* engine_run has returned by then */
+	(void)submission; /* the caller reads the result after engine_run */
 }
 
 /* The engine runs only once for a request, so it must not have to wait for the
@@ -75,8 +75,7 @@ offline_decide(struct engine *engine, struct submission *submission, struct reas
 	engine_run(engine);
 	if (!engine_is_idle(engine))
 		engine_cancel(engine);
-	/* A disk that failed is not trusted, even if the request was durable
-	 * before. */
+	/* Report a failed disk even if the request became durable before the failure. */
 	status = engine_write_status(engine, reason);
 	if (status != OK)
 		return status;

@@ -28,7 +28,7 @@ MUST_CHECK enum status offline_open(struct engine **out, const struct engine_con
 MUST_CHECK enum status offline_decide(
     struct engine *engine, struct submission *submission, struct reason *reason);
 
-/* The same for a request of the registrar itself: sets its actor and id. */
+/* Like offline_decide, for a request of the registrar itself. This sets its actor and id. */
 MUST_CHECK enum status offline_decide_own(
     struct engine *engine, struct submission *submission, struct reason *reason);
 

@@ -19,7 +19,7 @@ struct restore_result {
 
 struct restore_options {
 	const char *path;               /* of the backup */
-	const struct envelope_key *key; /* that opens it */
+	const struct envelope_key *key; /* the key that opens the backup */
 	bool are_others_lost;           /* as confirmed by the operator */
 	struct known_serials known;
 	/* Called for each name in the backup. */
@@ -29,7 +29,7 @@ struct restore_options {
 	 * callback did. */
 	void (*made)(
 	    void *arg, const struct restore_result *result, const struct stale_ports *ended);
-	void *arg; /* of both */
+	void *arg; /* passed to both callbacks */
 };
 
 /*

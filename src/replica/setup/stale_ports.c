@@ -86,7 +86,7 @@ stale_ports_end(struct stale_ports *ports, struct engine *engine, struct reason 
 	struct engine_status now;
 
 	engine_status(engine, &now);
-	/* a walk sees only what has been written */
+	/* Wait for the store, because a walk sees only what has been written. */
 	enum status status = store_wait_briefly(store, now.slot_applied);
 	if (status != OK) {
 		reason_set(reason, "cannot write the store: %s", status_text(status));

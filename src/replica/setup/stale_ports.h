@@ -1,8 +1,8 @@
 /*
- * The open orders and port codes of a state that has lost recent changes. Each may have been
- * canceled or used in those, so a restore or a recovery ends them before e164d can start. A port
- * in parts that has begun goes on, or its numbers would be split between two carriers.
- * Offline, one thread.
+ * Ends the open orders and port codes of a state that has lost recent changes. Any of them may have
+ * been canceled or used in the lost changes, so a restore or a recovery ends them before e164d can
+ * start. The exception is an order that is ported in parts and has already begun. It continues,
+ * because otherwise its numbers would be split between two carriers. Offline, one thread.
  */
 #ifndef REPLICA_SETUP_STALE_PORTS_H
 #define REPLICA_SETUP_STALE_PORTS_H
