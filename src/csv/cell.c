@@ -183,7 +183,8 @@ struct value_check {
 	struct reason error; /* "": none so far */
 };
 
-/* Whether the name of a cell's row has its record already. A block's may be in its entry. */
+/* Whether the registry already has a cell's record at the row's name. For a block, the record
+ * may also be in the carrier's routing table entry for that prefix. */
 static bool
 is_stored(const struct value_check *check, bool is_private, const struct request_rr *rr)
 {
@@ -208,8 +209,8 @@ is_stored(const struct value_check *check, bool is_private, const struct request
 	return options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata);
 }
 
-/* Apply those checks of the rules that depend only on the value. Like the rules, spare one that is
- * stored. */
+/* Apply those checks of the rules that depend only on the value. Like the rules, accept an
+ * invalid value if it is already stored. */
 static void
 check_change(struct value_sink *sink, struct request_rr rr)
 {

@@ -45,11 +45,11 @@ struct position cell_position(const struct csv_reader *reader, const struct fiel
 /* How many bytes of a text an error quotes. */
 int cell_quoted_len(struct blob text);
 
-/* Set an error at such a position. @return ERR_MALFORMED. */
+/* Set an error at the position that cell_position gives for `field`. @return ERR_MALFORMED. */
 enum status csv_fail(struct row_error *error, const struct csv_reader *reader,
     const struct field *field, const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/* The same, with the column's name and the cell as the file has it. */
+/* Like csv_fail, but the message also has the column's name, and the cell as the file has it. */
 enum status cell_fail(struct row_error *error, const struct csv_reader *reader,
     const struct field *field, const char *why);
 
@@ -58,8 +58,9 @@ enum status cell_fail(struct row_error *error, const struct csv_reader *reader,
 MUST_CHECK enum status cell_check_form(
     const struct csv_reader *reader, size_t i, struct row_error *error);
 
-/* The same, and check a value too. The rules would stop at a row's first invalid value, and never
- * see a row whose number is mistyped. */
+/* Like cell_check_form, but also check the cell of a value. Leaving that to the rules would hide
+ * errors: they stop at a row's first invalid value, and never see a row whose number is
+ * mistyped. */
 MUST_CHECK enum status cell_check(
     const struct csv_reader *reader, size_t i, struct row_error *error);
 

@@ -37,29 +37,34 @@ struct csv_options {
 	const char *fallback;   /* the holder of a row that cannot do without one; may be NULL */
 	const char *column_map; /* shorter than COLUMN_MAP_MAX; may be NULL */
 	struct dial_plan dial_plan;
-	/* All rows have one carrier: holder, or else that of the first row, or else fallback. An
-	 * empty cell removes its value. */
+	/* The file is a sheet. All its rows then have the same carrier: `holder` if that is set,
+	 * or else the carrier of the first row, or else `fallback`. An empty cell removes its
+	 * value. */
 	bool is_sheet;
 	bool checks_areas; /* refuse a number that lacks a digit for its area; this is slow */
-	bool sets_lengths; /* `block_first` outranks the lengths that the registry has there */
-	bool assigns;      /* a range in `number` stands for its numbers */
-	/* Whether the registry has a record at a name. Such a cell is not checked. May be NULL. */
+	/* A range in `block_first` and `block_last` may have another length than the registry
+	 * has for those numbers. */
+	bool sets_lengths;
+	bool assigns; /* a range in `number` stands for its numbers */
+	/* Whether the registry has a record at a name. If it has a cell's record, that cell is
+	 * accepted even if its value fails the checks. May be NULL. */
 	bool (*is_stored)(void *arg, struct blob owner, uint16_t type, struct blob rdata);
 	void *arg;
-	uint64_t rows_max; /* ranges can make a small file very large */
+	/* The limit on numbers and blocks. With ranges, even a small file can yield very many. */
+	uint64_t rows_max;
 };
 
-/* It owns no memory, and must not be copied. */
+/* The reader owns no memory. It points into itself, and so must not be copied. */
 struct csv_reader {
-	bool has_lrn;   /* as a column */
-	bool has_route; /* likewise */
+	bool has_lrn;   /* the file has the column `lrn` */
+	bool has_route; /* the file has a column for the route */
 	bool has_backup_route;
 	bool
 	    is_table; /* `route_prefix` replaces `number`: the rows are entries of routing tables */
 	/* Of the lines that have been read: */
 	uint64_t n_latin1;      /* those that were not UTF-8 */
 	uint64_t n_long_ranges; /* those that assign over RANGE_NUMBERS_MAX */
-	bool lacks_line_end;    /* the last one: the file may be cut off */
+	bool lacks_line_end;    /* the last one has no line end: the file may be cut off */
 	uint64_t fingerprint;   /* the sum of the rows' fields_hash, in any order */
 	char holder[OCN_TEXT];  /* options.holder, or the carrier of a sheet; "": none yet */
 	struct spelling number; /* of the last line; it has no digits if that was refused */
@@ -69,7 +74,8 @@ struct csv_reader {
 	struct source *source;
 	enum fields_form form;
 	size_t n_fields;
-	/* NULL: it is ignored. "": spreadsheets add such columns, which must be empty. */
+	/* The name of each column, or NULL if the column is ignored. The name is "" if the
+	 * column has no heading. Spreadsheets add such columns, and their cells must be empty. */
 	const char *column_names[FIELDS_MAX];
 	enum csv_column kinds[FIELDS_MAX];        /* CSV_COLUMNS: not a column of the importer */
 	const struct field *columns[CSV_COLUMNS]; /* NULL: absent */
@@ -86,8 +92,8 @@ struct csv_reader {
 	bool is_line_unused; /* the file has no headings, so its first line is still to be used */
 	struct position refused_at; /* of the line's first error */
 	size_t n_checked;           /* fields that csv_next_error has passed */
-	struct range rest;          /* of the line */
-	struct digits_range digits; /* likewise; see struct row */
+	struct range rest;          /* the line's numbers that have not been returned yet */
+	struct digits_range digits; /* the line's column `digits`; see struct row */
 	unsigned range_digits;
 	uint64_t n_rows;
 };
@@ -121,8 +127,8 @@ MUST_CHECK enum status csv_read_sample(json_t **out, struct csv_reader *reader,
 MUST_CHECK enum status csv_read_subject(
     struct csv_reader *reader, struct subject *out, struct row_error *error);
 
-/* Make the name of a row of the last line. @return false: it is an entry, and its carrier is
- * invalid. */
+/* Make the owner name for a number or block of the last line.
+ * @return false if the row is an entry of a routing table, and its carrier is not a valid OCN. */
 bool csv_row_name(struct owner *out, const struct csv_reader *reader, struct subject subject);
 
 /*

@@ -32,7 +32,8 @@ struct builder {
 
 /* --- a line */
 
-/* Whether a range has the length of a prefix, and nobody vouches for it. */
+/* Whether the ends of a range are too short to be numbers, so that they look like prefixes. A
+ * length that the caller vouches for in plan->lengths is never too short. */
 static bool
 is_too_short(struct range range, const struct dial_plan *plan)
 {
@@ -100,8 +101,9 @@ refuse_numbers(struct row_error *error, const struct csv_reader *reader, const s
 	return ERR_MALFORMED;
 }
 
-/* Parse block_first..block_last. A plan may reissue a block with another length, so it need not
- * agree with the registry, unless its numbers seem to lack a digit (spelling_lacks_digit). */
+/* Parse block_first..block_last. A numbering plan may reissue a block with another length. So
+ * with sets_lengths, the length need not agree with the registry, unless the numbers seem to
+ * lack a digit (spelling_lacks_digit). */
 static enum status
 parse_allocation(
     struct spelling *out, const struct csv_reader *reader, struct blob text, struct reason *why)
@@ -163,8 +165,8 @@ read_numbers(struct csv_reader *reader, struct row_error *error)
 		if (w.bad)
 			return csv_fail(error, reader, field, "it is too long for a range");
 	}
-	/* A plan may have lengths that the library does not know. They then
-	 * also hold for the numbers further down in the file. */
+	/* A numbering plan may have lengths that libphonenumber does not know. Once a row states
+	 * a length, it is also accepted for the numbers further down in the file. */
 	struct dial_plan *known = &reader->options.dial_plan;
 	if (pool_digits_read(digits, cell_text(reader->columns[CSV_DIGITS])))
 		known->lengths |= (2u << digits->max) - (1u << digits->min);
@@ -209,7 +211,8 @@ is_reserved(const struct csv_reader *reader)
 	return field != NULL && field->text.len > 0 && !blob_is(field->text, "-");
 }
 
-/* Check that a line has the sheet's carrier, which the first line may have to give. */
+/* Check that a line belongs to the sheet's carrier. If that carrier is not known yet, this line
+ * sets it. */
 static enum status
 read_sheet_holder(struct csv_reader *reader, struct row_error *error)
 {
@@ -321,7 +324,7 @@ take_value(struct builder *builder, const struct field *field, struct value valu
 	builder->values[builder->n++] = value;
 }
 
-/* The same for a column of the importer, unless it is empty or missing. */
+/* Like take_value, for one of the importer's own columns. Skip it if it is empty or missing. */
 static void
 take_column(struct builder *builder, enum csv_column column)
 {
@@ -392,7 +395,7 @@ add_changes(struct builder *builder, struct row_error *error)
 		return ERR_MALFORMED;
 	}
 	builder->n = 0;
-	if (!reader->is_table) /* the name of an entry has its carrier */
+	if (!reader->is_table) /* An entry needs no ocn=, because its name includes the carrier. */
 		take_ocn(builder);
 	take_column(builder, CSV_RESERVED);
 	take_column(builder, CSV_ORIGIN);
@@ -406,7 +409,9 @@ add_changes(struct builder *builder, struct row_error *error)
 			value_is_removable(column->type, builder->subject.is_block)))
 			take_value(builder, column->field, value);
 	}
-	if (builder->n == 0 && reader->is_table) /* its entry has only records that fit no column */
+	/* A row without values is valid in a routing table: its entry has only records that fit
+	 * no column. */
+	if (builder->n == 0 && reader->is_table)
 		return OK;
 	if (builder->n == 0 && reader->digits.max == 0 && ocn == NULL && options->fallback != NULL)
 		take_holder(builder, options->fallback);
@@ -493,7 +498,8 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 	if (out->range_digits > 0 && out->digits.max != 0) {
 		if (plan_is_open(builder.subject.tn)) /* the ends have the regular length */
 			out->digits = (struct digits_range){ out->range_digits, out->range_digits };
-		else if (out->digits.min <= n) /* a range that has N0 to N9 does not have N */
+		/* The block's prefix N is not itself a number of a range that has N0 to N9. */
+		else if (out->digits.min <= n)
 			out->digits.min = n < out->range_digits ? n + 1 : n;
 	}
 	if (!out->is_delete)
@@ -506,7 +512,7 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 		row_add_attribute(out, arena, out->name, ROW_TTL, ATTRIBUTE_SINCE, since);
 		out->records[out->n - 1].at = cell_position(reader, columns[CSV_SINCE]);
 	}
-	if (status != OK) /* one error for the whole range */
+	if (status != OK) /* Skip the rest of the line, so that a range yields only one error. */
 		reader->rest = (struct range){ 0 };
 	return status;
 }

@@ -29,7 +29,8 @@ is_sip_address(const char *cell, const struct dial_plan *plan)
 	return strncmp(cell, "sip:", 4) == 0 || strncmp(cell, "sips:", 5) == 0;
 }
 
-/* Another SIP address may be a login or a contact, and must not replace a route unasked. */
+/* Whether a cell is a SIP address with {number} in it. Any other SIP address may be a login or a
+ * contact, and must not replace a route unasked. */
 static bool
 is_route_template(const char *cell, const struct dial_plan *plan)
 {
@@ -82,7 +83,8 @@ guess_name(const json_t *column, const struct dial_plan *plan)
 
 	if (heading == NULL || heading[0] == '#')
 		return NULL;
-	if (has_mostly(column, is_sip_address, plan)) /* first, because it can spell a number */
+	/* Test for SIP addresses first, because they can also be read as numbers. */
+	if (has_mostly(column, is_sip_address, plan))
 		return has_mostly(column, is_route_template, plan) ? "route" : NULL;
 	if (has_mostly(column, is_number, plan))
 		return "number";

@@ -44,8 +44,8 @@ void csv_write_token(struct csv_writer *writer, struct blob text);
  * nothing, and any other value as JSON. */
 void csv_write_value(struct csv_writer *writer, const json_t *value);
 
-/* The same for a list that people read: spaces separate the items of an array,
- * and a spreadsheet may take a date as a date. */
+/* Like csv_write_value, for a list that people read. Spaces separate the items of an array, and
+ * a date gets no apostrophe, so that a spreadsheet takes it as a date. */
 void csv_write_cell(struct csv_writer *writer, const json_t *value);
 
 /* End the row. */

@@ -75,7 +75,8 @@ read_quoted(struct fields_cursor *cursor)
 		return true;
 	fields_fail(cursor, position_of(source),
 	    "expected a separator or the end of the line after the closing quote");
-	/* in a later line, this is probably the opening quote of another field */
+	/* If the quote is on a later line, it probably opens another field, and this field lacks
+	 * its closing quote. */
 	return source->line == line;
 }
 
@@ -190,7 +191,8 @@ read_field(struct fields_cursor *cursor)
 	const size_t start = cursor->used;
 
 	if (source_peek(cursor->source) == '"' && !read_quoted(cursor)) {
-		cursor->has_failed = false; /* this is the cause of any other error */
+		/* Replace any earlier error, because the missing quote is its cause. */
+		cursor->has_failed = false;
 		fields_fail(cursor, at, "the closing quote is missing");
 		return false;
 	}

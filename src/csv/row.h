@@ -36,7 +36,7 @@ struct row_record {
 struct row {
 	struct blob name; /* the records belong to it, or to its whois name */
 	struct position at;
-	bool is_delete;             /* then it has no record but ocn= and since= */
+	bool is_delete;             /* such a row has no records but ocn= and since= */
 	struct digits_range digits; /* as the file states them; max 0: none */
 	unsigned range_digits;      /* the length of `block_first` and `block_last`, or 0 */
 	struct blob from;           /* the holder that the file expects, or empty */
@@ -64,7 +64,8 @@ void row_add(struct row *row, struct arena *arena, struct request_rr rr, struct 
 void row_add_attribute(struct row *row, struct arena *arena, struct blob owner, uint32_t ttl,
     enum attribute_id id, struct blob value);
 
-/* Whether a row adds this record; any value of this attribute. */
+/* row_adds tells whether a row adds this record, and row_has whether it has any value of this
+ * attribute. */
 bool row_adds(const struct row *row, uint16_t type, struct blob rdata);
 bool row_has(const struct row *row, enum attribute_id id);
 
@@ -74,8 +75,9 @@ bool row_adds_category(const struct row *row, uint64_t category);
 /* Find the date of a row. @param out_ms as from date_parse; 0 if it has none. @return its text. */
 struct blob row_since(uint64_t *out_ms, const struct row *row);
 
-/* The lengths that a row gives its numbers: those that it states, or else that
- * of the range that it allocates or reserves. @return max 0: none. */
+/* Return the lengths that a row gives its numbers. If the row states none, but allocates or
+ * reserves a range, that is the length of the range's ends.
+ * @return a range with max 0 if the row gives no lengths. */
 struct digits_range row_lengths(const struct row *row);
 
 /*

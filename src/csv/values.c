@@ -158,12 +158,14 @@ value_compact_lrn(json_t *lrn)
 
 	if (text == NULL || json_string_length(lrn) > sizeof compact)
 		return;
-	/* without its dot, a spreadsheet's 1.2E11 would be a national one */
+	/* Remove dots only from a number with '+'. Otherwise a spreadsheet's 1.2E11 would become
+	 * a national routing number. */
 	const char *ignored = text[0] == '+' ? " ()-." : " ()-";
-	/* +44 (0)20 stays invalid, rather than gaining a digit */
+	/* Leave +44 (0)20 as it is, and so invalid. Compacting it would add a digit. */
 	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL)
 		return;
-	/* so do a float, and the difference that a spreadsheet makes of +1-201-555-0000 */
+	/* Also leave a float invalid, and the negative number that a spreadsheet computes from
+	 * +1-201-555-0000. */
 	if (text[text[0] == '+'] == '-' || text_is_float(blob_of_text(text)))
 		return;
 	for (; *text != '\0'; text++) {
@@ -353,7 +355,8 @@ values_convert(struct value_sink *sink, const struct value *values, size_t n)
 		if (!(replaces ? add_value(sink) : delete_value(sink)))
 			return false;
 	}
-	/* only now, because deleting `route` may delete its backups */
+	/* Add the other forms only after all deletes, because deleting `route` may also delete
+	 * its backups. */
 	for (unsigned form = FORM_ATTRIBUTE + 1; form < VALUE_FORMS; form++) {
 		for (size_t i = 0; i < n; i++) {
 			sink->value = &values[i];

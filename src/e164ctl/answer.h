@@ -17,9 +17,12 @@ void answer_print_warnings(const json_t *answer);
 /* A rest_item_fn that prints the errors and warnings of a stream to stderr. */
 bool answer_print_notice(void *unused, json_t *line);
 
-/* Join the consecutive `numbers` of an answer, as far as they share a PIN.
- * @param at in: the index of the first; out: that behind the last.
- * @return false at the end. */
+/*
+ * Get the next run of consecutive `numbers` in an answer as a range. A run also ends where the
+ * PIN changes.
+ * @param at in: the index of the run's first number; out: the index after its last.
+ * @return false if no numbers are left.
+ */
 bool answer_next_run(const json_t *answer, size_t *at, struct range *out);
 
 #endif

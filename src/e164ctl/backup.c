@@ -105,7 +105,7 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 	status = remove_expired(dir, made, reason);
 	if (status != OK)
 		return status;
-	/* monitoring reports the age of the last backup */
+	/* Tell the registrar, because monitoring reports the age of the last backup. */
 	return rest_try(tool, NULL, "PUT",
 	    json_pack("{sI}", "slot", (json_int_t)made->header.at.slot), "/v1/backup/last", reason);
 }
@@ -174,7 +174,8 @@ run_backup_verify(const struct tool *tool)
 	return code;
 }
 
-/* The private key is durable before the cluster hears of the public one. */
+/* Write the private key to disk before sending the public one. Otherwise a crash could leave the
+ * cluster encrypting backups to a key that nobody has. */
 int
 run_backup_rekey(const struct tool *tool)
 {
@@ -185,8 +186,8 @@ run_backup_rekey(const struct tool *tool)
 
 	if (!tool_expect(tool, 1, 1, "a file for the new private key"))
 		return EXIT_USAGE;
-	/* leave no file behind if the registrar is not running, or we are not
-	 * its operator */
+	/* Make a harmless call first, so that no key file is left behind if the registrar is not
+	 * running or we are not its operator. */
 	enum status status = rest_try(tool, NULL, "GET", NULL, "/v1/scrub", &reason);
 	if (status == OK)
 		status = envelope_key_create(key, path, &reason);

@@ -13,8 +13,8 @@
 struct backup {
 	struct backup *next;
 	const char *path;
-	/* Of reading the header. If it is not OK, the header has only at.slot,
-	 * taken from the file's name, and the file is never removed. */
+	/* The result of reading the header. If it is not OK, the header has only at.slot, taken
+	 * from the file's name, and the file is never removed. */
 	enum status status;
 	struct snapshot_header header;
 };
@@ -22,8 +22,9 @@ struct backup {
 struct backup_dir {
 	struct arena arena;
 	const char *path;
-	bool is_one_file;       /* the operator has named a file in it */
-	struct backup *backups; /* highest slot first; or only that file */
+	bool is_one_file; /* the operator has named a file in it */
+	/* The backups, highest slot first. With is_one_file, only the named file is listed. */
+	struct backup *backups;
 	int lock_fd;
 	/* After backup_dir_add: the registrar's time, which ignores jumps of
 	 * the system clock, and its retention period. */
@@ -32,11 +33,11 @@ struct backup_dir {
 };
 
 /*
- * List the backups of a directory, or one file. A file without a header is left
- * out, unless it has a name that backup_dir_add gives.
+ * List the backups of a directory, or one file. A file without a header is left out, unless it
+ * has a name that backup_dir_add gives.
  * @param out to be given to backup_dir_close, whatever the result.
- * @return OK, also if there are none; ERR_NOT_FOUND, ERR_IO; of one file as
- * snapshot_file_read_header; with reason.
+ * @return OK, also if there are none; ERR_NOT_FOUND, ERR_IO; or, if `path` is a file, as
+ * backup_read_header. All errors set reason.
  */
 MUST_CHECK enum status backup_dir_open(
     struct backup_dir *out, const char *path, struct reason *reason);
@@ -52,13 +53,13 @@ MUST_CHECK enum status backup_dir_check(
     const struct backup_dir *dir, uint64_t registry, struct reason *reason);
 
 /*
- * Fetch a backup from the running registrar, verify its checksum, and add it to
- * the list. The directory stays locked until backup_dir_close. If it belongs to
- * the owner of the state, a process of root becomes that user, so that the
+ * Fetch a backup from the running registrar, verify its checksum, and add it to the list. The
+ * directory stays locked until backup_dir_close. If the process runs as root, and the directory
+ * belongs to the owner of the state directory, the process becomes that user, so that the
  * nightly backup can read the file.
  * @param out the new entry of the list.
- * @return OK: it is durable; ERR_LOCKED; as backup_dir_check, rest_try and
- * backup_file_put; with reason.
+ * @return OK: it is durable; ERR_LOCKED; as backup_dir_check, rest_try and backup_file_put; with
+ * reason.
  */
 MUST_CHECK enum status backup_dir_add(struct backup_dir *dir, const struct tool *tool,
     const struct backup **out, struct reason *reason);

@@ -97,9 +97,9 @@ on_name(void *arg, struct blob owner, const struct node *node)
 	    time_format(time, key.made_ms));
 }
 
-/* The file `restored-REGISTRY` among the backups has the serial of the last
- * restore from there. A newer backup leaps less far, and would otherwise fall
- * behind it. */
+/* The file `restored-REGISTRY` among the backups has the serial of the last restore from there.
+ * A restore advances the serial, but by less for a newer backup. Without this note, a second
+ * restore could end up with a lower serial than the first. */
 static const char *
 note_path(char out[PATH_MAX], const struct restore_job *job)
 {
@@ -138,8 +138,8 @@ write_note(const struct restore_job *job, uint32_t serial)
 		    reason.text, serial, path);
 }
 
-/* Once the state is finished, the command does not make it again. So write the
- * note and warn the operator before that. */
+/* This runs before the restored state is marked as finished. After that, the command refuses to
+ * run again, so the note and the warnings could be lost in a crash. */
 static void
 on_made(void *arg, const struct restore_result *result, const struct stale_ports *ended)
 {
@@ -213,8 +213,9 @@ restore_lost(struct restore_job *job)
 
 /* --- the command */
 
-/* A restore never changes a registry that exists. A registrar may outlive its
- * directory, and would then write into the new one. */
+/* Check that the state is really lost, because a restore never changes an existing registry.
+ * Also refuse if the registrar still runs without its directory: it would write into the new
+ * one. */
 static enum status
 check_lost(const struct tool *tool, struct reason *reason)
 {

@@ -23,7 +23,7 @@ confirmation_ask(bool is_again)
 {
 	char answer[16];
 
-	if (is_again) /* what was typed meanwhile is about the old plan */
+	if (is_again) /* Discard anything typed so far, because it refers to the old plan. */
 		(void)tcflush(STDIN_FILENO, TCIFLUSH);
 	fputs("Apply this plan? [y/N] ", stdout);
 	fflush(stdout);
@@ -97,7 +97,7 @@ confirmation_print(const struct tool *tool, const char *plan_id, bool is_pipe)
 	fprintf(stderr, " %s", tool->verb);
 	for (size_t i = 0; i < tool->n_args; i++) {
 		const char *word = tool->args[i];
-		/* only a path can look like an option */
+		/* Only a path can look like an option, and "./" keeps it from being read as one. */
 		fputs(word[0] == '-' && word[1] != '\0' ? " ./" : " ", stderr);
 		print_word(word);
 	}

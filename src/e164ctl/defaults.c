@@ -24,7 +24,7 @@ static const char *const names[] = { "server", "key", "cacert", "pin-sha256" };
 
 enum { NAMES = sizeof names / sizeof names[0], VALUE_MAX = 4096 };
 
-/* What the file says, by the index of the name; "": nothing. */
+/* The values from the file, in the order of `names`. A missing value is "". */
 static char values[NAMES][VALUE_MAX];
 
 /* @return NULL if a node is no short scalar. */
@@ -129,7 +129,8 @@ tool_add_defaults(struct tool *tool)
 	if (server == NULL)
 		return true;
 	set_default(tool, "key", getenv("E164_KEY"));
-	/* the file's key must not go to another registry than the file's */
+	/* Use the file's other settings only with the file's server, so that its key is never
+	 * sent to another registry. */
 	for (size_t i = 1; i < NAMES && strcmp(server, values[0]) == 0; i++)
 		set_default(tool, names[i], values[i]);
 	return true;
@@ -157,7 +158,8 @@ store_key(const char *from, struct reason *reason)
 	(void)mkdir(user_path(path, ""), 0700); /* file_replace reports errors */
 	(void)mkdir(user_path(path, "e164ctl"), 0700);
 	enum status status = file_load(from, text, sizeof text, &len, reason);
-	/* after a failure, the new key must not go to the old server */
+	/* Remove the old configuration first. Otherwise a failure could leave the new key paired
+	 * with the old server. */
 	if (status == OK)
 		status = remove_file(config_file, reason);
 	if (status == OK)
@@ -259,7 +261,7 @@ run_whoami(const struct tool *tool)
 	    tool_value(tool, "key"), "key", json_object_get(login, "name"), "role",
 	    json_object_get(login, "role"), "ocn", json_object_get(login, "ocn"), "scope",
 	    json_object_get(login, "scope"));
-	/* after a failure, it helps to see what was tried */
+	/* Print this even if the call has failed, to show which server and key were tried. */
 	if (tool_flag(tool, "json"))
 		rest_print(caller);
 	else

@@ -34,8 +34,9 @@ struct error_limit {
 /* Count an error, and decide whether to print it. @param error of the schema ProblemLine. */
 bool error_limit_allows(struct error_limit *limit, const json_t *error);
 
-/* Describe the errors of a group that were not printed, in a message for tally->first.
- * @return false: there are none. */
+/* Describe the errors of a group that were not printed. The caller prints the message at the
+ * position tally->first.
+ * @return false if the group has no such errors. */
 bool error_limit_summarize(struct reason *out, const struct error_tally *tally);
 
 #endif

@@ -114,7 +114,8 @@ print_list(const struct tool *tool, struct rest_call *call, struct download *dow
 	}
 	json_decref(call->answer);
 	call->answer = NULL;
-	/* an open quote is a syntax error in CSV and in a zone file */
+	/* Make sure that the partial output cannot be imported: an unclosed quote is a syntax
+	 * error both in CSV and in a zone file. */
 	if (code != EXIT_DONE && call->status == 200)
 		fputs("\"e164ctl: the download was cut off here\n", stdout);
 	if (fflush(stdout) != 0 || ferror(stdout) != 0) {

@@ -22,7 +22,7 @@ enum {
 	TABLE_LIMIT = 50, /* events, without --limit or --since */
 	LIMIT_MAX = 100000,
 	WAIT_S = 30,
-	REFUSALS_MAX = 30, /* 503 in a row that --follow waits out */
+	REFUSALS_MAX = 30, /* consecutive 503 answers that --follow tolerates */
 };
 
 /* --- raw changes */
@@ -132,7 +132,7 @@ read_query(const struct tool *tool)
 	return NULL;
 }
 
-/* Fetch a page. A follower waits for a registrar that restarts or lags. */
+/* Fetch a page. With --follow, wait for a registrar that restarts or lags. */
 static int
 fetch_page(const struct tool *tool, json_t *query, json_t **page)
 {
@@ -247,7 +247,7 @@ run_history(const struct tool *tool)
 	if (code == EXIT_DONE && table_wants_csv(tool))
 		return table_download(tool, "/v1/events", query);
 	struct history_table table = { .tool = tool, .carriers = json_object() };
-	/* more events may have arrived since keep_newest */
+	/* Apply the limit again, because more events may have arrived since keep_newest. */
 	const size_t n_max = limit > 0 && !tool_flag(tool, "follow") ? limit : SIZE_MAX;
 	while (code == EXIT_DONE && has_more && n < n_max) {
 		json_t *page = NULL;

@@ -76,7 +76,7 @@ put_member(struct layout *line, const char *words, const json_t *value)
 	put_value(line, value, "");
 }
 
-/* Whether the old and new values name all that has changed. */
+/* Whether the event's `changes` have old and new values for everything that its `what` lists. */
 static bool
 has_all_values(const json_t *event)
 {
@@ -103,7 +103,7 @@ put_summary(const struct history_table *table, struct layout *line, const json_t
 		layout_put(line, STYLE_VALUE, "%s", carrier);
 	else if (strcmp(number + 1, asked + (asked[0] == '+')) != 0)
 		layout_put(line, STYLE_VALUE, "%s", number);
-	/* several carriers can have an entry at one prefix */
+	/* Name the carrier, because several carriers can have an entry at the same prefix. */
 	if (strchr(number, '*') != NULL && carrier[0] != '\0' &&
 	    strcmp(rest_text(event, "type"), "changed") == 0)
 		layout_put(line, STYLE_PLAIN, "of %s", carrier);

@@ -150,9 +150,11 @@ rotate(const struct tool *tool, json_t *names, const char *expires, json_t *done
 }
 
 /*
- * Rotate the keys that lack a secret from this command. After a refusal go on
- * with the others: somebody may have their secrets.
- * @param n_stale out: how many such keys there were. @return the exit code.
+ * Rotate the keys that this command has not yet given a new secret. After a refusal, go on with
+ * the other keys, because somebody may have stolen their secrets.
+ * @param done maps each key that has been rotated to its new version.
+ * @param n_stale out: how many keys needed a rotation.
+ * @return the exit code.
  */
 static int
 rotate_stale(const struct tool *tool, json_t *done, size_t *n_stale)
@@ -181,7 +183,7 @@ rotate_stale(const struct tool *tool, json_t *done, size_t *n_stale)
 	return code;
 }
 
-/* A thief can make keys with one that still awaits its turn, so list the keys
+/* A thief can create new keys with a stolen key that has not been rotated yet, so list the keys
  * again until a pass finds nothing to do. */
 static int
 rotate_all(const struct tool *tool)

@@ -11,7 +11,7 @@
 
 enum {
 	VALUE_COLUMN = 19,      /* leaves room for the labels of attribute.def */
-	LONG_TITLE_COLUMN = 24, /* and this for 15 digits in groups */
+	LONG_TITLE_COLUMN = 24, /* leaves room for 15 digits in groups */
 };
 
 void

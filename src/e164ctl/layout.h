@@ -32,7 +32,8 @@ struct layout layout_label(const char *label);
 /* Print a whole line of label and value, unless the value is empty. */
 void layout_field(const char *label, const char *value);
 
-/* Print what was asked for and the answer, as the line above fields. */
+/* Print a title line above a list of fields: what the user asked about, and the answer. An
+ * example is a number and its holder. */
 void layout_title(const char *subject, const char *answer);
 
 /* Print an empty line and a heading. */

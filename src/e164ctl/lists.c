@@ -61,7 +61,8 @@ columns_of(const char *status, bool is_csv)
 		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,AGING UNTIL=aging_until";
 	if (status != NULL && strcmp(status, "reserved") == 0)
 		return "NUMBER=number,REASON=reserved";
-	/* a CSV file may be imported, so it has only the values themselves */
+	/* CSV output may be imported again, so it does not fall back to the published values as
+	 * the table does. */
 	if (is_csv)
 		return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam,ROUTE=route,LRN=lrn,ASSIGNEE="
 		       "assignee";
@@ -143,7 +144,8 @@ run_routes(const struct tool *tool)
 	    "HOLDER=holder,UNUSED=unused");
 }
 
-/* The table has no head, so that a shell can substitute it. */
+/* Print the numbers. Except in CSV there is no heading, so that the output can be used in a
+ * shell's command substitution. */
 static void
 print_available(const struct tool *tool, const json_t *items)
 {

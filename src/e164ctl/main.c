@@ -15,7 +15,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define CONF_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the units */
+#define CONF_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the systemd units */
 
 /* @return the command's exit code; EXIT_REFUSED if its output could not be
  * written. */
@@ -36,8 +36,8 @@ run(struct tool *tool, const struct command *command)
 	return EXIT_REFUSED;
 }
 
-/* Whether a command would treat a secondary's state as a registrar's. Those of the API get their
- * refusal from the server. */
+/* Whether a command would treat a secondary's state as a registrar's. Commands that use the API
+ * need no such check, because the server refuses them. */
 static bool
 needs_registrar(const struct conf *conf, const struct command *command)
 {
@@ -86,7 +86,8 @@ run_here(struct tool *tool, const struct command *command)
 		if (source.n_settings == CONF_SETTINGS_MAX)
 			return tool_usage(tool, "--set: at most %d settings", CONF_SETTINGS_MAX);
 		source.settings[source.n_settings++] = setting;
-		/* like --state: the default file could lead to another registrar's socket */
+		/* Treat this like --state, and do not read the default file, which could lead to
+		 * another registrar's socket. */
 		if (strncmp(setting, "state=", strlen("state=")) == 0)
 			is_default = false;
 		if (strncmp(setting, "listen.http=", strlen("listen.http=")) == 0)
@@ -213,8 +214,9 @@ main(int argc, char **argv)
 
 	if (!file_open_standard())
 		return EXIT_REFUSED;
-	/* Monitoring must not take a wrong option for a critical state, even if
-	 * its value hides the verb. */
+	/* Find out whether the command is `check`, even if the value of an unknown option hides
+	 * the verb. Otherwise monitoring would take EXIT_USAGE, which is 2, for a critical
+	 * state. */
 	const int at = 1 + find_verb(argc - 1, argv + 1);
 	int words = 0;
 	const struct command *command = command_find(argc - at, argv + at, &words);

@@ -31,7 +31,8 @@ level_of(const json_t *object)
 	return (enum health_level)json_integer_value(level);
 }
 
-/* Print text on the line. Plugins put figures behind a '|'. */
+/* Print a part of the status line. Replace '|', because it starts the performance data in a
+ * plugin's output. */
 static void
 print_text(const char *text)
 {
@@ -83,8 +84,8 @@ add_check(json_t *reply, const char *name, json_t *problem)
 		json_object_set_new(reply, "level", json_integer(level));
 }
 
-/* Ask for the SOA at each address at which the registrar says that it listens.
- * The API also works while the query threads hang. */
+/* Ask for the SOA at each address at which the registrar says that it listens. An answer from
+ * the API is not enough, because the API works even while the query threads hang. */
 static void
 check_queries(json_t *reply, uint64_t end_ms)
 {
@@ -148,7 +149,8 @@ run_check(const struct tool *tool)
 	} else if (tool->conf != NULL) {
 		check_queries(reply, end_ms);
 	}
-	if (tool->has_conf_errors && level_of(reply) == HEALTH_OK) { /* no reload was tried */
+	/* The file has errors, but the registrar reports none because no reload was tried. */
+	if (tool->has_conf_errors && level_of(reply) == HEALTH_OK) {
 		json_decref(reply);
 		return EXIT_REFUSED;
 	}

@@ -21,7 +21,8 @@ void
 job_print_numbers(const struct job *job, const json_t *answer)
 {
 	const json_t *pins = json_object_get(answer, "pins");
-	/* the only secret stands alone, so that it can go into a file */
+	/* If there is only one PIN, print it without its number, so that it can be redirected to
+	 * a file. */
 	const bool is_alone = json_array_size(job->numbers) == 1 && !job->is_split &&
 	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
 	char text[RANGE_TEXT];
@@ -142,8 +143,9 @@ print_parts(const char *label, const json_t *calls, size_t from, size_t to)
 	putc('\n', stderr);
 }
 
-/* Several orders may go to several carriers, and a customer's account at one
- * is no business of the others. @return false: the mistake is reported. */
+/* Check that a claimant for several orders comes with --from. The orders could otherwise go to
+ * several carriers, which would all see the customer's account at one of them.
+ * @return false after printing an error. */
 static bool
 check_claimant(const struct job *job)
 {
@@ -239,7 +241,7 @@ read_and_call(struct job *job)
 		code = number_list_of_file(tool, job->numbers, tool_value(tool, "list"));
 	if (code == EXIT_DONE)
 		code = number_list_of_args(tool, job->numbers, (size_t)(job->words - tool->args));
-	/* one of several words may not have been meant as a number */
+	/* Show the synopsis, because one of the words may not have been meant as a number. */
 	if (code == EXIT_USAGE && job->words - tool->args > 1)
 		fprintf(stderr, "usage: e164ctl %s %s\n", tool->verb, tool->arguments);
 	if (code == EXIT_DONE && json_array_size(job->numbers) == 0)

@@ -15,15 +15,17 @@ struct job {
 	const struct tool *tool;
 	const char *method; /* DELETE has its numbers in the path */
 	const char *path;
-	const char *done;       /* what has happened if it succeeds */
+	const char *done;       /* the word that reports success, such as "assigned" */
 	const char *block_done; /* the same for a block, if it differs */
 	/* Prints an answer. NULL: job_print_numbers. */
 	void (*print)(const struct job *job, const json_t *answer);
-	json_t *numbers; /* number_list.h; job_finish reads them */
+	json_t *numbers; /* The items of number_list.h. job_finish fills this in. */
 	char **words;    /* the arguments behind the numbers */
 	json_t *query;
 	json_t *body; /* without the numbers */
-	bool is_port; /* or a port code: PREFIX* is its numbers */
+	/* The command is `port` or `port-code`. PREFIX* then stands for the numbers with that
+	 * prefix, and not for one block. */
+	bool is_port;
 	bool is_dry_run;
 	bool is_split;    /* the call is one of several parts */
 	bool is_hopeless; /* further calls would fail as the last one did */

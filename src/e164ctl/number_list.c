@@ -38,7 +38,8 @@ check_item(const struct piece *piece, const json_t *item)
 	char place[256] = "";
 	struct reason line;
 
-	/* a mistyped number must not pass for a column that nobody reads */
+	/* Accept no further column except a port code. Otherwise a mistyped number could be
+	 * taken for a column, and be ignored. */
 	if (!is_refused &&
 	    (n_cells == 0 || (n_cells == 1 && looks_like_code(rest_text_at(item, "cells", 0)))))
 		return true;
@@ -86,7 +87,7 @@ number_list_of_args(const struct tool *tool, json_t *list, size_t n)
 	for (size_t i = 0; i < n; i++) {
 		const char *word = tool->args[i];
 		const size_t room = sizeof piece.text - piece.len;
-		/* a word with blanks was quoted, and so stands alone */
+		/* An argument with blanks was quoted, so it gets a line of its own. */
 		const int len = snprintf(piece.text + piece.len, room,
 		    strchr(word, ' ') != NULL ? "\n%s\n" : "%s ", word);
 		if ((size_t)len >= room)

@@ -168,7 +168,8 @@ read_option(struct tool *tool, int argc, char **argv)
 	if (kind != FLAG && value == NULL && argc > 1)
 		value = argv[n_words++];
 	tool_set_option(tool, name, (size_t)len, value != NULL ? value : "");
-	/* after the numbers, more digits may be a PIN or another number */
+	/* --new-pin takes no value. If the numbers have been given and more digits follow the
+	 * option, those could be meant as a PIN or as another number, so refuse them. */
 	const bool has_digits =
 	    tool->n_args > 0 && argc > 1 && argv[1][0] >= '0' && argv[1][0] <= '9';
 	if (strcmp(option_named(name, (size_t)len).name, "new-pin") == 0 &&
@@ -188,8 +189,8 @@ read_option(struct tool *tool, int argc, char **argv)
 	return 0;
 }
 
-/* JSON holds only UTF-8, and jansson would leave any other text out of a call.
- * The name of a file is never sent. */
+/* Whether an argument is UTF-8, or a path. jansson would silently leave any other text out of a
+ * call. A path may have any bytes, because it is never sent. */
 static bool
 is_sendable(const char *word)
 {
@@ -321,8 +322,9 @@ duration_ms(const char *text)
 	return strtoull(text, NULL, 10) * unit_s[unit - units] * 1000;
 }
 
-/* When a day begins in the local time zone. Summer time can skip or repeat
- * midnight, where mktime would guess. @param day_ms when it begins in UTC. */
+/* Find when a day begins in the local time zone. This avoids mktime, which has to guess if
+ * daylight saving time skips or repeats midnight.
+ * @param day_ms when it begins in UTC. */
 static uint64_t
 local_day_ms(uint64_t day_ms)
 {

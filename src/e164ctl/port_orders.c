@@ -124,7 +124,8 @@ port_order_print_state(FILE *out, const json_t *order)
 	fprintf(out, "; %zu number%s\n", n, n == 1 ? "" : "s");
 }
 
-/* List the orders of the argument. @param state NULL: any that had it. */
+/* List the orders for the number in the first argument.
+ * @param state NULL lists all orders that have ever included the number. */
 static int
 list_orders(const struct tool *tool, const char *state, json_t **out)
 {
@@ -171,9 +172,13 @@ check_approval(const struct tool *tool, const json_t *order)
 	return EXIT_REFUSED;
 }
 
-/* Find the order that the argument names: its open order, or else for a single
- * number its newest. A step must not reach an order that goes on without the
- * number. @return the exit code. */
+/*
+ * Find the order that the argument names, by its id or by a number. A number or range selects
+ * its open order, and a single number that has none selects its newest order. For a step, only a
+ * closed order can be that fallback, so that the step never reaches an order that continues
+ * without the number.
+ * @return the exit code.
+ */
 static int
 find_order(const struct tool *tool, char id[ACTION_TEXT], bool is_step)
 {
@@ -190,7 +195,8 @@ find_order(const struct tool *tool, char id[ACTION_TEXT], bool is_step)
 	    strchr(tool->args[0], '*') != NULL || strstr(tool->args[0], "..") != NULL;
 	const char *none = is_range || is_step ? "you have no open port order there" :
 						 "you have no port order for it";
-	/* a registrar that is cut off would list an old order, or none */
+	/* Before a step, check that the registrar is ready. One that is cut off from its cluster
+	 * would list an old order, or none. */
 	int code = is_step ? rest_json(tool, NULL, "GET", NULL, NULL, "/readyz") : EXIT_DONE;
 	if (code == EXIT_DONE)
 		code = list_orders(tool, "open", &orders);

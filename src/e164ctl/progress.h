@@ -15,14 +15,15 @@ struct progress {
 	uint64_t started_ms;
 	uint64_t next_ms;   /* when to print again */
 	uint64_t n_skipped; /* things that were already done */
-	/* rate and remaining time are measured from here, where work began */
+	/* The rate and the remaining time are measured from this point, where the real work
+	 * began. */
 	uint64_t base_ms;
 	uint64_t base_count;
 	uint64_t base_part;
 };
 
-/* Begin. @param what name of the things that are counted, in the plural;
- * kept. */
+/* Start measuring progress.
+ * @param what the name of the things that are counted, in the plural. It is not copied. */
 void progress_start(struct progress *out, const char *what);
 
 /*

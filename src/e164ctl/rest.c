@@ -28,9 +28,9 @@ enum {
 	URL_MAX = 300,        /* bytes, without path and query */
 	TEXT_MAX = 256 << 20, /* bytes of an answer or line in memory */
 	CONNECT_MS = 5000,
-	PROBE_MS = 3000, /* for one of several registrars to show life */
-	SILENCE_S = 90,  /* for another registrar to begin a JSON answer */
-	ROUNDS = 3,      /* through all URLs, while they answer 502 to 504 */
+	PROBE_MS = 3000, /* timeout of a probe in probe_servers */
+	SILENCE_S = 90,  /* timeout of a call over TCP that is not streamed */
+	ROUNDS = 3,      /* passes through all URLs, while they answer 502 to 504 */
 	ROUND_PAUSE_MS = 500,
 	PROXY_PAUSE_MS = 1500, /* a proxy needs a probe to fail over */
 	BUSY_TRIES = 5,        /* while the caller's own account is at its limit */
@@ -313,8 +313,9 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 	    &headers, "Accept: %s", call->accept != NULL ? call->accept : "application/json");
 	if (strcmp(call->method, "GET") != 0) {
 		sec_random(key, sizeof key);
-		/* An import's key costs a slot, which cannot wait for a quorum
-		 * or for space. The socket's calls are not repeated. */
+		/* Send no key with an upload over the control socket, whose calls are not
+		 * repeated. An import's key costs a slot, which cannot wait for a quorum or for
+		 * space. */
 		if (call->upload == NULL || rest->socket == NULL)
 			add_header(
 			    &headers, "Idempotency-Key: %016" PRIx64 "%016" PRIx64, key[0], key[1]);
@@ -446,7 +447,8 @@ rest_explain(const struct tool *tool, const json_t *problem, const char *member)
 	FILE *out = open_memstream(&text, &len);
 
 	ensure(out != NULL);
-	/* an error about a number begins with that */
+	/* An error about a number already begins with that number, so it needs no option in
+	 * front. */
 	const bool is_about_field = field[0] == '/' && json_object_get(problem, "number") == NULL;
 	if (tool_option_for(tool, &option, is_about_field ? field + 1 : parameter))
 		fprintf(out, "--%s: ", option.name);
@@ -489,8 +491,8 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 	return strcmp(code, "not-decided") == 0 ? EXIT_NO_QUORUM : EXIT_REFUSED;
 }
 
-/* Whether a successful answer ends within its head, a line or a JSON value. A
- * proxy can hide such a cut from libcurl. */
+/* Whether a successful answer was cut off: before its body, within a line, or within a JSON
+ * value. A proxy can hide such a cut from libcurl. */
 static bool
 is_cut_off(const struct transfer *transfer)
 {
@@ -631,7 +633,8 @@ rest_run(const struct tool *tool, struct rest_call *call)
 		json_t *country = json_string(tool_value(tool, "country"));
 		if (call->query == NULL)
 			call->query = json_object();
-		/* what is not UTF-8 must be refused, not left out */
+		/* Send "?" for a country that is not UTF-8, so that it is refused and not just
+		 * left out. */
 		json_object_set_new(
 		    call->query, "country", country != NULL ? country : json_string("?"));
 	}

@@ -17,8 +17,8 @@
 
 enum { REST_PATH_MAX = 512, KEY_FILE_READ_MAX = 8192 }; /* bytes */
 
-/* Receives a line of a stream, which stays the caller's.
- * @return false to stop: the command has failed and has said why. */
+/* Receives one line of a streamed answer. The callback only borrows the item.
+ * @return false to stop the call and fail the command, after printing the reason. */
 typedef bool rest_item_fn(void *arg, json_t *item);
 
 struct rest_call {
@@ -42,8 +42,10 @@ struct rest_call {
 	void *arg;
 
 	/* The result: */
-	long status;    /* of HTTP; 0: no answer */
-	json_t *answer; /* or the problem; may be NULL; the caller frees it */
+	long status; /* of HTTP; 0: no answer */
+	/* The JSON answer, or the problem object of a refusal. It may be NULL. The caller frees
+	 * it. */
+	json_t *answer;
 	char error[1200];
 	uint64_t slot; /* the header field E164-Slot */
 };
@@ -80,12 +82,12 @@ int rest_show(const struct tool *tool, const char *method, const char *path,
 int rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items);
 
 /*
- * Make a call whose answer has the schema Progress, with a progress bar. With
- * --json it prints the lines instead.
- * @param call its `line`, if set, gets errors, warnings and differences, and
- * the first progress line. Its `observe`, if set, sees every line first, also
- * with --json. Its `answer` becomes the result line.
- * @return the exit code; EXIT_REFUSED without a word if the result is not `ok`.
+ * Make a call whose answer has the schema Progress, with a progress bar. With --json it prints
+ * the lines instead.
+ * @param call its `line`, if set, gets errors, warnings and differences, and the first progress
+ * line. Its `observe`, if set, sees every line first, also with --json. Its `answer` becomes the
+ * result line.
+ * @return the exit code; EXIT_REFUSED, with no message printed, if the result is not `ok`.
  */
 int rest_progress(const struct tool *tool, struct rest_call *call);
 
@@ -115,10 +117,10 @@ json_t *rest_parse_flag(const char *text);
 const char *rest_text_at(const json_t *object, const char *name, size_t index);
 
 /*
- * Word a registrar's error for this command. The option that it is about goes in front, and its
- * advice follows if the command has the advised option.
+ * Phrase a registrar's error in terms of this command. The text begins with the option that the
+ * error is about. The registrar's advice follows, if the command has the advised option.
  * @param problem the answer of a refused call, a line of a stream, or an item of a list.
- * @param member the one that has its text.
+ * @param member the member of `problem` that holds the error's text.
  * @return the text, which the caller frees.
  */
 char *rest_explain(const struct tool *tool, const json_t *problem, const char *member);

@@ -189,7 +189,8 @@ print_values(json_t *values, const json_t *number)
 static bool
 lacks_route(const json_t *number)
 {
-	/* the records of an unassigned number may be a CNAME, which the API does not describe */
+	/* An unassigned number with records of its own may have a CNAME, which the API does not
+	 * describe. So we cannot tell that it lacks a route. */
 	if (rest_flag(number, "stored") && strcmp(rest_text(number, "status"), "allocated") == 0)
 		return false;
 	return json_object_get(number, "carrier") != NULL &&

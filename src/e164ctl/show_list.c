@@ -27,12 +27,12 @@ static const char cut_mark[] = " [cut]"; /* no number ends like this */
 struct listing {
 	FILE *in;
 	struct progress progress;
-	bool is_on_terminal; /* the rows are, and so share it with the bar */
+	bool is_on_terminal; /* the rows go to the terminal, which the bar also uses */
 	uint64_t n_read;     /* bytes */
 	uint64_t n_rows;
 	uint64_t n_errors;
-	bool has_header;   /* it has been printed */
-	bool is_at_header; /* of an answer */
+	bool has_header;   /* the header has been printed */
+	bool is_at_header; /* the next row is the header of an answer */
 };
 
 /* Read a line, without the blanks at its end. @return NULL at the end of the file. */

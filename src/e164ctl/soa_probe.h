@@ -10,9 +10,9 @@
 #include <stdint.h>
 
 /*
- * Ask again and again until the SOA comes.
- * @param end_ms of the monotonic clock.
- * @return false: no SOA has come until then, or the port is closed.
+ * Repeat the query until the SOA record arrives.
+ * @param end_ms the deadline, on the monotonic clock.
+ * @return false if no SOA record has arrived by then, or the port is closed.
  */
 bool soa_probe(
     uint32_t *serial, const struct net_address *server, const struct dname *zone, uint64_t end_ms);

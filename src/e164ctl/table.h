@@ -21,8 +21,8 @@
  */
 void table_print(const char *columns, const json_t *rows);
 
-/* The same as CSV. A column has the name of its member; if that is nested, its
- * head in lower case. */
+/* Print the rows as CSV, with `columns` as for table_print. A column is named after its member.
+ * If the member is nested, the column's head is used instead, in lower case. */
 void table_print_csv(const char *columns, const json_t *rows);
 
 /* Whether the command has --format csv. */
@@ -35,7 +35,7 @@ bool table_rows_equal(const char *columns, const json_t *a, const json_t *b);
  * @param query consumed; may be NULL. @return the exit code. */
 int table_list(const struct tool *tool, const char *path, json_t *query, const char *columns);
 
-/* The same for a list that the registrar does not offer as CSV. */
+/* Like table_list, for a list that the registrar does not offer as CSV. */
 int table_list_pages(const struct tool *tool, const char *path, json_t *query, const char *columns);
 
 /* Print the registrar's CSV of a list. @param query consumed; may be NULL.

@@ -25,10 +25,12 @@ struct terminal {
 /* How to write to standard output or standard error. */
 struct terminal terminal_of(FILE *out);
 
-/* Write text in a style. The text may come from outside, so control characters
- * and the like become '?' (utf8_printable_length). A repeated blank, and what
- * starts a command in a shell, are escaped as in JSON. So write indentation
- * directly. */
+/*
+ * Write text in a style. The text may come from outside, so control characters and the like
+ * become '?' (utf8_printable_length). Repeated blanks and the start of a shell's command
+ * substitution are escaped as in JSON, so the caller must write indentation to the stream
+ * itself.
+ */
 void terminal_put(const struct terminal *terminal, enum terminal_style style, const char *text);
 
 /* The same without a style. */
@@ -37,7 +39,8 @@ void terminal_plain(const struct terminal *terminal, const char *text);
 /* The columns that terminal_put needs for a text. */
 int terminal_width(const char *text);
 
-/* The same for as much of the text as fits `max` columns. @param len out: its bytes. */
+/* Like terminal_width, for the longest start of the text that fits in `max` columns.
+ * @param len out: the length of that start, in bytes. */
 int terminal_width_within(const char *text, int max, size_t *len);
 
 #endif

@@ -23,7 +23,7 @@ enum exit_code {
 	EXIT_USAGE = 2,
 	EXIT_NOT_RUNNING = 3,
 	EXIT_NO_QUORUM = 4,
-	/* only from run_check; check_exit_code changes them */
+	/* Only run_check returns these. check_exit_code turns them into monitoring codes. */
 	EXIT_WARNING = 101,
 	EXIT_CRITICAL = 102,
 };
@@ -36,14 +36,15 @@ struct tool_option {
 /* A run of a command. */
 struct tool {
 	const struct conf *conf; /* NULL with --server, or if none is needed */
-	/* conf->http is from a file or from --set. The mere default may be
-	 * unused, or the address of another registrar. */
+	/* conf->http comes from a file or from --set. If it is merely the default, nothing may
+	 * listen there, or another registrar may. */
 	bool knows_http;
-	bool has_conf_errors;  /* they are printed, and only conf->control is known */
+	/* The configuration has errors, which have been printed. Only conf->control is usable. */
+	bool has_conf_errors;
 	const char *program;   /* argv[0] */
 	const char *verb;      /* from commands.def */
-	const char *arguments; /* likewise: the synopsis */
-	char **args;           /* what is no option; NULL follows the last */
+	const char *arguments; /* the synopsis, from commands.def */
+	char **args;           /* the words that are not options, followed by NULL */
 	size_t n_args;
 	struct tool_option *options;
 	size_t n_options;
@@ -77,8 +78,8 @@ void tool_respell(char *word, char separator);
 /* Add an option. @param len of name. @param value must outlive the tool. */
 void tool_set_option(struct tool *tool, const char *name, size_t len, const char *value);
 
-/* Whether an option is given; its value, or NULL; one of its repeated
- * values.
+/* tool_flag tells whether an option is given. tool_value returns its value, and tool_value_at
+ * one value of a repeated option; both return NULL if there is none.
  * @param name without the dashes. */
 bool tool_flag(const struct tool *tool, const char *name);
 const char *tool_value(const struct tool *tool, const char *name);
@@ -93,13 +94,14 @@ bool tool_expect(const struct tool *tool, size_t min, size_t max, const char *wh
 bool tool_integer(
     const struct tool *tool, const char *name, uint64_t *out, uint64_t min, uint64_t max);
 
-/* What an option's time is for decides what a date and a duration mean. */
+/* The purpose of a time option decides how a date and a duration are read. Dates are in the
+ * local time zone, except in reports. */
 enum tool_tense {
-	TOOL_SINCE,  /* the local day's first moment; so long ago */
-	TOOL_UNTIL,  /* its last moment; so long ago */
-	TOOL_EXPIRY, /* its last moment; so long from now */
-	TOOL_DUE,    /* a date is refused; so long from now */
-	TOOL_REPORT, /* reports count days in UTC; so long ago */
+	TOOL_SINCE,  /* the start of the date; a duration before now */
+	TOOL_UNTIL,  /* the end of the date; a duration before now */
+	TOOL_EXPIRY, /* the end of the date; a duration after now */
+	TOOL_DUE,    /* a date is refused; a duration after now */
+	TOOL_REPORT, /* the start of the date in UTC; a duration before now */
 };
 
 /* Read an option's time: RFC 3339, a date, or a duration such as 1h.
@@ -133,8 +135,7 @@ int check_exit_code(int code);
 /* Read an OCN. @return false after printing an error. */
 bool tool_ocn(const struct tool *tool, const char *text, char out[OCN_TEXT]);
 
-/* Read a decimal number. @return false if it is malformed, below least or above
- * most. */
+/* Read a decimal number. @return false if it is malformed, below min or above max. */
 bool tool_number(uint64_t *out, const char *text, uint64_t min, uint64_t max);
 
 #endif

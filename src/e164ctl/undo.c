@@ -113,7 +113,8 @@ add_numbers(json_t *body, const struct tool *tool)
 	json_t *items = json_array();
 	int code = EXIT_DONE;
 
-	if (has_numbers && tool_flag(tool, "except")) /* "--except A B" would mean only B */
+	/* Refuse this, because "--except A B" would be read as: restore only B. */
+	if (has_numbers && tool_flag(tool, "except"))
 		code = tool_usage(
 		    tool, "give either numbers or --except, and repeat --except for each");
 	if (code == EXIT_DONE && tool_flag(tool, "list"))
@@ -200,7 +201,8 @@ restore_keys(const struct tool *tool)
 
 	if (!tool_time(tool, "since", TOOL_SINCE, since))
 		return EXIT_USAGE;
-	/* "1h" would mean another time in the command that confirms the plan */
+	/* Replace a duration such as "1h" with the absolute time. The command that confirms the
+	 * plan repeats the options, and must mean the same time. */
 	for (size_t i = 0; i < tool->n_options; i++) {
 		if (strcmp(tool->options[i].name, "since") == 0)
 			tool->options[i].value = since;

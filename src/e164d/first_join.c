@@ -18,7 +18,8 @@
 
 enum { POLL_MS = 200, RETRY_MS = 2000 };
 
-/* Process 1 of a container ignores signals that have no handler. An interrupted join resumes. */
+/* Exit on SIGTERM or SIGINT. This needs a handler, because process 1 of a container ignores
+ * signals that have none. An interrupted join resumes at the next start. */
 static void
 on_stop(int number)
 {

@@ -45,7 +45,8 @@ check_cluster_options(const struct conf *conf, const struct arguments *arguments
 	return arguments->zone == NULL && arguments->import == NULL && arguments->country == NULL;
 }
 
-/* Check what only a secondary's start would find. It has no registry of its own.
+/* Check a secondary's options and settings early, so that --check finds their errors too. A
+ * secondary has no registry of its own to create, join or fill.
  * @param config the name of the configuration. */
 static bool
 check_secondary_options(

@@ -48,8 +48,8 @@ struct query_thread {
 	struct query_client client;
 	const struct net_origin *origin; /* of the current message */
 	struct cookie_keys cookie_keys;
-	uint32_t cookie_day; /* the last day that has a key there */
-	/* the source of these keys */
+	uint32_t cookie_day; /* the last day that cookie_keys has a key for */
+	/* the secrets from which cookie_keys was made */
 	const struct cluster_secrets *cookie_secrets;
 	unsigned n_batches;
 	uint64_t began_us;  /* when this batch began, or 0 if the batch is not timed */

@@ -25,7 +25,8 @@ struct query_threads;
 
 /*
  * Make the state of all query threads, and set serving->threads. All arguments must outlive it.
- * @param handlers NULL for a secondary. Its keyring is empty, so no message gets that far.
+ * @param handlers NULL for a secondary. A secondary's keyring is empty, so no message ever needs
+ * a handler.
  * @return never NULL.
  */
 struct query_threads *query_threads_create(

@@ -77,7 +77,8 @@ rate_limit_is_on(const struct rate_limit *limit)
 bool
 rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig)
 {
-	/* A MAC is as good as a keyed hash. */
+	/* The MAC is as good as a keyed hash, so its bytes select the word and the bits
+	 * directly. */
 	const uint64_t span = tsig->time_signed_s / SPAN_S;
 	_Atomic uint64_t *word = &limit->seen[span % FILTERS][get_u16(tsig->mac) % FILTER_WORDS];
 	const uint64_t cycle = span / FILTERS << WORD_BITS;

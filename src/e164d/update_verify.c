@@ -122,7 +122,7 @@ on_signed(struct update_arrival *arrival, const struct keyring *keyring)
 		return writer_len(&w);
 	}
 	signer = &state;
-	/* the rules read a time of 0 as "not signed", so refuse it here */
+	/* Also refuse a time of 0 here, because the rules would read it as "not signed". */
 	if (state.error == RCODE_BADTRUNC || state.time_signed_s == 0) {
 		bool is_late = !tsig_check_time(&state, clock_wall_ms() / 1000);
 		answer = refuse_unverified(arrival, &tsig.key,

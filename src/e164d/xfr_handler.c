@@ -30,8 +30,9 @@
 enum {
 	CHUNK = 64 * 1024, /* bytes that are sent in one turn */
 	BUFFER = CHUNK + TCP_PREFIX + MESSAGE_MAX,
-	TICK_MS = 50,         /* between two checks for slow clients */
-	SILENCE_MS = 1000,    /* after which a message does not wait for a full buffer */
+	TICK_MS = 50, /* between two checks for slow clients */
+	/* After this long without sending, a message is sent even if the buffer is not full. */
+	SILENCE_MS = 1000,
 	FURTHER_PER_TURN = 4, /* further transfers that advance in one turn */
 };
 
@@ -80,7 +81,7 @@ struct xfr_handler {
 	struct diffs diffs;
 	uint64_t round;        /* ends when each further transfer has had a turn */
 	bool has_queued;       /* some transfer has no slot */
-	bool has_queued_first; /* some first transfer has none */
+	bool has_queued_first; /* some first transfer has no slot */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
 	struct transfer_list queue;    /* new ones */
@@ -222,7 +223,8 @@ advance(struct transfer *transfer, const struct turn *turn)
 		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
 	if (transfer->xfr == NULL && !begin(transfer, turn))
 		return ABORTED;
-	/* Lists of sent names for all of a key's transfers would take too much memory. */
+	/* Only a key's first transfer skips repeats. That needs a list of the names sent, and
+	 * one for every transfer would take too much memory. */
 	if (transfer->is_first)
 		xfr_skip_repeats(transfer->xfr);
 	while (!transfer->is_filled) {
@@ -316,7 +318,8 @@ prepare_turn(struct xfr_handler *handler, struct turn *turn)
 	turn->write_ms = handler->write_ms;
 	pthread_mutex_unlock(&handler->mutex);
 	for (; added != NULL; added = TAILQ_NEXT(added, entry)) {
-		/* It joins the next round, or a stream of new ones would never let this one end. */
+		/* A new transfer waits for the next round. Otherwise a stream of new transfers
+		 * would never let the current round end. */
 		added->round = handler->round;
 		(void)mark_first(handler, added->account);
 	}
@@ -470,7 +473,8 @@ resume(struct deferred *deferred)
 	pthread_mutex_lock(&handler->mutex);
 	TAILQ_INSERT_TAIL(&handler->queue, transfer, entry);
 	pthread_mutex_unlock(&handler->mutex);
-	/* the job may be running, or about to return, or neither */
+	/* The job may be polling, about to return, or not running at all. So both wake it and
+	 * queue it. */
 	wakeup_signal(handler->wakeup);
 	work_queue_add(handler->work, &handler->job);
 }
@@ -485,7 +489,7 @@ copy_query(struct transfer *transfer, const struct query_view *view, struct blob
 	struct signature signature;
 
 	const uint8_t *bytes = arena_copy(&transfer->arena, in.data, in.len);
-	/* query_answer has checked both before */
+	/* query_answer has already parsed the message and checked its signature. */
 	ensure(message_parse(m, bytes, in.len) == OK);
 	ensure(signature_check(&signature, env, view, m) == RCODE_NOERROR &&
 	    signature.kind == SIGNATURE_GOOD);

@@ -38,8 +38,8 @@ enum {
 	XFR_RESERVED = XFR_ACTIVE_MAX / 4, /* slots that only first transfers get */
 	XFR_FURTHER_MAX = XFR_ACTIVE_MAX - XFR_RESERVED,
 	XFR_KEY_MAX = XFR_ACTIVE_MAX / 2, /* active and queued transfers of one key */
-	/* Active and queued transfers. Each holds a TCP connection that cannot be evicted, so half
-	 * of them are kept for keys that have few. */
+	/* Active and queued transfers. Each holds a TCP connection that cannot be evicted, so
+	 * half of this capacity is reserved for keys that have few transfers. */
 	XFR_QUEUE_MAX = XFR_ACTIVE_MAX * 4,
 	XFR_OVERLOAD_MS = 1000, /* write timeout while others are queued */
 	XFR_END_MS = 500,       /* grace period when e164d stops */

@@ -13,7 +13,8 @@ enum { PREFIXES_MAX = 24 };
 /* The first row that has a prefix of the national number applies. */
 static const struct {
 	const char *callers[6]; /* the country codes from which it is dialed like this */
-	const char *code;       /* the number's own, and what replaces the dropped digits */
+	/* The number's real country code, followed by any digits that replace the dropped ones. */
+	const char *code;
 	size_t n_dropped;
 	const char *prefixes[PREFIXES_MAX];
 } parts[] = {

@@ -269,7 +269,8 @@ check_length(const struct dial_plan *plan, const char *digits, struct reason *re
 
 	if ((lengths >> n & 1) != 0)
 		return true;
-	/* A difference is true with and without the country code. */
+	/* Report the difference in length, which is the same whether or not the reader counts
+	 * the country code. */
 	const size_t nearest = nearest_length(lengths, n);
 	const size_t gap = nearest > n ? nearest - n : n - nearest;
 	if (nearest == 0)
@@ -297,9 +298,9 @@ spelling_lacks_digit(struct tn number, const struct dial_plan *plan)
 }
 
 /*
- * With a digit missing at both ends, a plan's range would give its blocks the
- * wrong length. Without a pool, a range may be longer than the library expects,
- * as those for machines often are.
+ * Check the length of one end of a range. If both ends lacked a digit, a range from a numbering
+ * plan would give its blocks the wrong length. Where no pool sets the length, the numbers may be
+ * longer than libphonenumber expects, as machine-to-machine numbers often are.
  */
 static bool
 check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reason)
@@ -350,8 +351,8 @@ read_international(
 		"without them, or leave it out");
 }
 
-/* Read digits that begin with the country's code. So do some national numbers: 393 123 4567 is
- * an Italian mobile. */
+/* Read digits that begin with the country's code. Some national numbers begin with the same
+ * digits: 393 123 4567 is an Italian mobile. */
 static bool
 read_with_code(char out[PHONE_TEXT], const struct written *written, const struct country *country,
     struct reason *reason)
@@ -527,7 +528,8 @@ spelling_read(
 
 /* --- checking: nothing here changes a digit */
 
-/* Refuse +49 030..., unless such numbers exist. A pool of the whole country does not show that. */
+/* Refuse a trunk zero after the country code, as in +49 030..., unless libphonenumber or the
+ * registry knows such numbers. A pool for the whole country is no evidence that they exist. */
 static bool
 check_trunk_zero(const struct dial_plan *plan, const char *digits, struct reason *reason)
 {
@@ -545,8 +547,9 @@ check_trunk_zero(const struct dial_plan *plan, const char *digits, struct reason
 	return false;
 }
 
-/* A lost zero or area code turns a national number into another of a possible length. So the
- * library or the registry must know it, unless the country has only one length. */
+/* Check a number that was written as it is dialed. A lost zero or area code can turn it into
+ * another number of a possible length. So libphonenumber or the registry must know the number,
+ * unless the country has only one length. */
 static bool
 check_dialed(struct spelling *spelling, struct tn number, const struct dial_plan *plan,
     struct reason *reason)
@@ -555,7 +558,8 @@ check_dialed(struct spelling *spelling, struct tn number, const struct dial_plan
 	const size_t n = tn_digits(digits, number);
 	const bool is_single = spelling->range.first.packed == spelling->range.last.packed;
 
-	/* a PBX's numbers need not have the lengths of their block: the rules decide */
+	/* The numbers of a PBX need not have the lengths of their block. So accept a valid
+	 * single number, and let the rules decide. */
 	if (pool_lengths(plan, digits) != 0)
 		return check_length(plan, digits, reason) || (is_single && phone_is_valid(digits));
 	if (phone_is_valid(digits))
@@ -904,7 +908,8 @@ spelling_format(char out[PHONE_TEXT], struct subject subject)
 	char digits[TN_DIGITS_MAX + 1];
 
 	(void)tn_digits(digits, subject.tn);
-	/* such as the prefix of a pool */
+	/* Digits that are too few for a number, such as a pool's prefix, are grouped as a
+	 * prefix. */
 	const bool is_short = !is_possible(digits);
 	phone_format(out, digits, subject.is_block || is_short);
 	if (subject.is_block)

@@ -31,7 +31,7 @@ struct plan_entry {
 /* What a spelling is read and checked against. All zero: an empty registry. */
 struct dial_plan {
 	struct country country; /* of numbers without '+' */
-	uint32_t lengths;       /* that the caller vouches for: bit n for n digits */
+	uint32_t lengths;       /* lengths that the caller vouches for: bit n for n digits */
 	bool is_unchecked;      /* accept whatever has been read */
 	struct plan_entry (*find)(void *arg, struct tn number);
 	void *arg;
@@ -42,9 +42,10 @@ struct spelling {
 	bool is_dialed; /* an end was national, or had an exit code */
 	/* Of a single number: the digits after its last '-' or '/'; 0: it has neither. */
 	unsigned n_suffix;
-	/* Set by spelling_parse: only its length speaks for it, so storing it should warn. */
+	/* spelling_parse sets this if a dialed number is accepted only because it has the right
+	 * length for its country. Warn before storing such a number (spelling_describe_unknown). */
 	bool is_unknown;
-	enum advice advice; /* that goes with the reason of an error */
+	enum advice advice; /* after an error, the advice that goes with its reason */
 	/* After an error of spelling_parse: the length that a text like 0113 496 0xxx implies. */
 	unsigned block_digits;
 };
@@ -58,8 +59,9 @@ MUST_CHECK enum status spelling_read(
     struct spelling *out, struct blob text, const struct country *country, struct reason *reason);
 
 /*
- * Read a text, and refuse what is probably a typing error. Where the registry has lengths, its
- * rules check those of E.164 numbers. Elsewhere the length must be one of the country's.
+ * Read a text, and refuse what is probably a typing error. Where the registry defines lengths,
+ * checking the length of a number in E.164 form is left to the registry's rules. Elsewhere the
+ * length must be one of the country's.
  * @return as spelling_read.
  */
 MUST_CHECK enum status spelling_parse(
@@ -73,8 +75,9 @@ MUST_CHECK enum status spelling_parse(
  */
 bool spelling_is_ambiguous(const struct spelling *spelling, struct reason *reason);
 
-/* The same only for the suffix 0 in an open plan, as in 030 231251-0. Such a number can be looked
- * up, but a change must refuse it, because it would leave the extensions behind. */
+/* Like spelling_is_ambiguous, but only for the suffix 0 in an open plan, as in 030 231251-0.
+ * Such a number can be looked up, but a change must refuse it, because it would leave the
+ * extensions behind. */
 bool spelling_is_letterhead(const struct spelling *spelling, struct reason *reason);
 
 /*
@@ -88,8 +91,9 @@ bool spelling_suggest_range(struct range *out, struct blob text, const struct di
 /* Write the warning for a spelling with is_unknown. */
 void spelling_describe_unknown(struct reason *out, struct range range);
 
-/* Whether a number or range has a right length, by the registry or else by its
- * country; and whether a block is no longer than that. */
+/* Whether a number or range has an allowed length. The registry's lengths apply if it has any
+ * there, and otherwise the country's. A block fits if its prefix is no longer than the greatest
+ * allowed length. */
 bool spelling_fits(struct range range, const struct dial_plan *plan);
 
 /* Whether a number is one digit too short for its area, and no pool defines its length. */

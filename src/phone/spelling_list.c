@@ -33,7 +33,8 @@ skip(struct blob text, size_t n)
 	return (struct blob){ text.data + n, text.len - n };
 }
 
-/* Remove the text up to a separator, and that too. */
+/* Remove the text up to the first separator from *rest, along with the separator. Return that
+ * text, trimmed. */
 static struct blob
 take_until(struct blob *rest, const char *separators)
 {
@@ -133,7 +134,7 @@ ends_range(struct blob text)
 	if (word.len == 0 || !ascii_is_digit(word.data[0]))
 		return false;
 	for (size_t i = 0; i < word.len; i++) {
-		/* such as the bytes of an en dash */
+		/* Bytes outside ASCII count as signs, because they may be an en dash. */
 		const bool is_sign =
 		    ascii_is_one_of(word.data[i], "-./*xX") || word.data[i] >= 0x80;
 		if (!is_sign && !ascii_is_digit(word.data[i]))
@@ -154,7 +155,8 @@ may_end_here(struct blob cell, struct blob number, size_t n_words)
 	    (rest.len > ALIKE_LEN && memcmp(rest.data, cell.data, ALIKE_LEN) == 0);
 }
 
-/* Count the reading of a run. @return false: it has too many digits to be worth one. */
+/* Count an attempt to read a run of words against the list's limit.
+ * @return false if the run has too many digits to be worth reading. */
 static bool
 charge(struct list *list, struct blob run)
 {

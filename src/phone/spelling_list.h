@@ -29,7 +29,8 @@ struct list_item {
 	struct list_item *next;
 	size_t line; /* from 1 */
 	struct blob text;
-	const char *error; /* NULL: spelling is set; otherwise only its advice */
+	/* NULL on success. After an error, only the `advice` of `spelling` is valid. */
+	const char *error;
 	struct spelling spelling;
 	struct blob *cells; /* the columns that follow it, such as a PIN */
 	size_t n_cells;

@@ -64,7 +64,7 @@ write_records(FILE *out, struct zone_conversion *zone, struct reason *reason)
 {
 	struct owner name = { .len = 0 }; /* of the last records */
 	off_t name_start = 0;             /* their offset in `out` */
-	bool is_faulty = false;           /* one of them is */
+	bool is_faulty = false;           /* one of those records is faulty */
 	struct row_record record;
 	struct row_error where; /* set for good records too */
 	enum status status;

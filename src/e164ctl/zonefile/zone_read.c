@@ -224,8 +224,8 @@ read_owner(struct zone_reader *reader, struct row_error *error)
 
 	if (reader->rest[0] != ' ') {
 		(void)word_next(&word, &reader->rest);
-		/* if it is invalid, later lines must not inherit an older
-		 * one */
+		/* Forget the previous owner first, so that later lines do not inherit it if this
+		 * name is invalid. */
 		reader->owner.len = 0;
 		return read_name(reader, &word, &reader->owner, error);
 	}
