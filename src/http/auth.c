@@ -33,8 +33,8 @@ is_in_allow_query(const struct http_call *call)
 	return is_allowed;
 }
 
-/* Only root and the user of e164d can connect. They could write any name into
- * the journal themselves, so the name of the person behind sudo is believed. */
+/* Only root and the user of e164d can connect. They could write any name into the journal
+ * themselves, so we trust E164-Person, which names the person behind sudo. */
 static void
 identify_operator(struct http_call *call)
 {

@@ -135,9 +135,12 @@ http_body_should_discard(const struct http_call *call)
 	return http_header(call, "Expect") == NULL && declared_len(call) <= DISCARD_MAX;
 }
 
-/* The library parses a whole buffer of tiny chunks before it serves the next
- * connection. An upload may have any number, since an account has only one.
- * @return false: there are too many even to discard. */
+/*
+ * The library parses a whole buffer of tiny chunks before it serves the next connection. The number
+ * of chunks is therefore limited, except in an upload, because an account has only one of those at
+ * a time.
+ * @return false: there are too many chunks even to discard.
+ */
 static bool
 count_chunk(struct http_call *call)
 {
@@ -169,8 +172,9 @@ http_body_add(struct http_call *call, const char *data, size_t len)
 	return exchange->discarded_len <= DISCARD_MAX;
 }
 
-/* List the members that the body may have. Read-only ones come only with the
- * first of them, which marks an answer that is written back. */
+/* List the members that the body may have. A client may send back an object that it has read, with
+ * its read-only members. These are allowed only if the body has the first of them, which identifies
+ * such an object. */
 static const char *
 allowed_members(struct http_call *call)
 {

@@ -106,8 +106,9 @@ stream_read(void *arg, uint64_t position, char *out, size_t cap)
 		MHD_suspend_connection(exchange->mhd);
 	}
 	pthread_mutex_unlock(&exchange->mutex);
-	/* The client may begin its next import as soon as it sees the end. Any
-	 * sooner, and it could leave many buffers unread. */
+	/* Release the claim now, because the client may begin its next import as soon as it sees
+	 * the end. If the claim ended sooner, a client could leave many streams with unread
+	 * buffers. */
 	if (len < 0)
 		http_bulk_release(exchange);
 	return len;
@@ -131,11 +132,12 @@ http_stream_begin(struct http_call *call, const char *type)
 	http_respond(call, 200, type,
 	    MHD_create_response_from_callback(
 		MHD_SIZE_UNKNOWN, 16 * 1024, stream_read, exchange, NULL));
-	/* the library would send a last chunk, although there is no body */
+	/* After HEAD, the library would send a last chunk although there is no body. HTTP/1.0 has
+	 * no chunks. */
 	if (exchange->is_head)
 		(void)MHD_set_response_options(
 		    exchange->response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
-	/* nginx would hold progress lines back */
+	/* Without this field, nginx would buffer the progress lines. */
 	http_reply_header(call, "X-Accel-Buffering", "no");
 	exchange->stream.bytes = xmalloc(STREAM_BUFFER);
 	http_connection_resume(exchange->server, exchange->mhd);

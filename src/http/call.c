@@ -50,10 +50,10 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	call->service = server->env.service;
 	call->client = exchange->connection->client;
 	arena_init(&call->arena);
-	/* the console sends the last, for browsers without Sec-Fetch-Site */
+	/* The console sends X-Requested-With, for browsers that lack Sec-Fetch-Site. */
 	exchange->is_browser = http_header(call, "Sec-Fetch-Site") != NULL ||
 	    http_header(call, "Origin") != NULL || http_header(call, "X-Requested-With") != NULL;
-	(void)http_version_acquire(call); /* for the slot */
+	(void)http_version_acquire(call); /* only to set call->slot */
 	http_version_release(call);
 	exchange->is_https = server->listener < 0 && exchange->connection->is_tls;
 	return exchange;
@@ -64,7 +64,7 @@ http_change_destroy(struct http_change *change)
 {
 	if (change == NULL)
 		return;
-	/* leave no PIN in the records, which are our own copies */
+	/* The records may contain a PIN. They are our own copies, so we may wipe them. */
 	for (size_t s = SECTION_PREREQ; s <= SECTION_UPDATE; s++) {
 		for (size_t i = 0; i < change->sections[s].n; i++) {
 			const struct blob rdata = change->sections[s].rrs[i].rdata;
@@ -159,7 +159,9 @@ http_client_has_left(struct http_exchange *exchange)
 	if (now_ms < exchange->probe_ms ||
 	    (exchange->stream.bytes != NULL && exchange->list == NULL))
 		return exchange->is_gone;
-	pthread_mutex_lock(&exchange->mutex); /* keeps a stream's connection */
+	/* A stream can outlive its connection. The mutex keeps the connection from being freed
+	 * during the poll. */
+	pthread_mutex_lock(&exchange->mutex);
 	if (!exchange->is_gone) {
 		struct pollfd end = { .fd = exchange->connection->fd, .events = POLLRDHUP };
 		has_left = poll(&end, 1, 0) > 0;
@@ -570,7 +572,8 @@ http_respond(
 	if (exchange->is_https) /* RFC 6797; one year */
 		add_header(call, "Strict-Transport-Security", "max-age=31536000");
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
-	if (call->slot > 0 && !http_is_secondary(call)) /* its slots only count its transfers */
+	/* A secondary sends no E164-Slot, because its slots only count its zone transfers. */
+	if (call->slot > 0 && !http_is_secondary(call))
 		add_header(call, "E164-Slot", slot);
 	/* Many clients send their key only after a Basic challenge. But a
 	 * browser would open its password dialog, and a client whose route has
@@ -623,7 +626,7 @@ http_refuse_with(
 	} else {
 		http_reply(call, status, body);
 	}
-	/* these do not end within seconds */
+	/* A PIN lockout or throttling lasts longer than a few seconds. */
 	const bool is_long =
 	    error_code == ERROR_CODE_PIN_LOCKED || error_code == ERROR_CODE_THROTTLED;
 	if (status == 429 || status == 503)

@@ -25,30 +25,30 @@
 #include <stdio.h>
 
 enum {
-	HTTP_TTL_S = 300,         /* of the records that a change adds */
+	HTTP_TTL_S = 300,         /* the TTL of the records that a change adds */
 	HTTP_PATH_ARGS_MAX = 2,   /* {names} in a path */
 	HTTP_BULK_MAX = 64 << 20, /* bytes of a carrier's upload */
 };
 
-/* What a caller has shown. It may have several of these. */
+/* What a caller has proved about itself. A caller may have several of these grants. */
 enum http_grant {
 	GRANT_NOTHING = 1 << 0,  /* every caller has it */
 	GRANT_QUERY = 1 << 1,    /* a key, or an address in allow-query */
-	GRANT_LOOPBACK = 1 << 2, /* without a proxy */
-	GRANT_PIN = 1 << 3,      /* it counts only for the own number */
+	GRANT_LOOPBACK = 1 << 2, /* the client is on loopback, and uses no proxy */
+	GRANT_PIN = 1 << 3,      /* a subscriber's PIN; valid only for that number */
 	GRANT_KEY = 1 << 4,
-	/* The authority has all of the following, and a carrier's key the first
-	 * four as far as its `scope` goes. */
-	GRANT_READ = 1 << 5, /* also a reader */
+	/* The authority's key has all of the following grants, and a carrier's key as many of the
+	 * first four as its `scope` allows. A reader's key has GRANT_READ and GRANT_READER. */
+	GRANT_READ = 1 << 5,
 	GRANT_CHANGE = 1 << 6,
 	GRANT_PORT = 1 << 7,
 	GRANT_ALL = 1 << 8,
-	GRANT_READER = 1 << 9, /* also a reader */
+	GRANT_READER = 1 << 9,
 	GRANT_AUTHORITY = 1 << 10,
 };
 
-/* Who may call a route: the operator, and whoever has one of these grants. A
- * route checks only what depends on its arguments. */
+/* Who may call a route: the operator, and any caller who has one of the grants in the value. The
+ * route itself checks only what depends on its arguments. */
 enum http_right {
 	HTTP_ANYBODY = GRANT_NOTHING, /* credentials are not examined */
 	HTTP_PUBLIC = GRANT_QUERY,
@@ -71,23 +71,23 @@ enum http_right {
 /* A route with one of these begins with an empty call->change. */
 enum { GRANTS_TO_WRITE = GRANT_CHANGE | GRANT_PORT | GRANT_ALL };
 
-/* Where a route runs. Each mode but the first has its own work queue, in which
- * accounts share the time. */
+/* Where a route runs. Each mode but the first has its own work queue, whose time is shared among
+ * the accounts. */
 enum http_mode {
 	HTTP_INLINE, /* on the server's one thread: only constant work */
-	HTTP_READ,   /* it may read the disk, but must not wait for anybody */
-	HTTP_CHANGE, /* the same, and it never waits behind a read */
-	HTTP_LONG,   /* it may block, and stream */
+	HTTP_READ,   /* the route may read the disk, but must not wait for anybody */
+	HTTP_CHANGE, /* like HTTP_READ, but never queued behind a read */
+	HTTP_LONG,   /* the route may block, and may stream its answer */
 };
 
 /* Which state of the registry a route may read. A registrar that is cut off keeps serving its own
  * copy, and does not always know that it is stale. */
 enum http_copy {
-	/* That copy: the route only reads, leaves the decision to the leader, or must
-	 * work without a quorum. */
+	/* The registrar's own copy, even if it is stale. This suits a route that only reads, leaves
+	 * the decision to the leader, or must work without a quorum. */
 	HTTP_LOCAL,
-	/* One with every change that was acknowledged before the call. The route
-	 * decides by it what to change, or that nothing differs. */
+	/* A copy with every change that was acknowledged before the call. A route needs this if it
+	 * uses the data to decide what to change, or that nothing needs changing. */
 	HTTP_CURRENT,
 };
 
@@ -132,7 +132,7 @@ struct http_change {
 	size_t len; /* bytes of names and data */
 	bool is_too_large;
 	bool is_barrier;   /* see http_barrier */
-	bool is_submitted; /* and returned, but not yet counted */
+	bool is_submitted; /* the engine has returned the request; not yet counted */
 	http_route_fn *then;
 	json_t *result;
 };
@@ -146,41 +146,44 @@ struct http_call {
 	struct actor actor;
 	uint64_t account; /* charged for the call (model/account.h) */
 	bool only_reads;
-	bool is_session;           /* a token or single sign-on stands in for the secret */
-	unsigned grants;           /* of enum http_grant */
-	struct tn subscriber;      /* the number of CALLER_SUBSCRIBER */
-	struct net_address client; /* behind a trusted proxy: its client */
-	const char *proxy_user;    /* whom a trusted proxy has signed in, or NULL */
-	bool is_local;             /* the socket, or loopback without a proxy */
-	bool is_private;           /* nobody can read it on the way */
+	bool is_session;      /* a token or single sign-on stands in for the secret */
+	unsigned grants;      /* of enum http_grant */
+	struct tn subscriber; /* the number of CALLER_SUBSCRIBER */
+	/* The client's address. Behind a trusted proxy, this is the address of the proxy's
+	 * client. */
+	struct net_address client;
+	const char *proxy_user; /* whom a trusted proxy has signed in, or NULL */
+	/* The call came over the Unix socket, or from loopback without a proxy. */
+	bool is_local;
+	bool is_private; /* nobody can read the call in transit */
 
 	const char *args[HTTP_PATH_ARGS_MAX]; /* what the {names} stand for */
-	struct subject subject;               /* that of {number} */
+	struct subject subject;               /* the parsed {number} of the path */
 	struct dial_plan dial_plan;           /* see http_dial_plan */
 	bool is_dry_run;
 	json_t *body;                   /* an object, if the route takes JSON */
-	FILE *upload;                   /* rewound, if it takes a file */
+	FILE *upload;                   /* rewound; set if the route takes a file */
 	struct http_change *change;     /* see GRANTS_TO_WRITE; may be NULL */
 	uint64_t slot;                  /* for E164-Slot; 0: not known */
 	json_t *warnings;               /* see http_warn; may be NULL */
 	bool is_wait_over;              /* http_wait has timed out */
-	void *state;                    /* the route's own, in the arena */
+	void *state;                    /* the route's own data, in the arena */
 	struct http_exchange *exchange; /* private */
 };
 
 /* --- the request (call.c) */
 
-/* The value of a header field, or NULL. Not after http_stream_begin. */
+/* The value of a header field, or NULL. Do not call this after http_stream_begin. */
 const char *http_header(const struct http_call *call, const char *name);
 
-/* The value of a query parameter, or NULL. A space at its beginning has become
- * '+', because clients rarely escape that of a number. */
+/* The value of a query parameter, or NULL. A leading space is turned back into '+', because clients
+ * rarely escape the plus sign of a number. */
 const char *http_parameter(const struct http_call *call, const char *name);
 
 /*
- * Read an optional parameter: true or false; an integer in a range; a time or
- * date of RFC 3339, as milliseconds since 1970; one of some words, which are
- * separated by spaces, as its index; a prefix.
+ * Read an optional query parameter. `flag` reads true or false, and `integer` a number from min to
+ * max. `since` and `until` read a time or date of RFC 3339, as milliseconds since 1970. `word`
+ * gives the index of the value in a space-separated list. `prefix` reads the prefix of a number.
  * @param out unchanged if the parameter is absent.
  * @return false: the call is refused.
  */
@@ -212,7 +215,7 @@ bool http_check_members(
  */
 const char *http_expand_members(struct arena *arena, const char *known);
 
-/* Ends each refusal of a path or method. */
+/* Advice that is appended whenever a path or a method is refused. */
 #define HTTP_COMMON_CALLS                                                                          \
 	"common calls: GET or PATCH /v1/numbers/NUMBER; GET /v1/numbers, /v1/available, "          \
 	"/v1/events, "                                                                             \
@@ -230,11 +233,9 @@ const char *http_read_only_members(const struct http_call *call);
  * @return false: the call is refused. */
 bool http_unpack(struct http_call *call, const char *format, ...);
 
-/*
- * Get the published version and set call->slot. Release it before the route
- * returns or waits, and in any case. Calls do not nest.
- * @return NULL if there is no current zone: use http_refuse_no_zone.
- */
+/* Get the published version and set call->slot. Call http_version_release before the route returns
+ * or waits, even if the result is NULL. Do not acquire a second version before that.
+ * @return NULL if there is no current zone: use http_refuse_no_zone. */
 const struct image_version *http_version_acquire(struct http_call *call);
 void http_version_release(struct http_call *call);
 
@@ -242,8 +243,9 @@ void http_version_release(struct http_call *call);
  * (auth.c). */
 bool http_is_registry_open(const struct http_call *call);
 
-/* Refuse a subscriber who names anything but the own number (auth.c). Call this
- * before reading about the numbers. @return false: the call is refused. */
+/* Refuse a subscriber who names anything but the subscriber's own number (auth.c). Call this before
+ * reading any data of the range.
+ * @return false: the call is refused. */
 bool http_authorize_range(struct http_call *call, struct range range);
 
 /* --- numbers (numbers.c) */
@@ -251,7 +253,8 @@ bool http_authorize_range(struct http_call *call, struct range range);
 /* The registry's country: the stored one, or else that of its zone; empty if it has neither. */
 struct country registry_country(const struct image_version *version, const struct dname *apex);
 
-/* The same for a call. @return false, with *out empty: there is no current zone. */
+/* Get registry_country for the current zone.
+ * @return false, with *out empty, if there is no current zone. */
 bool http_registry_country(struct http_call *call, struct country *out);
 
 /* Get the call's dial plan, with the country of ?country= or else the registry's.
@@ -266,10 +269,11 @@ unsigned http_count_carriers(struct http_call *call, char sole[OCN_TEXT]);
 const char *http_default_carrier(struct http_call *call);
 
 /*
- * Parse a spelling: a number, block or range; one number or block, into
- * call->subject; a prefix. In HTTP_INLINE, only the last may be called while a
- * version is acquired.
- * @param field as in http_refuse. @return false: the call is refused.
+ * Parse a number, block or range as a client spells it. http_read_subject, below, accepts only one
+ * number or block and stores it in call->subject; http_read_prefix parses a prefix. In HTTP_INLINE,
+ * only http_read_prefix may be called while a version is acquired.
+ * @param field as in http_refuse.
+ * @return false: the call is refused.
  */
 bool http_read_range(
     struct http_call *call, const char *text, const char *field, struct range *out);
@@ -280,15 +284,17 @@ void http_suggest_range(json_t *object, struct blob text, const struct dial_plan
 bool http_read_subject(struct http_call *call, const char *text, const char *field);
 bool http_read_prefix(struct http_call *call, const char *text, const char *field, struct tn *out);
 
-/* The length of numbers in the innermost pool that has one; max 0: none has. */
+/* Get the lengths of numbers from the innermost pool around a prefix that sets them. If no pool
+ * does, max is 0. */
 struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
 
 /* Find the state of a number or block now, in the call's arena. No version may
  * be acquired. @return false: the call is refused. */
 bool http_find_state(struct http_call *call, struct subject subject, struct number_state *out);
 
-/* Replace a block by its numbers, if they have one length that the caller may
- * know. @return as http_find_state. */
+/* If *range is a block whose numbers all have the same length, replace it with the list of those
+ * numbers. The block stays as it is if the caller may not query the registry.
+ * @return as http_find_state. */
 bool http_block_to_range(struct http_call *call, struct range *range);
 
 /* Make a JSON string of a number or block, grouped for reading. */
@@ -328,7 +334,8 @@ void http_reply_header(struct http_call *call, const char *name, const char *val
 bool http_refuse(struct http_call *call, unsigned status, enum error_code error_code,
     const char *field, const char *format, ...) __attribute__((format(printf, 5, 6)));
 
-/* The same for the value of a query parameter, with status 400. The text need not name it. */
+/* Like http_refuse with status 400, for the value of a query parameter. The problem names the
+ * parameter, so the text need not. */
 bool http_refuse_parameter(struct http_call *call, const char *name, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
@@ -336,7 +343,9 @@ bool http_refuse_parameter(struct http_call *call, const char *name, const char 
 json_t *http_problem(const char *field, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Add the member `advice` to a problem or a line of a stream, which may be NULL. @return it. */
+/* Add the member `advice` to a problem, or to a line of a stream.
+ * @param problem may be NULL.
+ * @return `problem`. */
 json_t *http_advise(json_t *problem, enum advice advice);
 
 /* The same as http_refuse, from an object with `detail` and other members; it is consumed. */
@@ -347,7 +356,8 @@ bool http_refuse_with(
  * NULL. @return false. */
 bool http_fail(struct http_call *call, enum status status, const struct reason *reason);
 
-/* Refuse with 503, because queries get SERVFAIL. @return false. */
+/* Refuse with 503, because this server has no current zone (DNS queries get SERVFAIL then).
+ * @return false. */
 bool http_refuse_no_zone(struct http_call *call);
 
 /* The HTTP status of a refusal by the rules. */
@@ -368,8 +378,9 @@ bool http_is_canceled(const struct http_call *call);
 
 /* --- long answers (bulk.c) */
 
-/* Make this the caller's one call that reads or writes without a bound. Only
- * the authority may have several. @return false: the call is refused. */
+/* Claim the account's right to a bulk call, one that reads or writes an unbounded amount of data.
+ * Only the authority may have several in progress at once.
+ * @return false: the call is refused. */
 bool http_bulk_claim(struct http_call *call);
 
 /* Open an unnamed file in the state directory; the caller closes it. This
@@ -390,17 +401,19 @@ void http_stream_abort(struct http_call *call);
 /* --- whole lists (list.c) */
 
 /*
- * Open a file whose content becomes the answer. This includes http_bulk_claim.
- * In HTTP_LONG, each write and poll may begin a stream and wait for the client,
- * so the route must hold no lock then. It may hold a version. In HTTP_READ, the
- * whole list stays in memory: that is for tables that only the authority fills.
- * The route must have the parameter `end`, which asks for an end line.
- * @param type a literal. @return NULL: the call is refused.
+ * Open a file whose content becomes the answer. This includes http_bulk_claim. In HTTP_LONG, each
+ * write and poll may begin a stream and wait for the client, so the route must hold no lock then.
+ * The route may hold a version. In HTTP_READ, the whole list stays in memory, so use that mode only
+ * for tables that only the authority fills. The route must have the parameter `end`, which asks for
+ * an end line.
+ * @param type a literal.
+ * @return NULL: the call is refused.
  */
 FILE *http_list_open(struct http_call *call, const char *type);
 
-/* Keep the call's list moving, if it has one. Call this often, also while no
- * rows are found. @return anything but OK: stop, and close the list. */
+/* Flush the call's list, if it has one, and check whether to go on. Call this often, even while no
+ * rows are found.
+ * @return OK; after any other status, stop and close the list. */
 enum status http_list_poll(struct http_call *call);
 
 /* Close the file, and complete the answer. Unless the status and all polls were
@@ -417,10 +430,10 @@ void http_list_set_skipped(struct http_call *call, uint64_t n_records, uint64_t 
 void http_continue(struct http_call *call, enum http_mode mode, http_route_fn *next);
 
 /*
- * Run the present function again, in the same mode, once this registrar serves
- * a slot. A waiting call costs no thread.
- * @param timeout_ms counts from the call's first wait. After it, and when e164d
- * stops, the function runs with call->is_wait_over.
+ * Run the current function again, in the same mode, once this registrar has published `slot`. A
+ * waiting call occupies no thread.
+ * @param timeout_ms counts from the call's first wait. When it expires, or e164d stops, the
+ * function runs with call->is_wait_over set.
  */
 void http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms);
 
@@ -433,7 +446,8 @@ void http_change_create(struct http_call *call);
 /* Add a copy of a record to a section of the call's request. */
 void http_change_add(struct http_call *call, enum request_section section, struct request_rr rr);
 
-/* Add a TXT record likewise. @param text at most 255 bytes. */
+/* Add a TXT record with one string to a section of the call's request.
+ * @param text at most 255 bytes. */
 void http_change_add_txt(struct http_call *call, enum request_section section, struct owner owner,
     uint16_t rclass, uint32_t ttl, const char *text);
 
@@ -476,7 +490,7 @@ void http_count_result(struct http_call *call, const struct submission *submissi
  */
 bool http_decide(struct http_call *call, struct submission *submission);
 
-/* The same, but leave the answer to the route, which may be a stream.
+/* Like http_decide, but never set the answer, so a route that streams can use it.
  * @return whether the request was accepted. */
 bool http_await(struct http_call *call, struct submission *submission);
 
@@ -501,7 +515,8 @@ bool http_action_begin(struct http_call *call);
  * @param label tells the secrets of one call apart. @param len at most 64. */
 void http_derive(struct http_call *call, const char *label, void *out, size_t len);
 
-/* The action of the call's requests; the same as JSON, or NULL in a dry run. */
+/* Get the action id of the call's requests. http_action_id gives it as a JSON string, or NULL in a
+ * dry run. */
 struct action http_action(struct http_call *call);
 json_t *http_action_id(struct http_call *call);
 

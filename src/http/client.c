@@ -10,12 +10,12 @@
 #include <strings.h>
 
 struct forwarding {
-	const struct network_acl *trusted; /* NULL: the peer is not */
+	const struct network_acl *trusted; /* NULL if the peer is no trusted proxy */
 	struct net_address client;
 	bool has_client;
 	bool is_malformed;
 	bool is_present; /* the request has passed some proxy */
-	bool is_clear;   /* it came there without TLS */
+	bool is_clear;   /* the request reached the proxy without TLS */
 	bool has_scheme;
 };
 
@@ -128,7 +128,8 @@ http_identify_client(struct http_call *call)
 	const bool is_loopback = net_address_is_loopback(&call->client);
 	call->is_local = is_loopback && !forwarding.is_present && has_literal_host(call);
 	call->is_private = !forwarding.is_clear || (is_loopback && forwarding.has_client);
-	/* only a body can have a PIN */
+	/* Without privacy, allow only a call that can carry no secret. A PIN can only be in a
+	 * body. */
 	return call->is_private ||
 	    (exchange->route->body == NULL && call->proxy_user == NULL &&
 		http_header(call, "Authorization") == NULL && http_cookie(call).len == 0) ||

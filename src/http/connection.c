@@ -110,8 +110,9 @@ charge_add(struct http_charge *charge, uint64_t account)
 	return true;
 }
 
-/* One client can have many numbers, so its network counts too. A number has its
- * limit in each network, or the thief of a PIN could keep its owner out. */
+/* Charge a subscriber's call. One client can have many numbers, so its network is charged too. A
+ * number has a separate limit in each network; otherwise the thief of a PIN could lock its owner
+ * out. */
 static bool
 charge_subscriber(struct http_charge *charge, const struct http_call *call)
 {
@@ -122,8 +123,9 @@ charge_subscriber(struct http_charge *charge, const struct http_call *call)
 	    charge_add(charge, own) && charge_add(charge, network);
 }
 
-/* Count a call against its account. If it has waited before its caller was
- * known, its network gets a refund. @return false: the quota is used up. */
+/* Count a call against its account. If the call waited before its caller was identified, its
+ * network was charged, and now gets a refund.
+ * @return false: the quota is used up. */
 static bool
 charge_call(struct http_exchange *exchange)
 {
@@ -153,7 +155,8 @@ http_connection_hold(struct http_exchange *exchange)
 	struct http_server *server = exchange->server;
 	struct http_connection *connection = exchange->connection;
 
-	/* an evicted client would not learn the result of its change */
+	/* Refuse the call if its connection has been evicted, because the client would not learn
+	 * the result of its change. */
 	exchange->is_held = !connection->is_evicted && charge_call(exchange);
 	if (!exchange->is_held)
 		return false;
@@ -165,8 +168,7 @@ http_connection_hold(struct http_exchange *exchange)
 	return true;
 }
 
-/* Eviction does not close a suspended connection, so these need a limit of
- * their own. */
+/* Eviction does not close a suspended connection, so waiting calls need a limit of their own. */
 bool
 http_connection_may_wait(struct http_exchange *exchange)
 {
@@ -197,7 +199,7 @@ http_connection_end_answer(struct http_exchange *exchange)
 void
 http_connection_release(struct http_exchange *exchange)
 {
-	/* clients without a key cannot evict connections of this class */
+	/* Clients without a key cannot evict connections of the class UNAUTH_EXPECTED. */
 	if (exchange->is_held)
 		enter(exchange->server, exchange->connection, UNAUTH_EXPECTED);
 }

@@ -39,8 +39,8 @@ has_secret(const struct tsig_key *key, const char *base64)
 	return is_right;
 }
 
-/* Refuse wrong credentials. A name that is no key's is not logged: it may be a
- * secret in the wrong place. */
+/* Refuse wrong credentials. An unknown key name is not logged, because it may be a secret in the
+ * wrong place. */
 static bool
 refuse_key(struct http_call *call, const struct keyring_key *key)
 {
@@ -209,7 +209,8 @@ check_key_version(struct http_call *call, struct dname name, uint64_t version)
 	return is_active;
 }
 
-/* A call may outlast its token, which the client renews meanwhile. */
+/* The expiry of the token itself is not checked. A long call may outlast its token, which the
+ * client renews in the meantime. */
 bool
 http_is_caller_valid(const struct http_call *call, const struct keyring *keyring)
 {
@@ -223,7 +224,8 @@ http_is_caller_valid(const struct http_call *call, const struct keyring *keyring
 	    is_current(call, keyring_find(keyring, &call->actor.key), call->actor.key_version);
 }
 
-/* A subscriber's token is not yet proof: see http_subscriber_check. */
+/* Verify a token, and identify the caller by it. For a subscriber this is not enough:
+ * http_subscriber_check later checks for a new PIN or a sign-out. */
 static bool
 check_token(struct http_call *call, struct blob text)
 {

@@ -73,8 +73,9 @@ match_route(struct http_call *call, const char *method, const char *path)
 	return NULL;
 }
 
-/* A switch displays any body as the caller's name, even that of an error. The caller decides what
- * it puts into the path, so this must not depend on whether a route matches. */
+/* Whether the request is a CNAM look-up. A telephone switch displays any body as the caller's name,
+ * even that of an error. Whoever places the phone call controls what the switch puts into the path,
+ * so this must not depend on whether a route matches. */
 static bool
 asks_for_caller_name(const char *target)
 {
@@ -234,7 +235,7 @@ begin_route(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
-	/* a stop does not wait for the backlog */
+	/* When the server stops, refuse the queued calls instead of running them. */
 	if (call->exchange->is_away && call->exchange->server->is_stopping) {
 		http_refuse_stopping(call);
 		return;
@@ -324,7 +325,8 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path, const cha
 	if (!http_advance(exchange))
 		return MHD_YES;
 	ensure(exchange->response != NULL); /* the route has answered */
-	/* the client decides how long the rest takes, and parsed JSON can be 70 times its text */
+	/* Free the request now. The client decides how long sending the answer takes, and parsed
+	 * JSON can be 70 times the size of its text. */
 	if (exchange->stream.bytes == NULL) {
 		http_exchange_trim(exchange);
 		http_unread_charge(exchange);
@@ -351,7 +353,8 @@ http_dispatch_end(
 	    (exchange->route->right & GRANTS_TO_WRITE) && exchange->call.caller != CALLER_OPERATOR)
 		http_count_refusal(exchange);
 	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK) {
-		/* the client's next call may arrive before the worker has let go */
+		/* Release the bulk claim here, because the client's next call may arrive before the
+		 * worker has dropped its reference. */
 		http_bulk_release(exchange);
 		http_connection_end_answer(exchange);
 	}

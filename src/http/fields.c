@@ -134,7 +134,7 @@ http_accepts_gzip(struct http_call *call)
 	return find_preference(list, "gzip").weight > 0;
 }
 
-/* Only JSON of the API is refused. Probes, scrapers and clients of RDAP name
+/* Only a JSON answer below /v1/ is ever refused with 406. Probes, scrapers and RDAP clients name
  * all sorts of types, and a server may disregard them (RFC 9110 12.4.1). */
 static bool
 is_acceptable(struct http_call *call, const char *type)

@@ -152,7 +152,8 @@ http_check_framing(struct http_call *call, const char *method, const char *versi
 		if (has_malformed_line(exchange->mhd, method, version))
 			return http_refuse(
 			    call, 400, ERROR_CODE_FORMAT, NULL, "a header field is malformed");
-		/* its parser of chunks is lax too */
+		/* The old library also parses chunks laxly. So close the connection after a chunked
+		 * request, and after a head that is not known to be clean. */
 		if (exchange->is_chunked || !exchange->connection->is_head_clean)
 			return true;
 	}

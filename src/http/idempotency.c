@@ -146,7 +146,8 @@ idempotency_begin(struct http_call *call)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "Idempotency-Key: expected 1 to %d characters", KEY_MAX);
 	begin_chain(&own->key, call->serving->secrets, "idempotency key");
-	/* a new version of a key or of a subscriber's PIN is another caller */
+	/* After a key is rotated or a subscriber's PIN is changed, the client counts as a different
+	 * caller. */
 	mix(&own->key, actor->key.bytes, actor->key.len);
 	mix_number(&own->key, call->subscriber.packed);
 	mix_number(&own->key,

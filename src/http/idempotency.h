@@ -26,15 +26,15 @@
 #include "http/call.h"
 
 struct idempotency {
-	bool has_key;        /* the next request is sent under it */
+	bool has_key;        /* the next request is sent under the key */
 	unsigned n_requests; /* sent under the key so far */
-	struct hash key;     /* of the caller and the Idempotency-Key */
-	struct hash digest;  /* of the request */
+	struct hash key;     /* hash of the caller and the Idempotency-Key */
+	struct hash digest;  /* hash of the HTTP request */
 	const struct cluster_secrets *secrets;
 	uint64_t time_s;
 	struct hash seed;
 	bool has_seed;
-	bool is_adopted; /* the seed is that of the original */
+	bool is_adopted; /* the call is a repeat, and has the original's seed */
 };
 
 /* Read the Idempotency-Key of a change, once its body has arrived.
@@ -44,8 +44,8 @@ bool idempotency_begin(struct http_call *call);
 /* Add the call's upload to the digest. Only in HTTP_LONG. */
 void idempotency_add_upload(struct http_call *call);
 
-/* Prepare for another request of the call. It may be new even if the one before
- * was a repeat, so it must not use the original's time. */
+/* Prepare for another request of the call. That request may be new even if the previous one was a
+ * repeat, so it must not use the original call's time. */
 void idempotency_renew(struct http_call *call);
 
 /* If the call has the key, set the id and time of its next request. */

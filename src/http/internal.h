@@ -27,8 +27,9 @@ enum {
 	/* Bytes of large answers that clients have yet to read; see unread.c. */
 	HTTP_KEY_UNREAD_MAX = 256 << 20,
 	HTTP_PUBLIC_UNREAD_MAX = 64 << 20,
-	HTTP_IDLE_S = 10, /* without a byte in either direction */
-	/* The same during a download, and for the operator, who may use a pager */
+	/* A connection is closed after this time without a byte in either direction. */
+	HTTP_IDLE_S = 10,
+	/* The idle timeout during a download, and for the operator, who may be using a pager. */
 	HTTP_LONG_IDLE_S = 600,
 };
 
@@ -43,15 +44,16 @@ struct http_server {
 	struct http_env env;
 	struct relay *relays[2]; /* HTTP and HTTPS; NULL: not configured */
 	struct clients *known;   /* addresses that have shown credentials */
-	int listener;            /* of the Unix socket, else -1 */
+	int listener;            /* the listening Unix socket, or -1 */
 	struct fd_exhaustion exhaustion;
 	struct MHD_Daemon *daemon;
 	pthread_t thread; /* the HTTP thread */
 	bool has_thread;
 	int wakeup;
-	struct publish_reader *reader;        /* the HTTP thread's */
-	struct unauth_table evictable;        /* see connection.c */
-	unsigned n_connections;               /* that the library has reported */
+	struct publish_reader *reader; /* the HTTP thread's */
+	struct unauth_table evictable; /* see connection.c */
+	/* The number of open connections that the library has reported. */
+	unsigned n_connections;
 	uint8_t n_answers[HTTP_TURN_BUCKETS]; /* in this round; see turns.c */
 	TAILQ_HEAD(, http_exchange) deferred;
 	struct work_queue *queues[HTTP_QUEUES];
@@ -62,10 +64,10 @@ struct http_server {
 	_Atomic unsigned n_queued; /* connections on their way to the library */
 	_Atomic unsigned n_calls;
 	_Atomic unsigned n_away;  /* calls that have left the HTTP thread */
-	_Atomic unsigned n_lists; /* that are being streamed */
+	_Atomic unsigned n_lists; /* lists that are being streamed */
 	/* For revocation.c: */
 	LIST_HEAD(, http_exchange) watched;
-	uintptr_t swept_keyring; /* only compared */
+	uintptr_t swept_keyring; /* the keyring of the last sweep; never dereferenced */
 	uint64_t swept_ms;
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
@@ -79,17 +81,17 @@ struct http_server {
 	struct account_quotas *public_unread;
 	struct refusal_log logged;
 	STAILQ_HEAD(, http_arrival) arrivals;
-	LIST_HEAD(, http_exchange) waiting; /* for a slot */
+	LIST_HEAD(, http_exchange) waiting; /* calls that wait for a slot */
 	LIST_HEAD(, http_exchange) bulk;    /* see http_bulk_claim */
 };
 
 struct http_connection {
 	struct net_address client;
 	int fd;
-	bool is_evictable; /* it is in the server's table */
+	bool is_evictable; /* the connection is in server->evictable */
 	bool is_evicted;
 	bool is_tls;
-	bool is_known;      /* it has shown credentials */
+	bool is_known;      /* the client has shown credentials */
 	bool is_head_clean; /* see http_inspect_head */
 	struct unauth_conn unauth;
 };
@@ -116,35 +118,36 @@ struct http_exchange {
 	struct http_call call;
 	struct http_server *server;
 	struct MHD_Connection *mhd;
-	struct http_connection *connection; /* a stream may outlive it */
+	struct http_connection *connection; /* a stream may outlive the connection */
 	const struct http_route *route;
-	_Atomic unsigned n_references; /* the library's, and a worker's */
-	_Atomic bool is_gone;          /* the library has dropped its own */
-	bool is_https;                 /* between the client and us, or its trusted proxy */
-	bool is_admitted;              /* the head has been checked */
-	bool has_run;                  /* the route has begun */
-	bool may_keep_alive;           /* it is certain where the request ends */
-	bool is_held;                  /* see http_connection_hold */
+	_Atomic unsigned n_references; /* one for the library, one for a worker */
+	_Atomic bool is_gone;          /* the library has dropped its reference */
+	/* The client uses HTTPS, either to this server or to a trusted proxy. */
+	bool is_https;
+	bool is_admitted;    /* the head has been checked */
+	bool has_run;        /* the route has begun */
+	bool may_keep_alive; /* it is certain where the request ends */
+	bool is_held;        /* see http_connection_hold */
 	struct http_charge charge;
 	bool is_counted;      /* its result is in the counters of UPDATE */
-	struct token token;   /* of the caller; began_s 0: it has none */
+	struct token token;   /* the caller's token; began_s is 0 if there is none */
 	enum key_scope scope; /* of the caller's key */
 	json_t *parameters;
 	struct idempotency idempotency;
 	struct writer text;     /* of a JSON body */
 	uint64_t body_len;      /* bytes so far */
-	uint64_t discarded_len; /* those of them after a refusal */
+	uint64_t discarded_len; /* bytes discarded after a refusal */
 	uint64_t n_chunks;
 	bool is_chunked;
 	bool is_browser;
-	const char *host; /* that the request names, or NULL */
+	const char *host; /* the host that the request names, or NULL */
 	bool is_http_1_0;
 	bool has_bare_errors;   /* a refusal has an empty body */
-	bool wants_end_line;    /* after a whole list */
+	bool wants_end_line;    /* end=true: append an end line to a list */
 	bool is_download;       /* see http_connection_begin_answer */
-	bool is_head;           /* the method */
+	bool is_head;           /* the method is HEAD */
 	struct http_list *list; /* while one is open */
-	_Atomic bool is_bulk;   /* it is in the server's list */
+	_Atomic bool is_bulk;   /* the call is in server->bulk */
 	LIST_ENTRY(http_exchange) bulk_entry;
 	const struct image_version *version; /* held by a worker */
 
@@ -152,7 +155,7 @@ struct http_exchange {
 	bool is_watched;
 	bool is_answered; /* the library has the answer */
 	_Atomic bool is_revoked;
-	uint32_t secrets_version; /* that verified the token */
+	uint32_t secrets_version; /* newest version when the token was verified */
 	LIST_ENTRY(http_exchange) watch_entry;
 
 	/* What runs next, and where (resume.c): */
@@ -163,7 +166,7 @@ struct http_exchange {
 	/* Passes the call to somebody who will call http_resume. */
 	void (*hand_over)(struct http_exchange *exchange);
 	struct work_item job;
-	uint64_t probe_ms; /* when http_client_has_left looks next */
+	uint64_t probe_ms; /* when http_client_has_left may poll again */
 	uint64_t wait_slot;
 	uint64_t wait_until_ms; /* monotonic; 0: it has never waited */
 	LIST_ENTRY(http_exchange) wait_entry;
@@ -172,8 +175,8 @@ struct http_exchange {
 
 	unsigned status;
 	struct MHD_Response *response; /* NULL: there is no answer yet */
-	size_t answer_len;             /* bytes that its body takes on the heap */
-	struct account_quotas *unread; /* where they are charged, or NULL */
+	size_t answer_len;             /* bytes of the answer's body on the heap */
+	struct account_quotas *unread; /* the quotas charged with answer_len, or NULL */
 	pthread_mutex_t mutex;         /* for the members below */
 	pthread_cond_t changed;
 	struct http_stream stream;
@@ -270,8 +273,9 @@ void http_dispatch_end(
  * @return false: the call is refused. */
 bool http_authorize(struct http_call *call);
 
-/* Once {number} is parsed, check that a PIN which admitted the call is that
- * number's. @return false: the call is refused. */
+/* If only a PIN has admitted the call, check that it is the PIN of the path's {number}. Call this
+ * once {number} is parsed.
+ * @return false: the call is refused. */
 bool http_authorize_number(struct http_call *call);
 
 /* --- credentials.c, on the HTTP thread */
@@ -302,7 +306,8 @@ bool http_is_caller_valid(const struct http_call *call, const struct keyring *ke
 
 /* --- revocation.c, on the HTTP thread */
 
-/* Begin to watch the credentials of a call, and stop, if it is watched. */
+/* Start watching a call for the revocation of its credentials. http_revocation_forget stops that,
+ * and does nothing if the call is not watched. */
 void http_revocation_watch(struct http_exchange *exchange);
 void http_revocation_forget(struct http_exchange *exchange);
 
@@ -356,8 +361,8 @@ void http_exchange_release(struct http_exchange *exchange);
  * For the thread that has the call. */
 bool http_client_has_left(struct http_exchange *exchange);
 
-/* Likewise, but only for a read. A lock or a sign-out is wanted even if nobody
- * waits for the answer. */
+/* Whether the call only reads, and its client has left. Other calls, such as a lock or a sign-out,
+ * must be carried out even if nobody waits for the answer. */
 bool http_is_unwanted(struct http_exchange *exchange);
 
 /* Wipe and free a change. NULL is allowed. */

@@ -24,7 +24,7 @@
 
 enum {
 	LIST_HELD_MAX = 256 * 1024, /* bytes before a stream begins */
-	HELD_MS = 500,              /* and the time until then */
+	HELD_MS = 500,              /* time before a stream begins */
 	FLUSH_MS = 100,             /* between two flushes of a slow route */
 	PIECE = 64 * 1024,          /* bytes that are passed on at once */
 	RETAINED_MAX = 512 << 20,   /* bytes by which the image may grow */
@@ -42,7 +42,7 @@ struct http_list {
 	size_t image_max; /* bytes in use at which the list is cut off */
 	size_t held_len;
 	uint8_t *held;
-	char buffer[PIECE]; /* the file's */
+	char buffer[PIECE]; /* the stdio buffer of `file` */
 };
 
 static bool
@@ -58,8 +58,8 @@ can_show_end(const struct http_exchange *exchange)
 	return !exchange->is_http_1_0 || exchange->wants_end_line;
 }
 
-/* There are too many subscribers to give each a thread, and their PIN must be
- * checked after the last read. */
+/* A subscriber never gets a stream. There are too many subscribers to give each a thread, and the
+ * PIN must be checked again after the last read, before anything is sent. */
 static bool
 may_stream(const struct http_call *call)
 {

@@ -21,7 +21,8 @@ apex_of(const struct http_call *call)
 	return &call->serving->apex;
 }
 
-/* A look at the zone that leaves the call as it was. */
+/* A brief read of the zone. It uses the call's version if a worker holds one, and leaves call->slot
+ * unchanged. */
 struct glance {
 	const struct image_version *version; /* NULL: there is no zone */
 	bool was_held;
@@ -89,7 +90,7 @@ find_entry(void *call, struct tn number)
 			entry.depth = tn_count(state.pool);
 		if (state.records.len > 0 || block.records.len > 0)
 			entry.depth = n;
-		/* whatever is stored can be named */
+		/* A stored number can always be named, even if its length is outside the range. */
 		if (state.records.len > 0 && (n < entry.digits.min || n > entry.digits.max))
 			entry.digits = (struct digits_range){ n, n };
 		image_states_fini(&states);
@@ -192,13 +193,15 @@ http_read_country(struct http_call *call)
 	call->dial_plan = (struct dial_plan){ .find = find_entry, .arg = call };
 	if (forces)
 		call->dial_plan.lengths = UINT32_MAX;
-	/* a refusal would reveal what a closed registry stores */
+	/* Do not check numbers against the plan for a caller who may not query, because a refusal
+	 * would reveal what a closed registry stores. */
 	call->dial_plan.is_unchecked = (call->grants & GRANT_QUERY) == 0;
 	return name == NULL || phone_country_named(&call->dial_plan.country, name) ||
 	    http_refuse_parameter(call, "country", "'%.40s' is invalid; " COUNTRY_EXPECTED, name);
 }
 
-/* A look-up and a spelling have an answer for every number in the world. */
+/* Whether a route accepts numbers outside the zone. The look-ups and /v1/parse have an answer for
+ * every number in the world. */
 static bool
 takes_any_number(const struct http_route *route)
 {

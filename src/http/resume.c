@@ -60,7 +60,8 @@ run_on_worker(void *arg)
 		    "the connection was closed while the call waited: keep it open until the "
 		    "answer arrives");
 	run_steps(exchange, mode);
-	/* after a new PIN, what was read may be the next subscriber's */
+	/* Check the PIN again after a read. If it has changed meanwhile, the data may belong to the
+	 * number's next subscriber. */
 	if (exchange->call.caller == CALLER_SUBSCRIBER && exchange->call.change == NULL &&
 	    exchange->stream.bytes == NULL &&
 	    (exchange->status == 200 || exchange->wait_until_ms != 0))
@@ -95,8 +96,8 @@ hand_to_worker(struct http_exchange *exchange)
 	exchange->job = (struct work_item){
 		.run = run_on_worker, .arg = exchange, .account = exchange->call.account
 	};
-	/* The authority must be able to remove a registrar during its imports
-	 * and backups, so each of its long calls counts by itself. */
+	/* The authority must be able to remove a registrar during its imports and backups, so each
+	 * of its long calls is queued as if it had an account of its own. */
 	if (exchange->mode == HTTP_LONG && exchange->call.account == ACCOUNT_AUTHORITY)
 		exchange->job.account = (uintptr_t)exchange;
 	work_queue_add(exchange->server->queues[queue_of(exchange)], &exchange->job);
@@ -122,7 +123,8 @@ http_advance(struct http_exchange *exchange)
 		    "too many calls at the same time: try again");
 		return true;
 	}
-	/* Count first: http_server_stop does the two in the opposite order. */
+	/* Increment n_away before reading is_stopping. http_server_stop sets is_stopping before it
+	 * reads n_away, so at least one of the two threads sees the other's write. */
 	server->n_away++;
 	if (server->is_stopping) {
 		server->n_away--;

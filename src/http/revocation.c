@@ -75,7 +75,8 @@ http_refuse_revoked(struct http_call *call)
 	    "the key or the session became invalid during the call");
 }
 
-/* Replace the answer, and free what the account's other keys need. */
+/* Replace the answer with 401. Return the bulk claim and the quota at once, because the account's
+ * other keys need them. */
 static void
 refuse(struct http_exchange *exchange)
 {

@@ -31,7 +31,7 @@ enum {
 	 * deadlock when MHD_add_connection runs into it. */
 	CONNECTIONS_MAX = 1 << 30,
 	QUEUED_MAX = 32,      /* connections that the library has not seen */
-	QUEUE_WAIT_MS = 2000, /* for a place among them */
+	QUEUE_WAIT_MS = 2000, /* the longest wait while that queue is full */
 	/* Bytes of a connection's buffers. Above 32 KiB the library maps fresh
 	 * pages for them, which framing.c relies on. */
 	BUFFER = 36 * 1024,
@@ -51,7 +51,7 @@ static const struct {
 	[QUEUE_PUBLIC] = { "api-public", 2, 1 },
 	[QUEUE_READ] = { "api-read", 4, 1 },
 	[QUEUE_CHANGE] = { "api-change", 4, 1 },
-	/* a bulk call (http_bulk_claim), and one more */
+	/* An account may run its bulk call (http_bulk_claim) and one other call. */
 	[QUEUE_LONG] = { "call", 200, 2 },
 };
 
@@ -178,7 +178,8 @@ start_daemon(struct http_server *server)
 		{ MHD_OPTION_END, 0, NULL },
 	};
 
-	/* an old library has the same soname, and would allow smuggling */
+	/* Refuse a library older than 1.0 if this build lacks the workarounds. It has the same
+	 * soname, and would allow request smuggling. */
 	if (!HTTP_HAS_WORKAROUNDS && MHD_get_version()[0] == '0')
 		return NULL;
 	return MHD_start_daemon(flags, 0, NULL, NULL, http_dispatch, server,
@@ -230,10 +231,13 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	return NULL;
 }
 
-/* Fit the connections into the descriptors that DNS leaves: those of the calls
- * with a key, two classes of evictable ones, and the waiting calls of
- * subscribers and of unauthenticated clients.
- * @param proxy_slots out: the rest, for the handshakes of proxies. */
+/*
+ * Choose the size of a class of evictable connections, so that all connections fit into the
+ * descriptors that DNS leaves. Besides the calls with a key, there are four groups of that size:
+ * two classes of evictable connections, and the waiting calls of subscribers and of unauthenticated
+ * clients.
+ * @param proxy_slots out: what remains, for the handshakes of proxies.
+ */
 static unsigned
 count_evictable(const struct conf *conf, unsigned *proxy_slots)
 {

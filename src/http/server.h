@@ -25,7 +25,7 @@ struct subscriber_worker;
 /* What a server uses. All of it must outlive the server. */
 struct http_env {
 	const struct http_route *routes; /* the last one has no method */
-	const char *route_advice;        /* for a call that matches none */
+	const char *route_advice;        /* for a call that matches no route */
 	struct serving *serving;
 	/* A secondary has none of these three. The server then identifies no caller, and the routes
 	 * that it has cannot use them (serving/no_engine.h). */

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* The prefix keeps other hosts of the domain from planting a session. Not all
- * browsers accept it from http://localhost. */
+/* The prefix __Host- keeps other hosts of the domain from planting a session. Not all browsers
+ * accept it from http://localhost. */
 static const char *
 cookie_name(const struct http_call *call)
 {

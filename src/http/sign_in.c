@@ -143,7 +143,8 @@ hand_to_subscriber_worker(struct http_exchange *exchange)
 	subscriber_worker_submit(exchange->server->env.subscribers, exchange->call.state);
 }
 
-/* The worker is that of a subscriber's UPDATE, so the backoff is the same. */
+/* Check a subscriber's PIN. The same worker checks the PIN of a subscriber's UPDATE, so both share
+ * one backoff. */
 static void
 check_pin(struct http_call *call, struct blob pin)
 {
@@ -192,15 +193,16 @@ http_sign_in(struct http_call *call)
 	}
 }
 
-/* Only a token is renewed. One that came from single sign-on would outlive the
- * session at the proxy. */
+/* Only a caller who presents a token gets a new one. A token issued for single sign-on would
+ * outlive the session at the proxy. */
 void
 http_who_am_i(struct http_call *call)
 {
 	const bool has_field = http_header(call, "Authorization") != NULL;
 
 	if (call->exchange->token.began_s != 0) {
-		/* no script may exchange the cookie for a token */
+		/* Show the token only if the caller sent it in Authorization. Otherwise a script
+		 * could exchange the HttpOnly cookie for a token. */
 		reply_with_token(call, has_field);
 		return;
 	}
@@ -210,8 +212,8 @@ http_who_am_i(struct http_call *call)
 	http_reply(call, 200, login);
 }
 
-/* The cookie goes even without a quorum, because the person may be about to
- * leave a shared computer. */
+/* The cookie is removed even without a quorum, because the person may be about to leave a shared
+ * computer. */
 static void
 reply_signed_out(struct http_call *call)
 {

@@ -27,7 +27,8 @@ http_change_create(struct http_call *call)
 	http_change_destroy(call->change);
 	call->change = xcalloc(1, sizeof *call->change);
 	arena_init(&call->change->submission.arena);
-	/* the rules know a subscriber by the PIN: see vouch_for_pin */
+	/* The rules identify a subscriber by a _pin prerequisite. This one is a placeholder, which
+	 * vouch_for_pin marks as right. */
 	if (call->caller == CALLER_SUBSCRIBER)
 		http_change_add_txt(call, SECTION_PREREQ,
 		    subject_owner((struct subject){ .tn = call->subscriber }, "_pin", ""), CLASS_IN,
@@ -162,7 +163,7 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 	struct http_change *change = call->change;
 	const char *logged;
 
-	/* a barrier that has passed is no change, and the call goes on */
+	/* A barrier that has passed is not counted as a change, and the call goes on. */
 	if (refusal == NULL && change->is_barrier && change->submission.status == OK &&
 	    change->submission.outcome.rcode == RCODE_NOERROR) {
 		call->slot = change->submission.slot;
@@ -171,8 +172,8 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 	if (refusal == NULL && !idempotency_adopt(call, &change->submission))
 		refusal = &reused;
 	change->answer = count(call, &change->submission, refusal, &logged);
-	/* why a request is undecided may name a path, which only the operator
-	 * may see */
+	/* The reason why a request is undecided may name a path, so only the operator gets to see
+	 * it. */
 	if (logged != NULL && call->caller == CALLER_OPERATOR && change->submission.status != OK)
 		change->answer.text = logged;
 	if (logged != NULL)
@@ -202,7 +203,7 @@ http_change_reply(struct http_call *call, unsigned status, json_t *result)
 
 	if (answer->rcode != RCODE_NOERROR) {
 		const enum status why = call->change->submission.status;
-		/* a full disk or image is no lack of a quorum */
+		/* Do not report a full disk or image as the lack of a quorum. */
 		const bool is_full = why == ERR_FULL || why == ERR_NO_SPACE;
 		json_t *problem =
 		    json_pack("{so,so*}", "detail", http_string(answer->text, strlen(answer->text)),
@@ -252,8 +253,9 @@ admit(struct http_call *call)
 		request->channel = CHANNEL_LINK;
 		request->actor = (struct actor){ .role = ROLE_NONE };
 	}
-	/* A repeated call must find the result of the change itself, and a
-	 * sign-out never that of another session. */
+	/* Neither a barrier nor a sign-out uses the Idempotency-Key. A repeated call must find the
+	 * result of the change and not of its barrier, and a sign-out must never find that of
+	 * another session. */
 	if (change->is_sign_out)
 		request->channel = CHANNEL_SIGN_OUT;
 	else if (!change->is_barrier)
@@ -426,7 +428,8 @@ http_action_begin(struct http_call *call)
 		return true;
 	if (call->upload != NULL)
 		idempotency_add_upload(call);
-	/* an empty request puts the key into the reply cache, or finds it */
+	/* Submit an empty request. It puts the Idempotency-Key into the reply cache, or finds it
+	 * there if this call is a repeat. */
 	http_change_create(call);
 	if (http_change_decide(call))
 		return true;

@@ -55,7 +55,8 @@ wildcard_of(struct owner *out, const struct answer *a, const struct image_match 
 	bool is_at_apex = match->encloser_labels <= n_prefix;
 
 	owner_set(out, owner_front(qname->owner, is_at_apex ? 0 : match->encloser_labels));
-	ensure(owner_push(out, "*", 1) == OK); /* the name is no shorter */
+	/* The label fits, because the current name is at least as long as the wildcard. */
+	ensure(owner_push(out, "*", 1) == OK);
 	if (is_at_apex)
 		out->len = (uint8_t)owner_add_digits(out->bytes, out->len, a->apex);
 }
@@ -187,7 +188,7 @@ answer_cut(struct answer *a, const struct image_match *match)
 	put_addresses(a, start, &ns, &cut);
 }
 
-/* 3a for CNAME: look up its target next. */
+/* RFC 1034 4.3.2, step 3a: after a CNAME, look up its target next. */
 static enum step
 follow(struct answer *a, size_t start)
 {
@@ -224,7 +225,7 @@ answer_on_demand(struct answer *a, const struct image_match *match)
 		proof_sign(a->on_demand, SECTION_ANSWER, source, &rrset, a->owner);
 }
 
-/* 3a and 3c: the name or a wildcard exists and answers. */
+/* RFC 1034 4.3.2, steps 3a and 3c: answer from the name itself or from a wildcard. */
 static enum step
 answer_node(struct answer *a, const struct image_match *match)
 {
@@ -324,7 +325,7 @@ finish_proof(struct answer *a)
 void
 answer_name(struct answer *answer)
 {
-	/* at most ANSWER_CHAIN_MAX times: follow counts */
+	/* follow() ends this loop after at most ANSWER_CHAIN_MAX steps. */
 	while (answer_step(answer) == STEP_FOLLOW)
 		;
 	finish_proof(answer);

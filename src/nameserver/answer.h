@@ -29,7 +29,7 @@ struct answer {
 	uint16_t qtype;
 	uint16_t rcode; /* out */
 	uint16_t owner; /* offset in the reply of the current name */
-	/* the current name: QNAME, or a CNAME's target */
+	/* The name that is being looked up: QNAME, or the target of a CNAME. */
 	struct query_name name;
 	uint16_t n_chain;
 	uint16_t chain[ANSWER_CHAIN_MAX]; /* offsets of earlier names */
@@ -51,7 +51,7 @@ answer_prepare(struct answer *answer, const struct signing *signing, struct proo
 		return false;
 	if (m->edns.is_present && (m->edns.flags & EDNS_FLAG_DO) != 0 && m->qtype != TYPE_IXFR)
 		answer->proof = proof;
-	/* RFC 4035 3: a client that asks for these gets them without DO */
+	/* RFC 4035 3: a client that asks for NSEC or RRSIG gets them even without DO. */
 	if (m->qtype == TYPE_NSEC || m->qtype == TYPE_RRSIG)
 		answer->on_demand = proof;
 	if (answer->proof == NULL && answer->on_demand == NULL)

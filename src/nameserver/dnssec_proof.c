@@ -223,7 +223,8 @@ put_nsec(struct proof *proof, struct placement placement, struct blob owner)
 	if (put_record(proof, &placement, TYPE_NSEC, rdata, 0) == NULL)
 		return;
 	if ((proof->reply->query->edns.flags & EDNS_FLAG_DO) == 0) {
-		/* or zone walking without DO would cost nothing */
+		/* Charge for one signature anyway. Otherwise walking the zone without DO would cost
+		 * nothing. */
 		(void)charge(proof);
 		return;
 	}

@@ -24,16 +24,16 @@ enum { PROOF_NSECS_MAX = 20 }; /* one for each CNAME, and two at the end */
 /* One for each query thread. */
 struct proof {
 	struct signer signer;
-	/* of the current answer; proof_begin sets them */
+	/* The members below describe the current answer. proof_begin starts a new one. */
 	const struct dname *apex;
 	const struct image_version *version;
 	const struct signing *signing;
 	struct reply *reply;
 	bool has_failed; /* a signature cannot be made: answer SERVFAIL */
-	/* is charged for new signatures; may be NULL */
+	/* The client that is charged for new signatures, or NULL. */
 	const struct query_client *account;
-	bool is_proven;      /* its address is verified */
-	bool is_over_budget; /* the cause of has_failed */
+	bool is_proven;      /* TCP or a cookie has proved the client's address */
+	bool is_over_budget; /* has_failed is due to the client's spent budget */
 	unsigned n_nsecs;
 	struct owner nsecs[PROOF_NSECS_MAX];
 	/* space for an RRset, and for the data that its signature covers */
@@ -41,7 +41,7 @@ struct proof {
 	uint8_t data[MESSAGE_MAX + (RRSIG_SET_MAX + 1) * RRSIG_NAME_MAX];
 };
 
-/* Begin an answer. @param signing of the version; it has keys. */
+/* Begin an answer. @param signing the version's signing state, which must have keys. */
 void proof_begin(struct proof *proof, const struct dname *apex, const struct image_version *version,
     const struct signing *signing, struct reply *reply);
 

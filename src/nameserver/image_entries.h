@@ -26,8 +26,8 @@ struct entries_walk {
 /*
  * Begin a walk.
  * @param version must live as long as the walk.
- * @param within only entries whose prefix begins with its prefix, and of its carrier. Either
- * may be empty.
+ * @param within restricts the walk to the entries of within->ocn whose prefix begins with
+ * within->prefix. An empty member restricts nothing.
  * @param after the walk begins after this entry, which need not exist. It may be empty.
  */
 void entries_walk_begin(struct entries_walk *walk, const struct image_version *version,

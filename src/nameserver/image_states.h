@@ -10,7 +10,7 @@
 #include "rules/numbering/number_state.h"
 
 struct image_states {
-	struct image_view image; /* first: the argument of its view */
+	struct image_view image; /* must be first: it is the argument of its view */
 	/* private: */
 	struct arena arena;
 	struct number_reader *reader;
@@ -27,7 +27,7 @@ void image_states_fini(struct image_states *states);
  * call. */
 struct number_state image_states_find(struct image_states *states, struct subject subject);
 
-/* The same for the number of a call (number_state_dialed). */
+/* Like image_states_find, for a number that a caller has dialed (number_state_dialed). */
 struct number_state image_states_dialed(struct image_states *states, struct subject subject);
 
 #endif

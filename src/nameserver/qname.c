@@ -92,6 +92,6 @@ query_name_make(struct query_name *out, const uint8_t *wire, size_t len, const s
 bool
 query_name_is_whois(const struct query_name *name)
 {
-	return name->qname.n_digits == 0 && /* fast path: it is rarely so */
+	return name->qname.n_digits == 0 && /* fast path: most names are numbers */
 	    owner_is_at_or_below(name->qname.owner, whois_subtree);
 }

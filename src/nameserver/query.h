@@ -49,19 +49,19 @@ enum rrl_action {
  * a cookie, are subject to a limit, need new signatures or are polls. */
 struct query_client {
 	const struct cookie_keys *keys; /* for view.now_s */
-	/* Get its IP address. @return bytes. */
+	/* Get the client's IP address. @return its length in bytes. */
 	size_t (*address)(void *arg, uint8_t out[QUERY_ADDRESS_MAX]);
 	/* Count an answer against its rate limit. NULL: there is no limit.
 	 * @param tsig the valid signature of the query, or NULL. */
 	enum rrl_action (*rrl)(void *arg, const struct tsig_state *tsig);
-	/* Whether it may query without a key. NULL: everybody may. */
+	/* Whether the client may query without a key. NULL: everybody may. */
 	bool (*is_allowed)(void *arg);
-	/* Charge it for a new DNSSEC signature. NULL: there is no budget.
+	/* Charge the client for a new DNSSEC signature. NULL: there is no budget.
 	 * @param is_proven TCP or a cookie proves its address.
 	 * @return false: its budget is spent. */
 	bool (*may_sign)(void *arg, bool is_proven);
 	/* Whether this registrar has the cluster's changes. It runs only for the signed polls of a
-	 * secondary that runs e164d. NULL: it always has. */
+	 * secondary that runs e164d. NULL: the registrar always counts as current. */
 	bool (*is_current)(void *arg);
 	void *arg;
 };
@@ -80,8 +80,8 @@ struct query_view {
 	                            * not looked up yet */
 	const struct query_client *client;   /* NULL: no cookies, no limit */
 	bool has_rrl_or_acl;                 /* the client has a rate limit or an access list */
-	/* For the second call on a deferred query, result.cookie of the first
-	 * call; else NULL. Admission is not repeated. */
+	/* In the second call for a deferred query, this is result.cookie of the first call, and
+	 * admission is not repeated. Otherwise it is NULL. */
 	const struct cookie *admitted;
 	const struct signing *signing; /* of the version; NULL: not signed */
 	struct proof *proof;           /* the thread's, for a signed zone */
@@ -92,7 +92,7 @@ struct query_result {
 	uint16_t rcode; /* extended RCODE */
 	uint16_t qtype; /* 0: no question */
 	bool is_truncated;
-	const struct keyring_key *key; /* that signed it; NULL: none */
+	const struct keyring_key *key; /* the key that signed the query, or NULL */
 	/* The query is deferred: look up whois_owner (nameserver/whois.h), then
 	 * call query_answer again with the result. */
 	bool wants_whois;
@@ -100,7 +100,7 @@ struct query_result {
 	/* There is no answer: start a transfer (nameserver/xfr/xfr.h). */
 	bool wants_transfer;
 	bool is_incremental;    /* IXFR */
-	uint32_t client_serial; /* of IXFR */
+	uint32_t client_serial; /* the serial in an IXFR query */
 	struct cookie cookie;
 };
 

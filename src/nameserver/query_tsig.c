@@ -60,7 +60,7 @@ write_error(const struct signature *signature, const struct reply *reply, size_t
 	size_t max = reply->limit;
 
 	if (reply->query->edns.is_present)
-		max += EDNS_LEN; /* which is written by now */
+		max += EDNS_LEN; /* the OPT record is already written */
 	struct writer w = writer_make(reply->bytes, max);
 	w.pos += len;
 	tsig_write_error(&w, &signature->tsig, signature->state.error);

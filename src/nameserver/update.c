@@ -148,7 +148,8 @@ read_rr(struct parser *parser, const struct message_rr *from, enum request_secti
 	const char *error = request_rr_error(out, section);
 	if (error != NULL)
 		return refuse(parser, ERROR_CODE_FORMAT, section, at, error);
-	/* only update_extract_pins may put other types there, not clients */
+	/* At these names a client may send only TXT or ANY. Records of other types may come only
+	 * from update_extract_pins. */
 	if (from->type != TYPE_TXT && from->type != TYPE_ANY &&
 	    owner_scope(out->owner) == SCOPE_UPDATE_ONLY)
 		return refuse(parser, ERROR_CODE_RESERVED_NAME, section, at,
@@ -280,7 +281,8 @@ add_reason(struct reply *reply, const char *text)
 	add_text(reply, "_reason", part);
 }
 
-/* The answer's text with its advice, of which only force exists in an UPDATE. */
+/* Return the answer's text with its advice appended. ADVICE_FORCE is the only advice that applies
+ * to an UPDATE. */
 static const char *
 advised_text(struct reason *buffer, const struct update_answer *answer)
 {

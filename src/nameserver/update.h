@@ -62,7 +62,7 @@ struct update_answer {
 	enum error_code error_code;
 	const char *text;      /* why it was refused; "": no text */
 	const struct hash *id; /* of an accepted request; else NULL */
-	enum advice advice;    /* that goes with the text */
+	enum advice advice;    /* the advice that goes with the text */
 	bool is_signed;        /* the request's MAC was valid */
 };
 

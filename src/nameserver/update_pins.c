@@ -205,7 +205,7 @@ update_extract_pins(struct arena *arena, struct request *request, struct update_
 	if (has_too_many_hashes(*out))
 		return refuse(refusal, ERROR_CODE_LIMIT,
 		    "more than 16 different PINs or keys in one message");
-	/* only now, because the search for weak PINs is slow */
+	/* Check the new secrets only after the limits, because the search for weak PINs is slow. */
 	for (size_t i = n_checks; i < (*out)->n; i++) {
 		if (!read_new(&(*out)->pins[i]))
 			return refuse_new(refusal, &(*out)->pins[i]);

@@ -23,14 +23,14 @@ enum {
 };
 
 struct update_pin {
-	/* or port code, or text of a key; len 0: malformed, so it never
-	 * matches */
+	/* The PIN, port code or text of a key. It is empty if it was malformed, and then never
+	 * matches. */
 	struct blob pin;
-	/* one of these is set, and has to be filled in: */
-	struct pin_result *result; /* number is set */
-	struct request_rr *change; /* rdata is empty */
-	/* kind is NAME_PIN, NAME_CODE or NAME_KEY; ocn is the owner of the key,
-	 * or the OCN that the code is for */
+	/* Exactly one of these two is set, and the worker must complete it. */
+	struct pin_result *result; /* for a presented secret; only `number` is set */
+	struct request_rr *change; /* for a new secret; its rdata is still empty */
+	/* class.kind is NAME_PIN, NAME_CODE or NAME_KEY. class.ocn is the carrier that owns the
+	 * key, or the one that the port code is for. */
 	struct name_class class;
 	bool is_repeat; /* the same PIN as the one before, in the same section */
 };
@@ -38,7 +38,7 @@ struct update_pin {
 struct update_pins {
 	struct update_pin *pins;
 	size_t n;
-	/* has PINs or keys, which require TLS or loopback; port codes do not */
+	/* The message has PINs or keys, which require TLS or loopback. Port codes do not. */
 	bool is_private;
 };
 

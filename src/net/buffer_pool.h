@@ -15,8 +15,8 @@ enum {
 };
 
 struct buffer {
-	struct buffer *next; /* the owner's; in the pool: the next free one */
-	uint32_t class_;     /* index of its size */
+	struct buffer *next; /* for the owner's use; in the pool, the next free buffer */
+	uint32_t class_;     /* its size class */
 	uint32_t cap;        /* bytes of data */
 	uint32_t start;      /* first byte that is still needed */
 	uint32_t end;        /* one past the last byte */

@@ -16,9 +16,10 @@
 #include <sys/socket.h>
 
 enum {
-	/* 1/16 is reserved for known clients */
+	/* One sixteenth of the connection slots is reserved for known clients. */
 	CLIENTS_RESERVED_DIVISOR = 16,
-	CLIENTS_KNOWN_MS = 24 * 3600 * 1000, /* after the last signature */
+	/* How long a client stays known after its last signed message. */
+	CLIENTS_KNOWN_MS = 24 * 3600 * 1000,
 };
 
 struct clients;
@@ -75,8 +76,9 @@ void clients_leave(struct clients *clients, const struct client_key *key);
 /* Connections that are open now. */
 unsigned clients_open(struct clients *clients);
 
-/* Connections of one client that are open now. For an IPv6 client, those of its
- * /56 divided by 4 or of its /48 divided by 16, if that is more. */
+/* Count the open connections of one client. For an IPv6 client, the result is the largest of three
+ * numbers: its own connections, a quarter of those of its /56, and a sixteenth of those of its
+ * /48. */
 unsigned clients_held(struct clients *clients, const struct client_key *key);
 
 #endif

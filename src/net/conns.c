@@ -16,7 +16,8 @@
 #include <unistd.h>
 
 enum {
-	/* Timeouts are checked every quarter of the shortest one, within: */
+	/* Timeouts are checked at intervals of a quarter of the shortest one, within these
+	 * bounds. */
 	CHECK_MIN_MS = 5,
 	CHECK_MAX_MS = 500,
 	/* At shutdown, a connection that has been idle this long is closed

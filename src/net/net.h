@@ -28,11 +28,11 @@ enum {
 	                       * be as long as a datagram can be */
 	NET_TCP_MAX = 65535,   /* bytes of a message over TCP */
 	NET_ADDRESS_TEXT = 64, /* bytes of net_address_format, with NUL */
-	/* Deferred answers of one thread, and of one connection. */
+	/* The most deferred answers that one thread, and one connection, may have. */
 	NET_TICKETS_MAX = 4096,
 	NET_CONN_TICKETS_MAX = 256,
 	NET_TICK_MS = 50,       /* between two calls of tick */
-	NET_ADDRESSES_MAX = 16, /* that one server listens at */
+	NET_ADDRESSES_MAX = 16, /* addresses at which one server listens */
 	/* bytes of net_addresses_format, with NUL */
 	NET_ADDRESSES_TEXT = NET_ADDRESSES_MAX * NET_ADDRESS_TEXT,
 };
@@ -71,8 +71,8 @@ struct net_service {
 	 * thread use the published image. */
 	void (*batch_begin)(void *thread_arg);
 	void (*batch_end)(void *thread_arg);
-	/* Called before the thread waits for packets and after it: meanwhile it
-	 * must not hold a version of the image. */
+	/* Called before and after the thread waits for packets. While it waits, it must not hold a
+	 * version of the image. */
 	void (*sleep)(void *thread_arg);
 	void (*wake)(void *thread_arg);
 	/* Announces the messages that answer() gets next, so that their data
@@ -169,8 +169,9 @@ void net_release(struct net_ticket *ticket);
 MUST_CHECK enum status net_address_parse(
     struct net_address *out, const char *text, struct reason *reason);
 
-/* Split such a text, without checking the host. @param out the host, within text.
- * @return false with reason: no valid port. */
+/* Split a text such as "127.0.0.1:5300" into host and port, without checking the host.
+ * @param out the host, which points into `text`.
+ * @return false, with reason, if there is no valid port. */
 bool net_address_split(struct blob *out, uint16_t *port, const char *text, struct reason *reason);
 
 /* Parse an address without a port. @return false, with out unchanged:
@@ -202,10 +203,10 @@ bool net_address_equal(const struct net_address *a, const struct net_address *b)
 
 struct net_limits {
 	unsigned tcp_clients;     /* connections in all; 0: 1024 */
-	unsigned tcp_per_address; /* of one address; 0: no limit */
-	uint32_t tcp_idle_ms;     /* without a message; 0: 10000 */
-	uint32_t tcp_message_ms;  /* for the whole of a message; 0: 5000 */
-	uint32_t tcp_write_ms;    /* while the client reads nothing; 0: 5000 */
+	unsigned tcp_per_address; /* connections of one address; 0: no limit */
+	uint32_t tcp_idle_ms;     /* timeout between messages; 0: 10000 */
+	uint32_t tcp_message_ms;  /* time to receive a whole message; 0: 5000 */
+	uint32_t tcp_write_ms;    /* timeout while the client reads nothing; 0: 5000 */
 };
 
 struct net;

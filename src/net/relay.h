@@ -25,18 +25,18 @@ struct relay_config {
 	const struct net_address *addresses; /* where to listen */
 	size_t n;
 	const struct tls *tls;   /* outlives the relay; NULL: plain HTTP */
-	bool is_http;            /* or else DNS */
+	bool is_http;            /* false: the relay carries DNS */
 	struct clients *clients; /* identifies known clients; only with tls */
 	/* Gives a connection to a query thread. @param fd the callee closes
 	 * it. */
 	void (*give)(void *arg, int fd, const struct net_client *client);
-	/* Whether an address is that of a trusted proxy; may be NULL. A proxy's
-	 * handshakes have no rate limit: one of its clients could use that up,
-	 * and the proxy would take this server for dead. */
+	/* Whether an address is that of a trusted proxy; may be NULL. A proxy's handshakes have no
+	 * rate limit: one of its clients could exhaust the limit, and the proxy would take this
+	 * server for dead. */
 	bool (*is_proxy)(void *arg, const struct net_address *address);
 	unsigned proxy_slots; /* unauth_table.max for all proxies together */
-	/* With is_http: for a stalled client to read the rest, once the HTTP
-	 * thread has closed its end. */
+	/* With is_http: the seconds that a stalled client gets to read the rest of its answer, once
+	 * the HTTP thread has closed its end. */
 	unsigned flush_s;
 	void *arg;
 };
@@ -55,8 +55,8 @@ struct net_address relay_bound(const struct relay *relay, size_t i);
 /* Stop listening, and wait until that is done. Connections stay open. */
 void relay_end(struct relay *relay);
 
-/* Deliver the last answers for up to a second, close everything, and wait for
- * the thread. Close the given sockets first. NULL is allowed. */
+/* Deliver the last answers for up to a second, close everything, and wait for the thread. The
+ * sockets that were passed to give() must be closed first. NULL is allowed. */
 void relay_stop(struct relay *relay);
 
 #endif

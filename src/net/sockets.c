@@ -250,8 +250,8 @@ sockets_own_address(const struct net_address *listener)
  */
 enum { RESERVED = 1024 };
 
-/* More for HTTP. It is off by default, and makes do with what is left, so a
- * hard limit without room for them costs no DNS clients. */
+/* Additional descriptors for HTTP. HTTP is off by default and makes do with what is left, so a hard
+ * limit without room for these does not reduce the number of DNS clients. */
 enum { FOR_HTTP = 33792 };
 
 unsigned

@@ -25,7 +25,8 @@ enum {
 	 * buffer, where more can be read at once. A longer one grows in its own
 	 * buffer. */
 	COPY_MAX = 2 * 1024,
-	/* With more bytes of answers, the largest one might not fit. */
+	/* A turn stops answering once it has more output than this, because the largest possible
+	 * answer might no longer fit. */
 	OUT_FULL = TCP_OUT_CAP - IN_CAP,
 	/* Deferred answers are collected in buffers of at least this size. */
 	OUT_MIN = 16 * 1024,
@@ -105,7 +106,8 @@ tcp_close(struct conn *conn)
 		pool_put(&tcp->pool, conn->out);
 		conn->out = next;
 	}
-	/* first, as the client may see the end and connect again at once */
+	/* Stop counting the connection before closing it, because the client may see the close and
+	 * connect again at once. */
 	if (tcp->clients != NULL)
 		clients_leave(tcp->clients, &conn->key);
 	close(conn->fd);
@@ -441,8 +443,7 @@ enum {
 	UNFINISHED_DIVISOR = 10,
 	CROWD_SCAN_MAX = 32,   /* connections examined per list */
 	KNOWN_SCAN_MAX = 1024, /* known clients skipped at most */
-	/* under memory pressure, connections that hold buffers get 1/8 of their
-	 * timeout */
+	/* Under memory pressure, connections that hold buffers get 1/8 of their timeout. */
 	PRESSURE_DIVISOR = 8,
 };
 
@@ -543,7 +544,7 @@ tcp_longest_unfinished(struct tcp *tcp, bool is_known, uint64_t now_ms)
 struct conn *
 tcp_crowding(struct tcp *tcp, const struct client_key *newcomer)
 {
-	/* first those that keep us waiting */
+	/* Prefer to evict connections that keep us waiting. */
 	static const enum conn_list order[] = { LIST_MESSAGE, LIST_WRITING, LIST_IDLE };
 
 	if (tcp->clients == NULL)

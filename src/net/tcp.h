@@ -34,10 +34,10 @@ enum {
 	                           * message has begun */
 	TCP_TURN_MESSAGES = 256,  /* messages answered in one turn */
 	TCP_OUT_CAP = 128 * 1024, /* bytes of answers made in one turn */
-	/* all answers must be read within this many times tcp_write_ms */
+	/* A client must read all waiting answers within this many times tcp_write_ms. */
 	TCP_DRAIN_FACTOR = 8,
-	/* a client with over this many times the connections of a new one is
-	 * evicted */
+	/* If no slot is free, a new client may evict a connection of a client that has more than
+	 * this many times as many connections. */
 	TCP_CROWD_FACTOR = 2,
 	TCP_POOL_MAX = 64 * 1024 * 1024, /* bytes of buffers for all */
 };
@@ -55,14 +55,15 @@ enum conn_want {
 };
 
 struct conn {
-	struct event event;  /* the caller's */
-	enum conn_want want; /* the caller's: what event waits for */
+	struct event event;  /* for the caller's use */
+	enum conn_want want; /* for the caller's use: what `event` waits for */
 	struct tcp *tcp;
 	struct conn *prev;
 	struct conn *next;
 	int fd;
 	enum conn_list list;
-	uint64_t since_ms;     /* in this list; WRITING: last progress */
+	/* When the connection entered its list. In LIST_WRITING, when it last made progress. */
+	uint64_t since_ms;
 	uint64_t out_since_ms; /* when answers began to wait */
 	struct buffer *in;     /* messages not yet answered; NULL: none */
 	struct buffer *out;    /* answers not yet sent, a list; NULL: none */
@@ -73,8 +74,8 @@ struct conn {
 	struct client_key key;
 	bool is_known; /* the client was known when it connected, or has signed
 	                * a message since */
-	/* The caller sets it. getpeername would fail after a reset, and so let a
-	 * client keep its address out of the log. */
+	/* The client's address, which the caller sets. getpeername would fail after a reset, so a
+	 * client could keep its address out of the log. */
 	struct sockaddr_storage client;
 	/* The client, if it came through net/relay.h; else NULL. */
 	struct net_client *relayed;
@@ -104,7 +105,7 @@ struct tcp {
 	const struct net_service *service;
 	void *thread_arg;         /* the service's; set before the first turn */
 	struct tickets *tickets;  /* NULL: answers cannot be deferred */
-	struct net_limits limits; /* no zeroes */
+	struct net_limits limits; /* with all defaults filled in */
 	struct clients *clients;  /* shared by all threads; NULL: no limit */
 	struct tcp_counters *counters;
 	unsigned n_conns;
@@ -116,7 +117,8 @@ struct tcp {
 
 /*
  * Begin without connections.
- * @param limits no zeroes. @param clients NULL: connections are not counted.
+ * @param limits with all defaults filled in, so no timeout is zero.
+ * @param clients NULL: connections are not counted.
  * @return OK; ERR_FULL: no memory.
  */
 MUST_CHECK enum status tcp_init(struct tcp *tcp, const struct net_service *service,
@@ -135,8 +137,8 @@ void tcp_fini(struct tcp *tcp);
 struct conn *tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
     const struct net_client *relayed, uint64_t now_ms);
 
-/* Close the socket and free the connection. If answers may be deferred,
- * tickets_forget comes first. */
+/* Close the socket and free the connection. If answers may be deferred, call tickets_forget
+ * first. */
 void tcp_close(struct conn *conn);
 
 /*

@@ -21,7 +21,7 @@ struct thread_counters {
 
 struct thread_config {
 	const struct net_service *service;
-	const struct net_limits *limits; /* no zeroes */
+	const struct net_limits *limits; /* with all defaults filled in */
 	struct clients *clients;         /* shared by all threads */
 	unsigned number;
 };
@@ -53,7 +53,7 @@ struct thread_sockets {
 
 /* A change of addresses and limits for a running thread. */
 struct thread_change {
-	const struct net_limits *limits;  /* no zeroes */
+	const struct net_limits *limits;  /* with all defaults filled in */
 	const struct thread_sockets *add; /* n_add sockets; the thread closes
 	                                   * them */
 	size_t n_add;
@@ -86,7 +86,7 @@ unsigned thread_join(struct thread *thread);
 /* Stop the thread if it runs, close everything and free it. NULL is allowed. */
 void thread_destroy(struct thread *thread);
 
-/* Its counters, which live as long as the thread. Any thread may read them. */
+/* Get the thread's counters, which live as long as the thread. Any thread may read them. */
 const struct thread_counters *thread_counters(const struct thread *thread);
 
 #endif

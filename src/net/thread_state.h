@@ -33,7 +33,8 @@ struct port {
 	struct listener listener; /* TCP */
 	int fd;                   /* UDP */
 	struct event event;       /* UDP */
-	/* UDP: has more input, so each round of the loop reads it */
+	/* The last turn of this UDP socket left input unread, so each round of the loop reads
+	 * it. */
 	bool is_busy;
 };
 
@@ -71,7 +72,7 @@ struct thread {
 
 	pthread_t id;
 	bool is_started;
-	/* Signal it under the mutex: the thread cannot end meanwhile. */
+	/* Signal `wakeup` only under the mutex, so that the thread cannot end meanwhile. */
 	int wakeup;
 	struct event command_event;
 	/* Under the mutex: what other threads ask for. */
@@ -135,7 +136,7 @@ void conns_turn(struct thread *thread, struct conn *conn);
 /* Let tickets_due return each connection that has whole messages left over. */
 void conns_make_ready_due(struct thread *thread);
 
-/* The thread stops: give each connection a turn, and close the idle ones. */
+/* When the thread stops, give each connection a turn, and close the idle ones. */
 void conns_turn_last(struct thread *thread);
 
 /* Close all connections, whatever they are doing. */

@@ -25,8 +25,8 @@ struct net_ticket {
 	enum net_transport transport;
 	bool is_answered;
 	bool is_detached; /* it was posted for resume() */
-	/* TCP: the connection, or NULL if it is closed, and its other
-	 * tickets */
+	/* For TCP: the connection, or NULL if it is closed. `prev` and `next` link the tickets of
+	 * that connection. */
 	struct conn *conn;
 	struct net_ticket *prev;
 	struct net_ticket *next;
@@ -68,7 +68,7 @@ net_post(struct net_ticket *ticket)
 	ticket->next_queued = NULL;
 	*tickets->last = ticket;
 	tickets->last = &ticket->next_queued;
-	/* under the mutex, so that the thread cannot exit first */
+	/* Signal under the mutex, so that the query thread cannot exit first. */
 	if (was_empty)
 		wakeup_signal(tickets->wakeup);
 	pthread_mutex_unlock(&tickets->mutex);

@@ -24,7 +24,7 @@ struct udp;
 struct tickets {
 	struct udp *udp;
 	struct clients *clients; /* for net_origin_trust; NULL: none */
-	unsigned n;              /* not released */
+	unsigned n;              /* tickets that are not yet released */
 	unsigned n_udp;          /* of these, answers that go over UDP */
 	struct conn *due;        /* connections for tickets_due */
 	int wakeup;              /* readable while the queue has tickets */
@@ -62,16 +62,16 @@ void *ticket_arg(const struct net_ticket *ticket);
  * detached, the other thread's descriptor is shut down too. */
 void tickets_forget(struct tickets *tickets, struct conn *conn);
 
-/* All earlier answers of a detached connection are sent: hand it over through
- * resume(). Later calls do nothing. */
+/* Hand a detached connection over through resume(). Call this once all its earlier answers are
+ * sent. Later calls do nothing. */
 void ticket_detach(struct net_ticket *ticket);
 
 /* Let tickets_due return the connection, once. */
 void tickets_make_due(struct tickets *tickets, struct conn *conn);
 
-/* A connection that needs a turn: a deferred answer was given, or
- * tickets_make_due was called. The caller gives it one and asks again.
- * @return NULL: none. */
+/* Take the next connection that needs a turn, because a deferred answer was given or
+ * tickets_make_due was called. The caller gives it a turn and asks again.
+ * @return NULL if there is none. */
 struct conn *tickets_due(struct tickets *tickets);
 
 #endif

@@ -36,9 +36,10 @@ struct udp_counters {
 };
 
 /*
- * @param tickets for deferred answers. @param counters incremented by this
- * thread. All three must live as long as the result.
- * @return to be given to udp_destroy.
+ * Create the UDP state of a query thread. All three arguments must live as long as the result.
+ * @param tickets for deferred answers.
+ * @param counters incremented by this thread.
+ * @return free it with udp_destroy.
  */
 struct udp *udp_create(
     const struct net_service *service, struct tickets *tickets, struct udp_counters *counters);

@@ -49,7 +49,8 @@ unauth_table_victim(const struct unauth_table *unauth_table, enum unauth_class c
 	if (unauth_table->n[class_] < unauth_table->max)
 		return NULL;
 	TAILQ_FOREACH(unauth, list, entry) {
-		/* pick the largest site, then its largest client */
+		/* Pick the site with the most connections, and within it the client with the
+		 * most. */
 		const unsigned n =
 		    (unsigned)of_site[unauth->site] << 16 | of_client[unauth->client];
 		if (n > max) {

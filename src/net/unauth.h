@@ -1,11 +1,9 @@
 /*
- * Bounds the accepted connections that are not yet authenticated, and those
- * that are being closed. Each class has the same number of slots. When they are
- * full, a new connection evicts the oldest one of the network that holds the
- * most. So unauthenticated clients cannot lock others out, and use a bounded
- * amount of memory. Their TLS handshakes are rate-limited too, because a
- * ClientHello is cheap to repeat and costly to answer. A table belongs to one
- * event loop.
+ * Bounds the accepted connections that are not yet authenticated, and those that are being closed.
+ * Each class has the same number of slots. When they are full, a new connection evicts the oldest
+ * one of the network that holds the most slots. So unauthenticated clients cannot lock others out,
+ * and use a bounded amount of memory. Their TLS handshakes are rate-limited too, because a
+ * ClientHello is cheap to repeat and costly to answer. A table belongs to one event loop.
  */
 #ifndef NET_UNAUTH_H
 #define NET_UNAUTH_H
@@ -18,16 +16,17 @@ enum {
 	UNAUTH_MAX = 100,           /* default of `max`; net/sockets.c counts them */
 	UNAUTH_BUCKETS = 1024,      /* networks that collide count together */
 	UNAUTH_HANDSHAKES = 100,    /* per second; see unauth_table_may_handshake */
-	UNAUTH_SITE_HANDSHAKES = 5, /* the same */
+	UNAUTH_SITE_HANDSHAKES = 5, /* per second, for one /24 or /48 */
 	UNAUTH_EXPECTED_FACTOR = 5, /* multiplies both, for UNAUTH_EXPECTED */
 };
 
 enum unauth_class {
 	UNAUTH_SILENT,   /* has sent nothing */
 	UNAUTH_SPEAKING, /* has sent something */
-	UNAUTH_EXPECTED, /* the same, from the address of a registrar, or from
-	                 * that of a known client (net/clients.h) */
-	UNAUTH_CLOSING,  /* still reading the last answers, or a refusal */
+	/* Has sent something, from the address of a registrar or of a known client
+	 * (net/clients.h). */
+	UNAUTH_EXPECTED,
+	UNAUTH_CLOSING, /* still reading the last answers, or a refusal */
 	UNAUTH_CLASSES
 };
 
@@ -52,7 +51,8 @@ struct unauth_handshakes {
 };
 
 struct unauth_table {
-	unsigned max;                            /* slots of a class; set it while they are empty */
+	/* The number of slots of each class. Change it only while the table is empty. */
+	unsigned max;
 	struct unauth_list list[UNAUTH_CLASSES]; /* oldest first */
 	unsigned n[UNAUTH_CLASSES];
 	uint16_t of_site[UNAUTH_CLASSES][UNAUTH_BUCKETS];

@@ -38,11 +38,11 @@ struct publish_reader {
 
 struct publish {
 	_Atomic(const struct image_version *) current;
-	/* stored before current, so never older than it */
+	/* The keyring is stored before `current`, so it is never older than that version. */
 	_Atomic(const struct keyring *) keyring;
 	atomic_uint shut_causes;
-	/* guards holds and registration; no version is replaced while being
-	 * acquired */
+	/* Guards `holds` and the registration of readers. It also keeps publish_set from replacing
+	 * a version while publish_acquire_shared is acquiring it. */
 	pthread_mutex_t mutex;
 	struct hold holds[HOLDS_MAX];
 	struct publish_reader readers[PUBLISH_READERS_MAX];

@@ -14,12 +14,13 @@
 
 struct reload {
 	pthread_mutex_t mutex;
-	struct conf *conf; /* the active one */
+	struct conf *conf; /* the active configuration */
 	const struct conf_source *source;
 	struct net *net;
 	const struct tls *tls; /* not open without listen.tls */
-	/* Called before anything changes, to read what else the new configuration names. An error
-	 * refuses the reload. It adds to `changes` what differs there. May be NULL. */
+	/* Called before anything changes, to read whatever else the new configuration refers to.
+	 * The function adds any differences that it finds there to `changes`. If it returns an
+	 * error, the reload is refused. May be NULL. */
 	enum status (*prepare)(void *arg, const struct conf *conf, struct conf_changes *changes,
 	    struct reason *reason);
 	/* Called after a successful reload. */
@@ -31,7 +32,8 @@ struct reload {
 	struct reason refusal;
 };
 
-/* @param how the members from conf to arg. Its pointers must outlive the reload. */
+/* Initialize a reload.
+ * @param how supplies the members from `conf` to `arg`. Its pointers must outlive the reload. */
 void reload_init(struct reload *reload, const struct reload *how);
 void reload_fini(struct reload *reload);
 

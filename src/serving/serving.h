@@ -32,12 +32,15 @@ struct thread_stats {
 
 /* The state of a secondary's copy of the zone. Its thread writes it. */
 struct copy_status {
-	_Atomic int64_t contact_ms; /* monotonic; before the start if the file recorded it */
-	_Atomic uint32_t serial;    /* 0: there is no copy */
+	/* The monotonic time of the last contact with a primary. It lies before the start of the
+	 * process if it was read from the saved copy. */
+	_Atomic int64_t contact_ms;
+	_Atomic uint32_t serial; /* 0: there is no copy */
 	_Atomic uint64_t numbers;
 	_Atomic uint64_t zone_bytes;
-	atomic_uint n_current_primaries; /* that answer, and have the cluster's changes */
-	atomic_bool is_unsaved;          /* the last save has failed, or is overdue */
+	/* The number of primaries that answer, and have the cluster's changes. */
+	atomic_uint n_current_primaries;
+	atomic_bool is_unsaved; /* the last save has failed, or is overdue */
 };
 
 /* Milliseconds since the last contact with a primary; without any, since the start. */
@@ -51,7 +54,8 @@ struct serving {
 	struct net *net;
 	struct tls tls;             /* for DNS over TLS, and HTTPS */
 	struct tls_names tls_names; /* of the self-signed certificate in use; set at the start */
-	/* The first version (crypto/seal.h). A secondary makes up its own, for DNS cookies. */
+	/* The first version of the cluster's secrets (crypto/seal.h). A secondary generates its
+	 * own, for DNS cookies. */
 	const struct cluster_secrets *secrets;
 	struct thread_stats *threads; /* conf->threads entries */
 	struct copy_status copy;      /* all zero in a registrar */

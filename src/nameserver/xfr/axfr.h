@@ -23,10 +23,10 @@ struct axfr {
 	bool is_begun;
 	bool has_ended; /* all names were sent */
 	struct image_walk walk;
-	uint32_t cursor; /* in its RRsets */
+	uint32_t cursor; /* position in the current name's RRsets */
 	bool has_rrset;  /* rrset is still to be sent */
 	struct image_rrset rrset;
-	unsigned n_sent; /* of its records, if they go one by one */
+	unsigned n_sent; /* records of rrset sent so far, if they go one by one */
 };
 
 /* Begin a transfer. @param version has an SOA. */

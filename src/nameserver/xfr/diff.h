@@ -31,7 +31,7 @@ enum {
 	DIFF_READ_MAX = 512 * 1024 * 1024, /* changesets */
 	DIFF_REWIND_MAX = 64 * 1024 * 1024,
 	DIFF_ZONE_MAX = 256 * 1024 * 1024, /* all diffs of the zone together */
-	/* a larger diff is not cached after its last transfer */
+	/* A diff larger than this is not cached after its last transfer. */
 	DIFF_CACHED_MAX = 64 * 1024 * 1024,
 };
 
@@ -50,8 +50,7 @@ struct diff_range {
 	const struct xfr_source *source;
 	const struct dname *apex;
 	uint64_t from_slot; /* before the slot of the version */
-	/* must stay readable until diff_step has finished, or until
-	 * diff_release */
+	/* The version must stay readable until diff_step has finished, or until diff_release. */
 	const struct image_version *version;
 	const struct signing *signing; /* of the version; NULL: not signed */
 };
@@ -60,8 +59,8 @@ struct diff_name {
 	struct diff_name *next;
 	const struct dname *apex; /* for sorting */
 	struct blob owner;
-	/* The removed and the added records. In a signed zone: all its records
-	 * before and after. */
+	/* The removed and the added records. In a signed zone, these are instead all records of the
+	 * name, before and after. */
 	struct blob before;
 	struct blob after;
 };

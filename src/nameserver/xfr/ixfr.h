@@ -32,7 +32,7 @@ struct ixfr {
 	uint32_t to_serial;
 	enum ixfr_stage stage;
 	const struct diff_name *at;
-	unsigned n_sent; /* of its records */
+	unsigned n_sent; /* records of `at` that have been sent */
 };
 
 /* Fill a message. @return FILL_FAILED: a record is longer than any message. */

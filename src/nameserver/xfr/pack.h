@@ -42,13 +42,14 @@ struct pack {
 	uint8_t *bytes;
 	size_t len;
 	size_t limit;      /* bytes for header, question and records */
-	unsigned n_digits; /* of the apex; set before pack_begin */
+	unsigned n_digits; /* digits of the apex; set before pack_begin */
 	uint16_t n_records;
-	uint8_t n_labels;                 /* of name */
-	struct owner name;                /* the last one written */
-	uint16_t offsets[LABELS_MAX + 1]; /* [n]: of the name of its first n
-	                                   * labels */
-	uint8_t ends[LABELS_MAX + 1];     /* [n]: the bytes of these labels */
+	uint8_t n_labels;  /* of name */
+	struct owner name; /* the last one written */
+	/* offsets[n] is where the message has the name that consists of the first n labels of
+	 * `name`, and ends[n] is the length of those labels in bytes. */
+	uint16_t offsets[LABELS_MAX + 1];
+	uint8_t ends[LABELS_MAX + 1]; /* see offsets */
 };
 
 /*

@@ -37,7 +37,8 @@ primary_query_write(struct primary_query *query, uint8_t *out, uint64_t now_s)
 		write_soa(&w, query->serial);
 	struct writer opt = writer_make(w.pos, (size_t)(w.end - w.pos));
 	edns_write(&opt, &(struct edns){ .flags = 0 }, RCODE_NOERROR, EDNS_ERROR_NONE, empty);
-	/* in a poll, the option asks the registrar to clear AA unless it is current */
+	/* In a query for the SOA, this option asks the registrar to clear AA if it may lack
+	 * changes. */
 	edns_add_option(&opt, EDNS_OPTION_STORED, empty);
 	w.pos = opt.pos;
 	query->has_answer = false;
@@ -80,7 +81,8 @@ primary_query_check(
 		status = tsig_check_next(&query->tsig, query->env, out, &tsig, now_s);
 	else
 		status = tsig_check_reply(&query->tsig, query->env, out, &tsig, now_s);
-	/* the MAC of a later message does not cover its error */
+	/* The MAC of a later message does not cover the TSIG error field, so an error there could
+	 * be forged. */
 	if (status != OK || (query->has_answer && tsig.error != RCODE_NOERROR))
 		return PRIMARY_UNVERIFIED;
 	query->has_answer = true;

@@ -156,8 +156,8 @@ signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial)
 
 	xfr->old_soa = xfr->soa;
 	(void)zone_soa_read(&xfr->old_soa, diff->apex_before);
-	/* changes that affect unlisted names: the NSEC TTL, re-signed
-	 * buckets */
+	/* Two kinds of change affect names that the diff does not list. A new NSEC TTL affects all
+	 * of them, so the transfer stays an AXFR. Re-signing affects the names of some buckets. */
 	if (ttl_of_nsec(&xfr->old_soa) != xfr->zone.nsec_ttl)
 		return false;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
@@ -210,7 +210,7 @@ walk(struct signed_xfr *xfr)
 		xfr->is_walking = true;
 		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex, apex);
 		xfr->is_walked = is_incremental(xfr) && xfr->n_resigned == 0;
-		return !is_incremental(xfr); /* else the apex is listed */
+		return !is_incremental(xfr); /* in an IXFR, the diff lists the apex */
 	}
 	if (!image_walk_next(&xfr->walk)) {
 		xfr->is_walked = true;

@@ -68,10 +68,10 @@ struct signed_xfr {
 	unsigned n_resigned;
 	enum signed_stage stage;
 	/* the pass: */
-	size_t n_listed;             /* names that are done */
+	size_t n_listed;             /* names of the diff that are done */
 	struct image_walk walk;      /* over the buckets */
-	bool is_walking;             /* it has begun */
-	bool is_walked;              /* it has ended */
+	bool is_walking;             /* the walk has begun */
+	bool is_walked;              /* the walk has ended */
 	struct signed_record *batch; /* signed and not sent yet */
 	struct arena arena;          /* of that batch, or of a new one */
 	struct signed_record *ahead; /* the next batch, which is being signed */
@@ -79,7 +79,8 @@ struct signed_xfr {
 	struct arena ahead_arena;
 };
 
-/* Begin an AXFR. signed_fini ends any transfer. @param config has a signing. */
+/* Begin an AXFR. End it with signed_fini, even if it has become an IXFR.
+ * @param config its `signing` must not be NULL. */
 void signed_init(
     struct signed_xfr *xfr, const struct xfr_config *config, const struct zone_soa *soa);
 void signed_fini(struct signed_xfr *xfr);

@@ -20,12 +20,14 @@
 #define NAMESERVER_XFR_STORED_H
 
 enum {
-	/* They exist only in this transfer, so a stored record may have the same type. */
+	/* These two types exist only in this transfer, so a stored record may have the same
+	 * type. */
 	TYPE_STORED_RESET = 65320,
 	TYPE_STORED_NAME = 65321,
 	STORED_PIECE_MAX = 8192, /* bytes; a sender's pieces fit into any message */
-	/* How stored records become answers. It rises only when a finalized upgrade serves the same
-	 * records differently. A release keeps all earlier rules. */
+	/* The version of the rules by which stored records become answers. It rises only when a
+	 * finalized upgrade serves the same records differently. A release keeps all earlier
+	 * rules. */
 	SERVING_RULES = 1,
 };
 

@@ -22,9 +22,9 @@ struct stored_zone {
 
 struct stored_receiver {
 	bool has_ended;          /* the transfer is complete */
-	struct stored_zone zone; /* valid then */
+	struct stored_zone zone; /* valid once has_ended is set */
 	bool has_reset;          /* `image` is a new one, in the spare region */
-	struct image *image;     /* whose candidate has the names; NULL: there is none yet */
+	struct image *image;     /* its candidate gets the names; NULL: none yet */
 	/* private: */
 	const struct dname *apex;
 	void *spare;

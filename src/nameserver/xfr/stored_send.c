@@ -82,7 +82,8 @@ public_numbering(struct blob owner, struct blob rdata)
 	return (struct numbering){ .kind = own.kind,
 		.digits = own.digits,
 		.skips_table = own.skips_table,
-		/* the same for all, so that most assignments need no record */
+		/* Every assignment gets the same value, so that most of them need no numbering
+		 * record. */
 		.is_by_port = own.kind == NUMBERING_ASSIGNMENT,
 		.origin = own.origin };
 }
@@ -226,8 +227,8 @@ advance_changes(struct stored_sender *sender, unsigned *n_slots, size_t *n_bytes
 /* --- the transfer */
 
 /* End a step that has read enough changesets. A long run of them may have nothing new, but a
- * secondary gives up on a silent connection. So some steps end the message. They repeat the apex,
- * because a secondary refuses an empty message. */
+ * secondary gives up on a silent connection. So every STORED_PAUSES_MAX pauses, a step ends the
+ * message. It sends the apex again, because a secondary refuses an empty message. */
 static enum fill
 pause_changes(struct stored_sender *sender, struct pack *pack)
 {

@@ -10,7 +10,8 @@
 
 enum {
 	STORED_REMEMBERED_MAX = 65536, /* names; about 5 MB for numbers */
-	STORED_PAUSES_MAX = 16,        /* steps that only read changesets, for each message */
+	/* A message is ended after this many steps that have paused to read changesets. */
+	STORED_PAUSES_MAX = 16,
 };
 
 enum stored_phase {
@@ -27,12 +28,12 @@ struct stored_sender {
 	const struct zone_soa *soa;
 	enum stored_phase phase;
 	bool has_reset;
-	uint64_t slot; /* whose changeset was read last */
+	uint64_t slot; /* the slot whose changeset was read last */
 	struct arena changeset;
 	const struct transaction *transactions; /* those that are left */
 	size_t n_transactions;
-	size_t next_change; /* of the first one */
-	unsigned n_pauses;  /* for reading changesets */
+	size_t next_change; /* index of the next change in transactions[0] */
+	unsigned n_pauses;  /* steps that have paused to read changesets */
 	bool skips_repeats;
 	void *sent; /* a tree of tsearch(3) with the changed names that were sent */
 	size_t n_sent;
@@ -41,7 +42,7 @@ struct stored_sender {
 	/* the name that is being sent: */
 	bool has_name;
 	struct blob owner;
-	struct blob unsent; /* of its records, in `records` */
+	struct blob unsent; /* the rest of its records; points into `records` */
 	struct arena records;
 };
 
@@ -64,7 +65,7 @@ void stored_sender_skip_repeats(struct stored_sender *sender);
 /* Add records to a message, in bounded time. @return never FILL_FAILED. */
 enum fill stored_sender_fill(struct stored_sender *sender, struct pack *pack);
 
-/* Whether it has sent a reset, and so sends all names. */
+/* Whether the sender has sent a reset, and so sends all names. */
 bool stored_sender_has_reset(const struct stored_sender *sender);
 
 #endif

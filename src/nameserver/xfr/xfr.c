@@ -35,10 +35,11 @@ struct xfr {
 	struct axfr axfr;
 	struct diffs *diffs;
 	struct diff *diff; /* of an IXFR; else NULL */
-	bool is_comparing; /* it is not complete yet */
+	bool is_comparing; /* the diff is not complete yet */
 	struct ixfr ixfr;
-	struct signed_xfr *signed_xfr; /* replaces axfr and ixfr */
-	struct stored_sender *stored;  /* likewise, if the query asks for stored records */
+	struct signed_xfr *signed_xfr; /* replaces axfr and ixfr in a signed zone */
+	/* Replaces axfr and ixfr if the query asks for stored records. */
+	struct stored_sender *stored;
 };
 
 static bool
