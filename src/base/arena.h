@@ -48,9 +48,9 @@ void *arena_copy(struct arena *arena, const void *data, size_t len)
 struct blob arena_copy_blob(struct arena *arena, struct blob blob);
 
 /*
- * Make an empty arena for scratch data. Its user may reset or free it at any time. Otherwise it
- * is freed with the parent's allocations, so it cannot leak if an assertion fails (check_try).
- * @return in the parent.
+ * Make an empty arena for scratch data. Its user may reset or free it at any time. Otherwise it is
+ * freed with the parent's allocations, so it cannot leak if an assertion fails (check_try).
+ * @return the child, which is itself allocated in the parent.
  */
 struct arena *arena_create_child(struct arena *parent) __attribute__((returns_nonnull));
 

@@ -1,9 +1,10 @@
 /*
- * Assertions. They stay enabled in release builds, and abort the process before
- * a bug can spread bad data. Input from sockets, peers, files and disks is
- * never asserted: it is validated and rejected.
+ * Assertions. They stay enabled in release builds, and abort the process before a bug can spread
+ * bad data. Input from sockets, peers, files and disks is never asserted: it is validated and
+ * rejected.
  *
- * Code that has changed nothing yet has no data to protect, and may run in check_try.
+ * Code that has changed nothing yet cannot have damaged any data. It may run in check_try, which
+ * turns a failed assertion into an error.
  */
 #ifndef BASE_CHECK_H
 #define BASE_CHECK_H
@@ -29,7 +30,8 @@ _Noreturn void check_fail(const char *kind, const char *what, const char *file, 
  */
 bool check_try(void (*run)(void *arg), void *arg, struct reason *failure);
 
-/* Make assertions fatal again within check_try, around a call that breaks its conditions.
+/* Make assertions fatal again within check_try, around a call that check_try must not abandon
+ * halfway, such as one that takes a lock.
  * @return what to pass to check_resume afterwards. */
 struct check_trap *check_suspend(void);
 void check_resume(struct check_trap *trap);

@@ -44,7 +44,7 @@ uint64_t histogram_bound(unsigned bucket);
 /* Count a value n times. Only the thread that owns it may call this. */
 void histogram_add(struct histogram *histogram, uint64_t value, uint64_t n);
 
-/* Add `from`, which any thread may own, to the caller's own `to`. */
+/* Add the counts of `from` to `to`. The calling thread must own `to`; any thread may own `from`. */
 void histogram_merge(struct histogram *to, const struct histogram *from);
 
 #endif

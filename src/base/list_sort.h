@@ -22,7 +22,7 @@ enum { LIST_SORTER_RUNS = 64 };
 struct list_sorter {
 	size_t next;
 	int (*compare)(const void *a, const void *b);
-	void *runs[LIST_SORTER_RUNS]; /* [i]: none, or 2^i sorted items */
+	void *runs[LIST_SORTER_RUNS]; /* runs[i] is NULL, or a sorted list of 2^i items */
 	size_t n_runs;                /* high-water mark of `runs` */
 };
 

@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-static const uint64_t last_ms = 253402300799999; /* of the year 9999 */
+static const uint64_t last_ms = 253402300799999; /* the end of the year 9999 */
 
-/* Consume one of some characters. */
+/* Consume the next character if it is in `any`. @return whether it was. */
 static bool
 skip(const char **text, const char *any)
 {

@@ -10,9 +10,9 @@
 enum { RFC3339_TEXT = 32 }; /* bytes, with the NUL */
 
 /*
- * Parse "2026-03-03T09:15:00.250+01:00". The fraction and the seconds are
- * optional, the time of day and the zone are not. A space may stand for the T,
- * and for the plus sign, which a query string turns into one.
+ * Parse "2026-03-03T09:15:00.250+01:00". The fraction and the seconds are optional, the time of day
+ * and the zone are not. A space may stand for the T. It may also stand for the plus sign, because
+ * decoding a URL's query string turns "+" into a space.
  * @param out milliseconds since 1970; unchanged if false is returned.
  * @return false: malformed, not in the calendar, or before 1970.
  */
@@ -24,16 +24,18 @@ struct period {
 	uint64_t last_ms;
 };
 
-/* Parse a time, or a date, which stands for that whole day in UTC. "Since"
- * means the first moment, and "until" the last. @return as rfc3339_parse. */
+/* Parse a time, or a date, which stands for that whole day in UTC. A caller uses first_ms for a
+ * "since" bound, and last_ms for an "until" bound.
+ * @return as rfc3339_parse. */
 bool rfc3339_parse_period(struct period *out, const char *text);
 
 /* What the two parsers expect, for error messages. */
 #define RFC3339_EXPECTED "expected a date, a time of day and a zone, as 2026-03-03T09:15-05:00"
 #define RFC3339_EXPECTED_PERIOD RFC3339_EXPECTED ", or a date alone"
 
-/* Write "2026-03-03T09:15:00.250Z", without a fraction of zero. The first ten
- * characters are the date. @return out. */
+/* Write "2026-03-03T09:15:00.250Z", omitting the fraction if it is zero. The first ten
+ * characters are the date.
+ * @return out. */
 char *rfc3339_format(char out[RFC3339_TEXT], uint64_t time_ms);
 
 #endif

@@ -11,7 +11,7 @@
 static const char plain[] =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:=+,@-";
 
-/* Interrupt the quotes for a byte: '"$(printf '\033')"' */
+/* Close the quotes, write a byte as a call of printf, and reopen them: '"$(printf '\033')"' */
 static void
 write_octal(struct writer *w, uint8_t byte)
 {

@@ -11,10 +11,10 @@
 #define SHELL_WORD_MAX(len) (20 * (len) + 2)
 
 /*
- * Write a word so that the shell reads it back unchanged. A word that needs no
- * quotes gets none. Bytes that could control a terminal are written as calls of
- * printf(1), except for a newline, which that would lose.
- * @param w goes bad if the result does not fit.
+ * Write a word so that the shell reads it back unchanged. A word that needs no quotes gets none.
+ * Bytes that could control a terminal are written as calls of printf(1). A newline is written as it
+ * is, because command substitution would strip it.
+ * @param w gets its sticky error if the result does not fit.
  */
 void shell_write_word(struct writer *w, const char *word);
 

@@ -164,7 +164,7 @@ text_trim(struct blob text)
 	return text;
 }
 
-/* The index of the first byte from `at` on that is no digit up to `max`. */
+/* Skip the digits from '0' to `max`, starting at `at`. @return the index of the next byte. */
 static size_t
 skip_digits(struct blob text, size_t at, uint8_t max)
 {

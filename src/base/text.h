@@ -176,7 +176,8 @@ unsigned spelling_distance(const char *a, size_t a_len, const char *b, size_t b_
 /* Remove the blanks at both ends of a text. */
 struct blob text_trim(struct blob text);
 
-/* Whether a program has written digits as 12015550123.0 or 1.20156E+10. */
+/* Whether text is a number that a program, such as a spreadsheet, has formatted as floating
+ * point: 12015550123.0 or 1.20156E+10. */
 bool text_is_float(struct blob text);
 
 #endif

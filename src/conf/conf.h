@@ -52,7 +52,7 @@ struct conf {
 	struct endpoint advertise;
 	bool has_advertise;
 	struct net_address secondaries[CONF_ADDRESSES_MAX];
-	char secondary_keys[CONF_ADDRESSES_MAX][256]; /* "": sign nothing */
+	char secondary_keys[CONF_ADDRESSES_MAX][256]; /* "": NOTIFY is not signed */
 	size_t n_secondaries;
 	/* source addresses for NOTIFY; the ports are ignored */
 	struct net_address notify_from[CONF_ADDRESSES_MAX];
@@ -73,7 +73,7 @@ struct conf {
 	uint64_t retention_bytes; /* of compressed changes */
 	uint64_t retention_ms;
 	uint64_t ballast_bytes;  /* of a file that reserves disk space */
-	uint64_t low_disk_bytes; /* with less free, updates are refused */
+	uint64_t low_disk_bytes; /* updates are refused if less disk space is free */
 	struct net_limits tcp;
 	unsigned rate_answers; /* in a second for one network; 0: no limit */
 	unsigned rate_slip;
@@ -97,7 +97,8 @@ enum { CONF_SETTINGS_MAX = 64 };
 /* Where a configuration comes from. The command line overrides the file, and a later --set an
  * earlier one. */
 struct conf_source {
-	const char *path;                        /* --config; NULL: a registrar on loopback */
+	/* --config. If it is NULL, the built-in configuration runs a registrar on loopback. */
+	const char *path;
 	const char *state;                       /* --state; may be NULL */
 	const char *settings[CONF_SETTINGS_MAX]; /* --set: NAME=VALUE, with the value in YAML */
 	size_t n_settings;
@@ -114,14 +115,14 @@ struct conf_source {
 MUST_CHECK enum status conf_load(struct conf *out, const struct conf_source *source, FILE *errors);
 
 /*
- * Find listen.control in a file that conf_load refuses, to reach the registrar that still runs.
- * The file need not be valid YAML. Any thread may call it.
+ * Find listen.control in a file that conf_load refuses, so that e164ctl can still reach a running
+ * registrar. The file need not be valid YAML. Any thread may call it.
  * @param out the defaults, with that setting if it is found.
  * @return false unless the file names exactly one socket.
  */
 bool conf_find_socket(struct conf *out, const char *path);
 
-/* What messages call a source: the path of its file, if it has one. */
+/* The name of a source for messages: the path of its file, or "(command line)". */
 const char *conf_source_name(const struct conf_source *source);
 
 /* Get the address at which other registrars reach this one: `advertise`, else
@@ -151,7 +152,7 @@ void conf_apply(struct conf *now, const struct conf *loaded, struct conf_changes
  * result would depend on which one answers or is the leader. */
 #define CONF_SHARED "retention, pool-low and tsig.sha1"
 
-/* A hash of their values, never 0. Any thread may call it. */
+/* A hash of the values of the CONF_SHARED settings, never 0. Any thread may call it. */
 uint32_t conf_fingerprint(const struct conf *conf);
 
 #endif

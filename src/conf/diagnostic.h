@@ -15,7 +15,7 @@ struct diagnostics {
 	const char *text; /* content of the file */
 	size_t len;       /* bytes of text */
 	FILE *out;
-	unsigned n; /* found so far */
+	unsigned n; /* errors found so far */
 };
 
 /* The location of an error. Lines and columns start at 1, and line 0 means the

@@ -27,7 +27,7 @@ enum {
 	SEEN_MAX = 64,         /* at least as many as options */
 };
 
-/* Takes the place of the file if there is none. */
+/* The configuration that is used if no file is given. */
 static const char builtin[] = "registrar: r1\n"
 			      "listen:\n"
 			      "  dns: [127.0.0.1:5300]\n"
@@ -38,9 +38,11 @@ struct loader {
 	struct diagnostics diagnostics;
 	yaml_document_t document;
 	size_t seen[SEEN_MAX]; /* line of each option; 0: none yet */
-	/* the same for sections, indexed by their first option */
+	/* The line of each section, indexed by the section's first option. */
 	size_t seen_section[SEEN_MAX];
-	const struct option *overridden; /* the text is only its value; NULL: the text is a file */
+	/* While a --set is parsed, this is its option, and the text is just that option's value.
+	 * It is NULL while the text is a whole file. */
+	const struct option *overridden;
 };
 
 /* The location of a scalar, or the start of a section or list. */
@@ -123,8 +125,9 @@ load_option(struct loader *loader, const struct option *option, const yaml_node_
 		set_value(loader, option, key, value);
 		return;
 	}
-	/* On the command line, a list of one needs no brackets, and so no quotes. Nor does
-	 * listen.peer, which rarely has more. */
+	/* On the command line, a list with one item may omit its brackets, and then an IPv6
+	 * address needs no quotes. The same goes for listen.peer in a file, because it rarely
+	 * has more than one address. */
 	const bool is_single = value->type == YAML_SCALAR_NODE &&
 	    (loader->overridden != NULL || option->offset == offsetof(struct conf, peer));
 	if (value->type != YAML_SEQUENCE_NODE && !is_single) {
@@ -224,8 +227,8 @@ report_missing(struct loader *loader, const struct option *option)
 	    option->path, option->help);
 }
 
-/* A secondary needs all of the section `primary`, and no name. It has neither peers, nor
- * secondaries of its own. */
+/* Check the settings of a secondary, if this is one. It needs primary.zone, primary.key and
+ * primary.addresses, but no registrar name. It cannot have peers, or secondaries of its own. */
 static void
 check_secondary(struct loader *loader)
 {
@@ -233,7 +236,7 @@ check_secondary(struct loader *loader)
 	const struct {
 		const char *path;
 		bool is_set;
-		bool is_needed; /* or else refused */
+		bool is_needed; /* true: required; false: forbidden */
 	} settings[] = {
 		{ "primary.zone", conf->primary_zone[0] != '\0', true },
 		{ "primary.key", conf->primary_key[0] != '\0', true },
@@ -258,8 +261,9 @@ check_secondary(struct loader *loader)
 	}
 }
 
-/* A tls-name cannot be checked without primary.cacert. And that setting alone would check nothing,
- * although the operator expects it to. */
+/* Require that primary.cacert and tls-name are used together. A tls-name cannot be checked
+ * without primary.cacert. Without a tls-name, primary.cacert would check nothing, although the
+ * operator expects it to. */
 static void
 check_cacert(struct loader *loader)
 {
@@ -267,7 +271,8 @@ check_cacert(struct loader *loader)
 	const bool has_cacert = conf->primary_cacert[0] != '\0';
 	bool has_name = false;
 
-	if (loader->diagnostics.n > 0) /* a refused value may be the missing one */
+	/* After an earlier error, a setting may seem missing only because its value was refused. */
+	if (loader->diagnostics.n > 0)
 		return;
 	for (size_t i = 0; i < conf->n_primaries; i++)
 		has_name = has_name || conf->primary_tls[i].name[0] != '\0';
@@ -470,7 +475,8 @@ load_setting(struct loader *loader, const char *setting)
 		(void)load_text(loader);
 }
 
-/* Without a file, the control socket is in the state directory, which needs no root. */
+/* Without a configuration file, the control socket defaults to the state directory, so that
+ * e164d need not run as root. */
 static void
 place_socket(struct loader *loader)
 {

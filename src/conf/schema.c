@@ -23,8 +23,8 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 
 #define SIZE_OF(field) sizeof((struct conf *)0)->field
 
-/* The parser writes through offsets, so only this check finds a number whose
- * field has the wrong type. */
+/* The parser writes fields through their offsets, so the compiler cannot check their types.
+ * These assertions catch a numeric option whose field has the wrong size. */
 #define FITS(kind, field, wanted, type) ((kind) != (wanted) || SIZE_OF(field) == sizeof(type))
 #define OPTION(path, kind, field, ...)                                                             \
 	_Static_assert(FITS(KIND_##kind, field, KIND_COUNT, unsigned) &&                           \

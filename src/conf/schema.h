@@ -39,7 +39,7 @@ struct option {
 	const char *path; /* "listen.dns" */
 	enum option_kind kind;
 	size_t offset;            /* of the field in struct conf */
-	size_t companion;         /* of its length or flag; else as offset */
+	size_t companion;         /* of the field's length or flag; without one, equals `offset` */
 	const char *default_text; /* default; NULL: required; "": unset */
 	uint64_t min;
 	uint64_t max;
@@ -57,7 +57,7 @@ const char *option_expected(enum option_kind kind);
 /* Whether values of this kind are lists. */
 bool option_is_list(enum option_kind kind);
 
-/* Size of the field of a kind, bytes; 0: it is a list of addresses. */
+/* Size in bytes of the field that holds this kind of value, or 0 for a list of addresses. */
 size_t option_size(enum option_kind kind);
 
 /* Find an option. NULL: there is none with this path. */

@@ -97,7 +97,8 @@ parse_quantity(uint64_t *out, const struct option *option, const struct unit *un
 	return OK;
 }
 
-/* Its origin goes into the console's Content-Security-Policy. */
+/* Validate the URL template of console.tiles. Its host is checked strictly, because the URL's
+ * origin is copied into the console's Content-Security-Policy. */
 static bool
 is_tiles_url(const char *text)
 {
@@ -328,7 +329,8 @@ add_primary(struct conf *out, const struct option *option, const char *text, str
 		return refuse_primary(option, address, "lacks tls-port", reason);
 	if (!has_check && tls.port != 0)
 		return refuse_primary(option, address, "lacks tls-pin or tls-name", reason);
-	/* An attacker could block the registrars with TLS, and read the zone from the other one. */
+	/* Refuse a mix of TLS and plain TCP. An attacker could block the registrars that use
+	 * TLS, and then read the zone as it is transferred in clear text from another. */
 	if (out->n_primaries > 0 && has_check != (out->primary_tls[0].port != 0))
 		return refuse_primary(option, address,
 		    "differs from the first address: either all registrars use TLS, or none does",

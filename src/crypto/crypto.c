@@ -88,7 +88,7 @@ struct mac_key {
 static void
 ensure_openssl(int rc, const char *what, int line)
 {
-	if (rc != 1) /* out of memory, since the arguments are constant */
+	if (rc != 1) /* the arguments are valid, so memory must have run out */
 		check_fail("memory", what, __FILE__, line);
 }
 
@@ -116,7 +116,7 @@ static struct mac_key *
 mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
 {
 	OSSL_PARAM params[] = {
-		/* OpenSSL does not modify it, despite the type */
+		/* OpenSSL does not modify the name, although its type is not const. */
 		OSSL_PARAM_construct_utf8_string(
 		    OSSL_MAC_PARAM_DIGEST, (char *)(uintptr_t)hash_of(algorithm), 0),
 		OSSL_PARAM_construct_end(),

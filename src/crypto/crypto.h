@@ -44,7 +44,7 @@ void hash_sha256(struct hash *out, const void *data, size_t len);
 /* OpenSSL's implementation of base/mac.h. */
 extern const struct mac_ops mac_ops_openssl;
 
-/* Whether one of its keys was prepared from this secret, in constant time. */
+/* Whether a key of mac_ops_openssl was prepared from this secret. Compares in constant time. */
 bool mac_has_secret(const struct mac_key *key, struct blob secret);
 
 #endif

@@ -52,8 +52,9 @@ MUST_CHECK enum status envelope_key_create(
 MUST_CHECK enum status envelope_key_load(
     struct envelope_key *out, const char *path, struct reason *reason);
 
-/* Start encrypting. @param head out: for envelope_open.
- * @return free it with sec_free; NULL: the key is invalid. */
+/* Start encrypting.
+ * @param head out: the header, which the recipient passes to envelope_open.
+ * @return the envelope, which the caller frees with sec_free; NULL if the key is invalid. */
 struct envelope *envelope_create(
     uint8_t head[ENVELOPE_HEAD_LEN], const uint8_t public_key[ENVELOPE_KEY_LEN]);
 
@@ -61,7 +62,8 @@ struct envelope *envelope_create(
 void envelope_encrypt(struct envelope *envelope, uint8_t *out, struct blob message, bool is_last);
 
 /* Start decrypting.
- * @return free it with sec_free; NULL: the header is not for this key. */
+ * @return the envelope, which the caller frees with sec_free; NULL if the header is damaged or
+ * was encrypted to another key. */
 struct envelope *envelope_open(struct blob head, const struct envelope_key *key);
 
 /* Decrypt the next message. @param out sealed.len - ENVELOPE_EXTRA bytes.

@@ -16,7 +16,7 @@
 #include <sys/stat.h>
 
 enum {
-	SECRET_MIN = 16, /* bytes of an operator-supplied secret */
+	SECRET_MIN = 16, /* minimum bytes of a secret that an operator supplies */
 };
 
 void

@@ -59,7 +59,8 @@ MUST_CHECK enum status key_file_parse(
 
 /* --- files that only their owner may read */
 
-/* What to do if identity, secrets or tls.pem of a stopped registrar is damaged. */
+/* The advice to print if a registrar is not running and one of its files `identity`, `secrets`
+ * or `tls.pem` is damaged. */
 #define VITAL_FILE_ADVICE                                                                          \
 	"replace this registrar; if it has no peers, restore a backup into another directory "     \
 	"(--state), and copy this file from there"

@@ -1,8 +1,9 @@
 /*
  * The token of a cancel link names one port order and one contact. No registrar
- * stores it. It uses the version of the cluster's secrets that was the newest
- * when the order was made. So a renewal breaks no link, and old secrets forge
- * none for a later order. Its text is base64url of these bytes. Thread-safe.
+ * stores it. It is keyed with the version of the cluster's secrets that was
+ * the newest when the order was made. So links survive a renewal of the secrets,
+ * and whoever knows old secrets cannot forge a link for a later order.
+ * The token's text is base64url of these bytes. Thread-safe.
  *
  *	 0 12  id of the order
  *	12  9  keyed BLAKE2b of the id and the contact
@@ -25,7 +26,9 @@ struct link_token {
 };
 
 /* Write the token of an order and a contact.
- * @param version that of the order, as in the functions below. @return out. */
+ * @param version the secrets that were the newest when the order was made. The functions below
+ * need the same version.
+ * @return out. */
 char *link_token_issue(char out[LINK_TOKEN_TEXT], const struct action *order, struct blob contact,
     const struct cluster_secrets *version);
 

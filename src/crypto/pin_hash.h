@@ -20,7 +20,7 @@
 enum {
 	PIN_MEMORY_KIB = 19 * 1024,
 	PIN_PASSES = 2,
-	/* limits for verifiers that are read from the state */
+	/* A verifier that is read from the state is refused if it exceeds these costs. */
 	PIN_MEMORY_KIB_MAX = 256 * 1024,
 	PIN_PASSES_MAX = 16,
 };

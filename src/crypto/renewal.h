@@ -1,8 +1,10 @@
 /*
- * The cryptography for rotating the cluster's secrets (model/secrets.h). A
- * wrapped key is a libsodium sealed box. A PIN verifier needs the pepper that
- * it was created with, so the list holds the SECRETS_KEPT newest versions,
- * oldest first:
+ * The cryptography for rotating the cluster's secrets (model/secrets.h). A renewal carries a list
+ * of versions, encrypted with the new seal key. That key is in turn "wrapped" for each registrar,
+ * as a libsodium sealed box.
+ *
+ * A PIN verifier needs the pepper that it was created with, so the list holds the SECRETS_KEPT
+ * newest versions, oldest first. Each entry is:
  *
  *	 0  4  version
  *	 4 32  seal key
@@ -35,14 +37,17 @@ void wrapping_key_derive(struct wrapping_key *out, const struct hash *seed);
 MUST_CHECK bool renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct cluster_secrets *version,
     const uint8_t to[WRAPPING_KEY_LEN]);
 
-/* Make the sealed list of a renewal, in arena.
- * @param known version 0 and those after it. @param fresh the new version. */
+/* Build the list of versions for a renewal, and encrypt it with the new one. The result is
+ * allocated in arena.
+ * @param known version 0 and those after it.
+ * @param fresh the new version. */
 struct blob renewal_list(
     struct arena *arena, const struct cluster_secrets *known, const struct cluster_secrets *fresh);
 
 /*
- * Append the versions of a record that are newer than all known ones. Other
- * threads may read `known` meanwhile.
+ * Decrypt the list in a renewal's record, and append to `known` the versions that are newer than
+ * all known ones. `wrapped` is the new seal key, encrypted to this registrar's `key`. Other threads
+ * may read `known` meanwhile.
  * @return false: the record's version is still unknown.
  */
 MUST_CHECK bool renewal_adopt(struct cluster_secrets *known, const struct secrets_record *record,

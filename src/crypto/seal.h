@@ -37,8 +37,8 @@ struct cluster_secrets {
 /* Make random secrets, as version 0. */
 void secrets_generate(struct cluster_secrets *out);
 
-/* Find the newest version, or a given one (NULL: unknown), at or after
- * `secrets`. */
+/* secrets_newest returns the newest version. secrets_find returns the given version, or NULL if
+ * it is unknown. Both search from `secrets` toward newer versions. */
 const struct cluster_secrets *secrets_newest(const struct cluster_secrets *secrets);
 const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets, uint32_t version);
 
@@ -52,10 +52,13 @@ MUST_CHECK enum status secrets_save(
 MUST_CHECK enum status secrets_load(
     struct cluster_secrets *out, const char *path, struct reason *reason);
 
-/* Format the content of that file. @return its length. */
+/* Format the content of the secrets file.
+ * @return its length. */
 size_t secrets_write(char text[SECRETS_FILE_MAX], const struct cluster_secrets *secrets);
 
-/* Parse it. @param path only for the reason. @return OK; ERR_CORRUPT with reason. */
+/* Parse the content of the secrets file.
+ * @param path only for the reason.
+ * @return OK; ERR_CORRUPT with reason. */
 MUST_CHECK enum status secrets_parse(
     struct cluster_secrets *out, const char *text, const char *path, struct reason *reason);
 

@@ -18,7 +18,7 @@
 
 enum {
 	THREADS_MAX = 16,
-	JOBS_PER_THREAD = 32, /* at least */
+	JOBS_PER_THREAD = 32, /* a thread is started only for this many jobs */
 };
 
 _Static_assert(SIGNING_PUBLIC_LEN == crypto_sign_PUBLICKEYBYTES, "public key");
@@ -109,7 +109,7 @@ static void *
 begin(void *arg, const struct sign_job *jobs, size_t n)
 {
 	const struct sign_env *env = arg;
-	size_t n_threads = n / JOBS_PER_THREAD; /* the caller's included */
+	size_t n_threads = n / JOBS_PER_THREAD; /* including the calling thread */
 
 	if (n_threads > env->n_threads)
 		n_threads = env->n_threads;
@@ -119,7 +119,7 @@ begin(void *arg, const struct sign_job *jobs, size_t n)
 		return NULL;
 	struct work *work = xcalloc(1, sizeof *work);
 	*work = (struct work){ .secrets = env->secrets, .jobs = jobs, .n = n };
-	/* if a thread cannot be started, the caller does its work */
+	/* If a thread cannot be started, the others and the caller share its jobs. */
 	while (work->n_others + 1 < n_threads &&
 	    thread_spawn(&work->others[work->n_others], "sign", do_work, work) == 0)
 		work->n_others++;

@@ -26,7 +26,8 @@ void sign_key_generate(
 /* Whether the private key can be decrypted and matches the public key. */
 bool sign_key_is_usable(const struct signing_key *key, const struct cluster_secrets *secrets);
 
-/* libsodium's implementation of sign_ops. @param env must outlive them. */
+/* libsodium's implementation of sign_ops.
+ * @param env must outlive the result. */
 struct sign_ops sign_ops_sodium(struct sign_env *env);
 
 #endif

@@ -35,7 +35,7 @@
 
 enum {
 	CHAIN_MAX = 4096,                 /* bytes of certificates that a peer may send */
-	SERVER_CHAIN_MAX = 16 * 1024,     /* those that a server may send to tls_connect */
+	SERVER_CHAIN_MAX = 16 * 1024,     /* the same limit for the server of tls_connect */
 	SERVER_HANDSHAKE_MAX = 64 * 1024, /* bytes that a server may send until it is verified */
 };
 
@@ -193,10 +193,10 @@ ssl_accept(void *context, int fd, bool is_http)
 
 	if (ssl == NULL)
 		return NULL;
-	/* bufferevents poll the socket, and would miss data that OpenSSL has
-	 * read ahead */
+	/* A bufferevent polls the socket, so it would miss data that OpenSSL has read ahead. */
 	SSL_set_read_ahead(ssl, 0);
-	if (is_http) /* any pointer marks it, for choose_protocol */
+	/* Any non-NULL app data tells choose_protocol that this session is for HTTP. */
+	if (is_http)
 		SSL_set_app_data(ssl, context);
 	return ssl;
 }
@@ -299,7 +299,7 @@ enum status
 tls_chain_load(
     struct tls_chain **out, const char *certificate, const char *key, struct reason *reason)
 {
-	static char no_password[] = ""; /* or OpenSSL would prompt */
+	static char no_password[] = ""; /* without one, OpenSSL would prompt for it */
 
 	*out = NULL;
 	if (certificate[0] == '\0' && key[0] == '\0')
@@ -342,7 +342,7 @@ tls_set_chain(const struct tls *tls, struct tls_chain *chain)
 	struct context *context = tls->context;
 
 	pthread_mutex_lock(&context->mutex);
-	tls_chain_free(context->chain); /* sessions hold references */
+	tls_chain_free(context->chain); /* open sessions hold their own references */
 	context->chain = chain;
 	pthread_mutex_unlock(&context->mutex);
 }
@@ -408,10 +408,12 @@ is_registrar_chain(const uint8_t *body, size_t len)
 }
 
 /*
- * Keep slow keys from OpenSSL's parser, on which anybody who reaches the peer
- * port could otherwise spend seconds per handshake. Only the message callback
- * runs before that parser, and it cannot fail. So it zeroes the message, and
- * OpenSSL ends the handshake with a decode error.
+ * Reject a peer's certificate before OpenSSL parses it, unless it looks like a registrar's.
+ * Otherwise anybody who reaches the peer port could send crafted keys, on which the parser spends
+ * seconds per handshake.
+ *
+ * Only the message callback runs before the parser, and it cannot return an error. So this callback
+ * zeroes the message, and OpenSSL then ends the handshake with a decode error.
  */
 static void
 screen_certificates(
@@ -458,7 +460,7 @@ choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_len,
 static bool
 limit_groups(SSL_CTX *ssl)
 {
-	/* not const: OpenSSL's macros cast that away */
+	/* The array is not const, because OpenSSL's macros would cast that away. */
 #if OPENSSL_VERSION_NUMBER >= 0x30500000L
 	char groups[] = "X25519MLKEM768:X25519:P-256";
 #else
@@ -468,7 +470,7 @@ limit_groups(SSL_CTX *ssl)
 	return SSL_CTX_set1_groups_list(ssl, groups) == 1;
 }
 
-/* @return false: no memory. */
+/* Configure a new context for its use. @return false: out of memory. */
 static bool
 set_up(struct context *context)
 {
@@ -480,15 +482,16 @@ set_up(struct context *context)
 		SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
 		SSL_CTX_set_cert_verify_callback(ssl, accept_any_certificate, NULL);
 		SSL_CTX_set_msg_callback(ssl, screen_certificates);
-#ifdef SSL_OP_NO_RX_CERTIFICATE_COMPRESSION /* it would hide them from the callback */
+#ifdef SSL_OP_NO_RX_CERTIFICATE_COMPRESSION /* screen_certificates cannot read compressed ones */
 		SSL_CTX_set_options(ssl, SSL_OP_NO_RX_CERTIFICATE_COMPRESSION);
 #endif
-		/* or an attacker could present a key that is slow to verify */
+		/* Allow only ECDSA, so that an attacker cannot present a key that is slow to
+		 * verify. */
 		char algorithms[] = "ECDSA+SHA256";
 		if (SSL_CTX_set1_client_sigalgs_list(ssl, algorithms) != 1)
 			return false;
 	}
-	/* this function returns 0 for success, unlike the others */
+	/* Unlike the other OpenSSL functions here, this one returns 0 for success. */
 	if (SSL_CTX_set_alpn_protos(ssl, own.data, (unsigned)own.len) != 0)
 		return false;
 	SSL_CTX_set_alpn_select_cb(ssl, choose_protocol, context);
@@ -548,7 +551,7 @@ open_context(enum tls_use use)
 	context->ssl = SSL_CTX_new(TLS_method());
 	if (context->ssl == NULL || !set_up(context))
 		check_fail("memory", "a TLS context", __FILE__, __LINE__);
-	/* a peer that closes its connection must not kill this process */
+	/* Writing to a connection that the peer has closed must not kill this process. */
 	signal(SIGPIPE, SIG_IGN);
 	return context;
 }

@@ -20,7 +20,7 @@ enum {
 
 enum tls_use {
 	TLS_FOR_PEERS, /* TLS 1.3 with mutual authentication */
-	TLS_FOR_DNS,   /* and for HTTPS: also TLS 1.2; no client certificate */
+	TLS_FOR_DNS,   /* DNS and HTTPS: TLS 1.2 or later, without a client certificate */
 };
 
 /*
@@ -32,18 +32,24 @@ MUST_CHECK enum status tls_file_make(const char *path, const char *name, struct 
 
 /* The names that a self-signed certificate should have, besides the registrar's. */
 struct tls_names {
-	char others[TLS_NAMES_MAX];      /* each like ",DNS:localhost" or ",IP:192.0.2.1" */
-	bool must_cover;                 /* the operator accepts a new certificate */
-	char missing[TLS_ALL_NAMES_MAX]; /* out: those that it still lacks, each after a space */
+	/* A concatenation of items such as ",DNS:localhost" and ",IP:192.0.2.1". */
+	char others[TLS_NAMES_MAX];
+	/* The operator allows the certificate to be replaced if it lacks a name. */
+	bool must_cover;
+	/* Output: the names that the certificate still lacks, each preceded by a space. */
+	char missing[TLS_ALL_NAMES_MAX];
 };
 
 /*
- * Replace the certificate in a key file if it is corrupt. Also replace one that lacks a name, if
- * it never had other names, if one of them has gone since the last call, or if must_cover is set.
- * The key stays. Logs if clients need the new certificate.
+ * Replace the certificate in a key file if it is corrupt. The key never changes.
+ *
+ * Clients may trust the certificate itself, so one that merely lacks a configured name is replaced
+ * only in three cases: it has no name but the registrar's; one of its names has been removed from
+ * the configuration since the last call; or must_cover is set. Logs an event if clients need the
+ * new certificate.
  * @param text out: the content of the file afterwards. Wipe it after use.
  * @param name as in tls_file_make.
- * @param names NULL: any will do.
+ * @param names NULL: do not check the certificate's names.
  * @return OK; as tls_file_make and tls_open.
  */
 MUST_CHECK enum status tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name,
@@ -66,16 +72,15 @@ void tls_close(struct tls *tls);
 struct tls_chain;
 
 /*
- * Load a chain from PEM files, the server's certificate first. An expired one
- * is loaded, too.
+ * Load a chain from PEM files, the server's certificate first. An expired one is loaded, too.
  * @param out for tls_set_chain or tls_chain_free; NULL if both paths are "".
- * @param key "": it is in the file of the certificate.
+ * @param key path of the private key; "" if the key is in the certificate's file.
  * @return OK; ERR_IO, ERR_MALFORMED with reason.
  */
 MUST_CHECK enum status tls_chain_load(
     struct tls_chain **out, const char *certificate, const char *key, struct reason *reason);
 
-/* NULL is allowed. */
+/* Free a chain. NULL is allowed. */
 void tls_chain_free(struct tls_chain *chain);
 
 /* When the server's certificate expires, in seconds since 1970; 0 for NULL. */
@@ -87,7 +92,8 @@ uint64_t tls_chain_expiry_s(const struct tls_chain *chain);
  */
 void tls_set_chain(const struct tls *tls, struct tls_chain *chain);
 
-/* tls_chain_expiry_s of the chain in use; 0 also if tls is not open. */
+/* When the certificate of the chain in use expires, in seconds since 1970. Returns 0 if there is
+ * no chain, or if `tls` is not open. */
 uint64_t tls_expiry_s(const struct tls *tls);
 
 /* The hash of this registrar's key. Peers get the same from peer_key in struct tls_ops. */
@@ -113,8 +119,8 @@ char *tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key);
 MUST_CHECK enum status tls_open_client(struct tls *out, const char *cacert, struct reason *reason);
 
 /*
- * Start a session of such a context on a non-blocking socket. The handshake succeeds with any
- * server, so call tls_check_server before you send anything.
+ * Start a session of a context from tls_open_client, on a non-blocking socket. The handshake
+ * succeeds with any server, so call tls_check_server before you send anything.
  * @param name the host name that the server's certificate must have; "": you will check a pin.
  * @return NULL: out of memory.
  */
@@ -122,8 +128,8 @@ struct tls_session *tls_connect(const struct tls *tls, int fd, const char *name)
 
 /*
  * Check the server of tls_connect, once the handshake is done.
- * @param pin that of the server's key, as tls_pin_format writes it; "": check the certificate's
- * issuer, dates and name instead.
+ * @param pin the expected pin of the server's key, as tls_pin_format writes it; "": check the
+ * certificate's issuer, dates and name instead.
  * @return OK; ERR_NOT_OURS with reason: it has another key, or a bad certificate; ERR_IO with
  * reason: it has not agreed to "dot".
  */

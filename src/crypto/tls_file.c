@@ -1,11 +1,11 @@
 /*
- * Generates a registrar's key and certificate. The certificate never expires
- * (RFC 5280 4.1.2.5): peers check only the key, and an expired certificate
- * would stop a working cluster.
+ * Generates a registrar's key and certificate. The certificate never expires (RFC 5280 4.1.2.5):
+ * peers check only the key, and an expired certificate would stop a working cluster.
  *
- * Clients may trust the certificate itself, so it is kept if a name is only added
- * or only removed. To tell a later addition from a replacement, the file ends with
- * a line of explanatory text (RFC 7468 5.2) that lists the removed names.
+ * Clients may trust the certificate itself, so it is kept if the configuration only adds a name or
+ * only removes one. It is reissued if one name replaces another. A removal followed later by an
+ * addition must not look like a replacement, so the file ends with a line of explanatory text (RFC
+ * 7468 5.2) that lists the names removed so far.
  */
 #include "crypto/tls.h"
 
@@ -81,7 +81,9 @@ certify(EVP_PKEY *key, const char *name, const char *others)
 	return NULL;
 }
 
-/* @param removed a list as of list_names. */
+/* Write the key file.
+ * @param removed the certificate's names that are no longer configured, in the format of
+ * list_names. */
 static enum status
 write_file(
     const char *path, EVP_PKEY *key, X509 *certificate, const char *removed, struct reason *reason)
@@ -140,7 +142,7 @@ list_names(char out[TLS_ALL_NAMES_MAX], const X509 *certificate)
 	GENERAL_NAMES_free(names);
 }
 
-/* The length of the first name of such a list, with its space. */
+/* The length of the first name in a list from list_names, including the space before it. */
 static size_t
 first_len(const char *list)
 {
@@ -164,8 +166,10 @@ subtract(char out[TLS_ALL_NAMES_MAX], const char *list, const char *other)
 }
 
 /*
- * Keep an intact certificate or write the next one, as tls_file_certify says.
- * @param text the file's content. @param next has the configured names.
+ * Decide whether to keep the intact certificate `old` or to replace it by `next`, according to the
+ * rules at tls_file_certify, and update the file.
+ * @param text the file's content.
+ * @param next a new certificate with the configured names.
  */
 static enum status
 follow_names(struct tls_names *names, const char *text, const char *path, EVP_PKEY *key, X509 *old,
@@ -185,7 +189,8 @@ follow_names(struct tls_names *names, const char *text, const char *path, EVP_PK
 	list_names(had, old);
 	list_names(wanted, next);
 	(void)subtract(removed, had, wanted);
-	const bool is_first = strrchr(had, ' ') == had; /* as tls_file_make has left it */
+	/* A certificate from tls_file_make has only one name, the registrar's. */
+	const bool is_first = strrchr(had, ' ') == had;
 	const bool may_reissue =
 	    is_first || names->must_cover || subtract(just_removed, removed, noted);
 	if (!subtract(names->missing, wanted, had) || !may_reissue)

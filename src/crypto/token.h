@@ -5,7 +5,7 @@
  * Its text is base64url of these bytes. Thread-safe.
  *
  *	 0  8  time of the sign-in, seconds since 1970
- *	 8  8  expiry, likewise
+ *	 8  8  expiry, seconds since 1970
  *	16  8  version of the key, or id of the PIN's verifier
  *	24  8  the subscriber's number, packed; else 0
  *	32  8  id of the session, which renewals keep (model/sign_outs.h)
@@ -21,7 +21,7 @@
 
 enum {
 	TOKEN_LIFE_S = 30 * 60,
-	TOKEN_RENEWABLE_S = 12 * 3600, /* from the sign-in */
+	TOKEN_RENEWABLE_S = 12 * 3600, /* no token outlives its sign-in by more than this */
 	TOKEN_TEXT = 420,              /* bytes, with the NUL */
 };
 
@@ -31,7 +31,7 @@ struct token {
 	uint64_t version;
 	uint64_t session;
 	struct tn number;
-	struct dname key; /* len 0: it is a subscriber's */
+	struct dname key; /* the key's name; its len is 0 in a subscriber's token */
 };
 
 /*

@@ -148,7 +148,8 @@ read_subject(struct arena *arena, const X509 *x509)
 const char *
 x509_check_key(struct blob der)
 {
-	/* after the serial number: signature, issuer, validity, subject and key (RFC 5280 4.1) */
+	/* Five sequences follow the serial number: signature, issuer, validity, subject and key
+	 * (RFC 5280 4.1). */
 	enum { SEQUENCES = 5 };
 	/* id-ecPublicKey and secp256r1 (RFC 5480 2.1.1) */
 	static const char p256[] = "\x06\x07\x2a\x86\x48\xce\x3d\x02\x01"
@@ -192,6 +193,7 @@ x509_read(struct certificate *out, struct arena *arena, struct blob rdata)
 	else
 		out->subject = read_subject(arena, x509);
 	X509_free(x509);
-	ERR_clear_error(); /* TLS on this thread would take them for its own */
+	/* Otherwise a TLS session on this thread would mistake leftover errors for its own. */
+	ERR_clear_error();
 	return error;
 }

@@ -33,7 +33,7 @@ enum {
 
 /* The keys of two days: cookie_last_day, and the day before it. */
 struct cookie_keys {
-	uint8_t of_day[2][COOKIE_KEY_LEN]; /* of the even and the odd day */
+	uint8_t of_day[2][COOKIE_KEY_LEN]; /* indexed by the day's number modulo 2 */
 	void (*siphash)(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
 	    const uint8_t key[COOKIE_KEY_LEN]);
 };
@@ -56,11 +56,11 @@ enum cookie_kind {
 /* The kind of cookie that a query had, and the cookie for its answer. */
 struct cookie {
 	enum cookie_kind kind;
-	uint8_t bytes[COOKIE_LEN]; /* set from COOKIE_FIRST on */
+	uint8_t bytes[COOKIE_LEN]; /* unset for COOKIE_NONE and COOKIE_MALFORMED */
 };
 
 /*
- * Check the cookie of a query, and make that of the answer.
+ * Check the cookie of a query, and generate the cookie for the answer.
  * @param option data of the EDNS option, of any length.
  * @param address of the client, 4 or 16 bytes.
  * @param now_s seconds since 1970.

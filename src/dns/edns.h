@@ -26,7 +26,7 @@ enum {
 	EDNS_ERROR_LEN = 6,   /* bytes of an extended error without text */
 	EDNS_TEXT_MAX = 400,  /* bytes of text in an extended error */
 	EDNS_UDP_PLAIN = 512, /* bytes over UDP without EDNS (RFC 1035 4.2.1) */
-	EDNS_UDP_SIZE = 1232, /* ours; avoids IP fragmentation */
+	EDNS_UDP_SIZE = 1232, /* the size that we advertise; avoids IP fragmentation */
 	EDNS_PAD_BLOCK = 468, /* bytes; RFC 8467 4.1 */
 	EDNS_FLAG_DO = 0x8000,
 	EDNS_VERSION = 0,
@@ -54,8 +54,10 @@ struct edns {
 	uint16_t flags;    /* EDNS_FLAG_DO, and any others */
 	uint16_t udp_size; /* bytes, at least EDNS_UDP_PLAIN (6.2.3) */
 	bool has_padding;
-	const uint8_t *cookie; /* the first such option, at its code; or NULL */
-	const uint8_t *stored; /* likewise, the last EDNS_OPTION_STORED */
+	/* These point at the option's code in the message, or are NULL if it is absent. Of
+	 * repeated options, the first cookie and the last EDNS_OPTION_STORED count. */
+	const uint8_t *cookie;
+	const uint8_t *stored;
 };
 
 /*
@@ -79,7 +81,7 @@ void edns_write(struct writer *w, const struct edns *query, uint16_t rcode, enum
     struct blob text);
 
 /* Add an option to the OPT record that edns_write has written.
- * @param w begins with that record, and ends with it. */
+ * @param w must contain that record and nothing else. */
 void edns_add_option(struct writer *w, uint16_t code, struct blob data);
 
 /*

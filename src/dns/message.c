@@ -68,7 +68,7 @@ skip_owner(const struct message *m, struct reader *r)
 		size_t at = (size_t)(r->pos - m->bytes);
 		uint8_t len = read_u8(r);
 		if (len == 0)
-			return; /* also after an error */
+			return; /* read_u8 also returns 0 after an error */
 		if (len >= POINTER) {
 			size_t to = (size_t)(len & 0x3f) << 8 | read_u8(r);
 			r->bad = r->bad || to >= at || to < MESSAGE_HEADER;

@@ -85,8 +85,8 @@ message_opcode(const struct message *message)
 	return (message->flags & FLAG_OPCODE) >> 11;
 }
 
-/* Whether to pad the answer (RFC 7830 4). In clear text that would only add
- * to amplification (6). */
+/* Whether to pad the answer (RFC 7830 4). In clear text that would only help amplification
+ * attacks (RFC 7830 6). */
 static inline bool
 message_wants_padding(const struct message *message)
 {
@@ -112,9 +112,9 @@ message_qname(const struct message *message)
 MUST_CHECK enum status message_parse(struct message *out, const uint8_t *bytes, size_t len);
 
 /*
- * Check whether a message that message_parse rejected is a cookie request: a
- * query without a question (RFC 7873 5.4).
- * @param message gets its EDNS if so; otherwise it is unchanged.
+ * Check whether a message that message_parse rejected is a cookie request: a query without a
+ * question (RFC 7873 5.4).
+ * @param message has its `edns` filled in if the result is true; otherwise it is unchanged.
  */
 bool message_parse_cookie_query(struct message *message);
 

@@ -36,7 +36,7 @@ enum {
 	LABEL_MAX = 63,   /* bytes of a label */
 	LABELS_MAX = 127, /* labels of a name without the root */
 	OWNER_MAX = 254,  /* bytes of an owner */
-	/* any name as text: every byte escaped, dots, NUL */
+	/* Bytes of the longest name as text, with every byte escaped, the dots and the NUL. */
 	NAME_TEXT_MAX = 1024,
 };
 
@@ -83,11 +83,11 @@ owner_blob(const struct owner *owner)
 }
 
 /*
- * Read a possibly compressed name from a message (RFC 1035 4.1.4). Pointers
- * must point backwards, which rules out loops.
+ * Read a possibly compressed name from a message (RFC 1035 4.1.4). Pointers must point backwards,
+ * which rules out loops.
  * @param out unchanged on failure.
  * @param message, len the whole message.
- * @param offset in: of the name; out: of the first byte after it.
+ * @param offset the name's offset; on success it is advanced to the first byte after the name.
  * @return OK; ERR_MALFORMED (answer FORMERR).
  */
 MUST_CHECK enum status dname_read(
@@ -128,7 +128,8 @@ MUST_CHECK enum status apex_set_digits(struct dname *apex, const char *digits);
 /* The prefix of all numbers in the zone, or "". @return out. */
 char *apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex);
 
-/* The label _route. The entries of routing tables for a prefix are below it. */
+/* The label _route, with its length byte. A prefix's routing table entries are stored below this
+ * label. */
 extern const struct blob entry_label;
 
 /*
@@ -139,8 +140,9 @@ extern const struct blob entry_label;
  */
 size_t owner_add_digits(uint8_t bytes[OWNER_MAX], size_t len, const struct dname *apex);
 
-/* Strip the apex's digits from an owner, leaving the labels that its name has
- * below the apex. Only for public names that owner_to_dname can convert. */
+/* Strip the apex's digits from an owner, leaving the labels that its name has below the apex.
+ * The owner must be a public name that owner_to_dname can convert. Owners of whois data are
+ * returned unchanged. */
 struct blob owner_below_apex(struct blob owner, unsigned n_digits);
 
 /* Convert to owner form.

@@ -79,17 +79,15 @@ bool rdata_next_field(struct rdata_walk *walk, struct rdata_field *out);
 bool rdata_walk_done(const struct rdata_walk *walk);
 
 /* Validate uncompressed rdata.
- * @return OK; ERR_MALFORMED with reason, also for types that rdata_is_meta. */
+ * @return OK; ERR_MALFORMED with reason, also for a meta type (rdata_is_meta). */
 MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata, struct reason *reason);
 
 /*
- * Read and validate rdata inside a message, and expand its compressed names
- * (RFC 3597 4).
+ * Read and validate rdata inside a message, and expand its compressed names (RFC 3597 4).
  * @param out cap bytes; RDATA_MAX is always enough. May change on failure, too.
  * @param out_len out: bytes written.
  * @param offset, len of the rdata in the message.
- * @return OK; ERR_MALFORMED (answer FORMERR), also for types that
- * rdata_is_meta; ERR_NO_SPACE.
+ * @return OK; ERR_MALFORMED (answer FORMERR), also for a meta type (rdata_is_meta); ERR_NO_SPACE.
  */
 MUST_CHECK enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type,
     const uint8_t *message, size_t message_len, size_t offset, size_t len);

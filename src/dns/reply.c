@@ -38,7 +38,7 @@ reply_init(struct reply *reply, const struct message *query, uint8_t *out, size_
 	if (query->qname_len == 0)
 		return;
 	size_t len = (size_t)query->qname_len + QUESTION_FIXED;
-	/* gcc would expand memcpy to `rep movs`, which is slow to start */
+	/* Use memmove, because gcc would expand memcpy to `rep movs`, which is slow to start. */
 	memmove(out + MESSAGE_HEADER, message_qname(query), len);
 	reply->len += len;
 	reply->counts[SECTION_QUESTION] = 1;

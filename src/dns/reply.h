@@ -73,8 +73,8 @@ reply_tail(const struct reply *reply)
 size_t reply_space(const struct reply *reply, uint16_t type);
 
 /*
- * Add count records of one type, len bytes that were just written at the tail,
- * to a section. Sections must be filled in order.
+ * Add the records that the caller has just written at the tail to a section. There are `count` of
+ * them, all of one type, in `len` bytes. Sections must be filled in order.
  * @return false if they do not fit; they are not in the answer then.
  */
 MUST_CHECK bool reply_commit(
@@ -84,8 +84,8 @@ MUST_CHECK bool reply_commit(
 void reply_truncate(struct reply *reply);
 
 /*
- * Offset of a name without its first n labels, for use in a pointer if it is at
- * most REPLY_POINTER_MAX.
+ * Skip the first n labels of a name, and return the offset of the rest. A compression pointer can
+ * refer to that offset only if it is at most REPLY_POINTER_MAX.
  * @param offset of a name in this answer, which has at least n labels.
  */
 size_t reply_suffix(const struct reply *reply, size_t offset, unsigned n);

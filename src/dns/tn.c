@@ -156,7 +156,8 @@ read_four_labels(uint64_t *digits, const uint8_t *labels)
 	uint64_t four =
 	    ((uint64_t)get_u32(labels) << 32 | get_u32(labels + 4)) ^ each * (1 << 8 | '0');
 
-	/* adding 6 carries a value above 9 out of its nibble */
+	/* Each 16-bit lane must now be 0 to 9. Adding 6 makes a larger value overflow its
+	 * nibble. */
 	if (((four | (four + each * 6)) & ~(each * 15)) != 0)
 		return false;
 	four |= four >> 12;

@@ -28,12 +28,12 @@ struct tn {
 struct reason;
 
 /*
- * Read a number or prefix that begins with its country code, with or without
- * '+'. Spaces and punctuation between digits are ignored, but "(0" is refused.
- * phone/spelling.h reads national spellings.
+ * Read a number or prefix that begins with its country code, with or without '+'. Spaces and
+ * punctuation between digits are ignored, but "(0" is refused, as in "+44 (0)20". phone/spelling.h
+ * reads national spellings.
  *
- * @return OK; ERR_MALFORMED with reason, ERR_TOO_LONG with reason above 15
- * digits. Then *out is unchanged.
+ * @return OK; ERR_MALFORMED with reason, ERR_TOO_LONG with reason above 15 digits. Then *out is
+ * unchanged.
  */
 MUST_CHECK enum status tn_parse(
     struct tn *out, const char *text, size_t len, struct reason *reason);

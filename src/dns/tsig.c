@@ -22,7 +22,7 @@ enum {
 	TSIG_FIXED = 16,    /* bytes of rdata without names, MAC, other data */
 	RECORD_FIXED = 10,  /* bytes of a record between owner and rdata */
 	OTHER_TIME = 6,     /* bytes of BADTIME's other data */
-	ALGORITHM_MAX = 16, /* bytes of the wire name of one that we know */
+	ALGORITHM_MAX = 16, /* bytes of a known algorithm's wire name, at most */
 	/* two names, class, TTL, time, fudge, error, length of other data */
 	VARIABLES_MAX = DNAME_MAX + 2 + 4 + DNAME_MAX + 6 + 2 + 2 + 2,
 	ARCOUNT = 10, /* its offset in a header */
@@ -157,13 +157,13 @@ write_canonical(struct writer *w, const struct dname *name)
 
 	if (p == NULL)
 		return;
-	/* length bytes are below 64, so no letters */
+	/* Length bytes are below 64, so dns_lower leaves them alone. */
 	for (size_t i = 0; i < name->len; i++)
 		p[i] = dns_lower(name->bytes[i]);
 }
 
-/* Write what the MAC covers of a TSIG record, without other data, which come
- * last. */
+/* Write the fields of a TSIG record that the MAC covers, except for Other Data, which the caller
+ * appends. */
 static void
 write_variables(struct writer *w, const struct tsig *tsig, enum mac_form form)
 {
@@ -192,7 +192,9 @@ struct signed_message {
 	enum mac_form form;
 };
 
-/* @param out MAC_MAX bytes. @return length of the full MAC. */
+/* Compute the MAC of a message.
+ * @param out MAC_MAX bytes.
+ * @return length of the full MAC. */
 static size_t
 compute(uint8_t *out, const struct signed_message *m, const struct tsig *tsig)
 {
@@ -225,7 +227,7 @@ is_algorithm_of(const struct dname *algorithm, const struct tsig_key *key)
 {
 	enum mac_algorithm found;
 
-	/* one label and the root */
+	/* The name must consist of a single label. */
 	return algorithm->len > 2 && algorithm->bytes[0] == algorithm->len - 2 &&
 	    mac_find(&found, (const char *)algorithm->bytes + 1, algorithm->bytes[0]) &&
 	    found == key->algorithm;
@@ -259,7 +261,7 @@ unsigned_of(const struct tsig_env *env, const struct message *m, const struct ts
 }
 
 /* Check the MAC, and keep it in state.
- * @return OK; ERR_MALFORMED for its length; ERR_REFUSED if it is wrong. */
+ * @return OK; ERR_MALFORMED if its length is not allowed; ERR_REFUSED if it is wrong. */
 static enum status
 check_mac(struct tsig_state *state, const struct signed_message *m, const struct tsig *tsig)
 {
@@ -357,8 +359,9 @@ prior_mac(const struct tsig_state *state)
 }
 
 /* Sign a message and append the TSIG record.
- * @param tsig has times, error and other data. @param state has the key and the
- * MAC of the message before, if any; gets the new MAC. */
+ * @param tsig the caller has set its times, error and other data.
+ * @param state supplies the key and the previous message's MAC, if any, and receives the new
+ * MAC. */
 static enum status
 sign(struct writer *message, const struct tsig_env *env, enum mac_form form, struct tsig *tsig,
     struct tsig_state *state)

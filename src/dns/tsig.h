@@ -21,10 +21,11 @@
 struct message;
 
 enum {
-	TSIG_FUDGE_S = 300,  /* of our signatures (RFC 8945 10), and the upper
-			      * limit for those of others */
-	TSIG_MAC_FLOOR = 10, /* bytes; answer FORMERR to less (5.2.2.1) */
-	TSIG_MAC_MIN = 16,   /* bytes; answer BADTRUNC to less (5.2.4) */
+	/* The fudge of our signatures (RFC 8945 10). A larger fudge in a signature that we
+	 * receive is reduced to this. */
+	TSIG_FUDGE_S = 300,
+	TSIG_MAC_FLOOR = 10, /* bytes; a shorter MAC gets FORMERR (5.2.2.1) */
+	TSIG_MAC_MIN = 16,   /* bytes; a shorter MAC gets BADTRUNC (5.2.4) */
 	TSIG_BADSIG = 16,    /* TSIG error; the RCODE 16 is BADVERS */
 	TSIG_LEN_MAX = 700,  /* bytes of any record that we write */
 };
@@ -79,10 +80,11 @@ MUST_CHECK enum status tsig_read(
 /*
  * Check key, MAC and truncation of a request (RFC 8945 5.2.1, 5.2.2, 5.2.4).
  * @param out its `error` is the first thing that was wrong.
- * @param m a message with a TSIG. @param tsig that record, from tsig_read.
- * @param key with its name, or NULL if none is known.
- * @return OK; ERR_MALFORMED (answer FORMERR without TSIG) if the MAC has a
- * length that 5.2.2.1 forbids.
+ * @param m a message with a TSIG.
+ * @param tsig that record, from tsig_read.
+ * @param key the key that the record names, or NULL if none is known.
+ * @return OK; ERR_MALFORMED (answer FORMERR without TSIG) if the MAC has a length that 5.2.2.1
+ * forbids.
  */
 MUST_CHECK enum status tsig_check(struct tsig_state *out, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, const struct tsig_key *key);
@@ -146,8 +148,8 @@ MUST_CHECK enum status tsig_sign_request(struct writer *message, const struct ts
 MUST_CHECK enum status tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, uint64_t now_s);
 
-/* Check the next message of a multi-message answer (5.3.1). Its MAC covers the message before it,
- * but not tsig->error. Otherwise as tsig_check_reply. */
+/* Check the next message of a multi-message answer (5.3.1). Its MAC covers the previous
+ * message's MAC, but not tsig->error. Otherwise as tsig_check_reply. */
 MUST_CHECK enum status tsig_check_next(struct tsig_state *state, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, uint64_t now_s);
 

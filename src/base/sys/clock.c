@@ -10,7 +10,7 @@
 #include <time.h>
 
 enum {
-	READ_MAX_US = 1000, /* a slower read of both clocks was preempted */
+	READ_MAX_US = 1000, /* if reading both clocks takes longer, we were preempted */
 	READ_ATTEMPTS = 10,
 };
 

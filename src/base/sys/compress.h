@@ -12,19 +12,21 @@
 
 enum {
 	COMPRESS_LEVEL = 1, /* the fastest: other threads need the CPU */
-	/* Bytes above which compression pays even while a commit waits. */
+	/* Above this many bytes, compression is worth its time even if it delays a commit. */
 	COMPRESS_ABOVE = 16 * 1024,
 };
 
-/* Compress data into one frame. @param len out: bytes at `out`.
- * @return false: they need more than `cap` bytes, or memory is short. */
+/* Compress data into one frame.
+ * @param len out: bytes at `out`.
+ * @return false: the frame needs more than `cap` bytes, or memory is short. */
 MUST_CHECK bool compress_blob(void *out, size_t cap, size_t *len, struct blob data);
 
-/* The reverse. @return as compress_blob; also false for corrupt data. */
+/* Decompress a frame.
+ * @return as compress_blob; also false for corrupt data. */
 MUST_CHECK bool decompress_blob(void *out, size_t cap, size_t *len, struct blob data);
 
-/* The length that a frame claims for its content; SIZE_MAX: it is no frame of
- * compress_blob. */
+/* The uncompressed length that a frame's header claims, in bytes. SIZE_MAX if the data is not a
+ * frame that compress_blob could have written. */
 size_t decompressed_len(struct blob data);
 
 #endif

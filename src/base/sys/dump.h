@@ -59,7 +59,8 @@ MUST_CHECK int dump_begin(pid_t *writer, const struct dump *dump);
  */
 MUST_CHECK enum status dump_finish(pid_t *writer, bool must_wait, struct reason *reason);
 
-/* Kill a writer and wait for its end, unless it is 0. It becomes 0. A partial file may remain. */
+/* Kill a writer, wait for it to exit, and set *writer to 0. Does nothing if *writer is 0
+ * already. A partial file may remain. */
 void dump_cancel(pid_t *writer);
 
 /*

@@ -188,7 +188,7 @@ file_replace(const struct file_ops *ops, const char *path, const void *data, siz
 		errno = ENAMETOOLONG;
 		return file_error(reason, "use", path);
 	}
-	/* an interrupted attempt may have left one */
+	/* An interrupted attempt may have left the temporary file behind. */
 	if (ops->unlink(temporary) != 0 && errno != ENOENT)
 		return file_error(reason, "remove", temporary);
 	int fd = ops->open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0600);

@@ -23,7 +23,7 @@ struct file_ops {
 	ssize_t (*pread)(int fd, void *data, size_t len, off_t offset);
 	ssize_t (*pwrite)(int fd, const void *data, size_t len, off_t offset);
 	int (*fdatasync)(int fd);
-	/* parallel_sync_files */
+	/* This is not a system call: it behaves like parallel_sync_files. */
 	int (*sync_both)(struct parallel_sync *sync, int fd, int other);
 	int (*fsync)(int fd);
 	int (*ftruncate)(int fd, off_t len);

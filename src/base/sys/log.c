@@ -42,7 +42,7 @@ static struct {
 	struct log_style style; /* AUTO until stderr is examined */
 	enum log_level level;
 	struct log_limit limits[LOG_IDS];
-	uint64_t n_dropped; /* lines, since the last report */
+	uint64_t n_dropped; /* lines dropped since the last report */
 	int fd;             /* stderr, or its terminal opened again */
 } state = {
 	.fd = STDERR_FILENO,
@@ -85,7 +85,7 @@ style_of(enum log_format format)
 	};
 }
 
-/* Under state.mutex. */
+/* The caller holds state.mutex. */
 static void
 set_style(struct log_style style)
 {

@@ -18,8 +18,9 @@ struct log_limit {
 	uint64_t n_suppressed; /* lines suppressed in the window */
 };
 
-/* @param max lines per window. @return whether to write this line; if not, it
- * is counted as suppressed. */
+/* Apply the limit to one line.
+ * @param max lines per window.
+ * @return whether to write this line; if not, it is counted as suppressed. */
 static inline bool
 log_limit_admit(struct log_limit *limit, unsigned max, uint64_t now_ms)
 {

@@ -21,7 +21,7 @@ struct log_line {
 	uint64_t wall_ms;
 	enum log_level level;
 	const char *id;
-	const char *text; /* with {field} */
+	const char *text; /* the event's text, with {field} placeholders */
 	const struct log_field *fields;
 	size_t n_fields;
 };

@@ -15,8 +15,8 @@ enum {
 	BULK_BLOCK_MAX = 4 << 20, /* a larger block gets its own mapping */
 };
 
-/* After one large allocation, glibc would raise both thresholds, and keep up to
- * 64 MiB at the top of each arena, where malloc_trim does not look. */
+/* Set both thresholds explicitly. Otherwise glibc would raise them after one large allocation,
+ * and keep up to 64 MiB at the top of each arena, where malloc_trim does not look. */
 void
 memory_init(void)
 {

@@ -14,8 +14,8 @@
  * thread starts. */
 void memory_init(void);
 
-/* Keep more freed memory for reuse, until the next memory_trim. Otherwise each
- * slot of an import would fault its buffers in again. Thread-safe. */
+/* Keep more freed memory for reuse, until the next memory_trim. Otherwise an import would incur
+ * page faults for new buffers in each of its slots (commits). Thread-safe. */
 void memory_expect_bulk(void);
 
 /* Trim the heap, where the C library supports it (glibc). This costs about 1 ms
@@ -23,7 +23,8 @@ void memory_expect_bulk(void);
 void memory_trim(void);
 
 /* Reserve the region of an image (zone/image.h). Its pages cost nothing until they are written.
- * @param out set with OK; give it to munmap. @param len the setting zone-max-size, bytes.
+ * @param out receives the region on success; release it with munmap.
+ * @param len the setting zone-max-size, bytes.
  * @return OK; ERR_NO_SPACE with reason. Thread-safe. */
 MUST_CHECK enum status memory_reserve_zone(void **out, size_t len, struct reason *reason);
 

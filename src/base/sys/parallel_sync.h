@@ -7,7 +7,7 @@
 
 struct parallel_sync;
 
-/* @return never NULL. */
+/* Create the work queue that syncs the second file. @return never NULL. */
 struct parallel_sync *parallel_sync_create(void);
 
 /* Free `sync`, which may be NULL. */

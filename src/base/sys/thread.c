@@ -64,7 +64,8 @@ wakeup_signal(int fd)
 {
 	const uint64_t one = 1;
 
-	/* fails only when the counter is full, so the descriptor is readable */
+	/* The write fails only if the counter is full, and then the descriptor is readable
+	 * anyway. */
 	(void)!write(fd, &one, sizeof one);
 }
 

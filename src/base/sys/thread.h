@@ -25,7 +25,8 @@ void priority_lower(void);
  * event loop. Thread-safe.
  */
 
-/* @return a descriptor that the caller closes; -1 with errno. */
+/* Create a wakeup.
+ * @return a descriptor that the caller closes; -1 with errno. */
 int wakeup_open(void);
 
 /* Make the descriptor readable. Pending signals coalesce. */

@@ -16,13 +16,13 @@
 #include <unistd.h>
 
 enum {
-	WORKERS_MAX = 512,      /* more than all queues of e164d are wide */
-	ACCOUNT_BUCKETS = 1021, /* accounts that collide share their debt */
+	WORKERS_MAX = 512,      /* exceeds the total width of e164d's queues */
+	ACCOUNT_BUCKETS = 1021, /* accounts in one bucket are charged together */
 	BACKGROUND_WORKERS_MAX = 2,
 	LINGER_MS = 2000, /* idle time after which a spare worker exits */
 };
 
-/* A running job. The job itself may be gone. */
+/* Records the account of a running job, because the job may free itself. */
 struct run {
 	uint64_t account;
 	LIST_ENTRY(run) entry;
@@ -32,15 +32,16 @@ struct work_queue {
 	struct worker_pool *pool;
 	TAILQ_ENTRY(work_queue) entry;
 	const char *name;
-	TAILQ_HEAD(, work_item) turns; /* each account's first job, by start */
+	TAILQ_HEAD(, work_item) turns; /* each account's first job, sorted by `start` */
 	size_t n_waiting;
 	uint64_t due_ms; /* no job starts earlier */
 	LIST_HEAD(, run) runs;
 	unsigned n_running;
 	unsigned width;
 	unsigned account_width;
-	/* In virtual time: the start of the latest job, and until when each
-	 * account has been served. */
+	/* Both are virtual times. `now` is the start of the most recently started job. `served`
+	 * advances by the time that an account's jobs take, and the account's next turn starts
+	 * no earlier. */
 	uint64_t now;
 	uint64_t served[ACCOUNT_BUCKETS];
 	bool has_yielded;
@@ -50,7 +51,7 @@ struct work_queue {
 
 struct worker_pool {
 	enum work_priority priority;
-	pid_t process; /* a forked child does not have the workers */
+	pid_t process; /* the creator; a forked child has no workers and needs a new pool */
 	pthread_mutex_t mutex;
 	pthread_cond_t wake;
 	TAILQ_HEAD(, work_queue) queues;
@@ -159,8 +160,8 @@ begin_turn(struct work_queue *queue)
 	return job;
 }
 
-/* Charge an account for a job, and move it back accordingly.
- * @param yielded runs first there; NULL: none. */
+/* Charge an account for a job's time, which moves its next turn back.
+ * @param yielded the job if it has yielded, or else NULL. It becomes the account's first job. */
 static void
 end_turn(struct work_queue *queue, uint64_t account, uint64_t spent_ms, struct work_item *yielded)
 {
@@ -185,7 +186,8 @@ end_turn(struct work_queue *queue, uint64_t account, uint64_t spent_ms, struct w
 
 static void *worker_main(void *arg);
 
-/* If no thread can be started, the job waits for a busy worker. */
+/* Start another worker if all are busy. If no thread can be started, the job waits for a busy
+ * worker. */
 static void
 keep_one_idle(struct worker_pool *pool)
 {
@@ -210,7 +212,8 @@ next_queue(struct worker_pool *pool)
 	return next;
 }
 
-/* Run one job, without the mutex. @param name of this thread. */
+/* Run one job, releasing the mutex while it runs.
+ * @param name in and out: the current name of this thread. */
 static void
 run_job(struct work_queue *queue, const char **name)
 {
@@ -405,7 +408,7 @@ work_queue_schedule(struct work_queue *queue, struct work_item *job, unsigned de
 	if (needs_worker)
 		keep_one_idle(pool);
 	pthread_mutex_unlock(&pool->mutex);
-	/* after unlocking, or the worker would wake only to wait again */
+	/* Signal after unlocking. Otherwise the worker would wake only to block on the mutex. */
 	if (needs_worker)
 		pthread_cond_signal(&pool->wake);
 }
@@ -420,7 +423,7 @@ void
 work_queue_yield(struct work_queue *queue)
 {
 	require(queue->width == 1);
-	queue->has_yielded = true; /* only this worker reads it */
+	queue->has_yielded = true; /* needs no lock: only this worker reads it */
 }
 
 size_t

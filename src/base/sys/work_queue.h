@@ -48,19 +48,21 @@ struct work_item {
 	uint64_t account;
 	/* Private: */
 	bool is_queued;
-	struct work_item *next;      /* of the same account */
-	struct work_item *last;      /* in an account's first job only */
-	uint64_t start;              /* likewise: in virtual time */
-	TAILQ_ENTRY(work_item) turn; /* likewise */
+	struct work_item *next; /* the next job of the same account */
+	/* The remaining members are valid only in an account's first waiting job. `last` is that
+	 * account's last job. */
+	struct work_item *last;
+	uint64_t start;              /* the virtual time at which the account's turn starts */
+	TAILQ_ENTRY(work_item) turn; /* links the accounts in order of `start` */
 };
 
 struct work_queue;
 
 /*
- * Create a queue. The first one starts the pool, and aborts if no thread can be
- * started.
- * @param name a literal of at most 15 characters. A worker has the name of the
- * queue that it served last.
+ * Create a queue. Creating the first queue of a priority starts its pool, and aborts the process if
+ * no thread can be started.
+ * @param name a literal of at most 15 characters. A worker has the name of the queue that it served
+ * last.
  * @return never NULL.
  */
 struct work_queue *work_queue_create(const char *name, enum work_priority priority);
@@ -69,8 +71,8 @@ struct work_queue *work_queue_create(const char *name, enum work_priority priori
  * `account_width` of one account. Its jobs must not yield or add themselves. */
 void work_queue_widen(struct work_queue *queue, unsigned width, unsigned account_width);
 
-/* Close a queue, wait for its running job, and free it. The last one stops the
- * pool. Its own jobs must not call this. NULL is allowed. */
+/* Close a queue, wait for its running job, and free it. Destroying a pool's last queue stops the
+ * pool. The queue's own jobs must not call this. NULL is allowed. */
 void work_queue_destroy(struct work_queue *queue);
 
 /* Drop the waiting jobs, and all that are added later. Does not wait. */
