@@ -152,9 +152,9 @@ option_suggest(char *out, const char *path)
 		if (strncmp(option_table[i].path, path, section_len) != 0)
 			continue;
 		size_t len = strcspn(sibling, ".");
-		unsigned far = spelling_distance(name, name_len, sibling, len);
-		if (far < best + !found) {
-			best = far;
+		unsigned distance = spelling_distance(name, name_len, sibling, len);
+		if (distance < best + !found) {
+			best = distance;
 			found = true;
 			copy_piece(out, sibling, len);
 		}

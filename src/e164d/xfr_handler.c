@@ -33,7 +33,7 @@ enum {
 	TICK_MS = 50, /* between two checks for slow clients */
 	/* After this long without sending, a message is sent even if the buffer is not full. */
 	SILENCE_MS = 1000,
-	FURTHER_PER_TURN = 4, /* further transfers that advance in one turn */
+	FURTHER_PER_SLICE = 4, /* further transfers that advance in one turn */
 };
 
 struct transfer {
@@ -91,7 +91,7 @@ struct xfr_handler {
 };
 
 /* Time and limits of one turn. */
-struct turn {
+struct time_slice {
 	uint64_t now_ms;
 	uint64_t end_ms;
 	uint32_t write_ms;
@@ -118,7 +118,7 @@ image_used(const struct xfr_handler *handler)
 }
 
 static bool
-begin(struct transfer *transfer, const struct turn *turn)
+begin(struct transfer *transfer, const struct time_slice *time_slice)
 {
 	struct service *service = transfer->handler->service;
 
@@ -132,7 +132,7 @@ begin(struct transfer *transfer, const struct turn *turn)
 	if (transfer->xfr == NULL)
 		return false;
 	transfer->buffer = xmalloc(BUFFER);
-	transfer->moved_ms = turn->now_ms;
+	transfer->moved_ms = time_slice->now_ms;
 	return true;
 }
 
@@ -148,7 +148,7 @@ release_version(struct transfer *transfer)
 
 /* Add a message to the buffer. */
 static enum progress
-fill(struct transfer *transfer, const struct turn *turn)
+fill(struct transfer *transfer, const struct time_slice *time_slice)
 {
 	uint8_t *to = transfer->buffer + transfer->end;
 	size_t len = 0;
@@ -169,30 +169,30 @@ fill(struct transfer *transfer, const struct turn *turn)
 	transfer->end += TCP_PREFIX + len;
 	transfer->is_last = result == XFR_LAST;
 	transfer->is_filled = transfer->is_last || transfer->end >= CHUNK ||
-	    turn->now_ms - transfer->moved_ms >= SILENCE_MS;
-	transfer->filled_ms = turn->now_ms;
+	    time_slice->now_ms - transfer->moved_ms >= SILENCE_MS;
+	transfer->filled_ms = time_slice->now_ms;
 	return MADE_MESSAGE;
 }
 
 /* Whether the client reads too slowly. The timeouts are the same as for other
  * answers over TCP (net/tcp.h). */
 static bool
-is_too_slow(const struct transfer *transfer, const struct turn *turn)
+is_too_slow(const struct transfer *transfer, const struct time_slice *time_slice)
 {
 	const struct xfr_handler *handler = transfer->handler;
 	const bool is_in_the_way =
 	    transfer->is_first ? handler->has_queued_first : handler->has_queued;
-	uint64_t write_ms = turn->write_ms;
+	uint64_t write_ms = time_slice->write_ms;
 
 	if (is_in_the_way && write_ms > XFR_OVERLOAD_MS)
 		write_ms = XFR_OVERLOAD_MS;
-	return turn->now_ms - transfer->moved_ms >= write_ms ||
-	    turn->now_ms - transfer->filled_ms >= write_ms * TCP_DRAIN_FACTOR;
+	return time_slice->now_ms - transfer->moved_ms >= write_ms ||
+	    time_slice->now_ms - transfer->filled_ms >= write_ms * TCP_DRAIN_FACTOR;
 }
 
 /* Send as much of the buffer as the socket accepts. */
 static enum progress
-send_some(struct transfer *transfer, const struct turn *turn)
+send_some(struct transfer *transfer, const struct time_slice *time_slice)
 {
 	ssize_t n = send(transfer->fd, transfer->buffer + transfer->start,
 	    transfer->end - transfer->start, MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -200,13 +200,13 @@ send_some(struct transfer *transfer, const struct turn *turn)
 	if (n < 0 && errno != EAGAIN && errno != EINTR)
 		return ABORTED;
 	if (n < 0)
-		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
-	transfer->moved_ms = turn->now_ms;
+		return is_too_slow(transfer, time_slice) ? ABORTED : BLOCKED;
+	transfer->moved_ms = time_slice->now_ms;
 	transfer->start += (size_t)n;
 	transfer->bytes += (uint64_t)n;
 	counter_add(&transfer->handler->service->xfr.bytes, (uint64_t)n);
 	if (transfer->start < transfer->end)
-		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
+		return is_too_slow(transfer, time_slice) ? ABORTED : BLOCKED;
 	transfer->start = 0;
 	transfer->end = 0;
 	transfer->is_filled = false;
@@ -215,24 +215,24 @@ send_some(struct transfer *transfer, const struct turn *turn)
 
 /* Advance a transfer by at most one buffer. */
 static enum progress
-advance(struct transfer *transfer, const struct turn *turn)
+advance(struct transfer *transfer, const struct time_slice *time_slice)
 {
-	if (turn->now_ms >= turn->end_ms)
+	if (time_slice->now_ms >= time_slice->end_ms)
 		return ABORTED;
 	if (transfer->is_waiting)
-		return is_too_slow(transfer, turn) ? ABORTED : BLOCKED;
-	if (transfer->xfr == NULL && !begin(transfer, turn))
+		return is_too_slow(transfer, time_slice) ? ABORTED : BLOCKED;
+	if (transfer->xfr == NULL && !begin(transfer, time_slice))
 		return ABORTED;
 	/* Only a key's first transfer skips repeats. That needs a list of the names sent, and
 	 * one for every transfer would take too much memory. */
 	if (transfer->is_first)
 		xfr_skip_repeats(transfer->xfr);
 	while (!transfer->is_filled) {
-		enum progress progress = fill(transfer, turn);
+		enum progress progress = fill(transfer, time_slice);
 		if (progress != MADE_MESSAGE)
 			return progress;
 	}
-	return send_some(transfer, turn);
+	return send_some(transfer, time_slice);
 }
 
 static void
@@ -308,14 +308,14 @@ mark_first(struct xfr_handler *handler, uint64_t account)
 
 /* Fetch new transfers and limits. */
 static void
-prepare_turn(struct xfr_handler *handler, struct turn *turn)
+prepare_time_slice(struct xfr_handler *handler, struct time_slice *time_slice)
 {
-	*turn = (struct turn){ .now_ms = clock_mono_ms() };
+	*time_slice = (struct time_slice){ .now_ms = clock_mono_ms() };
 	pthread_mutex_lock(&handler->mutex);
 	struct transfer *added = TAILQ_FIRST(&handler->queue);
 	TAILQ_CONCAT(&handler->transfers, &handler->queue, entry);
-	turn->end_ms = handler->end_ms;
-	turn->write_ms = handler->write_ms;
+	time_slice->end_ms = handler->end_ms;
+	time_slice->write_ms = handler->write_ms;
 	pthread_mutex_unlock(&handler->mutex);
 	for (; added != NULL; added = TAILQ_NEXT(added, entry)) {
 		/* A new transfer waits for the next round. Otherwise a stream of new transfers
@@ -329,7 +329,7 @@ prepare_turn(struct xfr_handler *handler, struct turn *turn)
  * themselves. Otherwise a carrier with 192 of them would make every other transfer take 192 times
  * as long. */
 static bool
-claim_turn(struct transfer *transfer, struct turn *turn)
+claim_time_slice(struct transfer *transfer, struct time_slice *time_slice)
 {
 	const uint64_t round = transfer->handler->round;
 
@@ -340,7 +340,7 @@ claim_turn(struct transfer *transfer, struct turn *turn)
 		transfer->is_resting = false;
 		return !was_resting;
 	}
-	if (transfer->round == round || ++turn->n_due > FURTHER_PER_TURN)
+	if (transfer->round == round || ++time_slice->n_due > FURTHER_PER_SLICE)
 		return false;
 	transfer->round = round;
 	return true;
@@ -350,7 +350,7 @@ claim_turn(struct transfer *transfer, struct turn *turn)
  * finishes makes way for the next.
  * @return true if any can continue immediately. */
 static bool
-advance_all(struct xfr_handler *handler, struct turn *turn)
+advance_all(struct xfr_handler *handler, struct time_slice *time_slice)
 {
 	unsigned n_active = 0;
 	unsigned n_further = 0;
@@ -369,7 +369,7 @@ advance_all(struct xfr_handler *handler, struct turn *turn)
 			continue;
 		}
 		const enum progress progress =
-		    claim_turn(transfer, turn) ? advance(transfer, turn) : READY;
+		    claim_time_slice(transfer, time_slice) ? advance(transfer, time_slice) : READY;
 		transfer->is_waiting = progress == BLOCKED;
 		is_ready = is_ready || !transfer->is_waiting;
 		if (progress == DONE || progress == ABORTED) {
@@ -387,7 +387,7 @@ advance_all(struct xfr_handler *handler, struct turn *turn)
 	}
 	handler->has_queued = has_queued;
 	handler->has_queued_first = has_queued_first;
-	if (turn->n_due <= FURTHER_PER_TURN)
+	if (time_slice->n_due <= FURTHER_PER_SLICE)
 		handler->round++;
 	return is_ready;
 }
@@ -427,11 +427,11 @@ static void
 send_transfers(void *arg)
 {
 	struct xfr_handler *handler = arg;
-	struct turn turn;
+	struct time_slice time_slice;
 
 	for (;;) {
-		prepare_turn(handler, &turn);
-		bool is_ready = advance_all(handler, &turn);
+		prepare_time_slice(handler, &time_slice);
+		bool is_ready = advance_all(handler, &time_slice);
 		if (TAILQ_EMPTY(&handler->transfers))
 			return;
 		wait_for_clients(handler, is_ready);

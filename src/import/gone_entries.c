@@ -97,7 +97,7 @@ plan_batch(struct planner *planner, struct entry_id *at)
 
 	entries_walk_begin(&walk, planner->sandbox.base, &all, at);
 	for (unsigned n = 0; n < IMPORT_BATCH_ROWS; n++) {
-		if (!import_goes_on(planner->import) || !entries_walk_next(&walk))
+		if (!import_is_running(planner->import) || !entries_walk_next(&walk))
 			return false;
 		*at = walk.at;
 		plan_entry(planner, at);

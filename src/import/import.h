@@ -51,7 +51,7 @@ enum {
 	 * sheet have no limit. */
 	IMPORT_LINES_MAX = 10000,
 	/* The most lines of one kind that are listed, so that they do not crowd out the others. */
-	IMPORT_ALIKE_MAX = 1000,
+	IMPORT_LINES_PER_KIND_MAX = 1000,
 };
 
 /* Errors that differ only in digits and quoted text, and so are probably one mistake. */
@@ -242,7 +242,7 @@ void import_flush(struct import *import, bool is_urgent);
 void import_finish(struct import *import);
 
 static inline bool
-import_goes_on(const struct import *import)
+import_is_running(const struct import *import)
 {
 	return !import->is_stopped && !import->is_interrupted;
 }

@@ -219,7 +219,7 @@ report_unlisted(struct planner *planner, struct subject subject)
 
 	if (!is_difference &&
 	    import_omits_warning(
-		import, WARNING_CODE_UNLISTED, is_dry ? IMPORT_ALIKE_MAX : UNLISTED_NAMED))
+		import, WARNING_CODE_UNLISTED, is_dry ? IMPORT_LINES_PER_KIND_MAX : UNLISTED_NAMED))
 		return;
 	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
 	const struct row row = { .name = owner_blob(&owner) };

@@ -186,7 +186,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 		.digits = adoption_lengths(planner, &target),
 	};
 	const struct row step = step_of_row(planner, &target, intent);
-	if (is_last && target_is_certain(planner, &target))
+	if (is_last && target_can_skip_sandbox(planner, &target))
 		planner_add(planner, &step, effect);
 	else
 		planner_try(planner, &step, effect);

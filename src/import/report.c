@@ -67,7 +67,7 @@ group_of(struct import *import, const char *detail, uint64_t line)
 	ensure(index <= import->n_listed_errors); /* each group has a listed error */
 	json_object_setn_new(import->error_kinds, kind, len, json_integer((json_int_t)index));
 	import->error_groups[index] =
-	    (struct error_group){ .first_line = line, .n_allowed = IMPORT_ALIKE_MAX };
+	    (struct error_group){ .first_line = line, .n_allowed = IMPORT_LINES_PER_KIND_MAX };
 	return &import->error_groups[index];
 }
 
@@ -318,7 +318,7 @@ import_count_not_due(struct import *import)
 	import_count(import, EFFECT_NONE);
 	import->n_not_due++;
 	return import->call->is_dry_run &&
-	    !import_omits_warning(import, WARNING_CODE_NOT_DUE, IMPORT_ALIKE_MAX);
+	    !import_omits_warning(import, WARNING_CODE_NOT_DUE, IMPORT_LINES_PER_KIND_MAX);
 }
 
 bool
@@ -326,7 +326,7 @@ import_seal(struct import *import, struct spool *spool)
 {
 	if (!spool_seal(spool))
 		import_interrupt(import, ERR_IO, no_temporary_file);
-	return import_goes_on(import);
+	return import_is_running(import);
 }
 
 void

@@ -559,7 +559,7 @@ import_read(struct import *import)
 	if (!open_file(import))
 		return;
 	arena_init(&arena);
-	for (unsigned i = 1; import_goes_on(import); i++) {
+	for (unsigned i = 1; import_is_running(import); i++) {
 		struct row_error error UNINITIALIZED;
 		enum status status;
 		arena_reset(&arena);

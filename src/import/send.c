@@ -128,7 +128,7 @@ submit(struct import *import, struct batch *batch, size_t span)
 	const size_t left = batch->n - batch->next;
 
 	batch->span = span < left ? span : left;
-	if (!import_goes_on(import))
+	if (!import_is_running(import))
 		batch->span = 0;
 	if (batch->span == 0)
 		return;
@@ -234,7 +234,7 @@ on_undecided(struct import *import, const struct submission *submission, unsigne
 	if (retry == NULL || n_attempts >= retry->attempts)
 		import_interrupt(import, submission->status, text);
 	/* The first failure may be as old as that of the batch before. */
-	if (!import_goes_on(import) || n_attempts == 0)
+	if (!import_is_running(import) || n_attempts == 0)
 		return;
 	if (n_attempts == 1 && retry->warning != NULL)
 		import_warn(import, NULL, WARNING_CODE_IMPORT_WAITS, "%s; %s",
@@ -354,7 +354,7 @@ finish_oldest(struct import *import, struct flight *flight)
 
 	require(flight->n > 0 && flight->len >= batch->len);
 	finish_batch(import, batch);
-	if (import_goes_on(import) && batch->len > 0)
+	if (import_is_running(import) && batch->len > 0)
 		pace_on_commit(
 		    &flight->pace, batch->in_flight, batch->decided_ms - batch->begun_ms);
 	flight->oldest = (flight->oldest + 1) % flight->cap;
@@ -368,7 +368,7 @@ send_phase(struct import *import, struct flight *flight, uint64_t *offset)
 {
 	const uint64_t phase = *offset;
 
-	for (bool has_more = true; has_more && import_goes_on(import);) {
+	for (bool has_more = true; has_more && import_is_running(import);) {
 		while (flight->n == flight->cap || flight->len >= flight->pace.window)
 			finish_oldest(import, flight);
 		const size_t next = (flight->oldest + flight->n++) % flight->cap;
@@ -392,14 +392,14 @@ import_send(struct import *import)
 	uint64_t offset = 0;
 	struct flight flight = { .batches = batches, .cap = window, .pace = pace_make() };
 
-	require(!import->call->is_dry_run && import_goes_on(import));
+	require(!import->call->is_dry_run && import_is_running(import));
 	import->failures = json_object();
 	for (size_t i = 0; i < window; i++) {
 		arena_init(&batches[i].arena);
 		arena_init(&batches[i].submission.arena);
 		sem_init(&batches[i].decided, 0, 0);
 	}
-	while (offset < import->steps.len && import_goes_on(import))
+	while (offset < import->steps.len && import_is_running(import))
 		send_phase(import, &flight, &offset);
 	for (size_t i = 0; i < window; i++) {
 		arena_fini(&batches[i].arena);

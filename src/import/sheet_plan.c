@@ -236,7 +236,7 @@ sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line
 	    rehearsal == STEP_CHANGES_NOTHING || (is_change && json_object_size(changes) == 0);
 	if (is_equal && is_row && rehearsal != STEP_REFUSED)
 		import_count(import, EFFECT_NONE);
-	if (!is_equal && import->n_lines[LINE_ERROR] == 0 && import_goes_on(import)) {
+	if (!is_equal && import->n_lines[LINE_ERROR] == 0 && import_is_running(import)) {
 		import->n_total += !is_row;
 		add_line(plan, step, &line, json_incref(changes));
 	}

@@ -246,7 +246,7 @@ step_of_other_row(struct planner *planner, const struct row *row)
 
 struct row
 step_of_removal(struct planner *planner, const struct target *target, enum departure departure,
-    enum entry_fate entry)
+    enum entry_result entry)
 {
 	const struct number_state *state = &target->state;
 	struct draft draft = draft_make(planner, &target->row);

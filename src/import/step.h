@@ -39,12 +39,12 @@ enum departure {
 };
 
 /* What becomes of the entry that a block's holder has at that prefix. */
-enum entry_fate { ENTRY_STAYS, ENTRY_GOES };
+enum entry_result { ENTRY_STAYS, ENTRY_GOES };
 
 /* Make a step that removes a name. The step fails if the name has another holder by the time it is
  * sent. */
 struct row step_of_removal(struct planner *planner, const struct target *target,
-    enum departure departure, enum entry_fate entry);
+    enum departure departure, enum entry_result entry);
 
 /* Make a step that deletes an entry. */
 struct row step_of_entry_removal(struct planner *planner, struct blob entry);

@@ -244,7 +244,7 @@ target_check_from(struct planner *planner, const struct target *target)
 }
 
 bool
-target_is_certain(struct planner *planner, const struct target *target)
+target_can_skip_sandbox(struct planner *planner, const struct target *target)
 {
 	const struct import *import = planner->import;
 	const struct row *row = &target->row;

@@ -84,7 +84,7 @@ struct blob released_holder(
 
 /* Whether a row need not be rehearsed, because the rules are certain to accept it
  * (rules/numbering/import_check.h) and no other row lies inside its number. */
-bool target_is_certain(struct planner *planner, const struct target *target);
+bool target_can_skip_sandbox(struct planner *planner, const struct target *target);
 
 /* The numbers of a block that do not belong to a smaller allocation inside it. */
 struct share {

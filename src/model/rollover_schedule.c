@@ -130,8 +130,8 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 	signing->clock = clock;
 	if (signing->n_keys == 2 && signing->done == 0 && clock >= rollover_all_signed(signing))
 		signing->done = wait_begins(now);
-	uint32_t goes = rollover_old_key_removal(signing);
-	if (goes != 0 && clock >= goes) {
+	uint32_t removal_time = rollover_old_key_removal(signing);
+	if (removal_time != 0 && clock >= removal_time) {
 		signing->keys[0] = signing->keys[1];
 		signing->n_keys = 1;
 		signing->done = 0;

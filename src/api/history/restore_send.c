@@ -67,7 +67,7 @@ write_piece(struct writer *w, struct sender *sender, struct name_change net)
 /* List the contacts that a number must forget: those that the thief has added or, if the number's
  * records are restored, all that were added since the theft. */
 static enum status
-list_strangers(struct writer *list, struct sender *sender, const struct damaged *name)
+list_forged_contacts(struct writer *list, struct sender *sender, const struct damaged *name)
 {
 	const struct restore *job = sender->job;
 	const enum contact_source least =
@@ -91,12 +91,12 @@ static enum status
 write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 {
 	uint8_t bytes[(CONTACT_LOG_MAX + CONTACTS_MAX) * (UINT8_MAX + 1)];
-	struct writer strangers = writer_make(bytes, sizeof bytes);
+	struct writer forged_contacts = writer_make(bytes, sizeof bytes);
 	struct owner whois = { .len = 0 };
 
-	enum status status = list_strangers(&strangers, sender, name);
+	enum status status = list_forged_contacts(&forged_contacts, sender, name);
 	restore_write_name(w, name->owner, restore_flags(sender->job, name),
-	    (struct blob){ bytes, writer_len(&strangers) });
+	    (struct blob){ bytes, writer_len(&forged_contacts) });
 	if (status != OK || !restore_goes_back(sender->job, name))
 		return status;
 	/* Send the public and whois records even if they do not differ, so that the leader can

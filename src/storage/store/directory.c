@@ -249,10 +249,10 @@ remove_files(struct store *store, bool (*is_selected)(const char *name), struct 
 enum status
 directory_reset(struct store *store, const char *why, struct reason *reason)
 {
-	struct reason words;
+	struct reason message;
 
-	reason_set(&words, "%s", why);
-	enum status status = store->config.remove(store->config.arg, true, words.text, reason);
+	reason_set(&message, "%s", why);
+	enum status status = store->config.remove(store->config.arg, true, message.text, reason);
 	if (status != OK)
 		return status;
 	/* Create BROKEN first, so that the next store_open finishes an interrupted removal. */
