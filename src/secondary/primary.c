@@ -401,7 +401,8 @@ event_of_failure(const struct primary *primary, enum status status)
 		return LOG_PRIMARY_UNTRUSTED;
 	if (status == ERR_FULL)
 		return LOG_COPY_TOO_LARGE;
-	if (status == ERR_REFUSED && problems[primary->answer].event != LOG_PRIMARY_UNREACHABLE)
+	if (status == ERR_REFUSED && primary->answer != PRIMARY_ANSWERED &&
+	    problems[primary->answer].event != LOG_PRIMARY_UNREACHABLE)
 		return problems[primary->answer].event;
 	return LOG_COPY_TRANSFER_FAILED;
 }
