@@ -19,13 +19,14 @@ export class Outage extends Problem {}
 // The address in the browser names nothing that this key can open.
 export class NoSuchPage extends Problem {}
 
-// For `catch`: show a refusal at this field, if the registrar names `member`, or none.
+// Make a `catch` handler that shows a refusal at `field`, if the registrar blames the JSON member
+// `member`. Without `member`, it handles the refusals that name no member.
 export const atField = (field, member) => problem => {
 	if (!(problem instanceof Outage) && problem.field === member) problem.field = field;
 	throw problem;
 };
 
-const TIMEOUT_MS = 30000; // until the head of an answer
+const TIMEOUT_MS = 30000; // until the response headers arrive
 const READ_PAUSES_MS = [500];
 const CHANGE_PAUSES_MS = [500, 1000, 2000, 4000];
 const SILENT = t('The registrar does not answer.');
@@ -37,13 +38,13 @@ let clockOffset = 0;
 // The registrar's time. The clock of this computer may be wrong.
 export const now = () => Date.now() + clockOffset;
 
-// The Idempotency-Key of each change whose result is unknown, so that it also holds when the person
-// tries again. Once the page shows the current state, the same request is a new change.
+// The Idempotency-Key of each change whose result is unknown, so that the person's own retry uses
+// the same key. Once the page shows the current state, the same request is a new change.
 const unanswered = new Map();
 addEventListener('stale', () => unanswered.clear());
 
-// A message of the registrar as a sentence. `shown` are the number or field that the page shows
-// beside it, which the sentence need not repeat.
+// Turn a message of the registrar into a sentence. `shown` are the number or field that the page
+// shows beside it, which the sentence need not repeat.
 export function sentence(message, ...shown) {
 	let text = message.replace(/\.$/, '');
 	for (const name of shown) if (name) text = text.replace(`${name}: `, '');
@@ -72,7 +73,7 @@ const BAD_NUMBER = t('This is not a valid number. Write it with + and country co
 export const ORDER_CLOSED = t(
 	'This order is no longer open. If your number has moved against your will, tell your carrier at once.',
 );
-// What a subscriber can meet, by error code
+// The refusals that a subscriber can get, by error code
 const REFUSALS = {
 	aging: t('This is not possible for a number that was released.'),
 	length: BAD_NUMBER,
@@ -159,7 +160,7 @@ function noteGroupings(answer) {
 		for (const grouped of [item.formatted ?? item.example ?? []].flat()) {
 			const [text] = grouped.split('..');
 			const digits = text.replace(/\D/g, '');
-			// One of a wrong length has no groups, and that of a block may lack the last.
+			// A number of the wrong length has no groups, and a block may lack its last group.
 			const isModel = text.split(' ').length > 2 && !text.endsWith('*');
 			for (let n = text.indexOf(' ') - 1; n > 0 && n <= GROUPING_DIGITS; n++)
 				if (isModel || !groupingOf(digits.slice(0, n)))
@@ -183,10 +184,10 @@ const read = (path, query, headers) => call('GET', path, query, null, headers, R
 
 export const get = (path, query, headers) => read(path, query, headers).then(jsonOf);
 
-// A whole list as `pieces` of whole lines, because it may be too long for one string. `keep` gets
-// each row and the header, and selects the `n` rows. `skipped` counts the records that have no
+// Read a whole list as `pieces` of whole lines, because it may be too long for one string. `keep`
+// gets each row and the header, and selects the `n` rows. `skipped` counts the records that have no
 // column, and `defaults` the rows that rely on defaults or entries that the file lacks. A proxy can
-// hide a cut, so only the end line shows that the list is complete.
+// hide a truncation, so only the end line shows that the list is complete.
 export async function getCsv(path, query, keep = () => true) {
 	const response = await read(path, { ...query, end: true }, { Accept: 'text/csv' });
 	const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();

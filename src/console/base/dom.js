@@ -4,9 +4,9 @@ import { Problem } from './api.js';
 import { language, t } from './text.js';
 
 const ATTRIBUTE = /\s[@\w-]+=$/;
-const parsed = new WeakMap(); // templates, each read once
+const parsed = new WeakMap(); // caches each parsed template
 
-// The page's policy lets only this one make markup of text (Trusted Types). It gets nothing but the
+// Under Trusted Types, only this policy may turn text into markup. It gets nothing but the
 // templates below.
 const markup = globalThis.trustedTypes?.createPolicy('console', { createHTML: text => text }) ?? {
 	createHTML: text => text,
@@ -94,7 +94,7 @@ export const localTime = time =>
 		.toISOString()
 		.slice(0, 16);
 
-// Act once the page or list that is being made is in the window.
+// Call `act` once the page or list that is being built is shown.
 export const whenShown = act => $('#main').addEventListener('shown', () => act(), { once: true });
 export const announceShown = () => $('#main').dispatchEvent(new Event('shown'));
 
@@ -106,8 +106,8 @@ export function refresh(text) {
 // ---- forms
 
 let ids = 0;
-// A field with its label. With `area` it has so many lines; with `options`, [value, text] each, it
-// is a choice. With `suggestions` the browser offers those texts that contain what is typed.
+// A field with its label. `area` is the number of lines of a text area. `options`, [value, text]
+// each, make it a choice. The browser offers those `suggestions` that contain what is typed.
 export function field({
 	label,
 	name,
@@ -169,7 +169,7 @@ export function refuse(form, name, text = '', offer) {
 
 document.documentElement.style.setProperty('--working', JSON.stringify(t('Working …')));
 
-// One action at a time: a second click must not send the same again.
+// Run one action at a time, so that a second click does not repeat a request.
 async function runExclusive(act, onProblem) {
 	if (document.body.ariaBusy) return;
 	document.body.ariaBusy = true;
@@ -242,7 +242,7 @@ export function table(caption, heads, items, cellsOf, none = t('Nothing here yet
 	return made;
 }
 
-// Paper has all rows.
+// Show all rows before printing.
 addEventListener('beforeprint', () => {
 	for (const button of document.querySelectorAll('[data-more]'))
 		while (!button.hidden) button.click();
@@ -261,8 +261,8 @@ export function present(place, heading, body) {
 
 const toastBox = $('#toast');
 
-// Say at the foot of the window what was done, until the next click or key. An open dialog hides
-// all that is outside it.
+// Say at the foot of the window what was done, until the next click or key. The toast moves into an
+// open dialog, which would otherwise hide it.
 export function toast(text) {
 	const parent = $('dialog[open]') ?? document.body;
 	if (toastBox.parentNode !== parent) parent.append(toastBox);
@@ -303,8 +303,8 @@ export function openDialog(title, body) {
 	return dialog;
 }
 
-// Ask in a dialog. `act` gets the values of its fields. The dialog shows what `act` throws; what it
-// returns takes the place of the question. Without `act` the dialog only tells.
+// Ask in a dialog. `act` gets the values of the fields. The dialog shows what `act` throws; what
+// `act` returns replaces the question. Without `act` the dialog is only a message.
 export function ask(title, body, button, act, kind = 'main', no = t('Cancel')) {
 	const closer = (name, look) => html`<button type="button" class=${look}
 		@click=${() => dialog.close()}>${name}</button>`;

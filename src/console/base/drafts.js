@@ -24,7 +24,7 @@ export function claimDrafts(key) {
 		const stored = JSON.parse(sessionStorage.getItem(ITEM));
 		if (stored?.owner === key) drafts = { ...stored.drafts };
 	} catch {
-		// as in `store`
+		// The storage is forbidden or its content is malformed: start without drafts.
 	}
 	store();
 }

@@ -3,7 +3,7 @@
 // names: "{n} days": { "one": "{n} Tag", "other": "{n} Tage" }.
 
 export const LANGUAGES = { en: 'English', de: 'Deutsch', fr: 'Français' };
-// The languages that also have the staff's pages. Nobody should get a page in two languages.
+// The languages in which the staff's pages exist too. Nobody should get a page in two languages.
 export const STAFF_LANGUAGES = ['en'];
 
 // Marks a request as the console's, so that 401 opens no password dialog.
@@ -48,7 +48,7 @@ export const t = (text, values = {}) => fill(catalog[text] || text, values);
 
 const rules = new Intl.PluralRules(language);
 
-// The same for a sentence that depends on a count, {n}
+// Like `t`, for a sentence that depends on a count, {n}
 export function plural(n, one, other, values) {
 	const forms = catalog[other] ?? { one, other };
 	const text = forms[rules.select(n)] ?? forms.other;
@@ -57,8 +57,8 @@ export function plural(n, one, other, values) {
 
 const collator = new Intl.Collator(language);
 
-// Make the function that sorts items by a text or number; downward if `sign` is -1. Items without
-// one come last.
+// Make a comparator that sorts items by the text or number from `keyOf`, descending if `sign` is
+// -1. Items without a key come last.
 export const comparing =
 	(keyOf, sign = 1) =>
 	(first, second) => {

@@ -66,8 +66,8 @@ export function audienceOf(name) {
 		: t('Only for its carrier, the subscriber and the authority');
 }
 
-// Say how to divert or suspend a number. A call to a mobile leaves through the carrier's own server,
-// which is probably the host of its default route.
+// Say how to divert or suspend a number. A call to a mobile leaves through the carrier's own
+// server, which is probably the host of its default route.
 export function routeAdvice(ocn) {
 	const host = /@([^;?]+)/.exec(carriers.get(ocn)?.default_route)?.[1];
 	return t(
@@ -126,7 +126,7 @@ export const patchOf = changed =>
 		Object.entries(changed).map(([name, text]) => [name, text ? apiValue(name, text) : null]),
 	);
 
-// The values that come from the same entry or default as another
+// The field whose source (entry or default) also supplies `name`. A backup comes with its route.
 export const sourceField = name => (name === 'backup_route' ? 'route' : name);
 
 // The items of a list that has one per line

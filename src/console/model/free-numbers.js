@@ -5,8 +5,8 @@ import { digitsOf, prefixOf } from './number-format.js';
 import { pools, readPools } from './session.js';
 
 const LISTED_MAX = 200; // blocks and entries that are read
-const SEARCHED_MAX = 8; // blocks, and as many pools, for one proposal
-const PAGES_MAX = 20; // of one search
+const SEARCHED_MAX = 8; // blocks searched for one proposal, and as many pools
+const PAGES_MAX = 20; // pages read in one search
 
 const lastSource = () => readPreference('last-source') ?? {};
 
@@ -18,8 +18,8 @@ export function rememberSource({ number, allocation }) {
 }
 
 // The lowest free numbers of a block or pool. Where lengths vary, the numbers are as long as the
-// number that was taken there last, or else as short as possible.
-// With a `size`, the result has the prefixes of so many free numbers.
+// number that was taken there last, or else as short as possible. With `size`, the result has
+// prefixes that each cover `size` free numbers.
 export async function freeNumbers(prefix, carrier, limit, size) {
 	const digits = lastSource().prefix === prefix && lastSource().digits;
 	let page = {};
@@ -37,8 +37,8 @@ export async function freeNumbers(prefix, carrier, limit, size) {
 	return page.items;
 }
 
-// The lowest free ranges of so many numbers. A range begins with as many zeros as possible, as a
-// PBX needs and a subscriber likes.
+// The lowest free ranges of `count` numbers. A range's first number ends in as many zeros as
+// possible, as a PBX needs and a subscriber likes.
 export async function freeRanges(prefix, carrier, limit, count) {
 	for (let size = 10 ** Math.ceil(Math.log10(count)); size >= 1; size /= 10) {
 		const n = Math.ceil(count / size);

@@ -98,9 +98,9 @@ export const parsePrefix = (text, field) =>
 
 const LIST_PIECE = /[^]{1,12000}[^\n]*/g; // whole lines for one request
 
-// Have the registrar read a list; `layout` has more members of the request. Each item has its `text`
-// and the further `cells` of its line. It also has either `number` and the `parts` that each fit one
-// request, or else `error` and perhaps the `suggestion` of a range.
+// Have the registrar read a list; `layout` has more members of the request. Each item has its
+// `text` and the further `cells` of its line. It also has either `number` and the `parts` that each
+// fit one request, or else `error` and perhaps the `suggestion` of a range.
 export async function parseList(list, layout) {
 	const all = [];
 	for (const [text] of list.matchAll(LIST_PIECE))
@@ -172,11 +172,11 @@ export async function parseNumber(text, field) {
 const shapeOf = number =>
 	`${digitsOf(number).slice(0, 7)}/${digitsOf(number).length}/${isBlock(number)}`;
 const models = new Map(); // by shape: a number as the registrar has grouped it
-const asked = new Map(); // by shape: the promise of that
+const asked = new Map(); // by shape: the promise of the call that asks for its model
 const GROUPED_MAX = 100; // numbers in one call
-let batch; // the call that has not left yet
+let batch; // the call that has not been sent yet
 
-// Learn how a number is grouped. Returns a promise, or nothing if that is known.
+// Learn how a number is grouped. Returns a promise, or nothing if there is no need to ask.
 function learnGrouping(number) {
 	const shape = shapeOf(number);
 	const seen = api.groupingOf(digitsOf(number));

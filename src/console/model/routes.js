@@ -9,14 +9,14 @@ export const ROUTE_FIELDS = ['route', 'backup_route'];
 const PREFERENCES = { route: 10, backup_route: 20 }; // of the order 100
 const BACKUP_STEP = 10;
 
-// The call route that an element of `naptr` is; nothing for a record of another service.
+// The call route that an element of `naptr` stands for; nothing for a record of another service.
 // `row` is the Number, entry or event that has the record.
 export const routeIn = (row, record) => row.call_routes?.find(one => one.naptr === record);
 
 const rankOf = name => ({ order: 100, preference: PREFERENCES[name] });
 const compare = (a, b) => a.order - b.order || a.preference - b.preference;
 
-// `inherited` names `naptr` only if all its records are, so the source of the route counts too.
+// `inherited` names `naptr` only if all records are inherited, so check the route's source too.
 const inheritsRecords = ({ inherited, from_entry: entries, number }) =>
 	inherited?.includes('naptr') || (!!entries?.route && entries.route !== number);
 
@@ -54,7 +54,7 @@ export function keepRanks(row, changed) {
 	const names = ROUTE_FIELDS.filter(name => name in changed);
 	for (const name of names)
 		if (whyReadOnly(row, name)) throw new Problem(whyReadOnly(row, name), name);
-	// The backups end with the route.
+	// Removing the route also removes its backups.
 	if (!first || ['', 'none'].includes(changed.route)) return changed;
 	const isEarly = compare(first, rankOf('backup_route')) < 0;
 	const ranks = {

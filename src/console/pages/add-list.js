@@ -1,5 +1,5 @@
-// "A list" on the page Add: gives a pasted list of numbers and ranges to one subscriber. A check with
-// dry runs comes first. The registrar refuses a number that is in use, so none is overwritten.
+// "A list" on the page Add: gives a pasted list of numbers and ranges to one subscriber. A check
+// with dry runs comes first. The registrar refuses a number that is in use, so none is overwritten.
 import * as api from '../base/api.js';
 import { $, figure, formError, html, onClick, present, submitting, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
@@ -108,7 +108,7 @@ export function listForm() {
 		]);
 	});
 
-	// What was checked cannot be added once the form says something else.
+	// Editing the form discards the result of the check, so that outdated items cannot be added.
 	const { page, place } = formPage(
 		t('All numbers of the list get the same values. A check adds nothing.'),
 		html`<form novalidate @submit=${check} @input=${() => place.replaceChildren()}>

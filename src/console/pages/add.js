@@ -1,6 +1,6 @@
-// "Add a number": one form for a new subscriber's number, range or PBX. A dry run tells whether it is
-// free. The registrar refuses a number that is in use, so two clerks who are offered the same number
-// cannot overwrite each other.
+// "Add a number": one form for a new subscriber's number, range or PBX. A dry run tells whether it
+// is free. The registrar refuses a number that is in use, so two clerks who are offered the same
+// number cannot overwrite each other.
 import * as api from '../base/api.js';
 import { Outage, Problem } from '../base/api.js';
 import {
@@ -101,7 +101,7 @@ async function dryRun({ parts }, body) {
 	for (const part of parts) await add(part, body, { dry_run: true });
 }
 
-// Note in what is `wanted` why the registrar refuses it, and the Number at fault.
+// Record in `wanted` why the registrar refuses it, and the Number at fault.
 async function noteRefusal(wanted, problem) {
 	if (problem instanceof Outage) throw problem;
 	wanted.refusal = reasonFor(problem, wanted.item);
@@ -111,7 +111,7 @@ async function noteRefusal(wanted, problem) {
 const portLink = (item, text) =>
 	html`<a href=${addressOf('ports', { view: 'new', n: item })}>${text}</a>`;
 
-// Where to go on, if the numbers may belong to somebody
+// A link to the next step, such as a port, if the numbers may belong to somebody
 function wayOn({ item, num }, ocn) {
 	const { number, status, carrier, assignee } = num;
 	if (status === 'unallocated')
@@ -331,8 +331,8 @@ class AddForm {
 		await showAdded(this.node, wanted.item, outcome);
 	}
 
-	// Throw a refusal as a Problem of the field concerned, and offer the next free number. The offer
-	// does not replace the typed number, which the subscriber may have been told.
+	// Throw a refusal as a Problem of the field concerned, and offer the next free number. The
+	// offer does not replace the typed number, which the subscriber may have been told.
 	async #explain(problem, wanted) {
 		if (COMMON_FIELDS.includes(problem.field)) throw problem;
 		await noteRefusal(wanted, problem);
@@ -348,7 +348,7 @@ class AddForm {
 }
 
 // Returns the parts that are `done`, each with its `answer`, and those that `failed`. A single
-// request gets no dry run, which would refuse the repeat of one whose answer was lost.
+// request gets no dry run: if its answer was lost, a dry run would refuse the retry.
 async function addAll(wanted, body) {
 	const parts = wanted.parts.map(number => ({ number, count: numbersOf(number).length }));
 	const send = async ([part]) => (part.answer = await add(part.number, body));

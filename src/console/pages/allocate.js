@@ -126,8 +126,8 @@ const effectOf = reserved =>
 		? t('No carrier can allocate them until the reservation ends.')
 		: t('The numbers of a block stay unassigned until they are given out.');
 
-// Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of numbers,
-// ranges or blocks. `what` names them all, and `extent` may say more about them.
+// Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of
+// numbers, ranges or blocks. `what` names them all, and `extent` may say more about them.
 async function confirm(requests, what, values, onDone) {
 	const { carrier, route, reserved, digits, warning, extent } = values;
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
@@ -185,8 +185,8 @@ async function confirm(requests, what, values, onDone) {
 	});
 }
 
-// `act` gets the values of the `fields`, what they name (parseEnds), and a function that empties the
-// form.
+// `act` gets the values of the `fields`, what they name (parseEnds), and a function that empties
+// the form.
 function rangeForm(fields, act) {
 	const send = submitting(async (values, form) =>
 		act(values, await parseEnds(form, 'first'), () => form.reset()),
@@ -222,7 +222,8 @@ function extentOf(range, blocks) {
 }
 
 // A range becomes its blocks, whose numbers are as long as its ends. Only the authority sets a
-// length: a carrier's block has that of its pool, and the registrar has checked the ends against it.
+// length: a carrier's block has that of its pool, and the registrar has checked the ends against
+// it.
 function allocateBlocks(values, { item, blocks, warning, offer }, onDone) {
 	if (isBlock(item)) return confirm([[item]], spell(item), { ...values, warning }, onDone);
 	if (offer) throw new Problem(SHORT_RANGE, 'first', { offer });
@@ -284,7 +285,7 @@ const reservationForm = () =>
 
 // ---- available numbers and blocks
 
-const OFFERS_MIN = 40; // that the list shows
+const OFFERS_MIN = 40; // the list asks for at least this many
 
 async function readOffers(values, size, isCurrent) {
 	const count = readInteger(values, 'count') ?? 0;

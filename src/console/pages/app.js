@@ -55,7 +55,7 @@ const PAGES = new Map(
 		settings: [t('Settings'), settings, 'authority', t('Settings')],
 	}),
 );
-const WRITING_PAGES = ['add', 'import', 'sync', 'assign', 'allocate']; // they show no data
+const WRITING_PAGES = ['add', 'import', 'sync', 'assign', 'allocate']; // these pages show no data
 const WATCH_MS = 5000;
 
 const main = $('#main');
@@ -100,7 +100,7 @@ async function show({ isNew = true, news } = {}) {
 		await session.renew();
 		if (own !== turn) return;
 		if (isStaff() && page === signIn) return location.replace('#/overview');
-		// The address stays, so its page comes after signing in.
+		// Keep the address, so that its page appears after signing in.
 		if (readers && !isStaff())
 			[name, title, page, readers, number] = ['sign-in', t('Sign in'), signIn];
 		look = `page ${number ? 'one' : name || 'home'}${readers ? '' : ' public'}`;
@@ -180,7 +180,8 @@ function rights() {
 	);
 }
 
-// A whole number opens its page. Numbers finds anything else, and has this search itself.
+// A complete number opens its page. Any other text goes to the page Numbers, which has its own
+// search field.
 function searchForm() {
 	const find = onClick(async () => {
 		const q = $('#top [name=find]').value.trim();
@@ -196,7 +197,7 @@ function searchForm() {
 function header(name, hasSearch) {
 	const links = [...PAGES]
 		.filter(([, page]) => isFor(page[2]) && page[3])
-		// the authority of several carriers reaches Routing through Carriers
+		// The authority of several carriers reaches Routing through Carriers.
 		.filter(([to]) => to !== 'routing' || session.ownOcn())
 		.map(
 			([to, page]) =>
@@ -234,7 +235,7 @@ const languageChooser = offered =>
 		${offered.map(one => new Option(LANGUAGES[one], one, false, one === language))}
 	</select>`;
 
-// ---- the notice says once why nothing can be changed, and turns off the buttons that would
+// ---- the notice, which says why nothing can be changed and disables the buttons for changes
 
 let isWatching = false;
 
@@ -282,7 +283,7 @@ const KEYS = [
 	[t('Esc'), t('Close, or clear the filter')],
 	['?', t('This list')],
 ];
-let hasShortcuts = true; // speech input sets them off by accident (WCAG 2.1.4)
+let hasShortcuts = true; // optional, as speech input triggers them by accident (WCAG 2.1.4)
 
 function help() {
 	const row = ([key, does]) => html`<div><dt><kbd>${key}</kbd></dt><dd>${does}</dd></div>`;

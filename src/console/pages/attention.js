@@ -168,7 +168,7 @@ function attention([requests, keys, carrier, lostLrns, unused, pins, ...failures
 			'#/routing?only=foreign-lrn',
 			t('More routing numbers outside your blocks'),
 		),
-		// The list has the newest first, so a part of it lacks the nearest deadlines.
+		// The list has the newest first, so a truncated list lacks the nearest deadlines.
 		requests.isCut
 			? some(
 					[],

@@ -1,4 +1,4 @@
-// The registrars of the cluster and their health checks, as the one that answers sees them.
+// The registrars of the cluster and their health checks, as seen by the registrar that answers.
 import * as api from '../base/api.js';
 import { html, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';

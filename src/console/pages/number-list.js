@@ -84,9 +84,10 @@ const SORT_MAX = 10000; // numbers and blocks
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
 const PAGE_ROWS = 80;
 const ORDERS_SHOWN = 2; // above the list
-const SETTLE_MS = 300; // of scrolling
+const SETTLE_MS = 300; // a row must stay in sight this long before its details are read
 
-// It is kept while one looks at a number. `next` is the cursor after the rows in `found`.
+// The list is kept while the user looks at a number. `next` is the cursor after the rows in
+// `found`.
 const list = { ...NO_FILTER, at: 0, top: 0, selected: new Set(), found: [], next: null };
 
 // The position of a number in what was found last, and the numbers before and after it
@@ -173,14 +174,14 @@ async function parameters() {
 		: { ...query, q: text };
 }
 
-// A part of a list is never sorted: it would pass for the beginning of the whole.
+// Never sort an incomplete list: it would pass for the beginning of the whole sorted list.
 function sortRows() {
 	if (list.sort && list.next === null) list.found.sort(SORTS[list.sort][1]);
 }
 
 let search = 0; // only the latest search may fill the list
 
-// Read until the list has so many numbers and blocks. A page of a search may be short or empty.
+// Read until the list has `wanted` numbers and blocks. A page of a search may be short or empty.
 async function readRows(wanted, { isNew, onPage } = {}) {
 	const own = ++search;
 	const query = isNew || !list.query ? await parameters() : list.query;
@@ -308,7 +309,7 @@ export async function numberList(query) {
 	const shown = countOf(list.found.slice(0, Math.max(list.at, last) + 1));
 	await readRows(shown + PAGE_ROWS, { isNew: true }).catch(problem => {
 		if (!problem.field) throw problem;
-		failure = problem; // of the search text, which can be corrected on the page
+		failure = problem; // the user can correct the search text on the page
 	});
 	const kept = list.found.filter(row => partsOf(row).every(part => before.has(part.number)));
 	list.selected = new Set(kept.map(row => row.number));
@@ -363,9 +364,9 @@ function foldedControls() {
 // Shows `list` in `page`, and loads rows as the user searches and scrolls.
 class ListView {
 	#loading = null; // the promise of the latest load
-	#failure; // its Problem
+	#failure; // the Problem of that load
 	#filter;
-	#usageHead = html`<span></span>`.firstElementChild; // of the column that blocks use too
+	#usageHead = html`<span></span>`.firstElementChild; // heads Utilization or the subscriber
 	#grid;
 	#input;
 	#choices;
@@ -457,7 +458,7 @@ class ListView {
 			: t('There are no numbers yet');
 	}
 
-	// Returns whether all that was wanted is there.
+	// Returns whether all the wanted rows were loaded.
 	async #load(wanted, isNew) {
 		const own = (this.#loading = readRows(wanted, { isNew, onPage: () => this.#draw() }));
 		this.#failure = null;
@@ -617,14 +618,15 @@ function actions() {
 		${buttons}<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }
 
-// The latest bulk edit survives a reload: what it did, its warnings, and the ids of its actions.
-// It ends with the next change, which its Undo would seem to be about.
+// The note of the latest bulk edit survives a reload: what the edit did, its warnings, and the ids
+// of its actions. The next change removes the note, because Undo would seem to refer to that
+// change.
 const LAST_EDIT = 'last-edit';
 addEventListener('changed', ({ detail: body }) => {
 	if (!readDraft(LAST_EDIT)?.ids.includes(body?.action_id)) writeDraft(LAST_EDIT);
 });
 
-// It also ends once all its actions are undone, whether here or under Changes.
+// The note is also removed once all its actions are undone, whether here or under Changes.
 addEventListener('undone', ({ detail: id }) => {
 	const lastEdit = readDraft(LAST_EDIT);
 	const ids = lastEdit?.ids.filter(one => one !== id);

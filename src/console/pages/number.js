@@ -144,7 +144,7 @@ async function extensionsOf({ number, extension_digits: n }) {
 	];
 }
 
-// A route that no field shows, because it has no holder or is ported out
+// Describe a route that no field shows, because the number has no holder or is ported out.
 function routeNote(num) {
 	const route = (!num.carrier || isPortedOut(num)) && (num.uri ?? shownRoute(num));
 	return (
@@ -152,7 +152,7 @@ function routeNote(num) {
 	);
 }
 
-// What a look-up says, unless the form has it
+// The facts of a public look-up that the form does not show
 function lookupFacts({ number, carrier, line_type: type, allocation }, isOurs) {
 	const locality = (!isOurs || !isBlock(number)) && allocation?.locality;
 	return [
@@ -217,7 +217,7 @@ async function usageNotes(block) {
 
 const isUnassigned = num => !isBlock(num.number) && num.status === 'allocated';
 const isPortable = num => !isBlock(num.number) && !num.extension_of && !hasIrregularLength(num);
-// It gets calls, but nothing can be stored at it.
+// Whether a number gets calls although nothing can be stored at it
 const isOnlyDialed = num => isShortened(num) || hasIrregularLength(num);
 
 function about(num, isOurs, history) {
@@ -253,7 +253,7 @@ function about(num, isOurs, history) {
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}
 			${blockHolder(num)}`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
-	// a port without an order was imported, and may be older than its event
+	// A port without an order was imported, and may be older than its event.
 	const since = (move?.type === 'ported' && !move.port && portDay) || (move && day(move.time));
 	const values = { carrier: who(carrier.ocn), day: since };
 	const yours = move ? t('Yours since {day}.', values) : t('Yours.');

@@ -1,4 +1,5 @@
-// The start page: of a carrier, of a registry with only one carrier, and of the authority of several.
+// The start page: of a carrier, of a registry with only one carrier, and of the authority of
+// several.
 import * as api from '../base/api.js';
 import { figure, html, minute, pageHeading, table } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
@@ -59,7 +60,7 @@ const activity = (by, period) => () =>
 const utilization = by => () => api.getAll('reports/utilization', { by });
 
 // Whether the longest period had a port or an order. The ports report counts the orders that have
-// ended. That report is read only if nothing was ported, and is short then.
+// ended. It is read only if nothing was ported, and is short in that case.
 async function hasPorts() {
 	const period = PERIODS.at(-1);
 	const hasItems = async (path, query) =>

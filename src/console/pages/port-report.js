@@ -1,4 +1,5 @@
-// The report of ports (doc/guides/porting.md): who may obstruct or slam, and the rows of one carrier.
+// The report of ports (doc/guides/porting.md): who may obstruct or slam, and the rows of one
+// carrier.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import {

@@ -12,7 +12,7 @@ import { STATES, orderLink, orderList, orderPage } from '../ports/orders.js';
 import { filteredList, searchField } from '../ui/filter.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
-const kept = new Map(); // the forms keep their lists and results while one looks at other pages
+const kept = new Map(); // forms, which keep their lists and results while other pages are shown
 let keptFor; // the carrier that those forms do not ask for
 
 // Go to the form that ports these numbers 'in', or creates codes to port them 'out'.

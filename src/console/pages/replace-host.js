@@ -29,7 +29,7 @@ function readHost(values, name) {
 	);
 }
 
-// The route with the new host; nothing if it has another host than the old one
+// The route with the new host; nothing if the route does not have the old host
 function replaced(route, { from, to }) {
 	const [head, user, host] = SIP_HOST.exec(route) ?? [];
 	if (head && canonical(host) === from) return user + to + route.slice(head.length);

@@ -32,7 +32,7 @@ import { filteredList, searchField } from '../ui/filter.js';
 import { pagedTable } from '../ui/paged-table.js';
 import { replaceHost } from './replace-host.js';
 
-// The values that the form has
+// The form's fields, each with its hint
 const HINTS = {
 	route: t('Example: {route}', { route: 'sip:{number}@gw.example' }),
 	backup_route: t('Tried if this entry’s own route fails'),
@@ -83,7 +83,7 @@ const valueFields = entry =>
 		}),
 	);
 
-// They are folded away unless a route can be edited only there.
+// The field for raw records. It is folded away unless a route can be edited only there.
 const rawField = entry =>
 	entry.naptr &&
 	html`<details open=${ROUTE_FIELDS.some(name => whyReadOnly(entry, name))}>

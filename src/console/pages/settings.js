@@ -5,7 +5,7 @@ import { t } from '../base/text.js';
 import { countryNote, readAuthority, readRegistry, registry } from '../model/session.js';
 import { keyList } from '../ui/keys.js';
 
-const LOGO_HEIGHTS = [96, 64, 48, 32, 24]; // pixels; it is at most four times as wide
+const LOGO_HEIGHTS = [96, 64, 48, 32, 24]; // pixels; a logo is at most four times as wide
 
 // Draw an image as a small PNG. Only its pixels remain, and no script of an SVG file.
 async function logoOf(file) {

@@ -241,7 +241,7 @@ function pinTask({ number }, { history, warning }) {
 			async ({ pin, twice }) => {
 				if (pin.length < min) throw new Problem(t('This PIN is too short.'), 'pin');
 				if (pin !== twice) throw new Problem(t('The two PINs differ.'), 'twice');
-				// The sign-in ends with the old PIN. So after a lost answer the repeat gets 401.
+				// Changing the PIN ends the sign-in, so the retry after a lost answer gets 401.
 				const ended = await patch(number, { pin }).catch(problem => {
 					if (problem.status !== 401) throw problem;
 					return problem;

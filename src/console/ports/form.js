@@ -36,7 +36,7 @@ import { proofsOf } from './proofs.js';
 import { fillIn, keptValues, otherValuesOf, whatIsLost } from './repeat.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
-const COLUMNS = [2, 3, 4, 5, 6]; // that may have the secrets
+const COLUMNS = [2, 3, 4, 5, 6]; // the columns that may hold PINs or codes
 
 // Why a secret was refused, for each way to read it
 function wrongSecret(secret) {
@@ -76,7 +76,7 @@ async function check(item, to) {
 	Object.assign(item, { from: carrier?.ocn, to, proof, isPending: false });
 	await dryRun(item).catch(async problem => {
 		if (item.from === OTHER && problem.code === 'invalid-value') {
-			// It may only lack the route that the next step asks for.
+			// The order may only lack the route that the next step asks for.
 			await dryRun(item, { set: { route: 'none' } });
 			item.losesRoute = item.needsRoute = true;
 			return;
@@ -97,8 +97,8 @@ async function needsSipRoute(items, lrn) {
 	return sample.losesRoute;
 }
 
-// Try a line's code before ordering, so that one stale line does not fail the order of many. What
-// is no code may still be a long PIN.
+// Try a line's code before ordering, so that one stale line does not fail the order of many. A
+// secret that is not a code may still be a long PIN.
 async function tryCode(item) {
 	for (item.proof of proofsOf(item.secret))
 		try {
@@ -272,11 +272,11 @@ function termsFields() {
 }
 
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
-// function that readies it for checked items and their gaining carrier. `earlier` is the closed order
-// that this one repeats, if any.
+// function that readies it for checked items and their gaining carrier. `earlier` is the closed
+// order that this one repeats, if any.
 function termsForm(earlier, onDone) {
 	let items, isWarned, areCodesTried;
-	let lost = earlier && whatIsLost(earlier); // asked about once
+	let lost = earlier && whatIsLost(earlier); // the form asks about this only once
 	const send = submitting(async ({ when, due, activation, reference, note, ...more }) => {
 		const { name, account, zip, ...rest } = more;
 		if ((name || account || zip) && items.some(item => item.from !== items[0].from))
@@ -318,7 +318,7 @@ function termsForm(earlier, onDone) {
 				'route',
 			);
 		}
-		// One line a request: in a list that is halved, a wrong code would count many times.
+		// Send one line per request. Halving a refused list would count a wrong code many times.
 		areCodesTried ||= (
 			await inBatches(
 				t('Placing orders'),
@@ -328,7 +328,7 @@ function termsForm(earlier, onDone) {
 			)
 		).isComplete;
 		if (!areCodesTried) return;
-		// A refused line is still ordered, by itself: the port report counts no dry runs.
+		// A refused line is still ordered, by itself, because the port report counts no dry runs.
 		const orders = [
 			...items.filter(item => item.isRefused).flatMap(item => ordersOf([item])),
 			...ordersOf(items.filter(item => !item.isRefused)),
@@ -370,7 +370,7 @@ function placedOrders(done) {
 		who(placed.from.ocn),
 		html`${stateOf(placed)}<div>${outlookOf(placed)}</div>`,
 	];
-	// Unlike a release, an undo does not let a mistyped number age.
+	// Offer an undo, which unlike a release does not make a mistyped number age.
 	const ids = done
 		.filter(order => order.from === OTHER)
 		.map(order => order.placed.action_id)
@@ -425,7 +425,7 @@ function showProofField({ elements: { lines, secret, column } }, hasColumns) {
 // `text` fills the list. `earlier` is a closed order whose terms are to be repeated.
 export function orderForm(text, earlier) {
 	const own = ownOcn();
-	let refused = []; // by the check
+	let refused = []; // the items that the check refused
 
 	const termsFor = termsForm(earlier, (done, left) => {
 		refused = [...left, ...refused];
@@ -480,7 +480,7 @@ export function orderForm(text, earlier) {
 				: [columnNote, refusals(listForm, refused)],
 		);
 	});
-	// What was checked cannot be ordered once the list says something else.
+	// Editing the list removes the order form, so that outdated items cannot be ordered.
 	function outdate({ target }) {
 		if (target.name === 'lines') showProofField(listForm);
 		$('form', place)?.remove();

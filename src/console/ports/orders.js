@@ -1,4 +1,4 @@
-// Port orders: their lists, the page of one, and the steps that people take (doc/guides/porting.md).
+// Port orders: lists, an order's page, and the steps that people take (doc/guides/porting.md).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { addressOf, ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';
@@ -131,7 +131,7 @@ export const noteField = () =>
 		hint: t('Optional. Both carriers and the authority see it.'),
 	});
 
-// The value of a dueField for the API. One that is half filled in is empty.
+// Convert the value of a dueField for the API. A half-filled field has an empty value.
 export function readDue(text) {
 	const time = new Date(text);
 	if (isNaN(time)) throw new Problem(t('Choose a day and a time in the future.'), 'due');

@@ -75,7 +75,8 @@ export function askPortOut(numbers, from) {
 	);
 }
 
-// For the question before a release, after which the numbers go to new subscribers
+// Offer a port-out in the question before a release, which would give the numbers to new
+// subscribers.
 export function portOutNote(numbers, from) {
 	function instead({ target }) {
 		target.closest('dialog').close();
@@ -96,8 +97,9 @@ async function setLrn(number, values) {
 	report(t('The routing number is saved.'), answer);
 }
 
-// The only value of a ported-out Number. It changes when the number moves on. The authority changes
-// a range in the list, because its request would also reach numbers that have not left.
+// The form for the routing number, the only value of a ported-out Number. It changes when the
+// number is ported again. The authority gets no field for a range, because its request would also
+// reach numbers that have not left. It uses the list instead.
 export const lrnForm = ({ number, lrn }) =>
 	html`<form novalidate @submit=${submitting(values => setLrn(number, values))}>
 		${lrnField(lrn)}

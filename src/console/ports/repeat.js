@@ -45,7 +45,7 @@ export function keptValues(order) {
 	);
 }
 
-// The question about what cannot be repeated; nothing if all can
+// The question about the terms that cannot be repeated; nothing if all can
 export function whatIsLost({ values }) {
 	if (!values)
 		return t(

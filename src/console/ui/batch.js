@@ -53,12 +53,12 @@ function progressDialog(title, total, onClose) {
 	};
 }
 
-// Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
-// a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
+// Call `act` with lists of at most `size` items, `lanes` calls at a time. The registrar refuses a
+// list as a whole, so a refused list is halved until the items at fault are found. Afterwards each
 // item has `why`, which is empty if it was done. The result `isComplete` unless the user stopped.
 // An item that stands for several numbers has their `count`.
 export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
-	const waiting = []; // the next list last
+	const waiting = []; // a stack: the last list is sent next
 	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
 	waiting.reverse();
 	for (const item of items) item.why = t('You stopped before this one was done.');

@@ -1,5 +1,5 @@
 // A change of many numbers is an import that the console writes. Its dry run gives the old and new
-// values, which a dialog shows first. An import has no plan id, so the dry run is repeated at Apply.
+// values, which a dialog shows first. An import has no plan id, so Apply repeats the dry run.
 //
 // An *edit* is { row, values }: a Number or an entry, and the texts of the fields that change. An
 // empty text clears its field. `typed` may have the same texts without their ranks (routes.js).
@@ -41,7 +41,8 @@ function columnAt(cells, { line, column }) {
 	return cells[0][cells[line - 1]?.findIndex(cell => column <= (end += [...cell].length + 1))];
 }
 
-// Entries need a file of their own. A part keeps its Blob, so a repeat has the same Idempotency-Key.
+// Entries need a file of their own. A part keeps its Blob, so a repeat has the same
+// Idempotency-Key.
 function partsOf(edits) {
 	const parts = [];
 	for (const group of Map.groupBy(edits, edit => 'route_prefix' in edit.row).values())
@@ -78,8 +79,8 @@ async function run(title, edits, isDryRun) {
 		field,
 		why: api.sentence(detail, number, field),
 	});
-	// Only edits that change something are applied. An import that resumes after an outage finds its
-	// earlier rows unchanged, and has the same action id.
+	// Only edits that change something are applied. An import that resumes after an outage finds
+	// its earlier rows unchanged, and has the same action id.
 	const countOf = ({ changed, added, unchanged }) => changed + added + unchanged;
 	const results = done.map(part => part.result).filter(countOf);
 	return {
@@ -87,7 +88,7 @@ async function run(title, edits, isDryRun) {
 		changed: linesOf('changed'),
 		failed: [
 			...['refused', 'held'].flatMap(linesOf).map(refusal),
-			// An import would allocate it again.
+			// An added number is no longer in use, and the import would allocate it again.
 			...linesOf('added').map(({ number }) => ({
 				number,
 				why: t('It is no longer in use.'),
@@ -125,7 +126,7 @@ function withInherited({ number, changes: stored = {}, edit }) {
 	return { number, code: 'changed', stored, changes: Object.fromEntries(pairs) };
 }
 
-// Returns nothing if the user stops it.
+// Returns nothing if the user stops the check.
 async function makePlan({ edits, note, rest, more = [], leftOut = [] }) {
 	const { isComplete, changed, notes, ...checked } = await run(t('Checking'), edits, true);
 	if (!isComplete) return;
@@ -146,8 +147,8 @@ function previewOf({ lines, more, failed, notes, rest }) {
 // - `prepare` gets the values of the `fields`. It returns the `edits`, perhaps a `note`, and
 //   perhaps `more` lines for the preview: { label, changes } each, which `finish` must apply.
 //   Its `rest` is shown below the preview, and so is what it has `leftOut`: { number, why } each.
-// - `finish` gets the outcome { n, rows, ids, notes, failed, isComplete } and what was prepared. What it
-//   returns takes the place of the preview.
+// - `finish` gets the outcome { n, rows, ids, notes, failed, isComplete } and what was prepared.
+//   What it returns takes the place of the preview.
 export function askBulkChange(title, fields, prepare, finish) {
 	const close = () => dialog.close();
 	function show(next) {

@@ -47,7 +47,7 @@ function clearableField(rows, name) {
 	</div>`;
 }
 
-// `rows` are Numbers.
+// `numbers` are Numbers of the API.
 export function bulkFields(numbers) {
 	const rows = numbers.map(withRoutes);
 	const heir = rows.find(row => row.inherited?.includes('route'));
@@ -65,7 +65,7 @@ export function bulkFields(numbers) {
 		</details>`;
 }
 
-// The texts of the `bulkFields` that change. That of a cleared field is empty.
+// The texts of the `bulkFields` that change. A cleared field has an empty text.
 export function bulkPatch(values) {
 	const changed = TEXT_FIELDS.map(name => [name, values[name]?.trim() ?? '']).filter(
 		([name, text]) => text || values[`clear_${name}`],
@@ -74,7 +74,7 @@ export function bulkPatch(values) {
 	return Object.fromEntries(changed);
 }
 
-// Who needs which part of a patch: `edits` (bulk-change.js), and the rows that are `leftOut`.
+// Divide a patch among the rows. Returns `edits` (bulk-change.js), and the rows that are `leftOut`.
 // If +12015550123 inherits a value from the selected block +1201555*, the number does not get that
 // value: a copy would hide the block's backup and its next change.
 export function splitPatch(rows, patch) {

@@ -31,7 +31,7 @@ function chart(type, label, legend, configure) {
 		defaults.plugins.legend.display = false;
 		if (canvas.isConnected) new window.Chart(canvas, { type, ...configure(colors) });
 	}
-	// It has a size and colors only once it is in the page.
+	// The chart has a size and colors only once it is in the page.
 	const observer = new ResizeObserver(() => {
 		if (!made.isConnected) return;
 		observer.disconnect();

@@ -55,7 +55,8 @@ export const paragraphs = texts => texts.filter(Boolean).map(text => html`<p>${t
 export const numberLink = (number, text = tel(number), look) =>
 	html`<a class=${look} href=${numberAddress(number)}>${text}</a>`;
 
-// Say which carrier holds the block of a Number. After a port, that is not the number's own carrier.
+// Say which carrier holds the block of a Number. After a port, that is not the number's own
+// carrier.
 export const blockHolder = ({ number, allocation }) =>
 	allocation?.carrier &&
 	allocation.number !== number &&

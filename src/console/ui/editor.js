@@ -42,8 +42,8 @@ const HINTS = {
 const SAVE_ATTEMPTS = 3;
 
 // Save changes, all or none. `seen` has the value that each changed field had when the person began
-// to edit it. Somebody else's change stops this only if it is at one of the same fields, and only
-// once: saving again replaces it.
+// to edit it. Somebody else's change stops the save only if it touched one of the same fields, and
+// only once: saving again overwrites that change.
 async function save(num, changed, seen) {
 	const names = Object.keys(changed);
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
@@ -289,7 +289,7 @@ export function editor(num, notes, onPoint) {
 	return { form, set };
 }
 
-// The same change for a script
+// The same change as a curl command, for scripts
 function curl(num, changed) {
 	const { number, etag } = num;
 	const quote = text => `'${text.replaceAll("'", "'\\''")}'`;

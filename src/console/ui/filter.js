@@ -26,7 +26,7 @@ export const dayIn = (query, name) =>
 		: '';
 
 // Make the form with these fields. `apply` gets their values after a choice, after Enter, and when
-// the typing pauses. `flush` calls it at once if such a pause is being waited for.
+// the typing pauses. `flush` calls `apply` at once if it is waiting for such a pause.
 export function filterBar(fields, apply) {
 	let typing; // the timer
 	function applyNow() {
@@ -44,9 +44,9 @@ export function filterBar(fields, apply) {
 	return { form, flush };
 }
 
-// A filter with its list. `makeList` gets the values of the fields, and `addressOf` makes the page's
-// address from them, so that a reload shows the same list. If the values are refused, the reason
-// takes the place of the list.
+// A filter with its list. `makeList` gets the values of the fields, and `addressOf` makes the
+// page's address from them, so that a reload shows the same list. If the values are refused, the
+// reason takes the place of the list.
 export async function filteredList(fields, addressOf, makeList) {
 	const place = html`<div class="found"></div>`.firstElementChild;
 	const explain = problem => html`<p class="empty" role="status">${problem.message}</p>`;

@@ -1,4 +1,5 @@
-// The keys of a carrier or of the authority: their list, and the dialogs that add, rotate and revoke.
+// The keys of a carrier or of the authority: their list, and the dialogs that add, rotate and
+// revoke.
 import * as api from '../base/api.js';
 import { ask, day, dayEnd, field, html, isoDay, onClick, refresh, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
@@ -7,8 +8,8 @@ import { carrierAddress, confirmButton, paragraphs, shownKey, state } from './co
 import { sortedTable } from './sorted-table.js';
 
 const DAY_MS = 24 * 3600 * 1000;
-export const EXPIRY_DAYS = 30; // of warning before a key or certificate expires
-const TERM_MIN_DAYS = 90; // that a rotation suggests
+export const EXPIRY_DAYS = 30; // days of warning before a key or certificate expires
+const TERM_MIN_DAYS = 90; // the shortest term that a rotation suggests
 
 const RIGHTS = {
 	all: t('Everything'),
@@ -83,7 +84,7 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 		],
 		t('Add key'),
 		async ({ label, scope, expires, user, outside_ports: isGranted }) => {
-			// First, because a later failure would lose the key's secret.
+			// Do this before creating the key, because a failure afterwards would lose its secret.
 			if (isGranted && ['port', 'all'].includes(scope)) {
 				await api.change('PATCH', `carriers/${ocn}`, { outside_ports: true });
 				await readCarriers();
@@ -98,7 +99,7 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 		},
 	);
 
-// The day until which a rotated key should work: as long again, but not beyond `limit`
+// The last day of a rotated key: the same term again, but not beyond `limit`
 function nextExpiry({ created, expires }, limit) {
 	if (!expires) return;
 	const term = Math.max(Date.parse(expires) - Date.parse(created), TERM_MIN_DAYS * DAY_MS);

@@ -5,7 +5,7 @@ import { html } from '../base/dom.js';
 import { t } from '../base/text.js';
 
 const RETRY_MS = 5000;
-const PATIENCE_MS = 5000; // beyond the interval, until what is shown counts as out of date
+const PATIENCE_MS = 5000; // how long a read may exceed the interval before a warning
 
 // Calls `read` every `ms` while the part can be seen, and `show` with each result that differs from
 // the last. An error replaces the content: an old "healthy" would be a lie.

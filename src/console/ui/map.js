@@ -22,7 +22,7 @@ async function fetchText(path) {
 	return answer.text();
 }
 
-// contrib/outline explains the file.
+// contrib/outline explains the format of the outline file.
 function strokeOf(line) {
 	const steps = line.split(' ').map(Number);
 	const points = [];

@@ -4,7 +4,7 @@ import { field, html, table, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { countIn, digitsOf, parseList, rangeOffer, tel } from '../model/number-format.js';
 
-const BULLETS = /^ *[•·*–-] +/gm; // of a list in an e-mail
+const BULLETS = /^ *[•·*–-] +/gm; // list bullets, as pasted from an e-mail
 const DATE = /^(\d{4}-\d\d-\d\d|\d\d[.-]\d\d[.-]\d{4})\b/;
 const NUMBER_DIGITS_MIN = 9;
 
@@ -31,8 +31,8 @@ function hasSecondNumber({ text, cells: [next = ''] }) {
 }
 
 // Have the registrar read the list. Each line gives an item for each part of its range, or one item
-// with `error`. An item has the further `cells` of its line, and `hasColumns` says if any are filled.
-// With `hasSecrets`, the cells have PINs, which may look like numbers.
+// with `error`. An item has the further `cells` of its line, and `hasColumns` says if any are
+// filled. With `hasSecrets`, the cells have PINs, which may look like numbers.
 export async function readPasted(text, { hasSecrets } = {}) {
 	const lines = await parseList(text.replace(BULLETS, ''), { table: true });
 	function itemsOf({ text, error, suggestion, parts, cells, warning, open_plan: isOpenPlan }) {

@@ -38,8 +38,8 @@ export const isWhole = ({ sync, sheet }) => !!sync || sheet;
 
 // Import, or make a dry run. Returns the result, and the reported lines by group. `ranges` are the
 // lines that were refused because they need the option `assignments`. `unconfirmed` is the
-// registrar's reason why the plan needs a confirmation. If the file `isPart` of the work, the caller
-// shows the progress.
+// registrar's reason why the plan needs a confirmation. If the file `isPart` of the work, the
+// caller shows the progress.
 export async function runImport({ csv, options, isPart }, isDryRun, consent) {
 	const lines = Object.fromEntries([...Object.keys(GROUPS), 'warning'].map(group => [group, []]));
 	const ranges = [];
@@ -74,7 +74,7 @@ export function warnings({ warning_counts: counts, new_carriers: added }, lines)
 		${paragraphs(api.summarize(lines.warning, problemOf, counts))}`;
 }
 
-// Only a sheet joins neighbors into one line.
+// Count the names in lines. Only a sheet joins neighbors into one line, which has a `count`.
 export const namesIn = lines => lines.reduce((n, { count = 1 }) => n + count, 0);
 
 function describe(line) {

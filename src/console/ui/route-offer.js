@@ -1,5 +1,5 @@
-// People type only a host, or user@host, into a route's field. When the registrar refuses that, this
-// offers the SIP address that they probably mean, in whichever form it happens.
+// People type only a host, or user@host, into a route's field. When the registrar refuses that,
+// this offers the SIP address that they probably mean, in whichever form it happens.
 import { html, refuse } from '../base/dom.js';
 import { t } from '../base/text.js';
 

@@ -2,7 +2,7 @@
 import { $, figure, html, table } from '../base/dom.js';
 import { comparing, t } from '../base/text.js';
 
-const orders = new Map(); // by the heads of a table, so that they survive a refresh
+const orders = new Map(); // sort orders by a table's heads; they survive a refresh
 
 // `keys` has a function for each column that can be sorted, which gives an item's text or number.
 // `column` sorts the table at first; without it the items keep their order. A head sorts upward,
