@@ -125,9 +125,9 @@ load_option(struct loader *loader, const struct option *option, const yaml_node_
 		set_value(loader, option, key, value);
 		return;
 	}
-	/* On the command line, a list with one item may omit its brackets, and then an IPv6
-	 * address needs no quotes. The same goes for listen.peer in a file, because it rarely
-	 * has more than one address. */
+	/* On the command line, a list with one item may omit its brackets, which would need
+	 * quoting in a shell. So may listen.peer in a file, because it rarely has more than one
+	 * address. */
 	const bool is_single = value->type == YAML_SCALAR_NODE &&
 	    (loader->overridden != NULL || option->offset == offsetof(struct conf, peer));
 	if (value->type != YAML_SEQUENCE_NODE && !is_single) {

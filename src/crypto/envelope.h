@@ -62,8 +62,8 @@ struct envelope *envelope_create(
 void envelope_encrypt(struct envelope *envelope, uint8_t *out, struct blob message, bool is_last);
 
 /* Start decrypting.
- * @return the envelope, which the caller frees with sec_free; NULL if the header is damaged or
- * was encrypted to another key. */
+ * @return the envelope, which the caller frees with sec_free; NULL if the header cannot be
+ * opened with this key. */
 struct envelope *envelope_open(struct blob head, const struct envelope_key *key);
 
 /* Decrypt the next message. @param out sealed.len - ENVELOPE_EXTRA bytes.

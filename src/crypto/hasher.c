@@ -117,7 +117,7 @@ hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher, const struct hasher
 	if (send(hasher->fd, request, sizeof *request, MSG_NOSIGNAL) > 0) {
 		struct pollfd ready = { .fd = hasher->fd, .events = POLLIN };
 		int n;
-		/* Keep resuming the child: if SIGSTOP has stopped it, no PIN could be checked. */
+		/* Keep resuming the child, because a stopped one would block all PIN checks. */
 		while ((n = poll(&ready, 1, WAKE_MS)) == 0 || (n < 0 && errno == EINTR))
 			(void)kill(hasher->child, SIGCONT);
 		got = recv(hasher->fd, &answer, sizeof answer, MSG_DONTWAIT);

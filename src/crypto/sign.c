@@ -18,7 +18,7 @@
 
 enum {
 	THREADS_MAX = 16,
-	JOBS_PER_THREAD = 32, /* a thread is started only for this many jobs */
+	JOBS_PER_THREAD = 32, /* use at most one thread per this many jobs */
 };
 
 _Static_assert(SIGNING_PUBLIC_LEN == crypto_sign_PUBLICKEYBYTES, "public key");

@@ -35,7 +35,7 @@
 
 enum {
 	CHAIN_MAX = 4096,                 /* bytes of certificates that a peer may send */
-	SERVER_CHAIN_MAX = 16 * 1024,     /* the same limit for the server of tls_connect */
+	SERVER_CHAIN_MAX = 16 * 1024,     /* bytes of certificates that tls_connect accepts */
 	SERVER_HANDSHAKE_MAX = 64 * 1024, /* bytes that a server may send until it is verified */
 };
 

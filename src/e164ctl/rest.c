@@ -29,7 +29,7 @@ enum {
 	TEXT_MAX = 256 << 20, /* bytes of an answer or line in memory */
 	CONNECT_MS = 5000,
 	PROBE_MS = 3000, /* timeout of a probe in probe_servers */
-	SILENCE_S = 90,  /* timeout of a call over TCP that is not streamed */
+	SILENCE_S = 90,  /* default timeout of a call over TCP that is not streamed */
 	ROUNDS = 3,      /* passes through all URLs, while they answer 502 to 504 */
 	ROUND_PAUSE_MS = 500,
 	PROXY_PAUSE_MS = 1500, /* a proxy needs a probe to fail over */
@@ -313,9 +313,10 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 	    &headers, "Accept: %s", call->accept != NULL ? call->accept : "application/json");
 	if (strcmp(call->method, "GET") != 0) {
 		sec_random(key, sizeof key);
-		/* Send no key with an upload over the control socket, whose calls are not
-		 * repeated. An import's key costs a slot, which cannot wait for a quorum or for
-		 * space. */
+		/* Send no Idempotency-Key with an import over the control socket, where a failed
+		 * call is never repeated. The registrar would first record the key with an empty
+		 * request (http_action_begin). Unlike the import's own requests, that one is not
+		 * retried, so the import would fail instead of waiting for a quorum or space. */
 		if (call->upload == NULL || rest->socket == NULL)
 			add_header(
 			    &headers, "Idempotency-Key: %016" PRIx64 "%016" PRIx64, key[0], key[1]);

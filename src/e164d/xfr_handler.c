@@ -1,6 +1,7 @@
 /*
- * Multiplexes all outgoing transfers in one job, which runs while any exist. It
- * advances each transfer by one buffer, then polls until one can continue.
+ * Multiplexes all outgoing transfers in one job, which runs while any exist. A *time slice* is one
+ * pass over the transfers, in which each advances by at most one buffer. Between two time slices,
+ * the job polls until a transfer can continue.
  */
 #include "e164d/xfr_handler.h"
 
@@ -28,12 +29,12 @@
 #include <unistd.h>
 
 enum {
-	CHUNK = 64 * 1024, /* bytes that are sent in one turn */
+	CHUNK = 64 * 1024, /* a transfer sends its buffer once that has this many bytes */
 	BUFFER = CHUNK + TCP_PREFIX + MESSAGE_MAX,
 	TICK_MS = 50, /* between two checks for slow clients */
 	/* After this long without sending, a message is sent even if the buffer is not full. */
 	SILENCE_MS = 1000,
-	FURTHER_PER_SLICE = 4, /* further transfers that advance in one turn */
+	FURTHER_PER_SLICE = 4, /* further transfers that advance in one time slice */
 };
 
 struct transfer {
@@ -52,7 +53,7 @@ struct transfer {
 	/* used by the job alone: */
 	int fd;
 	bool is_first;   /* no older transfer is signed with the same key */
-	bool is_resting; /* this transfer has just become the first, and skips one turn */
+	bool is_resting; /* this transfer has just become the first, and skips a time slice */
 	uint64_t round;  /* the last round in which this transfer advanced without being first */
 	struct xfr *xfr; /* NULL: not begun yet */
 	const struct image_version *version; /* acquired; NULL: released */
@@ -79,7 +80,7 @@ struct xfr_handler {
 	/* used by the job alone: */
 	struct transfer_list transfers;
 	struct diffs diffs;
-	uint64_t round;        /* ends when each further transfer has had a turn */
+	uint64_t round;        /* ends when each further transfer has had a time slice */
 	bool has_queued;       /* some transfer has no slot */
 	bool has_queued_first; /* some first transfer has no slot */
 	pthread_mutex_t mutex;
@@ -90,7 +91,7 @@ struct xfr_handler {
 	uint64_t end_ms;               /* when all transfers are aborted */
 };
 
-/* Time and limits of one turn. */
+/* Time and limits of one time slice. */
 struct time_slice {
 	uint64_t now_ms;
 	uint64_t end_ms;
@@ -100,7 +101,7 @@ struct time_slice {
 
 enum progress {
 	MADE_MESSAGE,
-	READY,   /* at its next turn */
+	READY,   /* to continue in a later time slice */
 	BLOCKED, /* until the client reads */
 	DONE,
 	ABORTED,
@@ -318,16 +319,16 @@ prepare_time_slice(struct xfr_handler *handler, struct time_slice *time_slice)
 	time_slice->write_ms = handler->write_ms;
 	pthread_mutex_unlock(&handler->mutex);
 	for (; added != NULL; added = TAILQ_NEXT(added, entry)) {
-		/* A new transfer waits for the next round. Otherwise a stream of new transfers
-		 * would never let the current round end. */
+		/* Unless it is a key's first, a new transfer waits for the next round. Otherwise a
+		 * stream of new transfers would never let the current round end. */
 		added->round = handler->round;
 		(void)mark_first(handler, added->account);
 	}
 }
 
-/* Whether a transfer that has a slot may work in this turn. Further transfers take turns among
- * themselves. Otherwise a carrier with 192 of them would make every other transfer take 192 times
- * as long. */
+/* Whether a transfer that has a slot may work in this time slice. Only FURTHER_PER_SLICE
+ * further transfers may, in rotation. Otherwise 192 of them (XFR_FURTHER_MAX) would make every
+ * other transfer take 192 times as long. */
 static bool
 claim_time_slice(struct transfer *transfer, struct time_slice *time_slice)
 {
@@ -375,7 +376,7 @@ advance_all(struct xfr_handler *handler, struct time_slice *time_slice)
 		if (progress == DONE || progress == ABORTED) {
 			TAILQ_REMOVE(&handler->transfers, transfer, entry);
 			/* Without a rest, all of a key's short transfers could run in this
-			 * turn, each as the next first. */
+			 * time slice, because each becomes the first when the one before ends. */
 			struct transfer *successor = mark_first(handler, transfer->account);
 			if (successor != NULL && transfer->is_first)
 				successor->is_resting = true;

@@ -37,8 +37,9 @@ enum http_grant {
 	GRANT_LOOPBACK = 1 << 2, /* the client is on loopback, and uses no proxy */
 	GRANT_PIN = 1 << 3,      /* a subscriber's PIN; valid only for that number */
 	GRANT_KEY = 1 << 4,
-	/* The authority's key has all of the following grants, and a carrier's key as many of the
-	 * first four as its `scope` allows. A reader's key has GRANT_READ and GRANT_READER. */
+	/* Every key but a transfer key has GRANT_READ, and as many of the next three grants as its
+	 * `scope` allows. The keys of the authority and of readers also have GRANT_READER.
+	 * GRANT_AUTHORITY needs a key of the authority with KEY_SCOPE_ALL. */
 	GRANT_READ = 1 << 5,
 	GRANT_CHANGE = 1 << 6,
 	GRANT_PORT = 1 << 7,
@@ -292,7 +293,7 @@ struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
  * be acquired. @return false: the call is refused. */
 bool http_find_state(struct http_call *call, struct subject subject, struct number_state *out);
 
-/* If *range is a block whose numbers all have the same length, replace it with the list of those
+/* If *range is a block whose numbers all have the same length, replace it with the range of those
  * numbers. The block stays as it is if the caller may not query the registry.
  * @return as http_find_state. */
 bool http_block_to_range(struct http_call *call, struct range *range);

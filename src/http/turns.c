@@ -21,8 +21,8 @@ take_turn(struct http_exchange *exchange)
 	struct http_server *server = exchange->server;
 	uint8_t *n = &server->n_answers[exchange->call.account % HTTP_TURN_BUCKETS];
 
-	/* Never defer an answer whose connection must be closed, because a suspended connection
-	 * cannot be. */
+	/* Never defer an answer if its connection must be closed. Deferring suspends the
+	 * connection, and a suspended connection cannot be closed. */
 	exchange->has_turn = exchange->connection->is_evicted || server->is_stopping;
 	if (*n < ROUND_ANSWERS_MAX) {
 		++*n;

@@ -148,8 +148,8 @@ read_rr(struct parser *parser, const struct message_rr *from, enum request_secti
 	const char *error = request_rr_error(out, section);
 	if (error != NULL)
 		return refuse(parser, ERROR_CODE_FORMAT, section, at, error);
-	/* At these names a client may send only TXT or ANY. Records of other types may come only
-	 * from update_extract_pins. */
+	/* At _has, _pin and _code, a client may send only TXT or ANY. Records of other types may
+	 * come only from update_extract_pins. */
 	if (from->type != TYPE_TXT && from->type != TYPE_ANY &&
 	    owner_scope(out->owner) == SCOPE_UPDATE_ONLY)
 		return refuse(parser, ERROR_CODE_RESERVED_NAME, section, at,

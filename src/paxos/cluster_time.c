@@ -93,8 +93,9 @@ paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms, u
 	 * threshold is twice that. */
 	if (time_ms < px->state.time_ms)
 		return px->state.time_ms <= later_ms + 2 * PAXOS_AHEAD_MS;
-	/* A follower sends no requests, so its median omits the leader and rests on stray answers.
-	 * A single late or false answer must not make the follower refuse every value. */
+	/* Clocks are learnt from answers, and a follower does not poll its peers. So its median
+	 * omits the leader and rests on stray answers. A single late or false answer must not make
+	 * the follower refuse every value. */
 	if (px->role == PAXOS_FOLLOWER)
 		clock_ms = later_ms;
 	/* The margin applies to the clock, not to the last slot's time;

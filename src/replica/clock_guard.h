@@ -21,8 +21,8 @@ enum {
 	 * of the TSIG fudge. */
 	CLOCK_STEP_MAX_MS = 60 * 1000,
 	CLOCK_PROBATION_MS = 6 * 3600 * 1000,
-	/* The other registrars must agree with a jump for this many consecutive updates before we
-	 * follow it. A leader with a wrong clock steps down sooner than that. */
+	/* A jump counts as a correction once the other registrars have agreed with it for this many
+	 * consecutive updates. A leader with a wrong clock steps down sooner than that. */
 	CLOCK_AGREEMENTS = 3,
 };
 

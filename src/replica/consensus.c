@@ -105,8 +105,8 @@ hold_output(struct consensus *consensus, const struct paxos_event *event)
 {
 	struct paxos_output *output = &consensus->output;
 
-	/* The event belongs to the caller and cannot be fed again later. If Paxos wanted it again,
-	 * it is a message, and counts as lost. */
+	/* The event belongs to the caller and cannot be fed again later. That is safe: Paxos asks
+	 * to repeat only received messages, and it tolerates their loss. */
 	consensus->event = NULL;
 	consensus->is_again = false;
 	consensus->deadline_ms = is_waiting(consensus) ? clock_mono_ms() + RETRY_MS : UINT64_MAX;

@@ -23,7 +23,7 @@ struct expiry_hold {
 	} ring[EXPIRY_HOLD_MINUTES];
 };
 
-/* Initialize with no holds, and free the mutex, respectively. */
+/* expiry_hold_init starts with no holds. expiry_hold_fini frees the mutex. */
 void expiry_hold_init(struct expiry_hold *hold);
 void expiry_hold_fini(struct expiry_hold *hold);
 

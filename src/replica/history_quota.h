@@ -57,8 +57,8 @@ void history_quota_destroy(struct history_quota *quota);
 void history_quota_advance(struct history_quota *quota, uint64_t now_ms);
 
 /*
- * Whether a validated request must be refused for now. A subscriber's request to lock a number or
- * cancel a port is never refused.
+ * Whether a validated request must be refused for now. A subscriber's request to lock a number, or
+ * to cancel an order or a port code, is never refused.
  * @param disk_free in bytes.
  */
 bool history_quota_throttles(const struct history_quota *quota, const struct request *request,

@@ -21,9 +21,8 @@ struct membership_state {
 	unsigned n_removed_by;
 	uint64_t wall_ms;      /* wall clock minus monotonic, at the last update */
 	uint64_t missing_slot; /* the leader's slot that we lacked at the last update, or 0 */
-	/*
-	 * We have caught up, and since then no slot has stayed missing from one update to the next.
-	 */
+	/* We have caught up. Since then every update has found a leader, and no slot has stayed
+	 * missing from one update to the next. */
 	bool is_keeping_up;
 	enum engine_membership_state now;
 };

@@ -14,7 +14,7 @@
 enum {
 	HYSTERESIS_DIVISOR = 8,   /* hysteresis: see monitor_is_low */
 	STORE_WRITES = 2,         /* the store writes each byte twice: log and pages */
-	IMAGE_SPARE_DIVISOR = 10, /* this fraction of the image should be free */
+	IMAGE_SPARE_DIVISOR = 10, /* a tenth of the image should be free */
 	LEADERLESS_CHECKS = 5,    /* longer than an election */
 	AGAIN_MS = 60000,         /* log interval while writes fail */
 };
@@ -187,8 +187,8 @@ monitor_check(struct monitor *monitor, bool is_member)
 	    monitor->clock_guard, consensus_others_agree(consensus), monitor->machine->at.time_ms);
 	monitor->clock = clock_guard_state(monitor->clock_guard);
 	check_clocks(monitor);
-	/* A lower slot would mean that a proposal was abandoned, which we cannot know without a
-	 * leader. In that case keep the samples that we have. */
+	/* Noting a lower slot than before says that a proposal was abandoned. Only a leader can
+	 * tell us that, so without one, keep the samples of later slots. */
 	uint64_t slot = consensus_last_slot(consensus);
 	if (consensus_leader(consensus) != 0 ||
 	    lag_age_ms(&monitor->lag, slot, clock_mono_ms()) == 0)

@@ -34,7 +34,7 @@
 #include <unistd.h>
 
 enum {
-	/* A start waits this long for the changes since the last save. */
+	/* A start waits at most this long for the changes since the last save. */
 	FIRST_ROUND_MS = 2000,
 	/* If all primaries have older serials, that is logged after this long without contact. */
 	BEHIND_MS = 10 * 1000,

@@ -17,8 +17,8 @@ struct chain {
 	bool has_secrets;
 	bool has_key;
 	bool has_wrong_secrets;
-	/* A slot changed `renewed` or `wrapped` while the backup was made, so the two may not
-	 * match. */
+	/* A slot changed a name at or below secrets_owner while the backup was made, so `renewed`
+	 * and `wrapped` may not match. */
 	bool is_torn;
 	struct node renewed;
 	struct node wrapped;

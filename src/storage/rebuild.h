@@ -36,7 +36,7 @@ struct rebuild {
 	uint64_t low_disk_bytes;       /* below this, delete the ballast */
 	/* Reports the current step, for the log. */
 	void (*progress)(void *arg, const char *what);
-	/* Called if the store fails. It must not return. */
+	/* Called if the store fails during the start. It must not return. */
 	void (*fatal)(void *arg, const char *why);
 	void *arg;                     /* passed to both callbacks */
 	struct corruption *corruption; /* out */

@@ -39,7 +39,7 @@ struct work_queue {
 	unsigned n_running;
 	unsigned width;
 	unsigned account_width;
-	/* Both are virtual times. `now` is the start of the most recently started job. `served`
+	/* Both are virtual times. `now` is the highest `start` of any job that has begun. `served`
 	 * advances by the time that an account's jobs take, and the account's next turn starts
 	 * no earlier. */
 	uint64_t now;

@@ -87,9 +87,9 @@ axfr_fill(struct axfr *axfr, struct pack *pack)
 		bool is_whole = axfr->n_sent == 0;
 		bool is_written =
 		    is_whole && pack_rrset(pack, owner_blob(&axfr->walk.owner), &axfr->rrset);
-		/* If the RRset does not fit, end the message, unless it has only one record. That
-		 * could be the SOA, which alone would tell an IXFR client that nothing has
-		 * changed. */
+		/* If the RRset does not fit, end the message, provided that the message has more
+		 * than one record. A single record could be the SOA, which alone would tell an IXFR
+		 * client that nothing has changed. */
 		if (!is_written && pack->n_records > 1 && is_whole)
 			return FILL_FULL;
 		if (!is_written && !put_one_by_one(axfr, pack))

@@ -14,7 +14,8 @@
 enum {
 	INDEX_ROWS_MAX = 4096,     /* a busier prefix leaves little to skip */
 	CARRIER_SLOTS_MAX = 65536, /* a busier carrier leaves little to skip */
-	SKIP_MIN = 4, /* skip only gaps of more slots; nearer ones probably share a row */
+	/* Skip only gaps of more than this many slots. Nearer slots probably share a row. */
+	SKIP_MIN = 4,
 };
 
 struct recount {

@@ -393,7 +393,7 @@ static const char boot_path[] = "/proc/sys/kernel/random/boot_id";
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const struct store *holder;
 static int holder_fd;
-static unsigned n_writes; /* page writes in progress */
+static unsigned n_writes; /* writes of up to STORE_PAGE bytes that are in progress */
 
 static char *
 path_of(char out[PATH_CAP], const struct store *store, const char *name)
