@@ -311,8 +311,9 @@ bool http_is_caller_valid(const struct http_call *call, const struct keyring *ke
 void http_revocation_watch(struct http_exchange *exchange);
 void http_revocation_forget(struct http_exchange *exchange);
 
-/* Check the credentials again, unless the call may have changed something.
- * @return false: the call is refused, in place of any earlier answer. */
+/* Check a call's credentials again. The check is skipped if the call is not watched, if it has a
+ * stream, or if it is not a GET and has already run, and so may have changed something.
+ * @return false if the credentials have ended. A 401 has then replaced any prepared answer. */
 bool http_revocation_check(struct http_exchange *exchange);
 
 /* Refuse a call whose credentials have ended. On the call's own thread. */

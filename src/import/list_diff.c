@@ -271,8 +271,11 @@ note_unlisted(struct merge *merge, const struct image_number *found, bool is_by_
 	}
 }
 
-/* Finish merge->unlisted: report a ported number, or collect a port back.
- * @param next the digits of the next name, if any. */
+/* Decide about the pending number merge->unlisted, if there is one. If it is ported, report that
+ * the file does not list it. If this registry has already ported it back to the carrier of its
+ * block, and the import has `take_over`, add it to diff->ports_back.
+ * @param next the digits of the next name; empty at the end. The same digits mean a block that may
+ * be the number's allocation, so whether the number is ported is then looked up again. */
 static void
 finish_unlisted(struct merge *merge, struct tn next)
 {

@@ -24,7 +24,7 @@ enum {
 
 /* The encoded records at a number's own private names. */
 struct etag_private {
-	struct blob whois; /* at N.w */
+	struct blob whois; /* at the whois name: the number's reversed digits, then the label w */
 	struct blob pin;   /* at pin_owner (model/pin.h) */
 };
 

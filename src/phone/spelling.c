@@ -42,8 +42,9 @@ begins_with(const char *text, const char *prefix)
 
 /* --- characters */
 
-/* What word processors and browsers put into numbers: runs of UTF-8 sequences
- * that differ in their last byte, and their meaning; 0: none. */
+/* Characters that word processors and browsers put into numbers. A row covers `n` consecutive
+ * characters from `first`, whose UTF-8 sequences differ only in the last byte. Each is replaced
+ * with `ascii`, or dropped if that is 0. */
 static const struct {
 	const char *first;
 	uint8_t n;

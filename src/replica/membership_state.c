@@ -67,8 +67,9 @@ membership_state_on_removed(struct membership_state *membership_state,
 	unsigned n_others = 0;
 	unsigned n_say = 0;
 
+	/* If the list is full, start over. The peers will report our removal again. */
 	if (membership_state->n_removed_by == PAXOS_PEERS_MAX)
-		membership_state->n_removed_by = 0; /* they will say it again */
+		membership_state->n_removed_by = 0;
 	if (!has_said_removed(membership_state, by))
 		membership_state->removed_by[membership_state->n_removed_by++] = by;
 	for (unsigned i = 0; i < members->n; i++) {

@@ -12,8 +12,9 @@
 /*
  * Find the full number that a shortened number followed before the request. That is the shortest
  * stored number that only adds zeros to it, unless a stored block lies between the two.
- * @param out NULL if the name is not shortened: it has records or is a block, its lengths are not
- * open, or the full number is not an assignment.
+ * @param out NULL if the name is not shortened. That is so if the name is not a number, has
+ * records, is delegated, or has lengths that are not open. It is also so if the full number does
+ * not exist, is not an assignment, is delegated, or has a CNAME.
  * @return as holder_find.
  */
 MUST_CHECK enum status shortened_find_full(

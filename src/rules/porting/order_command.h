@@ -1,16 +1,17 @@
 /*
- * Reads the step of a port order from a request. It consists of added TXT
- * records at _port.N, where N is a number of the order, or at _port.Z:
+ * Reads the step of a port order from a request. A step consists of TXT records that the request
+ * adds at _port.N, where N is a number of the order, or at _port directly below the zone's apex:
  *
- *	order          the other changes of the request are the order's port;
- *	               with due=TIME, activation=manual and reference=TEXT
- *	               and claimant=, claimant-account= and claimant-zip=
+ *	order          places an order for the port that the request's other changes describe;
+ *	               may come with due=TIME, activation=manual, reference=TEXT,
+ *	               claimant=, claimant-account= and claimant-zip=
  *	approve        needs id= if the order has several numbers
  *	reject=REASON
  *	cancel
  *	postpone=TIME
  *	activate
- *	tick           the leader's: apply the timers, and advance the uptime
+ *	tick           sent by the leader to apply the timers and to advance the uptime clock,
+ *	               which stands still during outages
  *	note=TEXT      with any step of a carrier or the authority
  *	id=ID          names the order, instead of N or in addition
  *
