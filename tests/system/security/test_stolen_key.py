@@ -24,7 +24,13 @@ WITHOUT_EVENT = re.compile(
 )
 
 # Calls that change nothing that registrars share, or only with the operator's rights
-NOT_FOR_THIEVES = {"/v1/parse", "/v1/lookups", "/v1/cancellation", "/v1/login"}
+NOT_FOR_THIEVES = {
+    "/v1/parse",
+    "/v1/lookups",
+    "/v1/imports/columns",
+    "/v1/cancellation",
+    "/v1/login",
+}
 
 
 def own(i):
