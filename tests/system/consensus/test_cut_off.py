@@ -21,7 +21,7 @@ ARGUMENTS = {"ocn": "1510", "prefix": "1201", "name": "ports", "command": "disab
 # The only routes that may change something without first making the registrar's data current.
 LOCAL = {
     "the leader decides": r"/v1/(numbers|transfers|port-codes|ports|cancellation)\b|/v1/login$",
-    "it changes nothing": r"/v1/(parse|lookups)$",
+    "it changes nothing": r"/v1/(parse|lookups|imports/columns)$",
     "it is about members, whom an outage may have to change": r"/v1/(members|leader|upgrade)\b",
     "it is about this registrar": r"/v1/(clock|scrub|reload|stop|backup|backup/last|certificate/reissue)(/accept)?$",
 }
