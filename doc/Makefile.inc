@@ -36,7 +36,7 @@ doc_gen_gen_SOURCES = \
 	doc/gen/number_events.c \
 	doc/gen/vocabulary.c
 doc_gen_gen_CPPFLAGS = $(AM_CPPFLAGS) -iquote $(srcdir)
-doc_gen_gen_LDADD = src/libconf.a src/libmodel.a src/libdns.a src/libbase.a
+doc_gen_gen_LDADD = src/libconf.a src/libmodel.a src/libdns.a src/libbase.a $(SODIUM_LIBS)
 noinst_PROGRAMS += doc/gen/embed
 doc_gen_embed_LDADD = $(JANSSON_LIBS) $(YAML_LIBS) $(ZLIB_LIBS)
 GENERATE = doc/gen/gen$(EXEEXT)

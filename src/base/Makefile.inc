@@ -10,6 +10,8 @@ src_libbase_a_SOURCES = \
 	src/base/compiler.h \
 	src/base/counter.c \
 	src/base/counter.h \
+	src/base/encoding.c \
+	src/base/encoding.h \
 	src/base/endpoint.c \
 	src/base/endpoint.h \
 	src/base/hash.h \

@@ -47,6 +47,10 @@ void *arena_copy(struct arena *arena, const void *data, size_t len)
 /* The same for a blob. */
 struct blob arena_copy_blob(struct arena *arena, struct blob blob);
 
+/* Make room for at least `n` items in a growing array that lives in the arena. The arguments are
+ * those of xgrow (base/xalloc.h). An outgrown array stays allocated until the arena is reset. */
+void *arena_grow(struct arena *arena, void *items, size_t *cap, size_t n, size_t item_len);
+
 /*
  * Make an empty arena for scratch data. Its user may reset or free it at any time. Otherwise it is
  * freed with the parent's allocations, so it cannot leak if an assertion fails (check_try).

@@ -38,6 +38,21 @@ blob_is(struct blob blob, const char *text)
 	return blob_equal(blob, blob_of_text(text));
 }
 
+static inline bool
+blob_begins_with(struct blob blob, const char *prefix)
+{
+	const size_t len = strlen(prefix);
+
+	return blob.len >= len && blob_is((struct blob){ blob.data, len }, prefix);
+}
+
+/* Whether a string begins with a prefix. Every string begins with "". */
+static inline bool
+text_begins_with(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
 /* Compare lexicographically; a prefix sorts first.
  * @return negative, 0 or positive. */
 static inline int

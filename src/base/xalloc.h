@@ -17,4 +17,16 @@ void *xcalloc(size_t n, size_t len) __attribute__((returns_nonnull));
 void *xmalloc(size_t len) __attribute__((returns_nonnull));
 void *xrealloc(void *old, size_t len) __attribute__((returns_nonnull));
 
+/*
+ * Make room for at least `n` items in a growing array. The capacity doubles when it runs out, so
+ * appending takes constant time on average:
+ *
+ *	list->rows = xgrow(list->rows, &list->cap, list->n + 1, sizeof *list->rows);
+ *	list->rows[list->n++] = row;
+ *
+ * @param cap in and out: the capacity, in items. Begin with NULL and 0.
+ * @return the array, which may have moved. New items are not zeroed.
+ */
+void *xgrow(void *items, size_t *cap, size_t n, size_t item_len);
+
 #endif

@@ -107,7 +107,7 @@ set_value(struct loader *loader, const struct option *option, const yaml_node_t 
 		    option_is_list(option->kind) ? "an address (IPv6 needs quotes)" :
 						   option_expected(option->kind),
 		    key, value);
-	else if (strncmp(tag, standard_tag, strlen(standard_tag)) != 0)
+	else if (!text_begins_with(tag, standard_tag))
 		diagnostic_print(&loader->diagnostics, location_of(value),
 		    "tags ('%.60s') are not supported", tag);
 	else if (strlen(text_of(value)) != value->data.scalar.length)

@@ -102,7 +102,7 @@ parse_quantity(uint64_t *out, const struct option *option, const struct unit *un
 static bool
 is_tiles_url(const char *text)
 {
-	if (strncmp(text, "https://", 8) != 0 && strncmp(text, "http://", 7) != 0)
+	if (!text_begins_with(text, "https://") && !text_begins_with(text, "http://"))
 		return false;
 	const char *host = strchr(text, '/') + 2;
 	const char *path = host + strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-:");
@@ -260,7 +260,7 @@ set_primary_tls(struct conf_primary_tls *tls, const char *word)
 	const size_t len = strlen(value);
 	struct dname name;
 
-	if (strncmp(word, "tls-port=", strlen("tls-port=")) == 0) {
+	if (text_begins_with(word, "tls-port=")) {
 		const unsigned long port = strtoul(value, NULL, 10);
 		if (tls->port != 0)
 			return "is a second tls-port";
@@ -269,8 +269,8 @@ set_primary_tls(struct conf_primary_tls *tls, const char *word)
 		tls->port = (uint16_t)port;
 		return NULL;
 	}
-	const bool is_pin = strncmp(word, "tls-pin=", strlen("tls-pin=")) == 0;
-	if (!is_pin && strncmp(word, "tls-name=", strlen("tls-name=")) != 0)
+	const bool is_pin = text_begins_with(word, "tls-pin=");
+	if (!is_pin && !text_begins_with(word, "tls-name="))
 		return "is unknown";
 	if (tls->pin[0] != '\0' || tls->name[0] != '\0')
 		return "is a second tls-pin or tls-name";

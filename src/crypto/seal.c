@@ -95,7 +95,7 @@ read_heading(const char **at)
 {
 	char *end = NULL;
 
-	if (strncmp(*at, heading, sizeof heading - 1) != 0)
+	if (!text_begins_with(*at, heading))
 		return 0;
 	const unsigned long format = strtoul(*at + sizeof heading - 1, &end, 10);
 	if (*end != '\n')

@@ -26,7 +26,7 @@ static bool
 is_sip_address(const char *cell, const struct dial_plan *plan)
 {
 	(void)plan;
-	return strncmp(cell, "sip:", 4) == 0 || strncmp(cell, "sips:", 5) == 0;
+	return text_begins_with(cell, "sip:") || text_begins_with(cell, "sips:");
 }
 
 /* Whether a cell is a SIP address with {number} in it. Any other SIP address may be a login or a

@@ -13,13 +13,7 @@
 void
 row_add(struct row *row, struct arena *arena, struct request_rr rr, struct position at)
 {
-	if (row->n == row->cap) {
-		const struct row_record *old = row->records;
-		row->cap = row->cap * 3 + 2;
-		row->records = arena_alloc(arena, row->cap * sizeof *old);
-		if (row->n > 0)
-			memcpy(row->records, old, row->n * sizeof *old);
-	}
+	row->records = arena_grow(arena, row->records, &row->cap, row->n + 1, sizeof *row->records);
 	rr.owner = row->name.len > 0 && blob_equal(rr.owner, row->name) ?
 	    row->name :
 	    arena_copy_blob(arena, rr.owner);

@@ -105,10 +105,7 @@ subject_index_clear(struct subject_index *index)
 void
 subject_index_add(struct subject_index *index, struct subject_entry entry)
 {
-	if (index->n == index->cap) {
-		index->cap = index->cap * 2 + 1024;
-		index->entries = xrealloc(index->entries, index->cap * sizeof *index->entries);
-	}
+	index->entries = xgrow(index->entries, &index->cap, index->n + 1, sizeof *index->entries);
 	index->entries[index->n++] = entry;
 }
 

@@ -73,7 +73,7 @@ value_name_of(const char *heading)
 const struct value_type *
 value_type_find(const char *name)
 {
-	if (strncmp(name, "x-", 2) == 0)
+	if (text_begins_with(name, "x-"))
 		name = "x-";
 	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
 		if (strcmp(t->name, name) == 0)

@@ -1,6 +1,7 @@
 /* `backup`, `backup verify` and `backup rekey`. */
 #include "e164ctl/backup_dir.h"
 
+#include "base/encoding.h"
 #include "base/sys/file.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
@@ -193,8 +194,7 @@ run_backup_rekey(const struct tool *tool)
 		status = envelope_key_create(key, path, &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
-	for (size_t i = 0; i < sizeof key; i++)
-		snprintf(hex + 2 * i, 3, "%02x", key[i]);
+	hex_format(hex, key, sizeof key);
 	status = rest_try(
 	    tool, NULL, "PUT", json_pack("{ss}", "public_key", hex), "/v1/backup/key", &reason);
 	if (status != OK) {

@@ -5,6 +5,7 @@
 #include "e164ctl/backup_dir.h"
 
 #include "base/check.h"
+#include "base/encoding.h"
 #include "base/sys/file.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
@@ -52,11 +53,9 @@ print_ds(FILE *out, const struct dname *zone, struct blob dnskey)
 	hash_sha256(&digest, hashed, zone->len + dnskey.len);
 	for (size_t i = 0; i < dnskey.len; i++)
 		tag += (uint32_t)dnskey.data[i] << (i % 2 == 0 ? 8 : 0);
-	fprintf(out, "DS %u %u 2 ", (unsigned)((tag + (tag >> 16)) & 0xffff),
-	    dnskey.data[ALGORITHM_AT]);
-	for (size_t i = 0; i < HASH_LEN; i++)
-		fprintf(out, "%02X", digest.bytes[i]);
-	putc('\n', out);
+	char hex[2 * HASH_LEN + 1];
+	fprintf(out, "DS %u %u 2 %s\n", (unsigned)((tag + (tag >> 16)) & 0xffff),
+	    dnskey.data[ALGORITHM_AT], hex_format_upper(hex, digest.bytes, HASH_LEN));
 }
 
 static void

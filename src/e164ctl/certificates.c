@@ -25,7 +25,7 @@ find_first(const char *text, const char *path, struct reason *reason)
 	if (begin == NULL)
 		return NULL;
 	const char *end = strchr(begin + strlen(BEGIN), '-');
-	if (end == NULL || strncmp(end, END, strlen(END)) != 0)
+	if (end == NULL || !text_begins_with(end, END))
 		return NULL;
 	if (strstr(end, BEGIN) != NULL)
 		fprintf(stderr, "e164ctl: %s: only its first certificate is used\n", path);

@@ -56,7 +56,7 @@ read_document(yaml_document_t *document, const char *home)
 			i++;
 		if (name == NULL || value == NULL || i == NAMES)
 			return key->start_mark.line + 1;
-		const bool is_in_home = strncmp(value, "~/", 2) == 0;
+		const bool is_in_home = text_begins_with(value, "~/");
 		snprintf(values[i], VALUE_MAX, "%s%s", is_in_home ? home : "", value + is_in_home);
 	}
 	return 0;

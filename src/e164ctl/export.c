@@ -8,6 +8,7 @@
  */
 #include "e164ctl/export.h"
 
+#include "base/encoding.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/rdata_text.h"
@@ -32,12 +33,6 @@ struct download {
 	uint64_t n_defaults;
 };
 
-static unsigned
-nibble(char c)
-{
-	return (unsigned)(c <= '9' ? c - '0' : c - 'a' + 10);
-}
-
 /* Print "NAME TTL IN TYPE16 \# 2 0161" as "NAME TTL IN TXT "a"". A line of any
  * other form is printed as it is. */
 static void
@@ -49,16 +44,15 @@ print_line(struct converter *converter, const char *line)
 	char *hex = NULL;
 
 	const uint16_t type = at == NULL ? 0 : (uint16_t)strtoul(at + 8, &hex, 10);
-	if (at == NULL || strncmp(hex, " \\# ", 4) != 0) {
+	if (at == NULL || !text_begins_with(hex, " \\# ")) {
 		puts(line);
 		return;
 	}
 	const size_t len = strtoul(hex + 4, &hex, 10);
 	const struct blob rdata = { converter->rdata, len };
 	hex += *hex == ' ';
-	const bool is_whole = len <= RDATA_MAX && strspn(hex, "0123456789abcdef") == 2 * len;
-	for (size_t i = 0; is_whole && i < len; i++, hex += 2)
-		converter->rdata[i] = (uint8_t)(nibble(hex[0]) << 4 | nibble(hex[1]));
+	const struct blob digits = { (const uint8_t *)hex, strcspn(hex, " ") };
+	const bool is_whole = len <= RDATA_MAX && hex_parse(converter->rdata, len, digits);
 	converter->n_records++;
 	if (!is_whole || rdata_check(type, rdata, &reason) != OK) {
 		puts(line);
@@ -66,7 +60,7 @@ print_line(struct converter *converter, const char *line)
 	}
 	(void)rdata_format(converter->text, type, rdata);
 	printf("%.*s IN %s %s%s\n", (int)(at - line), line, type_format(mnemonic, type),
-	    converter->text, hex);
+	    converter->text, hex + digits.len);
 }
 
 static bool

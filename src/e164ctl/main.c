@@ -88,9 +88,9 @@ run_here(struct tool *tool, const struct command *command)
 		source.settings[source.n_settings++] = setting;
 		/* Treat this like --state, and do not read the default file, which could lead to
 		 * another registrar's socket. */
-		if (strncmp(setting, "state=", strlen("state=")) == 0)
+		if (text_begins_with(setting, "state="))
 			is_default = false;
-		if (strncmp(setting, "listen.http=", strlen("listen.http=")) == 0)
+		if (text_begins_with(setting, "listen.http="))
 			has_http = true;
 	}
 	if (is_default)

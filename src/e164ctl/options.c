@@ -59,7 +59,7 @@ kind_in(const char *synopsis, const char *name, size_t len)
 		if (at[0] != ' ' || strchr("[-|", at[1]) != NULL)
 			return FLAG;
 		at += 1 + strcspn(at + 1, " ]");
-		return strncmp(at, " ...", 4) == 0 ? VALUES : VALUE;
+		return text_begins_with(at, " ...") ? VALUES : VALUE;
 	}
 	return UNKNOWN;
 }
@@ -81,7 +81,7 @@ bool
 tool_is_common_option(const char *word)
 {
 	word = long_form(word);
-	return strncmp(word, "--", 2) == 0 &&
+	return text_begins_with(word, "--") &&
 	    kind_in(common, word + 2, strlen(word + 2)) != UNKNOWN;
 }
 
@@ -125,7 +125,8 @@ tool_option_for(const struct tool *tool, struct tool_option *out, const char *pa
 void
 tool_set_option(struct tool *tool, const char *name, size_t len, const char *value)
 {
-	tool->options = xrealloc(tool->options, (tool->n_options + 1) * sizeof *tool->options);
+	tool->options =
+	    xgrow(tool->options, &tool->cap_options, tool->n_options + 1, sizeof *tool->options);
 	struct tool_option *option = &tool->options[tool->n_options++];
 	*option = option_named(name, len);
 	option->value = value;
@@ -194,7 +195,7 @@ read_option(struct tool *tool, int argc, char **argv)
 static bool
 is_sendable(const char *word)
 {
-	if (word[0] == '/' || strncmp(word, "./", 2) == 0)
+	if (word[0] == '/' || text_begins_with(word, "./"))
 		return true;
 	for (size_t left = strlen(word), n; left > 0; left -= n, word += n) {
 		if ((n = utf8_length((const uint8_t *)word, left)) == 0)

@@ -86,12 +86,13 @@ add_url(const struct tool *tool, const char *text)
 	size_t len = strlen(text);
 
 	if (strchr(text, '@') != NULL || rest->n_urls == SERVERS_MAX ||
-	    (has_scheme && strncmp(text, "http://", 7) != 0 && strncmp(text, "https://", 8) != 0) ||
+	    (has_scheme && !text_begins_with(text, "http://") &&
+		!text_begins_with(text, "https://")) ||
 	    curl_url_set(url, CURLUPART_URL, text, CURLU_DEFAULT_SCHEME) != 0 ||
 	    curl_url_get(url, CURLUPART_HOST, &host, 0) != 0) {
 		problem = "expected the URL of a registrar's API, such as https://r1.example:8443 "
 			  "or 127.0.0.1:8164";
-	} else if (strncmp(text, "http://", 7) == 0 && !is_loopback(host)) {
+	} else if (text_begins_with(text, "http://") && !is_loopback(host)) {
 		problem = "plain HTTP would expose keys and PINs: use https";
 	} else {
 		const bool is_plain = is_loopback(host) && tool_value(tool, "cacert") == NULL &&

@@ -158,7 +158,7 @@ print_value(const char *name, const char *value, const char *source)
 
 	/* a certificate has many lines */
 	layout_put(&line, STYLE_PLAIN, "%s",
-	    strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
+	    text_begins_with(value, "-----") ? "(PEM; --json has it)" : value);
 	layout_put(&line, STYLE_DIM, "%s", source);
 	layout_end(&line);
 }

@@ -48,6 +48,7 @@ struct tool {
 	size_t n_args;
 	struct tool_option *options;
 	size_t n_options;
+	size_t cap_options;
 	struct rest *rest; /* e164ctl/rest.h */
 };
 

@@ -142,7 +142,7 @@ is_acceptable(struct http_call *call, const char *type)
 	const char *list = http_header_list(call, "Accept");
 
 	return list == NULL || list[0] == '\0' ||
-	    strncmp(call->exchange->route->path, "/v1/", 4) != 0 ||
+	    !text_begins_with(call->exchange->route->path, "/v1/") ||
 	    !http_value_is(type, "application/json") ||
 	    find_preference(list, "application/json").weight > 0;
 }
@@ -156,7 +156,7 @@ http_next_etag(const char **list, struct blob *out)
 
 	if (*at == '\0')
 		return false;
-	if (strncmp(at, "W/", 2) == 0)
+	if (text_begins_with(at, "W/"))
 		at += 2;
 	const bool is_quoted = *at == '"';
 	at += is_quoted;

@@ -47,10 +47,7 @@ http_change_add(struct http_call *call, enum request_section section, struct req
 		call->change->is_too_large = true;
 		return;
 	}
-	if (records->n == records->cap) {
-		records->cap = records->cap == 0 ? 8 : 2 * records->cap;
-		records->rrs = xrealloc(records->rrs, records->cap * sizeof *records->rrs);
-	}
+	records->rrs = xgrow(records->rrs, &records->cap, records->n + 1, sizeof *records->rrs);
 	call->change->len += rr.owner.len + rr.rdata.len;
 	rr.owner = arena_copy_blob(arena, rr.owner);
 	if (rr.rdata.len > 0)

@@ -2,6 +2,7 @@
 #include "import/guard.h"
 
 #include "base/check.h"
+#include "base/encoding.h"
 #include "crypto/crypto.h"
 #include "csv/subject_index.h"
 
@@ -92,7 +93,7 @@ guard_allows(struct guard *guard, const char *confirmed, struct reason *why)
 static bool
 is_hexadecimal(const char *text)
 {
-	return text[strspn(text, "0123456789abcdef")] == '\0';
+	return hex_is_lower(blob_of_text(text));
 }
 
 bool

@@ -1,11 +1,11 @@
 /* Extracts, formats and parses action ids. */
 #include "model/action.h"
 
+#include "base/encoding.h"
+
 #include <string.h>
 
 enum { AT_ACTION = HASH_LEN - ACTION_LEN }; /* in the id of a request */
-
-static const char hex_digits[] = "0123456789abcdef";
 
 struct action
 action_of(const struct hash *id)
@@ -31,12 +31,7 @@ action_equal(const struct action *a, const struct action *b)
 char *
 action_format(char out[ACTION_TEXT], const struct action *action)
 {
-	for (size_t i = 0; i < ACTION_LEN; i++) {
-		out[2 * i] = hex_digits[action->bytes[i] >> 4];
-		out[2 * i + 1] = hex_digits[action->bytes[i] & 15];
-	}
-	out[ACTION_TEXT - 1] = '\0';
-	return out;
+	return hex_format(out, action->bytes, ACTION_LEN);
 }
 
 bool
@@ -44,14 +39,8 @@ action_parse(struct action *out, struct blob text)
 {
 	struct action action = { { 0 } };
 
-	if (text.len != ACTION_TEXT - 1)
+	if (!hex_is_lower(text) || !hex_parse(action.bytes, ACTION_LEN, text))
 		return false;
-	for (size_t i = 0; i < text.len; i++) {
-		const char *digit = memchr(hex_digits, text.data[i], 16);
-		if (digit == NULL)
-			return false;
-		action.bytes[i / 2] = (uint8_t)(action.bytes[i / 2] << 4 | (digit - hex_digits));
-	}
 	*out = action;
 	return true;
 }

@@ -4,6 +4,7 @@
  */
 #include "model/etag.h"
 
+#include "base/encoding.h"
 #include "base/quick_hash.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -44,9 +45,10 @@ add_records(uint64_t sum, struct blob rrsets, uint16_t type, struct blob *ocn)
 static void
 put_hex(char *out, uint64_t sum)
 {
-	for (unsigned i = 0; i < 16; i++)
-		out[i] = "0123456789abcdef"[sum >> (60 - 4 * i) & 0xf];
-	out[16] = '\0';
+	uint8_t bytes[8];
+
+	put_u64(bytes, sum);
+	hex_format(out, bytes, sizeof bytes);
 }
 
 char *

@@ -4,9 +4,9 @@
  */
 #include "model/key.h"
 
-#include "base/rfc3339.h"
 #include "base/arena.h"
 #include "base/check.h"
+#include "base/rfc3339.h"
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -445,17 +445,6 @@ search(const struct keyring *keyring, const struct dname *name, size_t *at)
 	return false;
 }
 
-static void
-grow(struct keyring *keyring, size_t capacity)
-{
-	struct keyring_key **keys = arena_alloc(&keyring->arena, capacity * sizeof *keys);
-
-	if (keyring->n > 0)
-		memcpy(keys, keyring->keys, keyring->n * sizeof *keys);
-	keyring->keys = keys;
-	keyring->capacity = capacity;
-}
-
 struct keyring *
 keyring_create(const struct mac_ops *mac, const struct keyring *from)
 {
@@ -466,7 +455,8 @@ keyring_create(const struct mac_ops *mac, const struct keyring *from)
 	keyring->arena = arena;
 	keyring->mac = mac;
 	size_t n = keyring_count(from);
-	grow(keyring, n + KEYRING_FIRST);
+	keyring->keys = arena_grow(
+	    &keyring->arena, NULL, &keyring->capacity, n + KEYRING_FIRST, sizeof *keyring->keys);
 	for (size_t i = 0; i < n; i++) {
 		struct keyring_key *key = arena_copy(&keyring->arena, from->keys[i], sizeof *key);
 		key->tsig.mac = mac->hold(key->tsig.mac);
@@ -500,8 +490,8 @@ keyring_put(struct keyring *keyring, const struct keyring_key *key)
 		keyring->keys[at] = copy;
 		return;
 	}
-	if (keyring->n == keyring->capacity)
-		grow(keyring, keyring->capacity * 2);
+	keyring->keys = arena_grow(&keyring->arena, keyring->keys, &keyring->capacity,
+	    keyring->n + 1, sizeof *keyring->keys);
 	memmove(
 	    &keyring->keys[at + 1], &keyring->keys[at], (keyring->n - at) * sizeof *keyring->keys);
 	keyring->keys[at] = copy;

@@ -4,6 +4,7 @@
  */
 #include "model/rdata_value.h"
 
+#include "base/encoding.h"
 #include "base/text.h"
 #include "model/certificate.h"
 
@@ -90,35 +91,12 @@ naptr_from_text(struct writer *out, const char *text)
 
 /* --- CERT */
 
-/* Decode base64 and white space, up to the first other character. */
-static const char *
-copy_base64(struct writer *out, const char *text)
-{
-	static const char letters[] =
-	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	unsigned bits = 0;
-	unsigned n_bits = 0;
-
-	for (;; text++) {
-		text += strspn(text, spaces);
-		const char *letter = memchr(letters, *text, sizeof letters - 1);
-		if (letter == NULL)
-			return text + strspn(text, "= \t\r\n");
-		bits = (bits & 0xff) << 6 | (unsigned)(letter - letters);
-		n_bits += 6;
-		if (n_bits >= 8) {
-			n_bits -= 8;
-			write_u8(out, (uint8_t)(bits >> n_bits));
-		}
-	}
-}
-
 const char *
 cert_from_text(struct writer *out, const char *text)
 {
 	static const char begin[] = "-----BEGIN CERTIFICATE-----";
 	static const char end[] = "-----END CERTIFICATE-----";
-	const bool is_url = strncmp(text, "https://", 8) == 0;
+	const bool is_url = text_begins_with(text, "https://");
 
 	write_u16(out, is_url ? CERT_IPKIX : CERT_PKIX);
 	write_u16(out, 0); /* key tag */
@@ -129,10 +107,18 @@ cert_from_text(struct writer *out, const char *text)
 		return *text == '\0' ? NULL : "a URL is printable ASCII without spaces";
 	}
 	text += strspn(text, spaces);
-	if (strncmp(text, begin, strlen(begin)) != 0)
+	if (!text_begins_with(text, begin))
 		return "expected a certificate in PEM, or an https URL";
-	text = copy_base64(out, text + strlen(begin));
-	if (strncmp(text, end, strlen(end)) != 0)
+	text += strlen(begin);
+	/* Some programs omit the padding, so it is skipped instead of checked. */
+	const char *padding = strpbrk(text, "=-");
+	if (padding == NULL)
+		return "the certificate is not valid PEM";
+	const struct blob base64 = { (const uint8_t *)text, (size_t)(padding - text) };
+	text = padding + strspn(padding, "= \t\r\n");
+	/* The caller reports a certificate that does not fit. */
+	const bool is_base64 = base64_parse(out, base64, BASE64_UNPADDED, spaces) || out->bad;
+	if (!is_base64 || !text_begins_with(text, end))
 		return "the certificate is not valid PEM";
 	text += strlen(end);
 	if (text[strspn(text, spaces)] != '\0')

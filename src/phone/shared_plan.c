@@ -2,6 +2,8 @@
  * those of Arcep's plan and of its list of allocations, MAJNUM. */
 #include "phone/shared_plan.h"
 
+#include "base/bytes.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -48,7 +50,7 @@ static const struct {
 static const char *
 find_prefix(const char *digits, const char *const *list)
 {
-	while (*list != NULL && strncmp(digits, *list, strlen(*list)) != 0)
+	while (*list != NULL && !text_begins_with(digits, *list))
 		list++;
 	return *list;
 }

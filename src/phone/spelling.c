@@ -34,12 +34,6 @@ refuse(struct reason *reason, const char *text)
 	return false;
 }
 
-static bool
-begins_with(const char *text, const char *prefix)
-{
-	return prefix[0] != '\0' && strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 /* --- characters */
 
 /* Characters that word processors and browsers put into numbers. A row covers `n` consecutive
@@ -104,9 +98,9 @@ make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)
 		len--;
 	buffer[len] = '\0';
 	char *plain = buffer + strspn(buffer, " '");
-	if (begins_with(plain, "sip:"))
+	if (text_begins_with(plain, "sip:"))
 		plain[strcspn(plain, "@")] = '\0';
-	else if (!begins_with(plain, "tel:"))
+	else if (!text_begins_with(plain, "tel:"))
 		return plain;
 	return plain + strlen("tel:");
 }
@@ -417,7 +411,7 @@ apply_rules(char out[PHONE_TEXT], const struct written *written, struct spelling
 		spelling->advice = ADVICE_COUNTRY;
 		return refuse(reason, "the registry has no country: write + and the country code");
 	}
-	if (begins_with(digits, country->code))
+	if (text_begins_with(digits, country->code))
 		return read_with_code(out, written, country, reason);
 	return read_dialed(out, written, country, reason);
 }
@@ -468,7 +462,7 @@ read_range(struct spelling *out, const char *text, const char *dots, const struc
 	if (strcmp(first, last) > 0)
 		return refuse(reason, "the range ends before it begins");
 	if (first[0] != last[0] ||
-	    (phone_country_of(&shared, first) && !begins_with(last, shared.code)))
+	    (phone_country_of(&shared, first) && !text_begins_with(last, shared.code)))
 		return refuse(reason, "the ends of the range have different country codes");
 	return true;
 }
@@ -540,8 +534,8 @@ check_trunk_zero(const struct dial_plan *plan, const char *digits, struct reason
 	if (country.trunk[0] != '0')
 		return true;
 	const size_t at = strlen(country.code);
-	if (!begins_with(digits + at, country.trunk) || find_entry(plan, digits).depth > at ||
-	    phone_is_valid(digits))
+	if (country.trunk[0] == '\0' || !text_begins_with(digits + at, country.trunk) ||
+	    find_entry(plan, digits).depth > at || phone_is_valid(digits))
 		return true;
 	reason_set(reason, "the trunk prefix %s does not follow a country code: write +%s%s",
 	    country.trunk, country.code, digits + at + strlen(country.trunk));

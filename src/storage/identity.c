@@ -5,6 +5,7 @@
 #include "storage/identity.h"
 
 #include "base/bytes.h"
+#include "base/encoding.h"
 #include "base/quick_hash.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
@@ -65,8 +66,7 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 	char cluster[CLUSTER_HEX_LEN + 1];
 	char digits[APEX_DIGITS_CAP];
 
-	for (size_t i = 0; i < PEER_CLUSTER_LEN; i++)
-		snprintf(cluster + 2 * i, 3, "%02x", identity->cluster[i]);
+	hex_format(cluster, identity->cluster, PEER_CLUSTER_LEN);
 	int len = snprintf(text, IDENTITY_CAP, "%s%d\nregistrar %s\nid %u\ncluster %s\nzone %s\n",
 	    identity_word, identity->version, identity->registrar, identity->id, cluster,
 	    dname_format(zone, sizeof zone, &identity->zone));
@@ -99,13 +99,7 @@ read_line(char **at, const char *word)
 static bool
 read_hex(uint8_t *out, size_t len, const char *text)
 {
-	if (strlen(text) != 2 * len || strspn(text, "0123456789abcdef") != 2 * len)
-		return false;
-	for (size_t i = 0; i < len; i++) {
-		char pair[3] = { text[2 * i], text[2 * i + 1], '\0' };
-		out[i] = (uint8_t)strtoul(pair, NULL, 16);
-	}
-	return true;
+	return hex_is_lower(blob_of_text(text)) && hex_parse(out, len, blob_of_text(text));
 }
 
 static bool

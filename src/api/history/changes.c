@@ -7,6 +7,7 @@
 #include "api/routes.h"
 
 #include "base/check.h"
+#include "base/encoding.h"
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/account.h"
@@ -188,11 +189,7 @@ describe_records(struct arena *arena, struct blob rrsets)
 	while (rrset_next(&rrsets, &rrset)) {
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			char *hex = arena_alloc(arena, 2 * rdata.len + 1);
-			for (size_t i = 0; i < 2 * rdata.len; i++)
-				hex[i] =
-				    "0123456789abcdef"[rdata.data[i / 2] >> (i % 2 == 0 ? 4 : 0) &
-					15];
-			hex[2 * rdata.len] = '\0';
+			hex_format(hex, rdata.data, rdata.len);
 			json_array_append_new(list,
 			    json_pack("{sI,si,ss}", "ttl", (json_int_t)rrset.ttl, "type",
 				rrset.type, "rdata", hex));

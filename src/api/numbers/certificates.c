@@ -6,6 +6,7 @@
 #include "api/numbers/certificates.h"
 
 #include "api/routes.h"
+#include "base/encoding.h"
 #include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
@@ -24,19 +25,15 @@
 char *
 certificate_pem(struct blob der)
 {
-	static const char alphabet[] =
-	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+	enum { LINE_BYTES = 48, LINE_TEXT = 65 }; /* RFC 7468 2: lines of 64 characters */
 	char *text = xmalloc(2 * der.len + 80);
 	char *end = stpcpy(text, "-----BEGIN CERTIFICATE-----");
 
-	for (size_t i = 0; i < der.len; i += 3) {
-		uint32_t group = 0;
-		for (size_t k = i; k < i + 3; k++)
-			group = group << 8 | (k < der.len ? der.data[k] : 0);
-		if (i % 48 == 0)
-			*end++ = '\n';
-		for (size_t k = 0; k < 4; k++)
-			*end++ = i + k > der.len ? '=' : alphabet[group >> (18 - 6 * k) & 63];
+	for (size_t at = 0; at < der.len; at += LINE_BYTES) {
+		const size_t len = der.len - at < LINE_BYTES ? der.len - at : LINE_BYTES;
+		*end++ = '\n';
+		base64_format(end, LINE_TEXT, (struct blob){ der.data + at, len }, BASE64_PADDED);
+		end += strlen(end);
 	}
 	strcpy(end, "\n-----END CERTIFICATE-----\n");
 	return text;
@@ -66,8 +63,7 @@ describe(json_t *list, struct arena *arena, struct blob rdata)
 	if (x509_read(&one, arena, rdata) != NULL)
 		return;
 	hash_sha256(&hash, one.der.data, one.der.len);
-	for (size_t i = 0; i < sizeof hash.bytes; i++)
-		snprintf(fingerprint + 2 * i, 3, "%02x", hash.bytes[i]);
+	hex_format(fingerprint, hash.bytes, sizeof hash.bytes);
 	json_t *scope = json_array();
 	for (size_t i = 0; i < one.n_scope; i++)
 		json_array_append_new(scope, describe_scope(&one.scope[i]));

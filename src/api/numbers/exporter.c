@@ -58,7 +58,7 @@ exporter_add_own_columns(struct exporter *exporter, struct blob rrsets)
 	{
 		const size_t len = strlen(name);
 		size_t i = exporter->n_columns - exporter->n_own_columns;
-		if (strncmp(name, "x-", 2) != 0 || name[len - 1] == ' ' ||
+		if (!text_begins_with(name, "x-") || name[len - 1] == ' ' ||
 		    !utf8_is_text((const uint8_t *)name, len) ||
 		    strchr(name, ';') != NULL) /* an import might take it for the separator */
 			continue;

@@ -278,7 +278,7 @@ number_private_json(struct blob whois)
 
 	json_object_foreach(values, name, value)
 	{
-		if (strncmp(name, "x-", 2) == 0)
+		if (text_begins_with(name, "x-"))
 			json_object_set(own, name, value);
 	}
 	values_keep_group(values, GROUP_PRIVATE);

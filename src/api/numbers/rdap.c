@@ -69,7 +69,7 @@ describe_status(struct blob rrsets)
 static json_t *
 describe_contact(const char *text)
 {
-	if (strncmp(text, "mailto:", 7) == 0)
+	if (text_begins_with(text, "mailto:"))
 		text += 7;
 	const char *property = "note";
 	if (strchr(text, '@') != NULL && strpbrk(text, " :") == NULL)

@@ -5,6 +5,7 @@
 #include "api/routes.h"
 
 #include "api/operations/status.h"
+#include "base/encoding.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "dns/rdata.h"
@@ -76,14 +77,11 @@ http_set_backup_key(struct http_call *call)
 
 	if (!http_unpack(call, "{ss}", "public_key", &hex))
 		return;
-	if (strlen(hex) != 2 * sizeof key ||
-	    strspn(hex, "0123456789abcdefABCDEF") != 2 * sizeof key) {
+	if (!hex_parse(key, sizeof key, blob_of_text(hex))) {
 		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/public_key",
 		    "expected %zu hexadecimal digits", 2 * sizeof key);
 		return;
 	}
-	for (size_t i = 0; i < sizeof key; i++)
-		(void)sscanf(hex + 2 * i, "%2hhx", &key[i]);
 	const struct request_rr changes[] = {
 		{ .owner = backup_key_owner, .type = TYPE_BACKUP_KEY, .rclass = CLASS_ANY },
 		backup_key_change(key),

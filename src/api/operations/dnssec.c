@@ -2,6 +2,7 @@
 #include "api/routes.h"
 
 #include "api/operations/status.h"
+#include "base/encoding.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "crypto/crypto.h"
@@ -63,8 +64,7 @@ set_keys(json_t *out, const struct signing *signing)
 		const struct signing_key *key = &signing->keys[i];
 		size_t len =
 		    (size_t)snprintf(ds, sizeof ds, "%u %d 2 ", key->tag, SIGNING_ALGORITHM);
-		for (size_t k = 0; k < sizeof key->digest; k++)
-			snprintf(ds + len + 2 * k, 3, "%02X", key->digest[k]);
+		hex_format_upper(ds + len, key->digest, sizeof key->digest);
 		json_t *item = json_pack("{si,ss,ss,sb,sb}", "tag", (int)key->tag, "state",
 		    key_state(signing, i), "ds", ds, "ds_ready", key->ready <= signing->clock,
 		    "ds_seen", key->seen != 0);

@@ -7,6 +7,7 @@
 #include "api/operations/checks.h"
 #include "api/operations/metrics.h"
 #include "api/routes.h"
+#include "base/encoding.h"
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "replica/clock_guard.h"
@@ -59,12 +60,10 @@ describe_state(const struct engine_status *now)
 	char hash[2 * HASH_LEN + 1];
 	char digest[4 * 16 + 1];
 
-	for (size_t i = 0; i < sizeof now->cluster; i++)
-		snprintf(cluster + 2 * i, 3, "%02x", now->cluster[i]);
+	hex_format(cluster, now->cluster, sizeof now->cluster);
 	for (size_t i = 0; i < 4; i++)
 		snprintf(digest + 16 * i, 17, "%016" PRIx64, now->digest.lane[i]);
-	for (size_t i = 0; i < HASH_LEN; i++)
-		snprintf(hash + 2 * i, 3, "%02x", now->hash.bytes[i]);
+	hex_format(hash, now->hash.bytes, HASH_LEN);
 	apex_digits(prefix + 1, &now->apex);
 	return json_pack("{ss,ss,ss,ss,ss,so,sb,sb,sb,sb,ss,so,ss,so,ss}", "registrar",
 	    now->registrar, "zone", dname_format(zone, sizeof zone, &now->apex), "prefix",

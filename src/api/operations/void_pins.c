@@ -41,10 +41,7 @@ struct pin_walk {
 static void
 append(struct secrets *list, struct secret secret)
 {
-	if (list->n == list->cap) {
-		list->cap = 2 * list->cap + 64;
-		list->all = xrealloc(list->all, list->cap * sizeof *list->all);
-	}
+	list->all = xgrow(list->all, &list->cap, list->n + 1, sizeof *list->all);
 	list->all[list->n++] = secret;
 }
 

@@ -18,12 +18,6 @@
 enum { VALUE_MAX = 200 }; /* bytes */
 
 static bool
-begins_with(const char *text, const char *start)
-{
-	return strncmp(text, start, strlen(start)) == 0;
-}
-
-static bool
 is_name(const char *text)
 {
 	return text[strspn(text, " ")] != '\0';
@@ -32,7 +26,7 @@ is_name(const char *text)
 static bool
 is_link(const char *text)
 {
-	return begins_with(text, "https://") || text[0] == '/';
+	return text_begins_with(text, "https://") || text[0] == '/';
 }
 
 /* Accept only a data URL that has the signature of PNG, because an SVG image could contain
@@ -43,7 +37,7 @@ is_logo(const char *text)
 	static const char base64[] =
 	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
 
-	if (!begins_with(text, PNG_URL "iVBORw0KGg"))
+	if (!text_begins_with(text, PNG_URL "iVBORw0KGg"))
 		return false;
 	text += strlen(PNG_URL);
 	return text[strspn(text, base64)] == '\0';

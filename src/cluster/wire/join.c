@@ -4,6 +4,7 @@
 #include "cluster/wire/join.h"
 
 #include "base/check.h"
+#include "base/encoding.h"
 #include "model/version.h"
 
 #include <stdbool.h>
@@ -16,51 +17,6 @@ enum {
 
 _Static_assert((INVITATION_MAX + 2) / 3 * 4 < INVITATION_TEXT, "base64");
 _Static_assert((int)JOIN_MAX <= (int)PEER_FIRST_MAX, "unknown senders may send it");
-
-/* --- base64url, RFC 4648 5 */
-
-static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
-static size_t
-base64_write(char *out, const uint8_t *data, size_t len)
-{
-	size_t n = 0;
-	uint32_t bits = 0;
-	unsigned n_bits = 0;
-
-	for (size_t i = 0; i < len; i++) {
-		bits = bits << 8 | data[i];
-		for (n_bits += 8; n_bits >= 6; n_bits -= 6)
-			out[n++] = digits[bits >> (n_bits - 6) & 63];
-	}
-	if (n_bits > 0)
-		out[n++] = digits[bits << (6 - n_bits) & 63];
-	return n;
-}
-
-/* @return number of bytes decoded, or 0 if text is not base64url or too
- * long. */
-static size_t
-base64_read(uint8_t *out, size_t cap, const char *text, size_t len)
-{
-	size_t n = 0;
-	uint32_t bits = 0;
-	unsigned n_bits = 0;
-
-	for (size_t i = 0; i < len; i++) {
-		const char *digit = memchr(digits, text[i], 64);
-		if (digit == NULL || n == cap)
-			return 0;
-		bits = bits << 6 | (uint32_t)(digit - digits);
-		n_bits += 6;
-		if (n_bits < 8)
-			continue;
-		n_bits -= 8;
-		out[n++] = (uint8_t)(bits >> n_bits);
-	}
-	/* The unused bits of the last digit must be 0. */
-	return n_bits < 6 && (bits & ((1u << n_bits) - 1)) == 0 ? n : 0;
-}
 
 /* --- invitations */
 
@@ -82,8 +38,8 @@ invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation
 	apex_digits(prefix, &invitation->zone);
 	write_bytes(&w, prefix, strlen(prefix));
 	ensure(!w.bad);
-	out[base64_write(out, bytes, writer_len(&w))] = '\0';
-	return out;
+	return base64_format(
+	    out, INVITATION_TEXT, (struct blob){ bytes, writer_len(&w) }, BASE64_URL);
 }
 
 static bool
@@ -133,9 +89,11 @@ invitation_parse(struct invitation *out, const char *text, struct reason *reason
 	size_t len = strlen(text);
 	while (len > 0 && strchr(space, text[len - 1]) != NULL)
 		len--;
-	size_t n = base64_read(bytes, sizeof bytes, text, len);
-	struct reader r = reader_make(bytes, n);
-	if (!read_invitation(&r, &invitation)) {
+	struct writer w = writer_make(bytes, sizeof bytes);
+	const bool is_base64 =
+	    base64_parse(&w, (struct blob){ (const uint8_t *)text, len }, BASE64_URL, NULL);
+	struct reader r = reader_make(bytes, writer_len(&w));
+	if (!is_base64 || !read_invitation(&r, &invitation)) {
 		reason_set(reason,
 		    "this is not a complete invitation: copy all that 'e164ctl member invite' "
 		    "printed");

@@ -11,6 +11,7 @@
  */
 #include "e164ctl/zonefile/rdata_text.h"
 
+#include "base/encoding.h"
 #include "dns/rdata.h"
 
 #include <ldns/ldns.h>
@@ -280,7 +281,7 @@ rdata_parse(uint8_t *out, size_t *out_len, uint16_t type, char *text, const stru
 
 	text += strspn(text, " \t");
 	enum status status;
-	if (strncmp(text, "\\# ", 3) == 0)
+	if (text_begins_with(text, "\\# "))
 		status = parse_generic(&w, text + 3, reason);
 	else
 		status = parse_fields(&w, type, text, origin, reason);
@@ -366,8 +367,8 @@ rdata_format(char *out, uint16_t type, struct blob rdata)
 	    (layout[strspn(layout, plain_letters)] == '\0' || reads_back(out, type, rdata)))
 		return len;
 	len = (size_t)snprintf(out, RDATA_TEXT_MAX, "\\# %zu", rdata.len);
-	for (size_t i = 0; i < rdata.len; i++)
-		len += (size_t)snprintf(
-		    out + len, RDATA_TEXT_MAX - len, "%s%02x", i == 0 ? " " : "", rdata.data[i]);
-	return len;
+	if (rdata.len > 0)
+		out[len++] = ' ';
+	hex_format(out + len, rdata.data, rdata.len);
+	return len + 2 * rdata.len;
 }

@@ -79,10 +79,7 @@ zone_gains_add(struct zone_gains *gains, const struct row_record *record)
 	if (fact.category == FACT_OTHER && gains->n > 0 &&
 	    gains->facts[gains->n - 1].key == fact.key)
 		return;
-	if (gains->n == gains->cap) {
-		gains->cap = 2 * gains->cap + 64;
-		gains->facts = xrealloc(gains->facts, gains->cap * sizeof fact);
-	}
+	gains->facts = xgrow(gains->facts, &gains->cap, gains->n + 1, sizeof *gains->facts);
 	gains->facts[gains->n++] = fact;
 	gains->has_wildcard |= subject.is_block;
 }

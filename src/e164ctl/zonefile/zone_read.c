@@ -143,7 +143,7 @@ include_path(char *out, size_t cap, const char *base, const char *path)
 	int dir_len = slash == NULL ? 0 : (int)(slash + 1 - base);
 
 	if (path[0] == '\0' || path[0] == '/' || strcmp(path, "..") == 0 ||
-	    strncmp(path, "../", 3) == 0 || strstr(path, "/../") != NULL)
+	    text_begins_with(path, "../") || strstr(path, "/../") != NULL)
 		return false;
 	int len = snprintf(out, cap, "%.*s%s", dir_len, base, path);
 	return len > 0 && (size_t)len < cap;

@@ -24,6 +24,7 @@ struct recount {
 	bool reads_all;  /* read all slots, not only those in `slots` */
 	uint64_t *slots; /* the slots still to be read, descending */
 	size_t n_slots;
+	size_t cap_slots;
 	bool has_skipped; /* the last read stopped before the end */
 };
 
@@ -31,11 +32,10 @@ static bool
 note_slot(void *arg, uint64_t slot)
 {
 	struct recount *recount = arg;
-	const size_t n = recount->n_slots++;
 
-	if ((n & (n - 1)) == 0)
-		recount->slots = xrealloc(recount->slots, (2 * n + 1) * sizeof slot);
-	recount->slots[n] = slot;
+	recount->slots =
+	    xgrow(recount->slots, &recount->cap_slots, recount->n_slots + 1, sizeof slot);
+	recount->slots[recount->n_slots++] = slot;
 	return true;
 }
 

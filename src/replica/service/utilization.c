@@ -59,8 +59,7 @@ insert_row(struct utilization_rows *rows, size_t at)
 {
 	const size_t n = rows->n++;
 
-	if ((n & (n - 1)) == 0)
-		rows->at = xrealloc(rows->at, (2 * n + 1) * sizeof *rows->at);
+	rows->at = xgrow(rows->at, &rows->cap, rows->n, sizeof *rows->at);
 	memmove(rows->at + at + 1, rows->at + at, (n - at) * sizeof *rows->at);
 	return memset(rows->at + at, 0, sizeof *rows->at);
 }

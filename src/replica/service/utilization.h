@@ -37,6 +37,7 @@ struct utilization_row {
 struct utilization_rows {
 	struct utilization_row *at;
 	size_t n;
+	size_t cap;
 };
 
 struct utilization_query {

@@ -215,7 +215,7 @@ is_database(const char *name)
 {
 	const char *dot = strrchr(name, '.');
 
-	return (dot != NULL && strcmp(dot, ".db") == 0) || strncmp(name, "log.", 4) == 0 ||
+	return (dot != NULL && strcmp(dot, ".db") == 0) || text_begins_with(name, "log.") ||
 	    strcmp(name, CIPHER_FILE) == 0;
 }
 

@@ -211,10 +211,8 @@ store_find_slots(struct store *store, const struct history_query *query)
 void
 batch_add_events(struct store *store, struct batch *batch, const struct history_entry *entry)
 {
-	if (batch->n_events == batch->cap_events) {
-		batch->cap_events = batch->cap_events == 0 ? 64 : batch->cap_events * 2;
-		batch->events = xrealloc(batch->events, batch->cap_events * sizeof *batch->events);
-	}
+	batch->events =
+	    xgrow(batch->events, &batch->cap_events, batch->n_events + 1, sizeof *batch->events);
 	const struct blob bytes = history_entry_encode(&batch->arena, entry);
 	batch->events[batch->n_events++] =
 	    (struct history_encoded){ entry->slot, entry->at, bytes };

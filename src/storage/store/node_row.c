@@ -131,13 +131,8 @@ void
 node_entries_add(
     struct node_entries *entries, struct arena *arena, struct blob owner, struct blob value)
 {
-	if (entries->n == entries->cap) {
-		const struct node_entry *old = entries->at;
-		entries->cap = 2 * entries->cap + 32;
-		entries->at = arena_alloc(arena, entries->cap * sizeof *old);
-		if (entries->n > 0)
-			memcpy(entries->at, old, entries->n * sizeof *old);
-	}
+	entries->at =
+	    arena_grow(arena, entries->at, &entries->cap, entries->n + 1, sizeof *entries->at);
 	entries->at[entries->n++] = (struct node_entry){ owner, value };
 }
 

@@ -105,6 +105,28 @@ arena_alloc__with_asan__only_its_bytes_are_valid(void **state)
 	arena_fini(&arena);
 }
 
+static void
+arena_grow__appending__keeps_the_items_and_rarely_moves(void **state)
+{
+	struct arena arena;
+	size_t *items = NULL;
+	size_t cap = 0;
+	unsigned n_moves = 0;
+
+	(void)state;
+	arena_init(&arena);
+	for (size_t n = 0; n < 1024; n++) {
+		size_t *before = items;
+		items = arena_grow(&arena, items, &cap, n + 1, sizeof *items);
+		n_moves += items != before;
+		items[n] = n;
+	}
+	for (size_t n = 0; n < 1024; n++)
+		assert_int_equal(items[n], n);
+	assert_int_equal(n_moves, 11);
+	arena_fini(&arena);
+}
+
 int
 main(void)
 {
@@ -113,6 +135,7 @@ main(void)
 		cmocka_unit_test(arena_reset__used_memory__zero_again),
 		cmocka_unit_test(arena_alloc__larger_than_chunk__whole),
 		cmocka_unit_test(arena_rewind__later_allocations__released),
+		cmocka_unit_test(arena_grow__appending__keeps_the_items_and_rarely_moves),
 		cmocka_unit_test(arena_alloc__with_asan__only_its_bytes_are_valid),
 	};
 

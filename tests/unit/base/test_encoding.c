@@ -1,0 +1,90 @@
+/* Hexadecimal and base64 text. */
+#include "unit/unit.h"
+
+#include "base/encoding.h"
+
+static void
+hex_format__bytes__two_digits_each(void **state)
+{
+	static const uint8_t bytes[] = { 0x00, 0x9a, 0xff };
+	char text[2 * sizeof bytes + 1];
+
+	(void)state;
+	assert_string_equal(hex_format(text, bytes, sizeof bytes), "009aff");
+	assert_string_equal(hex_format_upper(text, bytes, sizeof bytes), "009AFF");
+	assert_string_equal(hex_format(text, bytes, 0), "");
+}
+
+static void
+hex_parse__anything_but_the_exact_digits__refused(void **state)
+{
+	static const char *const bad[] = { "", "9a", "9af", "9aff0", "9aff00", "9afg", "9a f",
+		"0x9a", "9a\xe1\xe1" };
+	uint8_t bytes[2];
+
+	(void)state;
+	assert_true(hex_parse(bytes, sizeof bytes, blob_of_text("9aFf")));
+	assert_memory_equal(bytes, "\x9a\xff", 2);
+	assert_true(hex_is_lower(blob_of_text("09af")));
+	assert_false(hex_is_lower(blob_of_text("09aF")));
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
+		assert_false(hex_parse(bytes, sizeof bytes, blob_of_text(bad[i])));
+}
+
+static void
+base64_format__each_variant__its_alphabet_and_padding(void **state)
+{
+	const struct blob bytes = blob_of_text("\xfb\xff");
+	char text[5];
+
+	(void)state;
+	assert_string_equal(base64_format(text, sizeof text, bytes, BASE64_PADDED), "+/8=");
+	assert_string_equal(base64_format(text, sizeof text, bytes, BASE64_UNPADDED), "+/8");
+	assert_string_equal(base64_format(text, sizeof text, bytes, BASE64_URL), "-_8");
+}
+
+/* Bytes have one spelling only: no other alphabet, no padding, and no stray bits at the end. */
+static void
+base64_parse__another_spelling__refused(void **state)
+{
+	static const char *const bad[] = { "+/8", "-_8=", "-_9", "-", "-_ 8", "-\303w" };
+	uint8_t bytes[8];
+
+	(void)state;
+	struct writer w = writer_make(bytes, sizeof bytes);
+	assert_true(base64_parse(&w, blob_of_text("-_\n8\n"), BASE64_URL, "\n"));
+	assert_int_equal(writer_len(&w), 2);
+	assert_memory_equal(bytes, "\xfb\xff", 2);
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+		w = writer_make(bytes, sizeof bytes);
+		assert_false(base64_parse(&w, blob_of_text(bad[i]), BASE64_URL, NULL));
+		assert_false(w.bad);
+	}
+}
+
+static void
+base64_parse__one_byte_too_many__writer_is_bad(void **state)
+{
+	uint8_t bytes[4];
+
+	(void)state;
+	struct writer w = writer_make(bytes, sizeof bytes);
+	assert_true(base64_parse(&w, blob_of_text("AAAAAA"), BASE64_URL, NULL));
+	w = writer_make(bytes, sizeof bytes);
+	assert_false(base64_parse(&w, blob_of_text("AAAAAAA"), BASE64_URL, NULL));
+	assert_true(w.bad);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(hex_format__bytes__two_digits_each),
+		cmocka_unit_test(hex_parse__anything_but_the_exact_digits__refused),
+		cmocka_unit_test(base64_format__each_variant__its_alphabet_and_padding),
+		cmocka_unit_test(base64_parse__another_spelling__refused),
+		cmocka_unit_test(base64_parse__one_byte_too_many__writer_is_bad),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
