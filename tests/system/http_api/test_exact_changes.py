@@ -29,16 +29,6 @@ def routes():
         yield method, path, parameters, body
 
 
-def client_values():
-    """The members that x- stands for."""
-    text = pathlib.Path(fixture.Options.top, "src/model/attribute.def").read_text()
-    return {
-        row.split('"')[1]
-        for row in re.split(r"\n(?=[A-Z_]+\()", text)[1:]
-        if "CLIENT_VALUE" in row or row.startswith("RECORD_VALUE")
-    }
-
-
 class Contract(unittest.TestCase):
     def test_routes_have_the_parameters_of_the_contract(self):
         for method, path, parameters, _ in routes():
@@ -73,7 +63,8 @@ class Contract(unittest.TestCase):
                     continue
                 writable, _, read_only = (set(part.split()) for part in body.partition("|"))
                 if "x-" in writable:
-                    writable |= client_values()
+                    writable |= fixture.client_values(False) | fixture.client_values(True)
+                    writable |= {"x-", "inherit"}
                 members = resolved(content["application/json"]["schema"])["properties"]
                 self.assertEqual(
                     writable - {"x-"},
