@@ -1,5 +1,5 @@
-/* Numbers the accounts, and finds the record that says whose quota a name
- * counts against. */
+/* Computes the numbers that identify accounts, and finds the carrier whose quota a name counts
+ * against. */
 #include "model/account.h"
 
 #include "base/quick_hash.h"
@@ -107,7 +107,7 @@ struct blob
 account_hide(struct blob rrsets)
 {
 	struct blob rest = rrsets;
-	size_t len = 0; /* of the preceding RRsets */
+	size_t len = 0;
 	struct rrset rrset;
 
 	while (rrset_next(&rest, &rrset)) {

@@ -10,8 +10,8 @@
  *
  *	0 n  OCN
  *
- * Other private names that hold a carrier's records include its ocn= attribute.
- * Any thread may call these functions.
+ * Other private names need no account record, because the ocn= attribute among their records names
+ * the account. Any thread may call these functions.
  */
 #ifndef MODEL_ACCOUNT_H
 #define MODEL_ACCOUNT_H
@@ -29,9 +29,10 @@ struct request;
 enum {
 	/* The authority, the operator and the registrars. This account has no quota. */
 	ACCOUNT_AUTHORITY = 0,
-	/* Clients that cannot be told apart. */
+	/* The shared account of all clients that cannot be told apart. */
 	ACCOUNT_ANONYMOUS = 1,
-	/* Senders of UPDATEs whose signatures are out of date. */
+	/* The shared account of all UPDATEs whose signing time is out of range. Such a message may
+	 * be a replay, so it is not charged to its key. */
 	ACCOUNT_STALE = 2,
 };
 
@@ -52,8 +53,9 @@ uint64_t account_of_key(const struct keyring_key *key);
 /* The account of the sender of a request; ACCOUNT_ANONYMOUS without a key. */
 uint64_t account_of_actor(const struct actor *actor);
 
-/* Like account_of_actor, but a request without a key is charged to the subscriber if it has the
- * correct PIN or comes from a cancel link. */
+/* The account of the sender of a request. A request without a key is charged to the number's
+ * subscriber if it has the correct PIN, or comes from a link for canceling a port. Otherwise it is
+ * charged to ACCOUNT_ANONYMOUS. */
 uint64_t account_of_request(const struct request *request);
 
 /* Whether an account is that of a subscriber. */

@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-enum { AT_ACTION = HASH_LEN - ACTION_LEN }; /* in the id of a request */
+/* The offset of the action id within the id of a request. */
+enum { AT_ACTION = HASH_LEN - ACTION_LEN };
 
 struct action
 action_of(const struct hash *id)

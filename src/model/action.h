@@ -1,7 +1,7 @@
 /*
  * An action is what a user does and may want to undo: one request, or all the requests of an import
- * or an undo. The action id is part of the id of each of these requests. It thus reaches the
- * transaction and the history without needing a field of its own. A request id has this layout:
+ * or an undo. The action id is part of the id of each of these requests. The action id thus reaches
+ * the transaction and the history without needing a field of its own. A request id has this layout:
  *
  *	 0 12  identifies the request in the reply cache
  *	12  8  unused

@@ -1,9 +1,9 @@
 /*
- * Advice to repeat a refused call with another parameter. Each channel spells a parameter in its
- * own way: `take_over` in the API is --take-over in e164ctl, and a check box in the console. The
- * text of an error therefore names no parameter. The advice is sent beside the text, and each
- * client words it as "to PURPOSE, use OPTION". A client that has no such option leaves the advice
- * out.
+ * An error may come with advice to repeat the call with an additional parameter. Each interface
+ * spells a parameter in its own way: `take_over` in the API is --take-over in e164ctl, and a check
+ * box in the console. The text of an error therefore names no parameter. The advice is sent beside
+ * the text, and each client words it as "to PURPOSE, use OPTION". A client that has no such option
+ * leaves the advice out.
  *
  * Any thread may call these functions.
  */
@@ -29,7 +29,8 @@ enum advice {
 /* Return the API parameter that is advised, such as "take_over". @param advice not ADVICE_NONE. */
 const char *advice_parameter(enum advice advice);
 
-/* Return what that parameter achieves, such as "do it anyway". @param advice not ADVICE_NONE. */
+/* Return what the advised parameter achieves, such as "do it anyway".
+ * @param advice not ADVICE_NONE. */
 const char *advice_purpose(enum advice advice);
 
 #endif

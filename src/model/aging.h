@@ -1,7 +1,7 @@
 /*
- * A released number or block ages for some days before it can be allocated
- * again (rules/numbering/aging_rule.h). The zone publishes the end date, and a private
- * name (model/scope.h) preserves the old records:
+ * A released number or block ages: it is held back for some days before it can be allocated again
+ * (rules/numbering/aging_rule.h). The zone publishes the end date at the number's own name, N. A
+ * private name (model/scope.h), called the aging entry, preserves the old records:
  *
  *	N                                       TXT "aging-until=2027-02-18"
  *	12015550123.2027-02-18._aging._registry records of N, with its last ocn=
@@ -23,7 +23,7 @@ extern const struct blob aging_subtree;
 /*
  * Build the private name of an aging entry.
  * @param subject owner of the number or block.
- * @param date a valid date.
+ * @param date the day on which the aging ends; it must be a valid date.
  */
 void aging_owner(struct owner *out, struct blob subject, struct blob date);
 

@@ -18,10 +18,10 @@ enum {
 
 extern const struct blob backup_key_owner;
 
-/* Make the change that adds a key. @param key the result points to it. */
+/* Make the change that adds a key. The result points to `key`, which is not copied. */
 struct request_rr backup_key_change(const uint8_t key[BACKUP_KEY_LEN]);
 
-/* Find the key in the records at backup_key_owner. @return NULL: none. */
+/* Return the key in the records at backup_key_owner, or NULL if there is none. */
 const uint8_t *backup_key_read(struct blob rrsets);
 
 #endif

@@ -1,4 +1,5 @@
-/* Recognizes backups. The record of `backup_route` differs from that of `route` only in rank. */
+/* Recognizes backup routes. The NAPTR record of `backup_route` differs from that of `route` only in
+ * its rank, that is, its order and preference. */
 #include "model/backup_route.h"
 
 #include "dns/name.h"

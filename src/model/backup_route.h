@@ -1,7 +1,8 @@
 /*
  * A backup is a NAPTR record for SIP that ranks after a name's route, so callers fail over to it.
  * The usual backup is the value `backup_route`, which is a template (route_template.h) with order
- * 100 and preference 20. Any thread may call these functions.
+ * 100 and preference 20. A record's rank is its order and preference as one number, and callers try
+ * the lowest rank first. Any thread may call these functions.
  */
 #ifndef MODEL_BACKUP_ROUTE_H
 #define MODEL_BACKUP_ROUTE_H
@@ -22,14 +23,14 @@ const char *ranked_route_encode(struct writer *out, uint32_t rank, struct blob t
  */
 size_t rank_read(uint32_t *out, struct blob text);
 
-/* Get the value of `backup_route` that gives exactly this NAPTR record.
- * @return false: there is none. */
+/* Find the value of `backup_route` that is stored as exactly this NAPTR record.
+ * @return false if no value is stored like that. */
 bool backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
 /*
  * Whether two valid NAPTR records could both be the value `route`, or both be `backup_route`. This
- * happens when an imported zone shares calls between two servers. The last such record in the RRset
- * then counts as that value, and the others as elements of `naptr`.
+ * happens when an imported zone shares calls between two servers. The last of the competing records
+ * in the RRset then counts as that value. The API shows the others in the list `naptr`.
  */
 bool routes_compete(struct blob a, struct blob b);
 
@@ -44,7 +45,8 @@ bool sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata);
  * as `backup_route`, or as an element of `naptr`. */
 bool record_is_backup(uint16_t type, struct blob rdata);
 
-/* The rdata of the call route that callers try first, whatever its service; or empty.
+/* Return the rdata of the NAPTR record for calls that has the lowest rank, whether it is for SIP or
+ * another protocol. The result is empty if there is none.
  * @param rrsets encoded as in model/rrset.h. */
 struct blob call_route_first(struct blob rrsets);
 

@@ -1,6 +1,6 @@
 /*
- * The request that bootstraps a zone. `e164ctl init` builds it, and the rules
- * validate it like any later request. It creates:
+ * The request that bootstraps a zone. `e164ctl init` builds it, and the rules validate it like any
+ * later request. It creates these records, where Z is the zone's apex:
  *
  *	Z          SOA (MNAME update.Z), NS of all servers
  *	<server>   A, AAAA, if the name is in the zone
@@ -32,7 +32,7 @@ enum {
 	ZONE_RETRY_S = 900,
 	ZONE_EXPIRE_S = 604800, /* A registrar stops answering after 7 days without a quorum. */
 	ZONE_MINIMUM_S = 300,
-	ZONE_TTL_S = 3600, /* of name servers and their addresses */
+	ZONE_TTL_S = 3600, /* the TTL of the NS records and the servers' addresses */
 	BOOTSTRAP_SERVER_RRS = 4,
 };
 
@@ -44,23 +44,26 @@ struct bootstrap_server {
 
 struct bootstrap {
 	const struct dname *apex;
-	uint32_t serial; /* of the first version, not 0 */
+	/* The zone's first SOA serial. It must not be 0. */
+	uint32_t serial;
 	const struct bootstrap_server *servers;
-	size_t n_servers;             /* at least one */
-	const struct dname *key_name; /* of the authority's key */
-	struct key_record key;        /* set algorithm, made_ms and sealed */
-	const char *registrar;        /* name */
+	size_t n_servers; /* at least one */
+	/* The name and record of the authority's key. The caller sets the record's fields
+	 * algorithm, made_ms and sealed. */
+	const struct dname *key_name;
+	struct key_record key;
+	const char *registrar; /* the name of the first registrar */
 	/* The record of the first registrar. The caller sets its id, key and peer address. Its name
 	 * server will be servers[0]. */
 	struct registrar_record member;
 	uint8_t backup_key[BACKUP_KEY_LEN];
-	char country[COUNTRY_TEXT]; /* "": none */
+	char country[COUNTRY_TEXT]; /* "" if the registry has no country */
 };
 
 /*
- * Build the records of a name server, in this order: NS at the apex and at w;
- * its address at its own name, if that is in the zone; and last, its
- * address at update.
+ * Build the records of a name server, in this order: an NS record at the apex, and one at w.Z; the
+ * server's address at its own name, if that name is in the zone; and its address at update.Z. Z is
+ * the zone's apex.
  * @param out rdata is allocated in arena.
  * @return the number of records.
  */

@@ -75,7 +75,7 @@ calendar_elapsed_ms(const struct calendar *calendar, uint64_t start_ms, uint64_t
 	    (uint64_t)((int64_t)start_ms + calendar->utc_offset_minutes * 60 * 1000);
 	uint64_t at_ms = local_ms;
 
-	require(calendar->days_off < WHOLE_WEEK); /* so the loop ends */
+	require(calendar->days_off < WHOLE_WEEK); /* without a working day, the loop is endless */
 	while (working_ms > 0) {
 		uint64_t step_ms = DAY_MS - at_ms % DAY_MS;
 		if (is_working_day(calendar, at_ms / DAY_MS)) {

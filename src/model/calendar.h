@@ -1,8 +1,8 @@
 /*
- * A pool's calendar says which days do not count towards a consent period, because porting laws
- * count working days. The calendar has a fixed offset from UTC instead of a time zone, because all
- * registrars must compute the same deadline, whatever their time zone database. Any thread may call
- * these functions.
+ * The consent period is the time that a losing carrier has to answer a port order. Porting laws
+ * count it in working days, so a pool's calendar says which days do not count. The calendar has a
+ * fixed offset from UTC instead of a time zone, because all registrars must compute the same
+ * deadline, whatever their time zone database. Any thread may call these functions.
  */
 #ifndef MODEL_CALENDAR_H
 #define MODEL_CALENDAR_H
@@ -31,11 +31,13 @@ bool calendar_read_days_off(unsigned *days_off, struct blob value);
 /* Whether a value of holidays= is valid: a date, or "none". */
 bool calendar_holiday_is_valid(struct blob value);
 
-/* Add a value of holidays=. Anything but a date adds nothing. */
+/* Add a value of holidays= to the calendar. A value that is not a date, such as "none", is
+ * ignored. */
 void calendar_add_holiday(struct calendar *calendar, struct blob value);
 
 /*
- * Find how much time elapses until working_ms have passed on working days.
+ * Return how much time elapses from start_ms until working_ms have passed on working days. For
+ * example, with Saturday and Sunday off, 24 working hours from Friday noon take 72 hours.
  * @param start_ms since 1970, in UTC.
  */
 uint64_t calendar_elapsed_ms(

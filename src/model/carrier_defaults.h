@@ -14,15 +14,18 @@
 
 #include <stdbool.h>
 
-enum { DEFAULT_CHANGES_LEN = 64 }; /* bytes of the record in rules/access/default_rule.h */
+/* The length in bytes of the record that notes when a carrier last changed its defaults
+ * (rules/access/default_rule.h). */
+enum { DEFAULT_CHANGES_LEN = 64 };
 
-/* A length of 0 means that there is none. The image stores this struct, so it
- * has no pointers. */
+/* If the carrier lacks a default, its length here is 0. This struct has no pointers, because it is
+ * stored in the in-memory zone (the image). */
 struct carrier_defaults {
 	uint16_t route_len;
 	uint8_t lrn_len;
-	/* This is also 0 if the NAPTR record depends on the number, as it does for a national
-	 * routing number. carrier_defaults_lrn then builds the record on each call. */
+	/* lrn_naptr caches the NAPTR record of the default routing number. Its length is 0 if that
+	 * record depends on the number, as it does for a national routing number.
+	 * carrier_defaults_lrn then builds the record on each call. */
 	uint8_t lrn_naptr_len;
 	uint8_t lrn[1 + TN_DIGITS_MAX];
 	uint8_t lrn_naptr[LRN_RDATA_MAX];

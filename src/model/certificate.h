@@ -1,8 +1,7 @@
 /*
- * A STIR certificate (RFC 8226) as the registry sees it: when it is valid, and
- * for which carriers and numbers. crypto/x509.h reads one from a CERT record.
- * Its issuer does not matter, because only the holder can store it. Any thread
- * may call these functions.
+ * A STIR certificate (RFC 8226) as the registry sees it: when it is valid, and for which carriers
+ * and numbers. crypto/x509.h reads one from a CERT record. Its issuer does not matter, because only
+ * the holder of a name can store a certificate there. Any thread may call these functions.
  *
  * The rdata of a CERT record (RFC 4398 2):
  *
@@ -20,7 +19,7 @@ enum {
 	CERT_PKIX = 1,
 	CERT_IPKIX = 4,
 	CERT_HEAD_LEN = 5,
-	CARRIER_CERTIFICATES_MAX = 8, /* four keys, each in a rollover */
+	CARRIER_CERTIFICATES_MAX = 8, /* enough for four keys, each with an old and a new one */
 };
 
 /* An entry of the TNAuthList: a carrier, or consecutive numbers. */
@@ -43,10 +42,10 @@ struct certificate {
  * record's certificate type is `type`, such as CERT_PKIX. */
 struct blob cert_data(struct blob rdata, uint16_t type);
 
-/* Whether the scope has this carrier. @param ocn may be empty. */
+/* Whether the certificate covers the carrier with this OCN. This is false if `ocn` is empty. */
 bool certificate_names_carrier(const struct certificate *certificate, struct blob ocn);
 
-/* Whether the scope has this number, or any number of this block. */
+/* Whether the certificate covers this number, or at least one number of this block. */
 bool certificate_names_number(const struct certificate *certificate, struct subject subject);
 
 #endif

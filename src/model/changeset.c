@@ -20,15 +20,17 @@
 enum {
 	DIGEST_LEN = 4 * 8,
 	CACHED_REPLY_LEN = HASH_LEN + 8 + 2 + 2,
-	/* length, channel, cached reply, count of changes; without the actor */
+	/* The fixed fields of a transaction: its length, channel, cached reply and count of
+	 * changes. The actor is not included. */
 	TRANSACTION_FIXED_LEN = 4 + 1 + CACHED_REPLY_LEN + 4,
 	TRANSACTION_LEN_MIN = TRANSACTION_FIXED_LEN + ACTOR_LEN_MIN,
-	CHANGE_LEN_MIN = 1 + 4 + 4, /* three lengths */
+	CHANGE_LEN_MIN = 1 + 4 + 4, /* the lengths of owner, removed and added */
 	RCODE_MAX = 4095,           /* twelve bits, RFC 6891 6.1.3 */
 	HAS_RECIPIENTS = 128,       /* a flag in the byte of the channel */
 };
 
-/* version, count, serial, slot and time precede the previous hash */
+/* The header has the version, count, serial, slot, time, previous hash, digest, and the length of
+ * the proposer's name. */
 _Static_assert(2 + 2 + 4 + 8 + 8 + HASH_LEN + DIGEST_LEN + 1 == CHANGESET_HEADER_LEN,
     "as drawn in doc/internals/disk-format.md");
 _Static_assert(CHANGESET_HEADER_LEN == 89, "as drawn in doc/internals/disk-format.md");
@@ -182,8 +184,8 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 	write_u32(w, (uint32_t)transaction->n_changes);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		/* M5 in doc/internals/invariants.md: names ascend, and each change has an
-		 * effect */
+		/* Owners must ascend, and each change must have an effect (M5 in
+		 * doc/internals/invariants.md). */
 		require(change_is_storable(change, i > 0 ? change - 1 : NULL));
 		write_change(w, change);
 	}
@@ -216,7 +218,7 @@ changeset_encode(struct arena *arena, struct blob *out, const struct changeset_h
 	return OK;
 }
 
-/* The caller checks the number of transactions. */
+/* Read a header. This does not check *n_transactions, so the caller must. */
 static enum status
 read_header(struct reader *r, struct changeset_header *header, size_t *n_transactions)
 {
@@ -377,17 +379,18 @@ changeset_decode(struct arena *arena, struct changeset_header *header,
  */
 
 enum {
-	RDATA_INLINE_MAX = 1024, /* bytes hashed in the same call */
+	RDATA_INLINE_MAX = 1024, /* in bytes; longer rdata is replaced by its hash */
 	RECORD_HEAD_LEN = 2 + 4 + 2,
 	INPUT_MAX = 1 + OWNER_MAX + RECORD_HEAD_LEN + RDATA_INLINE_MAX,
 };
 
 _Static_assert(RDATA_INLINE_MAX >= (int)HASH_LEN, "a hash fits instead");
 
-/* Input of a hash. The owner is written once for all records of a name. */
+/* The buffer in which a record is laid out for hashing. The owner is written only once for all
+ * records of a name. */
 struct input {
 	const struct hash_ops *ops;
-	size_t owner_len; /* with its length byte */
+	size_t owner_len; /* including the owner's length byte */
 	uint8_t bytes[INPUT_MAX];
 };
 

@@ -21,7 +21,7 @@
 enum {
 	CHANGESET_MAX = 4 * 1024 * 1024, /* bytes encoded */
 	CHANGESET_TRANSACTIONS_MAX = 4096,
-	/* header length with an empty and with the longest proposer name */
+	/* The length of the header without the proposer's name, and with the longest name. */
 	CHANGESET_HEADER_LEN = 89,
 	CHANGESET_HEADER_MAX = CHANGESET_HEADER_LEN + REGISTRAR_NAME_MAX,
 };
@@ -45,18 +45,18 @@ struct name_change {
 
 /* The result of a request, cached to answer its retransmissions. */
 struct cached_reply {
-	struct hash id; /* of the request */
+	struct hash id; /* the id of the request */
 	uint64_t time_signed_s;
 	uint16_t rcode;      /* RFC 2136 2.2 */
 	uint16_t error_code; /* enum error_code */
-	bool is_idempotent;  /* as in the request */
+	bool is_idempotent;  /* the request had an Idempotency-Key */
 };
 
 struct transaction {
 	enum channel channel;
 	struct actor actor;
 	struct cached_reply cached_reply;
-	const struct name_change *changes; /* owners strictly ascend */
+	const struct name_change *changes; /* sorted by owner, each owner once */
 	size_t n_changes;
 	/* What the request did, encoded as in model/event.h. This is empty if the request did
 	 * nothing that concerns a carrier. */
@@ -69,14 +69,17 @@ struct transaction {
 };
 
 struct changeset_header {
-	/* Cluster version of the state after this slot. The header keeps its
-	 * layout in all versions. */
+	/* The cluster version of the state after this slot. The layout of the header is the same in
+	 * all versions. */
 	uint16_t version;
 	uint64_t slot;
-	uint64_t time_ms;     /* leader's clock; may go back (cluster_time.c) */
-	uint32_t serial;      /* of the state after this slot */
-	struct hash previous; /* BLAKE2b of the last changeset; 0 in slot 1 */
-	struct digest before; /* of the state that it is applied to */
+	/* The time by the leader's clock. It may be earlier than that of the previous slot
+	 * (cluster_time.c). */
+	uint64_t time_ms;
+	uint32_t serial; /* the zone's SOA serial after this slot */
+	/* The BLAKE2b hash of the previous slot's changeset, or zeros in slot 1. */
+	struct hash previous;
+	struct digest before; /* the digest of the state before this slot */
 	/* Name of the leader that created the value. It is preserved if another
 	 * leader has to propose the value again. */
 	struct blob proposer;
@@ -92,7 +95,8 @@ struct changeset_header {
  * 4. The removed and added records pass rrsets_check (invariant M2).
  * 5. Its events are empty or pass events_check.
  *
- * Whether the changes fit the state is not an invariant: a peer may lie.
+ * It is not an invariant that the changes can be applied to the current state, because a faulty
+ * peer may send changes that cannot.
  */
 void transaction_check_invariants(const struct transaction *transaction);
 
@@ -111,7 +115,7 @@ void changeset_check_invariants(const struct changeset_header *header,
 /*
  * Encode a changeset. It must be one that changeset_decode accepts.
  * @param out in arena.
- * @return OK; ERR_TOO_LONG: above CHANGESET_MAX or CHANGESET_TRANSACTIONS_MAX.
+ * @return OK, or ERR_TOO_LONG if it would exceed CHANGESET_MAX or CHANGESET_TRANSACTIONS_MAX.
  */
 MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
     const struct changeset_header *header, const struct transaction *transactions,
@@ -120,8 +124,8 @@ MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
 /*
  * Decode and validate bytes from a disk or a peer. Blobs point into data.
  * @param transactions, n_transactions out; the array is in arena.
- * @return OK; ERR_MALFORMED; ERR_NEWER: its version is above VERSION_MAX, and
- * only the header is set.
+ * @return OK; ERR_MALFORMED; or ERR_NEWER if the changeset's version is above VERSION_MAX. In that
+ * case only the header is set.
  */
 MUST_CHECK enum status changeset_decode(struct arena *arena, struct changeset_header *header,
     const struct transaction **transactions, size_t *n_transactions, struct blob data);
@@ -135,16 +139,16 @@ MUST_CHECK enum status changeset_peek(struct changeset_header *header, struct bl
 
 /* Consecutive transactions of a changeset. */
 struct changeset_part {
-	size_t first; /* index in the slot */
+	size_t first; /* the index of its first transaction in the changeset */
 	size_t n;
 	struct blob bytes;
-	const struct transaction *transactions; /* once it is decoded */
+	const struct transaction *transactions; /* set by changeset_part_decode */
 };
 
 /*
  * Advance to the next part of an encoded changeset, without decoding it. Every part except the last
  * has at least min_len bytes.
- * @param part in, out; zero it to get the first, which follows the header.
+ * @param part in, out. Zero it before the first call.
  * @return false at the end, or at malformed bytes.
  */
 bool changeset_part_next(struct changeset_part *part, struct blob data, size_t min_len);
@@ -163,7 +167,7 @@ size_t transaction_len(const struct transaction *transaction);
  * still fits into a changeset by itself. */
 size_t transaction_recipients_cap(const struct transaction *transaction);
 
-/* Find the change of a name. @return NULL: the transaction has none. */
+/* Return the change that a transaction makes at a name, or NULL if it makes none there. */
 const struct name_change *transaction_change_of(
     const struct transaction *transaction, struct blob owner);
 

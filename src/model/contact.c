@@ -23,8 +23,9 @@ read_phone(struct tn *out, struct blob text)
 	    tn_count(*out) >= PHONE_DIGITS_MIN && tn_digit(*out, 0) != 0;
 }
 
-/* Count words of letters, digits and `others` that are joined by single dots.
- * @return 0: the text is anything else. */
+/* Count the words of a text such as "mail.example.com". A word has 1 to len_max letters, digits or
+ * characters of `others`, and single dots separate the words.
+ * @return 0 if the text has any other form. */
 static size_t
 count_words(struct blob text, const char *others, size_t len_max)
 {

@@ -7,8 +7,8 @@
  *	ID._contacts._registry     the log; ID encodes the number
  *	ID.TIME._forget._registry  its timer, named as in model/port_order.h
  *
- * The timer runs at TIME, so that expired contacts are removed. The log has one record of 8 bytes
- * that holds TIME, and one record in this form for each contact:
+ * The timer fires at TIME, and the registry then removes the expired contacts from the log. The log
+ * has one record of 8 bytes that holds TIME, and one record in this form for each contact:
  *
  *	 0  8  since_ms
  *	 8  8  until_ms
@@ -22,21 +22,21 @@
 #include "model/port_order.h"
 
 enum {
-	CONTACTS_MAX = 8,     /* of a number at one time */
-	CONTACT_LOG_MAX = 32, /* present and former ones */
+	CONTACTS_MAX = 8,     /* the most contacts that a number has at one time */
+	CONTACT_LOG_MAX = 32, /* the most contacts in a log, present and former */
 	CONTACT_DAYS = 30,    /* how long a former contact still gets warnings */
 };
 
 enum contact_type { CONTACT_INVALID, CONTACT_MAIL, CONTACT_SMS };
 
 struct logged_contact {
-	uint64_t since_ms; /* since 1970; 0: before the log began */
-	uint64_t until_ms; /* 0: it is still a contact */
+	uint64_t since_ms; /* since 1970, or 0 if it predates the log */
+	uint64_t until_ms; /* 0 if the address is still a contact */
 	struct blob address;
 };
 
 struct contact_log {
-	uint64_t timer_ms;                         /* 0: the number has no log */
+	uint64_t timer_ms;                         /* 0 if the number has no log */
 	struct logged_contact at[CONTACT_LOG_MAX]; /* the oldest first */
 	size_t n;
 };
@@ -54,7 +54,7 @@ enum contact_type contact_type_of(struct blob address);
  */
 struct blob contact_normalize(struct arena *arena, struct blob address);
 
-/* The ID in the names of a number's log and timer. */
+/* Encode a number as the ID that appears in the names of its contact log and timer. */
 struct action contact_log_id(struct tn number);
 
 /* Get the number that contact_log_id has encoded. @return false if this is not the ID of a log. */
@@ -79,7 +79,8 @@ bool contact_log_read(struct contact_log *out, struct blob rrsets);
 /* Encode the record of a contact. @return bytes in arena. */
 struct blob contact_encode(struct arena *arena, const struct logged_contact *contact);
 
-/* When a contact stops being warned; UINT64_MAX for a present one. */
+/* Return the time at which a former contact stops getting warnings, or UINT64_MAX for a present
+ * contact. */
 uint64_t contact_expiry_ms(const struct logged_contact *contact);
 
 /* Whether the address was a contact at time_ms, or at some time in the CONTACT_DAYS before. */

@@ -14,7 +14,7 @@ struct request_rr;
 
 #define COUNTRY_EXPECTED "expected a country such as US, GB or DE"
 
-enum { COUNTRY_LEN = 2, COUNTRY_TEXT = COUNTRY_LEN + 1 }; /* letters; bytes with NUL */
+enum { COUNTRY_LEN = 2, COUNTRY_TEXT = COUNTRY_LEN + 1 }; /* COUNTRY_TEXT includes the NUL */
 
 extern const struct blob country_owner;
 
@@ -27,7 +27,8 @@ bool country_parse(char out[COUNTRY_TEXT], const char *text);
 struct request_rr country_change(struct arena *arena, const char *code);
 #endif
 
-/* Find the code in the records at country_owner. @return false: there is not exactly one. */
+/* Find the country code in the records at country_owner.
+ * @return false unless there is exactly one TXT record, and its code is valid. */
 bool country_read(char out[COUNTRY_TEXT], struct blob rrsets);
 
 #endif

@@ -1,4 +1,4 @@
-/* Names the records of the lists that have ended. */
+/* Builds and recognizes the private names that mark a synced list as ended (see ended_list.h). */
 #include "model/ended_list.h"
 
 static const struct blob subtree = { (const uint8_t *)"\11_registry\6_ended", 17 };

@@ -7,8 +7,8 @@
  *	 0 16  hash of the public values, in hexadecimal
  *	16 16  hash of the private values, only for a reader who may see them
  *
- * The API appends a hyphen and a hash of its whole answer, which conditional
- * changes ignore.
+ * The API appends a hyphen and a hash of its whole answer to the tag. A conditional change
+ * (If-Match) ignores that suffix.
  *
  * Any thread may call this.
  */
@@ -31,8 +31,9 @@ struct etag_private {
 /*
  * Write the tag, without the quotation marks of HTTP.
  * @param answer the records that answer a query, as from image_get_answer.
- * @param skips_table whether the name has inherit=defaults, which cannot be seen in `answer`.
- * @param private NULL: the reader sees only public values.
+ * @param skips_table whether the name has inherit=defaults, and so ignores its carrier's routing
+ * table. That cannot be seen in `answer`.
+ * @param private NULL if the reader sees only public values.
  * @return out.
  */
 char *etag_format(char out[ETAG_TEXT], const struct node *answer, bool skips_table,

@@ -1,11 +1,11 @@
 /*
- * Counts failed attempts (wrong PINs and port codes, model/pin.h) at private
- * names (model/scope.h), and computes the resulting backoff. All counters are
- * per OCN, so a carrier that guesses locks out only itself. Any thread may call
- * these functions.
+ * Counts failed attempts (wrong PINs and port codes, model/pin.h) at private names (model/scope.h),
+ * and computes the resulting backoff. All counters are per OCN, so a carrier that guesses locks out
+ * only itself. In the names below, "attempts" are counted at one number or PIN, and "guesses" are a
+ * carrier's daily total across all numbers. Any thread may call these functions.
  *
- * Per number, at <digits>._attempts._registry (for port codes: at the code's
- * own name), one record for each OCN:
+ * The counters of a number are at <digits>._attempts._registry, and those of a port code are at the
+ * code's own name. There is one record for each OCN:
  *
  *	 0  1  layout, 1
  *	 1 16  OCN, padded with zeroes
@@ -16,10 +16,10 @@
  * from unauthenticated clients were last reported to the holder.
  *
  * The numbers of a range can share one PIN, so failed attempts are also counted per PIN. These
- * records have the same form, and are at <id>._attempts._registry, where <id> is the id of the
- * PIN's verifier in decimal.
+ * records have the same form, and are at <id>._attempts._registry, where <id> is the PIN's pin_id
+ * (model/pin.h) in decimal.
  *
- * Across all numbers, at <ocn>._guesses._registry, one record:
+ * A carrier's total across all numbers is one record at <ocn>._guesses._registry:
  *
  *	 0  1  layout, 2
  *	 1  4  day since 1970, UTC; the count covers only this day
@@ -73,15 +73,15 @@ void shared_attempts_owner(struct owner *out, uint64_t verifier);
 /* Get the private owner that holds an OCN's daily count of wrong PINs. */
 void guesses_owner(struct owner *out, const char *ocn);
 
-/* Encode. @param out ATTEMPTS_RDATA_LEN bytes. */
+/* Write the rdata of a counter at one number or PIN. @param out ATTEMPTS_RDATA_LEN bytes. */
 void attempts_encode(uint8_t *out, const struct attempts_record *attempts);
 
-/* Encode. @param out GUESSES_RDATA_LEN bytes. */
+/* Write the rdata of a carrier's daily total. @param out GUESSES_RDATA_LEN bytes. */
 void guesses_encode(uint8_t *out, const struct guesses_record *guesses);
 
 /*
  * Decode and check rdata from a disk or a peer.
- * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
+ * @return OK; ERR_MALFORMED; or ERR_NEWER if the layout is that of a newer release.
  */
 MUST_CHECK enum status attempts_decode(struct attempts_record *out, struct blob rdata);
 MUST_CHECK enum status guesses_decode(struct guesses_record *out, struct blob rdata);
@@ -102,15 +102,15 @@ void guesses_find(struct guesses_record *out, struct blob rrsets, uint64_t now_m
  * or, because of a wrong clock, more than an hour in the future. */
 bool attempts_is_old(const struct attempts_record *attempts, uint64_t now_ms);
 
-/* The backoff after exceeding an allowance by too_many, which is at least 1. It
- * starts at one minute and doubles with each attempt, up to max_ms. */
+/* Return the backoff for a client that has exceeded its allowance by too_many attempts, which must
+ * be at least 1. The backoff starts at one minute and doubles with each attempt, up to max_ms. */
 uint64_t attempts_backoff_ms(uint32_t too_many, uint64_t max_ms);
 
 /*
- * When the OCN may next try a PIN for this number. After ATTEMPTS_ALLOWANCE
- * failed attempts the backoff is one minute, and it doubles with each further
+ * Return when the OCN may next try a PIN for this number. The first ATTEMPTS_ALLOWANCE failed
+ * attempts are free. The next one causes a backoff of one minute, which doubles with each further
  * one, up to 24 hours.
- * @return ms since 1970; 0: now.
+ * @return ms since 1970, or 0 if there is no backoff.
  */
 uint64_t attempts_until_ms(const struct attempts_record *attempts);
 
@@ -124,7 +124,7 @@ unsigned guesses_limit(struct blob carrier);
  * the backoff is one minute, and it doubles with each further wrong PIN, up to
  * an hour. Any backoff ends at midnight UTC.
  * @param limit from guesses_limit.
- * @return ms since 1970; 0: now.
+ * @return ms since 1970, or 0 if there is no backoff.
  */
 uint64_t guesses_until_ms(const struct guesses_record *guesses, unsigned limit);
 

@@ -10,13 +10,19 @@
 #include <stdbool.h>
 
 enum import_kind {
-	IMPORT_NONE,  /* not an import, or a carrier's import */
-	IMPORT_PLAIN, /* the rows describe a state, so no record is ignored */
-	/* The file is a complete list. Its routes and LRNs are marked (list_rule.h). */
+	IMPORT_NONE, /* not an import, or a carrier's import */
+	/* An ordinary import. Its rows describe a state, so the rules refuse a record that an
+	 * UPDATE would silently ignore. */
+	IMPORT_PLAIN,
+	/* A sync: the file is a complete list that another system maintains, such as a regulator's
+	 * table of blocks. The routes and LRNs that it writes are marked, to protect them from
+	 * other changes (list_rule.h). */
 	IMPORT_SYNC,
-	/* The file has all that one carrier holds. The values count as that carrier's own. */
+	/* A sheet: the file has all that one carrier holds. Its values count as if that carrier had
+	 * set them. */
 	IMPORT_SHEET,
-	/* A row that names another carrier relabels the number, and does not port it (port.h). */
+	/* A row that names another carrier relabels the number: it changes the OCN, but the number
+	 * stays on the same network, so this is not a port (port.h). */
 	IMPORT_RELABELING,
 };
 
@@ -27,13 +33,13 @@ enum import_kind {
  */
 struct blob import_kind_rdata(enum import_kind kind);
 
-/* The kind that such data names; IMPORT_NONE if it is unknown. */
+/* Return the kind that the TXT data of the prerequisite names, or IMPORT_NONE if it is unknown. */
 enum import_kind import_kind_read(struct blob rdata);
 
 /*
- * Whether the file of such an import is complete, so that a missing row means a removal. A complete
- * file overrules aging, and can withdraw blocks that route calls. The client cannot force such an
- * import, but confirms its plan instead.
+ * Whether this kind of import has a complete file, so that a missing row means a removal. A
+ * complete file overrules aging, and can withdraw blocks that route calls. The client cannot force
+ * such an import. Instead it confirms the import's plan, a preview of the changes.
  */
 static inline bool
 import_kind_is_complete(enum import_kind kind)

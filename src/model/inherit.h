@@ -1,7 +1,7 @@
 /*
- * Sorts records into categories, the unit of overriding. A name inherits
- * records from its enclosing block or number, except in the categories in which
- * it has a record of its own (zone/inheritance.h).
+ * Sorts records into the categories by which they are inherited. A name inherits records from its
+ * enclosing block or number, except in the categories in which it has a record of its own
+ * (zone/inheritance.h).
  *
  *	category       records
  *	call route     NAPTR sip, voice:*, h323, iax
@@ -26,7 +26,9 @@ enum {
 	CATEGORY_ROUTE_BIT = 1, /* set in all categories of NAPTR records */
 	CATEGORY_CALL_ROUTE = CATEGORY_ROUTE_BIT,
 	CATEGORY_LRN = 2 | CATEGORY_ROUTE_BIT,
-	CATEGORY_ROUTE_NONE = 4, /* TXT route=none, which a call route overrides too */
+	/* The record TXT route=none. A name does not inherit it if it has a call route of its
+	 * own. */
+	CATEGORY_ROUTE_NONE = 4,
 };
 
 /*

@@ -131,7 +131,7 @@ is_user(struct blob user)
 	return user.len <= KEY_USER_MAX && utf8_is_text(user.data, user.len);
 }
 
-/* Check the fields against each other. */
+/* Whether the fields of a key are valid and consistent with each other. */
 static bool
 is_valid(const struct key_record *key)
 {

@@ -2,11 +2,11 @@
  * The TSIG keys of administrators: their records in the state, and the keyring
  * that query threads use to verify signatures.
  *
- * A key is a private record (model/scope.h) below _key._registry, named after
- * the key relative to the root. Each new secret gets a new version. A revoked
- * key remains as a record without a secret, so that its version is never
- * reused. The secret is sealed with the cluster's key (crypto/seal.h); this
- * folder never sees it in clear text. Any thread may call these functions.
+ * A key is a private record (model/scope.h) below _key._registry, named after the key relative to
+ * the root. Each new secret gets a new version. A revoked key remains as a record without a secret,
+ * so that its version is never reused. The secret is sealed with the cluster's key (crypto/seal.h);
+ * the code in src/model never sees it in clear text. Any thread may call these functions. The
+ * record's layout is:
  *
  *	 0  1  layout, 1
  *	 1  4  version, 1..
@@ -20,8 +20,8 @@
  *	    1  enum key_scope
  *	    8  expiry time, ms since 1970; 0: never
  *	    1  length of the user, 0..63
- *	    u  user: the name by which single sign-on knows its person
- *	    m  owner of its creator's record; empty if it has none
+ *	    u  user: the name of the key's person in single sign-on
+ *	    m  owner of the record of the key that created this one, or empty
  */
 #ifndef MODEL_KEY_H
 #define MODEL_KEY_H
@@ -58,8 +58,8 @@ enum key_scope {
 	/* The key may not release or unlock numbers, create or revoke keys, or change the carrier's
 	 * own record. */
 	KEY_SCOPE_PORT = 1,
-	/* In addition, the key may not port numbers or issue port codes. It may set a PIN only when
-	 * it allocates the number. */
+	/* The key has the limits of KEY_SCOPE_PORT, and also may not port numbers or issue port
+	 * codes. It may set a PIN only when it allocates the number. */
 	KEY_SCOPE_CHANGE = 2,
 	KEY_SCOPE_READ = 3,
 };
@@ -72,13 +72,14 @@ struct key_record {
 	enum key_state state;
 	enum role role;
 	enum mac_algorithm algorithm;
-	char ocn[OCN_TEXT]; /* of a carrier; else "" */
+	char ocn[OCN_TEXT]; /* "" unless this is a carrier's key */
 	uint64_t made_ms;
 	enum key_scope scope;
-	uint64_t until_ms;   /* 0: it never expires */
-	struct blob sealed;  /* points into the rdata it was read from */
-	struct blob user;    /* points into that rdata; len 0: none */
-	struct blob creator; /* points into that rdata; len 0: none */
+	uint64_t until_ms; /* the expiry time, or 0 if the key never expires */
+	/* After key_decode, the following three fields point into the decoded rdata. */
+	struct blob sealed;
+	struct blob user;    /* the name in single sign-on, or empty */
+	struct blob creator; /* the owner name of the creating key's record, or empty */
 };
 
 /* The name of a key's role: "authority", "carrier", "transfer", or "reader" for
@@ -86,7 +87,7 @@ struct key_record {
 const char *key_role_name(enum role role, enum key_scope scope);
 
 /* Set key->role and key->scope from a name that key_role_name returns.
- * @return false: there is no such role. */
+ * @return false if there is no such role. */
 bool key_set_role(struct key_record *key, struct blob name);
 
 #define KEY_SETTINGS_TEXT                                                                          \
@@ -100,7 +101,7 @@ bool key_is_setting(struct blob txt);
  * Set a key's rights, expiry or user from the rdata of a TXT record, such as
  * "scope=change", "until=2027-03-31", "until=2027-03-31T09:15:00Z" or
  * "user=jo@example.org".
- * @return false: it is malformed.
+ * @return false if the setting is malformed.
  */
 bool key_apply_setting(struct key_record *key, struct blob txt);
 
@@ -109,17 +110,18 @@ bool key_is_within(const struct key_record *key, const struct key_record *other)
 
 /*
  * Get the owner of a key's record. @param name key name, in any case.
- * @return OK; ERR_TOO_LONG: about 240 bytes fit; ERR_BAD_VALUE: it is the root.
+ * @return OK; ERR_TOO_LONG if the name has more than about 240 bytes; ERR_BAD_VALUE if the name is
+ * the root.
  */
 MUST_CHECK enum status key_owner(struct owner *out, const struct dname *name);
 
 /*
  * Get the key name from the owner of a key's record.
- * @return false: the owner is not below _key._registry.
+ * @return false if the owner is not below _key._registry.
  */
 bool key_name(struct dname *out, struct blob owner);
 
-/* Write the name of a key as events have it: in lower case, without the last
+/* Write the name of a key as it appears in the history's events: in lower case, without the last
  * dot, and cut off at 255 characters. @return out. */
 char *key_format(char out[NAME_TEXT_MAX], const struct dname *name);
 
@@ -127,12 +129,11 @@ char *key_format(char out[NAME_TEXT_MAX], const struct dname *name);
 struct blob key_subtree(void);
 
 /*
- * Get the owner <ocn>._keys._registry, which lists the keys that an OCN's
- * administrators have created. Each key is a record of type
- * TYPE_KEY_NAME_RECORD: the layout (1 byte, 1), then the owner of the key's
- * record. The list has at most RRSET_RECORDS_MAX keys; a revoked one stays
- * until it is a day old and its place is needed.
- * @param ocn "": the list of the authority's keys, at _keys._registry.
+ * Get the owner <ocn>._keys._registry, which lists the keys that an OCN's administrators have
+ * created. Each key is a record of type TYPE_KEY_NAME_RECORD: the layout (1 byte, 1), then the
+ * owner of the key's record. The list has at most RRSET_RECORDS_MAX keys; a revoked key is removed
+ * only when its place is needed, and only if the key is at least a day old.
+ * @param ocn a carrier, or "" for the list of the authority's keys, which is at _keys._registry.
  */
 void key_list_owner(struct owner *out, const char *ocn);
 
@@ -159,13 +160,13 @@ size_t key_encode(uint8_t *out, const struct key_record *key);
 
 /*
  * Decode and check rdata from a disk or a peer.
- * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
+ * @return OK; ERR_MALFORMED; or ERR_NEWER if the layout is that of a newer release.
  */
 MUST_CHECK enum status key_decode(struct key_record *out, struct blob rdata);
 
 /*
  * Find and decode the key record. @param rrsets records at the key's owner.
- * @return as key_decode; ERR_NOT_FOUND: there is none.
+ * @return the same as key_decode, or ERR_NOT_FOUND if there is no key record.
  */
 MUST_CHECK enum status key_read(struct key_record *out, struct blob rrsets);
 
@@ -177,8 +178,8 @@ MUST_CHECK enum status key_read(struct key_record *out, struct blob rrsets);
 MUST_CHECK enum status key_replace_request(struct arena *arena, struct request *out,
     const struct dname *name, const struct key_record *key, struct blob before);
 
-/* Whether the only change is that an active key was sealed again with newer
- * cluster secrets. */
+/* Whether `now` differs from the active key `old` only in that its secret is sealed with a newer
+ * version of the cluster's secrets. */
 bool key_is_resealed(const struct key_record *old, const struct key_record *now);
 
 /*
@@ -195,10 +196,10 @@ MUST_CHECK enum status key_add_request(struct arena *arena, struct request *out,
     const struct dname *name, struct key_record *key, struct blob before);
 
 /*
- * The keyring holds the active TSIG keys, for verifying signatures. The engine
- * thread builds a new one for each change and publishes it with the image. A
- * published keyring is immutable, and any thread may read it. It holds a
- * reference to each key's MAC, but no secrets.
+ * The keyring holds the active TSIG keys, for verifying signatures. The engine thread builds a new
+ * one for each change and publishes it together with the in-memory zone (the image). A published
+ * keyring is immutable, and any thread may read it. It holds a reference to each key's MAC, but no
+ * secrets.
  *
  *	keyring -> [ key | key | key ... ]   pointers, sorted by name
  */
@@ -209,18 +210,18 @@ struct keyring_key {
 	struct tsig_key tsig; /* name in lower case */
 	uint32_t version;
 	enum role role;
-	char ocn[OCN_TEXT]; /* of a carrier; else "" */
-	uint64_t until_s;   /* expiry, since 1970; 0: never */
+	char ocn[OCN_TEXT]; /* "" unless this is a carrier's key */
+	uint64_t until_s;   /* the expiry time since 1970, or 0 for never */
 	enum key_scope scope;
 	bool only_reads;
-	char user[KEY_USER_MAX + 1]; /* "": none */
+	char user[KEY_USER_MAX + 1]; /* the name in single sign-on, or "" */
 	struct sign_outs sign_outs;
 };
 
 /*
  * Create a keyring, either empty or as a copy of another.
  * @param mac must outlive the keyring.
- * @param from NULL: empty.
+ * @param from the keyring to copy, or NULL for an empty one.
  */
 struct keyring *keyring_create(const struct mac_ops *mac, const struct keyring *from);
 
@@ -228,22 +229,22 @@ struct keyring *keyring_create(const struct mac_ops *mac, const struct keyring *
 void keyring_destroy(struct keyring *keyring);
 
 /*
- * Add a key, or replace the key of that name. Only before publication.
+ * Add a key, or replace the key of that name. Call this only before the keyring is published.
  * @param key copied; the keyring takes ownership of its tsig.mac.
  */
 void keyring_put(struct keyring *keyring, const struct keyring_key *key);
 
-/* Replace the sign-outs of the key of this name, if any. Only before
- * publication. */
+/* Replace a key's list of signed-out sessions (model/sign_outs.h). This does nothing if there is no
+ * key of this name. Call it only before the keyring is published. */
 void keyring_set_sign_outs(
     struct keyring *keyring, const struct dname *name, const struct sign_outs *list);
 
-/* Remove the key of this name, if any. Only before publication. */
+/* Remove the key of this name, if any. Call this only before the keyring is published. */
 void keyring_drop(struct keyring *keyring, const struct dname *name);
 
 /*
  * Find a key by name, ignoring case.
- * @param keyring NULL: no keys.
+ * @param keyring may be NULL, which counts as an empty keyring.
  * @return the key, which lives as long as the keyring, or NULL.
  */
 const struct keyring_key *keyring_find(const struct keyring *keyring, const struct dname *name);

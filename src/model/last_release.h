@@ -1,11 +1,12 @@
 /*
  * The day on which a number or block was last released. It tells a client that the number may have
  * had another subscriber since that day, so it is kept beyond the aging period and the history.
- * Each private name has one record:
+ * Each of these private names has one record, shown with its offset and length. N is a number, and
+ * P is the prefix of a block:
  *
  *	N._released._registry    0 10  the date, as in 2027-02-18
- *	*.P._released._registry  the same
- *	_released._registry      0 2   bit n: some P has n digits
+ *	*.P._released._registry  0 10  the date for a block
+ *	_released._registry      0 2   a mask; bit n is set if some P has n digits
  *
  * The mask in the last record lets a look-up skip most prefixes of a number: it need only try the
  * lengths at which some block has a date.

@@ -7,7 +7,8 @@
 
 #include "base/text.h"
 
-/* The gaps within a script are symbols, marks, and letters that resemble punctuation. */
+/* The ranges of code points that count as letters. They leave out each script's symbols and marks,
+ * and the letters that resemble punctuation. */
 static const struct {
 	uint32_t first;
 	uint32_t last;

@@ -64,10 +64,11 @@ find_lengths(const struct country *country, bool only_subscribers)
 	return lengths;
 }
 
-/* What every number of an import needs, by country code. */
+/* The cached facts about one country code. An import needs them for every number. */
 struct code_facts {
 	struct country country;
-	uint32_t lengths[2]; /* of all numbers; of subscribers */
+	/* The results of phone_length_mask, indexed by only_subscribers. */
+	uint32_t lengths[2];
 };
 
 static const code_facts &
@@ -125,7 +126,8 @@ phone_country_named(struct country *out, const char *name)
 	    describe(out, region, util().GetCountryCodeForRegion(region));
 }
 
-/* Unlike Parse, this never drops or rewrites digits. */
+/* Convert digits to the library's type. Unlike the library's Parse, this never drops or rewrites
+ * digits. */
 static PhoneNumber
 number_of(const string &digits)
 {
@@ -148,8 +150,9 @@ phone_is_valid(const char *digits)
 	return util().IsValidNumber(number_of(digits));
 }
 
-/* The library keeps its exit codes private, and parses no prefixes. So find the
- * digits after which a complete foreign number can be dialed. */
+/* The library does not reveal a country's exit codes, and parses only complete numbers. So append a
+ * known foreign number to each prefix of `dialed`, and see whether the library reads the result as
+ * an international call to that number. */
 size_t
 phone_exit_code_len(const struct country *country, const char *dialed)
 {
@@ -179,7 +182,8 @@ phone_read_national(char out[PHONE_TEXT], const struct country *country, const c
 	return true;
 }
 
-/* A prefix is grouped like the first valid number that is tried under it. */
+/* The library formats only complete numbers. So pad a prefix with the digit 2 until it is a valid
+ * number, or has the country's greatest length. */
 static string
 complete(const struct country *country, const string &prefix)
 {
@@ -204,7 +208,8 @@ phone_format(char out[PHONE_TEXT], const char *digits, bool is_prefix)
 	if (phone_country_of(&country, digits))
 		util().Format(number_of(is_prefix ? complete(&country, digits) : digits),
 		    Util::INTERNATIONAL, &grouped);
-	/* only the gaps are taken from the library */
+	/* Take only the positions of the spaces from the library, and the digits from the
+	 * caller. */
 	for (size_t i = 1; i < grouped.size() && *digits != '\0'; i++) {
 		if (isdigit((unsigned char)grouped[i]))
 			text += *digits++;

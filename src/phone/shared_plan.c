@@ -12,10 +12,12 @@ enum { PREFIXES_MAX = 24 };
 /* France and its overseas departments dial each other's numbers in national form. */
 #define FRENCH "33", "262", "590", "594", "596"
 
-/* The first row that has a prefix of the national number applies. */
+/* A row matches a number if the caller's country code is in `callers`, and the national number
+ * begins with one of `prefixes`. The first matching row applies. */
 static const struct {
-	const char *callers[6]; /* the country codes from which it is dialed like this */
-	/* The number's real country code, followed by any digits that replace the dropped ones. */
+	const char *callers[6];
+	/* The real number is `code`, followed by the national number without its first n_dropped
+	 * digits. `code` is a country code, perhaps with digits that replace the dropped ones. */
 	const char *code;
 	size_t n_dropped;
 	const char *prefixes[PREFIXES_MAX];
@@ -46,7 +48,7 @@ static const struct {
 	{ { "39" }, "378", 0, { "0549" } },
 };
 
-/* @return the first of a list's texts that digits begin with, or NULL. */
+/* Return the first text in a NULL-terminated list that `digits` begins with, or NULL. */
 static const char *
 find_prefix(const char *digits, const char *const *list)
 {

@@ -12,8 +12,8 @@
 
 /*
  * Find out whether a dialed number really has another country code.
- * @param out if so, its digits with that code.
- * @param digits the country code of the caller, and the national significant number.
+ * @param out the number's digits with its real country code, if true is returned.
+ * @param digits the caller's country code, followed by the national significant number.
  */
 bool shared_plan_correct(char out[PHONE_TEXT], const char *digits);
 

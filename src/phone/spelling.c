@@ -1,6 +1,9 @@
 /*
- * Reads the spellings of numbers, blocks and ranges. All that depends on the
- * country comes from phone.h. What could mean two things is refused.
+ * Reads numbers, blocks and ranges as people write them (their "spellings"). Everything that
+ * depends on the country comes from phone.h. A text that could mean two things is refused.
+ *
+ * A trunk prefix is what callers dial before a national number, usually 0. An exit code is what
+ * they dial before a country code, such as 00.
  */
 #include "phone/spelling.h"
 
@@ -12,19 +15,22 @@
 #include <string.h>
 
 enum {
-	WRITTEN_MAX = 24,        /* digits, with exit code and trunk prefix */
-	PLAIN_MAX = 128,         /* bytes of a spelling in ASCII */
-	BARE_DIGITS_MIN = 11,    /* without a country; most national numbers have fewer */
-	UNKNOWN_COUNTRY_MIN = 7, /* digits */
+	WRITTEN_MAX = 24, /* digits, with exit code and trunk prefix */
+	PLAIN_MAX = 128,  /* bytes of a spelling in ASCII */
+	/* If no country is known, a number without '+' needs at least this many digits to be read
+	 * as E.164. Most national numbers have fewer. */
+	BARE_DIGITS_MIN = 11,
+	/* The least number of digits in a number whose country code is unknown. */
+	UNKNOWN_COUNTRY_MIN = 7,
 };
 
 _Static_assert((int)WRITTEN_MAX < (int)PHONE_TEXT, "the digits fit");
 
 struct written {
 	char digits[WRITTEN_MAX + 1];
-	uint32_t zeros; /* bit i: digit i is written "(0)" */
+	uint32_t zeros; /* bit i is set if digit i is written as "(0)" */
 	bool has_plus;
-	bool has_marks; /* blanks or punctuation */
+	bool has_marks; /* the text has blanks or punctuation */
 };
 
 static bool
@@ -56,7 +62,8 @@ static const struct {
 	{ "\xef\xbb\xbf", 1, 0 },                 /* byte order mark */
 };
 
-/* @return the length of the first character, if it is in the table; or 0. */
+/* If the text begins with a character of the table `typography`, set *ascii to its replacement and
+ * return its length in bytes. Otherwise return 0. */
 static size_t
 read_typography(char *ascii, const uint8_t *text, size_t left)
 {
@@ -74,8 +81,9 @@ read_typography(char *ascii, const uint8_t *text, size_t left)
 	return 0;
 }
 
-/* Convert a spelling to ASCII, without what surrounds the number: blanks, a
- * spreadsheet's apostrophe, the rest of a URI. @return in buffer, or NULL. */
+/* Convert a spelling to ASCII, and strip what surrounds the number: blanks, a spreadsheet's leading
+ * apostrophe, and the other parts of a sip: or tel: URI.
+ * @return a pointer into buffer, or NULL if the text is too long. */
 static char *
 make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)
 {
@@ -139,8 +147,9 @@ read_written(struct written *out, struct blob text, struct reason *reason)
 		text.len == 0 ? "the number is missing" : "a number has at least one digit");
 }
 
-/* Fast path for the rows of a list.
- * @return false: the text has more than digits and a leading '+'. */
+/* Read a text that has only digits, perhaps after a '+'. This is the fast path for the rows of a
+ * large file.
+ * @return false if the text has any other form. */
 static bool
 read_bare(struct written *out, struct blob text)
 {
@@ -188,8 +197,8 @@ find_entry(const struct dial_plan *plan, const char *digits)
 	return plan->find(plan->arg, tn);
 }
 
-/* The lengths that the registry allows, as in phone_length_mask; 0: it names
- * none. */
+/* Return the lengths that the registry's pool or block allows at these digits, or 0 if it defines
+ * none. Bit n stands for n digits. */
 static uint32_t
 pool_lengths(const struct dial_plan *plan, const char *digits)
 {
@@ -293,9 +302,10 @@ spelling_lacks_digit(struct tn number, const struct dial_plan *plan)
 }
 
 /*
- * Check the length of one end of a range. If both ends lacked a digit, a range from a numbering
- * plan would give its blocks the wrong length. Where no pool sets the length, the numbers may be
- * longer than libphonenumber expects, as machine-to-machine numbers often are.
+ * Check the length of one end of a range. A range in a regulator's file sets the length of the
+ * numbers in its blocks, so that length would be wrong if both ends lacked a digit. Where no pool
+ * sets the length, the numbers may be longer than libphonenumber expects, as machine-to-machine
+ * numbers often are.
  */
 static bool
 check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reason)
@@ -315,9 +325,10 @@ check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reas
 	return false;
 }
 
-/* --- reading: nothing here sees the registry */
+/* --- Step 1: reading. These functions never consult the registry. */
 
-/* @param at index of the country code. */
+/* Read a number in international form, and drop a trunk prefix that is written as "(0)".
+ * @param at the index of the country code in written->digits. */
 static bool
 read_international(
     char out[PHONE_TEXT], const struct written *written, size_t at, struct reason *reason)
@@ -346,8 +357,8 @@ read_international(
 		"without them, or leave it out");
 }
 
-/* Read digits that begin with the country's code. Some national numbers begin with the same
- * digits: 393 123 4567 is an Italian mobile. */
+/* Read digits without '+' that begin with the country's own code. They may still be a national
+ * number: in Italy (+39), 393 123 4567 is a mobile number. */
 static bool
 read_with_code(char out[PHONE_TEXT], const struct written *written, const struct country *country,
     struct reason *reason)
@@ -371,11 +382,13 @@ read_dialed(char out[PHONE_TEXT], const struct written *written, const struct co
 
 	if (written->zeros == 0 && phone_read_national(out, country, digits)) {
 		char *national = out + strlen(country->code);
-		/* the library leaves the trunk zero on a number that it finds too short */
+		/* libphonenumber keeps the trunk prefix 0 if it finds the number too short, so
+		 * remove it here. */
 		if (strcmp(country->trunk, "0") == 0 && digits[0] == '0' &&
 		    strcmp(national, digits) == 0)
 			strcpy(national, digits + 1);
-		/* A 0 follows the code only if it was dialed, and is not a trunk prefix or
+		/* Accept a 0 after the country code only in a country without a trunk prefix, such
+		 * as Italy, and only if the text begins with a single 0. A leading 00 may be
 		 * another country's exit code. */
 		if (national[0] != '0' ||
 		    (digits[0] == '0' && digits[1] != '0' && country->trunk[0] == '\0'))
@@ -390,7 +403,8 @@ read_dialed(char out[PHONE_TEXT], const struct written *written, const struct co
 	return false;
 }
 
-/* The five rules. The first one that fits applies. */
+/* Convert written digits to E.164 by the five rules in doc/guides/api.md, "Accept numbers as people
+ * dial them". The first rule that fits applies. */
 static bool
 apply_rules(char out[PHONE_TEXT], const struct written *written, struct spelling *spelling,
     const struct country *country, struct reason *reason)
@@ -416,7 +430,8 @@ apply_rules(char out[PHONE_TEXT], const struct written *written, struct spelling
 	return read_dialed(out, written, country, reason);
 }
 
-/* Read one end of a spelling's range. */
+/* Convert the written digits of a number, a prefix or one end of a range, and note in `spelling`
+ * whether they were written as they are dialed. */
 static bool
 interpret(struct tn *out, struct spelling *spelling, const struct written *written,
     const struct country *country, struct reason *reason)
@@ -439,7 +454,7 @@ read_end(struct tn *out, struct spelling *spelling, struct blob text, const stru
 	    interpret(out, spelling, &written, country, reason);
 }
 
-/* @param dots the separator in the text. */
+/* Read a range FIRST..LAST. @param dots points to the ".." in the text. */
 static bool
 read_range(struct spelling *out, const char *text, const char *dots, const struct country *country,
     struct reason *reason)
@@ -481,7 +496,7 @@ read_single(
 	return is_read;
 }
 
-/* Count the digits after the last '-' or '/'. @return 0: there is neither. */
+/* Count the digits after the last '-' or '/'. Return 0 if the text has neither. */
 static unsigned
 count_suffix(const char *plain)
 {
@@ -521,7 +536,7 @@ spelling_read(
 	return OK;
 }
 
-/* --- checking: nothing here changes a digit */
+/* --- Step 2: checking. These functions accept or refuse a number, but never change its digits. */
 
 /* Refuse a trunk zero after the country code, as in +49 030..., unless libphonenumber or the
  * registry knows such numbers. A pool for the whole country is no evidence that they exist. */
@@ -592,7 +607,9 @@ check_end(
 	    pool_lengths(plan, digits) != 0 || check_length(plan, digits, reason);
 }
 
-/* If a refused range is 000..299 where the regular numbers are 00..29, name those in the reason. */
+/* Improve the reason for a refused range in an open numbering plan, by suggesting the range of the
+ * length that the pool or block allows. For example, if the client wrote ...000 to ...299 where
+ * numbers are one digit shorter, suggest ...00 to ...29. */
 static void
 advise_regular_length(struct reason *reason, struct range range, const struct dial_plan *plan)
 {
@@ -632,8 +649,9 @@ check_ends(struct spelling *spelling, const struct dial_plan *plan, struct reaso
 	return true;
 }
 
-/* Refuse a number that is dialed like a national one, but has another country code. With a '+',
- * the wrong number can still be named, because a registry may have stored it. */
+/* Refuse a number that is dialed like a national one, but has another country code. A number that
+ * is written with '+' is not checked, because the registry may have stored it under the wrong
+ * country code, and clients must be able to name it. */
 static bool
 check_shared_plan(const struct spelling *spelling, struct reason *reason)
 {
@@ -693,7 +711,8 @@ spelling_is_ambiguous(const struct spelling *spelling, struct reason *reason)
 	}
 	if (!phone_is_valid(head))
 		return false;
-	/* As the end of a range, the suffix replaces the last digits. */
+	/* If the text is a range, its end is the number with its last digits replaced by the
+	 * suffix. */
 	char last[TN_DIGITS_MAX + 2] = "LAST";
 	if (n_suffix < n_head && strcmp(suffix, head + n_head - n_suffix) > 0)
 		snprintf(last, sizeof last, "+%.*s%s", (int)(n_head - n_suffix), head, suffix);
@@ -714,8 +733,9 @@ spelling_is_letterhead(const struct spelling *spelling, struct reason *reason)
 
 /* --- both steps */
 
-/* Read a text like 0113 496 0xxx. @param n_digits out: the length of its numbers.
- * @return false: the text has another form. */
+/* Read a text like 0113 496 0xxx, in which each x stands for any digit.
+ * @param n_digits out: the length of the numbers that it stands for.
+ * @return false if the text has another form. */
 static bool
 read_masked(struct tn *prefix, unsigned *n_digits, struct blob text, const struct country *country)
 {
@@ -740,8 +760,9 @@ read_masked(struct tn *prefix, unsigned *n_digits, struct blob text, const struc
 	return true;
 }
 
-/* Say how to write 0113 496 0xxx, which could be a block or a PBX.
- * @return false: the text has another form. */
+/* If the text has a form like 0113 496 0xxx, which could mean a block or a PBX's range, set the
+ * reason to say how each is written.
+ * @return false if the text has another form. */
 static bool
 advise_block(struct spelling *spelling, struct reason *reason, struct blob text,
     const struct country *country)
@@ -759,7 +780,7 @@ advise_block(struct spelling *spelling, struct reason *reason, struct blob text,
 	return true;
 }
 
-/* Add to a refusal how a range is written, if the text may have been meant as one. */
+/* If a refused text may have been meant as a range, append to the reason how a range is written. */
 static void
 advise_range(struct reason *reason, struct blob text)
 {
@@ -856,8 +877,9 @@ is_range_mark(char c)
 	return strchr("0123456789 ()+*", c) == NULL;
 }
 
-/* Numbers contain dashes too, so each run of marks may be the separator. The search begins at the
- * right, where the shortest end is. */
+/* A dash or other mark may be part of a number, or may separate the ends of the range. So try
+ * several runs of marks as the separator. Start from the right, which gives the shortest second
+ * end. */
 bool
 spelling_suggest_range(struct range *out, struct blob text, const struct dial_plan *plan)
 {

@@ -1,16 +1,16 @@
 /*
- * Numbers, blocks and ranges as people write them: digits with spaces, '-',
- * '.', '/' and parentheses between them.
+ * A spelling is a number, block or range as people write it: digits with spaces, '-', '.', '/' and
+ * parentheses between them.
  *
  *	+44 20 7946 0123, +44 (0)20 7946 0123
  *	020 7946 0123                    in the country GB
  *	+44 20 7946*                     a block
  *	+442079460100..+442079460149     a range; each end is spelled in full
  *
- * The meaning of a text depends only on that text and one stated country. The
- * registry's contents can get a number refused, but never make it another one.
- * So there are two steps, and only the second sees the registry: spelling_read
- * finds the digits, and spelling_parse also decides whether to accept them.
+ * The meaning of a text depends only on that text and one stated country. The registry's contents
+ * can cause a text to be refused, but never change which number it stands for. So there are two
+ * steps, and only the second sees the registry: spelling_read finds the digits, and spelling_parse
+ * also decides whether to accept them.
  *
  * Any thread may call these functions.
  */
@@ -24,34 +24,45 @@
 
 /* What the registry has at or around a number or prefix. */
 struct plan_entry {
-	struct digits_range digits; /* of its numbers; max 0: unknown */
-	unsigned depth;             /* digits of the innermost name or pool; 0: none */
+	/* The lengths of the numbers there. `max` is 0 if the registry does not define them. */
+	struct digits_range digits;
+	/* The number of digits of the longest stored number, block or pool that is at or around the
+	 * number, or 0 if there is none. */
+	unsigned depth;
 };
 
-/* What a spelling is read and checked against. All zero: an empty registry. */
+/* The context in which a spelling is read and checked. A zeroed struct stands for an empty registry
+ * without a country. */
 struct dial_plan {
-	struct country country; /* of numbers without '+' */
-	uint32_t lengths;       /* lengths that the caller vouches for: bit n for n digits */
-	bool is_unchecked;      /* accept whatever has been read */
+	struct country country; /* the country of numbers that are written without '+' */
+	/* Lengths that the caller knows to be right, even if the country has no such numbers. Bit n
+	 * stands for n digits. */
+	uint32_t lengths;
+	bool is_unchecked; /* skip the checks of lengths and trunk prefixes */
 	struct plan_entry (*find)(void *arg, struct tn number);
 	void *arg;
 };
 
 struct spelling {
 	struct range range;
-	bool is_dialed; /* an end was national, or had an exit code */
-	/* Of a single number: the digits after its last '-' or '/'; 0: it has neither. */
+	/* The number, or an end of the range, was written as it is dialed: in national form, or
+	 * with an exit code such as 00. */
+	bool is_dialed;
+	/* For a single number, this is the count of digits after its last '-' or '/'. It is 0 if
+	 * the text has neither character, or is a block or range. */
 	unsigned n_suffix;
 	/* spelling_parse sets this if a dialed number is accepted only because it has the right
 	 * length for its country. Warn before storing such a number (spelling_describe_unknown). */
 	bool is_unknown;
 	enum advice advice; /* after an error, the advice that goes with its reason */
-	/* After an error of spelling_parse: the length that a text like 0113 496 0xxx implies. */
+	/* If spelling_parse has refused a text such as 0113 496 0xxx, this is the length of the
+	 * numbers that the text stands for. */
 	unsigned block_digits;
 };
 
 /*
- * Find the number, block or range that a text stands for, by the five rules of doc/guides/api.md.
+ * Find the number, block or range that a text stands for, by the rules in doc/guides/api.md,
+ * "Accept numbers as people dial them".
  * @param country may be empty.
  * @return OK; ERR_MALFORMED with reason, which says how to write it.
  */
@@ -59,32 +70,37 @@ MUST_CHECK enum status spelling_read(
     struct spelling *out, struct blob text, const struct country *country, struct reason *reason);
 
 /*
- * Read a text, and refuse what is probably a typing error. Where the registry defines lengths,
- * checking the length of a number in E.164 form is left to the registry's rules. Elsewhere the
- * length must be one of the country's.
+ * Read a text, and refuse what is probably a typing error. A number must have one of its country's
+ * lengths, unless a pool or block defines the lengths there. In that case a single number that is
+ * written in E.164 form may have any length, because the registry's rules check it later.
  * @return as spelling_read.
  */
 MUST_CHECK enum status spelling_parse(
     struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
 /*
- * Whether a valid number is followed by '-' or '/' and more digits. People write both an extension
- * and a range like that: 0720 880020-29. The suffix 0 stands for a switchboard, or for the whole
- * PBX.
- * @param reason if so, says how to write either meaning.
+ * Whether a valid number is followed by '-' or '/' and more digits. This is ambiguous. For example,
+ * 0720 880020-29 may be the extension 29, or the range from ...20 to ...29. The suffix 0 is
+ * ambiguous too, since it stands either for a switchboard or for the whole PBX.
+ * @param reason if true is returned, this says how to write either meaning.
  */
 bool spelling_is_ambiguous(const struct spelling *spelling, struct reason *reason);
 
-/* Like spelling_is_ambiguous, but only for the suffix 0 in an open plan, as in 030 231251-0.
- * Such a number can be looked up, but a change must refuse it, because it would leave the
- * extensions behind. */
+/*
+ * Whether a number has the ambiguous suffix 0, as companies print it on letterheads (030 231251-0),
+ * and is in an open numbering plan, where callers can append digits. Such a number can be looked
+ * up. But a change must refuse it, because it would affect only the switchboard and not the
+ * extensions.
+ * @param reason as in spelling_is_ambiguous.
+ */
 bool spelling_is_letterhead(const struct spelling *spelling, struct reason *reason);
 
 /*
  * Find the range that a text probably abbreviates, such as "020 7946 0100-0129",
  * "(11) 3333-0100 a 0129" or "020 7946 01xx". This is a guess, so show it to a person and never
  * store it unasked.
- * @return false: the text has none of these forms, or its end is not above its beginning.
+ * @return false if the text has none of these forms, or if the range would not end above its
+ * beginning.
  */
 bool spelling_suggest_range(struct range *out, struct blob text, const struct dial_plan *plan);
 
@@ -99,17 +115,18 @@ bool spelling_fits(struct range range, const struct dial_plan *plan);
 /* Whether a number is one digit too short for its area, and no pool defines its length. */
 bool spelling_lacks_digit(struct tn number, const struct dial_plan *plan);
 
-/* Parse the first digits of numbers, with or without '*'.
- * @return as spelling_parse. */
+/* Parse a prefix of numbers, such as "+44 20" or "+44 20*".
+ * @return the same as spelling_parse. */
 MUST_CHECK enum status spelling_parse_prefix(
     struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
-/* Find the least and greatest length of the numbers with a prefix, by its
- * country alone. The prefix itself is not one of them.
- * @return false: the country is unknown, or has no longer numbers. */
+/* Find the least and greatest length of the numbers with a prefix, according to libphonenumber and
+ * regardless of the registry. Only numbers that are longer than the prefix count.
+ * @return false if the country is unknown, or has no longer numbers. */
 bool phone_lengths(struct digits_range *out, struct tn prefix);
 
-/* The length of all numbers of a prefix's country. @return 0: it has several, or is unknown. */
+/* If all numbers in the country of a prefix have the same length, return that length. Return 0 if
+ * the country has several lengths, or is unknown. */
 unsigned phone_only_length(struct tn prefix);
 
 /* Write "+44 20 7946 0123" or "+44 20 7946*". @return out. */

@@ -1,4 +1,5 @@
-/* Divides a text into lines, cells and words, and finds the numbers there. */
+/* Divides a text into lines, cells and words, and finds the items in them. An item is a number,
+ * block or range. Cells are separated by tabs, commas or semicolons, and words by blanks. */
 #include "phone/spelling_list.h"
 
 #include "base/text.h"
@@ -7,12 +8,20 @@
 #include <string.h>
 
 enum {
-	WORDS_MAX = 16,     /* of one number or range */
-	WHOLE_WORD_MIN = 9, /* characters of a word that is no area code */
+	/* The most words that one number or range can have. */
+	WORDS_MAX = 16,
+	/* A word with at least this many characters is too long to be just an area code. */
+	WHOLE_WORD_MIN = 9,
+	/* Two numbers that share this many leading digits are taken to be in the same area. */
 	AREA_DIGITS = 4,
-	RUN_DIGITS_MAX = 40,   /* of a range with its exit codes */
-	ALIKE_LEN = 3,         /* first characters that the numbers of a list share */
-	LINKING_WORDS_MAX = 3, /* as in "tot en met" */
+	/* The most digits that an item can have. This allows for a range whose ends both have an
+	 * international call prefix. */
+	RUN_DIGITS_MAX = 40,
+	/* If the words after a number begin with the same ALIKE_LEN characters as that number, they
+	 * may be the next number of the list. */
+	ALIKE_LEN = 3,
+	/* The most words between the ends of a range, as in the Dutch "tot en met". */
+	LINKING_WORDS_MAX = 3,
 };
 
 struct list {
@@ -23,7 +32,7 @@ struct list {
 	size_t line;
 	size_t n_items;
 	size_t n_readings;
-	struct list_item *last; /* of this line, or NULL */
+	struct list_item *last; /* the last item of the current line, or NULL */
 	struct list_item **end;
 };
 
@@ -46,8 +55,8 @@ take_until(struct blob *rest, const char *separators)
 	return text_trim(piece);
 }
 
-/* In a table, the first separator of a line is its only one: spreadsheets do
- * not quote a comma between tabs. */
+/* Return the characters that separate the cells of a line. In LIST_TABLE, only the kind that occurs
+ * first counts, because a spreadsheet does not quote a comma in a cell of a tab-separated line. */
 static const char *
 separators_of(struct blob line, enum list_layout layout)
 {
@@ -60,7 +69,8 @@ separators_of(struct blob line, enum list_layout layout)
 	return "\t,;";
 }
 
-/* Remove the first cell of a line. Quotes protect separators, as in CSV. */
+/* Remove the first cell from a line, and return it. As in CSV, a separator inside quotes does not
+ * end the cell. */
 static struct blob
 take_cell(struct blob *line, const char *separators)
 {
@@ -86,7 +96,7 @@ begins_with_digits(struct blob text)
 }
 
 /* Whether a text begins with words that lead to more digits, as "to 0129", "t/m 0129" and "& 0101"
- * do. A word with a capital letter is rather a name, as in "Suite 200". */
+ * do. A word with a capital letter does not count, because it is probably a name: "Suite 200". */
 static bool
 leads_to_digits(struct blob text)
 {
@@ -104,8 +114,9 @@ leads_to_digits(struct blob text)
 	return false;
 }
 
-/* Whether the text behind a number belongs to it. "A - B" must be refused as a whole, and not
- * pass for a number with a column. */
+/* Whether the text after a number is a part of the same item, because it begins with a dash, dots
+ * or a word such as "to". A misspelled range "A - B" must be refused as a whole, and not be taken
+ * for the number A followed by a column. */
 static bool
 continues_item(struct blob rest)
 {
@@ -124,7 +135,7 @@ continues_item(struct blob rest)
 }
 
 /* Whether a text begins with the last digits of a range, as "1000-1099", "1000 to 1099" and "10xx"
- * do. A PIN has only digits, and a port code has letters. */
+ * do. A PIN of only digits does not match, nor does a port code, which has letters. */
 static bool
 ends_range(struct blob text)
 {
@@ -144,8 +155,9 @@ ends_range(struct blob text)
 	return has_sign || continues_item(text_trim(text));
 }
 
-/* Whether the words behind a number at the start of a cell may be something
- * else, although they would also make it a longer number. */
+/* Whether the number at the start of a cell may be complete, although the next words would also
+ * make it a longer number. That is so if the number is one long word, or if the next words begin
+ * like the number itself. */
 static bool
 may_end_here(struct blob cell, struct blob number, size_t n_words)
 {
@@ -170,22 +182,29 @@ charge(struct list *list, struct blob run)
 	return true;
 }
 
-/* Whether the rest of a cell cannot belong to the number before it. */
+/* Whether the rest of a cell clearly does not belong to the number before it, because it is empty
+ * or begins with '+'. */
 static bool
 is_delimiter(struct blob rest)
 {
 	return rest.len == 0 || rest.data[0] == '+';
 }
 
-/* Find the item at the start of a cell: the longest run of words that has a length of its country,
- * or else all up to the next '+'. @return false, with reason: its end is not clear. */
+/*
+ * Find the item at the start of a cell. This is the longest run of words that reads as a number
+ * with one of its country's lengths. If there is no such run, the item usually extends to the next
+ * '+', or to the end of the cell.
+ * @return false, with a reason, if it is not clear where the item ends.
+ */
 static bool
 find_item(struct blob *out, struct blob cell, struct list *list, struct reason *reason)
 {
 	struct blob rest = cell;
 	size_t n_words = 0;
-	bool has_dash = false;  /* among the words so far */
-	bool is_joined = false; /* the item is one number, although it has that dash */
+	/* has_dash says that a dash or a word such as "to" has followed one of the runs so far.
+	 * is_joined says that the item nevertheless reads as a single number. */
+	bool has_dash = false;
+	bool is_joined = false;
 
 	*out = cell;
 	for (size_t n = 1; rest.len > 0 && n <= WORDS_MAX; n++) {
@@ -216,8 +235,9 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 		is_joined = has_dash && range_size(spelling.range) == 1;
 	}
 	rest = text_trim(skip(cell, out->len));
-	/* Where lengths vary, the beginning of a misspelled range is a number too. But no digit
-	 * can follow the wildcard of a block. */
+	/* In a country whose numbers vary in length, the first words of a misspelled range can be a
+	 * valid number too. So refuse the item if the rest looks like the end of a range. A block
+	 * is exempt, because no digit can follow its wildcard. */
 	const bool is_block = out->len > 0 && ascii_is_one_of(out->data[out->len - 1], "*xX");
 	if ((!is_block && ends_range(rest) && (n_words > 1 || out->len < WHOLE_WORD_MIN)) ||
 	    (is_joined && rest.len > 0 && ascii_is_digit(rest.data[0]))) {
@@ -234,7 +254,7 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 	return false;
 }
 
-/* Whether what follows a number is another one, and not a numeric PIN. */
+/* Whether a text that follows an item on its line is another item, and not a numeric PIN. */
 static bool
 is_another(const struct list *list, struct blob text)
 {
@@ -260,7 +280,7 @@ add_cell(struct list *list, struct blob cell)
 		item->cells[item->n_cells++] = cell;
 }
 
-/* Read one item or column. @return what is left of the cell. */
+/* Read one item or column from the start of a cell, and return the rest of the cell. */
 static struct blob
 read_piece(struct list *list, struct blob cell)
 {
