@@ -394,7 +394,7 @@ struct input {
 	uint8_t bytes[INPUT_MAX];
 };
 
-enum sign { SIGN_IN, SIGN_OUT };
+enum sign { SIGN_PLUS, SIGN_MINUS };
 
 static void
 input_open(struct input *input, const struct hash_ops *ops, struct blob owner)
@@ -430,7 +430,7 @@ sum_record(struct digest *digest, struct input *input, enum sign sign, const str
 	struct reader lanes = reader_make(hash.bytes, HASH_LEN);
 	for (size_t i = 0; i < 4; i++) {
 		uint64_t lane = read_u64(&lanes);
-		digest->lane[i] += sign == SIGN_IN ? lane : -lane;
+		digest->lane[i] += sign == SIGN_PLUS ? lane : -lane;
 	}
 }
 
@@ -452,8 +452,8 @@ digest_change(struct digest *digest, const struct hash_ops *hash, const struct n
 	struct input input;
 
 	input_open(&input, hash, change->owner);
-	sum_rrsets(digest, &input, SIGN_OUT, change->removed);
-	sum_rrsets(digest, &input, SIGN_IN, change->added);
+	sum_rrsets(digest, &input, SIGN_MINUS, change->removed);
+	sum_rrsets(digest, &input, SIGN_PLUS, change->added);
 }
 
 void
@@ -463,7 +463,7 @@ digest_node(
 	struct input input;
 
 	input_open(&input, hash, owner);
-	sum_rrsets(digest, &input, SIGN_IN, node->rrsets);
+	sum_rrsets(digest, &input, SIGN_PLUS, node->rrsets);
 }
 
 bool

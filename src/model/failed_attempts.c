@@ -17,7 +17,7 @@ enum {
 	MINUTE_MS = 60 * 1000,
 	HOUR_MS = 60 * MINUTE_MS,
 	EXPIRY_DAYS = 30, /* failed attempts expire after this */
-	MARK_STEP = 10,
+	REPORT_FACTOR = 10,
 };
 _Static_assert(ATTEMPTS_RDATA_LEN == 1 + OCN_MAX + 4 + 8, "as drawn");
 _Static_assert(GUESSES_RDATA_LEN == 1 + 4 + 4 + 8, "as drawn");
@@ -213,9 +213,9 @@ guesses_refund(struct guesses_record *guesses, const struct attempts_record *att
 bool
 guesses_should_report(const struct guesses_record *guesses, unsigned limit)
 {
-	uint64_t mark = limit;
+	uint64_t threshold = limit;
 
-	while (mark < guesses->wrong)
-		mark *= MARK_STEP;
-	return mark == guesses->wrong;
+	while (threshold < guesses->wrong)
+		threshold *= REPORT_FACTOR;
+	return threshold == guesses->wrong;
 }

@@ -53,16 +53,16 @@ naptr_category(struct blob rdata)
 
 	if (!naptr_read(&naptr, rdata))
 		return CATEGORY_CALL_ROUTE;
-	struct blob use = naptr_service(&naptr);
-	if (has_call_service(use))
+	struct blob service = naptr_service(&naptr);
+	if (has_call_service(service))
 		return CATEGORY_CALL_ROUTE;
-	for (size_t i = 0; i < use.len; i++) {
-		if (use.data[i] == ':')
-			use.len = i;
+	for (size_t i = 0; i < service.len; i++) {
+		if (service.data[i] == ':')
+			service.len = i;
 	}
-	if (use.len == 4 && dns_equal(use.data, "pstn", 4))
+	if (service.len == 4 && dns_equal(service.data, "pstn", 4))
 		return CATEGORY_LRN;
-	return hash_of(TYPE_NAPTR, use);
+	return hash_of(TYPE_NAPTR, service);
 }
 
 uint64_t

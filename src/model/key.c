@@ -383,16 +383,16 @@ key_is_within(const struct key_record *key, const struct key_record *other)
 bool
 key_is_resealed(const struct key_record *old, const struct key_record *now)
 {
-	uint8_t was[KEY_RDATA_MAX];
-	uint8_t is[KEY_RDATA_MAX];
-	struct key_record same = *old;
+	uint8_t expected[KEY_RDATA_MAX];
+	uint8_t actual[KEY_RDATA_MAX];
+	struct key_record resealed = *old;
 
 	if (old->state != KEY_ACTIVE ||
 	    secrets_version_of(now->sealed) <= secrets_version_of(old->sealed))
 		return false;
-	same.sealed = now->sealed;
-	return blob_equal(
-	    (struct blob){ was, key_encode(was, &same) }, (struct blob){ is, key_encode(is, now) });
+	resealed.sealed = now->sealed;
+	return blob_equal((struct blob){ expected, key_encode(expected, &resealed) },
+	    (struct blob){ actual, key_encode(actual, now) });
 }
 
 /* --- the keyring: a sorted array of keys in its own arena */

@@ -17,9 +17,9 @@ enum {
 	/* The most digits that an item can have. This allows for a range whose ends both have an
 	 * international call prefix. */
 	RUN_DIGITS_MAX = 40,
-	/* If the words after a number begin with the same ALIKE_LEN characters as that number, they
+	/* If the words after a number begin with the same SHARED_LEN characters as that number, they
 	 * may be the next number of the list. */
-	ALIKE_LEN = 3,
+	SHARED_LEN = 3,
 	/* The most words between the ends of a range, as in the Dutch "tot en met". */
 	LINKING_WORDS_MAX = 3,
 };
@@ -164,13 +164,13 @@ may_end_here(struct blob cell, struct blob number, size_t n_words)
 	const struct blob rest = text_trim(skip(cell, number.len));
 
 	return (n_words == 1 && number.len >= WHOLE_WORD_MIN) ||
-	    (rest.len > ALIKE_LEN && memcmp(rest.data, cell.data, ALIKE_LEN) == 0);
+	    (rest.len > SHARED_LEN && memcmp(rest.data, cell.data, SHARED_LEN) == 0);
 }
 
 /* Count an attempt to read a run of words against the list's limit.
  * @return false if the run has too many digits to be worth reading. */
 static bool
-charge(struct list *list, struct blob run)
+count_reading(struct list *list, struct blob run)
 {
 	size_t n_digits = 0;
 
@@ -212,7 +212,7 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 		(void)take_until(&rest, " ");
 		rest = text_trim(rest);
 		const struct blob run = text_trim((struct blob){ cell.data, cell.len - rest.len });
-		if (!charge(list, run))
+		if (!count_reading(list, run))
 			break;
 		has_dash |= continues_item(rest);
 		if (continues_item(rest) ||
@@ -256,17 +256,18 @@ find_item(struct blob *out, struct blob cell, struct list *list, struct reason *
 
 /* Whether a text that follows an item on its line is another item, and not a numeric PIN. */
 static bool
-is_another(const struct list *list, struct blob text)
+is_another_item(const struct list *list, struct blob text)
 {
 	const struct range last = list->last->spelling.range;
 	struct spelling next;
 
 	if (spelling_read(&next, text, &list->plan->country, NULL) != OK)
 		return false;
-	const struct tn a = next.range.first;
+	const struct tn first = next.range.first;
 	return next.range.is_block || range_size(next.range) > 1 || last.is_block ||
-	    tn_count(a) == tn_count(last.first) ||
-	    (tn_count(a) >= AREA_DIGITS && tn_is_prefix(tn_prefix(a, AREA_DIGITS), last.first));
+	    tn_count(first) == tn_count(last.first) ||
+	    (tn_count(first) >= AREA_DIGITS &&
+		tn_is_prefix(tn_prefix(first, AREA_DIGITS), last.first));
 }
 
 static void
@@ -295,7 +296,8 @@ read_piece(struct list *list, struct blob cell)
 	if (cell.len == 0)
 		return cell;
 	const bool is_found = find_item(&item.text, cell, list, &reason);
-	if (last != NULL && cell.data[0] != '+' && !(is_found && is_another(list, item.text))) {
+	if (last != NULL && cell.data[0] != '+' &&
+	    !(is_found && is_another_item(list, item.text))) {
 		add_cell(list, cell);
 		return skip(cell, cell.len);
 	}
