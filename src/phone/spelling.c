@@ -353,8 +353,8 @@ read_international(
 	(void)stpcpy(stpcpy(out, country.code), written->digits + at);
 	return zeros == 0 ||
 	    refuse(reason,
-		"it is not clear whether the 0 in parentheses belongs to the number: write it "
-		"without them, or leave it out");
+		"it is not clear whether the 0 in parentheses belongs to the number: remove "
+		"the parentheses if it does, or the (0) if not");
 }
 
 /* Read digits without '+' that begin with the country's own code. They may still be a national
@@ -552,7 +552,7 @@ check_trunk_zero(const struct dial_plan *plan, const char *digits, struct reason
 	if (country.trunk[0] == '\0' || !text_begins_with(digits + at, country.trunk) ||
 	    find_entry(plan, digits).depth > at || phone_is_valid(digits))
 		return true;
-	reason_set(reason, "the trunk prefix %s does not follow a country code: write +%s%s",
+	reason_set(reason, "the trunk prefix %s must not follow a country code: write +%s%s",
 	    country.trunk, country.code, digits + at + strlen(country.trunk));
 	return false;
 }
@@ -774,7 +774,7 @@ advise_block(struct spelling *spelling, struct reason *reason, struct blob text,
 	if (!read_masked(&prefix, &spelling->block_digits, text, country))
 		return false;
 	reason_set(reason,
-	    "x is no digit: write %s for one subscriber's numbers, or %s* for a block",
+	    "x is not a digit: write %s for one subscriber's numbers, or %s* for a block",
 	    range_format(range, range_of_block(prefix, spelling->block_digits)),
 	    tn_format(block, prefix));
 	return true;
