@@ -1,6 +1,7 @@
 /*
- * The configuration of e164d and e164ctl, from a YAML file and the command line. conf.def
- * lists all options; the parser, the checks and the manual are generated from
+ * The configuration of e164d and e164ctl, from a YAML file and the command line. A server is either
+ * a "registrar", which is a member of the cluster, or a secondary that copies the zone from
+ * registrars. conf.def lists all options; the parser, the checks and the manual are generated from
  * it.
  */
 #ifndef CONF_CONF_H
@@ -23,11 +24,12 @@ enum {
 	CONF_PATH_MAX = 1024,
 };
 
-/* How a secondary reaches and checks one registrar over TLS. It has either a pin or a name. */
+/* How a secondary reaches and checks one registrar over TLS. It checks either the hash of the
+ * registrar's public key (`pin`), or the host name in its certificate (`name`). */
 struct conf_primary_tls {
-	uint16_t port;          /* 0: transfers use plain TCP */
-	char pin[TLS_PIN_TEXT]; /* of the registrar's key, or "" */
-	char name[256];         /* in the registrar's certificate, or "" */
+	uint16_t port;          /* 0 if transfers use plain TCP */
+	char pin[TLS_PIN_TEXT]; /* "" if the name is checked instead */
+	char name[256];         /* "" if the pin is checked instead */
 };
 
 struct conf {
@@ -38,51 +40,58 @@ struct conf {
 	size_t n_dns;
 	struct net_address tls[CONF_ADDRESSES_MAX];
 	size_t n_tls;
-	char tls_certificate[CONF_PATH_MAX]; /* "": the self-signed one */
+	char tls_certificate[CONF_PATH_MAX]; /* "" to use a self-signed certificate */
 	char tls_key[CONF_PATH_MAX];
 	struct net_address http[CONF_ADDRESSES_MAX];
 	size_t n_http;
 	struct net_address https[CONF_ADDRESSES_MAX];
 	size_t n_https;
 	struct network_acl proxy_trusted;
-	char proxy_user_header[64]; /* "": no single sign-on */
-	char console_tiles[256];    /* "": the map is only an outline */
+	char proxy_user_header[64]; /* "" if there is no single sign-on */
+	/* The URL template for the tiles of the console's map. If it is "", the map is only an
+	 * outline. */
+	char console_tiles[256];
 	struct net_address peer[CONF_ADDRESSES_MAX];
 	size_t n_peer;
 	struct endpoint advertise;
 	bool has_advertise;
 	struct net_address secondaries[CONF_ADDRESSES_MAX];
-	char secondary_keys[CONF_ADDRESSES_MAX][256]; /* "": NOTIFY is not signed */
+	/* For each secondary, the name of the key that signs NOTIFY, or "" to send it unsigned. */
+	char secondary_keys[CONF_ADDRESSES_MAX][256];
 	size_t n_secondaries;
 	/* source addresses for NOTIFY; the ports are ignored */
 	struct net_address notify_from[CONF_ADDRESSES_MAX];
 	size_t n_notify_from;
-	char primary_zone[256]; /* "": this is a registrar */
+	/* The zone of which this server is a secondary, or "" if the server is a registrar. */
+	char primary_zone[256];
 	char primary_key[CONF_PATH_MAX];
 	struct net_address primaries[CONF_ADDRESSES_MAX];
-	struct conf_primary_tls primary_tls[CONF_ADDRESSES_MAX]; /* all have a port, or none has */
+	/* The TLS settings for each of `primaries`. Either all primaries use TLS, or none does. */
+	struct conf_primary_tls primary_tls[CONF_ADDRESSES_MAX];
 	size_t n_primaries;
 	char primary_cacert[CONF_PATH_MAX];
 	enum log_format log_format;
 	enum log_level log_level;
 	unsigned threads;         /* query threads */
-	uint64_t cache_bytes;     /* of Berkeley DB */
-	uint64_t image_bytes;     /* largest size of the image */
-	uint64_t journal_bytes;   /* of the write-ahead log */
-	uint64_t segment_bytes;   /* of one file of the journal */
-	uint64_t retention_bytes; /* of compressed changes */
+	uint64_t cache_bytes;     /* the size of Berkeley DB's cache */
+	uint64_t image_bytes;     /* the maximum size of the zone in memory */
+	uint64_t journal_bytes;   /* the size of the journal (the write-ahead log) */
+	uint64_t segment_bytes;   /* the size of one file of the journal */
+	uint64_t retention_bytes; /* the limit on retained changes, after compression */
 	uint64_t retention_ms;
-	uint64_t ballast_bytes;  /* of a file that reserves disk space */
+	uint64_t ballast_bytes;  /* the size of a file that reserves disk space */
 	uint64_t low_disk_bytes; /* updates are refused if less disk space is free */
 	struct net_limits tcp;
-	unsigned rate_answers; /* in a second for one network; 0: no limit */
+	unsigned rate_answers; /* per second and client network, or 0 for no limit */
 	unsigned rate_slip;
-	unsigned rate_signatures; /* in a second for one network; 0: no limit */
+	unsigned rate_signatures; /* per second and client network, or 0 for no limit */
 	struct network_acl allow_query;
-	bool is_sha1_allowed;   /* for TSIG keys */
-	unsigned pool_low;      /* percent */
-	char version_bind[256]; /* "": such queries are refused */
-	char id_server[256];    /* "": such queries are refused */
+	bool is_sha1_allowed; /* for TSIG keys */
+	/* A pool of numbers is reported as low if less than this percentage of it is available. */
+	unsigned pool_low;
+	/* The answers to the CH TXT queries version.bind and id.server, or "" to refuse them. */
+	char version_bind[256];
+	char id_server[256];
 };
 
 /* Whether e164d is a secondary, and not a registrar. A reload does not change that. */
@@ -94,10 +103,11 @@ conf_is_secondary(const struct conf *conf)
 
 enum { CONF_SETTINGS_MAX = 64 };
 
-/* Where a configuration comes from. The command line overrides the file, and a later --set an
- * earlier one. */
+/* Where a configuration comes from. The command line overrides the file, and a later --set
+ * overrides an earlier one. */
 struct conf_source {
-	/* --config. If it is NULL, the built-in configuration runs a registrar on loopback. */
+	/* The file given with --config. If this is NULL, a built-in configuration is used, which
+	 * runs a registrar on loopback. */
 	const char *path;
 	const char *state;                       /* --state; may be NULL */
 	const char *settings[CONF_SETTINGS_MAX]; /* --set: NAME=VALUE, with the value in YAML */
@@ -117,7 +127,7 @@ MUST_CHECK enum status conf_load(struct conf *out, const struct conf_source *sou
 /*
  * Find listen.control in a file that conf_load refuses, so that e164ctl can still reach a running
  * registrar. The file need not be valid YAML. Any thread may call it.
- * @param out the defaults, with that setting if it is found.
+ * @param out receives the default configuration, plus listen.control if it is found.
  * @return false unless the file names exactly one socket.
  */
 bool conf_find_socket(struct conf *out, const char *path);

@@ -24,7 +24,7 @@
 
 enum {
 	FILE_MAX = 256 * 1024, /* maximum file size */
-	SEEN_MAX = 64,         /* at least as many as options */
+	SEEN_MAX = 64,         /* at least the number of options */
 };
 
 /* The configuration that is used if no file is given. */
@@ -37,11 +37,13 @@ struct loader {
 	struct conf conf;
 	struct diagnostics diagnostics;
 	yaml_document_t document;
-	size_t seen[SEEN_MAX]; /* line of each option; 0: none yet */
+	/* For each option, the line in which it was set, or 0 if it has not been seen. Options from
+	 * the command line get 1. */
+	size_t seen[SEEN_MAX];
 	/* The line of each section, indexed by the section's first option. */
 	size_t seen_section[SEEN_MAX];
-	/* While a --set is parsed, this is its option, and the text is just that option's value.
-	 * It is NULL while the text is a whole file. */
+	/* While a --set is being parsed, this is the option that it sets, and the YAML text is just
+	 * that option's value. While a whole file is being parsed, this is NULL. */
 	const struct option *overridden;
 };
 
@@ -148,7 +150,10 @@ load_option(struct loader *loader, const struct option *option, const yaml_node_
 		    "'%s': expected at least one address", option->path);
 }
 
-/* Report an unknown option. @param path NULL if the name cannot be part of one. */
+/*
+ * Report an unknown option, and suggest a correction if there is one.
+ * @param path the full path that the name would have, or NULL if the name is too long or has a dot.
+ */
 static void
 report_unknown(struct loader *loader, struct location location, const char *name, const char *path)
 {
@@ -236,7 +241,7 @@ check_secondary(struct loader *loader)
 	const struct {
 		const char *path;
 		bool is_set;
-		bool is_needed; /* true: required; false: forbidden */
+		bool is_needed; /* if this is false, a secondary must not have the setting */
 	} settings[] = {
 		{ "primary.zone", conf->primary_zone[0] != '\0', true },
 		{ "primary.key", conf->primary_key[0] != '\0', true },
@@ -308,8 +313,11 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 
 	if (parser->error == YAML_READER_ERROR)
 		location = (struct location){ 0 };
-	/* Explain the usual cause, an IPv6 address such as [::1]:53. The mark
-	 * counts characters, which are nearly always bytes here. */
+	/*
+	 * The usual cause of a syntax error is an unquoted IPv6 address such as [::1]:53, so add a
+	 * hint if the error is at such a colon. libyaml's index counts characters and not bytes,
+	 * but in a configuration they are nearly always the same.
+	 */
 	size_t at = parser->problem_mark.index;
 	bool is_colon = parser->error != YAML_READER_ERROR && at + 1 < loader->diagnostics.len &&
 	    loader->diagnostics.text[at] == ':' &&
@@ -320,7 +328,7 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 	    is_colon ? "; write an IPv6 address in quotes, as \"[::1]:53\"" : "");
 }
 
-/* Set an option to a text that is not YAML. */
+/* Set an option to a text as it stands, without parsing the text as YAML. */
 static void
 set_literal(struct loader *loader, const struct option *option, const char *text)
 {
@@ -348,7 +356,8 @@ load_root(struct loader *loader)
 		    "expected options such as 'registrar: r1'");
 }
 
-/* @return false if the text has no YAML document that could be read. */
+/* Parse loader->diagnostics.text, and set the options in it.
+ * @return false if the text has no YAML document that could be read. */
 static bool
 load_text(struct loader *loader)
 {
@@ -382,9 +391,11 @@ load_text(struct loader *loader)
 	return has_document;
 }
 
-/* Refuse characters that libyaml would accept, or reject with an unhelpful
+/*
+ * Refuse characters that libyaml would accept, or reject with an unhelpful
  * message.
- * @return false if there is one. */
+ * @return false if the text has such a character.
+ */
 static bool
 check_characters(struct loader *loader)
 {
@@ -417,8 +428,7 @@ check_characters(struct loader *loader)
 	return true;
 }
 
-/* Read the whole file. @return NULL after an error, which is printed and in
- * *status. */
+/* Read the whole file. After an error, print it, set *status, and return NULL. */
 static char *
 read_file(const char *path, size_t *len, enum status *status, FILE *errors)
 {
@@ -508,8 +518,11 @@ load_command_line(struct loader *loader, const struct conf_source *source)
 	loader->diagnostics.path = file;
 }
 
-/* Remove [::] from a list of listeners if the kernel lacks IPv6, so that one configuration
- * suits all hosts. The last address always stays, and fails when it is opened. */
+/*
+ * Remove [::] from a list of listeners if the kernel lacks IPv6, so that one configuration suits
+ * all hosts. The list is never emptied: if [::] is its only address, it stays, and opening it fails
+ * later.
+ */
 static void
 drop_unsupported(struct net_address *list, size_t *n)
 {

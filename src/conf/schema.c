@@ -37,7 +37,7 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 
 static const struct {
 	const char *expected;
-	size_t size; /* of the field; 0: a list of addresses */
+	size_t size; /* the size of the field, or 0 for a list of addresses */
 } kinds[] = {
 	[KIND_NAME] = { "a name of letters, digits, '-' and '_'", SIZE_OF(registrar) },
 	[KIND_PATH] = { "a path", CONF_PATH_MAX },

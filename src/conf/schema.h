@@ -12,10 +12,10 @@
 enum option_kind {
 	KIND_NAME,        /* char[64]: letters, digits, '-', '_' */
 	KIND_PATH,        /* char[CONF_PATH_MAX] */
-	KIND_SOCKET,      /* the same, short enough for a Unix socket */
-	KIND_ENDPOINT,    /* struct endpoint, and a flag */
+	KIND_SOCKET,      /* as KIND_PATH, but short enough for a Unix socket */
+	KIND_ENDPOINT,    /* struct endpoint, and a bool that says whether it is set */
 	KIND_ADDRESSES,   /* list of struct net_address, and its length */
-	KIND_SECONDARIES, /* the same, each with an optional key name */
+	KIND_SECONDARIES, /* as KIND_ADDRESSES, each with an optional key name */
 	KIND_PRIMARIES,   /* as KIND_ADDRESSES, each with optional settings for TLS */
 	KIND_SOURCES,     /* as KIND_ADDRESSES, but without ports */
 	KIND_NETWORKS,    /* struct network_acl */
@@ -38,9 +38,13 @@ enum { OPTION_PATH_MAX = 64 }; /* bytes of a path with its NUL */
 struct option {
 	const char *path; /* "listen.dns" */
 	enum option_kind kind;
-	size_t offset;            /* of the field in struct conf */
-	size_t companion;         /* of the field's length or flag; without one, equals `offset` */
-	const char *default_text; /* default; NULL: required; "": unset */
+	size_t offset; /* where the option's field is in struct conf */
+	/* Where the length of a list, or the flag of an endpoint, is in struct conf. For other
+	 * options, this equals `offset`. */
+	size_t companion;
+	/* The default value. It is NULL if the option is required, and "" if it is unset by
+	 * default. */
+	const char *default_text;
 	uint64_t min;
 	uint64_t max;
 	enum option_when when;
@@ -60,7 +64,7 @@ bool option_is_list(enum option_kind kind);
 /* Size in bytes of the field that holds this kind of value, or 0 for a list of addresses. */
 size_t option_size(enum option_kind kind);
 
-/* Find an option. NULL: there is none with this path. */
+/* Return the option with a path, or NULL if there is none. */
 const struct option *option_find(const char *path);
 
 /* Whether a path names a section, such as "listen". "" is the section of all

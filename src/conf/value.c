@@ -51,7 +51,7 @@ refuse(const struct option *option, const char *text, struct reason *reason)
 	return ERR_BAD_VALUE;
 }
 
-/* Write a limit with the largest unit that fits. */
+/* Write a limit in the largest unit that divides it evenly, such as "48M". */
 static void
 format_limit(char *out, size_t cap, uint64_t value, const struct unit *units)
 {
@@ -285,8 +285,8 @@ set_primary_tls(struct conf_primary_tls *tls, const char *word)
 	if (len == 0 || len >= sizeof tls->name || value[0] == '.' ||
 	    strspn(value, ALPHANUMERIC "-_.") != len || dname_parse(&name, value, len, NULL) != OK)
 		return "needs a host name";
-	memcpy(
-	    tls->name, value, len - (value[len - 1] == '.')); /* certificates have no final dot */
+	/* Drop a final dot, because the names in certificates have none. */
+	memcpy(tls->name, value, len - (value[len - 1] == '.'));
 	return NULL;
 }
 
@@ -302,8 +302,8 @@ refuse_primary(
 	return ERR_BAD_VALUE;
 }
 
-/* Parse "address:port", which "tls-port=PORT" and either "tls-pin=PIN" or "tls-name=HOST" may
- * follow, and append it. */
+/* Parse a primary and append it. The text is "address:port", optionally followed by "tls-port=PORT"
+ * and either "tls-pin=PIN" or "tls-name=HOST". */
 static enum status
 add_primary(struct conf *out, const struct option *option, const char *text, struct reason *reason)
 {
@@ -473,7 +473,7 @@ conf_advertised(const struct conf *conf)
 	return conf->has_advertise ? conf->advertise : endpoint_from_address(&conf->peer[0]);
 }
 
-/* The cores on which the calling thread may run: 1 to 256. */
+/* Count the cores on which the calling thread may run. The result is clamped to 1 to 256. */
 static unsigned
 count_cores(void)
 {

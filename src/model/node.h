@@ -1,6 +1,6 @@
 /*
- * Serializes a sequence of nodes (names with their records) for
- * connections between registrars:
+ * Serializes a sequence of nodes (names with their records) for connections between registrars, the
+ * servers of the cluster. Each node is encoded as:
  *
  *	0  1  length of the owner, then the owner
  *	   4  length of the records, then the records (model/rrset.h)

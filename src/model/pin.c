@@ -25,7 +25,7 @@ pin_is_valid(struct blob pin)
 	return pin.len >= PIN_MIN && pin.len <= PIN_MAX && ascii_all_between(pin, '!', '~');
 }
 
-/* Whether pin repeats its first n characters to the end. */
+/* Whether pin consists of its first n characters over and over, as 1231231 does for n = 3. */
 static bool
 repeats(struct blob pin, size_t n)
 {
@@ -63,9 +63,8 @@ static bool
 is_common(struct blob pin)
 {
 	enum { PIECE_MIN = 5, OTHERS_MAX = 4 };
-	/* Sequences, keyboard patterns, and words from published lists of
-	 * leaked passwords. PINs contain no spaces, so no match spans two
-	 * entries. */
+	/* Sequences, keyboard patterns, and words from published lists of leaked passwords. Spaces
+	 * separate the entries. PINs contain no spaces, so no match spans two entries. */
 	static const char common[] =
 	    "01234567890123456789 abcdefghijklmnopqrstuvwxyz 11223344556677889900 123321 123654789 "
 	    "142536 147258369 147852369 159357 159753 789456123 102030405060 qwertyuiop qwertzuiop "

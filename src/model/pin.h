@@ -1,9 +1,10 @@
 /*
- * PINs and port codes, which are stored at private names (model/scope.h). The
- * subscriber knows the number's PIN; the registry stores only a verifier, which
- * is a hash made by crypto/pin_hash.h. A port code is a temporary secret that
- * authorizes one carrier (OCN) to port the number. model/failed_attempts.h
- * counts wrong PINs and codes. Any thread may call these functions.
+ * PINs and port codes, which are stored at private names (model/scope.h). The subscriber knows the
+ * number's PIN; the registry stores only a verifier, which is a hash made by crypto/pin_hash.h. A
+ * port code is a temporary secret that authorizes one carrier, named by its code (OCN), to port the
+ * number. The "pepper" is a key that goes into these hashes. It is one of the cluster's secrets,
+ * which have a new version after each renewal (model/secrets.h). model/failed_attempts.h counts
+ * wrong PINs and codes. Any thread may call these functions.
  *
  * Verifier, at <digits>._pin._registry, one record:
  *
@@ -22,7 +23,7 @@
  *	 1  8  expiry time, ms since 1970
  *	 9  8  id: a keyed hash of the gaining OCN and the code
  *	17  1  who created it, enum code_maker
- *	18  4  version of the secrets whose pepper is the key
+ *	18  4  version of the secrets whose pepper is the key of that hash
  *	22 16  the gaining OCN, padded with zeroes
  */
 #ifndef MODEL_PIN_H
@@ -41,13 +42,13 @@
 enum {
 	PIN_MIN = 6, /* characters */
 	PIN_MAX = 64,
-	/* The shortest PIN that a subscriber may use without a key. An attacker
-	 * who steals the state cannot brute-force PINs of this length. */
+	/* The shortest PIN that a subscriber may use directly, without a carrier's key. Even an
+	 * attacker who steals the registry's data cannot brute-force PINs of this length. */
 	PIN_SUBSCRIBER_MIN = 10,
 	PIN_SALT_LEN = 16,
 	PIN_HASH_LEN = 32,
 	PIN_RDATA_LEN = 61,
-	CODE_MIN = 16,             /* characters; PIN_MAX at most */
+	CODE_MIN = 16,             /* characters; the maximum is PIN_MAX */
 	CODE_TTL_MAX = 30 * 86400, /* seconds */
 	CODE_RDATA_LEN = 38,
 };
@@ -91,23 +92,25 @@ const char *pin_weakness(struct blob pin, struct tn number);
 bool pin_has_number(struct blob pin, struct tn number);
 
 /*
- * Parse a port code "5678:CODE". CODE has CODE_MIN to PIN_MAX printable ASCII
- * characters.
- * @param ocn out.
- * @param text in: the whole code; out: CODE.
+ * Parse a port code of the form "5678:CODE", where 5678 is the gaining carrier's OCN. CODE has
+ * CODE_MIN to PIN_MAX printable ASCII characters.
+ * @param ocn receives the OCN.
+ * @param text the whole port code. On success, it is shortened to CODE.
  * @return false if it is malformed.
  */
 bool code_parse(char ocn[OCN_TEXT], struct blob *text);
 
 /*
- * Get the private owner that has a number's PIN and port code.
+ * Get the private name at which a number's PIN and port code are stored.
  * @param number owner of kind NAME_NUMBER, or NAME_BLOCK for a port code.
  */
 void pin_owner(struct owner *out, struct blob number);
 
-/* The inverse of pin_owner.
- * @param number out, points into owner; it may be any name.
- * @return false if the owner is not below _pin._registry. */
+/*
+ * The inverse of pin_owner: get the name to which the PIN or port code at `owner` belongs.
+ * @param number receives a part of owner, which is not checked to be a number or block.
+ * @return false if the owner is not below _pin._registry.
+ */
 bool pin_number(struct blob *number, struct blob owner);
 
 /* Encode. @param out PIN_RDATA_LEN bytes. */
@@ -125,11 +128,13 @@ MUST_CHECK enum status pin_decode(struct pin_record *out, struct blob rdata);
  */
 MUST_CHECK enum status pin_read(struct pin_record *out, struct blob rrsets);
 
-/* Set and test the mark in the salt which says that the PIN is long. */
+/* Set and test the mark in the salt which says that the PIN has at least PIN_SUBSCRIBER_MIN
+ * characters. */
 void pin_mark_long(struct pin_record *pin);
 bool pin_is_long(const struct pin_record *pin);
 
-/* The id of a verifier, which struct pin_result refers to. */
+/* Return the id of a verifier. A request uses it to say against which verifier a PIN was checked
+ * (struct pin_result in model/request.h). */
 uint64_t pin_id(const struct pin_record *pin);
 
 /* Encode. @param out CODE_RDATA_LEN bytes. */

@@ -58,9 +58,11 @@ is_record_readable(struct blob owner, struct blob rrsets, uint16_t type, struct 
 		if (blob_equal(owner, last_release_subtree))
 			return last_release_lengths(rrsets) != 0;
 		return last_release_date(rrsets).len > 0;
-	case TYPE_ORDER_RECORD: /* the layout of these two depends on the name */
+	/* The layout of the two order types depends on the name, so the caller checks them. */
+	case TYPE_ORDER_RECORD:
 	case TYPE_ORDER_NUMBERS:
-	case TYPE_WRAPPED_KEY: /* only its registrar can open it, and logs a failure */
+	/* Only the registrar that owns a wrapped key can decrypt it, and it logs any failure. */
+	case TYPE_WRAPPED_KEY:
 		return true;
 	default:
 		return false;

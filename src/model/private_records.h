@@ -2,9 +2,10 @@
  * Tells whether the registry's own records (model/private_type.h) can be decoded.
  *
  * An unreadable record must never pass for an absent one: a number would lose its open order, or a
- * revoked session would be valid again. Two callers of this function guarantee that for all other
- * code. The semantic check keeps a changeset with such a record from being chosen, and the store
- * returns ERR_UNREADABLE if it holds such a record anyway. Any thread may call this.
+ * revoked session would be valid again. Other code need not guard against that, because this
+ * function is called in two places. The semantic check (semantic_check.h) keeps the cluster from
+ * accepting a change with an unreadable record, and the database returns ERR_UNREADABLE if it holds
+ * one anyway. Any thread may call this.
  */
 #ifndef MODEL_PRIVATE_RECORDS_H
 #define MODEL_PRIVATE_RECORDS_H
@@ -13,8 +14,8 @@
 
 #include <stdbool.h>
 
-/* Check the records of a name in any scope. At a private name, an unknown private type is
- * unreadable. */
+/* Whether the registry's own records at a name can be decoded. The name may be of any kind. At or
+ * below _registry, a record of an unknown private type counts as unreadable. */
 bool private_records_are_readable(struct blob owner, struct blob rrsets);
 
 #endif

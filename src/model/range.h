@@ -1,7 +1,8 @@
 /*
  * A range, "+12015550130..+12015550152", stands for each number from the first to the last. The
- * state has no ranges. A range in a numbering plan is stored as the fewest blocks that cover it,
- * and any other range as single numbers. phone/spelling.h parses ranges.
+ * registry does not store ranges as such. A range from a regulator's numbering plan is stored as
+ * the fewest blocks that cover it, where a block is all numbers with a prefix, such as +1201555*.
+ * Any other range is stored as single numbers. phone/spelling.h parses ranges.
  */
 #ifndef MODEL_RANGE_H
 #define MODEL_RANGE_H
@@ -9,22 +10,24 @@
 #include "model/subject.h"
 
 enum {
-	RANGE_NUMBERS_MAX = 1000,         /* the most that one call changes, all or none */
+	/* The most numbers that one call of the API can change. It changes all of them or none. */
+	RANGE_NUMBERS_MAX = 1000,
 	RANGE_TEXT = 2 * TN_TEXT_MAX + 1, /* bytes, including the NUL */
 };
 
-/* The ends have the same length, and first is not above last. They are equal
- * for a single number or block. */
+/* `first` and `last` have the same number of digits, and `first` is not above `last`. They are
+ * equal for a single number or block. */
 struct range {
-	struct tn first; /* without digits: the range is empty */
+	struct tn first; /* has no digits if the range is empty */
 	struct tn last;
-	bool is_block; /* the ends are prefixes */
+	bool is_block; /* `first` and `last` are prefixes of blocks, not numbers */
 };
 
 /*
- * Remove the largest possible block from the start of a range, or else its first number. Repeated
- * calls give the fewest blocks and numbers that cover the range.
- * @return false: the range is empty.
+ * Remove the largest possible block from the start of a range, or else its first number, and store
+ * that in *out. Repeated calls give the fewest blocks and numbers that cover the range. For
+ * example, +129..+140 gives +129, +13* and +140.
+ * @return false if the range is empty.
  */
 bool range_next(struct range *range, struct subject *out);
 

@@ -1,6 +1,6 @@
 /*
- * Parses the few presentation formats that the API accepts. e164d does not link
- * ldns, which reads zone files for e164ctl.
+ * Parses the few presentation formats that the API accepts. These parsers are needed because the
+ * server does not link ldns; only e164ctl does, to read zone files.
  */
 #include "model/rdata_value.h"
 
@@ -55,8 +55,11 @@ copy_string(struct writer *out, const char *text)
 	return is_quoted && *text != '"' ? NULL : text + is_quoted;
 }
 
-/* Whether a backslash has one or two digits after it. That is no escape (RFC 1035 5.1), but a
- * back-reference whose backslash was not doubled. */
+/*
+ * Whether a backslash is followed by only one or two digits, as in \1. That must be a
+ * back-reference whose backslash was not doubled, because an escape needs three digits (RFC 1035
+ * 5.1).
+ */
 static bool
 has_bare_reference(const char *text)
 {
@@ -128,7 +131,7 @@ cert_from_text(struct writer *out, const char *text)
 
 /* --- LOC */
 
-/* Thousandths of a second of arc, with 2^31 as zero. */
+/* Convert degrees to the unit of LOC: thousandths of a second of arc, with 2^31 as zero. */
 static uint32_t
 angle_of(double degrees)
 {

@@ -1,6 +1,7 @@
 /*
- * These functions make rdata from the values that the API has for NAPTR, CERT and LOC records. The
- * rules check what the record means. Any thread may call these functions.
+ * These functions make rdata for NAPTR, CERT and LOC records from the values that a client gives to
+ * the API. They check only the syntax; src/rules checks what the record means. Any thread may call
+ * these functions.
  *
  * Each returns NULL, or what is wrong with the value. If the rdata is too long, it sets the flag
  * `bad` of the writer.
@@ -10,7 +11,8 @@
 
 #include "base/bytes.h"
 
-enum { RDATA_VALUE_MAX = 4096 }; /* bytes; no carrier may store more at a number or block */
+/* The size of a buffer for the rdata, in bytes. No carrier may store more at a number or block. */
+enum { RDATA_VALUE_MAX = 4096 };
 
 /* Write NAPTR rdata from the six fields of a zone file (RFC 3403 4.1). ENUM has no use for a
  * replacement, so it must be ".". */

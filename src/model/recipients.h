@@ -1,9 +1,12 @@
 /*
- * A transaction names whom to notify of its events, so even a notifier that lags behind reaches
- * those who were contacts when the events happened. The addresses expire with the changeset. Events
- * are kept for ever, and have only the flag has_recipients.
+ * A transaction, the stored result of one request, lists the subscribers' addresses ("contacts")
+ * that must be notified of its events. So even a notifier that lags behind reaches those who were
+ * contacts when the events happened. The addresses are deleted together with the transaction's
+ * changeset. Events are kept forever, so they contain no addresses, only the flag has_recipients.
  *
- *	0  1  1: all numbers with recipients are listed; 0: some did not fit
+ * The recipients of a transaction are encoded as:
+ *
+ *	0  1  flag: set if all numbers with recipients are listed, clear if some did not fit
  *	1  4  count of numbers, and for each of them, ascending:
  *	      8  the number, as in struct tn
  *	      4  offset of its list
@@ -26,9 +29,11 @@
 enum { RECIPIENTS_MAX = CONTACT_LOG_MAX + 2 * CONTACTS_MAX };
 
 struct recipient {
-	struct logged_contact contact; /* its times are 0 if it is not logged */
-	bool was_contact;              /* just before the transaction */
-	bool is_contact;               /* just after it */
+	/* The times in `contact` are 0 if the address is not in the number's contact log
+	 * (model/contact.h). */
+	struct logged_contact contact;
+	bool was_contact; /* the address was a contact just before the transaction */
+	bool is_contact;  /* the address is a contact just after the transaction */
 };
 
 /* The present and former contacts of one number. */
@@ -44,8 +49,12 @@ struct number_recipients {
 	size_t n;
 };
 
-/* Combine the records of a number's contact log with those of its whois name
- * before and after a transaction. @param out points into the records. */
+/*
+ * Collect the present and former contacts of a number.
+ * @param out points into the records.
+ * @param log the records of the number's contact log (model/contact.h).
+ * @param before, after the records with the number's whois data, before and after a transaction.
+ */
 void recipients_read(
     struct recipients *out, struct blob log, struct blob before, struct blob after);
 
@@ -53,7 +62,7 @@ void recipients_read(
  * Encode the recipients of as many numbers as fit into `cap` bytes.
  * @param list may be in any order; this function relinks it. If it repeats a number, the entry with
  * the most recipients counts.
- * @return bytes in arena; len 0: nothing fits.
+ * @return bytes in arena, or an empty blob if nothing fits.
  */
 struct blob recipients_encode(struct arena *arena, struct number_recipients *list, size_t cap);
 

@@ -134,7 +134,7 @@ registrar_may_join(const struct registrar_record *record, uint64_t now_ms)
 
 /* --- the table */
 
-/* The last label of a registrar's owner is its name. */
+/* Return the registrar's name, which is the last label of its record's owner. */
 static struct blob
 name_in(struct blob owner)
 {

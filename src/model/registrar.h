@@ -1,8 +1,9 @@
 /*
- * Cluster membership: one record per registrar, at the private name
- * <name>._registrar._registry (model/scope.h). The record of a removed
- * registrar remains until its name gets a new id, so that no id is reused. Any
- * thread may call these functions.
+ * Cluster membership. A registrar is one server of the cluster, and a slot is a position in the
+ * cluster's replicated log. Each registrar has one record, at the private name
+ * <name>._registrar._registry (model/scope.h). So that no id is reused, the record of a removed
+ * registrar remains until a new registrar takes its name, with a new id. Any thread may call these
+ * functions.
  *
  *	 0  1  REGISTRAR_LAYOUT
  *	 1  1  state, enum registrar_state
@@ -34,7 +35,7 @@
 enum {
 	WRAPPING_KEY_LEN = 32,
 	REGISTRAR_RDATA_MAX = 105 + ENDPOINT_WIRE_MAX + DNAME_MAX,
-	REGISTRARS_MAX = 44, /* in a cluster, without removed ones */
+	REGISTRARS_MAX = 44, /* in one cluster, not counting removed registrars */
 	REGISTRAR_VOTERS_MAX = 20,
 	INVITATION_LIFETIME_H = 24,
 };
@@ -50,7 +51,7 @@ enum registrar_state {
 
 struct registrar_address {
 	uint8_t bytes[16];
-	uint8_t len; /* 4, 16; 0: none */
+	uint8_t len; /* 4 for IPv4, 16 for IPv6, or 0 if there is no address */
 	uint16_t port;
 };
 
@@ -63,7 +64,7 @@ struct registrar_record {
 	uint8_t wrapping_key[WRAPPING_KEY_LEN];
 	struct endpoint peer;
 	struct registrar_address server;
-	struct dname server_name; /* len 0: none */
+	struct dname server_name; /* empty if the registrar is not a name server */
 };
 
 /* _registrar._registry, the parent of all registrar records. */
@@ -105,8 +106,8 @@ struct registrar {
 struct registrar_table {
 	struct registrar rows[REGISTRARS_MAX];
 	unsigned n;
-	uint32_t last_id; /* highest ever used */
-	uint64_t slot;    /* the last one that changed the table */
+	uint32_t last_id; /* the highest id ever used */
+	uint64_t slot;    /* the last slot that changed the table */
 };
 
 /*
@@ -119,7 +120,7 @@ MUST_CHECK enum status registrar_table_apply(
 
 /*
  * Like registrar_table_apply, but for a change that is only proposed for a slot. The record must
- * name that slot, skip no id, and leave the cluster at least one voter.
+ * contain that slot, its id must be at most last_id + 1, and at least one voter must remain.
  * @return false if the cluster could not continue after this change. The caller must then discard
  * the table.
  */
@@ -137,17 +138,19 @@ unsigned registrar_count(const struct registrar_table *table, enum registrar_sta
 const char *registrar_state_name(enum registrar_state state);
 
 /*
- * A change of a registrar's membership state (rules/cluster/registrar_rule.h). The zone
- * advertises each serving registrar: its name is in the NS records of the apex
- * and of w, and its address is at that name and at update, where clients send
- * changes.
+ * A registrar_step is a change of one registrar's membership state
+ * (rules/cluster/registrar_rule.h).
+ *
+ * Such a change also affects the zone, which advertises each registrar that is a name server. NS
+ * records at the apex and at w.<zone> (the whois data) point to its host name. Its address is
+ * stored at that host name, and at update.<zone>, where clients send changes.
  */
 
 struct registrar_step {
 	const struct dname *apex;
 	const struct registrar_table *table; /* the current members */
-	const char *name;                    /* of the registrar */
-	struct blob before;                  /* records at its owner now; len 0: none */
+	const char *name;                    /* the name of the registrar that changes */
+	struct blob before;                  /* that registrar's stored records, or empty */
 	const struct registrar_record *now;  /* the record to be written */
 	/*
 	 * Change only the registrar's record, and not its name server records in the zone. Without

@@ -24,8 +24,11 @@ is_server(const struct registrar_record *record)
 	    (record->state == REGISTRAR_VOTER || record->state == REGISTRAR_LEARNER);
 }
 
-/* Whether another registrar shares the address, so that it must stay in the
- * zone: at update, or at a name that both use. */
+/*
+ * Whether a record of the name server `old` must stay in the zone, because another registrar needs
+ * it too. For the record at update.<zone>, the same address is enough. For the others (is_at_name),
+ * both registrars must also have the same host name.
+ */
 static bool
 is_shared(const struct registrar_step *step, const struct registrar_record *old, bool is_at_name)
 {
@@ -52,8 +55,8 @@ add(struct request_builder *builder, struct blob owner, uint16_t rclass, uint16_
 	};
 }
 
-/* Whether the request adds this record. A name server may change its address
- * but not its name, or vice versa. */
+/* Whether the request adds this record, which must then not be deleted. That happens if a name
+ * server changes its address but not its name, or vice versa. */
 static bool
 is_added(const struct request_builder *builder, const struct request_rr *rr)
 {
@@ -79,7 +82,7 @@ add_server(struct request_builder *builder, const struct registrar_record *recor
 
 	size_t n = bootstrap_server_rrs(rrs, builder->arena, step->apex, &server);
 	for (size_t i = 0; i < n; i++) {
-		bool is_at_name = i < n - 1; /* the last one is at update */
+		bool is_at_name = i < n - 1; /* the last record is at update.<zone> */
 		if (is_new || (!is_shared(step, record, is_at_name) && !is_added(builder, &rrs[i])))
 			add(builder, rrs[i].owner, rclass, rrs[i].type, rrs[i].rdata);
 	}

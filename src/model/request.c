@@ -21,7 +21,7 @@ enum {
 	REQUEST_HEAD_LEN = 1 + 1 + 8 + HASH_LEN + 2 + 2,
 	/* length of owner, type, class, TTL, length of rdata */
 	REQUEST_RR_LEN_MIN = 1 + 2 + 2 + 4 + 2,
-	/* fudge, count of PIN results; omitted if both are 0 */
+	/* The tail has the fudge and the count of PIN results. It is omitted if both are 0. */
 	REQUEST_TAIL_LEN = 2 + 1,
 	/* length of owner, id of the verifier, outcome */
 	PIN_RESULT_LEN_MIN = 1 + 8 + 1,
@@ -389,7 +389,8 @@ actor_set_local_user(struct actor *actor, const char *person, const char *regist
 	memcpy(actor->registrar + n, registrar, len + 1);
 }
 
-/* Split "person@registrar". @return the registrar, in the actor. */
+/* Split actor->registrar, which is "person@registrar" or just "registrar".
+ * @return the registrar's name, which points into the actor. */
 static const char *
 split_person(char person[REGISTRAR_NAME_MAX + 1], const struct actor *actor)
 {
@@ -418,7 +419,8 @@ actor_origin(const struct actor *actor)
 	const char *registrar = split_person(person, actor);
 
 	memcpy(out.registrar, registrar, strlen(registrar));
-	/* only the control socket has the authority's role without a key */
+	/* Only a request from the control socket has a local user. No other request has the
+	 * authority's role without a key. */
 	if (actor->role != ROLE_AUTHORITY || actor->key.len > 0)
 		return out;
 	const bool has_person = person[0] != '\0';

@@ -1,8 +1,9 @@
 /*
- * A request is the common form of every change, whichever channel it arrives
- * on. It has an actor, prerequisites and changes (RFC 2136 2.4, 2.5). Its
- * encoding (doc/internals/disk-format.md) is forwarded to the leader. Any thread may call
- * these functions, each with its own arena.
+ * A request is the common form of every change, whichever channel it arrives on. It has a sender
+ * (the "actor"), prerequisites and changes (RFC 2136 2.4, 2.5). The registrar, or server, that
+ * receives a request forwards its encoding (doc/internals/disk-format.md) to the cluster's leader.
+ * Carriers are identified by a code, their OCN. Any thread may call these functions, each with its
+ * own arena.
  */
 #ifndef MODEL_REQUEST_H
 #define MODEL_REQUEST_H
@@ -23,7 +24,7 @@ struct reason;
 enum role {
 	ROLE_NONE = 0,
 	ROLE_AUTHORITY = 1, /* may do everything */
-	ROLE_CARRIER = 2,   /* administrator of one OCN */
+	ROLE_CARRIER = 2,   /* acts for one carrier */
 	ROLE_TRANSFER = 3,  /* may transfer the zone */
 	ROLE_REGISTRAR = 4, /* the registry itself: bootstrap, membership */
 };
@@ -33,16 +34,18 @@ enum channel {
 	CHANNEL_BOOTSTRAP = 0, /* e164ctl init, recover, backup restore */
 	CHANNEL_CONTROL = 1,   /* the control socket, or a registrar itself */
 	CHANNEL_UPDATE = 2,    /* DNS UPDATE, or the API over the network */
-	CHANNEL_LINK = 3,      /* a cancel link that the API has verified */
+	CHANNEL_LINK = 3,      /* a link that cancels a port order, verified by the API */
 	CHANNEL_SIGN_OUT = 4,  /* the end of a session of the API */
 	CHANNEL_LAST = CHANNEL_SIGN_OUT,
 };
 
 enum {
-	REQUEST_RRS_MAX = 65535,             /* prerequisites; also changes */
+	/* The most prerequisites that a request may have, and also the most changes. */
+	REQUEST_RRS_MAX = 65535,
 	REQUEST_BYTES_MAX = 2 * 1024 * 1024, /* of one encoded request */
 	REGISTRAR_NAME_MAX = 63,             /* bytes */
-	REQUEST_PIN_RESULTS_MAX = 1000,      /* PINs and port codes of one message */
+	/* The most PINs and port codes that one message may present. */
+	REQUEST_PIN_RESULTS_MAX = 1000,
 };
 
 /* Where a request entered the cluster. */
@@ -57,9 +60,9 @@ struct actor_origin {
  * fills in the registrar that admitted the request. */
 struct actor {
 	enum role role;
-	char ocn[OCN_TEXT];                     /* of a carrier; else "" */
-	struct dname key;                       /* len 0: none */
-	uint32_t key_version;                   /* 0: none */
+	char ocn[OCN_TEXT];                     /* the carrier's OCN, or "" for other roles */
+	struct dname key;                       /* the key's name, or empty if there is no key */
+	uint32_t key_version;                   /* 0 if there is no key */
 	char registrar[REGISTRAR_NAME_MAX + 1]; /* "r1", or "alice@r1" */
 	uint32_t uid;
 };
@@ -90,8 +93,8 @@ struct request_rr {
 enum pin_outcome {
 	PIN_IS_WRONG = 0,
 	PIN_IS_RIGHT = 1,
-	PIN_NOT_CHECKED = 2, /* the sender is in backoff */
-	PIN_IS_CODE = 3,     /* a port code, which the rules compare */
+	PIN_NOT_CHECKED = 2, /* the sender must wait, after too many wrong PINs */
+	PIN_IS_CODE = 3,     /* not a PIN but a port code, which src/rules checks later */
 	/* The PIN was not checked, because the same PIN has just failed at the preceding number, or
 	 * the message has used up its allowance of hash computations. */
 	PIN_SKIPPED = 4,
@@ -99,9 +102,9 @@ enum pin_outcome {
 
 /* Result of checking a PIN that came as a prerequisite. */
 struct pin_result {
-	struct blob number; /* owner N of the number */
-	/* The id of the verifier against which the PIN was checked, or 0 if the number has none
-	 * (model/pin.h). For a port code, this is the id of the code. */
+	struct blob number; /* the number's name, in owner form (dns/name.h) */
+	/* The id of the stored hash (the "verifier") against which the PIN was checked, or 0 if the
+	 * number has none (model/pin.h). For a port code, this is the id of the code. */
 	uint64_t verifier;
 	enum pin_outcome outcome;
 };
@@ -110,8 +113,8 @@ struct request {
 	enum channel channel;
 	struct actor actor;
 	struct hash id;         /* see model/action.h */
-	uint64_t time_signed_s; /* 0: not signed (control socket) */
-	uint16_t fudge_s;       /* as in the signature */
+	uint64_t time_signed_s; /* 0 if unsigned, as on the control socket */
+	uint16_t fudge_s;       /* the fudge of the TSIG signature */
 	/* The request has an Idempotency-Key. A repeat of it has a different time_signed_s, and so
 	 * is recognized by its id alone (storage/reply_cache.h). */
 	bool is_idempotent;
@@ -120,10 +123,10 @@ struct request {
 	const struct request_rr *changes;
 	size_t n_changes;
 	/*
-	 * The results for the PINs and port codes that came as prerequisites. Those are not in
-	 * `prereqs`. In contrast, a new PIN is a change of type TYPE_PIN_RECORD at _pin.N, and a
-	 * new port code is a change of type TYPE_CODE_RECORD at _code.N. Nothing here holds a PIN
-	 * in clear text.
+	 * A PIN or port code that the client presents as a prerequisite is left out of `prereqs`,
+	 * and only the result of its check is kept here. In contrast, a new PIN for the number N is
+	 * a change of type TYPE_PIN_RECORD at _pin.N, and a new port code is a change of type
+	 * TYPE_CODE_RECORD at _code.N. No part of a request holds a PIN in clear text.
 	 */
 	const struct pin_result *pin_results;
 	size_t n_pin_results;
@@ -136,14 +139,14 @@ uint64_t time_signed_read(struct reader *r, bool *is_idempotent);
 /* The two sections of a request. A class has a different meaning in each. */
 enum request_section { SECTION_PREREQ, SECTION_UPDATE };
 
-/* Whether the class of a record calls for rdata. It does if that particular record is to be added
- * or deleted, or must exist. */
+/* Whether a record must have rdata, given its class and section. It must if it stands for one
+ * particular record that is to be added, to be deleted, or required to exist. */
 bool request_rr_has_data(const struct request_rr *rr, enum request_section section);
 
 /*
  * Check that class, type, TTL and rdata length are consistent (RFC 2136 3.2,
  * 3.4.1.2).
- * @return NULL if they are; otherwise an error text that completes "has ...".
+ * @return NULL if they are; otherwise a text that completes the sentence "The record has ...".
  */
 const char *request_rr_error(const struct request_rr *rr, enum request_section section);
 
@@ -211,7 +214,8 @@ void actor_write(struct writer *w, const struct actor *actor);
 
 /*
  * Read and check an actor.
- * @param out set if true is returned. @return false: malformed.
+ * @param out valid only if true is returned.
+ * @return false if the actor is malformed.
  */
 bool actor_read(struct reader *r, struct actor *out);
 

@@ -82,7 +82,7 @@ rollover_is_stalled(const struct signing *signing, uint32_t now)
 	return now > signing->clock && now - signing->clock > SIGNING_VALID;
 }
 
-/* A wait starts at the next tick, because the current one has partly
+/* Return the tick at which a wait starts. That is the next one, because the current tick has partly
  * elapsed. */
 static uint32_t
 wait_begins(uint32_t now)
@@ -118,7 +118,8 @@ restart_waits(struct signing *signing, uint32_t now)
 		key->ready = min(key->ready,
 		    begin + (uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY : SIGNING_SPREAD));
 	}
-	signing->done = 0; /* the old key may sign again */
+	/* With the earlier clock, the old key may sign names again. */
+	signing->done = 0;
 }
 
 /* Set the clock, and perform the transitions that are due. */
@@ -142,7 +143,8 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 		*signing = (struct signing){ .n_keys = 0 };
 }
 
-/* Each command's function returns the reason to refuse it, or NULL. */
+/* Each function below that executes a command returns the reason to refuse it, or NULL if it has
+ * succeeded. */
 
 static const char *
 tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
@@ -150,8 +152,10 @@ tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
 	if (rollover_is_stalled(signing, now))
 		return "the signing clock is more than 28 days behind: check the time, then run "
 		       "'e164ctl dnssec resign'";
-	/* Jump straight to `now` if time has gone back, or if all names are due. In the second
-	 * case, small steps would only sign names twice. */
+	/*
+	 * Jump straight to `now` if time has gone back. Also jump if the signing clock is more than
+	 * a whole round behind: all names are then due, and small steps would only sign some twice.
+	 */
 	bool is_jump = now < signing->clock || now - signing->clock > SIGNING_ROUND;
 	move_clock(
 	    signing, is_jump ? now : signing->clock + min(n_ticks, now - signing->clock), now);
@@ -180,7 +184,7 @@ enable(struct signing *signing, const struct signing_key *key, uint32_t now)
 		return "the zone is signed already";
 	signing->is_going_insecure = false;
 	signing->none = 0;
-	/* the parent may have deleted the DS */
+	/* The parent may have deleted the DS while DNSSEC was being disabled. */
 	for (unsigned i = 0; i < signing->n_keys; i++)
 		signing->keys[i].seen = 0;
 	return NULL;
@@ -209,8 +213,11 @@ ds_seen(struct signing *signing, uint32_t now)
 {
 	struct signing_key *key = &signing->keys[signing->n_keys - 1];
 
-	/* Before the new key is ready, the operator may have seen the old DS. Refuse, because
-	 * taking that for the new DS could remove the old key while the parent still needs it. */
+	/*
+	 * Refuse before the new key is ready, because what the operator has seen may be the old DS.
+	 * Mistaking it for the new one could remove the old key while the parent still points to
+	 * it.
+	 */
 	if (signing->n_keys == 2 && key->ready > signing->clock)
 		return "the parent must not have the new DS yet: 'e164ctl dnssec ds' says when it "
 		       "may";
@@ -278,8 +285,8 @@ execute(struct signing *signing, const struct signing_command *command, uint32_t
 	never("unknown signing command");
 }
 
-/* Whether two states publish the same DNSKEY, CDS and CDNSKEY sets. No command
- * both adds and removes a key. */
+/* Whether two states publish the same DNSKEY, CDS and CDNSKEY sets. For DNSKEY, it is enough to
+ * compare the number of keys, because no command both adds and removes a key. */
 static bool
 has_same_key_sets(const struct signing *a, const struct signing *b)
 {

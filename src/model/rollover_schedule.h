@@ -3,11 +3,17 @@
  * and how each command changes the signing state (model/signing.h). See RFC
  * 6781 4.1.3 and RFC 7583.
  *
- * Two clocks are involved: real time, and the signing clock, a replicated
- * timestamp from which signatures get their validity periods. The signing clock
- * stops while there is no quorum, and later catches up faster than caches
- * expire. Each wait therefore starts at `now`, the time of the slot, and ends
- * when the signing clock reaches its deadline.
+ * Times are in ticks of 10 minutes. The zone's names are divided into SIGNING_ROUND buckets, and
+ * each tick re-signs one of them, so every name is re-signed once a week.
+ *
+ * Two clocks are involved: real time, and the signing clock, a replicated timestamp from which
+ * signatures get their validity periods. The signing clock stops while the cluster has no quorum.
+ * It later catches up faster than caches expire, so a wait that was measured on it alone could be
+ * too short. Each wait therefore starts at `now`, the real time at which the cluster executes the
+ * command, and ends when the signing clock reaches its deadline.
+ *
+ * In this timeline of a rollover, SPREAD, ROUND and PARENT are the SIGNING_ constants, and ready,
+ * done and seen are fields of the signing state:
  *
  *	roll      ready                 done                   old key removed
  *	 |-SPREAD-|--------ROUND---------|--------SPREAD--------|
@@ -27,7 +33,8 @@
 
 /*
  * The bucket of an owner depends only on its first ROLLOVER_CELL bytes, which hold nine digits of a
- * number. All numbers that share these digits are in one bucket, so a walk can skip them together.
+ * number. All numbers that share these digits are in one bucket, so a walk through the zone that
+ * looks for other buckets can skip them together.
  */
 enum { ROLLOVER_CELL = 18 };
 
@@ -55,8 +62,11 @@ const struct signing_key *rollover_parent_key(const struct signing *signing);
 /* The tick at which the new key of a rollover has signed all names. */
 uint32_t rollover_all_signed(const struct signing *signing);
 
-/* The tick at which a rollover removes the old key, and the tick at which a
- * zone that is going insecure drops its signatures. 0: not known yet. */
+/*
+ * rollover_old_key_removal returns the tick at which a rollover removes the old key.
+ * rollover_signing_ends returns the tick at which a zone that is turning DNSSEC off drops its
+ * signatures. Each returns 0 if that tick is not known yet.
+ */
 uint32_t rollover_old_key_removal(const struct signing *signing);
 uint32_t rollover_signing_ends(const struct signing *signing);
 
@@ -70,8 +80,8 @@ bool rollover_is_stalled(const struct signing *signing, uint32_t now);
 
 /*
  * Execute a signing command.
- * @param now the tick of the slot's time.
- * @return OK; ERR_REFUSED with a reason for the operator: nothing has changed.
+ * @param now the real time at which the cluster executes the command, as a tick.
+ * @return OK, or ERR_REFUSED with a reason for the operator. A refused command changes nothing.
  */
 MUST_CHECK enum status rollover_apply(struct signing *signing,
     const struct signing_command *command, uint32_t now, struct reason *reason);

@@ -1,6 +1,7 @@
 /*
- * A route template is a SIP URI in which {number}, {digits} and {lastN} stand
- * for the dialed number. It lets a client route calls without knowing NAPTR
+ * A route template is a SIP URI in which {number}, {digits} and {lastN} stand for the dialed
+ * number, as in sip:{number}@sbc.example.com. {number} includes the plus sign, {digits} omits it,
+ * and {lastN} is only the last N digits. A template lets a client route calls without knowing NAPTR
  * records or regular expressions. Any thread may call these functions.
  */
 #ifndef MODEL_ROUTE_TEMPLATE_H
@@ -11,18 +12,20 @@
 #include <stdbool.h>
 
 enum {
-	ROUTE_RANK = 100 << 16 | 10,  /* order and preference of its record */
+	/* A template's NAPTR record has order 100 (the high 16 bits) and preference 10. */
+	ROUTE_RANK = 100 << 16 | 10,
 	ROUTE_RDATA_MAX = 16 + 255,   /* bytes */
 	ROUTE_TEXT_MAX = 4 * 255 + 1, /* bytes, with NUL */
 };
 
 /*
- * Write the rdata of the NAPTR record for a template. The rules check the URI.
+ * Write the rdata of the NAPTR record for a template. The URI itself is checked later, in
+ * src/rules.
  * @param text a template, in which \1 is short for {number}; or a whole regular
  * expression, which begins with '!'. A template may be in angle brackets, and its scheme in
  * upper case.
  * @param out has space for ROUTE_RDATA_MAX bytes.
- * @return NULL; otherwise what is wrong with the template.
+ * @return NULL on success, or else what is wrong with the template.
  */
 const char *route_template_encode(struct writer *out, struct blob text);
 
@@ -30,8 +33,7 @@ const char *route_template_encode(struct writer *out, struct blob text);
  * URI for numbers of any length and with any digits. */
 bool route_template_fits_all(struct blob text);
 
-/* The template of a NAPTR record. @return false: no template expresses this
- * record. */
+/* Get the template that a NAPTR record stands for. @return false if no template expresses it. */
 bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
 /*
@@ -41,8 +43,8 @@ bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
  */
 unsigned route_template_digits_needed(struct blob rdata);
 
-/* As route_template_decode, but only if the template gives exactly this record again. The API
- * shows such a record as `route`, and all others as `naptr`. */
+/* As route_template_decode, but succeed only if encoding the template gives exactly this record
+ * again. The API shows such a record as `route`, and all others as `naptr`. */
 bool route_template_exact(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
 #endif

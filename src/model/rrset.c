@@ -48,7 +48,8 @@ rrset_is_distinct(const struct rrset *rrset)
 	struct blob rest = rrset->rdatas;
 	struct blob rdata;
 
-	/* Sorted records can be equal only if their rdata has names, which may differ in case. */
+	/* The caller has sorted the records, so no two have the same bytes. They can still be equal
+	 * if their rdata contains names that differ only in case. */
 	if (rrset->count < 2 || !rdata_has_names(rrset->type))
 		return true;
 	while (rrset_next_rdata(&rest, &rdata)) {
@@ -78,7 +79,7 @@ rdatas_are_valid(const struct rrset *rrset)
 	for (uint16_t i = 0; rrset_next_rdata(&rest, &rdata); i++) {
 		if (rdata_check(rrset->type, rdata, NULL) != OK)
 			return false;
-		/* the serial belongs to the version of the zone */
+		/* An SOA is stored with serial 0, and gets the zone's serial when it is read. */
 		if (rrset->type == TYPE_SOA && soa_serial(rdata) != 0)
 			return false;
 		if (i > 0 && blob_compare(last, rdata) >= 0)

@@ -1,6 +1,6 @@
 /*
- * The records of one name, in the canonical encoding that changesets, the store
- * and the rules share: a sequence of RRsets in ascending order of type.
+ * The records of one name, in the canonical encoding that the replicated log, the database and the
+ * validation of requests share: a sequence of RRsets in ascending order of type.
  *
  *	0  2  type
  *	2  4  TTL, seconds (0 .. 2^31-1)
@@ -49,7 +49,7 @@ struct rrset {
 	uint16_t type;
 	uint16_t count;
 	uint32_t ttl;
-	struct blob rdatas; /* count times length and rdata */
+	struct blob rdatas; /* `count` records, each a 2-byte length and then its rdata */
 };
 
 /* The size of an RRset in an answer, in bytes. */
@@ -105,7 +105,7 @@ rrset_next_rdata(struct blob *rdatas, struct blob *rdata)
 	return true;
 }
 
-/* Find the RRset of a type. @return false: there is none. */
+/* Find the RRset of a type. @return false if there is none. */
 static inline bool
 rrset_find(struct blob rrsets, uint16_t type, struct rrset *out)
 {
@@ -121,7 +121,7 @@ rrset_find(struct blob rrsets, uint16_t type, struct rrset *out)
 }
 
 /* Get the record of a type of which a name has at most one.
- * @return OK; ERR_NOT_FOUND; ERR_MALFORMED: there are several. */
+ * @return OK; ERR_NOT_FOUND; ERR_MALFORMED if there are several. */
 MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type, struct blob *rdata);
 
 /* Whether the RRset has a record with equal rdata (rdata_equal). */
@@ -130,7 +130,7 @@ bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
 /* Whether encoded RRsets have a record of this type with equal rdata (rdata_equal). */
 bool rrsets_have(struct blob rrsets, uint16_t type, struct blob rdata);
 
-/* Whether no two records are equal (rdata_equal). They must be sorted. */
+/* Whether no two records of an RRset are equal (rdata_equal). The records must be sorted. */
 bool rrset_is_distinct(const struct rrset *rrset);
 
 /*
@@ -175,7 +175,7 @@ struct record {
  * becomes 0 (RFC 2181 8). The serial of an SOA becomes 0.
  * @param records well formed (rdata_check), in any order; n may be 0.
  * @param out in arena.
- * @return OK; ERR_FULL: above RRSET_RECORDS_MAX or NODE_TYPES_MAX.
+ * @return OK, or ERR_FULL if the records exceed RRSET_RECORDS_MAX or NODE_TYPES_MAX.
  */
 MUST_CHECK enum status rrsets_build(
     struct arena *arena, struct blob *out, const struct record *records, size_t n);
@@ -190,8 +190,8 @@ MUST_CHECK enum status rrsets_build(
 struct blob node_served(struct arena *arena, const struct node *node);
 
 /*
- * Apply a diff: remove and add records. All three inputs must pass
- * rrsets_check. A TTL change removes and adds the whole RRset.
+ * Apply a diff: remove and add records. All three inputs must pass rrsets_check. To change a TTL, a
+ * diff must remove the whole RRset and add it again.
  * @param out in arena, or `added` itself.
  * @return OK; ERR_DIVERGED: a removed record does not exist, or an added one
  * already exists; ERR_FULL as in rrsets_build.

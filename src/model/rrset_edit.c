@@ -18,7 +18,7 @@ struct builder {
 	uint8_t *start;
 	uint8_t *pos;
 	uint8_t *end;
-	uint8_t *head; /* of the current RRset */
+	uint8_t *head; /* the header of the RRset that is being written */
 	uint16_t count;
 	size_t n_types;
 };
@@ -118,7 +118,7 @@ struct distinct {
 	size_t count;
 };
 
-/* Add a record. Of duplicates, the last in the caller's order wins. */
+/* Add a record. Of duplicates, keep the one that comes last in the array given to rrsets_build. */
 static enum status
 distinct_add(struct distinct *distinct, const struct record *record)
 {
@@ -158,7 +158,7 @@ build_rrset(struct builder *b, const struct item **items)
 		*items = (*items)->next;
 	}
 	ensure(distinct.count > 0);
-	/* RFC 2181 8: a TTL with the highest bit set is 0. */
+	/* A TTL with the highest bit set counts as 0 (RFC 2181 8). */
 	builder_open(b, type, latest->ttl <= TTL_MAX ? latest->ttl : 0);
 	for (size_t k = 0; k < distinct.count; k++)
 		builder_add(b, distinct.record[k]->rdata);
@@ -170,7 +170,7 @@ enum status
 rrsets_build(struct arena *arena, struct blob *out, const struct record *records, size_t n)
 {
 	struct item *items = arena_alloc(arena, n * sizeof *items);
-	struct record *plain = NULL; /* copy in which SOAs have serial 0 */
+	struct record *plain = NULL; /* if there is an SOA, a copy of `records` with serial 0 */
 	size_t space = 0;
 
 	for (size_t i = 0; i < n; i++) {
@@ -207,7 +207,7 @@ rrsets_build(struct arena *arena, struct blob *out, const struct record *records
 struct front {
 	struct blob rest;
 	struct rrset rrset;
-	bool has; /* false: the list is at its end */
+	bool has; /* false at the end of the list */
 };
 
 static void
@@ -284,7 +284,8 @@ cursor_compare(const struct cursor *a, const struct cursor *b)
 
 /*
  * Merge the records of one type: (before - removed) + added.
- * @return false: a removed record did not exist, or an added one did.
+ * @return false if `before` lacks a record that is to be removed, or already has one that is to be
+ * added.
  */
 static bool
 merge_records(struct builder *b, const struct rrset *before, const struct rrset *removed,
@@ -337,8 +338,8 @@ patch_rrset(struct builder *b, const struct rrset *before, const struct rrset *r
 	return OK;
 }
 
-/* A patch preserves the invariants. The store does not revalidate what it reads
- * from disk, so nothing is asserted if `before` was already corrupt. */
+/* Assert that a patch has preserved the invariants. The database does not revalidate what it reads
+ * from disk, so `before` may already be corrupt, and then nothing is asserted. */
 static void
 check_patched(struct blob before, struct blob after)
 {
@@ -350,7 +351,7 @@ enum status
 rrsets_patch(struct arena *arena, struct blob *out, struct blob before, struct blob removed,
     struct blob added)
 {
-	/* most names are new: there is nothing to merge */
+	/* Most patches create a new name, and then there is nothing to merge. */
 	if (before.len == 0 && removed.len == 0) {
 		*out = added;
 		return OK;
@@ -378,7 +379,7 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before, struct b
 		front_pass(&gone, type);
 		front_pass(&fresh, type);
 	}
-	/* malformed records would be dropped silently */
+	/* The loop stops at a malformed RRset, which must not be dropped silently. */
 	require(old.rest.len + gone.rest.len + fresh.rest.len == 0);
 	if (b.n_types > NODE_TYPES_MAX)
 		return ERR_FULL;
@@ -396,7 +397,8 @@ diff_records(struct builder *removed, struct builder *added, const struct rrset 
 	struct cursor old = cursor_make(before->rdatas);
 	struct cursor new = cursor_make(after->rdatas);
 
-	/* RFC 2181 5.2: an RRset has one TTL; a new one changes all records */
+	/* A new TTL changes every record of the RRset (RFC 2181 5.2), so the caller handles that
+	 * case. */
 	require(before->type == after->type && before->ttl == after->ttl);
 	builder_open(removed, before->type, before->ttl);
 	builder_open(added, after->type, after->ttl);
@@ -460,7 +462,7 @@ unite_records(struct builder *b, const struct rrset *one, const struct rrset *ot
 	}
 }
 
-/* Whether the union of two RRsets is a valid one. */
+/* Whether two RRsets together stay within the limits on the count and size of one RRset. */
 static bool
 fit_together(const struct rrset *one, const struct rrset *other)
 {

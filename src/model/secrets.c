@@ -1,5 +1,5 @@
 /*
- * Encoding of the records of renewed secrets, and the requests that write them.
+ * Encodes the records of renewed secrets, and builds the requests that write them.
  */
 #include "model/secrets.h"
 
@@ -101,7 +101,8 @@ secrets_put_wrapped_key(struct arena *arena, struct request *request, const char
 	    (struct blob){ arena_copy(arena, wrapped, WRAPPED_KEY_LEN), WRAPPED_KEY_LEN });
 }
 
-/* Require exactly the present record (RFC 2136 2.4.2), or else no record of its type (2.4.3). */
+/* The prerequisite demands exactly the present record (RFC 2136 2.4.2). If there is none yet, it
+ * demands that there still be none (2.4.3). */
 void
 secrets_require(struct arena *arena, struct request *request, struct blob rrsets)
 {

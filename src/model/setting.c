@@ -1,4 +1,4 @@
-/* Tells settings from numbers, keys and the registry's bookkeeping. */
+/* Decides which names are settings, as opposed to numbers, keys and internal bookkeeping. */
 #include "model/setting.h"
 
 #include "base/text.h"

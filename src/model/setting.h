@@ -1,8 +1,9 @@
 /*
  * A setting is a name that affects routing or rights, and is neither a number, a block nor a key.
  * The settings are carriers, pools, all other public names, the members of the cluster, DNSSEC, the
- * secrets, the backup key, the cluster version and the end of a list. Each change of a setting has
- * an event, and no undo reverts such a change. Any thread may call these functions.
+ * secrets, the backup key, the cluster version, and the records that say that a file is no longer
+ * synced (model/ended_list.h). Each change of a setting has an event in the history. Undoing an
+ * action does not revert its changes to settings. Any thread may call these functions.
  */
 #ifndef MODEL_SETTING_H
 #define MODEL_SETTING_H
@@ -11,15 +12,15 @@
 #include "model/event.h"
 
 /* Find the kind of event that reports changes at an owner.
- * @return false: the owner is no setting. */
+ * @return false if the owner is not a setting. */
 bool setting_kind(enum event_kind *out, struct blob owner);
 
-/* Name a setting of the whole registry: "dnssec", "secrets", "version"
- * or "backup-key". @return NULL: the owner is none of these. */
+/* If an owner holds a setting of the whole registry, return "dnssec", "secrets", "version" or
+ * "backup-key". Otherwise return NULL. */
 const char *setting_of_registry(struct blob owner);
 
 /*
- * Read a record of a setting as an attribute.
+ * Read a record of a setting as an attribute, that is, a TXT record of the form name=value.
  * @return false if the record is not a known attribute of a carrier or pool, or is not printable
  * text. The caller then refers to the record by its type.
  */

@@ -4,7 +4,8 @@
 #include "model/key.h"
 
 enum {
-	SALT_BITS = 20, /* of a session id, below its time in ms */
+	/* A session id is the time of the sign-in in ms, followed by this many random bits. */
+	SALT_BITS = 20,
 	FLOOR_STEP_MS = 1000,
 };
 

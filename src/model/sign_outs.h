@@ -1,15 +1,16 @@
 /*
- * The sessions (crypto/token.h) that a key or a subscriber has ended by signing
- * out. Any thread may call these functions.
+ * For each key and each subscriber, the registry lists the sessions (crypto/token.h) that were
+ * ended by signing out. Any thread may call these functions.
  *
  * Session ids sort by the time of the sign-in. When the list is full, its oldest id is removed, and
- * a floor is raised to at least that id. All sessions with ids up to the floor count as ended. So
- * the size of the record is bounded, yet no sign-out is refused or forgotten. The floor rises by at
- * least a second each time, which limits a loop of sign-ins and sign-outs to one write a second.
+ * a threshold, the "floor", is raised to at least that id. All sessions with ids up to the floor
+ * count as ended. So the size of the record is bounded, yet no sign-out is refused or forgotten.
+ * The floor rises by at least a second each time, which limits a loop of sign-ins and sign-outs to
+ * one write a second.
  *
  * One record, at <key>._out._registry or <digits>._pinout._registry:
  *
- *	 0  8  version of the key, or id of the PIN's verifier
+ *	 0  8  version of the key, or id of the hash of the subscriber's PIN (pin_id)
  *	 8  8  floor
  *	16 8n  session ids
  */
@@ -26,7 +27,7 @@
 enum {
 	SIGN_OUTS_MAX = 32,
 	SIGN_OUTS_RDATA_MAX = 16 + 8 * SIGN_OUTS_MAX,
-	SIGN_OUT_KEPT_S = 24 * 3600, /* how long an id stays listed, from the sign-in */
+	SIGN_OUT_KEPT_S = 24 * 3600, /* how long after the sign-in an id stays listed */
 };
 
 /* A zeroed struct is an empty list. */
@@ -51,10 +52,10 @@ struct owner sign_outs_key_owner(struct blob key);
  * @return false if the owner is not that of a key's sign-outs. */
 bool sign_outs_key_name(struct dname *out, struct blob owner);
 
-/* Whether sign_outs_read decodes all of a record. */
+/* Whether rdata has a length that is valid for a record of sign-outs. */
 bool sign_outs_are_readable(struct blob rdata);
 
-/* Find and decode the record. A missing one is empty. */
+/* Find and decode the record. If there is none, *out is an empty list. */
 void sign_outs_read(struct sign_outs *out, struct blob rrsets);
 
 /* Encode. @param out SIGN_OUTS_RDATA_MAX bytes. @return length, bytes. */

@@ -1,14 +1,14 @@
 /*
- * The DNSSEC state: the keys and the signing clock, a replicated timestamp from
- * which signatures get their validity periods. The state is one record at
- * _dnssec._registry; a zone without it is unsigned. Signatures depend only on
- * this record and the public records, so all registrars produce identical ones
- * (doc/guides/dnssec.md).
+ * The DNSSEC state: the keys and the signing clock, a replicated timestamp from which signatures
+ * get their validity periods. The state is one record at _dnssec._registry; a zone without it is
+ * unsigned. Signatures depend only on this record and the public records, so all servers of the
+ * cluster produce identical ones (doc/guides/dnssec.md).
  *
- * Times are ticks: seconds since 1970, divided by SIGNING_TICK_S.
+ * Times are ticks: seconds since 1970, divided by SIGNING_TICK_S. The record holds the fields of
+ * struct signing:
  *
  *	0  1  layout, 2
- *	1  1  flags: 1 leaving (going insecure), 2 emergency rollover
+ *	1  1  flags: 1 is_going_insecure, 2 is_emergency
  *	2  4  clock
  *	6  4  none
  *	10 4  done
@@ -56,32 +56,45 @@ enum {
 
 /* The rollover schedule, in ticks. */
 enum {
-	SIGNING_ROUND = 1008,   /* 7 days: re-signing interval */
-	SIGNING_VALID = 4032,   /* 28 days: signature lifetime */
-	SIGNING_BACKDATE = 6,   /* 1 hour: for validators whose clock is slow */
-	SIGNING_SPREAD = 1152,  /* 8 days: SOA expire plus a day in a cache */
-	SIGNING_PARENT = 288,   /* 2 days: for a change of the parent's DS to spread */
-	SIGNING_EMERGENCY = 12, /* 2 hours: twice the TTL of DNSKEY */
+	/* Each name is re-signed every 7 days. */
+	SIGNING_ROUND = 1008,
+	/* A signature is valid for 28 days. */
+	SIGNING_VALID = 4032,
+	/* A signature's inception is backdated by 1 hour, for validators whose clock is slow. */
+	SIGNING_BACKDATE = 6,
+	/* A change reaches all resolvers in 8 days: the SOA's expire time, plus a day of TTL. */
+	SIGNING_SPREAD = 1152,
+	/* A change of the DS at the parent reaches all resolvers in 2 days. */
+	SIGNING_PARENT = 288,
+	/* An emergency rollover waits only 2 hours, twice the TTL of DNSKEY, instead of
+	 * SIGNING_SPREAD. */
+	SIGNING_EMERGENCY = 12,
 };
 
 struct signing_key {
-	/* From this tick on, the parent may publish its DS, and the new key of
-	 * a rollover signs. */
+	/* From this tick on, the parent may publish the key's DS. If this is the new key of a
+	 * rollover, it also begins to sign then. */
 	uint32_t ready;
-	uint32_t seen; /* when its DS was seen at the parent; 0: not yet */
-	uint16_t tag;  /* RFC 4034 B; derived from the public key */
+	/* The tick at which the key's DS was seen at the parent, or 0 if it has not been yet. */
+	uint32_t seen;
+	uint16_t tag; /* RFC 4034 B; derived from the public key */
 	uint8_t public[SIGNING_PUBLIC_LEN];
 	uint8_t digest[SIGNING_DIGEST_LEN];
 	uint8_t sealed[SIGNING_SEALED_LEN];
 };
 
 struct signing {
-	unsigned n_keys;        /* 0: the zone is not signed; 2: a rollover */
-	bool is_going_insecure; /* CDS asks the parent to delete the DS */
-	bool is_emergency;      /* all names move to the new key at once */
-	uint32_t clock;         /* never ahead of the time of the slot that set it */
-	uint32_t none;          /* when the parent withdrew the DS; 0: not yet */
-	/* when the new key signed the last name; 0: not yet */
+	/* The zone has no key if it is unsigned, two during a rollover, and otherwise one. */
+	unsigned n_keys;
+	/* DNSSEC is being turned off, so the CDS record asks the parent to delete the DS. */
+	bool is_going_insecure;
+	/* This is an emergency rollover, in which all names move to the new key at once. */
+	bool is_emergency;
+	/* The signing clock. It may lag behind real time, but is never set ahead of it. */
+	uint32_t clock;
+	/* The tick at which the parent was found to have no DS any more, or 0 until then. */
+	uint32_t none;
+	/* The tick at which the new key of a rollover had signed all names, or 0 until then. */
 	uint32_t done;
 	/* The inception of the signatures over DNSKEY, CDS and CDNSKEY, in seconds since 1970. */
 	uint32_t inception_s;
@@ -102,17 +115,17 @@ enum signing_verb {
 
 struct signing_command {
 	enum signing_verb verb;
-	uint32_t n_ticks; /* TICK: maximum advance of the clock */
+	uint32_t n_ticks; /* for SIGNING_TICK, the most that the clock may advance */
 	/* For ENABLE, ROLL and ROLL_NOW, this is the new key. For RESEAL, it is one of the zone's
 	 * keys, with its private key sealed again. */
 	struct signing_key key;
 };
 
-/* The name of the record. */
+/* The name _dnssec._registry. */
 extern const struct blob signing_owner;
 
-/* Decode the records at signing_owner.
- * @param rrsets empty: *out has no keys. @return false: they are malformed. */
+/* Decode the records at signing_owner. If there are none, *out has no keys.
+ * @return false if they are malformed. */
 MUST_CHECK bool signing_read(struct signing *out, struct blob rrsets);
 
 /* Encode a state that has keys. @return rdata in arena. */

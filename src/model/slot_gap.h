@@ -1,7 +1,9 @@
 /*
- * A gap is a run of slots that a restore or `recover` has skipped. A client that knows one of these
- * slots has seen history that is now lost. Changesets expire, and a backup contains none, so each
- * gap is also a record at _gaps._registry:
+ * Slots are the numbered positions in the cluster's log of changes. A gap is a run of slots that
+ * were skipped when a backup was restored, or by `e164ctl recover`. A client that knows one of
+ * these slots has seen history that is now lost. The log cannot show gaps forever, because its
+ * entries expire and a backup contains none. So each gap is also stored as a record at
+ * _gaps._registry:
  *
  *	0  8  the last slot before the gap
  *	8  8  the first slot after it
@@ -28,7 +30,7 @@ extern const struct blob slot_gap_owner;
 struct request_rr slot_gap_change(struct arena *arena, struct slot_gap gap);
 
 /* Find the gap around a slot in the records at slot_gap_owner.
- * @return false: the slot was not skipped. */
+ * @return false if the slot was not skipped. */
 bool slot_gap_find(struct slot_gap *out, struct blob rrsets, uint64_t slot);
 
 #endif

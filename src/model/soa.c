@@ -25,7 +25,7 @@ serial_newer(uint32_t a, uint32_t b)
 	return ahead != 0 && ahead < 0x80000000u;
 }
 
-/* The serial follows the two names. */
+/* Return the offset of the serial, which follows the two names MNAME and RNAME. */
 static size_t
 serial_offset(struct blob rdata)
 {
@@ -67,7 +67,7 @@ soa_without_serial(struct arena *arena, struct blob rdata)
 	return soa_with_serial(arena, rdata, 0);
 }
 
-/* The contact is the second name. */
+/* Return the contact (RNAME), which is the second name in the rdata. */
 static struct dname
 contact_of(struct blob rdata)
 {

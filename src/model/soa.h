@@ -17,23 +17,23 @@ uint32_t serial_next(uint32_t serial);
 /* Whether a is newer than b (RFC 1982 3.2); false if they are 2^31 apart. */
 bool serial_newer(uint32_t a, uint32_t b);
 
-/* The serial. @param rdata well-formed SOA rdata. */
+/* Return the SERIAL field. @param rdata well-formed SOA rdata. */
 uint32_t soa_serial(struct blob rdata);
 
 /* The EXPIRE field, seconds. @param rdata well-formed SOA rdata. */
 uint32_t soa_expire(struct blob rdata);
 
-/* A copy with another serial, in arena. @param rdata well-formed SOA rdata. */
+/* Copy well-formed SOA rdata into arena, and set the copy's serial. */
 struct blob soa_with_serial(struct arena *arena, struct blob rdata, uint32_t serial);
 
-/* A copy with serial 0. */
+/* Copy SOA rdata into arena, and set the copy's serial to 0. */
 struct blob soa_without_serial(struct arena *arena, struct blob rdata);
 
 /*
  * Describe how the contact and the timers of one SOA record differ from those of another, as in
  * "expire 3600 instead of 604800". The primary server and the serial are not compared.
  * @param rdata, other well-formed SOA rdata.
- * @return false: they do not differ, and `out` is empty.
+ * @return false if they do not differ. `out` is then empty.
  */
 bool soa_describe_differences(struct reason *out, struct blob rdata, struct blob other);
 

@@ -1,7 +1,7 @@
 /*
- * The subject of a command or row is a number, "+12015550123", or the block of
- * all numbers with a prefix, "1201555*". These functions convert it from and to
- * text, and to its names in the zone.
+ * The subject of a command, or of a row in an imported file, is a number, "+12015550123", or the
+ * block of all numbers with a prefix, "1201555*". These functions convert it from and to text, and
+ * to its names in the zone.
  */
 #ifndef MODEL_SUBJECT_H
 #define MODEL_SUBJECT_H
@@ -38,7 +38,7 @@ subject_compare(struct subject a, struct subject b)
 	return order != 0 ? order : a.is_block - b.is_block;
 }
 
-/* The subject of the name of a number or block. */
+/* Return the number or block that an owner stands for. The owner must be the name of one. */
 struct subject subject_of(struct blob owner);
 
 /* Return the subject whose public or whois records are at a name. For any other kind of name, the
@@ -46,8 +46,10 @@ struct subject subject_of(struct blob owner);
 struct subject subject_at(struct blob name);
 
 /*
- * The name of the number or block that an owner belongs to, whether it is that
- * name itself, a name below it, or its whois, PIN or aging name.
+ * Return the name of the number or block that an owner belongs to. The owner may be that name
+ * itself or a name below it. It may also be the name that holds the number's whois data, its PIN,
+ * or its records while it is aging (model/aging.h). For an entry of a routing table, the result is
+ * the owner itself.
  * @param space a buffer into which the result may point.
  * @return empty if there is none.
  */

@@ -1,6 +1,8 @@
 /*
- * A list remembers past files at private names, which only a sync writes. These names are in
- * backups, but not in the zone. Any thread may call these functions.
+ * A list is a named file that another system maintains, and a sync (`e164ctl import --sync`)
+ * updates the registry to match it. To recognize a file that it has had before, the registry stores
+ * the fingerprints of a list's files at the private names below. Only a sync writes them. They are
+ * in backups, but not in the zone. Any thread may call these functions.
  *
  *	LIST._synced._registry              TXT: the latest file's fingerprint, in hexadecimal
  *	FINGERPRINT.LIST._synced._registry  TXT: when that file last became the latest (RFC 3339)
@@ -11,13 +13,13 @@
 #include "dns/name.h"
 
 /*
- * Build one of these names.
+ * Build LIST._synced._registry, or FINGERPRINT.LIST._synced._registry.
  * @param list a name that passes list_name_is_valid.
- * @param fingerprint the first label of the second name, or empty to get the first name.
+ * @param fingerprint the label FINGERPRINT, or empty to get the name without it.
  */
 struct owner synced_file_owner(struct blob list, struct blob fingerprint);
 
-/* Whether an owner is such a name. */
+/* Whether an owner is below _synced._registry. */
 bool synced_file_is_owner(struct blob owner);
 
 #endif

@@ -8,8 +8,8 @@
  *	NS, DS; A and AAAA of hosts     no limit: delegations and glue
  *	carriers, pools, whois data     one day: they route no calls
  *
- * Longer TTLs are never stored, so derived records (zone/inheritance.h)
- * obey the limit too. Any thread may call this.
+ * Longer TTLs are never stored, so the records that a number inherits (zone/inheritance.h) obey the
+ * limit too. Any thread may call this.
  */
 #ifndef MODEL_TTL_H
 #define MODEL_TTL_H

@@ -1,13 +1,13 @@
 /*
- * The cluster version covers everything that registrars must read or compute
- * alike: frames, changesets, events, private records, the durable files, and
- * the zone that is served for a given state. Installing a release does not
- * change it; `e164ctl upgrade --finalize` raises it by one, in a slot of its
- * own. doc/internals/versions.md says when a change needs a new one.
+ * The cluster version covers everything that the cluster's servers (registrars) must read or
+ * compute alike: network frames, changesets, events, private records, the durable files, and the
+ * zone that is served for a given state. Installing a release does not change the version. `e164ctl
+ * upgrade --finalize` raises it by one, in a changeset that contains nothing else.
+ * doc/internals/versions.md says when a change needs a new one.
  *
  * The version is stored as a record at _version._registry, whose data is one byte. Changesets,
- * snapshots, invitations and the file `identity` begin with a copy, so that a build that is too old
- * finds out before it reads on. Any thread may call these functions.
+ * snapshots, invitations and the file `identity` begin with a copy of the version, so that a build
+ * that is too old finds out before it reads on. Any thread may call these functions.
  */
 #ifndef MODEL_VERSION_H
 #define MODEL_VERSION_H
@@ -21,7 +21,8 @@
 #include <stdint.h>
 
 enum {
-	VERSION_FIRST = 1, /* of release 1.0; every build reads its backups */
+	/* The cluster version of release 1.0. Every build can read backups of this version. */
+	VERSION_FIRST = 1,
 
 	/* The cluster versions at which this build can be a member. */
 	VERSION_MIN = 1,
@@ -36,11 +37,14 @@ struct version_range {
 
 extern const struct blob version_owner;
 
-/* Make the change that adds the record. Its data is in arena. */
+/* Make the change that adds a version's record at version_owner. Its data is in arena. */
 struct request_rr version_change(struct arena *arena, uint8_t version);
 
-/* Find the version in the records at version_owner. The empty state before
- * slot 1 has VERSION_FIRST. @return 0: the records are malformed. */
+/*
+ * Find the version in the records at version_owner. A new, empty registry has no such records, and
+ * counts as VERSION_FIRST.
+ * @return 0 if the records are malformed.
+ */
 uint8_t version_read(struct blob rrsets);
 
 /*

@@ -1,8 +1,8 @@
 /*
- * The interface through which the rules read the state: the in-memory zone with
- * its pending changes (zone/image.h) for public names, and the on-disk store
- * for whois and private names (model/scope.h). Tests supply a small state of
- * their own. Only the engine thread uses it.
+ * A view is the interface through which the rules (src/rules) read the registry while they validate
+ * a request. Public names come from the in-memory zone, including its pending changes
+ * (zone/image.h). Whois and private names (model/scope.h) come from the database on disk. Tests
+ * supply a small registry of their own. Only the engine thread uses a view.
  *
  * A view keeps no pointer into the caller's arena, which the rules may rewind.
  */
@@ -34,35 +34,35 @@ struct view {
 	void *arg;
 	/*
 	 * Get the records stored at owner, in any scope.
-	 * @param out in arena, or in memory that lives as long as the view;
-	 * rrsets.len 0: there are none.
+	 * @param out in arena, or in memory that lives as long as the view. Its rrsets are empty if
+	 * the name has no records.
 	 * @return OK; ERR_IO, ERR_CORRUPT: fatal for the registrar;
 	 * ERR_UNREADABLE: the request fails.
 	 */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena, struct node *out);
 	/*
-	 * Get the records that answer a query for a public name: its own and
-	 * inherited ones, or those of the matching wildcard, returned as
-	 * inherited. NULL in views that are not used to validate requests.
+	 * Get the records that answer a query for a public name, both its own and inherited ones.
+	 * If a wildcard supplies the answer, its records are returned as inherited. This pointer is
+	 * NULL in views that are not used to validate requests.
 	 * @param out in arena.
 	 */
 	void (*get_answer)(void *arg, struct blob owner, struct arena *arena, struct node *out);
 	/*
 	 * Find the next public name with records below `subtree`, in owner
 	 * order.
-	 * @param after the previous result, or a position from
-	 * owner_subtree_end; len 0: start at the beginning.
+	 * @param after the previous result, or a position from owner_subtree_end, or empty to start
+	 * at the beginning.
 	 * @return false if there are no more.
 	 */
 	bool (*next_below)(void *arg, struct blob subtree, struct blob after, struct owner *out);
 	/*
-	 * Find the numbers and blocks whose digits are a prefix of these.
-	 * @return a mask with the bit prefix_position of each that has records. A block's bit is
-	 * also set if any carrier has an entry for its prefix. A view may set further bits, which
-	 * only cost the caller time.
+	 * Find the numbers and blocks whose digits are a prefix of `digits`.
+	 * @return a mask in which the bit prefix_position is set for each of them that has records.
+	 * A block's bit is also set if any carrier's routing table has an entry for the block's
+	 * prefix. A view may set further bits, which only cost the caller time.
 	 */
 	uint32_t (*prefixes)(void *arg, struct tn digits);
-	/* Whether the number, or a prefix of it, is delegated. */
+	/* Whether the number, or a prefix of it, is delegated by NS records. */
 	bool (*is_delegated)(void *arg, struct tn digits);
 	/*
 	 * Call `each` for every whois and private name at or below `subtree`
@@ -72,12 +72,12 @@ struct view {
 	 */
 	enum status (*walk_private)(void *arg, struct blob subtree,
 	    enum status (*each)(void *each_arg, struct blob owner), void *each_arg);
-	/* Whether all 1,000 numbers that are three digits longer than the
-	 * prefix have records. NULL if the view has no fast test. */
+	/* Whether all 1,000 numbers that consist of the prefix and three more digits have records.
+	 * This pointer is NULL if the view has no fast way to tell. */
 	bool (*is_full)(void *arg, struct tn prefix);
 	uint32_t serial; /* SOA serial of this state */
-	/* Cluster version before the slot (model/version.h). A rule may write only
-	 * the forms that this version has. */
+	/* The cluster version (model/version.h) before the changes that are being validated. A rule
+	 * may write only data formats that exist in this version. */
 	uint8_t version;
 };
 

@@ -20,7 +20,7 @@ _Static_assert((int)WARNING_CODE_COUNT <= (int)WARNING_CODES_MAX, "older registr
 /* The id in the API and for `e164ctl explain`, such as "no-route". */
 const char *warning_code_id(enum warning_code code);
 
-/* A static message that names no particular number. */
+/* Return the short text of a warning, a static string that names no particular number. */
 const char *warning_code_text(enum warning_code code);
 
 #endif

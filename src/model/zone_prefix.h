@@ -16,18 +16,21 @@
 MUST_CHECK enum status zone_name_parse(
     struct dname *out, const char *text, const char *prefix, struct reason *reason);
 
-/* The digits of the apex; none in a zone of all numbers. */
+/* Return the digits of the apex, such as 420. A zone for all numbers has none. */
 struct tn zone_prefix(const struct dname *apex);
 
-/* Whether the zone can have an owner. The apex's own digits are not a number.
- * @param reason out: set if the result is false; may be NULL. */
+/*
+ * Whether an owner can exist in the zone. In the zone of +420, that excludes numbers with another
+ * prefix, and also +420 itself.
+ * @param reason out: set if the result is false; may be NULL.
+ */
 bool zone_admits_owner(const struct dname *apex, struct blob owner, struct reason *reason);
 
 /* Like zone_admits_owner, for the owner of a number or block. */
 bool zone_admits_subject(const struct dname *apex, struct subject subject, struct reason *reason);
 
-/* Whether the zone can have some number with a prefix. The prefix may be
- * shorter than the zone's, and so need not have a name. */
+/* Whether the zone can have any number that begins with a prefix. The prefix may be shorter than
+ * the zone's own: the zone of +420 admits +42, although +42 has no name in it. */
 bool zone_admits_prefix(const struct dname *apex, struct tn prefix, struct reason *reason);
 
 #endif
