@@ -157,11 +157,11 @@ load_option(struct loader *loader, const struct option *option, const yaml_node_
 static void
 report_unknown(struct loader *loader, struct location location, const char *name, const char *path)
 {
-	char near[OPTION_PATH_MAX];
+	char suggestion[OPTION_PATH_MAX];
 
-	if (path != NULL && !option_is_section(path) && option_suggest(near, path))
+	if (path != NULL && !option_is_section(path) && option_suggest(suggestion, path))
 		diagnostic_print(&loader->diagnostics, location,
-		    "unknown option '%.60s'; did you mean '%s'?", name, near);
+		    "unknown option '%.60s'; did you mean '%s'?", name, suggestion);
 	else
 		diagnostic_print(&loader->diagnostics, location, "unknown option '%.60s'", name);
 }
@@ -241,7 +241,7 @@ check_secondary(struct loader *loader)
 	const struct {
 		const char *path;
 		bool is_set;
-		bool is_needed; /* if this is false, a secondary must not have the setting */
+		bool is_required; /* if this is false, a secondary must not have the setting */
 	} settings[] = {
 		{ "primary.zone", conf->primary_zone[0] != '\0', true },
 		{ "primary.key", conf->primary_key[0] != '\0', true },
@@ -255,9 +255,9 @@ check_secondary(struct loader *loader)
 		return;
 	loader->seen[option_find("registrar") - option_table] = 1;
 	for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
-		if (settings[i].is_needed && !settings[i].is_set)
+		if (settings[i].is_required && !settings[i].is_set)
 			report_missing(loader, option_find(settings[i].path));
-		else if (!settings[i].is_needed && settings[i].is_set)
+		else if (!settings[i].is_required && settings[i].is_set)
 			diagnostic_print(&loader->diagnostics, (struct location){ 0 },
 			    "'%s' needs a registrar, but 'primary' makes this a secondary: remove "
 			    "one "
@@ -372,13 +372,13 @@ load_text(struct loader *loader)
 	yaml_parser_set_input_string(
 	    &parser, (const unsigned char *)loader->diagnostics.text, loader->diagnostics.len);
 	const bool has_document = yaml_parser_load(&parser, document) != 0;
-	bool is_good = has_document;
-	if (is_good) {
+	bool is_parsed = has_document;
+	if (is_parsed) {
 		load_root(loader);
 		yaml_document_delete(document);
-		is_good = yaml_parser_load(&parser, document) != 0;
+		is_parsed = yaml_parser_load(&parser, document) != 0;
 	}
-	if (!is_good) {
+	if (!is_parsed) {
 		report_yaml_error(loader, &parser);
 	} else {
 		const yaml_node_t *more = yaml_document_get_root_node(document);
@@ -646,7 +646,7 @@ is_text(enum option_kind kind)
 }
 
 static bool
-is_same(const struct conf *a, const struct conf *b, const struct option *option)
+is_same_value(const struct conf *a, const struct conf *b, const struct option *option)
 {
 	const char *field_a = (const char *)a + option->offset;
 	const char *field_b = (const char *)b + option->offset;
@@ -661,7 +661,7 @@ is_same(const struct conf *a, const struct conf *b, const struct option *option)
 }
 
 static void
-copy(struct conf *now, const struct conf *loaded, const struct option *option)
+copy_option(struct conf *now, const struct conf *loaded, const struct option *option)
 {
 	char *to = (char *)now + option->offset;
 	const char *from = (const char *)loaded + option->offset;
@@ -688,11 +688,11 @@ conf_apply(struct conf *now, const struct conf *loaded, struct conf_changes *app
 	ensure(option_table_len < CONF_CHANGES_MAX);
 	for (size_t i = 0; i < option_table_len; i++) {
 		const struct option *option = &option_table[i];
-		if (is_same(now, loaded, option))
+		if (is_same_value(now, loaded, option))
 			continue;
 		struct conf_changes *list = option->when == AT_RELOAD ? applied : waiting;
 		list->paths[list->n++] = option->path;
 		if (option->when == AT_RELOAD)
-			copy(now, loaded, option);
+			copy_option(now, loaded, option);
 	}
 }

@@ -25,7 +25,8 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 
 /* The parser writes fields through their offsets, so the compiler cannot check their types.
  * These assertions catch a numeric option whose field has the wrong size. */
-#define FITS(kind, field, wanted, type) ((kind) != (wanted) || SIZE_OF(field) == sizeof(type))
+#define FITS(kind, field, checked_kind, type)                                                      \
+	((kind) != (checked_kind) || SIZE_OF(field) == sizeof(type))
 #define OPTION(path, kind, field, ...)                                                             \
 	_Static_assert(FITS(KIND_##kind, field, KIND_COUNT, unsigned) &&                           \
 		FITS(KIND_##kind, field, KIND_SIZE, uint64_t) &&                                   \

@@ -359,7 +359,7 @@ add_network(
 
 /* Set a log format or level, whose names are those of base/sys/log.h. */
 static enum status
-set_word(void *field, const struct option *option, const char *text, struct reason *reason)
+set_log_option(void *field, const struct option *option, const char *text, struct reason *reason)
 {
 	const char *name = "";
 
@@ -376,7 +376,7 @@ set_word(void *field, const struct option *option, const char *text, struct reas
 
 _Static_assert(
     sizeof(enum log_level) == sizeof(unsigned) && sizeof(enum log_format) == sizeof(unsigned),
-    "set_word writes both");
+    "set_log_option writes both");
 
 static enum status
 set_number(struct conf *out, const struct option *option, const char *text, struct reason *reason)
@@ -458,7 +458,7 @@ value_set(struct conf *out, const struct option *option, const char *text, struc
 		return set_switch(field, option, text, reason);
 	case KIND_LOG_FORMAT:
 	case KIND_LOG_LEVEL:
-		return set_word(field, option, text, reason);
+		return set_log_option(field, option, text, reason);
 	case KIND_COUNT_OF:
 		break;
 	}

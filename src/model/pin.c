@@ -44,16 +44,16 @@ shared_len(struct blob text, const char *known)
 	size_t max = 0;
 
 	for (size_t at = 0; at < len; at++) {
-		size_t up = 0;
-		size_t down = 0;
-		while (
-		    up < text.len && at + up < len && dns_equal(known + at + up, text.data + up, 1))
-			up++;
-		while (down < text.len && down <= at &&
-		    dns_equal(known + at - down, text.data + down, 1))
-			down++;
-		max = up > max ? up : max;
-		max = down > max ? down : max;
+		size_t forward = 0;
+		size_t backward = 0;
+		while (forward < text.len && at + forward < len &&
+		    dns_equal(known + at + forward, text.data + forward, 1))
+			forward++;
+		while (backward < text.len && backward <= at &&
+		    dns_equal(known + at - backward, text.data + backward, 1))
+			backward++;
+		max = forward > max ? forward : max;
+		max = backward > max ? backward : max;
 	}
 	return max;
 }
@@ -89,15 +89,15 @@ bool
 pin_has_number(struct blob pin, struct tn number)
 {
 	char digits[TN_DIGITS_MAX + 1];
-	uint8_t own[PIN_MAX];
+	uint8_t pin_digits[PIN_MAX];
 	size_t len = tn_digits(digits, number);
 	size_t n = 0;
 
 	for (size_t i = 0; i < pin.len; i++)
 		if (pin.data[i] >= '0' && pin.data[i] <= '9')
-			own[n++] = pin.data[i];
+			pin_digits[n++] = pin.data[i];
 	for (size_t at = 0; at < n; at++) {
-		size_t shared = shared_len((struct blob){ own + at, n - at }, digits);
+		size_t shared = shared_len((struct blob){ pin_digits + at, n - at }, digits);
 		if (shared >= PIN_MIN || shared == len)
 			return true;
 	}

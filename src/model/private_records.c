@@ -70,7 +70,7 @@ is_record_readable(struct blob owner, struct blob rrsets, uint16_t type, struct 
 }
 
 static bool
-is_list(uint16_t type)
+may_have_several_records(uint16_t type)
 {
 	return type == TYPE_ATTEMPTS_RECORD || type == TYPE_KEY_NAME_RECORD ||
 	    type == TYPE_ORDER_RECORD || type == TYPE_SLOT_GAP;
@@ -94,7 +94,7 @@ private_records_are_readable(struct blob owner, struct blob rrsets)
 	for (struct blob rest = rrsets; rrset_next(&rest, &rrset);) {
 		if (rrset.type < TYPE_PRIVATE_FIRST)
 			continue;
-		if (rrset.count > 1 && !is_list(rrset.type))
+		if (rrset.count > 1 && !may_have_several_records(rrset.type))
 			return false;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			if (!is_record_readable(owner, rrsets, rrset.type, rdata))

@@ -12,7 +12,7 @@ enum { WAS_CONTACT = 1, IS_CONTACT = 2 };
 /* Find or add an address.
  * @return NULL if the address is too long, or there are more addresses than the rules allow. */
 static struct recipient *
-get(struct recipients *all, struct blob address)
+find_or_add(struct recipients *all, struct blob address)
 {
 	for (size_t i = 0; i < all->n; i++) {
 		if (blob_equal(all->at[i].contact.address, address))
@@ -27,7 +27,7 @@ get(struct recipients *all, struct blob address)
 static void
 add_whois(struct recipients *all, struct blob records, bool is_after)
 {
-	struct recipient *one;
+	struct recipient *recipient;
 	struct blob address;
 	struct rrset rrset;
 	struct blob rdata;
@@ -36,10 +36,10 @@ add_whois(struct recipients *all, struct blob records, bool is_after)
 		return;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (!attribute_is(rdata, ATTRIBUTE_CONTACT, &address) ||
-		    (one = get(all, address)) == NULL)
+		    (recipient = find_or_add(all, address)) == NULL)
 			continue;
-		one->was_contact |= !is_after;
-		one->is_contact |= is_after;
+		recipient->was_contact |= !is_after;
+		recipient->is_contact |= is_after;
 	}
 }
 
@@ -55,14 +55,14 @@ recipients_read(struct recipients *out, struct blob log, struct blob before, str
 		return;
 	contact_log_read(&logged, log);
 	for (size_t i = 0; i < logged.n; i++) {
-		struct recipient *one = get(out, logged.at[i].address);
-		if (one != NULL)
-			one->contact = logged.at[i];
+		struct recipient *recipient = find_or_add(out, logged.at[i].address);
+		if (recipient != NULL)
+			recipient->contact = logged.at[i];
 	}
 }
 
 static int
-compare(const void *left, const void *right)
+compare_by_number(const void *left, const void *right)
 {
 	const struct number_recipients *a = left;
 	const struct number_recipients *b = right;
@@ -86,12 +86,13 @@ write_list(struct writer *w, const struct number_recipients *list)
 {
 	write_u8(w, (uint8_t)list->n);
 	for (size_t i = 0; i < list->n; i++) {
-		const struct recipient *one = &list->at[i];
-		const struct blob address = one->contact.address;
-		write_u8(
-		    w, (one->was_contact ? WAS_CONTACT : 0) | (one->is_contact ? IS_CONTACT : 0));
-		write_u64(w, one->contact.since_ms);
-		write_u64(w, one->contact.until_ms);
+		const struct recipient *recipient = &list->at[i];
+		const struct blob address = recipient->contact.address;
+		write_u8(w,
+		    (recipient->was_contact ? WAS_CONTACT : 0) |
+			(recipient->is_contact ? IS_CONTACT : 0));
+		write_u64(w, recipient->contact.since_ms);
+		write_u64(w, recipient->contact.until_ms);
 		write_short_blob(w, address);
 	}
 }
@@ -99,25 +100,25 @@ write_list(struct writer *w, const struct number_recipients *list)
 struct blob
 recipients_encode(struct arena *arena, struct number_recipients *list, size_t cap)
 {
-	struct number_recipients *one;
+	struct number_recipients *entry;
 	struct tn last = { 0 };
 	bool is_complete = true;
 	size_t len = HEAD_LEN;
 	size_t n = 0;
 
-	list = list_sort(list, offsetof(struct number_recipients, next), compare);
-	for (struct number_recipients **link = &list; (one = *link) != NULL;) {
-		const bool is_repeat = tn_compare(one->number, last) == 0;
-		const size_t more = ENTRY_LEN + list_len(one);
-		last = one->number;
-		if (is_repeat || len + more > cap) {
+	list = list_sort(list, offsetof(struct number_recipients, next), compare_by_number);
+	for (struct number_recipients **link = &list; (entry = *link) != NULL;) {
+		const bool is_repeat = tn_compare(entry->number, last) == 0;
+		const size_t entry_len = ENTRY_LEN + list_len(entry);
+		last = entry->number;
+		if (is_repeat || len + entry_len > cap) {
 			is_complete &= is_repeat;
-			*link = one->next;
+			*link = entry->next;
 			continue;
 		}
-		len += more;
+		len += entry_len;
 		n++;
-		link = &one->next;
+		link = &entry->next;
 	}
 	if (n == 0)
 		return (struct blob){ .len = 0 };
@@ -125,13 +126,13 @@ recipients_encode(struct arena *arena, struct number_recipients *list, size_t ca
 	size_t offset = HEAD_LEN + n * ENTRY_LEN;
 	write_u8(&w, is_complete);
 	write_u32(&w, (uint32_t)n);
-	for (one = list; one != NULL; one = one->next) {
-		write_u64(&w, one->number.packed);
+	for (entry = list; entry != NULL; entry = entry->next) {
+		write_u64(&w, entry->number.packed);
 		write_u32(&w, (uint32_t)offset);
-		offset += list_len(one);
+		offset += list_len(entry);
 	}
-	for (one = list; one != NULL; one = one->next)
-		write_list(&w, one);
+	for (entry = list; entry != NULL; entry = entry->next)
+		write_list(&w, entry);
 	ensure(!w.bad && writer_len(&w) == len);
 	return (struct blob){ w.start, len };
 }

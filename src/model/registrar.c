@@ -142,7 +142,7 @@ name_in(struct blob owner)
 }
 
 static const struct registrar *
-find(const struct registrar_table *table, struct blob owner)
+find_row(const struct registrar_table *table, struct blob owner)
 {
 	struct blob name = name_in(owner);
 
@@ -161,7 +161,7 @@ registrar_find(const struct registrar_table *table, const char *name)
 
 	if (registrar_owner(&owner, name) != OK)
 		return NULL;
-	return find(table, owner_blob(&owner));
+	return find_row(table, owner_blob(&owner));
 }
 
 const struct registrar *
@@ -185,9 +185,9 @@ registrar_count(const struct registrar_table *table, enum registrar_state state)
 }
 
 static void
-drop(struct registrar_table *table, struct blob owner)
+remove_row(struct registrar_table *table, struct blob owner)
 {
-	const struct registrar *row = find(table, owner);
+	const struct registrar *row = find_row(table, owner);
 
 	if (row == NULL)
 		return;
@@ -197,7 +197,7 @@ drop(struct registrar_table *table, struct blob owner)
 }
 
 static void
-insert(struct registrar_table *table, const struct registrar *row)
+insert_row(struct registrar_table *table, const struct registrar *row)
 {
 	unsigned at = table->n;
 
@@ -221,7 +221,7 @@ registrar_table_apply(struct registrar_table *table, struct blob owner, struct b
 	enum status status = registrar_read(&row.record, rrsets);
 	if (status != OK)
 		return status;
-	drop(table, owner);
+	remove_row(table, owner);
 	if (row.record.id > table->last_id)
 		table->last_id = row.record.id;
 	if (row.record.slot > table->slot)
@@ -234,7 +234,7 @@ registrar_table_apply(struct registrar_table *table, struct blob owner, struct b
 	    (row.record.state == REGISTRAR_VOTER &&
 		registrar_count(table, REGISTRAR_VOTER) == REGISTRAR_VOTERS_MAX))
 		return ERR_FULL;
-	insert(table, &row);
+	insert_row(table, &row);
 	return OK;
 }
 

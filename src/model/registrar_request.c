@@ -122,15 +122,15 @@ registrar_request(struct arena *arena, struct request *out, const struct registr
 	add(&builder, at, CLASS_ANY, TYPE_REGISTRAR_RECORD, (struct blob){ .data = NULL });
 	add(&builder, at, CLASS_IN, TYPE_REGISTRAR_RECORD,
 	    arena_copy_blob(arena, (struct blob){ rdata, registrar_encode(rdata, step->now) }));
-	bool is_same = step->is_record_only ||
+	bool keeps_server_records = step->is_record_only ||
 	    (is_server(&old) && is_server(step->now) &&
 		registrar_address_equal(&old.server, &step->now->server) &&
 		dname_equal(&old.server_name, &step->now->server_name));
 	/* Add the new records before deleting the old ones, because a delete of the last NS record
 	 * of the apex is ignored (RFC 2136 3.4.2.4). */
-	if (is_server(step->now) && !is_same)
+	if (is_server(step->now) && !keeps_server_records)
 		add_server(&builder, step->now, CLASS_IN);
-	if (is_server(&old) && !is_same)
+	if (is_server(&old) && !keeps_server_records)
 		add_server(&builder, &old, CLASS_NONE);
 	out->prereqs = builder.rrs;
 	out->n_prereqs = 1;

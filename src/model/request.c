@@ -279,14 +279,14 @@ read_tail(struct arena *arena, struct reader *r, struct request *out, struct rea
 	bool is_many = out->n_pin_results == PIN_RESULTS_MANY;
 	if (is_many)
 		out->n_pin_results = read_u16(r);
-	bool is_good = !r->bad && has_tail(out) &&
+	bool is_valid = !r->bad && has_tail(out) &&
 	    is_many == (out->n_pin_results >= PIN_RESULTS_MANY) &&
 	    out->n_pin_results <= REQUEST_PIN_RESULTS_MAX;
 	struct pin_result *pin_results =
-	    arena_alloc(arena, (is_good ? out->n_pin_results : 0) * sizeof *pin_results);
-	for (size_t i = 0; is_good && i < out->n_pin_results; i++)
-		is_good = read_pin_result(r, &pin_results[i]);
-	if (!is_good) {
+	    arena_alloc(arena, (is_valid ? out->n_pin_results : 0) * sizeof *pin_results);
+	for (size_t i = 0; is_valid && i < out->n_pin_results; i++)
+		is_valid = read_pin_result(r, &pin_results[i]);
+	if (!is_valid) {
 		reason_set(reason, "the end of the request is malformed");
 		return ERR_MALFORMED;
 	}

@@ -64,10 +64,10 @@ rollover_old_key_removal(const struct signing *signing)
 {
 	if (signing->n_keys < 2 || signing->done == 0 || signing->keys[1].seen == 0)
 		return 0;
-	uint32_t data =
+	uint32_t signatures_gone =
 	    signing->done + (uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY : SIGNING_SPREAD);
-	uint32_t ds = signing->keys[1].seen + SIGNING_PARENT;
-	return data > ds ? data : ds;
+	uint32_t old_ds_gone = signing->keys[1].seen + SIGNING_PARENT;
+	return signatures_gone > old_ds_gone ? signatures_gone : old_ds_gone;
 }
 
 uint32_t
@@ -93,15 +93,15 @@ wait_begins(uint32_t now)
 uint32_t
 rollover_earliest_end(const struct signing *signing)
 {
-	struct signing prompt = *signing;
-	struct signing_key *new = &prompt.keys[1];
+	struct signing best_case = *signing;
+	struct signing_key *new = &best_case.keys[1];
 
 	require(signing->n_keys == 2);
-	if (prompt.done == 0)
-		prompt.done = wait_begins(rollover_all_signed(signing));
+	if (best_case.done == 0)
+		best_case.done = wait_begins(rollover_all_signed(signing));
 	if (new->seen == 0)
 		new->seen = wait_begins(new->ready > signing->clock ? new->ready : signing->clock);
-	return rollover_old_key_removal(&prompt);
+	return rollover_old_key_removal(&best_case);
 }
 
 /* Cluster time has moved backwards, after `e164ctl clock accept`. Restart the

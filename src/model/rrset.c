@@ -53,8 +53,8 @@ rrset_is_distinct(const struct rrset *rrset)
 	if (rrset->count < 2 || !rdata_has_names(rrset->type))
 		return true;
 	while (rrset_next_rdata(&rest, &rdata)) {
-		struct rrset behind = { .type = rrset->type, .rdatas = rest };
-		if (rrset_has_rdata(&behind, rdata))
+		struct rrset later = { .type = rrset->type, .rdatas = rest };
+		if (rrset_has_rdata(&later, rdata))
 			return false;
 	}
 	return true;

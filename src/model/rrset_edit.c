@@ -207,13 +207,13 @@ rrsets_build(struct arena *arena, struct blob *out, const struct record *records
 struct front {
 	struct blob rest;
 	struct rrset rrset;
-	bool has; /* false at the end of the list */
+	bool has_next; /* false at the end of the list */
 };
 
 static void
 front_next(struct front *front)
 {
-	front->has = rrset_next(&front->rest, &front->rrset);
+	front->has_next = rrset_next(&front->rest, &front->rrset);
 }
 
 static struct front
@@ -229,16 +229,16 @@ front_make(struct blob rrsets)
 static struct rrset
 front_at(const struct front *front, uint32_t type)
 {
-	if (front->has && front->rrset.type == type)
+	if (front->has_next && front->rrset.type == type)
 		return front->rrset;
 	return (struct rrset){ .type = (uint16_t)type };
 }
 
 /* Skip the next RRset if it has this type. */
 static void
-front_pass(struct front *front, uint32_t type)
+front_skip(struct front *front, uint32_t type)
 {
-	if (front->has && front->rrset.type == type)
+	if (front->has_next && front->rrset.type == type)
 		front_next(front);
 }
 
@@ -246,20 +246,20 @@ front_pass(struct front *front, uint32_t type)
 static uint32_t
 front_lowest(uint32_t lowest, const struct front *front)
 {
-	return front->has && front->rrset.type < lowest ? front->rrset.type : lowest;
+	return front->has_next && front->rrset.type < lowest ? front->rrset.type : lowest;
 }
 
 /* The next record of a list that is being merged. */
 struct cursor {
 	struct blob rest;
 	struct blob rdata;
-	bool has;
+	bool has_next;
 };
 
 static void
 cursor_next(struct cursor *cursor)
 {
-	cursor->has = rrset_next_rdata(&cursor->rest, &cursor->rdata);
+	cursor->has_next = rrset_next_rdata(&cursor->rest, &cursor->rdata);
 }
 
 static struct cursor
@@ -275,10 +275,10 @@ cursor_make(struct blob rdatas)
 static int
 cursor_compare(const struct cursor *a, const struct cursor *b)
 {
-	if (!a->has && !b->has)
+	if (!a->has_next && !b->has_next)
 		return 0;
-	if (!a->has || !b->has)
-		return a->has ? -1 : 1;
+	if (!a->has_next || !b->has_next)
+		return a->has_next ? -1 : 1;
 	return blob_compare(a->rdata, b->rdata);
 }
 
@@ -295,8 +295,8 @@ merge_records(struct builder *b, const struct rrset *before, const struct rrset 
 	struct cursor gone = cursor_make(removed->rdatas);
 	struct cursor fresh = cursor_make(added->rdatas);
 
-	while (old.has || fresh.has) {
-		if (old.has && cursor_compare(&old, &gone) == 0) {
+	while (old.has_next || fresh.has_next) {
+		if (old.has_next && cursor_compare(&old, &gone) == 0) {
 			cursor_next(&old);
 			cursor_next(&gone);
 			continue;
@@ -309,7 +309,7 @@ merge_records(struct builder *b, const struct rrset *before, const struct rrset 
 		cursor_next(first);
 	}
 	require(old.rest.len + fresh.rest.len == 0);
-	return !gone.has;
+	return !gone.has_next;
 }
 
 static enum status
@@ -361,23 +361,23 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before, struct b
 	struct front gone = front_make(removed);
 	struct front fresh = front_make(added);
 
-	while (old.has || gone.has || fresh.has) {
+	while (old.has_next || gone.has_next || fresh.has_next) {
 		uint32_t type = front_lowest(UINT32_MAX, &old);
 		type = front_lowest(type, &gone);
 		type = front_lowest(type, &fresh);
-		struct rrset o = front_at(&old, type);
-		struct rrset g = front_at(&gone, type);
-		struct rrset f = front_at(&fresh, type);
-		if (g.count == 0 && (o.count == 0 || f.count == 0)) {
-			builder_copy(&b, o.count > 0 ? &o : &f);
+		struct rrset old_set = front_at(&old, type);
+		struct rrset gone_set = front_at(&gone, type);
+		struct rrset fresh_set = front_at(&fresh, type);
+		if (gone_set.count == 0 && (old_set.count == 0 || fresh_set.count == 0)) {
+			builder_copy(&b, old_set.count > 0 ? &old_set : &fresh_set);
 		} else {
-			enum status status = patch_rrset(&b, &o, &g, &f);
+			enum status status = patch_rrset(&b, &old_set, &gone_set, &fresh_set);
 			if (status != OK)
 				return status;
 		}
-		front_pass(&old, type);
-		front_pass(&gone, type);
-		front_pass(&fresh, type);
+		front_skip(&old, type);
+		front_skip(&gone, type);
+		front_skip(&fresh, type);
 	}
 	/* The loop stops at a malformed RRset, which must not be dropped silently. */
 	require(old.rest.len + gone.rest.len + fresh.rest.len == 0);
@@ -402,7 +402,7 @@ diff_records(struct builder *removed, struct builder *added, const struct rrset 
 	require(before->type == after->type && before->ttl == after->ttl);
 	builder_open(removed, before->type, before->ttl);
 	builder_open(added, after->type, after->ttl);
-	while (old.has || new.has) {
+	while (old.has_next || new.has_next) {
 		int order = cursor_compare(&old, &new);
 		if (order < 0)
 			builder_add(removed, old.rdata);
@@ -426,19 +426,19 @@ rrsets_diff(struct arena *arena, struct blob before, struct blob after, struct b
 	struct front old = front_make(before);
 	struct front new = front_make(after);
 
-	while (old.has || new.has) {
+	while (old.has_next || new.has_next) {
 		uint32_t type = front_lowest(UINT32_MAX, &old);
 		type = front_lowest(type, &new);
-		struct rrset o = front_at(&old, type);
-		struct rrset n = front_at(&new, type);
-		if (o.ttl == n.ttl && o.count > 0 && n.count > 0) {
-			diff_records(&gone, &fresh, &o, &n);
+		struct rrset old_set = front_at(&old, type);
+		struct rrset new_set = front_at(&new, type);
+		if (old_set.ttl == new_set.ttl && old_set.count > 0 && new_set.count > 0) {
+			diff_records(&gone, &fresh, &old_set, &new_set);
 		} else {
-			builder_copy(&gone, &o);
-			builder_copy(&fresh, &n);
+			builder_copy(&gone, &old_set);
+			builder_copy(&fresh, &new_set);
 		}
-		front_pass(&old, type);
-		front_pass(&new, type);
+		front_skip(&old, type);
+		front_skip(&new, type);
 	}
 	require(old.rest.len + new.rest.len == 0);
 	*removed = builder_blob(&gone);
@@ -447,12 +447,12 @@ rrsets_diff(struct arena *arena, struct blob before, struct blob after, struct b
 
 /* Add the records of two RRsets. A record that is in both is added only once. */
 static void
-unite_records(struct builder *b, const struct rrset *one, const struct rrset *other)
+unite_records(struct builder *b, const struct rrset *left, const struct rrset *right)
 {
-	struct cursor x = cursor_make(one->rdatas);
-	struct cursor y = cursor_make(other->rdatas);
+	struct cursor x = cursor_make(left->rdatas);
+	struct cursor y = cursor_make(right->rdatas);
 
-	while (x.has || y.has) {
+	while (x.has_next || y.has_next) {
 		const int order = cursor_compare(&x, &y);
 		builder_add(b, order <= 0 ? x.rdata : y.rdata);
 		if (order <= 0)
@@ -464,10 +464,10 @@ unite_records(struct builder *b, const struct rrset *one, const struct rrset *ot
 
 /* Whether two RRsets together stay within the limits on the count and size of one RRset. */
 static bool
-fit_together(const struct rrset *one, const struct rrset *other)
+fit_together(const struct rrset *left, const struct rrset *right)
 {
-	return one->count + other->count <= RRSET_RECORDS_MAX &&
-	    rrset_sent_len(one) + rrset_sent_len(other) <= RRSET_SENT_MAX;
+	return left->count + right->count <= RRSET_RECORDS_MAX &&
+	    rrset_sent_len(left) + rrset_sent_len(right) <= RRSET_SENT_MAX;
 }
 
 struct blob
@@ -477,21 +477,22 @@ node_served(struct arena *arena, const struct node *node)
 		return node->rrsets.len > 0 ? node->rrsets : node->inherited;
 	struct builder b = builder_make(arena, node->rrsets.len + node->inherited.len);
 	struct front own = front_make(node->rrsets);
-	struct front more = front_make(node->inherited);
+	struct front inherited = front_make(node->inherited);
 
-	while (own.has || more.has) {
+	while (own.has_next || inherited.has_next) {
 		uint32_t type = front_lowest(UINT32_MAX, &own);
-		type = front_lowest(type, &more);
-		const struct rrset o = front_at(&own, type);
-		struct rrset m = front_at(&more, type);
-		if (o.count > 0 && !fit_together(&o, &m))
-			m = (struct rrset){ .type = o.type };
-		bool is_own_ttl = m.count == 0 || (o.count > 0 && o.ttl < m.ttl);
-		builder_open(&b, o.type, is_own_ttl ? o.ttl : m.ttl);
-		unite_records(&b, &o, &m);
+		type = front_lowest(type, &inherited);
+		const struct rrset own_set = front_at(&own, type);
+		struct rrset inherited_set = front_at(&inherited, type);
+		if (own_set.count > 0 && !fit_together(&own_set, &inherited_set))
+			inherited_set = (struct rrset){ .type = own_set.type };
+		bool is_own_ttl = inherited_set.count == 0 ||
+		    (own_set.count > 0 && own_set.ttl < inherited_set.ttl);
+		builder_open(&b, own_set.type, is_own_ttl ? own_set.ttl : inherited_set.ttl);
+		unite_records(&b, &own_set, &inherited_set);
 		builder_close(&b);
-		front_pass(&own, type);
-		front_pass(&more, type);
+		front_skip(&own, type);
+		front_skip(&inherited, type);
 	}
 	return b.n_types <= NODE_TYPES_MAX ? builder_blob(&b) : node->rrsets;
 }
