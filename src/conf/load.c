@@ -287,9 +287,8 @@ check_cacert(struct loader *loader)
 		    "authorities to trust, such as /etc/ssl/certs/ca-certificates.crt");
 	if (has_cacert && !has_name)
 		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
-		    "'primary.cacert' checks no registrar: remove it, or write primary.addresses "
-		    "as "
-		    "in '192.0.2.1:53 tls-port=853 tls-name=r1.example.net'");
+		    "'primary.cacert' is unused without a tls-name: remove it, or write "
+		    "primary.addresses as in '192.0.2.1:53 tls-port=853 tls-name=r1.example.net'");
 }
 
 static void
@@ -498,8 +497,8 @@ place_socket(struct loader *loader)
 	snprintf(path, sizeof path, "%s/control.sock", loader->conf.state);
 	if (value_set(&loader->conf, control, path, NULL) != OK)
 		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
-		    "the path is too long for a socket in it: use a relative one, or --set "
-		    "listen.control=PATH");
+		    "the path is too long to hold the control socket: use a relative path, or "
+		    "--set listen.control=PATH");
 }
 
 static void

@@ -12,7 +12,7 @@ refuse(const struct dname *apex, struct reason *reason)
 	char digits[APEX_DIGITS_CAP];
 
 	reason_set(reason,
-	    "the numbers and blocks of this zone begin with +%s and have more digits",
+	    "numbers and blocks in this zone must begin with +%s, followed by more digits",
 	    apex_digits(digits, apex));
 	return false;
 }

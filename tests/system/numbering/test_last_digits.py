@@ -60,7 +60,7 @@ class LastDigits(unittest.TestCase):
 
     def test_a_route_has_one_count(self):
         self.assertIn(
-            "only one N", self.refused("set", NUMBER, "route=sip:{last3}{last4}@a.example")
+            "the same N", self.refused("set", NUMBER, "route=sip:{last3}{last4}@a.example")
         )
         for n in 0, 13, "03":
             self.assertIn("{last1} to {last12}", self.refused("set", NUMBER, route(n)))

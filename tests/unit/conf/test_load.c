@@ -354,8 +354,8 @@ conf_load__half_given_tls__refused(void **state)
 		{ FOLLOW("192.0.2.1:53 tls-port=853 tls-name=.example") CACERT,
 		    "needs a host name" },
 		{ FOLLOW("192.0.2.1:53" BY_NAME), "'primary.cacert' is missing" },
-		{ FOLLOW("192.0.2.1:53") CACERT, "'primary.cacert' checks no registrar" },
-		{ FOLLOW("192.0.2.1:53" BY_PIN) CACERT, "'primary.cacert' checks no registrar" },
+		{ FOLLOW("192.0.2.1:53") CACERT, "'primary.cacert' is unused" },
+		{ FOLLOW("192.0.2.1:53" BY_PIN) CACERT, "'primary.cacert' is unused" },
 	};
 
 	(void)state;
