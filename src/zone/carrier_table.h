@@ -1,7 +1,7 @@
 /*
- * The defaults of all carriers, as part of each version of the image. The table
- * repeats what the records at OCN._ocn say, already validated and encoded, so
- * that a query needs one look-up and parses nothing.
+ * The default routes and default routing numbers of all carriers, as part of each version of the
+ * image (image.h). The table repeats these values from the records at each carrier's name
+ * (OCN._ocn), already validated and encoded, so that a query needs one look-up and parses nothing.
  *
  *	version -- carriers -> trie, keyed by OCN -> struct carrier_defaults
  *
@@ -18,7 +18,7 @@ const struct carrier_defaults *carrier_table_find(
     const struct image_version *version, const char *ocn);
 
 /*
- * Update a carrier's defaults in the candidate. Engine thread only.
+ * Update a carrier's defaults in the candidate, the unpublished next version. Engine thread only.
  * @param rrsets the new records at OCN._ocn; may be empty.
  * @return OK, or ERR_FULL if the region has no space.
  */

@@ -22,27 +22,28 @@
 
 enum {
 	USAGE_BUCKETS = 256,
-	/* Charged for each name: an estimate of its cost in tree nodes. */
+	/* Each name is charged this many bytes, as an estimate of its share of the tree's nodes. */
 	USAGE_NAME_BYTES = 64,
-	/* Charged to the last holder of an aging number, whose records have no
-	 * ocn=. */
+	/* The carrier that has released a number is charged this many bytes while the number is
+	 * aging. The records of an aging number have no ocn=, so they are not charged otherwise. */
 	USAGE_AGING_BYTES = 96,
 };
 
 struct carrier_usage {
-	uint32_t next; /* in the same bucket */
+	uint32_t next; /* the next carrier in the same bucket, or 0 */
 	char ocn[OCN_TEXT];
 	uint64_t bytes;
-	uint64_t private_bytes; /* of records that are only in the store */
-	uint64_t n_aging;       /* aging names that the carrier released */
+	/* The size of the carrier's private records, which are on disk but not in the image. */
+	uint64_t private_bytes;
+	uint64_t n_aging; /* aging names that the carrier released */
 };
 
 struct usage_table {
-	uint64_t bytes; /* of all names, also those without ocn= */
+	uint64_t bytes; /* the total for all names, including those without ocn= */
 	uint32_t buckets[USAGE_BUCKETS];
 };
 
-/* Find the usage entry of a carrier; 0: there is none. */
+/* Return the reference to a carrier's struct carrier_usage, or 0 if it has none. */
 uint32_t usage_table_find(
     const struct usage_table *usage_table, const uint8_t *base, const char *ocn);
 

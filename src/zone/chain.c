@@ -1,8 +1,8 @@
 /*
- * Derives canonical order from an index in owner order. The two orders agree among labels of equal
- * length. So to find the canonical neighbor of a label, a search takes the nearest of these
- * candidates: a digit, '*', and the nearest label of each length in the trie. Any thread may call
- * this.
+ * Derives the canonical order of DNSSEC from the image's index, which is in owner order: there, a
+ * shorter label sorts before a longer one. The two orders agree among labels of equal length. So to
+ * find the canonical neighbor of a label, a search takes the nearest of these candidates: a digit,
+ * '*', and the nearest label of each length in the trie. Any thread may call this.
  */
 #include "zone/chain.h"
 
@@ -16,13 +16,15 @@
 
 enum direction { BACKWARD = -1, FORWARD = 1 };
 
-enum { AFTER_LABELS = LABEL_MAX + 1 }; /* above the length of any label */
+enum { AFTER_LABELS = LABEL_MAX + 1 }; /* a byte that sorts after the length byte of any label */
 
 /* A search among the children of a name for the neighbor of a label. */
 struct search {
 	const struct image_version *version;
 	enum direction direction;
-	struct blob from; /* the label; if empty, find the first or last child */
+	/* The label whose neighbor is sought. If it is empty, the search finds the first or last
+	 * child. */
+	struct blob from;
 	struct blob best; /* the nearest label so far; empty if there is none yet */
 };
 
@@ -42,8 +44,9 @@ is_better(const struct search *search, struct blob label)
 	    (search->best.len == 0 || is_before(search, label, search->best));
 }
 
-/* Find the leaf next to where `from` would sort among the labels of one length
- * below `subtree`. */
+/* Among the children of `subtree` whose label has len bytes, find a leaf at or below the one that
+ * follows search->from in the direction of the search. If there is no such child, the result is
+ * NULL or some leaf further on, so the caller must check it. */
 static const struct leaf *
 leaf_beside(const struct search *search, uint32_t trie, struct blob subtree, size_t len)
 {
@@ -64,8 +67,8 @@ leaf_beside(const struct search *search, uint32_t trie, struct blob subtree, siz
 		key.len += is_edge || len < from.len;
 		return trie_previous(base, trie, key);
 	}
-	/* A longer label that begins with `from` comes after `from`, so the padded key is itself a
-	 * candidate. */
+	/* A longer label that begins with `from` comes after `from`, so `from` padded with zeros to
+	 * len bytes is itself a candidate. */
 	const struct leaf *leaf = len > from.len ? trie_get(base, trie, key) : NULL;
 	key.len += len <= from.len;
 	return leaf != NULL ? leaf : trie_next(base, trie, key);
@@ -85,7 +88,7 @@ search_trie(struct search *search, uint32_t trie, struct blob subtree)
 			return;
 		const struct blob label = { leaf->key + subtree.len + 1, leaf->key[subtree.len] };
 		if ((int)label.len != len) {
-			len = (int)label.len; /* skip unused lengths */
+			len = (int)label.len; /* skip the lengths that no label has */
 			continue;
 		}
 		if (is_better(search, label))
@@ -143,9 +146,9 @@ search_below(struct search *search, struct blob subtree, bool with_digits)
 }
 
 /*
- * Go from a name to the child that comes next after the label `from`, in the given direction. If
- * the apex itself has digits, the image keeps the apex's '*' and its children with digit labels
- * below those digits, so they are searched there.
+ * Go from a name to the child that comes next after the label `from`, in the given direction. An
+ * apex such as 0.2.4.e164.arpa stands for a prefix, here +420. The image keeps the '*' and the
+ * digit labels that are children of such an apex below that prefix, so they are searched there.
  * @param from if it is empty, go to the first child, or to the last when going backward.
  * @return false if there is no such child; *name is then unchanged.
  */

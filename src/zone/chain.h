@@ -1,9 +1,9 @@
 /*
  * The NSEC chain: the names of a version of the image (image.h) in the canonical order of RFC 4034
- * 6.1. That differs from owner order, in which a shorter label comes first. For example, w < ns1 <
- * _ocn in owner order, but _ocn < ns1 < w in canonical order. The chain contains every name with
- * records that is not occluded by a zone cut. Any thread may call these functions; they allocate
- * nothing.
+ * 6.1. That differs from owner order, the image's own order (dns/name.h), in which a shorter label
+ * comes first. For example, the labels "w", "ns1" and "_ocn" sort in that sequence in owner order,
+ * but in the reverse one in canonical order. The chain contains every name with records that is not
+ * occluded by a zone cut. Any thread may call these functions; they allocate nothing.
  */
 #ifndef ZONE_CHAIN_H
 #define ZONE_CHAIN_H
@@ -18,14 +18,14 @@ int chain_compare(const struct dname *apex, struct blob a, struct blob b);
 
 /*
  * Find the first name with records after a name, which need not exist.
- * @param skips_below skip the names below it, as the chain does at a zone cut.
- * @param out the apex if there is none.
+ * @param skips_below whether to skip the names below `owner`, as the chain does at a zone cut.
+ * @param out the name that was found, or the apex if no name follows.
  */
 void chain_next(const struct image_version *version, const struct dname *apex, struct blob owner,
     bool skips_below, struct owner *out);
 
 /* Find the last name of the chain before a name, which need not exist.
- * @param owner neither the apex nor occluded. */
+ * @param owner must be neither the apex nor below a zone cut. */
 void chain_previous(const struct image_version *version, const struct dname *apex,
     struct blob owner, struct owner *out);
 

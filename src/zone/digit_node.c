@@ -1,6 +1,6 @@
 /*
- * Reads and modifies a single digit node. patch.c maintains the path of nodes
- * above it.
+ * Reads and modifies a single node of the digit trie. digit_node.h describes the node's layout and
+ * its five groups of references. patch.c maintains the path of nodes above it.
  */
 #include "zone/digit_node.h"
 
@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-enum { NODE_UNITS_MAX = 1400 }; /* words, if all groups are full */
+enum { NODE_UNITS_MAX = 1400 }; /* 8-byte words; enough for a node whose groups are all full */
 
 _Static_assert(sizeof(struct digit_node) / 8 + 3 * (NEAR_WORDS + 112 / 2) +
 	    2 * (FAR_WORDS + RANK_WORDS + 1000 / 2) + WIDE_WORDS <=
@@ -67,7 +67,7 @@ const_words(const struct digit_node *node, enum group group)
 	return (const uint64_t *)(const void *)node + node->at[group];
 }
 
-/* Whether the group has a key from first to last. */
+/* Whether the group has any key in the range from `first` to `last`, inclusive. */
 static bool
 any_in(const struct digit_node *node, enum group group, unsigned first, unsigned last)
 {
@@ -121,8 +121,8 @@ digit_node_exists(const struct digit_node *node, unsigned depth, unsigned digits
 	    any_far(node, digits * 100, digits * 100 + 99);
 }
 
-/* Divide the keys from `first` on into ten ranges of `width`.
- * @return bit d is set if the group has a key in range d. */
+/* Divide the keys from `first` on into ten consecutive ranges of `width` keys each.
+ * @return a mask in which bit d is set if the group has a key in range d. */
 static unsigned
 ranges_in(const struct digit_node *node, enum group group, unsigned first, unsigned width)
 {
@@ -239,7 +239,7 @@ digit_node_drop(struct region *region, uint32_t ref)
 	const struct digit_node *node = region_at(region, ref);
 	size_t bytes = (size_t)node->end * 8;
 
-	require(digit_node_is_empty(node)); /* or names would be lost */
+	require(digit_node_is_empty(node));
 	if (digit_node_is_own(region, node))
 		region_free_own(region, ref, bytes);
 	else
@@ -307,7 +307,7 @@ digit_node_widen(struct region *region, uint32_t *ref, const uint64_t filter[WID
 	return OK;
 }
 
-/* A small group as two arrays. */
+/* The keys and references of a small group, unpacked so that they are easy to edit. */
 struct entries {
 	unsigned n;
 	uint16_t key[SPARSE_MAX + 1];
@@ -349,7 +349,8 @@ pack(struct digit_node *node, enum group group, const struct entries *in)
 	memcpy(words, in->value, in->n * sizeof in->value[0]);
 }
 
-/* The references of a group with a bitmap, and the rank of a key in it. */
+/* Return the array of references of a group that has a bitmap.
+ * @param rank out: the index at which the key's reference is, or would be inserted. */
 static uint32_t *
 bitmap_refs(struct digit_node *node, enum group group, unsigned key, unsigned *rank)
 {

@@ -1,16 +1,21 @@
 /*
- * Digit nodes: a radix-1000 trie over the digits of numbers. A node
- * represents a prefix of 0, 3, 6, 9, 12 or 15 digits, and holds the names that
- * are up to three digits longer. It has five groups of references:
+ * Digit nodes: a radix-1000 trie over the digits of numbers. A node represents a prefix of 0, 3, 6,
+ * 9, 12 or 15 digits, and holds the names that are up to three digits longer. It has five groups of
+ * references, which are offsets into the image's heap (region.h). The "data" of a name are its
+ * records in compressed form.
  *
  *	group      keys                           refers to
  *	NEAR       0..9 one digit more, 10..109   data of the name
  *	           two digits more
- *	WILDCARDS  the same, 110 the node itself  data of '*' below it
- *	TRIES      the same                       trie of names with other
+ *	WILDCARDS  as NEAR, and 110 for the       data of the '*' below the name
+ *	           node's own prefix
+ *	TRIES      as WILDCARDS                   trie of names with other
  *	                                          labels below it (trie.h)
  *	FAR        0..999 three digits more       data of the name
- *	CHILDREN   the same                       node, never an empty one
+ *	CHILDREN   as FAR                         node, never an empty one
+ *
+ * In the node for +120, for example, +1201 has the NEAR key 1, +12015 has the NEAR key 10 + 15, and
+ * +120155 has the FAR key 155. A node is laid out like this:
  *
  *	head | group | group | ...    in this order, each of whole 8-byte
  *	                              words; an empty group has none
@@ -20,9 +25,10 @@
  *	         more            16 words of bitmap, 16 ranks (16 bits),
  *	                         references
  *
- * The rank of a key is the number of bits set before its own. 1,000 numbers
- * below one prefix occupy 40 + 160 + 4,000 bytes, and testing a few words shows
- * whether anything exists below one or two more digits.
+ * A FAR or CHILDREN group with up to 16 keys is called sparse. In a bitmap, the rank of a key is
+ * the number of bits set before its own, and so the index of its reference. 1,000 numbers below one
+ * prefix occupy 40 + 160 + 4,000 bytes, and testing a few words shows whether any name begins with
+ * a prefix that is one or two digits longer than the node's.
  *
  * Any thread may read a node. The engine thread modifies it only while it is
  * private to the candidate, the unpublished next version (image.h).
@@ -43,7 +49,7 @@ enum {
 	DIGIT_NODE_SPAN = 3,   /* digits for each level */
 	DIGIT_NODE_LEVELS = 6, /* nodes on the longest path */
 	KEY_SELF = 110,        /* the node's own prefix, in WILDCARDS and TRIES */
-	SPARSE_MAX = 16,       /* more entries get a bitmap */
+	SPARSE_MAX = 16,       /* a FAR or CHILDREN group with more keys gets a bitmap */
 	GROUP_ENTRIES_MAX = 1000,
 	NEAR_WORDS = 2,
 	FAR_WORDS = 16,
@@ -51,8 +57,8 @@ enum {
 	WIDE_WORDS = 16,
 };
 
-/* This bit of digit_node.filter says that a wide filter of WIDE_WORDS words follows the last group
- * (node_filter.h). */
+/* This bit of digit_node.filter says that a wide filter follows the last group. That is a Bloom
+ * filter of WIDE_WORDS words, for the carriers in and below the node (node_filter.h). */
 #define DIGIT_NODE_WIDE (UINT64_C(1) << 63)
 
 /*
@@ -62,8 +68,8 @@ enum {
  *    or at the wide filter. The size of a group follows from its count.
  * 2. Every key is within the range of its group.
  * 3. The keys of a sparse group are strictly ascending.
- * 4. A bitmap has count[group] bits set, and each of its ranks is the number of
- *    bits set in the words before.
+ * 4. A bitmap has count[group] bits set, and ranks[w] is the number of bits set
+ *    in its words before word w.
  */
 struct digit_node {
 	uint32_t generation_low;
@@ -73,13 +79,13 @@ struct digit_node {
 	uint16_t end;             /* length of the node in words */
 	/* The number of delegations in this node's groups and tries, not counting its children. */
 	uint32_t cuts;
-	uint64_t filter; /* node_filter.h */
+	uint64_t filter; /* the carriers and traits in and below the node (node_filter.h) */
 };
 
 _Static_assert(sizeof(struct digit_node) == 40, "layout");
 
-/* Population count. The compiler's builtin is a function call unless it targets
- * a specific CPU. */
+/* Count the bits that are set. This avoids the compiler's builtin, which is a function call unless
+ * the build targets a specific CPU. */
 static inline unsigned
 bits_count(uint64_t v)
 {
@@ -146,7 +152,7 @@ digit_node_find(const struct digit_node *node, enum group group, unsigned key)
 	return &((const uint32_t *)(words + FAR_WORDS + RANK_WORDS))[rank];
 }
 
-/* The reference at a key; 0: none. */
+/* Return the reference at a key, or 0 if the group lacks that key. */
 static inline uint32_t
 digit_node_get(const struct digit_node *node, enum group group, unsigned key)
 {
@@ -156,10 +162,10 @@ digit_node_get(const struct digit_node *node, enum group group, unsigned key)
 }
 
 /*
- * Find the keys along a number in NEAR, WILDCARDS or TRIES.
+ * Find out which prefixes of tn have a key in the group, which is NEAR, WILDCARDS or TRIES.
  * @param used length of the node's prefix.
- * @return bit d is set if the group has near_key(tn, used, d). The bits for
- * digits that tn lacks mean nothing.
+ * @return a mask in which bit d, for d from 0 to 2, is set if the group has the key for the first
+ * used + d digits of tn. Ignore bit d if tn has fewer digits than that.
  */
 static inline unsigned
 digit_node_near_path(const struct digit_node *node, enum group group, struct tn tn, unsigned used)
@@ -168,7 +174,8 @@ digit_node_near_path(const struct digit_node *node, enum group group, struct tn 
 
 	if (node->count[group] == 0)
 		return 0;
-	if (used == TN_DIGITS_MAX) /* it can have no other key */
+	/* A node for 15 digits has no longer prefixes, so its only key is KEY_SELF. */
+	if (used == TN_DIGITS_MAX)
 		return 1;
 	const unsigned one = near_key(tn, used, 1);
 	const unsigned two = near_key(tn, used, 2);
@@ -178,16 +185,16 @@ digit_node_near_path(const struct digit_node *node, enum group group, struct tn 
 
 /*
  * Whether a prefix exists, with records or as an empty non-terminal.
- * @param depth 1 to 3, the digits after the node's own.
- * @param digits their value: 0..9, 0..99 or 0..999.
+ * @param depth how many digits longer the prefix is than the node's own, 1 to 3.
+ * @param digits the value of those extra digits: 0..9, 0..99 or 0..999.
  */
 bool digit_node_exists(const struct digit_node *node, unsigned depth, unsigned digits);
 
 /*
  * Find the children of a prefix.
- * @param depth 0 to 2, the digits of the prefix after the node's own.
- * @param digits their value: 0, 0..9 or 0..99.
- * @return bit d is set if the prefix exists with digit d appended.
+ * @param depth how many digits longer the prefix is than the node's own, 0 to 2.
+ * @param digits the value of those extra digits: 0, 0..9 or 0..99.
+ * @return a mask in which bit d is set if the prefix exists with digit d appended.
  */
 unsigned digit_node_digits(const struct digit_node *node, unsigned depth, unsigned digits);
 
@@ -204,7 +211,7 @@ bool digit_node_is_own(const struct region *region, const struct digit_node *nod
 uint32_t digit_node_create(struct region *region);
 
 /*
- * Copy a node for the candidate, and retire the old one.
+ * Copy a node so that the candidate can modify it. The old node is freed once no version uses it.
  * @return 0 if the region is full.
  */
 uint32_t digit_node_copy(struct region *region, uint32_t ref);
@@ -222,7 +229,7 @@ MUST_CHECK enum status digit_node_put(
     struct region *region, uint32_t *ref, enum group group, unsigned key, uint32_t value);
 
 /*
- * Append a wide filter to a node of the candidate that has none.
+ * Append a wide filter to a node of the candidate. The node must not have one yet.
  * @param ref in, out: the reference to the node, which changes if the node has to move.
  * @return OK, or ERR_FULL if the region has no space.
  */

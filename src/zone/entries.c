@@ -1,6 +1,7 @@
 /*
- * Finds the entries of routing tables in the tries of a name's prefixes, and
- * adds them to the sources of its records. Any thread may call this.
+ * Finds the routing table entries that apply to a name, in the tries of its prefixes. They are then
+ * added to the name's sources, the stored names whose records it serves (entries.h). Any thread may
+ * call this.
  */
 #include "zone/entries.h"
 
@@ -95,7 +96,7 @@ entries_next(const uint8_t *base, uint32_t trie, const struct leaf *last)
 	    trie_next(base, trie, last != NULL ? leaf_key(last) : entry_label);
 	char ocn[OCN_TEXT];
 
-	/* the authority may have written other names below _route */
+	/* Skip names below _route that are not entries. The authority may have written some. */
 	while (leaf != NULL && owner_is_at_or_below(leaf_key(leaf), entry_label)) {
 		if (entries_carrier(ocn, leaf_key(leaf)))
 			return leaf;

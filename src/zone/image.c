@@ -1,6 +1,7 @@
 /*
- * The life cycle of the image's versions (image.h), from image_begin to
- * image_release, and usage statistics. patch.c changes names. Engine thread
+ * The life cycle of the image's versions (image.h), from image_begin to image_release, and usage
+ * statistics. A version is an immutable state of the zone, and the candidate is the next one, which
+ * is still being built. The code that changes the candidate's names is in patch.c. Engine thread
  * only.
  */
 #include "zone/image.h"
@@ -18,7 +19,7 @@ version_at(struct image *image, uint32_t ref)
 	return region_at(&image->region, ref);
 }
 
-/* The invariants that are cheap enough for release builds. */
+/* Assert those invariants of struct image that are cheap enough for release builds. */
 static void
 check_versions(const struct image *image)
 {
@@ -102,7 +103,7 @@ image_memory(const struct image *image)
 uint32_t
 image_layout(void)
 {
-	static const uint16_t ORDER = 1; /* reveals the byte order */
+	static const uint16_t ORDER = 1; /* its first byte reveals the byte order */
 	static const size_t SIZES[] = { IMAGE_LAYOUT, sizeof(struct image),
 		sizeof(struct image_version), sizeof(struct digit_node),
 		sizeof(struct carrier_defaults), TEMPLATE_HEAD };
@@ -252,7 +253,9 @@ image_release(struct image *image, uint64_t oldest_slot_in_use)
 		struct image_version *version = version_at(image, image->oldest);
 		if (version->slot >= oldest_slot_in_use)
 			break;
-		ensure(version->next != 0); /* invariant V1: the current one stays */
+		/* Only the current version has no successor, and it is never released (V1 in
+		 * doc/internals/invariants.md). */
+		ensure(version->next != 0);
 		image->oldest = version->next;
 		release_list(image, &version->retired);
 		region_free(&image->region, version->self, sizeof *version);
@@ -275,8 +278,9 @@ image_usage(const struct image *image)
 	};
 }
 
-/* Scale a carrier's total to the memory actually in use. The totals omit the
- * tree's inner nodes, which many carriers share. */
+/* Convert the bytes charged to a carrier into its proportional share of the memory that is actually
+ * in use. The two differ because the charges omit the tree's inner nodes, which many carriers
+ * share. */
 static size_t
 scale_to_usage(const struct image *image, uint64_t bytes)
 {

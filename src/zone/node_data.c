@@ -187,7 +187,8 @@ expand(struct image_data data, struct tn tn, bool is_served, struct arena *arena
 	template_digits_set(&digits, tn);
 	for (unsigned i = 0; i < data.template->n_rrsets; i++, entry++) {
 		if (is_served && entry->type == TYPE_NUMBERING)
-			continue; /* it has no values to skip */
+			/* The numbering record has no values, so data.values need not advance. */
+			continue;
 		const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 		put_u16(out, entry->type);
 		put_u32(out + 2, entry->ttl);

@@ -1,19 +1,20 @@
 /*
- * A filter summarizes the carriers and traits of the numbers, blocks and entries in and below a
- * digit node, so that a walk can skip a node that has nothing of interest (walk.h). The bits of
- * digit_node.filter are:
+ * A filter summarizes the numbers, blocks and routing table entries in and below a digit node
+ * (digit_node.h). It records their carriers and their traits, which are rare properties such as
+ * being locked or reserved. An iteration over the zone (walk.h) can thus skip a node that has
+ * nothing of interest. The bits of digit_node.filter are:
  *
  *	0..55   a Bloom filter of their carriers
  *	56..62  their traits (template.h)
  *	63      DIGIT_NODE_WIDE
  *
- * Ports bring most carriers into every exchange, which would set all 56 bits.
- * So a node with many children becomes wide: it ends in a second Bloom filter
- * of 1,024 bits. The bits of a carrier that has left stay set. The traits are
- * exact, because numbers begin and end their aging all the time.
+ * Because numbers are ported, most carriers have some below every exchange's prefix, which would
+ * set all 56 bits. So a node with many children becomes wide: it ends in a second Bloom filter of
+ * 1,024 bits. A carrier's bits stay set after its last name has left the node. The bits of the
+ * traits are kept exact, because numbers begin and end their aging all the time.
  *
- * Any thread may read a filter. The engine thread modifies those of the
- * candidate.
+ * Any thread may read a filter. The engine thread modifies those of the candidate, the unpublished
+ * next version of the image (image.h).
  */
 #ifndef ZONE_NODE_FILTER_H
 #define ZONE_NODE_FILTER_H
@@ -24,8 +25,8 @@ enum { FILTER_TRAITS_SHIFT = 56 };
 
 /* A carrier and traits, in the form of the filters. */
 struct filter_key {
-	uint64_t bits; /* of digit_node.filter */
-	uint64_t hash; /* of the carrier; 0: none */
+	uint64_t bits; /* the bits that the key sets in digit_node.filter */
+	uint64_t hash; /* the hash of the carrier's OCN, or 0 if there is no carrier */
 };
 
 /* Make the key for a carrier and a set of traits. @param ocn NULL or "" for no carrier. */
@@ -35,14 +36,14 @@ struct filter_key node_filter_key(const char *ocn, unsigned traits);
 bool node_filter_has(const struct digit_node *node, struct filter_key key);
 
 /*
- * Return the traits of what a reference in a group refers to: of one name, of all routing table
- * entries in a trie, or of all names in and below a child node.
- * @param ref may be 0, which has no traits.
+ * Return the traits behind one reference of a digit node. Depending on the group, they are those of
+ * one name, of all routing table entries in a trie, or of all names in and below a child node.
+ * @param ref if it is 0, the result is 0.
  */
 unsigned node_filter_traits(const uint8_t *base, enum group group, uint32_t ref);
 
 /* Return the traits of a routing table entry, which always include TRAIT_BLOCK and TRAIT_ENTRY.
- * @param ref the entry's data; or 0, which has no traits. */
+ * @param ref the reference to the entry's records. If it is 0, the result is 0. */
 unsigned node_filter_entry_traits(const uint8_t *base, uint32_t ref);
 
 /*

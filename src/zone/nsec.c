@@ -30,7 +30,8 @@ nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex, struct blob ne
     const struct nsec_types *types)
 {
 	size_t len = rrsig_name(out, apex, next);
-	uint8_t *window = NULL; /* number, length, bitmap (RFC 4034 4.1.2) */
+	/* The current window block: its number, its length and its bitmap (RFC 4034 4.1.2). */
+	uint8_t *window = NULL;
 
 	for (size_t i = 0; i < types->n; i++) {
 		unsigned type = types->types[i];

@@ -14,7 +14,8 @@
 
 enum {
 	NSEC_TYPES_MAX = NODE_TYPES_MAX + 2, /* with NSEC and RRSIG */
-	/* bytes of rdata if each type has a window of its own */
+	/* The longest rdata in bytes. It results if each type needs a bitmap window of its own (RFC
+	 * 4034 4.1.2). */
 	NSEC_RDATA_MAX = RRSIG_NAME_MAX + NSEC_TYPES_MAX * 34,
 };
 
@@ -26,7 +27,7 @@ struct nsec_types {
 };
 
 /* Start a list of types that has only RRSIG and NSEC.
- * @param is_delegation the name has NS records and is not the apex. */
+ * @param is_delegation whether the name has NS records and is not the apex. */
 void nsec_types_init(struct nsec_types *types, bool is_delegation);
 
 /* Add a type of the name. At a delegation only NS and DS count (RFC 4035
@@ -41,7 +42,7 @@ void nsec_types_add(struct nsec_types *types, uint16_t type);
 size_t nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex, struct blob next,
     const struct nsec_types *types);
 
-/* The TTL of all NSEC records (RFC 9077 3.2). @param soa well-formed rdata. */
+/* Return the TTL of all NSEC records (RFC 9077 3.2). @param soa the SOA's rdata, well formed. */
 uint32_t nsec_ttl(uint32_t soa_ttl, struct blob soa);
 
 #endif

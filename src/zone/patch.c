@@ -21,7 +21,7 @@ struct path {
 	struct image *image;
 	struct image_version *version;
 	struct tn tn;
-	unsigned level; /* of the last node */
+	unsigned level; /* the level of the last node; the root has level 0 */
 	uint32_t ref[DIGIT_NODE_LEVELS];
 	struct filter_key key; /* the name's holder and traits after the change */
 };
@@ -71,7 +71,8 @@ path_own(struct path *path)
 	return OK;
 }
 
-/* Return the traits of a number, block or entry. @param ref its data, or 0. */
+/* Return the traits (TRAIT_* in template.h) of a number, block or routing table entry.
+ * @param ref the reference to its records, or 0. */
 static unsigned
 traits_at(const uint8_t *base, const struct tree_position *pos, uint32_t ref)
 {
@@ -80,7 +81,8 @@ traits_at(const uint8_t *base, const struct tree_position *pos, uint32_t ref)
 	return node_filter_traits(base, pos->group, ref);
 }
 
-/* Update the filters on the path, after path_set has replaced a name's data. */
+/* Update the summaries of carriers and traits (node_filter.h) in the nodes of the path. Call this
+ * after path_set has replaced a name's data. */
 static enum status
 path_filter(struct path *path, const struct tree_position *pos, uint32_t before, uint32_t after)
 {
@@ -88,8 +90,8 @@ path_filter(struct path *path, const struct tree_position *pos, uint32_t before,
 	const uint8_t *base = (const uint8_t *)path->image;
 	char ocn[OCN_TEXT];
 
-	/* The only names in tries that a numbers_walk selects are entries, which it reports as
-	 * blocks. The filters ignore the other names. */
+	/* Of the names in tries, the filters cover only routing table entries, because numbers_walk
+	 * (walk.h) reports no others. */
 	if (pos->kind == POSITION_LEAF && !entries_carrier(ocn, pos->rest))
 		return OK;
 	const unsigned traits = traits_at(base, pos, after);
@@ -133,7 +135,7 @@ counts_as_cut(const struct image *image, const struct tree_position *pos, uint32
 	if (pos->kind == POSITION_APEX)
 		return false;
 	if (pos->rest.len > 0) {
-		/* RFC 4592 4.2: NS at `*` does not delegate */
+		/* NS records at a wildcard do not delegate (RFC 4592 4.2). */
 		struct blob label = owner_last_label(pos->rest);
 		if (label.len == 1 && label.data[0] == '*')
 			return false;
@@ -184,7 +186,8 @@ count_name(struct image *image, const struct tree_position *pos, uint32_t data, 
 		version->numbers += step;
 }
 
-/* If the name is that of a carrier, update its defaults. */
+/* If the name is a carrier's own, OCN._ocn, copy its default route and default routing number into
+ * the version's table (carrier_table.h). */
 static enum status
 update_carrier(struct image *image, const struct tree_position *pos, uint32_t data)
 {
@@ -203,7 +206,7 @@ path_check_invariants(const struct path *path)
 {
 	for (unsigned level = 0; level <= path->level; level++) {
 		const struct digit_node *node = position_node(path->version, path->tn, level);
-		if (node == NULL) /* pruned */
+		if (node == NULL) /* path_prune has removed the node */
 			break;
 		digit_node_check_invariants(node);
 		ensure(digit_node_is_own(&path->image->region, node));
@@ -212,7 +215,7 @@ path_check_invariants(const struct path *path)
 	}
 }
 
-/* Replace the data of a name. 0 means no data, before or after. */
+/* Replace the data of a name. `before` is 0 for a new name, and `after` is 0 to remove the name. */
 static enum status
 replace(struct image *image, const struct tree_position *pos, uint32_t before, uint32_t after)
 {

@@ -1,14 +1,15 @@
 /*
- * The position of a name in the tree. Its leading digits select a
- * digit node and a key in it; any remaining labels select a leaf of a trie.
+ * The position of a name in the tree of the image (image.h). The name's leading digits select a
+ * digit node (digit_node.h) and a key in that node. Any remaining labels, other than a lone '*',
+ * select a leaf of a trie (trie.h). The examples are in owner form, so 1.2.0.1 is the number +1201.
  *
- *	owner               digits  group, digits in the node      rest
+ *	owner               digits  group, key and node            rest
  *	(apex)              0       the version's apex
- *	1.2.0.1             4       NEAR, 1 of the node at 3       -
- *	1.2.0.1.5.6         6       FAR of the node at 3           -
- *	1.2.0.1.*           4       WILDCARDS, 1 of the node at 3  -
- *	1.2.0.1._tcp._sip   4       TRIES, 1 of the node at 3      _tcp._sip
- *	_ocn.1510           0       TRIES of the root node         _ocn.1510
+ *	1.2.0.1             4       NEAR, 1, the node for 120      -
+ *	1.2.0.1.5.6         6       FAR, 156, the node for 120     -
+ *	1.2.0.1.*           4       WILDCARDS, 1, the node for 120 -
+ *	1.2.0.1._tcp._sip   4       TRIES, 1, the node for 120     _tcp._sip
+ *	_ocn.1510           0       TRIES, KEY_SELF, the root      _ocn.1510
  *
  * Digits after the 15th count as other labels. Any thread may call this.
  */
@@ -23,14 +24,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* A name is the apex, a number or wildcard that has a key of its own in a digit node
+ * (POSITION_SLOT), or a name in a trie (POSITION_LEAF). */
 enum position_kind { POSITION_APEX, POSITION_SLOT, POSITION_LEAF };
 
 struct tree_position {
 	enum position_kind kind;
 	struct tn tn;
-	unsigned digits;  /* in tn */
+	unsigned digits;  /* the number of digits in tn */
 	struct blob rest; /* the owner after its digits */
-	unsigned level;   /* of the node, whose prefix has 3 * level digits */
+	unsigned level;   /* the name's node is that for the first 3 * level digits */
 	enum group group;
 	unsigned key;
 };
@@ -104,11 +107,12 @@ prefix_get(const struct digit_node *node, enum group group, struct tn tn, unsign
 }
 
 /*
- * Find the stored number of which a prefix may be the shortened form (inheritance.h). That is the
- * shortest one that consists of the prefix and 1 to SHORTENED_MAX zeros.
+ * Find the shortest stored number that consists of a prefix and 1 to SHORTENED_MAX zeros. In some
+ * countries, callers may omit those zeros, so that the prefix stands for that number
+ * (inheritance.h).
  * @param node the node of the prefix.
- * @return the number's data; 0 if there is no such number, or if a block lies between it and the
- * prefix.
+ * @return the number's data; 0 if there is no such number, or if a block is stored at a longer
+ * prefix on the way to it.
  */
 uint32_t prefix_full_number(const uint8_t *base, const struct digit_node *node, struct tn prefix);
 

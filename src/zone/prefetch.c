@@ -4,9 +4,9 @@
  *
  *	node -> reference -> node ... -> reference -> data -> template
  *
- * Each step runs for the whole batch before the next one, so that the misses of
- * different look-ups overlap. Prefetching the data of blocks gained nothing: a
- * country has few distinct ones.
+ * Each step runs for the whole batch before the next one, so that the misses of different look-ups
+ * overlap. Prefetching the records of number blocks as well gained nothing, because a country's
+ * blocks have few distinct sets of records.
  *
  * Any thread may call this.
  */
@@ -16,11 +16,17 @@
 #include "zone/region_layout.h"
 
 enum {
-	CACHE_LINE = 64,    /* bytes */
-	INNER_LINES = 5,    /* head, some blocks, bitmap and ranks of children */
-	LAST_LINES = 2,     /* head and bitmap, or all of a small node */
-	DATA_LINES = 2,     /* a few values may cross a line */
-	TEMPLATE_LINES = 4, /* of a name with a route and some attributes */
+	/* The size of a cache line in bytes. The other constants say how many lines to prefetch. */
+	CACHE_LINE = 64,
+	/* For an inner node: its head, a few wildcards, and the bitmap and ranks of its
+	 * children. */
+	INNER_LINES = 5,
+	/* For the last node on the path: its head and bitmap, or all of it if it is small. */
+	LAST_LINES = 2,
+	/* For a name's data, which may straddle two lines even if they have only a few values. */
+	DATA_LINES = 2,
+	/* For a template: enough for a name with a route and some attributes. */
+	TEMPLATE_LINES = 4,
 };
 
 static void
@@ -45,7 +51,7 @@ goes_deeper(const struct image_prefetch *p, unsigned used)
 }
 
 /* Descend one level from the nodes with a prefix of `used` digits.
- * @return false: no look-up went further. */
+ * @return false if no look-up went further. */
 static bool
 descend(const uint8_t *base, struct image_prefetch *batch, size_t n, unsigned used)
 {

@@ -12,7 +12,9 @@
 
 /* One look-up of a batch. */
 struct image_prefetch {
-	struct tn number; /* set by the caller; empty for any other name */
+	/* The caller sets this to the number to look up, or leaves it empty if the name is not a
+	 * number. */
+	struct tn number;
 	/* The current position of the descent. At the end it is the number's
 	 * data, or NULL if the number is not in the image. */
 	const void *at;

@@ -1,4 +1,5 @@
-/* The region's size-class allocator and its undo lists. Engine thread only. */
+/* The size-class allocator of the image's heap (region.h), and the lists that make it possible to
+ * abort the candidate, the next version of the image. Engine thread only. */
 #include "zone/region.h"
 
 #include "base/check.h"
@@ -10,7 +11,7 @@ static const uint64_t REGION_MAGIC = 0x6531363464696d67; /* "e164dimg" */
 struct ref_chunk {
 	uint32_t next;
 	uint32_t n;
-	uint64_t entry[REF_LIST_CHUNK]; /* reference, class << 32, kind << 48 */
+	uint64_t entry[REF_LIST_CHUNK]; /* each is ref | class << 32 | kind << 48 */
 };
 
 _Static_assert(sizeof(struct ref_chunk) == REF_LIST_BYTES, "chunk size");
@@ -46,7 +47,7 @@ cap_units(size_t cap)
 	return units < REF_UNITS_MAX ? (uint32_t)units : REF_UNITS_MAX;
 }
 
-/* Invariant 1, which is cheap enough for release builds. */
+/* Assert invariant 1 of struct region, which is cheap enough for release builds. */
 static void
 check_bounds(const struct region *region)
 {
@@ -138,7 +139,7 @@ static void
 block_free(struct region *region, uint32_t ref, unsigned class)
 {
 	require(ref > 0 && ref < region->top);
-	/* The region is saved to a file, which must not leak deleted
+	/* Clear the block, because the region is saved to a file, which must not leak deleted
 	 * records. */
 	memset(region_at(region, ref), 0, (size_t)region_class_units(class) * REGION_UNIT);
 	push(region, &region->free[class], ref);
@@ -161,7 +162,7 @@ region_alloc(struct region *region, size_t bytes)
 		return block_alloc(region, class);
 	uint32_t ref = class < REGION_CLASSES ? pop(region, &region->own_free[class]) : 0;
 	if (ref != 0)
-		return ref; /* it is in the log already */
+		return ref; /* a block from own_free is in the log already */
 	ref = block_alloc(region, class);
 	if (ref == 0)
 		return 0;
@@ -305,7 +306,8 @@ region_abort(struct region *region)
 {
 	require(region->is_open);
 	if (region->is_bulk) {
-		/* free everything, as after region_init */
+		/* A bulk load began with an empty image, so free everything that it has
+		 * allocated. */
 		region->top = region->empty_top;
 		region->free_units = 0;
 		memset(region->free, 0, sizeof region->free);

@@ -1,6 +1,7 @@
 /*
- * The region: the image's relocatable heap. Blocks are allocated in units of 8
- * bytes and referenced by the index of their first unit, never by address.
+ * The region is the relocatable heap that contains the image, the zone in memory (image.h). Blocks
+ * are allocated in units of 8 bytes and referenced by the index of their first unit, never by
+ * address.
  *
  *	0        struct region, and the remainder of struct image
  *	...      blocks, each of one size class
@@ -11,8 +12,8 @@
  * never split or coalesced: sizes repeat, so new names reuse the blocks of
  * deleted ones.
  *
- * While a candidate (the next version, image.h) is open, three lists make it
- * possible to abort it:
+ * While a candidate (the next version, image.h) is open, three lists make it possible to abort the
+ * candidate:
  *
  *	log       blocks that it allocated: freed by an abort
  *	own_free  blocks that it allocated and no longer needs: reused
@@ -35,19 +36,19 @@
 enum {
 	REGION_UNIT = 8,           /* bytes */
 	REGION_FINE = 64,          /* classes of 1, 2, ... 64 units */
-	REGION_CLASSES = 64 + 200, /* those, and 8 for each of 25 doublings */
-	REF_LIST_CHUNK = 31,       /* entries */
-	REF_LIST_BYTES = 256,      /* of a chunk */
+	REGION_CLASSES = 64 + 200, /* the fine classes, and 8 for each of 25 doublings */
+	REF_LIST_CHUNK = 31,       /* references in one chunk of a ref_list */
+	REF_LIST_BYTES = 256,      /* the size of that chunk */
 };
 
-/* A reference has 31 bits, enough for 16 GiB. The highest bit marks a leaf
- * (trie.h). */
+/* A reference has 31 bits, enough for 16 GiB. The 32nd bit, REF_MARK, is set in a reference to the
+ * leaf of a trie (trie.h). */
 #define REF_MARK 0x80000000u
 #define REF_UNITS_MAX 0x80000000u
 
 enum ref_kind {
 	REF_BLOCK, /* a block of memory */
-	REF_DATA,  /* one reference to a name's data */
+	REF_DATA,  /* a name's records (node_data.c), which count as one use of a template */
 };
 
 /* A list of things to free later, in chunks allocated from the region. */
@@ -62,20 +63,21 @@ struct ref_list {
  * 1. empty_top <= top <= cap, and free_units <= top.
  * 2. Every free list starts below top.
  * 3. free_units is 0 exactly if all lists in `free` are empty.
- * 4. log, retired and own_free are empty unless a candidate is open that is
- *    not a bulk load.
+ * 4. log, retired and own_free are empty if no candidate is open, and during a
+ *    bulk load.
  * 5. log and retired each have both a first and a last chunk, or neither.
  */
 struct region {
 	uint64_t magic;
-	uint32_t cap;       /* units */
-	uint32_t top;       /* high-water mark, units */
-	uint32_t empty_top; /* top of an empty image */
+	uint32_t cap;       /* the size of the region, in units */
+	uint32_t top;       /* the high-water mark, in units */
+	uint32_t empty_top; /* the value of `top` when the image is empty */
 	uint32_t is_open;   /* a candidate is open */
 	uint32_t is_bulk;   /* the candidate is the first one of an empty image */
 	uint32_t is_full;   /* the candidate ran out of space and can only be aborted */
 	/* The generation of the candidate; each new candidate gets the next one. Nodes record the
-	 * generation that made them, and the candidate modifies only its own in place. */
+	 * generation that made them, so the candidate can tell which nodes are its own and may be
+	 * modified in place. */
 	uint64_t generation;
 	uint64_t free_units; /* total size of the blocks in `free` */
 	struct ref_list log;
@@ -126,8 +128,8 @@ uint32_t region_class_units(unsigned class);
 uint32_t region_alloc(struct region *region, size_t bytes);
 
 /*
- * Allocate a block without noting it in the candidate's log, so that it survives an abort, except
- * that of a bulk load.
+ * Allocate a block that survives an abort, because it is not noted in the candidate's log. Only the
+ * abort of a bulk load frees it.
  * @return as region_alloc.
  */
 uint32_t region_alloc_unlogged(struct region *region, size_t bytes);
@@ -149,11 +151,7 @@ void region_retire(struct region *region, uint32_t ref, size_t bytes);
 bool ref_list_push(
     struct region *region, struct ref_list *list, enum ref_kind kind, uint32_t ref, unsigned class);
 
-/*
- * Iterate over a list.
- * @param entry zeroed before the first call.
- * @return false at the end.
- */
+/* One element of a ref_list, and the position of ref_list_next in that list. */
 struct ref_entry {
 	uint32_t ref;
 	uint16_t class;
@@ -161,6 +159,10 @@ struct ref_entry {
 	uint32_t chunk;
 	uint32_t index;
 };
+
+/* Read the next element of a list into *entry.
+ * @param entry must be zeroed before the first call.
+ * @return false at the end. */
 bool ref_list_next(
     const struct region *region, const struct ref_list *list, struct ref_entry *entry);
 
@@ -174,13 +176,13 @@ void region_check_invariants(const struct region *region);
 void region_open(struct region *region);
 /*
  * Commit the candidate.
- * @param retired out: the list of what the candidate has retired. The caller frees that when it
- * releases the previous version.
+ * @param retired out: the list of what the candidate has retired. The caller frees the list and its
+ * contents when it releases the previous version.
  */
 void region_commit(struct region *region, struct ref_list *retired);
 /*
- * Abort the candidate and free its blocks. The caller must first undo its
- * references to data (data_undo).
+ * Abort the candidate and free its blocks. The caller must first call data_undo for each REF_DATA
+ * element of the log.
  */
 void region_abort(struct region *region);
 

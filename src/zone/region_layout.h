@@ -1,7 +1,10 @@
 /*
- * The structures that make up the image (image.h), as they are laid out in its
- * heap, the region (region.h). Also declares the functions for a name's data,
- * the compressed form of its records (node_data.c).
+ * The structures that make up the image (image.h), as they are laid out in its heap, the region
+ * (region.h). This header also declares the functions for a name's data, the compressed form of its
+ * records (node_data.c).
+ *
+ * A version is an immutable state of the zone. The candidate is the next version, which the engine
+ * thread is still building. A reference is an offset into the region.
  *
  *	struct image (at offset 0) --> current, candidate: struct image_version
  *	                           --> oldest -> next -> ... -> current
@@ -25,14 +28,17 @@
 
 #include <stdint.h>
 
-/* The format of the image is frozen until 2.0, because a secondary saves it to its disk
- * (secondary/copy_file.h). After a change, each upgraded secondary would answer nothing until it
- * had fetched the whole zone again. The format includes the size of struct arena, and the hash
- * functions of the image's tables. */
+/*
+ * The format of the image is frozen until 2.0, because a secondary saves it to its disk
+ * (secondary/copy_file.h). If the format changed, each upgraded secondary would answer nothing
+ * until it had fetched the whole zone again. The format includes the size of struct arena, and the
+ * hash functions of the image's tables.
+ */
 enum { IMAGE_LAYOUT = 12 };
 
 struct image_version {
-	uint32_t self; /* reference to itself, for version_base */
+	/* The reference to this struct. version_base finds the start of the region from it. */
+	uint32_t self;
 	uint32_t root;
 	uint64_t slot;
 	uint32_t serial;
@@ -40,44 +46,48 @@ struct image_version {
 	uint64_t numbers;
 	uint64_t names;
 	uint64_t records;
-	uint32_t carriers; /* 0: no carrier has defaults */
+	/* The trie of the carriers' defaults (carrier_table.h), or 0 if no carrier has any. */
+	uint32_t carriers;
 	uint32_t tallies;
-	uint32_t pool_lengths; /* bit n: a pool has or had n digits */
-	/* used by the engine thread only: */
-	uint32_t next;
+	/* Bit n is set if there is, or ever was, a pool whose prefix has n digits. */
+	uint32_t pool_lengths;
+	/* Only the engine thread uses the remaining members. */
+	uint32_t next; /* the next newer version, or 0 */
+	/* What this version uses but the next one does not. It is freed with this version. */
 	struct ref_list retired;
 };
 
 /*
  * Invariants, checked by image_check_invariants:
  *
- * 1. A candidate exists only while the region is open. An open region lacks
- *    one only if it had no space for it.
+ * 1. A candidate exists only while region.is_open is set. The flag is set without a candidate
+ *    only if the region had no space for one.
  * 2. `next` leads from `oldest` to `current`, and slots never decrease on the
- *    way. Each version's `self` refers to it.
+ *    way. Each version's `self` refers to that version.
  * 3. The current version has no successor and no retired blocks.
  * 4. In the current version, numbers <= names.
  * 5. The candidate may not modify the root of the current version.
- * 6. Memory is charged to usage_table exactly if there are templates, and there
- *    are templates if there are names.
+ * 6. usage_table.bytes is positive if and only if there are templates. If there are names, there
+ *    are templates.
  *
- * For the path of each change, checked in patch.c:
+ * patch.c checks two more invariants for the digit nodes from the root to each changed name:
  *
- * 7. Its nodes are private to the candidate, and only the root may be empty.
- * 8. Their filters contain the holder and the traits of the name.
+ * 7. No older version shares these nodes with the candidate, and only the root may be empty.
+ * 8. Their filters (node_filter.h) contain the name's carrier and traits.
  *
  * V2 and V3 in doc/internals/invariants.md need a walk of the whole region, so only the
  * tests check them (tests/unit/zone/verify.c).
  */
 struct image {
-	struct region region; /* first, so that both have the same address */
+	struct region region; /* first, so that the image and its region share an address */
 	struct intern intern;
 	struct usage_table usage_table;
 	uint32_t current;
-	uint32_t candidate; /* 0: none is open */
+	uint32_t candidate; /* 0 if none is open */
 	uint32_t oldest;
 	bool has_tallies;
-	struct arena scratch; /* for one call; not part of the image */
+	/* Temporary memory for the duration of one call. What it allocates is not in the region. */
+	struct arena scratch;
 };
 
 /* Assert the invariants of struct image, of its region and of its root node, in
@@ -120,7 +130,7 @@ data_at(const uint8_t *base, uint32_t data)
 	return out;
 }
 
-/* The value of the ocn= in the data; NULL if they have none. */
+/* Return the OCN in the ocn= of a name's data, or NULL if the name has no ocn=. */
 static inline const char *
 data_holder(const uint8_t *base, uint32_t data)
 {
@@ -152,17 +162,18 @@ data_has_cut(const uint8_t *base, uint32_t data)
 MUST_CHECK enum status data_create(
     struct image *image, uint32_t *out, struct blob rrsets, struct tn tn);
 
-/* Remove data from the candidate; older versions may still use them. */
+/* Remove data from the candidate. They are freed once no older version can use them. */
 void data_retire(struct image *image, uint32_t data);
 
 /* Free data that no version uses. */
 void data_drop(struct image *image, uint32_t data);
 
-/* Undo data_create when the candidate is aborted. region_abort frees the
- * memory. */
+/* Revert the counts that data_create has changed, because the candidate is being aborted. This
+ * frees no memory, since region_abort does that. */
 void data_undo(struct image *image, uint32_t data);
 
-/* Bytes of the block with a name's values; 0 if there is none. */
+/* Return the size in bytes of the memory block that has a name's values, or 0 if the name has no
+ * values. */
 size_t data_len(const uint8_t *base, uint32_t data);
 
 /*
@@ -179,8 +190,8 @@ struct tree_position;
 
 /*
  * Replace the records of a name in the candidate.
- * @param rrsets may be empty. The name then stays in the image, with an empty template. Only the
- * overlay of rewind.c has such names.
+ * @param rrsets may be empty. The name then stays in the image, with an empty template. Only
+ * rewind.c does this, to note that a name had no records in an earlier state.
  * @return as data_create.
  */
 MUST_CHECK enum status image_put(

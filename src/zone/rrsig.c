@@ -78,7 +78,8 @@ rrsig_data_len(const struct dname *apex, const struct rrsig_set *set)
 	return len;
 }
 
-/* RFC 4034 3.1.3: neither the root nor a leading '*' counts. */
+/* Return the Labels field of an RRSIG, in which neither the root nor a leading '*' counts (RFC 4034
+ * 3.1.3). */
 static uint8_t
 count_labels(const uint8_t *name)
 {

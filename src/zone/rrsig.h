@@ -1,8 +1,8 @@
 /*
- * The data that a signature covers (RFC 4034 3.1.8.1), in canonical form and
- * order (6.2, 6.3). We prepend the public key, so that equal bytes imply an
- * equal signature: transfers and the cache can then compare signatures without
- * computing them.
+ * The data that a signature covers (RFC 4034 3.1.8.1), in canonical form and order (6.2, 6.3). We
+ * prepend the public key, so that equal bytes imply an equal signature. Zone transfers and the
+ * signature cache can then compare signatures without computing them. The layout, with offsets and
+ * lengths in bytes, is:
  *
  *	0   32  public key
  *	32  18  RRSIG rdata: type, algorithm, labels, TTL, expiration,
@@ -27,7 +27,7 @@ enum {
 	RRSIG_SIGNATURE = 64,   /* bytes of an Ed25519 signature */
 	RRSIG_RECORD_HEAD = 10, /* bytes between owner and rdata */
 	RRSIG_SET_MAX = RRSET_RECORDS_MAX,
-	/* bytes of any owner and any apex together */
+	/* Enough bytes for a full name: the longest owner followed by the longest apex. */
 	RRSIG_NAME_MAX = OWNER_MAX + DNAME_MAX,
 };
 
@@ -48,7 +48,7 @@ struct rrsig_plan {
 	uint32_t expiration_s;
 };
 
-/* Choose the keys and validity period for an RRset. @param signing has keys. */
+/* Choose the keys and validity period for an RRset. @param signing must have a key. */
 struct rrsig_plan rrsig_plan(const struct signing *signing, const struct rrsig_set *set);
 
 /* Write the full name of an owner, with the apex, in wire format and lower case.

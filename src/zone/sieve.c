@@ -1,13 +1,14 @@
-/* Caches the results of a test by template, in a direct-mapped table. */
+/* Caches the results of a test on records in a direct-mapped table. The key is the template, the
+ * part of their records that many names share (template.h). */
 #include "zone/sieve.h"
 
 #include "zone/region_layout.h"
 
 /*
- * Record what the result for one name implies for the other names with its template. If the
- * template has neither values nor digits, they all have the same result. If the test failed and
- * only the TXT RRset can differ, only that RRset needs another test. Otherwise each name needs a
- * full test.
+ * Record what the result for one name implies for the other names with its template. If the records
+ * contain neither per-name values nor the name's number, all those names have the same result. If
+ * the test failed and only the TXT RRset can differ, only that RRset needs another test. Otherwise
+ * each name needs a full test.
  */
 static void
 remember(struct sieve_result *out, const struct template *template, bool passes)

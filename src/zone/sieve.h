@@ -1,8 +1,8 @@
 /*
- * Applies a test to the stored records of many names in one version. Most names
- * share their template with thousands of others (template.h), so the sieve
- * remembers the result for each template, and tests again only what differs.
- * Only one thread at a time may use a sieve.
+ * A sieve applies a test to the stored records of many names in one version of the zone (image.h).
+ * Most names share their template with thousands of others (template.h), so the sieve remembers the
+ * result for each template, and tests again only what differs. Only one thread at a time may use a
+ * sieve.
  */
 #ifndef ZONE_SIEVE_H
 #define ZONE_SIEVE_H
@@ -14,8 +14,9 @@ enum { SIEVE_BITS = 12 };
 /* To make a sieve, zero this struct and set `test` and `arg`. Call arena_fini on its arena when
  * done. */
 struct sieve {
-	/* Whether one of the records, or the holder, is of interest.
-	 * @param holder NULL if the name has none, or if the holder has been tested already. */
+	/* The test. It returns true if any of the records, or the OCN of the name's carrier, is
+	 * what the caller is looking for.
+	 * @param holder that OCN; NULL if the name has none, or if it has been tested already. */
 	bool (*test)(void *arg, struct blob rrsets, const char *holder);
 	void *arg;
 	struct arena arena;

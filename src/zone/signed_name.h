@@ -1,8 +1,8 @@
 /*
- * All records of one name in a signed zone, for transfers: its RRsets, NSEC and
- * RRSIGs (RFC 4035 2). Signatures are not computed yet, so the caller can
- * compare two versions of a name and sign only what differs. One thread at a
- * time for each arena.
+ * All records of one name in a signed zone, for zone transfers: its RRsets, NSEC and RRSIGs (RFC
+ * 4035 2). Signatures are not computed yet, so the caller can compare two versions of a name and
+ * sign only what differs. Any thread may call these functions, but only one at a time may use an
+ * arena.
  */
 #ifndef ZONE_SIGNED_NAME_H
 #define ZONE_SIGNED_NAME_H
@@ -14,18 +14,18 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Parameters common to all names of a version. */
+/* What all names in one version of the zone have in common. */
 struct signed_zone {
 	const struct dname *apex;
-	struct signing signing; /* has keys */
+	struct signing signing; /* must have at least one key */
 	uint32_t serial;
 	uint32_t nsec_ttl;
 };
 
 struct signed_name {
 	struct blob owner;
-	struct blob rrsets; /* as stored (model/rrset.h); may be empty */
-	bool is_occluded;   /* below a cut: it has neither NSEC nor RRSIG */
+	struct blob rrsets; /* in the encoding of model/rrset.h; may be empty */
+	bool is_occluded;   /* the name is below a zone cut, and gets no NSEC or RRSIG */
 	bool is_cut;        /* see chain_is_cut */
 	struct blob next;   /* the next name in the NSEC chain; unused if is_occluded */
 };

@@ -3,12 +3,13 @@
 
 #include <string.h>
 
-/* Relaxed ordering is enough: the check detects torn entries. */
+/* Relaxed memory ordering is enough, because an entry that was read or written only in part fails
+ * its checksum (`check`), and counts as a miss. */
 
 #define LOAD(word) atomic_load_explicit(&(word), memory_order_relaxed)
 #define STORE(word, v) atomic_store_explicit(&(word), v, memory_order_relaxed)
 
-/* The parts of a hash. */
+/* The hash of the signed data, split into the parts that the cache uses (signer.h). */
 struct key {
 	uint64_t check[2];
 	uint64_t set;
@@ -65,8 +66,8 @@ signature_cache_put(struct signature_cache *cache, const struct hash *hash,
 	while (
 	    way < SIGNATURE_WAYS && LOAD(set->hints[way]) != 0 && LOAD(set->hints[way]) != key.hint)
 		way++;
-	/* Rotate the victim, so that two hot signatures do not evict each other
-	 * forever. */
+	/* If the set is full, evict a different way each time, so that two frequently used
+	 * signatures do not evict each other forever. */
 	if (way == SIGNATURE_WAYS)
 		way = (unsigned)(atomic_fetch_add(&cache->n_replaced, 1) % SIGNATURE_WAYS);
 	memcpy(words, signature, sizeof words);

@@ -17,14 +17,15 @@
 
 /*
  * The signature cache is set-associative, and keyed by a hash of the public key and the signed
- * data. So an entry is never stale, and losing it costs only time. All threads read and write
+ * data. So an entry is never stale, and losing one costs only time. All threads read and write
  * concurrently, without a lock.
  *
  *	hash -> set: 8 hints -> 8 entries: check, signature
  *
- * The check is the hash XORed with the words of the signature. A torn read or
- * write fails the check and counts as a miss (Hyatt and Mann, "A lockless
- * transposition-table implementation", 2002).
+ * An entry's hint is 32 bits of its hash, by which a look-up finds the entry in its set. Its check
+ * is 128 bits of the hash, XORed with the words of the signature. A torn read or write fails the
+ * check and counts as a miss (Hyatt and Mann, "A lockless transposition-table implementation",
+ * 2002).
  */
 
 enum {
@@ -34,7 +35,7 @@ enum {
 };
 
 struct signature_set {
-	_Atomic uint32_t hints[SIGNATURE_WAYS]; /* part of each entry's hash; 0: empty */
+	_Atomic uint32_t hints[SIGNATURE_WAYS]; /* 0 if the entry is empty */
 	struct {
 		_Atomic uint64_t check[2];
 		_Atomic uint64_t words[SIGNATURE_WORDS];
@@ -44,7 +45,7 @@ struct signature_set {
 struct signature_cache {
 	struct signature_set *sets; /* the caller allocates and zeroes them */
 	size_t n_sets;
-	_Atomic uint64_t n_entries; /* in use */
+	_Atomic uint64_t n_entries; /* how many entries are in use */
 	_Atomic uint64_t n_replaced;
 };
 
@@ -64,18 +65,19 @@ struct sign_job {
 	struct hash hash;   /* private */
 };
 
-/* Ed25519 for code that may not link libraries. The daemon uses libsodium
- * (crypto/sign.h); tests may supply their own. */
+/* The functions that make Ed25519 signatures. They are passed in because this code may not link
+ * external libraries. The daemon uses libsodium (crypto/sign.h); tests may supply their own. */
 struct sign_ops {
 	void *arg;
 	/* Make the signatures. Any thread may call it.
-	 * @return false: a private key cannot be opened. */
+	 * @return false if a private key cannot be opened. */
 	bool (*sign)(void *arg, const struct sign_job *jobs, size_t n);
 	/* Start signing on worker threads. This member may be NULL.
 	 * @return a handle to pass to `end`, or NULL if nothing was started. The caller then uses
 	 * `sign` instead. */
 	void *(*begin)(void *arg, const struct sign_job *jobs, size_t n);
-	/* Help to finish the work, then free it. @return as `sign`. */
+	/* Finish the work that `begin` has started, with the calling thread signing too, and free
+	 * the handle. @return the same as `sign`. */
 	bool (*end)(void *work);
 };
 
@@ -84,11 +86,11 @@ struct signer {
 	const struct hash_ops *hash;
 	struct signature_cache *cache;
 	struct counter n_made;
-	struct counter n_cached; /* found in the cache */
+	struct counter n_cached; /* signatures that were found in the cache */
 };
 
-/* A batch of requests. Call signer_look_up, optionally signer_begin, then
- * signer_end. The jobs are overwritten. */
+/* A batch of requests. Call signer_look_up, optionally signer_begin, then signer_end.
+ * signer_look_up overwrites the array of jobs. */
 struct sign_batch {
 	struct sign_job *jobs; /* the jobs and their data must live until signer_end */
 	size_t n;

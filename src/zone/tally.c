@@ -1,8 +1,10 @@
 /*
- * Maintains and reads the tallies (tally.h).
+ * Maintains and reads the tallies, which count the numbers of each carrier and of each range
+ * (tally.h). A range is a pool or an allocated block. Changes go to the candidate, the unpublished
+ * next version of the image (image.h).
  *
- * How a number counts depends only on its own records and on the names along its digits. So before
- * a name changes, the numbers at and below its prefix are subtracted from their tallies, and
+ * How a number counts depends only on its own records and on the names at its prefixes. So before a
+ * name changes, the numbers at and below its prefix are subtracted from their tallies, and
  * afterwards they are added again. That is usually one number. Blocks further down are skipped,
  * because nothing outside a block affects how its numbers count.
  */
@@ -26,7 +28,8 @@ enum {
 };
 _Static_assert((int)KEY_MAX > (int)TN_DIGITS_MAX, "a range's key fits");
 
-/* What the names along a prefix mean for the numbers below it. */
+/* Where a prefix lies in the numbering plan: in which range and block, and whether a shorter name
+ * already takes up its space (enum tally_cover). This decides how the numbers below it count. */
 struct place {
 	struct tn range; /* the innermost range; empty if there is none */
 	bool is_block;
@@ -164,7 +167,7 @@ find_place(struct place *out, const struct image_version *version, struct tn tn,
 
 /*
  * Visit the numbers at and below tn, depth first.
- * @param place, node those of the prefix that is one digit shorter than tn.
+ * @param place, node the place and the digit node of tn without its last digit.
  * @param enters_block whether to go on below tn if a block is there. For blocks further down,
  * pass->enters_blocks decides.
  */
@@ -235,7 +238,8 @@ add_to_range(struct tally *tally, const struct place *place, unsigned digits,
 struct update {
 	struct image *image;
 	int sign;
-	bool is_pool; /* the name is a pool, so the carriers' tallies cannot change */
+	/* The changed name is a pool, so the carriers' tallies cannot change. */
+	bool is_pool;
 	/* The range of the last number and its tally, cached because neighbors share them. */
 	struct tn range;
 	bool is_block;
@@ -302,7 +306,7 @@ update_number(void *arg, const struct place *place, unsigned digits, const struc
 		add_status(tally, place, number, update->sign);
 }
 
-/* The digits of a number, block or pool; none for any other name. */
+/* Return the digits of a number, block or pool. The result is empty for any other name. */
 static struct tn
 prefix_at(const struct tree_position *pos)
 {
@@ -329,8 +333,8 @@ update_from(struct image *image, const struct tree_position *pos, int sign)
 	struct place place;
 
 	const struct digit_node *node = find_place(&place, pass.version, tn, tn_count(tn) - 1);
-	/* Enter a block at the same prefix even if only the number N changes. N may be in the block
-	 * N*, and then covers the block's other numbers. */
+	/* If a number changes, also recount the block that has the same digits. The number may lie
+	 * inside that block, and then takes up the space of all the block's other numbers. */
 	pass_from(&pass, place, node, tn, !update.is_pool);
 }
 
@@ -416,8 +420,8 @@ read_tally(struct pool_tally *out, const uint8_t *base, const struct leaf *leaf)
 
 /*
  * Fill in the members of a range that describe the block and the range around it.
- * @return the node at which find_place has stopped: that of the prefix for a block, and that of its
- * parent for a pool.
+ * @return the digit node of the range's prefix if the range is a block. For a pool, it is the node
+ * of that prefix without its last digit.
  */
 static const struct digit_node *
 locate(struct tally_range *range, struct place *place, const struct image_version *version)

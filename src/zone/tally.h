@@ -1,16 +1,18 @@
 /*
- * Counts the numbers of each range and carrier as the image changes, so that
- * the utilization report need not read them. A range is a pool or an
- * allocation, and a number counts only in its innermost range.
+ * Counts the numbers of each range and carrier as the image changes, so that the utilization report
+ * need not read them. A range is a pool (a prefix for which the authority has set rules) or an
+ * allocated block, and a number counts only in its innermost range. A tally is the set of counts
+ * for one range or carrier.
  *
- * Each version has a trie (trie.h) of tallies. Its keys sort in dialing order,
- * a pool before the block with the same prefix:
+ * Each version of the image (image.h) has a trie (trie.h) of tallies. Its keys sort in dialing
+ * order, a pool before the block with the same prefix:
  *
  *	1201!      pool       struct pool_tally
  *	1201555*   block      struct tally
  *	c1510      carrier    struct tally, of assigned numbers only
  *
- * The engine thread writes; any thread may read a published version.
+ * The engine thread writes to the candidate, the unpublished next version; any thread may read a
+ * published version.
  */
 #ifndef ZONE_TALLY_H
 #define ZONE_TALLY_H
@@ -21,8 +23,9 @@ struct tree_position;
 
 struct tally {
 	uint64_t generation; /* private: the candidate that made this copy (region.h) */
-	/* The sum of numbering_space over the assigned, aging and reserved numbers. A number with a
-	 * cover (enum tally_cover) is left out, so that no space counts twice. */
+	/* How much of the numbering space the assigned, aging and reserved numbers take up, in
+	 * units of one 15-digit number (numbering_space). A number is left out if a shorter one
+	 * already covers it (enum tally_cover), so that no space counts twice. */
 	uint64_t space;
 	uint32_t n_assigned;
 	uint32_t n_ported; /* how many of the assigned numbers are ported */
@@ -34,14 +37,14 @@ struct pool_tally {
 	struct tally numbers;
 	/* The space taken by delegations and by the authority's other names without a holder. */
 	uint64_t authority_space;
-	/* How many of the numbers that count in numbers.space have each length. */
+	/* Element n says how many of the numbers that count in numbers.space have n digits. */
 	uint32_t n_of_length[TN_DIGITS_MAX + 1];
 };
 
 /*
- * A prefix has a cover if a shorter name in the same range already takes up its space. That name is
- * either a number that is assigned, aging or reserved (COVER_NUMBER), or one of the authority's
- * names without a holder (COVER_AUTHORITY).
+ * A prefix has a cover if a shorter name in the same range already takes up its space, as the
+ * number +4312345 does for +43123456. That name is either a number that is assigned, aging or
+ * reserved (COVER_NUMBER), or one of the authority's names without a holder (COVER_AUTHORITY).
  */
 enum tally_cover { COVER_NONE, COVER_NUMBER, COVER_AUTHORITY };
 
@@ -51,17 +54,20 @@ struct tally_range {
 	/* The next three members describe the innermost block that contains the range, which may be
 	 * the range itself. */
 	struct tn block;
-	const char *holder;      /* "": nobody; NULL: there is no block */
+	/* The block's carrier. It is "" if the block is aging or reserved, and NULL if no block
+	 * contains the range. */
+	const char *holder;
 	unsigned digits;         /* the block's least length of numbers, or 0 */
 	struct tn outer;         /* the prefix of the range around this one */
 	enum tally_cover cover;  /* the cover of `prefix` in the outer range */
-	struct pool_tally tally; /* a block has only `numbers` */
+	struct pool_tally tally; /* for a block, only tally.numbers is used */
 };
 
 /* Receives a carrier's tally, or a part of it. */
 typedef void tally_carrier_fn(void *arg, const char *ocn, const struct tally *tally);
 
-/* Make an empty image keep tallies. The overlay of a rewind (rewind.h) does without them. */
+/* Turn tallies on for an image, which must still be empty. They are off by default, because the
+ * temporary image that rewind.c builds does not need them. */
 void tally_enable(struct image *image);
 
 /*
@@ -82,13 +88,13 @@ void tally_end_change(struct image *image, const struct tree_position *pos, uint
  */
 bool tally_next(const struct image_version *version, struct tally_range *range);
 
-/* Get the tally of the pool at a prefix. If there is none, count the numbers
- * that such a pool would have. */
+/* Get the tally of the pool at a prefix. If no pool is there, count the numbers that a pool at that
+ * prefix would have. */
 void tally_of_prefix(
     struct tally_range *out, const struct image_version *version, struct tn prefix);
 
-/* Whether all numbers of the zone begin with a prefix. The result is also false if some other name,
- * such as a block, has digits that branch off from the prefix. */
+/* Whether all numbers of the zone begin with a prefix. Any other name whose digits branch off from
+ * the prefix also makes the result false, as the block +44* does for the prefix +1. */
 bool tally_is_whole_zone(const struct image_version *version, struct tn prefix);
 
 /* Get the counts of a carrier's assigned and ported numbers, without reading the numbers.

@@ -23,7 +23,8 @@ key_bit(struct blob key, unsigned bit)
 	return at < key.len ? (unsigned)key.data[at] >> (7 - bit % 8) & 1u : 0;
 }
 
-/* The leaf that shares the longest prefix with key. root is not 0. */
+/* Return a leaf whose key has the longest prefix in common with `key`. The trie must not be
+ * empty. */
 static const struct leaf *
 nearest(const uint8_t *base, uint32_t root, struct blob key)
 {
@@ -96,7 +97,7 @@ neighbor(const uint8_t *base, uint32_t root, struct blob key, unsigned direction
 	const struct leaf *leaf = nearest(base, root, key);
 	bool is_same = key_equal(leaf, key);
 	unsigned differs = is_same ? TRIE_BITS : first_difference(leaf_key(leaf), key);
-	uint32_t beyond = 0; /* the nearest subtree on that side of key */
+	uint32_t beyond = 0; /* the nearest subtree so far in the direction of the search */
 
 	while (!is_leaf(root)) {
 		const struct fork *fork = ref_at(base, root);
@@ -144,7 +145,8 @@ own_fork(struct region *region, uint32_t *link)
 	struct fork *old = region_at(region, *link);
 
 	require(*link != 0 && !is_leaf(*link));
-	/* no reader sees a fork that this candidate has made */
+	/* A fork that the candidate has made can be modified in place, because no reader sees it
+	 * yet. */
 	if (((uint64_t)old->generation_high << 32 | old->generation_low) == region->generation)
 		return old;
 	uint32_t made = region_alloc(region, sizeof *old);

@@ -1,15 +1,16 @@
 /*
- * Names with non-digit labels. Each prefix of digits that has such names below
- * it has a PATRICIA trie (Morrison 1968), keyed by the owner bytes after the
- * prefix. A look-up needs about log n steps and one comparison.
+ * PATRICIA tries (Morrison 1968), which index the names that have labels other than digits. Each
+ * prefix of digits with such names below it has one trie. A name's key is the part of its owner
+ * form (dns/name.h) that follows the prefix. A look-up needs about log n steps and one comparison.
+ * The tallies (tally.h) and the carriers' defaults (carrier_table.h) are in tries too.
  *
  *	root -> fork: bit 4 -- 0 -> leaf "03 ns1"
  *	                    \- 1 -> fork: bit 19 ...
  *
- * Keys are compared as if a 0 byte followed them. No label has length 0, so no
- * key is a prefix of another, and leaves are in owner order. A name shares its
- * first labels with the names below it, so its longest common prefix with any
- * key is its closest encloser.
+ * Keys are compared as if a 0 byte followed them. No label has length 0, so with that byte no key
+ * is a prefix of another, and the leaves are in owner order. A name's key begins with the keys of
+ * the names above it. So the closest encloser of a name is the longest run of leading labels that
+ * it shares with any key in the trie.
  *
  * References to leaves have REF_MARK set. Any thread may read; the engine
  * thread writes.
@@ -26,7 +27,9 @@
 struct fork {
 	uint32_t generation_low;
 	uint16_t generation_high;
-	uint16_t bit; /* both children agree in all bits before this one */
+	/* The index of the key bit that selects the child. All keys below the fork agree in the
+	 * bits before it. */
+	uint16_t bit;
 	uint32_t child[2];
 };
 
@@ -43,7 +46,7 @@ enum {
 
 /*
  * Find the leaf with this key, or NULL.
- * @param root 0: an empty trie.
+ * @param root the reference to the trie, or 0 if the trie is empty.
  */
 const struct leaf *trie_get(const uint8_t *base, uint32_t root, struct blob key);
 
@@ -57,11 +60,11 @@ size_t trie_encloser(
     const uint8_t *base, uint32_t root, struct blob key, const struct leaf **exact);
 
 /*
- * Find the first leaf after key, or NULL. An empty key finds the first of all.
+ * Find the first leaf after key, or NULL. An empty key finds the first leaf of the trie.
  */
 const struct leaf *trie_next(const uint8_t *base, uint32_t root, struct blob key);
 
-/* Find the last leaf before key, or NULL. @param key not empty. */
+/* Find the last leaf before key, or NULL. @param key must not be empty. */
 const struct leaf *trie_previous(const uint8_t *base, uint32_t root, struct blob key);
 
 /*
