@@ -38,7 +38,7 @@ is_before(const struct search *search, struct blob a, struct blob b)
 }
 
 static bool
-is_better(const struct search *search, struct blob label)
+is_nearer(const struct search *search, struct blob label)
 {
 	return (search->from.len == 0 || is_before(search, search->from, label)) &&
 	    (search->best.len == 0 || is_before(search, label, search->best));
@@ -91,7 +91,7 @@ search_trie(struct search *search, uint32_t trie, struct blob subtree)
 			len = (int)label.len; /* skip the lengths that no label has */
 			continue;
 		}
-		if (is_better(search, label))
+		if (is_nearer(search, label))
 			search->best = label;
 		len += search->direction;
 	}
@@ -132,13 +132,13 @@ search_below(struct search *search, struct blob subtree, bool with_digits)
 	if (rest.len > 0 || !with_digits)
 		return;
 	const struct blob asterisk = { labels, 1 };
-	if (is_better(search, asterisk) && has_asterisk(search->version, subtree))
+	if (is_nearer(search, asterisk) && has_asterisk(search->version, subtree))
 		search->best = asterisk;
 	const unsigned digits = prefix_digits(node, tn, tn_count(tn));
 	for (unsigned i = 0; i < 10; i++) {
 		unsigned digit = search->direction == FORWARD ? i : 9 - i;
 		const struct blob label = { labels + 1 + digit, 1 };
-		if ((digits >> digit & 1) != 0 && is_better(search, label)) {
+		if ((digits >> digit & 1) != 0 && is_nearer(search, label)) {
 			search->best = label;
 			return;
 		}

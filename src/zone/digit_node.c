@@ -69,7 +69,7 @@ const_words(const struct digit_node *node, enum group group)
 
 /* Whether the group has any key in the range from `first` to `last`, inclusive. */
 static bool
-any_in(const struct digit_node *node, enum group group, unsigned first, unsigned last)
+has_key_in(const struct digit_node *node, enum group group, unsigned first, unsigned last)
 {
 	unsigned count = node->count[group];
 
@@ -96,29 +96,31 @@ any_in(const struct digit_node *node, enum group group, unsigned first, unsigned
 }
 
 static bool
-any_near(const struct digit_node *node, unsigned first, unsigned last)
+has_near_key_in(const struct digit_node *node, unsigned first, unsigned last)
 {
-	return any_in(node, GROUP_NEAR, first, last) ||
-	    any_in(node, GROUP_WILDCARDS, first, last) || any_in(node, GROUP_TRIES, first, last);
+	return has_key_in(node, GROUP_NEAR, first, last) ||
+	    has_key_in(node, GROUP_WILDCARDS, first, last) ||
+	    has_key_in(node, GROUP_TRIES, first, last);
 }
 
 static bool
-any_far(const struct digit_node *node, unsigned first, unsigned last)
+has_far_key_in(const struct digit_node *node, unsigned first, unsigned last)
 {
-	return any_in(node, GROUP_CHILDREN, first, last) || any_in(node, GROUP_FAR, first, last);
+	return has_key_in(node, GROUP_CHILDREN, first, last) ||
+	    has_key_in(node, GROUP_FAR, first, last);
 }
 
 bool
 digit_node_exists(const struct digit_node *node, unsigned depth, unsigned digits)
 {
 	if (depth == 3)
-		return any_far(node, digits, digits);
+		return has_far_key_in(node, digits, digits);
 	if (depth == 2)
-		return any_near(node, 10 + digits, 10 + digits) ||
-		    any_far(node, digits * 10, digits * 10 + 9);
-	return any_near(node, digits, digits) ||
-	    any_near(node, 10 + digits * 10, 19 + digits * 10) ||
-	    any_far(node, digits * 100, digits * 100 + 99);
+		return has_near_key_in(node, 10 + digits, 10 + digits) ||
+		    has_far_key_in(node, digits * 10, digits * 10 + 9);
+	return has_near_key_in(node, digits, digits) ||
+	    has_near_key_in(node, 10 + digits * 10, 19 + digits * 10) ||
+	    has_far_key_in(node, digits * 100, digits * 100 + 99);
 }
 
 /* Divide the keys from `first` on into ten consecutive ranges of `width` keys each.
@@ -145,7 +147,7 @@ ranges_in(const struct digit_node *node, enum group group, unsigned first, unsig
 		out = (unsigned)bits & 0x3ffu;
 	} else {
 		for (unsigned d = 0; d < 10; d++, first += width)
-			out |= (unsigned)any_in(node, group, first, first + width - 1) << d;
+			out |= (unsigned)has_key_in(node, group, first, first + width - 1) << d;
 	}
 	return out;
 }
@@ -223,14 +225,14 @@ digit_node_copy(struct region *region, uint32_t ref)
 	size_t bytes = (size_t)old->end * 8;
 
 	require(!digit_node_is_own(region, old));
-	uint32_t made = region_alloc(region, bytes);
-	if (made == 0)
+	uint32_t new_ref = region_alloc(region, bytes);
+	if (new_ref == 0)
 		return 0;
-	struct digit_node *node = region_at(region, made);
+	struct digit_node *node = region_at(region, new_ref);
 	memcpy(node, old, bytes);
 	stamp(region, node);
 	region_retire(region, ref, bytes);
-	return made;
+	return new_ref;
 }
 
 void
@@ -277,16 +279,16 @@ refit(struct region *region, uint32_t *ref, unsigned units)
 {
 	const struct digit_node *node = region_at(region, *ref);
 	size_t bytes = (size_t)node->end * 8;
-	size_t wanted = (size_t)units * 8;
+	size_t new_bytes = (size_t)units * 8;
 
-	if (region_class(bytes) == region_class(wanted))
+	if (region_class(bytes) == region_class(new_bytes))
 		return OK;
-	uint32_t made = region_alloc(region, wanted);
-	if (made == 0)
+	uint32_t new_ref = region_alloc(region, new_bytes);
+	if (new_ref == 0)
 		return ERR_FULL;
-	memcpy(region_at(region, made), node, bytes < wanted ? bytes : wanted);
+	memcpy(region_at(region, new_ref), node, bytes < new_bytes ? bytes : new_bytes);
 	region_free_own(region, *ref, bytes);
-	*ref = made;
+	*ref = new_ref;
 	return OK;
 }
 
@@ -489,19 +491,19 @@ digit_node_remove(struct region *region, uint32_t *ref, enum group group, unsign
 	require(digit_node_is_own(region, node) && digit_node_get(node, group, key) != 0);
 	unsigned units = group_units(group, count - 1);
 	size_t bytes = (size_t)node->end * 8;
-	size_t wanted = bytes - (size_t)(group_units(group, count) - units) * 8;
-	uint32_t made = 0;
-	if (region_class(bytes) != region_class(wanted)) {
-		made = region_alloc(region, wanted);
-		if (made == 0)
+	size_t new_bytes = bytes - (size_t)(group_units(group, count) - units) * 8;
+	uint32_t new_ref = 0;
+	if (region_class(bytes) != region_class(new_bytes)) {
+		new_ref = region_alloc(region, new_bytes);
+		if (new_ref == 0)
 			return ERR_FULL;
 	}
 	erase_entry(node, group, key, count, units);
 	node->count[group]--;
-	if (made != 0) {
-		memcpy(region_at(region, made), node, wanted);
+	if (new_ref != 0) {
+		memcpy(region_at(region, new_ref), node, new_bytes);
 		region_free_own(region, *ref, bytes);
-		*ref = made;
+		*ref = new_ref;
 	}
 	return OK;
 }

@@ -177,10 +177,11 @@ digit_node_near_path(const struct digit_node *node, enum group group, struct tn 
 	/* A node for 15 digits has no longer prefixes, so its only key is KEY_SELF. */
 	if (used == TN_DIGITS_MAX)
 		return 1;
-	const unsigned one = near_key(tn, used, 1);
-	const unsigned two = near_key(tn, used, 2);
-	return (unsigned)((words[KEY_SELF / 64] >> KEY_SELF % 64 & 1) | (words[0] >> one & 1) << 1 |
-	    (words[two / 64] >> two % 64 & 1) << 2);
+	const unsigned one_digit_key = near_key(tn, used, 1);
+	const unsigned two_digit_key = near_key(tn, used, 2);
+	return (unsigned)((words[KEY_SELF / 64] >> KEY_SELF % 64 & 1) |
+	    (words[0] >> one_digit_key & 1) << 1 |
+	    (words[two_digit_key / 64] >> two_digit_key % 64 & 1) << 2);
 }
 
 /*

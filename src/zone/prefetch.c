@@ -38,7 +38,7 @@ fetch(const void *p, unsigned lines)
 
 /* Return the length of the prefix of the last node on a number's path. */
 static unsigned
-last_used(struct tn tn)
+last_node_digits(struct tn tn)
 {
 	return (tn_count(tn) - 1) / DIGIT_NODE_SPAN * DIGIT_NODE_SPAN;
 }
@@ -82,7 +82,7 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n, unsigned us
 static const uint32_t *
 find_data(const struct digit_node *node, struct tn tn)
 {
-	unsigned used = last_used(tn);
+	unsigned used = last_node_digits(tn);
 	unsigned left = tn_count(tn) - used;
 
 	if (left == DIGIT_NODE_SPAN)

@@ -9,17 +9,17 @@
 struct rrsig_plan
 rrsig_plan(const struct signing *signing, const struct rrsig_set *set)
 {
-	uint32_t turn = rollover_turn(signing, rollover_bucket(set->owner));
+	uint32_t signed_tick = rollover_turn(signing, rollover_bucket(set->owner));
 	/* The expiration time wraps around at 2^32 seconds (RFC 4034 3.1.5). */
-	uint32_t expiration_s = (turn + SIGNING_VALID) * SIGNING_TICK_S;
+	uint32_t expiration_s = (signed_tick + SIGNING_VALID) * SIGNING_TICK_S;
 
 	/* All keys sign the key RRsets at the apex, because the parent may have the DS record of
 	 * either key. */
 	if (set->owner.len == 0 && signing_is_key_type(set->type))
 		return (struct rrsig_plan){ signing->keys, signing->n_keys, signing->inception_s,
 			expiration_s };
-	return (struct rrsig_plan){ rollover_key(signing, turn), 1, rollover_inception_s(turn),
-		expiration_s };
+	return (struct rrsig_plan){ rollover_key(signing, signed_tick), 1,
+		rollover_inception_s(signed_tick), expiration_s };
 }
 
 size_t

@@ -106,20 +106,21 @@ signer_begin(struct signer *signer, struct sign_batch *batch)
 bool
 signer_end(struct signer *signer, struct sign_batch *batch)
 {
-	const struct sign_batch due = *batch;
+	const struct sign_batch pending = *batch;
 
 	*batch = (struct sign_batch){ .n = 0 };
-	if (due.n == 0)
+	if (pending.n == 0)
 		return true;
 	bool is_made;
-	if (due.work != NULL)
-		is_made = signer->ops.end(due.work);
+	if (pending.work != NULL)
+		is_made = signer->ops.end(pending.work);
 	else
-		is_made = signer->ops.sign(signer->ops.arg, due.jobs, due.n);
+		is_made = signer->ops.sign(signer->ops.arg, pending.jobs, pending.n);
 	if (!is_made)
 		return false;
-	counter_add(&signer->n_made, due.n);
-	for (size_t i = 0; i < due.n && due.should_cache; i++)
-		signature_cache_put(signer->cache, &due.jobs[i].hash, due.jobs[i].signature);
+	counter_add(&signer->n_made, pending.n);
+	for (size_t i = 0; i < pending.n && pending.should_cache; i++)
+		signature_cache_put(
+		    signer->cache, &pending.jobs[i].hash, pending.jobs[i].signature);
 	return true;
 }

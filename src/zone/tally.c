@@ -88,7 +88,7 @@ find_pool(const struct image_version *version, struct tn tn, unsigned n)
 /* Return the template of a name that matters for the tallies: a number that is not an extension, or
  * a block that is an allocation. For any other data, return NULL. */
 static inline const struct template *
-counted(const uint8_t *base, uint32_t data, bool is_block)
+counted_template(const uint8_t *base, uint32_t data, bool is_block)
 {
 	const struct template *template = data_at(base, data).template;
 
@@ -127,11 +127,11 @@ step(const struct pass *pass, struct place *place, const struct digit_node **nod
     unsigned n)
 {
 	const uint8_t *base = version_base(pass->version);
-	const struct template *number = counted(base, prefix_number(*node, tn, n), false);
+	const struct template *number = counted_template(base, prefix_number(*node, tn, n), false);
 
 	*node = prefix_node(base, *node, tn, n);
 	const struct template *block =
-	    counted(base, prefix_get(*node, GROUP_WILDCARDS, tn, n), true);
+	    counted_template(base, prefix_get(*node, GROUP_WILDCARDS, tn, n), true);
 	const bool has_prefix = block != NULL &&
 	    lengths_enclose_prefix(
 		(struct digits_range){ block->min, block->max }, tn_prefix(tn, n));
@@ -191,14 +191,14 @@ pass_from(const struct pass *pass, struct place place, const struct digit_node *
 static void
 add_status(struct tally *tally, const struct place *place, const struct template *number, int sign)
 {
-	const char *around = "";
+	const char *block_holder = "";
 
 	if (place->block != NULL)
-		around = template_holder(place->block);
+		block_holder = template_holder(place->block);
 	if (number->holder > TEMPLATE_NOBODY) {
 		tally->n_assigned += (uint32_t)sign;
-		if (numbering_is_ported(blob_of_text(template_holder(number)), blob_of_text(around),
-			(number->flags & TEMPLATE_OTHER_ORIGIN) != 0))
+		if (numbering_is_ported(blob_of_text(template_holder(number)),
+			blob_of_text(block_holder), (number->flags & TEMPLATE_OTHER_ORIGIN) != 0))
 			tally->n_ported += (uint32_t)sign;
 	} else if ((template_traits(number) & TRAIT_AGING) != 0) {
 		tally->n_aging += (uint32_t)sign;
@@ -360,7 +360,7 @@ set_range(struct image *image, struct tn prefix, bool is_block, bool exists)
 }
 
 static bool
-count_alike(const struct template *a, const struct template *b)
+is_counted_the_same(const struct template *a, const struct template *b)
 {
 	if (a == NULL || b == NULL)
 		return a == b;
@@ -382,7 +382,8 @@ tally_begin_change(
 	if (pos->kind == POSITION_LEAF && before != 0 && after != 0)
 		return false;
 	if (pos->kind == POSITION_SLOT &&
-	    count_alike(counted(base, before, is_block), counted(base, after, is_block)))
+	    is_counted_the_same(
+		counted_template(base, before, is_block), counted_template(base, after, is_block)))
 		return false;
 	/* For a new number without longer prefixes below it, there is nothing to subtract. */
 	const unsigned n = tn_count(prefix);
@@ -403,8 +404,8 @@ tally_end_change(struct image *image, const struct tree_position *pos, uint32_t 
 	if (pos->kind == POSITION_LEAF)
 		status = set_range(image, prefix, false, after != 0);
 	else if (is_block)
-		status = set_range(
-		    image, prefix, true, counted((const uint8_t *)image, after, true) != NULL);
+		status = set_range(image, prefix, true,
+		    counted_template((const uint8_t *)image, after, true) != NULL);
 	if (status == OK)
 		update_from(image, pos, 1);
 }
@@ -515,13 +516,13 @@ count_for_carrier(
     void *arg, const struct place *place, unsigned digits, const struct template *number)
 {
 	const struct carrier_visitor *visitor = arg;
-	struct tally one = { .n_assigned = 0 };
+	struct tally tally = { .n_assigned = 0 };
 
 	(void)digits;
 	if (number->holder <= TEMPLATE_NOBODY)
 		return;
-	add_status(&one, place, number, 1);
-	visitor->visit(visitor->arg, template_holder(number), &one);
+	add_status(&tally, place, number, 1);
+	visitor->visit(visitor->arg, template_holder(number), &tally);
 }
 
 void

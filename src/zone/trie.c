@@ -149,14 +149,14 @@ own_fork(struct region *region, uint32_t *link)
 	 * yet. */
 	if (((uint64_t)old->generation_high << 32 | old->generation_low) == region->generation)
 		return old;
-	uint32_t made = region_alloc(region, sizeof *old);
-	if (made == 0)
+	uint32_t new_ref = region_alloc(region, sizeof *old);
+	if (new_ref == 0)
 		return NULL;
-	struct fork *fork = region_at(region, made);
+	struct fork *fork = region_at(region, new_ref);
 	*fork = *old;
 	stamp(region, fork);
 	region_retire(region, *link, sizeof *old);
-	*link = made;
+	*link = new_ref;
 	return fork;
 }
 
@@ -207,12 +207,12 @@ enum status
 trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data)
 {
 	require(data != 0); /* 0 stands for a name without data */
-	uint32_t made = leaf_create(region, key, data);
+	uint32_t new_ref = leaf_create(region, key, data);
 
-	if (made == 0)
+	if (new_ref == 0)
 		return ERR_FULL;
 	if (*root == 0) {
-		*root = made;
+		*root = new_ref;
 		return OK;
 	}
 	const struct leaf *near = nearest((const uint8_t *)region, *root, key);
@@ -224,7 +224,7 @@ trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data)
 	if (is_same) {
 		ensure(key_equal(region_at(region, *link), key));
 		leaf_retire(region, *link);
-		*link = made;
+		*link = new_ref;
 		return OK;
 	}
 	uint32_t ref = region_alloc(region, sizeof(struct fork));
@@ -234,7 +234,7 @@ trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data)
 	unsigned side = key_bit(key, bit);
 	ensure(bit < TRIE_BITS);
 	fork->bit = (uint16_t)bit;
-	fork->child[side] = made;
+	fork->child[side] = new_ref;
 	fork->child[1 - side] = *link;
 	stamp(region, fork);
 	*link = ref;
@@ -262,8 +262,8 @@ trie_remove(struct region *region, uint32_t *root, struct blob key)
 		*root = 0;
 		return OK;
 	}
-	uint32_t gone = *above;
+	uint32_t parent_ref = *above;
 	*above = link == &fork->child[0] ? fork->child[1] : fork->child[0];
-	region_free_own(region, gone, sizeof *fork);
+	region_free_own(region, parent_ref, sizeof *fork);
 	return OK;
 }
