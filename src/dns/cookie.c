@@ -11,7 +11,8 @@ enum {
 	COOKIE_VERSION = 1,
 	AT_TIME = 12,
 	AT_HASH = 16,
-	OPTION_MIN = 16, /* bytes with a server cookie (RFC 7873 4) */
+	/* The least and greatest length of an option that includes a server cookie (RFC 7873 4). */
+	OPTION_MIN = 16,
 	OPTION_MAX = 40,
 	ADDRESS_MAX = 16,
 };

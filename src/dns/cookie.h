@@ -24,10 +24,13 @@ enum {
 	COOKIE_LEN = 24,       /* bytes of client and server cookie */
 	COOKIE_KEY_LEN = 16,
 	COOKIE_HASH_LEN = 8,
-	/* RFC 9018 4.3 */
+	/* A cookie is valid for COOKIE_LIFE_S, and is replaced once it is older than COOKIE_RENEW_S
+	 * (RFC 9018 4.3). */
 	COOKIE_LIFE_S = 3600,
 	COOKIE_RENEW_S = 1800,
-	COOKIE_AHEAD_S = 300, /* the clock of another registrar may be ahead */
+	/* How far in the future a cookie's timestamp may be. The cookie may come from another
+	 * server of the cluster, whose clock is ahead of ours. */
+	COOKIE_AHEAD_S = 300,
 	COOKIE_DAY_S = 86400,
 };
 

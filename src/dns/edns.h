@@ -1,7 +1,6 @@
 /*
- * EDNS(0): the OPT pseudo record (RFC 6891) and extended errors (RFC 8914). Of
- * a client's options we use the cookie, padding and EDNS_OPTION_STORED, and
- * ignore all others (6.1.2).
+ * EDNS(0): the OPT pseudo record (RFC 6891) and extended errors (RFC 8914). Of a client's options
+ * we use the cookie, padding and EDNS_OPTION_STORED, and ignore all others (RFC 6891 6.1.2).
  *
  *	0  1  owner: the root
  *	1  2  TYPE 41
@@ -30,11 +29,13 @@ enum {
 	EDNS_PAD_BLOCK = 468, /* bytes; RFC 8467 4.1 */
 	EDNS_FLAG_DO = 0x8000,
 	EDNS_VERSION = 0,
-	EDNS_OPTION_HEAD = 4,       /* bytes of code and length */
-	EDNS_OPTION_COOKIE = 10,    /* RFC 7873 4 */
-	EDNS_OPTION_PADDING = 12,   /* RFC 7830 3 */
-	EDNS_OPTION_ERROR = 15,     /* RFC 8914 2 */
-	EDNS_OPTION_STORED = 65164, /* local use (RFC 6891 9); nameserver/xfr/stored.h */
+	EDNS_OPTION_HEAD = 4,     /* bytes of code and length */
+	EDNS_OPTION_COOKIE = 10,  /* RFC 7873 4 */
+	EDNS_OPTION_PADDING = 12, /* RFC 7830 3 */
+	EDNS_OPTION_ERROR = 15,   /* RFC 8914 2 */
+	/* Our own option, from the range for local use (RFC 6891 9). With it, a secondary that runs
+	 * e164d asks for a zone transfer of only the stored records (nameserver/xfr/stored.h). */
+	EDNS_OPTION_STORED = 65164,
 };
 
 /* Codes of extended errors that we send (RFC 8914 4). */
@@ -52,19 +53,21 @@ struct edns {
 	bool is_present;   /* the query has an OPT record; so must the answer */
 	uint8_t version;   /* if above EDNS_VERSION: answer BADVERS */
 	uint16_t flags;    /* EDNS_FLAG_DO, and any others */
-	uint16_t udp_size; /* bytes, at least EDNS_UDP_PLAIN (6.2.3) */
+	uint16_t udp_size; /* in bytes, at least EDNS_UDP_PLAIN (RFC 6891 6.2.3) */
 	bool has_padding;
-	/* These point at the option's code in the message, or are NULL if it is absent. Of
-	 * repeated options, the first cookie and the last EDNS_OPTION_STORED count. */
+	/* Each of the next two fields points at the start of its option in the message, or is NULL
+	 * if the option is absent. If an option is repeated, we use the first cookie, but the last
+	 * EDNS_OPTION_STORED. */
 	const uint8_t *cookie;
 	const uint8_t *stored;
 };
 
 /*
  * Read an OPT record.
- * @param out is_present is set also on failure: the answer with the error must
- * have an OPT record, too (RFC 6891 7).
- * @param class_, ttl of the record. @param options its rdata.
+ * @param out has is_present set even on failure, because the error response must have an OPT record
+ * too (RFC 6891 7).
+ * @param class_, ttl the record's CLASS and TTL fields.
+ * @param options its rdata.
  * @return OK; ERR_MALFORMED if an option runs past the end.
  */
 MUST_CHECK enum status edns_read(
@@ -72,10 +75,11 @@ MUST_CHECK enum status edns_read(
 
 /*
  * Write the OPT record of an answer.
- * @param w gets its sticky error if the record does not fit.
+ * @param w has w->bad set if the record does not fit.
  * @param query EDNS of the query; its DO flag is copied (RFC 3225 3).
  * @param rcode full RCODE; its upper eight bits are written here.
- * @param error extended error, or EDNS_ERROR_NONE. @param text of the error.
+ * @param error extended error, or EDNS_ERROR_NONE.
+ * @param text the EXTRA-TEXT of the extended error.
  */
 void edns_write(struct writer *w, const struct edns *query, uint16_t rcode, enum edns_error error,
     struct blob text);
@@ -85,9 +89,9 @@ void edns_write(struct writer *w, const struct edns *query, uint16_t rcode, enum
 void edns_add_option(struct writer *w, uint16_t code, struct blob data);
 
 /*
- * Add padding as the last option, so that the message is a multiple of
- * EDNS_PAD_BLOCK bytes long, or as long as w allows.
- * @param w as in edns_add_option.
+ * Add padding as the last option, so that the message is a multiple of EDNS_PAD_BLOCK bytes long,
+ * or as long as w allows.
+ * @param w must contain the OPT record and nothing else.
  * @param others bytes of the message outside the OPT record, its TSIG included.
  */
 void edns_pad(struct writer *w, size_t others);

@@ -39,8 +39,8 @@ read_question(struct message *m)
 	size_t space = m->len - MESSAGE_HEADER;
 	size_t pos = 0;
 
-	/* Fast path for digit labels: the fixed stride avoids a dependent
-	 * load. */
+	/* Skip one-byte labels, such as the digits of a number, in a loop of their own. That is
+	 * faster, because the next position does not depend on the length just loaded. */
 	while (pos < space && name[pos] == 1)
 		pos += 2;
 	/* This also rejects compression pointers: no name precedes QNAME. */

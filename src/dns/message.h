@@ -70,13 +70,14 @@ struct message {
 	uint16_t id;
 	uint16_t flags;
 	uint16_t counts[SECTIONS];
-	/* the question; qname_len is 0 if it is missing or malformed */
+	/* The next three fields describe the question. qname_len is 0 if the question is missing or
+	 * malformed. */
 	uint8_t qname_len; /* bytes of QNAME, which begins at MESSAGE_HEADER */
 	uint16_t qtype;
 	uint16_t qclass;
-	bool is_encrypted; /* arrived over TLS; set after message_parse */
+	bool is_encrypted; /* arrived over TLS; the caller sets this after message_parse */
 	struct edns edns;
-	size_t tsig; /* offset of the TSIG record, the last one; 0: none */
+	size_t tsig; /* offset of the TSIG record, or 0 if there is none */
 };
 
 static inline unsigned
@@ -85,7 +86,7 @@ message_opcode(const struct message *message)
 	return (message->flags & FLAG_OPCODE) >> 11;
 }
 
-/* Whether to pad the answer (RFC 7830 4). In clear text that would only help amplification
+/* Whether to pad the answer (RFC 7830 4). Without encryption, padding would only help amplification
  * attacks (RFC 7830 6). */
 static inline bool
 message_wants_padding(const struct message *message)

@@ -43,8 +43,9 @@ enum {
 struct dname {
 	uint8_t len;
 	uint8_t bytes[DNAME_MAX];
-	/* For an apex: the number of leading labels that are the zone's prefix,
-	 * such as 3 in 0.2.4.e164.arpa. For other names: 0. */
+	/* For a zone's apex, the number of leading labels that spell the prefix of the zone's
+	 * telephone numbers. It is 3 for 0.2.4.e164.arpa., the zone of +420. For other names it is
+	 * 0. */
 	uint8_t n_digits;
 };
 
@@ -99,8 +100,8 @@ size_t dname_check(const uint8_t *data, size_t len);
 
 /*
  * Parse the text of a name, with escapes as in RFC 1035 5.1.
- * @param origin appended to a name without a trailing dot; NULL: the root.
- * @return OK; ERR_MALFORMED; ERR_TOO_LONG for a label or the name.
+ * @param origin appended to a name without a trailing dot; NULL means the root.
+ * @return OK; ERR_MALFORMED; ERR_TOO_LONG if a label or the whole name is too long.
  */
 MUST_CHECK enum status dname_parse(
     struct dname *out, const char *text, size_t len, const struct dname *origin);
@@ -121,28 +122,30 @@ enum { APEX_DIGITS_CAP = 16 }; /* bytes of apex_digits, with NUL */
 /*
  * Set the number prefix that the apex represents.
  * @param digits "420" for 0.2.4.e164.arpa.; "" for a zone with all numbers.
- * @return OK; ERR_BAD_VALUE: the name does not begin with them.
+ * @return OK; ERR_BAD_VALUE if the apex does not begin with these digits, in reverse order.
  */
 MUST_CHECK enum status apex_set_digits(struct dname *apex, const char *digits);
 
-/* The prefix of all numbers in the zone, or "". @return out. */
+/* Write the prefix that all numbers in the zone share, such as "420", or "" if there is none.
+ * @return out. */
 char *apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex);
 
-/* The label _route, with its length byte. A prefix's routing table entries are stored below this
- * label. */
+/* The label _route, with its length byte. A carrier's routing table entry for a number prefix is
+ * stored below this label, under the name of that prefix. */
 extern const struct blob entry_label;
 
 /*
- * Insert the apex's digits into the owner of a number, a block, an entry or
- * whois data. Other owners are unchanged.
- * @param len of the owner, which was built from a name in the zone.
+ * Insert the apex's digits into an owner, so that it contains the full telephone number. In the
+ * zone 0.2.4.e164.arpa., the digits 12 become 42012. This applies to the owners of numbers, blocks,
+ * routing table entries and whois data. Other owners are unchanged.
+ * @param len the length of the owner, which was built from the labels below the apex.
  * @return its new length.
  */
 size_t owner_add_digits(uint8_t bytes[OWNER_MAX], size_t len, const struct dname *apex);
 
-/* Strip the apex's digits from an owner, leaving the labels that its name has below the apex.
- * The owner must be a public name that owner_to_dname can convert. Owners of whois data are
- * returned unchanged. */
+/* Strip the apex's digits from an owner, leaving the labels that its name has below the apex. In
+ * the zone of +420, the digits 42012 become 12. The owner must be a public name that owner_to_dname
+ * can convert. Owners of whois data are returned unchanged. */
 struct blob owner_below_apex(struct blob owner, unsigned n_digits);
 
 /* Convert to owner form.
@@ -151,14 +154,14 @@ struct blob owner_below_apex(struct blob owner, unsigned n_digits);
 MUST_CHECK enum status owner_from_dname(
     struct owner *out, const struct dname *name, const struct dname *apex);
 
-/* Convert to wire form.
- * @return OK; ERR_TOO_LONG if the name has over 255 bytes below this apex;
- * ERR_NOT_FOUND: a number or block lacks the zone's prefix. */
+/* Convert an owner to wire form.
+ * @return OK; ERR_TOO_LONG if the name, with this apex, would exceed 255 bytes; ERR_NOT_FOUND if
+ * the owner is a number or block that does not begin with the zone's prefix. */
 MUST_CHECK enum status owner_to_dname(
     struct dname *out, struct blob owner, const struct dname *apex);
 
-/* Are these bytes an owner: labels of 1 to 63 bytes, in lower case? For data
- * from peers and disks. All functions below expect valid owners. */
+/* Whether these bytes are a valid owner: labels of 1 to 63 bytes, in lower case. Use this to check
+ * data from peers and disks, because all functions below expect valid owners. */
 bool owner_is_valid(struct blob owner);
 
 /* Number of labels. */
@@ -167,36 +170,37 @@ size_t owner_labels(struct blob owner);
 /* Is name equal to `subtree` or below it? */
 bool owner_is_at_or_below(struct blob name, struct blob subtree);
 
-/* The parent: the owner without its last label, which is the leftmost one in
- * text. Not for the apex. */
+/* The parent: the owner without its last label, which is the leftmost one in text. The owner must
+ * not be the apex. */
 struct blob owner_parent(struct blob owner);
 
-/* The last label, without its length byte. Not for the apex. */
+/* The last label, without its length byte. The owner must not be the apex. */
 struct blob owner_last_label(struct blob owner);
 
-/* Compare as memcmp does, a prefix first. All tables and lists of names are in
- * this order. */
+/* Compare two owners as memcmp does. If one is a prefix of the other, the shorter one sorts first.
+ * All tables and lists of names are in this order. */
 int owner_compare(struct blob a, struct blob b);
 
 /*
- * Replace *owner by the end of a subtree's key range: a key that sorts after
- * all names at or below its first len bytes, and before all later names. The
- * key is not a valid name; an iterator seeks to it to skip the subtree.
- * @param len of whole labels, less than OWNER_MAX.
+ * Replace *owner by a key that marks the end of a subtree. The subtree's root is the name in the
+ * first `len` bytes of *owner. The key sorts after all names in the subtree, and before all later
+ * names. It is not a valid name, but an iterator can seek to it to skip the subtree.
+ * @param len must end at a label boundary, and be less than OWNER_MAX.
  */
 void owner_subtree_end(struct owner *owner, size_t len);
 
 /*
  * Append a label in lower case.
- * @return OK; ERR_TOO_LONG if the owner is full, ERR_MALFORMED for an empty
- * label or one over 63 bytes; *owner is unchanged then.
+ * @return OK; ERR_TOO_LONG if the owner is full, ERR_MALFORMED for an empty label or one over 63
+ * bytes. After an error, *owner is unchanged.
  */
 MUST_CHECK enum status owner_push(struct owner *owner, const void *label, size_t len);
 
 /* Copy an owner of at most OWNER_MAX bytes. */
 void owner_set(struct owner *out, struct blob owner);
 
-/* The owner one label below `parent`. The caller knows that owner_push accepts the label. */
+/* Return `parent` with one more label. The caller must be sure that the label is valid and fits,
+ * because this aborts where owner_push would fail. */
 struct owner owner_child(struct blob parent, const void *label, size_t len);
 
 /* Format an owner as text, as dname_format does. */

@@ -29,8 +29,8 @@ enum {
 	LOC_LEN = 16, /* bytes, RFC 1876 2 */
 };
 
-/* RFC 1876 2: thousandths of a second of arc. 2^31 is the equator or the prime
- * meridian. */
+/* A LOC record gives its angles in thousandths of a second of arc, where 2^31 is the equator or the
+ * prime meridian (RFC 1876 2). */
 static const int64_t loc_middle = INT64_C(1) << 31;
 static const int64_t loc_latitude_max = INT64_C(90) * 3600 * 1000;
 static const int64_t loc_longitude_max = INT64_C(180) * 3600 * 1000;
@@ -118,7 +118,7 @@ len_tag(struct blob data)
 	return len;
 }
 
-/* RFC 1876 2: a digit and a power of ten, each 0 to 9. */
+/* RFC 1876 2: a size in a LOC record is a digit and a power of ten, each a nibble from 0 to 9. */
 static bool
 loc_size_is_valid(uint8_t size)
 {
@@ -290,7 +290,8 @@ rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type, const uint8
 		struct blob field = rest;
 		size_t next = offset;
 		if (*walk.layout == 'N' || *walk.layout == 'n') {
-			/* The name itself ends inside the rdata. */
+			/* Pass `end` as the message's length, because the name must end inside the
+			 * rdata. */
 			if (dname_read(&name, message, end, &next) != OK)
 				return ERR_MALFORMED;
 			field = (struct blob){ name.bytes, name.len };
@@ -323,8 +324,8 @@ rdata_equal(uint16_t type, struct blob a, struct blob b)
 	if (!rdata_has_names(type) || !dns_equal(a.data, b.data, a.len))
 		return false;
 
-	/* They differ only in case, which is insignificant only within
-	 * names. */
+	/* The two rdata differ only in case. Case is ignored only within names, so all other fields
+	 * must match exactly. */
 	struct rdata_walk walk = rdata_walk_make(type, a);
 	struct rdata_field field;
 	while (rdata_next_field(&walk, &field)) {

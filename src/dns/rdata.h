@@ -37,7 +37,7 @@ enum dns_class {
 
 enum {
 	RDATA_MAX = 65535, /* bytes */
-	SOA_TAIL_LEN = 20, /* bytes after the names; the serial is first */
+	SOA_TAIL_LEN = 20, /* bytes of SOA rdata after its names, starting with the serial */
 };
 
 struct reason;
@@ -45,7 +45,8 @@ struct reason;
 /* Layout of a type as in dns/rr.def, or NULL if it is unknown. */
 const char *rdata_layout(uint16_t type);
 
-/* Name of a type, such as "NAPTR", or NULL: then it is written as TYPEnnn. */
+/* Return the name of a type, such as "NAPTR", or NULL if it is unknown. An unknown type is written
+ * as TYPEnnn. */
 const char *rdata_mnemonic(uint16_t type);
 
 /* Does this type's rdata contain names that compare case-insensitively? */
@@ -67,8 +68,8 @@ struct rdata_walk {
 	struct blob rest;   /* bytes of the remaining fields */
 };
 
-/* Begin at the first field. Rdata of an unknown type are one field 'x'. Fields
- * point into rdata. */
+/* Begin at the first field. The rdata of an unknown type is a single opaque field, with the letter
+ * 'x'. The fields point into `rdata`. */
 struct rdata_walk rdata_walk_make(uint16_t type, struct blob rdata);
 
 /* Read and validate the next field. @return false at the end or at an invalid
@@ -84,15 +85,15 @@ MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata, struct reas
 
 /*
  * Read and validate rdata inside a message, and expand its compressed names (RFC 3597 4).
- * @param out cap bytes; RDATA_MAX is always enough. May change on failure, too.
+ * @param out cap bytes; RDATA_MAX is always enough. Its contents may change even on failure.
  * @param out_len out: bytes written.
- * @param offset, len of the rdata in the message.
+ * @param offset, len the position and length of the rdata in the message.
  * @return OK; ERR_MALFORMED (answer FORMERR), also for a meta type (rdata_is_meta); ERR_NO_SPACE.
  */
 MUST_CHECK enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type,
     const uint8_t *message, size_t message_len, size_t offset, size_t len);
 
-/* Are two valid rdata equal (RFC 2136 1.1.1)? Names (N, n) compare
+/* Are two valid rdata equal (RFC 2136 1.1.1)? Names (the fields N and n of dns/rr.def) compare
  * case-insensitively, all other fields byte for byte. */
 bool rdata_equal(uint16_t type, struct blob a, struct blob b);
 

@@ -15,7 +15,7 @@
 enum {
 	POINTER = 0xc0, /* both upper bits of a compression pointer */
 	QUESTION_FIXED = 4,
-	HOPS_MAX = 128, /* pointers in a row; we write far fewer */
+	HOPS_MAX = 128, /* the longest chain of compression pointers; ours are far shorter */
 	COOKIE_SPACE = EDNS_OPTION_HEAD + COOKIE_LEN,
 };
 
@@ -98,7 +98,7 @@ reply_suffix(const struct reply *reply, size_t offset, unsigned n)
 	return offset;
 }
 
-/* Are the first labels of two names equal? */
+/* Whether two names have the same first label, ignoring case. */
 static bool
 labels_equal(const uint8_t *a, const uint8_t *b)
 {

@@ -21,8 +21,8 @@
 enum {
 	REPLY_NAMES = 64,           /* names that later ones can point to */
 	REPLY_POINTER_MAX = 0x3fff, /* highest offset that fits a pointer */
-	REPLY_RECORD_FIXED = 12,    /* bytes of a record with a pointer as owner,
-	                           * in front of its rdata */
+	/* The bytes of a record before its rdata, if its owner is a compression pointer. */
+	REPLY_RECORD_FIXED = 12,
 };
 
 /* The compression table: offset and uncompressed length of each name. */
@@ -38,9 +38,11 @@ struct reply {
 	size_t limit; /* bytes that may be sent, without OPT */
 	size_t cap;   /* bytes of the buffer */
 	const struct message *query;
-	const uint8_t *cookie; /* COOKIE_LEN bytes for OPT; NULL: none */
+	const uint8_t *cookie; /* COOKIE_LEN bytes for the OPT record, or NULL */
 	uint16_t flags;        /* QR, AA, TC, ...; without the RCODE */
-	uint16_t tsig_len;     /* bytes that will follow OPT; padding counts them */
+	/* The length of the TSIG record that will follow the OPT record. Padding takes it into
+	 * account. */
+	uint16_t tsig_len;
 	uint16_t counts[SECTIONS];
 	struct reply_names names; /* empty until a record is compressed */
 };
@@ -68,8 +70,8 @@ reply_tail(const struct reply *reply)
 	return reply->bytes + reply->len;
 }
 
-/* Bytes that may be written at the tail for records of this type. If
- * reply_commit will compress them, this exceeds what may be sent. */
+/* Return how many bytes may be written at the tail for records of this type. For a type whose names
+ * reply_commit compresses, this can be more than may be sent, because the records will shrink. */
 size_t reply_space(const struct reply *reply, uint16_t type);
 
 /*
@@ -86,7 +88,7 @@ void reply_truncate(struct reply *reply);
 /*
  * Skip the first n labels of a name, and return the offset of the rest. A compression pointer can
  * refer to that offset only if it is at most REPLY_POINTER_MAX.
- * @param offset of a name in this answer, which has at least n labels.
+ * @param offset where the name begins in this answer. The name must have at least n labels.
  */
 size_t reply_suffix(const struct reply *reply, size_t offset, unsigned n);
 
@@ -94,15 +96,15 @@ size_t reply_suffix(const struct reply *reply, size_t offset, unsigned n);
 bool reply_names_equal(const struct reply *reply, size_t a, size_t b);
 
 /*
- * Finish the answer: write counts, flags and RCODE, and OPT if the query had
- * it.
- * @param rcode may be above 15. @param error extended error or EDNS_ERROR_NONE;
- * left out if the query had no EDNS or there is no space.
+ * Finish the answer: write counts, flags and RCODE, and OPT if the query had it.
+ * @param rcode may be above 15.
+ * @param error an extended error, or EDNS_ERROR_NONE. It is left out if the query had no EDNS, or
+ * if there is no space for it.
  * @return length of the message in bytes.
  */
 size_t reply_finish(struct reply *reply, uint16_t rcode, enum edns_error error);
 
-/* The same, with EXTRA-TEXT in the extended error (RFC 8914 2).
+/* Finish the answer as reply_finish does, but add EXTRA-TEXT to the extended error (RFC 8914 2).
  * @param text UTF-8; truncated to EDNS_TEXT_MAX bytes, or to what fits. */
 size_t reply_finish_with_text(
     struct reply *reply, uint16_t rcode, enum edns_error error, const char *text);

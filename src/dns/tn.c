@@ -135,7 +135,8 @@ tn_compare(struct tn a, struct tn b)
 
 	if (x != y)
 		return x < y ? -1 : 1;
-	/* "1" and "10" differ only in their length */
+	/* The bits can also be equal for numbers such as +1 and +10, because unused digits are 0.
+	 * The shorter number comes first. */
 	unsigned m = tn_count(a);
 	unsigned n = tn_count(b);
 	return (m > n) - (m < n);
@@ -147,7 +148,7 @@ enum { LABEL_LEN = 2 }; /* bytes of a digit's label with its length byte */
 
 _Static_assert(E164_NAME_MAX == LABEL_LEN * TN_DIGITS_MAX, "the longest number fits");
 
-/* Append four digit labels to `digits` at once.
+/* Read four single-digit labels at once, and append their digits to `digits`.
  * @return false, with nothing changed, if these 8 bytes are anything else. */
 static bool
 read_four_labels(uint64_t *digits, const uint8_t *labels)

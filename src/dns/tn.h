@@ -1,8 +1,7 @@
 /*
- * A telephone number (TN, RFC 8396 2) or a number prefix: 1 to 15 digits
- * including the country code (ITU-T E.164 6.1), packed into 64 bits. Any such
- * digit string is valid here; pools and rules/ determine which numbers exist.
- * This file also converts numbers to and from owner names.
+ * A telephone number (TN, RFC 8396 2) or a number prefix: 1 to 15 digits including the country code
+ * (ITU-T E.164 6.1), packed into 64 bits. Any such digit string is valid here; the registry's rules
+ * (rules/) determine which numbers exist. This file also converts numbers to and from owner names.
  *
  *	bits 63..60  number of digits, 1 to 15; 0: the empty number
  *	bits 59..56  first digit, 55..52 second, ...; unused ones are 0
@@ -29,11 +28,11 @@ struct reason;
 
 /*
  * Read a number or prefix that begins with its country code, with or without '+'. Spaces and
- * punctuation between digits are ignored, but "(0" is refused, as in "+44 (0)20". phone/spelling.h
- * reads national spellings.
+ * punctuation between digits are ignored, except that "(0" is refused: the 0 in "+44 (0)20" is not
+ * part of the international number. To read a number in a national format, use phone/spelling.h.
  *
- * @return OK; ERR_MALFORMED with reason, ERR_TOO_LONG with reason above 15 digits. Then *out is
- * unchanged.
+ * @return OK; ERR_MALFORMED; ERR_TOO_LONG if there are more than 15 digits. An error sets the
+ * reason, and leaves *out unchanged.
  */
 MUST_CHECK enum status tn_parse(
     struct tn *out, const char *text, size_t len, struct reason *reason);
@@ -58,8 +57,9 @@ tn_digit(struct tn tn, unsigned i)
 	return (unsigned)(tn.packed >> (56 - 4 * i)) & 15u;
 }
 
-/* Make a number of its digits.
- * @param digits four bits each, the last digit lowest. @param count 0 to 15. */
+/* Build a number from digits of four bits each, with the last digit in the lowest bits. For
+ * example, 0x1201 with a count of 4 is +1201.
+ * @param count 0 to 15. */
 static inline struct tn
 tn_of_nibbles(uint64_t digits, unsigned count)
 {
@@ -76,7 +76,7 @@ tn_nibbles(struct tn tn, unsigned n)
 /* Append a digit. @return false if there are 15 already. */
 bool tn_push(struct tn *tn, unsigned digit);
 
-/* Append the same digit until tn has n_digits, or is full. */
+/* Append `digit` repeatedly until the number has n_digits digits, or the maximum of 15. */
 struct tn tn_pad(struct tn tn, unsigned digit, unsigned n_digits);
 
 /* The digits as a decimal number. */
@@ -89,7 +89,8 @@ bool tn_is_prefix(struct tn prefix, struct tn tn);
 /* The first n digits of tn, which has at least n. */
 struct tn tn_prefix(struct tn tn, unsigned n);
 
-/* Compare in dialing order, a prefix first. @return -1, 0 or 1. */
+/* Compare digit by digit, with a prefix before its longer numbers: +1 < +10 < +2.
+ * @return -1, 0 or 1. */
 int tn_compare(struct tn a, struct tn b);
 
 /*

@@ -1,5 +1,6 @@
 /*
- * Reads, checks and writes TSIG records (RFC 8945 4.2, 4.3, 5).
+ * Reads, checks and writes TSIG records (RFC 8945 4.2, 4.3, 5). Bare section numbers in this file
+ * refer to that RFC.
  *
  * A MAC covers, in this order (4.3.3):
  *
@@ -9,7 +10,8 @@
  *	           error 2, length 2, other data
  *	or timers  time 6, fudge 2: in all but the first message of an answer
  *
- * Names are in lower case there, and never compressed.
+ * The numbers after the fields are their lengths in bytes. The names in the variables are in lower
+ * case, and never compressed.
  */
 #include "dns/tsig.h"
 
@@ -23,9 +25,10 @@ enum {
 	RECORD_FIXED = 10,  /* bytes of a record between owner and rdata */
 	OTHER_TIME = 6,     /* bytes of BADTIME's other data */
 	ALGORITHM_MAX = 16, /* bytes of a known algorithm's wire name, at most */
-	/* two names, class, TTL, time, fudge, error, length of other data */
+	/* The greatest length of the variables that a MAC covers: key name, class, TTL, algorithm
+	 * name, time, fudge, error, and the length of the other data. */
 	VARIABLES_MAX = DNAME_MAX + 2 + 4 + DNAME_MAX + 6 + 2 + 2 + 2,
-	ARCOUNT = 10, /* its offset in a header */
+	ARCOUNT = 10, /* the offset of ARCOUNT in a message's header */
 	PIECES_MAX = 6,
 };
 
@@ -95,8 +98,7 @@ message_id(const struct writer *message)
 	return get_u16(message->start);
 }
 
-/* Append a TSIG record. @return false, with nothing changed: there is no
- * space. */
+/* Append a TSIG record. @return false, with nothing changed, if there is no space. */
 static bool
 put_record(struct writer *message, const struct tsig *tsig)
 {
@@ -187,7 +189,7 @@ struct signed_message {
 	const struct mac_ops *ops;
 	const struct tsig_key *key;
 	uint8_t header[MESSAGE_HEADER];
-	struct blob rest;  /* of the message, up to its TSIG */
+	struct blob rest;  /* the message after its header, up to its TSIG record */
 	struct blob prior; /* MAC of the message that this one answers or follows */
 	enum mac_form form;
 };
@@ -411,8 +413,8 @@ tsig_sign_reply(
 	begin_now(&tsig, now_s);
 	tsig.error = state->error;
 	if (state->error == RCODE_BADTIME) {
-		/* 5.2.3: sign with the client's time, so that it accepts the
-		 * answer, and send ours as other data */
+		/* 5.2.3: sign with the client's time, so that the client accepts the answer, and
+		 * send our own time as Other Data. */
 		tsig.time_signed_s = state->time_signed_s;
 		write_time(&w, now_s);
 		tsig.other = (struct blob){ time, sizeof time };

@@ -1,6 +1,6 @@
 /*
- * Transaction signatures (RFC 8945). Here a key is only a name and a secret;
- * authorization is left to rules/ and the request handlers.
+ * Transaction signatures (RFC 8945). Here a key is only a name and a secret; authorization is left
+ * to rules/ and the request handlers. Bare section numbers, such as 5.2.3, refer to RFC 8945.
  *
  *	request -> tsig_read -> (caller finds the key) -> tsig_check
  *	        -> tsig_check_time -> ... reply -> tsig_sign_reply
@@ -26,8 +26,9 @@ enum {
 	TSIG_FUDGE_S = 300,
 	TSIG_MAC_FLOOR = 10, /* bytes; a shorter MAC gets FORMERR (5.2.2.1) */
 	TSIG_MAC_MIN = 16,   /* bytes; a shorter MAC gets BADTRUNC (5.2.4) */
-	TSIG_BADSIG = 16,    /* TSIG error; the RCODE 16 is BADVERS */
-	TSIG_LEN_MAX = 700,  /* bytes of any record that we write */
+	/* BADSIG is missing from enum dns_rcode because there 16 means BADVERS. */
+	TSIG_BADSIG = 16,
+	TSIG_LEN_MAX = 700, /* the longest TSIG record that we write, in bytes */
 };
 
 /* A TSIG record. */
@@ -45,7 +46,8 @@ struct tsig {
 struct tsig_key {
 	struct dname name;
 	enum mac_algorithm algorithm;
-	struct mac_key *mac; /* the owner of this struct has a reference */
+	/* The secret, which is reference-counted. Whoever owns this struct holds one reference. */
+	struct mac_key *mac;
 };
 
 /* The process-wide context for verifying and signing. */
@@ -54,18 +56,19 @@ struct tsig_env {
 };
 
 /*
- * The result of verifying a message, and the state needed to sign the response.
- * To make it outlive the key table, copy the key, acquire a reference to its
- * mac, and point `key` at the copy.
+ * The result of verifying a message, and the state needed to sign the response. `key` points into
+ * the caller's table of keys. If the state must outlive that table, copy the key, acquire a
+ * reference to its `mac`, and point `key` at the copy.
  */
 struct tsig_state {
-	const struct tsig_key *key; /* NULL: BADKEY */
-	uint16_t error;             /* RCODE_NOERROR; or TSIG_BADSIG, RCODE_BADKEY,
-			       * _BADTIME or _BADTRUNC: answer NOTAUTH */
-	uint16_t fudge_s;           /* of the message */
+	const struct tsig_key *key; /* NULL if the error is BADKEY */
+	/* RCODE_NOERROR, TSIG_BADSIG, RCODE_BADKEY, RCODE_BADTIME or RCODE_BADTRUNC. After any of
+	 * these errors, answer NOTAUTH. */
+	uint16_t error;
+	uint16_t fudge_s; /* the fudge in the request's TSIG record */
 	uint64_t time_signed_s;
 	uint16_t mac_len;      /* bytes of the MAC in the message */
-	uint16_t mac_full_len; /* bytes of mac; 0: verification failed */
+	uint16_t mac_full_len; /* bytes of `mac`, or 0 if verification failed */
 	uint8_t mac[MAC_MAX];  /* the full MAC */
 };
 
@@ -79,7 +82,8 @@ MUST_CHECK enum status tsig_read(
 
 /*
  * Check key, MAC and truncation of a request (RFC 8945 5.2.1, 5.2.2, 5.2.4).
- * @param out its `error` is the first thing that was wrong.
+ * @param out receives the result. out->error names the first check that failed, and may be set even
+ * if OK is returned.
  * @param m a message with a TSIG.
  * @param tsig that record, from tsig_read.
  * @param key the key that the record names, or NULL if none is known.
@@ -101,28 +105,28 @@ MUST_CHECK bool tsig_check_time(struct tsig_state *state, uint64_t now_s);
 size_t tsig_space(const struct tsig_state *state);
 
 /*
- * Sign the response to a request with a valid MAC (5.3). The error is therefore
- * NOERROR, BADTIME or BADTRUNC.
+ * Sign the response to a request with a valid MAC (5.3). The error is therefore NOERROR, BADTIME or
+ * BADTRUNC.
  * @param message the response from its header on.
- * @param state of the request; gets the response's MAC, for tsig_sign_next.
+ * @param state the result of checking the request. It receives the response's MAC, for
+ * tsig_sign_next.
  * @param now_s seconds since 1970.
- * @return OK; ERR_NO_SPACE if fewer than tsig_space bytes remain; nothing was
- * written.
+ * @return OK; ERR_NO_SPACE if fewer than tsig_space bytes remain; nothing was written.
  */
 MUST_CHECK enum status tsig_sign_reply(
     struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
-/* Sign the next message of a multi-message response (5.3.1). Otherwise as
- * tsig_sign_reply. */
+/* Sign the next message of a multi-message response (5.3.1). The parameters and results are those
+ * of tsig_sign_reply. */
 MUST_CHECK enum status tsig_sign_next(
     struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
 /*
- * Append the unsigned TSIG record of an error (RFC 8945 5.3.2): key, algorithm
- * and times of the request, and no MAC.
- * @param message the answer from its header on; gets its sticky error if there
- * is no space.
- * @param request TSIG of the request. @param error RCODE_BADKEY or TSIG_BADSIG.
+ * Append the unsigned TSIG record of an error (RFC 8945 5.3.2): key, algorithm and times of the
+ * request, and no MAC.
+ * @param message the answer from its header on. message->bad is set if there is no space.
+ * @param request TSIG of the request.
+ * @param error RCODE_BADKEY or TSIG_BADSIG.
  */
 void tsig_write_error(struct writer *message, const struct tsig *request, uint16_t error);
 
@@ -131,25 +135,26 @@ size_t tsig_error_space(const struct tsig *request);
 
 /*
  * Sign a request of our own.
- * @param state out, for tsig_check_reply; points to key.
+ * @param state out: what tsig_check_reply needs to check the answer. It keeps a pointer to `key`.
  * @return OK; ERR_NO_SPACE, with nothing written.
  */
 MUST_CHECK enum status tsig_sign_request(struct writer *message, const struct tsig_env *env,
     const struct tsig_key *key, struct tsig_state *state, uint64_t now_s);
 
 /*
- * Check the answer to a request of our own (5.4). If it is signed, the caller
- * must still look at tsig->error.
+ * Check the answer to a request of our own (5.4). Even after OK, the caller must look at
+ * tsig->error, because a validly signed answer can report an error such as BADTIME.
  * @param state from tsig_sign_request; gets the answer's MAC.
- * @param m a message with a TSIG. @param tsig that record, from tsig_read.
- * @return OK if it is signed with our key and in time; ERR_REFUSED or
- * ERR_MALFORMED: ignore the message.
+ * @param m a message with a TSIG.
+ * @param tsig that record, from tsig_read.
+ * @return OK if the answer is signed with our key, at a time within the fudge. Otherwise
+ * ERR_REFUSED or ERR_MALFORMED, and the caller must ignore the message.
  */
 MUST_CHECK enum status tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, uint64_t now_s);
 
-/* Check the next message of a multi-message answer (5.3.1). Its MAC covers the previous
- * message's MAC, but not tsig->error. Otherwise as tsig_check_reply. */
+/* Check the next message of a multi-message answer (5.3.1). Its MAC covers the previous message's
+ * MAC, but not tsig->error. The parameters and results are those of tsig_check_reply. */
 MUST_CHECK enum status tsig_check_next(struct tsig_state *state, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, uint64_t now_s);
 

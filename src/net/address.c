@@ -14,7 +14,7 @@
 
 enum { PORT_MAX = 65535, PORT_DIGITS_MAX = 5 };
 
-/* @return 1 to 65535; 0: the text is not a port number. */
+/* Parse a port. @return 1 to 65535, or 0 if the text is not a port number. */
 static uint16_t
 parse_port(const char *text)
 {
@@ -62,7 +62,8 @@ net_address_host(const struct net_address *address)
 bool
 net_address_split(struct blob *out, uint16_t *port, const char *text, struct reason *reason)
 {
-	const char *at = strrchr(text, '@'); /* as Knot DNS and NSD write it */
+	/* "127.0.0.1@5300" is accepted too, because Knot DNS and NSD write addresses that way. */
+	const char *at = strrchr(text, '@');
 	const char *host = text;
 	const char *end = at;
 

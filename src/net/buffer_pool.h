@@ -39,8 +39,8 @@ void pool_fini(struct pool *pool);
 /*
  * Get an empty buffer with space for at least `need` bytes.
  * @param need at most POOL_BUFFER_MAX.
- * @return release it with pool_put; NULL: the limit is reached, or out of
- * memory.
+ * @return the buffer, to be released with pool_put, or NULL if the pool's limit is reached or
+ * malloc fails.
  */
 struct buffer *pool_get(struct pool *pool, size_t need);
 

@@ -21,9 +21,10 @@ enum {
 	KNOWN_MAX = 1024, /* clients that are remembered */
 };
 
-/* Providers assign a customer a /64, a /56 or a /48 (RFC 6177). So a larger
- * network gets a higher limit than one /64, but less than the sum of its
- * /64s. */
+/* An IPv6 client is counted at three levels: in its /64, its /56 and its /48, because providers
+ * assign a customer any of these (RFC 6177). The limit of a level is `factor` times the limit per
+ * address. So a larger network may have more connections than one /64, but fewer than all its /64s
+ * could have separately. */
 static const struct {
 	unsigned len; /* bytes of the network */
 	unsigned factor;
@@ -31,7 +32,7 @@ static const struct {
 
 struct slot {
 	struct client_key key;
-	unsigned n; /* its connections; 0: the slot is free */
+	unsigned n; /* the key's open connections, or 0 if the slot is free */
 };
 
 struct known {
@@ -45,7 +46,7 @@ struct clients {
 	unsigned max;
 	unsigned per_address;
 	unsigned open;
-	size_t mask; /* slots - 1 */
+	size_t mask; /* the number of slots, minus 1 */
 	struct slot *slots;
 };
 
@@ -99,7 +100,8 @@ client_key_of(const struct sockaddr_storage *address)
 	} else if (address->ss_family == AF_INET) {
 		struct sockaddr_in in4;
 		memcpy(&in4, address, sizeof in4);
-		/* The key of an IPv6 network has zeroes here. */
+		/* The mark keeps IPv4 keys apart from IPv6 keys, which have zeroes in these
+		 * bytes. */
 		memset(key.bytes + NETWORK_LEN, IPV4_MARK, 4);
 		memcpy(key.bytes + NETWORK_LEN + 4, &in4.sin_addr, 4);
 	}
@@ -144,7 +146,7 @@ clients_limit(struct clients *clients, unsigned max, unsigned per_address)
 {
 	require(max >= 1);
 	pthread_mutex_lock(&clients->lock);
-	/* existing connections stay open, even above `max` */
+	/* Size the table for the open connections too. They stay open even if they exceed `max`. */
 	size_t n_slots = table_size(max > clients->open ? max : clients->open);
 	struct slot *old = clients->slots;
 	size_t n_old = clients->mask + 1;
@@ -164,7 +166,7 @@ clients_limit(struct clients *clients, unsigned max, unsigned per_address)
 	return slots != NULL ? OK : ERR_FULL;
 }
 
-/* The key under which a larger network of the client is counted. */
+/* Return the key under which an IPv6 client's /56 (level 1) or /48 (level 2) is counted. */
 static struct client_key
 larger_key(const struct client_key *key, unsigned level)
 {
@@ -175,15 +177,16 @@ larger_key(const struct client_key *key, unsigned level)
 	return network;
 }
 
-/* An IPv4 address is counted only by itself. */
+/* Return at how many levels a client is counted. No larger networks are counted for IPv4. */
 static unsigned
 n_levels(const struct client_key *key)
 {
 	return key->bytes[NETWORK_LEN] == IPV4_MARK ? 1 : LEVELS;
 }
 
-/* Connections of the client, or of a larger network divided by its factor,
- * whichever is more. */
+/* Return the count that is compared with the limit per address. For IPv4 that is the client's own
+ * connections. For IPv6 it is the largest of the counts of the /64, the /56 and the /48, each
+ * divided by the factor of its level. */
 static unsigned
 held(const struct clients *clients, const struct client_key *key)
 {

@@ -1,10 +1,8 @@
 /*
- * Counts open TCP connections, in total and per client address, and enforces
- * limits on both. Some connection slots are reserved for known clients:
- * secondaries, and clients that have sent a validly signed message. All query
- * threads share one table. It is locked when a connection opens or closes and
- * for signed messages, never for other queries. Any thread may call these
- * functions.
+ * Counts open TCP connections, in total and per client address, and enforces limits on both. A part
+ * of the total is reserved for known clients: secondaries, and clients that have sent a validly
+ * signed message. All query threads share one table. It is locked when a connection opens or closes
+ * and for signed messages, never for other queries. Any thread may call these functions.
  */
 #ifndef NET_CLIENTS_H
 #define NET_CLIENTS_H
@@ -16,7 +14,7 @@
 #include <sys/socket.h>
 
 enum {
-	/* One sixteenth of the connection slots is reserved for known clients. */
+	/* One sixteenth of the allowed connections is reserved for known clients. */
 	CLIENTS_RESERVED_DIVISOR = 16,
 	/* How long a client stays known after its last signed message. */
 	CLIENTS_KNOWN_MS = 24 * 3600 * 1000,
@@ -33,29 +31,32 @@ struct client_key {
 /*
  * Create a table.
  * @param max total connections, at least 1.
- * @param per_address connections of one client; 0: no limit.
- * @return free it with clients_destroy; NULL: out of memory.
+ * @param per_address the most connections of one client, or 0 for no limit.
+ * @return the table, to be freed with clients_destroy, or NULL if out of memory.
  */
 struct clients *clients_create(unsigned max, unsigned per_address);
 void clients_destroy(struct clients *clients);
 
 /*
- * Change the limits. Connections that are open may stay.
- * @return OK; ERR_FULL: no memory, nothing has changed.
+ * Change the limits. Open connections are not affected, even if they exceed the new limits.
+ * @return OK; ERR_FULL if out of memory, in which case nothing has changed.
  */
 MUST_CHECK enum status clients_limit(struct clients *clients, unsigned max, unsigned per_address);
 
 /* The key of a client's address. */
 struct client_key client_key_of(const struct sockaddr_storage *address);
 
-/* Encode the first bytes of a client's address as a nonzero number.
- * @param ipv4_len 1 to 4.
- * @param ipv6_len 5 to 7. */
+/*
+ * Encode the first bytes of a client's address as a nonzero number that identifies its network. For
+ * example, the lengths 3 and 6 select the client's IPv4 /24 or IPv6 /48.
+ * @param ipv4_len the bytes to use of an IPv4 address, 1 to 4.
+ * @param ipv6_len the bytes to use of an IPv6 address, 5 to 7.
+ */
 uint64_t client_key_prefix(const struct client_key *key, unsigned ipv4_len, unsigned ipv6_len);
 
 /*
- * Mark a client as known. The table is bounded, so this may evict another.
- * @param until_ms monotonic; UINT64_MAX: permanently.
+ * Mark a client as known. The table is bounded, so this may evict another known client.
+ * @param until_ms when the mark expires, on the monotonic clock, or UINT64_MAX for never.
  */
 void clients_remember(struct clients *clients, const struct client_key *key, uint64_t until_ms);
 
@@ -64,13 +65,12 @@ bool clients_is_known(struct clients *clients, const struct client_key *key);
 
 /*
  * Count a new connection.
- * @return OK; ERR_FULL: the total limit is reached, or the client is unknown
- * and only reserved slots are free; ERR_REFUSED: this client has reached its
- * limit.
+ * @return OK; ERR_REFUSED if this client has reached its own limit; ERR_FULL if the total limit is
+ * reached, or if the client is unknown and only the reserved connections are left.
  */
 MUST_CHECK enum status clients_enter(struct clients *clients, const struct client_key *key);
 
-/* Count a connection as closed. It was counted by clients_enter. */
+/* Count a connection as closed. clients_enter must have counted it before. */
 void clients_leave(struct clients *clients, const struct client_key *key);
 
 /* Connections that are open now. */

@@ -16,8 +16,8 @@
 #include <unistd.h>
 
 enum {
-	/* Timeouts are checked at intervals of a quarter of the shortest one, within these
-	 * bounds. */
+	/* The bounds of the interval at which timeouts are checked. Within them, the interval is a
+	 * quarter of the shortest timeout. */
 	CHECK_MIN_MS = 5,
 	CHECK_MAX_MS = 500,
 	/* At shutdown, a connection that has been idle this long is closed
@@ -25,7 +25,7 @@ enum {
 	QUIET_MS = 1000,
 };
 
-/* A connection points to the tcp member of its thread. */
+/* Find a connection's thread. conn->tcp points to the member `tcp` inside that struct thread. */
 static struct thread *
 thread_of(struct conn *conn)
 {
@@ -48,7 +48,8 @@ close_conn(struct conn *conn)
 
 static void on_conn(int fd, short what, void *arg);
 
-/* @return false: libevent has no memory for it. */
+/* Set up the connection's event so that libevent waits for `want`.
+ * @return false if libevent is out of memory. */
 static bool
 wait_for(struct thread *thread, struct conn *conn, enum conn_want want)
 {
@@ -86,10 +87,9 @@ conns_turn(struct thread *thread, struct conn *conn)
 	}
 	if (thread->is_stopping && want == WANT_CLOSE && !conn->is_half_closed &&
 	    shutdown(conn->fd, SHUT_WR) == 0) {
-		/* The kernel has all answers. If we closed while the client is
-		 * still sending, the kernel would discard them (RFC 1122
-		 * 4.2.2.13). So half-close, and read until the client closes
-		 * too. */
+		/* All answers have been passed to the kernel. If we closed while the client is
+		 * still sending, the kernel would discard those answers (RFC 1122 4.2.2.13). So
+		 * half-close, and read until the client closes too. */
 		conn->is_half_closed = true;
 		thread->n_half_closed++;
 		thread->half_closed_ms = thread->now_ms;
@@ -100,8 +100,10 @@ conns_turn(struct thread *thread, struct conn *conn)
 		ticket_detach(conn->detached);
 		want = WANT_REPLY;
 	}
+	/* After WANT_TURN the connection is in LIST_READY, so conns_make_ready_due will queue it
+	 * for its next turn. */
 	if (want == WANT_TURN)
-		want = WANT_READ; /* conns_make_ready_due gives it the turn */
+		want = WANT_READ;
 	if (want == WANT_CLOSE || !wait_for(thread, conn, want))
 		close_conn(conn);
 }
@@ -203,8 +205,9 @@ conns_on_limits(int fd, short what, void *arg)
 /* --- new connections */
 
 /*
- * Count a new connection. If no slot is free, evict an idle connection, one of
- * a client that has many, or one with an unfinished message.
+ * Count a new connection. If the total limit is reached, first make room by evicting another
+ * connection. The candidates are, in this order: an idle connection, one whose client has many, and
+ * one with an unfinished message.
  * @return as clients_enter.
  */
 static enum status
@@ -257,7 +260,8 @@ conns_admit(struct thread *thread, int fd, const struct sockaddr_storage *client
 	struct conn *conn = tcp_open(&thread->tcp, fd, &key, relayed, thread->now_ms);
 	counter_add(&thread->counters.tcp.accepted, 1);
 	conn->client = *client;
-	conn->want = WANT_CLOSE; /* no event is pending yet */
+	/* wait_for takes WANT_CLOSE to mean that no event is pending yet. */
+	conn->want = WANT_CLOSE;
 	if (!wait_for(thread, conn, WANT_READ)) {
 		close_conn(conn);
 		return;

@@ -9,12 +9,12 @@
 #include <unistd.h>
 
 enum {
-	ACCEPT_MAX = 16, /* connections, then other events get their turn */
-	LAST_MAX = 1024, /* accepted when closing: the kernel's backlog */
+	ACCEPT_MAX = 16, /* connections accepted before other events are served */
+	LAST_MAX = 1024, /* connections accepted by listener_close; the size of the backlog */
 	PAUSE_MS = 100,  /* retry delay when out of descriptors */
 };
 
-/* @return false: no connection waits, or there is no descriptor for it. */
+/* Accept one connection. @return false if none is waiting, or if there is no descriptor for it. */
 static bool
 accept_one(struct listener *listener)
 {

@@ -13,10 +13,10 @@
 #include <event2/event_struct.h>
 
 struct listener {
-	int fd; /* -1: closed */
+	int fd; /* -1 if closed */
 	struct event accepting;
 	struct event resuming;
-	struct fd_exhaustion exhaustion; /* for the log */
+	struct fd_exhaustion exhaustion; /* counts failed accepts, for the log */
 	/* Called for each new connection. @param fd non-blocking; the callee
 	 * closes it. */
 	void (*on_accept)(void *arg, int fd, const struct net_address *client);

@@ -24,7 +24,7 @@ enum {
 	IDLE_MS_DEFAULT = 10000,
 	MESSAGE_MS_DEFAULT = 5000,
 	WRITE_MS_DEFAULT = 5000,
-	PORT_ATTEMPTS = 16, /* until a port is free for UDP and TCP */
+	PORT_ATTEMPTS = 16, /* for port 0: tries to find one that is free for UDP and TCP */
 };
 
 struct net {
@@ -36,12 +36,14 @@ struct net {
 	unsigned n_threads;
 	struct thread **threads;
 	bool is_running;     /* all threads have started */
-	struct relay *relay; /* DNS over TLS; NULL: none */
-	atomic_uint n_given; /* connections of the relay */
+	struct relay *relay; /* for DNS over TLS, or NULL */
+	/* How many connections the relay has handed over. This selects the thread for the next
+	 * one. */
+	atomic_uint n_given;
 };
 
-/* Fill in defaults, and lower the number of TCP clients if the process may not
- * open enough files. @param each descriptors for one client. */
+/* Fill in defaults, and lower the number of TCP clients if the process may not open enough files.
+ * @param each the number of descriptors that one client needs. */
 static struct net_limits
 effective(const struct net_limits *wanted, unsigned each)
 {
@@ -191,8 +193,8 @@ is_among(const struct net_address *address, const struct net_address *list, size
 	return false;
 }
 
-/* Whether one of our addresses includes this one or is included in it, as
- * 0.0.0.0:53 includes 127.0.0.1:53. */
+/* Whether an address overlaps one at which we already listen, as 0.0.0.0:53 overlaps
+ * 127.0.0.1:53. */
 static bool
 overlaps_ours(const struct net *net, const struct net_address *address)
 {
@@ -217,16 +219,16 @@ close_sockets(struct thread_sockets *sockets, size_t n)
 	}
 }
 
-/* Open the sockets of one new address for all threads: sockets[t * step] for
- * thread t. If one cannot be opened, none stays open. */
+/* Open the sockets of one new address for all threads. Those of thread t go into sockets[t * step].
+ * If any socket cannot be opened, none stays open. */
 static enum status
 open_for_all(const struct net *net, const struct net_address *address,
     struct thread_sockets *sockets, size_t step, struct reason *reason)
 {
 	struct net_address at = *address;
 
-	/* A probe would fail because of our own overlapping socket. Another
-	 * server's socket then makes sockets_open fail. */
+	/* Skip the probe if the address overlaps one of ours, because our own socket would make it
+	 * fail. If another server has the address, sockets_open fails instead. */
 	enum status status = overlaps_ours(net, &at) ? OK : probe(&at, reason);
 	for (unsigned t = 0; t < net->n_threads; t++)
 		sockets[t * step] = (struct thread_sockets){ at, -1, -1 };
@@ -242,7 +244,7 @@ open_for_all(const struct net *net, const struct net_address *address,
 }
 
 /* Open the sockets of all addresses that are new.
- * @param sockets NET_ADDRESSES_MAX for each thread. */
+ * @param sockets has NET_ADDRESSES_MAX elements for each thread. */
 static enum status
 open_new(const struct net *net, const struct net_address *addresses, size_t n,
     struct thread_sockets *sockets, size_t *n_new, struct reason *reason)

@@ -37,7 +37,7 @@ network_parse(struct network *out, const char *text)
 	return true;
 }
 
-/* Whether an address is in the network. @param host its 4 or 16 bytes. */
+/* Whether an address is in the network. @param host the address, of 4 or 16 bytes. */
 static bool
 network_has(const struct network *network, struct blob host)
 {

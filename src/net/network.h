@@ -1,6 +1,6 @@
 /*
- * IP networks in CIDR notation, such as 192.0.2.0/24, and access control lists
- * of them. Any thread.
+ * IP networks in CIDR notation, such as 192.0.2.0/24, and access control lists of them. Any thread
+ * may call these functions.
  */
 #ifndef NET_NETWORK_H
 #define NET_NETWORK_H
@@ -10,23 +10,24 @@
 enum { NETWORK_ACL_MAX = 1024 };
 
 struct network {
-	uint8_t bytes[16]; /* of one of its addresses */
-	uint8_t len;       /* 4 or 16 */
+	uint8_t bytes[16]; /* any address in the network */
+	uint8_t len;       /* the length of that address: 4 or 16 bytes */
 	uint8_t bits;      /* prefix length */
 };
 
-/* An access control list. All zeroes: there is none. */
+/* An access control list. A zeroed struct means that no list is configured. */
 struct network_acl {
-	bool is_set; /* an empty list allows nobody */
+	/* A list is configured. If it is empty, it allows nobody. */
+	bool is_set;
 	uint16_t n;
 	struct network networks[NETWORK_ACL_MAX];
 };
 
-/* The network of the first bits of an address. */
+/* Return the network that contains an address and has the prefix length `bits`. */
 struct network network_of(const struct net_address *address, unsigned bits);
 
 /* Parse "192.0.2.0/24", "2001:db8::/32" or a single address.
- * @return false: invalid. */
+ * @return false if the text is invalid. */
 bool network_parse(struct network *out, const char *text);
 
 /* Whether an address is in one of the list's networks. */

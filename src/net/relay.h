@@ -24,32 +24,35 @@ struct relay;
 struct relay_config {
 	const struct net_address *addresses; /* where to listen */
 	size_t n;
-	const struct tls *tls;   /* outlives the relay; NULL: plain HTTP */
-	bool is_http;            /* false: the relay carries DNS */
-	struct clients *clients; /* identifies known clients; only with tls */
-	/* Gives a connection to a query thread. @param fd the callee closes
-	 * it. */
+	const struct tls *tls;   /* must outlive the relay; NULL for plain HTTP */
+	bool is_http;            /* false if the relay carries DNS */
+	struct clients *clients; /* identifies known clients; needed only with `tls` */
+	/* Hands a connection to a query thread, or to the HTTP thread. The callee must close
+	 * `fd`. */
 	void (*give)(void *arg, int fd, const struct net_client *client);
 	/* Whether an address is that of a trusted proxy; may be NULL. A proxy's handshakes have no
-	 * rate limit: one of its clients could exhaust the limit, and the proxy would take this
-	 * server for dead. */
+	 * rate limit. Otherwise one of its clients could exhaust the limit, and the proxy would
+	 * conclude that this server is down. */
 	bool (*is_proxy)(void *arg, const struct net_address *address);
-	unsigned proxy_slots; /* unauth_table.max for all proxies together */
-	/* With is_http: the seconds that a stalled client gets to read the rest of its answer, once
-	 * the HTTP thread has closed its end. */
+	/* How many connections all proxies together may have in each class of net/unauth.h, such as
+	 * the class of unfinished handshakes. */
+	unsigned proxy_slots;
+	/* Only for HTTPS: the seconds that a stalled client gets to read the rest of its answer,
+	 * once the HTTP thread has closed its end of the socket pair. */
 	unsigned flush_s;
 	void *arg;
 };
 
 /*
  * Listen, and start the thread.
- * @return OK, to be given to relay_stop; ERR_EXISTS, ERR_REFUSED, ERR_FULL,
- * ERR_IO with reason.
+ * @param out the relay; end it with relay_stop.
+ * @return OK; or, with reason, ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_FULL or
+ * ERR_IO.
  */
 MUST_CHECK enum status relay_start(
     struct relay **out, const struct relay_config *config, struct reason *reason);
 
-/* The address i, with the port that is bound. */
+/* Return the relay's i-th address, with the port that was actually bound. */
 struct net_address relay_bound(const struct relay *relay, size_t i);
 
 /* Stop listening, and wait until that is done. Connections stay open. */

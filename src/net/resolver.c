@@ -18,14 +18,17 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { RESOLUTIONS_MAX = 256 }; /* bounds the threads that a hung resolver can hold */
+/* The most resolutions that may exist at a time. This bounds the threads that pile up if the
+ * system's resolver hangs. */
+enum { RESOLUTIONS_MAX = 256 };
 
 struct resolution {
 	struct endpoint endpoint;
 	int wakeup;
 	atomic_uint n_owners;
-	atomic_bool is_done; /* publishes the fields below */
-	int error;           /* of getaddrinfo */
+	/* The resolving thread sets this last. Only then may the caller read the fields below. */
+	atomic_bool is_done;
+	int error; /* the result of getaddrinfo */
 	struct resolved resolved;
 };
 
@@ -33,8 +36,9 @@ static atomic_uint n_resolutions;
 
 /* --- endpoints */
 
-/* The syntax of RFC 1123 2.1, plus the underscores that names of containers may have. A numeric
- * last label indicates a mistyped address. */
+/* Whether a text is a host name as in RFC 1123 2.1. Underscores are allowed too, because the names
+ * of containers may have them. A numeric last label is refused, because it indicates a mistyped IP
+ * address. */
 static bool
 is_host_name(const char *label)
 {

@@ -17,7 +17,8 @@ struct resolved {
 	unsigned n;
 };
 
-/* Read what net_address_parse reads, or the same with a host name, which is put in lower case.
+/* Parse an IP address or a host name with a port, such as "[::1]:7300" or "r1.example.net:7300". A
+ * host name is converted to lower case.
  * @return OK; ERR_MALFORMED with reason. */
 MUST_CHECK enum status endpoint_parse(
     struct endpoint *out, const char *text, struct reason *reason);
@@ -28,23 +29,27 @@ char *endpoint_format(char out[ENDPOINT_TEXT], const struct endpoint *endpoint);
 /* The endpoint of a socket address. */
 struct endpoint endpoint_from_address(const struct net_address *address);
 
-/* Whether the host is a name, which takes a resolution. */
+/* Whether the host is a name that must be resolved, rather than an IP address. */
 bool endpoint_is_name(const struct endpoint *endpoint);
 
-/* The address of a numeric endpoint; none for a name. */
+/* Return the endpoint's one address if its host is an IP address, or an empty list if it is a
+ * name. */
 struct resolved endpoint_addresses(const struct endpoint *endpoint);
 
 /* One attempt to resolve a name. */
 struct resolution;
 
 /* Start to resolve an endpoint.
- * @return for resolution_close; NULL with reason: out of threads or descriptors. */
+ * @return the resolution, to be released with resolution_close, or NULL with reason if there are no
+ * threads or descriptors left. */
 struct resolution *resolution_start(const struct endpoint *endpoint, struct reason *reason);
 
 /* A descriptor that becomes readable when the result is ready. */
 int resolution_fd(const struct resolution *resolution);
 
-/* Get the result. @return false with reason, and out unchanged: there is no address, or not yet. */
+/* Get the result.
+ * @return false, with reason, if the resolution has failed or is still running. *out is then
+ * unchanged. */
 bool resolution_result(struct resolution *resolution, struct resolved *out, struct reason *reason);
 
 /* Release a resolution, finished or not. */

@@ -17,10 +17,10 @@
 enum {
 	UDP_BUFFER = 4 * 1024 * 1024, /* bytes, as far as the kernel allows */
 	TCP_BACKLOG = 1024,
-	/* Bytes of unsent answers that the kernel accepts for a connection.
-	 * Without this limit its buffer grows to megabytes, and it accepts more
-	 * only when a third of them is free: a client that reads slowly but
-	 * steadily would look like one that does not read. */
+	/* The most bytes of unsent answers that the kernel accepts for a connection. Without this
+	 * limit, the send buffer grows to megabytes, and the kernel accepts more data only when a
+	 * third of the buffer is free. A client that reads slowly but steadily would then look like
+	 * one that does not read at all. */
 	TCP_UNSENT = 128 * 1024,
 };
 
@@ -29,8 +29,8 @@ enum {
 #endif
 
 enum sharing {
-	SHARED, /* with the other query threads */
-	ALONE,  /* only to see whether the address is free */
+	SHARED, /* all query threads bind to the address */
+	ALONE,  /* the socket only probes whether the address is free */
 };
 
 static int
@@ -39,7 +39,7 @@ set_option(int fd, int level, int option, int value)
 	return setsockopt(fd, level, option, &value, sizeof value);
 }
 
-/* Set the options that correct answers depend on. @return 0: all are set. */
+/* Set the options that correct answers depend on. @return 0 if all could be set. */
 static int
 set_required(
     int fd, enum net_transport transport, const struct net_address *address, enum sharing sharing)
@@ -174,7 +174,7 @@ sockets_is_local(const struct net_address *address)
 	net_address_set_port(&any_port, 0);
 	int fd = socket(address->storage.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
-		return true; /* not known */
+		return true; /* we cannot tell, so assume that it is local */
 	if (bind(fd, (struct sockaddr *)&any_port.storage, any_port.len) != 0)
 		is_local = errno != EADDRNOTAVAIL;
 	close(fd);
@@ -210,7 +210,8 @@ sockets_detach(int fd)
 	struct sockaddr_storage own;
 	socklen_t len = sizeof own;
 
-	/* connecting to a wildcard address connects to loopback */
+	/* Connect the socket to itself. If its address is a wildcard, the kernel connects it to
+	 * loopback. */
 	if (getsockname(fd, (struct sockaddr *)&own, &len) == 0)
 		(void)connect(fd, (struct sockaddr *)&own, len);
 }
@@ -244,9 +245,9 @@ sockets_own_address(const struct net_address *listener)
 /* --- the limit on open files */
 
 /*
- * Descriptors reserved for other uses: up to 800 unauthenticated connections
- * (net/unauth.h, for TLS and for peers), connections to registrars, listening
- * sockets, the store, the journal, control clients and the log.
+ * Descriptors reserved for other uses: up to 800 unauthenticated connections (of TLS clients and of
+ * other registrars; see net/unauth.h), connections to registrars, listening sockets, the store, the
+ * journal, control clients and the log.
  */
 enum { RESERVED = 1024 };
 
@@ -269,7 +270,7 @@ descriptors_for_clients(unsigned wanted, unsigned each)
 	}
 	if (limit.rlim_cur >= needed)
 		return wanted;
-	/* with a low limit, clients still get a quarter of it */
+	/* Clients get what is left after RESERVED, but at least a quarter of the limit. */
 	rlim_t left = limit.rlim_cur / 4;
 	if (limit.rlim_cur > RESERVED + left)
 		left = limit.rlim_cur - RESERVED;

@@ -116,7 +116,8 @@ tcp_close(struct conn *conn)
 	free(conn);
 }
 
-/* Bytes of the first message, with its length; 0: not known yet. */
+/* Return the size of the first message, including its length prefix, or 0 if the prefix has not
+ * fully arrived. */
 static size_t
 frame_len(const uint8_t *data, size_t len)
 {
@@ -136,7 +137,7 @@ has_whole_message(const struct buffer *in)
 
 /* --- output */
 
-/* @param done out: bytes that the kernel has accepted. */
+/* Send as much as the kernel accepts. @param done out: the number of bytes sent. */
 static enum io
 send_some(int fd, const uint8_t *data, size_t len, size_t *done)
 {
@@ -153,8 +154,9 @@ send_some(int fd, const uint8_t *data, size_t len, size_t *done)
 	return IO_OK;
 }
 
-/* Send the answers that wait. @return IO_OK: all are sent; IO_AGAIN: the client
- * must read first; IO_FAILED: close. */
+/* Send the queued answers.
+ * @return IO_OK if all are sent; IO_AGAIN if the client must read first; IO_FAILED if the
+ * connection must be closed. */
 static enum io
 flush_waiting(struct conn *conn, uint64_t now_ms)
 {
@@ -189,8 +191,8 @@ flush_waiting(struct conn *conn, uint64_t now_ms)
 	return io;
 }
 
-/* Append an empty buffer with space for `len` bytes to the answers that wait.
- * @return NULL: no memory. */
+/* Append an empty buffer with space for `len` bytes to the connection's queue of answers.
+ * @return the buffer, or NULL if out of memory. */
 static struct buffer *
 add_buffer(struct conn *conn, size_t len)
 {
@@ -285,7 +287,7 @@ save_leftover(struct conn *conn, const struct input *input)
 		conn->in = NULL;
 		return IO_OK;
 	}
-	/* space for the whole message, or at least for one more byte */
+	/* The buffer needs space for the whole message, or at least for one more byte. */
 	size_t need = frame_len(rest, len);
 	need = need > len ? need : len + 1;
 	if (saved == NULL || saved->cap < need) {
@@ -302,8 +304,7 @@ save_leftover(struct conn *conn, const struct input *input)
 	return IO_OK;
 }
 
-/* Answer the complete messages into the shared buffer.
- * @return bytes of answers. */
+/* Answer the complete messages into the shared buffer. @return the total length of the answers. */
 static size_t
 answer_messages(struct conn *conn, struct input *input)
 {
@@ -343,8 +344,9 @@ answer_messages(struct conn *conn, struct input *input)
 	return out;
 }
 
-/* All answers are sent: put the connection into the list where it belongs now.
- * @param has_progress a message was answered in this turn. */
+/* End a turn that has left no unsent answers: move the connection to the list that matches its
+ * state, and return what it must wait for.
+ * @param has_progress whether a message was answered in this turn. */
 static enum conn_want
 settle(struct conn *conn, bool has_progress, uint64_t now_ms)
 {
@@ -368,7 +370,8 @@ settle(struct conn *conn, bool has_progress, uint64_t now_ms)
 		list = LIST_MESSAGE;
 	else if (is_deferred)
 		list = LIST_DEFERRED;
-	/* only an answered message restarts the timeout */
+	/* Within the same list, only an answered message restarts the timeout. A few more bytes of
+	 * an unfinished message do not. */
 	if (has_progress || conn->list != list)
 		conn_list_move(conn, list, now_ms);
 	return WANT_READ;
@@ -441,9 +444,11 @@ enum {
 	 * while idle, 1/10 with an unfinished message. */
 	IDLE_DIVISOR = 100,
 	UNFINISHED_DIVISOR = 10,
-	CROWD_SCAN_MAX = 32,   /* connections examined per list */
-	KNOWN_SCAN_MAX = 1024, /* known clients skipped at most */
-	/* Under memory pressure, connections that hold buffers get 1/8 of their timeout. */
+	CROWD_SCAN_MAX = 32, /* connections examined per list */
+	/* The most connections of known clients that the search for one to evict will skip. */
+	KNOWN_SCAN_MAX = 1024,
+	/* When more than 3/4 of the buffer pool is in use, connections that hold buffers get only
+	 * 1/8 of their timeout. */
 	PRESSURE_DIVISOR = 8,
 };
 
@@ -513,7 +518,9 @@ tcp_expired(struct tcp *tcp, uint64_t now_ms)
 	return NULL;
 }
 
-/* The oldest connection of a list that may be evicted for a new client. */
+/* Return the oldest connection of a list that may be evicted for a new client, or NULL.
+ * @param is_known whether the new client is known (net/clients.h). An unknown client may not evict
+ * a known one. */
 static struct conn *
 oldest(const struct tcp *tcp, enum conn_list list, bool is_known)
 {
@@ -550,8 +557,9 @@ tcp_crowding(struct tcp *tcp, const struct client_key *newcomer)
 	if (tcp->clients == NULL)
 		return NULL;
 	unsigned limit = TCP_CROWD_FACTOR * (clients_held(tcp->clients, newcomer) + 1);
+	/* No client can exceed `limit` if all clients together do not. */
 	if (limit >= clients_open(tcp->clients))
-		return NULL; /* no client has that many */
+		return NULL;
 	for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
 		struct conn *conn = tcp->lists[order[i]].first;
 		for (unsigned n = 0; conn != NULL && n < CROWD_SCAN_MAX; n++) {

@@ -1,6 +1,7 @@
 /*
- * The internal state of a query thread, shared by its source files. Calls go
- * downwards only:
+ * The internal state of a query thread, shared by its source files. A "turn" is a bounded amount of
+ * work on one socket, after which the other sockets are served. A "ticket" is the handle of a
+ * deferred answer (net/ticket.h). Each of the files calls only those listed below it:
  *
  *	thread.c   the loop, listening sockets, commands, deferred answers
  *	conns.c    TCP connections in the loop
@@ -29,16 +30,18 @@ struct port {
 	struct port *next;
 	enum net_transport transport;
 	struct net_address address;
-	bool is_closed;           /* receives nothing more; UDP answers may still leave */
-	struct listener listener; /* TCP */
-	int fd;                   /* UDP */
-	struct event event;       /* UDP */
-	/* The last turn of this UDP socket left input unread, so each round of the loop reads
+	/* The socket receives nothing more, but deferred UDP answers may still be sent through
 	 * it. */
+	bool is_closed;
+	struct listener listener; /* only for TCP */
+	int fd;                   /* only for UDP */
+	struct event event;       /* only for UDP */
+	/* The last turn of this UDP socket may have left datagrams unread. Each round of the event
+	 * loop then gives the socket a turn, without waiting for libevent. */
 	bool is_busy;
 };
 
-/* A connection that a relay gives to the thread. */
+/* A connection that the TLS relay (net/relay.h) has handed to the thread. */
 struct handover {
 	struct handover *next;
 	int fd;
@@ -47,39 +50,42 @@ struct handover {
 
 struct thread {
 	struct thread_config config;
-	void *arg; /* the service's, for this thread */
+	void *arg; /* the result of service->thread_start */
 	struct event_base *base;
 	uint64_t now_ms; /* when the thread last woke up */
-	bool is_asleep;  /* service->sleep was called, and wake not yet */
+	bool is_asleep;  /* between service->sleep and service->wake */
 	struct thread_counters counters;
 
 	struct port *ports;
-	unsigned n_busy; /* ports that are busy */
+	unsigned n_busy; /* the number of ports with is_busy set */
 
 	struct udp *udp;
 	struct tcp tcp;
-	struct event limits_event; /* time to look for expired connections */
+	struct event limits_event; /* the timer for finding expired connections */
 
 	struct tickets tickets;
 	struct event posted_event;
-	struct event service_event; /* the service's tick */
+	struct event service_event; /* the timer that calls service->tick */
 
 	bool is_stopping;
 	struct event finish_event;
-	unsigned n_half_closed;  /* connections whose answers are all sent */
-	uint64_t half_closed_ms; /* when the latest one was half closed */
-	unsigned n_left;         /* clients that did not read their answers */
+	/* During shutdown, a connection is half closed once all its answers are sent. These two
+	 * fields count such connections, and say when the latest one was half closed. */
+	unsigned n_half_closed;
+	uint64_t half_closed_ms;
+	unsigned n_left; /* clients that had not read their answers at shutdown */
 
 	pthread_t id;
 	bool is_started;
-	/* Signal `wakeup` only under the mutex, so that the thread cannot end meanwhile. */
+	/* Other threads signal this descriptor after they have left a request below. They must hold
+	 * the mutex while they signal, so that the query thread cannot end meanwhile. */
 	int wakeup;
 	struct event command_event;
-	/* Under the mutex: what other threads ask for. */
+	/* The mutex guards the fields below, in which other threads leave their requests. */
 	pthread_mutex_t mutex;
 	pthread_cond_t is_done;
 	bool has_stop;
-	struct thread_change *change; /* NULL: none */
+	struct thread_change *change; /* NULL if there is none */
 	struct handover *handovers;   /* newest first */
 };
 
@@ -99,32 +105,33 @@ thread_wake(struct thread *thread)
 
 /*
  * Serve a bound socket from now on.
- * @param fd the port closes it, also if this fails. @return OK; ERR_FULL.
+ * @param fd the thread takes ownership of it. It is closed even if this call fails.
+ * @return OK; ERR_FULL.
  */
 MUST_CHECK enum status ports_add(
     struct thread *thread, enum net_transport transport, const struct net_address *address, int fd);
 
 /*
- * Stop receiving at an address (NULL: at all addresses). Datagrams that have
- * arrived are answered and connections that wait are accepted first.
+ * Stop receiving at an address, or at all addresses if it is NULL. The datagrams that have already
+ * arrived are still answered, and the waiting connections are still accepted.
  */
 void ports_close(struct thread *thread, const struct net_address *address);
 
 /* Give each UDP port a turn.
- * @param is_busy true: only the ports whose last turn left input unread. */
+ * @param is_busy if true, serve only the ports whose last turn left input unread. */
 void ports_turn(struct thread *thread, bool is_busy);
 
 /* Free closed ports when no deferred answer needs their sockets any more. */
 void ports_reap(struct thread *thread);
 
-/* Free all ports. The thread does not run. */
+/* Free all ports. The thread must not be running. */
 void ports_fini(struct thread *thread);
 
 /* --- conns.c */
 
 /*
  * Admit a new connection, unless a limit forbids it.
- * @param fd closed with the connection, or immediately.
+ * @param fd is closed when the connection ends, or at once if the connection is refused.
  * @param relayed as for tcp_open.
  */
 void conns_admit(struct thread *thread, int fd, const struct sockaddr_storage *client,
@@ -133,7 +140,8 @@ void conns_admit(struct thread *thread, int fd, const struct sockaddr_storage *c
 /* Give a connection a turn, then wait for whatever it needs next. */
 void conns_turn(struct thread *thread, struct conn *conn);
 
-/* Let tickets_due return each connection that has whole messages left over. */
+/* Queue for another turn each connection that still has complete messages to answer. tickets_due
+ * takes connections from that queue. */
 void conns_make_ready_due(struct thread *thread);
 
 /* When the thread stops, give each connection a turn, and close the idle ones. */

@@ -1,6 +1,6 @@
 /*
- * Deferred answers. A thread has at most NET_TICKETS_MAX of them, and one
- * connection at most NET_CONN_TICKETS_MAX, whatever clients send.
+ * A ticket is the handle of a deferred answer (net/ticket.h). Whatever clients send, a thread has
+ * at most NET_TICKETS_MAX tickets, and one connection at most NET_CONN_TICKETS_MAX.
  */
 #include "net/ticket.h"
 
@@ -24,14 +24,14 @@ struct net_ticket {
 	struct net_ticket *next_queued;
 	enum net_transport transport;
 	bool is_answered;
-	bool is_detached; /* it was posted for resume() */
-	/* For TCP: the connection, or NULL if it is closed. `prev` and `next` link the tickets of
-	 * that connection. */
+	bool is_detached; /* ticket_detach has already posted this ticket */
+	/* For TCP: the connection, or NULL once it is closed or the answer has been given. `prev`
+	 * and `next` link the tickets of that connection. */
 	struct conn *conn;
 	struct net_ticket *prev;
 	struct net_ticket *next;
 	struct net_address client;
-	struct udp_target target; /* UDP */
+	struct udp_target target; /* only for UDP */
 };
 
 enum status
@@ -245,7 +245,7 @@ net_reply(struct net_ticket *ticket, const uint8_t *out, size_t len)
 	} else if (ticket->conn != NULL) {
 		struct conn *conn = ticket->conn;
 		conn_append(conn, out, len);
-		/* the connection need not wait for net_release */
+		/* Unlink the ticket now, so that the connection need not wait for net_release. */
 		detach(ticket);
 		tickets_make_due(ticket->tickets, conn);
 	}

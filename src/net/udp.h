@@ -13,9 +13,9 @@
 struct tickets;
 
 enum {
-	UDP_BATCH = 64,       /* messages of one recvmmsg */
-	UDP_ROUNDS = 8,       /* batches in a row, then others get their turn */
-	UDP_CONTROL_CAP = 64, /* bytes: one in_pktinfo or in6_pktinfo */
+	UDP_BATCH = 64,       /* the most messages that one recvmmsg reads */
+	UDP_ROUNDS = 8,       /* batches from one socket before other sockets are served */
+	UDP_CONTROL_CAP = 64, /* bytes of control data: one in_pktinfo or in6_pktinfo */
 };
 
 /* Where a deferred answer goes. */
@@ -46,11 +46,12 @@ struct udp *udp_create(
 void udp_destroy(struct udp *udp);
 
 /*
- * Answer what has arrived at a socket, at most UDP_ROUNDS batches. The
- * service's is_turn_over makes the batch in hand the last one. An answer that
- * cannot be sent is dropped and counted: UDP may lose messages.
- * @param thread_arg the service's. @param fd non-blocking.
- * @return true: there may be more.
+ * Answer what has arrived at a socket, in at most UDP_ROUNDS batches. If the service's is_turn_over
+ * returns true, the current batch is finished and no other begins. An answer that cannot be sent is
+ * dropped and counted, since UDP may lose messages anyway.
+ * @param thread_arg passed to the service's callbacks.
+ * @param fd non-blocking.
+ * @return true if more datagrams may be waiting.
  */
 bool udp_turn(struct udp *udp, void *thread_arg, int fd);
 
@@ -58,12 +59,12 @@ bool udp_turn(struct udp *udp, void *thread_arg, int fd);
 void udp_target_set(struct udp_target *target, int fd, const struct msghdr *header);
 
 /* Get the local address at which a message arrived on a wildcard socket.
- * @return false: the header does not contain it. */
+ * @return false if the header does not contain that address. */
 bool udp_arrived_at(struct sockaddr_storage *out, const struct msghdr *header);
 
 /*
- * Queue a deferred answer, to be sent together with others by udp_flush. Not
- * inside answer().
+ * Queue a deferred answer, to be sent together with others by udp_flush. Do not call this from the
+ * service's answer().
  * @param len at most NET_UDP_SPACE.
  */
 void udp_queue(struct udp *udp, const struct udp_target *target, const uint8_t *out, size_t len);

@@ -27,7 +27,8 @@ client_of(const struct unauth_conn *unauth)
 	return bucket_of(&unauth->key, sizeof unauth->key);
 }
 
-/* An attacker may control a whole IPv4 /24 or IPv6 /48. */
+/* Return the hash bucket of a client's "site", its IPv4 /24 or IPv6 /48. Sites are counted because
+ * one attacker may control all addresses of such a network. */
 static unsigned
 site_of(const struct unauth_conn *unauth)
 {

@@ -1,9 +1,12 @@
 /*
  * Bounds the accepted connections that are not yet authenticated, and those that are being closed.
- * Each class has the same number of slots. When they are full, a new connection evicts the oldest
- * one of the network that holds the most slots. So unauthenticated clients cannot lock others out,
- * and use a bounded amount of memory. Their TLS handshakes are rate-limited too, because a
- * ClientHello is cheap to repeat and costly to answer. A table belongs to one event loop.
+ * They are sorted into classes (enum unauth_class), each with room for the same number of
+ * connections. When a class is full, a new connection evicts the oldest one of the network that has
+ * the most in that class. So unauthenticated clients cannot lock others out, and use a bounded
+ * amount of memory. Their TLS handshakes are rate-limited too, because a ClientHello is cheap to
+ * repeat and costly to answer. A table belongs to one event loop.
+ *
+ * A "client" is an IPv4 address or an IPv6 /64. A "site" is the /24 or /48 around it.
  */
 #ifndef NET_UNAUTH_H
 #define NET_UNAUTH_H
@@ -13,20 +16,25 @@
 #include <sys/queue.h>
 
 enum {
-	UNAUTH_MAX = 100,           /* default of `max`; net/sockets.c counts them */
-	UNAUTH_BUCKETS = 1024,      /* networks that collide count together */
+	/* The default of unauth_table.max. net/sockets.c reserves file descriptors for these
+	 * connections. */
+	UNAUTH_MAX = 100,
+	/* Sites and clients are counted in this many hash buckets. Those that fall into the same
+	 * bucket share one count. */
+	UNAUTH_BUCKETS = 1024,
 	UNAUTH_HANDSHAKES = 100,    /* per second; see unauth_table_may_handshake */
 	UNAUTH_SITE_HANDSHAKES = 5, /* per second, for one /24 or /48 */
-	UNAUTH_EXPECTED_FACTOR = 5, /* multiplies both, for UNAUTH_EXPECTED */
+	/* The two handshake limits are multiplied by this for the class UNAUTH_EXPECTED. */
+	UNAUTH_EXPECTED_FACTOR = 5,
 };
 
 enum unauth_class {
-	UNAUTH_SILENT,   /* has sent nothing */
-	UNAUTH_SPEAKING, /* has sent something */
-	/* Has sent something, from the address of a registrar or of a known client
-	 * (net/clients.h). */
+	UNAUTH_SILENT,   /* the client has sent nothing */
+	UNAUTH_SPEAKING, /* the client has sent something */
+	/* The client has sent something, and its address is that of a registrar or of a known
+	 * client (net/clients.h). */
 	UNAUTH_EXPECTED,
-	UNAUTH_CLOSING, /* still reading the last answers, or a refusal */
+	UNAUTH_CLOSING, /* the client is still reading its last answers, or a refusal */
 	UNAUTH_CLASSES
 };
 
@@ -37,9 +45,11 @@ TAILQ_HEAD(unauth_list, unauth_conn);
 struct unauth_conn {
 	TAILQ_ENTRY(unauth_conn) entry;
 	enum unauth_class class_;
-	struct client_key key; /* its network */
+	struct client_key key; /* identifies the client */
 	void *owner;
-	uint16_t site; /* buckets of the key, while it is in a table */
+	/* The hash buckets of the connection's site and client. They are valid while the connection
+	 * is in a table. */
+	uint16_t site;
 	uint16_t client;
 };
 
@@ -51,20 +61,22 @@ struct unauth_handshakes {
 };
 
 struct unauth_table {
-	/* The number of slots of each class. Change it only while the table is empty. */
+	/* The most connections that each class may have. Change it only while the table is
+	 * empty. */
 	unsigned max;
 	struct unauth_list list[UNAUTH_CLASSES]; /* oldest first */
 	unsigned n[UNAUTH_CLASSES];
 	uint16_t of_site[UNAUTH_CLASSES][UNAUTH_BUCKETS];
 	uint16_t of_client[UNAUTH_CLASSES][UNAUTH_BUCKETS];
-	struct unauth_handshakes handshakes[2]; /* unknown, expected */
+	/* handshakes[1] counts for UNAUTH_EXPECTED, and handshakes[0] for all other classes. */
+	struct unauth_handshakes handshakes[2];
 };
 
 /* Initialize an empty table. */
 void unauth_table_init(struct unauth_table *unauth_table);
 
-/* The connection that the caller must close before adding one.
- * @return NULL: none. */
+/* Return the connection that the caller must close before it adds another to the class, or NULL if
+ * the class still has room. */
 struct unauth_conn *unauth_table_victim(
     const struct unauth_table *unauth_table, enum unauth_class class_);
 
@@ -73,14 +85,13 @@ void unauth_table_enter(
     struct unauth_table *unauth_table, struct unauth_conn *unauth, enum unauth_class class_);
 
 /*
- * Count a TLS handshake before any work is spent on it. The first
- * UNAUTH_HANDSHAKES of each second go to anyone. As many again are reserved for
- * networks (/24 or /48) that have had fewer than UNAUTH_SITE_HANDSHAKES, so a
- * flood from a few networks locks out no others. Expected clients are counted
- * separately, so no flood of unknown clients affects them.
+ * Count a TLS handshake before any work is spent on it. The first UNAUTH_HANDSHAKES of each second
+ * go to anyone. As many again are reserved for networks (/24 or /48) that have had fewer than
+ * UNAUTH_SITE_HANDSHAKES, so a flood from a few networks locks out no others. Clients of the class
+ * UNAUTH_EXPECTED are counted separately, so no flood of unknown clients affects them.
  * @param class_ the class that the connection is about to enter.
  * @param now_ms monotonic.
- * @return false: close the connection.
+ * @return false if the limit is reached. The caller must then close the connection.
  */
 bool unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
     enum unauth_class class_, uint64_t now_ms);

@@ -1,8 +1,9 @@
 /*
- * A secondary has neither an engine nor a store, but it shares the query threads, the HTTP server
- * and some routes with a registrar. Each of those files includes this header. The file then fails
- * to compile if it also includes replica/engine.h or storage/store/store.h, whether directly or
- * through a header such as replica/service/service.h.
+ * When e164d runs as a secondary, it has neither the engine, which replicates changes, nor the
+ * store, which is the database on disk. But it uses the same code as a registrar for the query
+ * threads, the HTTP server and some HTTP routes. Each file of that shared code includes this
+ * header. The file then fails to compile if it also includes replica/engine.h or
+ * storage/store/store.h, whether directly or through a header such as replica/service/service.h.
  *
  * If you get that error, put the new code into a file that only a registrar runs.
  */

@@ -1,12 +1,12 @@
 /*
- * Quiescent-state based reclamation with one slot number for each reader
- * (McKenney, "Is Parallel Programming Hard", 9.5; liburcu's QSBR does the same
- * with grace periods).
+ * Quiescent-state based reclamation with one slot number for each reader (McKenney, "Is Parallel
+ * Programming Hard", 9.5; liburcu's QSBR does the same with grace periods). A version is an
+ * immutable state of the zone, and its slot is a number that grows from each version to the next
+ * (serving/publish.h).
  *
- * Why this is safe: a reader that wakes stores its seen slot and then loads
- * `current`. The writer stores `current` and then loads the seen slots. All of
- * these are sequentially consistent. So either the writer sees the reader, or
- * the reader sees the newest version.
+ * Why this is safe: a reader that wakes stores its seen slot and then loads `current`. The writer
+ * stores `current` and then loads the seen slots. All of these are sequentially consistent. So
+ * either the writer sees the reader, or the reader sees the newest version.
  */
 #include "serving/publish.h"
 
@@ -27,13 +27,16 @@ enum {
 static const uint64_t ASLEEP = UINT64_MAX;
 
 struct hold {
-	const struct image_version *version; /* NULL: free */
+	const struct image_version *version; /* NULL if this entry is free */
 	unsigned refs;
 };
 
 struct publish_reader {
-	alignas(CACHE_LINE) _Atomic uint64_t seen; /* a slot, or ASLEEP */
-	struct publish *publish;                   /* NULL: free; under the mutex */
+	/* The reader uses no version whose slot is below this. It is ASLEEP while the reader uses
+	 * no version at all. */
+	alignas(CACHE_LINE) _Atomic uint64_t seen;
+	/* This is NULL if the entry is free. The mutex guards it. */
+	struct publish *publish;
 };
 
 struct publish {
@@ -120,7 +123,8 @@ publish_oldest(struct publish *publish)
 	return oldest;
 }
 
-/* Find the hold on a version, else a free entry, else NULL. */
+/* Return the entry of `holds` for a version. If it has none, return a free entry, or NULL if all
+ * are taken. */
 static struct hold *
 find_hold(struct publish *publish, const struct image_version *version)
 {
@@ -198,8 +202,8 @@ publish_sleep(struct publish_reader *reader)
 	atomic_store_explicit(&reader->seen, ASLEEP, memory_order_release);
 }
 
-/* Announce slot 0 before `current` is loaded: it keeps all versions alive until
- * publish_release has announced the real slot. */
+/* Announce slot 0 before `current` is loaded. That keeps all versions alive until publish_release
+ * has announced the real slot. */
 void
 publish_wake(struct publish_reader *reader)
 {
@@ -224,9 +228,10 @@ publish_release(struct publish_reader *reader)
 	atomic_store_explicit(&reader->seen, slot, memory_order_release);
 }
 
-/* A reader announces slot s after it has loaded the version of s from
- * `current`. The keyring of s was stored before that, so the reader never gets
- * a keyring that s replaced. */
+/* The keyring cannot be freed while the reader uses it. A keyring that the version with slot s has
+ * replaced is freed only after all readers have announced s. A reader announces s after loading
+ * that version from `current`, and the new keyring was stored before the version. So from then on
+ * the reader cannot get the old keyring. */
 const struct keyring *
 publish_keyring(struct publish_reader *reader)
 {

@@ -1,6 +1,7 @@
 /*
- * Applies a new configuration to a copy first. The active configuration changes
- * last, when nothing can fail. All functions run under the mutex.
+ * Reloads the configuration. The new settings are first tried on a copy of the active
+ * configuration, which itself changes only when nothing can fail any more. A whole reload runs
+ * under reload->mutex.
  */
 #include "serving/reload.h"
 
@@ -16,8 +17,8 @@
 #include <string.h>
 
 enum {
-	LIST_CAP = 1024,  /* bytes of the names of settings */
-	ERROR_LINES = 10, /* errors in the file that are logged */
+	LIST_CAP = 1024,  /* bytes for the list of changed settings */
+	ERROR_LINES = 10, /* the most errors of the file that one reload logs */
 };
 
 static bool
@@ -102,8 +103,8 @@ report_changes(FILE *out, const struct conf_changes *applied, const struct conf_
 	}
 }
 
-/* Log the errors that conf_load has printed. Below each error it prints the
- * line and a caret, which are left out. */
+/* Log the errors that conf_load has printed. Below each error, conf_load prints the faulty line and
+ * a caret. Those two lines are not logged. */
 static void
 log_errors(struct reload *reload, const char *text)
 {
@@ -123,8 +124,9 @@ log_errors(struct reload *reload, const char *text)
 	}
 }
 
-/* Refuse to rename the registrar, or to exchange it for a secondary: its state directory belongs to
- * the old one, so the next start would fail. */
+/* Refuse to rename the registrar, or to turn a registrar into a secondary or the reverse, while the
+ * state directory stays the same. That directory belongs to the old name or role, so the next start
+ * would fail. */
 static enum status
 check_name(const struct conf *now, const struct conf *loaded, struct reason *reason)
 {
@@ -144,9 +146,9 @@ check_name(const struct conf *now, const struct conf *loaded, struct reason *rea
 }
 
 /*
- * Always reload the certificate, because a renewal does not change its path. An
- * expired certificate must not replace another, but the one already in use does
- * not block a reload.
+ * Always reload the certificate, because a renewal does not change its path. Refuse an expired
+ * certificate, unless it is the one already in use, which should not block the reload of other
+ * settings. The two are compared by their expiry times.
  */
 static enum status
 load_chain(
@@ -175,7 +177,8 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 	enum status status = check_name(reload->conf, loaded, &reason);
 	if (status == OK && reload->prepare != NULL)
 		status = reload->prepare(reload->arg, next, applied, &reason);
-	/* A first TLS listener waits for the next start, which must be able to read the key. */
+	/* If the file adds the first TLS listener, that listener opens only at the next start. Load
+	 * the certificate and key anyway, to make sure that the next start can read them. */
 	if (status == OK && (reload->tls->context != NULL || loaded->n_tls + loaded->n_https > 0))
 		status = load_chain(&chain, reload->tls, next, &reason);
 	if (status == OK)
@@ -195,8 +198,11 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 	return status;
 }
 
-/* @param out receives the report for the operator.
- * @param text the buffer behind `out`. */
+/*
+ * Load the file, and apply it if it is valid.
+ * @param out receives the report for the operator.
+ * @param text the buffer behind `out`.
+ */
 static enum status
 reload_into(struct reload *reload, FILE *out, char **text)
 {
@@ -215,7 +221,9 @@ reload_into(struct reload *reload, FILE *out, char **text)
 	}
 	if (status == OK) {
 		set_refusal(reload, "");
-		struct conf_changes again; /* try_conf has listed them */
+		/* This list is not used, because try_conf has already put the same changes into
+		 * `applied`. */
+		struct conf_changes again;
 		conf_apply(reload->conf, loaded, &again, &waiting);
 		reload->serves_network = serves_network(reload->conf);
 		if (tls_expiry_s(reload->tls) != expiry_s)

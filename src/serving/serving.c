@@ -45,7 +45,9 @@ serving_answer_times(struct serving *serving, struct histogram *out)
 uint64_t
 copy_status_age_ms(const struct copy_status *copy)
 {
-	const int64_t contact_ms = copy->contact_ms; /* first, so that it is not later than now */
+	/* Read this before the clock. Otherwise a contact in between would make the age
+	 * negative. */
+	const int64_t contact_ms = copy->contact_ms;
 
 	return (uint64_t)((int64_t)clock_mono_ms() - contact_ms);
 }

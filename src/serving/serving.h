@@ -19,7 +19,9 @@ struct update_counters {
 #define UPDATE_COUNTER(name, text) struct counter name;
 #include "serving/update.def"
 #undef UPDATE_COUNTER
-	struct log_limit warnings; /* only the counting thread uses it */
+	/* Limits the rate at which warnings about updates are logged. Only the thread that
+	 * increments these counters uses it. */
+	struct log_limit warnings;
 };
 
 /* What one query thread counts. */
@@ -30,20 +32,21 @@ struct thread_stats {
 	const struct signer *signer;
 };
 
-/* The state of a secondary's copy of the zone. Its thread writes it. */
+/* The state of a secondary's copy of the zone. The thread that follows the primaries writes it. */
 struct copy_status {
-	/* The monotonic time of the last contact with a primary. It lies before the start of the
-	 * process if it was read from the saved copy. */
+	/* The monotonic time of the last contact with a primary. After a restart it is taken from
+	 * the copy on disk, and so lies before the start of the process. */
 	_Atomic int64_t contact_ms;
-	_Atomic uint32_t serial; /* 0: there is no copy */
+	_Atomic uint32_t serial; /* 0 if there is no copy */
 	_Atomic uint64_t numbers;
 	_Atomic uint64_t zone_bytes;
-	/* The number of primaries that answer, and have the cluster's changes. */
+	/* The number of primaries that answer and are up to date with their cluster. */
 	atomic_uint n_current_primaries;
-	atomic_bool is_unsaved; /* the last save has failed, or is overdue */
+	atomic_bool is_unsaved; /* the last save of the copy has failed, or is overdue */
 };
 
-/* Milliseconds since the last contact with a primary; without any, since the start. */
+/* Return the milliseconds since the last contact with a primary, or since the start if there has
+ * never been one. */
 uint64_t copy_status_age_ms(const struct copy_status *copy);
 
 struct serving {
@@ -52,10 +55,12 @@ struct serving {
 	struct reload reload;
 	struct publish *publish;
 	struct net *net;
-	struct tls tls;             /* for DNS over TLS, and HTTPS */
-	struct tls_names tls_names; /* of the self-signed certificate in use; set at the start */
-	/* The first version of the cluster's secrets (crypto/seal.h). A secondary generates its
-	 * own, for DNS cookies. */
+	struct tls tls; /* for DNS over TLS, and HTTPS */
+	/* The names that the self-signed certificate should have, and those that it lacks. They are
+	 * set at startup. */
+	struct tls_names tls_names;
+	/* The first version of the cluster's secrets (crypto/seal.h). A secondary generates secrets
+	 * of its own, for DNS cookies. */
 	const struct cluster_secrets *secrets;
 	struct thread_stats *threads; /* conf->threads entries */
 	struct copy_status copy;      /* all zero in a registrar */
@@ -63,20 +68,22 @@ struct serving {
 
 enum { NAMED_COUNTERS_MAX = 96 };
 
-/* One counter since the start of the process. */
+/* A counter's name, and its total since the start of the process. */
 struct named_counter {
-	const char *name; /* stable, lower case, with '_'; static */
+	/* A static string in lower case, with '_' between words. It must not change between
+	 * releases. */
+	const char *name;
 	uint64_t value;
 };
 
-/* Append a counter to a list. @param n its length, which is incremented. */
+/* Append a counter to a list. @param n the length of the list, which is incremented. */
 void named_counter_add(
     struct named_counter list[NAMED_COUNTERS_MAX], size_t *n, const char *name, uint64_t value);
 
 /* Get the counters of queries and connections. @return how many. */
 size_t serving_counters(struct serving *serving, struct named_counter out[NAMED_COUNTERS_MAX]);
 
-/* Add the times of the answers to queries, in microseconds. */
+/* Add all query threads' response times, in microseconds, to the histogram `out`. */
 void serving_answer_times(struct serving *serving, struct histogram *out);
 
 /* Ask the server to stop, as SIGTERM does. */

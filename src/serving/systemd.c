@@ -47,7 +47,7 @@ systemd_feed_watchdog(void)
 	send_lines("WATCHDOG=1", MSG_DONTWAIT);
 }
 
-/* Read a number from the environment. 0: it is not set, or not a number. */
+/* Read a number from an environment variable. @return 0 if it is not set, or is not a number. */
 static unsigned long long
 environment_number(const char *name)
 {
