@@ -153,13 +153,13 @@ _Static_assert(E164_NAME_MAX == LABEL_LEN * TN_DIGITS_MAX, "the longest number f
 static bool
 read_four_labels(uint64_t *digits, const uint8_t *labels)
 {
-	const uint64_t each = UINT64_C(0x0001000100010001);
+	const uint64_t lane_ones = UINT64_C(0x0001000100010001);
 	uint64_t four =
-	    ((uint64_t)get_u32(labels) << 32 | get_u32(labels + 4)) ^ each * (1 << 8 | '0');
+	    ((uint64_t)get_u32(labels) << 32 | get_u32(labels + 4)) ^ lane_ones * (1 << 8 | '0');
 
 	/* Each 16-bit lane must now be 0 to 9. Adding 6 makes a larger value overflow its
 	 * nibble. */
-	if (((four | (four + each * 6)) & ~(each * 15)) != 0)
+	if (((four | (four + lane_ones * 6)) & ~(lane_ones * 15)) != 0)
 		return false;
 	four |= four >> 12;
 	*digits = *digits << 16 | (four >> 24 & 0xff00) | (four & 0xff);

@@ -85,7 +85,7 @@ tsig_read(struct tsig *out, const uint8_t *message, size_t len, size_t offset)
 }
 
 static void
-count_record(struct writer *message)
+increment_arcount(struct writer *message)
 {
 	uint8_t *at = message->start + ARCOUNT;
 
@@ -122,7 +122,7 @@ put_record(struct writer *message, const struct tsig *tsig)
 	if (w.bad)
 		return false;
 	*message = w;
-	count_record(message);
+	increment_arcount(message);
 	return true;
 }
 
@@ -247,7 +247,7 @@ is_length_allowed(size_t len, size_t full_len)
 
 /* Reconstruct the message as it was when it was signed. */
 static struct signed_message
-unsigned_of(const struct tsig_env *env, const struct message *m, const struct tsig *tsig,
+message_as_signed(const struct tsig_env *env, const struct message *m, const struct tsig *tsig,
     const struct tsig_key *key)
 {
 	struct signed_message signed_message = {
@@ -297,7 +297,7 @@ tsig_check(struct tsig_state *out, const struct tsig_env *env, const struct mess
 	}
 	out->key = key;
 	/* 5.2.2 MAC check */
-	struct signed_message signed_message = unsigned_of(env, m, tsig, key);
+	struct signed_message signed_message = message_as_signed(env, m, tsig, key);
 	enum status status = check_mac(out, &signed_message, tsig);
 	if (status == ERR_MALFORMED)
 		return status;
@@ -461,7 +461,7 @@ check_answer(struct tsig_state *state, const struct tsig_env *env, const struct 
 		return ERR_REFUSED;
 	if (tsig->mac.len == 0) /* 5.3.2: an unsigned error */
 		return ERR_REFUSED;
-	struct signed_message signed_message = unsigned_of(env, m, tsig, state->key);
+	struct signed_message signed_message = message_as_signed(env, m, tsig, state->key);
 	signed_message.prior = prior_mac(state);
 	signed_message.form = form;
 	enum status status = check_mac(state, &signed_message, tsig);

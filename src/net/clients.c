@@ -188,7 +188,7 @@ n_levels(const struct client_key *key)
  * connections. For IPv6 it is the largest of the counts of the /64, the /56 and the /48, each
  * divided by the factor of its level. */
 static unsigned
-held(const struct clients *clients, const struct client_key *key)
+weighted_count(const struct clients *clients, const struct client_key *key)
 {
 	unsigned max = clients->slots[find_slot(clients, key)].n;
 
@@ -256,7 +256,7 @@ clients_enter(struct clients *clients, const struct client_key *key)
 
 	pthread_mutex_lock(&clients->lock);
 	unsigned reserved = is_known(clients, key) ? 0 : clients->max / CLIENTS_RESERVED_DIVISOR;
-	if (clients->per_address > 0 && held(clients, key) >= clients->per_address) {
+	if (clients->per_address > 0 && weighted_count(clients, key) >= clients->per_address) {
 		status = ERR_REFUSED;
 	} else if (clients->open >= clients->max - reserved) {
 		status = ERR_FULL;
@@ -325,7 +325,7 @@ unsigned
 clients_held(struct clients *clients, const struct client_key *key)
 {
 	pthread_mutex_lock(&clients->lock);
-	unsigned n = held(clients, key);
+	unsigned n = weighted_count(clients, key);
 	pthread_mutex_unlock(&clients->lock);
 	return n;
 }

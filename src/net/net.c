@@ -43,15 +43,15 @@ struct net {
 };
 
 /* Fill in defaults, and lower the number of TCP clients if the process may not open enough files.
- * @param each the number of descriptors that one client needs. */
+ * @param fds_per_client the number of descriptors that one client needs. */
 static struct net_limits
-effective(const struct net_limits *wanted, unsigned each)
+effective_limits(const struct net_limits *requested, unsigned fds_per_client)
 {
-	struct net_limits limits = *wanted;
+	struct net_limits limits = *requested;
 
 	if (limits.tcp_clients == 0)
 		limits.tcp_clients = CLIENTS_DEFAULT;
-	limits.tcp_clients = descriptors_for_clients(limits.tcp_clients, each);
+	limits.tcp_clients = descriptors_for_clients(limits.tcp_clients, fds_per_client);
 	if (limits.tcp_idle_ms == 0)
 		limits.tcp_idle_ms = IDLE_MS_DEFAULT;
 	if (limits.tcp_message_ms == 0)
@@ -70,12 +70,12 @@ probe(struct net_address *address, struct reason *reason)
 	unsigned attempts = net_address_port(address) != 0 ? 1 : PORT_ATTEMPTS;
 
 	for (unsigned i = 0; i < attempts && status == ERR_EXISTS; i++) {
-		struct net_address one = *address;
-		status = sockets_probe(NET_UDP, &one, reason);
+		struct net_address candidate = *address;
+		status = sockets_probe(NET_UDP, &candidate, reason);
 		if (status == OK)
-			status = sockets_probe(NET_TCP, &one, reason);
+			status = sockets_probe(NET_TCP, &candidate, reason);
 		if (status == OK)
-			*address = one;
+			*address = candidate;
 	}
 	return status;
 }
@@ -104,7 +104,7 @@ net_start(struct net **out, const struct net_address *addresses, size_t n_addres
 	require(n_addresses > 0 && n_addresses <= NET_ADDRESSES_MAX && threads > 0);
 	struct net *net = xcalloc(1, sizeof *net);
 	net->service = *service;
-	net->limits = effective(limits, 1);
+	net->limits = effective_limits(limits, 1);
 	net->n_addresses = n_addresses;
 	net->clients = clients_create(net->limits.tcp_clients, net->limits.tcp_per_address);
 	net->threads = xcalloc(threads, sizeof(struct thread *));
@@ -233,10 +233,10 @@ open_for_all(const struct net *net, const struct net_address *address,
 	for (unsigned t = 0; t < net->n_threads; t++)
 		sockets[t * step] = (struct thread_sockets){ at, -1, -1 };
 	for (unsigned t = 0; t < net->n_threads && status == OK; t++) {
-		struct thread_sockets *one = &sockets[t * step];
-		status = sockets_open(&one->udp, NET_UDP, &at, reason);
+		struct thread_sockets *pair = &sockets[t * step];
+		status = sockets_open(&pair->udp, NET_UDP, &at, reason);
 		if (status == OK)
-			status = sockets_open(&one->tcp, NET_TCP, &at, reason);
+			status = sockets_open(&pair->tcp, NET_TCP, &at, reason);
 	}
 	for (unsigned t = 0; t < net->n_threads && status != OK; t++)
 		close_sockets(&sockets[t * step], 1);
@@ -311,7 +311,8 @@ enum status
 net_change(struct net *net, const struct net_address *addresses, size_t n_addresses,
     const struct net_limits *limits, struct reason *reason)
 {
-	const struct net_limits wanted = effective(limits, net->relay != NULL ? FOR_TLS_CLIENT : 1);
+	const struct net_limits new_limits =
+	    effective_limits(limits, net->relay != NULL ? FOR_TLS_CLIENT : 1);
 	size_t n_new = 0;
 
 	require(n_addresses > 0 && n_addresses <= NET_ADDRESSES_MAX);
@@ -320,14 +321,15 @@ net_change(struct net *net, const struct net_address *addresses, size_t n_addres
 	    xcalloc((size_t)net->n_threads * NET_ADDRESSES_MAX, sizeof sockets[0]);
 	enum status status = open_new(net, addresses, n_addresses, sockets, &n_new, reason);
 	if (status == OK) {
-		status = clients_limit(net->clients, wanted.tcp_clients, wanted.tcp_per_address);
+		status =
+		    clients_limit(net->clients, new_limits.tcp_clients, new_limits.tcp_per_address);
 		for (unsigned t = 0; t < net->n_threads && status != OK; t++)
 			close_sockets(&sockets[(size_t)t * NET_ADDRESSES_MAX], n_new);
 	}
 	if (status == ERR_FULL)
 		reason_set(reason, "no memory for sockets");
 	if (status == OK) {
-		net->limits = wanted;
+		net->limits = new_limits;
 		apply_change(net, addresses, n_addresses, sockets, n_new, reason);
 	}
 	free(sockets);
@@ -341,16 +343,16 @@ net_change(struct net *net, const struct net_address *addresses, size_t n_addres
 static void
 stop_threads(struct net *net)
 {
-	unsigned n_left = 0;
+	unsigned n_dropped = 0;
 
 	if (!net->is_running)
 		return;
 	for (unsigned i = 0; i < net->n_threads; i++)
 		thread_stop(net->threads[i]);
 	for (unsigned i = 0; i < net->n_threads; i++)
-		n_left += thread_join(net->threads[i]);
-	if (n_left > 0) {
-		const struct log_field fields[] = { log_number("clients", n_left) };
+		n_dropped += thread_join(net->threads[i]);
+	if (n_dropped > 0) {
+		const struct log_field fields[] = { log_number("clients", n_dropped) };
 		log_event(LOG_CLIENTS_DROPPED, LOG_FIELDS(fields));
 	}
 }
@@ -384,15 +386,15 @@ net_counters(const struct net *net)
 	struct net_counters sum = { .tcp_open = clients_open(net->clients) };
 
 	for (unsigned i = 0; i < net->n_threads; i++) {
-		const struct thread_counters *one = thread_counters(net->threads[i]);
-		sum.udp_received += counter_read(&one->udp.received);
-		sum.udp_sent += counter_read(&one->udp.sent);
-		sum.udp_dropped += counter_read(&one->udp.dropped);
-		sum.tcp_accepted += counter_read(&one->tcp.accepted);
-		sum.tcp_refused += counter_read(&one->tcp.refused);
-		sum.tcp_timed_out += counter_read(&one->tcp.timed_out);
-		sum.tcp_received += counter_read(&one->tcp.received);
-		sum.tcp_sent += counter_read(&one->tcp.sent);
+		const struct thread_counters *counters = thread_counters(net->threads[i]);
+		sum.udp_received += counter_read(&counters->udp.received);
+		sum.udp_sent += counter_read(&counters->udp.sent);
+		sum.udp_dropped += counter_read(&counters->udp.dropped);
+		sum.tcp_accepted += counter_read(&counters->tcp.accepted);
+		sum.tcp_refused += counter_read(&counters->tcp.refused);
+		sum.tcp_timed_out += counter_read(&counters->tcp.timed_out);
+		sum.tcp_received += counter_read(&counters->tcp.received);
+		sum.tcp_sent += counter_read(&counters->tcp.sent);
 	}
 	return sum;
 }

@@ -256,27 +256,27 @@ enum { RESERVED = 1024 };
 enum { FOR_HTTP = 33792 };
 
 unsigned
-descriptors_for_clients(unsigned wanted, unsigned each)
+descriptors_for_clients(unsigned requested, unsigned fds_per_client)
 {
-	const rlim_t needed = RESERVED + (rlim_t)each * wanted;
+	const rlim_t needed = RESERVED + (rlim_t)fds_per_client * requested;
 	const rlim_t ample = needed + FOR_HTTP;
 	struct rlimit limit;
 
 	if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
-		return wanted;
+		return requested;
 	if (limit.rlim_cur < ample) {
 		limit.rlim_cur = limit.rlim_max < ample ? limit.rlim_max : ample;
 		(void)setrlimit(RLIMIT_NOFILE, &limit);
 	}
 	if (limit.rlim_cur >= needed)
-		return wanted;
+		return requested;
 	/* Clients get what is left after RESERVED, but at least a quarter of the limit. */
 	rlim_t left = limit.rlim_cur / 4;
 	if (limit.rlim_cur > RESERVED + left)
 		left = limit.rlim_cur - RESERVED;
-	unsigned clients = left > each ? (unsigned)(left / each) : 1;
+	unsigned clients = left > fds_per_client ? (unsigned)(left / fds_per_client) : 1;
 	const struct log_field fields[] = { log_number("clients", clients),
-		log_number("wanted", wanted), log_number("limit", limit.rlim_cur) };
+		log_number("wanted", requested), log_number("limit", limit.rlim_cur) };
 	log_event(LOG_FD_LIMIT_LOW, LOG_FIELDS(fields));
 	return clients;
 }

@@ -80,11 +80,11 @@ struct net_address sockets_own_address(const struct net_address *listener);
 /*
  * Raise the soft limit of open files as far as needed for TCP clients. If the hard limit is too
  * low, log that.
- * @param wanted the number of clients to make room for.
- * @param each the number of descriptors that one client needs.
- * @return how many clients may be connected at a time, from 1 to `wanted`.
+ * @param requested the number of clients to make room for.
+ * @param fds_per_client the number of descriptors that one client needs.
+ * @return how many clients may be connected at a time, from 1 to `requested`.
  */
-unsigned descriptors_for_clients(unsigned wanted, unsigned each);
+unsigned descriptors_for_clients(unsigned requested, unsigned fds_per_client);
 
 /* The descriptors that one TLS client needs: its own socket, and the socket pair that carries its
  * plaintext (net/relay.h). */

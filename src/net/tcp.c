@@ -348,7 +348,7 @@ answer_messages(struct conn *conn, struct input *input)
  * state, and return what it must wait for.
  * @param has_progress whether a message was answered in this turn. */
 static enum conn_want
-settle(struct conn *conn, bool has_progress, uint64_t now_ms)
+end_turn(struct conn *conn, bool has_progress, uint64_t now_ms)
 {
 	if (conn->detached != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX) {
 		conn_list_move(conn, LIST_DEFERRED, now_ms);
@@ -388,7 +388,7 @@ conn_turn(struct conn *conn, uint64_t now_ms)
 	if (io != IO_OK)
 		return io == IO_AGAIN ? WANT_WRITE : WANT_CLOSE;
 	if (conn->detached != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX)
-		return settle(conn, false, now_ms);
+		return end_turn(conn, false, now_ms);
 	io = read_input(conn, &input);
 	if (io == IO_FAILED)
 		return WANT_CLOSE;
@@ -402,7 +402,7 @@ conn_turn(struct conn *conn, uint64_t now_ms)
 		if (io != IO_OK)
 			return io == IO_AGAIN ? WANT_WRITE : WANT_CLOSE;
 	}
-	return settle(conn, input.used > 0, now_ms);
+	return end_turn(conn, input.used > 0, now_ms);
 }
 
 void
@@ -522,7 +522,7 @@ tcp_expired(struct tcp *tcp, uint64_t now_ms)
  * @param is_known whether the new client is known (net/clients.h). An unknown client may not evict
  * a known one. */
 static struct conn *
-oldest(const struct tcp *tcp, enum conn_list list, bool is_known)
+oldest_evictable(const struct tcp *tcp, enum conn_list list, bool is_known)
 {
 	struct conn *conn = tcp->lists[list].first;
 
@@ -534,7 +534,7 @@ oldest(const struct tcp *tcp, enum conn_list list, bool is_known)
 struct conn *
 tcp_longest_idle(struct tcp *tcp, bool is_known, uint64_t now_ms)
 {
-	struct conn *conn = oldest(tcp, LIST_IDLE, is_known);
+	struct conn *conn = oldest_evictable(tcp, LIST_IDLE, is_known);
 
 	return is_older(conn, now_ms, tcp->limits.tcp_idle_ms / IDLE_DIVISOR) ? conn : NULL;
 }
@@ -542,7 +542,7 @@ tcp_longest_idle(struct tcp *tcp, bool is_known, uint64_t now_ms)
 struct conn *
 tcp_longest_unfinished(struct tcp *tcp, bool is_known, uint64_t now_ms)
 {
-	struct conn *conn = oldest(tcp, LIST_MESSAGE, is_known);
+	struct conn *conn = oldest_evictable(tcp, LIST_MESSAGE, is_known);
 
 	return is_older(conn, now_ms, tcp->limits.tcp_message_ms / UNFINISHED_DIVISOR) ? conn :
 											 NULL;

@@ -73,7 +73,7 @@ struct thread {
 	 * fields count such connections, and say when the latest one was half closed. */
 	unsigned n_half_closed;
 	uint64_t half_closed_ms;
-	unsigned n_left; /* clients that had not read their answers at shutdown */
+	unsigned n_dropped; /* clients that had not read their answers at shutdown */
 
 	pthread_t id;
 	bool is_started;
@@ -118,8 +118,8 @@ MUST_CHECK enum status ports_add(
 void ports_close(struct thread *thread, const struct net_address *address);
 
 /* Give each UDP port a turn.
- * @param is_busy if true, serve only the ports whose last turn left input unread. */
-void ports_turn(struct thread *thread, bool is_busy);
+ * @param only_busy if true, serve only the ports whose last turn left input unread. */
+void ports_turn(struct thread *thread, bool only_busy);
 
 /* Free closed ports when no deferred answer needs their sockets any more. */
 void ports_reap(struct thread *thread);

@@ -101,7 +101,7 @@ ticket_arg(const struct net_ticket *ticket)
 /* --- TCP: the tickets of a connection */
 
 static void
-attach(struct net_ticket *ticket, struct conn *conn)
+link_to_conn(struct net_ticket *ticket, struct conn *conn)
 {
 	ticket->conn = conn;
 	ticket->prev = NULL;
@@ -113,7 +113,7 @@ attach(struct net_ticket *ticket, struct conn *conn)
 }
 
 static void
-detach(struct net_ticket *ticket)
+unlink_from_conn(struct net_ticket *ticket)
 {
 	struct conn *conn = ticket->conn;
 
@@ -168,7 +168,7 @@ tickets_forget(struct tickets *tickets, struct conn *conn)
 		ticket_detach(conn->detached);
 	}
 	while (conn->tickets != NULL)
-		detach(conn->tickets);
+		unlink_from_conn(conn->tickets);
 }
 
 void
@@ -208,7 +208,7 @@ net_defer(const struct net_origin *origin, void *arg)
 	ticket->transport = origin->transport;
 	ticket->client = client_of(origin);
 	if (origin->transport == NET_TCP) {
-		attach(ticket, origin->conn);
+		link_to_conn(ticket, origin->conn);
 	} else {
 		udp_target_set(&ticket->target, origin->fd, origin->header);
 		tickets->n_udp++;
@@ -246,7 +246,7 @@ net_reply(struct net_ticket *ticket, const uint8_t *out, size_t len)
 		struct conn *conn = ticket->conn;
 		conn_append(conn, out, len);
 		/* Unlink the ticket now, so that the connection need not wait for net_release. */
-		detach(ticket);
+		unlink_from_conn(ticket);
 		tickets_make_due(ticket->tickets, conn);
 	}
 }
@@ -258,7 +258,7 @@ net_release(struct net_ticket *ticket)
 
 	if (ticket->conn != NULL) {
 		struct conn *conn = ticket->conn;
-		detach(ticket);
+		unlink_from_conn(ticket);
 		tickets_make_due(tickets, conn);
 	}
 	tickets->n--;

@@ -128,20 +128,20 @@ log_errors(struct reload *reload, const char *text)
  * state directory stays the same. That directory belongs to the old name or role, so the next start
  * would fail. */
 static enum status
-check_name(const struct conf *now, const struct conf *loaded, struct reason *reason)
+check_name(const struct conf *active, const struct conf *loaded, struct reason *reason)
 {
-	if (strcmp(now->state, loaded->state) != 0)
+	if (strcmp(active->state, loaded->state) != 0)
 		return OK;
-	if (conf_is_secondary(now) != conf_is_secondary(loaded)) {
+	if (conf_is_secondary(active) != conf_is_secondary(loaded)) {
 		reason_set(reason, "%s is the state of a %s, so the settings 'primary' must %s",
-		    now->state, conf_is_secondary(now) ? "secondary" : "registrar",
-		    conf_is_secondary(now) ? "stay" : "go");
+		    active->state, conf_is_secondary(active) ? "secondary" : "registrar",
+		    conf_is_secondary(active) ? "stay" : "go");
 		return ERR_NOT_OURS;
 	}
-	if (conf_is_secondary(now) || strcmp(now->registrar, loaded->registrar) == 0)
+	if (conf_is_secondary(active) || strcmp(active->registrar, loaded->registrar) == 0)
 		return OK;
-	reason_set(reason, "%s is the state of registrar '%s', not of '%s'", now->state,
-	    now->registrar, loaded->registrar);
+	reason_set(reason, "%s is the state of registrar '%s', not of '%s'", active->state,
+	    active->registrar, loaded->registrar);
 	return ERR_NOT_OURS;
 }
 
