@@ -46,7 +46,7 @@ tn_parse(struct tn *out, const char *text, size_t len, struct reason *reason)
 		}
 	}
 	if (tn_count(tn) == 0 || tn_digit(tn, 0) == 0) {
-		reason_set(reason, "a number begins with its country code");
+		reason_set(reason, "a number must begin with its country code");
 		return ERR_MALFORMED;
 	}
 	*out = tn;

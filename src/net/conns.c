@@ -239,7 +239,7 @@ log_refused(const struct sockaddr_storage *client, enum status status)
 						net_address_format(text, sizeof text, &address)),
 		log_text("reason",
 		    status == ERR_REFUSED ? "its address has reached tcp.clients-per-address" :
-					    "all connections of tcp.clients are in use") };
+					    "all connections that tcp.clients allows are in use") };
 
 	log_event(LOG_TCP_FULL, LOG_FIELDS(fields));
 }

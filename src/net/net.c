@@ -294,16 +294,16 @@ apply_change(struct net *net, const struct net_address *addresses, size_t n,
 		    sockets_is_local(&addresses[i]))
 			continue;
 		reason_set(reason,
-		    "this machine does not have the address %s yet; it is served as soon as it "
-		    "does",
+		    "this machine does not have the address %s yet; e164d will answer there "
+		    "once it appears",
 		    net_address_format(text, sizeof text, &addresses[i]));
 	}
 	memcpy(net->addresses, addresses, n * sizeof addresses[0]);
 	net->n_addresses = n;
 	if (n_failed > 0)
 		reason_set(reason,
-		    "%u of %u threads had no memory to listen at new addresses; the others answer "
-		    "there",
+		    "%u of %u threads had no memory to listen at the new addresses; only the other "
+		    "threads answer there",
 		    n_failed, net->n_threads);
 }
 

@@ -133,9 +133,9 @@ check_name(const struct conf *active, const struct conf *loaded, struct reason *
 	if (strcmp(active->state, loaded->state) != 0)
 		return OK;
 	if (conf_is_secondary(active) != conf_is_secondary(loaded)) {
-		reason_set(reason, "%s is the state of a %s, so the settings 'primary' must %s",
+		reason_set(reason, "%s is the state directory of a %s: %s the 'primary' settings",
 		    active->state, conf_is_secondary(active) ? "secondary" : "registrar",
-		    conf_is_secondary(active) ? "stay" : "go");
+		    conf_is_secondary(active) ? "keep" : "remove");
 		return ERR_NOT_OURS;
 	}
 	if (conf_is_secondary(active) || strcmp(active->registrar, loaded->registrar) == 0)

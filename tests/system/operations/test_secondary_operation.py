@@ -158,7 +158,7 @@ class Control(Registry):
         secondary.write_key(self.key)
         config = pathlib.Path(secondary.config)
         config.write_text(re.sub(r"primary:\n(  .*\n)*", "registrar: r1\n", config.read_text()))
-        self.assertIn("'primary' must stay", secondary.ctl("reload", expect=1).stderr)
+        self.assertIn("keep the 'primary' settings", secondary.ctl("reload", expect=1).stderr)
         self.check_follows()
 
     def test_signals_and_stop(self):
