@@ -80,8 +80,8 @@ hash_sha256(struct hash *out, const void *data, size_t len)
  */
 
 struct mac_key {
-	EVP_MAC_CTX *ready;      /* keyed; only clones are used */
-	struct hash fingerprint; /* of the secret */
+	EVP_MAC_CTX *ready;      /* has the secret set; each MAC is computed on a clone */
+	struct hash fingerprint; /* SHA-256 of the secret, for mac_has_secret */
 	atomic_uint n_refs;
 };
 
@@ -128,7 +128,7 @@ mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
 	key->ready = EVP_MAC_CTX_new(hmac);
 	MUST(key->ready != NULL);
 	MUST(EVP_MAC_init(key->ready, secret, len, params));
-	EVP_MAC_free(hmac); /* key->ready holds it */
+	EVP_MAC_free(hmac); /* key->ready has its own reference */
 	hash_sha256(&key->fingerprint, secret, len);
 	atomic_init(&key->n_refs, 1);
 	return key;

@@ -13,7 +13,7 @@
 #include <stddef.h>
 
 /* Initialize libsodium. Every program that uses crypto/ calls this first.
- * @return OK; ERR_UNSUPPORTED: the program must exit. */
+ * @return OK, or ERR_UNSUPPORTED, after which the program must exit. */
 MUST_CHECK enum status sec_init(void);
 
 /* Fill memory with cryptographically secure random bytes. */

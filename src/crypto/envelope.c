@@ -1,6 +1,7 @@
 /*
- * Envelopes, and the file of a private key. The file is text, so that it can be
- * printed or kept in a password manager. Its id also serves as a checksum:
+ * Encrypts and decrypts backups (envelope.h), and writes and reads the file of their private key.
+ * The file is text, so that it can be printed or kept in a password manager. The key's id in it
+ * also serves as a checksum:
  *
  *	e164d backup key 1
  *	id <16 hexadecimal digits>
@@ -21,7 +22,7 @@
 #define STREAM(name) crypto_secretstream_xchacha20poly1305_##name
 
 enum {
-	FILE_CAP = 256, /* bytes of a key's file at most */
+	FILE_CAP = 256, /* the maximum size of a key file, in bytes */
 	B64 = sodium_base64_VARIANT_ORIGINAL,
 	SEALED_KEY_LEN = crypto_box_SEALBYTES + STREAM(KEYBYTES),
 };
@@ -90,7 +91,8 @@ parse_key(struct envelope_key *out, const char *text)
 	return is_good;
 }
 
-/* Any file mode is accepted: the key may be on a USB stick without modes. */
+/* The file's permissions are not checked, because it may be on a USB stick whose file system has
+ * none. */
 enum status
 envelope_key_load(struct envelope_key *out, const char *path, struct reason *reason)
 {

@@ -20,7 +20,7 @@
 enum { WAKE_MS = 200 };
 
 struct hasher {
-	int fd; /* -1: the child has exited */
+	int fd; /* the socket to the child, or -1 if the child has exited */
 	pid_t child;
 };
 

@@ -1,10 +1,10 @@
 /*
- * Computes Argon2id in a child process. Each hash maps and unmaps 19 MiB, which
- * would stall all threads of the server. The child runs at normal priority, so
+ * Computes Argon2id in a child process. Each hash maps and unmaps 19 MiB, which would stall all
+ * threads of the server if it were done in the same process. The child runs at normal priority, so
  * that PINs are checked even on a busy machine.
  *
- * A stopped child is resumed. If the child has exited, the calling process
- * computes the hash itself. A hasher is not thread-safe.
+ * If a signal has stopped the child, hasher_run continues it with SIGCONT. If the child has exited,
+ * the calling process computes the hash itself. A hasher is not thread-safe.
  *
  *	this process                              its child
  *	hasher_run -- request (peppered PIN, salt, cost) -->
@@ -33,7 +33,7 @@ struct hasher;
 /*
  * Fork the child, which exits with this process. Call this before starting
  * threads or opening files, which the child would inherit.
- * @return NULL: it could not be started; hasher_run works without it.
+ * @return NULL if the child could not be started. hasher_run accepts that NULL.
  */
 struct hasher *hasher_create(void);
 
@@ -45,8 +45,8 @@ pid_t hasher_process(const struct hasher *hasher);
 
 /*
  * Compute a hash in the child, or in this process if the child has exited.
- * @param hasher NULL: in this process.
- * @return OK; ERR_FULL: out of memory.
+ * @param hasher may be NULL, to compute the hash in this process.
+ * @return OK; ERR_FULL if memory has run out.
  */
 MUST_CHECK enum status hasher_run(
     uint8_t out[PIN_HASH_LEN], struct hasher *hasher, const struct hasher_request *request);

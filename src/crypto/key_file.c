@@ -58,7 +58,7 @@ key_file_format(char out[KEY_FILE_MAX], const struct key_file *key)
 
 /* A word, a quoted string, or one of { } ; */
 struct token {
-	const char *text; /* without quotes; NULL: the end, or no token */
+	const char *text; /* without quotes; NULL at the end, or after an unclosed quote */
 	size_t len;
 };
 
@@ -67,7 +67,7 @@ struct scanner {
 	const char *end;
 };
 
-/* Skip a comment. @return where it ends; p if there is none. */
+/* Return the end of the comment that begins at p, or p itself if none begins there. */
 static const char *
 skip_comment(const char *p, const char *end)
 {

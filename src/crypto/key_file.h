@@ -16,7 +16,7 @@
 enum {
 	KEY_FILE_MAX = 1400,  /* bytes of the text that we write, with NUL */
 	KEY_SECRET_MAX = 64,  /* bytes of a secret */
-	KEY_BASE64_TEXT = 89, /* the same in base64, with NUL */
+	KEY_BASE64_TEXT = 89, /* bytes of a secret in base64, with NUL */
 };
 
 /* The content of a key file. Wipe it after use. */
@@ -43,8 +43,8 @@ char *key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key);
 
 /*
  * Parse "algorithm:base64", as in the argument of nsupdate -y without the name.
- * @param out algorithm, secret and len are set.
- * @return OK; ERR_MALFORMED; ERR_UNSUPPORTED (algorithm).
+ * @param out its algorithm, secret and len are set, but not its name.
+ * @return OK; ERR_MALFORMED; ERR_UNSUPPORTED if the algorithm is unknown.
  */
 MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text, size_t len);
 
@@ -52,7 +52,7 @@ MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text, 
  * Read the text of a key file: one key statement, and comments as in
  * named.conf.
  * @param out unchanged on failure.
- * @return OK; ERR_MALFORMED, ERR_UNSUPPORTED (algorithm) with reason.
+ * @return OK; ERR_MALFORMED, or ERR_UNSUPPORTED if the algorithm is unknown, with reason.
  */
 MUST_CHECK enum status key_file_parse(
     struct key_file *out, const char *text, size_t len, struct reason *reason);
@@ -70,7 +70,8 @@ MUST_CHECK enum status private_file_check(const char *path, struct reason *reaso
 
 /*
  * Read a whole file, as file_load does.
- * @param advice added to the reason if the content is lost: missing, too long, or EIO.
+ * @param advice is appended to the reason if the content seems lost, that is, if the file is
+ * missing, is too long, or fails with EIO.
  */
 MUST_CHECK enum status file_load_or_advise(const char *path, char *out, size_t cap, size_t *len,
     const char *advice, struct reason *reason);
@@ -87,8 +88,9 @@ MUST_CHECK enum status private_file_load(
 
 /*
  * Decode the credentials of HTTP Basic (RFC 7617): "NAME:SECRET" in base64.
- * @param name out, cap bytes. The caller wipes all of it.
- * @return the secret, which is stored behind the name; NULL if malformed.
+ * @param name out: a buffer of `cap` bytes that receives the name and, after its NUL, the secret.
+ * Wipe all of it after use.
+ * @return the secret within that buffer, or NULL if the credentials are malformed.
  */
 const char *key_basic_parse(char *name, size_t cap, const char *base64);
 

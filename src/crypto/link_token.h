@@ -1,9 +1,10 @@
 /*
- * The token of a cancel link names one port order and one contact. No registrar
- * stores it. It is keyed with the version of the cluster's secrets that was
- * the newest when the order was made. So links survive a renewal of the secrets,
- * and whoever knows old secrets cannot forge a link for a later order.
- * The token's text is base64url of these bytes. Thread-safe.
+ * A subscriber who is warned of a port order gets a link that cancels the order. The token in that
+ * link names the order and the contact (the e-mail address or telephone number that was warned). No
+ * registrar stores the token. It is keyed with the version of the cluster's secrets that was the
+ * newest when the order was made. So links survive a renewal of the secrets, and whoever knows old
+ * secrets cannot forge a link for a later order. The token's text is base64url of these bytes.
+ * Thread-safe.
  *
  *	 0 12  id of the order
  *	12  9  keyed BLAKE2b of the id and the contact
@@ -32,7 +33,7 @@ struct link_token {
 char *link_token_issue(char out[LINK_TOKEN_TEXT], const struct action *order, struct blob contact,
     const struct cluster_secrets *version);
 
-/* Decode a token without verifying it. @return false: it is malformed. */
+/* Decode a token without verifying it. @return false if the text is malformed. */
 MUST_CHECK bool link_token_parse(struct link_token *out, const char *text);
 
 /* Whether this cluster has issued the token. */

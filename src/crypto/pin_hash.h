@@ -1,12 +1,12 @@
 /*
- * Hashing of PINs and port codes. The state holds a verifier for each PIN:
- * Argon2id (RFC 9106, 19 MiB, 2 passes) over the PIN, keyed with the cluster's
- * secret pepper. An attacker who steals the state without the pepper cannot
- * guess PINs offline. One check costs about 20 ms, so it must not run on a
- * query thread or the engine thread.
+ * Hashing of PINs and port codes. The registry's replicated state holds no PIN, only a verifier for
+ * each: Argon2id (RFC 9106, 19 MiB, 2 passes) over the PIN, keyed with the cluster's secret pepper.
+ * An attacker who steals the state without the pepper cannot guess PINs offline. One check costs
+ * about 20 ms, so it must not run on a query thread or the engine thread.
  *
- * Port codes are long and random, so a peppered hash is sufficient for them.
- * All functions are thread-safe, but a hasher serves one thread at a time.
+ * A port code is a secret that lets one carrier port a number once. Port codes are long and random,
+ * so a peppered hash is sufficient for them. All functions are thread-safe, but a hasher serves one
+ * thread at a time.
  */
 #ifndef CRYPTO_PIN_HASH_H
 #define CRYPTO_PIN_HASH_H
@@ -27,26 +27,26 @@ enum {
 
 /*
  * Make a verifier for a new PIN, with a new salt and the newest pepper.
- * @param hasher the process that hashes; NULL: this one.
- * @return OK; ERR_FULL: no memory now.
+ * @param hasher the child process that computes the hash, or NULL to compute it in this process.
+ * @return OK; ERR_FULL if memory has run out.
  */
 MUST_CHECK enum status pin_verifier_make(struct pin_record *out, struct blob pin,
     const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
  * Check a PIN, in constant time.
- * @param verifier NULL: the number has no PIN. Every PIN is then wrong, but the
- * check lasts just as long.
- * @return OK; ERR_FULL: out of memory; ERR_CORRUPT: the verifier exceeds the
- * limits above, or its version of the secrets is unknown.
+ * @param verifier is NULL if the number has no PIN. Every PIN is then wrong, but the check lasts
+ * just as long.
+ * @return OK; ERR_FULL if memory has run out; ERR_CORRUPT if the verifier exceeds
+ * PIN_MEMORY_KIB_MAX or PIN_PASSES_MAX, or was made with an unknown version of the secrets.
  */
 MUST_CHECK enum status pin_verifier_check(bool *is_right, const struct pin_record *verifier,
     struct blob pin, const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
- * The id of a port code: 64 bits of BLAKE2b keyed with the pepper. That is
- * enough, because without the pepper codes can only be guessed online, where
- * attempts are counted.
+ * Compute the id under which a port code is stored: 64 bits of BLAKE2b keyed with the pepper. 64
+ * bits are enough, because without the pepper codes can only be guessed online, where attempts are
+ * counted.
  * @param ocn the carrier that may port the number with this code.
  * @param secrets the version whose pepper is used.
  */

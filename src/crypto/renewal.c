@@ -1,5 +1,5 @@
 /*
- * Encrypts renewed secrets for the members, and decrypts them on receipt.
+ * Encrypts new versions of the cluster's secrets for its registrars, and decrypts them on receipt.
  */
 #include "crypto/renewal.h"
 
@@ -59,8 +59,9 @@ renewal_list(
 	return (struct blob){ sealed, len };
 }
 
-/* Ignore versions above the record's: an attacker could plant one, which would
- * then shadow the version that the next renewal creates. */
+/* Append the versions in a decrypted list to `last`, and return the new last one. Ignore versions
+ * above `newest`, the version of the record. An attacker could plant such a version, which would
+ * then hide the real one that the next renewal creates. */
 static struct cluster_secrets *
 append_entries(struct cluster_secrets *last, struct blob plain, uint32_t newest)
 {

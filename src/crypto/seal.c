@@ -1,6 +1,6 @@
 /*
- * The secrets of a cluster, and the encryption of TSIG secrets with them. The
- * file is text, so that people can copy it by hand:
+ * The secrets of a cluster, and the encryption of TSIG secrets with them. The file of the secrets
+ * is text, so that people can copy it by hand:
  *
  *	e164d secrets <SECRETS_FORMAT>
  *	seal-key <base64>
@@ -57,7 +57,6 @@ secrets_find(const struct cluster_secrets *secrets, uint32_t version)
 	return secrets;
 }
 
-/* Write the text of the file. @return its length. */
 size_t
 secrets_write(char text[SECRETS_FILE_MAX], const struct cluster_secrets *secrets)
 {
@@ -89,7 +88,7 @@ secrets_save(const struct cluster_secrets *secrets, const char *path, struct rea
 }
 
 /* Read the first line, and move *at to the next one.
- * @return the format version; 0: this is not a file of secrets. */
+ * @return the format version, or 0 if this is not a file of secrets. */
 static unsigned long
 read_heading(const char **at)
 {
@@ -104,8 +103,8 @@ read_heading(const char **at)
 	return format;
 }
 
-/* Read a line that begins with `word`. @param at its start; moved to the next
- * line. @param out the value, 32 bytes of base64. */
+/* Read a line that consists of `word` and the base64 of 32 bytes, and decode those bytes into
+ * `out`. On success, move *at from the start of this line to the next. */
 static bool
 read_line(const char **at, const char *word, uint8_t out[32])
 {

@@ -1,7 +1,7 @@
 /*
- * The secrets that all registrars of a cluster share, and their uses:
- * encrypting the TSIG secrets in the state (libsodium's crypto_secretbox), and
- * deriving DNS cookie keys. Thread-safe.
+ * The secrets that all registrars of a cluster share, and their uses: encrypting ("sealing") the
+ * TSIG secrets in the replicated state with libsodium's crypto_secretbox, and deriving DNS cookie
+ * keys. Thread-safe.
  */
 #ifndef CRYPTO_SEAL_H
 #define CRYPTO_SEAL_H
@@ -31,7 +31,8 @@ struct cluster_secrets {
 	uint8_t seal_key[SEAL_KEY_LEN];
 	uint8_t pepper[PEPPER_LEN];
 	uint32_t version;
-	_Atomic(struct cluster_secrets *) newer; /* NULL: none */
+	_Atomic(struct cluster_secrets *)
+	    newer; /* the next version, or NULL if this is the newest */
 };
 
 /* Make random secrets, as version 0. */
@@ -44,8 +45,8 @@ const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets
 
 /*
  * Write the secrets to a file, or read them.
- * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (form or checksum, or other users can
- * read it); ERR_IO, ERR_FULL, ERR_BUSY; with reason.
+ * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (the file has a wrong format or checksum, or other users
+ * can read it); ERR_IO, ERR_FULL, ERR_BUSY; with reason.
  */
 MUST_CHECK enum status secrets_save(
     const struct cluster_secrets *secrets, const char *path, struct reason *reason);
@@ -57,7 +58,7 @@ MUST_CHECK enum status secrets_load(
 size_t secrets_write(char text[SECRETS_FILE_MAX], const struct cluster_secrets *secrets);
 
 /* Parse the content of the secrets file.
- * @param path only for the reason.
+ * @param path is used only in the error message.
  * @return OK; ERR_CORRUPT with reason. */
 MUST_CHECK enum status secrets_parse(
     struct cluster_secrets *out, const char *text, const char *path, struct reason *reason);
@@ -65,21 +66,23 @@ MUST_CHECK enum status secrets_parse(
 /*
  * Encrypt a secret with the newest version. The nonce starts with the version
  * number.
- * @param out `len` + SEAL_EXTRA bytes. @return that length.
+ * @param out receives len + SEAL_EXTRA bytes.
+ * @return that length.
  */
 size_t secret_seal(
     uint8_t *out, const uint8_t *secret, size_t len, const struct cluster_secrets *secrets);
 
 /*
- * Decrypt a sealed secret. @param out sealed_len - SEAL_EXTRA bytes.
- * @return OK; ERR_CORRUPT: it was tampered with, or sealed by another cluster.
+ * Decrypt a sealed secret. @param out receives sealed_len - SEAL_EXTRA bytes.
+ * @return OK; ERR_CORRUPT if the data was tampered with, or sealed with secrets that this registrar
+ * does not have.
  */
 MUST_CHECK enum status secret_open(
     uint8_t *out, const uint8_t *sealed, size_t sealed_len, const struct cluster_secrets *secrets);
 
 /*
- * Re-encrypt a secret with the newest version. @param out sealed.len bytes.
- * @return false: it already uses that version, or cannot be decrypted.
+ * Re-encrypt a secret with the newest version. @param out receives sealed.len bytes.
+ * @return false if the secret is already sealed with that version, or cannot be decrypted.
  */
 MUST_CHECK bool secret_reseal(
     uint8_t *out, struct blob sealed, const struct cluster_secrets *secrets);
@@ -90,8 +93,8 @@ MUST_CHECK bool secret_reseal(
  * together without coordination. Derivation neither locks nor allocates.
  */
 
-/* Derive the keys of a day and of the day before. Wipe them after use.
- * @param last_day as from cookie_last_day. */
+/* Derive the cookie keys of last_day and of the day before. Wipe them after use.
+ * @param last_day the result of cookie_last_day (dns/cookie.h). */
 void cookie_keys_make(
     struct cookie_keys *out, const struct cluster_secrets *secrets, uint32_t last_day);
 

@@ -1,6 +1,6 @@
 /*
- * Generates Ed25519 keys and signs with them. A large batch is spread over
- * temporary threads, since starting one costs only a signature or two.
+ * Generates Ed25519 keys and signs with them. A large batch is spread over temporary threads, since
+ * starting a thread takes only as long as making one or two signatures.
  */
 #include "crypto/sign.h"
 
@@ -37,13 +37,14 @@ sign_key_generate(
 	ensure(crypto_sign_keypair(out->public, private) == 0);
 	(void)secret_seal(out->sealed, private, sizeof private, secrets);
 	sec_wipe(private, sizeof private);
-	/* RFC 4034 5.1.4 */
+	/* Compute the digest for the DS record (RFC 4034 5.1.4). */
 	size_t len = rrsig_name(named, apex, (struct blob){ .data = NULL });
 	signing_dnskey(named + len, out);
 	crypto_hash_sha256(out->digest, named, len + SIGNING_DNSKEY_LEN);
 }
 
-/* Decrypt a private key. In libsodium its second half is the public key. */
+/* Decrypt a private key, and check that it belongs to key->public. In libsodium, the second half of
+ * a private key is the public key. */
 static bool
 key_open(uint8_t out[crypto_sign_SECRETKEYBYTES], const struct signing_key *key,
     const struct cluster_secrets *secrets)
@@ -62,7 +63,7 @@ sign_key_is_usable(const struct signing_key *key, const struct cluster_secrets *
 	return is_usable;
 }
 
-/* Jobs that threads share. */
+/* A batch of signatures to make. Each thread takes the job at `next` until none is left. */
 struct work {
 	const struct cluster_secrets *secrets;
 	const struct sign_job *jobs;

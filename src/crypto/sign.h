@@ -1,7 +1,6 @@
 /*
- * DNSSEC keys and signatures: Ed25519 (RFC 8032, RFC 8080), with libsodium. A
- * private key stays sealed with the cluster's secrets and is decrypted only
- * while signing. Thread-safe.
+ * DNSSEC keys and signatures: Ed25519 (RFC 8032, RFC 8080), with libsodium. A private key stays
+ * encrypted with the cluster's secrets and is decrypted only while signing. Thread-safe.
  */
 #ifndef CRYPTO_SIGN_H
 #define CRYPTO_SIGN_H
@@ -15,11 +14,12 @@
 
 struct sign_env {
 	const struct cluster_secrets *secrets;
-	unsigned n_threads; /* threads that share a large batch */
+	unsigned n_threads; /* the most threads that sign one large batch */
 };
 
-/* Generate a random key. It is not derived from the secrets, because a removed
- * registrar still knows them. @param apex the zone, for the DS record. */
+/* Generate a random key. It is not derived from the cluster's secrets, because a registrar that has
+ * been removed from the cluster still knows those.
+ * @param apex the zone's name, which goes into the digest of the DS record. */
 void sign_key_generate(
     struct signing_key *out, const struct dname *apex, const struct cluster_secrets *secrets);
 

@@ -1,9 +1,9 @@
 /*
- * OpenSSL sessions over non-blocking sockets. The handshake proves that the
- * peer owns the private key of its certificate, regardless of the issuer;
- * cluster/ then compares the key's hash with those of the members. Session
- * resumption and early data are disabled, so every connection is authenticated
- * afresh. A secondary checks a registrar by that hash too, or by its certificate.
+ * OpenSSL sessions over non-blocking sockets. The handshake proves that the peer owns the private
+ * key of its certificate, regardless of the issuer; cluster/ then compares the key's hash with
+ * those of the cluster's registrars. Session resumption and early data are disabled, so every
+ * connection is authenticated afresh. A secondary checks a registrar by that hash too, or by its
+ * certificate.
  */
 #include "crypto/tls.h"
 
@@ -57,7 +57,7 @@ _Static_assert(HASH_LEN == SHA256_DIGEST_LENGTH, "a key's hash");
 #define KEYLOG_VARIABLE "SSLKEYLOGFILE"
 
 struct tls_chain {
-	SSL_CTX *holder; /* holds certificates and key; has no sessions */
+	SSL_CTX *holder; /* only stores the certificates and the key; it opens no sessions */
 	uint64_t expiry_s;
 	struct hash key;
 };
@@ -67,7 +67,7 @@ struct context {
 	enum tls_use use;
 	struct hash own_key;
 	pthread_mutex_t mutex;
-	struct tls_chain *chain; /* under the mutex; NULL: none */
+	struct tls_chain *chain; /* protected by the mutex; NULL if there is none */
 };
 
 /* --- sessions: a struct tls_session is an SSL under another name */
@@ -163,7 +163,7 @@ hash_key(struct hash *out, const X509 *certificate)
 }
 
 /* Get the hash of the public key that the other end presented.
- * @return false: it presented none, or the handshake is incomplete. */
+ * @return false if the other end presented no key, or the handshake is incomplete. */
 static bool
 hash_peer_key(const SSL *ssl, struct hash *out)
 {
@@ -193,7 +193,8 @@ ssl_accept(void *context, int fd, bool is_http)
 
 	if (ssl == NULL)
 		return NULL;
-	/* A bufferevent polls the socket, so it would miss data that OpenSSL has read ahead. */
+	/* The caller's libevent bufferevent polls the socket, so it would miss data that OpenSSL
+	 * has read ahead. */
 	SSL_set_read_ahead(ssl, 0);
 	/* Any non-NULL app data tells choose_protocol that this session is for HTTP. */
 	if (is_http)
@@ -360,7 +361,9 @@ tls_expiry_s(const struct tls *tls)
 	return expiry_s;
 }
 
-/* Choose the certificate of a handshake. @return 1; 0 ends the handshake. */
+/* OpenSSL's callback for choosing the certificate of a handshake. If the operator has configured a
+ * chain, present that instead of the self-signed certificate.
+ * @return 1 on success, or 0 to abort the handshake. */
 static int
 choose_certificate(SSL *ssl, void *arg)
 {
@@ -382,7 +385,8 @@ choose_certificate(SSL *ssl, void *arg)
 
 /* --- contexts */
 
-/* Only the key matters, and the handshake proves that the peer has it. */
+/* Accept a peer's certificate whoever issued it. Only its key matters, and the handshake proves
+ * that the peer has the private key. */
 static int
 accept_any_certificate(X509_STORE_CTX *store, void *arg)
 {
@@ -470,7 +474,7 @@ limit_groups(SSL_CTX *ssl)
 	return SSL_CTX_set1_groups_list(ssl, groups) == 1;
 }
 
-/* Configure a new context for its use. @return false: out of memory. */
+/* Configure a new context according to context->use. @return false if memory has run out. */
 static bool
 set_up(struct context *context)
 {
@@ -510,7 +514,8 @@ set_up(struct context *context)
 	    SSL_CTX_set_min_proto_version(ssl, is_peer ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
 }
 
-/* Use the key and the certificate of a file. */
+/* Give the context the key and the certificate in `text`, the content of the registrar's key
+ * file. */
 static bool
 load_keys(struct context *context, const char *text)
 {
@@ -622,7 +627,8 @@ tls_open_client(struct tls *out, const char *cacert, struct reason *reason)
 	SSL_CTX_set_min_proto_version(ssl, TLS1_3_VERSION);
 	SSL_CTX_set_max_cert_list(ssl, SERVER_CHAIN_MAX);
 	/* A read must return after each record, even one without data, so that the caller can
-	 * enforce its deadline. The next record must then still be in the socket, for poll. */
+	 * enforce its deadline. OpenSSL must not read ahead either, because poll sees the next
+	 * record only while it is still in the socket. */
 	SSL_CTX_clear_mode(ssl, SSL_MODE_AUTO_RETRY);
 	SSL_CTX_set_read_ahead(ssl, 0);
 	/* As with e164ctl --cacert, a certificate in the file need not be a root. */

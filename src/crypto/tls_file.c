@@ -46,7 +46,8 @@ set_serial(X509 *certificate)
 	return is_set;
 }
 
-/* Strict clients ignore the common name (RFC 8310 8.1). */
+/* Add the subjectAltName extension, which is needed because strict clients ignore the common name
+ * (RFC 8310 8.1). */
 static bool
 set_alt_names(X509 *certificate, const char *name, const char *others)
 {
@@ -59,7 +60,7 @@ set_alt_names(X509 *certificate, const char *name, const char *others)
 	return is_set;
 }
 
-/* Make a self-signed certificate. @return NULL: no memory. */
+/* Make a self-signed certificate. @return NULL if memory has run out. */
 static X509 *
 certify(EVP_PKEY *key, const char *name, const char *others)
 {
@@ -149,7 +150,8 @@ first_len(const char *list)
 	return 1 + strcspn(list + 1, " ");
 }
 
-/* List the names of one list that another lacks. @return whether there are any. */
+/* Write to `out` the names that are in `list` but not in `other`, in the format of list_names.
+ * @return whether there are any. */
 static bool
 subtract(char out[TLS_ALL_NAMES_MAX], const char *list, const char *other)
 {
@@ -166,8 +168,8 @@ subtract(char out[TLS_ALL_NAMES_MAX], const char *list, const char *other)
 }
 
 /*
- * Decide whether to keep the intact certificate `old` or to replace it by `next`, according to the
- * rules at tls_file_certify, and update the file.
+ * Decide whether to keep the intact certificate `old` or to replace it by `next`, by the rules that
+ * tls.h gives for tls_file_certify, and update the file.
  * @param text the file's content.
  * @param next a new certificate with the configured names.
  */
@@ -209,7 +211,7 @@ follow_names(struct tls_names *names, const char *text, const char *path, EVP_PK
 }
 
 /* Read a key, and check its private half against the public half that is stored with it.
- * @return NULL: it is corrupt. */
+ * @return NULL if the key is corrupt. */
 static EVP_PKEY *
 read_key(BIO *in)
 {

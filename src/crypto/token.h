@@ -1,8 +1,9 @@
 /*
- * Sign-in tokens of the HTTP API. A token carries all that a registrar needs to
- * know, under a MAC with the cluster's newest secrets. So every registrar
- * accepts it, none stores it, and a renewal of the secrets ends all sign-ins.
- * Its text is base64url of these bytes. Thread-safe.
+ * Sign-in tokens of the HTTP API. A token carries all that a registrar needs to know, and has a MAC
+ * that is keyed with the cluster's newest secrets. So every registrar accepts it, none stores it,
+ * and a renewal of the secrets ends all sign-ins. A client signs in either with a TSIG key or, as a
+ * subscriber, with a number and its PIN. The functions are thread-safe. A token's text is base64url
+ * of these bytes:
  *
  *	 0  8  time of the sign-in, seconds since 1970
  *	 8  8  expiry, seconds since 1970
@@ -35,14 +36,16 @@ struct token {
 };
 
 /*
- * Set a token's expiry as late as is allowed, and write its text.
- * @param token if began_s is 0, the sign-in is now. @return out.
+ * Issue or renew a token: set its expiry as late as is allowed, and write its text.
+ * @param token if its began_s is 0, this is a new sign-in, and began_s is set to now_s.
+ * @return out.
  */
 char *token_issue(char out[TOKEN_TEXT], struct token *token, const struct cluster_secrets *secrets,
     uint64_t now_s);
 
-/* Read a token. The caller must still check its version and session.
- * @return false: it is malformed, forged or expired. */
+/* Decode and verify a token. The caller must still check that the key or PIN has not changed
+ * (`version`), and that the session has not been signed out.
+ * @return false if the token is malformed, forged or expired. */
 MUST_CHECK bool token_verify(
     struct token *out, struct blob text, const struct cluster_secrets *secrets, uint64_t now_s);
 

@@ -1,6 +1,6 @@
 /*
- * Reads an X.509 certificate with OpenSSL, which does not know the extension of
- * RFC 8226 9. Its tags are explicit:
+ * Reads an X.509 certificate with OpenSSL, which does not know the TNAuthList extension of RFC 8226
+ * 9. So this file decodes that extension itself. Its ASN.1 tags are explicit:
  *
  *	TNAuthorizationList ::= SEQUENCE SIZE (1..MAX) OF CHOICE {
  *	    spc   [0] IA5String,
@@ -19,7 +19,7 @@ enum {
 	TAG_SPC = V_ASN1_CONSTRUCTED | V_ASN1_CONTEXT_SPECIFIC,
 	TAG_RANGE,
 	TAG_ONE,
-	ENTRY_LEN_MIN = 5, /* two headers and a character */
+	ENTRY_LEN_MIN = 5, /* the shortest entry: two DER headers and one character */
 };
 
 static const char NOT_X509[] = "this is not an X.509 certificate";
@@ -47,7 +47,8 @@ take(struct blob *rest, uint8_t tag, struct blob *content)
 	return true;
 }
 
-/* RFC 8226 also allows # and *, which no E.164 number has. */
+/* Consume a telephone number. RFC 8226 also allows # and * in it, but they are refused here,
+ * because no E.164 number has them. */
 static bool
 take_number(struct blob *rest, struct tn *out)
 {
@@ -193,7 +194,8 @@ x509_read(struct certificate *out, struct arena *arena, struct blob rdata)
 	else
 		out->subject = read_subject(arena, x509);
 	X509_free(x509);
-	/* Otherwise a TLS session on this thread would mistake leftover errors for its own. */
+	/* Clear OpenSSL's error queue, or a TLS session on this thread would mistake these errors
+	 * for its own. */
 	ERR_clear_error();
 	return error;
 }

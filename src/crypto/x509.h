@@ -1,6 +1,6 @@
 /*
- * Reads STIR certificates. Any thread may call this, but OpenSSL needs a
- * fraction of a millisecond for each, so the HTTP thread should not.
+ * Reads STIR certificates (RFC 8226). Any thread may call these functions, but the HTTP thread
+ * should not, because OpenSSL needs a fraction of a millisecond for each certificate.
  */
 #ifndef CRYPTO_X509_H
 #define CRYPTO_X509_H

@@ -33,8 +33,9 @@ is_in_allow_query(const struct http_call *call)
 	return is_allowed;
 }
 
-/* Only root and the user of e164d can connect. They could write any name into the journal
- * themselves, so we trust E164-Person, which names the person behind sudo. */
+/* Identify a client of the Unix socket as the operator. The header field E164-Person names the
+ * person behind sudo, and is trusted without proof. Only root and the user of e164d can connect,
+ * and they could write any name into the journal themselves. */
 static void
 identify_operator(struct http_call *call)
 {
@@ -90,7 +91,7 @@ find_grants(const struct http_call *call)
 	return grants;
 }
 
-/* Say what a caller lacks. */
+/* Return the error text for a caller who lacks the right to use a route. */
 static const char *
 describe_need(const struct http_call *call, enum http_right right)
 {
@@ -128,7 +129,8 @@ authorize_at_secondary(struct http_call *call, enum http_right right)
 	const char *need = "allow-query of this secondary does not list this address";
 
 	call->grants = find_grants(call);
-	/* Without keys, an address in allow-query is the only proof that a monitor can give. */
+	/* A secondary knows no keys, so it lets a monitoring system in by its address, if
+	 * allow-query is set and lists that address. */
 	const bool is_listed = (call->grants & GRANT_QUERY) != 0 && !http_is_registry_open(call);
 	if ((call->grants & right) != 0 || (right == HTTP_MONITOR && is_listed))
 		return true;

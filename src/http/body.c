@@ -18,12 +18,13 @@ enum {
 	JSON_MAX = 64 * 1024,          /* bytes */
 	ANONYMOUS_JSON_MAX = 4 * 1024, /* from a caller without credentials */
 	DISCARD_MAX = HTTP_BULK_MAX,
-	/* A body gets CHUNKS_FREE chunks, plus one for each CHUNK_BYTES. */
+	/* A chunked body may have CHUNKS_FREE chunks, plus one for every CHUNK_BYTES bytes of its
+	 * length. */
 	CHUNKS_FREE = 256,
 	CHUNK_BYTES = 256,
 };
 
-/* @return 0 for a chunked body. */
+/* Return the Content-Length, or 0 if there is none, as with a chunked body. */
 static uint64_t
 declared_len(const struct http_call *call)
 {
@@ -38,7 +39,8 @@ takes_file(const struct http_route *route)
 	return route->body != NULL && strchr(route->body, '/') != NULL;
 }
 
-/* At a secondary, POST /v1/lookups has only anonymous callers, and still takes 1,000 numbers. */
+/* Return the size limit of a JSON body. Anonymous callers get a small one, except on a secondary:
+ * all callers are anonymous there, and POST /v1/lookups must still take 1,000 numbers. */
 static size_t
 json_max(const struct http_call *call)
 {
@@ -61,7 +63,8 @@ check_len(struct http_call *call, uint64_t len)
 		json_max(call));
 }
 
-/* Whether clients send this Content-Type if their user has named none. */
+/* Whether this is a Content-Type that clients such as curl send when their user has not chosen
+ * one. */
 static bool
 is_default_type(const char *type)
 {
@@ -70,8 +73,9 @@ is_default_type(const char *type)
 	    http_value_is(type, "application/octet-stream");
 }
 
-/* A form on another web site can send the default types too. So they are not
- * accepted from a browser, nor with credentials that a browser adds unasked. */
+/* Whether the request could be a cross-site forgery: it comes from a browser, or has credentials
+ * that a browser adds by itself, such as a cookie. Such a request must have the exact Content-Type,
+ * because a form on another web site can send the types of is_default_type. */
 static bool
 may_be_forged(const struct http_call *call)
 {
@@ -136,10 +140,10 @@ http_body_should_discard(const struct http_call *call)
 }
 
 /*
- * The library parses a whole buffer of tiny chunks before it serves the next connection. The number
- * of chunks is therefore limited, except in an upload, because an account has only one of those at
- * a time.
- * @return false: there are too many chunks even to discard.
+ * Count a chunk, and refuse the call if it has too many. libmicrohttpd parses a whole buffer of
+ * tiny chunks before it serves the next connection, so they would delay other clients. File uploads
+ * are exempt, because a carrier can have only one at a time.
+ * @return false if there are too many chunks even to discard, so the connection must be closed.
  */
 static bool
 count_chunk(struct http_call *call)
@@ -172,9 +176,9 @@ http_body_add(struct http_call *call, const char *data, size_t len)
 	return exchange->discarded_len <= DISCARD_MAX;
 }
 
-/* List the members that the body may have. A client may send back an object that it has read, with
- * its read-only members. These are allowed only if the body has the first of them, which identifies
- * such an object. */
+/* List the members that the body may have. A client may GET an object, edit it and send it back,
+ * including its read-only members. The read-only members are allowed only if the body has the first
+ * of them, such as `number`, which identifies the object. */
 static const char *
 allowed_members(struct http_call *call)
 {
@@ -203,7 +207,7 @@ parse_body(struct http_call *call)
 	else
 		call->body = json_loadb(
 		    (const char *)text->start, writer_len(text), JSON_REJECT_DUPLICATES, &error);
-	/* error.text is not shown, because it may quote a PIN */
+	/* Do not show error.text, because it may quote a PIN. */
 	if (call->body == NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "invalid JSON, or a repeated member, at byte %d; expected an object, as in "

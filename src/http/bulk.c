@@ -1,6 +1,7 @@
 /*
- * Bodies that do not fit into memory: uploads, which go through a temporary
- * file in the state directory, and streams, which go through a small buffer.
+ * Handles bodies that do not fit into memory. An upload goes into a temporary file in the state
+ * directory. A streamed answer goes through a small buffer, which a worker thread fills and the
+ * HTTP thread drains. "The library" is libmicrohttpd.
  */
 #include "http/internal.h"
 
@@ -18,7 +19,7 @@
 
 enum {
 	STREAM_BUFFER = 256 * 1024, /* bytes */
-	STREAM_POLL_MS = 100,       /* for a blocked writer to notice a stop */
+	STREAM_POLL_MS = 100,       /* how often a blocked writer checks whether e164d stops */
 };
 
 /* --- temporary files */
@@ -78,7 +79,7 @@ http_upload_check(struct http_call *call, uint64_t len)
 
 /* --- streams */
 
-/* The library asks for more of the body, on the HTTP thread. */
+/* The library calls this on the HTTP thread to get the next bytes of a stream. */
 static ssize_t
 stream_read(void *arg, uint64_t position, char *out, size_t cap)
 {
@@ -106,15 +107,15 @@ stream_read(void *arg, uint64_t position, char *out, size_t cap)
 		MHD_suspend_connection(exchange->mhd);
 	}
 	pthread_mutex_unlock(&exchange->mutex);
-	/* Release the claim now, because the client may begin its next import as soon as it sees
-	 * the end. If the claim ended sooner, a client could leave many streams with unread
-	 * buffers. */
+	/* The stream has ended, so let the account start another bulk call (http_bulk_claim). Any
+	 * later would be too late, because the client may begin its next import as soon as it sees
+	 * the end. Any sooner would let a client pile up streams whose buffers it never reads. */
 	if (len < 0)
 		http_bulk_release(exchange);
 	return len;
 }
 
-/* The caller holds the mutex. */
+/* Resume the connection if it was suspended for lack of data. The caller holds exchange->mutex. */
 static void
 stream_feed(struct http_exchange *exchange)
 {
@@ -132,8 +133,8 @@ http_stream_begin(struct http_call *call, const char *type)
 	http_respond(call, 200, type,
 	    MHD_create_response_from_callback(
 		MHD_SIZE_UNKNOWN, 16 * 1024, stream_read, exchange, NULL));
-	/* After HEAD, the library would send a last chunk although there is no body. HTTP/1.0 has
-	 * no chunks. */
+	/* In the answer to HEAD, the library would send a final chunk although there must be no
+	 * body. Prevent that by answering as in HTTP/1.0, which has no chunks. */
 	if (exchange->is_head)
 		(void)MHD_set_response_options(
 		    exchange->response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);

@@ -1,5 +1,6 @@
 /*
- * What every route does with its call: read the request, and set the answer.
+ * Creates and frees calls (a call is one HTTP request with its answer), and has the functions with
+ * which a route reads the request and sets the answer. "The library" is libmicrohttpd.
  */
 #include "http/internal.h"
 
@@ -24,7 +25,7 @@ enum {
 	DETAIL_MAX = 1024, /* bytes */
 	LIMIT_DEFAULT = 100,
 	LIMIT_MAX = 1000,
-	PROBE_MS = 1000, /* see http_client_has_left */
+	PROBE_MS = 1000, /* between two checks of whether the client has disconnected */
 };
 
 /* --- the life of a call */
@@ -50,10 +51,13 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	call->service = server->env.service;
 	call->client = exchange->connection->client;
 	arena_init(&call->arena);
-	/* The console sends X-Requested-With, for browsers that lack Sec-Fetch-Site. */
+	/* Our web console sends X-Requested-With, so that it is recognized even in a browser that
+	 * does not send Sec-Fetch-Site. */
 	exchange->is_browser = http_header(call, "Sec-Fetch-Site") != NULL ||
 	    http_header(call, "Origin") != NULL || http_header(call, "X-Requested-With") != NULL;
-	(void)http_version_acquire(call); /* only to set call->slot */
+	/* Acquiring the zone sets call->slot, which the answer reports in E164-Slot. The zone
+	 * itself is not needed here. */
+	(void)http_version_acquire(call);
 	http_version_release(call);
 	exchange->is_https = server->listener < 0 && exchange->connection->is_tls;
 	return exchange;
@@ -84,7 +88,8 @@ http_bulk_release(struct http_exchange *exchange)
 	if (!exchange->is_bulk)
 		return;
 	pthread_mutex_lock(&exchange->server->mutex);
-	/* the writer of a stream and the HTTP thread may both get here */
+	/* Test again under the mutex, because the writer of a stream and the HTTP thread may both
+	 * get here. */
 	if (exchange->is_bulk)
 		LIST_REMOVE(exchange, bulk_entry);
 	exchange->is_bulk = false;
@@ -147,9 +152,10 @@ http_exchange_release(struct http_exchange *exchange)
 	server->n_calls--;
 }
 
-/* The library does not watch a suspended connection. A client that has closed
- * only its sending side looks the same as one that has left, so the first probe
- * waits until most calls are answered. */
+/* The library does not watch a suspended connection, so this function polls the socket itself. A
+ * client that has closed only its sending side, and still waits for the answer, looks the same as
+ * one that has left. The first poll is therefore delayed by PROBE_MS, by which time most calls are
+ * answered. */
 bool
 http_client_has_left(struct http_exchange *exchange)
 {
@@ -384,7 +390,8 @@ has_member(const char *known, const char *name)
 	    (value_type_find(name) != NULL && http_list_has(known, "x-"));
 }
 
-/* Append an unknown member to `list`, with a hint if the intended form is evident. */
+/* Append the name of an unknown member to the error text `list`, with a hint if it is evident what
+ * the client meant. */
 static void
 note_unknown(struct reason *list, const char *name, const json_t *value, const char *known)
 {
@@ -436,8 +443,9 @@ http_check_members(struct http_call *call, json_t *object, const char *field, co
 		unknown.text, http_expand_members(&call->arena, expected));
 }
 
-/* @param type a letter of json_unpack.
- * @return the expected type in words; NULL if the value has that type. */
+/* Check a value against a type letter of json_unpack.
+ * @return NULL if the value has that type, or else a description of the type, such as "a
+ * string". */
 static const char *
 expected_type(char type, const json_t *value)
 {
@@ -572,12 +580,13 @@ http_respond(
 	if (exchange->is_https) /* RFC 6797; one year */
 		add_header(call, "Strict-Transport-Security", "max-age=31536000");
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
-	/* A secondary sends no E164-Slot, because its slots only count its zone transfers. */
+	/* E164-Slot tells the client which position in the cluster's log the answer reflects. A
+	 * secondary omits it, because its slot numbers only count its own zone transfers. */
 	if (call->slot > 0 && !http_is_secondary(call))
 		add_header(call, "E164-Slot", slot);
-	/* Many clients send their key only after a Basic challenge. But a
-	 * browser would open its password dialog, and a client whose route has
-	 * run would repeat a wrong PIN. */
+	/* Many clients send their key only after a Basic challenge, so offer one, with two
+	 * exceptions. A browser would open its password dialog. And a 401 from the route itself can
+	 * mean a wrong PIN, which the client would then send again. */
 	if (status == 401 && !exchange->is_browser && !exchange->has_run)
 		add_header(call, "WWW-Authenticate", "Basic realm=\"e164d\"");
 	if (status == 401)
@@ -755,7 +764,7 @@ http_status_of(enum error_code error_code)
 	case ERROR_CODE_BUSY:
 		return 429;
 	case ERROR_CODE_NOT_DECIDED:
-	case ERROR_CODE_BAD_TIME: /* by this registrar's clock */
+	case ERROR_CODE_BAD_TIME: /* this registrar's clock, not the client's, set the time */
 		return 503;
 	default:
 		return 409;

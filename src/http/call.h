@@ -1,14 +1,21 @@
 /*
- * What a route works with. A call is one HTTP request with its answer. The core
- * has checked the caller's right, the names of the parameters and the members
- * of the body before the route runs. The route then does exactly one of these:
+ * The interface between the HTTP core (this folder) and the routes, which are the API's handlers. A
+ * call is one HTTP request with its answer. Before a route runs, the core has checked the caller's
+ * right, the names of the parameters and the members of the body. The route then does exactly one
+ * of these:
  *
  *  - it sets the answer (http_reply*, http_refuse, http_fail);
  *  - it begins a stream (http_stream_begin), which ends when it returns;
  *  - it passes the call on (http_change_submit, http_continue, http_wait).
  *
- * A call belongs to one thread at a time; enum http_mode says which. Functions
- * that return false "if the call is refused" have set the answer.
+ * A call belongs to one thread at a time; enum http_mode says which. Where a comment says "the call
+ * is refused", the function has already set an error as the answer, and the route should return.
+ *
+ * To change the registry, a route builds a request with the sections of a DNS UPDATE, and submits
+ * it to the engine, which replicates it. A slot is a position in the replicated log. An action is
+ * the group of requests that one call submits; it has one id, by which it can be undone. A version
+ * is a read-only snapshot of the zone in memory. An account is the party, such as a carrier, whose
+ * limits a call counts against.
  */
 #ifndef HTTP_CALL_H
 #define HTTP_CALL_H
@@ -26,16 +33,16 @@
 
 enum {
 	HTTP_TTL_S = 300,         /* the TTL of the records that a change adds */
-	HTTP_PATH_ARGS_MAX = 2,   /* {names} in a path */
-	HTTP_BULK_MAX = 64 << 20, /* bytes of a carrier's upload */
+	HTTP_PATH_ARGS_MAX = 2,   /* placeholders, such as {number}, in a route's path */
+	HTTP_BULK_MAX = 64 << 20, /* the largest file that a carrier may upload, in bytes */
 };
 
 /* What a caller has proved about itself. A caller may have several of these grants. */
 enum http_grant {
 	GRANT_NOTHING = 1 << 0,  /* every caller has it */
-	GRANT_QUERY = 1 << 1,    /* a key, or an address in allow-query */
+	GRANT_QUERY = 1 << 1,    /* the caller has a key, or allow-query admits its address */
 	GRANT_LOOPBACK = 1 << 2, /* the client is on loopback, and uses no proxy */
-	GRANT_PIN = 1 << 3,      /* a subscriber's PIN; valid only for that number */
+	GRANT_PIN = 1 << 3,      /* a subscriber has signed in with the PIN of one number */
 	GRANT_KEY = 1 << 4,
 	/* Every key but a transfer key has GRANT_READ, and as many of the next three grants as its
 	 * `scope` allows. The keys of the authority and of readers also have GRANT_READER.
@@ -66,16 +73,17 @@ enum http_right {
 	HTTP_MONITOR = GRANT_READER | GRANT_LOOPBACK,
 	HTTP_READER = GRANT_READER,
 	HTTP_AUTHORITY = GRANT_AUTHORITY,
-	HTTP_OPERATOR = 0, /* only on the Unix socket */
+	HTTP_OPERATOR = 0, /* only the operator, who uses the Unix socket */
 };
 
-/* A route with one of these begins with an empty call->change. */
+/* If a route's right includes one of these grants, the core creates an empty call->change before
+ * the route runs. */
 enum { GRANTS_TO_WRITE = GRANT_CHANGE | GRANT_PORT | GRANT_ALL };
 
-/* Where a route runs. Each mode but the first has its own work queue, whose time is shared among
- * the accounts. */
+/* On which thread a route runs. Every mode except HTTP_INLINE has its own work queue, whose time is
+ * shared among the accounts. */
 enum http_mode {
-	HTTP_INLINE, /* on the server's one thread: only constant work */
+	HTTP_INLINE, /* on the HTTP thread, so the route may do only constant work */
 	HTTP_READ,   /* the route may read the disk, but must not wait for anybody */
 	HTTP_CHANGE, /* like HTTP_READ, but never queued behind a read */
 	HTTP_LONG,   /* the route may block, and may stream its answer */
@@ -102,7 +110,7 @@ enum http_caller {
 struct http_call;
 typedef void http_route_fn(struct http_call *call);
 
-/* A row of api/routes.def. */
+/* A row of api/routes.def, which explains the members. */
 struct http_route {
 	const char *method;
 	const char *path;
@@ -114,7 +122,7 @@ struct http_route {
 	http_route_fn *run;
 };
 
-/* One section of the request that a call builds. */
+/* The prerequisite section or the update section of the request that a call builds. */
 struct http_records {
 	struct request_rr *rrs;
 	size_t n;
@@ -124,52 +132,63 @@ struct http_records {
 struct http_change {
 	struct submission submission;
 	struct update_reading reading;
-	struct http_records sections[2]; /* by enum request_section */
-	bool is_by_link;                 /* a cancel link authorizes it, not the caller */
+	struct http_records sections[2]; /* indexed by enum request_section */
+	/* The request is authorized by the link with which a subscriber can cancel a port order,
+	 * and not by the caller's credentials. */
+	bool is_by_link;
 	bool is_sign_out;
 	/* The result, once the request is decided or refused: */
 	struct update_answer answer;
-	/* Private: */
-	size_t len; /* bytes of names and data */
+	/* The remaining members are private to the HTTP core. */
+	size_t len; /* total bytes of the records' owner names and rdata */
 	bool is_too_large;
-	bool is_barrier;   /* see http_barrier */
-	bool is_submitted; /* the engine has returned the request; not yet counted */
+	bool is_barrier; /* this is the empty request of http_barrier (internal.h) */
+	/* The engine has returned the request, but http_change_collect has not yet processed the
+	 * result. */
+	bool is_submitted;
 	http_route_fn *then;
 	json_t *result;
 };
 
 struct http_call {
 	struct serving *serving;
-	struct service *service; /* as in struct http_env */
+	struct service *service; /* access to the engine and the store; NULL on a secondary */
 	struct arena arena;      /* freed with the call */
 	enum http_caller caller;
-	/* The operator has ROLE_AUTHORITY; callers without a key ROLE_NONE. */
+	/* Who the caller is. The operator has ROLE_AUTHORITY, and other callers without a key have
+	 * ROLE_NONE. */
 	struct actor actor;
-	uint64_t account; /* charged for the call (model/account.h) */
+	uint64_t account; /* the account that is charged for the call (model/account.h) */
 	bool only_reads;
-	bool is_session;      /* a token or single sign-on stands in for the secret */
-	unsigned grants;      /* of enum http_grant */
-	struct tn subscriber; /* the number of CALLER_SUBSCRIBER */
+	/* The caller was identified by a sign-in token or by a trusted proxy's single sign-on, and
+	 * not by a key's secret. */
+	bool is_session;
+	unsigned grants;      /* a mask of enum http_grant */
+	struct tn subscriber; /* the caller's telephone number, if it is CALLER_SUBSCRIBER */
 	/* The client's address. Behind a trusted proxy, this is the address of the proxy's
 	 * client. */
 	struct net_address client;
-	const char *proxy_user; /* whom a trusted proxy has signed in, or NULL */
+	const char *proxy_user; /* the user whom a trusted proxy has signed in, or NULL */
 	/* The call came over the Unix socket, or from loopback without a proxy. */
 	bool is_local;
 	bool is_private; /* nobody can read the call in transit */
 
-	const char *args[HTTP_PATH_ARGS_MAX]; /* what the {names} stand for */
+	const char *args[HTTP_PATH_ARGS_MAX]; /* the values of the path's placeholders, in order */
 	struct subject subject;               /* the parsed {number} of the path */
 	struct dial_plan dial_plan;           /* see http_dial_plan */
 	bool is_dry_run;
-	json_t *body;                   /* an object, if the route takes JSON */
-	FILE *upload;                   /* rewound; set if the route takes a file */
-	struct http_change *change;     /* see GRANTS_TO_WRITE; may be NULL */
-	uint64_t slot;                  /* for E164-Slot; 0: not known */
-	json_t *warnings;               /* see http_warn; may be NULL */
+	/* The request's body: `body` is a JSON object if the route takes JSON, and `upload` is a
+	 * file, positioned at its start, if the route takes a file. */
+	json_t *body;
+	FILE *upload;
+	struct http_change *change; /* the request being built (http_change_create), or NULL */
+	/* The slot that the answer reflects, or 0 if it is not known. It is sent in the header
+	 * field E164-Slot. */
+	uint64_t slot;
+	json_t *warnings;               /* the array that http_warn fills, or NULL */
 	bool is_wait_over;              /* http_wait has timed out */
 	void *state;                    /* the route's own data, in the arena */
-	struct http_exchange *exchange; /* private */
+	struct http_exchange *exchange; /* private to the HTTP core */
 };
 
 /* --- the request (call.c) */
@@ -182,11 +201,12 @@ const char *http_header(const struct http_call *call, const char *name);
 const char *http_parameter(const struct http_call *call, const char *name);
 
 /*
- * Read an optional query parameter. `flag` reads true or false, and `integer` a number from min to
- * max. `since` and `until` read a time or date of RFC 3339, as milliseconds since 1970. `word`
- * gives the index of the value in a space-separated list. `prefix` reads the prefix of a number.
+ * Read an optional query parameter. The functions differ in what they accept. _flag takes true or
+ * false, and _integer a number from min to max. _since and _until take a time or date of RFC 3339,
+ * and give milliseconds since 1970. _word takes one of the space-separated `words`, and gives its
+ * index. _prefix takes the first digits of a telephone number.
  * @param out unchanged if the parameter is absent.
- * @return false: the call is refused.
+ * @return false if the call is refused.
  */
 bool http_parameter_flag(struct http_call *call, const char *name, bool *out);
 bool http_parameter_integer(
@@ -197,22 +217,25 @@ bool http_parameter_word(
     struct http_call *call, const char *name, unsigned *out, const char *words);
 bool http_parameter_prefix(struct http_call *call, const char *name, struct tn *out);
 
-/* Read `limit`: 1 to 1000, 100 by default. @return false: it is refused. */
+/* Read the query parameter `limit`, which is from 1 to 1000, and 100 by default.
+ * @return false if the call is refused. */
 bool http_parameter_limit(struct http_call *call, size_t *out);
 
 /*
  * Check that a value is an object with only known members.
  * @param field the object's JSON pointer.
- * @param known names, separated by spaces; "x-" stands for all values of a number (csv/values.h).
- * @return false: the call is refused.
+ * @param known the allowed names, separated by spaces. The entry "x-" allows the name of any value
+ * that a client may set on a number (csv/values.h).
+ * @return false if the call is refused.
  */
 bool http_check_members(
     struct http_call *call, json_t *object, const char *field, const char *known);
 
 /*
- * Spell out a list of members: replace "x-" with all values that model/attribute.def
- * lets clients set. Any thread may call it.
- * @param known as for http_check_members. @return `known` itself, or a copy in the arena.
+ * Expand a list of allowed members: replace the entry "x-" with the names of all values that
+ * model/attribute.def lets clients set. Any thread may call this.
+ * @param known as for http_check_members.
+ * @return `known` itself if it has no "x-", or else a copy in the arena.
  */
 const char *http_expand_members(struct arena *arena, const char *known);
 
@@ -223,20 +246,23 @@ const char *http_expand_members(struct arena *arena, const char *known);
 	"/v1/carriers, /v1/pools, /v1/keys, /v1/login, /v1/status, /healthz; POST /v1/numbers, "   \
 	"/v1/numbers/release, /v1/ports, /v1/imports, /v1/undo; /v1/openapi.json lists all"
 
-/* Whether a list of words, which are separated by spaces, has this one. */
+/* Whether a space-separated list contains a word. */
 bool http_list_has(const char *list, const char *word);
 
-/* List the read-only members of the call's body (api/routes.def), or "". */
+/* Return the members that the route's body may have but that are read-only (api/routes.def),
+ * separated by spaces, or "" if there are none. */
 const char *http_read_only_members(const struct http_call *call);
 
 /* Read the body with json_unpack.
- * @param format of one flat object, with commas between members of the types s, I, b and o.
- * @return false: the call is refused. */
+ * @param format describes one flat object, such as "{ss,s?I}". The members must be separated by
+ * commas, and have the types s, I, b or o.
+ * @return false if the call is refused. */
 bool http_unpack(struct http_call *call, const char *format, ...);
 
-/* Get the published version and set call->slot. Call http_version_release before the route returns
- * or waits, even if the result is NULL. Do not acquire a second version before that.
- * @return NULL if there is no current zone: use http_refuse_no_zone. */
+/* Get the current version of the zone, and set call->slot to its slot. Call http_version_release
+ * before the route returns or waits, even if the result is NULL. Do not acquire a second version
+ * before that.
+ * @return NULL if there is no current zone; answer with http_refuse_no_zone then. */
 const struct image_version *http_version_acquire(struct http_call *call);
 void http_version_release(struct http_call *call);
 
@@ -246,35 +272,39 @@ bool http_is_registry_open(const struct http_call *call);
 
 /* Refuse a subscriber who names anything but the subscriber's own number (auth.c). Call this before
  * reading any data of the range.
- * @return false: the call is refused. */
+ * @return false if the call is refused. */
 bool http_authorize_range(struct http_call *call, struct range range);
 
 /* --- numbers (numbers.c) */
 
-/* The registry's country: the stored one, or else that of its zone; empty if it has neither. */
+/* Return the country that is stored for the registry, or else the country that the digits in the
+ * zone's apex imply. The result is empty if there is neither. */
 struct country registry_country(const struct image_version *version, const struct dname *apex);
 
 /* Get registry_country for the current zone.
  * @return false, with *out empty, if there is no current zone. */
 bool http_registry_country(struct http_call *call, struct country *out);
 
-/* Get the call's dial plan, with the country of ?country= or else the registry's.
- * @return NULL: the call is refused. */
+/* Get the call's dial plan, which says how to read national numbers. It has the country of the
+ * parameter `country`, or else the registry's country.
+ * @return NULL if the call is refused. */
 const struct dial_plan *http_dial_plan(struct http_call *call);
 
-/* Count the registry's carriers, up to 2. @param sole out: the OCN of the only one, or "". */
+/* Count the registry's carriers, but stop at 2.
+ * @param sole out: the carrier's OCN if there is exactly one carrier, or else "". */
 unsigned http_count_carriers(struct http_call *call, char sole[OCN_TEXT]);
 
-/* The carrier for a call that names none: the caller's own, or else the registry's only one.
- * @return in the call's arena; "" if there is neither. */
+/* Choose the carrier for a call that names none. That is the caller's own carrier or, if the caller
+ * is the authority or a reader, the registry's only carrier.
+ * @return an OCN that lives as long as the call, or "" if there is no such carrier. */
 const char *http_default_carrier(struct http_call *call);
 
 /*
  * Parse a number, block or range as a client spells it. http_read_subject, below, accepts only one
  * number or block and stores it in call->subject; http_read_prefix parses a prefix. In HTTP_INLINE,
- * only http_read_prefix may be called while a version is acquired.
+ * release any version before you call http_read_range or http_read_subject.
  * @param field as in http_refuse.
- * @return false: the call is refused.
+ * @return false if the call is refused.
  */
 bool http_read_range(
     struct http_call *call, const char *text, const char *field, struct range *out);
@@ -285,12 +315,13 @@ void http_suggest_range(json_t *object, struct blob text, const struct dial_plan
 bool http_read_subject(struct http_call *call, const char *text, const char *field);
 bool http_read_prefix(struct http_call *call, const char *text, const char *field, struct tn *out);
 
-/* Get the lengths of numbers from the innermost pool around a prefix that sets them. If no pool
- * does, max is 0. */
+/* Find out how many digits the numbers with a prefix may have. The answer comes from the innermost
+ * pool that contains the prefix and sets a length. If there is no such pool, `max` is 0. */
 struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
 
-/* Find the state of a number or block now, in the call's arena. No version may
- * be acquired. @return false: the call is refused. */
+/* Find the current state of a number or block. The result is allocated in the call's arena. Release
+ * any version before you call this.
+ * @return false if the call is refused. */
 bool http_find_state(struct http_call *call, struct subject subject, struct number_state *out);
 
 /* If *range is a block whose numbers all have the same length, replace it with the range of those
@@ -298,15 +329,17 @@ bool http_find_state(struct http_call *call, struct subject subject, struct numb
  * @return as http_find_state. */
 bool http_block_to_range(struct http_call *call, struct range *range);
 
-/* Make a JSON string of a number or block, grouped for reading. */
+/* Make a JSON string of a number or block, with its digits grouped as in "+44 20 7946 0123". */
 json_t *http_formatted(struct subject subject);
 
-/* Make an object with the arrays `numbers` and `formatted`. */
+/* Make a JSON object that lists the subjects twice: plainly in the array `numbers`, and with
+ * grouped digits in the array `formatted`. */
 json_t *http_describe_numbers(const struct subject *subjects, size_t n);
 
 /* --- the answer (call.c) */
 
-/* Make a JSON string of bytes that need not be UTF-8. Never NULL. */
+/* Make a JSON string of any bytes. If they are not valid UTF-8, each byte outside ASCII becomes
+ * '?'. The result is never NULL. */
 json_t *http_string(const void *bytes, size_t len);
 
 /* Make a JSON string of a time, in RFC 3339. Never NULL. */
@@ -315,7 +348,8 @@ json_t *http_time(uint64_t time_ms);
 /* Make a JSON string of a domain name, without the final dot. Never NULL. */
 json_t *http_dname(const struct dname *name);
 
-/* Set the answer. @param body is consumed; NULL: there is none. */
+/* Set the answer.
+ * @param body is consumed. Pass NULL for an answer without a body. */
 void http_reply(struct http_call *call, unsigned status, json_t *body);
 
 /* Set the answer to a copy of some bytes. @param type their media type. */
@@ -324,11 +358,11 @@ void http_reply_bytes(struct http_call *call, unsigned status, const char *type,
 /* Answer 200 with bytes that live as long as the program. */
 void http_reply_constant(struct http_call *call, const char *type, struct blob body);
 
-/* Add a header field to the answer, or replace it. The answer must be set. */
+/* Add a header field to the answer, or replace it. Set the answer first. */
 void http_reply_header(struct http_call *call, const char *name, const char *value);
 
 /*
- * Set the answer to a problem (RFC 9457).
+ * Set the answer to an error, in the form of a "problem" object (RFC 9457).
  * @param field a JSON pointer into the request, or NULL.
  * @return false, for the caller to pass on.
  */
@@ -340,7 +374,8 @@ bool http_refuse(struct http_call *call, unsigned status, enum error_code error_
 bool http_refuse_parameter(struct http_call *call, const char *name, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Make an object with `detail` and, unless it is NULL, `field`, for http_refuse_with. */
+/* Make a problem object for http_refuse_with. The formatted text becomes its member `detail`. It
+ * also gets the member `field`, unless that argument is NULL. */
 json_t *http_problem(const char *field, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
@@ -349,22 +384,25 @@ json_t *http_problem(const char *field, const char *format, ...)
  * @return `problem`. */
 json_t *http_advise(json_t *problem, enum advice advice);
 
-/* The same as http_refuse, from an object with `detail` and other members; it is consumed. */
+/* Like http_refuse, but take a JSON object that has `detail` and any other members of the problem.
+ * The object is consumed. */
 bool http_refuse_with(
     struct http_call *call, unsigned status, enum error_code error_code, json_t *problem);
 
-/* Refuse with the problem that fits a status. @param reason may be empty or
- * NULL. @return false. */
+/* Refuse the call with the HTTP status and error code that correspond to an internal status.
+ * @param reason the text to show. If it is empty or NULL, a standard text is used.
+ * @return false. */
 bool http_fail(struct http_call *call, enum status status, const struct reason *reason);
 
 /* Refuse with 503, because this server has no current zone (DNS queries get SERVFAIL then).
  * @return false. */
 bool http_refuse_no_zone(struct http_call *call);
 
-/* The HTTP status of a refusal by the rules. */
+/* Return the HTTP status for an error code with which the registry has refused a request. */
 unsigned http_status_of(enum error_code error_code);
 
-/* Log that a call with a key is refused, as for an UPDATE. */
+/* Log the refusal of a call in the same way as that of a DNS UPDATE. The operator's calls are not
+ * logged. */
 void http_log_refusal(struct http_call *call, enum error_code error_code, const char *text);
 
 /* Whether e164d is a secondary, which knows no keys and changes nothing. */
@@ -373,26 +411,29 @@ bool http_is_secondary(const struct http_call *call);
 /* Whether e164d is stopping. */
 bool http_is_stopping(const struct http_call *call);
 
-/* Whether long work should end: e164d stops, the caller's key or session has
- * ended, or the client of a read or stream has gone. */
+/* Whether a route should abandon long work. That is so if e164d is stopping, if the caller's key or
+ * session is no longer valid, or if the client of a read or stream has disconnected. */
 bool http_is_canceled(const struct http_call *call);
 
 /* --- long answers (bulk.c) */
 
-/* Claim the account's right to a bulk call, one that reads or writes an unbounded amount of data.
- * Only the authority may have several in progress at once.
- * @return false: the call is refused. */
+/* Register the call as a bulk call, which reads or writes an unbounded amount of data. An account
+ * may have only one bulk call in progress, and a second one is refused. The authority has no such
+ * limit.
+ * @return false if the call is refused. */
 bool http_bulk_claim(struct http_call *call);
 
-/* Open an unnamed file in the state directory; the caller closes it. This
- * includes http_bulk_claim. @return NULL: the call is refused. */
+/* Open an unnamed temporary file in the state directory; the caller closes it. This function first
+ * calls http_bulk_claim.
+ * @return NULL if the call is refused. */
 FILE *http_temporary_open(struct http_call *call);
 
 /* Answer 200 now, and send the body as it is written. Only in HTTP_LONG. */
 void http_stream_begin(struct http_call *call, const char *type);
 
-/* Send bytes, or a line of JSON, which is consumed. They block while the client
- * reads slowly. @return false: the client has gone or is cut off. */
+/* Send part of a stream: bytes, or a JSON value as one line. `line` is consumed. Both functions
+ * block while the client reads slowly.
+ * @return false if the client has disconnected or the stream has been aborted. */
 bool http_stream_write(struct http_call *call, const void *bytes, size_t len);
 bool http_stream_json(struct http_call *call, json_t *line);
 
@@ -402,13 +443,15 @@ void http_stream_abort(struct http_call *call);
 /* --- whole lists (list.c) */
 
 /*
- * Open a file whose content becomes the answer. This includes http_bulk_claim. In HTTP_LONG, each
- * write and poll may begin a stream and wait for the client, so the route must hold no lock then.
- * The route may hold a version. In HTTP_READ, the whole list stays in memory, so use that mode only
- * for tables that only the authority fills. The route must have the parameter `end`, which asks for
- * an end line.
- * @param type a literal.
- * @return NULL: the call is refused.
+ * Answer with a whole list, as opposed to one page of it: open a file to which the route writes the
+ * rows. This function first calls http_bulk_claim. The route must accept the parameter `end`, with
+ * which a client asks for an end line that shows the list to be complete.
+ *
+ * In HTTP_LONG, any write or http_list_poll may begin a stream and wait for the client. So the
+ * route must hold no lock then, though it may hold a version. In HTTP_READ, the whole list stays in
+ * memory, so use that mode only for tables that only the authority fills.
+ * @param type the media type, as a string literal.
+ * @return NULL if the call is refused.
  */
 FILE *http_list_open(struct http_call *call, const char *type);
 
@@ -417,22 +460,25 @@ FILE *http_list_open(struct http_call *call, const char *type);
  * @return OK; after any other status, stop and close the list. */
 enum status http_list_poll(struct http_call *call);
 
-/* Close the file, and complete the answer. Unless the status and all polls were
- * OK, this cuts off the stream or refuses as http_fail does. */
+/* Close the file of http_list_open, and complete the answer. If `status` or an earlier
+ * http_list_poll reports an error, the stream is aborted or, if none has begun, the call is refused
+ * as by http_fail. */
 void http_list_close(struct http_call *call, enum status status, const struct reason *reason);
 
-/* Set how many records the open list leaves out, and how many of its rows rely on defaults or
- * entries that it lacks, for its end line. */
+/* Set the two counts in the end line of a CSV list, "#end skipped=N defaults=M".
+ * @param n_records the records that were left out because no column can show them.
+ * @param n_defaults the rows that get their route or routing number from a carrier's default or
+ * routing table entry that is not in the list. */
 void http_list_set_skipped(struct http_call *call, uint64_t n_records, uint64_t n_defaults);
 
 /* --- passing a call on (resume.c) */
 
-/* Continue in a function, in any mode, after the route has returned. */
+/* Arrange for `next` to run in the given mode, after the current function has returned. */
 void http_continue(struct http_call *call, enum http_mode mode, http_route_fn *next);
 
 /*
- * Run the current function again, in the same mode, once this registrar has published `slot`. A
- * waiting call occupies no thread.
+ * Run the current function again, in the same mode, once this registrar serves the changes up to
+ * `slot`. A waiting call occupies no thread.
  * @param timeout_ms counts from the call's first wait. When it expires, or e164d stops, the
  * function runs with call->is_wait_over set.
  */
@@ -440,8 +486,8 @@ void http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms);
 
 /* --- changes (submit.c) */
 
-/* Give a call an empty change, in place of an earlier one. In a dry run it has
- * the prerequisite "_dryrun". */
+/* Start a new, empty request in call->change, and discard any earlier one. In a dry run, the
+ * request gets the prerequisite "_dryrun". */
 void http_change_create(struct http_call *call);
 
 /* Add a copy of a record to a section of the call's request. */
@@ -455,39 +501,41 @@ void http_change_add_txt(struct http_call *call, enum request_section section, s
 /* Add the prerequisite "_dryrun" or "_force". */
 void http_change_add_flag(struct http_call *call, const char *label);
 
-/* Submit the request as the caller's, and answer when it is decided. Any mode.
- * @param result the answer if it is accepted; it is consumed. */
+/* Submit call->change on behalf of the caller, and answer when it has been accepted or refused.
+ * This works in any mode.
+ * @param result the body of the answer if the request is accepted; it is consumed. */
 void http_change_submit(struct http_call *call, json_t *result);
 
-/* Submit the request, and continue in `then`, in the same mode, with
- * call->change->answer. `then` may submit another change. */
+/* Submit call->change. Once it has been accepted or refused, `then` runs in the current mode, and
+ * finds the result in call->change->answer. `then` may submit another change. */
 void http_change_submit_then(struct http_call *call, http_route_fn *then);
 
 /* Submit the request and wait for call->change->answer. Only in HTTP_LONG.
  * @return whether it was accepted. The call's answer is not set. */
 bool http_change_decide(struct http_call *call);
 
-/* Answer with the refusal in call->change->answer, or else with status and
- * result, which is consumed. */
+/* Answer a call whose request has been decided. If call->change->answer is a refusal, send that.
+ * Otherwise send `status` and `result`. In both cases `result` is consumed. */
 void http_change_reply(struct http_call *call, unsigned status, json_t *result);
 
-/* Add a warning of the route's own to the answer of http_change_reply. It
- * replaces those of the rules that have its code. */
+/* Add a warning to the answer that http_change_reply will send. If validating the request has
+ * produced warnings with the same code, this one replaces them. */
 void http_warn(struct http_call *call, const struct warning *warning);
 
-/* Make a request the caller's: set its channel, actor, id, action and time. For
- * routes that submit to the engine themselves, after http_action_begin. */
+/* Mark a request as coming from the caller: set its channel, actor, id, action and time. This is
+ * for routes that submit requests to the engine themselves. Call http_action_begin first. */
 void http_request_init(struct http_call *call, struct request *request);
 
-/* Count the result of such a request in the metrics. */
+/* Count in the metrics the result of a request that the route has submitted to the engine
+ * itself. */
 void http_count_result(struct http_call *call, const struct submission *submission);
 
 /*
- * Submit a request for the registry's own records, and wait. It has the rights
- * of the control socket, so only routes of the authority or the operator may
- * call this. Only in HTTP_LONG.
- * @param submission from submission_create; stays the caller's.
- * @return false: the call is refused.
+ * Submit a request that changes the registry's internal records, such as its members or DNSSEC
+ * keys, and wait for the result. The request has the same rights as one from the control socket, so
+ * only routes of the authority or the operator may call this. Only in HTTP_LONG.
+ * @param submission from submission_create; the route still owns it afterwards.
+ * @return false if the call is refused.
  */
 bool http_decide(struct http_call *call, struct submission *submission);
 
@@ -496,24 +544,25 @@ bool http_decide(struct http_call *call, struct submission *submission);
 bool http_await(struct http_call *call, struct submission *submission);
 
 /*
- * Begin an action of several requests; call this before the first. A repeat
- * with the same Idempotency-Key gets the same action id and does the work
- * again, so the route must skip what is already done. Only in HTTP_LONG.
- * @return false: the call is refused.
+ * Call this before the first request if the call will submit several. A client that repeats the
+ * call with the same Idempotency-Key gets the same action id. The route then runs again, so it must
+ * skip what is already done. Only in HTTP_LONG.
+ * @return false if the call is refused.
  */
 bool http_action_begin(struct http_call *call);
 
 /*
  * --- repeats (idempotency.c)
  *
- * If a call has an Idempotency-Key, a request may turn out to be a repeat. Its
- * answer, and the slot and id in its submission, are then the original's. So
- * are the results of these functions, but only from then on: build the answer
- * after the decision.
+ * If a call has an Idempotency-Key, the engine may find that its request repeats an earlier one.
+ * The request's answer, and the slot and id in its submission, are then those of the original. From
+ * that moment, the functions below also return what they returned for the original call. So call
+ * them for the answer only after the request has been decided.
  */
 
-/* Get the bytes of a secret that the registrar chooses for this call.
- * @param label tells the secrets of one call apart. @param len at most 64. */
+/* Generate the bytes of a secret that the registrar chooses for this call, such as a port code.
+ * @param label distinguishes the secrets of one call. The same label gives the same bytes.
+ * @param len at most 64. */
 void http_derive(struct http_call *call, const char *label, void *out, size_t len);
 
 /* Get the action id of the call's requests. http_action_id gives it as a JSON string, or NULL in a

@@ -10,11 +10,11 @@
 #include <strings.h>
 
 struct forwarding {
-	const struct network_acl *trusted; /* NULL if the peer is no trusted proxy */
+	const struct network_acl *trusted; /* the trusted proxies; NULL if the peer is not one */
 	struct net_address client;
 	bool has_client;
 	bool is_malformed;
-	bool is_present; /* the request has passed some proxy */
+	bool is_present; /* a header field shows that the request came through a proxy */
 	bool is_clear;   /* the request reached the proxy without TLS */
 	bool has_scheme;
 };
@@ -86,8 +86,8 @@ read_field(void *arg, enum MHD_ValueKind kind, const char *name, const char *val
 	return MHD_YES;
 }
 
-/* Whether Host is "localhost" or an address. Any other name may be that of a
- * web page, which has made it resolve to loopback (DNS rebinding). */
+/* Whether Host is "localhost" or an IP address. Any other name may belong to a hostile web site
+ * that has made its name resolve to loopback (DNS rebinding). */
 static bool
 has_literal_host(const struct http_call *call)
 {
@@ -128,8 +128,9 @@ http_identify_client(struct http_call *call)
 	const bool is_loopback = net_address_is_loopback(&call->client);
 	call->is_local = is_loopback && !forwarding.is_present && has_literal_host(call);
 	call->is_private = !forwarding.is_clear || (is_loopback && forwarding.has_client);
-	/* Without privacy, allow only a call that can carry no secret. A PIN can only be in a
-	 * body. */
+	/* If the request reached the proxy in clear text, allow it only if it cannot contain a
+	 * secret: it has no credentials, and its route takes no body, which is the only place for a
+	 * PIN. */
 	return call->is_private ||
 	    (exchange->route->body == NULL && call->proxy_user == NULL &&
 		http_header(call, "Authorization") == NULL && http_cookie(call).len == 0) ||

@@ -1,12 +1,14 @@
 /*
- * Bounds the connections of the HTTP API. The library would keep any client
- * that sends a byte now and then. Here a new connection evicts an old one
- * (net/unauth.h), unless that has a call with a key in progress.
+ * Bounds the connections of the HTTP API. libmicrohttpd ("the library") would keep any client that
+ * sends a byte now and then. So when there are too many connections, a new one evicts an old one
+ * (net/unauth.h). A connection cannot be evicted while it carries a call (an HTTP request) that is
+ * authenticated by a key.
  *
- * Calls that have a key or wait count against a quota of their account. It
- * counts calls and not connections, because one connection from a proxy carries
- * the calls of many carriers. Keys, subscribers and unauthenticated clients
- * each divide a capacity of their own, so no kind can crowd out another.
+ * A call that has a key, or whose connection is suspended while it waits, counts against the quota
+ * of its account (its carrier, subscriber or network). The quota counts calls and not connections,
+ * because one connection from a proxy carries the calls of many carriers. Callers with keys,
+ * subscribers and unauthenticated clients have separate capacities, so no kind can crowd out
+ * another.
  */
 #include "http/internal.h"
 
@@ -20,7 +22,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SUBSCRIBER_CALLS_MAX = 12 }; /* in progress; a browser makes fewer */
+/* The calls that a subscriber may have in progress from one network. A browser makes fewer. */
+enum { SUBSCRIBER_CALLS_MAX = 12 };
 
 static void
 leave(struct http_server *server, struct http_connection *connection)
@@ -39,7 +42,7 @@ enter(struct http_server *server, struct http_connection *connection, enum unaut
 		struct http_connection *old = victim->owner;
 		leave(server, old);
 		old->is_evicted = true;
-		(void)shutdown(old->fd, SHUT_RDWR); /* the library closes it */
+		(void)shutdown(old->fd, SHUT_RDWR); /* the library then closes the socket */
 	}
 	unauth_table_enter(&server->evictable, &connection->unauth, class_);
 	connection->is_evictable = true;
@@ -58,7 +61,8 @@ connection_create(struct MHD_Connection *mhd)
 	memcpy(&client->storage, info->client_addr, client->len);
 	info = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD);
 	connection->fd = info->connect_fd;
-	/* the relay passes what it has decrypted through a socket pair */
+	/* A Unix socket means that the client uses TLS: the relay (net/relay.h) decrypts the
+	 * traffic, and passes it on through a socket pair. */
 	struct net_address own = { .len = sizeof own.storage };
 	connection->is_tls =
 	    getsockname(connection->fd, (struct sockaddr *)&own.storage, &own.len) == 0 &&
@@ -110,9 +114,9 @@ charge_add(struct http_charge *charge, uint64_t account)
 	return true;
 }
 
-/* Charge a subscriber's call. One client can have many numbers, so its network is charged too. A
- * number has a separate limit in each network; otherwise the thief of a PIN could lock its owner
- * out. */
+/* Count a subscriber's call against two quotas. One is that of the client's network, because a
+ * client can sign in for many telephone numbers. The other is that of the telephone number within
+ * this network. If it covered all networks, the thief of a PIN could lock the subscriber out. */
 static bool
 charge_subscriber(struct http_charge *charge, const struct http_call *call)
 {
@@ -123,9 +127,9 @@ charge_subscriber(struct http_charge *charge, const struct http_call *call)
 	    charge_add(charge, own) && charge_add(charge, network);
 }
 
-/* Count a call against its account. If the call waited before its caller was identified, its
- * network was charged, and now gets a refund.
- * @return false: the quota is used up. */
+/* Count a call against its account. If the call had to wait before its caller was identified, it
+ * was counted against the client's network, and that charge is released first.
+ * @return false if the quota is used up. */
 static bool
 charge_call(struct http_exchange *exchange)
 {
@@ -217,6 +221,7 @@ void
 http_connection_resume(struct http_server *server, struct MHD_Connection *mhd)
 {
 	MHD_resume_connection(mhd);
-	/* a running MHD_run may swallow the library's own signal */
+	/* Wake the HTTP thread ourselves, because an MHD_run that is in progress may swallow the
+	 * library's own wake-up signal. */
 	wakeup_signal(server->wakeup);
 }

@@ -1,5 +1,6 @@
 /*
- * Makes the Unix socket of the operator, and tells which user a client runs as.
+ * Creates the Unix socket through which the operator calls the API, and finds out which user a
+ * client runs as.
  */
 #include "http/internal.h"
 
@@ -87,7 +88,7 @@ control_socket_open(int *out, const char *path, struct reason *reason)
 		reason_set(reason, "cannot make a socket: %s", strerror(errno));
 		return ERR_IO;
 	}
-	/* fchmod comes before bind, so that no other user can ever connect */
+	/* Call fchmod before bind, so that there is no moment at which another user can connect. */
 	if (fchmod(fd, 0600) != 0 || bind(fd, (struct sockaddr *)&address, sizeof address) != 0 ||
 	    chmod(path, 0600) != 0 || listen(fd, HTTP_SOCKET_CLIENTS_MAX) != 0) {
 		reason_set(reason, "cannot open the control socket %s: %s", path, strerror(errno));

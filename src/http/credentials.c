@@ -6,9 +6,9 @@
  *  2. a cookie with such a token;
  *  3. the name of a person, from a trusted proxy.
  *
- * A browser adds all but a bearer token to any request, Basic once it has
- * cached it. So they do not count if the request comes from a page of another
- * origin. Only a registrar runs this file.
+ * A browser sends cookies and cached Basic credentials with any request, even one that a hostile
+ * page has caused, and the proxy then adds the person's name. So if a request comes from a page of
+ * another origin, only a bearer token counts. A secondary never runs this file.
  */
 #include "http/internal.h"
 
@@ -72,12 +72,14 @@ accept_key(struct http_call *call, const struct keyring_key *key)
 	return true;
 }
 
-/* Get the keys, until http_version_release.
- * @return NULL: the call is refused. */
+/* Get the registry's keys. They stay valid until http_version_release, which must be called even
+ * after a failure.
+ * @return NULL if there is no current zone. The call has then been refused. */
 static const struct keyring *
 acquire_keys(struct http_call *call)
 {
-	/* Monitoring matters most while the zone is not served. */
+	/* The monitoring routes get the keys even if the zone is not being served, because that is
+	 * when they matter most. */
 	if (http_version_acquire(call) != NULL || call->exchange->route->right == HTTP_MONITOR)
 		return publish_keyring(call->exchange->server->reader);
 	http_refuse_no_zone(call);
@@ -101,7 +103,7 @@ http_authenticate_key(struct http_call *call, const char *name, const char *secr
 	return call->caller == CALLER_KEY;
 }
 
-/* The credentials behind the scheme of an Authorization field. */
+/* Return the part of an Authorization field that follows the scheme, such as "Basic". */
 static const char *
 skip_scheme(const char *field)
 {
@@ -193,7 +195,8 @@ secrets_version(const struct http_call *call)
 	return secrets_newest(call->serving->secrets)->version;
 }
 
-/* Accept a key if it is still active in this version. */
+/* Identify the caller as the key that a token names. Refuse the call if the key has been revoked,
+ * has expired or no longer has this version, or if the session has been signed out. */
 static bool
 check_key_version(struct http_call *call, struct dname name, uint64_t version)
 {

@@ -1,6 +1,7 @@
 /*
- * The life of a call, on the HTTP thread. Everything that the head can tell is
- * checked before any of the body is kept.
+ * Takes a call (one HTTP request) from its arrival to its answer, on the HTTP thread. Everything
+ * that can be checked from the head, meaning the request line and the header fields, is checked
+ * before any of the body is stored. "The library" is libmicrohttpd.
  */
 #include "http/internal.h"
 
@@ -11,7 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
-enum { CATCH_UP_MS = 5000 }; /* for E164-Min-Slot */
+enum { CATCH_UP_MS = 5000 }; /* the longest wait for the slot in E164-Min-Slot */
 
 /* --- the head */
 
@@ -84,8 +85,9 @@ asks_for_caller_name(const char *target)
 	return numbers != NULL && strstr(numbers, "/cnam") != NULL;
 }
 
-/* An unknown method gets 405 too, since a proxy may take 501 for a failure.
- * @return false: the call is answered. */
+/* Find the call's route. If there is none, answer with 404 or 405, or with 204 to OPTIONS. An
+ * unknown method gets 405 and not 501, because a proxy may take 501 for a failure of the server.
+ * @return false if the call has been answered. */
 static bool
 find_route(struct http_call *call, const char *method, const char *target)
 {
@@ -154,7 +156,8 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name, const char 
 	return MHD_YES;
 }
 
-/* A word in the place of a number, as in /v1/numbers/available, is a wrong path. */
+/* Parse the {number} of the path. A word in its place, as in /v1/numbers/available, means that the
+ * client has guessed a wrong path, so the error lists the common ones. */
 static bool
 read_number(struct http_call *call)
 {
@@ -172,7 +175,7 @@ check_options(struct http_call *call)
 	const struct http_route *route = call->exchange->route;
 
 	if (route->parameters == NULL || (route->right == HTTP_ANYBODY && route->body == NULL))
-		return true; /* probes and browsers add parameters */
+		return true; /* ignore the parameters, since probes and browsers add their own */
 	(void)MHD_get_connection_values(
 	    call->exchange->mhd, MHD_GET_ARGUMENT_KIND, read_parameter, call);
 	return call->exchange->response == NULL && http_check_conditions(call) &&
@@ -182,8 +185,10 @@ check_options(struct http_call *call)
 	    (strstr(route->path, "{number}") == NULL || read_number(call));
 }
 
-/* Wait for E164-Min-Slot before anything else, because the caller's key may be
- * that new. @return false: the call waits, or is refused. */
+/* With the header field E164-Min-Slot, a client asks that this registrar first apply the cluster's
+ * log up to that position. Wait for that even before authentication, because the caller's key may
+ * have been created that recently.
+ * @return false if the call waits or is refused. */
 static bool
 catch_up(struct http_call *call)
 {
@@ -229,7 +234,8 @@ admit(struct http_call *call)
 
 /* --- the route */
 
-/* The step before a route's own, on any thread: parse the body. */
+/* Prepare to run the route, on the route's thread: parse the body, read the Idempotency-Key, and
+ * check a subscriber's session. */
 static void
 begin_route(struct http_call *call)
 {
@@ -240,7 +246,8 @@ begin_route(struct http_call *call)
 		http_refuse_stopping(call);
 		return;
 	}
-	if (call->exchange->is_revoked) { /* while it was in the queue */
+	/* The caller's key or session may have ended while the call was queued. */
+	if (call->exchange->is_revoked) {
 		http_refuse_revoked(call);
 		return;
 	}
@@ -256,7 +263,8 @@ begin_route(struct http_call *call)
 		    call, route->mode, route->copy == HTTP_CURRENT ? http_barrier : route->run);
 }
 
-/* The check of a subscriber reads the store, so it is never inline. */
+/* Choose the mode in which begin_route runs. For a subscriber this is never HTTP_INLINE, because
+ * checking the session reads the store. */
 static enum http_mode
 first_mode(const struct http_call *call)
 {
@@ -278,7 +286,8 @@ answer(struct http_exchange *exchange)
 	return MHD_queue_response(exchange->mhd, exchange->status, exchange->response);
 }
 
-/* The library calls with the head again after each resumption. */
+/* Handle the head of a request. If the connection is suspended here, the library reports the head
+ * again when it is resumed, so this may run several times. */
 static enum MHD_Result
 on_head(struct http_exchange *exchange)
 {
@@ -311,7 +320,8 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path, const cha
 	if (!exchange->is_admitted)
 		return on_head(exchange);
 	if (*len > 0) {
-		/* the library cannot answer in the middle of a body */
+		/* The library cannot answer in the middle of a body, so the only way to stop one is
+		 * to close the connection, with MHD_NO. */
 		if (!http_body_add(call, data, *len))
 			return MHD_NO;
 		*len = 0;
@@ -353,8 +363,8 @@ http_dispatch_end(
 	    (exchange->route->right & GRANTS_TO_WRITE) && exchange->call.caller != CALLER_OPERATOR)
 		http_count_refusal(exchange);
 	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK) {
-		/* Release the bulk claim here, because the client's next call may arrive before the
-		 * worker has dropped its reference. */
+		/* Let the account start another bulk call (http_bulk_claim) now. The client's next
+		 * call may arrive before the worker has dropped its reference to this one. */
 		http_bulk_release(exchange);
 		http_connection_end_answer(exchange);
 	}

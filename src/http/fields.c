@@ -16,7 +16,7 @@
 
 struct list {
 	const char *name;
-	char *text; /* NULL: only measure */
+	char *text; /* if this is NULL, append_line only adds up the length */
 	size_t len;
 };
 
@@ -73,8 +73,9 @@ http_value_is(const char *value, const char *word)
 
 /* --- negotiation */
 
-/* How specifically an element of an Accept field names a media type or coding.
- * @return 0: it does not match. */
+/* Rate how specifically an element of Accept or Accept-Encoding names a media type or coding.
+ * @return 3 for an exact match, 2 for a wildcard subtype, 1 for a full wildcard, and 0 if the
+ * element does not match. */
 static unsigned
 specificity(const char *range, const char *offer)
 {
@@ -94,7 +95,8 @@ struct preference {
 	unsigned specificity;
 };
 
-/* The most specific element that matches counts. @param at may be NULL. */
+/* Find the weight (q=) that a client gives to `offer`, from the most specific element that matches.
+ * @param at the value of Accept or Accept-Encoding, or NULL. */
 static struct preference
 find_preference(const char *at, const char *offer)
 {
@@ -166,7 +168,8 @@ http_next_etag(const char **list, struct blob *out)
 	return true;
 }
 
-/* @param etag of the answer, or NULL. */
+/* Whether the list in If-Match or If-None-Match matches the answer.
+ * @param etag the answer's ETag, or NULL if it has none. */
 static bool
 has_etag(const char *list, const char *etag)
 {

@@ -1,13 +1,15 @@
 /*
- * Parses header fields of a request, on the thread that has the call. A route
- * that reads only sets its ETag: the core evaluates the preconditions.
+ * Parses header fields of a request, on the thread that has the call. A GET route need not look at
+ * If-Match or If-None-Match. It just sets the ETag of its answer, and the HTTP core evaluates those
+ * preconditions.
  */
 #ifndef HTTP_FIELDS_H
 #define HTTP_FIELDS_H
 
 #include "http/call.h"
 
-/* All lines of a field, joined by commas in the call's arena; or NULL. */
+/* Return the values of all header lines with this name, joined by commas, in the call's arena. The
+ * result is NULL if the request has no such line. */
 const char *http_header_list(struct http_call *call, const char *name);
 
 /* Whether a field's value is this word or media type, ignoring case and
@@ -27,8 +29,8 @@ bool http_accepts_gzip(struct http_call *call);
  */
 bool http_next_etag(const char **list, struct blob *out);
 
-/* Describe the values that differ, each as [old, new]. Both arguments are consumed.
- * @return a new object. */
+/* Compare two JSON objects, and return a new object that has [old, new] for each member that
+ * differs. A missing value is null. Both arguments are consumed. */
 json_t *http_changes(json_t *before, json_t *after);
 
 #endif

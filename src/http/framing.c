@@ -1,7 +1,8 @@
 /*
- * Decides where a request ends, and defends against request smuggling (RFC 9112
- * 6.3, 11.2). libmicrohttpd 1.0 refuses malformed lines and chunks itself.
- * Debian 12 has 0.9.75, which does not, and needs the workarounds here.
+ * Decides where a request ends, and defends against request smuggling (RFC 9112 6.3, 11.2).
+ * libmicrohttpd 1.0 refuses malformed lines and chunks itself. Debian 12 has 0.9.75, which does
+ * not, and needs the workarounds here. "The old library" means any version before 1.0, and "the
+ * head" is the request line with the header fields.
  */
 #include "http/internal.h"
 
@@ -13,7 +14,7 @@
 
 #if HTTP_HAS_WORKAROUNDS
 
-enum { PAGE = 4096 }; /* bytes; no machine has smaller ones */
+enum { PAGE = 4096 }; /* the smallest size of a memory page on any machine, in bytes */
 
 /* The library may have been upgraded since the build. */
 static bool
@@ -23,18 +24,19 @@ is_old_library(void)
 }
 
 /*
- * The old library takes a colon or NUL before a bare LF for the end of the
- * head. It parses in place, so nothing shows afterwards. But when it reports
- * the request line, the fields behind it are still untouched in its buffer,
- * followed by zeroes (see BUFFER in server.c). The buffer's size is private, so
- * this reads only to the end of the memory page.
+ * Check that every header line ends with CRLF, contains no NUL and does not begin with a colon. The
+ * old library mistakes a colon or NUL before a bare LF for the end of the head. It parses in place,
+ * so the evidence is gone afterwards. But when it reports the request line, the fields that follow
+ * `uri` are still untouched in its buffer, followed by zeroes (see BUFFER in server.c). We cannot
+ * learn where that buffer ends, so this function reads only to the end of the memory page.
  *
- * @return false also if the head is longer, or has not arrived in one piece.
+ * @return false if the head is malformed, continues beyond the page, or has not arrived in one
+ * piece.
  */
 static bool
 is_head_clean(const char *uri)
 {
-	static const char version[] = "HTTP/1.1\0"; /* its CRLF is two NULs */
+	static const char version[] = "HTTP/1.1\0"; /* the library has turned CRLF into two NULs */
 	const char *at = uri + strlen(uri);
 	const char *end = at + (PAGE - (uintptr_t)at % PAGE);
 
@@ -70,9 +72,9 @@ extends(const char *name, const char *prefix)
 }
 
 /*
- * The old library appends a folded line to the field's name, and allows a bare
- * CR. A proxy in front may read these differently, and would then let a hidden
- * request through.
+ * Check one header field. The old library appends a folded line to the field's name, and allows a
+ * bare CR. A proxy in front may read such a field differently, and would then let a hidden request
+ * through.
  * @param arg out: the end of the field in the buffer; NULL if it is malformed.
  */
 static enum MHD_Result
@@ -89,9 +91,9 @@ check_line(void *arg, enum MHD_ValueKind kind, const char *name, const char *val
 	return MHD_YES;
 }
 
-/* The old library ends the head at a line that begins with NUL or a colon. Such
- * a line shows as a gap behind the last field, because the head is parsed in
- * place, beginning at the method. */
+/* The old library ends the head at a line that begins with NUL or a colon. The head is parsed in
+ * place and begins at `method`, so such a line can be detected: more than CRLF CRLF then lies
+ * between the end of the last field and the end of the head. */
 static bool
 has_malformed_line(struct MHD_Connection *mhd, const char *method, const char *version)
 {
@@ -107,7 +109,7 @@ has_malformed_line(struct MHD_Connection *mhd, const char *method, const char *v
 
 #endif /* HTTP_HAS_WORKAROUNDS */
 
-/* Repeated lines are joined by commas, which these fields must not have. */
+/* Whether a header field has several values, either on several lines or separated by commas. */
 static bool
 is_repeated(struct http_call *call, const char *name)
 {

@@ -1,6 +1,7 @@
 /*
- * Derives the ids and secrets of a call. Each hash is a chain of BLAKE2b that
- * begins with a secret, which BLAKE2b allows (RFC 7693 2.9).
+ * Derives the ids and secrets of a call, as idempotency.h describes. Each hash is a chain of
+ * BLAKE2b hashes. The chain is keyed by beginning it with a secret, which is safe with BLAKE2b (RFC
+ * 7693 2.9).
  */
 #include "http/idempotency.h"
 
@@ -53,7 +54,8 @@ begin_chain(struct hash *sum, const struct cluster_secrets *secrets, const char 
 	mix_text(sum, purpose);
 }
 
-/* Hash the key and the request. Its first four bytes are the fingerprint. */
+/* Hash the Idempotency-Key and the HTTP request, keyed with `secrets`. Different values of
+ * `purpose` give unrelated hashes. */
 static void
 hash_call(struct hash *out, const struct idempotency *own, const struct cluster_secrets *secrets,
     const char *purpose)
@@ -82,7 +84,8 @@ set_seed(struct idempotency *own, const struct cluster_secrets *secrets, uint64_
 	mix_number(&own->seed, time_s);
 }
 
-/* The operator must be able to work while this machine's clock is wrong. */
+/* Return the time for the call's requests, in seconds. For the operator, who must be able to work
+ * while this machine's clock is wrong, use the cluster's time instead of the system clock. */
 static uint64_t
 time_of(struct http_call *call)
 {
@@ -146,8 +149,8 @@ idempotency_begin(struct http_call *call)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "Idempotency-Key: expected 1 to %d characters", KEY_MAX);
 	begin_chain(&own->key, call->serving->secrets, "idempotency key");
-	/* After a key is rotated or a subscriber's PIN is changed, the client counts as a different
-	 * caller. */
+	/* Include the version of the caller's credentials. After a TSIG key is rotated or a
+	 * subscriber's PIN is changed, the client thus counts as a different caller. */
 	mix(&own->key, actor->key.bytes, actor->key.len);
 	mix_number(&own->key, call->subscriber.packed);
 	mix_number(&own->key,

@@ -1,6 +1,8 @@
 /*
- * Shared by the files of the HTTP core. "The HTTP thread" runs libmicrohttpd;
- * each server has one.
+ * Declarations that the files of src/http share. "The library" is libmicrohttpd, and "the HTTP
+ * thread" is the thread that runs it; each server has one. "The head" of a request is its request
+ * line and header fields. A worker is a thread of one of the server's work queues. call.h explains
+ * the words call, route, account, slot and version, and what "the call is refused" means.
  */
 #ifndef HTTP_INTERNAL_H
 #define HTTP_INTERNAL_H
@@ -20,11 +22,14 @@
 #include <sys/queue.h>
 
 enum {
-	/* Calls in progress that have a key, divided among the accounts. */
+	/* The limit on calls in progress whose callers have a key. The accounts share it. */
 	HTTP_CALLS_MAX = 1024,
-	HTTP_TURN_BUCKETS = 1021,     /* accounts that collide share turns */
+	/* The size of the hash table http_server.n_answers. Accounts that collide in it share one
+	 * limit. */
+	HTTP_TURN_BUCKETS = 1021,
 	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
-	/* Bytes of large answers that clients have yet to read; see unread.c. */
+	/* The limits on the bytes of large answers that clients have yet to read (unread.c), for
+	 * callers with and without a key. */
 	HTTP_KEY_UNREAD_MAX = 256 << 20,
 	HTTP_PUBLIC_UNREAD_MAX = 64 << 20,
 	/* A connection is closed after this time without a byte in either direction. */
@@ -36,53 +41,59 @@ enum {
 /* Whether framing.c has its workarounds for libmicrohttpd before 1.0. */
 #define HTTP_HAS_WORKAROUNDS (MHD_VERSION < 0x01000000)
 
-/* The work queues of a server. Unauthenticated clients can have any number of
- * accounts, so their reads stay apart from those of other callers. */
+/* The work queues of a server. Reads by unauthenticated clients have their own queue, QUEUE_PUBLIC.
+ * Each network address is an account, so these clients could otherwise take most of a shared
+ * queue. */
 enum http_queue { QUEUE_PUBLIC, QUEUE_READ, QUEUE_CHANGE, QUEUE_LONG, HTTP_QUEUES };
 
 struct http_server {
 	struct http_env env;
-	struct relay *relays[2]; /* HTTP and HTTPS; NULL: not configured */
-	struct clients *known;   /* addresses that have shown credentials */
+	struct relay *relays[2]; /* for HTTP and HTTPS; NULL if not configured */
+	struct clients *known;   /* the addresses from which valid keys have come */
 	int listener;            /* the listening Unix socket, or -1 */
 	struct fd_exhaustion exhaustion;
 	struct MHD_Daemon *daemon;
 	pthread_t thread; /* the HTTP thread */
 	bool has_thread;
 	int wakeup;
-	struct publish_reader *reader; /* the HTTP thread's */
-	struct unauth_table evictable; /* see connection.c */
+	struct publish_reader *reader; /* the HTTP thread reads the zone through this */
+	struct unauth_table evictable; /* connections that may be closed for new ones */
 	/* The number of open connections that the library has reported. */
 	unsigned n_connections;
-	uint8_t n_answers[HTTP_TURN_BUCKETS]; /* in this round; see turns.c */
+	/* How many answers each account has had in the current run of the library (turns.c). Calls
+	 * whose account has had too many wait in `deferred`. */
+	uint8_t n_answers[HTTP_TURN_BUCKETS];
 	TAILQ_HEAD(, http_exchange) deferred;
 	struct work_queue *queues[HTTP_QUEUES];
-	struct work_queue *wait_queue; /* for wait_job */
+	struct work_queue *wait_queue; /* runs wait_job, which is http_check_waiting */
 	struct work_item wait_job;
 	_Atomic bool is_stopping;
 	_Atomic bool is_drained;   /* the HTTP thread may end */
-	_Atomic unsigned n_queued; /* connections on their way to the library */
+	_Atomic unsigned n_queued; /* accepted connections that wait in `arrivals` */
 	_Atomic unsigned n_calls;
-	_Atomic unsigned n_away;  /* calls that have left the HTTP thread */
+	/* The calls that are on another thread, or are suspended while they wait. The server cannot
+	 * stop until this is 0. */
+	_Atomic unsigned n_away;
 	_Atomic unsigned n_lists; /* lists that are being streamed */
 	/* For revocation.c: */
 	LIST_HEAD(, http_exchange) watched;
 	uintptr_t swept_keyring; /* the keyring of the last sweep; never dereferenced */
 	uint64_t swept_ms;
-	/* Under the mutex: */
+	/* The mutex protects all members that follow it. */
 	pthread_mutex_t mutex;
 	struct network_acl allow_query;
 	struct network_acl proxy_trusted;
 	char proxy_user_header[sizeof((struct conf *)NULL)->proxy_user_header];
-	/* Calls in progress, by enum http_caller; the operator has no limit */
+	/* The limits on calls in progress, indexed by enum http_caller. The operator has no
+	 * limit. */
 	struct account_quotas *quotas[CALLER_OPERATOR];
-	/* Large answers, for callers with and without a key */
+	/* The limits on large answers that are not yet read, for callers with and without a key. */
 	struct account_quotas *key_unread;
 	struct account_quotas *public_unread;
 	struct refusal_log logged;
 	STAILQ_HEAD(, http_arrival) arrivals;
 	LIST_HEAD(, http_exchange) waiting; /* calls that wait for a slot */
-	LIST_HEAD(, http_exchange) bulk;    /* see http_bulk_claim */
+	LIST_HEAD(, http_exchange) bulk;    /* bulk calls in progress, except the authority's */
 };
 
 struct http_connection {
@@ -91,17 +102,17 @@ struct http_connection {
 	bool is_evictable; /* the connection is in server->evictable */
 	bool is_evicted;
 	bool is_tls;
-	bool is_known;      /* the client has shown credentials */
-	bool is_head_clean; /* see http_inspect_head */
+	bool is_known;      /* the client's address has been added to server->known */
+	bool is_head_clean; /* framing.c has found the latest request's head well-formed */
 	struct unauth_conn unauth;
 };
 
-/* The bytes between the thread that writes a stream and the HTTP thread. */
+/* The buffer of a streamed answer. A worker writes to it, and the HTTP thread sends from it. */
 struct http_stream {
-	uint8_t *bytes; /* NULL: the answer is no stream */
+	uint8_t *bytes; /* NULL if the answer is not streamed */
 	size_t start;
 	size_t end;
-	bool is_starved; /* the connection is suspended until there is more */
+	bool is_starved; /* the buffer ran empty; the connection is suspended until a write */
 	bool is_ended;
 	bool is_aborted;
 };
@@ -113,49 +124,55 @@ struct http_charge {
 	size_t n;
 };
 
-/* The core's part of a call. */
+/* A call, with the state that is hidden from its route. */
 struct http_exchange {
 	struct http_call call;
 	struct http_server *server;
 	struct MHD_Connection *mhd;
-	struct http_connection *connection; /* a stream may outlive the connection */
+	/* The writer of a stream may outlive the connection. This pointer is not safe to use once
+	 * is_gone is set. */
+	struct http_connection *connection;
 	const struct http_route *route;
 	_Atomic unsigned n_references; /* one for the library, one for a worker */
 	_Atomic bool is_gone;          /* the library has dropped its reference */
 	/* The client uses HTTPS, either to this server or to a trusted proxy. */
 	bool is_https;
-	bool is_admitted;    /* the head has been checked */
-	bool has_run;        /* the route has begun */
-	bool may_keep_alive; /* it is certain where the request ends */
-	bool is_held;        /* see http_connection_hold */
+	bool is_admitted; /* the checks of the head are over, whatever their result */
+	bool has_run;     /* the whole request has arrived, and its route was started or refused */
+	/* The connection may carry another request, because it is certain where this one ends
+	 * (framing.c). */
+	bool may_keep_alive;
+	bool is_held; /* the connection is protected from eviction (http_connection_hold) */
 	struct http_charge charge;
-	bool is_counted;      /* its result is in the counters of UPDATE */
+	bool is_counted;      /* the call has been counted in the metrics of changes */
 	struct token token;   /* the caller's token; began_s is 0 if there is none */
-	enum key_scope scope; /* of the caller's key */
+	enum key_scope scope; /* the scope of the caller's key */
 	json_t *parameters;
 	struct idempotency idempotency;
-	struct writer text;     /* of a JSON body */
-	uint64_t body_len;      /* bytes so far */
+	struct writer text;     /* collects the text of a JSON body */
+	uint64_t body_len;      /* bytes of the body received so far */
 	uint64_t discarded_len; /* bytes discarded after a refusal */
 	uint64_t n_chunks;
 	bool is_chunked;
 	bool is_browser;
 	const char *host; /* the host that the request names, or NULL */
 	bool is_http_1_0;
-	bool has_bare_errors;   /* a refusal has an empty body */
-	bool wants_end_line;    /* end=true: append an end line to a list */
-	bool is_download;       /* see http_connection_begin_answer */
+	bool has_bare_errors;   /* send errors with an empty body, as CNAM look-ups need */
+	bool wants_end_line;    /* the parameter `end` asks for an end line after a list */
+	bool is_download;       /* the idle timeout is extended while the answer is sent */
 	bool is_head;           /* the method is HEAD */
-	struct http_list *list; /* while one is open */
+	struct http_list *list; /* the list of http_list_open, or NULL if none is open */
 	_Atomic bool is_bulk;   /* the call is in server->bulk */
 	LIST_ENTRY(http_exchange) bulk_entry;
-	const struct image_version *version; /* held by a worker */
+	const struct image_version *version; /* the version that a worker has acquired, or NULL */
 
 	/* For revocation.c: */
 	bool is_watched;
-	bool is_answered; /* the library has the answer */
+	bool is_answered; /* the answer has been passed to the library */
 	_Atomic bool is_revoked;
-	uint32_t secrets_version; /* newest version when the token was verified */
+	/* The newest version of the cluster's secrets at the time when the token was verified. If a
+	 * newer one appears, the session has ended. */
+	uint32_t secrets_version;
 	LIST_ENTRY(http_exchange) watch_entry;
 
 	/* What runs next, and where (resume.c): */
@@ -163,21 +180,22 @@ struct http_exchange {
 	http_route_fn *running;
 	enum http_mode mode;
 	bool is_away;
-	/* Passes the call to somebody who will call http_resume. */
+	/* If this is set, http_advance calls it instead of queuing the call for a worker. It passes
+	 * the call to another party, such as the engine, which later calls http_resume. */
 	void (*hand_over)(struct http_exchange *exchange);
 	struct work_item job;
 	uint64_t probe_ms; /* when http_client_has_left may poll again */
 	uint64_t wait_slot;
-	uint64_t wait_until_ms; /* monotonic; 0: it has never waited */
+	uint64_t wait_until_ms; /* the monotonic deadline of http_wait, or 0 if none is set */
 	LIST_ENTRY(http_exchange) wait_entry;
-	bool has_turn; /* its answer may go out */
+	bool has_turn; /* turns.c has allowed the answer to be sent */
 	TAILQ_ENTRY(http_exchange) deferred_entry;
 
 	unsigned status;
-	struct MHD_Response *response; /* NULL: there is no answer yet */
+	struct MHD_Response *response; /* NULL if there is no answer yet */
 	size_t answer_len;             /* bytes of the answer's body on the heap */
 	struct account_quotas *unread; /* the quotas charged with answer_len, or NULL */
-	pthread_mutex_t mutex;         /* for the members below */
+	pthread_mutex_t mutex;         /* protects the members below */
 	pthread_cond_t changed;
 	struct http_stream stream;
 	bool is_decided; /* the engine has returned the request */
@@ -190,19 +208,22 @@ struct http_exchange {
 void http_connection_notify(
     void *arg, struct MHD_Connection *mhd, void **state, enum MHD_ConnectionNotificationCode code);
 
-/* Count a call with a key against its account's quota, and protect its
- * connection from eviction. @return false: the quota is used up. */
+/* Count a call with a key against its account's quota, and protect its connection from being
+ * evicted (closed to make room for a new one).
+ * @return false if the quota is used up, or the connection has already been evicted. */
 bool http_connection_hold(struct http_exchange *exchange);
 
-/* Count a call that is about to be suspended.
- * @return false: its account has too many. */
+/* Count a call that is about to be suspended against its account's quota, unless it is counted
+ * already.
+ * @return false if the account has too many calls in progress. */
 bool http_connection_may_wait(struct http_exchange *exchange);
 
-/* Return the call's part of the quota, when its work has ended. Any thread. */
+/* Stop counting a call against its account's quota, when its work has ended. Any thread may call
+ * this. */
 void http_connection_refund(struct http_exchange *exchange);
 
-/* Extend the idle timeout while a caller with a key reads a large answer, and
- * restore it once all of that is sent. */
+/* The first function extends the idle timeout if a caller with a key is about to download a large
+ * answer. The second sets it back once the whole answer is sent. */
 void http_connection_begin_answer(struct http_exchange *exchange);
 void http_connection_end_answer(struct http_exchange *exchange);
 
@@ -216,13 +237,14 @@ void http_connection_disown(struct http_exchange *exchange);
 /* --- framing.c, on the HTTP thread */
 
 #if HTTP_HAS_WORKAROUNDS
-/* The library's callback for a request line. @return NULL. */
+/* The library's callback for a request line. It sets the connection's is_head_clean.
+ * @return always NULL. */
 void *http_inspect_head(void *arg, const char *uri, struct MHD_Connection *mhd);
 #endif
 
 /* Check that every parser would agree where the request ends.
  * @param method, version as the library passes them.
- * @return false: the call is refused. */
+ * @return false if the call is refused. */
 bool http_check_framing(struct http_call *call, const char *method, const char *version);
 
 /* --- body.c, on the HTTP thread */
@@ -233,27 +255,29 @@ void http_body_begin(struct http_call *call);
 /* Whether to read the body of a refused call before answering it. */
 bool http_body_should_discard(const struct http_call *call);
 
-/* Take a piece of the body. This may refuse the call.
- * @return false: too much was discarded, so close the connection. */
+/* Receive a piece of the body. This may refuse the call; the rest of the body is then discarded.
+ * @return false if too much has been discarded. The caller must then close the connection. */
 bool http_body_add(struct http_call *call, const char *data, size_t len);
 
-/* Set call->body, or rewind call->upload, on the route's thread.
- * @return false: the call is refused. */
+/* Parse a JSON body into call->body, or rewind call->upload. Unlike the functions above, this one
+ * runs on the route's thread.
+ * @return false if the call is refused. */
 bool http_body_end(struct http_call *call);
 
 /* --- fields.c, on the HTTP thread */
 
 /* Refuse a change with a precondition that its route does not evaluate.
- * @return false: the call is refused. */
+ * @return false if the call is refused. */
 bool http_check_conditions(struct http_call *call);
 
-/* Turn the answer of a GET into 304, 406 or 412, if the request says so. */
+/* Apply Accept, If-Match and If-None-Match to the answer of a GET. This may turn the answer into
+ * 406, 412 or 304. */
 void http_select_answer(struct http_call *call);
 
 /* --- client.c, on the HTTP thread */
 
 /* Set client, proxy_user, is_local and is_private of a call from the network.
- * @return false: the call is refused. */
+ * @return false if the call is refused. */
 bool http_identify_client(struct http_call *call);
 
 /* --- dispatch.c, on the HTTP thread */
@@ -270,12 +294,12 @@ void http_dispatch_end(
 /* --- auth.c, on the HTTP thread */
 
 /* Identify the caller, and check the route's right.
- * @return false: the call is refused. */
+ * @return false if the call is refused. */
 bool http_authorize(struct http_call *call);
 
-/* If only a PIN has admitted the call, check that it is the PIN of the path's {number}. Call this
- * once {number} is parsed.
- * @return false: the call is refused. */
+/* If the caller may use the route only because of a subscriber's PIN, check that the path's
+ * {number} is that subscriber's own number. Call this once {number} is parsed.
+ * @return false if the call is refused. */
 bool http_authorize_number(struct http_call *call);
 
 /* --- credentials.c, on the HTTP thread */
@@ -283,21 +307,22 @@ bool http_authorize_number(struct http_call *call);
 #define BASIC_ADVICE "send NAME:SECRET from your key file by HTTP Basic (curl -u)"
 
 /* Identify the caller by the credentials of the request, if it has any.
- * @return false: the call is refused. */
+ * @return false if the call is refused. */
 bool http_authenticate(struct http_call *call);
 
-/* Make a key the caller. @param secret in base64.
- * @return false: the call is refused. */
+/* Check the name and secret of a key, and identify the caller as that key.
+ * @param secret in base64.
+ * @return false if the call is refused. */
 bool http_authenticate_key(struct http_call *call, const char *name, const char *secret);
 
 /* Find out whether the subscriber's session was ended by a sign-out. On a
  * worker. @return as service_get. */
 MUST_CHECK enum status http_subscriber_signed_out(bool *out, struct http_call *call);
 
-/* Check that the subscriber's PIN is still that of the sign-in. That reads the
- * store, so it runs on a worker: before each route, and again after a read.
- * @return false: the call is refused, in place of any earlier
- * answer. */
+/* Check that a subscriber's session is still valid: the PIN has not changed since the sign-in, and
+ * the subscriber has not signed out. This reads the store, so it runs on a worker. It is called
+ * before each route, and again after a route has read data.
+ * @return false if the call is refused. The refusal replaces any earlier answer. */
 bool http_subscriber_check(struct http_call *call);
 
 /* Whether the caller's key and session, if any, are still valid. A subscriber's
@@ -311,18 +336,24 @@ bool http_is_caller_valid(const struct http_call *call, const struct keyring *ke
 void http_revocation_watch(struct http_exchange *exchange);
 void http_revocation_forget(struct http_exchange *exchange);
 
-/* Check a call's credentials again. The check is skipped if the call is not watched, if it has a
- * stream, or if it is not a GET and has already run, and so may have changed something.
- * @return false if the credentials have ended. A 401 has then replaced any prepared answer. */
+/*
+ * Check a call's credentials again. The check is skipped if the call is not watched or has a
+ * stream. It is also skipped if the route has run and is not a GET, because it may have changed
+ * something.
+ * @return false if the credentials are no longer valid. A 401 has then replaced any prepared
+ * answer.
+ */
 bool http_revocation_check(struct http_exchange *exchange);
 
-/* Refuse a call whose credentials have ended. On the call's own thread. */
+/* Refuse a call whose credentials are no longer valid. Call this on the thread that has the
+ * call. */
 void http_refuse_revoked(struct http_call *call);
 
-/* End the calls whose credentials have ended, if it is time to look. */
+/* End the calls whose credentials are no longer valid. This does nothing if the keys are unchanged
+ * and the last sweep was very recent. */
 void http_revocation_sweep(struct http_server *server);
 
-/* Shorten a timeout of poll(2) for the next sweep. */
+/* Return a timeout for poll(2): timeout_ms, or less if the next sweep is due earlier. */
 int http_revocation_timeout(const struct http_server *server, int timeout_ms);
 
 /* --- session_cookie.c */
@@ -330,7 +361,7 @@ int http_revocation_timeout(const struct http_server *server, int timeout_ms);
 /* The token in the request's cookie; empty if there is none. */
 struct blob http_cookie(const struct http_call *call);
 
-/* Add the cookie to the answer. @param life_s 0 removes it. */
+/* Add the session cookie to the answer. If life_s is 0, the browser deletes the cookie. */
 void http_set_cookie(struct http_call *call, const char *token, uint64_t life_s);
 
 /* --- sign_in.c */
@@ -352,14 +383,15 @@ void http_bulk_release(struct http_exchange *exchange);
  * The route must have returned. This may be repeated. */
 void http_exchange_trim(struct http_exchange *exchange);
 
-/* Free and refund the answer, if there is one. Another can then be set. */
+/* Free the call's answer, if it has one, and stop counting it against the quota of unread answers.
+ * Another answer can then be set. */
 void http_answer_drop(struct http_exchange *exchange);
 
 /* Drop a reference. The last one frees the call, and returns its quota. */
 void http_exchange_release(struct http_exchange *exchange);
 
-/* Whether the client has closed its connection. It may take a second to notice.
- * For the thread that has the call. */
+/* Whether the client has closed its connection. It may take a second to notice that. Only the
+ * thread that has the call may ask. */
 bool http_client_has_left(struct http_exchange *exchange);
 
 /* Whether the call only reads, and its client has left. Other calls, such as a lock or a sign-out,
@@ -370,17 +402,20 @@ bool http_is_unwanted(struct http_exchange *exchange);
 void http_change_destroy(struct http_change *change);
 
 /* Set the answer, with the header fields that all answers have.
- * @param type NULL: there is no body. @param response is consumed. */
+ * @param type the media type, or NULL if there is no body.
+ * @param response is consumed. */
 void http_respond(
     struct http_call *call, unsigned status, const char *type, struct MHD_Response *response);
 
 /* --- bulk.c */
 
-/* Check the length of an upload. @return false: the call is refused. */
+/* Check the length of an upload. @return false if the call is refused. */
 bool http_upload_check(struct http_call *call, uint64_t len);
 
-/* Send as many bytes as fit, after a short wait if none do.
- * @param bytes out: the rest. @return as http_stream_write. */
+/* Append as many bytes to the stream as fit into its buffer. If the buffer is full, first wait
+ * briefly for space.
+ * @param bytes is advanced past the bytes that were taken.
+ * @return false if the client has disconnected or the stream has been aborted. */
 bool http_stream_offer(struct http_exchange *exchange, struct blob *bytes);
 
 /* End the stream, after its route has returned. */
@@ -391,18 +426,21 @@ void http_stream_cancel(struct http_exchange *exchange);
 
 /* --- resume.c */
 
-/* Run what comes next, on the HTTP thread. @return false: the connection is
- * suspended, and the library will call again when it is resumed. */
+/* On the HTTP thread, run the call's next functions (http_continue), or pass the call to the thread
+ * that must run them.
+ * @return false if the call was passed on. Its connection is then suspended, and the library calls
+ * http_dispatch again when it is resumed. */
 bool http_advance(struct http_exchange *exchange);
 
-/* Refuse with 503, because the registrar stops. */
+/* Refuse with 503, because the registrar is stopping. */
 void http_refuse_stopping(struct http_call *call);
 
-/* Give a call that was handed over back to the HTTP thread. Any thread. The
- * call may be gone afterwards. */
+/* Return a call to the HTTP thread after exchange->hand_over has passed it on. Any thread may call
+ * this, but must not use the call afterwards, because it may have been freed. */
 void http_resume(struct http_exchange *exchange);
 
-/* Resume a suspended connection. Any thread, while n_away counts the call. */
+/* Resume a suspended connection. Any thread may call this, but only while the call is still counted
+ * in server->n_away, which keeps the server from stopping. */
 void http_connection_resume(struct http_server *server, struct MHD_Connection *mhd);
 
 /* The job that resumes waiting calls. @param arg the server. */
@@ -410,8 +448,9 @@ void http_check_waiting(void *arg);
 
 /* --- turns.c, on the HTTP thread */
 
-/* Ask whether an answer may go out. @return false: the connection is suspended
- * until a later round, in which the library calls again. */
+/* Ask whether the answer may be sent in this run of the library.
+ * @return false if the account has had too many answers in this run. The connection is then
+ * suspended until a later run, in which the library calls http_dispatch again. */
 bool http_turn_await(struct http_exchange *exchange);
 
 /* Resume the calls whose turn it is, before each run of the library. */
@@ -419,8 +458,8 @@ void http_turn_begin_round(struct http_server *server);
 
 /* --- unread.c, on the HTTP thread */
 
-/* Charge a large answer to its account until http_answer_drop, or replace it
- * with 429. This may be repeated. */
+/* If the answer is large, count it against its account's quota until http_answer_drop. If the quota
+ * is used up, replace the answer with 429. Calling this again is harmless. */
 void http_unread_charge(struct http_exchange *exchange);
 
 /* --- submit.c */
@@ -432,9 +471,10 @@ void http_change_collect(struct http_call *call);
 /* Count a change that was refused before it became a request. On the HTTP thread. */
 void http_count_refusal(struct http_exchange *exchange);
 
-/* The step before a route with HTTP_CURRENT: pass an empty request through the log. Once this
- * registrar has applied that, it has every earlier change, and the route runs. The request takes a
- * slot, but is not counted, and leaves the call's Idempotency-Key unused. */
+/* Bring this registrar up to date before a route with HTTP_CURRENT runs, by passing an empty
+ * request through the replicated log. Once the registrar has applied that request, it has every
+ * earlier change, and the route runs. The request takes a slot, but is not counted in the metrics,
+ * and leaves the call's Idempotency-Key unused. */
 void http_barrier(struct http_call *call);
 
 /* --- control_socket.c */
@@ -442,7 +482,7 @@ void http_barrier(struct http_call *call);
 /* The user at the other end of a Unix socket; (uid_t)-1 if it is not known. */
 uid_t control_socket_uid(int fd);
 
-/* Set call->dial_plan (numbers.c). @return false: the call is refused. */
+/* Set call->dial_plan (numbers.c). @return false if the call is refused. */
 bool http_read_country(struct http_call *call);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * Sends a whole list while its route writes it, on the route's thread.
+ * Sends a whole list, such as a CSV export, while the route is still writing it. This runs on the
+ * route's thread.
  *
  * The beginning of a list is held back. A short list is therefore an ordinary
  * answer, and an early failure gets its status. A longer or slower list becomes
@@ -7,9 +8,9 @@
  * proxies add that chunk to a stream that was cut off. So a client can ask for
  * an end line in the list itself.
  *
- * A stream occupies a thread, and usually keeps a version of the zone from
- * being freed. So it is cut off if the client stops reading (connection.c), or
- * if the image grows too much meanwhile, as a zone transfer is.
+ * A stream occupies a thread, and usually keeps an old version of the image (the zone in memory)
+ * from being freed. So a stream is cut off if the client stops reading (connection.c). Like a zone
+ * transfer, it is also cut off if the image grows too much meanwhile.
  */
 #include "http/internal.h"
 
@@ -23,11 +24,11 @@
 #include <string.h>
 
 enum {
-	LIST_HELD_MAX = 256 * 1024, /* bytes before a stream begins */
-	HELD_MS = 500,              /* time before a stream begins */
+	LIST_HELD_MAX = 256 * 1024, /* a longer list, in bytes, becomes a stream */
+	HELD_MS = 500,              /* a list that takes longer becomes a stream */
 	FLUSH_MS = 100,             /* between two flushes of a slow route */
 	PIECE = 64 * 1024,          /* bytes that are passed on at once */
-	RETAINED_MAX = 512 << 20,   /* bytes by which the image may grow */
+	RETAINED_MAX = 512 << 20,   /* bytes by which the image may grow during a list */
 	LIST_STREAMS_MAX = 100,     /* half of the threads of HTTP_LONG */
 };
 
@@ -35,11 +36,11 @@ struct http_list {
 	FILE *file;
 	const char *type;
 	enum status status; /* once it is not OK, writes are discarded */
-	uint64_t begin_ms;  /* when the stream begins at the latest */
+	uint64_t begin_ms;  /* the time after which http_list_poll begins a stream */
 	uint64_t flush_ms;
 	uint64_t n_skipped;
 	uint64_t n_defaults;
-	size_t image_max; /* bytes in use at which the list is cut off */
+	size_t image_max; /* the list is cut off if the image uses more bytes than this */
 	size_t held_len;
 	uint8_t *held;
 	char buffer[PIECE]; /* the stdio buffer of `file` */
@@ -51,7 +52,8 @@ is_streaming(const struct http_call *call)
 	return call->exchange->stream.bytes != NULL;
 }
 
-/* HTTP/1.0 has no chunks, so only the end line tells a part of a list from the whole. */
+/* Whether the client could tell a truncated stream from a complete one. HTTP/1.0 has no chunks, so
+ * its clients can do that only by the end line. */
 static bool
 can_show_end(const struct http_exchange *exchange)
 {
@@ -100,7 +102,8 @@ send_bytes(struct http_call *call, struct blob bytes)
 	return status;
 }
 
-/* @return false: the call is refused. */
+/* Check that the list may become a stream, and count it in server->n_lists.
+ * @return false if the call is refused. */
 static bool
 admit_stream(struct http_call *call)
 {

@@ -1,7 +1,7 @@
 /*
- * Reads the numbers in a call, in the spelling of the country that it names,
- * or else of the registry's, and refuses those that the zone cannot have. The
- * functions run on the thread of their call.
+ * Parses the telephone numbers in a call, and refuses those that the zone cannot have. A number
+ * without '+' is read as it is dialed in the country of the parameter `country`, or else in the
+ * registry's country. The functions run on the thread of their call.
  */
 #include "http/internal.h"
 
@@ -21,10 +21,10 @@ apex_of(const struct http_call *call)
 	return &call->serving->apex;
 }
 
-/* A brief read of the zone. It uses the call's version if a worker holds one, and leaves call->slot
- * unchanged. */
+/* A brief read of the zone. If the call has already acquired a version (a snapshot of the zone) on
+ * a worker thread, the read uses that one. It leaves call->slot unchanged. */
 struct glance {
-	const struct image_version *version; /* NULL: there is no zone */
+	const struct image_version *version; /* NULL if there is no current zone */
 	bool was_held;
 	uint64_t slot;
 };
@@ -90,7 +90,8 @@ find_entry(void *call, struct tn number)
 			entry.depth = tn_count(state.pool);
 		if (state.records.len > 0 || block.records.len > 0)
 			entry.depth = n;
-		/* A stored number can always be named, even if its length is outside the range. */
+		/* A client must be able to name a stored number, even if its length is not among
+		 * those allowed there. So report that length as the allowed one. */
 		if (state.records.len > 0 && (n < entry.digits.min || n > entry.digits.max))
 			entry.digits = (struct digits_range){ n, n };
 		image_states_fini(&states);
@@ -144,7 +145,9 @@ http_dial_plan(struct http_call *call)
 	return NULL;
 }
 
-/* The dial plan for one text. Most have E.164, which needs no look-up of the country. */
+/* Get the dial plan with which to parse a text. Most texts are single numbers that begin with '+',
+ * and for those the look-up of the country is skipped.
+ * @return NULL if the call is refused. */
 static const struct dial_plan *
 plan_for(struct http_call *call, const char *text)
 {
@@ -193,8 +196,8 @@ http_read_country(struct http_call *call)
 	call->dial_plan = (struct dial_plan){ .find = find_entry, .arg = call };
 	if (forces)
 		call->dial_plan.lengths = UINT32_MAX;
-	/* Do not check numbers against the plan for a caller who may not query, because a refusal
-	 * would reveal what a closed registry stores. */
+	/* If allow-query excludes the caller, do not check numbers against the lengths that the
+	 * registry has stored, because a refusal would reveal that data. */
 	call->dial_plan.is_unchecked = (call->grants & GRANT_QUERY) == 0;
 	return name == NULL || phone_country_named(&call->dial_plan.country, name) ||
 	    http_refuse_parameter(call, "country", "'%.40s' is invalid; " COUNTRY_EXPECTED, name);

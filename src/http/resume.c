@@ -9,7 +9,7 @@
 #include "base/sys/clock.h"
 #include "serving/no_engine.h"
 
-enum { WAIT_TICK_MS = 10 }; /* between two looks at the waiting calls */
+enum { WAIT_TICK_MS = 10 }; /* how often the calls in http_wait are checked */
 
 void
 http_resume(struct http_exchange *exchange)
@@ -29,7 +29,8 @@ http_continue(struct http_call *call, enum http_mode mode, http_route_fn *next)
 
 /* --- workers */
 
-/* Run the steps that follow each other in one mode. */
+/* Run the call's steps until it has an answer, must be handed over, or has no next step in this
+ * mode. */
 static void
 run_steps(struct http_exchange *exchange, enum http_mode mode)
 {
@@ -60,8 +61,8 @@ run_on_worker(void *arg)
 		    "the connection was closed while the call waited: keep it open until the "
 		    "answer arrives");
 	run_steps(exchange, mode);
-	/* Check the PIN again after a read. If it has changed meanwhile, the data may belong to the
-	 * number's next subscriber. */
+	/* After a subscriber's read, check again that the PIN is still that of the sign-in. If the
+	 * PIN has changed meanwhile, the data may belong to the number's next subscriber. */
 	if (exchange->call.caller == CALLER_SUBSCRIBER && exchange->call.change == NULL &&
 	    exchange->stream.bytes == NULL &&
 	    (exchange->status == 200 || exchange->wait_until_ms != 0))
@@ -70,8 +71,9 @@ run_on_worker(void *arg)
 		http_stream_end(exchange);
 		http_exchange_release(exchange);
 	} else {
-		/* Release first, so that the call ends with its answer. The
-		 * suspended connection still holds a reference. */
+		/* Drop this worker's reference before resuming the connection, so that the call is
+		 * freed as soon as its answer is sent. The suspended connection still holds a
+		 * reference. */
 		struct MHD_Connection *mhd = exchange->mhd;
 		http_exchange_release(exchange);
 		http_connection_resume(server, mhd);
@@ -96,8 +98,9 @@ hand_to_worker(struct http_exchange *exchange)
 	exchange->job = (struct work_item){
 		.run = run_on_worker, .arg = exchange, .account = exchange->call.account
 	};
-	/* The authority must be able to remove a registrar during its imports and backups, so each
-	 * of its long calls is queued as if it had an account of its own. */
+	/* The queue limits how many calls of one account run at once. But the authority must be
+	 * able to remove a registrar even while its own imports and backups run. So each of its
+	 * long calls is queued as if it had an account of its own. */
 	if (exchange->mode == HTTP_LONG && exchange->call.account == ACCOUNT_AUTHORITY)
 		exchange->job.account = (uintptr_t)exchange;
 	work_queue_add(exchange->server->queues[queue_of(exchange)], &exchange->job);
@@ -137,7 +140,7 @@ http_advance(struct http_exchange *exchange)
 	return false;
 }
 
-/* --- waiting for a slot */
+/* --- waiting until this registrar has applied a slot (a position in the cluster's log) */
 
 static void
 join_waiting(struct http_exchange *exchange)

@@ -20,7 +20,7 @@
 
 #include <string.h>
 
-enum { SWEEP_MS = 250 }; /* between two checks, while the keys stay the same */
+enum { SWEEP_MS = 250 }; /* how often all calls are checked if no key changes */
 
 void
 http_revocation_watch(struct http_exchange *exchange)
@@ -37,7 +37,8 @@ http_revocation_forget(struct http_exchange *exchange)
 	exchange->is_watched = false;
 }
 
-/* @return NULL: there is no zone, so calls can neither read nor change. */
+/* Get the registry's keys. Call release_keys afterwards, even after a failure.
+ * @return NULL if there is no current zone. Calls can then neither read nor change anything. */
 static const struct keyring *
 acquire_keys(struct http_server *server)
 {
@@ -75,8 +76,8 @@ http_refuse_revoked(struct http_call *call)
 	    "the key or the session became invalid during the call");
 }
 
-/* Replace the answer with 401. Return the bulk claim and the quota at once, because the account's
- * other keys need them. */
+/* Replace the answer with 401. Stop counting the call against its account's limits on bulk calls
+ * and on calls in progress, because the account's other keys may need that capacity at once. */
 static void
 refuse(struct http_exchange *exchange)
 {
@@ -104,7 +105,8 @@ http_revocation_check(struct http_exchange *exchange)
 	return !exchange->is_revoked;
 }
 
-/* A call that is on another thread sees http_is_canceled, and comes back. */
+/* End a call whose credentials are no longer valid. A call that is on another thread is left alone:
+ * it sees that http_is_canceled is true, and returns by itself. */
 static void
 end_call(struct http_exchange *exchange)
 {

@@ -1,9 +1,10 @@
 /*
- * Starts and stops the HTTP API, passes connections from the relay to
- * libmicrohttpd, and runs the library on the HTTP thread.
+ * Starts and stops the HTTP API, and runs libmicrohttpd ("the library") on the HTTP thread. The
+ * relay (net/relay.h) accepts connections and handles TLS, and this file passes them to the
+ * library.
  *
- * The library's own thread stalls: after a full batch of 128 events from epoll,
- * it waits for more before it serves any. MHD_run never waits.
+ * We do not use the library's own thread, because it stalls: after a full batch of 128 events from
+ * epoll, it waits for more before it serves any. MHD_run never waits.
  */
 #include "http/server.h"
 
@@ -30,19 +31,19 @@ enum {
 	/* The library's own limit must be out of reach: versions before 1.0
 	 * deadlock when MHD_add_connection runs into it. */
 	CONNECTIONS_MAX = 1 << 30,
-	QUEUED_MAX = 32,      /* connections that the library has not seen */
-	QUEUE_WAIT_MS = 2000, /* the longest wait while that queue is full */
+	QUEUED_MAX = 32,      /* accepted connections that wait for the HTTP thread */
+	QUEUE_WAIT_MS = 2000, /* the longest wait while QUEUED_MAX is reached */
 	/* Bytes of a connection's buffers. Above 32 KiB the library maps fresh
 	 * pages for them, which framing.c relies on. */
 	BUFFER = 36 * 1024,
-	EVICTABLE_MAX = 2000,  /* connections of a class; see connection.c */
-	ACCEPT_RETRY_MS = 100, /* after accept has failed */
+	EVICTABLE_MAX = 2000,  /* evictable connections in each class (net/unauth.h) */
+	ACCEPT_RETRY_MS = 100, /* the pause after accept has failed */
 	PROXY_SLOTS_MIN = 256, /* concurrent handshakes of trusted proxies */
-	DRAIN_MS = 2000,       /* for clients to read the last answers */
+	DRAIN_MS = 2000,       /* how long clients get to read their answers at shutdown */
 };
 
-/* One account never fills a queue, so others need not wait for its slow
- * call. */
+/* Each work queue runs up to `width` calls at once, but only `account_width` of one account, such
+ * as a carrier. So the slow calls of one account cannot make the others wait. */
 static const struct {
 	const char *name;
 	unsigned width;
@@ -51,7 +52,7 @@ static const struct {
 	[QUEUE_PUBLIC] = { "api-public", 2, 1 },
 	[QUEUE_READ] = { "api-read", 4, 1 },
 	[QUEUE_CHANGE] = { "api-change", 4, 1 },
-	/* An account may run its bulk call (http_bulk_claim) and one other call. */
+	/* An account may run one import or other bulk call (http_bulk_claim), and one more call. */
 	[QUEUE_LONG] = { "call", 200, 2 },
 };
 
@@ -62,8 +63,8 @@ struct http_arrival {
 	STAILQ_ENTRY(http_arrival) entry;
 };
 
-/* Take a connection, on the thread that accepted it. A flood could use up all
- * descriptors if that thread did not wait here. */
+/* Queue a new connection for the HTTP thread. This runs on the thread that accepted the connection,
+ * and blocks while the queue is full. Otherwise a flood could use up all descriptors. */
 static void
 give(void *arg, int fd, const struct net_client *client)
 {
@@ -100,7 +101,8 @@ is_proxy(void *arg, const struct net_address *address)
 static void
 add_arrivals(struct http_server *server)
 {
-	/* Since 1.0, the library reports a new connection only in MHD_run. */
+	/* Count the new connections here, because libmicrohttpd 1.0 and later report them only in
+	 * the next MHD_run. */
 	unsigned n_clients = server->n_connections;
 	struct http_arrival *next;
 
@@ -192,8 +194,9 @@ start_daemon(struct http_server *server)
 	    MHD_OPTION_END);
 }
 
-/* @param listener the Unix socket, or -1. The server owns it.
- * @return NULL with reason. */
+/* Create a server, and start its HTTP thread.
+ * @param listener the Unix socket, which the server then owns, or -1 for a server on the network.
+ * @return NULL, with reason, on failure. */
 static struct http_server *
 create(const struct http_env *env, int listener, struct reason *reason)
 {
@@ -203,7 +206,9 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	server->listener = listener;
 	server->exhaustion.listener = "the control socket";
 	server->reader = publish_register(env->serving->publish);
-	ensure(server->reader != NULL); /* at most 256 are query threads */
+	/* There is always room for this reader, because the query threads take at most 256 of the
+	 * PUBLISH_READERS_MAX. */
+	ensure(server->reader != NULL);
 	publish_sleep(server->reader);
 	unauth_table_init(&server->evictable);
 	server->known = clients_create(EVICTABLE_MAX, 0);
@@ -232,11 +237,12 @@ create(const struct http_env *env, int listener, struct reason *reason)
 }
 
 /*
- * Choose the size of a class of evictable connections, so that all connections fit into the
- * descriptors that DNS leaves. Besides the calls with a key, there are four groups of that size:
- * two classes of evictable connections, and the waiting calls of subscribers and of unauthenticated
- * clients.
- * @param proxy_slots out: what remains, for the handshakes of proxies.
+ * Choose how many connections each class of evictable connections (net/unauth.h) may have, so that
+ * all HTTP connections fit into the file descriptors that DNS does not need. Besides the calls with
+ * a key, there are four groups of that size: two classes of evictable connections, and the waiting
+ * calls of subscribers and of unauthenticated clients.
+ * @param proxy_slots out: how many TLS handshakes of trusted proxies may run at once. They get the
+ * remaining descriptors.
  */
 static unsigned
 count_evictable(const struct conf *conf, unsigned *proxy_slots)
@@ -316,7 +322,7 @@ http_server_listener(const struct http_server *server)
 void
 http_server_accept(struct http_server *server, int listener)
 {
-	/* the library wants an IP address */
+	/* The library needs an IP address for each connection, so give it 0.0.0.0. */
 	const struct net_client client = { .address = { .storage.ss_family = AF_INET,
 					       .len = sizeof(struct sockaddr_in) } };
 	const int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);

@@ -5,8 +5,8 @@
  *
  *	client -- net/relay.h -- connection.c -- dispatch.c -- route
  *
- * The Unix socket has a server of its own, with its own thread, queue and
- * limits, so no load from the network can keep the operator out.
+ * The operator's Unix socket has a server of its own, with its own thread, queue and limits, so no
+ * load from the network can keep the operator out.
  *
  * The main thread calls these functions, except http_server_configure.
  */
@@ -24,18 +24,18 @@ struct subscriber_worker;
 
 /* What a server uses. All of it must outlive the server. */
 struct http_env {
-	const struct http_route *routes; /* the last one has no method */
-	const char *route_advice;        /* for a call that matches no route */
+	const struct http_route *routes; /* ends with a row whose method is NULL */
+	const char *route_advice;        /* appended to the error if no route matches */
 	struct serving *serving;
-	/* A secondary has none of these three. The server then identifies no caller, and the routes
-	 * that it has cannot use them (serving/no_engine.h). */
+	/* On a secondary, the next three members are NULL. The server then identifies no caller,
+	 * and its routes cannot use the engine or the store (serving/no_engine.h). */
 	struct service *service;
 	struct pin_worker *pins;
 	struct subscriber_worker *subscribers;
 };
 
 /*
- * Listen at listen.http and listen.https.
+ * Start a server on the addresses of the settings listen.http and listen.https.
  * @param out set if OK is returned; give it to http_server_stop.
  * @return OK; ERR_FULL, or an error of relay_start, with reason.
  */
@@ -43,10 +43,10 @@ MUST_CHECK enum status http_server_start(
     struct http_server **out, const struct http_env *env, struct reason *reason);
 
 /*
- * Listen at listen.control. Root and the user of e164d may connect, and are the
- * operator.
- * @return as above; ERR_LOCKED if another process listens there; ERR_EXISTS if
- * the path is not a socket; ERR_IO.
+ * Start a server on the Unix socket of the setting listen.control. Only root and the user that runs
+ * e164d may connect, and each counts as the operator.
+ * @return OK; ERR_FULL; ERR_LOCKED if another process listens there; ERR_EXISTS if the path is not
+ * a socket; ERR_IO; with reason.
  */
 MUST_CHECK enum status http_server_start_socket(
     struct http_server **out, const struct http_env *env, struct reason *reason);

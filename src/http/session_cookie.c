@@ -1,5 +1,5 @@
-/* The cookie in which a browser holds its token (RFC 6265). It runs on the
- * thread that has the call. */
+/* Reads and sets the cookie in which a browser holds its sign-in token (RFC 6265). The functions
+ * run on the thread that has the call. */
 #include "http/internal.h"
 
 #include "crypto/crypto.h"
@@ -9,8 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* The prefix __Host- keeps other hosts of the domain from planting a session. Not all browsers
- * accept it from http://localhost. */
+/* The prefix __Host- keeps other hosts of the domain from planting a session. It is used only with
+ * HTTPS, because not all browsers accept it from http://localhost. */
 static const char *
 cookie_name(const struct http_call *call)
 {
@@ -43,8 +43,9 @@ search_field(void *arg, enum MHD_ValueKind kind, const char *field, const char *
 	return MHD_YES;
 }
 
-/* The library's parser gives up at the first cookie that breaks RFC 6265, as those of other sites
- * in the domain often do. It also ignores case, but older browsers guard only the exact prefix. */
+/* We parse the Cookie field ourselves, for two reasons. libmicrohttpd gives up at the first cookie
+ * that breaks RFC 6265, as those of other sites in the domain often do. It also ignores the case of
+ * names, but older browsers protect the prefix __Host- only in exactly that spelling. */
 struct blob
 http_cookie(const struct http_call *call)
 {

@@ -1,7 +1,7 @@
 /*
- * The routes of /v1/login. They issue tokens (crypto/token.h), which credentials.c
- * accepts. A sign-out is a request like any change, so every registrar learns
- * of it (model/sign_outs.h).
+ * The routes of /v1/login. They issue tokens (crypto/token.h), which credentials.c accepts. A
+ * sign-out is replicated like any other change, so every registrar learns of it
+ * (model/sign_outs.h).
  */
 #include "http/internal.h"
 
@@ -36,7 +36,8 @@ describe_caller(const struct http_call *call)
 	    key_scope_name(call->only_reads ? KEY_SCOPE_READ : scope));
 }
 
-/* @param is_shown false: only the cookie has the token. */
+/* Issue a token, and answer with a description of the caller. The token is always set as a cookie.
+ * @param is_shown whether the token also appears in the body. */
 static void
 reply_with_token(struct http_call *call, bool is_shown)
 {
@@ -62,7 +63,9 @@ new_session(void)
 	return session_id(clock_wall_ms(), salt);
 }
 
-/* @param is_ended the floor of the caller's sign-outs covers the session. */
+/* Answer a sign-in whose credentials were correct.
+ * @param is_ended the new session already counts as signed out. After many sign-outs, all sessions
+ * that begin before some time do (model/sign_outs.h), and that time can lie in the future. */
 static void
 reply_signed_in(struct http_call *call, bool is_ended)
 {
@@ -143,8 +146,8 @@ hand_to_subscriber_worker(struct http_exchange *exchange)
 	subscriber_worker_submit(exchange->server->env.subscribers, exchange->call.state);
 }
 
-/* Check a subscriber's PIN. The same worker checks the PIN of a subscriber's UPDATE, so both share
- * one backoff. */
+/* Check a subscriber's PIN. The same worker checks the PIN of a subscriber's UPDATE, so wrong PINs
+ * by HTTP and by DNS count toward the same backoff. */
 static void
 check_pin(struct http_call *call, struct blob pin)
 {
@@ -212,8 +215,8 @@ http_who_am_i(struct http_call *call)
 	http_reply(call, 200, login);
 }
 
-/* The cookie is removed even without a quorum, because the person may be about to leave a shared
- * computer. */
+/* Remove the cookie even if the cluster could not record the sign-out, for example for lack of a
+ * quorum. The person may be about to leave a shared computer. */
 static void
 reply_signed_out(struct http_call *call)
 {

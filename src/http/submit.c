@@ -1,7 +1,8 @@
 /*
- * Builds and submits the request of a call. It takes the path of a DNS UPDATE
- * with a valid signature: the same actor, update_reading_admit, the PIN worker
- * and the engine, and the same counters and log.
+ * Turns an HTTP call into a request to change the registry, and submits it to the engine, which
+ * validates and replicates it. The request takes the same path as a DNS UPDATE with a valid
+ * signature: update_reading_admit, the PIN worker and the engine. It has the same actor, and is
+ * counted and logged in the same way.
  */
 #include "http/internal.h"
 
@@ -27,8 +28,8 @@ http_change_create(struct http_call *call)
 	http_change_destroy(call->change);
 	call->change = xcalloc(1, sizeof *call->change);
 	arena_init(&call->change->submission.arena);
-	/* The rules identify a subscriber by a _pin prerequisite. This one is a placeholder, which
-	 * vouch_for_pin marks as right. */
+	/* The rules identify a subscriber by a _pin prerequisite. The real PIN was checked at the
+	 * sign-in, so add a placeholder here, which vouch_for_pin later marks as correct. */
 	if (call->caller == CALLER_SUBSCRIBER)
 		http_change_add_txt(call, SECTION_PREREQ,
 		    subject_owner((struct subject){ .tn = call->subscriber }, "_pin", ""), CLASS_IN,
@@ -92,8 +93,8 @@ http_request_init(struct http_call *call, struct request *request)
 		request->channel = CHANNEL_CONTROL;
 		return;
 	}
-	/* With a time, the result is cached. So the request is done only once,
-	 * even if it is forwarded again to a new leader. */
+	/* Give the request a time, as a TSIG signature would, so that its result is cached. The
+	 * request is then carried out only once, even if it is forwarded again to a new leader. */
 	request->channel = CHANNEL_UPDATE;
 	request->time_signed_s = clock_wall_ms() / 1000;
 	request->fudge_s = FUDGE_MAX_S;
@@ -114,9 +115,10 @@ audit(const struct http_call *call, const struct submission *submission)
 }
 
 /*
- * Count a request, unless it is the operator's, and audit it.
- * @param refusal NULL: the engine has returned the submission.
- * @param logged as for update_count_result.
+ * Count a request in the metrics, unless it is the operator's, and log its sender if
+ * update_is_audited says so.
+ * @param refusal why the HTTP server has refused the request, or NULL to count the engine's result.
+ * @param logged out: the text of a refusal that the caller must log, or NULL.
  */
 static struct update_answer
 count(struct http_call *call, const struct submission *submission,
@@ -150,8 +152,9 @@ http_count_result(struct http_call *call, const struct submission *submission)
 	(void)count(call, submission, NULL, &logged);
 }
 
-/* Set change->answer, and count and log it.
- * @param refusal NULL: the engine has returned the request. */
+/* Set change->answer, and count and log the result.
+ * @param refusal why the request was refused before it reached the engine, or NULL if the engine
+ * has returned it. */
 static void
 note_result(struct http_call *call, const struct update_refusal *refusal)
 {
@@ -160,7 +163,8 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 	struct http_change *change = call->change;
 	const char *logged;
 
-	/* A barrier that has passed is not counted as a change, and the call goes on. */
+	/* A barrier is the empty request with which http_barrier brings this registrar up to date.
+	 * If it has succeeded, do not count it as a change. */
 	if (refusal == NULL && change->is_barrier && change->submission.status == OK &&
 	    change->submission.outcome.rcode == RCODE_NOERROR) {
 		call->slot = change->submission.slot;
@@ -169,8 +173,8 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 	if (refusal == NULL && !idempotency_adopt(call, &change->submission))
 		refusal = &reused;
 	change->answer = count(call, &change->submission, refusal, &logged);
-	/* The reason why a request is undecided may name a path, so only the operator gets to see
-	 * it. */
+	/* If the engine could not decide the request, its reason may name a file on this machine,
+	 * so only the operator gets to see it. */
 	if (logged != NULL && call->caller == CALLER_OPERATOR && change->submission.status != OK)
 		change->answer.text = logged;
 	if (logged != NULL)
@@ -200,7 +204,8 @@ http_change_reply(struct http_call *call, unsigned status, json_t *result)
 
 	if (answer->rcode != RCODE_NOERROR) {
 		const enum status why = call->change->submission.status;
-		/* Do not report a full disk or image as the lack of a quorum. */
+		/* Do not report a full disk, or a zone that has outgrown its memory, as the lack of
+		 * a quorum. */
 		const bool is_full = why == ERR_FULL || why == ERR_NO_SPACE;
 		json_t *problem =
 		    json_pack("{so,so*}", "detail", http_string(answer->text, strlen(answer->text)),
@@ -231,7 +236,7 @@ http_warn(struct http_call *call, const struct warning *warning)
 /* --- submitting */
 
 /* Fill in the request, and extract its PINs.
- * @return false: it is refused, and change->answer is set. */
+ * @return false if the request is refused. change->answer is then set. */
 static bool
 admit(struct http_call *call)
 {
@@ -250,9 +255,9 @@ admit(struct http_call *call)
 		request->channel = CHANNEL_LINK;
 		request->actor = (struct actor){ .role = ROLE_NONE };
 	}
-	/* Neither a barrier nor a sign-out uses the Idempotency-Key. A repeated call must find the
-	 * result of the change and not of its barrier, and a sign-out must never find that of
-	 * another session. */
+	/* Neither a barrier (http_barrier) nor a sign-out uses the Idempotency-Key. Otherwise a
+	 * repeated call would find the cached result of its barrier instead of its change, and a
+	 * sign-out could find the result of another session's sign-out. */
 	if (change->is_sign_out)
 		request->channel = CHANNEL_SIGN_OUT;
 	else if (!change->is_barrier)
@@ -313,8 +318,9 @@ on_decided(struct submission *submission)
 	http_resume(exchange);
 }
 
-/* A subscriber's PIN was checked at the sign-in. The rules refuse the request
- * if the number has got another verifier since. */
+/* Mark the placeholder PIN of a subscriber's request as correct, because the real PIN was checked
+ * at the sign-in. `verifier` identifies the stored hash against which it was checked. The rules
+ * refuse the request if the number has another hash by now. */
 static void
 vouch_for_pin(struct pin_job *pins, uint64_t verifier)
 {

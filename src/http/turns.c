@@ -1,9 +1,9 @@
 /*
- * Shares the HTTP thread among the accounts. The library serves every ready
- * connection in each round, and a change needs several rounds, so a client with
- * many connections would delay all others, even if each of its calls is
- * refused. Therefore an account gets a limited number of answers in a round. Its
- * other answers wait, and so do the calls that would follow them.
+ * Shares the HTTP thread fairly among the accounts, such as carriers. In each round (one MHD_run),
+ * libmicrohttpd serves every connection that is ready, and a change needs several rounds. So a
+ * client with many connections would delay all others, even if each of its calls were refused.
+ * Therefore an account gets a limited number of answers in a round. Its other answers are deferred,
+ * which also holds up the next requests on their connections.
  */
 #include "http/internal.h"
 
@@ -38,7 +38,9 @@ http_turn_await(struct http_exchange *exchange)
 
 	if (exchange->has_turn || exchange->stream.bytes != NULL)
 		return true;
-	server->n_away++; /* before is_stopping is read, as in http_advance */
+	/* Increment n_away before take_turn reads is_stopping. http_server_stop sets is_stopping
+	 * before it reads n_away, so at least one of the two threads sees the other's write. */
+	server->n_away++;
 	if (take_turn(exchange)) {
 		server->n_away--;
 		return true;

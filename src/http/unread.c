@@ -12,7 +12,8 @@
 
 enum { SMALL_ANSWER_MAX = 32 * 1024 }; /* bytes */
 
-/* A refusal promises that nothing has changed, so it cannot replace the result of a change. */
+/* Whether a finished answer may be replaced with an error. An error promises that nothing has
+ * changed, so it must not replace the result of a change. */
 static bool
 may_refuse_answer(const struct http_exchange *exchange)
 {

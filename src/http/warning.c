@@ -17,7 +17,7 @@ http_subject(struct subject subject)
 	return json_string(subject_format(number, subject));
 }
 
-/* @param type NULL: none. */
+/* @param type the value of the member "type", or NULL to omit that member. */
 static json_t *
 describe(const struct warning *warning, const char *type)
 {

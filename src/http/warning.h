@@ -1,6 +1,6 @@
 /*
- * The warnings of an outcome as JSON. The caller owns each result. Any thread
- * may call these functions.
+ * Converts the warnings about a request to JSON. The caller owns each result. Any thread may call
+ * these functions.
  */
 #ifndef HTTP_WARNING_H
 #define HTTP_WARNING_H
@@ -8,16 +8,16 @@
 #include "http/call.h"
 #include "rules/rules.h"
 
-/* A number or block as a string; NULL if the subject has no digits. */
+/* Make a JSON string of a number or block, or return NULL if the subject has no digits. */
 json_t *http_subject(struct subject subject);
 
-/* The schema Warnings of doc/openapi.yaml. */
+/* Make a JSON array of an outcome's warnings (the schema Warnings in doc/openapi.yaml). */
 json_t *http_warnings(const struct outcome *outcome);
 
-/* The schema Warning. */
+/* Make a JSON object of one warning (the schema Warning in doc/openapi.yaml). */
 json_t *http_warning(const struct warning *warning);
 
-/* One warning as a line of a progress stream. */
+/* Like http_warning, but add "type": "warning", for a line of a streamed progress report. */
 json_t *http_warning_line(const struct warning *warning);
 
 #endif
