@@ -80,7 +80,7 @@ parse_key(struct envelope_key *out, const char *text)
 	uint64_t id = 0;
 	size_t len = 0;
 
-	const bool is_good =
+	const bool is_valid =
 	    sscanf(text, " e164d backup key 1 id %16" SCNx64 " private %63s", &id, base64) == 2 &&
 	    sodium_base642bin(out->private_key, ENVELOPE_KEY_LEN, base64, strlen(base64), NULL,
 		&len, NULL, B64) == 0 &&
@@ -88,7 +88,7 @@ parse_key(struct envelope_key *out, const char *text)
 	    crypto_scalarmult_base(out->public_key, out->private_key) == 0 &&
 	    id == envelope_key_id(out->public_key);
 	sec_wipe(base64, sizeof base64);
-	return is_good;
+	return is_valid;
 }
 
 /* The file's permissions are not checked, because it may be on a USB stick whose file system has
@@ -105,9 +105,9 @@ envelope_key_load(struct envelope_key *out, const char *path, struct reason *rea
 	text[fread(text, 1, sizeof text - 1, file)] = '\0';
 	if (file != stdin)
 		fclose(file);
-	const bool is_good = parse_key(out, text);
+	const bool is_valid = parse_key(out, text);
 	sec_wipe(text, sizeof text);
-	if (is_good)
+	if (is_valid)
 		return OK;
 	sec_wipe(out, sizeof *out);
 	reason_set(reason,

@@ -31,11 +31,11 @@ renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct cluster_secrets *version
 }
 
 static void
-entry_write(struct writer *w, const struct cluster_secrets *one)
+entry_write(struct writer *w, const struct cluster_secrets *secrets)
 {
-	write_u32(w, one->version);
-	write_bytes(w, one->seal_key, SEAL_KEY_LEN);
-	write_bytes(w, one->pepper, PEPPER_LEN);
+	write_u32(w, secrets->version);
+	write_bytes(w, secrets->seal_key, SEAL_KEY_LEN);
+	write_bytes(w, secrets->pepper, PEPPER_LEN);
 }
 
 struct blob
@@ -46,10 +46,10 @@ renewal_list(
 	uint8_t *plain = xmalloc(cap);
 	struct writer w = writer_make(plain, cap);
 
-	for (const struct cluster_secrets *one = known->newer;
-	    one != NULL && one->version < fresh->version; one = one->newer) {
-		if (fresh->version - one->version < SECRETS_KEPT)
-			entry_write(&w, one);
+	for (const struct cluster_secrets *secrets = known->newer;
+	    secrets != NULL && secrets->version < fresh->version; secrets = secrets->newer) {
+		if (fresh->version - secrets->version < SECRETS_KEPT)
+			entry_write(&w, secrets);
 	}
 	entry_write(&w, fresh);
 	ensure(!w.bad);
@@ -68,16 +68,16 @@ append_entries(struct cluster_secrets *last, struct blob plain, uint32_t newest)
 	struct reader r = reader_make(plain.data, plain.len);
 
 	while (reader_left(&r) >= ENTRY_LEN) {
-		struct cluster_secrets *one = xcalloc(1, sizeof *one);
-		one->version = read_u32(&r);
-		read_bytes(&r, one->seal_key, SEAL_KEY_LEN);
-		read_bytes(&r, one->pepper, PEPPER_LEN);
-		if (one->version <= last->version || one->version > newest) {
-			sec_free(one);
+		struct cluster_secrets *secrets = xcalloc(1, sizeof *secrets);
+		secrets->version = read_u32(&r);
+		read_bytes(&r, secrets->seal_key, SEAL_KEY_LEN);
+		read_bytes(&r, secrets->pepper, PEPPER_LEN);
+		if (secrets->version <= last->version || secrets->version > newest) {
+			sec_free(secrets);
 			continue;
 		}
-		last->newer = one;
-		last = one;
+		last->newer = secrets;
+		last = secrets;
 	}
 	return last;
 }
@@ -111,8 +111,8 @@ void
 renewal_forget(struct cluster_secrets *known)
 {
 	while (known->newer != NULL) {
-		struct cluster_secrets *one = known->newer;
-		known->newer = one->newer;
-		sec_free(one);
+		struct cluster_secrets *secrets = known->newer;
+		known->newer = secrets->newer;
+		sec_free(secrets);
 	}
 }

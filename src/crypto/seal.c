@@ -128,23 +128,23 @@ secrets_parse(
     struct cluster_secrets *out, const char *text, const char *path, struct reason *reason)
 {
 	struct cluster_secrets read = { .version = 0 };
-	uint8_t want[32], have[32];
+	uint8_t stored_sum[32], computed_sum[32];
 
 	const char *at = text;
-	bool is_good = read_heading(&at) == SECRETS_FORMAT &&
+	bool is_intact = read_heading(&at) == SECRETS_FORMAT &&
 	    read_line(&at, "seal-key ", read.seal_key) && read_line(&at, "pepper ", read.pepper);
-	if (is_good) {
-		crypto_generichash(
-		    have, sizeof have, (const uint8_t *)text, (size_t)(at - text), NULL, 0);
-		is_good = read_line(&at, "check ", want) && *at == '\0' &&
-		    sodium_memcmp(want, have, sizeof want) == 0;
+	if (is_intact) {
+		crypto_generichash(computed_sum, sizeof computed_sum, (const uint8_t *)text,
+		    (size_t)(at - text), NULL, 0);
+		is_intact = read_line(&at, "check ", stored_sum) && *at == '\0' &&
+		    sodium_memcmp(stored_sum, computed_sum, sizeof stored_sum) == 0;
 	}
-	if (is_good)
+	if (is_intact)
 		*out = read;
 	else
 		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
 	sec_wipe(&read, sizeof read);
-	return is_good ? OK : ERR_CORRUPT;
+	return is_intact ? OK : ERR_CORRUPT;
 }
 
 enum status

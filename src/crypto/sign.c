@@ -79,16 +79,16 @@ do_work(void *arg)
 {
 	struct work *work = arg;
 	uint8_t private[crypto_sign_SECRETKEYBYTES];
-	const struct signing_key *open = NULL;
+	const struct signing_key *decrypted_key = NULL;
 	size_t i;
 
 	while ((i = atomic_fetch_add(&work->next, 1)) < work->n) {
 		const struct sign_job *job = &work->jobs[i];
-		if (job->key != open && !key_open(private, job->key, work->secrets)) {
+		if (job->key != decrypted_key && !key_open(private, job->key, work->secrets)) {
 			work->has_failed = true;
 			break;
 		}
-		open = job->key;
+		decrypted_key = job->key;
 		crypto_sign_detached(job->signature, NULL, job->data.data + SIGNING_PUBLIC_LEN,
 		    job->data.len - SIGNING_PUBLIC_LEN, private);
 	}
@@ -135,9 +135,9 @@ end(void *arg)
 	do_work(work);
 	while (work->n_others > 0)
 		pthread_join(work->others[--work->n_others], NULL);
-	bool is_made = !work->has_failed;
+	bool is_signed = !work->has_failed;
 	free(work);
-	return is_made;
+	return is_signed;
 }
 
 struct sign_ops

@@ -368,7 +368,7 @@ static int
 choose_certificate(SSL *ssl, void *arg)
 {
 	struct context *context = arg;
-	int is_good = 1;
+	int rc = 1;
 
 	pthread_mutex_lock(&context->mutex);
 	if (context->chain != NULL) {
@@ -376,11 +376,11 @@ choose_certificate(SSL *ssl, void *arg)
 		STACK_OF(X509) *issuers = NULL;
 		SSL_CTX_get0_chain_certs(holder, &issuers);
 		SSL_certs_clear(ssl);
-		is_good = SSL_use_cert_and_key(ssl, SSL_CTX_get0_certificate(holder),
+		rc = SSL_use_cert_and_key(ssl, SSL_CTX_get0_certificate(holder),
 		    SSL_CTX_get0_privatekey(holder), issuers, 1);
 	}
 	pthread_mutex_unlock(&context->mutex);
-	return is_good;
+	return rc;
 }
 
 /* --- contexts */
@@ -523,7 +523,7 @@ load_keys(struct context *context, const char *text)
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
 	X509 *certificate = PEM_read_bio_X509(in, NULL, NULL, NULL);
 
-	bool is_good = key != NULL && certificate != NULL &&
+	bool is_loaded = key != NULL && certificate != NULL &&
 	    SSL_CTX_use_certificate(context->ssl, certificate) == 1 &&
 	    SSL_CTX_use_PrivateKey(context->ssl, key) == 1 &&
 	    SSL_CTX_check_private_key(context->ssl) == 1 &&
@@ -532,7 +532,7 @@ load_keys(struct context *context, const char *text)
 	EVP_PKEY_free(key);
 	BIO_free(in);
 	ERR_clear_error();
-	return is_good;
+	return is_loaded;
 }
 
 static void
@@ -571,10 +571,10 @@ tls_open(struct tls *out, const char *path, enum tls_use use, struct reason *rea
 		return status;
 	struct context *context = open_context(use);
 	struct hash secret;
-	bool is_good = tls_file_secret(&secret, text) && load_keys(context, text);
+	bool is_loaded = tls_file_secret(&secret, text) && load_keys(context, text);
 	sec_wipe(&secret, sizeof secret);
 	sec_wipe(text, sizeof text);
-	if (!is_good) {
+	if (!is_loaded) {
 		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
 		close_context(context);
 		return ERR_CORRUPT;

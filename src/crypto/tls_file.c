@@ -174,11 +174,11 @@ subtract(char out[TLS_ALL_NAMES_MAX], const char *list, const char *other)
  * @param next a new certificate with the configured names.
  */
 static enum status
-follow_names(struct tls_names *names, const char *text, const char *path, EVP_PKEY *key, X509 *old,
-    X509 *next, struct reason *reason)
+update_for_names(struct tls_names *names, const char *text, const char *path, EVP_PKEY *key,
+    X509 *old, X509 *next, struct reason *reason)
 {
-	char had[TLS_ALL_NAMES_MAX];
-	char wanted[TLS_ALL_NAMES_MAX];
+	char certified[TLS_ALL_NAMES_MAX];
+	char configured[TLS_ALL_NAMES_MAX];
 	char removed[TLS_ALL_NAMES_MAX];
 	char noted[TLS_ALL_NAMES_MAX] = "";
 	char just_removed[TLS_ALL_NAMES_MAX];
@@ -188,14 +188,14 @@ follow_names(struct tls_names *names, const char *text, const char *path, EVP_PK
 		note += strlen(removed_label);
 		snprintf(noted, sizeof noted, "%.*s", (int)strcspn(note, "\n"), note);
 	}
-	list_names(had, old);
-	list_names(wanted, next);
-	(void)subtract(removed, had, wanted);
+	list_names(certified, old);
+	list_names(configured, next);
+	(void)subtract(removed, certified, configured);
 	/* A certificate from tls_file_make has only one name, the registrar's. */
-	const bool is_first = strrchr(had, ' ') == had;
+	const bool is_first = strrchr(certified, ' ') == certified;
 	const bool may_reissue =
 	    is_first || names->must_cover || subtract(just_removed, removed, noted);
-	if (!subtract(names->missing, wanted, had) || !may_reissue)
+	if (!subtract(names->missing, configured, certified) || !may_reissue)
 		return strcmp(removed, noted) == 0 ? OK :
 						     write_file(path, key, old, removed, reason);
 	const enum status status = write_file(path, key, next, "", reason);
@@ -233,14 +233,14 @@ tls_file_secret(struct hash *out, const char *text)
 	EVP_PKEY *key = read_key(in);
 	BIGNUM *scalar = NULL;
 
-	const bool is_good = key != NULL &&
+	const bool is_read = key != NULL &&
 	    EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_PRIV_KEY, &scalar) == 1 &&
 	    BN_bn2binpad(scalar, out->bytes, HASH_LEN) == HASH_LEN;
 	BN_clear_free(scalar);
 	EVP_PKEY_free(key);
 	BIO_free(in);
 	ERR_clear_error();
-	return is_good;
+	return is_read;
 }
 
 enum status
@@ -262,7 +262,7 @@ tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name,
 	} else if (!is_intact) {
 		status = write_file(path, key, next, "", reason);
 	} else if (names != NULL && next != NULL) {
-		status = follow_names(names, text, path, key, old, next, reason);
+		status = update_for_names(names, text, path, key, old, next, reason);
 	}
 	if (status == OK)
 		status = private_file_load(text, TLS_FILE_MAX, path, VITAL_FILE_ADVICE, reason);

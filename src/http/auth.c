@@ -165,7 +165,7 @@ http_authorize(struct http_call *call)
 	}
 	if (call->caller == CALLER_ANONYMOUS && right != HTTP_MONITOR)
 		return true;
-	return call->caller == CALLER_SUBSCRIBER || http_connection_hold(call->exchange) ||
+	return call->caller == CALLER_SUBSCRIBER || http_connection_protect(call->exchange) ||
 	    refuse_and_log(
 		call, 429, ERROR_CODE_BUSY, "too many calls at the same time: try again");
 }

@@ -90,7 +90,7 @@ check_type(struct http_call *call)
 	const struct http_route *route = call->exchange->route;
 	const char *coding = http_header(call, "Content-Encoding");
 	const char *type = http_header(call, "Content-Type");
-	const char *wanted = takes_file(route) ? route->body : "application/json";
+	const char *expected = takes_file(route) ? route->body : "application/json";
 
 	if (coding != NULL && !http_value_is(coding, "identity")) {
 		http_refuse(call, 415, ERROR_CODE_FORMAT, NULL,
@@ -98,14 +98,14 @@ check_type(struct http_call *call)
 		http_reply_header(call, "Accept-Encoding", "identity");
 		return false;
 	}
-	if (http_value_is(type, wanted) || (is_default_type(type) && !may_be_forged(call)) ||
+	if (http_value_is(type, expected) || (is_default_type(type) && !may_be_forged(call)) ||
 	    (strcmp(route->method, "PATCH") == 0 &&
 		http_value_is(type, "application/merge-patch+json")))
 		return true;
-	http_refuse(call, 415, ERROR_CODE_FORMAT, NULL, "expected Content-Type: %s%s", wanted,
+	http_refuse(call, 415, ERROR_CODE_FORMAT, NULL, "expected Content-Type: %s%s", expected,
 	    takes_file(route) ? ", and the file itself as the body (curl --data-binary @FILE)" :
 				"; a CSV file goes to POST /v1/imports");
-	http_reply_header(call, "Accept", wanted);
+	http_reply_header(call, "Accept", expected);
 	return false;
 }
 

@@ -117,7 +117,7 @@ stream_read(void *arg, uint64_t position, char *out, size_t cap)
 
 /* Resume the connection if it was suspended for lack of data. The caller holds exchange->mutex. */
 static void
-stream_feed(struct http_exchange *exchange)
+resume_if_starved(struct http_exchange *exchange)
 {
 	if (exchange->stream.is_starved)
 		http_connection_resume(exchange->server, exchange->mhd);
@@ -163,7 +163,7 @@ http_stream_offer(struct http_exchange *exchange, struct blob *bytes)
 		stream->end += n;
 		bytes->data += n;
 		bytes->len -= n;
-		stream_feed(exchange);
+		resume_if_starved(exchange);
 	}
 	pthread_mutex_unlock(&exchange->mutex);
 	return is_open;
@@ -206,7 +206,7 @@ http_stream_end(struct http_exchange *exchange)
 {
 	pthread_mutex_lock(&exchange->mutex);
 	exchange->stream.is_ended = true;
-	stream_feed(exchange);
+	resume_if_starved(exchange);
 	pthread_mutex_unlock(&exchange->mutex);
 }
 

@@ -26,7 +26,7 @@
 enum { SUBSCRIBER_CALLS_MAX = 12 };
 
 static void
-leave(struct http_server *server, struct http_connection *connection)
+remove_evictable(struct http_server *server, struct http_connection *connection)
 {
 	if (connection->is_evictable)
 		unauth_table_leave(&server->evictable, &connection->unauth);
@@ -34,13 +34,14 @@ leave(struct http_server *server, struct http_connection *connection)
 }
 
 static void
-enter(struct http_server *server, struct http_connection *connection, enum unauth_class class_)
+add_evictable(
+    struct http_server *server, struct http_connection *connection, enum unauth_class class_)
 {
 	struct unauth_conn *victim = unauth_table_victim(&server->evictable, class_);
 
 	if (victim != NULL) {
 		struct http_connection *old = victim->owner;
-		leave(server, old);
+		remove_evictable(server, old);
 		old->is_evicted = true;
 		(void)shutdown(old->fd, SHUT_RDWR); /* the library then closes the socket */
 	}
@@ -83,12 +84,12 @@ http_connection_notify(
 		struct http_connection *connection = connection_create(mhd);
 		*state = connection;
 		if (server->listener < 0)
-			enter(server, connection,
+			add_evictable(server, connection,
 			    clients_is_known(server->known, &connection->unauth.key) ?
 				UNAUTH_EXPECTED :
 				UNAUTH_SPEAKING);
 	} else if (*state != NULL) {
-		leave(server, *state);
+		remove_evictable(server, *state);
 		free(*state);
 		server->n_connections--;
 	}
@@ -154,17 +155,17 @@ charge_call(struct http_exchange *exchange)
 }
 
 bool
-http_connection_hold(struct http_exchange *exchange)
+http_connection_protect(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
 	struct http_connection *connection = exchange->connection;
 
 	/* Refuse the call if its connection has been evicted, because the client would not learn
 	 * the result of its change. */
-	exchange->is_held = !connection->is_evicted && charge_call(exchange);
-	if (!exchange->is_held)
+	exchange->is_protected = !connection->is_evicted && charge_call(exchange);
+	if (!exchange->is_protected)
 		return false;
-	leave(server, connection);
+	remove_evictable(server, connection);
 	if (!connection->is_known)
 		clients_remember(
 		    server->known, &connection->unauth.key, clock_mono_ms() + CLIENTS_KNOWN_MS);
@@ -184,7 +185,7 @@ http_connection_may_wait(struct http_exchange *exchange)
 void
 http_connection_begin_answer(struct http_exchange *exchange)
 {
-	exchange->is_download = exchange->is_held &&
+	exchange->is_download = exchange->is_protected &&
 	    (exchange->stream.bytes != NULL || exchange->unread != NULL) &&
 	    strcmp(exchange->route->method, "GET") == 0;
 	if (exchange->is_download)
@@ -204,17 +205,17 @@ void
 http_connection_release(struct http_exchange *exchange)
 {
 	/* Clients without a key cannot evict connections of the class UNAUTH_EXPECTED. */
-	if (exchange->is_held)
-		enter(exchange->server, exchange->connection, UNAUTH_EXPECTED);
+	if (exchange->is_protected)
+		add_evictable(exchange->server, exchange->connection, UNAUTH_EXPECTED);
 }
 
 void
 http_connection_disown(struct http_exchange *exchange)
 {
 	http_connection_refund(exchange);
-	if (exchange->is_held)
-		enter(exchange->server, exchange->connection, UNAUTH_SPEAKING);
-	exchange->is_held = false;
+	if (exchange->is_protected)
+		add_evictable(exchange->server, exchange->connection, UNAUTH_SPEAKING);
+	exchange->is_protected = false;
 }
 
 void

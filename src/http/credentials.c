@@ -91,10 +91,10 @@ http_authenticate_key(struct http_call *call, const char *name, const char *secr
 {
 	const struct keyring *keyring = acquire_keys(call);
 	const struct keyring_key *key = NULL;
-	struct dname wanted;
+	struct dname key_name;
 
-	if (dname_parse(&wanted, name, strlen(name), NULL) == OK)
-		key = keyring_find(keyring, &wanted);
+	if (dname_parse(&key_name, name, strlen(name), NULL) == OK)
+		key = keyring_find(keyring, &key_name);
 	if (key != NULL && has_secret(&key->tsig, secret) && !is_expired(key))
 		accept_key(call, key);
 	else if (keyring != NULL)
@@ -181,7 +181,7 @@ http_subscriber_check(struct http_call *call)
 }
 
 static bool
-is_current(const struct http_call *call, const struct keyring_key *key, uint64_t version)
+is_key_valid(const struct http_call *call, const struct keyring_key *key, uint64_t version)
 {
 	const uint64_t session = call->exchange->token.session;
 
@@ -202,7 +202,7 @@ check_key_version(struct http_call *call, struct dname name, uint64_t version)
 {
 	const struct keyring *keyring = acquire_keys(call);
 	const struct keyring_key *key = keyring_find(keyring, &name);
-	const bool is_active = is_current(call, key, version);
+	const bool is_active = is_key_valid(call, key, version);
 
 	if (is_active)
 		accept_key(call, key);
@@ -224,7 +224,7 @@ http_is_caller_valid(const struct http_call *call, const struct keyring *keyring
 		call->exchange->secrets_version != secrets_version(call)))
 		return false;
 	return call->caller != CALLER_KEY ||
-	    is_current(call, keyring_find(keyring, &call->actor.key), call->actor.key_version);
+	    is_key_valid(call, keyring_find(keyring, &call->actor.key), call->actor.key_version);
 }
 
 /* Verify a token, and identify the caller by it. For a subscriber this is not enough:
@@ -248,7 +248,7 @@ check_token(struct http_call *call, struct blob text)
 }
 
 static bool
-check_user(struct http_call *call, const char *user)
+check_proxy_user(struct http_call *call, const char *user)
 {
 	const struct keyring *keyring = acquire_keys(call);
 	const struct keyring_key *key = keyring_find_user(keyring, user);
@@ -295,5 +295,5 @@ http_authenticate(struct http_call *call)
 		return check_basic(call, field);
 	if (cookie.len > 0)
 		return check_token(call, cookie);
-	return call->proxy_user == NULL || check_user(call, call->proxy_user);
+	return call->proxy_user == NULL || check_proxy_user(call, call->proxy_user);
 }

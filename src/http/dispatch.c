@@ -65,10 +65,10 @@ static const struct http_route *
 match_route(struct http_call *call, const char *method, const char *path)
 {
 	const struct http_route *route = call->exchange->server->env.routes;
-	const char *wanted = strcmp(method, "HEAD") == 0 ? "GET" : method;
+	const char *route_method = strcmp(method, "HEAD") == 0 ? "GET" : method;
 
 	for (; route->method != NULL; route++) {
-		if (strcmp(route->method, wanted) == 0 && match_path(call, route->path, path))
+		if (strcmp(route->method, route_method) == 0 && match_path(call, route->path, path))
 			return route;
 	}
 	return NULL;

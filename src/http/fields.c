@@ -121,11 +121,11 @@ http_accepts(struct http_call *call, const char *type)
 {
 	const char *list = http_header_list(call, "Accept");
 	const struct preference json = find_preference(list, "application/json");
-	const struct preference own = find_preference(list, type);
+	const struct preference offered = find_preference(list, type);
 
-	if (own.specificity > json.specificity)
-		return own.weight > 0 && own.weight >= json.weight;
-	return own.weight > json.weight;
+	if (offered.specificity > json.specificity)
+		return offered.weight > 0 && offered.weight >= json.weight;
+	return offered.weight > json.weight;
 }
 
 bool
@@ -221,11 +221,11 @@ http_select_answer(struct http_call *call)
 		return;
 	const char *type = MHD_get_response_header(response, "Content-Type");
 	const char *etag = MHD_get_response_header(response, "ETag");
-	const char *wanted = http_header_list(call, "If-Match");
+	const char *required = http_header_list(call, "If-Match");
 	const char *cached = http_header_list(call, "If-None-Match");
 	if (!is_acceptable(call, type)) {
 		replace_answer(call, 406, ERROR_CODE_FORMAT, "Accept: expected application/json");
-	} else if (wanted != NULL && !has_etag(wanted, etag)) {
+	} else if (required != NULL && !has_etag(required, etag)) {
 		replace_answer(
 		    call, 412, ERROR_CODE_ETAG, "If-Match does not name the current ETag");
 	} else if (cached != NULL && has_etag(cached, etag)) {

@@ -57,31 +57,31 @@ begin_chain(struct hash *sum, const struct cluster_secrets *secrets, const char 
 /* Hash the Idempotency-Key and the HTTP request, keyed with `secrets`. Different values of
  * `purpose` give unrelated hashes. */
 static void
-hash_call(struct hash *out, const struct idempotency *own, const struct cluster_secrets *secrets,
-    const char *purpose)
+hash_call(struct hash *out, const struct idempotency *idempotency,
+    const struct cluster_secrets *secrets, const char *purpose)
 {
 	begin_chain(out, secrets, purpose);
-	mix(out, &own->key, sizeof own->key);
-	mix(out, &own->digest, sizeof own->digest);
+	mix(out, &idempotency->key, sizeof idempotency->key);
+	mix(out, &idempotency->digest, sizeof idempotency->digest);
 }
 
 static uint32_t
-fingerprint_of(const struct idempotency *own, const struct cluster_secrets *secrets)
+fingerprint_of(const struct idempotency *idempotency, const struct cluster_secrets *secrets)
 {
 	struct hash hash;
 
-	hash_call(&hash, own, secrets, "idempotency fingerprint");
+	hash_call(&hash, idempotency, secrets, "idempotency fingerprint");
 	return get_u32(hash.bytes);
 }
 
 static void
-set_seed(struct idempotency *own, const struct cluster_secrets *secrets, uint64_t time_s)
+set_seed(struct idempotency *idempotency, const struct cluster_secrets *secrets, uint64_t time_s)
 {
-	own->secrets = secrets;
-	own->time_s = time_s;
-	own->has_seed = true;
-	hash_call(&own->seed, own, secrets, "idempotency seed");
-	mix_number(&own->seed, time_s);
+	idempotency->secrets = secrets;
+	idempotency->time_s = time_s;
+	idempotency->has_seed = true;
+	hash_call(&idempotency->seed, idempotency, secrets, "idempotency seed");
+	mix_number(&idempotency->seed, time_s);
 }
 
 /* Return the time for the call's requests, in seconds. For the operator, who must be able to work
@@ -100,7 +100,7 @@ time_of(struct http_call *call)
 }
 
 static void
-set_own_seed(struct http_call *call)
+set_fresh_seed(struct http_call *call)
 {
 	set_seed(
 	    &call->exchange->idempotency, secrets_newest(call->serving->secrets), time_of(call));
@@ -109,11 +109,11 @@ set_own_seed(struct http_call *call)
 void
 idempotency_renew(struct http_call *call)
 {
-	struct idempotency *own = &call->exchange->idempotency;
+	struct idempotency *idempotency = &call->exchange->idempotency;
 
-	if (own->has_key && own->is_adopted)
-		set_own_seed(call);
-	own->is_adopted = false;
+	if (idempotency->has_key && idempotency->is_adopted)
+		set_fresh_seed(call);
+	idempotency->is_adopted = false;
 }
 
 static void
@@ -139,7 +139,7 @@ hash_request(struct hash *out, struct http_call *call)
 bool
 idempotency_begin(struct http_call *call)
 {
-	struct idempotency *own = &call->exchange->idempotency;
+	struct idempotency *idempotency = &call->exchange->idempotency;
 	const char *key = http_header(call, "Idempotency-Key");
 	const struct actor *actor = &call->actor;
 
@@ -148,17 +148,17 @@ idempotency_begin(struct http_call *call)
 	if (key[0] == '\0' || strlen(key) > KEY_MAX)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "Idempotency-Key: expected 1 to %d characters", KEY_MAX);
-	begin_chain(&own->key, call->serving->secrets, "idempotency key");
+	begin_chain(&idempotency->key, call->serving->secrets, "idempotency key");
 	/* Include the version of the caller's credentials. After a TSIG key is rotated or a
 	 * subscriber's PIN is changed, the client thus counts as a different caller. */
-	mix(&own->key, actor->key.bytes, actor->key.len);
-	mix_number(&own->key, call->subscriber.packed);
-	mix_number(&own->key,
+	mix(&idempotency->key, actor->key.bytes, actor->key.len);
+	mix_number(&idempotency->key, call->subscriber.packed);
+	mix_number(&idempotency->key,
 	    call->caller == CALLER_SUBSCRIBER ? call->exchange->token.version : actor->key_version);
-	mix_text(&own->key, key);
-	hash_request(&own->digest, call);
-	own->has_key = true;
-	set_own_seed(call);
+	mix_text(&idempotency->key, key);
+	hash_request(&idempotency->digest, call);
+	idempotency->has_key = true;
+	set_fresh_seed(call);
 	return true;
 }
 
@@ -173,22 +173,23 @@ idempotency_add_upload(struct http_call *call)
 		mix(&call->exchange->idempotency.digest, piece, len);
 	rewind(call->upload);
 	sec_wipe(piece, UPLOAD_PIECE);
-	set_own_seed(call);
+	set_fresh_seed(call);
 }
 
 void
 idempotency_identify(struct http_call *call, struct request *request)
 {
-	struct idempotency *own = &call->exchange->idempotency;
-	struct hash hash = own->key;
+	struct idempotency *idempotency = &call->exchange->idempotency;
+	struct hash hash = idempotency->key;
 
-	if (!own->has_key)
+	if (!idempotency->has_key)
 		return;
-	mix_number(&hash, own->n_requests++);
+	mix_number(&hash, idempotency->n_requests++);
 	memset(request->id.bytes, 0, HASH_LEN - ACTION_LEN);
 	memcpy(request->id.bytes, hash.bytes, REPLY_CACHE_KEY_LEN);
-	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN, fingerprint_of(own, own->secrets));
-	request->time_signed_s = own->time_s;
+	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN,
+	    fingerprint_of(idempotency, idempotency->secrets));
+	request->time_signed_s = idempotency->time_s;
 	request->fudge_s = FUDGE_MAX_S;
 	request->is_idempotent = true;
 }
@@ -196,22 +197,22 @@ idempotency_identify(struct http_call *call, struct request *request)
 bool
 idempotency_adopt(struct http_call *call, struct submission *submission)
 {
-	struct idempotency *own = &call->exchange->idempotency;
+	struct idempotency *idempotency = &call->exchange->idempotency;
 	const struct outcome *outcome = &submission->outcome;
 	struct request *request = &submission->request;
 
 	if (!request->is_idempotent || submission->status != OK)
 		return true;
-	own->has_key = outcome->rcode != RCODE_NOERROR;
+	idempotency->has_key = outcome->rcode != RCODE_NOERROR;
 	if (outcome->validated != VALIDATED_REPEAT)
 		return true;
 	const struct cluster_secrets *secrets = call->serving->secrets;
-	while (secrets != NULL && fingerprint_of(own, secrets) != outcome->fingerprint)
+	while (secrets != NULL && fingerprint_of(idempotency, secrets) != outcome->fingerprint)
 		secrets = secrets->newer;
 	if (secrets == NULL)
 		return false;
-	set_seed(own, secrets, outcome->original_s);
-	own->is_adopted = true;
+	set_seed(idempotency, secrets, outcome->original_s);
+	idempotency->is_adopted = true;
 	const struct action action = http_action(call);
 	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN, outcome->fingerprint);
 	action_assign(&request->id, &action);
@@ -221,14 +222,14 @@ idempotency_adopt(struct http_call *call, struct submission *submission)
 void
 http_derive(struct http_call *call, const char *label, void *out, size_t len)
 {
-	struct idempotency *own = &call->exchange->idempotency;
+	struct idempotency *idempotency = &call->exchange->idempotency;
 	struct hash halves[2];
 
 	require(len <= sizeof halves);
-	if (!own->has_seed)
-		sec_random(&own->seed, sizeof own->seed);
-	own->has_seed = true;
-	halves[0] = own->seed;
+	if (!idempotency->has_seed)
+		sec_random(&idempotency->seed, sizeof idempotency->seed);
+	idempotency->has_seed = true;
+	halves[0] = idempotency->seed;
 	mix_text(&halves[0], label);
 	halves[1] = halves[0];
 	mix_text(&halves[0], "first");

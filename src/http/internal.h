@@ -135,35 +135,45 @@ struct http_exchange {
 	const struct http_route *route;
 	_Atomic unsigned n_references; /* one for the library, one for a worker */
 	_Atomic bool is_gone;          /* the library has dropped its reference */
+
+	/* What the head of the request says: */
+	const char *host; /* the host that the request names, or NULL */
+	json_t *parameters;
 	/* The client uses HTTPS, either to this server or to a trusted proxy. */
 	bool is_https;
-	bool is_admitted; /* the checks of the head are over, whatever their result */
-	bool has_run;     /* the whole request has arrived, and its route was started or refused */
+	bool is_http_1_0;
+	bool is_head; /* the method is HEAD */
+	bool is_chunked;
+	bool is_browser;
+	bool has_bare_errors; /* send errors with an empty body, as CNAM look-ups need */
+	bool wants_end_line;  /* the parameter `end` asks for an end line after a list */
 	/* The connection may carry another request, because it is certain where this one ends
 	 * (framing.c). */
 	bool may_keep_alive;
-	bool is_held; /* the connection is protected from eviction (http_connection_hold) */
-	struct http_charge charge;
-	bool is_counted;      /* the call has been counted in the metrics of changes */
+
+	/* The caller's credentials, and the limits that the call counts against: */
 	struct token token;   /* the caller's token; began_s is 0 if there is none */
 	enum key_scope scope; /* the scope of the caller's key */
-	json_t *parameters;
-	struct idempotency idempotency;
+	struct http_charge charge;
+	bool is_protected; /* the connection is protected from eviction (http_connection_protect) */
+	_Atomic bool is_bulk; /* the call is in server->bulk */
+	LIST_ENTRY(http_exchange) bulk_entry;
+
+	/* The body of the request (body.c): */
 	struct writer text;     /* collects the text of a JSON body */
 	uint64_t body_len;      /* bytes of the body received so far */
 	uint64_t discarded_len; /* bytes discarded after a refusal */
 	uint64_t n_chunks;
-	bool is_chunked;
-	bool is_browser;
-	const char *host; /* the host that the request names, or NULL */
-	bool is_http_1_0;
-	bool has_bare_errors;   /* send errors with an empty body, as CNAM look-ups need */
-	bool wants_end_line;    /* the parameter `end` asks for an end line after a list */
-	bool is_download;       /* the idle timeout is extended while the answer is sent */
-	bool is_head;           /* the method is HEAD */
+
+	/* How far the call has come: */
+	bool is_admitted; /* the checks of the head are over, whatever their result */
+	bool has_run;     /* the whole request has arrived, and its route was started or refused */
+	bool is_counted;  /* the call has been counted in the metrics of changes */
+	bool is_download; /* the idle timeout is extended while the answer is sent */
+
+	/* What the route works with: */
+	struct idempotency idempotency;
 	struct http_list *list; /* the list of http_list_open, or NULL if none is open */
-	_Atomic bool is_bulk;   /* the call is in server->bulk */
-	LIST_ENTRY(http_exchange) bulk_entry;
 	const struct image_version *version; /* the version that a worker has acquired, or NULL */
 
 	/* For revocation.c: */
@@ -211,7 +221,7 @@ void http_connection_notify(
 /* Count a call with a key against its account's quota, and protect its connection from being
  * evicted (closed to make room for a new one).
  * @return false if the quota is used up, or the connection has already been evicted. */
-bool http_connection_hold(struct http_exchange *exchange);
+bool http_connection_protect(struct http_exchange *exchange);
 
 /* Count a call that is about to be suspended against its account's quota, unless it is counted
  * already.

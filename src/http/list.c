@@ -70,7 +70,7 @@ may_stream(const struct http_call *call)
 }
 
 static struct image_usage
-image_now(const struct http_call *call)
+current_image_usage(const struct http_call *call)
 {
 	struct engine_status now;
 
@@ -85,7 +85,7 @@ check_limits(const struct http_call *call)
 
 	if (http_is_canceled(call))
 		return ERR_CLOSED;
-	if (exchange->version != NULL && image_now(call).used > exchange->list->image_max)
+	if (exchange->version != NULL && current_image_usage(call).used > exchange->list->image_max)
 		return ERR_BUSY;
 	return OK;
 }
@@ -165,7 +165,7 @@ http_list_open(struct http_call *call, const char *type)
 	require(exchange->list == NULL && exchange->mode != HTTP_INLINE);
 	if (!http_bulk_claim(call))
 		return NULL;
-	const struct image_usage image = image_now(call);
+	const struct image_usage image = current_image_usage(call);
 	const size_t spare = (image.max - image.used) / 4;
 	struct http_list *list = exchange->list = xcalloc(1, sizeof *list);
 	list->type = type;

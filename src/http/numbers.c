@@ -25,7 +25,7 @@ apex_of(const struct http_call *call)
  * a worker thread, the read uses that one. It leaves call->slot unchanged. */
 struct glance {
 	const struct image_version *version; /* NULL if there is no current zone */
-	bool was_held;
+	bool was_acquired;
 	uint64_t slot;
 };
 
@@ -35,7 +35,7 @@ glance_begin(struct http_call *call)
 	struct glance glance = { call->exchange->version, call->exchange->version != NULL,
 		call->slot };
 
-	if (!glance.was_held)
+	if (!glance.was_acquired)
 		glance.version = http_version_acquire(call);
 	return glance;
 }
@@ -43,7 +43,7 @@ glance_begin(struct http_call *call)
 static void
 glance_end(struct http_call *call, struct glance glance)
 {
-	if (!glance.was_held)
+	if (!glance.was_acquired)
 		http_version_release(call);
 	call->slot = glance.slot;
 }

@@ -66,7 +66,7 @@ struct http_arrival {
 /* Queue a new connection for the HTTP thread. This runs on the thread that accepted the connection,
  * and blocks while the queue is full. Otherwise a flood could use up all descriptors. */
 static void
-give(void *arg, int fd, const struct net_client *client)
+queue_connection(void *arg, int fd, const struct net_client *client)
 {
 	struct http_server *server = arg;
 
@@ -282,7 +282,7 @@ http_server_start(struct http_server **out, const struct http_env *env, struct r
 		.is_http = true,
 		.flush_s = HTTP_LONG_IDLE_S,
 		.clients = server->known,
-		.give = give,
+		.give = queue_connection,
 		.is_proxy = is_proxy,
 		.proxy_slots = proxy_slots,
 		.arg = server };
@@ -342,7 +342,7 @@ http_server_accept(struct http_server *server, int listener)
 		log_event(LOG_CONTROL_REFUSED, LOG_FIELDS(fields));
 		close(fd);
 	} else {
-		give(server, fd, &client);
+		queue_connection(server, fd, &client);
 	}
 }
 

@@ -121,7 +121,7 @@ audit(const struct http_call *call, const struct submission *submission)
  * @param logged out: the text of a refusal that the caller must log, or NULL.
  */
 static struct update_answer
-count(struct http_call *call, const struct submission *submission,
+count_request(struct http_call *call, const struct submission *submission,
     const struct update_refusal *refusal, const char **logged)
 {
 	struct http_server *server = call->exchange->server;
@@ -149,7 +149,7 @@ http_count_result(struct http_call *call, const struct submission *submission)
 {
 	const char *logged;
 
-	(void)count(call, submission, NULL, &logged);
+	(void)count_request(call, submission, NULL, &logged);
 }
 
 /* Set change->answer, and count and log the result.
@@ -172,7 +172,7 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 	}
 	if (refusal == NULL && !idempotency_adopt(call, &change->submission))
 		refusal = &reused;
-	change->answer = count(call, &change->submission, refusal, &logged);
+	change->answer = count_request(call, &change->submission, refusal, &logged);
 	/* If the engine could not decide the request, its reason may name a file on this machine,
 	 * so only the operator gets to see it. */
 	if (logged != NULL && call->caller == CALLER_OPERATOR && change->submission.status != OK)
@@ -372,7 +372,7 @@ http_change_submit_then(struct http_call *call, http_route_fn *then)
 }
 
 static void
-reply_as_told(struct http_call *call)
+reply_with_result(struct http_call *call)
 {
 	http_change_reply(call, 200, json_incref(call->change->result));
 }
@@ -382,7 +382,7 @@ http_change_submit(struct http_call *call, json_t *result)
 {
 	call->change->result = result;
 	call->exchange->mode = HTTP_CHANGE;
-	http_change_submit_then(call, reply_as_told);
+	http_change_submit_then(call, reply_with_result);
 }
 
 bool

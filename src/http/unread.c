@@ -26,7 +26,7 @@ http_unread_charge(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
 	struct account_quotas *quotas =
-	    exchange->is_held ? server->key_unread : server->public_unread;
+	    exchange->is_protected ? server->key_unread : server->public_unread;
 
 	if (exchange->answer_len <= SMALL_ANSWER_MAX || exchange->unread != NULL ||
 	    exchange->call.caller == CALLER_OPERATOR || !may_refuse_answer(exchange))
