@@ -59,8 +59,8 @@ check_len(struct http_call *call, uint64_t len)
 	if (route->body == NULL && len > 0)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "this route takes no body");
 	return len <= json_max(call) ||
-	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL, "a body has at most %zu bytes",
-		json_max(call));
+	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
+		"the body is too large: the limit is %zu bytes", json_max(call));
 }
 
 /* Whether this is a Content-Type that clients such as curl send when their user has not chosen

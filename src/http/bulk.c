@@ -74,7 +74,7 @@ http_upload_check(struct http_call *call, uint64_t len)
 {
 	return call->actor.role == ROLE_AUTHORITY || len <= HTTP_BULK_MAX ||
 	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		"a carrier's file has at most %d MiB: split it", HTTP_BULK_MAX >> 20);
+		"a carrier may upload at most %d MiB in one file: split it", HTTP_BULK_MAX >> 20);
 }
 
 /* --- streams */

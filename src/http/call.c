@@ -406,7 +406,7 @@ note_unknown(struct reason *list, const char *name, const json_t *value, const c
 		reason_set(&hint, " (write route)");
 	else if (is_group && has_member(known, "route"))
 		reason_set(&hint,
-		    " (values have no group: write {\"route\": \"sip:...\"}; x- members are "
+		    " (do not nest values: write {\"route\": \"sip:...\"}; x- members are "
 		    "public)");
 	else if (has_member(known, meant))
 		reason_set(&hint, " (write %s)", meant);

@@ -128,7 +128,7 @@ after_pin_check(struct http_call *call)
 		    call, 429, ERROR_CODE_BUSY, NULL, "too many PINs at the same time: try again");
 	} else {
 		http_refuse(call, 401, ERROR_CODE_PIN_WRONG, NULL,
-		    "the PIN is wrong, or the number has none of %d characters or more: its "
+		    "the PIN is wrong, or the number has no PIN of at least %d characters: its "
 		    "carrier can set a new one",
 		    PIN_SUBSCRIBER_MIN);
 	}
