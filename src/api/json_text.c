@@ -150,7 +150,8 @@ json_text_value(struct json_text *text, const char *name, json_t *value)
 		const void *bytes = json_string_value(value);
 		json_text_blob(text, name, (struct blob){ bytes, json_string_length(value) });
 	} else if (value != NULL) {
-		/* Jansson is slow to start a dump, so it is used only for the remaining types. */
+		/* Only numbers and booleans are left to Jansson, because each of its dumps is slow
+		 * to start. */
 		begin_value(text, name);
 		ensure(json_dump_callback(value, put_dumped, text, JSON_ENCODE_ANY) == 0);
 	}

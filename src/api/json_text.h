@@ -3,7 +3,7 @@
  * speed: building a tree of json_t costs more than the look-up that it describes.
  *
  * In all functions, `name` is the name of the new member. It is NULL for an element of an array,
- * and for the top-level value. Only one thread at a time may use a text.
+ * and for the top-level value. Only one thread at a time may use a struct json_text.
  */
 #ifndef API_JSON_TEXT_H
 #define API_JSON_TEXT_H
@@ -12,7 +12,7 @@
 
 #include <jansson.h>
 
-/* To begin a text, set `arena` and zero the rest. */
+/* A JSON text that is being written. To begin, set `arena` and zero the other members. */
 struct json_text {
 	struct arena *arena;
 	/* private: */
@@ -37,13 +37,13 @@ void json_text_string(struct json_text *text, const char *name, const char *valu
 /* Add true or false. */
 void json_text_bool(struct json_text *text, const char *name, bool value);
 
-/* Add a value, and release it. NULL adds nothing. */
+/* Add a value, and release the caller's reference to it. If `value` is NULL, nothing is added. */
 void json_text_value(struct json_text *text, const char *name, json_t *value);
 
 /* Add the members of `object` to the open JSON object, and release `object`. */
 void json_text_members(struct json_text *text, json_t *object);
 
-/* End the text with a newline. @return all of it, in the arena. */
+/* End the text with a newline, and return the whole text. Its bytes are in the arena. */
 struct blob json_text_end(struct json_text *text);
 
 #endif

@@ -3,8 +3,8 @@
 #define API_ROUTE_LIMITS_H
 
 enum {
-	CODE_LEN = 20,    /* characters of a port code that the API makes */
-	LOGO_MAX = 16000, /* bytes in the data URL of the authority's logo */
+	CODE_LEN = 20,    /* the length of the port codes that the API generates */
+	LOGO_MAX = 16000, /* the maximum length of the data URL of the authority's logo */
 };
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Makes the table of routes.
+ * Defines the two tables of HTTP routes: that of a registrar, and that of a secondary.
  */
 #include "api/routes.h"
 
@@ -11,9 +11,9 @@ const struct http_route api_routes[] = {
 	{ .method = NULL },
 };
 
-/* A secondary is ready whenever it answers queries. It knows no keys, so allow-query alone
- * decides who may look up numbers, even many at once. It serves /v1/parse because e164ctl show
- * needs that. */
+/* A secondary is ready whenever it answers queries. It knows no keys, so the option allow-query
+ * alone decides who may look up numbers. That includes POST /v1/lookups, which needs a key at a
+ * registrar. A secondary serves /v1/parse because `e164ctl show` calls that route. */
 const struct http_route api_secondary_routes[] = {
 	{ "GET", "/healthz", HTTP_ANYBODY, HTTP_INLINE, HTTP_LOCAL, "", NULL, http_get_health },
 	{ "GET", "/readyz", HTTP_ANYBODY, HTTP_INLINE, HTTP_LOCAL, "", NULL, http_get_health },

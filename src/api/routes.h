@@ -1,6 +1,6 @@
 /*
- * The routes of the API, from routes.def. http/call.h says what a route
- * does, and on which thread.
+ * The routes of the API, from routes.def. http/call.h explains what a route's handler must do, and
+ * on which thread it runs.
  */
 #ifndef API_ROUTES_H
 #define API_ROUTES_H

@@ -2,7 +2,8 @@
  * now. api/routes.def lists the read-only members of each route. */
 #include "api/write_back.h"
 
-/* Answers round coordinates, by less than a LOC record can express. */
+/* Coordinates that differ by less than this count as equal, because the API rounds them in its
+ * answers. A LOC record cannot express so small a difference. */
 static const double tolerance_degrees = 1e-7;
 
 /* Compare two JSON values, allowing for rounded coordinates. If either is NULL, they differ. */
@@ -49,8 +50,8 @@ drop_unedited(json_t *given, const json_t *current)
 
 /*
  * Check that the body describes the thing that the path names, and that its `carrier`, if any, is
- * the present holder. Other read-only members may differ, because the call may repeat one that has
- * already changed them.
+ * the present holder. Other read-only members may differ from their present values, because the
+ * client may be retrying a PATCH that has already changed them.
  * @return false: the call is refused.
  */
 static bool

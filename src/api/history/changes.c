@@ -1,7 +1,10 @@
 /*
  * GET /v1/changes lists each request that the store retains, with the records that it removed and
  * added. For a private name, the list says only that records were removed or added, so no secret
- * leaves the registrar. Derived records are left out, because they follow from the others.
+ * leaves the registrar. Derived records are left out, because they are computed from the stored
+ * ones.
+ *
+ * The requests are read by *slot*, which is the position of a changeset in the cluster's log.
  */
 #include "api/history/history.h"
 #include "api/routes.h"
@@ -20,14 +23,15 @@
 
 #include <inttypes.h>
 
-enum { SLOT_WORK = 1000, NAME_WORK = 200 }; /* in the units of PAGE_WORK_MAX */
+/* The costs of reading one changeset and of describing one name, in the units of PAGE_WORK_MAX. */
+enum { SLOT_WORK = 1000, NAME_WORK = 200 };
 
 struct listing {
 	struct history_paging paging;
 	uint64_t since_ms;
-	struct owner number; /* len 0: all names */
+	struct owner number; /* show only this number's names; if empty, show all */
 	struct dname apex;
-	struct arena arena; /* for one slot */
+	struct arena arena; /* holds the changeset that is being read */
 	json_t *items;
 	size_t work;
 };
@@ -77,7 +81,8 @@ without_secret(struct blob records)
 	return (struct blob){ (const uint8_t *)not_shown, sizeof not_shown - 1 };
 }
 
-/* Replace the state of DNSSEC by a TXT record with its public parts. */
+/* Replace the private record that holds the DNSSEC state by a TXT record that describes its public
+ * parts, such as the key tags. */
 static struct blob
 signing_in_words(struct arena *arena, struct blob records)
 {
@@ -103,7 +108,8 @@ signing_in_words(struct arena *arena, struct blob records)
 	return out;
 }
 
-/* Whether a transaction is only a registrar's advance of the signing clock. */
+/* Whether a transaction does nothing but advance the DNSSEC signing clock, as registrars do
+ * periodically. */
 static bool
 is_tick(struct arena *arena, const struct transaction *transaction)
 {
@@ -135,7 +141,7 @@ hide_secrets(struct arena *arena, struct name_change *change)
 
 /* --- one request */
 
-/* Name a key, a registrar, or a user of a registrar's machine. */
+/* Say who made a request: a key, a registrar, or a user on a registrar's machine. */
 static json_t *
 describe_actor(const struct actor *actor)
 {
@@ -281,8 +287,9 @@ add_slot(struct listing *listing, struct service *service)
 }
 
 /*
- * Find the slot from which to read the changes since a time. If that slot has expired, but no event
- * since that time is in an expired slot, begin at the oldest readable slot instead.
+ * Find the first slot to read for the changes since since_ms. That slot's changeset may have been
+ * deleted. If none of the deleted changesets had an event since since_ms, begin at the oldest
+ * retained one instead.
  * @return false: the call is refused.
  */
 static bool
@@ -360,7 +367,7 @@ http_list_changes(struct http_call *call)
 	listing->work = 0;
 	arena_init(&listing->arena);
 	while (status == OK && cursor->slot <= call->slot && !is_full(listing)) {
-		/* The slots can have gaps, because a recovery skips some. */
+		/* The slots can have gaps, because a recovery of the cluster skips some numbers. */
 		const uint64_t slot = store_slot_after(store, cursor->slot - 1);
 		if (slot != cursor->slot)
 			*cursor = (struct position){ slot, 0 };

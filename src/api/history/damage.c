@@ -1,4 +1,10 @@
-/* Adds up the changes of the names that a thief has touched. */
+/*
+ * Adds up the changes of the names that a thief has touched, for an undo by key (identifiers call
+ * it "restore"). A name's *difference* says how its present records differ from those before the
+ * theft. The name is *finished* once the undo has nothing left to change there. A name that the
+ * client's filters exclude is *left out*. A *secret* is a PIN, port code or port order. damage.h
+ * has the details.
+ */
 #include "api/history/damage.h"
 
 #include "base/check.h"
@@ -52,9 +58,9 @@ damage_kind_of(struct blob owner)
 	return name_has_numbering(kind) ? DAMAGE_NUMBER : DAMAGE_SETTING;
 }
 
-/* Whether to track one more left-out name. Leaving names out is how a client stays within
- * DAMAGE_NAMES_MAX, so such names have limits of their own. Those without a secret are tracked only
- * for the plan's count and warnings. */
+/* Whether to track one more left-out name. Such names have limits of their own, because leaving
+ * names out is how a client stays within DAMAGE_NAMES_MAX. A left-out name without a secret is
+ * tracked only so that the plan can count it and warn of it. */
 static bool
 admit_left_out(struct damage *damage, struct blob owner, enum need need)
 {
@@ -91,7 +97,8 @@ create(struct damage *damage, struct blob owner, enum need need)
 	return name;
 }
 
-/* Find the name that an owner belongs to, and begin to track it if `need` says so.
+/* Find the tracked name that an owner belongs to. For example, the owners of a number's whois data
+ * and PIN belong to that number. Begin to track the name if `need` says so.
  * @return NULL: the name is not tracked, or the owner has only the registry's bookkeeping. */
 static struct damaged *
 find(struct damage *damage, struct blob owner, enum need need)
@@ -121,8 +128,8 @@ find_number(struct damage *damage, const struct history_event *event, enum need 
 	return find(damage, owner_blob(&owner), need);
 }
 
-/* Whether the transaction that is being read is the thief's, or brings back the damage at a
- * name. */
+/* Whether the transaction that is being read damages a name. It does if it is the thief's, or if it
+ * undoes the change that had finished the name. */
 static bool
 is_damaging(const struct damage *damage, const struct damaged *name, bool is_thiefs)
 {
@@ -156,8 +163,8 @@ damage_piece_net(const struct damage_piece *piece)
 		.added = { removed + piece->removed_len, piece->added_len } };
 }
 
-/* Return the records that a restore can put back. This omits the DNSSEC keys at the apex, because
- * they are derived from a private record, which is not restored. */
+/* Return the records that the undo can put back. This omits the DNSSEC keys at the apex, because
+ * they are derived from a private record, which the undo does not revert. */
 static struct blob
 restorable(struct arena *arena, struct blob owner, struct blob rrsets)
 {
@@ -231,7 +238,7 @@ drop_pieces(struct damaged *name)
 	}
 }
 
-/* --- what a restore leaves: the locks and freezes of others, and the aging of an allocation */
+/* --- what the undo leaves behind: honest locks and freezes, and the aging of an allocation */
 
 static unsigned
 locks_in(struct blob rrsets)
@@ -246,7 +253,8 @@ static void
 follow_locks(struct damaged *name, const struct name_change *change, uint64_t time_ms)
 {
 	const unsigned added = locks_in(change->added);
-	const unsigned changed = added ^ locks_in(change->removed); /* a new TTL does not count */
+	/* A lock that only gets a new TTL is both removed and added, and so does not count. */
+	const unsigned changed = added ^ locks_in(change->removed);
 
 	name->since.locks = (uint8_t)((name->since.locks & ~changed) | (added & changed));
 	if ((added & changed) != 0)
@@ -266,8 +274,8 @@ only_locks(const struct damaged *name, struct arena *arena, struct name_change c
 	return change.removed.len + rest.len == 0;
 }
 
-/* Mark a name as finished if it no longer differs, if it differs only by the locks of others, or if
- * it is a new allocation and is now aging.
+/* Mark a name as finished in any of three cases: it no longer differs, it differs only by locks or
+ * freezes that others have set, or it was allocated after the theft and is now aging.
  * @param is_carriers whether a carrier made the change. */
 static void
 settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carriers)
@@ -280,9 +288,9 @@ settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carrie
 		only_locks(name, arena, damage_piece_net(name->pieces))) &&
 	    !(name->since.is_allocated && attribute_in(added, ATTRIBUTE_AGING_UNTIL, &date)))
 		return;
-	/* An honest change that finishes the name, such as a restore, discards somebody else's
-	 * change on purpose, so the plan need not warn of the loss. That is not so if a carrier
-	 * ports the number back. */
+	/* other_ms makes the plan warn that somebody else's change is lost. Clear it if an honest
+	 * change, such as an earlier undo, has finished the name, because the loss was then
+	 * deliberate. Keep it if a carrier has finished the name by porting the number back. */
 	if (!is_thiefs && !(is_carriers && name->since.is_ported))
 		name->other_ms = 0;
 	else if (is_thiefs && (name->since.locks & ~locks_in(added)) != 0)
@@ -354,7 +362,8 @@ damage_contact_source(const struct damage *damage, const struct damaged *name, s
 	return found != NULL ? (*found)->source : CONTACT_FROM_BEFORE;
 }
 
-/* Note the new contacts in a change of whois data, before the change is added to the difference. */
+/* Note the contacts that a change of whois data adds for the first time. Call this before
+ * add_change adds that change to the difference. */
 static void
 follow_contacts(struct damage *damage, struct damaged *name, const struct name_change *change,
     enum contact_source source)
@@ -451,7 +460,8 @@ follow_events(struct damage *damage, const struct history_entry *entry, bool is_
 			name->port_slot = entry->slot;
 		name->is_reassigned |= event.kind == EVENT_REINSTATED ||
 		    (name->since.is_released && history_event_is_acquisition(event.kind));
-		/* neither a reinstatement nor the end of aging is a move */
+		/* Skip a finished name. Also skip a release without `from`, which is only the end
+		 * of aging. Neither that nor a reinstatement counts as a move (moved_ms). */
 		if (name->pieces == NULL || (event.kind == EVENT_RELEASED && event.from[0] == '\0'))
 			continue;
 		if (event.kind == EVENT_ALLOCATED && name->since.first == damage->n_read &&
@@ -477,8 +487,8 @@ is_by_keys(struct damage *damage, const struct history_entry *entry)
 }
 
 /* If a change adds an extension to a number that the thief has assigned or ported, find that
- * number: for example, +49305550123 for +4930555012399. The extension must end when the number is
- * restored, and the plan must show the loss. */
+ * number: for example, +49305550123 for +4930555012399. When the undo reverts that number, the
+ * extension must be removed too, and the plan must show that loss. */
 static struct damaged *
 find_extended(struct damage *damage, const struct name_change *change)
 {
@@ -499,7 +509,8 @@ find_extended(struct damage *damage, const struct name_change *change)
 	return NULL;
 }
 
-/* Whether a damaged number or block is *lost*: it has left its holder. */
+/* Whether a number or block is *lost*: it is damaged, and has been released, ported or otherwise
+ * moved away from its earlier holder. */
 static bool
 is_lost(struct damage *damage, struct subject subject)
 {
@@ -511,10 +522,10 @@ is_lost(struct damage *damage, struct subject subject)
 }
 
 /*
- * Whether a change takes a name out of a lost number or block, such as +12015557000 out of
- * +12015557*, which the thief has released. Unless that name is restored too, the block would
- * return without it. Even a mere release of the name counts, because whoever has released it can
- * reinstate it.
+ * Whether a change claims a name inside a lost number or block (see is_lost). For example, the
+ * thief releases +12015557*, and another carrier then takes +12015557000. Unless the undo reverts
+ * that number too, the block's holder gets the block back without it. A change that only makes the
+ * name age counts too, because whoever has released a name can reinstate it.
  */
 static bool
 takes_from_lost(struct damage *damage, const struct name_change *change)
@@ -540,8 +551,9 @@ hash_change(struct blob removed, struct blob added)
 	return mix_bytes(mix_bytes(1, removed), added);
 }
 
-/* Find the name whose difference a change belongs to. Secrets are only noted, because no secret is
- * ever restored.
+/* Find the name to whose difference a change must be added, and begin to track that name if
+ * necessary. A change of a PIN or port code is only noted in the name's flags, because the undo
+ * never puts an old secret back.
  * @return NULL if the change belongs to no difference. */
 static struct damaged *
 claim(struct damage *damage, const struct name_change *change, bool is_thiefs, bool is_undo)
@@ -594,7 +606,8 @@ add_transaction(
 	damage->n_read++;
 	if (is_signed)
 		json_object_set_new(damage->actors, key_format(key, &entry->key), json_true());
-	/* Claim all names first, because a name may look restored halfway through a transaction. */
+	/* Find all names before adding any change, because halfway through a transaction a name may
+	 * look as if it no longer differed. */
 	for (size_t i = 0; i < transaction->n_changes; i++)
 		names[i] = claim(damage, &transaction->changes[i], is_thiefs, is_undo);
 	for (size_t i = 0; i < transaction->n_changes && status == OK; i++) {
@@ -611,8 +624,9 @@ add_transaction(
 			name->slot = entry->slot;
 		status = add_change(name, &damage->arena, change);
 	}
-	/* Iterate backward, so that each name keeps the hash of the change that `claim` sees
-	 * first. */
+	/* A transaction can change several owners of one name. Iterate backward, so that
+	 * last_change ends up with the hash of the first of these changes, which is the one that
+	 * `claim` sees first. */
 	for (size_t i = transaction->n_changes; i-- > 0;) {
 		const struct name_change *change = &transaction->changes[i];
 		if (names[i] == NULL)
@@ -643,8 +657,8 @@ read_until(struct damage *damage, uint64_t last)
 	size_t n = 0;
 
 	while (status == OK && damage->slot < last) {
-		/* If the restore is interrupted, a second run needs these changesets too, so
-		 * protect them from trimming. */
+		/* Keep the changesets since the theft from being deleted, because a second run
+		 * needs them too if this undo is interrupted. */
 		trim_hold(damage->call->service->engine, damage->first - 1);
 		damage->slot = store_slot_after(store, damage->slot);
 		arena_reset(&damage->arena);
@@ -699,8 +713,8 @@ damage_find(struct damage *damage)
 	struct time_run run;
 
 	enum status status = time_search_next(&run, &search, store);
-	/* Do not begin at an event that a wrong clock has dated in the future. Search by the time
-	 * of the slots instead. */
+	/* If the first event that was found is dated in the future, the clock was wrong then. Find
+	 * the starting point by the times of the slots instead. */
 	if (run.first_ms > clock_wall_ms() && !store_slot_at(store, damage->since_ms, &run.first))
 		run.first = 0;
 	for (size_t pass = 0; pass < 2 && status == OK && run.first != 0; pass++) {
@@ -754,7 +768,9 @@ damage_fini(struct damage *damage)
 		drop_pieces(name);
 		(void)tdelete(name, &damage->names, compare_owners);
 	}
-	while (damage->contacts != NULL) /* a tree node begins with the key pointer */
+	/* Delete the root until the tree is empty. A tsearch(3) node begins with a pointer to its
+	 * key. */
+	while (damage->contacts != NULL)
 		(void)tdelete(*(void **)damage->contacts, &damage->contacts, compare_contacts);
 	stolen_keys_fini(&damage->keys);
 	subject_index_clear(&damage->only);

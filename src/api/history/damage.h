@@ -1,13 +1,17 @@
 /*
- * The damage is what stolen keys have changed since a given time. One pass over the changesets
- * finds it. For each name that the keys changed, the pass keeps only the difference between the
- * records before the theft and the present records. So neither the order nor the count of the
+ * Finds the *damage*: all that stolen keys have changed since a given time. This is the first stage
+ * of an undo by key, which identifiers call "restore" (restore.h).
+ *
+ * One pass over the changesets finds the damage. Each changeset has a *slot*, its position in the
+ * cluster's log. For each name that the keys changed, the pass keeps only the *difference* between
+ * the records before the theft and the present records. So neither the order nor the count of the
  * thief's requests matters.
  *
  * A request is *the thief's* if it was signed by a stolen key, or used a PIN, port code or port
- * order that came from such a key. A name is *finished* once a restore would have nothing left to
- * change there. Later changes by others are then ignored, so a repeated restore spares those
- * changes. Only an undo of the finishing change brings the damage back.
+ * order that came from such a key. All other requests are *honest*. A name is *finished* once the
+ * undo would have nothing left to change there. Later honest changes of that name are ignored, so a
+ * repeated undo spares them. The exception is an undo of the very change that finished the name,
+ * which brings the damage back.
  *
  * A name is *left out* if the call's filters (`only` and `except` in struct damage) exclude it. Its
  * records stay, but the thief's PIN, port code and order are still voided. These three are called
@@ -23,8 +27,10 @@
 #include "csv/subject_index.h"
 
 enum {
-	DAMAGE_NAMES_MAX = 1000000,  /* names and orders; each takes about 700 bytes */
-	DAMAGE_LEFT_OUT_MAX = 10000, /* left-out names of each enum damage_kind */
+	/* The most names and port orders that are tracked. Each takes about 700 bytes. */
+	DAMAGE_NAMES_MAX = 1000000,
+	/* The most left-out names of each enum damage_kind that are tracked. */
+	DAMAGE_LEFT_OUT_MAX = 10000,
 	/* Beyond DAMAGE_LEFT_OUT_MAX, this many more left-out names are tracked if the thief has
 	 * given them a secret. */
 	DAMAGE_SECRETS_MAX = 500000,
@@ -42,23 +48,28 @@ struct damage_piece {
 	uint8_t bytes[]; /* the owner, the removed records and the added ones */
 };
 
-/* Who first gave a number a certain contact. CONTACT_FROM_BEFORE means that the contact predates
- * the damage. */
+/* Who first gave a number a certain contact, which is an address for warnings of ports.
+ * CONTACT_FROM_BEFORE means that the number had the contact before the theft. */
 enum contact_source { CONTACT_FROM_BEFORE, CONTACT_FROM_OTHERS, CONTACT_FROM_THIEF };
 
-/* A number, block, entry, setting or key that the thief has touched. The RESTORE_* flags are
- * defined in rules/history/restore_rule.h. */
+/* A number, block, routing table entry, setting or key that the thief has touched. The RESTORE_*
+ * flags are defined in rules/history/restore_rule.h. */
 struct damaged {
-	struct blob owner; /* must be first: the key of a search tree */
+	struct blob owner; /* must be first, because it is the key in a search tree */
 	struct damaged *next;
-	struct damage_piece *pieces; /* NULL: the name is finished */
-	uint64_t slot;               /* of the last change, other than by this call */
-	uint64_t other_ms;    /* when somebody else last changed the name, and left it unfinished */
-	uint64_t moved_ms;    /* when somebody else changed the carrier or subscriber */
-	uint64_t port_slot;   /* of the last port by the thief */
+	struct damage_piece *pieces; /* the difference, or NULL if the name is finished */
+	/* The slot of the name's last change, not counting the changes that this undo makes. */
+	uint64_t slot;
+	/* When an honest request last changed the name without finishing it, or 0. The undo would
+	 * discard that change, so the plan warns of it. */
+	uint64_t other_ms;
+	/* When an honest request last *moved* the name, or 0. A move is an event that can change
+	 * the carrier or subscriber, such as a port or a release. */
+	uint64_t moved_ms;
+	uint64_t port_slot;   /* the slot in which the thief last ported the number */
 	enum event_kind move; /* the kind of the event at moved_ms */
-	/* A hash of the name's last change, by which an undo of the finishing change is
-	 * recognized. */
+	/* A hash of the name's last change. If that change finished the name and is later undone,
+	 * the hash lets the pass recognize that the damage is back. */
 	uint64_t last_change;
 	struct action order; /* the thief's order, if `secrets` has RESTORE_ORDER */
 	uint8_t secrets;     /* the thief's secrets: RESTORE_PIN, RESTORE_CODE, RESTORE_ORDER */
@@ -67,28 +78,31 @@ struct damaged {
 	 * records are the same. */
 	bool is_reassigned;
 	bool has_contacts; /* contacts were added after the theft */
-	bool is_left_out;  /* a restore voids only its `secrets` */
+	bool is_left_out;  /* the undo only voids the name's `secrets` */
 	/* What has happened since the name began to differ. */
 	struct {
-		/* For an extension that only others have written: its number. The extension is
-		 * restored only together with that number. Otherwise NULL. */
+		/* If the name is an extension that only honest requests have written, this is the
+		 * number that it extends. Otherwise this is NULL. Such an extension is reverted
+		 * only together with its number. */
 		const struct damaged *number;
 		uint64_t first;     /* damage->n_read at the first change */
 		uint64_t locked_ms; /* when the last of `locks` was set */
-		uint8_t locks;      /* set by others: RESTORE_LOCK, RESTORE_FREEZE */
-		uint8_t secrets;    /* set by others: RESTORE_PIN, RESTORE_CODE */
+		uint8_t locks;      /* honest locks: RESTORE_LOCK, RESTORE_FREEZE */
+		uint8_t secrets;    /* honest secrets: RESTORE_PIN, RESTORE_CODE */
 		bool is_allocated;  /* the first change allocated the name, which had no records */
-		/* The first change took the name out of a number or block that had left its holder
-		 * (takes_from_lost in damage.c). That does not count as is_allocated, because the
-		 * restore must not let such a name age. */
+		/* The first change claimed the name inside a number or block that had left its
+		 * holder, such as +12015557000 after the thief released +12015557*. is_allocated is
+		 * false then, because the undo must not let such a name age. */
 		bool is_taken;
-		bool is_ported; /* it was ported, or transferred as a block */
+		bool is_ported; /* the number was ported, or the block transferred */
 		bool is_released;
-		bool is_revived;  /* the first change undid the finishing change */
-		bool is_extended; /* a new assignment to which others have added extensions */
+		/* The name was finished, and the first change undid the change that finished it. */
+		bool is_revived;
+		/* The name is a new assignment, to which honest requests have added extensions. */
+		bool is_extended;
 	} since;
-	/* Why only a forced restore reverts the name, or NULL. A move by somebody else is such a
-	 * reason too, but is noted in moved_ms. */
+	/* If the name may be reverted only with force, this text says why. Otherwise it is NULL. A
+	 * name with moved_ms needs force too, even if this is NULL. */
 	const char *needs_force;
 };
 
@@ -97,12 +111,13 @@ struct damage {
 	struct stolen_keys keys;
 	uint64_t since_ms;
 	uint64_t last; /* the last slot that the plan takes into account */
-	/* Sorted prefixes. +1201555* stands for all names that begin with +1201555. */
-	struct subject_index only; /* empty: all names */
+	/* The client's filters, as sorted prefixes. A name is left out unless it begins with a
+	 * prefix in `only`, and with none in `except`. An empty `only` matches all names. */
+	struct subject_index only;
 	struct subject_index except;
 
 	/* Results: */
-	uint64_t first; /* the slot in which one of the keys first acted; 0: none has */
+	uint64_t first; /* the slot in which one of the keys first acted, or 0 if none has */
 	json_t *actors; /* the set of keys that have acted */
 	/* The honest orders that the thief has rejected, canceled or postponed, as
 	 * {ID: [NUMBER, enum event_kind]}. */
@@ -123,7 +138,8 @@ struct damage {
 	struct arena arena; /* for the slot that is being read */
 };
 
-/* Initialize and free the struct. The names themselves are in the call's arena. */
+/* Initialize and free a struct damage. Each struct damaged is in the call's arena, and is freed
+ * with the call. */
 void damage_init(struct damage *out, struct http_call *call);
 void damage_fini(struct damage *damage);
 
@@ -135,13 +151,15 @@ void damage_fini(struct damage *damage);
  */
 MUST_CHECK enum status damage_find(struct damage *damage);
 
-/* Add the slots that have been applied since the last read. @return as damage_find. */
+/* Bring the damage up to date, by reading the changesets that have been applied since the last
+ * read. @return the same as damage_find. */
 MUST_CHECK enum status damage_update(struct damage *damage);
 
 /* List all names in the call's arena: settings first, and then the others in dialing order. */
 struct damaged **damage_list(struct damage *damage, size_t *n);
 
-/* Classify an owner as a number or block, an entry, or anything else (DAMAGE_SETTING). */
+/* Classify an owner as a number or block, a routing table entry, or anything else
+ * (DAMAGE_SETTING). */
 enum damage_kind damage_kind_of(struct blob owner);
 
 /* Unpack a piece. `removed` has the earlier records, and `added` the present ones. */
@@ -150,7 +168,7 @@ struct name_change damage_piece_net(const struct damage_piece *piece);
 /* Get the difference, possibly empty, at one owner of a name. */
 struct name_change damage_at(const struct damaged *name, struct blob owner);
 
-/* Whether a name has a holder of its own, and had none before the theft. */
+/* Whether a name has its own ocn= record now, and had none before the theft. */
 bool damage_is_newly_held(const struct damaged *name);
 
 /* Find out who gave a number one of its present or former contacts. */

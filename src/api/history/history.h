@@ -1,5 +1,9 @@
 /*
- * Functions that the routes of the history share. They may read the disk, so they run on a worker.
+ * Functions that the routes of the history share. They may read the disk, so they run on a worker
+ * thread.
+ *
+ * A *slot* is the position of a changeset in the cluster's log. Events are kept for ever, but the
+ * changesets, which have the old and new values, are deleted after the retention period.
  */
 #ifndef API_HISTORY_HISTORY_H
 #define API_HISTORY_HISTORY_H
@@ -26,15 +30,18 @@ bool history_paging_read(struct history_paging *out, struct http_call *call);
 bool history_paging_check_lost(const struct history_paging *paging, struct http_call *call);
 
 /* Set call->slot to the last slot that can be read. If the cursor is beyond that slot, this
- * registrar may be lagging, so the call waits briefly, and is refused if that does not help.
+ * registrar may be lagging. The call then waits briefly, and is refused if the slot still has not
+ * arrived.
  * @return false: the route must return, because the call is refused or will run again. */
 bool history_paging_begin(const struct history_paging *paging, struct http_call *call);
 
-/* Implement a long poll. Call this if the page is empty, to run the route again at the next slot.
+/* Implement a long poll. Call this if the page is empty, to run the route again as soon as the next
+ * changeset is applied.
  * @return false: the client did not ask to wait, or its time is up, so answer now. */
 bool history_paging_wait(const struct history_paging *paging, struct http_call *call);
 
-/* Answer with a page. If the page is empty and the last one, try history_paging_wait first.
+/* Answer with a page. If there are no items and none follow, wait for some instead, provided that
+ * the client has asked for a long poll.
  * @param items is consumed. */
 void history_paging_reply(const struct history_paging *paging, struct http_call *call,
     json_t *items, struct position next, bool has_more);
@@ -48,7 +55,7 @@ json_t *history_position(struct position position);
  * and initialize `arena`. */
 struct history_values {
 	struct http_call *call;
-	size_t work; /* done so far, in the units of PAGE_WORK_MAX */
+	size_t work; /* the cost of the reads so far, in the units of PAGE_WORK_MAX */
 	/* The part of a changeset that was read last: */
 	uint64_t slot;
 	struct arena arena;
@@ -60,13 +67,13 @@ struct history_values {
 void history_values_add(
     struct history_values *values, json_t *event, const struct event_item *item);
 
-/* Find the recipients that an event's transaction names for its number.
+/* Find whom to notify of an event, from the list of recipients in the event's transaction.
  * @param out valid until `values` reads another event.
- * @return false: the changeset is gone, or had no space for them. */
+ * @return false if the changeset has been deleted, or had no space for this number's recipients. */
 bool history_values_recipients(
     struct recipients *out, struct history_values *values, const struct event_item *item);
 
-/* Read the present and logged contacts of a number into an arena.
+/* Read a number's present contacts, and the former ones in its contact log, into an arena.
  * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
 MUST_CHECK enum status history_values_contacts(
     struct recipients *out, struct service *service, struct arena *arena, struct tn number);
@@ -81,18 +88,21 @@ MUST_CHECK enum status history_contacts_add(
 /* --- undo.c, restore.c */
 
 enum {
-	UNDO_OUTAGE_MS = 60 * 1000, /* how long an undecided request is retried */
+	/* If the cluster cannot decide a request of an undo, the request is retried for this
+	 * long. */
+	UNDO_OUTAGE_MS = 60 * 1000,
 	UNDO_RETRY_MS = 100,
 };
 
-/* Answer a POST /v1/undo whose body has the member `key` (restore.h). */
+/* Undo all changes of stolen keys (restore.h). This answers a POST /v1/undo whose body has the
+ * member `key`. */
 void http_restore(struct http_call *call);
 
 /* --- past_holders.c */
 
-/* Answer GET /v1/numbers/{number}?at=. That route calls this in the mode HTTP_READ.
- * @param vacant the status to report if nobody held the number then, and it was not aging, reserved
- * or invalid. */
+/* Answer GET /v1/numbers/{number}?at=. That route's handler calls this in the mode HTTP_READ.
+ * @param vacant the status to report if the number had no holder at that time, and was not aging,
+ * reserved or invalid either. */
 void http_reply_number_at(struct http_call *call, const char *vacant);
 
 #endif

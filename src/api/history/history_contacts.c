@@ -1,7 +1,9 @@
 /*
- * Tells the notifier whom to notify of an event. Normally the event's transaction lists the
- * recipients (model/recipients.h). If it had no space for them, or this registrar lacks its
- * changeset, they come from the contact log (model/contact.h), which covers the last CONTACT_DAYS.
+ * Adds to an event the addresses that must be notified of it. They are for the *notifier*, the
+ * program that sends notices to subscribers. Normally the event's transaction lists these
+ * recipients (model/recipients.h). If the transaction had no space for them, or this registrar
+ * lacks its changeset, they come from the contact log (model/contact.h), which covers the last
+ * CONTACT_DAYS.
  */
 #include "api/history/history.h"
 
@@ -16,7 +18,7 @@
 
 enum {
 	EXTENSION_WORK = 200,
-	EXTENSION_CONTACTS_MAX = 10000, /* in one event */
+	EXTENSION_CONTACTS_MAX = 10000, /* the most extension contacts in one event */
 };
 
 static const struct blob nothing = { .len = 0 };
@@ -69,8 +71,8 @@ find_recipients(
 		return OK;
 	if (!history_values_recipients(out, values, item))
 		return find_in_log(out, values, item);
-	/* The transaction lists these contacts, so none was added after the event. Correct the
-	 * times that say otherwise because the clock has gone back. */
+	/* The transaction lists these contacts, so they all existed at the time of the event. If
+	 * one is dated later, the clock has gone back, so correct its date. */
 	for (size_t i = 0; i < out->n; i++) {
 		if (out->at[i].contact.since_ms > item->entry.time_ms)
 			out->at[i].contact.since_ms = item->entry.time_ms;
@@ -127,8 +129,8 @@ has_extensions(struct http_call *call, struct subject number)
 	return numbering_has_extensions(&numbering);
 }
 
-/* Add to `set` the present contacts of the extensions of an ordered number. Add none if the number
- * is no longer in the event's order, because they may then be another subscriber's. */
+/* Add to `set` the present contacts of all extensions of the event's number. Add none if the number
+ * is no longer in the event's port order, because the contacts may then be another subscriber's. */
 static enum status
 note_extension_contacts(json_t *set, struct history_values *values, const struct event_item *item)
 {
@@ -156,7 +158,8 @@ note_extension_contacts(json_t *set, struct history_values *values, const struct
 
 /* --- the members of an event */
 
-/* Append an object of the schema Contact to a list in an event. */
+/* Append an address to a list in an event, as an object of the schema Contact in
+ * doc/openapi.yaml. */
 static void
 add_contact(json_t *event, const char *list, struct blob address)
 {
@@ -171,9 +174,9 @@ add_contact(json_t *event, const char *list, struct blob address)
 		(const char *)address.data, address.len));
 }
 
-/* Add the member `ordered` if the number has an open order now. Without it, the notifier would
- * have to ask for each number, and an import of contacts would delay the warnings that follow
- * it. */
+/* Add the member `ordered` to an event if the number has an open port order now. Otherwise the
+ * notifier would need one more call for each number whose contacts change, and a large import of
+ * contacts would delay the warnings that follow it. */
 static enum status
 add_ordered(json_t *event, struct http_call *call, struct tn number)
 {

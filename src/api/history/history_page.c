@@ -1,7 +1,11 @@
 /*
- * The history index finds the slots that have events of a number, or events of certain kinds for a
- * carrier. A page is filled by scanning those slots. The store can only read entries forward, so a
- * page with the newest events first scans one slot at a time.
+ * Fills a page of events. Events are stored by *slot*, the position of their changeset in the
+ * cluster's log, and the events of one request form a history *entry*. The history index finds the
+ * slots that have events of a number, or events of certain kinds for a carrier. Those slots are
+ * then scanned. The store can only read entries forward, so a page with the newest events first
+ * scans one slot at a time.
+ *
+ * The *_WORK constants are costs, in the units of PAGE_WORK_MAX.
  */
 #include "api/history/history_page.h"
 
@@ -17,8 +21,8 @@
 
 enum {
 	ENTRY_WORK = 10,
-	SCAN_WORK = 500,             /* to decode a row of events.db */
-	INDEX_WORK = 4000,           /* to look up a number or topics */
+	SCAN_WORK = 500,             /* the cost of decoding a row of events.db */
+	INDEX_WORK = 4000,           /* the cost of one search of the history index */
 	SKIPPED_BYTES = 64,          /* skipping this many bytes of events costs one unit */
 	SUBSCRIBER_SLOTS_MAX = 2000, /* the most slots that find_subscriber searches */
 };
@@ -34,12 +38,20 @@ struct reading {
 	struct service *service;
 	const struct event_query *query;
 	struct history_page *page;
-	size_t cap;          /* one more than the limit, to tell has_more */
-	uint64_t high;       /* the last slot of this scan */
-	struct position at;  /* of the last event that the reader may see */
-	size_t n_found;      /* events found by this scan; the page keeps the last ones */
-	struct mark holder;  /* for a subscriber: the last allocation or port */
-	struct mark current; /* `holder`, or the carrier's last setting of a PIN if later */
+	/* The capacity of the page. It is one more than the limit, so that an extra event shows
+	 * that more follow. */
+	size_t cap;
+	uint64_t high; /* the last slot of this scan */
+	/* The position of the last event so far that the reader may see. */
+	struct position at;
+	/* How many events this scan has found. If they do not all fit, the page keeps the last
+	 * ones. */
+	size_t n_found;
+	/* If the reader is a subscriber, this is the number's last allocation or port. */
+	struct mark holder;
+	/* Where the present subscriber's history begins. That is `holder`, or the last request in
+	 * which a carrier set the PIN, whichever is later. */
+	struct mark current;
 };
 
 static bool
@@ -86,14 +98,15 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 		return false;
 	if (event->kind == EVENT_CHANGED && blob_is(event->detail, attribute_name(ATTRIBUTE_NOTE)))
 		return false;
-	/* Hide the order steps in the transaction that brought the number to its holder. The new
-	 * holder can set a PIN and sign in as the subscriber, and must not learn whose order its
-	 * port has superseded. */
+	/* Hide the steps of port orders in the transaction that brought the number to its holder.
+	 * They would show whose order that port has superseded. The new holder must not learn that,
+	 * but could set a PIN and sign in as the subscriber. */
 	if (history_event_is_order_step(event->kind) && entry->slot == reading->holder.slot &&
 	    entry->at == reading->holder.at)
 		return false;
-	/* A port code that a carrier has issued survives a new PIN. So show it if it may still have
-	 * been valid when the PIN was set. */
+	/* A port code that a carrier has issued stays valid when a new PIN is set. So show the
+	 * issuing of a code even if it precedes the subscriber's PIN, provided that the code may
+	 * not have expired by then. */
 	if (event->kind == EVENT_PORT_CODE_ISSUED && entry->role != ROLE_NONE &&
 	    reading->current.time_ms < entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
 		return is_since(entry, reading->holder);
@@ -181,9 +194,9 @@ keep(struct reading *reading, const struct history_entry *entry, const struct hi
 	return item;
 }
 
-/* What a brief page has taken so far from one history entry. */
+/* What has been taken so far from one history entry. This is needed for query->is_brief. */
 struct summary {
-	struct event_item *kept;    /* the last item kept; NULL: none yet */
+	struct event_item *kept;    /* the last item that was kept, or NULL */
 	struct history_event event; /* the last event that was selected */
 };
 
@@ -203,7 +216,8 @@ take(struct reading *reading, struct summary *summary, const struct history_entr
 		return;
 	}
 	kept->n_more += is_new_name;
-	if (!query->is_newest_first) /* the next page begins after all that was counted */
+	/* The next page must begin after the events that were only counted. */
+	if (!query->is_newest_first)
 		kept->position = reading->at;
 }
 
@@ -293,7 +307,7 @@ has_space(struct reading *reading)
 
 /* --- all numbers */
 
-/* Scan the slots that the index has found, and remove them from the search. */
+/* Scan the slots that the index has found, and narrow `search` to the slots that remain. */
 static enum status
 scan_slots(struct reading *reading, struct topic_query *search, const struct slots *slots)
 {
@@ -331,9 +345,9 @@ read_topics(struct reading *reading, struct store *store, struct topic_query sea
 	return status;
 }
 
-/* Like read_topics, but only within the period of the query. Before the search by time, the index
- * is asked for the last slot with the topics. That is cheaper, and for a rare kind of event it
- * leaves little to search. */
+/* Like read_topics, but only for the slots between since_ms and until_ms. First ask the index for
+ * the last slot that has one of the topics, and search by time only up to that slot. The index is
+ * cheaper than the search by time, and for a rare kind of event it leaves little to search. */
 static enum status
 read_period(struct reading *reading, struct store *store, struct topic_query search)
 {

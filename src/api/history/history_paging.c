@@ -1,6 +1,8 @@
 /*
- * Cursors and long polls. A cursor is a position (api/history/history_page.h). So a client can pass
- * the id of an item to continue after that item, or "812-0" to begin at slot 812.
+ * Cursors and long polls. A cursor has the form SLOT-RANK. SLOT is the position of a changeset in
+ * the cluster's log, and RANK counts the items in it (api/history/history_page.h). The id of an
+ * item has the same form. So a client can pass the id of an item to continue after that item, or
+ * "812-0" to begin at slot 812.
  */
 #include "api/history/history.h"
 

@@ -3,8 +3,8 @@
  * shows how the holder got the number. Undo events are skipped, and so are the ports and
  * relabelings that were undone.
  *
- * A carrier can make a number's history arbitrarily long. To bound the work, the search reads only
- * one page of events, and an older port remains unknown.
+ * A carrier can make a number's history arbitrarily long. To bound the work, the search reads at
+ * most EVENTS_MAX events. If the port is older than those, its date remains unknown.
  */
 #include "api/history/last_port.h"
 
@@ -17,9 +17,9 @@
 
 enum { EVENTS_MAX = 100 };
 
-/* Get the date of a port. An imported port took place before the import, so the date is known only
- * if the row had a `since`, such as 2019-03-01. Otherwise the first load would make a whole country
- * look ported today.
+/* Get the date of a port. A port without an order was imported, and took place before the import.
+ * Its date is known only if the imported row had a `since`, such as 2019-03-01. Using the date of
+ * the import instead would make all of a country's ports look as if they had happened on that day.
  * @param next the event that follows the port, or NULL. */
 static void
 date_port(char out[DATE_TEXT], const struct event_item *port, const struct event_item *next)
@@ -50,12 +50,12 @@ reverses(const struct history_event *undo, const struct history_event *event)
  * reversed another undo. For example, after a port from 1510 to 5678, an undo, and an undo of that
  * undo, the original port counts again.
  * @param page the events, newest first.
- * @return the index of the port, or page->n.
+ * @return the index of the port, or page->n if there is none.
  */
 static size_t
 search(const struct history_page *page, struct blob holder)
 {
-	/* undos not yet matched with an older event */
+	/* A stack of the undos that have not been matched with an older event yet. */
 	const struct history_event *undos[EVENTS_MAX];
 	size_t n_undos = 0;
 	size_t redone = page->n;

@@ -12,7 +12,8 @@
 /*
  * Find the day of a number's last port, in UTC. An extension has the day of its number.
  * @param out "" if the number was never ported, or if the day is unknown.
- * @param slot the slot of the zone version from which `state` was read.
+ * @param slot the position in the cluster's log at which `state` was read. Later events are
+ * ignored.
  * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
  */
 MUST_CHECK enum status last_port_find(

@@ -22,9 +22,9 @@ struct past_span {
 	uint64_t since_ms;
 	/* This is never NUMBER_AVAILABLE, because the replay knows nothing of pools. */
 	enum number_status status;
-	char holder[OCN_TEXT]; /* "": nobody */
+	char holder[OCN_TEXT]; /* empty if there is no holder */
 	struct subject by;     /* the holder's assignment or block */
-	char aging[DATE_TEXT]; /* the day on which aging ends; "": not aging */
+	char aging[DATE_TEXT]; /* the day on which aging ends, or empty if not aging */
 };
 
 struct past_spans {

@@ -12,7 +12,8 @@
 #include <string.h>
 
 /* List the holders between two times, as far as the caller may know them.
- * @param status out: set to "aging", "reserved" or "invalid" if it was so then. */
+ * @param status out: "aging", "reserved" or "invalid" if the number had that status in the period;
+ * otherwise unchanged. */
 static json_t *
 list_holders(struct http_call *call, const struct past_spans *spans, uint64_t first_ms,
     uint64_t last_ms, const char **status)

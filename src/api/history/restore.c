@@ -1,4 +1,7 @@
-/* Parses the call of a restore, and runs the three stages (restore.h). */
+/*
+ * Parses the call of an undo by key, which identifiers call "restore", and runs its three stages
+ * (restore.h).
+ */
 #include "api/history/restore.h"
 
 #include "base/rfc3339.h"
@@ -63,7 +66,8 @@ read_keys(struct stolen_keys *out, struct http_call *call, const char *text)
 	return true;
 }
 
-/* @param confirmed out: the id of a plan, if the call has one.
+/* Read the body and the parameters of the call.
+ * @param confirmed out: the id of the plan that the client confirms, if there is one.
  * @return false: the call is refused. */
 static bool
 read_call(struct restore *job, const char **confirmed)
@@ -187,7 +191,9 @@ run(struct restore *job, const char *confirmed)
 	struct reason why;
 
 	http_stream_begin(call, "application/x-ndjson");
-	if (confirmed != NULL && !call->is_dry_run) { /* the caller has seen that plan */
+	/* A client that confirms a plan has already seen it, so send the plan again only if the id
+	 * does not match. */
+	if (confirmed != NULL && !call->is_dry_run) {
 		restore_plan(job, false);
 		is_allowed = guard_allows(&job->guard, confirmed, &why);
 	}

@@ -1,6 +1,11 @@
 /*
- * Decides which names are restored, and describes the changes in the format of a sheet's plan. A
- * line has *flags* if the change may harm honest work or a subscriber.
+ * Makes the plan of an undo by key, which identifiers call "restore" (restore.h). It decides which
+ * names are reverted, and describes each change in one JSON *line*, in the same format as the plan
+ * of `e164ctl import --sheet`. A line has *flags* if the change may harm a subscriber, or discard
+ * the work of somebody other than the thief.
+ *
+ * A name is *left out* if the client's filters exclude it. A *secret* is a PIN, port code or port
+ * order.
  */
 #include "api/history/restore.h"
 
@@ -16,12 +21,14 @@
 
 /* --- decisions */
 
-/* Set needs_force at the names whose restore could stop honest calls, or remove somebody else's
- * lock or freeze. */
+/* Set needs_force for each name that is risky to revert, because that could stop legitimate calls,
+ * or remove somebody else's lock or freeze. */
 static void
 hold_back(struct restore *job)
 {
-	struct tn block = { 0 }; /* the last outermost new block */
+	/* The last newly allocated block that was seen, not counting those inside another new
+	 * block. The names are sorted, so its routing table entries follow it. */
+	struct tn block = { 0 };
 
 	for (size_t i = 0; i < job->n_names; i++) {
 		struct damaged *name = job->names[i];
@@ -64,7 +71,8 @@ restore_flags(const struct restore *job, const struct damaged *name)
 	    (ages ? RESTORE_RELEASE : 0u);
 }
 
-/* Whether a name differs in a way that the plan can show. Keys and secrets do not. */
+/* Whether a name differs in a way that the plan can show. Changes of keys and secrets cannot be
+ * shown. */
 static bool
 differs(const struct restore *job, const struct damaged *name)
 {
@@ -78,7 +86,7 @@ differs(const struct restore *job, const struct damaged *name)
 	return has_changes;
 }
 
-/* Say why a name cannot simply be restored. @return false: there is no obstacle. */
+/* Say why a name cannot be reverted, or only with force. @return false if there is no obstacle. */
 static bool
 find_obstacle(struct reason *out, const struct damaged *name)
 {
@@ -179,7 +187,7 @@ restore_report_kept(struct restore *job)
 		    "too");
 }
 
-/* For a name that has no line in the plan, warn of the harm that the restore does not repair. */
+/* For a name that has no line in the plan, warn of the harm that the undo does not repair. */
 static void
 warn_of_name(struct restore *job, const struct damaged *name)
 {
@@ -257,8 +265,9 @@ flag_lost_work(json_t *line, const struct damaged *name)
 	}
 }
 
-/* Flag a line if the number may have a new subscriber, or if erased subscriber data returns.
- * @return whether any subscriber data is restored. */
+/* Flag a line if the number may have a new subscriber, or if the undo brings back subscriber data
+ * that was erased.
+ * @return whether the undo puts any subscriber data back. */
 static bool
 flag_subscriber(json_t *line, const struct damaged *name)
 {
@@ -286,7 +295,8 @@ flag_subscriber(json_t *line, const struct damaged *name)
 	return is_put_back;
 }
 
-/* Describe and count a name that is restored. @return the code of the line. */
+/* Describe a name that the undo reverts, and add it to the totals.
+ * @return the line's `code`: "added", "changed" or "removed". */
 static const char *
 describe_return(json_t *line, struct restore *job, const struct damaged *name)
 {
@@ -340,7 +350,8 @@ describe_secrets(json_t *line, const struct damaged *name, unsigned flags)
 		remark(line, NULL, "it needs a new PIN or port code");
 }
 
-/* Make the line of a name that differs or has a secret of the thief's, without `number`. */
+/* Make the line for a name that differs from its earlier state, or has a secret of the thief's. The
+ * caller adds the member `number`. */
 static json_t *
 describe(struct restore *job, const struct damaged *name)
 {
@@ -381,7 +392,8 @@ show(struct restore *job, json_t *line, bool is_shown)
 		json_decref(line);
 }
 
-/* Add the line of a name to the plan. @return as plan_run_add. */
+/* Add the line of a name to the plan. Equal lines of consecutive numbers are merged into one.
+ * @return a line that is ready to be sent, or NULL. */
 static json_t *
 add_line(struct restore *job, struct plan_run *run, const struct damaged *name)
 {
@@ -415,8 +427,9 @@ restore_plan(struct restore *job, bool is_shown)
 		if (!is_different || !name->is_left_out)
 			continue;
 		job->totals.n_left_out++;
-		/* Warn unless the name is a number, because a default route, entry or block that is
-		 * left out can divert the calls of the restored numbers. */
+		/* Warn of a left-out default route, routing table entry or block, because it can
+		 * still divert the calls of the reverted numbers. A left-out number needs no
+		 * warning. */
 		if (is_shown && name_classify(name->owner).kind != NAME_NUMBER)
 			restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 			    "a stolen key has changed it too, but you have left it out");

@@ -1,5 +1,6 @@
 /*
- * Submits the earlier records of a restore in batches (rules/history/restore_rule.h). A batch that
+ * Carries out an undo by key, which identifiers call "restore" (restore.h). The records that the
+ * names had before the theft are submitted in batches (rules/history/restore_rule.h). A batch that
  * the leader refuses is halved, so that one refused name cannot block the other names.
  */
 #include "api/history/restore.h"
@@ -14,8 +15,11 @@
 #include "rules/history/restore_rule.h"
 
 enum {
-	BATCH_NAMES = 250,   /* other clients' changes wait while a batch is applied */
-	CHUNK_BYTES = 60000, /* of one record's rdata */
+	/* A batch has at most this many names, because other clients' changes wait while it is
+	 * applied. */
+	BATCH_NAMES = 250,
+	/* A batch is split into records whose rdata has at most this many bytes. */
+	CHUNK_BYTES = 60000,
 	BATCH_CHUNKS = 34,
 	BATCH_BYTES = BATCH_CHUNKS * CHUNK_BYTES,
 };
@@ -29,7 +33,7 @@ struct task {
 struct sender {
 	struct restore *job;
 	struct arena arena; /* for one request */
-	uint8_t *batch;     /* BATCH_BYTES */
+	uint8_t *batch;     /* a buffer of BATCH_BYTES */
 	size_t n_tasks;
 	size_t n_done;
 };
@@ -64,8 +68,9 @@ write_piece(struct writer *w, struct sender *sender, struct name_change net)
 	return status;
 }
 
-/* List the contacts that a number must forget: those that the thief has added or, if the number's
- * records are restored, all that were added since the theft. */
+/* List the contacts to remove from a number and from its contact log. Normally these are the ones
+ * that the thief has added. If the number's records are reverted, they are all that anybody has
+ * added since the theft. */
 static enum status
 list_forged_contacts(struct writer *list, struct sender *sender, const struct damaged *name)
 {
@@ -157,7 +162,7 @@ count_going(const struct restore *job, const struct task *tasks, size_t n)
 	return count;
 }
 
-/* Send one request. @return as submit. */
+/* Encode a batch, and send it once. @return the same as `submit`. */
 static enum status
 try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
 {
@@ -166,12 +171,14 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 	struct writer w;
 	size_t n_going;
 
-	/* A thief's port code may have become an order since the plan. */
+	/* Read the latest changes, because somebody may have used the thief's port code for an
+	 * order since the plan was made. */
 	enum status status = damage_update(&job->damage);
 	if (status != OK)
 		return status;
-	/* The present records must match the differences. So start again if a name has changed
-	 * meanwhile; the changed name drops out of the batch. */
+	/* A name's earlier records are computed from its present records and the changes read so
+	 * far, so the two must agree. If a name changes while the batch is encoded, encode the
+	 * batch again. That name is then no longer reverted. */
 	do {
 		n_going = count_going(job, tasks, n);
 		w = writer_make(sender->batch, BATCH_BYTES);
@@ -193,7 +200,7 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 }
 
 /* Repeat try_batch until the request is decided or UNDO_OUTAGE_MS have passed. A retry is harmless,
- * because finished names are left out. */
+ * because names that have already been reverted are skipped. */
 static enum status
 send_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
 {
@@ -271,7 +278,7 @@ send_tasks(struct sender *sender, const struct task *tasks, size_t n)
 
 /* --- carriers that the thief has created */
 
-/* Whether the restore of a name would delete a carrier. A failed read counts as yes. */
+/* Whether reverting a name would delete a carrier. A failed read counts as yes. */
 static bool
 removes_carrier(struct sender *sender, const struct damaged *name)
 {
@@ -283,7 +290,8 @@ removes_carrier(struct sender *sender, const struct damaged *name)
 	return read_present(&now, sender, name->owner) != OK || blob_equal(now.rrsets, net.added);
 }
 
-/* Delete an unused carrier, as DELETE /v1/carriers/{ocn} does. @return as send_tasks. */
+/* Delete a carrier, unless it is still in use. The check is that of DELETE /v1/carriers/{ocn}.
+ * @return false if the work is interrupted. */
 static bool
 remove_carrier(struct sender *sender, const struct task *task)
 {
@@ -299,9 +307,10 @@ remove_carrier(struct sender *sender, const struct task *task)
 	return true;
 }
 
-/* Report each name that has changed since the plan, and still differs. The plan may lack the name,
- * as when a rival has meanwhile assigned a number in a released block.
- * @return as send_tasks. */
+/* Report each name that has changed since the plan was made, and still differs from its state
+ * before the theft. Such a name need not be in the plan. For example, another carrier may meanwhile
+ * have assigned a number in a block that the thief released.
+ * @return false if the work is interrupted. */
 static bool
 report_late_changes(struct restore *job)
 {

@@ -1,6 +1,8 @@
 /*
- * Turns the differences of a name into values. The present records are never read, because a plan
- * must depend on the history alone.
+ * Describes what an undo by key (identifiers call it "restore") would change at a name. The input
+ * is the name's *difference*, which has two sides: the records that were removed since the theft,
+ * and those that were added. The present records are never read, because the undo's plan must
+ * depend on the history alone.
  */
 #include "api/history/restore_values.h"
 
@@ -67,7 +69,8 @@ add_ttl(json_t *changes, struct name_change net)
 	}
 }
 
-/* Whether one side of the changes has no holder, so that `inherit` means nothing there. */
+/* Whether the name has no holder either before or after the undo. A change of `inherit` means
+ * nothing then. */
 static bool
 begins_or_ends(const json_t *changes)
 {
@@ -110,7 +113,8 @@ restore_changes(const struct damaged *name)
 	if (begins_or_ends(changes))
 		json_object_del(changes, "inherit");
 	if (damage_kind_of(name->owner) == DAMAGE_ENTRY)
-		json_object_del(changes, "ocn"); /* an entry's OCN only names the table */
+		/* The OCN of a routing table entry only says whose table it is in. */
+		json_object_del(changes, "ocn");
 	json_object_update_new(changes, restore_subscriber_changes(name));
 	add_ttl(changes, net);
 	if ((name->since.locks & RESTORE_LOCK) != 0 && !damage_is_newly_held(name))

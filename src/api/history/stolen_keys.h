@@ -1,12 +1,15 @@
 /*
- * The keys whose work a restore reverts. A thief can use a stolen key to make more keys. So a
- * restore also covers the keys that the named keys have made or rotated, and further descendants,
- * if those keys have been revoked since. A descendant that still works may be honest, and is only
- * reported. The same goes for a replacement that reuses the name of a revoked key.
+ * Finds the keys whose changes an undo by key reverts (restore.h). The client names the stolen
+ * keys, but a thief can use those to make or rotate other keys, and so on. Such a key is a
+ * *descendant*.
+ *
+ * The undo also covers each descendant that has been revoked since. A descendant that still works
+ * may be legitimate, so it is only reported. A new key that reuses the name of a revoked stolen key
+ * is only reported too.
  *
  * The search takes three passes over the history. The first finds the revocations, the second finds
- * the descendants that still work, and the third tells which entries stolen keys have signed. Only
- * the thread of the restore calls these functions.
+ * the descendants that still work, and the third tells which requests stolen keys have signed. Only
+ * the thread of the undo calls these functions.
  */
 #ifndef API_HISTORY_STOLEN_KEYS_H
 #define API_HISTORY_STOLEN_KEYS_H
@@ -17,12 +20,18 @@
 
 /* Each of these JSON objects maps the names of keys (key_format) to positions in the history. */
 struct stolen_keys {
-	json_t *named; /* the keys that the client names, each with its last revocation or 0 */
-	/* The new keys that reuse the name of a revoked key in `named`, each with one of its
-	 * actions. */
+	/* The keys that the client reports as stolen. The position is that of the key's last
+	 * revocation, or 0 if there is none. */
+	json_t *named;
+	/* The new keys that reuse the name of a revoked key in `named`. The position is that of a
+	 * request that the new key has signed. */
 	json_t *replaced;
-	json_t *covered; /* the descendants at this point of the pass, each with its creation */
-	json_t *working; /* `covered` at the end of the second pass */
+	/* The descendants that count as stolen at this point of the pass. The position is that of
+	 * the key's creation. */
+	json_t *covered;
+	/* The descendants that still work. This is what `covered` held at the end of the second
+	 * pass. */
+	json_t *working;
 };
 
 /* Initialize an empty set of keys, and free the set. */

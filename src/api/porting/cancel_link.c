@@ -14,8 +14,10 @@ struct cancel_link {
 	struct port_view view;
 	struct subject *numbers; /* the numbers of the order that have this contact */
 	size_t n_numbers;
-	bool has_ended;  /* the order will not move those numbers */
-	bool is_present; /* not just a former contact when the order was placed */
+	bool has_ended; /* the order will no longer port any of `numbers` */
+	/* When the order was placed, the address was a current contact of one of the numbers, and
+	 * not just a former one. */
+	bool is_present;
 };
 
 /* Find the cluster secrets that sign an order's links.
@@ -51,8 +53,8 @@ cancel_link_add_tokens(const struct http_call *call, json_t *event, struct blob 
 	json_decref(tokens);
 }
 
-/* Set link->numbers to those of `numbers` for which the link's contact was to be warned when the
- * order was placed. */
+/* Set link->numbers to those of `numbers` that the link may cancel. These are the numbers of which
+ * the link's address was a contact when the order was placed, or in the CONTACT_DAYS before. */
 static enum status
 select_numbers(
     struct cancel_link *link, struct http_call *call, const struct subject *numbers, size_t n)
@@ -123,8 +125,8 @@ read_link(struct http_call *call, const char *text)
 	struct cancel_link *link = arena_alloc(&call->arena, sizeof *link);
 	const enum status status = resolve(link, call, text);
 
-	/* A registrar that is not ready may have missed the order, so it must not call the link
-	 * wrong. */
+	/* A registrar that is not ready may not know the order yet. It answers that it is not
+	 * ready, rather than that the link is invalid. */
 	if (status == ERR_NOT_FOUND && !status_check_ready(call))
 		return NULL;
 	if (status == ERR_NOT_FOUND)
@@ -135,7 +137,7 @@ read_link(struct http_call *call, const char *text)
 	return status == OK ? link : NULL;
 }
 
-/* Make an object of the schema Cancellation. */
+/* Make a JSON object of the schema Cancellation in doc/openapi.yaml. */
 static json_t *
 describe(const struct cancel_link *link, struct http_call *call)
 {
@@ -177,7 +179,7 @@ http_confirm_link(struct http_call *call)
 
 	if (!http_unpack(call, "{ss}", "token", &token) || (link = read_link(call, token)) == NULL)
 		return;
-	/* A used link causes no further requests. */
+	/* If the order has already ended for these numbers, answer without submitting a request. */
 	if (link->has_ended) {
 		http_reply(call, 200, describe(link, call));
 		return;

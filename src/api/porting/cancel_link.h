@@ -1,8 +1,10 @@
 /*
- * The warning that a contact gets about a port order has a link, which takes that contact's numbers
- * out of the order (doc/guides/subscribers.md). Only those who were contacts when the order was
- * placed, or in the CONTACT_DAYS before, get a link. A later contact may be the losing carrier's,
- * or a thief's.
+ * When a number is ordered for a port, its contacts (e-mail addresses or telephone numbers) get a
+ * warning. The warning has a *cancel link*, which takes that contact's numbers out of the order
+ * (doc/guides/subscribers.md).
+ *
+ * Only those who were contacts when the order was placed, or in the CONTACT_DAYS before, get a
+ * link. A contact that was added later may be the losing carrier's, or a thief's.
  */
 #ifndef API_PORTING_CANCEL_LINK_H
 #define API_PORTING_CANCEL_LINK_H

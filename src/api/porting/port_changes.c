@@ -19,10 +19,10 @@
 
 enum {
 	HOUR_S = 3600,
-	CODE_HOURS = 168, /* by default */
+	CODE_HOURS = 168, /* the default lifetime of a port code */
 };
 
-/* The records that answer a query for a name; none without a current zone. */
+/* Return the records that DNS serves at a name. The result is empty if there is no current zone. */
 static struct blob
 served_at(struct http_call *call, struct owner owner)
 {
@@ -95,8 +95,8 @@ http_create_code(struct http_call *call)
 		    "expected 1 to %d hours, not %lld", CODE_TTL_MAX / HOUR_S, (long long)hours);
 		return;
 	}
-	/* Refuse a mistyped OCN. The code would be useless, and would still void the previous
-	 * one. */
+	/* Refuse a mistyped OCN. The new port code would be useless, and would still void the
+	 * previous code. */
 	if (served_at(call, ocn_owner(blob_of_text(ocn))).len == 0) {
 		http_refuse(call, 422, ERROR_CODE_UNKNOWN_OCN, "/for",
 		    "no carrier has the OCN %s: ask the gaining carrier for its OCN", ocn);
@@ -142,8 +142,9 @@ http_cancel_code(struct http_call *call)
 
 /* --- ports */
 
-/* A port uses up its PIN or code, so the rules refuse a repeated port as having a wrong PIN. If the
- * gaining carrier already holds the number, say that instead.
+/* A port uses up its PIN or code, so if a client repeats a successful port, the rules report a
+ * wrong PIN. If the gaining carrier already holds the number, refuse the call with that explanation
+ * instead.
  * @return false: the call is refused. */
 static bool
 check_repeated(struct number_edit *edit, const char *to)
@@ -271,9 +272,8 @@ read_terms(struct http_call *call, struct port_order *order)
 	return read_due(call, due, &order->due_ms);
 }
 
-/* Add the TXT record "name=value" at _port: below the number if the caller is a subscriber, or else
- * below the apex.
- * @param value NULL: the record has only the name. */
+/* Add the TXT record "name=value" to the request, or just "name" if `value` is NULL. Its owner is
+ * the label _port below the number if the caller is a subscriber, and below the apex otherwise. */
 static void
 add_command(struct http_call *call, const char *name, const char *value)
 {
@@ -286,7 +286,8 @@ add_command(struct http_call *call, const char *name, const char *value)
 	    text);
 }
 
-/* Add a note or a claimant's field. @param value NULL: there is none.
+/* Add a note, or a field about the claimant (the customer who asks for the port), to the request.
+ * Nothing is added if `value` is NULL.
  * @return false: the call is refused. */
 static bool
 add_text(struct http_call *call, const char *name, const json_t *value, const char *field)
@@ -348,8 +349,8 @@ http_port(struct http_call *call)
 	add_command(call, "order", NULL);
 	if (order->due_ms != 0) {
 		add_command(call, "due", rfc3339_format(due, order->due_ms));
-		/* If the time is too far ahead, the rules blame the first record. Make that error
-		 * point to /due. */
+		/* If the due time is too far ahead, the rules attribute the error to the request's
+		 * first record. Make that error point to the member `due`. */
 		edit->records->field = "/due";
 	}
 	if (order->is_manual)
@@ -362,11 +363,11 @@ http_port(struct http_call *call)
 	http_change_submit_then(call, reply_port);
 }
 
-/* --- the steps of an order */
+/* --- steps: approving, rejecting, canceling, postponing and activating an order */
 
 static const struct {
 	const char *name;
-	const char *field; /* the member that it requires, or NULL */
+	const char *field; /* the member of the body that the verb requires, or NULL */
 } verbs[] = {
 	[VERB_APPROVE] = { "approve", NULL },
 	[VERB_REJECT] = { "reject", "/reason" },

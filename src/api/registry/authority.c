@@ -1,8 +1,8 @@
 /*
- * The routes of /v1/authority: the name, logo and links that the console shows.
- * Each member is one public TXT record at MEMBER._console, whose strings are
- * concatenated. An UPDATE can write anything there, so values are also checked
- * when they are read.
+ * The routes of /v1/authority: the name, logo and links that the console shows. Each member of the
+ * JSON object is stored as one public TXT record, such as that at logo._console. Its value is the
+ * concatenation of the record's strings. A DNS UPDATE can write anything there, so values are also
+ * checked when they are read.
  */
 #include "api/routes.h"
 
@@ -94,7 +94,7 @@ read_member(const struct image_version *version, struct arena *arena, const stru
 	return http_string(text, writer_len(&w));
 }
 
-/* Describe the members, with the values in the call's body, if any, in place of the stored ones.
+/* Make the JSON object of the answer. A value in the call's body takes the place of the stored one.
  * @return NULL: the call is refused. */
 static json_t *
 describe(struct http_call *call)
@@ -125,7 +125,7 @@ http_get_authority(struct http_call *call)
 		http_reply(call, 200, result);
 }
 
-/* Replace a member's record. @param text NULL: only delete it. */
+/* Replace a member's record, or only delete it if `text` is NULL. */
 static void
 change_member(struct http_call *call, const struct member *member, const char *text)
 {

@@ -1,7 +1,8 @@
 /*
- * The routes of TSIG keys. They build the requests of doc/reference/update.md, so
- * rules/access/key_rule.h decides who may do what. The registrar chooses each secret,
- * stores it encrypted, and shows it in one answer.
+ * The routes of TSIG keys. They build the same requests that a client could send by DNS UPDATE
+ * (doc/reference/update.md), so rules/access/key_rule.h decides who may do what. The registrar
+ * chooses each secret, stores it encrypted, and shows it only in the answer to the call that
+ * creates or rotates the key.
  */
 #include "api/routes.h"
 
@@ -28,7 +29,7 @@ enum { KEY_NAME_MAX = 227 }; /* bytes; a longer name would not fit in change_own
 /* A key that a call is about. */
 struct key {
 	struct dname name;
-	struct owner owner; /* of its record */
+	struct owner owner; /* the private name at which `record` is stored */
 	struct key_record record;
 };
 
@@ -48,7 +49,7 @@ describe(struct http_call *call, const struct dname *name, const struct key_reco
 	    key->until_ms == 0 ? NULL : http_time(key->until_ms), "user",
 	    key->user.len == 0 ? NULL : http_string(key->user.data, key->user.len), "created_by",
 	    key_name(&creator, key->creator) ? http_dname(&creator) : NULL,
-	    "last_used", /* a use before the day of made_ms was of an earlier secret */
+	    "last_used", /* ignore a use before the day on which this secret was made */
 	    day >= key->made_ms / DAY_MS && day > 0 ? date_format(date, day * DAY_MS) : NULL,
 	    "algorithm", mac_name(key->algorithm), "created", http_time(key->made_ms), "version",
 	    (json_int_t)key->version);
@@ -123,8 +124,8 @@ http_list_keys(struct http_call *call)
 /* --- parts of changes */
 
 /*
- * Find a key that the call revokes or rotates. It may be revoked already,
- * because the call may be a repeat. @return false: the call is refused.
+ * Find a key that the call revokes or rotates. A key that is already revoked is accepted, because
+ * the client may be retrying the call. @return false: the call is refused.
  */
 static bool
 find(struct http_call *call, struct key *out, const char *name)
@@ -137,7 +138,8 @@ find(struct http_call *call, struct key *out, const char *name)
 	return status == OK || http_fail(call, status, NULL);
 }
 
-/* The name at which a request changes a key (rules/access/key_rule.h). */
+/* Make the name at which a request changes a key: KEY._key.OCN._ocn, or KEY._key._ROLE._ocn for a
+ * key without an OCN (rules/access/key_rule.h). */
 static struct owner
 change_owner(const struct key *key)
 {
@@ -156,7 +158,8 @@ change_owner(const struct key *key)
 	return owner;
 }
 
-/* Add a TXT record about a key. @param text NULL: delete the key. */
+/* Add a TXT record about a key to the call's request. If `text` is NULL, add the deletion of the
+ * key instead. */
 static void
 add_change(struct http_call *call, const struct key *key, const char *text)
 {
@@ -170,7 +173,8 @@ add_change(struct http_call *call, const struct key *key, const char *text)
 			.owner = owner_blob(&owner), .type = TYPE_TXT, .rclass = CLASS_ANY });
 }
 
-/* Write a secret in base64. A repeat of the call gets the same secret. */
+/* Derive a key's new secret from the call, and write it in base64. A retry of the call gets the
+ * same secret. */
 static char *
 derive_secret(char out[KEY_BASE64_TEXT], struct http_call *call, const struct key *key)
 {
@@ -213,7 +217,7 @@ describe_with_secret(struct http_call *call, const struct key *key)
 	return result;
 }
 
-/* Set a key's algorithm. @param name NULL: keep the present one.
+/* Set a key's algorithm, or keep the present one if `name` is NULL.
  * @return false: the call is refused. */
 static bool
 read_algorithm(struct http_call *call, struct key *key, const char *name)
@@ -248,8 +252,9 @@ read_role(struct http_call *call, struct key_record *key, const char *role, cons
 	return true;
 }
 
-/* Add "name=value" to the change, and apply it to key->record, which a dry run shows.
- * @param value NULL: add nothing. @param field the JSON pointer for an error.
+/* Add "name=value" to the call's request, unless `value` is NULL. Also apply it to key->record,
+ * because a dry run shows that record.
+ * @param field the JSON pointer for an error.
  * @return false: the call is refused. */
 static bool
 add_setting(
@@ -385,7 +390,7 @@ add_descendants(json_t *names, const struct transaction *transaction, const stru
 	return true;
 }
 
-/* Append the keys that events revoke, except the first of `names`. */
+/* Append to `names` the keys that `events` revoke. Skip names[0], the key that the client named. */
 static void
 add_revoked(json_t *names, struct blob events)
 {
@@ -402,7 +407,7 @@ add_revoked(json_t *names, struct blob events)
 }
 
 /* Answer with the revoked key and the keys that were revoked with it. The list comes from the
- * changeset, which also works if the call is a repeat. A dry run has no changeset, so its list
+ * changeset, so it is complete even if the call is a retry. A dry run has no changeset, so its list
  * comes from its events. */
 static void
 reply_revoked(struct http_call *call)

@@ -1,6 +1,7 @@
 /*
- * Asks for the state of each of a carrier's numbers, blocks and entries twice: in
- * the zone as it is, and in a view in which the carrier has its new defaults.
+ * Counts the numbers that would lose their route if a carrier's defaults changed. It looks up each
+ * of the carrier's numbers, blocks and routing table entries twice: in the zone as it is, and in a
+ * simulated zone in which the carrier has its new defaults.
  */
 #include "api/registry/lost_routes.h"
 
@@ -63,7 +64,8 @@ make_defaults(struct arena *arena, struct blob carrier, const char *route, const
 	return rrsets;
 }
 
-/* Whether a name is counted by itself: an allocation, an assignment, or an entry of the carrier. */
+/* Whether a name is counted separately from the block around it. That is so for an allocation, an
+ * assignment, or an entry in this carrier's routing table. */
 static bool
 stands_alone(const struct image_version *version, struct arena *arena,
     const struct image_number *name, const char *ocn)
@@ -79,8 +81,8 @@ stands_alone(const struct image_version *version, struct arena *arena,
 	return name->is_block && node.rrsets.len > 0;
 }
 
-/* Count the numbers of a carrier's block or entry, except those that belong to a name inside it
- * which is counted by itself. */
+/* Count the numbers of a carrier's block or entry, except for those in the blocks, assignments and
+ * entries inside it, which are counted separately. */
 static uint64_t
 count_unassigned(const struct image_version *version, const char *ocn, struct tn prefix,
     struct digits_range digits)

@@ -1,6 +1,6 @@
 /*
  * Counts the numbers that depend on a carrier's default route or routing number. The count visits
- * all of the carrier's numbers, which is too much work for the rules.
+ * all of the carrier's numbers, which is too much work to do while a request is validated.
  */
 #ifndef API_REGISTRY_LOST_ROUTES_H
 #define API_REGISTRY_LOST_ROUTES_H

@@ -1,5 +1,5 @@
 /*
- * The part of the routes of pools and carriers that other routes use too.
+ * Lets other routes of the API create a carrier. The routes of pools and carriers are in plan.c.
  */
 #ifndef API_REGISTRY_PLAN_H
 #define API_REGISTRY_PLAN_H

@@ -63,7 +63,8 @@ describe_mailbox(struct blob soa)
 	return n_labels < 2 ? NULL : http_string(text, writer_len(&w));
 }
 
-/* Say of each value whether it is public or private, and whether only blocks have it. */
+/* List the kinds of value that a number or block can have. Say of each whether it is public or
+ * private, and whether only blocks have it. */
 static json_t *
 describe_fields(void)
 {

@@ -1,7 +1,7 @@
 /*
  * GET /v1/reports/{report}: utilization, activity and ports. Each call runs on a dedicated thread.
- * Utilization comes from the image's tallies (zone/tally.h), and the rest from the store's counters
- * (storage/store/statistics.h).
+ * Utilization comes from the counts that the in-memory zone keeps (zone/tally.h), and the rest from
+ * the store's daily counters (storage/store/statistics.h).
  */
 #include "api/routes.h"
 
@@ -22,8 +22,8 @@
 
 enum {
 	WINDOW_DAYS = 30,      /* the length of the period if `since` is not given */
-	FORECAST_DAYS = 36500, /* no exhaust_date is given beyond this */
-	TOP_CARRIERS = 5,      /* in each column, with by=top */
+	FORECAST_DAYS = 36500, /* an exhaust_date further ahead than this is omitted */
+	TOP_CARRIERS = 5,      /* how many carriers by=top picks for each column */
 	NAME_TEXT = 128,       /* bytes for the part of a row's key after the day */
 	KEY_TEXT = DATE_TEXT + NAME_TEXT,
 };
@@ -46,14 +46,14 @@ struct report {
 	char carrier[OCN_TEXT];
 	struct tn prefix;
 	uint64_t since_ms;
-	uint64_t until_ms; /* the last moment of a day; UINT64_MAX: no end */
+	uint64_t until_ms; /* the last moment of a day, or UINT64_MAX if there is no end */
 	const char *cursor;
 	size_t limit;
-	FILE *csv; /* NULL: JSON */
+	FILE *csv; /* NULL if the answer is JSON */
 	json_t *items;
 	char last[KEY_TEXT]; /* the key of the last item */
 	bool has_more;
-	struct reason reason; /* of a failure */
+	struct reason reason; /* why the report has failed, if it has */
 };
 
 /* Set the columns, and write the header if the answer is CSV. Call this before the first row. */
@@ -79,7 +79,7 @@ add_row(struct report *report, const char *key, json_t *row)
 	json_decref(row);
 }
 
-/* A read of counters, and what it has added up so far. */
+/* A query for the store's counters, and the sums of the rows that have been read so far. */
 struct sums {
 	struct report *report;
 	struct statistics_query query;
@@ -94,7 +94,7 @@ struct sums {
 	bool has_days;
 	bool has_carriers;
 	char day[DATE_TEXT]; /* "" unless has_days */
-	json_t *rows;        /* the rows of that day, by the rest of their keys */
+	json_t *rows;        /* the rows of `day`, indexed by their keys without the day */
 };
 
 static struct sums
@@ -219,7 +219,8 @@ describe_utilization(const struct report *report, const struct utilization_row *
 	    exhaust_date(report, row, growth));
 }
 
-/* Add the rows of ranges. Their keys are the digits, '-' and the kind. */
+/* Add the rows of pools, blocks and other prefixes. The key of such a row is its digits, '-' and
+ * its enum utilization_kind, such as "1201-0". */
 static enum status
 add_ranges(struct report *report, struct utilization_rows rows)
 {
@@ -260,7 +261,8 @@ add_aging(void *arg, const struct statistics_row *row)
 	return true;
 }
 
-/* Complete and add the rows of carriers. Their keys are 'c' and the OCN. */
+/* Count each carrier's aging numbers, and add the carriers' rows to the report. The key of such a
+ * row is 'c' and the OCN, such as "c1510". */
 static enum status
 add_carriers(struct sums *sums, struct tn prefix)
 {
@@ -295,7 +297,7 @@ report_utilization(struct report *report, unsigned by)
 		.limit = report->csv != NULL ? SIZE_MAX : report->limit + 1 };
 	struct sums sums = sums_make(report, STATISTICS_AGING);
 	struct utilization_rows ranges = { .n = 0 };
-	struct tn prefix = { 0 }; /* limits what the carriers' rows count */
+	struct tn prefix = { 0 }; /* the carriers' rows count only numbers with this prefix */
 
 	const struct image_version *version = http_version_acquire(report->call);
 	if (version == NULL)
@@ -385,7 +387,8 @@ add_carrier_day(void *arg, const struct statistics_row *counted)
 	return !sums->report->has_more;
 }
 
-/* Add the counters of one outcome between two carriers on one day. */
+/* Add one day's counters for the port orders that had the same two carriers and the same
+ * outcome. */
 static bool
 add_outcome(void *arg, const struct statistics_row *counted)
 {
@@ -410,7 +413,7 @@ add_outcome(void *arg, const struct statistics_row *counted)
 	return true;
 }
 
-/* Add to `top` the rows that have the most in one column. */
+/* Add to `top` the TOP_CARRIERS rows that have the highest values in one column. */
 static void
 add_top(json_t *top, json_t *carriers, const char *column)
 {
@@ -516,8 +519,8 @@ read_period(struct report *report)
 
 	if (!http_parameter_until(call, &end_ms))
 		return false;
-	/* Without `until`, the period has no end, because a slot's time may be ahead of this
-	 * registrar's clock. */
+	/* Without `until`, the period has no end, because the times of the latest changes may be
+	 * ahead of this registrar's clock. */
 	report->until_ms = has_until ? end_ms - end_ms % DAY_MS + DAY_MS - 1 : UINT64_MAX;
 	report->since_ms = end_ms > window_ms ? end_ms - window_ms : 0;
 	if (!http_parameter_since(call, &report->since_ms))
@@ -553,7 +556,7 @@ http_get_report(struct http_call *call)
 {
 	const struct report_kind *kind = report_kinds;
 	struct report report = { .call = call, .cursor = "" };
-	unsigned by = 3; /* none of the words */
+	unsigned by = 3; /* not an index of by_words; it stays if `by` is absent */
 
 	while (kind->name != NULL && strcmp(kind->name, call->args[0]) != 0)
 		kind++;
