@@ -104,18 +104,18 @@ static struct damaged *
 find(struct damage *damage, struct blob owner, enum need need)
 {
 	struct owner space;
-	struct blob whole = subject_name(&space, owner);
+	struct blob name_owner = subject_name(&space, owner);
 	enum event_kind kind;
 	struct dname key;
 
-	if (whole.len == 0 && !setting_kind(&kind, owner) && !key_name(&key, owner))
+	if (name_owner.len == 0 && !setting_kind(&kind, owner) && !key_name(&key, owner))
 		return NULL;
-	if (whole.len == 0)
-		whole = owner;
-	struct damaged *const *found = tfind(&whole, &damage->names, compare_owners);
+	if (name_owner.len == 0)
+		name_owner = owner;
+	struct damaged *const *found = tfind(&name_owner, &damage->names, compare_owners);
 	if (found != NULL)
 		return *found;
-	return need != IF_TRACKED ? create(damage, whole, need) : NULL;
+	return need != IF_TRACKED ? create(damage, name_owner, need) : NULL;
 }
 
 static struct damaged *
@@ -131,9 +131,9 @@ find_number(struct damage *damage, const struct history_event *event, enum need 
 /* Whether the transaction that is being read damages a name. It does if it is the thief's, or if it
  * undoes the change that had finished the name. */
 static bool
-is_damaging(const struct damage *damage, const struct damaged *name, bool is_thiefs)
+is_damaging(const struct damage *damage, const struct damaged *name, bool is_by_thief)
 {
-	return is_thiefs || (name->since.is_revived && name->since.first == damage->n_read);
+	return is_by_thief || (name->since.is_revived && name->since.first == damage->n_read);
 }
 
 /* --- records */
@@ -276,9 +276,9 @@ only_locks(const struct damaged *name, struct arena *arena, struct name_change c
 
 /* Mark a name as finished in any of three cases: it no longer differs, it differs only by locks or
  * freezes that others have set, or it was allocated after the theft and is now aging.
- * @param is_carriers whether a carrier made the change. */
+ * @param is_by_carrier whether a carrier made the change. */
 static void
-settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carriers)
+finish_if_repaired(struct damaged *name, struct arena *arena, bool is_by_thief, bool is_by_carrier)
 {
 	const struct blob added = damage_at(name, name->owner).added;
 	struct blob date;
@@ -291,9 +291,9 @@ settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carrie
 	/* other_ms makes the plan warn that somebody else's change is lost. Clear it if an honest
 	 * change, such as an earlier undo, has finished the name, because the loss was then
 	 * deliberate. Keep it if a carrier has finished the name by porting the number back. */
-	if (!is_thiefs && !(is_carriers && name->since.is_ported))
+	if (!is_by_thief && !(is_by_carrier && name->since.is_ported))
 		name->other_ms = 0;
-	else if (is_thiefs && (name->since.locks & ~locks_in(added)) != 0)
+	else if (is_by_thief && (name->since.locks & ~locks_in(added)) != 0)
 		name->other_ms = name->since.locked_ms; /* the thief has removed an honest lock */
 	drop_pieces(name);
 	memset(&name->since, 0, sizeof name->since);
@@ -313,20 +313,20 @@ adds_secret(const struct name_change *change)
 
 static void
 follow_secret(struct damaged *name, const struct name_change *change, uint8_t secret,
-    bool is_thiefs, uint64_t slot)
+    bool is_by_thief, uint64_t slot)
 {
 	const uint16_t type = secret == RESTORE_PIN ? TYPE_PIN_RECORD : TYPE_CODE_RECORD;
 	struct rrset rrset;
 
 	if (rrset_find(change->removed, type, &rrset)) {
-		name->has_lost_pin |= is_thiefs && (name->secrets & secret) == 0;
+		name->has_lost_pin |= is_by_thief && (name->secrets & secret) == 0;
 		name->secrets &= (uint8_t)~secret;
 		name->since.secrets &= (uint8_t)~secret;
 	}
 	if (rrset_find(change->added, type, &rrset)) {
-		name->has_lost_pin &= is_thiefs;
-		name->secrets |= is_thiefs ? secret : 0;
-		if (!is_thiefs && name->pieces != NULL) {
+		name->has_lost_pin &= is_by_thief;
+		name->secrets |= is_by_thief ? secret : 0;
+		if (!is_by_thief && name->pieces != NULL) {
 			name->since.secrets |= secret;
 			name->slot = slot;
 		}
@@ -356,8 +356,8 @@ compare_contacts(const void *a, const void *b)
 enum contact_source
 damage_contact_source(const struct damage *damage, const struct damaged *name, struct blob address)
 {
-	const struct new_contact wanted = { name, address, CONTACT_FROM_BEFORE };
-	struct new_contact *const *found = tfind(&wanted, &damage->contacts, compare_contacts);
+	const struct new_contact key = { name, address, CONTACT_FROM_BEFORE };
+	struct new_contact *const *found = tfind(&key, &damage->contacts, compare_contacts);
 
 	return found != NULL ? (*found)->source : CONTACT_FROM_BEFORE;
 }
@@ -418,12 +418,12 @@ uses_secret(struct damage *damage, const struct transaction *transaction)
  * order. */
 static void
 follow_order(struct damage *damage, const struct history_event *event,
-    const struct port_order *order, bool is_thiefs)
+    const struct port_order *order, bool is_by_thief)
 {
 	const enum event_kind kind = event->kind;
 	const bool opens =
-	    is_thiefs && (kind == EVENT_PORT_PENDING || kind == EVENT_PORT_CONFIRMED);
-	const bool holds_up = is_thiefs &&
+	    is_by_thief && (kind == EVENT_PORT_PENDING || kind == EVENT_PORT_CONFIRMED);
+	const bool obstructs = is_by_thief &&
 	    (kind == EVENT_PORT_REJECTED || kind == EVENT_PORT_CANCELED ||
 		kind == EVENT_PORT_POSTPONED);
 	struct damaged *name = find_number(damage, event, opens ? FOR_SECRET : IF_TRACKED);
@@ -436,14 +436,14 @@ follow_order(struct damage *damage, const struct history_event *event,
 	} else if (name != NULL && action_equal(&order->id, &name->order)) {
 		if (order->state >= ORDER_OPEN_STATES)
 			name->secrets &= (uint8_t)~RESTORE_ORDER;
-	} else if (holds_up && is_selected(damage, event->number)) {
+	} else if (obstructs && is_selected(damage, event->number)) {
 		json_object_set_new(damage->orders, action_format(id, &order->id),
 		    json_pack("[si]", tn_format(number, event->number), (int)kind));
 	}
 }
 
 static void
-follow_events(struct damage *damage, const struct history_entry *entry, bool is_thiefs)
+follow_events(struct damage *damage, const struct history_entry *entry, bool is_by_thief)
 {
 	struct event_reader reader;
 	struct history_event event;
@@ -452,11 +452,11 @@ follow_events(struct damage *damage, const struct history_entry *entry, bool is_
 	events_begin(&reader, entry->events);
 	while (events_next(&reader, &event)) {
 		if (order_decode(&order, event.order))
-			follow_order(damage, &event, &order, is_thiefs);
+			follow_order(damage, &event, &order, is_by_thief);
 		struct damaged *name = find_number(damage, &event, IF_TRACKED);
 		if (name == NULL)
 			continue;
-		if (is_thiefs && event.kind == EVENT_PORTED)
+		if (is_by_thief && event.kind == EVENT_PORTED)
 			name->port_slot = entry->slot;
 		name->is_reassigned |= event.kind == EVENT_REINSTATED ||
 		    (name->since.is_released && history_event_is_acquisition(event.kind));
@@ -470,7 +470,7 @@ follow_events(struct damage *damage, const struct history_entry *entry, bool is_
 		name->since.is_ported |=
 		    event.kind == EVENT_PORTED || event.kind == EVENT_TRANSFERRED;
 		name->since.is_released |= event.kind == EVENT_RELEASED;
-		if (!is_damaging(damage, name, is_thiefs) && history_event_is_move(event.kind) &&
+		if (!is_damaging(damage, name, is_by_thief) && history_event_is_move(event.kind) &&
 		    event.kind != EVENT_REINSTATED) {
 			name->moved_ms = entry->time_ms;
 			name->move = event.kind;
@@ -556,21 +556,22 @@ hash_change(struct blob removed, struct blob added)
  * never puts an old secret back.
  * @return NULL if the change belongs to no difference. */
 static struct damaged *
-claim(struct damage *damage, const struct name_change *change, bool is_thiefs, bool is_undo)
+track_change(
+    struct damage *damage, const struct name_change *change, bool is_by_thief, bool is_undo)
 {
-	struct damaged *number = is_thiefs ? NULL : find_extended(damage, change);
+	struct damaged *number = is_by_thief ? NULL : find_extended(damage, change);
 	const bool is_taken = takes_from_lost(damage, change);
-	const bool is_affected = is_thiefs || number != NULL || is_taken;
+	const bool is_affected = is_by_thief || number != NULL || is_taken;
 	enum need need = is_affected ? FOR_VALUES : IF_TRACKED;
 
-	if (is_thiefs && adds_secret(change))
+	if (is_by_thief && adds_secret(change))
 		need = FOR_SECRET;
 	struct damaged *name = find(damage, change->owner, need);
 	if (name == NULL)
 		return NULL;
 	if (owner_is_at_or_below(change->owner, pin_subtree)) {
-		follow_secret(name, change, RESTORE_PIN, is_thiefs, damage->slot);
-		follow_secret(name, change, RESTORE_CODE, is_thiefs, damage->slot);
+		follow_secret(name, change, RESTORE_PIN, is_by_thief, damage->slot);
+		follow_secret(name, change, RESTORE_CODE, is_by_thief, damage->slot);
 		return NULL;
 	}
 	const bool revives =
@@ -584,7 +585,7 @@ claim(struct damage *damage, const struct name_change *change, bool is_thiefs, b
 	}
 	if (number != NULL && !number->since.is_ported)
 		number->since.is_extended = true;
-	if (is_thiefs)
+	if (is_by_thief)
 		name->since.number = NULL;
 	return name->since.first != 0 ? name : NULL;
 }
@@ -596,7 +597,7 @@ add_transaction(
 	const struct action own = http_action(damage->call);
 	const bool is_own = action_equal(&entry->action, &own);
 	const bool is_signed = !is_own && is_by_keys(damage, entry);
-	const bool is_thiefs = is_signed || (!is_own && uses_secret(damage, transaction));
+	const bool is_by_thief = is_signed || (!is_own && uses_secret(damage, transaction));
 	const bool is_undo = events_have_undo(transaction->events);
 	char key[NAME_TEXT_MAX];
 	struct damaged **names =
@@ -609,7 +610,7 @@ add_transaction(
 	/* Find all names before adding any change, because halfway through a transaction a name may
 	 * look as if it no longer differed. */
 	for (size_t i = 0; i < transaction->n_changes; i++)
-		names[i] = claim(damage, &transaction->changes[i], is_thiefs, is_undo);
+		names[i] = track_change(damage, &transaction->changes[i], is_by_thief, is_undo);
 	for (size_t i = 0; i < transaction->n_changes && status == OK; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		struct damaged *name = names[i];
@@ -617,8 +618,9 @@ add_transaction(
 			continue;
 		if (owner_scope(change->owner) == SCOPE_WHOIS)
 			follow_contacts(damage, name, change,
-			    is_thiefs ? CONTACT_FROM_THIEF : CONTACT_FROM_OTHERS);
-		if (!is_damaging(damage, name, is_thiefs) && blob_equal(change->owner, name->owner))
+			    is_by_thief ? CONTACT_FROM_THIEF : CONTACT_FROM_OTHERS);
+		if (!is_damaging(damage, name, is_by_thief) &&
+		    blob_equal(change->owner, name->owner))
 			follow_locks(name, change, entry->time_ms);
 		if (!is_own)
 			name->slot = entry->slot;
@@ -626,19 +628,19 @@ add_transaction(
 	}
 	/* A transaction can change several owners of one name. Iterate backward, so that
 	 * last_change ends up with the hash of the first of these changes, which is the one that
-	 * `claim` sees first. */
+	 * track_change sees first. */
 	for (size_t i = transaction->n_changes; i-- > 0;) {
 		const struct name_change *change = &transaction->changes[i];
 		if (names[i] == NULL)
 			continue;
 		names[i]->last_change = hash_change(change->removed, change->added);
-		settle(names[i], &damage->arena, is_thiefs, entry->ocn[0] != '\0');
-		if (!is_damaging(damage, names[i], is_thiefs) && names[i]->pieces != NULL &&
+		finish_if_repaired(names[i], &damage->arena, is_by_thief, entry->ocn[0] != '\0');
+		if (!is_damaging(damage, names[i], is_by_thief) && names[i]->pieces != NULL &&
 		    !only_locks(names[i], &damage->arena, *change))
 			names[i]->other_ms = entry->time_ms;
 	}
 	if (!is_own)
-		follow_events(damage, entry, is_thiefs);
+		follow_events(damage, entry, is_by_thief);
 	if (damage->n_names - damage->n_more_secrets + json_object_size(damage->orders) >
 	    DAMAGE_NAMES_MAX)
 		return ERR_TOO_LONG;
@@ -732,7 +734,7 @@ damage_update(struct damage *damage)
 }
 
 static int
-compare(const void *a, const void *b)
+compare_names(const void *a, const void *b)
 {
 	const struct blob x = (*(struct damaged *const *)a)->owner;
 	const struct blob y = (*(struct damaged *const *)b)->owner;
@@ -749,7 +751,7 @@ damage_list(struct damage *damage, size_t *n)
 	*n = 0;
 	for (struct damaged *name = damage->all; name != NULL; name = name->next)
 		all[(*n)++] = name;
-	qsort(all, *n, sizeof *all, compare);
+	qsort(all, *n, sizeof *all, compare_names);
 	return all;
 }
 

@@ -54,10 +54,10 @@ find_in_log(struct recipients *out, struct history_values *values, const struct 
 	values->work += page.work;
 	free(page.items);
 	for (size_t i = 0; i < now.n && page.n == 0 && !page.has_more; i++) {
-		const struct logged_contact *one = &now.at[i].contact;
-		const bool is_present = one->until_ms == 0 || one->until_ms >= time_ms;
-		if (contact_is_warned_at(one, time_ms))
-			out->at[out->n++] = (struct recipient){ *one, is_present, is_present };
+		const struct logged_contact *contact = &now.at[i].contact;
+		const bool is_present = contact->until_ms == 0 || contact->until_ms >= time_ms;
+		if (contact_is_warned_at(contact, time_ms))
+			out->at[out->n++] = (struct recipient){ *contact, is_present, is_present };
 	}
 	return status;
 }
@@ -205,12 +205,12 @@ history_contacts_add(struct history_values *values, json_t *event, const struct 
 	if (status == OK && kind == EVENT_CHANGED)
 		status = add_ordered(event, values->call, item->event.number);
 	for (size_t i = 0; i < own.n; i++) {
-		const struct recipient *one = &own.at[i];
-		const struct blob address = one->contact.address;
-		if (one->was_contact || one->is_contact)
+		const struct recipient *recipient = &own.at[i];
+		const struct blob address = recipient->contact.address;
+		if (recipient->was_contact || recipient->is_contact)
 			add_contact(event, "contacts", address);
 		else if (history_event_is_port_news(kind) &&
-		    contact_is_warned_at(&one->contact, item->entry.time_ms))
+		    contact_is_warned_at(&recipient->contact, item->entry.time_ms))
 			add_contact(event, "previous_contacts", address);
 		else
 			continue;

@@ -75,7 +75,7 @@ is_since(const struct history_entry *entry, struct mark mark)
 }
 
 static bool
-is_about(const struct history_event *event, struct subject subject)
+applies_to(const struct history_event *event, struct subject subject)
 {
 	const unsigned n = tn_count(event->number);
 
@@ -94,7 +94,7 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 
 	if (!is_subscriber(query))
 		return query->is_authority || history_event_concerns(event, query->ocn);
-	if (event->is_block || !is_about(event, query->number))
+	if (event->is_block || !applies_to(event, query->number))
 		return false;
 	if (event->kind == EVENT_CHANGED && blob_is(event->detail, attribute_name(ATTRIBUTE_NOTE)))
 		return false;
@@ -119,7 +119,7 @@ is_number_selected(const struct event_query *query, const struct history_event *
 	if (query->wants_facts)
 		return history_event_changes_fact(event) &&
 		    tn_is_prefix(event->number, query->number.tn);
-	return tn_count(query->number.tn) == 0 || is_about(event, query->number);
+	return tn_count(query->number.tn) == 0 || applies_to(event, query->number);
 }
 
 bool
@@ -175,7 +175,8 @@ remove_word(char *list, const char *word)
 /* Put an event into the unused part of the page. That part serves as a ring buffer, so that a scan
  * for the newest events keeps the last ones that it finds. */
 static struct event_item *
-keep(struct reading *reading, const struct history_entry *entry, const struct history_event *event)
+store_item(
+    struct reading *reading, const struct history_entry *entry, const struct history_event *event)
 {
 	struct history_page *page = reading->page;
 	struct event_item *item =
@@ -202,7 +203,7 @@ struct summary {
 
 /* Add a selected event to the page, or only count its name if is_brief leaves it out. */
 static void
-take(struct reading *reading, struct summary *summary, const struct history_entry *entry,
+add_selected(struct reading *reading, struct summary *summary, const struct history_entry *entry,
     const struct history_event *event)
 {
 	const struct event_query *query = reading->query;
@@ -212,7 +213,7 @@ take(struct reading *reading, struct summary *summary, const struct history_entr
 	summary->event = *event;
 	if (kept == NULL || !query->is_brief || !history_sees_action(query, entry) ||
 	    (!is_new_name && kept->n_more == 0)) {
-		summary->kept = keep(reading, entry, event);
+		summary->kept = store_item(reading, entry, event);
 		return;
 	}
 	kept->n_more += is_new_name;
@@ -257,7 +258,7 @@ on_entry(void *arg, const struct history_entry *entry)
 		if (is_past_cursor && is_selected(query, entry, &event) &&
 		    !(query->omits_blocks && event.is_block) &&
 		    (query->select == NULL || query->select(query->select_arg, entry, &event)))
-			take(reading, &summary, entry, &event);
+			add_selected(reading, &summary, entry, &event);
 		if (is_forward && page->n + reading->n_found == reading->cap)
 			return false;
 	}
@@ -410,7 +411,7 @@ on_subscriber_entry(void *arg, const struct history_entry *entry)
 		return false;
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
-		if (event.is_block || !is_about(&event, reading->query->number))
+		if (event.is_block || !applies_to(&event, reading->query->number))
 			continue;
 		if (event.kind == EVENT_ALLOCATED || event.kind == EVENT_PORTED)
 			reading->holder = reading->current = mark;

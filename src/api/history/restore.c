@@ -29,9 +29,10 @@ read_numbers(
 		if (out->n + range_size(range) > DAMAGE_NAMES_MAX)
 			return http_refuse(call, 400, ERROR_CODE_TOO_LARGE, field,
 			    "more than %d numbers: give their prefixes instead", DAMAGE_NAMES_MAX);
-		for (struct subject one; range_next(&range, &one);) {
-			one.is_block = true;
-			subject_index_add(out, (struct subject_entry){ .key = subject_key(one) });
+		for (struct subject prefix; range_next(&range, &prefix);) {
+			prefix.is_block = true;
+			subject_index_add(
+			    out, (struct subject_entry){ .key = subject_key(prefix) });
 		}
 	}
 	subject_index_sort(out);
@@ -169,12 +170,13 @@ write_result(const struct restore *job, bool is_allowed)
 	const struct restore_totals *totals = &job->totals;
 	struct http_call *call = job->call;
 	const bool is_applied = is_allowed && !call->is_dry_run;
-	const uint64_t n_left = job->n_errors + (is_applied ? 0 : totals->n_kept);
+	const uint64_t n_refused = job->n_errors + (is_applied ? 0 : totals->n_kept);
 
 	json_t *result = json_pack("{ss sb si sI si si sI sI so*}", "type", "result", "ok",
-	    n_left == 0 && (is_allowed || call->is_dry_run), "added", 0, "changed",
+	    n_refused == 0 && (is_allowed || call->is_dry_run), "added", 0, "changed",
 	    (json_int_t)job->n_restored, "removed", 0, "unchanged", 0, "refused",
-	    (json_int_t)n_left, "slot", (json_int_t)call->slot, "action_id", http_action_id(call));
+	    (json_int_t)n_refused, "slot", (json_int_t)call->slot, "action_id",
+	    http_action_id(call));
 	json_object_update_new(result,
 	    json_pack("{sb sI ss s{sI sI sI} so}", "stopped", !is_allowed, "affected",
 		(json_int_t)job->guard.n_affected, "plan_id", job->guard.plan_id, "planned",

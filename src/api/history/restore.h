@@ -53,7 +53,7 @@ void restore_plan(struct restore *job, bool is_shown);
 
 /* Whether the undo gives a name its earlier records back. It does not if the name has changed since
  * the plan was made. */
-bool restore_goes_back(const struct restore *job, const struct damaged *name);
+bool restore_reverts(const struct restore *job, const struct damaged *name);
 
 /* Get the RESTORE_* flags to send for a name (rules/history/restore_rule.h). */
 unsigned restore_flags(const struct restore *job, const struct damaged *name);

@@ -24,7 +24,7 @@
 /* Set needs_force for each name that is risky to revert, because that could stop legitimate calls,
  * or remove somebody else's lock or freeze. */
 static void
-hold_back(struct restore *job)
+mark_risky_names(struct restore *job)
 {
 	/* The last newly allocated block that was seen, not counting those inside another new
 	 * block. The names are sorted, so its routing table entries follow it. */
@@ -50,21 +50,21 @@ hold_back(struct restore *job)
 }
 
 bool
-restore_goes_back(const struct restore *job, const struct damaged *name)
+restore_reverts(const struct restore *job, const struct damaged *name)
 {
 	if (name->pieces == NULL || name->is_left_out || name->slot > job->damage.last ||
 	    owner_scope(name->owner) != SCOPE_PUBLIC)
 		return false;
 	const struct damaged *number = name->since.number;
 	if (number != NULL)
-		return number->since.first <= name->since.first && restore_goes_back(job, number);
+		return number->since.first <= name->since.first && restore_reverts(job, number);
 	return job->is_forced || (name->moved_ms == 0 && name->needs_force == NULL);
 }
 
 unsigned
 restore_flags(const struct restore *job, const struct damaged *name)
 {
-	if (!restore_goes_back(job, name))
+	if (!restore_reverts(job, name))
 		return name->secrets;
 	const bool ages = name->since.is_allocated && damage_is_newly_held(name);
 	return name->secrets | name->since.secrets | name->since.locks |
@@ -77,7 +77,7 @@ static bool
 differs(const struct restore *job, const struct damaged *name)
 {
 	if (name->since.number != NULL) /* an extension that the thief has not touched */
-		return restore_goes_back(job, name);
+		return restore_reverts(job, name);
 	if (name->pieces == NULL || owner_scope(name->owner) == SCOPE_PUBLIC)
 		return name->pieces != NULL;
 	json_t *changes = restore_changes(name);
@@ -176,7 +176,7 @@ restore_report_kept(struct restore *job)
 		const struct damaged *name = job->names[i];
 		const enum warning_code code =
 		    name->moved_ms != 0 ? WARNING_CODE_MOVED_SINCE : WARNING_CODE_NOT_REVERTED;
-		if (!name->is_left_out && !restore_goes_back(job, name) && differs(job, name) &&
+		if (!name->is_left_out && !restore_reverts(job, name) && differs(job, name) &&
 		    find_obstacle(&why, name))
 			restore_fail(job, name, warning_code_id(code), "it stays: %s", why.text);
 	}
@@ -298,7 +298,7 @@ flag_subscriber(json_t *line, const struct damaged *name)
 /* Describe a name that the undo reverts, and add it to the totals.
  * @return the line's `code`: "added", "changed" or "removed". */
 static const char *
-describe_return(json_t *line, struct restore *job, const struct damaged *name)
+describe_reverted(json_t *line, struct restore *job, const struct damaged *name)
 {
 	const struct name_change net = damage_at(name, name->owner);
 	const bool is_number = name_classify(name->owner).kind == NAME_NUMBER;
@@ -362,8 +362,8 @@ describe(struct restore *job, const struct damaged *name)
 	const char *code = "changed";
 	struct reason obstacle;
 
-	if (restore_goes_back(job, name)) {
-		code = describe_return(line, job, name);
+	if (restore_reverts(job, name)) {
+		code = describe_reverted(line, job, name);
 	} else if (name->is_left_out) {
 		remark(line, NULL, "left out, so its values stay");
 		job->totals.n_changed++;
@@ -405,7 +405,7 @@ add_line(struct restore *job, struct plan_run *run, const struct damaged *name)
 		json_object_set_new(
 		    line, "number", json_string(title_of(&title, job, name->owner)));
 	guard_note_line(&job->guard, subject_of(name->owner), line,
-	    restore_goes_back(job, name) || name->secrets != 0);
+	    restore_reverts(job, name) || name->secrets != 0);
 	return is_setting ? line : plan_run_add(run, subject_of(name->owner), line);
 }
 
@@ -416,7 +416,7 @@ restore_plan(struct restore *job, bool is_shown)
 
 	job->guard = (struct guard){ .slot = job->damage.last };
 	job->totals = (struct restore_totals){ .n_kept = 0 };
-	hold_back(job);
+	mark_risky_names(job);
 	for (size_t i = 0; i < job->n_names && !http_is_canceled(job->call); i++) {
 		const struct damaged *name = job->names[i];
 		const bool is_different = differs(job, name);

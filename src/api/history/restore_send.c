@@ -75,8 +75,8 @@ static enum status
 list_forged_contacts(struct writer *list, struct sender *sender, const struct damaged *name)
 {
 	const struct restore *job = sender->job;
-	const enum contact_source least =
-	    restore_goes_back(job, name) ? CONTACT_FROM_OTHERS : CONTACT_FROM_THIEF;
+	const enum contact_source min_source =
+	    restore_reverts(job, name) ? CONTACT_FROM_OTHERS : CONTACT_FROM_THIEF;
 	struct recipients all = { .n = 0 };
 	enum status status = OK;
 
@@ -85,7 +85,7 @@ list_forged_contacts(struct writer *list, struct sender *sender, const struct da
 		    &all, job->call->service, &sender->arena, subject_of(name->owner).tn);
 	for (size_t i = 0; i < all.n; i++) {
 		const struct blob address = all.at[i].contact.address;
-		if (damage_contact_source(&job->damage, name, address) < least)
+		if (damage_contact_source(&job->damage, name, address) < min_source)
 			continue;
 		write_short_blob(list, address);
 	}
@@ -102,7 +102,7 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 	enum status status = list_forged_contacts(&forged_contacts, sender, name);
 	restore_write_name(w, name->owner, restore_flags(sender->job, name),
 	    (struct blob){ bytes, writer_len(&forged_contacts) });
-	if (status != OK || !restore_goes_back(sender->job, name))
+	if (status != OK || !restore_reverts(sender->job, name))
 		return status;
 	/* Send the public and whois records even if they do not differ, so that the leader can
 	 * detect a simultaneous change to them. */
@@ -153,12 +153,12 @@ submit(struct restore *job, struct blob bytes, struct reason *why)
 }
 
 static size_t
-count_going(const struct restore *job, const struct task *tasks, size_t n)
+count_reverted(const struct restore *job, const struct task *tasks, size_t n)
 {
 	size_t count = 0;
 
 	for (size_t i = 0; i < n; i++)
-		count += restore_goes_back(job, tasks[i].name);
+		count += restore_reverts(job, tasks[i].name);
 	return count;
 }
 
@@ -169,7 +169,7 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 	struct restore *job = sender->job;
 	enum status written;
 	struct writer w;
-	size_t n_going;
+	size_t n_reverted;
 
 	/* Read the latest changes, because somebody may have used the thief's port code for an
 	 * order since the plan was made. */
@@ -180,7 +180,7 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 	 * far, so the two must agree. If a name changes while the batch is encoded, encode the
 	 * batch again. That name is then no longer reverted. */
 	do {
-		n_going = count_going(job, tasks, n);
+		n_reverted = count_reverted(job, tasks, n);
 		w = writer_make(sender->batch, BATCH_BYTES);
 		arena_reset(&sender->arena);
 		written = OK;
@@ -189,7 +189,7 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 		status = damage_update(&job->damage);
 		if (status != OK)
 			return status;
-	} while (count_going(job, tasks, n) != n_going);
+	} while (count_reverted(job, tasks, n) != n_reverted);
 	if (written == ERR_BUSY)
 		return written;
 	if (written != OK || w.bad) {
@@ -351,8 +351,8 @@ restore_send(struct restore *job)
 	arena_init(&sender.arena);
 	for (size_t i = 0; i < job->n_names; i++) {
 		struct damaged *name = job->names[i];
-		const bool goes_back = restore_goes_back(job, name);
-		const struct task task = { name, goes_back || name->secrets != 0 };
+		const bool is_reverted = restore_reverts(job, name);
+		const struct task task = { name, is_reverted || name->secrets != 0 };
 		if (!task.is_counted && (name->is_left_out || !name->has_contacts))
 			continue;
 		if (removes_carrier(&sender, name))
@@ -361,9 +361,9 @@ restore_send(struct restore *job)
 			tasks[n++] = task;
 		sender.n_tasks++;
 	}
-	bool goes_on = n == 0 || send_tasks(&sender, tasks, n);
-	for (size_t i = carriers; i < job->n_names && goes_on; i++)
-		goes_on = remove_carrier(&sender, &tasks[i]);
+	bool can_continue = n == 0 || send_tasks(&sender, tasks, n);
+	for (size_t i = carriers; i < job->n_names && can_continue; i++)
+		can_continue = remove_carrier(&sender, &tasks[i]);
 	arena_fini(&sender.arena);
-	return goes_on && report_late_changes(job);
+	return can_continue && report_late_changes(job);
 }

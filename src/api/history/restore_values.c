@@ -72,7 +72,7 @@ add_ttl(json_t *changes, struct name_change net)
 /* Whether the name has no holder either before or after the undo. A change of `inherit` means
  * nothing then. */
 static bool
-begins_or_ends(const json_t *changes)
+gains_or_loses_holder(const json_t *changes)
 {
 	const json_t *holders = json_object_get(changes, "ocn");
 
@@ -110,7 +110,7 @@ restore_changes(const struct damaged *name)
 	else
 		changes = http_changes(public_values(name->owner, net.added, net.removed),
 		    public_values(name->owner, net.removed, net.added));
-	if (begins_or_ends(changes))
+	if (gains_or_loses_holder(changes))
 		json_object_del(changes, "inherit");
 	if (damage_kind_of(name->owner) == DAMAGE_ENTRY)
 		/* The OCN of a routing table entry only says whose table it is in. */

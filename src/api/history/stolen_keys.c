@@ -49,7 +49,7 @@ stolen_keys_begin_pass(struct stolen_keys *keys)
 }
 
 static bool
-has_signed(struct stolen_keys *keys, const struct history_entry *entry)
+is_signed_by_thief(struct stolen_keys *keys, const struct history_entry *entry)
 {
 	char name[NAME_TEXT_MAX];
 
@@ -68,7 +68,7 @@ bool
 stolen_keys_follow(struct stolen_keys *keys, const struct history_entry *entry)
 {
 	const json_int_t position = position_of(entry);
-	const bool is_covered = has_signed(keys, entry);
+	const bool is_covered = is_signed_by_thief(keys, entry);
 	struct event_reader reader;
 	struct history_event event;
 

@@ -17,7 +17,7 @@ struct cancel_link {
 	bool has_ended; /* the order will no longer port any of `numbers` */
 	/* When the order was placed, the address was a current contact of one of the numbers, and
 	 * not just a former one. */
-	bool is_present;
+	bool was_current_contact;
 };
 
 /* Find the cluster secrets that sign an order's links.
@@ -41,12 +41,12 @@ cancel_link_add_tokens(const struct http_call *call, json_t *event, struct blob 
 		return;
 	json_t *tokens = json_object();
 	for (size_t i = 0; i < recipients->n; i++) {
-		const struct logged_contact *one = &recipients->at[i].contact;
-		if (!contact_is_warned_at(one, order.created_ms))
+		const struct logged_contact *contact = &recipients->at[i].contact;
+		if (!contact_is_warned_at(contact, order.created_ms))
 			continue;
-		link_token_issue(text, &order.id, one->address, secrets);
-		json_object_setn_new(
-		    tokens, (const char *)one->address.data, one->address.len, json_string(text));
+		link_token_issue(text, &order.id, contact->address, secrets);
+		json_object_setn_new(tokens, (const char *)contact->address.data,
+		    contact->address.len, json_string(text));
 	}
 	if (json_object_size(tokens) > 0)
 		json_object_set(event, "cancel_tokens", tokens);
@@ -67,12 +67,13 @@ select_numbers(
 	for (size_t i = 0; i < n && status == OK; i++) {
 		status = history_values_contacts(&all, call->service, &call->arena, numbers[i].tn);
 		for (size_t k = 0; k < all.n; k++) {
-			const struct logged_contact *one = &all.at[k].contact;
-			if (!contact_is_warned_at(one, ordered_ms) ||
-			    !link_token_is_for(&link->token, one->address, link->secrets))
+			const struct logged_contact *contact = &all.at[k].contact;
+			if (!contact_is_warned_at(contact, ordered_ms) ||
+			    !link_token_is_for(&link->token, contact->address, link->secrets))
 				continue;
 			link->numbers[link->n_numbers++] = numbers[i];
-			link->is_present |= one->until_ms == 0 || one->until_ms > ordered_ms;
+			link->was_current_contact |=
+			    contact->until_ms == 0 || contact->until_ms > ordered_ms;
 			break;
 		}
 	}
@@ -148,7 +149,7 @@ describe(const struct cancel_link *link, struct http_call *call)
 	if (link->has_ended)
 		state = ORDER_CANCELED;
 	json_object_set_new(out, "state", json_string(order_state_names[state]));
-	if (!link->is_present || state >= ORDER_OPEN_STATES)
+	if (!link->was_current_contact || state >= ORDER_OPEN_STATES)
 		return out;
 	json_t *order = port_view_describe(&link->view, call);
 	for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {

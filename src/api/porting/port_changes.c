@@ -192,7 +192,7 @@ reply_port(struct http_call *call)
 	port_view_add(view, &reader, &entry, events);
 	view->order.numbers = edit->subjects;
 	view->order.n_numbers = edit->n_subjects;
-	const enum status status = port_view_read_file(view, call);
+	const enum status status = port_view_read_details(view, call);
 	if (status != OK) {
 		refuse_unreadable(call, status);
 		return;
@@ -232,7 +232,7 @@ add_proof(struct number_edit *edit)
 /* Name the losing carrier as a prerequisite, if the body has `from`. The authority must give that
  * member, unless it forces the port. @return false: the call is refused. */
 static bool
-add_loser(struct number_edit *edit)
+add_losing_carrier(struct number_edit *edit)
 {
 	struct http_call *call = edit->call;
 
@@ -342,7 +342,7 @@ http_port(struct http_call *call)
 		return;
 	edit->is_for_port = true;
 	if (!edit_read_numbers(edit) || (to = edit_add_holder(edit, "/to")) == NULL ||
-	    !read_terms(call, order) || !add_proof(edit) || !add_loser(edit) ||
+	    !read_terms(call, order) || !add_proof(edit) || !add_losing_carrier(edit) ||
 	    !edit_add_set(edit) || !edit_expand(edit))
 		return;
 	ocn_copy(order->to, blob_of_text(to));
@@ -412,7 +412,7 @@ reply_step(struct http_call *call)
 	enum status status = port_view_read(&view, &reader, &step->given.id,
 	    call->is_dry_run ? UINT64_MAX : call->change->submission.slot);
 	if (status == OK)
-		status = port_view_read_file(&view, call);
+		status = port_view_read_details(&view, call);
 	if (status != OK) {
 		refuse_unreadable(call, status);
 		return;

@@ -67,7 +67,7 @@ make_defaults(struct arena *arena, struct blob carrier, const char *route, const
 /* Whether a name is counted separately from the block around it. That is so for an allocation, an
  * assignment, or an entry in this carrier's routing table. */
 static bool
-stands_alone(const struct image_version *version, struct arena *arena,
+is_counted_separately(const struct image_version *version, struct arena *arena,
     const struct image_number *name, const char *ocn)
 {
 	struct owner owner = numbers_owner(name->tn, name->is_block);
@@ -100,7 +100,7 @@ count_unassigned(const struct image_version *version, const char *ocn, struct tn
 		    (tn_count(counted) > 0 && tn_is_prefix(counted, inner.tn)))
 			continue;
 		arena_reset(&arena);
-		if (!stands_alone(version, &arena, &inner, ocn))
+		if (!is_counted_separately(version, &arena, &inner, ocn))
 			continue;
 		const uint64_t size =
 		    inner.is_block ? numbering_size(digits, tn_count(inner.tn)) : 1;
