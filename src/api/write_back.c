@@ -66,7 +66,7 @@ check_subject(struct http_call *call, const json_t *current, const char *id)
 	    json_equal(json_object_get(holder, "ocn"),
 		json_object_get(json_object_get(current, "carrier"), "ocn")) ||
 	    http_refuse(call, 409, ERROR_CODE_NOT_HOLDER, "/carrier",
-		"that carrier does not hold it, and a PATCH changes no holder");
+		"that carrier is not the holder, and a PATCH cannot change the holder");
 }
 
 bool

@@ -93,7 +93,7 @@ read_call(struct restore *job, const char **confirmed)
 		return false;
 	if (job->is_forced && only == NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "a forced restore takes numbers from their present holders: name those "
+		    "a forced undo takes numbers from their present holders: name those "
 		    "numbers");
 	if (!rfc3339_parse_period(&period, since))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since", RFC3339_EXPECTED_PERIOD);
@@ -102,7 +102,7 @@ read_call(struct restore *job, const char **confirmed)
 	damage->last = *confirmed != NULL ? plan_id_slot(*confirmed) : last;
 	if (damage->last == 0 || damage->last > last)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/confirm",
-		    "expected the id of this restore's plan: leave it out to get the plan");
+		    "expected the id of this undo's plan: leave it out to get the plan");
 	return read_keys(&damage->keys, call, keys);
 }
 
@@ -119,7 +119,7 @@ find_damage(struct restore *job)
 		    "restored backup: give a later time");
 	if (status == ERR_TOO_LONG)
 		return http_refuse(call, 409, ERROR_CODE_UNDO, NULL,
-		    "the key has changed more than %d names: restore one prefix after another",
+		    "the key has changed more than %d names: undo one prefix at a time",
 		    DAMAGE_NAMES_MAX);
 	if (status != OK)
 		return http_fail(call, status, NULL);
@@ -139,7 +139,7 @@ report_keys(struct restore *job)
 	json_object_foreach(job->damage.keys.working, name, unused)
 	    restore_fail(job, NULL, warning_code_id(WARNING_CODE_NOT_REVERTED),
 		"the key %s was made or rotated with a stolen key, and still works: unless you "
-		"trust it, revoke it and repeat the restore",
+		"trust it, revoke it and repeat the undo",
 		name);
 	json_object_foreach(job->damage.keys.replaced, name, unused) restore_warn(job, NULL,
 	    WARNING_CODE_NOT_REVERTED,

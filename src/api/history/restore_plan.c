@@ -93,7 +93,7 @@ find_obstacle(struct reason *out, const struct damaged *name)
 	char time[RFC3339_TEXT];
 
 	if (owner_scope(name->owner) != SCOPE_PUBLIC)
-		reason_set(out, "a setting that only its own command can set back");
+		reason_set(out, "an undo cannot revert this setting, so change it back by hand");
 	else if (name->moved_ms != 0)
 		reason_set(out, "%s by somebody else at %s", history_event_name(name->move),
 		    rfc3339_format(time, name->moved_ms));
@@ -183,8 +183,8 @@ restore_report_kept(struct restore *job)
 	if (job->damage.has_missed_secrets)
 		restore_fail(job, NULL, error_code_id(ERROR_CODE_TOO_LARGE),
 		    "the numbers that you have left out have too many PINs, port codes and "
-		    "orders of the stolen keys to void them all: restore each of their prefixes "
-		    "too");
+		    "orders of the stolen keys to void them all: run the undo for each of their "
+		    "prefixes too");
 }
 
 /* For a name that has no line in the plan, warn of the harm that the undo does not repair. */
@@ -210,7 +210,7 @@ warn_of_name(struct restore *job, const struct damaged *name)
 	 * change. */
 	if (name->pieces == NULL && name->other_ms != 0)
 		restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
-		    "it is as before already, so somebody else's change of %s IS LOST",
+		    "it was already reverted, so somebody else's change at %s IS LOST",
 		    rfc3339_format(text, name->other_ms));
 }
 
@@ -436,7 +436,7 @@ restore_plan(struct restore *job, bool is_shown)
 	}
 	show(job, plan_run_end(&run), is_shown);
 	if (job->guard.n_affected > 0)
-		guard_object(&job->guard, "a restore also reverts honest work");
+		guard_object(&job->guard, "undoing a key's changes also reverts honest work");
 	if (is_shown)
 		warn_of_orders(job);
 	if (is_shown && job->damage.has_more_left_out)

@@ -331,8 +331,8 @@ report_late_changes(struct restore *job)
 			    "it stays, because it has changed since the plan: make a new plan");
 		else if (name->is_left_out && name->port_slot > job->damage.last)
 			restore_fail(job, name, warning_code_id(WARNING_CODE_CHANGED_SINCE),
-			    "a stolen key has let it be ported since the plan: make a plan that "
-			    "includes it");
+			    "it was ported with the help of a stolen key after the plan was "
+			    "made: make a new plan that includes it");
 	}
 	return true;
 }

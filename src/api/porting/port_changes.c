@@ -170,8 +170,8 @@ static void
 refuse_unreadable(struct http_call *call, enum status status)
 {
 	http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-	    "the step is accepted, but this registrar cannot read its result (%s): repeat it at "
-	    "another, with the same Idempotency-Key",
+	    "the request was accepted, but this registrar cannot read its result (%s): repeat it "
+	    "at another registrar, with the same Idempotency-Key",
 	    status_text(status));
 }
 
