@@ -1,5 +1,6 @@
 /*
- * Gives the search for available numbers a view of the zone and the store.
+ * Runs the search for available numbers. The search reads public records from the zone in memory,
+ * and private ones from the database on disk (service_view.h).
  */
 #include "api/numbers/available_search.h"
 

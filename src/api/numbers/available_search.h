@@ -1,5 +1,6 @@
-/* Runs the rules' search for available numbers on behalf of a call. The search may read the store,
- * so it must not run on the HTTP thread. */
+/* Searches for available numbers on behalf of an HTTP call, with the algorithm of
+ * rules/numbering/available_numbers.h. The search may read the database on disk, so it must not run
+ * on the HTTP thread. */
 #ifndef API_NUMBERS_AVAILABLE_SEARCH_H
 #define API_NUMBERS_AVAILABLE_SEARCH_H
 
@@ -7,11 +8,11 @@
 #include "rules/numbering/available_numbers.h"
 
 /*
- * Search one version of the zone.
- * @param out in the call's arena.
+ * Search for available numbers in `version`, which is the zone as it was at one moment.
+ * @param out the result, which is allocated in the call's arena.
  * @param query set its `holder` only if the client may read that carrier's data, because the result
  * reveals which of the carrier's numbers have a port order.
- * @return as available_numbers_find.
+ * @return the same statuses as available_numbers_find.
  */
 MUST_CHECK enum status available_search(struct available_numbers *out, struct http_call *call,
     const struct image_version *version, struct available_numbers_query query,

@@ -1,7 +1,7 @@
 /*
- * POST /v1/lookups looks up many numbers in one version of the image, and shows only their public
- * values. It runs in the queue of reads, which charges the caller's account for the time spent, so
- * a long list costs more than a short one.
+ * POST /v1/lookups looks up many numbers in one consistent version of the zone, and shows only
+ * their public values. It runs in the queue of reads, which charges the caller's account for the
+ * time spent, so a long list costs more than a short one.
  */
 #include "api/numbers/number_lookup.h"
 #include "api/routes.h"
@@ -24,7 +24,8 @@ enum {
 static const char *const columns[] = { "text", "number", "status", "ocn", "carrier", "ported",
 	"lrn", "line_type", "mcc", "mnc", "error", NULL };
 
-enum { NUMBER_COLUMNS = 2, HOLDER_COLUMNS = 7 }; /* between the columns text and error */
+/* Between `text` and `error`, the CSV has this many columns about the number and its carrier. */
+enum { NUMBER_COLUMNS = 2, HOLDER_COLUMNS = 7 };
 
 struct lookups {
 	struct http_call *call;
@@ -32,7 +33,7 @@ struct lookups {
 	const struct image_version *version;
 	bool is_csv;
 	FILE *out;
-	struct arena scratch; /* for one number */
+	struct arena scratch; /* reset for each number */
 };
 
 /* --- one number */
@@ -132,7 +133,8 @@ look_up(struct lookups *lookups, struct blob text)
 
 /* --- the route */
 
-/* @return false: the call is refused. */
+/* Look up all numbers, and write the whole answer.
+ * @return false if the call has been refused, because the answer would be too long. */
 static bool
 write_answer(struct lookups *lookups, const json_t *numbers)
 {

@@ -1,7 +1,7 @@
 /*
  * GET /v1/numbers/{number}/cnam returns the caller name as plain text, for switches that display
  * whatever body they get. For the same reason, http/call.c sends this route's errors without a
- * body. The route needs only the image, and runs on the HTTP thread.
+ * body. The route needs only the zone in memory, and runs on the HTTP thread.
  */
 #include "api/routes.h"
 #include "model/attribute.h"

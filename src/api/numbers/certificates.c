@@ -1,7 +1,7 @@
 /*
- * Describes and changes certificates, and tells verifiers which of them may sign for a number (RFC
- * 8226 10). The answer depends on who holds the number when the verifier asks, so no certificate
- * has to be revoked after a port.
+ * Describes and changes STIR certificates, and tells verifiers which of them may sign for a number
+ * (RFC 8226 10). The answer depends on who holds the number when the verifier asks, so no
+ * certificate has to be revoked after a port.
  */
 #include "api/numbers/certificates.h"
 
@@ -91,7 +91,8 @@ certificates_describe(struct arena *arena, struct blob rrsets)
 
 /*
  * Add one certificate to the request, and append its description to `described`.
- * @param item a string in PEM, or an object of the schema Certificate from an earlier answer.
+ * @param item a string in PEM, or a JSON object that describes a certificate, as an earlier answer
+ * returned it.
  * @return NULL, or what is wrong with the item.
  */
 static const char *
@@ -154,10 +155,11 @@ expire_by(struct signers *signers, uint64_t time_ms)
 }
 
 /*
- * Append the certificates among some records that may sign for the number now. Bring stale_ms
- * forward to when a TTL runs out, or when such a certificate becomes valid or expires.
- * @param is_carrier the records are those of the holder itself, whose certificates count whatever
- * their scope.
+ * Append to signers->pem each certificate in `rrsets` that may sign for the number now. Also lower
+ * signers->stale_ms to the time when a TTL runs out, or when a certificate for the number becomes
+ * valid or expires.
+ * @param is_carrier true if the records are those of the carrier that holds the number. A carrier's
+ * own certificates count whatever their scope.
  */
 static void
 add_signers(struct signers *signers, struct http_call *call, struct blob rrsets, bool is_carrier)

@@ -1,6 +1,10 @@
 /*
- * The routes that end a synced list, and that resume it (rules/numbering/list_rule.h). They run on
- * a thread of their own, because only a search of the zone tells whether a list exists.
+ * The API routes that end a synced list, and that resume it. A synced list is a named file, such as
+ * a regulator's table of blocks, that the registry is regularly updated to match. Until the list is
+ * ended, the values that it supplies are protected from edits (rules/numbering/list_rule.h).
+ *
+ * These routes run on a thread of their own, because they may have to search the whole zone to find
+ * out whether a list exists.
  */
 #include "api/routes.h"
 
@@ -9,7 +13,7 @@
 #include "replica/service/service.h"
 #include "zone/walk.h"
 
-/* Whether a number, block or entry is in a list. */
+/* Whether any number, block or routing table entry in the zone comes from the named list. */
 static bool
 has_member(const struct image_version *version, struct blob list)
 {
@@ -34,9 +38,10 @@ has_member(const struct image_version *version, struct blob list)
 }
 
 /*
- * Check that a list exists, which means that it has ended or has a member. Otherwise a client that
- * mistypes the name would see success while the real list stays in force.
- * @return false: the call is refused.
+ * Check that a list exists, which means that it is recorded as ended, or that some name in the zone
+ * comes from it. Otherwise a client that mistypes the name would see success while the real list
+ * stays in force.
+ * @return false if the call has been refused.
  */
 static bool
 check_list(struct http_call *call, struct blob list)

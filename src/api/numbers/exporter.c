@@ -60,7 +60,7 @@ exporter_add_own_columns(struct exporter *exporter, struct blob rrsets)
 		size_t i = exporter->n_columns - exporter->n_own_columns;
 		if (!text_begins_with(name, "x-") || name[len - 1] == ' ' ||
 		    !utf8_is_text((const uint8_t *)name, len) ||
-		    strchr(name, ';') != NULL) /* an import might take it for the separator */
+		    strchr(name, ';') != NULL) /* an import might take ';' for the separator */
 			continue;
 		while (i < exporter->n_columns && strcmp(exporter->columns[i].name, name) != 0)
 			i++;
@@ -132,7 +132,7 @@ fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 	}
 }
 
-/* Remove from `values` those whose import would overwrite this record. */
+/* Remove from `values` every value that, if imported, would overwrite this stored record. */
 static void
 spare_record(json_t *values, uint16_t type, struct blob rdata)
 {
@@ -151,8 +151,9 @@ spare_record(json_t *values, uint16_t type, struct blob rdata)
 	}
 }
 
-/* Find the records that an import of the cells would not reproduce, and remove the values that
- * would overwrite them. @return the number of such records. */
+/* Find the stored records that an import of the row would not reproduce. Remove from `values`
+ * whatever would overwrite those records, so that the import leaves them alone.
+ * @return how many such records there are. */
 static size_t
 spare_records(const struct exporter *exporter, json_t *values, struct blob rrsets)
 {

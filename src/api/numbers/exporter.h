@@ -1,7 +1,8 @@
 /*
- * Writes the values of numbers, blocks or entries as rows of CSV that an import can read. An
- * exporter belongs to one worker thread. The caller adds the columns and writes the header. Then,
- * for each row, it calls exporter_begin_row, exporter_choose_cells and exporter_write_row.
+ * Writes the values of numbers, blocks or routing table entries as rows of CSV that an import can
+ * read. An exporter belongs to one worker thread. The caller adds the columns and writes the
+ * header. Then, for each row, it calls exporter_begin_row, exporter_choose_cells and
+ * exporter_write_row.
  */
 #ifndef API_NUMBERS_EXPORTER_H
 #define API_NUMBERS_EXPORTER_H
@@ -11,13 +12,16 @@
 #include <stdio.h>
 
 struct exporter {
-	uint64_t n_skipped; /* records that no cell expresses */
-	/* The cells of the current row, by column. They are borrowed references; NULL is an empty
-	 * cell. */
+	/* How many records were left out, because an import of the file would not reproduce
+	 * them. */
+	uint64_t n_skipped;
+	/* The cells of the current row, by column. The exporter does not own these JSON values.
+	 * NULL stands for an empty cell. */
 	json_t *cells[FIELDS_MAX];
 	/* private: */
 	FILE *out;
-	struct csv_value_column columns[FIELDS_MAX]; /* without the number or prefix */
+	/* All columns but the first, which has the row's number or prefix. */
+	struct csv_value_column columns[FIELDS_MAX];
 	size_t n_columns;
 	size_t n_own_columns; /* how many are custom columns (x-...), which come last */
 	struct arena names;   /* holds the names of the custom columns */
@@ -28,7 +32,6 @@ struct exporter {
 /* Begin a file. The caller checks the stream for errors. */
 void exporter_init(struct exporter *exporter, FILE *out);
 
-/* Free the memory. */
 void exporter_fini(struct exporter *exporter);
 
 /*
@@ -51,9 +54,9 @@ void exporter_write_header(const struct exporter *exporter, const char *first);
 void exporter_begin_row(struct exporter *exporter);
 
 /*
- * Fill the public or the private cells of the row.
- * @param values the result of number_values_json, or NULL. It must live until the row is written.
- * Values that an import would not turn back into the same records are removed from it.
+ * Fill the row's cells for subscriber data if is_private is set, and otherwise its public cells.
+ * @param values the result of number_values_json, or NULL. It must live until the row is written. A
+ * value is removed from this object if importing it would not give back the same records.
  * @param rrsets the records from which the values were made.
  */
 void exporter_choose_cells(

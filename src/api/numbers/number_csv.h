@@ -7,18 +7,23 @@
 #include "http/call.h"
 #include "rules/numbering/number_state.h"
 
-/* Answer GET /v1/numbers with CSV. It reads the store: run it as HTTP_LONG. */
+/* Answer GET /v1/numbers with CSV. This reads the disk and may block, so run it in the mode
+ * HTTP_LONG (http/call.h). */
 void number_reply_csv(struct http_call *call);
 
-/* Return the origin= that an export must state for a stored name, so that the name counts as ported
- * after an import only if it does now. The result is empty if the import's default is right. */
+/* Return the value for the column `origin` of an exported number. The origin is the carrier that
+ * allocated the number outside any block, and it decides whether such a number counts as ported.
+ * The result is empty if an import would get that right without the value. */
 struct blob number_export_origin(const struct number_state *state);
 
-/* Return the inherit= that an export must state for a stored name, or NULL if it states none. */
+/* Return the value for the column `inherit` of an exported number: "table" if the number follows
+ * its carrier's routing table, or "defaults" if it skips that table. Return NULL if the export
+ * should omit the value. */
 const char *number_export_inherit(const struct number_state *state);
 
-/* Whether an export must leave out the ocn= of a stored name. That is so for entries and
- * extensions, which get their holder from the allocation or assignment around them. */
+/* Whether an export must leave out a name's ocn=, the ID of its carrier. That is so for routing
+ * table entries and for extensions (an assigned number plus further digits), which get their
+ * carrier from the block or number around them. */
 bool number_export_omits_holder(const struct numbering *stored);
 
 #endif

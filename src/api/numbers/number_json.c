@@ -1,7 +1,7 @@
 /*
- * Turns the records of a number or block into the schemas PublicValues and
- * PrivateValues, and those of a carrier into CarrierName. csv/values.c does the
- * inverse of the first two.
+ * Converts the DNS records of a number or block into JSON values, such as `route` and `cnam`, and
+ * those of a carrier into its OCN and name. The API's schemas for these are PublicValues,
+ * PrivateValues and CarrierName. csv/values.c converts a number's values back into records.
  */
 #include "api/numbers/number_lookup.h"
 
@@ -63,11 +63,12 @@ put_quoted(char *out, struct blob text)
 }
 
 /*
- * Format a NAPTR record as a value. The value is `route` or `backup_route` if a template gives
- * exactly this record, and no later record in its RRset competes with it. Otherwise it is an
- * element of `naptr`.
+ * Format a NAPTR record as text, and choose the JSON member that it belongs to. That is `route` or
+ * `backup_route` if a URI template reproduces exactly this record, and no later record in the RRset
+ * competes with it (routes_compete). Otherwise the record goes into the array `naptr`, in zone file
+ * syntax.
  * @param later the rdatas that follow this one in the RRset.
- * @return the name of the value; NULL if the record is malformed.
+ * @return the name of the member, or NULL if the record is malformed.
  */
 static const char *
 format_naptr(char text[NAPTR_TEXT_MAX], struct blob rdata, struct blob later)
@@ -186,15 +187,16 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 	return values;
 }
 
-/* Describe a call route by the schema CallRoute.
- * @param raw its text as an element of `naptr`; NULL if it is `route` or `backup_route`. */
+/* Describe a NAPTR record that routes calls, by the API schema CallRoute.
+ * @param raw the record's text in the array `naptr`, or NULL if the record is shown as `route` or
+ * `backup_route`. */
 static json_t *
 describe_call_route(struct blob rdata, const char *raw)
 {
 	char template[ROUTE_TEXT_MAX];
 	struct naptr naptr;
 
-	ensure(naptr_read(&naptr, rdata)); /* format_naptr has read it */
+	ensure(naptr_read(&naptr, rdata)); /* format_naptr has already parsed the record */
 	const bool is_template =
 	    blob_is(naptr.flags, "u") && route_template_decode(template, rdata);
 	struct blob shown = is_template ? blob_of_text(template) : naptr.regexp;
@@ -252,9 +254,10 @@ number_routed_json(struct blob rrsets)
 }
 
 /*
- * This function and number_private_json leave out values that the authority has forced into the
- * wrong place. The answer is one flat object, so such a value could be mistaken for another member,
- * or a private value for a public one.
+ * With force, the authority can store a value in the wrong place, such as a private one among the
+ * public records. This function and number_private_json leave out such misplaced values. The answer
+ * is one flat JSON object, so a misplaced value could be mistaken for another member, or a private
+ * value for a public one.
  */
 json_t *
 number_public_json(struct blob rrsets, struct number_locks *locks)

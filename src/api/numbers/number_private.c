@@ -1,7 +1,8 @@
 /*
- * Adds to a look-up what only a registrar knows, and shows only to a caller with credentials: the
- * subscriber's data, the last release and the last port. They come from the store, so such a
- * look-up runs in a queue.
+ * Adds the private part to the look-up of a number: the subscriber's data, the last release and the
+ * last port. Only a client with credentials sees these, and a secondary server does not have them.
+ * They come from the database on disk, so such a look-up runs in a work queue, and not on the HTTP
+ * thread.
  */
 #include "api/numbers/number_lookup.h"
 
@@ -129,8 +130,8 @@ number_add_private(struct json_text *number, struct etag_private *out, struct ht
 		return status;
 	if (!is_subscriber && !number_may_read(call, whois.holder))
 		return ERR_REFUSED;
-	/* A subscriber must not see the note. Omit it from the input of the entity tag too, or the
-	 * subscriber could use the tag to test guesses. */
+	/* A subscriber must not see the value `note`. Omit it from the input of the entity tag too,
+	 * or the subscriber could use the tag to test guesses of the note. */
 	if (is_subscriber) {
 		whois.rrsets = attribute_omit(arena, whois.rrsets, ATTRIBUTE_NOTE);
 		out->whois = attribute_omit(arena, out->whois, ATTRIBUTE_NOTE);
@@ -164,8 +165,9 @@ find_later_release(struct blob *latest, struct http_call *call, struct subject s
 
 /*
  * Add `last_released`, the date of the latest release that affected the subject. A number's release
- * also counts for its extensions. For a name that is not assigned, so does the release of a block
- * around it, as far out as its allocation.
+ * also counts for its extensions (the number plus further digits). If the subject is not assigned,
+ * the release of a block around it counts too, unless that block is wider than the subject's
+ * present allocation.
  */
 static enum status
 add_last_release(struct json_text *out, struct http_call *call, const struct number_facts *facts)
@@ -196,7 +198,7 @@ add_last_release(struct json_text *out, struct http_call *call, const struct num
 
 /* --- the last port */
 
-/* Read the parameter `last_ported`. @return false: the call is refused. */
+/* Read the parameter `last_ported`. @return false if the call has been refused. */
 static bool
 read_last_ported(struct http_call *call, bool *out)
 {
@@ -290,7 +292,7 @@ reply_queued(struct http_call *call)
 {
 	bool wants_last_port = false;
 
-	if (http_is_stopping(call)) /* a stop does not wait for the backlog */
+	if (http_is_stopping(call)) /* so that queued look-ups do not delay a shutdown */
 		http_refuse_no_zone(call);
 	else if (http_parameter(call, "at") != NULL)
 		reply_past(call);

@@ -1,11 +1,11 @@
 /*
- * Turns the numbers, ranges and blocks that a call names into the subjects of
- * its edit. A range stands for each of its numbers, whatever is stored there.
- * The functions run on the thread of their call.
+ * Turns the numbers, ranges and blocks that an HTTP call names into the subjects of its edit, that
+ * is, the list of numbers and blocks that it changes (number_edit.h). A range stands for each of
+ * its numbers, whether or not they have records. The functions run on the thread of their call.
  */
 #include "api/numbers/number_edit.h"
 
-/* Whether a subject is among the first n of the edit. */
+/* Whether a number or block is among the edit's first n subjects. */
 static bool
 is_selected(const struct number_edit *edit, size_t n, struct subject subject)
 {
@@ -44,7 +44,8 @@ edit_select(struct number_edit *edit, struct range range, const char *field)
 	if (n > RANGE_NUMBERS_MAX - edit->n_subjects)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, field,
 		    "a call takes at most %d numbers: split the range", RANGE_NUMBERS_MAX);
-	const size_t n_earlier = edit->n_subjects; /* a range cannot repeat its own numbers */
+	/* A range has no duplicates, so compare its numbers only with those selected before it. */
+	const size_t n_earlier = edit->n_subjects;
 	for (uint64_t i = 0; i < n; i++) {
 		const struct range one = range_take(&range, 1);
 		const struct subject subject = { one.first, one.is_block };

@@ -1,6 +1,6 @@
 /*
- * The routes of /v1/parse. They read what people write, so that no client
- * needs a parser of its own.
+ * The routes of /v1/parse. They parse numbers, ranges and lists as people write them, so that no
+ * client needs a parser of its own.
  */
 #include "api/routes.h"
 
@@ -10,11 +10,12 @@
 #include <string.h>
 
 enum {
-	SPLIT_NUMBERS_MAX = 1000000, /* more are probably a typing error */
-	PART_DIGITS = 3,             /* a long range is cut at each full thousand */
-	READINGS_MAX = 20000,        /* see struct list_limits */
-	PARTS_MAX = 50000,           /* in one answer */
-	/* Without a key, a list may cost no more than a few look-ups: */
+	SPLIT_NUMBERS_MAX = 1000000, /* a longer range is probably a typing error */
+	PART_DIGITS = 3,             /* a long range is split at each full thousand */
+	READINGS_MAX = 20000,        /* attempts to parse a number, in one list */
+	PARTS_MAX = 50000,           /* parts of split ranges, in one answer */
+	/* These limits apply to a client without a key. Its list may cost no more than a few
+	 * look-ups. */
 	PUBLIC_TEXT_MAX = 4096, /* bytes */
 	PUBLIC_READINGS_MAX = 500,
 	PUBLIC_ITEMS_MAX = 100,
@@ -44,7 +45,7 @@ reply_grouped(struct http_call *call, const char *list)
 	http_reply(call, 200, http_describe_numbers(subjects, n));
 }
 
-/* The ends and the count of a range; nothing for a block. */
+/* Make an object with a range's `first`, `last` and `count`. For a block, it is empty. */
 static json_t *
 describe_extent(struct range range)
 {
@@ -70,7 +71,8 @@ describe_grouped(struct range range)
 	    "%s..%s", first, spelling_format(last, (struct subject){ .tn = range.last }));
 }
 
-/* The fewest blocks that cover a range, as for `block_first` and `block_last` in an import. */
+/* List the fewest blocks that cover a range, as an import does for the columns `block_first` and
+ * `block_last`. */
 static json_t *
 describe_blocks(struct range rest)
 {
@@ -85,10 +87,14 @@ describe_blocks(struct range rest)
 }
 
 /*
- * Add the members that warn of a misreading. A client later sends the plain digits that it gets
- * here, so the change itself can no longer detect an ambiguous spelling, and the client must refuse
- * it. The client should also tell its user if the text may have been meant as a range, or if the
- * number is in an open plan, and so owns all longer numbers that begin with it.
+ * Add the members that warn that the text may not mean what the user intended.
+ *
+ * `ambiguity` means that the client must not use the text in a change. The server cannot refuse it
+ * later, because the client then sends only the plain digits that it gets here.
+ *
+ * The client should show the other two to its user. `suggestion` is the range that the text may
+ * have been meant as. `open_plan` means that callers can append digits to the number, so it owns
+ * all longer numbers that begin with it.
  */
 static void
 add_cautions(
@@ -164,8 +170,8 @@ describe_parts(struct range rest, uint64_t split_max)
 }
 
 /* Describe one item of a list.
- * @param numbers the item's range. A block whose numbers have one length is given as their
- * range. */
+ * @param numbers the item's range. If the item is a block whose numbers all have one length, this
+ * is the range of those numbers. */
 static json_t *
 describe_item(const struct list_item *item, struct range numbers, uint64_t split_max,
     const struct dial_plan *plan)

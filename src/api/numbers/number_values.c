@@ -1,7 +1,7 @@
 /*
- * Converts the schema Values, a merge patch (RFC 7396), into the records of an
- * edit. It reads no state, so the result is the same at every registrar. The
- * rules check the values.
+ * Converts the values in a call's JSON body, such as `route` and `pin`, into the records of an edit
+ * (number_edit.h). The body is a merge patch (RFC 7396) of the API schema Values. The conversion
+ * reads no state, so its result is the same on every server. The rules validate the values later.
  */
 #include "api/numbers/number_edit.h"
 
@@ -34,7 +34,7 @@ member_field(struct number_edit *edit, const char *parent, const char *name)
 	return field;
 }
 
-/* Make the JSON pointer of what is being converted. */
+/* Make the JSON pointer of the value, or array element, that is being converted. */
 static const char *
 current_field(const struct value_sink *sink)
 {
@@ -61,7 +61,8 @@ add_change(struct value_sink *sink, struct request_rr rr)
 		.field = current_field(sink) });
 }
 
-/* @param field the JSON pointer of the object that has the values. */
+/* Add the records for n values to the edit.
+ * @param field the JSON pointer of the object that has the values. */
 static bool
 set_values(struct number_edit *edit, const struct value *values, size_t n, const char *field)
 {
@@ -86,7 +87,8 @@ set_values(struct number_edit *edit, const struct value *values, size_t n, const
 	    current_field(&sink), "%.40s: %s", sink.value->name, sink.error);
 }
 
-/* Set those members of an object that are values. */
+/* Add records for those members of an object that name a value of a number, such as `cnam`. Ignore
+ * all other members. */
 static bool
 set_members(struct number_edit *edit, json_t *object, const char *field)
 {
@@ -123,7 +125,8 @@ set_flag(struct number_edit *edit, const json_t *value, const char *text, const 
 	return true;
 }
 
-/* @param locks the member `locks`, or NULL if it is absent. */
+/* Add the record that sets or removes the port lock.
+ * @param locks the member `locks`, or NULL if it is absent. */
 static bool
 set_locks(struct number_edit *edit, json_t *locks, const char *field)
 {
@@ -133,7 +136,8 @@ set_locks(struct number_edit *edit, json_t *locks, const char *field)
 	    edit, json_object_get(locks, "port"), "lock=port", member_field(edit, field, "port"));
 }
 
-/* Present a PIN as a prerequisite, or set or remove it as a change. */
+/* Add a PIN record to the edit. In SECTION_PREREQ, the record presents the current PIN as proof. In
+ * SECTION_UPDATE, it sets the PIN, or removes it if `value` is a JSON null. */
 static bool
 add_pin(
     struct number_edit *edit, enum request_section section, const json_t *value, const char *field)
@@ -158,7 +162,8 @@ add_pin(
 	return true;
 }
 
-/* @param field the JSON pointer of `values`. */
+/* Add the records for all members of an object of the schema Values.
+ * @param field the JSON pointer of that object. */
 static bool
 add_values(struct number_edit *edit, json_t *values, const char *field)
 {

@@ -1,6 +1,6 @@
 /*
- * RDAP (RFC 9082, RFC 9083): which carrier serves a number, as a domain object.
- * The answer has only what a DNS query without a key gets.
+ * Answers RDAP queries (RFC 9082, RFC 9083). A number appears as a domain object, which names the
+ * carrier that serves it. The answer has only the data that a DNS query without a key would get.
  */
 #include "api/routes.h"
 
@@ -12,7 +12,7 @@
 
 #include <string.h>
 
-/* @param top is consumed. */
+/* Send the JSON object `top` as an RDAP response. This takes over the reference to `top`. */
 static void
 reply(struct http_call *call, unsigned status, json_t *top)
 {
@@ -32,7 +32,7 @@ refuse(struct http_call *call, unsigned status, const char *why)
 	reply(call, status, json_pack("{si,s[s]}", "errorCode", (int)status, "description", why));
 }
 
-/* @return a new array of all values of an attribute. */
+/* Return a new JSON array with all values that the TXT records give for an attribute. */
 static json_t *
 values_of(struct blob rrsets, enum attribute_id id)
 {
@@ -51,7 +51,7 @@ values_of(struct blob rrsets, enum attribute_id id)
 	return values;
 }
 
-/* The words are those of RFC 9083 10.2.2 and RFC 8056 2. */
+/* List a number's RDAP status values, as defined in RFC 9083 10.2.2 and RFC 8056 2. */
 static json_t *
 describe_status(struct blob rrsets)
 {
@@ -79,7 +79,7 @@ describe_contact(const char *text)
 	return json_pack("[s{}ss]", property, "text", text);
 }
 
-/* The carrier as an entity with a jCard (RFC 7095). */
+/* Describe a carrier as an RDAP entity with a jCard (RFC 7095). */
 static json_t *
 describe_holder(struct http_call *call, const struct image_version *version, struct blob ocn)
 {
@@ -100,7 +100,8 @@ describe_holder(struct http_call *call, const struct image_version *version, str
 	    http_string(ocn.data, ocn.len), "roles", "registrant", "vcardArray", "vcard", card);
 }
 
-/* Describe a number's status, and its holder or the end of its aging.
+/* Describe a number's status and its carrier. For a released number that is aging (being held back
+ * from reuse), give the date on which that ends instead of a carrier.
  * @return a new object; NULL if nobody holds the number and it is not aging. */
 static json_t *
 describe_number(
@@ -163,7 +164,7 @@ http_get_rdap_domain(struct http_call *call)
 	}
 }
 
-/* Other kinds of query get 501 (RFC 9082 1). */
+/* Answer /rdap/help. Any other kind of query that reaches this function gets 501 (RFC 9082 1). */
 void
 http_get_rdap_other(struct http_call *call)
 {

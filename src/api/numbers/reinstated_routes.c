@@ -1,5 +1,6 @@
-/* Copies the records that were saved at a name's release into a scratch write set, and asks the
- * rules which routes the name would then serve. */
+/* Predicts the routes of a released name, if it were reinstated. This copies the records that were
+ * saved at the release into a write set, a scratch copy of the registry (rules/write_set.h). It
+ * then asks the rules which routes the name would serve. */
 #include "api/numbers/reinstated_routes.h"
 
 #include "api/numbers/number_lookup.h"
@@ -10,7 +11,8 @@
 #include "rules/numbering/lineage.h"
 
 /* Describe the routes of one name.
- * @param out NULL if the name has no aging-until= of its own, as with an extension. */
+ * @param out is set to NULL if the name has no aging-until= of its own. For example, an extension
+ * of a released number has none. */
 static enum status
 describe(json_t **out, struct write_set *write_set, struct arena *arena, struct subject subject)
 {

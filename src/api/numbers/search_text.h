@@ -1,4 +1,5 @@
-/* Substring search for the parameter `q` of lists. Any thread may call these functions. */
+/* Substring search for the query parameter `q` of the API's listings. Any thread may call these
+ * functions. */
 #ifndef API_NUMBERS_SEARCH_TEXT_H
 #define API_NUMBERS_SEARCH_TEXT_H
 
@@ -6,12 +7,14 @@
 
 /*
  * Prepare a search string by folding its case and dropping its accents.
- * @param search in and out. The folded copy is in the call's arena. A NULL string stays NULL.
- * @return false: the call is refused.
+ * @param search is replaced with a folded copy, which is in the call's arena. A NULL string stays
+ * NULL.
+ * @return false if the call has been refused.
  */
 bool search_text_fold(struct http_call *call, const char **search);
 
-/* Whether `text` contains `part`, ignoring case and accents. @param part from search_text_fold. */
+/* Whether `text` contains `part`, ignoring case and accents.
+ * @param part must have been prepared with search_text_fold. */
 bool search_text_is_in(struct blob text, const char *part);
 
 #endif

@@ -1,4 +1,4 @@
-/* Public names come from the image, and private ones from the store. */
+/* Reads public names from the zone in memory, and private ones from the database on disk. */
 #include "api/numbers/service_view.h"
 
 #include "replica/service/service.h"

@@ -1,6 +1,7 @@
 /*
- * A view (model/view.h) of one version of the zone and of the store, with which a call can ask the
- * rules. It reads the disk, so it must not be used on the HTTP thread.
+ * A view (model/view.h) is the interface through which the registry's rules read records. This one
+ * lets an HTTP handler use the rules. It combines one version of the zone in memory with the
+ * private records on disk, so it must not be used on the HTTP thread.
  */
 #ifndef API_NUMBERS_SERVICE_VIEW_H
 #define API_NUMBERS_SERVICE_VIEW_H
@@ -9,7 +10,8 @@
 #include "replica/service/service.h"
 
 struct service_view {
-	struct image_view image; /* first member; image.view is the view */
+	/* Pass image.view to the rules. This must be the first member. */
+	struct image_view image;
 	struct service *service;
 };
 

@@ -46,8 +46,9 @@ http_make_backup(struct http_call *call)
 	http_stream_abort(call);
 }
 
-/* Record the present time and the backup's slot in the file last-backup in the state directory,
- * where monitoring reads them (api/operations/health_sample.h). */
+/* Record that a backup has succeeded. This writes the present time and the backup's slot (its
+ * position in the cluster's log) to the file last-backup in the state directory, where monitoring
+ * reads them (api/operations/health_sample.h). */
 void
 http_note_backup(struct http_call *call)
 {

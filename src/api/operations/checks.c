@@ -16,25 +16,29 @@
 enum {
 	LAG_MS = 5000,
 	LAG_CRITICAL_MS = 300000,
-	TIMEOUT_MS = 60000, /* how long a timeout is reported */
+	/* Warn for this long after a change that was forwarded to the leader has timed out. */
+	TIMEOUT_MS = 60000,
 	ELECTION_S = 3,
 	DISK_LOW_DIVISOR = 10,
 	DISK_ENOUGH_MIB = 5 * 1024,
-	/* Warn if there is no room for this many snapshots. That gives notice before replica/trim.c
-	 * gives up, which needs room for two. */
+	/* Warn if there is no room for this many snapshots. replica/trim.c writes a snapshot only
+	 * if there is room for two, so the warning comes before snapshots stop. */
 	DISK_SNAPSHOTS = 3,
 	/* Secondaries are polled every NOTIFIER_CHECK_MS, so an outage shows within 10 s. */
 	SECONDARY_MS = 7000,
 	IMAGE_LOW_DIVISOR = 10,
 	IMAGE_FULL_DIVISOR = 50,
-	/* A single carrier can fill 80% of the cache (storage/reply_cache.h), so warn before
+	/* A single carrier can fill 80% of the reply cache (storage/reply_cache.h), so warn before
 	 * that. */
 	REPLY_CACHE_HIGH_PERCENT = 70,
 	REPLY_CACHE_FULL_PERCENT = 95,
 	HOUR_S = 3600,
 	CERTIFICATE_SHORT_S = 7 * 24 * HOUR_S,
-	SIGNING_BEHIND_S = 6 * HOUR_S,       /* a large zone catches up in 3 hours */
-	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S, /* secondaries may lag this long */
+	/* Warn if the DNSSEC signing clock is this far behind. A large zone needs 3 hours to catch
+	 * up. */
+	SIGNING_BEHIND_S = 6 * HOUR_S,
+	/* A signature must have this much time left, because a secondary may serve it that long. */
+	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S,
 	BACKUP_OLD_S = 48 * HOUR_S,
 	OVERDUE_MS = 60 * 1000,
 	OVERDUE_CRITICAL_MS = 15 * 60 * 1000,
@@ -153,8 +157,8 @@ check_changes(const struct health_sample *f, struct reason *text)
 {
 	uint64_t stalled_ms = health_sample_since_ms(f, f->status.sampled_ms);
 
-	/* The usual remedy for a lost vote is to replace the registrar. That needs a quorum, so
-	 * give different advice if there is none. */
+	/* A registrar that has lost its state is barred from voting, and the usual remedy is to
+	 * replace it. That needs a quorum, so give different advice if there is none. */
 	if (f->status.has_lost_vote && f->status.leaderless_s >= ELECTION_S) {
 		reason_set(text,
 		    "this registrar has lost its vote (state-lost in the log), and cannot be "
@@ -260,7 +264,7 @@ check_registrars(const struct health_sample *f, struct reason *text)
 	struct reason behind = { "" };
 	struct reason all = { "" };
 	struct reason one;
-	/* voters that are down, or too far behind to vote */
+	/* This counts the voters that are down, or too far behind to vote. */
 	unsigned n_lost = 0;
 
 	for (unsigned i = 0; i < f->cluster.members.n && !is_removed(f); i++) {
@@ -289,8 +293,8 @@ check_registrars(const struct health_sample *f, struct reason *text)
 	    f->status.quorum, f->status.voters);
 	reason_set(
 	    text, "%.300s: run 'e164ctl check' there%.100s", all.text, is_last ? one.text : "");
-	/* Any restart in a cluster of three leaves no spare voter, so the loss
-	 * of one is only a warning. */
+	/* In a cluster of three, every restart leaves no spare voter. So the loss of a single voter
+	 * is only a warning, even if the next loss would stop the cluster. */
 	return is_last && n_lost > 1 ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 

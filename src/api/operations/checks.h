@@ -9,8 +9,8 @@
 #include "api/operations/health_sample.h"
 #include "base/reason.h"
 
-/* The values are the exit codes of monitoring plugins, and appear in a
- * metric. */
+/* The numeric values must not change: they are the exit codes of monitoring plugins, and appear in
+ * a metric. */
 enum health_level { HEALTH_OK, HEALTH_WARNING, HEALTH_CRITICAL };
 
 enum health_check {
@@ -22,9 +22,9 @@ enum health_check {
 
 /* The result of one check. */
 struct health_finding {
-	const char *name; /* of the check; static */
+	const char *name; /* the name of the check, a static string */
 	enum health_level level;
-	/* The problem and its remedy. With HEALTH_OK: a remark, or "". */
+	/* The problem and its remedy. If the level is HEALTH_OK, this is only a remark, or "". */
 	struct reason text;
 };
 
@@ -33,8 +33,8 @@ void health_evaluate(struct health_finding out[HEALTH_CHECKS], const struct heal
 
 /*
  * Whether the registrar has caught up with a leader and accepts changes.
- * @param now_ms the monotonic time. It is needed to detect a stalled engine, whose last status may
- * still look good.
+ * @param now_ms the monotonic time. It is needed to detect that the engine thread, which applies
+ * changes, is stuck. The last status that it published may still look good.
  */
 bool health_is_ready(const struct engine_status *status, uint64_t now_ms);
 

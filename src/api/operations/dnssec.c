@@ -1,4 +1,9 @@
-/* The routes for DNSSEC. They run the operator's commands, and explain the state of signing. */
+/*
+ * The API routes for DNSSEC. They run the operator's commands, and explain the state of signing.
+ *
+ * Signatures get their validity periods from the signing clock, a timestamp that all servers of the
+ * cluster share (model/signing.h). That clock counts ticks of SIGNING_TICK_S seconds.
+ */
 #include "api/routes.h"
 
 #include "api/operations/status.h"
@@ -73,8 +78,8 @@ set_keys(json_t *out, const struct signing *signing)
 	}
 }
 
-/* Report the registry's next step, and when it is due.
- * @param tick 0 if the step has no time yet, because it waits for the operator. */
+/* Report what the registry will do next in signing or in a key rollover, and when.
+ * @param tick the due time, or 0 if there is none yet, because the operator must act first. */
 static void
 set_next(json_t *out, uint32_t tick, const char *what)
 {
@@ -132,9 +137,8 @@ warn_of_clock(json_t *out, const struct signing *signing)
 		    out, "the signing clock is ahead of this machine's time: one of them is wrong");
 }
 
-/* Find a name with a longer TTL than the rollover schedule allows. Only
- * delegations and addresses can have one (model/ttl.h), so numbers are left
- * out. */
+/* Find a name with a longer TTL than the rollover schedule allows. Only delegations and addresses
+ * can have one (model/ttl.h), so the search skips the names of numbers. */
 static bool
 find_long_ttl(const struct image_version *version, struct owner *out)
 {

@@ -1,6 +1,6 @@
 /*
- * Gathers a sample of the state of a registrar from the engine, the kernel and
- * the state directory.
+ * Gathers a sample of a server's state for its health checks and metrics. The data come from the
+ * engine (the thread that applies changes), the kernel and the state directory.
  */
 #include "api/operations/health_sample.h"
 
@@ -20,8 +20,9 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { SILENT_MS = 5000 }; /* without a heartbeat response */
-enum { DIGITS_MAX = 19 };  /* a number with this many digits fits into 64 bits */
+/* A peer that has not answered a heartbeat for this long counts as down. */
+enum { SILENT_MS = 5000 };
+enum { DIGITS_MAX = 19 }; /* a number with this many digits fits into 64 bits */
 
 /* Read the two space-separated numbers at the start of a file.
  * @return OK; ERR_MALFORMED; otherwise as file_load. */
@@ -46,15 +47,16 @@ read_two_numbers(uint64_t out[2], const char *path)
 	return OK;
 }
 
-/* Each backup writes one line to last-backup: Unix time and slot. */
+/* Find out about backups. Each backup replaces the file last-backup with one line, which has the
+ * Unix time and the backup's slot (its position in the cluster's log). */
 static void
 read_backup(struct health_sample *sample, const char *state)
 {
 	char path[STATE_FILE_MAX];
 	uint64_t numbers[2];
 
-	/* e164d.service sets this to the symlink that `systemctl enable`
-	 * creates. */
+	/* e164d.service sets this variable to the path of the symlink that `systemctl enable`
+	 * creates for the backup timer. */
 	const char *timer = getenv("E164D_BACKUP_TIMER");
 	sample->has_backup_timer = timer != NULL && !file_is_missing(timer);
 	snprintf(path, sizeof path, "%s/backup.key", state);
@@ -70,7 +72,7 @@ read_backup(struct health_sample *sample, const char *state)
 	sample->backup_slot = numbers[1];
 }
 
-/* Values that the kernel does not report stay 0. */
+/* Read the usage of disk, memory and CPU. Values that the kernel does not report stay 0. */
 static void
 read_machine(struct health_sample *sample, const char *state)
 {
@@ -91,12 +93,15 @@ read_machine(struct health_sample *sample, const char *state)
 struct timer_search {
 	struct store *store;
 	struct arena arena;
-	uint64_t now_ms; /* wall-clock time, or uptime for the consent timers */
+	/* The present time on the clock of the timers that are being searched. That is wall-clock
+	 * time for an order's due time, and the cluster's uptime for a consent period. */
+	uint64_t now_ms;
 	uint64_t overdue_ms;
 };
 
-/* Raise overdue_ms if this timer is still set, and is more overdue than any seen so far. The walk
- * visits the oldest timers first, so ERR_CLOSED ends it once no later one can matter. */
+/* Raise overdue_ms if this timer of a port order is still set, and is more overdue than any seen so
+ * far. The walk visits the oldest timers first, so return ERR_CLOSED to end the walk once no later
+ * timer can matter. */
 static enum status
 note_timer(void *arg, struct blob owner, const struct node *stored)
 {
@@ -105,7 +110,8 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 	struct node node;
 	uint64_t time_ms;
 
-	(void)stored; /* read it again below: a pending change may have stopped the timer */
+	/* The record is read again below, because a pending change may have stopped the timer. */
+	(void)stored;
 	if (!order_timer_read(&time_ms, &id, owner))
 		return OK;
 	if (time_ms >= search->now_ms || search->now_ms - time_ms <= search->overdue_ms)
@@ -132,8 +138,8 @@ read_orders(struct health_sample *sample, struct store *store)
 	struct timer_search search = { .store = store };
 	struct node node;
 
-	/* Do not read the store if the disk may be hanging or failing. That would delay the very
-	 * report that says so. */
+	/* Do not read the database if the disk may be hanging or failing. The read would delay the
+	 * health report that tells the operator about that disk. */
 	if (sample->status.problem[0] != '\0' ||
 	    health_sample_since_ms(sample, sample->status.sampled_ms) > SILENT_MS)
 		return;
@@ -141,9 +147,12 @@ read_orders(struct health_sample *sample, struct store *store)
 	sample->has_orders = store_get(store, order_book_owner, &search.arena, &node) == OK;
 	if (sample->has_orders && node.rrsets.len > 0) {
 		sample->orders = order_book_read(node.rrsets);
-		/* The leader writes the order book regularly. If it has not done so for
-		 * ORDER_GAP_MS, the clock of the consent periods stops, so their timers never run
-		 * out. Count that as overdue too. */
+		/*
+		 * The leader regularly rewrites the order book, a record that summarizes the open
+		 * port orders. If it has not done so for ORDER_GAP_MS, the clock that measures
+		 * consent periods stops, and pending orders are never confirmed by timer. Count
+		 * that as overdue too.
+		 */
 		const uint64_t stop_ms = sample->orders.time_ms + ORDER_GAP_MS;
 		if (sample->orders.n_open[ORDER_PENDING] > 0 && stop_ms < sample->wall_ms)
 			search.overdue_ms = sample->wall_ms - stop_ms;
@@ -192,7 +201,8 @@ health_sample_gather(struct service *service, const char *state)
 	sample->reload_refusal = reload_refusal(&service->serving->reload);
 	sample->rules_failures = rules_guard_failures();
 	scrubber_report(service->scrubber, &sample->scrub);
-	/* On a full disk, a read of the store may wait for a write that waits for space. */
+	/* Skip this check on a full disk, where a read of the database may block behind a write
+	 * that is waiting for space. */
 	if (!sample->status.is_disk_full &&
 	    vital_files_are_wrong(
 		engine_store(service->engine), service->serving->secrets, &sample->scrub.text))

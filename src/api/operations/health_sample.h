@@ -1,7 +1,7 @@
 /*
- * A sample of the state of a running registrar. Health checks (checks.h) and
- * metrics (metrics.h) are computed from it alone, so the two always agree.
- * Sampling reads files, so any thread but a query thread may do it.
+ * A sample of the state of a running registrar (an e164d server in the cluster). Health checks
+ * (checks.h) and metrics (metrics.h) are computed from the sample alone, so the two always agree.
+ * Sampling reads files, so a thread that answers DNS queries must not do it. Any other thread may.
  */
 #ifndef API_OPERATIONS_HEALTH_SAMPLE_H
 #define API_OPERATIONS_HEALTH_SAMPLE_H
@@ -26,17 +26,18 @@ struct health_sample {
 	struct engine_cluster cluster;
 	struct scrub_report scrub;
 	bool is_purge_overdue;
-	/* per member; all zero for ourselves and for unconnected members */
+	/* The software of each member, indexed like cluster.members. An element is all zero for
+	 * this registrar, and for a member that is not connected. */
 	struct software software[REGISTRARS_MAX];
-	uint32_t conf; /* our conf_fingerprint */
+	uint32_t conf; /* the conf_fingerprint of this registrar's settings */
 	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
 	size_t n_secondaries;
-	/* A name server of the zone that has a loopback address, although we serve DNS to a
-	 * network. Its `len` is 0 if there is none. */
+	/* If this registrar serves DNS to other machines, but a name server of the zone has a
+	 * loopback address, this is that server's name. Otherwise its `len` is 0. */
 	struct dname loopback_server;
 	struct named_counter counters[NAMED_COUNTERS_MAX];
 	size_t n_counters;
-	uint64_t disk_bytes; /* of the state directory's file system */
+	uint64_t disk_bytes; /* the size of the state directory's file system */
 	uint64_t disk_free;
 	uint64_t resident_bytes;
 	uint64_t cpu_us;
@@ -46,27 +47,31 @@ struct health_sample {
 	struct reason reload_refusal; /* why the last reload was refused, or "" */
 	/* The configured names that the self-signed certificate lacks, each preceded by a space. */
 	struct reason certificate_lacks;
-	uint64_t certificate_expiry_s; /* of tls.certificate; 0: none */
+	/* When the certificate of the setting tls.certificate expires, or 0 if there is none. */
+	uint64_t certificate_expiry_s;
 	enum backup_note backup;
-	uint64_t backup_s; /* Unix time; 0 unless BACKUP_NOTED */
+	uint64_t backup_s; /* when the last backup was made, in Unix time, or 0 if unknown */
 	uint64_t backup_slot;
 	bool has_orders; /* `orders` and `overdue_ms` could be read */
 	struct order_book orders;
-	uint64_t overdue_ms;          /* how late the most overdue timer of a port order is */
-	uint64_t contact_age_ms;      /* of a secondary */
-	unsigned n_current_primaries; /* of a secondary */
-	bool is_copy_unsaved;         /* of a secondary */
+	/* How late the registry is with the most overdue timed step of any port order. */
+	uint64_t overdue_ms;
+	/* The remaining members are set only on a secondary server. */
+	uint64_t contact_age_ms;
+	unsigned n_current_primaries;
+	bool is_copy_unsaved;
 };
 
 /* Take a sample, without waiting for the engine thread.
- * @param state the state directory.
- * @return never NULL; the caller frees it. */
+ * @param state the path of the state directory.
+ * @return the sample, which the caller frees. It is never NULL. */
 struct health_sample *health_sample_gather(struct service *service, const char *state);
 
 /* Like health_sample_gather, but for a secondary. The sample has only what its metrics need. */
 struct health_sample *health_sample_gather_secondary(struct serving *serving);
 
-/* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */
+/* Return the milliseconds from the monotonic time then_ms until the sample was taken, or 0 if
+ * then_ms is 0. */
 uint64_t health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms);
 
 /* Whether member i is a voter or a learner, and so should be running. */

@@ -1,8 +1,8 @@
 /*
- * Lists the registrars of the cluster, invites and removes them, and finalizes
- * an upgrade. A request is made from the present state of the cluster. Its
- * prerequisites make the leader refuse it if that state has changed meanwhile.
- * The secret of an invitation is sent in one reply and is stored nowhere.
+ * Lists the registrars (the servers of the cluster), invites and removes them, and finalizes an
+ * upgrade. A request that changes a registrar is built from the present state of the cluster, and
+ * has prerequisites that make the leader refuse it if that state has changed meanwhile. The secret
+ * of an invitation is sent in one reply and is stored nowhere.
  */
 #include "api/routes.h"
 
@@ -32,7 +32,7 @@ read_cluster(struct http_call *call)
 	return cluster;
 }
 
-/* @return NULL: the call is refused. */
+/* Find a registrar by name. If there is none, refuse the call and return NULL. */
 static const struct registrar *
 find_member(struct http_call *call, const struct engine_cluster *cluster, const char *name)
 {
@@ -68,7 +68,8 @@ describe_member(struct http_call *call, const struct registrar *row, const struc
 	char text[ENDPOINT_TEXT];
 	struct endpoint address = row->record.peer;
 
-	(void)cluster_address(cluster, id, &address); /* its address may differ from the record's */
+	/* The address at which we connect to the member may differ from the one in its record. */
+	(void)cluster_address(cluster, id, &address);
 	json_t *member = json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name", row->name, "id",
 	    JSON_INT(id), "state", registrar_state_name(row->record.state), "address",
 	    endpoint_is_set(&address) ? endpoint_format(text, &address) : NULL, "version",
@@ -181,9 +182,10 @@ http_transfer_leadership(struct http_call *call)
 
 /*
  * Build the request that changes the record of a registrar.
- * @param step the caller sets its `name`, `now` and `table`; this function adds `apex` and
- * `before`.
- * @return a submission that the caller frees with submission_destroy; NULL: the call is refused.
+ * @param step describes the change. The caller sets its members `name`, `now` and `table`, and this
+ * function adds `apex` and `before`.
+ * @return a submission that the caller frees with submission_destroy, or NULL if the call has been
+ * refused.
  */
 static struct submission *
 prepare_step(struct http_call *call, struct registrar_step step)
@@ -212,7 +214,7 @@ prepare_step(struct http_call *call, struct registrar_step step)
 }
 
 /* Build and submit the request of prepare_step, and wait for the decision.
- * @return false: the call is refused. */
+ * @return false if the call has been refused. */
 static bool
 take_step(struct http_call *call, struct registrar_step step)
 {
@@ -226,9 +228,9 @@ take_step(struct http_call *call, struct registrar_step step)
 }
 
 /*
- * Reason to refuse an invitation, or NULL.
+ * Return the reason why a new registrar cannot be invited, or NULL if it can.
  * @param own this registrar, which the new one will contact.
- * @param is_learner the new one will not vote.
+ * @param is_learner true if the new registrar will not vote.
  */
 static const char *
 invite_error(const struct registrar_table *members, const struct registrar *own, const char *name,
@@ -239,10 +241,12 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 	if (own == NULL || !endpoint_is_set(&own->record.peer))
 		return "other registrars cannot reach this one: set listen.peer, restart, and try "
 		       "again";
-	/* a new invitation replaces one that was lost or not used */
+	/* A name that is only invited may be used again: the new invitation replaces the old
+	 * one. */
 	if (old != NULL && old->record.state != REGISTRAR_INVITED)
 		return "a registrar of that name exists; remove it first, or choose another name";
-	/* An invitation counts as a voter until it is removed, unless this one replaces it. */
+	/* Each open invitation counts as a voter, except the one that the new invitation
+	 * replaces. */
 	unsigned n_voters = registrar_count(members, REGISTRAR_VOTER) +
 	    registrar_count(members, REGISTRAR_JOINING) +
 	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);
@@ -293,7 +297,8 @@ http_invite_member(struct http_call *call)
 	sec_wipe(&invitation, sizeof invitation);
 }
 
-/* @return false: the call is refused. */
+/* Read the name and address of a name server from the body.
+ * @return false if the call has been refused. */
 static bool
 read_server(struct http_call *call, struct bootstrap_server *out)
 {
@@ -364,8 +369,8 @@ http_remove_member(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
 
-	/* If this registrar is cut off, it may have missed the invitation. It must not then claim
-	 * that there is no such member. */
+	/* If this registrar is cut off, it may not have heard that the member was invited. It must
+	 * not then claim that there is no such member. */
 	if (registrar_find(&cluster->members, call->args[0]) == NULL && !status_check_ready(call))
 		return;
 	const struct registrar *row = find_member(call, cluster, call->args[0]);
@@ -389,7 +394,8 @@ http_remove_member(struct http_call *call)
 
 /* --- upgrades */
 
-/* Whether no connected member supports more than the cluster version. */
+/* Whether there is no upgrade to finalize: neither this registrar nor any connected one supports a
+ * higher cluster version (model/version.h) than the one in use. */
 static bool
 is_finalized(const struct http_call *call, const struct engine_cluster *cluster)
 {

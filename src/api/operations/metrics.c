@@ -34,7 +34,7 @@ put_label(const struct page *page, const char *label, const char *text)
 	putc('"', page->out);
 }
 
-/* Write one sample. @param label "" for none. */
+/* Write one sample of the current metric, with the label label="text" unless `label` is empty. */
 static void
 put_value(const struct page *page, const char *label, const char *text, double value)
 {
@@ -47,7 +47,8 @@ put_value(const struct page *page, const char *label, const char *text, double v
 	fprintf(page->out, " %.15g\n", value);
 }
 
-/* Write the counter of `status --json` with this name, if it exists. */
+/* Write a counter as a sample of the current metric, if the counter exists.
+ * @param counter its name, as in `e164ctl status --json`. */
 static void
 put_counter(const struct page *page, const struct health_sample *f, const char *label,
     const char *text, const char *counter)

@@ -7,7 +7,7 @@
 
 #include "api/operations/health_sample.h"
 
-/* The kinds of server that have a metric. */
+/* Which kinds of server export a metric. */
 enum metrics_source {
 	METRICS_OF_REGISTRAR = 1,
 	METRICS_OF_SECONDARY = 2,

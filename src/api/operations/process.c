@@ -1,5 +1,5 @@
-/* The routes about the process itself, which a secondary serves too: health, metrics, reload and
- * stop. */
+/* The API routes about the server process itself: health, metrics, reload and stop. A secondary
+ * server has these routes too. */
 #include "api/operations/status.h"
 
 #include "api/operations/metrics.h"

@@ -1,9 +1,11 @@
 /*
- * Renews the cluster's secrets (model/secrets.h).
+ * Renews the cluster's secrets (model/secrets.h), which encrypt ("seal") the stored keys and go
+ * into the hashes of PINs. Each renewal adds a new version of the secrets.
  *
- * The first request gives all members the new secrets in one slot. Later requests seal the TSIG and
- * DNSSEC keys again with those secrets. Every registrar can still open what older versions sealed,
- * so an interrupted renewal breaks nothing, and the next renewal completes the work.
+ * The first request gives the new secrets to all members of the cluster at once. Later requests
+ * seal the TSIG and DNSSEC keys again with those secrets. Every member can still decrypt what older
+ * versions sealed, so an interrupted renewal breaks nothing, and the next renewal completes the
+ * work.
  *
  * Each function here that returns bool returns false if it has refused the call.
  */
@@ -18,14 +20,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { KEYS_AT_ONCE = 1000 }; /* in one request */
+enum { KEYS_AT_ONCE = 1000 }; /* the most keys that one request seals again */
 
 struct renewal {
 	struct http_call *call;
 	struct service *service;
 	const struct cluster_secrets *known;
 	uint32_t version;
-	json_t *registrars;            /* the names of those that get the new secrets */
+	json_t *registrars;            /* the names of the members that get the new secrets */
 	struct submission *submission; /* the next request */
 	struct request_rr prereqs[KEYS_AT_ONCE];
 	struct request_rr changes[2 * KEYS_AT_ONCE];
@@ -43,8 +45,9 @@ decide(struct renewal *renewal)
 	return is_done;
 }
 
-/* Add the new seal key to the request, wrapped for each member. Skip a registrar that is only
- * invited: it has no wrapping key yet, and gets its copy when it joins. */
+/* Add one copy of the new seal key to the request for each member, encrypted to that member's
+ * wrapping key. Skip a registrar that is only invited: it has no wrapping key yet, and gets its
+ * copy when it joins. */
 static bool
 put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
     const struct cluster_secrets *fresh)
@@ -67,9 +70,9 @@ put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
 }
 
 /*
- * Check that this registrar still has the key with which it joined. Otherwise it cannot open its
- * wrapped keys, and would omit the versions that it lacks from the new list of secrets. The PINs
- * that were hashed with those versions' peppers would then be lost.
+ * Check that this registrar still has the private key with which it joined. Without that key, it
+ * cannot decrypt renewed versions of the secrets, and would omit them from the new list of
+ * versions. The PINs that were hashed with those versions could then never be verified again.
  */
 static bool
 check_own_key(struct renewal *renewal, const struct registrar_table *members)
@@ -119,8 +122,9 @@ hand_out(struct renewal *renewal)
 		"secrets-unreadable'");
 }
 
-/* Add a key to the request, if older secrets sealed it.
- * @return OK; ERR_CLOSED: the request is full. */
+/* If a TSIG key was sealed with an older version of the secrets, add changes to the request that
+ * seal it with the newest.
+ * @return OK; ERR_CLOSED if the request is now full; or an error of key_replace_request. */
 static enum status
 on_key(void *arg, struct blob owner, const struct node *node)
 {

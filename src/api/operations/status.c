@@ -1,6 +1,6 @@
 /*
- * The routes about this registrar: its status, health checks and metrics, its
- * clock, scrubs, and its certificate.
+ * The API routes about this server: its status, health checks and metrics, its clock, its scrubs
+ * (checks of its files for corruption), and its TLS certificate.
  */
 #include "api/operations/status.h"
 

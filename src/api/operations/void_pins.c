@@ -1,8 +1,13 @@
 /*
- * Voids the PINs and port codes that a thief may know. With the parameter `since`, those are the
- * ones that the events show to have been set after that slot. Without it, they are the PINs of
- * fewer than PIN_SUBSCRIBER_MIN characters, which someone who has stolen the state can find by
- * brute force. The route finishes its walk through the store before it makes the first change.
+ * Voids the PINs and port codes that a thief may know. There are two modes.
+ *
+ * The parameter `since` is a slot, that is, a position in the cluster's log. With it, the route
+ * voids the PINs and port codes that were set after that slot, according to the history.
+ *
+ * Without `since`, it voids the PINs of fewer than PIN_SUBSCRIBER_MIN characters, because someone
+ * who has stolen a server's data can find those by brute force.
+ *
+ * The route collects everything that it will void before it makes the first change.
  */
 #include "api/routes.h"
 
@@ -34,7 +39,9 @@ struct secrets {
 struct pin_walk {
 	const struct image_version *version;
 	bool wants_short;
-	struct secrets recent; /* sorted before the walk */
+	/* The secrets that were set after the slot `since`. They are sorted before the walk, for
+	 * bsearch. */
+	struct secrets recent;
 	struct secrets found;
 };
 
@@ -84,7 +91,8 @@ note_recent(void *recent, const struct history_entry *entry)
 	return true;
 }
 
-/* Add a secret with its holder to those found, if it is short or recent. */
+/* Add a secret to walk->found, together with its number's carrier, if it must be voided. That is so
+ * if it is in walk->recent, or if it is a short PIN and the walk looks for those. */
 static enum status
 consider(struct pin_walk *walk, struct secret secret, bool is_short)
 {
