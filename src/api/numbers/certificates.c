@@ -56,23 +56,23 @@ describe_scope(const struct certificate_scope *scope)
 static void
 describe(json_t *list, struct arena *arena, struct blob rdata)
 {
-	struct certificate one;
+	struct certificate certificate;
 	struct hash hash;
 	char fingerprint[2 * sizeof hash.bytes + 1];
 
-	if (x509_read(&one, arena, rdata) != NULL)
+	if (x509_read(&certificate, arena, rdata) != NULL)
 		return;
-	hash_sha256(&hash, one.der.data, one.der.len);
+	hash_sha256(&hash, certificate.der.data, certificate.der.len);
 	hex_format(fingerprint, hash.bytes, sizeof hash.bytes);
 	json_t *scope = json_array();
-	for (size_t i = 0; i < one.n_scope; i++)
-		json_array_append_new(scope, describe_scope(&one.scope[i]));
-	char *pem = certificate_pem(one.der);
+	for (size_t i = 0; i < certificate.n_scope; i++)
+		json_array_append_new(scope, describe_scope(&certificate.scope[i]));
+	char *pem = certificate_pem(certificate.der);
 	json_array_append_new(list,
 	    json_pack("{so,so,so,so,ss,ss}", "subject",
-		http_string(one.subject.data, one.subject.len), "scope", scope, "not_before",
-		http_time(one.not_before_ms), "expires", http_time(one.expires_ms), "fingerprint",
-		fingerprint, "pem", pem));
+		http_string(certificate.subject.data, certificate.subject.len), "scope", scope,
+		"not_before", http_time(certificate.not_before_ms), "expires",
+		http_time(certificate.expires_ms), "fingerprint", fingerprint, "pem", pem));
 	free(pem);
 }
 
@@ -148,7 +148,7 @@ struct signers {
 };
 
 static void
-expire_by(struct signers *signers, uint64_t time_ms)
+lower_stale_time(struct signers *signers, uint64_t time_ms)
 {
 	if (time_ms >= signers->now_ms && time_ms < signers->stale_ms)
 		signers->stale_ms = time_ms;
@@ -165,24 +165,24 @@ static void
 add_signers(struct signers *signers, struct http_call *call, struct blob rrsets, bool is_carrier)
 {
 	const uint64_t now_ms = signers->now_ms;
-	struct certificate one;
+	struct certificate certificate;
 	struct rrset rrset;
 	struct blob rdata;
 
 	for (struct blob rest = rrsets; rrset_next(&rest, &rrset);)
-		expire_by(signers, now_ms + UINT64_C(1000) * rrset.ttl);
+		lower_stale_time(signers, now_ms + UINT64_C(1000) * rrset.ttl);
 	if (!rrset_find(rrsets, TYPE_CERT, &rrset))
 		return;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (x509_read(&one, &call->arena, rdata) != NULL ||
-		    !(is_carrier || certificate_names_carrier(&one, signers->holder) ||
-			certificate_names_number(&one, call->subject)))
+		if (x509_read(&certificate, &call->arena, rdata) != NULL ||
+		    !(is_carrier || certificate_names_carrier(&certificate, signers->holder) ||
+			certificate_names_number(&certificate, call->subject)))
 			continue;
-		expire_by(signers, one.not_before_ms);
-		expire_by(signers, one.expires_ms);
-		if (now_ms < one.not_before_ms || now_ms >= one.expires_ms)
+		lower_stale_time(signers, certificate.not_before_ms);
+		lower_stale_time(signers, certificate.expires_ms);
+		if (now_ms < certificate.not_before_ms || now_ms >= certificate.expires_ms)
 			continue;
-		char *pem = certificate_pem(one.der);
+		char *pem = certificate_pem(certificate.der);
 		const size_t len = strlen(pem);
 		signers->pem = xrealloc(signers->pem, signers->len + len);
 		memcpy(signers->pem + signers->len, pem, len);

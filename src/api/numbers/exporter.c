@@ -18,7 +18,7 @@
 
 /* The limit on custom columns (x-...). An import must still be able to read the file, so all
  * columns together must stay within FIELDS_MAX. */
-enum { OWN_COLUMNS_MAX = 200 };
+enum { CUSTOM_COLUMNS_MAX = 200 };
 
 void
 exporter_init(struct exporter *exporter, FILE *out)
@@ -48,7 +48,7 @@ exporter_add_column(struct exporter *exporter, const char *name, const struct va
 }
 
 void
-exporter_add_own_columns(struct exporter *exporter, struct blob rrsets)
+exporter_add_custom_columns(struct exporter *exporter, struct blob rrsets)
 {
 	json_t *values = number_values_json(rrsets, NULL);
 	const char *name;
@@ -57,17 +57,17 @@ exporter_add_own_columns(struct exporter *exporter, struct blob rrsets)
 	json_object_foreach(values, name, value)
 	{
 		const size_t len = strlen(name);
-		size_t i = exporter->n_columns - exporter->n_own_columns;
+		size_t i = exporter->n_columns - exporter->n_custom_columns;
 		if (!text_begins_with(name, "x-") || name[len - 1] == ' ' ||
 		    !utf8_is_text((const uint8_t *)name, len) ||
 		    strchr(name, ';') != NULL) /* an import might take ';' for the separator */
 			continue;
 		while (i < exporter->n_columns && strcmp(exporter->columns[i].name, name) != 0)
 			i++;
-		if (i < exporter->n_columns || exporter->n_own_columns == OWN_COLUMNS_MAX)
+		if (i < exporter->n_columns || exporter->n_custom_columns == CUSTOM_COLUMNS_MAX)
 			continue;
 		exporter_add_column(exporter, arena_copy(&exporter->names, name, len + 1), NULL);
-		exporter->n_own_columns++;
+		exporter->n_custom_columns++;
 	}
 	json_decref(values);
 }
@@ -134,7 +134,7 @@ fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 
 /* Remove from `values` every value that, if imported, would overwrite this stored record. */
 static void
-spare_record(json_t *values, uint16_t type, struct blob rdata)
+protect_record(json_t *values, uint16_t type, struct blob rdata)
 {
 	struct attribute attribute;
 
@@ -155,7 +155,7 @@ spare_record(json_t *values, uint16_t type, struct blob rdata)
  * whatever would overwrite those records, so that the import leaves them alone.
  * @return how many such records there are. */
 static size_t
-spare_records(const struct exporter *exporter, json_t *values, struct blob rrsets)
+protect_records(const struct exporter *exporter, json_t *values, struct blob rrsets)
 {
 	struct blob lrn = { .len = 0 };
 	struct rrset rrset;
@@ -169,7 +169,7 @@ spare_records(const struct exporter *exporter, json_t *values, struct blob rrset
 			    row_adds(&exporter->imported, rrset.type, rdata) ||
 			    (rrset.type == TYPE_NAPTR && lrn_is_naptr(lrn, rdata)))
 				continue;
-			spare_record(values, rrset.type, rdata);
+			protect_record(values, rrset.type, rdata);
 			n++;
 		}
 	}
@@ -186,7 +186,7 @@ exporter_choose_cells(
 	do {
 		n_values = json_object_size(values);
 		fill_cells(exporter, values, is_private);
-		n_skipped = spare_records(exporter, values, rrsets);
+		n_skipped = protect_records(exporter, values, rrsets);
 	} while (json_object_size(values) < n_values);
 	exporter->n_skipped += n_skipped;
 }

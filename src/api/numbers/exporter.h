@@ -23,10 +23,10 @@ struct exporter {
 	/* All columns but the first, which has the row's number or prefix. */
 	struct csv_value_column columns[FIELDS_MAX];
 	size_t n_columns;
-	size_t n_own_columns; /* how many are custom columns (x-...), which come last */
-	struct arena names;   /* holds the names of the custom columns */
-	struct arena arena;   /* for one row */
-	struct row imported;  /* the records that an import of the row would add */
+	size_t n_custom_columns; /* how many are custom columns (x-...), which come last */
+	struct arena names;      /* holds the names of the custom columns */
+	struct arena arena;      /* for one row */
+	struct row imported;     /* the records that an import of the row would add */
 };
 
 /* Begin a file. The caller checks the stream for errors. */
@@ -44,7 +44,7 @@ void exporter_add_column(
 
 /* Add a column for each custom value (x-...) in the records, unless it has one already. Call this
  * only after all other columns have been added. */
-void exporter_add_own_columns(struct exporter *exporter, struct blob rrsets);
+void exporter_add_custom_columns(struct exporter *exporter, struct blob rrsets);
 
 /* Write the names of the columns.
  * @param first the name of the first column, which has the numbers or prefixes. */

@@ -37,12 +37,14 @@ emit(const struct text_visitor *visitor, const char *name, struct blob text, boo
 static void
 add_attribute(const struct text_visitor *visitor, struct blob rdata)
 {
-	struct attribute a;
+	struct attribute attribute;
 
-	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN || a.id == ATTRIBUTE_RESERVED ||
-	    a.id == ATTRIBUTE_LOCK || a.id == ATTRIBUTE_FROZEN || a.id == ATTRIBUTE_COUNT)
+	if (!attribute_read(&attribute, rdata) || attribute.id == ATTRIBUTE_OCN ||
+	    attribute.id == ATTRIBUTE_RESERVED || attribute.id == ATTRIBUTE_LOCK ||
+	    attribute.id == ATTRIBUTE_FROZEN || attribute.id == ATTRIBUTE_COUNT)
 		return;
-	visitor->visit(visitor->arg, a.name, a.value, !attribute_is_single(a.id));
+	visitor->visit(
+	    visitor->arg, attribute.name, attribute.value, !attribute_is_single(attribute.id));
 }
 
 /* Write a character string as in a zone file (RFC 1035 5.1). */
@@ -275,19 +277,19 @@ json_t *
 number_private_json(struct blob whois)
 {
 	json_t *values = number_values_json(whois, NULL);
-	json_t *own = json_object();
+	json_t *custom = json_object();
 	const char *name;
 	json_t *value;
 
 	json_object_foreach(values, name, value)
 	{
 		if (text_begins_with(name, "x-"))
-			json_object_set(own, name, value);
+			json_object_set(custom, name, value);
 	}
 	values_keep_group(values, GROUP_PRIVATE);
-	if (json_object_size(own) > 0)
-		json_object_set(values, "private_x", own);
-	json_decref(own);
+	if (json_object_size(custom) > 0)
+		json_object_set(values, "private_x", custom);
+	json_decref(custom);
 	return values;
 }
 

@@ -47,8 +47,8 @@ edit_select(struct number_edit *edit, struct range range, const char *field)
 	/* A range has no duplicates, so compare its numbers only with those selected before it. */
 	const size_t n_earlier = edit->n_subjects;
 	for (uint64_t i = 0; i < n; i++) {
-		const struct range one = range_take(&range, 1);
-		const struct subject subject = { one.first, one.is_block };
+		const struct range next = range_take(&range, 1);
+		const struct subject subject = { next.first, next.is_block };
 		if (is_selected(edit, n_earlier, subject))
 			return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
 			    "%s is named twice", subject_format(text, subject));

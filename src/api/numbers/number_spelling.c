@@ -32,13 +32,13 @@ reply_grouped(struct http_call *call, const char *list)
 	size_t n = 0;
 
 	call->dial_plan.is_unchecked = true; /* the numbers are only displayed, not used */
-	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
-	    one = strtok_r(NULL, ",", &rest)) {
+	for (char *token = strtok_r(copy, ",", &rest); token != NULL;
+	    token = strtok_r(NULL, ",", &rest)) {
 		if (n == GROUPED_MAX) {
 			http_refuse_parameter(call, "numbers", "expected at most %d", GROUPED_MAX);
 			return;
 		}
-		if (!http_read_subject(call, one, NULL))
+		if (!http_read_subject(call, token, NULL))
 			return;
 		subjects[n++] = call->subject;
 	}
@@ -220,7 +220,7 @@ http_read_list(struct http_call *call)
 	 * listing the parts would be most of the work. */
 	const uint64_t split_max = has_key ? SPLIT_NUMBERS_MAX : 0;
 	size_t n_parts = 0;
-	bool is_good = true;
+	bool may_continue = true;
 
 	if (plan == NULL ||
 	    !http_unpack(
@@ -237,17 +237,17 @@ http_read_list(struct http_call *call)
 	json_t *items = json_array();
 	for (const struct list_item *item =
 		 spelling_parse_list(&call->arena, blob_of_text(text), layout, plan, limits);
-	    item != NULL && is_good; item = item->next) {
+	    item != NULL && may_continue; item = item->next) {
 		struct range numbers = item->spelling.range;
-		is_good = item->error != NULL || http_block_to_range(call, &numbers);
+		may_continue = item->error != NULL || http_block_to_range(call, &numbers);
 		json_t *described = describe_item(item, numbers, split_max, plan);
 		n_parts += json_array_size(json_object_get(described, "parts"));
 		json_array_append_new(items, described);
-		if (is_good && n_parts > PARTS_MAX)
-			is_good = http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/text",
+		if (may_continue && n_parts > PARTS_MAX)
+			may_continue = http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/text",
 			    "the list covers too many numbers: split it");
 	}
-	if (is_good)
+	if (may_continue)
 		http_reply(call, 200, json_pack("{sO}", "items", items));
 	json_decref(items);
 }

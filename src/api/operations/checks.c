@@ -17,7 +17,7 @@ enum {
 	LAG_MS = 5000,
 	LAG_CRITICAL_MS = 300000,
 	/* Warn for this long after a change that was forwarded to the leader has timed out. */
-	TIMEOUT_MS = 60000,
+	TIMEOUT_WARNING_MS = 60000,
 	ELECTION_S = 3,
 	DISK_LOW_DIVISOR = 10,
 	DISK_ENOUGH_MIB = 5 * 1024,
@@ -54,17 +54,17 @@ list_add(struct reason *list, const char *name)
 }
 
 static bool
-is_removed(const struct health_sample *f)
+is_removed(const struct health_sample *sample)
 {
-	return strcmp(f->status.role, "removed") == 0;
+	return strcmp(sample->status.role, "removed") == 0;
 }
 
 static enum health_level
-check_serving(const struct health_sample *f, struct reason *text)
+check_serving(const struct health_sample *sample, struct reason *text)
 {
-	const struct engine_status *now = &f->status;
+	const struct engine_status *now = &sample->status;
 
-	if (is_removed(f)) {
+	if (is_removed(sample)) {
 		reason_set(text,
 		    "this registrar was removed from its cluster and answers SERVFAIL: stop it");
 		return HEALTH_CRITICAL;
@@ -79,7 +79,7 @@ check_serving(const struct health_sample *f, struct reason *text)
 	}
 	const char *remedy =
 	    "see the log, and whether the links to this registrar pass large packets";
-	if (!now->can_write || !engine_status_is_fresh(now, f->mono_ms))
+	if (!now->can_write || !engine_status_is_fresh(now, sample->mono_ms))
 		remedy = "see the check 'disk' or 'changes'";
 	if (now->is_left_behind) {
 		reason_set(text,
@@ -102,11 +102,11 @@ check_serving(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_majority(const struct health_sample *f, struct reason *text)
+check_majority(const struct health_sample *sample, struct reason *text)
 {
-	const struct engine_status *now = &f->status;
+	const struct engine_status *now = &sample->status;
 
-	if (!now->can_write || is_removed(f))
+	if (!now->can_write || is_removed(sample))
 		return HEALTH_OK;
 	if (now->has_quorum) {
 		if (now->lag_ms < LAG_MS || now->slot_chosen > now->slot_applied)
@@ -138,41 +138,42 @@ check_majority(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_forwarding(const struct health_sample *f, struct reason *text)
+check_forwarding(const struct health_sample *sample, struct reason *text)
 {
-	uint64_t ago_ms = health_sample_since_ms(f, f->status.timeout_ms);
+	uint64_t ago_ms = health_sample_since_ms(sample, sample->status.timeout_ms);
 
-	if (f->status.timeout_ms == 0 || ago_ms >= TIMEOUT_MS || !f->status.has_quorum)
+	if (sample->status.timeout_ms == 0 || ago_ms >= TIMEOUT_WARNING_MS ||
+	    !sample->status.has_quorum)
 		return HEALTH_OK;
 	reason_set(text,
 	    "a change that was forwarded to the leader timed out %" PRIu64
 	    " s ago: if the leader has not changed, see whether the link to %s passes large "
 	    "packets",
-	    ago_ms / 1000, f->status.leader);
+	    ago_ms / 1000, sample->status.leader);
 	return HEALTH_WARNING;
 }
 
 static enum health_level
-check_changes(const struct health_sample *f, struct reason *text)
+check_changes(const struct health_sample *sample, struct reason *text)
 {
-	uint64_t stalled_ms = health_sample_since_ms(f, f->status.sampled_ms);
+	uint64_t stalled_ms = health_sample_since_ms(sample, sample->status.sampled_ms);
 
 	/* A registrar that has lost its state is barred from voting, and the usual remedy is to
 	 * replace it. That needs a quorum, so give different advice if there is none. */
-	if (f->status.has_lost_vote && f->status.leaderless_s >= ELECTION_S) {
+	if (sample->status.has_lost_vote && sample->status.leaderless_s >= ELECTION_S) {
 		reason_set(text,
 		    "this registrar has lost its vote (state-lost in the log), and cannot be "
 		    "replaced without a quorum: keep its state, and start the other voters; if too "
 		    "few of them can vote, see 'e164ctl help recover'");
 		return HEALTH_CRITICAL;
 	}
-	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
-		reason_set(text, "%s (see %s)", f->status.problem,
-		    f->status.has_disk_failed ? "'e164ctl explain write-failed' first" :
-						"the log, and 'e164ctl explain'");
+	if (sample->status.problem[0] != '\0' && !sample->status.is_disk_full) {
+		reason_set(text, "%s (see %s)", sample->status.problem,
+		    sample->status.has_disk_failed ? "'e164ctl explain write-failed' first" :
+						     "the log, and 'e164ctl explain'");
 		return HEALTH_CRITICAL;
 	}
-	if (engine_status_is_fresh(&f->status, f->mono_ms))
+	if (engine_status_is_fresh(&sample->status, sample->mono_ms))
 		return HEALTH_OK;
 	reason_set(text,
 	    "this registrar has applied no changes for %" PRIu64
@@ -182,26 +183,26 @@ check_changes(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_disk(const struct health_sample *f, struct reason *text)
+check_disk(const struct health_sample *sample, struct reason *text)
 {
-	uint64_t space_mib = f->measurements.disk_space >> 20;
-	uint64_t wanted = DISK_SNAPSHOTS * f->measurements.snapshot_bytes;
+	uint64_t space_mib = sample->measurements.disk_space >> 20;
+	uint64_t required_bytes = DISK_SNAPSHOTS * sample->measurements.snapshot_bytes;
 
-	if (f->status.is_disk_full) {
+	if (sample->status.is_disk_full) {
 		reason_set(text,
 		    "this registrar accepts no changes, because only %" PRIu64
 		    " MiB are free: free up space on its state disk",
-		    f->disk_free >> 20);
+		    sample->disk_free >> 20);
 		return HEALTH_CRITICAL;
 	}
-	if (f->measurements.disk_space < wanted) {
+	if (sample->measurements.disk_space < required_bytes) {
 		reason_set(text,
 		    "the next snapshot may not fit, and old changes cannot be deleted without it: "
 		    "free %" PRIu64 " MiB on the state disk",
-		    (wanted >> 20) - space_mib + 1);
+		    (required_bytes >> 20) - space_mib + 1);
 		return HEALTH_WARNING;
 	}
-	if (f->measurements.disk_space >= f->disk_bytes / DISK_LOW_DIVISOR ||
+	if (sample->measurements.disk_space >= sample->disk_bytes / DISK_LOW_DIVISOR ||
 	    space_mib >= DISK_ENOUGH_MIB)
 		return HEALTH_OK;
 	reason_set(text, "changes stop after %" PRIu64 " MiB more: free up space on the state disk",
@@ -210,18 +211,18 @@ check_disk(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_scrub(const struct health_sample *f, struct reason *text)
+check_scrub(const struct health_sample *sample, struct reason *text)
 {
-	*text = f->scrub.text;
-	if (f->scrub.result == SCRUB_CLEAN)
+	*text = sample->scrub.text;
+	if (sample->scrub.result == SCRUB_CLEAN)
 		return HEALTH_OK;
-	return f->scrub.result == SCRUB_AT_RISK ? HEALTH_CRITICAL : HEALTH_WARNING;
+	return sample->scrub.result == SCRUB_AT_RISK ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
 static enum health_level
-check_retention(const struct health_sample *f, struct reason *text)
+check_retention(const struct health_sample *sample, struct reason *text)
 {
-	if (!f->is_purge_overdue)
+	if (!sample->is_purge_overdue)
 		return HEALTH_OK;
 	reason_set(text,
 	    "the purge of expired changes is failing or overdue, so personal data stays on disk: "
@@ -230,55 +231,56 @@ check_retention(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_clock(const struct health_sample *f, struct reason *text)
+check_clock(const struct health_sample *sample, struct reason *text)
 {
-	long long skew_ms = llabs(f->status.skew_ms);
+	long long skew_ms = llabs(sample->status.skew_ms);
 
-	if (f->status.jump_ms != 0) {
+	if (sample->status.jump_ms != 0) {
 		reason_set(text,
 		    "the system clock has jumped %lld s %s and is not used: correct it, or run "
 		    "'e164ctl clock accept' if it is right",
-		    (llabs(f->status.jump_ms) + 500) / 1000,
-		    f->status.jump_ms > 0 ? "ahead" : "back");
+		    (llabs(sample->status.jump_ms) + 500) / 1000,
+		    sample->status.jump_ms > 0 ? "ahead" : "back");
 		return HEALTH_CRITICAL;
 	}
-	if (f->status.ahead_ms > FUDGE_MAX_S * 1000) {
+	if (sample->status.ahead_ms > FUDGE_MAX_S * 1000) {
 		reason_set(text,
 		    "the last change is dated %" PRIu64
 		    " s ahead, so signed changes are refused: see 'e164ctl explain slot-ahead'",
-		    f->status.ahead_ms / 1000);
+		    sample->status.ahead_ms / 1000);
 		return HEALTH_CRITICAL;
 	}
 	if (skew_ms <= PAXOS_SKEW_MS)
 		return HEALTH_OK;
 	reason_set(text,
 	    "this clock is %lld s %s the cluster's: set it, and keep it synchronized with NTP",
-	    (skew_ms + 500) / 1000, f->status.skew_ms > 0 ? "behind" : "ahead of");
+	    (skew_ms + 500) / 1000, sample->status.skew_ms > 0 ? "behind" : "ahead of");
 	return skew_ms < FUDGE_MAX_S * 1000 ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
 
 static enum health_level
-check_registrars(const struct health_sample *f, struct reason *text)
+check_registrars(const struct health_sample *sample, struct reason *text)
 {
 	struct reason down = { "" };
 	struct reason behind = { "" };
 	struct reason all = { "" };
-	struct reason one;
+	struct reason phrase;
 	/* This counts the voters that are down, or too far behind to vote. */
 	unsigned n_lost = 0;
 
-	for (unsigned i = 0; i < f->cluster.members.n && !is_removed(f); i++) {
-		const struct engine_peer *peer = &f->cluster.peers[i];
-		const struct registrar *row = &f->cluster.members.rows[i];
+	for (unsigned i = 0; i < sample->cluster.members.n && !is_removed(sample); i++) {
+		const struct engine_peer *peer = &sample->cluster.peers[i];
+		const struct registrar *row = &sample->cluster.members.rows[i];
 		bool is_behind = peer->is_current && peer->lag_ms >= LAG_MS;
-		if (!health_sample_is_active(f, i) || (health_sample_is_up(f, i) && !is_behind) ||
-		    strcmp(row->name, f->status.registrar) == 0)
+		if (!health_sample_is_active(sample, i) ||
+		    (health_sample_is_up(sample, i) && !is_behind) ||
+		    strcmp(row->name, sample->status.registrar) == 0)
 			continue;
 		n_lost += row->record.state == REGISTRAR_VOTER;
-		reason_set(&one, "%s is %" PRIu64 " s behind", row->name, peer->lag_ms / 1000);
+		reason_set(&phrase, "%s is %" PRIu64 " s behind", row->name, peer->lag_ms / 1000);
 		if (is_behind)
-			list_add(&behind, one.text);
-		if (!health_sample_is_up(f, i))
+			list_add(&behind, phrase.text);
+		if (!health_sample_is_up(sample, i))
 			list_add(&down, row->name);
 	}
 	if (down.text[0] != '\0')
@@ -287,77 +289,77 @@ check_registrars(const struct health_sample *f, struct reason *text)
 		list_add(&all, behind.text);
 	if (all.text[0] == '\0')
 		return HEALTH_OK;
-	bool is_last =
-	    f->status.has_quorum && n_lost > 0 && f->status.quorum + n_lost == f->status.voters;
-	reason_set(&one, "; only %u of %u voters work, so the next loss stops the cluster",
-	    f->status.quorum, f->status.voters);
-	reason_set(
-	    text, "%.300s: run 'e164ctl check' there%.100s", all.text, is_last ? one.text : "");
+	bool has_no_spare = sample->status.has_quorum && n_lost > 0 &&
+	    sample->status.quorum + n_lost == sample->status.voters;
+	reason_set(&phrase, "; only %u of %u voters work, so the next loss stops the cluster",
+	    sample->status.quorum, sample->status.voters);
+	reason_set(text, "%.300s: run 'e164ctl check' there%.100s", all.text,
+	    has_no_spare ? phrase.text : "");
 	/* In a cluster of three, every restart leaves no spare voter. So the loss of a single voter
 	 * is only a warning, even if the next loss would stop the cluster. */
-	return is_last && n_lost > 1 ? HEALTH_CRITICAL : HEALTH_WARNING;
+	return has_no_spare && n_lost > 1 ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
 static enum health_level
-check_invitations(const struct health_sample *f, struct reason *text)
+check_invitations(const struct health_sample *sample, struct reason *text)
 {
-	const struct registrar_table *members = &f->cluster.members;
+	const struct registrar_table *members = &sample->cluster.members;
 	struct reason names = { "" };
 
 	for (unsigned i = 0; i < members->n; i++) {
-		if (registrar_may_join(&members->rows[i].record, f->wall_ms))
+		if (registrar_may_join(&members->rows[i].record, sample->wall_ms))
 			list_add(&names, members->rows[i].name);
 	}
-	if (names.text[0] == '\0' || is_removed(f))
+	if (names.text[0] == '\0' || is_removed(sample))
 		return HEALTH_OK;
 	reason_set(text,
 	    "whoever has the open invitation of %.300s can join and read all data: use it, or "
 	    "withdraw it with 'e164ctl member remove NAME'%s",
-	    names.text, f->status.has_quorum ? "" : " once there is a quorum");
+	    names.text, sample->status.has_quorum ? "" : " once there is a quorum");
 	return HEALTH_WARNING;
 }
 
 static enum health_level
-check_versions(const struct health_sample *f, struct reason *text)
+check_versions(const struct health_sample *sample, struct reason *text)
 {
 	struct reason others = { "" };
-	struct reason one;
+	struct reason phrase;
 
-	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		const struct software *theirs = &f->software[i];
-		const char *name = f->cluster.members.rows[i].name;
+	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
+		const struct software *theirs = &sample->software[i];
+		const char *name = sample->cluster.members.rows[i].name;
 		if (theirs->version[0] == '\0' ||
 		    (strcmp(theirs->version, software_own.version) == 0 &&
 			theirs->range.max == VERSION_MAX))
 			continue;
-		reason_set(&one, "%s runs %s", name, theirs->version);
-		list_add(&others, one.text);
+		reason_set(&phrase, "%s runs %s", name, theirs->version);
+		list_add(&others, phrase.text);
 	}
 	if (others.text[0] != '\0')
 		reason_set(text,
 		    "an upgrade is unfinished: this registrar runs %s, %.300s; install the same "
 		    "release on all",
 		    PACKAGE_VERSION, others.text);
-	else if (f->cluster.version < VERSION_MAX)
+	else if (sample->cluster.version < VERSION_MAX)
 		reason_set(text,
 		    "an upgrade is unfinished: the cluster has version %u, and this release "
 		    "supports %d; once all registrars run it and none needs to go back, run "
 		    "'e164ctl upgrade --finalize'",
-		    f->cluster.version, VERSION_MAX);
+		    sample->cluster.version, VERSION_MAX);
 	else
 		return HEALTH_OK;
 	return HEALTH_WARNING;
 }
 
 static enum health_level
-check_conf(const struct health_sample *f, struct reason *text)
+check_conf(const struct health_sample *sample, struct reason *text)
 {
 	struct reason others = { "" };
 
-	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		const uint32_t theirs = f->software[i].conf;
-		if (theirs != 0 && theirs != f->conf)
-			list_add(&others, f->cluster.members.rows[i].name);
+	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
+		const uint32_t theirs = sample->software[i].conf;
+		if (theirs != 0 && theirs != sample->conf)
+			list_add(&others, sample->cluster.members.rows[i].name);
 	}
 	if (others.text[0] == '\0')
 		return HEALTH_OK;
@@ -369,38 +371,38 @@ check_conf(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_reload(const struct health_sample *f, struct reason *text)
+check_reload(const struct health_sample *sample, struct reason *text)
 {
-	if (f->reload_refusal.text[0] == '\0')
+	if (sample->reload_refusal.text[0] == '\0')
 		return HEALTH_OK;
 	reason_set(text,
 	    "the last reload was refused, and the next start may fail too (%.340s): correct that, "
 	    "and run 'e164ctl reload'",
-	    f->reload_refusal.text);
+	    sample->reload_refusal.text);
 	return HEALTH_WARNING;
 }
 
 static enum health_level
-check_secondaries(const struct health_sample *f, struct reason *text)
+check_secondaries(const struct health_sample *sample, struct reason *text)
 {
 	struct reason newer = { "" };
 	struct reason silent = { "" };
 	struct reason behind = { "" };
 	/* If we lag, a secondary may rightly be ahead of us: it also transfers
 	 * from other registrars. */
-	bool is_current = f->status.has_quorum && f->status.lag_ms < LAG_MS;
+	bool is_current = sample->status.has_quorum && sample->status.lag_ms < LAG_MS;
 
 	/* A registrar that is not serving does not poll its secondaries. */
-	if (is_removed(f) || f->status.is_expired || f->status.is_left_behind)
+	if (is_removed(sample) || sample->status.is_expired || sample->status.is_left_behind)
 		return HEALTH_OK;
-	for (size_t i = 0; i < f->n_secondaries; i++) {
-		const struct engine_secondary *one = &f->secondaries[i];
-		if (health_sample_since_ms(f, one->asked_ms) >= SECONDARY_MS)
-			list_add(&silent, one->address);
-		else if (is_current && strcmp(one->state, "newer") == 0)
-			list_add(&newer, one->address);
-		else if (health_sample_since_ms(f, one->lacks_ms) >= SECONDARY_MS)
-			list_add(&behind, one->address);
+	for (size_t i = 0; i < sample->n_secondaries; i++) {
+		const struct engine_secondary *secondary = &sample->secondaries[i];
+		if (health_sample_since_ms(sample, secondary->asked_ms) >= SECONDARY_MS)
+			list_add(&silent, secondary->address);
+		else if (is_current && strcmp(secondary->state, "newer") == 0)
+			list_add(&newer, secondary->address);
+		else if (health_sample_since_ms(sample, secondary->lacks_ms) >= SECONDARY_MS)
+			list_add(&behind, secondary->address);
 	}
 	if (newer.text[0] != '\0') {
 		reason_set(text,
@@ -421,30 +423,30 @@ check_secondaries(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_name_servers(const struct health_sample *f, struct reason *text)
+check_name_servers(const struct health_sample *sample, struct reason *text)
 {
 	char name[NAME_TEXT_MAX];
 
-	if (f->loopback_server.len == 0)
+	if (sample->loopback_server.len == 0)
 		return HEALTH_OK;
 	reason_set(text,
 	    "the name server %.100s has a loopback address, which other machines cannot reach: "
 	    "run 'e164ctl ns NAME=ADDRESS' on its registrar, or else correct it with nsupdate",
-	    dname_format(name, sizeof name, &f->loopback_server));
+	    dname_format(name, sizeof name, &sample->loopback_server));
 	return HEALTH_WARNING;
 }
 
 static enum health_level
-check_certificate(const struct health_sample *f, struct reason *text)
+check_certificate(const struct health_sample *sample, struct reason *text)
 {
-	uint64_t now_s = f->wall_ms / 1000;
-	uint64_t expiry_s = f->certificate_expiry_s;
+	uint64_t now_s = sample->wall_ms / 1000;
+	uint64_t expiry_s = sample->certificate_expiry_s;
 
-	if (f->certificate_lacks.text[0] != '\0') {
+	if (sample->certificate_lacks.text[0] != '\0') {
 		reason_set(text,
 		    "the self-signed certificate in use lacks%.250s: run 'e164ctl certificate "
 		    "reissue', restart e164d, and give the new one to the proxy and other clients",
-		    f->certificate_lacks.text);
+		    sample->certificate_lacks.text);
 		return HEALTH_WARNING;
 	}
 	if (expiry_s == 0 || expiry_s > now_s + CERTIFICATE_SHORT_S)
@@ -462,9 +464,9 @@ check_certificate(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_zone_size(const struct health_sample *f, struct reason *text)
+check_zone_size(const struct health_sample *sample, struct reason *text)
 {
-	const struct image_usage *usage = &f->status.usage;
+	const struct image_usage *usage = &sample->status.usage;
 	size_t left = usage->max - usage->used;
 
 	if (left >= usage->max / IMAGE_LOW_DIVISOR)
@@ -477,11 +479,11 @@ check_zone_size(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_reply_cache(const struct health_sample *f, struct reason *text)
+check_reply_cache(const struct health_sample *sample, struct reason *text)
 {
-	if (f->status.reply_cache_max == 0)
+	if (sample->status.reply_cache_max == 0)
 		return HEALTH_OK;
-	uint64_t percent = f->status.reply_cache * 100 / f->status.reply_cache_max;
+	uint64_t percent = sample->status.reply_cache * 100 / sample->status.reply_cache_max;
 	if (percent < REPLY_CACHE_HIGH_PERCENT)
 		return HEALTH_OK;
 	reason_set(text,
@@ -492,11 +494,11 @@ check_reply_cache(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_dnssec(const struct health_sample *f, struct reason *text)
+check_dnssec(const struct health_sample *sample, struct reason *text)
 {
-	const struct engine_dnssec *now = &f->dnssec;
+	const struct engine_dnssec *now = &sample->dnssec;
 	const struct signing *signing = &now->signing;
-	uint64_t now_s = f->wall_ms / 1000;
+	uint64_t now_s = sample->wall_ms / 1000;
 
 	if (signing->n_keys == 0)
 		return HEALTH_OK;
@@ -507,7 +509,8 @@ check_dnssec(const struct health_sample *f, struct reason *text)
 		return HEALTH_CRITICAL;
 	}
 	bool expires_soon = now->expires_s < now_s + SIGNATURE_SHORT_S;
-	if (expires_soon || (f->status.has_quorum && now_s > now->clock_s + SIGNING_BEHIND_S)) {
+	if (expires_soon ||
+	    (sample->status.has_quorum && now_s > now->clock_s + SIGNING_BEHIND_S)) {
 		reason_set(text,
 		    "the signing clock is behind, and the oldest signature has %" PRIu64
 		    " h left: see 'e164ctl dnssec status'",
@@ -523,61 +526,61 @@ check_dnssec(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_orders(const struct health_sample *f, struct reason *text)
+check_orders(const struct health_sample *sample, struct reason *text)
 {
-	if (f->overdue_ms < OVERDUE_MS || !f->status.has_quorum || f->status.lag_ms >= LAG_MS ||
-	    llabs(f->status.skew_ms) > PAXOS_SKEW_MS)
+	if (sample->overdue_ms < OVERDUE_MS || !sample->status.has_quorum ||
+	    sample->status.lag_ms >= LAG_MS || llabs(sample->status.skew_ms) > PAXOS_SKEW_MS)
 		return HEALTH_OK;
 	reason_set(text,
 	    "a port order is overdue by %" PRIu64
 	    " s: after an outage, run 'e164ctl clock accept' on the leader %s if its clock is "
 	    "right; otherwise see its log",
-	    f->overdue_ms / 1000, f->status.leader);
-	return f->overdue_ms < OVERDUE_CRITICAL_MS ? HEALTH_WARNING : HEALTH_CRITICAL;
+	    sample->overdue_ms / 1000, sample->status.leader);
+	return sample->overdue_ms < OVERDUE_CRITICAL_MS ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
 
 static enum health_level
-check_assertions(const struct health_sample *f, struct reason *text)
+check_assertions(const struct health_sample *sample, struct reason *text)
 {
-	if (f->rules_failures.count == 0 ||
-	    health_sample_since_ms(f, f->rules_failures.last_ms) >= 24 * HOUR_S * 1000)
+	if (sample->rules_failures.count == 0 ||
+	    health_sample_since_ms(sample, sample->rules_failures.last_ms) >= 24 * HOUR_S * 1000)
 		return HEALTH_OK;
 	reason_set(text,
 	    "a request failed because of an internal error in e164d (%" PRIu64
 	    " since the start): see 'e164ctl explain assertion-failed'",
-	    f->rules_failures.count);
+	    sample->rules_failures.count);
 	return HEALTH_WARNING;
 }
 
 static enum health_level
-check_backup(const struct health_sample *f, struct reason *text)
+check_backup(const struct health_sample *sample, struct reason *text)
 {
-	uint64_t now_s = f->wall_ms / 1000;
+	uint64_t now_s = sample->wall_ms / 1000;
 
-	if (f->has_backup_key) {
+	if (sample->has_backup_key) {
 		reason_set(text,
 		    "backup.key is still in the state directory: move it off this machine, or "
 		    "losing this disk makes all backups unreadable");
 		return HEALTH_WARNING;
 	}
-	if (f->backup == BACKUP_NEVER && f->has_backup_timer) {
+	if (sample->backup == BACKUP_NEVER && sample->has_backup_timer) {
 		reason_set(text,
 		    "the backup timer is enabled, but no backup has succeeded yet: run 'systemctl "
 		    "start e164d-backup'");
 		return HEALTH_WARNING;
 	}
-	if (f->backup == BACKUP_NEVER) {
+	if (sample->backup == BACKUP_NEVER) {
 		reason_set(text, "no backup was ever made here");
 		return HEALTH_OK;
 	}
 	/* A date in the future would mask missing backups until then. */
-	if (f->backup == BACKUP_UNREADABLE || f->backup_s > now_s + HOUR_S) {
+	if (sample->backup == BACKUP_UNREADABLE || sample->backup_s > now_s + HOUR_S) {
 		reason_set(text,
 		    "the state file last-backup cannot be read, or has a wrong date: make a new "
 		    "backup");
 		return HEALTH_WARNING;
 	}
-	uint64_t age_s = now_s > f->backup_s ? now_s - f->backup_s : 0;
+	uint64_t age_s = now_s > sample->backup_s ? now_s - sample->backup_s : 0;
 	bool is_old = age_s > BACKUP_OLD_S;
 	reason_set(text, "the last backup is %" PRIu64 " h old%s", age_s / HOUR_S,
 	    is_old ? ": make one, and find out why the nightly one fails" : "");

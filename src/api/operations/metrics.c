@@ -50,12 +50,12 @@ put_value(const struct page *page, const char *label, const char *text, double v
 /* Write a counter as a sample of the current metric, if the counter exists.
  * @param counter its name, as in `e164ctl status --json`. */
 static void
-put_counter(const struct page *page, const struct health_sample *f, const char *label,
+put_counter(const struct page *page, const struct health_sample *sample, const char *label,
     const char *text, const char *counter)
 {
-	for (size_t i = 0; i < f->n_counters; i++) {
-		if (strcmp(f->counters[i].name, counter) == 0)
-			put_value(page, label, text, (double)f->counters[i].value);
+	for (size_t i = 0; i < sample->n_counters; i++) {
+		if (strcmp(sample->counters[i].name, counter) == 0)
+			put_value(page, label, text, (double)sample->counters[i].value);
 	}
 }
 
@@ -80,76 +80,79 @@ put_buckets(const struct page *page, const struct histogram *histogram, double u
 /* --- helpers for the rows of metrics.def */
 
 static void
-put_info(const struct page *page, const struct health_sample *f)
+put_info(const struct page *page, const struct health_sample *sample)
 {
 	fprintf(page->out, "%s{", page->name);
-	put_label(page, "registrar", f->status.registrar);
-	fprintf(page->out, ",role=\"%s\",version=\"%s\"} 1\n", f->status.role, PACKAGE_VERSION);
+	put_label(page, "registrar", sample->status.registrar);
+	fprintf(
+	    page->out, ",role=\"%s\",version=\"%s\"} 1\n", sample->status.role, PACKAGE_VERSION);
 }
 
 static void
-put_checks(const struct page *page, const struct health_sample *f)
+put_checks(const struct page *page, const struct health_sample *sample)
 {
 	struct health_finding findings[HEALTH_CHECKS];
 
-	health_evaluate(findings, f);
+	health_evaluate(findings, sample);
 	for (size_t i = 0; i < HEALTH_CHECKS; i++)
 		put_value(page, "check", findings[i].name, findings[i].level);
 }
 
 static void
-put_peers_up(const struct page *page, const struct health_sample *f)
+put_peers_up(const struct page *page, const struct health_sample *sample)
 {
-	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (health_sample_is_active(f, i))
-			put_value(page, "peer", f->cluster.members.rows[i].name,
-			    health_sample_is_up(f, i));
+	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
+		if (health_sample_is_active(sample, i))
+			put_value(page, "peer", sample->cluster.members.rows[i].name,
+			    health_sample_is_up(sample, i));
 	}
 }
 
 static void
-put_peers_lag(const struct page *page, const struct health_sample *f)
+put_peers_lag(const struct page *page, const struct health_sample *sample)
 {
-	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (health_sample_is_active(f, i) && f->cluster.peers[i].is_current)
-			put_value(page, "peer", f->cluster.members.rows[i].name,
-			    (double)f->cluster.peers[i].lag_ms / 1000);
+	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
+		if (health_sample_is_active(sample, i) && sample->cluster.peers[i].is_current)
+			put_value(page, "peer", sample->cluster.members.rows[i].name,
+			    (double)sample->cluster.peers[i].lag_ms / 1000);
 	}
 }
 
 static void
-put_orders(const struct page *page, const struct health_sample *f)
+put_orders(const struct page *page, const struct health_sample *sample)
 {
-	for (size_t i = 0; i < ORDER_OPEN_STATES && f->has_orders; i++)
-		put_value(page, "state", order_state_names[i], (double)f->orders.n_open[i]);
+	for (size_t i = 0; i < ORDER_OPEN_STATES && sample->has_orders; i++)
+		put_value(page, "state", order_state_names[i], (double)sample->orders.n_open[i]);
 }
 
 static size_t
-count_secondaries(const struct health_sample *f, const char *state)
+count_secondaries(const struct health_sample *sample, const char *state)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < f->n_secondaries; i++)
-		n += strcmp(f->secondaries[i].state, state) == 0;
+	for (size_t i = 0; i < sample->n_secondaries; i++)
+		n += strcmp(sample->secondaries[i].state, state) == 0;
 	return n;
 }
 
 static uint64_t
-secondary_lag_ms(const struct health_sample *f)
+secondary_lag_ms(const struct health_sample *sample)
 {
 	uint64_t max_ms = 0;
 
-	for (size_t i = 0; i < f->n_secondaries; i++) {
-		uint64_t lacks = health_sample_since_ms(f, f->secondaries[i].lacks_ms);
-		uint64_t asked = health_sample_since_ms(f, f->secondaries[i].asked_ms);
-		max_ms = lacks > max_ms ? lacks : max_ms;
-		max_ms = asked > max_ms ? asked : max_ms;
+	for (size_t i = 0; i < sample->n_secondaries; i++) {
+		uint64_t behind_ms =
+		    health_sample_since_ms(sample, sample->secondaries[i].lacks_ms);
+		uint64_t silent_ms =
+		    health_sample_since_ms(sample, sample->secondaries[i].asked_ms);
+		max_ms = behind_ms > max_ms ? behind_ms : max_ms;
+		max_ms = silent_ms > max_ms ? silent_ms : max_ms;
 	}
 	return max_ms;
 }
 
 char *
-metrics_format(const struct health_sample *f, enum metrics_source source)
+metrics_format(const struct health_sample *sample, enum metrics_source source)
 {
 	bool is_shown = false;
 	char *all = NULL;
@@ -163,9 +166,9 @@ metrics_format(const struct health_sample *f, enum metrics_source source)
 #define METRIC(name, type, help) SHOW(put_head(&page, name, #type, help))
 #define LABELED(label, text, x) SHOW(put_value(&page, label, text, (double)(x)))
 #define VALUE(x) LABELED("", "", x)
-#define COUNTED(label, text, name) SHOW(put_counter(&page, f, label, text, name))
+#define COUNTED(label, text, name) SHOW(put_counter(&page, sample, label, text, name))
 #define BUCKETS(x, unit, min, max) SHOW(put_buckets(&page, x, unit, min, max))
-#define EACH(labels, function) SHOW(function(&page, f))
+#define EACH(labels, function) SHOW(function(&page, sample))
 #include "api/operations/metrics.def"
 	if (fclose(page.out) != 0)
 		check_fail("memory", "metrics", __FILE__, __LINE__);

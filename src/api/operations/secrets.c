@@ -20,7 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { KEYS_AT_ONCE = 1000 }; /* the most keys that one request seals again */
+enum { KEYS_PER_REQUEST = 1000 }; /* the most keys that one request seals again */
 
 struct renewal {
 	struct http_call *call;
@@ -29,8 +29,8 @@ struct renewal {
 	uint32_t version;
 	json_t *registrars;            /* the names of the members that get the new secrets */
 	struct submission *submission; /* the next request */
-	struct request_rr prereqs[KEYS_AT_ONCE];
-	struct request_rr changes[2 * KEYS_AT_ONCE];
+	struct request_rr prereqs[KEYS_PER_REQUEST];
+	struct request_rr changes[2 * KEYS_PER_REQUEST];
 	uint64_t n_keys; /* how many keys have been sealed again */
 };
 
@@ -89,7 +89,7 @@ check_own_key(struct renewal *renewal, const struct registrar_table *members)
 }
 
 static bool
-hand_out(struct renewal *renewal)
+distribute_secrets(struct renewal *renewal)
 {
 	struct submission *submission = renewal->submission;
 	struct arena *arena = &submission->arena;
@@ -133,7 +133,7 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	struct request *request = &submission->request;
 	uint8_t sealed[KEY_SEALED_MAX];
 	struct key_record key;
-	struct request one;
+	struct request replacement;
 	struct dname name;
 
 	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
@@ -141,13 +141,13 @@ on_key(void *arg, struct blob owner, const struct node *node)
 		return OK;
 	key.sealed.data = sealed;
 	enum status status =
-	    key_replace_request(&submission->arena, &one, &name, &key, node->rrsets);
+	    key_replace_request(&submission->arena, &replacement, &name, &key, node->rrsets);
 	if (status != OK)
 		return status;
-	renewal->prereqs[request->n_prereqs++] = one.prereqs[0];
-	renewal->changes[request->n_changes++] = one.changes[0];
-	renewal->changes[request->n_changes++] = one.changes[1];
-	return request->n_prereqs < KEYS_AT_ONCE ? OK : ERR_CLOSED;
+	renewal->prereqs[request->n_prereqs++] = replacement.prereqs[0];
+	renewal->changes[request->n_changes++] = replacement.changes[0];
+	renewal->changes[request->n_changes++] = replacement.changes[1];
+	return request->n_prereqs < KEYS_PER_REQUEST ? OK : ERR_CLOSED;
 }
 
 static bool
@@ -159,7 +159,7 @@ reseal_tsig_keys(struct renewal *renewal)
 	while (status == ERR_CLOSED) {
 		struct request *request = &renewal->submission->request;
 		status = service_walk(renewal->service, key_subtree(), on_key, renewal, &reason);
-		if (status != OK && request->n_prereqs < KEYS_AT_ONCE)
+		if (status != OK && request->n_prereqs < KEYS_PER_REQUEST)
 			return http_fail(renewal->call, status, NULL);
 		if (request->n_prereqs == 0)
 			break;
@@ -181,11 +181,11 @@ reseal_dnssec_keys(struct renewal *renewal)
 	for (unsigned i = 0; i < now.signing.n_keys; i++) {
 		struct submission *submission = renewal->submission;
 		const struct signing_key *key = &now.signing.keys[i];
-		struct signing_command order = { .verb = SIGNING_RESEAL, .key = *key };
-		if (!secret_reseal(order.key.sealed,
+		struct signing_command command = { .verb = SIGNING_RESEAL, .key = *key };
+		if (!secret_reseal(command.key.sealed,
 			(struct blob){ key->sealed, sizeof key->sealed }, renewal->known))
 			continue;
-		signing_request(&submission->arena, &submission->request, &order);
+		signing_request(&submission->arena, &submission->request, &command);
 		renewal->n_keys++;
 		if (!decide(renewal))
 			return false;
@@ -203,7 +203,7 @@ http_renew_secrets(struct http_call *call)
 	renewal->known = call->serving->secrets;
 	renewal->registrars = json_array();
 	renewal->submission = submission_create();
-	if (hand_out(renewal) && reseal_tsig_keys(renewal) && reseal_dnssec_keys(renewal))
+	if (distribute_secrets(renewal) && reseal_tsig_keys(renewal) && reseal_dnssec_keys(renewal))
 		http_reply(call, 200,
 		    json_pack("{sI,sO,sI}", "version", (json_int_t)renewal->version, "registrars",
 			renewal->registrars, "keys", (json_int_t)renewal->n_keys));

@@ -21,7 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { AT_ONCE = 500 }; /* PINs in one request */
+enum { PINS_PER_REQUEST = 500 };
 
 /* A PIN or port code. */
 struct secret {
@@ -94,7 +94,7 @@ note_recent(void *recent, const struct history_entry *entry)
 /* Add a secret to walk->found, together with its number's carrier, if it must be voided. That is so
  * if it is in walk->recent, or if it is a short PIN and the walk looks for those. */
 static enum status
-consider(struct pin_walk *walk, struct secret secret, bool is_short)
+collect_if_exposed(struct pin_walk *walk, struct secret secret, bool is_short)
 {
 	const struct whois_source source = { .arg = walk, .get = get_public };
 	const struct owner owner = subject_owner(secret.subject, "", "w");
@@ -126,10 +126,11 @@ visit_number(void *walk, struct blob owner, const struct node *node)
 	const struct name_class class = name_classify(number);
 	const struct subject subject = { class.tn, class.kind == NAME_BLOCK };
 	if (code_read(&code, node->rrsets) == OK)
-		status =
-		    consider(walk, (struct secret){ .subject = subject, .is_code = true }, false);
+		status = collect_if_exposed(
+		    walk, (struct secret){ .subject = subject, .is_code = true }, false);
 	if (status == OK && pin_read(&pin, node->rrsets) == OK)
-		status = consider(walk, (struct secret){ .subject = subject }, !pin_is_long(&pin));
+		status = collect_if_exposed(
+		    walk, (struct secret){ .subject = subject }, !pin_is_long(&pin));
 	return status;
 }
 
@@ -192,8 +193,9 @@ void_all(struct http_call *call, const struct secrets *found)
 	for (size_t i = 0; i < found->n && is_ok; i++) {
 		const struct secret *secret = &found->all[i];
 		const size_t n_left = found->n - i;
-		if (i % AT_ONCE == 0 && !call->is_dry_run)
-			is_ok = void_batch(call, secret, n_left < AT_ONCE ? n_left : AT_ONCE);
+		if (i % PINS_PER_REQUEST == 0 && !call->is_dry_run)
+			is_ok = void_batch(
+			    call, secret, n_left < PINS_PER_REQUEST ? n_left : PINS_PER_REQUEST);
 		is_ok = is_ok &&
 		    http_stream_json(call,
 			json_pack("{ss,ss,ss,ss}", "type", "difference", "number",
