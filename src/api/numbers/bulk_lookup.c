@@ -167,7 +167,7 @@ check_numbers(struct http_call *call, const json_t *numbers)
 		    call, 400, ERROR_CODE_FORMAT, "/numbers", "expected an array of strings");
 	if (json_array_size(numbers) > NUMBERS_MAX)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/numbers",
-		    "a call looks up at most %d: split the list", NUMBERS_MAX);
+		    "a call looks up at most %d numbers: split the list", NUMBERS_MAX);
 	for (size_t i = 0; i < json_array_size(numbers); i++) {
 		if (json_is_string(json_array_get(numbers, i)))
 			continue;

@@ -67,7 +67,7 @@ check_list(struct http_call *call, struct blob list)
 		return http_refuse_no_zone(call);
 	return exists ||
 	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		"nothing comes from a list '%s': give the name under which its file is synced",
+		"no list named '%s' is in use: give the name under which its file is synced",
 		call->args[0]);
 }
 

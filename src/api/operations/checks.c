@@ -124,14 +124,14 @@ check_majority(const struct health_sample *sample, struct reason *text)
 	}
 	if (now->unheard_leader[0] != '\0') {
 		reason_set(text,
-		    "no changes here, because the link between %s and the leader %s is down; other "
-		    "voters hear the leader: repair the link",
+		    "changes fail here, because the link between %s and the leader %s is down; "
+		    "other voters hear the leader: repair the link",
 		    now->registrar, now->unheard_leader);
 		return HEALTH_CRITICAL;
 	}
 	reason_set(text,
-	    "no changes, because fewer than %u of %u voters work together: run 'e164ctl check' on "
-	    "the others, and start those that are down; if too many are lost for good, see "
+	    "changes fail, because fewer than %u of %u voters work together: run 'e164ctl check' "
+	    "on the others, and start those that are down; if too many are lost for good, see "
 	    "'e164ctl help recover'",
 	    now->quorum, now->voters);
 	return HEALTH_CRITICAL;
@@ -205,7 +205,8 @@ check_disk(const struct health_sample *sample, struct reason *text)
 	if (sample->measurements.disk_space >= sample->disk_bytes / DISK_LOW_DIVISOR ||
 	    space_mib >= DISK_ENOUGH_MIB)
 		return HEALTH_OK;
-	reason_set(text, "changes stop after %" PRIu64 " MiB more: free up space on the state disk",
+	reason_set(text,
+	    "changes will stop after another %" PRIu64 " MiB: free up space on the state disk",
 	    space_mib);
 	return HEALTH_WARNING;
 }
@@ -504,8 +505,8 @@ check_dnssec(const struct health_sample *sample, struct reason *text)
 		return HEALTH_OK;
 	if (now->lacks_key) {
 		reason_set(text,
-		    "this registrar cannot open the key of the zone: restore the file secrets from "
-		    "another one, and restart");
+		    "this registrar cannot open the key of the zone: copy the file 'secrets' from "
+		    "another registrar, and restart");
 		return HEALTH_CRITICAL;
 	}
 	bool expires_soon = now->expires_s < now_s + SIGNATURE_SHORT_S;

@@ -53,7 +53,7 @@ class Omissions(unittest.TestCase):
             self.assertEqual(zone.stderr, "")
             self.assertIn("; Not a backup", zone.stdout)
             self.assertEqual("default-route=" in zone.stdout, not selection)
-            self.assertEqual("does not restore default" in zone.stdout, bool(selection))
+            self.assertEqual("does not recreate default" in zone.stdout, bool(selection))
 
 
 class Downloads(unittest.TestCase):

@@ -123,7 +123,7 @@ class Marks(lists.Lists):
     def test_only_a_list_that_supplies_something_can_end(self):
         for words in (), ("--undo",):
             self.assertIn(
-                "nothing comes from a list 'typo'",
+                "no list named 'typo' is in use",
                 self.registrar.ctl("sync", "end", "typo", *words, expect=1).stderr,
             )
         self.send("1*,A", "", "number,ocn")

@@ -385,7 +385,7 @@ class Outages(unittest.TestCase):
         second.kill()
         self.assertRegex(
             self.outage(last, majority=2, registrars=1),
-            r"CRITICAL - \[majority\] no changes, because fewer " r"than 2 of 3 .*; \[registrars\]",
+            r"CRITICAL - \[majority\] changes fail, because fewer than 2 of 3 .*; \[registrars\]",
         )
         first.start()
         second.start()
@@ -465,7 +465,7 @@ class Outages(unittest.TestCase):
             return space == 4 << 20
 
         fixture.until("little space", is_nearly_full)
-        self.assertIn("changes stop after", self.outage(registrar, disk=1))
+        self.assertIn("changes will stop after", self.outage(registrar, disk=1))
         fixture.leave_space(disk, 1 << 20)
         self.assertIn("free up space", self.outage(registrar, disk=2))
         fixture.leave_space(disk, 2 << 30)

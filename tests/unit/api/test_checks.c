@@ -154,7 +154,7 @@ health_evaluate__no_leader__critical_after_an_election(void **state)
 	f.status.leaderless_s = 2;
 	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "electing");
 	f.status.leaderless_s = 3;
-	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL, "no changes");
+	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL, "changes fail");
 	strcpy(f.status.unheard_leader, "r2");
 	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL, "link between r1 and the leader r2");
 }
