@@ -1,5 +1,5 @@
 /*
- * An answer lists each number; people read them joined into ranges.
+ * Prints the warnings of an API answer, and joins the numbers that it lists into ranges.
  */
 #include "e164ctl/answer.h"
 

@@ -1,6 +1,6 @@
 /*
- * Reads and prints what the answers of many commands share: warnings, ranges
- * and lists of numbers.
+ * Helpers for the parts that many answers of the registrar's API have in common: warnings, and
+ * lists of telephone numbers.
  */
 #ifndef E164CTL_ANSWER_H
 #define E164CTL_ANSWER_H
@@ -8,7 +8,8 @@
 #include "e164ctl/rest.h"
 #include "model/range.h"
 
-/* Print two texts from the registrar as a line, without control characters. */
+/* Print `front`, a space and `text` as one line. Both may come from the registrar, so control
+ * characters are replaced. If `front` is empty, the space is left out. */
 void answer_print_line(FILE *out, const char *front, const char *text);
 
 /* Print the `warnings` of an answer to stderr. */
@@ -18,8 +19,8 @@ void answer_print_warnings(const json_t *answer);
 bool answer_print_notice(void *unused, json_t *line);
 
 /*
- * Get the next run of consecutive `numbers` in an answer as a range. A run also ends where the
- * PIN changes.
+ * Get the next run of consecutive numbers from an answer's array `numbers`, as a range. If the
+ * answer also has PINs, a run only has numbers with the same PIN.
  * @param at in: the index of the run's first number; out: the index after its last.
  * @return false if no numbers are left.
  */

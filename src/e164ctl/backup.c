@@ -1,4 +1,4 @@
-/* `backup`, `backup verify` and `backup rekey`. */
+/* The commands `backup`, `backup verify` and `backup rekey`. */
 #include "e164ctl/backup_dir.h"
 
 #include "base/encoding.h"
@@ -15,7 +15,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { RETAINED = 3 }; /* good backups that stay, however old they are */
+/* This many valid backups are kept, however old they are. */
+enum { RETAINED = 3 };
 
 static void
 print_backup(const struct backup *backup)
@@ -42,10 +43,13 @@ is_link(const char *path)
 }
 
 /*
- * Remove expired backups, except the RETAINED newest that verify and the one
- * just made. A backup has expired if it is a retention period older than each
- * of these, and than the registrar's time. So a clock that jumps ahead removes
- * nothing early. Without a known period, none expires.
+ * Remove expired backups. The RETAINED newest ones that pass verification are always kept, and so
+ * is the one just made.
+ *
+ * A backup expires after the registrar's retention period. Its age is measured from the earliest of
+ * these times: the registrar's clock, and the creation times of the backups that are always kept.
+ * That way, a clock that jumps ahead removes nothing early. If the period is not known, nothing
+ * expires.
  */
 static enum status
 remove_expired(const struct backup_dir *dir, const struct backup *made, struct reason *reason)
@@ -129,7 +133,9 @@ run_backup(const struct tool *tool)
 	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
 }
 
-/* @param key may be NULL. @return the exit code. */
+/* Verify a backup, or all backups in a directory.
+ * @param key the private key, or NULL to verify only the checksums.
+ * @return the exit code. */
 static int
 verify_all(const char *path, const struct envelope_key *key)
 {

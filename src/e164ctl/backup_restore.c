@@ -26,16 +26,18 @@
 #include <string.h>
 
 enum {
-	ALGORITHM_AT = 3, /* in the data of a DNSKEY, RFC 4034 2.1 */
+	ALGORITHM_AT = 3, /* the offset in a DNSKEY's rdata, RFC 4034 2.1 */
 };
 
 struct restore_job {
 	const struct tool *tool;
 	struct backup_dir dir;
 	struct envelope_key key;
-	bool is_alone;       /* --as-only-member */
-	FILE *to_check;      /* keys and DS, for the operator */
-	char *to_check_text; /* its memory */
+	bool is_alone; /* --as-only-member */
+	/* A memory stream that collects the backup's keys and DS records, which the operator is
+	 * asked to check. to_check_text is its buffer. */
+	FILE *to_check;
+	char *to_check_text;
 	struct reason reason;
 };
 
@@ -96,9 +98,9 @@ on_name(void *arg, struct blob owner, const struct node *node)
 	    time_format(time, key.made_ms));
 }
 
-/* The file `restored-REGISTRY` among the backups has the serial of the last restore from there.
- * A restore advances the serial, but by less for a newer backup. Without this note, a second
- * restore could end up with a lower serial than the first. */
+/* Make the path of the note `restored-REGISTRY`, a file beside the backups that has the zone's
+ * serial after the last restore. Each restore advances the serial, but by less for a newer backup.
+ * Without the note, a second restore could end up with a lower serial than the first. */
 static const char *
 note_path(char out[PATH_MAX], const struct restore_job *job)
 {
@@ -137,8 +139,9 @@ write_note(const struct restore_job *job, uint32_t serial)
 		    reason.text, serial, path);
 }
 
-/* This runs before the restored state is marked as finished. After that, the command refuses to
- * run again, so the note and the warnings could be lost in a crash. */
+/* Write the note with the new serial, and print the warnings. This runs before the restored state
+ * is marked as finished, because the command refuses to run again after that. A crash could
+ * otherwise lose the note and the warnings for good. */
 static void
 on_made(void *arg, const struct restore_result *result, const struct stale_ports *ended)
 {
@@ -156,8 +159,8 @@ on_made(void *arg, const struct restore_result *result, const struct stale_ports
 	fflush(stdout);
 }
 
-/* The operator has to choose if the newest backup is damaged, or if the
- * directory has several registries. */
+/* Refuse to pick a backup if the newest one is damaged, or if the directory has backups of several
+ * registries. The operator must then name a file. */
 static enum status
 check_newest(struct restore_job *job)
 {
@@ -212,9 +215,9 @@ restore_lost(struct restore_job *job)
 
 /* --- the command */
 
-/* Check that the state is really lost, because a restore never changes an existing registry.
- * Also refuse if the registrar still runs without its directory: it would write into the new
- * one. */
+/* Check that the state is really lost, because a restore never changes an existing registry. Also
+ * refuse if the registrar still runs after its state directory was deleted, because it would write
+ * into the new one. */
 static enum status
 check_lost(const struct tool *tool, struct reason *reason)
 {

@@ -1,6 +1,6 @@
 /*
- * Certificates that sign calls (RFC 8226): takes them from files, and prints
- * what the registrar says of them.
+ * Loads the certificates with which calls are signed (STIR, RFC 8226) from files, and prints the
+ * registrar's description of stored ones.
  */
 #ifndef E164CTL_CERTIFICATES_H
 #define E164CTL_CERTIFICATES_H
@@ -10,9 +10,9 @@
 #include <jansson.h>
 
 /*
- * Get the first certificate of a PEM file, which in a chain is the signer's.
- * The rest must not be sent: it may hold the private key.
- * @return a string, for json_decref; NULL with reason.
+ * Get the first certificate of a PEM file, which in a chain is the signer's. The rest of the file
+ * must not be sent to the registrar, because it may hold the private key.
+ * @return a JSON string, which the caller frees with json_decref; or NULL, with `reason` set.
  */
 json_t *certificates_load_first(const char *path, struct reason *reason);
 

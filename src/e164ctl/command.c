@@ -18,12 +18,14 @@ enum {
 	HELP_COLUMNS = 80,
 	USAGE_INDENT = 8,
 	NAMES_INDENT = 13,
-	NEAR_MAX = 2, /* typing errors up to which a command is suggested */
+	/* A command is suggested for an unknown word that differs from it by at most this many
+	 * typos. */
+	NEAR_MAX = 2,
 };
 
 enum { COMMAND_COUNT = sizeof commands / sizeof commands[0] };
 
-/* Whether the command has two words, and begins like this verb. */
+/* Whether the command's name has two words, and the first equals the first word of `verb`. */
 static bool
 is_subcommand(const struct command *command, const char *verb)
 {
@@ -49,8 +51,9 @@ print_summary(FILE *out, const struct command *command)
 	fprintf(out, "  %-15s  %s\n", command->verb, command->summary);
 }
 
-/* Join a verb with its siblings in the same group, as in "pool open|close|list".
- * @return false if an earlier command of the table covers it. */
+/* Join the names of the commands that share this one's first word and group, as in "pool
+ * open|close|list".
+ * @return false if one of them comes earlier in the table, and so has listed this one already. */
 static bool
 join_siblings(char out[HELP_COLUMNS], const struct command *command)
 {
@@ -195,7 +198,7 @@ command_explain(const struct command *command)
 		printf("\nSee also: %s\n", names);
 }
 
-/* Number of words of argv that are this verb; 0 if it is another one. */
+/* Return how many words the command name `verb` has if argv begins with it, or else 0. */
 static int
 match_verb(const char *verb, int argc, char **argv)
 {

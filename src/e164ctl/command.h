@@ -1,6 +1,5 @@
 /*
- * The commands of e164ctl, as listed in commands.def: how to find one, and
- * help.
+ * Finds the commands of e164ctl, which commands.def lists, and prints their help.
  */
 #ifndef E164CTL_COMMAND_H
 #define E164CTL_COMMAND_H
@@ -20,15 +19,15 @@ enum command_group {
 	GROUP_REGISTRAR,
 };
 
-/* Where a command works. */
+/* How a command reaches the registrar. */
 enum command_way {
-	WAY_API,     /* by --config or by --server */
+	WAY_API,     /* locally (--config) or remotely (--server) */
 	WAY_CONFIG,  /* only on the registrar's machine */
-	WAY_NOTHING, /* anywhere, even with a broken configuration */
+	WAY_NOTHING, /* not at all; it works even with a broken configuration */
 };
 
 struct command {
-	const char *verb; /* "show", "key add" */
+	const char *verb; /* the command's name, such as "show" or "key add" */
 	int (*run)(const struct tool *tool);
 	enum command_group group;
 	enum command_way way;
@@ -38,13 +37,17 @@ struct command {
 	const char *examples;
 };
 
-/* Find the command that argv begins with. @param words out: how many arguments
- * its verb takes, 1 or 2. @return NULL if there is none. */
+/* Find the command that argv begins with.
+ * @param words out: how many words of argv the command's name has, 1 or 2.
+ * @return NULL if there is none. */
 const struct command *command_find(int argc, char **argv, int *words);
 
-/* Handle a word that is not a command. Print help if help is wanted and some commands begin with
- * the word. Otherwise print an error that suggests what was probably meant.
- * @return the exit code. */
+/*
+ * Handle a word that is not a command. If the user has asked for help, and the word begins some
+ * commands as "key" begins "key add", list those commands. Otherwise print an error that suggests
+ * what was probably meant.
+ * @return the exit code.
+ */
 int command_unknown(const char *word, bool wants_help);
 
 /* Print help for one command. */

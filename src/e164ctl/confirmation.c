@@ -68,7 +68,8 @@ confirmation_print_undo(const struct tool *tool, const char *action)
 	fprintf(stderr, " undo %s\n", action);
 }
 
-/* Print the options that all commands have, or else the command's own. */
+/* Print some of the options that the user gave: those that every command takes if are_common is
+ * true, and otherwise the rest. --dry-run and --confirm are always left out. */
 static void
 repeat_options(const struct tool *tool, bool are_common)
 {

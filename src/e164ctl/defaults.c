@@ -1,7 +1,6 @@
 /*
- * Defaults for --server and its companions, from the environment and from the
- * user's configuration file. `login` writes that file, `logout` removes it, and
- * `whoami` shows its effect.
+ * Defaults for --server, --key, --cacert and --pin-sha256, from the environment and from the user's
+ * configuration file. `login` writes that file, `logout` removes it, and `whoami` shows its effect.
  */
 #include "e164ctl/rest.h"
 
@@ -27,7 +26,7 @@ enum { NAMES = sizeof names / sizeof names[0], VALUE_MAX = 4096 };
 /* The values from the file, in the order of `names`. A missing value is "". */
 static char values[NAMES][VALUE_MAX];
 
-/* @return NULL if a node is no short scalar. */
+/* Return the text of a YAML node, or NULL if the node is not a scalar or is too long. */
 static const char *
 scalar_of(const yaml_node_t *node)
 {
@@ -36,7 +35,7 @@ scalar_of(const yaml_node_t *node)
 	return (const char *)node->data.scalar.value;
 }
 
-/* @return the line of the first error, or 0. */
+/* Copy the file's settings into `values`. @return the line of the first error, or 0. */
 static size_t
 read_document(yaml_document_t *document, const char *home)
 {
@@ -68,7 +67,7 @@ home_directory(void)
 	return getenv("HOME") != NULL ? getenv("HOME") : "";
 }
 
-/* A path in the user's directory for configurations. @return out. */
+/* Make a path below $XDG_CONFIG_HOME, or else below ~/.config. @return out. */
 static char *
 user_path(char out[PATH_MAX], const char *tail)
 {
@@ -90,7 +89,8 @@ read_file(void)
 	yaml_document_t document;
 
 	FILE *file = fopen(user_path(path, config_file), "re");
-	if (file == NULL) /* under sudo -u, HOME may be somebody else's */
+	/* Ignore any error, because under `sudo -u` HOME may be another user's directory. */
+	if (file == NULL)
 		return true;
 	(void)yaml_parser_initialize(&parser);
 	yaml_parser_set_input_file(&parser, file);

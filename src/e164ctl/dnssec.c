@@ -1,5 +1,6 @@
 /*
- * `dnssec`: signs the zone, changes its key, and says what happens next.
+ * The `dnssec` commands. They tell the registrar to sign the zone or to roll its key, and print
+ * what happens next.
  */
 #include "e164ctl/rest.h"
 

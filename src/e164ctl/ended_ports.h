@@ -1,4 +1,5 @@
-/* The report of the orders and port codes that `backup restore` or `recover` has ended. */
+/* `backup restore` and `recover` cancel all open port orders and void all port codes. This reports
+ * them to the operator. */
 #ifndef E164CTL_ENDED_PORTS_H
 #define E164CTL_ENDED_PORTS_H
 

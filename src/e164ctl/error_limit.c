@@ -1,5 +1,5 @@
 /*
- * Counts the errors of each group.
+ * Counts an import's errors by group. The errors of one group come from the same mistake.
  */
 #include "e164ctl/error_limit.h"
 

@@ -1,6 +1,7 @@
 /*
  * Limits the errors that an import prints to a few examples of each mistake, and summarizes the
- * rest. The registrar says which errors are the same mistake, by the member "group" of their lines.
+ * rest. The registrar gives errors that come from the same mistake the same number, in their JSON
+ * member "group".
  */
 #ifndef E164CTL_ERROR_LIMIT_H
 #define E164CTL_ERROR_LIMIT_H
@@ -13,25 +14,28 @@
 #include <stdint.h>
 
 enum {
-	ERROR_GROUPS_MAX = 64,  /* the errors of later groups are all printed */
-	ERROR_EXAMPLES_MAX = 3, /* errors of a group that are printed */
-	ERROR_LINES_MAX = 20,   /* line numbers in a summary */
+	/* Errors with a group number of this or more are all printed. */
+	ERROR_GROUPS_MAX = 64,
+	ERROR_EXAMPLES_MAX = 3, /* how many errors of each group are printed */
+	ERROR_LINES_MAX = 20,   /* how many line numbers a summary lists */
 };
 
 struct error_tally {
-	struct position first; /* of the first error */
+	struct position first; /* where the group's first error is in the file */
 	unsigned n_printed;
 	uint64_t n_hidden;
-	uint64_t lines[ERROR_LINES_MAX]; /* of the first hidden errors */
+	/* The line numbers of the first errors that were not printed. */
+	uint64_t lines[ERROR_LINES_MAX];
 	unsigned n_lines;
 };
 
-/* All zero at first. */
+/* Initialize this to all zeros. */
 struct error_limit {
 	struct error_tally tallies[ERROR_GROUPS_MAX];
 };
 
-/* Count an error, and decide whether to print it. @param error of the schema ProblemLine. */
+/* Count an error, and decide whether to print it.
+ * @param error a JSON object of the API's schema ProblemLine. */
 bool error_limit_allows(struct error_limit *limit, const json_t *error);
 
 /* Describe the errors of a group that were not printed. The caller prints the message at the

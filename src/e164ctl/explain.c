@@ -1,6 +1,6 @@
 /*
  * `explain`: what the ids in the log, in refusals, in warnings and in the output of `check` mean.
- * They come from the tables that `topics` includes; no registrar is asked.
+ * The explanations are compiled in from .def files (see `topics`), so no registrar is needed.
  */
 #include "e164ctl/terminal.h"
 #include "e164ctl/rest.h"
@@ -31,8 +31,8 @@ static const struct {
 struct topic {
 	const char *id;
 	enum topic_kind kind;
-	enum log_level level; /* of an event */
-	uint16_t rcode;       /* the answer that an error code leads to */
+	enum log_level level; /* only for a log event */
+	uint16_t rcode;       /* the DNS RCODE with which an error is answered */
 	const char *text;
 	const char *meaning;
 	const char *action;
@@ -146,7 +146,8 @@ fold(char c)
 }
 
 /* Find an id. Case is ignored, and '_' equals '-', as in NOT_AUTHORIZED.
- * @param after NULL, or an earlier result: a check may share its name with another topic. */
+ * @param after NULL to find the first match, or the previous result to find the next. There can be
+ * several, because a health check may have the same id as another topic. */
 static const struct topic *
 topic_find(const char *asked, const struct topic *after)
 {
@@ -161,7 +162,8 @@ topic_find(const char *asked, const struct topic *after)
 	return NULL;
 }
 
-/* Print all topics, or one. A check of the same name becomes its member "check". */
+/* Print a topic as JSON, or all topics if `topic` is NULL. If a health check has the same id as the
+ * single topic, it is included as the member "check". */
 static void
 print_json(const struct topic *topic)
 {
@@ -176,7 +178,7 @@ print_json(const struct topic *topic)
 	json_decref(out);
 }
 
-/* Print a topic, and the others of its name. */
+/* Print a topic, and any later topics with the same id. */
 static void
 print_topics(const struct topic *topic)
 {
@@ -187,7 +189,7 @@ print_topics(const struct topic *topic)
 	}
 }
 
-/* Whether a few letters differ, or one contains the other. */
+/* Whether two ids differ in only a few letters, or one contains the other. */
 static bool
 is_similar(const char *id, const char *asked)
 {

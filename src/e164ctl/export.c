@@ -1,10 +1,12 @@
 /*
- * `export`: writes numbers as CSV, which the registrar makes, or records as a
- * zone file. The registrar sends those in the generic form of RFC 3597, because
- * it does not link ldns. `ported` writes the list of ported numbers.
+ * The command `export` writes numbers as CSV, or records as a zone file. The command `ported`
+ * writes the list of ported numbers.
  *
- * A proxy can hide that a list was cut off, so only its end line counts as proof
- * that it is complete.
+ * The registrar produces the CSV itself. It sends records in the generic form of RFC 3597, because
+ * it does not link ldns, and they are converted here.
+ *
+ * A proxy can hide that a download was cut off. So we ask the registrar to append an end line
+ * ("#end ..." or ";end"), and only that line proves that a list is complete.
  */
 #include "e164ctl/export.h"
 
@@ -27,7 +29,7 @@ struct converter {
 };
 
 struct download {
-	struct converter *converter; /* NULL: CSV */
+	struct converter *converter; /* NULL if the download is CSV */
 	bool has_ended;              /* the last line so far is the end line */
 	uint64_t n_skipped;
 	uint64_t n_defaults;

@@ -1,22 +1,29 @@
 /*
- * Prints whole lists from the API, and raw records as a zone file.
+ * Downloads complete lists from the API, and prints them as CSV or as a zone file.
  */
 #ifndef E164CTL_EXPORT_H
 #define E164CTL_EXPORT_H
 
 #include "e164ctl/rest.h"
 
-/* Print the answer of /v1/records to standard output, with types and data in
- * their usual form. @param query consumed. @return the exit code. */
+/*
+ * Print the answer of /v1/records to standard output, as a zone file with type mnemonics and rdata
+ * in presentation format.
+ * @param query is consumed.
+ * @return the exit code.
+ */
 int export_records(const struct tool *tool, json_t *query, uint64_t *n_records);
 
-/* Make the query for [PREFIX], --ocn and --search.
+/* Build the query parameters of an API call from the command's PREFIX argument, --ocn and --search.
  * @return NULL after printing an error. */
 json_t *export_query(const struct tool *tool);
 
-/* Print a whole list as CSV to standard output. If it is cut off, a last line
- * makes the output invalid. @param call has a path, and may have a query.
- * @return the exit code. */
+/*
+ * Print a whole list as CSV to standard output. If the download is cut off, a malformed line is
+ * appended, so that nobody can import the partial list by mistake.
+ * @param call the caller sets its path, and may set its query.
+ * @return the exit code.
+ */
 int export_csv(const struct tool *tool, struct rest_call *call);
 
 #endif

@@ -1,6 +1,9 @@
 /*
- * `history` and `show --at`. Items are printed as their pages arrive,
- * because the list may be endless.
+ * The commands `history` and `show --at`. Events are printed as their pages arrive, because with
+ * --follow the list never ends.
+ *
+ * An event's id has the form SLOT-RANK, such as 812-1. The slot is a position in the cluster's log
+ * of changes, and the rank orders the events of one slot.
  */
 #include "e164ctl/history.h"
 
@@ -19,7 +22,8 @@
 
 enum {
 	PAGE = 1000,
-	TABLE_LIMIT = 50, /* events, without --limit or --since */
+	/* How many events the table shows if neither --limit nor --since is given. */
+	TABLE_LIMIT = 50,
 	LIMIT_MAX = 100000,
 	WAIT_S = 30,
 	REFUSALS_MAX = 30, /* consecutive 503 answers that --follow tolerates */
@@ -81,7 +85,8 @@ print_request(json_t *request)
 
 /* --- the command */
 
-/* --since takes a time, or the slot or id after which to begin. */
+/* Add --since to the query. Its value is a time, or else a slot or an event id after which the list
+ * begins. */
 static bool
 read_since(const struct tool *tool, json_t *query)
 {
@@ -175,7 +180,7 @@ print_page(struct history_table *table, const json_t *items)
 	}
 }
 
-/* Compare two ids of the form SLOT-RANK. */
+/* Whether the event id `id` is later than `other`. Both have the form SLOT-RANK. */
 static bool
 is_after(const char *id, const char *other)
 {
@@ -190,8 +195,9 @@ is_after(const char *id, const char *other)
 }
 
 /*
- * Narrow a query to the newest events: read backward to the first event beyond the limit, and begin
- * after that event. The caller then reads forward, in any format.
+ * Narrow a query to its newest `limit` events. To do so, read the history backward until one event
+ * too many is found, and set the query's cursor to that event. The caller then reads forward from
+ * there, in any format.
  */
 static int
 keep_newest(const struct tool *tool, json_t *query, size_t limit)
@@ -221,7 +227,8 @@ keep_newest(const struct tool *tool, json_t *query, size_t limit)
 	return code;
 }
 
-/* Only the table of events is short by default: a script expects all of JSON or CSV. */
+/* Whether to show only the newest TABLE_LIMIT events. This applies only to the table, because a
+ * script that asks for JSON or CSV expects everything. */
 static bool
 has_default_limit(const struct tool *tool)
 {

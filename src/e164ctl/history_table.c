@@ -1,6 +1,6 @@
 /*
- * The details of an event are a summary, a line for each changed value, and the
- * action id that `undo` takes.
+ * Prints events in four columns: time, type, actor and details. The details consist of a summary, a
+ * line for each changed value, and the action id that `undo` takes.
  */
 #include "e164ctl/history_table.h"
 
@@ -11,8 +11,8 @@
 
 enum { TIME_WIDTH = 16, CELL_WIDTH_MAX = 22 }; /* columns */
 
-/* The members of the summary, each with the words before it. A label, which ends in a colon,
- * begins a line. */
+/* The JSON members of an event that its summary shows, each with the words that are printed before
+ * its value. If the words end in a colon, they begin a new line. */
 static const struct {
 	const char *member;
 	const char *words;
@@ -26,7 +26,7 @@ static const struct {
 	{ "lock", "lock:" },
 	{ "attempts", "attempts:" },
 	{ "available", "available:" },
-	/* in the steps of a port order */
+	/* The remaining members occur in the steps of a port order. */
 	{ "removed", "only for" },
 	{ "note", "note:" },
 };
@@ -66,7 +66,7 @@ put_value(struct layout *line, const json_t *value, const char *suffix)
 		put_value(line, json_array_get(value, i), i + 1 < n ? "," : suffix);
 }
 
-/* @param value NULL prints nothing. */
+/* Print `words` and a value. If the value is NULL, print nothing. */
 static void
 put_member(struct layout *line, const char *words, const json_t *value)
 {
@@ -103,7 +103,8 @@ put_summary(const struct history_table *table, struct layout *line, const json_t
 		layout_put(line, STYLE_VALUE, "%s", carrier);
 	else if (strcmp(number + 1, asked + (asked[0] == '+')) != 0)
 		layout_put(line, STYLE_VALUE, "%s", number);
-	/* Name the carrier, because several carriers can have an entry at the same prefix. */
+	/* Name the carrier, because several carriers can have a routing table entry for the same
+	 * prefix. */
 	if (strchr(number, '*') != NULL && carrier[0] != '\0' &&
 	    strcmp(rest_text(event, "type"), "changed") == 0)
 		layout_put(line, STYLE_PLAIN, "of %s", carrier);
@@ -124,7 +125,8 @@ put_summary(const struct history_table *table, struct layout *line, const json_t
 		put_member(line, "", json_object_get(event, "what"));
 }
 
-/* Print all but the details. @return the line, in their cell. */
+/* Print the first three columns of a row.
+ * @return the line, positioned at the column for the details. */
 static struct layout
 begin_row(const struct history_table *table, enum terminal_style style, const char *time,
     const char *type, const char *actor)

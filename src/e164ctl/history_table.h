@@ -1,6 +1,6 @@
 /*
- * Prints events as a table. Unlike table.h, it takes its rows page by page,
- * because the list may be endless.
+ * Prints the events of the registry's history as a table. Unlike table.h, this takes its rows page
+ * by page, because with `history --follow` the list never ends.
  */
 #ifndef E164CTL_HISTORY_TABLE_H
 #define E164CTL_HISTORY_TABLE_H
@@ -10,13 +10,13 @@
 /* The caller sets the first two fields, and zeroes the others. */
 struct history_table {
 	const struct tool *tool;
-	json_t *carriers; /* the cache of wording_ocn */
+	json_t *carriers; /* a JSON object in which wording_ocn caches names */
 	int type_width;
 	int actor_width;
 };
 
-/* Print an array of events. The heads come before the first event, and again
- * when a column has to grow. */
+/* Print an array of events. The column headings are printed before the first event, and again
+ * whenever a column has to be widened. */
 void history_table_print(struct history_table *table, const json_t *events);
 
 #endif

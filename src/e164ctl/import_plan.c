@@ -1,5 +1,7 @@
 /*
- * Lays out the plan of a sheet or restore in the manner of Terraform:
+ * Lays out a plan, which lists the changes that `import --sheet` or the undo of a stolen key's
+ * changes would make. The registrar sends one JSON object, called a line, for each change. The
+ * layout follows Terraform:
  *
  *	  - +12015550102  release: it gets no more calls
  *	      loses: PIN
@@ -29,8 +31,9 @@
 #define INDENT "      " /* of the lines below a name */
 
 enum {
-	GROUPED_MAX = 10000, /* lines of a section; further lines are printed ungrouped */
-	NAMES_PER_ROW = 4,   /* after "the same for:" */
+	/* Only this many lines of a section are grouped. Further lines are printed one by one. */
+	GROUPED_MAX = 10000,
+	NAMES_PER_ROW = 4, /* numbers in each row of "the same for:" */
 };
 
 static const struct line_kind {
@@ -48,7 +51,8 @@ static const struct line_kind {
 struct group {
 	const json_t *lines;
 	uint64_t n_names;
-	size_t position; /* in the registrar's order */
+	/* The group's place in the order in which the lines arrived. It breaks ties in sorting. */
+	size_t position;
 };
 
 static bool
@@ -94,7 +98,7 @@ kind_of(const json_t *line)
 		if (strcmp(rest_text(line, "code"), kinds[i].code) == 0)
 			return (enum plan_section_id)i;
 	}
-	return PLAN_CHANGED; /* a code of a newer registrar */
+	return PLAN_CHANGED; /* for an unknown code from a newer registrar */
 }
 
 static uint64_t
@@ -130,7 +134,8 @@ put_change(const struct terminal *to, const char *name, const json_t *pair, bool
 	put_value(to, json_array_get(pair, 1));
 }
 
-/* Write the sign, the name, where it comes from, and what happens to it. */
+/* Write the heading of a change: its sign (such as + or -), the number or block, its line in the
+ * file, and what happens to it. */
 static void
 put_heading(const struct terminal *to, const json_t *line)
 {
@@ -229,7 +234,7 @@ compare_groups(const void *left, const void *right)
 	return (a->position > b->position) - (a->position < b->position);
 }
 
-/* Write the first line in full, and the names of the others. */
+/* Write a group of equal changes: the first in full, and only the numbers of the others. */
 static void
 put_group(const struct terminal *to, const json_t *lines)
 {
@@ -321,7 +326,8 @@ import_plan_print(struct import_plan *plan, const json_t *result)
 	    rest_number(planned, "removed"));
 	if (plan->n_kept > 0)
 		printf(", %" PRIu64 " kept", plan->n_kept);
-	/* A restore counts names, not numbers. */
+	/* In an undo by key, which the API calls "restore", `affected` counts names and not
+	 * telephone numbers, so leave this sentence out. */
 	if (n_affected > 0 && json_object_get(result, "restore") == NULL)
 		printf(". It affects %" PRIu64 " number%s", n_affected, n_affected == 1 ? "" : "s");
 	puts(".");

@@ -1,5 +1,5 @@
 /*
- * `init`: begins a registry. Runs while e164d does not.
+ * The command `init` creates a new registry. It runs before e164d is first started.
  */
 #include "e164ctl/tool.h"
 

@@ -1,7 +1,7 @@
 /*
- * `key add`, `key rotate`, `key list`, `key revoke`, and what else follows a
- * theft: `secrets renew` and `pins void`. A secret is printed once, as a key
- * file; the registry never shows it again.
+ * The commands `key add`, `key rotate`, `key list` and `key revoke`, and two commands for use after
+ * a theft: `secrets renew` and `pins void`. A key's secret is printed once, as a key file. The
+ * registry never shows it again.
  */
 #include "e164ctl/answer.h"
 #include "e164ctl/answer.h"
@@ -20,7 +20,8 @@
 
 enum { ROTATE_PASSES_MAX = 10 };
 
-/* Print a key of an answer as a key file. @return the exit code. */
+/* Print a key that the registrar has returned, in the format of a key file.
+ * @return the exit code. */
 static int
 print_key(const struct tool *tool, const json_t *key)
 {
@@ -127,9 +128,12 @@ run_key_revoke(const struct tool *tool)
 	return code;
 }
 
-/* Rotate keys and print them. @param names is consumed.
- * @param expires NULL: each keeps its expiry.
- * @param done if not NULL, gets each name with its new version. */
+/*
+ * Rotate keys and print them.
+ * @param names is consumed.
+ * @param expires the new expiry time, or NULL to leave it unchanged.
+ * @param done NULL, or a JSON object in which each key's name is mapped to its new version.
+ */
 static int
 rotate(const struct tool *tool, json_t *names, const char *expires, json_t *done)
 {
@@ -244,7 +248,8 @@ run_secrets_renew(const struct tool *tool)
 	return EXIT_DONE;
 }
 
-/* @param arg whether the header has been printed. */
+/* Print a voided PIN or port code as a row of CSV, or print an error.
+ * @param arg points to a bool that says whether the CSV header has been printed. */
 static bool
 print_voided(void *arg, json_t *line)
 {

@@ -11,7 +11,7 @@
 
 enum {
 	VALUE_COLUMN = 19,      /* leaves room for the labels of attribute.def */
-	LONG_TITLE_COLUMN = 24, /* leaves room for 15 digits in groups */
+	LONG_TITLE_COLUMN = 24, /* fits a number of 15 digits, with spaces */
 };
 
 void
@@ -42,7 +42,8 @@ put_part(struct layout *line, enum terminal_style style, char *text)
 
 	(void)terminal_width_within(text, LAYOUT_WIDTH - start, &len);
 	if (text[len] != '\0' && !is_first)
-		return text; /* it may fit the next line as a whole */
+		/* Print nothing here, because the whole text may fit on the next line. */
+		return text;
 	size_t end = len;
 	while (end > 0 && text[end] != ' ' && text[end] != '\0')
 		end--;
@@ -57,8 +58,8 @@ put_part(struct layout *line, enum terminal_style style, char *text)
 	return rest + (saved == ' ');
 }
 
-/* Mark the next line as a continuation, in the gap before the cell. Otherwise the end of a value
- * could pass for a line of ours, such as a command or an action id. */
+/* Begin a continuation line, with a "|" in front of the cell. Without that mark, the wrapped end of
+ * an untrusted value could pass for e164ctl's own output, such as a command or an action id. */
 static void
 continue_below(struct layout *line)
 {

@@ -1,6 +1,7 @@
 /*
- * Prints text for people to standard output, within 100 columns. Text that is
- * too long continues below the start of its cell, after a "|", so nothing is lost.
+ * Prints text for people to standard output, within 100 columns. A line consists of cells, each of
+ * which begins at a given column. Text that is too long is never cut. It continues in the same cell
+ * on the next line, marked with a "|".
  */
 #ifndef E164CTL_LAYOUT_H
 #define E164CTL_LAYOUT_H
@@ -15,11 +16,12 @@ struct layout {
 	int indent; /* where the current cell begins */
 };
 
-/* Begin a cell at a column; on the next line if the cursor is too far right. */
+/* Begin a cell at a column. If the cursor is already too far right, the cell begins on the next
+ * line. */
 void layout_cell(struct layout *line, int column);
 
-/* Add text to the cell, after a space unless it is the first. The arguments are
- * printf's, and may come from outside (terminal_put). */
+/* Add formatted text to the current cell, after a space if the cell already has text. The text may
+ * be untrusted, because terminal_put makes it safe. */
 void layout_put(struct layout *line, enum terminal_style style, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

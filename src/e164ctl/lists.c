@@ -12,14 +12,16 @@
 
 enum {
 	PAGE_MAX = 1000,
-	AVAILABLE_COUNT = 10, /* without --count */
+	AVAILABLE_COUNT = 10, /* the default of --count */
 	LIMIT_MAX = 100000,
 };
 
 /*
  * Fetch pages until `limit` items have arrived or the list ends.
- * @param out for json_decref: the last page, with the items of all pages.
- * @param query consumed. @return the exit code.
+ * @param out gets the last page, with the items of all pages in it. The caller frees it with
+ * json_decref.
+ * @param query consumed.
+ * @return the exit code.
  */
 static int
 fetch(const struct tool *tool, json_t **out, const char *path, json_t *query, size_t limit)
@@ -61,8 +63,8 @@ columns_of(const char *status, bool is_csv)
 		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,AGING UNTIL=aging_until";
 	if (status != NULL && strcmp(status, "reserved") == 0)
 		return "NUMBER=number,REASON=reserved";
-	/* CSV output may be imported again, so it does not fall back to the published values as
-	 * the table does. */
+	/* For a number without a holder, the table falls back to the values that DNS publishes for
+	 * it. CSV does not, because its output may be imported again. */
 	if (is_csv)
 		return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam,ROUTE=route,LRN=lrn,ASSIGNEE="
 		       "assignee";

@@ -17,8 +17,8 @@
 
 #define CONF_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the systemd units */
 
-/* @return the command's exit code; EXIT_REFUSED if its output could not be
- * written. */
+/* Run a command.
+ * @return its exit code, or EXIT_REFUSED if its output could not be written. */
 static int
 run(struct tool *tool, const struct command *command)
 {
@@ -36,8 +36,9 @@ run(struct tool *tool, const struct command *command)
 	return EXIT_REFUSED;
 }
 
-/* Whether a command would treat a secondary's state as a registrar's. Commands that use the API
- * need no such check, because the server refuses them. */
+/* Whether to refuse a command because the configuration is that of a secondary, whose state the
+ * command would mistake for a registrar's. Commands that use the API need no such check, because
+ * the secondary refuses them itself. */
 static bool
 needs_registrar(const struct conf *conf, const struct command *command)
 {
@@ -52,9 +53,10 @@ names_local_registrar(const struct tool *tool)
 }
 
 /*
- * Whether a command can go on although the file has errors. The registrar must hear of a failed
- * reload in order to warn of it, and monitoring must still reach it afterwards.
- * @param conf out: only its control socket is of use.
+ * Whether a command can still run although the configuration file has errors. `reload` must reach
+ * the registrar, so that the registrar learns of the failed reload and warns of it. The monitoring
+ * commands must keep working afterwards.
+ * @param conf out: only conf->control, the path of the control socket, is usable.
  */
 static bool
 reaches_despite_errors(
@@ -66,7 +68,8 @@ reaches_despite_errors(
 	if (!needs_only_socket || source->path == NULL || source->state != NULL ||
 	    source->n_settings > 0)
 		return false;
-	/* With another file, the default socket could be another registrar's. */
+	/* If the file does not reveal the socket, use the default socket only with the default
+	 * file. With any other file, that socket could be another registrar's. */
 	return (conf_find_socket(conf, source->path) ||
 		   strcmp(source->path, CONF_DEFAULT_PATH) == 0) &&
 	    access(conf->control, W_OK) == 0;
@@ -86,8 +89,8 @@ run_here(struct tool *tool, const struct command *command)
 		if (source.n_settings == CONF_SETTINGS_MAX)
 			return tool_usage(tool, "--set: at most %d settings", CONF_SETTINGS_MAX);
 		source.settings[source.n_settings++] = setting;
-		/* Treat this like --state, and do not read the default file, which could lead to
-		 * another registrar's socket. */
+		/* Treat "--set state=DIR" like --state, and do not read the default file, which
+		 * could lead to another registrar's socket. */
 		if (text_begins_with(setting, "state="))
 			is_default = false;
 		if (text_begins_with(setting, "listen.http="))
@@ -143,7 +146,9 @@ dispatch(struct tool *tool, const struct command *command)
 	return run(tool, command);
 }
 
-/* Find the first word that is no option, nor the value of a common one. */
+/* Find the command's name: the first word that is neither an option nor the value of a common
+ * option such as --config.
+ * @return its index, or argc if there is none. */
 static int
 find_verb(int argc, char **argv)
 {
@@ -214,8 +219,8 @@ main(int argc, char **argv)
 
 	if (!file_open_standard())
 		return EXIT_REFUSED;
-	/* Find out whether the command is `check`, even if the value of an unknown option hides
-	 * the verb. Otherwise monitoring would take EXIT_USAGE, which is 2, for a critical
+	/* Find out whether the command is `check`, even if the value of an unknown option hides the
+	 * command's name. Otherwise monitoring would take EXIT_USAGE, which is 2, for a critical
 	 * state. */
 	const int at = 1 + find_verb(argc - 1, argv + 1);
 	int words = 0;

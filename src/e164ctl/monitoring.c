@@ -1,8 +1,8 @@
 /*
- * `check` and `metrics`, for monitoring systems. `check` follows the rules for
- * plugins of Nagios and Icinga: one line on standard output, and the result in
- * the exit code. The registrar runs the checks (api/operations/checks.def). The
- * command adds one check that the registrar cannot make: it sends queries.
+ * `check` and `metrics`, for monitoring systems. `check` follows the rules for plugins of Nagios
+ * and Icinga: one line on standard output, and the result in the exit code. The registrar runs the
+ * checks (api/operations/checks.def). The command adds one check that the registrar cannot make: it
+ * sends DNS queries to the registrar.
  */
 #include "e164ctl/rest.h"
 
@@ -40,8 +40,8 @@ print_text(const char *text)
 		putchar(*text == '|' ? '/' : *text);
 }
 
-/* Print what is wrong, the worst first. If nothing is, print the summary and
- * the remarks. */
+/* Print what is wrong, the worst first. If nothing is, print the registrar's summary, and any
+ * remarks of the checks that have passed. */
 static void
 print_line(const json_t *reply)
 {
@@ -71,7 +71,8 @@ print_line(const json_t *reply)
 	putchar('\n');
 }
 
-/* Add a check of our own. @param problem NULL if it has passed; consumed. */
+/* Add a check of our own.
+ * @param problem a JSON string, which is consumed; or NULL if the check has passed. */
 static void
 add_check(json_t *reply, const char *name, json_t *problem)
 {
@@ -149,7 +150,8 @@ run_check(const struct tool *tool)
 	} else if (tool->conf != NULL) {
 		check_queries(reply, end_ms);
 	}
-	/* The file has errors, but the registrar reports none because no reload was tried. */
+	/* The configuration file has errors, which the registrar does not know of because no reload
+	 * was tried. Do not report that all is well. */
 	if (tool->has_conf_errors && level_of(reply) == HEALTH_OK) {
 		json_decref(reply);
 		return EXIT_REFUSED;

@@ -8,10 +8,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* What one command line, or one line of a list, is divided into. */
+/* The API calls into which the numbers of a command line, or of one line of --list, are divided.
+ * Each call is a "part". */
 struct parts {
-	json_t *calls; /* for each, the array of its numbers */
-	uint64_t room; /* numbers that still fit into the last one */
+	json_t *calls; /* an array that has an array of numbers for each call */
+	uint64_t room; /* how many more numbers fit into the last call */
 	uint64_t n_numbers;
 };
 
@@ -48,7 +49,7 @@ job_print_numbers(const struct job *job, const json_t *answer)
 }
 
 /* Send DELETE for a number or range.
- * @return the exit code, like all functions below. */
+ * @return the exit code, as do all functions below that return an int. */
 static int
 delete_at(struct job *job, const char *text)
 {
@@ -63,7 +64,8 @@ delete_at(struct job *job, const char *text)
 	return code;
 }
 
-/* @param port_code from a line of a list, or "". */
+/* Make one call for some numbers, and print its answer.
+ * @param port_code the port code on the numbers' line in the file of --list, or "". */
 static int
 call_for(struct job *job, json_t *numbers, const char *port_code)
 {
@@ -127,7 +129,8 @@ add_item(struct parts *parts, const struct job *job, const json_t *item)
 		    (uint64_t)json_integer_value(json_array_get(sizes, i)));
 }
 
-/* List the numbers of some parts, as arguments for another command. */
+/* Print the numbers of calls[from] to calls[to - 1], so that they can be pasted into another
+ * command. */
 static void
 print_parts(const char *label, const json_t *calls, size_t from, size_t to)
 {
@@ -143,9 +146,12 @@ print_parts(const char *label, const json_t *calls, size_t from, size_t to)
 	putc('\n', stderr);
 }
 
-/* Check that a claimant for several orders comes with --from. The orders could otherwise go to
- * several carriers, which would all see the customer's account at one of them.
- * @return false after printing an error. */
+/*
+ * Call this if the command makes several port orders. If it names a claimant (the customer who asks
+ * for the port), it must also name the losing carrier with --from. The orders could otherwise go to
+ * different carriers, and all of those would see the customer's account details.
+ * @return false after printing an error.
+ */
 static bool
 check_claimant(const struct job *job)
 {
@@ -190,7 +196,7 @@ call_parts(struct job *job, const struct parts *parts, const char *port_code)
 
 /* --- the job */
 
-/* Make the calls for n items of the list. */
+/* Make the calls for n items of job->numbers, starting at the index `first`. */
 static int
 call_together(struct job *job, size_t first, size_t n)
 {

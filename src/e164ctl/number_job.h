@@ -1,8 +1,9 @@
 /*
- * Makes the calls of a command that changes numbers. The numbers on the command
- * line make one call, so all change or none. If there are more than a call
- * takes, they are sent in parts, up to the first that fails. With --list each
- * line is treated in that way, and a refusal does not stop the other lines.
+ * Makes the API calls of a command that changes telephone numbers. All numbers on the command line
+ * go into one call, so either all of them change or none does. If there are too many for one call,
+ * they are sent in several parts, and the first part that fails ends the command. With --list FILE,
+ * each line of the file is treated like a command line of its own, and a refused line does not stop
+ * the others.
  */
 #ifndef E164CTL_NUMBER_JOB_H
 #define E164CTL_NUMBER_JOB_H
@@ -13,26 +14,32 @@
 /* One run of a command. */
 struct job {
 	const struct tool *tool;
-	const char *method; /* DELETE has its numbers in the path */
+	/* With "DELETE", the numbers go into the path, and otherwise into the body. */
+	const char *method;
 	const char *path;
 	const char *done;       /* the word that reports success, such as "assigned" */
-	const char *block_done; /* the same for a block, if it differs */
-	/* Prints an answer. NULL: job_print_numbers. */
+	const char *block_done; /* the word for a block, or NULL to use `done` */
+	/* The function that prints a successful answer, or NULL to use job_print_numbers. */
 	void (*print)(const struct job *job, const json_t *answer);
-	json_t *numbers; /* The items of number_list.h. job_finish fills this in. */
-	char **words;    /* the arguments behind the numbers */
+	/* The parsed numbers, blocks and ranges (number_list.h). job_finish fills this in. */
+	json_t *numbers;
+	char **words; /* the arguments after the numbers, such as NAME=VALUE */
 	json_t *query;
-	json_t *body; /* without the numbers */
+	/* The body of the request. Each call adds its numbers to a copy of it. */
+	json_t *body;
 	/* The command is `port` or `port-code`. PREFIX* then stands for the numbers with that
 	 * prefix, and not for one block. */
 	bool is_port;
 	bool is_dry_run;
-	bool is_split;    /* the call is one of several parts */
-	bool is_hopeless; /* further calls would fail as the last one did */
+	bool is_split; /* the call is one of several parts */
+	/* The last call failed for a reason that has nothing to do with its numbers, such as a bad
+	 * key or a server that is down. Further calls would fail too. */
+	bool is_hopeless;
 };
 
-/* Print a line for each run of consecutive numbers, with `done` or their
- * PIN. */
+/* Print a line for each run of consecutive numbers in an answer, such as
+ * "+12015550130..+12015550139 are assigned". If the answer has PINs, print the PIN in place of the
+ * word job->done. */
 void job_print_numbers(const struct job *job, const json_t *answer);
 
 /* Make the calls unless `code` says that the command has failed, and free the

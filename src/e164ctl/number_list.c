@@ -1,4 +1,5 @@
-/* Sends the text of a list to the registrar, in pieces that fit a call. */
+/* Sends the numbers from a command line or file to the registrar for parsing, in pieces that fit
+ * into one API call. */
 #include "e164ctl/number_list.h"
 
 #include "e164ctl/answer.h"
@@ -15,13 +16,14 @@ enum {
 
 struct piece {
 	const struct tool *tool;
-	const char *path; /* NULL: the command line */
-	size_t n_lines;   /* of the earlier pieces */
+	const char *path; /* the file, or NULL for the command line */
+	size_t n_lines;   /* how many lines the earlier pieces had */
 	size_t len;
 	char text[PIECE_LEN + LINE_LEN_MAX];
 };
 
-/* Whether a column is neither words nor a mistyped number or range. */
+/* Whether the text after a number could be a port code. Short texts, texts with spaces, and
+ * anything that looks like a mistyped number or range cannot. */
 static bool
 looks_like_code(const char *cell)
 {
@@ -29,7 +31,7 @@ looks_like_code(const char *cell)
 	    strstr(cell, "..") == NULL && cell[strspn(cell, "0123456789+-./()*")] != '\0';
 }
 
-/* @return false after printing its error. */
+/* Check one parsed number, block or range. @return false after printing an error. */
 static bool
 check_item(const struct piece *piece, const json_t *item)
 {

@@ -1,7 +1,7 @@
 /*
- * Reads a command line by the synopsis of its command. Options may stand
- * anywhere, as --name VALUE or --name=VALUE, and are never abbreviated. In
- * their names, _ is the same as -.
+ * Reads a command line according to the command's synopsis in commands.def. Options may appear
+ * anywhere, as --name VALUE or --name=VALUE, and are never abbreviated. In their names, _ is the
+ * same as -.
  */
 #include "e164ctl/tool.h"
 
@@ -18,7 +18,7 @@
 
 #define SYNOPSIS "\nusage: e164ctl %s %s" /* takes the verb and the arguments */
 
-/* What every command takes. */
+/* The synopsis of the options that every command takes. */
 static const char common[] = "[--config FILE] [--state DIR] [--set NAME=VALUE ...] "
 			     "[--server URL] [--key FILE] [--cacert FILE] [--pin-sha256 HASH]";
 
@@ -43,7 +43,8 @@ option_named(const char *name, size_t len)
 	return option;
 }
 
-/* In a synopsis, "--name X" has a value, and "--name X ..." can repeat. */
+/* Look an option up in a synopsis. There, "--name" is a flag, "--name X" takes a value, and "--name
+ * X ..." may be repeated. */
 static enum option_kind
 kind_in(const char *synopsis, const char *name, size_t len)
 {
@@ -190,8 +191,9 @@ read_option(struct tool *tool, int argc, char **argv)
 	return 0;
 }
 
-/* Whether an argument is UTF-8, or a path. jansson would silently leave any other text out of a
- * call. A path may have any bytes, because it is never sent. */
+/* Whether an argument is acceptable. It must be UTF-8, because jansson would silently leave any
+ * other text out of an API call. A path that begins with / or ./ may have any bytes, because it is
+ * never sent. */
 static bool
 is_sendable(const char *word)
 {
@@ -323,13 +325,13 @@ duration_ms(const char *text)
 	return strtoull(text, NULL, 10) * unit_s[unit - units] * 1000;
 }
 
-/* Find when a day begins in the local time zone. This avoids mktime, which has to guess if
- * daylight saving time skips or repeats midnight.
- * @param day_ms when it begins in UTC. */
+/* Find when a day begins in the local time zone. This avoids mktime, which has to guess if daylight
+ * saving time skips or repeats midnight.
+ * @param day_ms the time at which the same date begins in UTC. */
 static uint64_t
 local_day_ms(uint64_t day_ms)
 {
-	enum { DAY_S = 86400, STEP_S = 900 }; /* zones differ by quarter hours */
+	enum { DAY_S = 86400, STEP_S = 900 }; /* time zones differ by quarter hours */
 	const time_t day_s = (time_t)(day_ms / 1000);
 	time_t at_s = day_s < DAY_S ? 0 : day_s - DAY_S;
 	struct tm local;

@@ -12,7 +12,7 @@ read_unseen(char out[PIN_TEXT], FILE *in)
 {
 	struct termios before;
 
-	if (tcgetattr(fileno(in), &before) != 0) /* no terminal */
+	if (tcgetattr(fileno(in), &before) != 0) /* not a terminal */
 		return fgets(out, PIN_TEXT, in) != NULL;
 	struct termios quiet = before;
 	quiet.c_lflag = (quiet.c_lflag & ~(tcflag_t)ECHO) | ECHONL;

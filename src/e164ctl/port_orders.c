@@ -1,6 +1,7 @@
 /*
- * `port list`, `port show`, and the steps of an order. `port` itself is in
- * numbers.c. An order is named by its id, or by one of its numbers.
+ * The commands for existing port orders: `port list`, `port show`, and those that advance an order,
+ * such as `port approve` and `port cancel`. The latter are called steps. The user names an order by
+ * its id, or by one of its numbers. `port`, which creates an order, is in numbers.c.
  */
 #include "e164ctl/port_orders.h"
 
@@ -136,7 +137,7 @@ list_orders(const struct tool *tool, const char *state, json_t **out)
 	return rest_list(tool, "/v1/ports", query, out);
 }
 
-/* Whether an item of a number list, which is a number, range or prefix, covers a number. */
+/* Whether a parsed number, range or prefix (number_list.h) covers a number. */
 static bool
 item_covers(const json_t *item, const char *number)
 {
@@ -149,8 +150,12 @@ item_covers(const json_t *item, const char *number)
 	    strcmp(number, rest_text(item, "last")) <= 0;
 }
 
-/* The gaining carrier can replace an order while the losing one checks it. So an approval
- * without an id must name all of the order's numbers. @return the exit code. */
+/*
+ * Check that an approval without an order's id names all of the order's numbers. The gaining
+ * carrier can replace an order while the losing one is reviewing it, so the losing carrier could
+ * otherwise approve numbers that it has never seen.
+ * @return the exit code.
+ */
 static int
 check_approval(const struct tool *tool, const json_t *order)
 {
@@ -173,10 +178,10 @@ check_approval(const struct tool *tool, const json_t *order)
 }
 
 /*
- * Find the order that the argument names, by its id or by a number. A number or range selects
- * its open order, and a single number that has none selects its newest order. For a step, only a
- * closed order can be that fallback, so that the step never reaches an order that continues
- * without the number.
+ * Find the order that the argument names, by its id or by a number. A number or range selects its
+ * open order, and a single number that has none selects its newest order. If is_step is true, that
+ * newest order is chosen only among the closed ones. Otherwise a step could hit an order that once
+ * had the number, and is still open for other numbers.
  * @return the exit code.
  */
 static int
@@ -308,7 +313,8 @@ run_port_show(const struct tool *tool)
 static const char list_columns[] = "ID=id,STATE=state,FROM=from.ocn,TO=to.ocn,?DUE=due,?CONSENT="
 				   "consent_at,NUMBERS=numbers,?REFERENCE=reference";
 
-/* Keep only the first number of each order, so that it fits a line. */
+/* Print orders as a table. Only the first number of each is shown, so that an order fits on one
+ * line. */
 static void
 print_list(json_t *orders)
 {

@@ -1,5 +1,5 @@
 /*
- * Progress bar and lines.
+ * Shows progress on stderr: as a bar on a terminal, and otherwise as occasional lines.
  */
 #include "e164ctl/progress.h"
 
@@ -12,9 +12,9 @@
 
 enum {
 	BAR_WIDTH = 24,      /* characters */
-	BAR_MS = 200,        /* between two bars */
-	LINE_MS = 5000,      /* between two lines */
-	FIRST_RATE_MS = 500, /* before this a rate means nothing */
+	BAR_MS = 200,        /* how often the bar is redrawn */
+	LINE_MS = 5000,      /* how often a line is printed, without a terminal */
+	FIRST_RATE_MS = 500, /* no rate is shown until this much time has passed */
 };
 
 void
@@ -38,7 +38,7 @@ progress_skip(struct progress *progress, uint64_t n, uint64_t count, uint64_t pa
 	progress->base_part = part;
 }
 
-/* Print the rate since the base and the time that the rest will take. */
+/* Print the rate since progress->base_ms, and an estimate of the remaining time. */
 static void
 print_rate(
     const struct progress *progress, uint64_t now_ms, uint64_t count, uint64_t part, uint64_t whole)

@@ -30,23 +30,31 @@ enum {
 	CONNECT_MS = 5000,
 	PROBE_MS = 3000, /* timeout of a probe in probe_servers */
 	SILENCE_S = 90,  /* default timeout of a call over TCP that is not streamed */
-	ROUNDS = 3,      /* passes through all URLs, while they answer 502 to 504 */
+	/* How many times all URLs are tried, as long as the answers are HTTP 502 to 504. */
+	ROUNDS = 3,
 	ROUND_PAUSE_MS = 500,
-	PROXY_PAUSE_MS = 1500, /* a proxy needs a probe to fail over */
-	BUSY_TRIES = 5,        /* while the caller's own account is at its limit */
+	/* The pause between rounds if only a proxy has answered. It is longer, because the proxy
+	 * needs time to probe its servers and fail over. */
+	PROXY_PAUSE_MS = 1500,
+	/* How many times a call is tried while the registrar refuses it because this client has too
+	 * much work in progress. */
+	BUSY_TRIES = 5,
 	BUSY_PAUSE_MS = 1000,
 };
 
 struct rest {
 	CURL *curl;
 	char urls[SERVERS_MAX][URL_MAX];
-	bool is_direct[SERVERS_MAX]; /* no proxy may see its calls */
+	/* For each URL, whether it is local, so that calls must bypass any configured proxy. */
+	bool is_direct[SERVERS_MAX];
 	size_t n_urls;
 	size_t current; /* the URL that answered last */
 	bool has_probed;
-	bool has_token;     /* of a subscriber, which replaces any key */
-	const char *socket; /* NULL: TCP */
-	uint64_t slot;      /* the highest E164-Slot so far */
+	bool has_token;     /* a subscriber's token is sent in place of any key */
+	const char *socket; /* the control socket's path, or NULL for TCP */
+	/* The highest value of the header field E164-Slot so far. It is a position in the cluster's
+	 * log of changes, and is sent back as E164-Min-Slot. */
+	uint64_t slot;
 	char curl_error[CURL_ERROR_SIZE];
 };
 
@@ -56,8 +64,8 @@ struct transfer {
 	CURL *curl;
 	char *text; /* the answer, or the incomplete last line */
 	size_t len;
-	bool is_delivered; /* the caller has got a part of the answer */
-	bool is_stopped;   /* by the caller */
+	bool is_delivered; /* a part of the answer has been passed to the caller */
+	bool is_stopped;   /* the caller's callback, or a write to call->out, has failed */
 };
 
 #define SET(rest, option, value) (void)curl_easy_setopt((rest)->curl, CURLOPT_##option, value)
@@ -73,8 +81,9 @@ is_loopback(const char *host)
 	    (inet_pton(AF_INET, host, &address) == 1 && ntohl(address.s_addr) >> 24 == 127);
 }
 
-/* Add a URL. Without a scheme it is https, except on loopback.
- * @return NULL, or what is wrong with it. */
+/* Add a URL to the list of servers. The default scheme is https, or http for a loopback address if
+ * neither --cacert nor --pin-sha256 is given.
+ * @return NULL on success, or else a message that says what is wrong. */
 static const char *
 add_url(const struct tool *tool, const char *text)
 {
@@ -170,8 +179,9 @@ may_use_socket(const struct conf *conf)
 	return access(conf->control, W_OK) == 0 || errno != EACCES;
 }
 
-/* A user who may not use the socket can still ask on loopback for what needs no
- * key there, such as the status. */
+/* Connect to the local registrar through its control socket. If the user may not use that socket,
+ * fall back to the registrar's HTTP address on loopback, where some things such as the status need
+ * no key. */
 static int
 use_config(const struct tool *tool)
 {
@@ -314,10 +324,13 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 	    &headers, "Accept: %s", call->accept != NULL ? call->accept : "application/json");
 	if (strcmp(call->method, "GET") != 0) {
 		sec_random(key, sizeof key);
-		/* Send no Idempotency-Key with an import over the control socket, where a failed
-		 * call is never repeated. The registrar would first record the key with an empty
-		 * request (http_action_begin). Unlike the import's own requests, that one is not
-		 * retried, so the import would fail instead of waiting for a quorum or space. */
+		/*
+		 * Send no Idempotency-Key with an import over the control socket. It is not needed,
+		 * because a failed call is never repeated there. It would also do harm: the
+		 * registrar first records the key with an empty request (http_action_begin), which
+		 * it does not retry as it does the import's own requests. So the import would fail
+		 * instead of waiting for a quorum or space.
+		 */
 		if (call->upload == NULL || rest->socket == NULL)
 			add_header(
 			    &headers, "Idempotency-Key: %016" PRIx64 "%016" PRIx64, key[0], key[1]);
@@ -510,7 +523,8 @@ is_cut_off(const struct transfer *transfer)
 	return type != NULL && strstr(type, "application/json") == type;
 }
 
-/* @param may_repeat out: another registrar, or a later attempt, may succeed.
+/* Send a call once, to the current URL.
+ * @param may_repeat out: whether another registrar, or a later attempt, may succeed.
  * @return the exit code. */
 static int
 attempt(const struct tool *tool, struct rest_call *call, const char *body, bool *may_repeat)
@@ -549,8 +563,8 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body, bool 
 	return explain_problem(tool, call);
 }
 
-/* Begin with the first registrar that serves. A call may take long, so its own
- * timeout cannot tell a hung registrar from a working one. */
+/* Make the first registrar that answers a quick health probe the current one. A real call may take
+ * a long time, so its timeout cannot tell a hung registrar from a working one. */
 static void
 probe_servers(const struct tool *tool)
 {
@@ -568,8 +582,8 @@ probe_servers(const struct tool *tool)
 	json_decref(probe.answer);
 }
 
-/* Whether the caller has too much work in progress. The registrar is healthy,
- * so the call waits and does not fail over. */
+/* Whether the registrar has refused a call because this client has too much work in progress. The
+ * registrar is healthy then, so we wait and retry instead of failing over. */
 static bool
 is_account_busy(const struct rest_call *call)
 {
@@ -584,7 +598,7 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	char *body = call->body == NULL ? NULL : json_dumps(call->body, 0);
 	bool may_repeat = true;
 	bool is_up = false;        /* some registrar has answered 503 */
-	bool is_undecided = false; /* for lack of a quorum */
+	bool is_undecided = false; /* some registrar has reported that it lacks a quorum */
 	int code = EXIT_DONE;
 
 	if (rest->n_urls > 1 && !rest->has_probed)

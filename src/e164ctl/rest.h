@@ -1,8 +1,9 @@
 /*
- * The client of the API, on libcurl. It talks to the control socket, or to the
- * URLs of --server. If one registrar fails, it asks the next. A change carries
- * an Idempotency-Key, so a repeat is safe, and each call carries the highest
- * slot seen so far, so a command never reads behind its own writes.
+ * The client of the API, on libcurl. It talks to the control socket, or to the URLs of --server. If
+ * one registrar fails, it asks the next. A call that changes something carries an Idempotency-Key,
+ * so it is safe to repeat. Each call over TCP also carries the highest slot (position in the
+ * cluster's log of changes) seen so far. That way a command always reads its own writes, even from
+ * another registrar.
  *
  * Functions that return an exit code have printed the error.
  */
@@ -22,18 +23,21 @@ enum { REST_PATH_MAX = 512, KEY_FILE_READ_MAX = 8192 }; /* bytes */
 typedef bool rest_item_fn(void *arg, json_t *item);
 
 struct rest_call {
-	const char *method; /* NULL: GET */
+	const char *method; /* NULL means GET */
 	const char *path;   /* not yet percent-encoded */
-	json_t *query;      /* strings, integers and booleans; consumed */
+	json_t *query;      /* an object of strings, integers and booleans; consumed */
 	json_t *body;       /* consumed */
 	FILE *upload;       /* a regular file, in place of the body */
 	const char *upload_type;
-	const char *accept;  /* NULL: JSON */
-	unsigned timeout_ms; /* 0: none */
-	bool is_quiet;       /* do not print the error */
+	const char *accept; /* the media type to ask for; NULL means JSON */
+	/* With 0, a call over TCP that is not streamed gets a default timeout, and any other call
+	 * has none. */
+	unsigned timeout_ms;
+	bool is_quiet; /* do not print the error */
 
-	/* Where a successful answer goes, if not into `answer`. Once some of
-	 * it has arrived, the call is not repeated. */
+	/* To stream a successful answer instead of getting it in `answer`, set one of `out`,
+	 * `data`, `text_line` and `line`. Once a part of the answer has been delivered, a failed
+	 * call is not repeated. */
 	FILE *out;
 	bool (*data)(void *arg, struct blob bytes);
 	bool (*text_line)(void *arg, const char *line); /* without its newline */
@@ -42,22 +46,24 @@ struct rest_call {
 	void *arg;
 
 	/* The result: */
-	long status; /* of HTTP; 0: no answer */
-	/* The JSON answer, or the problem object of a refusal. It may be NULL. The caller frees
-	 * it. */
+	long status; /* the HTTP status, or 0 if there was no answer */
+	/* The JSON answer, or the JSON object that describes a refusal. It may be NULL. The caller
+	 * frees it. */
 	json_t *answer;
 	char error[1200];
 	uint64_t slot; /* the header field E164-Slot */
 };
 
-/* Make a call, with the country of --country. @return the exit code. */
+/* Make a call. If the command has --country, it is added to the query.
+ * @return the exit code. */
 int rest_run(const struct tool *tool, struct rest_call *call);
 
 /*
  * Make a call whose answer is JSON.
- * @param answer out, for json_decref; NULL after an error. May be NULL.
- * @param query, body consumed; may be NULL. @param format printf's, of the
- * path.
+ * @param answer out: the answer, which the caller frees with json_decref, or NULL after an error.
+ * Pass NULL to discard the answer.
+ * @param query, body are consumed; either may be NULL.
+ * @param format a printf format for the path.
  * @return the exit code.
  */
 int rest_json(const struct tool *tool, json_t **answer, const char *method, json_t *query,
@@ -75,23 +81,27 @@ MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer, const 
 int rest_show(const struct tool *tool, const char *method, const char *path,
     void (*print)(const json_t *answer));
 
-/* Collect the items of a list, page after page, until a page has no `next`.
+/*
+ * Collect the items of a list, page after page, until a page has no `next`.
  * @param query consumed; may be NULL.
- * @param items out: an array, for json_decref, also after an error.
- * @return the exit code. */
+ * @param items out: an array, which the caller frees with json_decref even after an error.
+ * @return the exit code.
+ */
 int rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items);
 
 /*
- * Make a call whose answer has the schema Progress, with a progress bar. With --json it prints
- * the lines instead.
- * @param call its `line`, if set, gets errors, warnings and differences, and the first progress
- * line. Its `observe`, if set, sees every line first, also with --json. Its `answer` becomes the
- * result line.
- * @return the exit code; EXIT_REFUSED, with no message printed, if the result is not `ok`.
+ * Make a call that streams its answer as lines of JSON (the API's schema Progress), and show a
+ * progress bar. With --json, print the lines instead.
+ * @param call if call->line is set, it gets the errors, warnings and differences, and the first
+ * progress line; with --json it gets nothing. If call->observe is set, it gets every line before
+ * call->line does, even with --json. Afterwards, call->answer is the line with the result.
+ * @return the exit code. If the result's member `ok` is not true, that is EXIT_REFUSED, and no
+ * message is printed.
  */
 int rest_progress(const struct tool *tool, struct rest_call *call);
 
-/* Whether calls carry a key, or go to the control socket, which needs none. */
+/* Whether calls have the rights of a key: either --key is given, or they go to the control socket,
+ * which needs no key. This is false after rest_use_token. */
 bool rest_has_key(const struct tool *tool);
 
 /* Authenticate later calls with this token in place of a key. */
@@ -104,21 +114,22 @@ void rest_destroy(struct rest *rest);
 /* Print a value to standard output, as --json does. */
 void rest_print(const json_t *value);
 
-/* A member of an object; "", 0 or false if it is missing or has another
- * type. */
+/* Get a member of a JSON object. If it is missing or has another type, return "", 0 or false. */
 const char *rest_text(const json_t *object, const char *name);
 uint64_t rest_number(const json_t *object, const char *name);
 bool rest_flag(const json_t *object, const char *name);
 
-/* Convert "yes" or "no" to a boolean. @return NULL: it is neither. */
+/* Convert "yes" or "no" to a boolean. @return NULL for any other text. */
 json_t *rest_parse_flag(const char *text);
 
-/* A string in a member that is an array; "" if there is none. */
+/* Get the string object[name][index], or "" if there is none. */
 const char *rest_text_at(const json_t *object, const char *name, size_t index);
 
 /*
- * Phrase a registrar's error in terms of this command. The text begins with the option that the
- * error is about. The registrar's advice follows, if the command has the advised option.
+ * Rephrase a registrar's error so that it names this command's options instead of the API's
+ * parameters. An error about a parameter gets the option in front, as in "--ocn: ...". If the
+ * registrar advises a parameter for which the command has an option, "; to ..., use --OPTION" is
+ * appended.
  * @param problem the answer of a refused call, a line of a stream, or an item of a list.
  * @param member the member of `problem` that holds the error's text.
  * @return the text, which the caller frees.

@@ -1,6 +1,6 @@
 /*
- * Follows an answer of the schema Progress: draws the bar, passes the other
- * lines on, and keeps the result.
+ * Reads an answer that is streamed as lines of JSON (the API's schema Progress). Progress lines
+ * move the bar, the result line is kept, and the other lines go to the caller's callback.
  */
 #include "e164ctl/rest.h"
 
@@ -15,7 +15,7 @@ struct follower {
 	bool is_json;
 	bool has_begun;
 	json_t *result;
-	rest_item_fn *line; /* the caller's */
+	rest_item_fn *line; /* the caller's callback */
 	void (*observe)(void *arg, const json_t *line);
 	void *arg;
 };

@@ -116,7 +116,8 @@ source_of(struct reason *text, const json_t *number, const char *name)
 {
 	if (strcmp(name, "backup_route") == 0 &&
 	    has_name(json_object_get(number, "inherited"), name))
-		name = "route"; /* they are inherited as a pair */
+		/* A backup route is always inherited together with the route. */
+		name = "route";
 	const char *entry = rest_text(json_object_get(number, "from_entry"), name);
 
 	reason_set(text, "(from the entry %s)", entry);
@@ -156,14 +157,16 @@ print_value(const char *name, const char *value, const char *source)
 {
 	struct layout line = layout_label(label_of(name));
 
-	/* a certificate has many lines */
+	/* Do not print a PEM certificate, because it has many lines. */
 	layout_put(&line, STYLE_PLAIN, "%s",
 	    text_begins_with(value, "-----") ? "(PEM; --json has it)" : value);
 	layout_put(&line, STYLE_DIM, "%s", source);
 	layout_end(&line);
 }
 
-/* @param number the Number to which these public values belong, or NULL. */
+/* Print each member of `values` on a line with its label.
+ * @param number for public values, the registrar's description of the number, which says where each
+ * value comes from. NULL for private values. */
 static void
 print_values(json_t *values, const json_t *number)
 {
@@ -184,8 +187,8 @@ print_values(json_t *values, const json_t *number)
 	}
 }
 
-/* Whether a carrier holds a number for which DNS has no NAPTR record. A block is left out, because
- * the numbers in it may have routes of their own. */
+/* Whether a carrier holds a number for which DNS has no NAPTR record. This is false for a block,
+ * because the numbers in it may have routes of their own. */
 static bool
 lacks_route(const json_t *number)
 {
@@ -280,8 +283,9 @@ is_unknown(const json_t *number)
 	return !json_is_true(json_object_get(number, "stored"));
 }
 
-/* With a key, also ask for the day of the last port. A secondary refuses that, and is then asked
- * without it. @param out as for rest_json. */
+/* Fetch the description of a number. With a key, also ask for the day of its last port. A secondary
+ * refuses that parameter, so the call is then repeated without it.
+ * @param out gets the answer, which the caller frees with json_decref, or NULL after an error. */
 static int
 look_up(const struct tool *tool, json_t **out, const char *text)
 {

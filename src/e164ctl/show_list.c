@@ -1,7 +1,7 @@
 /*
  * Sends the lines of a file to POST /v1/lookups in batches, and prints the rows as they arrive, so
- * the file may have any length. The registrar judges each line; a line that JSON cannot carry is
- * only altered enough to be sent.
+ * the file may have any length. Lines are not validated here, but by the registrar. A line that is
+ * too long, or is not valid text, is altered only as far as is needed to send it.
  */
 #include "e164ctl/show_list.h"
 
@@ -17,12 +17,15 @@
 
 enum {
 	BATCH_LINES_MAX = 1000,
-	BATCH_LEN_MAX = 24 * 1024, /* bytes; JSON may double them, and must fit a call */
-	TEXT_MAX = 200,            /* bytes of a line that are sent */
+	/* In bytes. JSON escapes may double the size, and the result must still fit into one
+	 * call. */
+	BATCH_LEN_MAX = 24 * 1024,
+	TEXT_MAX = 200, /* bytes of a line that are sent */
 };
 
 static const char byte_order_mark[] = "\xef\xbb\xbf";
-static const char cut_mark[] = " [cut]"; /* no number ends like this */
+/* This is appended to a line that was truncated, so that the rest cannot pass for a number. */
+static const char cut_mark[] = " [cut]";
 
 struct listing {
 	FILE *in;
@@ -66,14 +69,15 @@ read_line(struct listing *listing)
 	json_t *line = json_string(text);
 	if (line != NULL)
 		return line;
-	for (size_t i = 0; i < len; i++) { /* it is not UTF-8 */
+	/* The line is not UTF-8, so replace all bytes that are not ASCII. */
+	for (size_t i = 0; i < len; i++) {
 		if ((uint8_t)text[i] > 0x7f)
 			text[i] = '?';
 	}
 	return json_string(text);
 }
 
-/* @return an array, which is empty at the end of the file. */
+/* Read the lines for one call. @return an array, which is empty at the end of the file. */
 static json_t *
 read_batch(struct listing *listing)
 {
@@ -91,7 +95,8 @@ read_batch(struct listing *listing)
 	return batch;
 }
 
-/* Each answer begins with the header, and the last cell of a row is its error. */
+/* Print a row of the registrar's CSV. The answer to each batch begins with the CSV header, which is
+ * printed only once. A row counts as an error if its last cell is not empty. */
 static bool
 print_row(void *arg, const char *row)
 {

@@ -7,8 +7,8 @@
 /*
  * Look up all lines that are not blank.
  * @param path "-" is standard input.
- * @return the exit code, after printing any error. It is EXIT_REFUSED if a line is no number,
- * although all rows are printed then.
+ * @return the exit code, after printing any error. If a line is not a valid number, all rows are
+ * still printed, but the code is EXIT_REFUSED.
  */
 int show_list(const struct tool *tool, const char *path);
 

@@ -1,4 +1,4 @@
-/* Each probe has a socket of its own, and blocks. */
+/* Asks name servers for a zone's SOA record. Each query uses its own blocking UDP socket. */
 #include "e164ctl/soa_probe.h"
 
 #include "base/sys/clock.h"
@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-enum { AGAIN_MS = 250 }; /* between two queries */
+enum { AGAIN_MS = 250 }; /* how long to wait before repeating the query */
 
 bool
 soa_probe(

@@ -12,12 +12,13 @@
 /*
  * Repeat the query until the SOA record arrives.
  * @param end_ms the deadline, on the monotonic clock.
- * @return false if no SOA record has arrived by then, or the port is closed.
+ * @return false if no SOA record has arrived by then, or the server's UDP port is closed.
  */
 bool soa_probe(
     uint32_t *serial, const struct net_address *server, const struct dname *zone, uint64_t end_ms);
 
-/* Ask the secondaries of the settings, and warn of those that do not answer. */
+/* Collect the serials of the secondaries in the configuration, and warn of those that do not
+ * answer. */
 void soa_probe_secondaries(
     struct known_serials *out, const struct conf *conf, const struct dname *zone);
 

@@ -1,6 +1,6 @@
 /*
- * `subscriber`: a subscriber signs in with the PIN, and then reads or changes the
- * number through the routes that a carrier uses.
+ * The command `subscriber`. The customer who uses a number signs in with its PIN, and then reads or
+ * changes the number through the same API calls that a carrier uses.
  */
 #include "e164ctl/rest.h"
 
@@ -12,7 +12,9 @@
 
 #include <strings.h>
 
-/* @param number out: in E.164. @return the exit code. */
+/* Sign in with the number's PIN, so that later calls carry the subscriber's token.
+ * @param number out: the number in E.164 format.
+ * @return the exit code. */
 static int
 sign_in(const struct tool *tool, char number[SUBJECT_TEXT])
 {
@@ -34,7 +36,8 @@ sign_in(const struct tool *tool, char number[SUBJECT_TEXT])
 	return code;
 }
 
-/* Add "contact=ADDRESS" to a list. @return false: it is something else. */
+/* Add the address in "contact=ADDRESS" to a JSON array.
+ * @return false if the word has another form. */
 static bool
 read_contact(json_t *contacts, const char *word)
 {
@@ -77,7 +80,7 @@ read_values(const struct tool *tool, json_t *values)
 	return EXIT_DONE;
 }
 
-/* Make the change, and print its new PIN or code. @return the exit code. */
+/* Make the change, and print its new PIN or port code, if it has one. @return the exit code. */
 static int
 change(const struct tool *tool, const char *number, json_t *values, uint64_t hours)
 {

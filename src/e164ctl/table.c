@@ -1,7 +1,7 @@
 /*
- * Prints tables. One that is too wide for the terminal loses, until it fits:
- * its empty columns, the ends of long texts, and whole columns. Numbers and the
- * first column are never cut, because people paste them into commands.
+ * Prints tables. If a table is too wide for the terminal, its empty columns are dropped first. If
+ * that is not enough, long texts are truncated, and as a last resort other columns are dropped.
+ * Numbers and the first column are never cut, because people paste them into commands.
  */
 #include "e164ctl/table.h"
 
@@ -26,7 +26,9 @@ struct column {
 	char head[64];
 	char member[64];
 	int width;
-	int least_width; /* with its head on two lines, and its texts cut */
+	/* The width that the column needs if its heading is split over two lines, and its long
+	 * texts are truncated. */
+	int least_width;
 	bool is_numeric;
 	bool is_empty;
 	bool is_optional;
@@ -133,7 +135,7 @@ table_width(const struct column *columns, size_t n, bool is_least)
 	return width;
 }
 
-/* Move a column behind the n - 1 others. */
+/* Move columns[at] to the end of the n columns. The caller then decrements n to hide it. */
 static void
 hide(struct column *columns, size_t n, size_t at)
 {
@@ -143,7 +145,8 @@ hide(struct column *columns, size_t n, size_t at)
 	columns[n - 1] = hidden;
 }
 
-/* @return how many columns are shown. The hidden ones follow them. */
+/* Hide and narrow columns until the table is at most `room` wide.
+ * @return how many columns are shown. The hidden ones follow them in the array. */
 static size_t
 fit(struct column *columns, size_t n, int room)
 {
@@ -173,7 +176,8 @@ fit(struct column *columns, size_t n, int room)
 
 enum line { LINE_ABOVE_HEADS, LINE_HEADS, LINE_ROW };
 
-/* A head that is wider than its column has its first word on the line above. */
+/* Return the part of a column's heading that belongs on this line. If the heading is wider than the
+ * column, its first word goes on the line above the rest. */
 static const char *
 format_head(char cell[CELL_MAX], const struct column *column, enum line line)
 {
@@ -242,7 +246,8 @@ print_fitted(
 		fputs("; '| less -S' shows all\n", stderr);
 }
 
-/* Print a single row with a line for each value, so that nothing is lost. */
+/* Print a table that has only one row vertically, with a line for each column, so that nothing has
+ * to be truncated. */
 static void
 print_upright(const struct terminal *out, const struct column *columns, size_t n, const json_t *row)
 {

@@ -10,13 +10,13 @@
 #include <jansson.h>
 
 /*
- * Print a table to standard output. Columns of numbers are aligned to the
- * right; arrays are joined with commas, and a missing value is "-".
- * On a terminal, the table is fitted to the width; a pipe gets all of it.
- * @param columns "HEAD=member" for each, separated by commas, as in
- * "NUMBER=number,OCN=carrier.ocn,AGING (days)=aging_days". A narrow terminal
- * first loses the columns that begin with "?", then the last ones. Of the
- * members "a|b", the first that a row has is shown.
+ * Print a table to standard output. Columns of numbers are aligned to the right; arrays are joined
+ * with commas, and a missing value is "-". On a terminal, the table is fitted to the width; a pipe
+ * gets all of it.
+ * @param columns a comma-separated list of "HEADING=member", as in
+ * "NUMBER=number,OCN=carrier.ocn,AGING (days)=aging_days". The member "a|b" shows a if the row has
+ * it, and otherwise b. If the terminal is too narrow, columns whose heading begins with "?" are
+ * dropped first, and then columns from the right.
  * @param rows an array of objects.
  */
 void table_print(const char *columns, const json_t *rows);
@@ -38,7 +38,8 @@ int table_list(const struct tool *tool, const char *path, json_t *query, const c
 /* Like table_list, for a list that the registrar does not offer as CSV. */
 int table_list_pages(const struct tool *tool, const char *path, json_t *query, const char *columns);
 
-/* Print the registrar's CSV of a list. @param query consumed; may be NULL.
+/* Ask the registrar for a list in CSV, and print that.
+ * @param query consumed; may be NULL.
  * @return the exit code. */
 int table_download(const struct tool *tool, const char *path, json_t *query);
 

@@ -1,6 +1,6 @@
 /*
- * Colors and safe text on a terminal. All text for people that comes from a
- * registrar or a file passes through glyph_read.
+ * Prints text in color, and makes untrusted text safe to show. All text for people that comes from
+ * a registrar or a file passes through glyph_read.
  */
 #include "e164ctl/terminal.h"
 
@@ -32,7 +32,7 @@ struct glyph {
 	char text[sizeof "\\U0010ffff"];
 	size_t len;    /* bytes of the input */
 	int width;     /* columns */
-	wchar_t shown; /* the character; 0 if it is replaced */
+	wchar_t shown; /* the character, or 0 if it is replaced or escaped */
 };
 
 /* Spaces, and the letters and symbols that look like them. */
@@ -46,8 +46,10 @@ is_blank(wchar_t c)
 }
 
 /*
- * Whether a character must be escaped. A terminal wraps padding into what looks like an indented
- * command of ours, and a shell runs a substitution even inside the quotes of a pasted value.
+ * Whether a character must be escaped because it could trick the user. A long run of blanks could
+ * make the terminal wrap the text after it, which would then look like an indented command that
+ * e164ctl suggests. And if the user pastes a value, a shell runs `...` and $(...) in it even inside
+ * double quotes.
  */
 static bool
 could_deceive(wchar_t c, wchar_t previous)
@@ -57,7 +59,9 @@ could_deceive(wchar_t c, wchar_t previous)
 	return c == '`' || (previous == '$' && c == '(');
 }
 
-/* Read the character at `at`. @param glyph in: the one before, or zeroed; out: this one. */
+/* Read the character at `at`.
+ * @param glyph in: the previous character, or zeroed at the start of a text; out: this
+ * character. */
 static void
 glyph_read(struct glyph *glyph, const char *at)
 {

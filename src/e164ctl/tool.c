@@ -1,5 +1,5 @@
 /*
- * Errors of the commands, and the values of their arguments.
+ * Prints the error messages of commands, and parses simple arguments.
  */
 #include "e164ctl/tool.h"
 

@@ -36,23 +36,23 @@ struct tool_option {
 /* A run of a command. */
 struct tool {
 	const struct conf *conf; /* NULL with --server, or if none is needed */
-	/* conf->http comes from a file or from --set. If it is merely the default, nothing may
-	 * listen there, or another registrar may. */
+	/* True if a configuration file or --set has determined conf->http. Otherwise that address
+	 * is only the built-in default, where nothing or a different registrar may be listening. */
 	bool knows_http;
 	/* The configuration has errors, which have been printed. Only conf->control is usable. */
 	bool has_conf_errors;
 	const char *program;   /* argv[0] */
-	const char *verb;      /* from commands.def */
+	const char *verb;      /* the command's name, such as "key add" */
 	const char *arguments; /* the synopsis, from commands.def */
 	char **args;           /* the words that are not options, followed by NULL */
 	size_t n_args;
 	struct tool_option *options;
 	size_t n_options;
 	size_t cap_options;
-	struct rest *rest; /* e164ctl/rest.h */
+	struct rest *rest; /* the API client (e164ctl/rest.h) */
 };
 
-/* The functions of commands.def. */
+/* Declare the function of each command in commands.def. */
 #define COMMAND(verb, function, stability, group, way, arguments, summary, details, examples)      \
 	int function(const struct tool *tool);
 #include "e164ctl/commands.def"
@@ -60,23 +60,27 @@ struct tool {
 
 /* --- options.c */
 
-/* Read the words other than the verb into args and options, which the caller
- * frees. @return false after printing an error. */
+/* Parse the command line, without the command's name, into tool->args and tool->options. The caller
+ * frees both.
+ * @return false after printing an error. */
 bool tool_parse(struct tool *tool, int argc, char **argv);
 
-/* Whether a word is an option that every command takes. Its value follows. */
+/* Whether a word is one of the options that every command takes, such as --config. All of those
+ * take a value. */
 bool tool_is_common_option(const char *word);
 
 /* Whether an option of this command takes a value. @param name without the dashes. */
 bool tool_option_has_value(const struct tool *tool, const char *name);
 
-/* Find the command's option for a parameter of the API. @return false: it has none. */
+/* Find the option of this command that corresponds to a parameter of the API, such as --dry-run for
+ * "dry_run".
+ * @return false if there is none. */
 bool tool_option_for(const struct tool *tool, struct tool_option *out, const char *parameter);
 
 /* Replace each - and _ in the NAME of "NAME" or "NAME=VALUE" with the separator. */
 void tool_respell(char *word, char separator);
 
-/* Add an option. @param len of name. @param value must outlive the tool. */
+/* Add an option. @param len the length of `name`. @param value must outlive the tool. */
 void tool_set_option(struct tool *tool, const char *name, size_t len, const char *value);
 
 /* tool_flag tells whether an option is given. tool_value returns its value, and tool_value_at
@@ -86,7 +90,8 @@ bool tool_flag(const struct tool *tool, const char *name);
 const char *tool_value(const struct tool *tool, const char *name);
 const char *tool_value_at(const struct tool *tool, const char *name, size_t index);
 
-/* Check the number of arguments. @param what for the error: "a number".
+/* Check the number of arguments.
+ * @param what describes the expected arguments in the error message, as in "a number".
  * @return false after printing an error. */
 bool tool_expect(const struct tool *tool, size_t min, size_t max, const char *what);
 
@@ -95,8 +100,9 @@ bool tool_expect(const struct tool *tool, size_t min, size_t max, const char *wh
 bool tool_integer(
     const struct tool *tool, const char *name, uint64_t *out, uint64_t min, uint64_t max);
 
-/* The purpose of a time option decides how a date and a duration are read. Dates are in the
- * local time zone, except in reports. */
+/* What a time option is for. That decides what a date without a time of day means, and whether a
+ * duration such as 1h counts back or forward from now. Dates are in the local time zone, except
+ * with TOOL_REPORT. */
 enum tool_tense {
 	TOOL_SINCE,  /* the start of the date; a duration before now */
 	TOOL_UNTIL,  /* the end of the date; a duration before now */
@@ -106,16 +112,19 @@ enum tool_tense {
 };
 
 /* Read an option's time: RFC 3339, a date, or a duration such as 1h.
- * @param out for the API; "" if the option is not given.
+ * @param out the time in the format of RFC 3339, or "" if the option is not given.
  * @return false after printing an error. */
 bool tool_time(
     const struct tool *tool, const char *name, enum tool_tense tense, char out[RFC3339_TEXT]);
 
 /* --- defaults.c */
 
-/* Add --server, --key and their companions, unless they are given: from
- * E164_SERVER and E164_KEY, or from ~/.config/e164ctl/config.yaml.
- * @return false after printing an error. */
+/*
+ * Supply --server, --key, --cacert and --pin-sha256 where the command line lacks them. The values
+ * come from the environment variables E164_SERVER and E164_KEY, or else from
+ * ~/.config/e164ctl/config.yaml.
+ * @return false after printing an error.
+ */
 bool tool_add_defaults(struct tool *tool);
 
 /* --- tool.c */
@@ -129,11 +138,12 @@ int tool_usage(const struct tool *tool, const char *format, ...)
  * @return the exit code for the status. */
 int tool_fail(enum status status, const struct reason *reason);
 
-/* Turn any exit code of `check` into one that monitoring systems understand:
- * 0 good, 1 warning, 2 critical, 3 unknown. Prints the line for 3. */
+/* Turn any exit code of `check` into one that monitoring systems understand: 0 good, 1 warning, 2
+ * critical, 3 unknown. For 3, also print the status line "E164D UNKNOWN", unless `check` has done
+ * so. */
 int check_exit_code(int code);
 
-/* Read an OCN. @return false after printing an error. */
+/* Read an OCN, the code that identifies a carrier. @return false after printing an error. */
 bool tool_ocn(const struct tool *tool, const char *text, char out[OCN_TEXT]);
 
 /* Read a decimal number. @return false if it is malformed, below min or above max. */

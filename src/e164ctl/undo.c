@@ -1,6 +1,10 @@
 /*
- * `undo`: reverts an action or the last change of a number, or restores what stolen keys have
- * changed. The registrar does the work (api/history/undo.c, api/history/restore.h).
+ * The command `undo`. It reverts an action (one request that changed the registry), or the last
+ * change of a number. With --by and --since, it reverts all that stolen keys have changed. That is
+ * an "undo by key", which identifiers and the API call "restore"; it has nothing to do with
+ * backups. An undo by key first produces a plan of its changes, which the user confirms.
+ *
+ * The registrar does the work (api/history/undo.c, api/history/restore.h).
  */
 #include "e164ctl/rest.h"
 
@@ -14,7 +18,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Print an error or warning, or add a line to a restore's plan. @param plan NULL in other undos. */
+/* Handle a line of the registrar's answer: print an error or warning, or add a change to the plan.
+ * @param plan NULL except in an undo by key. */
 static bool
 on_line(void *plan, json_t *line)
 {
@@ -29,8 +34,12 @@ on_line(void *plan, json_t *line)
 	return true;
 }
 
-/* Make the call. @param result out: for the caller, or NULL. @param body consumed.
- * @return the exit code. */
+/*
+ * Call POST /v1/undo.
+ * @param result out: the result line, which the caller frees, or NULL if there is none.
+ * @param body is consumed.
+ * @return the exit code.
+ */
 static int
 call_undo(json_t **result, const struct tool *tool, json_t *body, struct import_plan *plan)
 {
@@ -104,7 +113,9 @@ undo_action(const struct tool *tool)
 
 /* --- stolen keys */
 
-/* Add the numbers that narrow a restore to the request body. @return the exit code. */
+/* Add the numbers to which an undo by key is limited, or those that --except leaves out, to the
+ * request body.
+ * @return the exit code. */
 static int
 add_numbers(json_t *body, const struct tool *tool)
 {
@@ -113,7 +124,8 @@ add_numbers(json_t *body, const struct tool *tool)
 	json_t *items = json_array();
 	int code = EXIT_DONE;
 
-	/* Refuse this, because "--except A B" would be read as: restore only B. */
+	/* Refuse numbers together with --except. In "--except A B", the user may mean to leave out
+	 * both, but B would be read as the only number to undo. */
 	if (has_numbers && tool_flag(tool, "except"))
 		code = tool_usage(
 		    tool, "give either numbers or --except, and repeat --except for each");
@@ -135,7 +147,7 @@ add_numbers(json_t *body, const struct tool *tool)
 	return code;
 }
 
-/* Print the plan or the result of a restore. @return false after printing an error. */
+/* Print the plan or the result of an undo by key. @return false after printing an error. */
 static bool
 print_restore(
     const struct tool *tool, struct import_plan *plan, const json_t *result, bool is_confirmed)
@@ -168,8 +180,8 @@ print_restore(
 	return true;
 }
 
-/* Make one call of a restore. @param pending out: the id of a plan that needs a confirmation, or
- * "".
+/* Make one call of an undo by key, and print its plan or result.
+ * @param pending out: the id of a plan that needs a confirmation, or "".
  * @return the exit code. */
 static int
 call_restore(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
@@ -184,7 +196,8 @@ call_restore(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
 		code = call_undo(&result, tool, json_incref(body), &plan);
 	if (result != NULL && !tool_flag(tool, "json") &&
 	    !print_restore(tool, &plan, result, is_confirmed))
-		code = EXIT_REFUSED; /* nobody may confirm what was not shown */
+		/* The plan could not be printed, so do not offer to confirm it. */
+		code = EXIT_REFUSED;
 	else if (rest_flag(result, "stopped"))
 		snprintf(pending, PLAN_ID_CAP, "%s", rest_text(result, "plan_id"));
 	import_plan_close(&plan);

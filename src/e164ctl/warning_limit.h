@@ -1,7 +1,7 @@
 /*
- * Limits the warnings that an import prints to a few of each code, and
- * summarizes the rest. Codes are strings here, because a newer registrar may
- * know more of them.
+ * Limits the warnings that an import prints to a few of each code, and summarizes the rest. Warning
+ * codes are strings here and not an enum, because a newer registrar may send codes that this
+ * program does not know.
  */
 #ifndef E164CTL_WARNING_LIMIT_H
 #define E164CTL_WARNING_LIMIT_H
@@ -18,12 +18,12 @@ enum {
 
 struct warning_tally {
 	char code[WARNING_ID_MAX];
-	unsigned n_lines; /* printed */
-	uint64_t printed; /* the sum of their counts */
+	unsigned n_lines; /* how many warnings were printed */
+	uint64_t printed; /* how many telephone numbers those warnings concern */
 	uint64_t total;
 };
 
-/* All zero at first. */
+/* Initialize this to all zeros. */
 struct warning_limit {
 	struct warning_tally tallies[WARNING_TALLIES_MAX];
 	unsigned n_tallies;
@@ -31,7 +31,7 @@ struct warning_limit {
 
 /*
  * Whether to print another warning. If so, it is counted as printed.
- * @param count the numbers that it concerns; 0 counts as 1.
+ * @param count how many telephone numbers the warning concerns; 0 counts as 1.
  */
 bool warning_limit_allows(struct warning_limit *limit, const char *code, uint64_t count);
 

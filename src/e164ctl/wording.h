@@ -1,5 +1,6 @@
 /*
- * Turns the carriers, times and proofs of the API into text for people.
+ * Turns values of the API into text for people: carriers, times, and the proofs that authorize
+ * ports. An OCN is the code that identifies a carrier.
  */
 #ifndef E164CTL_WORDING_H
 #define E164CTL_WORDING_H
@@ -7,12 +8,16 @@
 #include "e164ctl/rest.h"
 
 /* Write "Next Mobile (5678)", or only the OCN of a carrier without a name.
- * @param carrier has `ocn` and `name`; NULL gives "". @return the text of out. */
+ * @param carrier a JSON object with `ocn` and `name`. NULL gives "".
+ * @return out->text. */
 const char *wording_carrier(struct reason *out, const json_t *carrier);
 
-/* The same for an OCN, whose name the registrar is asked for once.
- * @param cache an object, which owns the result.
- * @return the text of `ocn` if that is no known carrier, such as "authority". */
+/*
+ * Like wording_carrier, but given only an OCN. The carrier's name is fetched from the registrar,
+ * once for each OCN.
+ * @param cache a JSON object that keeps the fetched names, and owns the result.
+ * @return the text. It equals `ocn` if that is not a known carrier, as with "authority".
+ */
 const char *wording_ocn(const struct tool *tool, json_t *cache, const char *ocn);
 
 /* Write a time of the API as "2026-03-03 09:15", in UTC; "" stays "". @return out. */

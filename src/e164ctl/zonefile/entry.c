@@ -7,11 +7,11 @@
 #include <string.h>
 
 struct entry_scan {
-	size_t len;        /* of the entry's text */
+	size_t len;        /* the length of the entry's text so far */
 	bool is_open;      /* between parentheses */
 	bool is_quoted;    /* between quotes */
 	bool is_escaped;   /* after a backslash */
-	const char *error; /* the first one */
+	const char *error; /* the first error in the entry, or NULL */
 };
 
 static void
@@ -21,7 +21,7 @@ scan_fail(struct entry_scan *scan, const char *error)
 		scan->error = error;
 }
 
-/* Skip as much of a text as comes next. @return whether that was all of it. */
+/* Consume input for as long as it matches `text`. @return whether all of `text` matched. */
 static bool
 skip_text(struct source *source, const char *text)
 {
@@ -30,7 +30,8 @@ skip_text(struct source *source, const char *text)
 	return *text == '\0';
 }
 
-/* Skip the rest of a comment, or only its marker if a hidden record follows. */
+/* Skip a comment, whose ";" has been read, and note whether it is "; derived". If an entry begins
+ * with ";e164d: ", skip only that marker, because a record follows it. */
 static void
 skip_comment(struct entry *entry, struct source *source, bool begins_entry)
 {
@@ -102,8 +103,8 @@ entry_read(struct entry *out, struct source *source, struct row_error *error)
 		do {
 			scan_line(&scan, out, source);
 			next = source_peek(source);
-			/* after an error, resynchronize at the next owner
-			 * name */
+			/* Continue while a parenthesis is open. After an error, stop at the next
+			 * line that begins with an owner name, so that reading can resume there. */
 		} while (scan.is_open && next >= 0 &&
 		    (scan.error == NULL || next <= ' ' || next == ')'));
 		if (source->error != 0) {

@@ -1,8 +1,7 @@
 /*
- * Splits a zone file into entries (RFC 1035 5.1). An entry is a record or a
- * directive, and may span several lines in parentheses. The file reader of ldns
- * is no use here: it drops comments, and we need to see those of an export
- * (api/numbers/records_read.c).
+ * Splits a zone file into entries (RFC 1035 5.1). An entry is a record or a directive, and may span
+ * several lines in parentheses. The file reader of ldns is no use here: it drops comments, and the
+ * zone files that e164d exports mark some records with comments (api/numbers/records_read.c).
  */
 #ifndef E164CTL_ZONEFILE_ENTRY_H
 #define E164CTL_ZONEFILE_ENTRY_H
@@ -16,8 +15,12 @@
 enum { ENTRY_BYTES_MAX = 256 * 1024 };
 
 struct entry {
-	bool is_derived; /* ends in the comment "; derived" */
-	bool is_hidden;  /* follows ";e164d: ", so name servers ignore it */
+	/* The entry ends in the comment "; derived", with which an export marks a record that the
+	 * registry computes and does not store. */
+	bool is_derived;
+	/* The entry begins with ";e164d: ". A name server takes it for a comment, but we read the
+	 * rest as a record. */
+	bool is_hidden;
 	/* The entry as one line, without comments and parentheses. It has at
 	 * least one word, and begins with a space if the owner is omitted. */
 	char text[ENTRY_BYTES_MAX];
@@ -30,12 +33,12 @@ struct word {
 };
 
 /*
- * Read the next entry. Control characters, unbalanced quotes or parentheses,
- * and oversized entries are rejected.
+ * Read the next entry. Control characters, unbalanced quotes or parentheses, and oversized entries
+ * are rejected.
  *
- * @param error out: the position of the entry, also on success.
- * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue; ERR_IO. The last two set error.
+ * @param error out: gets the position of the entry even on success.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which reading may
+ * continue; ERR_IO. The last two set error.
  */
 MUST_CHECK enum status entry_read(
     struct entry *out, struct source *source, struct row_error *error);

@@ -1,13 +1,13 @@
 /*
- * Converts rdata with ldns, and guards against its leniency. ldns knows the
- * fields of each type, but accepts text that it cannot represent: 65537 becomes
- * 1 in a 16-bit field, and an odd number of hex digits is padded. So we
- * range-check numbers before ldns sees them, and require a complex field to
- * print back as it was written.
+ * Converts rdata with ldns, and guards against its leniency. ldns knows the fields of each type,
+ * but accepts text that it cannot represent: 65537 becomes 1 in a 16-bit field, and an odd number
+ * of hex digits is padded. So we range-check numbers before ldns sees them, and require a complex
+ * field to print back as it was written. A field is complex unless it is a number, name, string,
+ * address or duration.
  *
- * Fields are passed to ldns one by one. ldns_rr_new_frm_str would bypass these
- * checks; it also reads the name \@.x as the origin, and truncates data in the
- * generic form to the size of its type.
+ * Fields are passed to ldns one by one. ldns_rr_new_frm_str would bypass these checks; it also
+ * reads the name \@.x as the origin, and truncates data in the generic form to the size of its
+ * type.
  */
 #include "e164ctl/zonefile/rdata_text.h"
 
@@ -22,7 +22,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* Layouts (dns/rr.def) made of these letters always survive a round trip. */
+/* dns/rr.def describes the fields of each type by a string of letters. If a type has only these
+ * letters, its text always parses back to the same bytes, so that need not be checked. */
 static const char plain_letters[] = "24aqNnlst";
 
 static bool
@@ -100,7 +101,8 @@ remove_all(char *text, char unwanted)
 	*to = '\0';
 }
 
-/* Whether two words are equal; in a LOC, numerically equal. */
+/* Whether two words are equal, ignoring case. In a LOC record, it is enough that they have the same
+ * numeric value. */
 static bool
 is_same_word(ldns_rdf_type kind, const char *given, const char *printed)
 {
@@ -116,7 +118,8 @@ is_same_word(ldns_rdf_type kind, const char *given, const char *printed)
 	    printed_end > printed && (*end == '\0' || strcmp(end, printed_end) == 0);
 }
 
-/* Find a word between at and end. @return the word after it, or NULL. */
+/* Search the NUL-separated words from `at` to `end` for `word`.
+ * @return the position after the match, or NULL. */
 static const char *
 skip_past(ldns_rdf_type kind, const char *word, const char *at, const char *end)
 {
@@ -127,8 +130,8 @@ skip_past(ldns_rdf_type kind, const char *word, const char *at, const char *end)
 	return NULL;
 }
 
-/* Whether ldns prints back every word of a field. It may add defaults, and it
- * sorts SVCB parameters.
+/* Whether every word of `text` reappears when ldns prints the field that it parsed from that text.
+ * ldns may add default values in between, and may reorder SVCB parameters.
  * @param text is overwritten. */
 static bool
 prints_as(const ldns_rdf *field, char *text)
@@ -155,7 +158,7 @@ prints_as(const ldns_rdf *field, char *text)
 	return is_found;
 }
 
-/* Whether a field of this kind is a name, string, address or time. */
+/* Whether a field of this kind is a name, string, address or duration. */
 static bool
 is_simple(ldns_rdf_type kind)
 {
@@ -185,8 +188,9 @@ is_safe_word(ldns_rdf_type kind, const struct word *word)
 
 	if (kind == LDNS_RDF_TYPE_PERIOD)
 		return ttl_parse(&seconds, word->text);
-	/* Some numbers have mnemonics. Certificate type 0 is reserved (RFC 4398
-	 * 2.1), and ldns leaks memory when it rejects it. */
+	/* Check the range of a number, unless it is given as a mnemonic. The minimum is 1 for a
+	 * certificate type, because type 0 is reserved (RFC 4398 2.1), and ldns leaks memory when
+	 * it rejects it. */
 	if (number_max(kind) > 0 && !isalpha((uint8_t)word->text[0]))
 		return is_number(word->text, kind == LDNS_RDF_TYPE_CERT_ALG, number_max(kind));
 	return !word->has_quote;
@@ -315,7 +319,7 @@ print_fields(ldns_buffer *out, uint16_t type, struct blob rdata)
 	for (size_t i = 0; is_ok && i < ldns_rr_rd_count(rr); i++) {
 		const ldns_rdf *field = ldns_rr_rdf(rr, i);
 		if (ldns_rdf_get_type(field) == LDNS_RDF_TYPE_DNAME) {
-			/* ldns would not escape a quote in a name */
+			/* Format names ourselves, because ldns would not escape a quote in them. */
 			struct dname name = { .len = (uint8_t)ldns_rdf_size(field) };
 			char text[NAME_TEXT_MAX];
 			memcpy(name.bytes, ldns_rdf_data(field), name.len);
@@ -339,7 +343,8 @@ reads_back(const char *text, uint16_t type, struct blob rdata)
 	uint8_t *again = malloc(RDATA_MAX);
 	size_t len = 0;
 
-	/* ldns does not escape these in the parameters of an SVCB */
+	/* Reject text with quotes, semicolons or parentheses, because ldns does not escape them in
+	 * the parameters of an SVCB record. */
 	bool is_same = (type == TYPE_URI || type == TYPE_CAA || strpbrk(text, "\";()") == NULL) &&
 	    copy != NULL && again != NULL &&
 	    rdata_parse(again, &len, type, copy, &root, NULL) == OK &&

@@ -51,10 +51,10 @@ MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type,
     const struct dname *origin, struct reason *reason);
 
 /*
- * Convert rdata to presentation format. rdata_parse restores the same bytes.
+ * Convert rdata to presentation format. rdata_parse turns the result back into the same bytes.
  *
  * @param out RDATA_TEXT_MAX bytes.
- * @param rdata accepted by rdata_check.
+ * @param rdata must have passed rdata_check.
  * @return length without the NUL.
  */
 size_t rdata_format(char *out, uint16_t type, struct blob rdata);

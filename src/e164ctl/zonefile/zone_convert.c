@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 /* A raw record has a line number but no path, and $INCLUDE brings in other files. So the bits of
- * the line number from this one up are an index into zone->paths. */
+ * the line number from bit PATH_SHIFT upward are an index into zone->paths. */
 enum { PATH_SHIFT = 40 };
 
 /* Combine a path and a line into one number. zone_convert_path is the inverse. */
@@ -44,7 +44,7 @@ write_record(
 	struct arena arena;
 
 	arena_init(&arena);
-	/* the registry does not store a file's SOA record, so there is nothing to lower */
+	/* Leave the SOA record's TTL alone, because the registry does not store that record. */
 	const char *limit = record.rr.type == TYPE_SOA ? NULL : ttl_lower(&arena, &record.rr);
 	if (limit != NULL) {
 		reason_set(&where->reason, "lowered: %s", limit);
@@ -57,14 +57,14 @@ write_record(
 	arena_fini(&arena);
 }
 
-/* Write all records. After a faulty one, seek back to the first record of its name, so that the
- * next name overwrites them. */
+/* Write all records. If a record is faulty, drop the adjacent records with the same owner name too:
+ * seek back to the first of them, so that the next name overwrites them. */
 static enum status
 write_records(FILE *out, struct zone_conversion *zone, struct reason *reason)
 {
-	struct owner name = { .len = 0 }; /* of the last records */
-	off_t name_start = 0;             /* their offset in `out` */
-	bool is_faulty = false;           /* one of those records is faulty */
+	struct owner name = { .len = 0 }; /* the owner of the most recent records */
+	off_t name_start = 0;             /* where that owner's records begin in `out` */
+	bool is_faulty = false;           /* one of that owner's records is faulty */
 	struct row_record record;
 	struct row_error where; /* set for good records too */
 	enum status status;

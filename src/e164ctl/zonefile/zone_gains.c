@@ -1,6 +1,8 @@
 /*
- * Sorts the numbers and wildcards of a zone file, and compares each name with the enclosing
- * wildcards. zone/inheritance.h has the rules that this file predicts.
+ * Finds the names of a zone file that would inherit ("gain") a NAPTR record from a wildcard in the
+ * registry. Each record of a number or wildcard is reduced to a "fact": its name, its category
+ * (model/inherit.h) and its line. The facts are sorted, and each name is compared with the
+ * wildcards that enclose it. zone/inheritance.h has the rules that this file predicts.
  */
 #include "e164ctl/zonefile/zone_gains.h"
 
@@ -13,17 +15,19 @@
 
 #include <stdlib.h>
 
-/* Besides the categories of NAPTR records and route=none, only these facts matter. The values lack
- * CATEGORY_ROUTE_BIT. */
+/* NAPTR records and TXT "route=none" keep their category from model/inherit.h. Every other record
+ * gets one of these. The values are even, so that they lack CATEGORY_ROUTE_BIT, which marks NAPTR
+ * records. */
 enum {
-	FACT_OTHER = CATEGORY_ROUTE_NONE + 2, /* the name exists */
-	FACT_ALIAS = CATEGORY_ROUTE_NONE + 4, /* the name inherits nothing */
-	FACT_BOUNDARY =
-	    CATEGORY_ROUTE_NONE + 6, /* a zone cut or a holder: inheritance stops here */
+	FACT_OTHER = CATEGORY_ROUTE_NONE + 2, /* only shows that the name exists */
+	FACT_ALIAS = CATEGORY_ROUTE_NONE + 4, /* a CNAME, so the name inherits nothing */
+	/* An NS record, or a TXT record that names a holder or marks the name as reserved or aging.
+	 * The search for wildcards stops at such a name. */
+	FACT_BOUNDARY = CATEGORY_ROUTE_NONE + 6,
 };
 
 struct zone_fact {
-	uint64_t key; /* subject_key */
+	uint64_t key; /* the owner name, as subject_key encodes it */
 	uint64_t category;
 	uint64_t line;
 };
@@ -120,7 +124,8 @@ gain_of(uint64_t category)
 }
 
 /* Find the wildcard from which a name would get each kind of record.
- * @param out GAINS pointers that are NULL. @param around n names, the outermost first. */
+ * @param out an array indexed by enum gain, which the caller has filled with NULL.
+ * @param around the n wildcards and boundaries that enclose the name, the outermost first. */
 static void
 find_sources(const struct zone_name **out, const struct zone_name *name,
     const struct zone_name *around, size_t n)
@@ -158,7 +163,8 @@ uint64_t
 zone_gains_report(
     struct zone_gains *gains, void (*report)(void *arg, uint64_t line, const char *text), void *arg)
 {
-	struct zone_name around[2 * TN_DIGITS_MAX]; /* wildcards and boundaries */
+	/* A stack of the wildcards and boundaries (FACT_BOUNDARY) that enclose the current name. */
+	struct zone_name around[2 * TN_DIGITS_MAX];
 	size_t n_around = 0;
 	uint64_t n_names = 0;
 

@@ -4,8 +4,9 @@
  * another server can change in meaning: if +12015550123 was ported out and has only a routing
  * number, the number would gain the old network's route from +1201555*.
  *
- * These functions find the names of a zone file that would gain a NAPTR record. A name that states
- * a holder was written for a registry, and is meant to inherit. One thread calls these functions.
+ * These functions find the names of a zone file that would gain a NAPTR record. A name that says
+ * which carrier holds it (TXT "ocn=...") is never reported, because it was written for a registry.
+ * One thread calls these functions.
  */
 #ifndef E164CTL_ZONEFILE_ZONE_GAINS_H
 #define E164CTL_ZONEFILE_ZONE_GAINS_H

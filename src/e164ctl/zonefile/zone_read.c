@@ -20,11 +20,11 @@
 #include <string.h>
 #include <strings.h>
 
-/* An open file. $ORIGIN does not outlast it. */
+/* An open file. Each has its own origin, so an $ORIGIN in an included file ends with that file. */
 struct zone_file {
 	struct source source;
 	struct dname origin;
-	/* the current owner at the $INCLUDE; restored when this file ends */
+	/* The owner name that was current at the $INCLUDE. It applies again when this file ends. */
 	struct dname owner_before;
 };
 
@@ -32,11 +32,11 @@ struct zone_reader {
 	struct dname apex;
 	struct zone_file files[ZONE_DEPTH_MAX];
 	size_t depth; /* number of open files */
-	/* paths of finished files */
+	/* The paths of included files that have been closed. The caller may still refer to them. */
 	char *paths[ZONE_INCLUDES_MAX];
 	size_t n_paths;
-	struct dname owner; /* of the last record; len 0 before the first */
-	uint32_t ttl;       /* $TTL, or that of the last record */
+	struct dname owner; /* the last record's owner; its len is 0 if there is none */
+	uint32_t ttl;       /* the value of $TTL, or else the last record's TTL */
 	bool has_ttl;
 	bool has_default_ttl;
 	uint64_t n_signatures;
@@ -56,8 +56,9 @@ struct zone_head {
 	const char *type_text;
 };
 
-/* DNSSEC types, whose records would be invalid here: RFC 4034, 5155, 7344,
- * 8976, and SIG, KEY, NXT of RFC 2535. */
+/* The types that a DNSSEC signer generates. Their records are skipped, because they would be
+ * invalid in the registry's zone. See RFC 4034, 5155, 7344 and 8976, and RFC 2535 for SIG, KEY and
+ * NXT. */
 static const char *const signer_types[] = { "RRSIG", "NSEC", "NSEC3", "NSEC3PARAM", "DNSKEY", "CDS",
 	"CDNSKEY", "ZONEMD", "SIG", "KEY", "NXT" };
 
@@ -159,7 +160,7 @@ on_include(struct zone_reader *reader, const char *file_name, const struct word 
 
 	if (name != NULL && read_name(reader, name, &origin, error) != OK)
 		return ERR_MALFORMED;
-	/* every open file but the first will end up in `paths` too */
+	/* Count the open included files too, because each will need a place in `paths`. */
 	if (reader->depth == ZONE_DEPTH_MAX ||
 	    reader->n_paths + reader->depth - 1 >= ZONE_INCLUDES_MAX) {
 		reason_set(&error->reason, "more than %d files, or nested more than %d deep",
@@ -313,8 +314,8 @@ read_data(
 	return ERR_MALFORMED;
 }
 
-/* Find the TTL: the record's own, $TTL, that of the last record, or the SOA's
- * minimum. */
+/* Find a record's TTL. In order of preference, that is its own, the value of $TTL, the previous
+ * record's TTL or, for an SOA record, its MINIMUM field. */
 static enum status
 find_ttl(
     struct zone_reader *reader, struct zone_head *head, size_t rdata_len, struct row_error *error)
@@ -364,7 +365,7 @@ report_foreign(struct zone_reader *reader, struct zone_head *head, struct row_er
 	return ERR_MALFORMED;
 }
 
-/* Read a record. @return OK, with class 0 if the record is skipped. */
+/* Read a record. If the record is one that we skip, return OK and leave out->rr.rclass at 0. */
 static enum status
 read_record(struct zone_reader *reader, struct row_record *out, struct row_error *error)
 {
@@ -401,7 +402,7 @@ read_record(struct zone_reader *reader, struct row_record *out, struct row_error
 	return OK;
 }
 
-/* Close an included file. Its path is kept, because rows refer to it. */
+/* Close an included file. Its path is kept, because the caller may still refer to it. */
 static void
 end_file(struct zone_reader *reader)
 {
@@ -427,7 +428,8 @@ zone_reader_next(struct zone_reader *reader, struct row_record *out, struct row_
 		}
 		error->owner.len = 0;
 		if (status == ERR_MALFORMED && reader->entry.text[0] != ' ')
-			reader->owner.len = 0; /* as in read_owner */
+			/* Later lines must not inherit the owner from before this bad one. */
+			reader->owner.len = 0;
 		if (status != OK)
 			return status;
 		reader->rest = reader->entry.text;

@@ -1,8 +1,8 @@
 /*
- * Reads a zone file record by record (RFC 1035 5, RFC 2308 4), with $ORIGIN,
- * $TTL and $INCLUDE. An included file must be in or below the directory of the
- * including file. DNSSEC records and derived records are counted and skipped,
- * because the registry generates its own.
+ * Reads a zone file record by record (RFC 1035 5, RFC 2308 4), with $ORIGIN, $TTL and $INCLUDE. An
+ * included file must be in or below the directory of the including file. DNSSEC records, and
+ * records that an export has marked "; derived", are counted and skipped, because the registry
+ * generates its own.
  */
 #ifndef E164CTL_ZONEFILE_ZONE_READ_H
 #define E164CTL_ZONEFILE_ZONE_READ_H
@@ -15,12 +15,13 @@
 struct zone_reader;
 
 enum {
-	ZONE_INCLUDES_MAX = 64, /* files of a zone */
+	ZONE_INCLUDES_MAX = 64, /* how many files a zone may include */
 	ZONE_DEPTH_MAX = 8,     /* nesting of $INCLUDE */
 };
 
 /*
- * Open a file. @param apex name of the zone and first origin; copied.
+ * Open a file.
+ * @param apex the name of the zone, which is also the initial origin. It is copied.
  * @return OK; ERR_IO with reason.
  */
 MUST_CHECK enum status zone_reader_open(
@@ -30,12 +31,11 @@ void zone_reader_close(struct zone_reader *reader);
 /*
  * Read the next record.
  *
- * @param out valid until the next call, as long as error is.
- * @param error its path is also set for a record, and stays valid until the
- * reader is closed.
- * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue; ERR_NOT_OURS (the file belongs to another zone) or
- * ERR_IO, which are fatal. The last three set error.
+ * @param out is valid until the next call. Its owner name points into *error, so keep that too.
+ * @param error error->path is set even on success, and stays valid until the reader is closed.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which reading may
+ * continue; ERR_NOT_OURS (the file belongs to another zone) or ERR_IO, which are fatal. The last
+ * three set error.
  */
 MUST_CHECK enum status zone_reader_next(
     struct zone_reader *reader, struct row_record *out, struct row_error *error);
@@ -44,7 +44,8 @@ MUST_CHECK enum status zone_reader_next(
 uint64_t zone_reader_signatures(const struct zone_reader *reader);
 uint64_t zone_reader_derived(const struct zone_reader *reader);
 
-/* Whether the file has had one of the comments that only an export has. */
+/* Whether the file is an export of a registry, as far as it has been read. Only exports have the
+ * comments "; derived" and ";e164d: ". */
 bool zone_reader_is_export(const struct zone_reader *reader);
 
 #endif
