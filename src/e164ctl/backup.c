@@ -59,26 +59,27 @@ remove_expired(const struct backup_dir *dir, const struct backup *made, struct r
 
 	if (dir->clock_ms / 1000 < now_s)
 		now_s = dir->clock_ms / 1000;
-	for (const struct backup *one = dir->backups; one != NULL; one = one->next) {
-		const uint64_t made_s = one->header.made_s;
+	for (const struct backup *backup = dir->backups; backup != NULL; backup = backup->next) {
+		const uint64_t made_s = backup->header.made_s;
 		struct reason why = { "" };
-		if (is_link(one->path))
+		if (is_link(backup->path))
 			continue;
-		if (one == made) {
+		if (backup == made) {
 			n_kept++;
-		} else if (n_kept < RETAINED || one->status != OK) {
-			if (one->status == OK &&
-			    backup_file_read(one->path, NULL, NULL, &why) == OK) {
+		} else if (n_kept < RETAINED || backup->status != OK) {
+			if (backup->status == OK &&
+			    backup_file_read(backup->path, NULL, NULL, &why) == OK) {
 				n_kept++;
 				now_s = made_s < now_s ? made_s : now_s;
 			} else
 				fprintf(stderr,
 				    "warning: %s cannot be restored: see 'e164ctl backup verify'\n",
-				    one->path);
+				    backup->path);
 		} else if (dir->retention_s > 0 && made_s + dir->retention_s < now_s) {
-			if (unlink(one->path) != 0 && errno != ENOENT)
-				return file_error(reason, "remove", one->path);
-			fprintf(stderr, "removed %s: older than the retention period\n", one->path);
+			if (unlink(backup->path) != 0 && errno != ENOENT)
+				return file_error(reason, "remove", backup->path);
+			fprintf(
+			    stderr, "removed %s: older than the retention period\n", backup->path);
 		}
 	}
 	return OK;
@@ -150,13 +151,13 @@ verify_all(const char *path, const struct envelope_key *key)
 	}
 	for (struct backup *backup = dir.backups; backup != NULL && status == OK;
 	    backup = backup->next) {
-		enum status found = backup_read_header(backup, &reason);
-		if (found == OK)
-			found = backup_verify(backup->path, key, &reason);
-		if (found == OK)
+		enum status result = backup_read_header(backup, &reason);
+		if (result == OK)
+			result = backup_verify(backup->path, key, &reason);
+		if (result == OK)
 			print_backup(backup);
 		else
-			code = tool_fail(found, &reason);
+			code = tool_fail(result, &reason);
 	}
 	backup_dir_close(&dir);
 	return status == OK ? code : tool_fail(status, &reason);

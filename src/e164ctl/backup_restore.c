@@ -33,7 +33,7 @@ struct restore_job {
 	const struct tool *tool;
 	struct backup_dir dir;
 	struct envelope_key key;
-	bool is_alone; /* --as-only-member */
+	bool are_others_lost; /* --as-only-member */
 	/* A memory stream that collects the backup's keys and DS records, which the operator is
 	 * asked to check. to_check_text is its buffer. */
 	FILE *to_check;
@@ -179,13 +179,13 @@ check_newest(struct restore_job *job)
 }
 
 static enum status
-restore_lost(struct restore_job *job)
+restore_newest(struct restore_job *job)
 {
 	const struct conf *conf = job->tool->conf;
 	const struct backup *newest = job->dir.backups;
 	struct restore_options options = { .path = newest->path,
 		.key = &job->key,
-		.are_others_lost = job->is_alone,
+		.are_others_lost = job->are_others_lost,
 		.each = on_name,
 		.made = on_made,
 		.arg = job };
@@ -219,7 +219,7 @@ restore_lost(struct restore_job *job)
  * refuse if the registrar still runs after its state directory was deleted, because it would write
  * into the new one. */
 static enum status
-check_lost(const struct tool *tool, struct reason *reason)
+check_state_is_lost(const struct tool *tool, struct reason *reason)
 {
 	struct reason unused;
 
@@ -244,7 +244,8 @@ check_lost(const struct tool *tool, struct reason *reason)
 int
 run_backup_restore(const struct tool *tool)
 {
-	struct restore_job job = { .tool = tool, .is_alone = tool_flag(tool, "as-only-member") };
+	struct restore_job job = { .tool = tool,
+		.are_others_lost = tool_flag(tool, "as-only-member") };
 	const char *key_path = tool_value(tool, "private-key");
 
 	if (!tool_expect(tool, 1, 1, "a backup, or a directory of backups"))
@@ -253,7 +254,7 @@ run_backup_restore(const struct tool *tool)
 		return tool_usage(tool,
 		    "--private-key FILE is missing: backups are encrypted, and 'e164ctl backup "
 		    "verify' prints the id of the key for each");
-	enum status status = check_lost(tool, &job.reason);
+	enum status status = check_state_is_lost(tool, &job.reason);
 	if (status != OK)
 		return tool_fail(status, &job.reason);
 	status = backup_dir_open(&job.dir, tool->args[0], &job.reason);
@@ -264,7 +265,7 @@ run_backup_restore(const struct tool *tool)
 	if (status == OK)
 		status = envelope_key_load(&job.key, key_path, &job.reason);
 	if (status == OK)
-		status = restore_lost(&job);
+		status = restore_newest(&job);
 	sec_wipe(&job.key, sizeof job.key);
 	backup_dir_close(&job.dir);
 	return status == OK ? EXIT_DONE : tool_fail(status, &job.reason);

@@ -71,14 +71,14 @@ certificates_print(const json_t *owner, bool has_fingerprints)
 	const json_t *list = json_object_get(owner, "certificates");
 
 	for (size_t i = 0; i < json_array_size(list); i++) {
-		const json_t *one = json_array_get(list, i);
+		const json_t *certificate = json_array_get(list, i);
 
 		layout_heading("Certificate");
-		layout_field("Subject", rest_text(one, "subject"));
-		print_scope(json_object_get(one, "scope"));
-		layout_field("Valid from", rest_text(one, "not_before"));
-		layout_field("Expires", rest_text(one, "expires"));
+		layout_field("Subject", rest_text(certificate, "subject"));
+		print_scope(json_object_get(certificate, "scope"));
+		layout_field("Valid from", rest_text(certificate, "not_before"));
+		layout_field("Expires", rest_text(certificate, "expires"));
 		if (has_fingerprints)
-			layout_field("SHA-256", rest_text(one, "fingerprint"));
+			layout_field("SHA-256", rest_text(certificate, "fingerprint"));
 	}
 }

@@ -20,7 +20,7 @@ enum {
 	NAMES_INDENT = 13,
 	/* A command is suggested for an unknown word that differs from it by at most this many
 	 * typos. */
-	NEAR_MAX = 2,
+	TYPOS_MAX = 2,
 };
 
 enum { COMMAND_COUNT = sizeof commands / sizeof commands[0] };
@@ -276,13 +276,13 @@ static const struct command *
 find_similar(const char *word)
 {
 	const struct command *found = NULL;
-	unsigned min = NEAR_MAX + 1;
+	unsigned min = TYPOS_MAX + 1;
 
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {
-		unsigned steps = spelling_distance(
+		unsigned distance = spelling_distance(
 		    word, strlen(word), commands[i].verb, strcspn(commands[i].verb, " "));
-		if (steps < min) {
-			min = steps;
+		if (distance < min) {
+			min = distance;
 			found = &commands[i];
 		}
 	}

@@ -140,7 +140,7 @@ describe(const struct topic *topic)
 /* ------------------------------------------------------------------ asking */
 
 static int
-fold(char c)
+fold_char(char c)
 {
 	return c == '_' ? '-' : tolower((unsigned char)c);
 }
@@ -154,7 +154,7 @@ topic_find(const char *asked, const struct topic *after)
 	for (const struct topic *topic = after != NULL ? after + 1 : topics;
 	    topic < topics + TOPICS; topic++) {
 		size_t n = 0;
-		while (asked[n] != '\0' && fold(topic->id[n]) == fold(asked[n]))
+		while (asked[n] != '\0' && fold_char(topic->id[n]) == fold_char(asked[n]))
 			n++;
 		if (topic->id[n] == '\0' && asked[n] == '\0')
 			return topic;
@@ -207,7 +207,7 @@ print_unknown(const char *asked)
 	unsigned n = 0;
 
 	for (size_t i = 0; asked[i] != '\0' && i < SPELLING_MAX; i++)
-		word[i] = (char)fold(asked[i]);
+		word[i] = (char)fold_char(asked[i]);
 	fprintf(stderr, "e164ctl: explain: no id '%.64s'", asked);
 	for (size_t i = 0; i < TOPICS && n < SIMILAR_MAX; i++) {
 		if (is_similar(topics[i].id, word) && topic_find(topics[i].id, NULL) == &topics[i])

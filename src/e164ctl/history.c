@@ -294,13 +294,13 @@ print_holders(const struct tool *tool, const char *number, const json_t *holders
 	json_t *carriers = json_object();
 
 	for (size_t i = 0; i < json_array_size(holders); i++) {
-		const json_t *one = json_array_get(holders, i);
+		const json_t *holder = json_array_get(holders, i);
 		if (i > 0)
 			putchar('\n');
-		layout_title(number, wording_ocn(tool, carriers, rest_text(one, "ocn")));
-		print_time(tool, "Held since", rest_text(one, "since"));
-		print_time(tool, "Held until", rest_text(one, "until"));
-		layout_field("Block", rest_text(one, "block"));
+		layout_title(number, wording_ocn(tool, carriers, rest_text(holder, "ocn")));
+		print_time(tool, "Held since", rest_text(holder, "since"));
+		print_time(tool, "Held until", rest_text(holder, "until"));
+		layout_field("Block", rest_text(holder, "block"));
 	}
 	json_decref(carriers);
 }

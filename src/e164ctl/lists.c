@@ -48,7 +48,7 @@ fetch(const struct tool *tool, json_t **out, const char *path, json_t *query, si
 
 /* Pass an option on as a parameter, if it is given. */
 static void
-pass_on(const struct tool *tool, json_t *query, const char *name)
+copy_option(const struct tool *tool, json_t *query, const char *name)
 {
 	const char *value = tool_value(tool, name);
 
@@ -120,7 +120,7 @@ run_list(const struct tool *tool)
 	if (!tool_integer(tool, "limit", &limit, 1, LIMIT_MAX) ||
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
-	pass_on(tool, query, "status");
+	copy_option(tool, query, "status");
 	const int code = fetch(tool, &list, "/v1/numbers", query, limit);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
@@ -178,9 +178,9 @@ run_available(const struct tool *tool)
 	    !tool_integer(tool, "digits", &checked, 1, TN_DIGITS_MAX) ||
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
-	pass_on(tool, query, "digits");
-	pass_on(tool, query, "pattern");
-	pass_on(tool, query, "size");
+	copy_option(tool, query, "digits");
+	copy_option(tool, query, "pattern");
+	copy_option(tool, query, "size");
 	int code = fetch(tool, &list, "/v1/available", query, count);
 	const json_t *items = json_object_get(list, "items");
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
@@ -208,7 +208,7 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 	if (!tool_time(tool, "since", TOOL_REPORT, since) ||
 	    !tool_time(tool, "until", TOOL_REPORT, until) || (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
-	pass_on(tool, query, "by");
+	copy_option(tool, query, "by");
 	if (since[0] != '\0')
 		json_object_set_new(query, "since", json_string(since));
 	if (until[0] != '\0')

@@ -59,7 +59,7 @@ names_local_registrar(const struct tool *tool)
  * @param conf out: only conf->control, the path of the control socket, is usable.
  */
 static bool
-reaches_despite_errors(
+can_run_despite_errors(
     struct conf *conf, const struct conf_source *source, const struct command *command)
 {
 	const bool needs_only_socket = command->run == run_reload || command->run == run_check ||
@@ -77,7 +77,7 @@ reaches_despite_errors(
 
 /* Run a command for the registrar on this machine. */
 static int
-run_here(struct tool *tool, const struct command *command)
+run_local(struct tool *tool, const struct command *command)
 {
 	struct conf_source source = { .path = tool_value(tool, "config"),
 		.state = tool_value(tool, "state") };
@@ -114,7 +114,7 @@ run_here(struct tool *tool, const struct command *command)
 		fprintf(stderr,
 		    "e164ctl: '%s' needs a registrar, but 'primary' makes this a secondary\n",
 		    command->verb);
-	else if (!tool->has_conf_errors || reaches_despite_errors(conf, &source, command))
+	else if (!tool->has_conf_errors || can_run_despite_errors(conf, &source, command))
 		code = run(tool, command);
 	else if (command->run == run_reload)
 		fputs("nothing changed: the registrar keeps its configuration\n", stderr);
@@ -138,7 +138,7 @@ dispatch(struct tool *tool, const struct command *command)
 	if (!tool_flag(tool, "server")) {
 		if (tool_flag(tool, "key"))
 			return tool_usage(tool, "--key needs --server URL");
-		return run_here(tool, command);
+		return run_local(tool, command);
 	}
 	if (has_config)
 		return tool_usage(tool, "expected %s or --server, not both",

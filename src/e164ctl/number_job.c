@@ -24,7 +24,7 @@ job_print_numbers(const struct job *job, const json_t *answer)
 	const json_t *pins = json_object_get(answer, "pins");
 	/* If there is only one PIN, print it without its number, so that it can be redirected to
 	 * a file. */
-	const bool is_alone = json_array_size(job->numbers) == 1 && !job->is_split &&
+	const bool omits_number = json_array_size(job->numbers) == 1 && !job->is_split &&
 	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
 	char text[RANGE_TEXT];
 	struct reason done;
@@ -38,7 +38,7 @@ job_print_numbers(const struct job *job, const json_t *answer)
 		range_format(text, run);
 		reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb, result);
 		if (pins != NULL)
-			answer_print_line(stdout, is_alone ? "" : text,
+			answer_print_line(stdout, omits_number ? "" : text,
 			    rest_text(pins, rest_text_at(answer, "numbers", at - 1)));
 		else if (is_range || run.is_block)
 			answer_print_line(stdout, text, done.text);
@@ -95,7 +95,7 @@ call_for(struct job *job, json_t *numbers, const char *port_code)
 		answer_print_warnings(call.answer);
 	}
 	json_decref(call.answer);
-	job->is_hopeless = call.status == 0 || call.status == 401 || call.status >= 500;
+	job->has_fatal_error = call.status == 0 || call.status == 401 || call.status >= 500;
 	return code;
 }
 
@@ -188,7 +188,7 @@ call_parts(struct job *job, const struct parts *parts, const char *port_code)
 		return code;
 	fprintf(stderr, "e164ctl: part %zu of %zu failed\n", n_tried, n);
 	print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0, n_tried - 1);
-	print_parts(code == EXIT_REFUSED && !job->is_hopeless ? "refused" : "not confirmed",
+	print_parts(code == EXIT_REFUSED && !job->has_fatal_error ? "refused" : "not confirmed",
 	    parts->calls, n_tried - 1, n_tried);
 	print_parts("not tried", parts->calls, n_tried, n);
 	return code;
@@ -209,7 +209,7 @@ call_together(struct job *job, size_t first, size_t n)
 		add_item(&parts, job, json_array_get(job->numbers, i));
 	const int code = call_parts(job, &parts, port_code);
 	json_decref(parts.calls);
-	job->is_hopeless |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
+	job->has_fatal_error |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
 	return code;
 }
 
@@ -225,7 +225,7 @@ call_all(struct job *job)
 		return call_together(job, 0, n);
 	if (n > 1 && !check_claimant(job))
 		return EXIT_USAGE;
-	while (n_tried < n && !job->is_hopeless) {
+	while (n_tried < n && !job->has_fatal_error) {
 		const int code = call_together(job, n_tried++, 1);
 		n_failed += code != EXIT_DONE;
 		result = code != EXIT_DONE ? code : result;

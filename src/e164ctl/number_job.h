@@ -34,7 +34,7 @@ struct job {
 	bool is_split; /* the call is one of several parts */
 	/* The last call failed for a reason that has nothing to do with its numbers, such as a bad
 	 * key or a server that is down. Further calls would fail too. */
-	bool is_hopeless;
+	bool has_fatal_error;
 };
 
 /* Print a line for each run of consecutive numbers in an answer, such as

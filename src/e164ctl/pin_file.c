@@ -8,7 +8,7 @@
 #include <termios.h>
 
 static bool
-read_unseen(char out[PIN_TEXT], FILE *in)
+read_without_echo(char out[PIN_TEXT], FILE *in)
 {
 	struct termios before;
 
@@ -32,7 +32,7 @@ pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason)
 		reason_set(reason, "%s: cannot read the file with the PIN", path);
 		return ERR_IO;
 	}
-	bool is_read = read_unseen(out, in);
+	bool is_read = read_without_echo(out, in);
 	if (in != stdin)
 		fclose(in);
 	if (is_read)

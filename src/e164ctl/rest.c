@@ -28,8 +28,8 @@ enum {
 	URL_MAX = 300,        /* bytes, without path and query */
 	TEXT_MAX = 256 << 20, /* bytes of an answer or line in memory */
 	CONNECT_MS = 5000,
-	PROBE_MS = 3000, /* timeout of a probe in probe_servers */
-	SILENCE_S = 90,  /* default timeout of a call over TCP that is not streamed */
+	PROBE_MS = 3000,        /* timeout of a probe in probe_servers */
+	DEFAULT_TIMEOUT_S = 90, /* default timeout of a call over TCP that is not streamed */
 	/* How many times all URLs are tried, as long as the answers are HTTP 502 to 504. */
 	ROUNDS = 3,
 	ROUND_PAUSE_MS = 500,
@@ -46,7 +46,7 @@ struct rest {
 	CURL *curl;
 	char urls[SERVERS_MAX][URL_MAX];
 	/* For each URL, whether it is local, so that calls must bypass any configured proxy. */
-	bool is_direct[SERVERS_MAX];
+	bool bypasses_proxy[SERVERS_MAX];
 	size_t n_urls;
 	size_t current; /* the URL that answered last */
 	bool has_probed;
@@ -107,7 +107,7 @@ add_url(const struct tool *tool, const char *text)
 		const bool is_plain = is_loopback(host) && tool_value(tool, "cacert") == NULL &&
 		    tool_value(tool, "pin-sha256") == NULL;
 		len -= text[len - 1] == '/';
-		rest->is_direct[rest->n_urls] = is_loopback(host);
+		rest->bypasses_proxy[rest->n_urls] = is_loopback(host);
 		const char *scheme = is_plain ? "http://" : "https://";
 		snprintf(rest->urls[rest->n_urls++], URL_MAX, "%s%.*s", has_scheme ? "" : scheme,
 		    (int)len, text);
@@ -189,7 +189,7 @@ use_config(const struct tool *tool)
 	struct rest *rest = tool->rest;
 	char host[NET_ADDRESS_TEXT];
 
-	rest->is_direct[0] = true;
+	rest->bypasses_proxy[0] = true;
 	rest->n_urls = 1;
 	if (may_use_socket(conf)) {
 		rest->socket = conf->control;
@@ -296,7 +296,7 @@ set_url(struct rest *rest, const struct rest_call *call)
 	}
 	(void)fclose(out);
 	SET(rest, URL, url);
-	SET(rest, NOPROXY, rest->is_direct[rest->current] ? "*" : NULL);
+	SET(rest, NOPROXY, rest->bypasses_proxy[rest->current] ? "*" : NULL);
 	free(url);
 }
 
@@ -407,9 +407,9 @@ on_data(char *bytes, size_t size, size_t len, void *arg)
 
 	(void)size; /* always 1 */
 	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &call->status);
-	const bool is_good = call->status / 100 == 2;
-	transfer->is_delivered = is_good && is_streamed(call);
-	if (is_good && (call->out != NULL || call->data != NULL)) {
+	const bool is_success = call->status / 100 == 2;
+	transfer->is_delivered = is_success && is_streamed(call);
+	if (is_success && (call->out != NULL || call->data != NULL)) {
 		if (call->out != NULL)
 			transfer->is_stopped = fwrite(bytes, 1, len, call->out) != len;
 		else
@@ -608,7 +608,7 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	if (call->timeout_ms > 0)
 		timeout_ms = (long)call->timeout_ms;
 	else if (!is_streamed(call) && rest->socket == NULL)
-		timeout_ms = SILENCE_S * 1000L;
+		timeout_ms = DEFAULT_TIMEOUT_S * 1000L;
 	SET(rest, TIMEOUT_MS, timeout_ms);
 	for (size_t i = 1; may_repeat; i++) {
 		code = attempt(tool, call, body, &may_repeat);

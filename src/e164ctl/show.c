@@ -40,9 +40,9 @@ print_block(const json_t *block)
 static const json_t *
 served_values(const json_t *number)
 {
-	const bool is_held = json_object_get(number, "carrier") != NULL;
+	const bool has_holder = json_object_get(number, "carrier") != NULL;
 
-	return is_held ? number : json_object_get(number, "published");
+	return has_holder ? number : json_object_get(number, "published");
 }
 
 static void

@@ -12,17 +12,17 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-enum { AGAIN_MS = 250 }; /* how long to wait before repeating the query */
+enum { RETRY_MS = 250 }; /* how long to wait before repeating the query */
 
 bool
 soa_probe(
     uint32_t *serial, const struct net_address *server, const struct dname *zone, uint64_t end_ms)
 {
 	const struct sockaddr *to = (const struct sockaddr *)&server->storage;
-	const struct timeval limit = duration_timeval(AGAIN_MS);
+	const struct timeval limit = duration_timeval(RETRY_MS);
 	uint8_t query[APEX_QUERY_MAX];
 	uint8_t answer[NET_UDP_SPACE];
-	bool has_come = false;
+	bool has_answer = false;
 	uint16_t id;
 
 	sec_random(&id, sizeof id);
@@ -33,16 +33,16 @@ soa_probe(
 	bool is_open = connect(fd, to, server->len) == 0 &&
 	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) == 0 &&
 	    send(fd, query, len, 0) >= 0;
-	while (is_open && !has_come && clock_mono_ms() < end_ms) {
+	while (is_open && !has_answer && clock_mono_ms() < end_ms) {
 		const ssize_t n = recv(fd, answer, sizeof answer, 0);
 		if (n >= 0)
-			has_come = soa_answer_read(serial, answer, (size_t)n, id);
+			has_answer = soa_answer_read(serial, answer, (size_t)n, id);
 		else
 			is_open =
 			    (errno == EAGAIN || errno == EINTR) && send(fd, query, len, 0) >= 0;
 	}
 	close(fd);
-	return has_come;
+	return has_answer;
 }
 
 void
@@ -53,13 +53,13 @@ soa_probe_secondaries(struct known_serials *out, const struct conf *conf, const 
 
 	out->n = 0;
 	for (size_t i = 0; i < conf->n_secondaries; i++) {
-		const struct net_address *one = &conf->secondaries[i];
-		if (soa_probe(&out->serials[out->n], one, zone, clock_mono_ms() + WAIT_MS))
+		const struct net_address *secondary = &conf->secondaries[i];
+		if (soa_probe(&out->serials[out->n], secondary, zone, clock_mono_ms() + WAIT_MS))
 			out->n++;
 		else
 			fprintf(stderr,
 			    "warning: secondary %s does not report its serial: let it fetch the "
 			    "whole zone when it is back\n",
-			    net_address_format(text, sizeof text, one));
+			    net_address_format(text, sizeof text, secondary));
 	}
 }

@@ -161,13 +161,13 @@ fit(struct column *columns, size_t n, int room)
 	while (n > 1 && table_width(columns, n, true) > room)
 		n--;
 	while (n > 1 && table_width(columns, n, false) > room) {
-		struct column *loosest = columns;
+		struct column *most_slack = columns;
 		for (size_t i = 1; i < n; i++) {
 			if (columns[i].width - columns[i].least_width >
-			    loosest->width - loosest->least_width)
-				loosest = &columns[i];
+			    most_slack->width - most_slack->least_width)
+				most_slack = &columns[i];
 		}
-		loosest->width--;
+		most_slack->width--;
 	}
 	return n;
 }
@@ -249,7 +249,8 @@ print_fitted(
 /* Print a table that has only one row vertically, with a line for each column, so that nothing has
  * to be truncated. */
 static void
-print_upright(const struct terminal *out, const struct column *columns, size_t n, const json_t *row)
+print_vertical(
+    const struct terminal *out, const struct column *columns, size_t n, const json_t *row)
 {
 	char cell[CELL_MAX];
 	int width = 0;
@@ -278,7 +279,7 @@ table_print(const char *spec, const json_t *rows)
 	for (size_t i = 0; i < n; i++)
 		measure(&columns[i], rows, i == 0);
 	if (json_array_size(rows) == 1 && table_width(columns, n, false) > room)
-		print_upright(&out, columns, n, json_array_get(rows, 0));
+		print_vertical(&out, columns, n, json_array_get(rows, 0));
 	else
 		print_fitted(&out, columns, n, rows, room);
 }

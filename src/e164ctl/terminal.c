@@ -52,7 +52,7 @@ is_blank(wchar_t c)
  * double quotes.
  */
 static bool
-could_deceive(wchar_t c, wchar_t previous)
+needs_escape(wchar_t c, wchar_t previous)
 {
 	if (is_blank(previous) && (is_blank(c) || wcwidth(c) <= 0))
 		return true;
@@ -74,7 +74,7 @@ glyph_read(struct glyph *glyph, const char *at)
 		(void)setlocale(LC_CTYPE, "C.UTF-8");
 	if (len == 0 || (len > 1 && mbtowc(&c, at, len) <= 0))
 		return;
-	if (could_deceive(c, previous)) {
+	if (needs_escape(c, previous)) {
 		glyph->width = snprintf(glyph->text, sizeof glyph->text,
 		    c > 0xffff ? "\\U%08x" : "\\u%04x", (unsigned)c);
 		return;

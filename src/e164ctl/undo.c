@@ -149,7 +149,7 @@ add_numbers(json_t *body, const struct tool *tool)
 
 /* Print the plan or the result of an undo by key. @return false after printing an error. */
 static bool
-print_restore(
+print_undo_by_key(
     const struct tool *tool, struct import_plan *plan, const json_t *result, bool is_confirmed)
 {
 	const json_t *totals = json_object_get(result, "restore");
@@ -184,7 +184,7 @@ print_restore(
  * @param pending out: the id of a plan that needs a confirmation, or "".
  * @return the exit code. */
 static int
-call_restore(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
+call_undo_by_key(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
 {
 	const bool is_confirmed = json_object_get(body, "confirm") != NULL;
 	struct import_plan plan;
@@ -195,7 +195,7 @@ call_restore(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
 	if (import_plan_open(&plan))
 		code = call_undo(&result, tool, json_incref(body), &plan);
 	if (result != NULL && !tool_flag(tool, "json") &&
-	    !print_restore(tool, &plan, result, is_confirmed))
+	    !print_undo_by_key(tool, &plan, result, is_confirmed))
 		/* The plan could not be printed, so do not offer to confirm it. */
 		code = EXIT_REFUSED;
 	else if (rest_flag(result, "stopped"))
@@ -206,7 +206,7 @@ call_restore(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
 }
 
 static int
-restore_keys(const struct tool *tool)
+undo_by_key(const struct tool *tool)
 {
 	static char since[RFC3339_TEXT]; /* static, because tool->options will point here */
 	const bool is_pipe = tool_flag(tool, "list") && strcmp(tool_value(tool, "list"), "-") == 0;
@@ -225,11 +225,11 @@ restore_keys(const struct tool *tool)
 	int code =
 	    body != NULL ? add_numbers(body, tool) : tool_usage(tool, "an argument is not UTF-8");
 	if (code == EXIT_DONE)
-		code = call_restore(pending, tool, body);
+		code = call_undo_by_key(pending, tool, body);
 	if (pending[0] != '\0' && !is_pipe && confirmation_may_ask(tool) &&
 	    confirmation_ask(false)) {
 		json_object_set_new(body, "confirm", json_string(pending));
-		code = call_restore(pending, tool, body);
+		code = call_undo_by_key(pending, tool, body);
 	}
 	if (pending[0] != '\0') {
 		fputs("e164ctl: nothing was changed\n", stderr);
@@ -245,7 +245,7 @@ run_undo(const struct tool *tool)
 	static const char *const options[] = { "by", "since", "except", "list", "confirm" };
 
 	if (tool_flag(tool, "by") && tool_flag(tool, "since"))
-		return restore_keys(tool);
+		return undo_by_key(tool);
 	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
 		if (tool_flag(tool, options[i]))
 			return tool_usage(tool,

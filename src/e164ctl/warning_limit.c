@@ -31,9 +31,9 @@ warning_limit_allows(struct warning_limit *limit, const char *code, uint64_t cou
 {
 	struct warning_tally *tally = tally_of(limit, code);
 	/* Print all warnings of this code, because each one gives a command for the user to run. */
-	const bool is_task = strcmp(code, warning_code_id(WARNING_CODE_WILDCARD_COPY)) == 0;
+	const bool is_exempt = strcmp(code, warning_code_id(WARNING_CODE_WILDCARD_COPY)) == 0;
 
-	if (tally == NULL || (tally->n_lines == WARNINGS_OF_CODE_MAX && !is_task))
+	if (tally == NULL || (tally->n_lines == WARNINGS_OF_CODE_MAX && !is_exempt))
 		return false;
 	tally->n_lines++;
 	tally->printed += count > 0 ? count : 1;

@@ -100,7 +100,7 @@ compare_facts(const void *a, const void *b)
 }
 
 static bool
-has(const struct zone_name *name, uint64_t category)
+has_category(const struct zone_name *name, uint64_t category)
 {
 	for (size_t i = 0; i < name->n; i++) {
 		if (name->facts[i].category == category)
@@ -110,9 +110,9 @@ has(const struct zone_name *name, uint64_t category)
 }
 
 static bool
-stands_alone(const struct zone_name *name)
+inherits_nothing(const struct zone_name *name)
 {
-	return has(name, FACT_BOUNDARY) || has(name, FACT_ALIAS);
+	return has_category(name, FACT_BOUNDARY) || has_category(name, FACT_ALIAS);
 }
 
 static enum gain
@@ -133,12 +133,13 @@ find_sources(const struct zone_name **out, const struct zone_name *name,
 	bool is_unrouted = false;
 
 	for (const struct zone_name *inner = name;
-	    n > 0 && !stands_alone(inner) && around[n - 1].subject.is_block; inner = &around[--n]) {
+	    n > 0 && !inherits_nothing(inner) && around[n - 1].subject.is_block;
+	    inner = &around[--n]) {
 		const struct zone_name *wildcard = &around[n - 1];
-		is_unrouted |= has(inner, CATEGORY_ROUTE_NONE);
+		is_unrouted |= has_category(inner, CATEGORY_ROUTE_NONE);
 		for (size_t i = 0; i < wildcard->n; i++) {
 			const uint64_t category = wildcard->facts[i].category;
-			if ((category & CATEGORY_ROUTE_BIT) == 0 || has(name, category) ||
+			if ((category & CATEGORY_ROUTE_BIT) == 0 || has_category(name, category) ||
 			    (is_unrouted && inherit_stops_at_route_none(category)))
 				continue;
 			if (out[gain_of(category)] == NULL)
@@ -191,7 +192,7 @@ zone_gains_report(
 		}
 		n_names += text.text[0] != '\0';
 		ensure(n_around < sizeof around / sizeof around[0]);
-		if (name.subject.is_block || has(&name, FACT_BOUNDARY))
+		if (name.subject.is_block || has_category(&name, FACT_BOUNDARY))
 			around[n_around++] = name;
 	}
 	return n_names;
