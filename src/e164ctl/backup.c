@@ -100,7 +100,7 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 	if (dir->backups->header.at.slot > made->header.at.slot)
 		fprintf(stderr,
 		    "warning: %s has a higher slot, and a restore from this directory takes it: "
-		    "this registrar lags, or that backup is of a recovery that was given up\n",
+		    "this registrar lags, or that backup comes from an abandoned recovery\n",
 		    dir->backups->path);
 	const struct backup *before = made->next;
 	if (before != NULL && before->status == OK && before->header.key_id != made->header.key_id)

@@ -153,7 +153,7 @@ on_made(void *arg, const struct restore_result *result, const struct stale_ports
 	fflush(job->to_check);
 	printf("Keys and PINs are as they were at %s. Check them before you let\ne164d serve "
 	       "others. A key that was revoked or rotated since works again with\nits old secret. "
-	       "If the parent zone has only another DS, resolvers will fail.\n"
+	       "Resolvers will fail if the parent zone has only a different DS.\n"
 	       "\n%s\n",
 	    time_format(time, 1000 * job->dir.backups->header.made_s), job->to_check_text);
 	fflush(stdout);

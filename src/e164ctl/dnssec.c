@@ -117,7 +117,7 @@ run_dnssec_ds(const struct tool *tool)
 
 	if (tool->n_args > 1 ||
 	    (word != NULL && strcmp(word, "seen") != 0 && strcmp(word, "none") != 0))
-		return tool_usage(tool, "expected seen, none or nothing");
+		return tool_usage(tool, "expected 'seen', 'none', or no argument");
 	int code;
 	if (word == NULL)
 		code = rest_json(tool, &reply, "GET", NULL, NULL, "/v1/dnssec");

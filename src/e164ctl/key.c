@@ -220,8 +220,8 @@ run_key_rotate(const struct tool *tool)
 		return tool_usage(tool, "--expires needs the name of a key instead of --all");
 	if (is_all && tool_flag(tool, "key"))
 		return tool_usage(tool,
-		    "--all would also end the key in use: run it on a registrar's machine, without "
-		    "--server");
+		    "--all would also rotate the key you are using: run it on a registrar's "
+		    "machine, without --server");
 	if (is_all)
 		return rotate_all(tool);
 	return rotate(

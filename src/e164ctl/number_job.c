@@ -83,7 +83,7 @@ call_for(struct job *job, json_t *numbers, const char *port_code)
 		json_object_set_new(call.query, "dry_run", json_true());
 	const int code = rest_run(job->tool, &call);
 	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
-		fputs("the change may have been made all the same: check with 'e164ctl show' "
+		fputs("the change may have been made anyway: check with 'e164ctl show' "
 		      "before you repeat it\n",
 		    stderr);
 	if (tool_flag(job->tool, "json")) {
@@ -158,7 +158,8 @@ check_claimant(const struct job *job)
 	if (json_object_get(job->body, "claimant") == NULL || tool_flag(job->tool, "from"))
 		return true;
 	tool_usage(job->tool,
-	    "a claimant for several orders needs --from, so that only that carrier reads it");
+	    "a claimant for several orders needs --from, so that no other carrier sees "
+	    "the claimant's details");
 	return false;
 }
 

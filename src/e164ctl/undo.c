@@ -158,7 +158,7 @@ print_undo_by_key(
 	for (size_t i = 0; i < json_array_size(json_object_get(totals, "keys")); i++)
 		answer_print_line(stderr, "key:", rest_text_at(totals, "keys", i));
 	if (is_pending && is_confirmed)
-		puts("That id belongs to another plan. This command has the following one:\n");
+		puts("That id belongs to another plan. This is the current plan:\n");
 	if (!import_plan_print(plan, result))
 		return false;
 	if (is_pending)
@@ -172,10 +172,10 @@ print_undo_by_key(
 		       "\n",
 		    rest_number(totals, "left_out"));
 	if (rest_number(result, "affected") == 0)
-		puts("There is nothing to restore.");
+		puts("There is nothing to undo.");
 	else if (!is_pending && !tool_flag(tool, "dry-run"))
-		printf("restored: %" PRIu64 "; left as they are: %" PRIu64 "\n",
-		    count_undone(result), rest_number(result, "refused"));
+		printf("undone: %" PRIu64 "; left as they are: %" PRIu64 "\n", count_undone(result),
+		    rest_number(result, "refused"));
 	print_action(result);
 	return true;
 }

@@ -319,4 +319,4 @@ class Search(Base):
         self.restart(self.members)  # the store redates slots when it writes the correction
         self.assertIn("found no action", self.first.restore(key, tomorrow, expect=1).said)
         self.allocate(2 * 86400, 10)
-        self.assertIn("restored: 8;", self.first.restore(key, tomorrow).stdout)
+        self.assertIn("undone: 8;", self.first.restore(key, tomorrow).stdout)

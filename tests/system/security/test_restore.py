@@ -133,7 +133,7 @@ class Plans(Restores):
         self.assertEqual(self.names(0), ["THIEF"])
         done = fixture.run(["sh", "-c", command])
         self.assertRegex(
-            done.stdout, r"^restored: 10; left as they are: 0\nthis undo is action \w+\n$"
+            done.stdout, r"^undone: 10; left as they are: 0\nthis undo is action \w+\n$"
         )
         self.assertEqual(self.names(0, 9), ["JO"] * 2)
         self.one.ctl("undo", done.stdout.split()[-1])
@@ -422,7 +422,7 @@ class Plans(Restores):
         before = self.one.ctl("export").stdout
         for numbers in ranges:
             self.harm("unset", numbers, *names)
-        self.assertIn("restored: 250; left as they are: 0", self.undo(expect=0).stdout)
+        self.assertIn("undone: 250; left as they are: 0", self.undo(expect=0).stdout)
         self.assertTrue(self.one.ctl("export").stdout == before)
 
     def test_a_restore_that_was_undone_can_be_made_again(self):
@@ -437,7 +437,7 @@ class Plans(Restores):
         self.assertEqual(self.one.ctl("export").stdout, before)
         self.one.ctl("set", own(0), "cnam=LATER")
         self.one.ctl("undo", own(0))
-        self.assertIn("nothing to restore", self.plan(expect=0).stdout)
+        self.assertIn("nothing to undo", self.plan(expect=0).stdout)
 
     def test_any_number_of_keys_is_covered_and_none_may_be_mistyped(self):
         keys = [f"k{i}.1510" for i in range(20)]
@@ -518,7 +518,7 @@ class Outages(unittest.TestCase):
 
     def test_a_follower_waits_for_the_next_leader(self):
         self.assertIn(
-            "restored: 20000; left as they are: 0", self.interrupt(is_at_leader=False).stdout
+            "undone: 20000; left as they are: 0", self.interrupt(is_at_leader=False).stdout
         )
         self.assertEqual(self.other.ctl("export").stdout.count("JO"), 20000)
 

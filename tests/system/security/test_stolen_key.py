@@ -553,7 +553,7 @@ class Leftovers(Theft):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"default_lrn": "+12015550000"})
         for value in "", "+12015550000":
             self.one.ctl("carrier", "set", "1510", f"default_lrn={value}")
-        self.assertIn("nothing to restore", self.plan(expect=0).stdout)
+        self.assertIn("nothing to undo", self.plan(expect=0).stdout)
 
     def test_only_the_carrier_and_the_authority_see_its_event(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF})
