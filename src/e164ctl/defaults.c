@@ -2,11 +2,11 @@
  * Defaults for --server, --key, --cacert and --pin-sha256, from the environment and from the user's
  * configuration file. `login` writes that file, `logout` removes it, and `whoami` shows its effect.
  */
-#include "e164ctl/rest.h"
+#include "e164ctl/client/rest.h"
 
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
-#include "e164ctl/terminal.h"
+#include "e164ctl/output/terminal.h"
 
 #include <yaml.h>
 

@@ -8,7 +8,7 @@
 #include "base/sys/memory.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
-#include "e164ctl/rest.h"
+#include "e164ctl/client/rest.h"
 
 #include <stdio.h>
 #include <stdlib.h>

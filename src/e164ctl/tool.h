@@ -49,7 +49,7 @@ struct tool {
 	struct tool_option *options;
 	size_t n_options;
 	size_t cap_options;
-	struct rest *rest; /* the API client (e164ctl/rest.h) */
+	struct rest *rest; /* the API client (e164ctl/client/rest.h) */
 };
 
 /* Declare the function of each command in commands.def. */

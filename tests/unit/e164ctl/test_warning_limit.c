@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "e164ctl/warning_limit.h"
+#include "e164ctl/output/warning_limit.h"
 
 /* Only a code with unprinted warnings gets a summary. */
 static void

@@ -1,0 +1,219 @@
+/* The commands `backup`, `backup verify` and `backup rekey`. */
+#include "e164ctl/client/backup_dir.h"
+
+#include "base/encoding.h"
+#include "base/sys/file.h"
+#include "base/text.h"
+#include "crypto/crypto.h"
+#include "e164ctl/client/rest.h"
+#include "model/backup_key.h"
+#include "storage/backup_verify.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* This many valid backups are kept, however old they are. */
+enum { RETAINED = 3 };
+
+static void
+print_backup(const struct backup *backup)
+{
+	const struct snapshot_header *header = &backup->header;
+	char zone[NAME_TEXT_MAX];
+	char time[TIME_TEXT];
+
+	printf("%s: good: %s at %s, %" PRIu64 " names, slot %" PRIu64 ", registry %016" PRIx64
+	       ", key %016" PRIx64 "\n",
+	    backup->path, dname_format(zone, sizeof zone, &header->zone),
+	    time_format(time, 1000 * header->made_s), header->at.n_nodes, header->at.slot,
+	    header->registry, header->key_id);
+	backup_warn(backup);
+}
+
+/* A link such as latest.backup is a second name, not a second backup. */
+static bool
+is_link(const char *path)
+{
+	struct stat info;
+
+	return lstat(path, &info) == 0 && S_ISLNK(info.st_mode);
+}
+
+/*
+ * Remove expired backups. The RETAINED newest ones that pass verification are always kept, and so
+ * is the one just made.
+ *
+ * A backup expires after the registrar's retention period. Its age is measured from the earliest of
+ * these times: the registrar's clock, and the creation times of the backups that are always kept.
+ * That way, a clock that jumps ahead removes nothing early. If the period is not known, nothing
+ * expires.
+ */
+static enum status
+remove_expired(const struct backup_dir *dir, const struct backup *made, struct reason *reason)
+{
+	uint64_t now_s = made->header.made_s;
+	unsigned n_kept = 0;
+
+	if (dir->clock_ms / 1000 < now_s)
+		now_s = dir->clock_ms / 1000;
+	for (const struct backup *backup = dir->backups; backup != NULL; backup = backup->next) {
+		const uint64_t made_s = backup->header.made_s;
+		struct reason why = { "" };
+		if (is_link(backup->path))
+			continue;
+		if (backup == made) {
+			n_kept++;
+		} else if (n_kept < RETAINED || backup->status != OK) {
+			if (backup->status == OK &&
+			    backup_file_read(backup->path, NULL, NULL, &why) == OK) {
+				n_kept++;
+				now_s = made_s < now_s ? made_s : now_s;
+			} else
+				fprintf(stderr,
+				    "warning: %s cannot be restored: see 'e164ctl backup verify'\n",
+				    backup->path);
+		} else if (dir->retention_s > 0 && made_s + dir->retention_s < now_s) {
+			if (unlink(backup->path) != 0 && errno != ENOENT)
+				return file_error(reason, "remove", backup->path);
+			fprintf(
+			    stderr, "removed %s: older than the retention period\n", backup->path);
+		}
+	}
+	return OK;
+}
+
+static enum status
+back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
+{
+	if (dir->is_one_file) {
+		reason_set(reason, "%.300s is a file: name a directory", dir->backups->path);
+		return ERR_BAD_VALUE;
+	}
+	const struct backup *made = NULL;
+	enum status status = backup_dir_add(dir, tool, &made, reason);
+	if (status != OK)
+		return status;
+	print_backup(made);
+	if (dir->backups->header.at.slot > made->header.at.slot)
+		fprintf(stderr,
+		    "warning: %s has a higher slot, and a restore from this directory takes it: "
+		    "this registrar lags, or that backup comes from an abandoned recovery\n",
+		    dir->backups->path);
+	const struct backup *before = made->next;
+	if (before != NULL && before->status == OK && before->header.key_id != made->header.key_id)
+		fprintf(stderr,
+		    "warning: the key for backups has changed from %016" PRIx64 " to %016" PRIx64
+		    ": if you lack the new private key, run 'e164ctl backup rekey'\n",
+		    before->header.key_id, made->header.key_id);
+	status = remove_expired(dir, made, reason);
+	if (status != OK)
+		return status;
+	/* Tell the registrar, because monitoring reports the age of the last backup. */
+	return rest_try(tool, NULL, "PUT",
+	    json_pack("{sI}", "slot", (json_int_t)made->header.at.slot), "/v1/backup/last", reason);
+}
+
+int
+run_backup(const struct tool *tool)
+{
+	const char *path = tool->args[0];
+	struct reason reason = { "" };
+	struct backup_dir dir;
+
+	if (!tool_expect(tool, 1, 1, "a directory"))
+		return EXIT_USAGE;
+	if (mkdir(path, 0700) != 0 && errno != EEXIST)
+		return tool_fail(file_error(&reason, "make", path), &reason);
+	enum status status = backup_dir_open(&dir, path, &reason);
+	if (status == OK)
+		status = back_up(tool, &dir, &reason);
+	backup_dir_close(&dir);
+	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
+}
+
+/* Verify a backup, or all backups in a directory.
+ * @param key the private key, or NULL to verify only the checksums.
+ * @return the exit code. */
+static int
+verify_all(const char *path, const struct envelope_key *key)
+{
+	struct reason reason = { "" };
+	struct backup_dir dir;
+	int code = EXIT_DONE;
+
+	enum status status = backup_dir_open(&dir, path, &reason);
+	if (status == OK && dir.backups == NULL) {
+		reason_set(&reason, "%.300s has no backups", path);
+		status = ERR_NOT_FOUND;
+	}
+	for (struct backup *backup = dir.backups; backup != NULL && status == OK;
+	    backup = backup->next) {
+		enum status result = backup_read_header(backup, &reason);
+		if (result == OK)
+			result = backup_verify(backup->path, key, &reason);
+		if (result == OK)
+			print_backup(backup);
+		else
+			code = tool_fail(result, &reason);
+	}
+	backup_dir_close(&dir);
+	return status == OK ? code : tool_fail(status, &reason);
+}
+
+int
+run_backup_verify(const struct tool *tool)
+{
+	const char *key_path = tool_value(tool, "private-key");
+	struct reason reason = { "" };
+	struct envelope_key key;
+
+	if (!tool_expect(tool, 1, 1, "a backup, or a directory of backups"))
+		return EXIT_USAGE;
+	if (key_path == NULL)
+		return verify_all(tool->args[0], NULL);
+	enum status status = envelope_key_load(&key, key_path, &reason);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	const int code = verify_all(tool->args[0], &key);
+	sec_wipe(&key, sizeof key);
+	return code;
+}
+
+/* Write the private key to disk before sending the public one. Otherwise a crash could leave the
+ * cluster encrypting backups to a key that nobody has. */
+int
+run_backup_rekey(const struct tool *tool)
+{
+	const char *path = tool->args[0];
+	struct reason reason = { "" };
+	uint8_t key[BACKUP_KEY_LEN] = { 0 };
+	char hex[2 * BACKUP_KEY_LEN + 1];
+
+	if (!tool_expect(tool, 1, 1, "a file for the new private key"))
+		return EXIT_USAGE;
+	/* Make a harmless call first, so that no key file is left behind if the registrar is not
+	 * running or we are not its operator. */
+	enum status status = rest_try(tool, NULL, "GET", NULL, "/v1/scrub", &reason);
+	if (status == OK)
+		status = envelope_key_create(key, path, &reason);
+	if (status != OK)
+		return tool_fail(status, &reason);
+	hex_format(hex, key, sizeof key);
+	status = rest_try(
+	    tool, NULL, "PUT", json_pack("{ss}", "public_key", hex), "/v1/backup/key", &reason);
+	if (status != OK) {
+		fprintf(stderr,
+		    "keep %s until a later 'backup rekey' has succeeded: the cluster may still "
+		    "adopt this key\n",
+		    path);
+		return tool_fail(status, &reason);
+	}
+	printf("new backups are encrypted to key %016" PRIx64 "\n"
+	       "its private key is in %s: move it off this machine, and make a backup\n"
+	       "keep the old private key as long as you keep older backups\n",
+	    envelope_key_id(key), path);
+	return EXIT_DONE;
+}

@@ -1,0 +1,11 @@
+/* `backup restore` and `recover` cancel all open port orders and void all port codes. This reports
+ * them to the operator. */
+#ifndef E164CTL_OUTPUT_ENDED_PORTS_H
+#define E164CTL_OUTPUT_ENDED_PORTS_H
+
+#include "replica/setup/stale_ports.h"
+
+/* Print the report on standard output, unless it is empty. */
+void ended_ports_print(const struct stale_ports *ended);
+
+#endif
