@@ -17,8 +17,8 @@ enum {
 	/* The most digits that an item can have. This allows for a range whose ends both have an
 	 * international call prefix. */
 	RUN_DIGITS_MAX = 40,
-	/* If the words after a number begin with the same SHARED_LEN characters as that number, they
-	 * may be the next number of the list. */
+	/* If the words after a number begin with the same SHARED_LEN characters as that number,
+	 * they may be the next number of the list. */
 	SHARED_LEN = 3,
 	/* The most words between the ends of a range, as in the Dutch "tot en met". */
 	LINKING_WORDS_MAX = 3,

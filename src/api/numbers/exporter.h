@@ -32,6 +32,7 @@ struct exporter {
 /* Begin a file. The caller checks the stream for errors. */
 void exporter_init(struct exporter *exporter, FILE *out);
 
+/* Free the memory of the exporter. The stream stays open. */
 void exporter_fini(struct exporter *exporter);
 
 /*
