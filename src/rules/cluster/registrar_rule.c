@@ -65,8 +65,8 @@ is_newcomer(const struct registrar_record *record)
 	return record->state == REGISTRAR_JOINING || record->state == REGISTRAR_SYNCING;
 }
 
-/* Whether another registrar has used the same invitation. A joining registrar
- * keeps the key that it was admitted with. */
+/* Whether a second machine is trying to use an invitation that has already been used. Its key gives
+ * it away, because a joining registrar keeps the key that it was admitted with. */
 static bool
 is_other_newcomer(const struct registrar_record *old, const struct registrar_record *now)
 {
@@ -74,7 +74,8 @@ is_other_newcomer(const struct registrar_record *old, const struct registrar_rec
 	    memcmp(&old->key, &now->key, sizeof old->key) != 0;
 }
 
-/* Why the cluster does not allow the transition, or NULL. */
+/* Return the error text if the cluster does not allow the transition from `old` to `now`, or else
+ * NULL. */
 static const char *
 step_error(const struct registrar_table *table, const struct registrar_record *old,
     const struct registrar_record *now, uint64_t now_ms)
@@ -98,7 +99,8 @@ step_error(const struct registrar_table *table, const struct registrar_record *o
 		return "the cluster has the maximum number of registrars";
 	if (was_voter && !is_voter && voters == 1)
 		return "the last voter cannot be removed";
-	/* Refuse a surplus voter now, or it would fetch a snapshot and then wait forever. */
+	/* If there is no room for another voter, refuse the registrar as soon as it starts to join.
+	 * Otherwise it would fetch a snapshot and then wait forever for its promotion. */
 	if (old->state == REGISTRAR_INVITED && now->state == REGISTRAR_JOINING &&
 	    voters + registrar_count(table, REGISTRAR_JOINING) >= REGISTRAR_VOTERS_MAX)
 		return "the cluster has the maximum number of voters: remove one, or join with "

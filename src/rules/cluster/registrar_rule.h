@@ -6,9 +6,9 @@
  *	none, removed -> invited -> joining -> voter  -> removed
  *	                        '-> syncing -> learner --'
  *
- * An invited, joining or syncing registrar may also be removed. A request
- * changes only one registrar, so the voters of two successive slots differ by
- * at most one. The engine thread calls this.
+ * An invited, joining or syncing registrar may also be removed. A request changes only one
+ * registrar, so the set of voters changes by at most one from one slot (position in the cluster's
+ * log) to the next. The engine thread calls this.
  */
 #ifndef RULES_CLUSTER_REGISTRAR_RULE_H
 #define RULES_CLUSTER_REGISTRAR_RULE_H
@@ -16,8 +16,8 @@
 #include "rules/validation.h"
 
 /*
- * Check the registrar record that the request changes, and write the slot and
- * its time into it. Call it before the write set is encoded.
+ * Check the registrar record that the request changes, and stamp that record with the number and
+ * time of the current slot. Call this before the write set is encoded.
  * @return see validation.h.
  */
 MUST_CHECK enum status registrar_rule_apply(struct validation *validation);

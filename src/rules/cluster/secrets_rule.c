@@ -24,8 +24,8 @@ check_renewal(struct validation *validation, const struct write_set_name *name)
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
-/* Check that a key was sealed with the newest secrets. This uses write_set_read, because
- * secrets_owner must not be added to a write set that is already sorted. */
+/* Check that a key was sealed (encrypted) with the newest cluster secrets. This uses write_set_read
+ * rather than write_set_get, which would add a name to the write set after it has been sorted. */
 static enum status
 check_sealed(struct validation *validation, const struct write_set_name *name, struct blob sealed)
 {
@@ -38,7 +38,7 @@ check_sealed(struct validation *validation, const struct write_set_name *name, s
 	if (status != OK)
 		return status;
 	if (!secrets_read(&secrets, node.rrsets))
-		return ERR_CORRUPT; /* the semantic check rules this out */
+		return ERR_CORRUPT; /* semantic_check lets no malformed record be stored */
 	if (secrets.version == 0 || secrets.version == secrets_version_of(sealed))
 		return OK;
 	return validation_refuse(validation, name->change, ERROR_CODE_OLD_SECRETS,
@@ -65,7 +65,7 @@ check_dnssec_keys(struct validation *validation, const struct write_set_name *na
 	struct signing now;
 
 	if (!signing_read(&old, name->before.rrsets) || !signing_read(&now, name->now.rrsets))
-		return OK; /* model/semantic_check.h refuses that */
+		return OK; /* semantic_check will refuse a malformed record */
 	for (unsigned i = 0; i < now.n_keys && status == OK; i++) {
 		const struct blob sealed = { now.keys[i].sealed, SIGNING_SEALED_LEN };
 		bool is_new = true;

@@ -1,8 +1,8 @@
 /*
- * Rules for renewing the cluster secrets (model/secrets.h). The registrar that
- * builds a request may lag. So a renewal must be for the current members, and a
- * key must be sealed with the newest secrets, since the older ones may be
- * compromised. The engine thread calls this.
+ * Rules for renewing the cluster secrets (model/secrets.h). The registrar that builds a request may
+ * not have seen the latest changes. So the leader checks that a renewal is for the current members.
+ * It also checks that each new key is sealed (encrypted) with the newest secrets, since the older
+ * ones may be compromised. The engine thread calls this.
  */
 #ifndef RULES_CLUSTER_SECRETS_RULE_H
 #define RULES_CLUSTER_SECRETS_RULE_H

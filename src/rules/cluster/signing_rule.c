@@ -1,6 +1,6 @@
 /*
- * Executes DNSSEC signing orders (signing_rule.h), publishes the resulting keys
- * at the apex, and checks DS records. The engine thread calls this.
+ * Executes DNSSEC signing commands (signing_rule.h), publishes the resulting keys at the apex, and
+ * checks DS records. The engine thread calls this.
  */
 #include "rules/cluster/signing_rule.h"
 
@@ -15,7 +15,7 @@ had_type(const struct write_set_name *name, uint16_t type)
 	return rrset_find(name->before.rrsets, type, &rrset);
 }
 
-/* Reason why the name may not have its DS records, or NULL. */
+/* Return the error text if the name has DS records that are not allowed there, or else NULL. */
 static const char *
 ds_error(struct validation *validation, struct write_set_name *name)
 {
@@ -35,8 +35,9 @@ ds_error(struct validation *validation, struct write_set_name *name)
 	return NULL;
 }
 
-/* Refuse a signed zone without a zone cut at the whois subtree, `w`. Registrars answer below it
- * without signatures, and resolvers accept that only below a zone cut. */
+/* Refuse a signed zone without a zone cut at w.ZONE, the subtree for whois data. Registrars do not
+ * sign their answers in that subtree, and resolvers accept unsigned answers only below a zone
+ * cut. */
 static enum status
 check_whois_cut(struct validation *validation)
 {
@@ -62,7 +63,8 @@ put(struct validation *validation, struct write_set_name *apex, uint16_t type, c
 	return write_set_put(&validation->write_set, apex, &record);
 }
 
-/* Make DNSKEY, and CDS and CDNSKEY (RFC 7344 3, RFC 8078 4). */
+/* Replace the DNSKEY, CDS and CDNSKEY records at the apex with those for the current keys (RFC 7344
+ * 3, RFC 8078 4). */
 static enum status
 publish_keys(struct validation *validation, const struct signing *signing)
 {
@@ -96,7 +98,8 @@ publish_keys(struct validation *validation, const struct signing *signing)
 	return status != OK ? status : put(validation, apex, TYPE_CDNSKEY, no_key, sizeof no_key);
 }
 
-/* Execute the request's command, and replace it with the new signing state. */
+/* Execute the signing command that the request has added at `name`, and store the new signing state
+ * there in place of the command. */
 static enum status
 execute_command(struct validation *validation, struct write_set_name *name, struct signing *signing)
 {
@@ -148,7 +151,7 @@ signing_rule_apply(struct validation *validation)
 	if (status != OK)
 		return status;
 	if (!signing_read(&signing, name->before.rrsets))
-		return ERR_CORRUPT; /* the semantic check rules this out */
+		return ERR_CORRUPT; /* semantic_check lets no malformed record be stored */
 	if (name->is_targeted)
 		status = execute_command(validation, name, &signing);
 	else if (signing.n_keys == 0)

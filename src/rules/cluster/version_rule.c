@@ -1,13 +1,15 @@
 /*
- * A registrar stops when it learns a slot that its build does not support. So the leader raises the
- * cluster version only if it knows that no registrar will stop. An open invitation counts as a
- * member, because nobody knows which release will use it. The engine thread calls this.
+ * A registrar stops when it receives a change that needs a newer cluster version than its build
+ * supports. So the leader raises the cluster version only if it knows that no registrar will stop.
+ * An open invitation counts as a member, because nobody knows which release will use it. The engine
+ * thread calls this.
  */
 #include "rules/cluster/version_rule.h"
 
 #include "model/version.h"
 
-/* Why a member holds up the upgrade, or NULL. */
+/* Return why a member is not ready for the new version, as a phrase to follow its name, or NULL if
+ * it is ready. */
 static const char *
 member_error(const struct peers_view *peers, const struct registrar *row, uint8_t version)
 {

@@ -1,5 +1,6 @@
 /*
- * The rule for finalizing an upgrade. The engine thread calls this.
+ * The rule for finalizing an upgrade, which raises the cluster version and so enables the features
+ * of a new release. The engine thread calls this.
  */
 #ifndef RULES_CLUSTER_VERSION_RULE_H
 #define RULES_CLUSTER_VERSION_RULE_H

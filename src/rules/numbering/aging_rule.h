@@ -3,8 +3,8 @@
  * cannot be allocated. Its records are saved, so that the last holder can reinstate it and the
  * subscriber can still port it.
  *
- * Names with other labels below a number (_sip._tcp.N) stay in place until the
- * aging period ends. The engine thread calls this.
+ * The names below a number N that are not numbers themselves, such as _sip._tcp.N, stay in place
+ * until the aging period ends. The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_AGING_RULE_H
 #define RULES_NUMBERING_AGING_RULE_H
@@ -13,8 +13,8 @@
 #include "rules/validation.h"
 
 /*
- * Start aging a name and its extensions: move its records to its private aging
- * name.
+ * Start aging a name and its extensions. Their records are moved to private names, where they are
+ * saved (see aging_records).
  * @param name of kind NAME_NUMBER or NAME_BLOCK, not aging yet.
  * @param date the day on which the aging period ends.
  * @return see validation.h.
@@ -23,8 +23,8 @@ MUST_CHECK enum status aging_begin(
     struct validation *validation, struct write_set_name *name, struct blob date);
 
 /*
- * Move the saved records back to an aging name. Later rules treat them as if
- * they had been there before the request.
+ * Reinstate an aging name and its extensions, by moving their saved records back. Later rules treat
+ * them as if they had been there before the request.
  * @return see validation.h.
  */
 MUST_CHECK enum status aging_cancel(struct validation *validation, struct write_set_name *name);
@@ -39,9 +39,12 @@ MUST_CHECK enum status aging_find_last(
     struct holder *holder, struct validation *validation, struct write_set_name *name);
 
 /*
- * Check that a number or block is not aging, before its records change. A port order, a carrier
- * with the PIN or port code, a sync, a sheet, or the authority with force may still write ocn=
- * there, which cancels the aging.
+ * Refuse a change at a number or block that is aging. Call this before the change is applied.
+ *
+ * Adding an ocn= is allowed in these cases, and cancels the aging:
+ * - The request ports the number, by an order or with its PIN or port code.
+ * - The request is part of the import of a complete file (a sync or a sheet).
+ * - The authority forces the request.
  * @param is_ocn whether the change adds an ocn=.
  * @return see validation.h.
  */

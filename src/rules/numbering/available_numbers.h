@@ -4,8 +4,9 @@
  * held number or block nor a delegation. A block is available if all its
  * numbers are.
  *
- * The search skips a held block or a full thousand in one step, so its cost
- * depends on the names that precede the results, not on the size of the pool.
+ * In one step, the search skips a held block, or 1,000 consecutive numbers that all have records,
+ * so its cost depends on the names that precede the results, not on the size of the pool. For
+ * example:
  *
  *	pool 12015   names  ...0001 ...0002 ...003* ...0040
  *	available, 11 digits:  ...0000, ...0003 to ...0029, then ...0041, ...
@@ -32,7 +33,7 @@ enum {
 };
 
 struct available_numbers_query {
-	struct tn prefix; /* with which the numbers begin */
+	struct tn prefix; /* the digits with which the results must begin */
 	/* The length of the numbers, 1 to 15, or 0 for the length of each pool or allocation. */
 	unsigned digits;
 	size_t count; /* numbers wanted, 1 to AVAILABLE_NUMBERS_MAX */
@@ -42,12 +43,12 @@ struct available_numbers_query {
 	/* A pattern that must match all digits of a result, or NULL. '?' stands for one digit, and
 	 * '*' for any sequence of digits. */
 	const char *pattern;
-	/* An OCN, or NULL. If the prefix is in a block of this carrier, find
-	 * the numbers there that are not assigned, aging or ordered, nor under
-	 * an entry at a longer prefix. */
+	/* A carrier's OCN, or NULL. If `prefix` is in a block of this carrier, the search finds
+	 * that block's unused numbers: those that are not assigned, aging or in a port order. It
+	 * also skips the longer prefixes for which the carrier's routing table has an entry. */
 	const char *holder;
-	struct tn after;  /* `last` of the previous search, or empty */
-	size_t steps_max; /* a step takes about a microsecond; 0: no limit */
+	struct tn after;  /* to continue a search, its `last`; otherwise empty */
+	size_t steps_max; /* limits the search, in steps of about a microsecond; 0 for no limit */
 };
 
 struct available_numbers {

@@ -1,7 +1,8 @@
 /*
- * The next subscriber of a number must not get the last one's route. So when a released block
- * becomes free, its last holder's entries in it are deleted, except where that carrier still has
- * numbers. No other entry expires. The engine thread calls this.
+ * Deletes the routing table entries of a released block when the block becomes free, so that the
+ * next subscriber of a number does not get the previous one's route. Only the entries of the
+ * block's last holder are deleted, and only those under which that carrier has no numbers left.
+ * Entries never expire in any other way. The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_ENTRY_EXPIRY_H
 #define RULES_NUMBERING_ENTRY_EXPIRY_H
@@ -13,7 +14,7 @@
 enum { ENTRY_EXPIRY_BYTES_MAX = CHANGESET_MAX / 4 };
 
 /*
- * Delete the entries that end with a block. Call this before the block is removed.
+ * Delete the last holder's unused entries in a block. Call this before the block is removed.
  * @param is_done out: false if some remain. The block must then go on aging, and a later request
  * continues.
  * @param block an allocation that is held or aging.

@@ -8,13 +8,13 @@
 #include "rules/validation.h"
 
 /* Record that an assignment or allocation is released today. A block gets no date if the block
- * around it belongs to the same carrier. Entries and extensions never get one, because a carrier
- * can create any number of them. */
+ * around it belongs to the same carrier. Routing table entries and the extensions of a number never
+ * get one, because a carrier can create any number of them. */
 MUST_CHECK enum status last_release_rule_note(
     struct validation *validation, struct write_set_name *name);
 
-/* Give each new assignment and allocation a copy of the release date that has applied to its
- * numbers so far, which is that of a released block around it. */
+/* If a new assignment or allocation lies in a block that was released earlier, give it a copy of
+ * that block's release date. */
 MUST_CHECK enum status last_release_rule_apply(struct validation *validation);
 
 #endif

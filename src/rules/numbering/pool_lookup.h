@@ -1,7 +1,8 @@
 /*
- * Looks up the pools that enclose a number or block (pool_rule.h). These
- * functions probe only prefix lengths that some pool has, so they are cheap
- * enough to run for every number. The engine thread calls this.
+ * Looks up the pools that enclose a number or block. A pool is a prefix for which the authority has
+ * set rules, such as the length of its numbers (pool_rule.h). These functions probe only prefix
+ * lengths that some pool has, so they are cheap enough to run for every number. The engine thread
+ * calls this.
  */
 #ifndef RULES_NUMBERING_POOL_LOOKUP_H
 #define RULES_NUMBERING_POOL_LOOKUP_H
@@ -42,16 +43,17 @@ MUST_CHECK enum status pool_lookup_open(
     struct tn *out, struct write_set *write_set, struct tn prefix);
 
 /*
- * Find the calendar of a prefix. Its days off, its holidays and its offset each
- * come from the innermost pool that has them.
+ * Find the calendar of working days that applies to a prefix. Its days off, its holidays and its
+ * UTC offset each come from the innermost pool that has them.
  * @return as pool_lookup_digits.
  */
 MUST_CHECK enum status pool_lookup_calendar(
     struct calendar *out, struct write_set *write_set, struct tn prefix);
 
 /*
- * Find the local time at a prefix, which decides whether the date of a since= has come. It follows
- * the utc-offset= of the innermost pool that has one, and is UTC otherwise.
+ * Find the local time at a prefix, from the utc-offset= of the innermost pool that has one. Without
+ * such a pool, it is UTC. The rules use this time to decide whether the date in a since= is in the
+ * future.
  * @param out_ms to be compared with the result of date_parse.
  * @return as pool_lookup_digits.
  */

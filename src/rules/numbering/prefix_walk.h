@@ -1,7 +1,7 @@
 /*
- * Iterates over the stored numbers, blocks and entries that begin with a prefix. There may be
- * millions, so the walk does not add them to the write set. It charges a carrier's request for
- * each one. The engine thread calls this.
+ * Iterates over the stored numbers, blocks and routing table entries that begin with a prefix.
+ * There may be millions, so the walk does not add them to the write set. If a carrier sent the
+ * request, each name is charged as work (validation_charge_name). The engine thread calls this.
  *
  * Names come in owner order. At each prefix P, that is the number P, the block P*, everything
  * with a longer prefix, and last the entries for P.
@@ -36,7 +36,7 @@ void prefix_walk_begin(
  */
 struct write_set_name *prefix_walk_next(struct prefix_walk *walk);
 
-/* Skip the remaining names that begin with the digits of the last one. */
+/* Skip the remaining names that begin with the digits of the name that was returned last. */
 void prefix_walk_skip(struct prefix_walk *walk);
 
 /* End a walk and free its memory.

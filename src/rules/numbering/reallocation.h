@@ -1,6 +1,7 @@
 /*
- * Handles the names inside the blocks that change hands. A change of allocations writes no values,
- * so the main task is to warn its sender:
+ * Handles the names inside the blocks that change hands. Such a change leaves the assigned numbers
+ * and the carriers' routing tables as they are, so the main task is to give the sender these
+ * warnings:
  *
  *	numbers-stay   how many assigned numbers stay with the losing carrier
  *	aging-numbers  how many aging numbers that carrier can still reinstate

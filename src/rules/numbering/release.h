@@ -1,6 +1,10 @@
 /*
- * Releases and reinstates numbers and blocks (doc/reference/update.md). The engine thread
- * calls this.
+ * Releases and reinstates numbers and blocks (doc/reference/update.md). The engine thread calls
+ * this.
+ *
+ * A released name normally ages: it is held back for a while, and can be reinstated. An entry holds
+ * a carrier's routing values for one prefix. A sync and a sheet are imports of a complete file,
+ * which also remove what the file lacks.
  */
 #ifndef RULES_NUMBERING_RELEASE_H
 #define RULES_NUMBERING_RELEASE_H
@@ -13,26 +17,28 @@
  *
  * - A number ages with its records, extensions, PIN and whois data
  *   (aging_rule.h). If its pool has aging=0, they are deleted at once.
- * - An allocation is withdrawn, which needs force if it routes calls. Its
- *   unassigned numbers follow the allocation around it, or else age. Its
- *   assignments stay, and so do its carrier's entries until it is free
- *   (entry_expiry.h).
+ * - An allocation is withdrawn, which needs force if it routes calls. Its unassigned numbers go to
+ *   the allocation around it, or age if there is none. Its assigned numbers stay. Its carrier's
+ *   entries stay until the block's aging ends (entry_expiry.h).
  * - An extension is removed. At any other prefix, the holder's entry is removed.
  *
- * Names with other labels below a number (_sip._tcp.N) or below a block's own
- * name (*.P) belong to it and are deleted with it.
+ * Some names belong to the released name, and are deleted with it. For a number N, these are the
+ * names below it that are not longer numbers, such as _sip._tcp.N. For a block, they are the names
+ * below its wildcard.
  *
- * If a carrier releases a name that it did not hold, nothing below the name is removed. The records
- * at the name may come from this request; carrier_check validates them.
+ * If a carrier releases a name that it did not hold before the request, only that name is cleared,
+ * and nothing below it. This is not refused here, because the same request may have written the
+ * name's records. carrier_check judges the net effect later.
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return see validation.h.
  */
 MUST_CHECK enum status release_apply(struct validation *validation, struct write_set_name *name);
 
 /*
- * Remove a number or block with its private data, without aging:
- * `status=returned`. Only the authority may do this. Unless a carrier's block around the name takes
- * it back, this needs force, a sync or a sheet. A name without records is left alone.
+ * Remove a number or block with its private data, without aging: `status=returned`. Only the
+ * authority may do this. The name normally goes back to the carrier's block around it. If there is
+ * no such block, the request must be forced, or be part of a sync or a sheet. A name without
+ * records is left alone.
  * @return see validation.h.
  */
 MUST_CHECK enum status release_return(struct validation *validation, struct write_set_name *name);
@@ -43,17 +49,19 @@ MUST_CHECK enum status release_reinstate(
     struct validation *validation, struct write_set_name *name);
 
 /*
- * Before a name is allocated again, erase it if it is aging only because its allocation was undone.
- * This lets its last holder or the authority correct a mistake at once. Other carriers are refused.
- * Any other name is left alone, and so is a number that the request ports by an order, a PIN or a
- * port code.
+ * Call this before a name is allocated again. If the name is aging only because its allocation was
+ * undone, this erases it, so that its last holder or the authority can correct a mistake at once.
+ * Other carriers are refused.
+ *
+ * This does nothing to any other name, or to a number that the request ports by an order, a PIN or
+ * a port code.
  * @return see validation.h.
  */
 MUST_CHECK enum status release_clear_undone(
     struct validation *validation, struct write_set_name *name);
 
-/* Age a name until a given day: the authority imports `aging-until=DATE` from
- * the zone of another registry. @return see validation.h. */
+/* Let a name age until a given day. This is for the authority, when it imports `aging-until=DATE`
+ * from the zone of another registry. @return see validation.h. */
 MUST_CHECK enum status release_import_aging(
     struct validation *validation, struct write_set_name *name, struct blob date);
 

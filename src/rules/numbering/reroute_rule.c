@@ -1,4 +1,11 @@
-/* Compares what a name serves before and after a request. The engine thread calls this. */
+/*
+ * Checks that moving a network to another OCN (carrier code) reroutes no calls, by comparing the
+ * values that a name has before and after the request (reroute_rule.h). The engine thread calls
+ * this.
+ *
+ * To relabel a number is to change only its OCN. An entry holds a carrier's routing values for one
+ * prefix. A lineage lists the names from which a name inherits (lineage.h).
+ */
 #include "rules/numbering/reroute_rule.h"
 
 #include "dns/rdata.h"
@@ -97,8 +104,9 @@ reroutes(bool *out, struct validation *validation, const struct write_set_name *
 	if (status == OK)
 		status = lineage_find(&now, &validation->write_set, name, NOW);
 	for (size_t i = 0; i < sizeof categories / sizeof categories[0] && status == OK; i++) {
-		/* Ignore a value that comes from another name than the entry. The request may have
-		 * given this name new values of its own. */
+		/* Blame the entry only if the value now comes from it, or has disappeared. If the
+		 * value comes from another name, the request may have changed it there on
+		 * purpose. */
 		const struct write_set_name *source = lineage_source(&now, categories[i]);
 		*out |= (source == entry || source == NULL) &&
 		    !serve_the_same(&before, &now, categories[i], validation->arena);

@@ -1,11 +1,13 @@
 /*
- * The steps that move a network to another OCN (doc/guides/carrier-changes.md) must not move its
- * calls. Two changes are therefore refused with `reroutes`, unless the authority forces them:
+ * When a carrier's network gets another OCN (carrier code), as in a merger, its calls must keep
+ * going to the same places (doc/guides/carrier-changes.md). Two changes are therefore refused with
+ * the error `reroutes`, unless the authority forces them:
  *
- * - a relabeling that changes any value that the number serves. Only the default routing number
- *   may end, because the number rejoins its block.
- * - a new entry at another carrier's prefix that changes the route or routing number of a block
- *   or number that the entry's carrier already has there.
+ * - Relabeling a number, which changes only its OCN, if DNS would then serve different values for
+ *   it. One difference is allowed: the default routing number may stop applying because the number
+ *   now has the same carrier as its block.
+ * - Adding a routing table entry for a prefix that another carrier holds, if the entry would change
+ *   the route or routing number of a block or number that its own carrier already has there.
  *
  * The engine thread calls this.
  */

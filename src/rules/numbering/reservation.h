@@ -1,9 +1,9 @@
 /*
- * The authority closes a number or block with TXT reserved=REASON. A reserved name has no holder
- * and inherits nothing, even inside a carrier's block. Names inside it that have their own ocn=
- * keep their holder, and age as usual. No carrier may allocate the name, or anything inside or
- * around it. The reservation ends when the authority writes ocn= there. The engine thread calls
- * this.
+ * The authority reserves a number or block, so that nobody can take it, with TXT reserved=REASON. A
+ * reserved name has no holder and inherits nothing, even inside a carrier's block. Names inside it
+ * that have their own ocn= keep their holder, and age as usual. No carrier may allocate the name,
+ * or anything inside or around it. The reservation ends when the authority writes ocn= there. The
+ * engine thread calls this.
  */
 #ifndef RULES_NUMBERING_RESERVATION_H
 #define RULES_NUMBERING_RESERVATION_H
@@ -22,8 +22,8 @@ MUST_CHECK enum status reservation_refuse(struct validation *validation, size_t 
 
 /*
  * Add reserved= to each written name without a holder that gets frozen=yes or status=reserved,
- * because the authority can only mean to close it. Remove that reservation again when the attribute
- * is deleted.
+ * because the authority can only mean that nobody should take it. Remove that reserved= again when
+ * the attribute that implied it is deleted.
  * @return see validation.h.
  */
 MUST_CHECK enum status reservation_imply(struct validation *validation);

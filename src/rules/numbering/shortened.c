@@ -51,7 +51,8 @@ get_stored(struct write_set_name **out, struct write_set *write_set, struct subj
 	return status;
 }
 
-/* Find the shortest stored number that adds only zeros, with no stored block before it. */
+/* Find the shortest stored number that consists of `tn` and further zeros. The search ends without
+ * a result if it meets a stored block first. */
 static enum status
 find_stored_with_zeros(struct write_set_name **out, struct write_set *write_set, struct tn tn)
 {
@@ -92,7 +93,8 @@ shortened_find_full(
 	*out = NULL;
 	if (name->class.kind != NAME_NUMBER || name->before.rrsets.len > 0)
 		return OK;
-	/* The zone knows no pools, so their lengths do not count here. */
+	/* Ignore the lengths of pools, because the code that answers DNS queries does not see
+	 * them. */
 	enum status status = holder_find_stored_digits(&digits, write_set, name, BEFORE);
 	if (status != OK || (digits.max != 0 && !lengths_are_open(digits, tn)))
 		return status;

@@ -1,8 +1,10 @@
 /*
- * Shortened numbers. Where lengths are open, callers may omit the final zeros of a number, so calls
- * to a firm's switchboard -0 go to its number -00 (doc/guides/pbx.md). zone/inheritance.h
- * implements this in the DNS answers, and this file predicts those answers for the rules and for
- * look-ups. The thread that owns the write set calls this.
+ * Finds the full number for a shortened one. Callers may omit the final zeros of a number where
+ * lengths are open: in Germany and Austria, or in a block with lengths such as 9-15
+ * (lengths_are_open). So a call to a firm's switchboard +49 30 1234-0 goes to its number +49 30
+ * 1234-00 (doc/guides/pbx.md). zone/inheritance.h implements this in the DNS answers, and this file
+ * predicts those answers for the rules and for look-ups. The thread that owns the write set calls
+ * this.
  */
 #ifndef RULES_NUMBERING_SHORTENED_H
 #define RULES_NUMBERING_SHORTENED_H
@@ -21,16 +23,17 @@ MUST_CHECK enum status shortened_find_full(
     struct write_set_name **out, struct write_set *write_set, struct write_set_name *name);
 
 /* The longer or shorter forms of a number in an open numbering plan, regardless of what is stored.
- * A port-in needs them, because its number has no records yet. */
+ * A port from outside the registry needs them, because its number has no records here yet. */
 struct shortened_forms {
 	struct tn tn[SHORTENED_MAX]; /* the closest length first */
 	unsigned n;
 };
 
-/* Return the full numbers that a switchboard may follow, which add zeros to it. */
+/* Return the numbers that append zeros to a switchboard's number, and so may get its calls. */
 struct shortened_forms shortened_longer_forms(struct tn switchboard);
 
-/* Return the switchboards that may follow a number, which omit its final zeros. */
+/* Return the numbers that omit final zeros of a full number, and whose calls it may therefore
+ * get. */
 struct shortened_forms shortened_shorter_forms(struct tn full);
 
 #endif
