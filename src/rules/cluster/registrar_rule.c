@@ -10,7 +10,7 @@
 #include <string.h>
 
 static bool
-is_step(enum registrar_state from, enum registrar_state to)
+is_transition(enum registrar_state from, enum registrar_state to)
 {
 	switch (to) {
 	case REGISTRAR_INVITED:
@@ -68,7 +68,7 @@ is_newcomer(const struct registrar_record *record)
 /* Whether a second machine is trying to use an invitation that has already been used. Its key gives
  * it away, because a joining registrar keeps the key that it was admitted with. */
 static bool
-is_other_newcomer(const struct registrar_record *old, const struct registrar_record *now)
+reuses_invitation(const struct registrar_record *old, const struct registrar_record *now)
 {
 	return is_newcomer(old) && now->state != REGISTRAR_REMOVED &&
 	    memcmp(&old->key, &now->key, sizeof old->key) != 0;
@@ -77,7 +77,7 @@ is_other_newcomer(const struct registrar_record *old, const struct registrar_rec
 /* Return the error text if the cluster does not allow the transition from `old` to `now`, or else
  * NULL. */
 static const char *
-step_error(const struct registrar_table *table, const struct registrar_record *old,
+transition_error(const struct registrar_table *table, const struct registrar_record *old,
     const struct registrar_record *now, uint64_t now_ms)
 {
 	unsigned voters = registrar_count(table, REGISTRAR_VOTER);
@@ -85,13 +85,13 @@ step_error(const struct registrar_table *table, const struct registrar_record *o
 	bool is_voter = now->state == REGISTRAR_VOTER;
 
 	require(table->n <= REGISTRARS_MAX && voters <= REGISTRAR_VOTERS_MAX);
-	if (now->state != old->state && !is_step(old->state, now->state))
+	if (now->state != old->state && !is_transition(old->state, now->state))
 		return "that is not the registrar's next step";
 	if (now->state != REGISTRAR_INVITED && now->id != old->id)
 		return "another registrar has that name now";
 	if (is_newcomer(now) && !is_newcomer(old) && !registrar_may_join(old, now_ms))
 		return "the invitation has expired; invite the registrar again";
-	if (is_other_newcomer(old, now))
+	if (reuses_invitation(old, now))
 		return "it joined with another key";
 	if (now->state == REGISTRAR_INVITED && now->id <= table->last_id)
 		return "a registrar's id cannot be reused";
@@ -112,7 +112,7 @@ step_error(const struct registrar_table *table, const struct registrar_record *o
 
 /* Check a transition in an existing cluster. */
 static enum status
-check_step(struct validation *validation, const struct write_set_name *name,
+check_transition(struct validation *validation, const struct write_set_name *name,
     const struct registrar_record *now)
 {
 	const struct registrar_table *table = validation->env->registrars;
@@ -122,7 +122,7 @@ check_step(struct validation *validation, const struct write_set_name *name,
 		return refuse(validation, name, "there is no cluster here");
 	if (name->before.rrsets.len > 0 && registrar_read(&old, name->before.rrsets) != OK)
 		return ERR_CORRUPT;
-	const char *error = step_error(table, &old, now, validation->env->now_ms);
+	const char *error = transition_error(table, &old, now, validation->env->now_ms);
 	return error == NULL ? OK : refuse(validation, name, error);
 }
 
@@ -147,6 +147,6 @@ registrar_rule_apply(struct validation *validation)
 		    "a registrar's name has one registrar record, which is never deleted");
 	enum status status = OK;
 	if (validation->request->channel != CHANNEL_BOOTSTRAP)
-		status = check_step(validation, changed, &now);
+		status = check_transition(validation, changed, &now);
 	return status == OK ? put(validation, changed, &now) : status;
 }

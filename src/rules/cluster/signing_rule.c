@@ -130,7 +130,7 @@ signing_rule_apply(struct validation *validation)
 {
 	struct write_set_name *name;
 	struct signing signing;
-	bool is_concerned = false;
+	bool affects_keys = false;
 	bool loses_cut = false;
 
 	for (name = validation->write_set.names; name != NULL; name = name->next) {
@@ -140,12 +140,12 @@ signing_rule_apply(struct validation *validation)
 			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s", error);
 		if (name->is_targeted &&
 		    (name->owner.len == 0 || blob_equal(name->owner, signing_owner)))
-			is_concerned = true;
+			affects_keys = true;
 		if (name->is_targeted && blob_equal(name->owner, whois_subtree) &&
 		    had_type(name, TYPE_NS) && !write_set_has_type(name, TYPE_NS))
 			loses_cut = true;
 	}
-	if (!is_concerned && !loses_cut)
+	if (!affects_keys && !loses_cut)
 		return OK;
 	enum status status = write_set_get(&name, &validation->write_set, signing_owner);
 	if (status != OK)

@@ -31,11 +31,13 @@ agree_on_entries(const struct lineage *a, const struct lineage *b, struct arena 
 
 	for (size_t i = 1; i < a->n; i++) {
 		struct record_cursor at = record_cursor_make(a->names[i], a->moment);
-		for (struct record one; record_cursor_next(&at, &one);) {
-			if (one.type == TYPE_TXT && attribute_is(one.rdata, ATTRIBUTE_ROUTE, &none))
+		for (struct record record; record_cursor_next(&at, &record);) {
+			if (record.type == TYPE_TXT &&
+			    attribute_is(record.rdata, ATTRIBUTE_ROUTE, &none))
 				continue;
-			if (entry_is_value(one.type, one.rdata) &&
-			    !serve_the_same(a, b, inherit_category(one.type, one.rdata), arena))
+			if (entry_is_value(record.type, record.rdata) &&
+			    !serve_the_same(
+				a, b, inherit_category(record.type, record.rdata), arena))
 				return false;
 		}
 	}
