@@ -86,13 +86,13 @@ transition_error(const struct registrar_table *table, const struct registrar_rec
 
 	require(table->n <= REGISTRARS_MAX && voters <= REGISTRAR_VOTERS_MAX);
 	if (now->state != old->state && !is_transition(old->state, now->state))
-		return "that is not the registrar's next step";
+		return "the registrar's current state does not allow that step";
 	if (now->state != REGISTRAR_INVITED && now->id != old->id)
 		return "another registrar has that name now";
 	if (is_newcomer(now) && !is_newcomer(old) && !registrar_may_join(old, now_ms))
 		return "the invitation has expired; invite the registrar again";
 	if (reuses_invitation(old, now))
-		return "it joined with another key";
+		return "the invitation was already used with another key";
 	if (now->state == REGISTRAR_INVITED && now->id <= table->last_id)
 		return "a registrar's id cannot be reused";
 	if (old->state == REGISTRAR_REMOVED && table->n == REGISTRARS_MAX)
@@ -137,7 +137,7 @@ registrar_rule_apply(struct validation *validation)
 		if (!name->is_written || !owner_is_at_or_below(name->owner, registrar_subtree()))
 			continue;
 		if (changed != NULL)
-			return refuse(validation, name, "one registrar at a time");
+			return refuse(validation, name, "a request may change only one registrar");
 		changed = name;
 	}
 	if (changed == NULL)

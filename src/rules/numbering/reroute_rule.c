@@ -139,7 +139,8 @@ check_entry(struct validation *validation, struct write_set_name *entry)
 	if (status == OK && is_rerouted)
 		status = validation_violation(validation, entry->change, ERROR_CODE_REROUTES,
 		    entry->owner,
-		    "this entry would also reroute %s: give that its own route and lrn first",
+		    "this entry would also reroute %s: give that number or block its own route and "
+		    "lrn first",
 		    validation_name(validation, name->owner));
 	return prefix_walk_end(&walk, status);
 }

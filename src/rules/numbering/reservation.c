@@ -23,7 +23,7 @@ reservation_permit(struct validation *validation, struct write_set_name *name)
 	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE, name->owner,
 	    "%.*s holds it%s", (int)holder.ocn.len, (const char *)holder.ocn.data,
 	    holder.is_own ? ": release it first" :
-			    " by a block: force the reservation if intended");
+			    " as part of a block: force the reservation if intended");
 }
 
 enum status
