@@ -1,9 +1,10 @@
 /*
  * Loads the saved copy of a secondary, and decides when to save it again.
  *
- * Each save writes the whole image, so the pause between two saves grows with its size: about 7
- * minutes for 10 million ports. A crash loses the changes of one pause. That matters only if no
- * registrar answers afterwards, because a start fetches the missing changes before it serves.
+ * Each save writes the whole image (the zone as it is kept in memory), so the pause between two
+ * saves grows with its size: about 7 minutes for 10 million ported numbers. A crash loses the
+ * changes of one pause. That matters only if no registrar answers afterwards, because a start
+ * fetches the missing changes before it serves.
  */
 #include "secondary/copy_file.h"
 
@@ -20,14 +21,18 @@
 
 enum {
 	MAGIC_LEN = 8,
-	FORMAT_LEN = MAGIC_LEN + 4 + 1, /* the start of the head, which is the same in all files */
+	/* The head begins with this many bytes that identify the format: the magic, the layout of
+	 * the image, and SERVING_RULES. */
+	FORMAT_LEN = MAGIC_LEN + 4 + 1,
 	HEAD_SUM_AT = DUMP_HEAD_LEN - HASH_LEN,
 	/* A pause of 2 s for each MB limits the writes to 43 GB a day, whatever the zone's size. */
 	SAVED_BYTES_PER_MS = 500,
-	/* Without changes, the file is saved this often within the zone's expire time. After a
-	 * crash, the secondary would otherwise count the whole quiet period as an outage. */
+	/* Even without changes, the file is saved this many times per SOA expire time, to update
+	 * its time of the last contact with a primary. After a crash, the secondary would otherwise
+	 * count the whole quiet period as an outage. */
 	QUIET_SAVES = 100,
-	/* If a save outlasts its pause by this long, the disk counts as hung. */
+	/* If a save is still running this long after the next one is due, the disk counts as
+	 * hung. */
 	OVERDUE_MS = 10 * 1000,
 };
 
@@ -114,7 +119,8 @@ decode_head(struct head *out, const uint8_t bytes[DUMP_HEAD_LEN], struct reason 
 
 /* --- loading */
 
-/* @return as copy_file_load; any other status with reason: the file is of no use. */
+/* Read and verify the open file.
+ * @return the same as copy_file_load, or ERR_CORRUPT with a reason if the file is unusable. */
 static enum status
 read_copy(struct copy *out, const struct copy_file *file, int fd, void *region, size_t cap,
     struct reason *reason)
@@ -198,7 +204,7 @@ copy_file_load(struct copy_file *file, struct copy *out, void *region, size_t ca
 
 /* --- saving */
 
-/* Log the first of a series of failures. */
+/* Note that the copy could not be saved. Of several failures in a row, only the first is logged. */
 static void
 note_unsaved(struct copy_file *file, const char *why)
 {

@@ -1,10 +1,11 @@
 /*
- * The saved copy of a secondary, from which a start answers at once, and without a registrar. It is
- * a dump (base/sys/dump.h) of the image. The next transfer brings whatever the file lacks, so it is
+ * The file in which a secondary saves its copy of the zone, so that after a restart it can answer
+ * at once, even if no registrar is reachable. It is a dump (base/sys/dump.h) of the image, which is
+ * the zone as it is kept in memory. The next transfer brings whatever the file lacks, so it is
  * saved only from time to time. The secondary's thread calls these functions.
  *
- * Every 1.x release must read this head, and the image behind it (tests/releases/README.md).
- * Integers are big-endian.
+ * Every 1.x release must be able to read the file's head, shown below, and the image that follows
+ * it (tests/releases/README.md). Integers are big-endian.
  *
  *	0    8    "e164cpy", 1
  *	8    4    image_layout()
@@ -32,10 +33,10 @@
 
 /* A copy of the zone, with what the secondary must remember about it. */
 struct copy {
-	struct image *image; /* NULL: there is no copy yet */
+	struct image *image; /* NULL if there is no copy yet */
 	struct stored_zone zone;
-	struct hash key_digest; /* of the key that fetched it */
-	uint64_t contact_ms;    /* when it was last known to be current; since 1970 */
+	struct hash key_digest; /* the hash of the TSIG secret that fetched the copy */
+	uint64_t contact_ms;    /* when the copy was last known to be current, in ms since 1970 */
 };
 
 struct copy_file {
@@ -44,11 +45,13 @@ struct copy_file {
 	const struct dname *apex;
 	char path[PATH_MAX];
 	char new_path[PATH_MAX];
-	pid_t writer;        /* 0: no save is in progress */
-	bool is_requested;   /* set by copy_file_request_save */
-	uint64_t began_ms;   /* when the last save began; monotonic */
-	uint64_t slot;       /* the image's slot in that save; 0 if none, or if it failed */
-	uint64_t contact_ms; /* the copy's contact_ms in that save */
+	pid_t writer;      /* the child process that is saving, or 0 if there is none */
+	bool is_requested; /* set by copy_file_request_save */
+	uint64_t began_ms; /* when the last save began; monotonic */
+	/* The image's slot, which counts its transfers, when the last save began. This is 0 if
+	 * nothing has been saved or loaded, or if the last save failed. */
+	uint64_t slot;
+	uint64_t contact_ms; /* the copy's contact_ms when the last save began */
 };
 
 /* Initialize `file`. This does not touch the disk.
@@ -59,10 +62,12 @@ void copy_file_init(struct copy_file *file, const char *path, const struct dname
 /*
  * Load the saved copy. A file that is damaged, or of another format, is logged and ignored.
  * @param out its image is NULL if there is no usable file.
- * @param region cap bytes for the image (image_create). It may be written to in any case.
+ * @param region `cap` bytes of memory for the image (image_create). This function may write to it
+ * even if no copy is loaded.
  * @param now_ms monotonic.
- * @return OK; ERR_FULL or ERR_NOT_OURS with reason: the file is larger than cap, or of another
- * zone. The start must then fail, so that a mistyped setting does not cost the copy.
+ * @return OK, or an error with a reason: ERR_FULL if the image is larger than `cap`, or
+ * ERR_NOT_OURS if it is of another zone. The caller must then refuse to start, so that a mistyped
+ * setting does not cause a good copy to be overwritten.
  */
 MUST_CHECK enum status copy_file_load(struct copy_file *file, struct copy *out, void *region,
     size_t cap, uint64_t now_ms, struct reason *reason);
@@ -77,8 +82,8 @@ void copy_file_tick(struct copy_file *file, const struct copy *copy, uint64_t no
 /* Let the next save begin without the usual pause. */
 void copy_file_request_save(struct copy_file *file);
 
-/* Save whatever the file lacks, and wait for that. The thread that has called copy_file_tick must
- * call this before it ends. A failure is logged. */
+/* Save the copy unless the file is up to date, and wait for the save to finish. The thread that
+ * calls copy_file_tick must call this before it exits. A failure is logged. */
 void copy_file_flush(struct copy_file *file, const struct copy *copy);
 
 #endif

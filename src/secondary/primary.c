@@ -1,6 +1,7 @@
 /*
- * The sockets of a secondary. Each poll has a new UDP socket for each primary, so its port is
- * unpredictable, and an ICMP error belongs to that query.
+ * The sockets with which a secondary polls its primaries and transfers the zone. Each poll opens a
+ * new UDP socket for each primary. That makes the source port unpredictable, and an ICMP error on
+ * the socket can only concern that one query.
  */
 #include "secondary/primary.h"
 
@@ -29,7 +30,9 @@ enum {
 	CONNECT_MS = 3000,
 	HANDSHAKE_MS = 3000, /* for the whole TLS handshake */
 	MESSAGE_MS = 10000,  /* for each whole message of a transfer */
-	BACKOFF_MS = 1000,   /* after the first failure; it doubles */
+	/* The wait before another transfer from a primary, after one has failed. It doubles with
+	 * each further failure. */
+	BACKOFF_MS = 1000,
 	BACKOFF_DOUBLINGS_MAX = 6,
 };
 
@@ -87,7 +90,7 @@ primary_close(struct primary *primary)
 	primary->fd = -1;
 }
 
-/* @param out PRIMARY_QUERY_MAX bytes. @return its length. */
+/* Write a signed query into `out`, which has PRIMARY_QUERY_MAX bytes, and return its length. */
 static size_t
 write_query(uint8_t *out, struct primary *primary, const struct primary_env *env, uint16_t qtype,
     uint32_t serial)
@@ -104,7 +107,8 @@ write_query(uint8_t *out, struct primary *primary, const struct primary_env *env
 
 /* --- polls */
 
-/* Close the socket, and log a problem when it begins, and when it ends. */
+/* Finish a poll and close its socket. A lasting problem is logged only twice: when it begins, and
+ * when it ends. */
 static void
 end_poll(struct primary *primary)
 {
@@ -124,7 +128,9 @@ end_poll(struct primary *primary)
 	if (primary->logged != problems[answer].event)
 		log_primary(problems[answer].event, primary, problems[answer].text);
 	primary->logged = problems[answer].event;
-	primary->has_tried_tls = false; /* it may come back as a new machine, with a new key */
+	/* Test TLS again later, because the primary may come back as a new machine with a new
+	 * key. */
+	primary->has_tried_tls = false;
 }
 
 /* Read one datagram, if there is any. The socket stays open until an authentic one arrives. */
@@ -148,7 +154,7 @@ receive_poll(struct primary *primary)
 		primary->is_current = (message.flags & FLAG_AA) != 0;
 		primary->has_serial =
 		    soa_answer_read(&primary->serial, bytes, (size_t)len, message.id);
-		if (!primary->has_serial) /* the name is an alias */
+		if (!primary->has_serial) /* no SOA, so our zone's name is only an alias there */
 			primary->answer = PRIMARY_WRONG_ZONE;
 	}
 	end_poll(primary);
@@ -224,8 +230,9 @@ fail_io(const struct primary *primary, struct reason *reason, const char *doing,
 
 /*
  * Wait until the connection is ready, with or without TLS.
- * @param need what the last call on the connection has returned. @param until_ms monotonic.
- * @return OK; ERR_CLOSED: the secondary is stopping; ERR_IO with reason.
+ * @param need the result of the last call on the connection, which says what to wait for.
+ * @param until_ms the deadline, on the monotonic clock.
+ * @return OK; ERR_CLOSED if the secondary is stopping; ERR_IO with reason.
  */
 static enum status
 await(const struct primary *primary, const struct primary_env *env, enum tls_result need,
@@ -241,7 +248,8 @@ await(const struct primary *primary, const struct primary_env *env, enum tls_res
 	return fail_io(primary, reason, doing, status == ERR_TIMED_OUT ? ETIMEDOUT : errno);
 }
 
-/* Make the TLS handshake, and check the registrar. @return as primary_begin_transfer. */
+/* Make the TLS handshake, and check the primary's pin or certificate. @return as
+ * primary_begin_transfer. */
 static enum status
 start_tls(struct primary *primary, const struct primary_env *env, struct reason *reason)
 {
@@ -351,7 +359,8 @@ read_exactly(const struct primary *primary, const struct primary_env *env, uint8
 
 	while (len > 0) {
 		size_t got = 0;
-		/* Wait even if the socket may have more, because that also notices a stop. */
+		/* Poll before each read from the socket, even if data may be ready, because polling
+		 * also notices that the secondary is stopping. */
 		if (result == TLS_DONE &&
 		    (primary->session == NULL || !env->tls.ops->has_more(primary->session)))
 			result = TLS_WANT_READ;

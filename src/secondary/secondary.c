@@ -2,12 +2,17 @@
  * The thread of a secondary. Each second it polls all primaries, and transfers from the one with
  * the highest serial. Polling replaces NOTIFY, so the registrars need not know their secondaries.
  *
- * There are two regions of memory. One has the image that is served, and a reset builds the next
- * image in the other. The served image is saved from time to time (copy_file.h).
+ * An image is the zone as it is kept in memory. A reset is a transfer of the whole zone, which
+ * replaces the image. There are two regions of memory: one has the image that is served, and a
+ * reset builds the next image in the other. The served image is saved from time to time
+ * (copy_file.h).
  *
- * Serials compare only within one registry, and only its key tells a registry from an earlier one
- * with the same zone. So a copy belongs to the key that fetched its reset, and is saved with
- * a digest of that key. With any other key, the secondary fetches the whole zone again.
+ * A registry that is created anew for the same zone repeats the serials of the old one, and only
+ * its TSIG keys differ. So a copy belongs to the key with which the whole zone was fetched, and is
+ * saved with a digest of that key. With any other key, the secondary fetches the whole zone again.
+ *
+ * A contact is a poll or a transfer that shows the copy to be current. The copy expires if there
+ * has been none for the SOA record's expire time.
  */
 #include "secondary/secondary.h"
 
@@ -53,26 +58,30 @@ struct settings {
 struct secondary {
 	struct serving *serving;
 	struct cluster_secrets secrets; /* random; only for DNS cookies */
-	struct keyring *keyring;        /* empty */
+	struct keyring *keyring;        /* has no keys, but publish_set needs a keyring */
 	pthread_t thread;
 	bool has_thread;
 	int first_round; /* a wakeup (base/sys/thread.h) that the thread signals after each round */
-	struct settings prepared; /* between the two steps of a reload */
+	struct settings prepared; /* from secondary_prepare until secondary_configure */
 	pthread_mutex_t mutex;
-	struct settings next; /* under the mutex; empty once the thread has taken them */
+	/* The settings that wait for the thread to take them over, after which this is empty. The
+	 * mutex guards them. */
+	struct settings next;
 
 	/* The remaining fields belong to the secondary's thread. */
 	struct settings settings;
 	struct primary_env env; /* borrows the key and TLS from `settings` */
 	struct primary primaries[CONF_ADDRESSES_MAX];
 	struct copy_file file;
-	void *region; /* of the image */
+	void *region; /* the memory of the image that is served */
 	void *spare;
 	size_t region_len;
 	struct copy copy;
-	uint64_t slot;           /* counts the transfers, because `publish` frees by slot */
+	/* The number of transfers. It stands in for a registrar's slot (position in the cluster's
+	 * log), by which serving/publish.h tells when an old version of the image can be freed. */
+	uint64_t slot;
 	bool is_awaiting;        /* a poll has shown a serial that the copy has not reached yet */
-	uint32_t awaited_serial; /* that serial */
+	uint32_t awaited_serial; /* valid if is_awaiting */
 	bool is_expired;
 	bool has_logged_behind;
 	uint8_t buffer[MESSAGE_MAX];
@@ -139,7 +148,8 @@ settings_move(struct settings *to, struct settings *from)
 	from->tls = (struct tls){ 0 };
 }
 
-/* Read the CA file and the key file. @param out must be cleared, also after a failure. */
+/* Read the CA file and the key file. @param out needs settings_clear afterwards, even after a
+ * failure. */
 static enum status
 settings_load(struct settings *out, const struct conf *conf, struct reason *reason)
 {
@@ -176,7 +186,8 @@ secondary_prepare(struct secondary *secondary, const struct conf *conf, struct r
 bool
 secondary_has_new_key(const struct secondary *secondary)
 {
-	/* Only secondary_configure writes that digest, so this thread needs no lock. */
+	/* Reading next.key_digest needs no lock, because only secondary_configure writes it, and
+	 * that runs on this same thread. */
 	return memcmp(&secondary->prepared.key_digest, &secondary->next.key_digest, HASH_LEN) != 0;
 }
 
@@ -253,9 +264,9 @@ check_expiry(struct secondary *secondary)
 	(void)publish_shut(secondary->serving->publish, SHUT_BY_EXPIRY, is_expired);
 }
 
-/* Note that a primary has no later changes than the copy. That proves nothing while the copy lacks
- * a serial that another primary has shown: in that case this primary is cut off from the cluster,
- * and the other has merely gone silent. */
+/* Record a contact: a primary has no later changes than the copy. Ignore it if another primary has
+ * shown a higher serial that the copy still lacks. The primary that seems to confirm the copy is
+ * then cut off from its cluster, and the copy is not current. */
 static void
 note_contact(struct secondary *secondary)
 {
@@ -275,7 +286,8 @@ empty_spare(struct secondary *secondary)
 	(void)madvise(secondary->spare, secondary->region_len, MADV_DONTNEED);
 }
 
-/* Serve the image of a reset, which is published already, and free the old one. */
+/* After a transfer of the whole zone, adopt its image and free the old one. The caller has already
+ * published the new image to the query threads. */
 static void
 replace_image(struct secondary *secondary, struct image *image)
 {
@@ -365,7 +377,9 @@ has_comparable_copy(const struct secondary *secondary)
 	    memcmp(&secondary->copy.key_digest, &secondary->settings.key_digest, HASH_LEN) == 0;
 }
 
-/* Return the serial below which no transfer is accepted, or NULL if a reset may have any serial. */
+/* Return the serial of the copy, below which no transfer is accepted. Return NULL if there is no
+ * copy, or if it has expired or was fetched with another key. A transfer of the whole zone may then
+ * have any serial. */
 static const uint32_t *
 served_serial(const struct secondary *secondary)
 {
@@ -417,7 +431,9 @@ log_loaded(const struct secondary *secondary, const struct primary *primary, uin
 	log_event(LOG_COPY_LOADED, LOG_FIELDS(fields));
 }
 
-/* @param is_full ask for all names, and not only for those that have changed. */
+/* Run one transfer, and publish it if it succeeds.
+ * @param is_full whether to ask for all names (AXFR), or only for those that have changed
+ * (IXFR). */
 static void
 transfer(struct secondary *secondary, struct primary *primary, bool is_full)
 {
@@ -447,8 +463,9 @@ transfer(struct secondary *secondary, struct primary *primary, bool is_full)
 	}
 }
 
-/* The primary with the highest serial, or NULL.
- * @param now_ms leave out those that may not be asked for a transfer until later. */
+/* Return the primary with the highest serial, or NULL if there is none.
+ * @param now_ms primaries whose backoff lasts beyond this time are left out. Pass UINT64_MAX to
+ * include all that have answered. */
 static struct primary *
 find_highest(struct secondary *secondary, uint64_t now_ms)
 {
@@ -477,7 +494,8 @@ count_current_primaries(struct secondary *secondary)
 	secondary->serving->copy.n_current_primaries = n;
 }
 
-/* Count a poll as contact if no primary is ahead, and one has this very serial. */
+/* Evaluate a round of polls. It counts as a contact if the highest serial of the primaries equals
+ * that of the copy. */
 static void
 judge_poll(struct secondary *secondary)
 {
@@ -487,7 +505,8 @@ judge_poll(struct secondary *secondary)
 	if (highest == NULL || !has_comparable_copy(secondary))
 		return;
 	if (serial_newer(highest->serial, own)) {
-		/* Keep an earlier goal, or constant changes could prevent every contact. */
+		/* Do not raise a serial that is already awaited. In a zone that changes constantly,
+		 * the copy might otherwise never reach it, and nothing would count as a contact. */
 		if (!secondary->is_awaiting)
 			secondary->awaited_serial = highest->serial;
 		secondary->is_awaiting = true;
@@ -563,7 +582,8 @@ create(struct serving *serving)
 }
 
 /* Start the thread. The saved copy may lack the last changes before a crash, so give the thread a
- * moment to fetch them. Otherwise a restart would send calls back to a losing carrier. */
+ * moment to fetch them. Otherwise, after a restart, calls to a newly ported number would go to its
+ * old carrier again. */
 static enum status
 start_following(struct secondary *secondary, struct reason *reason)
 {

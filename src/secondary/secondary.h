@@ -1,7 +1,8 @@
 /*
- * e164d as a secondary (doc/internals/stored-transfer.md). It takes the place of the engine: one
- * thread follows the primaries, and publishes each complete transfer to the query threads. At the
- * same serial, they then give a registrar's answers, because they run its code on its records.
+ * e164d as a secondary (doc/internals/stored-transfer.md). It runs in place of a registrar's
+ * replication engine: one thread follows the primaries, and publishes each complete transfer to the
+ * query threads. At the same serial, a secondary gives the same answers as a registrar, because it
+ * runs the same code on the same records.
  *
  * The main thread calls these functions, except where they say otherwise.
  */
@@ -24,15 +25,16 @@ MUST_CHECK enum status secondary_check_conf(
  * @param serving has `conf` and `publish`. This function sets its `apex` and `secrets`, and the
  * thread keeps its `copy` up to date.
  * @param path of the saved copy, in a directory that the caller has locked.
- * @return OK, also without a copy or a primary; otherwise with reason.
+ * @return OK, even if there is no saved copy and no primary answers; otherwise an error with a
+ * reason.
  */
 MUST_CHECK enum status secondary_start(
     struct secondary **out, struct serving *serving, const char *path, struct reason *reason);
 
 /*
- * The two steps of a reload (serving/reload.h), on the thread that runs it. The first reads
- * the key file and the CA file, and changes nothing. After the second, the next poll uses those
- * and the new primaries.
+ * The two steps of a reload (serving/reload.h), on the thread that runs it. secondary_prepare reads
+ * the key file and the CA file, but puts nothing into effect. After secondary_configure, the next
+ * poll uses those files and the new primaries.
  * @return as secondary_check_conf.
  */
 MUST_CHECK enum status secondary_prepare(
@@ -47,7 +49,8 @@ bool secondary_has_new_key(const struct secondary *secondary);
  * answered. NULL is allowed. */
 void secondary_end(struct secondary *secondary);
 
-/* After secondary_end, free the zone. No reader may be left. NULL is allowed. */
+/* Free the secondary and its zone. Call this after secondary_end, once no thread reads the zone
+ * anymore. NULL is allowed. */
 void secondary_stop(struct secondary *secondary);
 
 #endif

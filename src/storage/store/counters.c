@@ -1,10 +1,12 @@
 /*
- * Stores the counters of the reports (statistics.h). The writer counts
- * the events of each batch, and adds the result in the batch's transaction. A
- * snapshot has no counters: filling a store counts its history again.
+ * Stores the counters of the reports (statistics.h). The writer counts the events of each batch,
+ * and adds the result in the batch's transaction. A snapshot has no counters: filling a store
+ * counts its history again.
  *
- * The rows share meta.db with the position, so they cannot be older than it. A
- * row is stored once for each query's subject that selects it:
+ * The rows share meta.db with the position, so they cannot be older than it. A query names a
+ * subject (a carrier or a prefix), or "" for all rows. So that each query reads one range of keys,
+ * a row is stored once for every subject that selects it. For example, a row about ports from
+ * carrier A to B is stored under "", A and B.
  *
  *	key    1  table; all other keys of the file begin with a letter
  *	       1  length of the query's subject, then that subject
@@ -31,10 +33,11 @@ struct update {
 	struct store *store;
 	DB_TXN *txn;
 	size_t n_rows;
-	int error; /* the first one */
+	int error; /* the first Berkeley DB error, or 0 */
 };
 
-/* @param out zeroed, with space for max characters and NUL. */
+/* Read a text that follows its length byte. `out` must be zeroed, and have space for `max`
+ * characters and a NUL. */
 static void
 read_text(struct reader *r, char *out, size_t max)
 {
@@ -68,7 +71,9 @@ make_key(uint8_t buffer[KEY_MAX], const char *subject, const struct statistics_k
 		.flags = DB_DBT_USERMEM };
 }
 
-/* @return 0; DB_NOTFOUND: the key is not one of the query; DB_VERIFY_BAD. */
+/* Decode the key of a row.
+ * @return 0; DB_NOTFOUND if it belongs to another table or subject than the query;
+ * DB_VERIFY_BAD. */
 static int
 read_key(struct statistics_key *out, const DBT *key, const struct statistics_query *query)
 {
@@ -102,7 +107,7 @@ read_counts(uint64_t out[STATISTICS_COLUMNS], const DBT *value)
 
 /* --- writing */
 
-/* @param out unchanged if there is no such row. */
+/* Read the stored counts of a row. If there is no such row, `out` is left unchanged. */
 static void
 get_counts(uint64_t out[STATISTICS_COLUMNS], struct update *update, DBT key)
 {
@@ -187,8 +192,9 @@ counters_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 
 /* --- reading */
 
-/* Read rows from a key on. Under `pages`.
- * @return 0: there are ROWS_AT_ONCE + 1; DB_NOTFOUND: fewer; an error. */
+/* Read up to ROWS_AT_ONCE + 1 rows of a query, starting at a key. The caller holds `pages`.
+ * @return 0 if that many were read; DB_NOTFOUND if the query's rows ended first; or another
+ * error. */
 static int
 read_rows(
     struct statistics_row *rows, size_t *n, DB *db, DBT *key, const struct statistics_query *query)

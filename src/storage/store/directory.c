@@ -1,11 +1,10 @@
 /*
- * Manages the store's directory and the marker files that tell the next process
- * whether it can trust the databases. A store is only created in an empty
- * directory, and one without FORMAT is never touched. The process that uses the
- * store locks the directory.
+ * Manages the store's directory and the marker files that tell the next process whether it can
+ * trust the databases. A store is only created in an empty directory, and one without FORMAT is
+ * never touched. The process that uses the store locks the directory.
  *
  *   FORMAT   "e164d store N\n"; unless N is STORE_FORMAT, the store is rebuilt.
- *            N is 0 while it is emptied for that, or filled from a snapshot.
+ *            N is 0 while such a store is being emptied, or a store is filled from a snapshot.
  *   KEYS     See cipher.h.
  *   BROKEN   Empty; the databases must be rebuilt. They are corrupt or partly
  *            removed, or a write has failed, after which pages may be torn
@@ -99,7 +98,8 @@ directory_set_format(const struct store *store, unsigned format, struct reason *
 	char text[FORMAT_CAP];
 
 	running_marker_remove(store);
-	/* FORMAT must not reach the disk before the changes that it covers. */
+	/* Sync the directory first, so that the new FORMAT cannot reach the disk before the
+	 * creations and removals of files that preceded it. */
 	enum status status = file_sync_directory(&file_ops_system, store->directory, reason);
 	if (status != OK)
 		return status;
@@ -131,7 +131,8 @@ unmark_broken(const struct store *store, struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
 
-	/* The removal must not reach the disk before the changes that it covers. */
+	/* Sync the directory first, so that BROKEN cannot vanish from the disk before the removal
+	 * of the databases is durable. */
 	enum status status = file_sync_directory(&file_ops_system, store->directory, reason);
 	if (status != OK)
 		return status;
@@ -156,7 +157,7 @@ store_is_invalid(const struct store *store)
 	return store->is_invalid;
 }
 
-/* Format the content of CLOSED. @return false: stat failed on a database. */
+/* Format the content of CLOSED. Return false if stat fails on a database. */
 static bool
 describe(char out[CLOSED_CAP], const struct store *store)
 {
@@ -202,14 +203,14 @@ directory_unmark_closed(bool *is_complete, const struct store *store, struct rea
 	*is_complete = status == OK && describe(wanted, store) && strcmp(text, wanted) == 0;
 	if (status == ERR_NOT_FOUND)
 		return OK;
-	/* The store now counts as open. If the read failed, the file may not
-	 * exist at all. */
+	/* Remove CLOSED, because the databases are about to be opened. If it could not be read, it
+	 * may not exist at all, so ENOENT is no error. */
 	if (unlink(path) != 0)
 		return errno == ENOENT ? OK : file_error(reason, "remove", path);
 	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 
-/* Whether a file is a database, a log file of Berkeley DB, or has their keys. */
+/* Whether a file is a database, a log file of Berkeley DB, or the file with the encryption keys. */
 static bool
 is_database(const char *name)
 {
@@ -411,9 +412,10 @@ is_changed_after(const struct stat *info, const struct timespec *time)
 	return info->st_ctim.tv_nsec > time->tv_nsec;
 }
 
-/* Format the content of RUNNING. @param written time of the last write; NULL:
- * any.
- * @return false: a database changed later, or a lookup failed. */
+/* Format the content of RUNNING.
+ * @param written the time of Berkeley DB's last write, or NULL to skip the check against it.
+ * @return false if a database has changed after that time, or if stat or reading the boot id
+ * fails. */
 static bool
 describe_running(char out[TEXT_CAP], const struct store *store, const struct timespec *written)
 {

@@ -1,6 +1,7 @@
 /*
- * Stores the history. Events are queued in the same batch as their changes, and
- * written in the same database transaction. A reader continues in the batches
+ * Stores the history. A history entry has the events of one request, and is identified by its slot
+ * (position in the cluster's log) and its index in that slot. Events are queued in the same batch
+ * as their changes, and written in the same database transaction. A reader continues in the batches
  * where the database ends, so it never waits for the writer.
  *
  *   events.db   slot, index in it -> history entries (history_rows.h)
@@ -23,8 +24,8 @@ static char head_name[] = "events";
 
 /* --- reading */
 
-/* Append the pending entries, starting at index `at` of a slot. Under
- * `lock`. */
+/* Append a batch's history entries to `row`, starting at index `at` of a slot. The caller holds
+ * store->lock. */
 static int
 read_pending(struct history_row *row, struct arena *arena, const struct batch *batch, uint64_t slot,
     uint16_t at)
@@ -53,8 +54,9 @@ read_pending(struct history_row *row, struct arena *arena, const struct batch *b
 	return row->n > 0 ? 0 : DB_NOTFOUND;
 }
 
-/* Read some entries, as history_rows_read does. A batch is retired only once
- * the database has all its events, so none can slip between the two. */
+/* Like history_rows_read, but go on in the pending batches where the database ends. No entry can be
+ * missed: a batch is emptied only once the database has all its events, and the writer cannot add
+ * any there while this holds `pages`. */
 static int
 read_row(
     struct history_row *row, struct arena *arena, struct store *store, uint64_t slot, uint16_t at)
@@ -284,8 +286,9 @@ events_open(struct store *store)
 		error = history_rows_last(store->events, &last_slot);
 	if (error != 0)
 		return error;
-	/* A stale or foreign file ends at another slot, and an interrupted fill
-	 * has events but no position. */
+	/* Detect two faults. If events.db is outdated or from another store, it ends at another
+	 * slot than meta.db says. If filling the store from a snapshot was interrupted, there are
+	 * events but no position. */
 	struct reader r = reader_make(data, sizeof data);
 	if (read_u64(&r) != last_slot || last_slot > store->applied.slot)
 		return DB_VERIFY_BAD;
@@ -331,7 +334,7 @@ events_verify(struct store *store, bool (*should_stop)(void *arg), void *arg)
 	return found.sum == at.events_sum ? 0 : DB_VERIFY_BAD;
 }
 
-/* Berkeley DB verifies the checksum of each page that it reads. */
+/* Read every page of a database, which makes Berkeley DB verify the checksums. */
 static int
 check_pages(struct store *store, DB *db)
 {

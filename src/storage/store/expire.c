@@ -13,8 +13,8 @@ store_expire(struct store *store, uint64_t slot, uint64_t keep_len, struct reaso
 	struct store_position at;
 	int error = 0;
 
-	/* A write that waited for space would block the readers, and the job
-	 * that frees space. */
+	/* Do not start on a nearly full disk. A write would then wait for space, and so block both
+	 * the readers and the job that frees space. */
 	if (!space_is_enough(store)) {
 		reason_set(reason, "there is no space to remove old changes");
 		return ERR_FULL;

@@ -26,7 +26,7 @@ struct row {
 		uint64_t slot;
 		uint16_t at;
 		uint64_t time_ms;
-		struct blob bytes; /* model/history_entry.h */
+		struct blob bytes; /* encoded as in model/history_entry.h */
 	} items[HISTORY_ROW_ENTRIES];
 	size_t len; /* bytes used in `packed`; ROW_LEN if nothing can be added */
 	uint8_t packed[ROW_LEN];
@@ -138,7 +138,7 @@ seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot, uint1
 	int error = cursor->get(cursor, &key, &nothing, DB_SET_RANGE);
 	if (error == 0 || error == DB_NOTFOUND)
 		error = get_row(row, arena, cursor, error == 0 ? DB_PREV : DB_LAST);
-	if (error == DB_NOTFOUND) /* no row starts before it */
+	if (error == DB_NOTFOUND) /* every row starts after the requested entry */
 		error = get_row(row, arena, cursor, DB_FIRST);
 	while (error == 0 && (row->n == 0 || is_before(&row->items[row->n - 1], slot, at)))
 		error = get_row(row, arena, cursor, DB_NEXT);
@@ -200,7 +200,7 @@ count_shared(struct blob a, struct blob b)
 	return i - TIME_LEN;
 }
 
-/* Add an entry to a row. @return false: it does not fit. */
+/* Add an entry to a row, or return false if it does not fit. */
 static bool
 pack_entry(struct row *row, const struct item *item)
 {
@@ -260,7 +260,8 @@ begin_row(struct row *row, const struct item *first)
 	row->len = ROW_LEN;
 }
 
-/* Top up the last row, so that infrequent events are packed just as well. */
+/* Fill up the last row before starting another, so that entries which arrive one at a time are
+ * packed as tightly as those of a large batch. */
 int
 history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries, size_t n)
 {

@@ -1,11 +1,12 @@
 /*
- * Reads single nodes as of the last submitted slot.
+ * Reads single nodes (the records of one name), including the changes that are still pending in the
+ * writer's batches.
  *
- * Every port looks up the number's PIN, failed attempts and whois data, which
- * few numbers have. store_get therefore keeps a negative cache of the last gaps
- * that it found between such names. Gaps are added under the read lock of
- * `pages` and invalidated under its write lock, so they always agree with the
- * database. The batches are searched regardless.
+ * Every port looks up the number's PIN, failed attempts and whois data, which few numbers have.
+ * store_get therefore keeps a negative cache of the last gaps that it found between such names.
+ * Gaps are added under the read lock of `pages` and invalidated under its write lock, so they
+ * always agree with the database. A gap says nothing about pending changes, so the batches are
+ * searched even for a name in a gap.
  */
 #include "model/private_records.h"
 #include "storage/store/internal.h"
@@ -65,7 +66,7 @@ add_pending(struct store *store, struct blob owner, struct arena *arena, struct 
 struct store_reader {
 	struct store *store;
 	DBC *cursor;
-	struct gap gap; /* of the last read, as in cursor_get */
+	struct gap gap; /* the stored names around the last name read; see cursor_get */
 };
 
 enum status
@@ -136,7 +137,7 @@ gap_has(const struct gap *gap, struct blob owner)
 	    (gap->to.len == 0 || owner_compare(owner, owner_blob(&gap->to)) < 0);
 }
 
-/* Under lock. */
+/* The caller holds store->lock. */
 static bool
 is_in_cached_gap(const struct store *store, struct blob owner)
 {
@@ -147,7 +148,8 @@ is_in_cached_gap(const struct store *store, struct blob owner)
 	return false;
 }
 
-/* Whether a batch changes a whois or private name. Under lock.
+/* Whether a batch changes `owner`, which must be a whois or private name. The caller holds
+ * store->lock.
  * @param batch may be NULL. */
 static bool
 is_pending(const struct store *store, const struct batch *batch, struct blob owner)
@@ -166,8 +168,9 @@ is_known_absent(struct store *store, struct blob owner)
 	return is_absent;
 }
 
-/* If the database lacks the name that was just read, cache the gap around that name. Both sides
- * matter, because the rules visit the numbers of a request in either order. */
+/* If the database lacks the name that was just read, cache the gap around that name. The gap must
+ * extend to both sides of the name, because the numbers of a request may be looked up in ascending
+ * or descending order. */
 static enum status
 cache_gap(struct store_reader *reader, struct blob owner)
 {

@@ -9,8 +9,12 @@
 #include <string.h>
 
 enum {
-	ENTRY_HEAD_MAX = 3 + 3,           /* bytes; a value has less than 2 MiB */
-	SPLIT_LEN = NODE_ROW_LEN * 3 / 4, /* leaves new rows space to grow */
+	/* The most bytes that the four length fields of an entry take. The varint needs at most 3,
+	 * because a value is shorter than 2 MiB. */
+	ENTRY_HEAD_MAX = 3 + 3,
+	/* A row that is too long is split into rows of about this length, which leaves them space
+	 * to grow. */
+	SPLIT_LEN = NODE_ROW_LEN * 3 / 4,
 };
 
 /* --- reading */
@@ -136,7 +140,7 @@ node_entries_add(
 	entries->at[entries->n++] = (struct node_entry){ owner, value };
 }
 
-/* Bytes that an entry shares with the one before it. */
+/* How many leading bytes of its owner and of its value an entry shares with the previous entry. */
 struct shared {
 	size_t owner;
 	size_t value;
@@ -175,7 +179,8 @@ write_entry(struct writer *w, const struct node_entry *entry, struct shared shar
 	ensure(!w->bad);
 }
 
-/* Encode the entries. @return the keys and values of their rows. */
+/* Pack the entries into rows. In the result, each `owner` is the key of a row, and `value` is its
+ * data. */
 static struct node_entries
 make_rows(const struct node_entries *entries, struct arena *arena)
 {
@@ -207,7 +212,8 @@ make_rows(const struct node_entries *entries, struct arena *arena)
 	return rows;
 }
 
-/* Berkeley DB does not modify its input. */
+/* Wrap a blob in a DBT. Casting away const is safe, because Berkeley DB does not modify its
+ * input. */
 static DBT
 input_of(struct blob blob)
 {
@@ -215,9 +221,9 @@ input_of(struct blob blob)
 }
 
 /*
- * Except at the end of the tree, Berkeley DB splits a full page in half, and
- * with ascending inserts the lower half never fills again. So three rows of
- * five are written first, and then those in between.
+ * Except at the end of the tree, Berkeley DB splits a full page in half, and with ascending inserts
+ * the lower half never fills again. To fill those halves, write the rows in two passes: first rows
+ * 0, 2 and 4 of every five, and then rows 1 and 3.
  */
 int
 node_entries_put(const struct node_entries *entries, DBC *cursor, bool is_end, struct arena *arena)

@@ -1,18 +1,19 @@
 /*
- * The rows of records.db. Berkeley DB's cost for a key, in time and in log, is
- * several times that of a ported number, so a row holds adjacent nodes. Its key
- * is the owner of the last one. Its value has an entry for each, in order:
+ * The rows (key and value pairs) of records.db. A node is all the records of one name. Berkeley
+ * DB's overhead for each row, in time and in log space, is several times the cost of a ported
+ * number's data, so one row holds several adjacent nodes. The row's key is the owner of its last
+ * node. Its value has one entry for each node, in order:
  *
  *	1       bytes that the owner shares with the previous one
  *	1       length of its remainder, then that
  *	1       bytes that the value (node_value.c) shares with the previous one
  *	varint  length of its remainder, then that
  *
- * Encrypted values share nothing, so they can be re-encrypted in place. A row
- * that is longer than NODE_ROW_LEN has only one entry.
+ * Encrypted values share nothing, so they can be re-encrypted in place. A row that is longer than
+ * NODE_ROW_LEN has only one entry.
  *
- * Functions with a cursor run under `pages`, and return 0 or a Berkeley DB
- * error.
+ * The functions that take a cursor need the store's lock `pages` to be held. They return 0 or a
+ * Berkeley DB error.
  */
 #ifndef STORAGE_STORE_NODE_ROW_H
 #define STORAGE_STORE_NODE_ROW_H
@@ -31,10 +32,14 @@ enum {
 /* An iterator over the entries of a row. It must not be copied. */
 struct node_row {
 	struct owner key;
-	bool is_end;        /* there is no row, and no key */
-	struct reader rest; /* `bad` if the row is corrupt */
+	/* The owner that node_row_find searched for comes after the last row, so this row is empty
+	 * and has no key. */
+	bool is_end;
+	struct reader rest; /* the unread bytes; rest.bad is set if the row is corrupt */
 	struct owner owner; /* of the current entry */
-	uint8_t *value;     /* in the row's data, or in `joined` */
+	/* The value of the current entry. It points into the row's data, or to `joined` if a prefix
+	 * that it shares with the previous value had to be prepended. */
+	uint8_t *value;
 	size_t len;
 	uint8_t joined[NODE_ROW_SHARING_MAX];
 };
@@ -65,11 +70,12 @@ int node_row_find(struct node_row *out, DBC *cursor, struct blob owner, struct a
  * @param is_end the field of that name in the row that node_row_find returned. */
 int node_row_previous_key(struct owner *out, DBC *cursor, bool is_end);
 
-/* Go to the next entry. @return false: there is none, or rest.bad is set. */
+/* Go to the next entry. Return false at the end of the row, or if the row is corrupt. In the latter
+ * case, rest.bad is set. */
 bool node_row_next(struct node_row *row);
 
 /* Go on to the first entry at or after an owner.
- * @param skipped out: the owner of the last entry that was passed over; len 0: none.
+ * @param skipped out: the owner of the last entry that was passed over, or empty if there was none.
  * @return as node_row_next. */
 bool node_row_seek(struct node_row *row, struct blob owner, struct owner *skipped);
 
@@ -77,8 +83,9 @@ bool node_row_seek(struct node_row *row, struct blob owner, struct owner *skippe
 void node_entries_add(
     struct node_entries *entries, struct arena *arena, struct blob owner, struct blob value);
 
-/* Write entries as rows of about equal length. No other row may have names
- * between them. @param is_end no row follows them. */
+/* Write entries as rows of about equal length. No other row in the database may have a name that
+ * sorts between two of these entries.
+ * @param is_end whether the new rows will be the last ones in the database. */
 int node_entries_put(
     const struct node_entries *entries, DBC *cursor, bool is_end, struct arena *arena);
 

@@ -1,16 +1,17 @@
 /*
- * The value of a node in records.db. Most nodes are ported numbers: they have
- * ocn=, lrn=, and the NAPTR record that follows from it (model/lrn.h), all with
- * one TTL. The store keeps only what differs between such nodes, a fifth of
- * their bytes, and computes the records when it reads them.
+ * Encodes a node (the records of one name) as a value for records.db. Most nodes are ported
+ * numbers: they have ocn=, lrn=, and the NAPTR record that follows from it (model/lrn.h), all with
+ * one TTL. The store keeps only what differs between such nodes, a fifth of their bytes, and
+ * computes the records when it reads them.
  *
  *	any node         its RRsets, encrypted (cipher.h)
  *	ported number    1 FORM_PORTED, 4 TTL, 1 length of the OCN, OCN, LRN
  *	one from a list  1 FORM_LISTED, 1 length of the numbering record, its
  *	                 data, then as above from the TTL on
  *
- * The short forms name only carriers, a switch and a list, so they need no
- * erasure.
+ * A list is a file of numbers that another system maintains, and that the registry imports. The two
+ * short forms name only carriers, a switch and a list. That is no personal data, so they are not
+ * encrypted, and an erasure (erase.c) leaves them alone.
  */
 #include "storage/store/internal.h"
 

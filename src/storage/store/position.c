@@ -52,9 +52,9 @@ position_decode(struct store_position *out, uint64_t *sum, const void *data, siz
 }
 
 /*
- * The checksum is a sum over all nodes, updated with every change. It detects
- * what page checksums cannot: an entire file that was recreated, restored from
- * an older backup, or copied while it changed. It guards against mistakes, not
+ * The checksum is the sum of the hashes of all nodes (a node is the records of one name), updated
+ * with every change. It detects what page checksums cannot: an entire file that was recreated,
+ * restored from an older backup, or copied while it changed. It guards against mistakes, not
  * attackers.
  */
 

@@ -1,11 +1,13 @@
 /*
- * Looks up slots by time and by serial, including pending ones.
+ * Finds a slot (a position in the cluster's log) by its time or by the zone's serial. The searches
+ * include the slots that are not written yet.
  */
 #include "storage/store/internal.h"
 
 enum { TIME_KEY_LEN = 16 }; /* bytes: time, slot */
 
-/* Delete the times after time_ms, so that the index stays monotonic.
+/* Delete the keys of time.db that are later than time_ms, so that a later slot never has an earlier
+ * time there.
  * @param first in, out: lowered to the first slot that had such a time. */
 static int
 delete_later(DB *db, DB_TXN *txn, uint64_t time_ms, uint64_t *first)
@@ -36,7 +38,8 @@ slot_put(struct store *store, DB_TXN *txn, const struct pending_slot *slot)
 	DBT key = { .data = time_key, .size = sizeof time_key };
 	DBT value = { 0 };
 
-	/* If the clock stepped back, redate the future slots to this time. */
+	/* If the clock has stepped back, some earlier slots are dated after this one. Replace their
+	 * keys by a single one, with this slot's time and the first of those slots. */
 	uint64_t first = slot->slot;
 	int error = slot->is_rewind ? delete_later(store->times, txn, slot->time_ms, &first) : 0;
 	put_u64(time_key, slot->time_ms);

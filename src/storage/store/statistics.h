@@ -1,10 +1,11 @@
 /*
  * The counters behind the reports, and what each event adds to them. The store keeps them for the
- * whole zone (storage/store/counters.c). A report on a prefix counts its events in the same way.
+ * whole zone (storage/store/counters.c). A report on one prefix uses these same functions to count
+ * the events under that prefix.
  *
  * Days are those of UTC. Some columns must count an order or number only once, even if it occurs on
- * several days. It then counts on the last of those days. Every report runs from some day to the
- * present, so it has each of them exactly once.
+ * several days. It is then counted on the last of those days. Every report runs from some day to
+ * the present, so it includes each such order or number exactly once.
  *
  * Only one thread at a time may use a struct statistics.
  */
@@ -14,13 +15,16 @@
 #include "model/history_entry.h"
 #include "model/port_order.h"
 
-/* The values of all these enums are stored. */
+/* The tables of counters. Their numbers, and those of their columns, are stored on disk, and so
+ * must not change. */
 enum statistics_table {
 	STATISTICS_ACTIVITY,    /* by day and carrier */
 	STATISTICS_PORT_TOTALS, /* by day and carrier */
 	STATISTICS_PORTS,       /* by day, both carriers and outcome */
 	STATISTICS_GROWTH,      /* by day and prefix */
-	STATISTICS_AGING,       /* by last holder; one column: its aging numbers */
+	/* The count of aging numbers (released, but not yet free for reuse), by the carrier that
+	 * last held them. This table has one column. */
+	STATISTICS_AGING,
 	/* This table remembers which orders and numbers have been counted. Its key is that of
 	 * STATISTICS_PORTS without the day, plus an id. Its one column is the day on which that
 	 * order or number counts, plus one. */
@@ -47,28 +51,36 @@ enum {
 	TOTAL_UNASSIGNED,
 };
 enum { PORTS_ORDERS, PORTS_NUMBERS, PORTS_UNASSIGNED };
-/* What carriers allocated, less what they released. */
+/* The columns of STATISTICS_GROWTH: what carriers allocated, less what they released. */
 enum {
 	GROWTH_NUMBERS,
-	GROWTH_BLOCK_SPACE, /* see numbering_space */
+	GROWTH_BLOCK_SPACE, /* the size of the blocks, in the unit of numbering_space */
 };
 
 enum {
-	STATISTICS_COLUMNS = 7,            /* at most */
-	GROWTH_DIGITS = 7,                 /* longer prefixes have no stored rows */
-	STATISTICS_REFUSED = ORDER_STATES, /* an outcome */
+	STATISTICS_COLUMNS = 7, /* the most columns that a table has */
+	/* The store keeps STATISTICS_GROWTH only for prefixes of up to this many digits. */
+	GROWTH_DIGITS = 7,
+	/* The `outcome` of a port order that the registry did not accept at all. The other outcomes
+	 * are those of enum order_state. */
+	STATISTICS_REFUSED = ORDER_STATES,
 };
 
-/* Unused members and bytes are zero. */
+/* Identifies a row. Keys are hashed and compared as bytes, so unused members and bytes must be
+ * zero. */
 struct statistics_key {
 	uint32_t day; /* since 1970 */
 	uint8_t table;
-	uint8_t outcome;        /* enum order_state, or STATISTICS_REFUSED */
-	uint8_t ended_by;       /* enum order_party */
-	char subject[OCN_TEXT]; /* the (losing) carrier, or a prefix's digits */
+	uint8_t outcome;  /* enum order_state, or STATISTICS_REFUSED */
+	uint8_t ended_by; /* enum order_party */
+	/* The carrier's code (OCN). In STATISTICS_PORTS this is the losing carrier, and in
+	 * STATISTICS_GROWTH it is the digits of a prefix instead. */
+	char subject[OCN_TEXT];
 	char gaining[OCN_TEXT];
 	char reason[ORDER_REASON_MAX + 3]; /* this length avoids padding */
-	struct action id;                  /* an order, or a refused number */
+	/* Only in STATISTICS_SEEN: the id of an order, or the number for which an order was
+	 * refused. */
+	struct action id;
 };
 
 struct statistics_row {
@@ -89,7 +101,7 @@ typedef bool statistics_visit_fn(void *arg, const struct statistics_row *row);
 
 /* Rows in memory. Zero-initialize it, and set the options that you need. */
 struct statistics {
-	struct tn prefix;                     /* count only these numbers */
+	struct tn prefix;                     /* count only the numbers with this prefix */
 	const struct statistics_query *query; /* count only what this query needs */
 	/* Looks up a row of STATISTICS_SEEN in earlier counts, and returns its value, or 0 if there
 	 * is no such row. May be NULL. */
@@ -101,16 +113,17 @@ struct statistics {
 	size_t cap;
 };
 
-/* Count the events of an entry. Entries must come in the history's order. */
+/* Count the events of a history entry. Entries must come in the history's order. */
 void statistics_add(struct statistics *statistics, const struct history_entry *entry);
 
-/* Count a stored name, if it is the private name of an aging number.
- * @param sign 1, or -1 to subtract it. */
+/* Count a name of the store in STATISTICS_AGING, if it is the private name under which a released
+ * number is kept while it ages (model/aging.h). Other names are ignored.
+ * @param sign 1 to add the name, or -1 to subtract it. */
 void statistics_add_name(
     struct statistics *statistics, struct blob owner, struct blob rrsets, int sign);
 
-/* Visit the rows, sorted by table and day, and free them. Those of
- * STATISTICS_SEEN replace earlier counts; all others add to them.
+/* Visit the rows, sorted by table and day, and free them. A caller that stores the rows must add
+ * each to its earlier counts, except that a row of STATISTICS_SEEN replaces the earlier one.
  * @param visit may be NULL. */
 void statistics_drain(struct statistics *statistics, statistics_visit_fn *visit, void *arg);
 

@@ -1,6 +1,7 @@
 /*
- * Iterates over the nodes in order, for walks, dumps and verification. The lock
- * is held for one bulk read at a time, so the writer proceeds in between.
+ * Iterates over the nodes (the records of each name) in owner order, for walks, dumps and
+ * verification. The lock `pages` is held for one bulk read at a time, so the writer proceeds in
+ * between.
  */
 #include "model/private_records.h"
 #include "storage/store/internal.h"
@@ -12,7 +13,9 @@
 #include <string.h>
 
 enum {
-	BULK_FIRST = 16 * 1024,      /* bytes; many walks end within these */
+	/* A walk of a subtree starts with a buffer of only this many bytes, which is enough for
+	 * many walks. */
+	BULK_FIRST = 16 * 1024,
 	BULK_LEN = 256 * 1024,       /* bytes of a bulk read */
 	BULK_MAX = 64 * 1024 * 1024, /* bytes; no node is that long */
 };
@@ -126,7 +129,8 @@ decode_bulk(struct walk *walk, DBT *value)
 	return 0;
 }
 
-/* Checksum what was read, before the writer can change it. */
+/* For store_load, add the nodes just read to its checksum, and at the end compare that with the
+ * store's. The caller still holds `pages`, so the writer cannot have changed those nodes. */
 static void
 load_piece(struct walk *walk, int error)
 {

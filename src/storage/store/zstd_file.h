@@ -1,8 +1,8 @@
 /*
- * Compressed files (zstd, RFC 8878, with its checksum), written once from
- * beginning to end, and read the same way. A file gets its name only when all
- * of it is durable. It begins with a header that can be read alone; for zstd
- * that is a skippable frame. Each writer and reader belongs to one thread.
+ * Compressed files (zstd, RFC 8878, with its checksum), written once from beginning to end, and
+ * read the same way. A file gets its name only when all of it is durable. It begins with a header
+ * of the caller's, which can be read without decompressing anything. The header is stored as a zstd
+ * skippable frame. Each writer and reader belongs to one thread.
  *
  *	0  4  0x184d2a50, lowest byte first
  *	4  4  bytes of the header, lowest byte first
@@ -54,11 +54,11 @@ MUST_CHECK enum status zstd_file_flush(struct zstd_file_writer *file, struct rea
 void zstd_file_suspend(struct zstd_file_writer *file);
 
 /*
- * Resume an unfinished file after its last intact frame. Use
- * zstd_file_open_unfinished to read what it holds so far.
+ * Resume an unfinished file after its last intact frame. Use zstd_file_open_unfinished to read what
+ * it holds so far.
  * @param header_len as in zstd_file_create.
- * @return OK; ERR_NOT_FOUND: no such file, or no complete frame; ERR_BUSY,
- * ERR_IO; with reason.
+ * @return OK, or an error with a reason: ERR_NOT_FOUND if the file is missing or has no complete
+ * frame, ERR_BUSY or ERR_IO.
  */
 MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out, const struct file_ops *files,
     const char *path, size_t header_len, struct reason *reason);
@@ -83,7 +83,7 @@ MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
 
 /*
  * Read the next bytes.
- * @param got out: less than `len` only at the end.
+ * @param got out: the number of bytes read, which is less than `len` only at the end of the file.
  * @return OK; ERR_CORRUPT, ERR_IO with reason.
  */
 MUST_CHECK enum status zstd_file_read(
