@@ -178,7 +178,7 @@ begin_poll(struct primary *primary, const struct primary_env *env)
 }
 
 static bool
-has_news(const struct primary *primary, const uint32_t *own, uint64_t now_ms)
+offers_newer_serial(const struct primary *primary, const uint32_t *own, uint64_t now_ms)
 {
 	return primary->has_serial && now_ms >= primary->retry_ms &&
 	    (own == NULL || serial_newer(primary->serial, *own));
@@ -200,7 +200,7 @@ primary_poll_all(
 		for (size_t i = 0; i < n; i++) {
 			fds[i] = (struct pollfd){ .fd = primaries[i].fd, .events = POLLIN };
 			n_open += fds[i].fd >= 0;
-			if (has_news(&primaries[i], own, now_ms) &&
+			if (offers_newer_serial(&primaries[i], own, now_ms) &&
 			    now_ms + STRAGGLER_MS < until_ms)
 				until_ms = now_ms + STRAGGLER_MS;
 		}

@@ -232,7 +232,7 @@ take_settings(struct secondary *secondary)
 /* Whether a reload has replaced the key, or has removed this primary. Other reloads can wait for
  * the end of a transfer, which may have run for minutes. */
 static bool
-is_withdrawn(struct secondary *secondary, const struct primary *primary)
+reload_cancels_transfer(struct secondary *secondary, const struct primary *primary)
 {
 	const struct settings *next = &secondary->next;
 	bool is_listed = false;
@@ -400,7 +400,7 @@ receive_transfer(struct secondary *secondary, struct primary *primary,
 		    primary, &secondary->env, &message, secondary->buffer, reason);
 		if (status == OK)
 			status = stored_receive(receiver, &message, reason);
-		if (status == OK && is_withdrawn(secondary, primary))
+		if (status == OK && reload_cancels_transfer(secondary, primary))
 			status = ERR_CLOSED;
 		check_expiry(secondary);
 	}

@@ -27,10 +27,10 @@ run_round(void *arg)
 	/* When the store has been idle for a while, a checkpoint disturbs
 	 * nobody and leaves the next start nothing to recover. The thresholds
 	 * 0, 0 mean: if anything was written since the last checkpoint. */
-	bool is_now = checkpointer->n_quiet == QUIET_ROUNDS;
+	bool is_due = checkpointer->n_quiet == QUIET_ROUNDS;
 	if (error == 0)
 		error = env->txn_checkpoint(
-		    env, is_now ? 0 : CHECKPOINT_KB, is_now ? 0 : CHECKPOINT_MIN, 0);
+		    env, is_due ? 0 : CHECKPOINT_KB, is_due ? 0 : CHECKPOINT_MIN, 0);
 	if (error != 0)
 		env_fail(store, error, "make a checkpoint");
 	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);

@@ -60,13 +60,13 @@ check_empty(const struct store *store, struct reason *reason)
 		reason_set(reason, "cannot open %s: %s", store->directory, strerror(errno));
 		return errno == ENOTDIR ? ERR_NOT_OURS : ERR_IO;
 	}
-	for (struct dirent *e = readdir(directory); e != NULL && status == OK;
-	    e = readdir(directory)) {
-		if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
-		    strcmp(e->d_name, "FORMAT.new") == 0)
+	for (struct dirent *entry = readdir(directory); entry != NULL && status == OK;
+	    entry = readdir(directory)) {
+		if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0 ||
+		    strcmp(entry->d_name, "FORMAT.new") == 0)
 			continue;
-		reason_set(
-		    reason, "%s has a file %s, but no file FORMAT", store->directory, e->d_name);
+		reason_set(reason, "%s has a file %s, but no file FORMAT", store->directory,
+		    entry->d_name);
 		status = ERR_NOT_OURS;
 	}
 	closedir(directory);
@@ -159,7 +159,7 @@ store_is_invalid(const struct store *store)
 
 /* Format the content of CLOSED. Return false if stat fails on a database. */
 static bool
-describe(char out[CLOSED_CAP], const struct store *store)
+describe_closed(char out[CLOSED_CAP], const struct store *store)
 {
 	static const char *const names[] = { "records.db", "meta.db" };
 	char path[FILE_PATH_CAP];
@@ -184,7 +184,7 @@ directory_mark_closed(const struct store *store)
 	char text[CLOSED_CAP];
 	struct reason unused;
 
-	if (describe(text, store) &&
+	if (describe_closed(text, store) &&
 	    file_replace(&file_ops_system, file_path(path, store, closed_name), text, strlen(text),
 		&unused) != OK)
 		(void)unlink(path);
@@ -195,12 +195,13 @@ directory_unmark_closed(bool *is_complete, const struct store *store, struct rea
 {
 	char path[FILE_PATH_CAP];
 	char text[CLOSED_CAP] = "";
-	char wanted[CLOSED_CAP];
+	char expected[CLOSED_CAP];
 	size_t len = 0;
 
 	enum status status =
 	    file_load(file_path(path, store, closed_name), text, sizeof text - 1, &len, reason);
-	*is_complete = status == OK && describe(wanted, store) && strcmp(text, wanted) == 0;
+	*is_complete =
+	    status == OK && describe_closed(expected, store) && strcmp(text, expected) == 0;
 	if (status == ERR_NOT_FOUND)
 		return OK;
 	/* Remove CLOSED, because the databases are about to be opened. If it could not be read, it
@@ -223,7 +224,7 @@ is_database(const char *name)
 /* Whether a file may belong to a store of another format. We cannot know which file names that
  * format uses, so almost any file may. */
 static bool
-is_content(const char *name)
+may_be_store_file(const char *name)
 {
 	return name[0] != '.' && strcmp(name, "lost+found") != 0 && strcmp(name, format_name) != 0;
 }
@@ -238,9 +239,9 @@ remove_files(struct store *store, bool (*is_selected)(const char *name), struct 
 	DIR *directory = opendir(store->directory);
 	if (directory == NULL)
 		return file_error(reason, "open", store->directory);
-	for (const struct dirent *e; status == OK && (e = readdir(directory)) != NULL;) {
-		if (is_selected(e->d_name) &&
-		    file_remove_tree(file_path(path, store, e->d_name)) != 0)
+	for (const struct dirent *entry; status == OK && (entry = readdir(directory)) != NULL;) {
+		if (is_selected(entry->d_name) &&
+		    file_remove_tree(file_path(path, store, entry->d_name)) != 0)
 			status = file_error(reason, "remove", path);
 	}
 	closedir(directory);
@@ -300,7 +301,7 @@ reset_format(struct store *store, unsigned long format, struct reason *reason)
 	if (status == OK)
 		status = directory_set_format(store, STORE_UNFINISHED, reason);
 	if (status == OK)
-		status = remove_files(store, is_content, reason);
+		status = remove_files(store, may_be_store_file, reason);
 	return status == OK ? directory_set_format(store, STORE_FORMAT, reason) : status;
 }
 
@@ -392,8 +393,8 @@ static const char boot_path[] = "/proc/sys/kernel/random/boot_id";
 /* Berkeley DB's I/O hooks are process-wide, so only one store at a time has a
  * RUNNING file. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static const struct store *holder;
-static int holder_fd;
+static const struct store *marked_store;
+static int marker_fd;
 static unsigned n_writes; /* writes of up to STORE_PAGE bytes that are in progress */
 
 static char *
@@ -441,7 +442,7 @@ running_marker_is_valid(const struct store *store)
 {
 	char path[PATH_CAP];
 	char text[TEXT_CAP] = "";
-	char wanted[TEXT_CAP];
+	char expected[TEXT_CAP];
 	struct stat info;
 	struct reason unused;
 	size_t len = 0;
@@ -449,7 +450,7 @@ running_marker_is_valid(const struct store *store)
 	path_of(path, store, running_name);
 	return stat(path, &info) == 0 &&
 	    file_load(path, text, sizeof text - 1, &len, &unused) == OK &&
-	    describe_running(wanted, store, &info.st_mtim) && strcmp(text, wanted) == 0;
+	    describe_running(expected, store, &info.st_mtim) && strcmp(text, expected) == 0;
 }
 
 /* Set the mtime of RUNNING to 1970 if a write is in progress, and otherwise to the present. Under
@@ -459,7 +460,7 @@ set_time(void)
 {
 	static const struct timespec long_ago[2] = { { .tv_sec = 0 } };
 
-	return futimens(holder_fd, n_writes > 0 ? long_ago : NULL) == 0;
+	return futimens(marker_fd, n_writes > 0 ? long_ago : NULL) == 0;
 }
 
 void
@@ -474,13 +475,13 @@ running_marker_create(const struct store *store)
 	path_of(path, store, "RUNNING.new");
 	path_of(final, store, running_name);
 	pthread_mutex_lock(&lock);
-	if (holder == NULL) {
-		holder_fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-		if (holder_fd >= 0 && write(holder_fd, text, strlen(text)) > 0 && set_time() &&
+	if (marked_store == NULL) {
+		marker_fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+		if (marker_fd >= 0 && write(marker_fd, text, strlen(text)) > 0 && set_time() &&
 		    rename(path, final) == 0)
-			holder = store;
-		else if (holder_fd >= 0)
-			(void)close(holder_fd);
+			marked_store = store;
+		else if (marker_fd >= 0)
+			(void)close(marker_fd);
 	}
 	pthread_mutex_unlock(&lock);
 }
@@ -491,26 +492,26 @@ running_marker_remove(const struct store *store)
 	char path[PATH_CAP];
 
 	pthread_mutex_lock(&lock);
-	if (holder == store) {
-		(void)close(holder_fd);
-		holder = NULL;
+	if (marked_store == store) {
+		(void)close(marker_fd);
+		marked_store = NULL;
 	}
 	(void)unlink(path_of(path, store, running_name));
 	pthread_mutex_unlock(&lock);
 }
 
 /* Adjust the count of writes in progress, and update RUNNING.
- * @param more 1, 0 or -1.
+ * @param delta 1, 0 or -1.
  * @param is_valid if false, invalidate RUNNING by truncating it. */
 static void
-count_write(int more, bool is_valid)
+count_write(int delta, bool is_valid)
 {
 	const int error = errno;
 
 	pthread_mutex_lock(&lock);
-	n_writes += (unsigned)more;
-	if (holder != NULL && !(is_valid && set_time()))
-		(void)!ftruncate(holder_fd, 0);
+	n_writes += (unsigned)delta;
+	if (marked_store != NULL && !(is_valid && set_time()))
+		(void)!ftruncate(marker_fd, 0);
 	pthread_mutex_unlock(&lock);
 	errno = error;
 }

@@ -36,20 +36,20 @@ read_pending(struct history_row *row, struct arena *arena, const struct batch *b
 
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
-		const struct history_encoded *one = &batch->events[middle];
-		if (one->slot < slot || (one->slot == slot && one->at < at))
+		const struct history_encoded *encoded = &batch->events[middle];
+		if (encoded->slot < slot || (encoded->slot == slot && encoded->at < at))
 			low = middle + 1;
 		else
 			high = middle;
 	}
 	for (size_t len = 0; low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE; low++) {
-		const struct history_encoded *one = &batch->events[low];
+		const struct history_encoded *encoded = &batch->events[low];
 		struct history_entry *entry = &row->entries[row->n++];
-		if (!history_entry_decode(entry, arena_copy_blob(arena, one->bytes)))
+		if (!history_entry_decode(entry, arena_copy_blob(arena, encoded->bytes)))
 			return DB_VERIFY_BAD;
-		entry->slot = one->slot;
-		entry->at = one->at;
-		len += one->bytes.len;
+		entry->slot = encoded->slot;
+		entry->at = encoded->at;
+		len += encoded->bytes.len;
 	}
 	return row->n > 0 ? 0 : DB_NOTFOUND;
 }
@@ -177,13 +177,13 @@ find_slots_of_any(struct store *store, const struct history_query *query)
 		.wants_last = true };
 	enum status status = OK;
 
-	for (bool goes_on = true; goes_on;) {
+	for (bool should_continue = true; should_continue;) {
 		struct slots found;
 		status = store_slots_of_topics(store, &found, &all);
-		goes_on = status == OK && found.n > 0;
-		while (goes_on && found.n > 0) {
+		should_continue = status == OK && found.n > 0;
+		while (should_continue && found.n > 0) {
 			all.high = found.at[--found.n] - 1;
-			goes_on = query->visit(query->arg, all.high + 1);
+			should_continue = query->visit(query->arg, all.high + 1);
 		}
 		free(found.at);
 	}
@@ -308,30 +308,31 @@ struct summation {
 static bool
 add_to_sum(void *arg, const struct history_entry *entry)
 {
-	struct summation *found = arg;
+	struct summation *summation = arg;
 
-	found->sum += history_entry_sum(entry, history_entry_encode(&found->arena, entry));
-	arena_reset(&found->arena);
-	found->is_stopped = found->should_stop != NULL && found->should_stop(found->arg);
-	return !found->is_stopped;
+	summation->sum += history_entry_sum(entry, history_entry_encode(&summation->arena, entry));
+	arena_reset(&summation->arena);
+	summation->is_stopped =
+	    summation->should_stop != NULL && summation->should_stop(summation->arg);
+	return !summation->is_stopped;
 }
 
 int
 events_verify(struct store *store, bool (*should_stop)(void *arg), void *arg)
 {
-	struct summation found = { .should_stop = should_stop, .arg = arg };
+	struct summation summation = { .should_stop = should_stop, .arg = arg };
 
 	pthread_mutex_lock(&store->lock);
 	const struct store_position at = store->applied;
 	pthread_mutex_unlock(&store->lock);
-	arena_init(&found.arena);
-	const int error = read_slots(store, 1, at.slot, add_to_sum, &found);
-	arena_fini(&found.arena);
+	arena_init(&summation.arena);
+	const int error = read_slots(store, 1, at.slot, add_to_sum, &summation);
+	arena_fini(&summation.arena);
 	if (error != 0)
 		return error;
-	if (found.is_stopped)
+	if (summation.is_stopped)
 		return ECANCELED;
-	return found.sum == at.events_sum ? 0 : DB_VERIFY_BAD;
+	return summation.sum == at.events_sum ? 0 : DB_VERIFY_BAD;
 }
 
 /* Read every page of a database, which makes Berkeley DB verify the checksums. */

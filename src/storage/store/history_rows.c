@@ -67,14 +67,14 @@ unpack_entry(struct row *row, struct arena *arena, struct reader *r)
 	uint64_t n_own = read_varint(r);
 	if (r->bad || row->n == HISTORY_ROW_ENTRIES || back > row->n || n_own > reader_left(r))
 		return false;
-	const struct blob *like = back > 0 ? &row->items[row->n - back].bytes : NULL;
-	if (n_shared > (like != NULL ? like->len - TIME_LEN : 0))
+	const struct blob *earlier = back > 0 ? &row->items[row->n - back].bytes : NULL;
+	if (n_shared > (earlier != NULL ? earlier->len - TIME_LEN : 0))
 		return false;
 	item.bytes.len = TIME_LEN + n_shared + n_own;
 	uint8_t *bytes = arena_alloc(arena, item.bytes.len);
 	put_u64(bytes, item.time_ms);
-	if (like != NULL)
-		memcpy(bytes + TIME_LEN, like->data + TIME_LEN, n_shared);
+	if (earlier != NULL)
+		memcpy(bytes + TIME_LEN, earlier->data + TIME_LEN, n_shared);
 	read_bytes(r, bytes + TIME_LEN + n_shared, n_own);
 	item.bytes.data = bytes;
 	row->items[row->n++] = item;

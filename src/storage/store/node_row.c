@@ -231,11 +231,11 @@ node_entries_put(const struct node_entries *entries, DBC *cursor, bool is_end, s
 	const struct node_entries rows = make_rows(entries, arena);
 	int error = 0;
 
-	for (size_t turn = 0; turn < 2; turn++) {
+	for (size_t pass = 0; pass < 2; pass++) {
 		for (size_t i = 0; i < rows.n && error == 0; i++) {
 			DBT key = input_of(rows.at[i].owner);
 			DBT value = input_of(rows.at[i].value);
-			if (turn == (is_end ? 0 : i % 5 % 2))
+			if (pass == (is_end ? 0 : i % 5 % 2))
 				error = cursor->put(cursor, &key, &value, DB_KEYLAST);
 		}
 	}

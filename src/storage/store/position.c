@@ -68,10 +68,10 @@ node_sum(struct blob owner, const struct node *node)
 }
 
 void
-sum_note_change(struct store *store, struct blob owner, uint64_t more)
+sum_note_change(struct store *store, struct blob owner, uint64_t delta)
 {
 	struct load *load = store->load;
 
 	if (load != NULL && owner_compare(owner, owner_blob(&load->last)) <= 0)
-		load->sum += more;
+		load->sum += delta;
 }
