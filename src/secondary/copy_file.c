@@ -102,7 +102,7 @@ decode_head(struct head *out, const uint8_t bytes[DUMP_HEAD_LEN], struct reason 
 	}
 	hash_ops_sodium.blake2b(&sum, bytes, HEAD_SUM_AT);
 	if (memcmp(bytes + HEAD_SUM_AT, sum.bytes, HASH_LEN) != 0) {
-		reason_set(reason, "its head has a wrong checksum");
+		reason_set(reason, "its header has a wrong checksum");
 		return ERR_CORRUPT;
 	}
 	*out = (struct head){ .len = read_u64(&r) };
@@ -140,7 +140,8 @@ read_copy(struct copy *out, const struct copy_file *file, int fd, void *region, 
 		return ERR_CORRUPT;
 	}
 	if (!dname_equal(&head.apex, file->apex)) {
-		reason_set(reason, "%.400s has another zone: correct 'primary.zone', or delete it",
+		reason_set(reason,
+		    "%.400s has another zone: correct 'primary.zone', or delete that file",
 		    file->path);
 		return ERR_NOT_OURS;
 	}

@@ -239,7 +239,7 @@ await(const struct primary *primary, const struct primary_env *env, enum tls_res
     uint64_t until_ms, const char *doing, struct reason *reason)
 {
 	if (need == TLS_ENDED || need == TLS_FAILED) {
-		reason_set(reason, "the connection was closed or broken before its end");
+		reason_set(reason, "the connection was closed or broken during the transfer");
 		return ERR_IO;
 	}
 	const enum status status = tls_await(primary->fd, env->stop, need, until_ms);
@@ -272,15 +272,13 @@ start_tls(struct primary *primary, const struct primary_env *env, struct reason 
 	primary->is_untrusted = status == ERR_NOT_OURS;
 	if (status == ERR_IO)
 		reason_set(reason,
-		    "port %u completes no handshake for DNS over TLS 1.3: check that tls-port is "
-		    "the "
-		    "port of the registrar's listen.tls",
+		    "the handshake for DNS over TLS 1.3 failed at port %u: check that tls-port is "
+		    "the port of the registrar's listen.tls",
 		    primary->tls.port);
 	else if (status == ERR_NOT_OURS && primary->tls.pin[0] != '\0')
 		reason_set(reason,
 		    "%.200s: compare tls-pin with 'e164ctl status --verbose' on that registrar, "
-		    "and "
-		    "reload after a correction",
+		    "and reload if you correct it",
 		    why.text);
 	else if (status == ERR_NOT_OURS)
 		reason_set(reason,
@@ -394,8 +392,8 @@ primary_read_transfer(struct primary *primary, const struct primary_env *env, st
 	if (primary->answer == PRIMARY_ANSWERED)
 		return OK;
 	if (primary->answer == PRIMARY_UNVERIFIED)
-		reason_set(
-		    reason, "a message is not authentic, so something on the path alters it");
+		reason_set(reason,
+		    "a message failed its TSIG check, so it may have been altered in transit");
 	else
 		reason_set(reason, "%s", problems[primary->answer].text);
 	return ERR_REFUSED;

@@ -16,7 +16,7 @@ store_expire(struct store *store, uint64_t slot, uint64_t keep_len, struct reaso
 	/* Do not start on a nearly full disk. A write would then wait for space, and so block both
 	 * the readers and the job that frees space. */
 	if (!space_is_enough(store)) {
-		reason_set(reason, "there is no space to remove old changes");
+		reason_set(reason, "there is too little disk space to remove old changes");
 		return ERR_FULL;
 	}
 	writer_count_dump(store, 1);

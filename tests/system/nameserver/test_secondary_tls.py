@@ -189,7 +189,7 @@ class Pins(Case):
             fixture.until("an attempt", lambda: received)
             self.assertEqual(received[0] == b"", bool(flaw), flaw)
             if flaw:
-                secondary.logs(FAILED, text=f"port {port} completes no handshake")
+                secondary.logs(FAILED, text=f"TLS 1.3 failed at port {port}")
 
     def test_the_command_line_sets_and_checks_pins(self):
         """As in a container."""
