@@ -118,7 +118,7 @@ acceptor_on_prepare(struct step *step, const struct paxos_message *m)
 	}
 }
 
-/* Has a value been accepted in this ballot? */
+/* Have we accepted a value for the message's slot, in the message's ballot? */
 static bool
 has_accepted(const struct paxos *px, const struct paxos_message *m)
 {

@@ -87,19 +87,19 @@ paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms, u
 	uint64_t clock_ms = paxos_clock_ms(px, now_ms, wall_ms);
 	const uint64_t later_ms = clock_ms > wall_ms ? clock_ms : wall_ms;
 
-	/* The last slot must be ahead of our own clock too, because the median
-	 * of two is the earlier one, which may come from a hostile peer. A
-	 * hostile leader can timestamp a slot PAXOS_AHEAD_MS ahead, so the
-	 * threshold is twice that. */
+	/* Time may go back only if the last slot is far ahead of both the median and our own clock.
+	 * The median alone is not enough: of two clocks it is the earlier, which may be a hostile
+	 * peer's. A hostile leader can timestamp a slot PAXOS_AHEAD_MS ahead, so "far" means twice
+	 * that. */
 	if (time_ms < px->state.time_ms)
 		return px->state.time_ms <= later_ms + 2 * PAXOS_AHEAD_MS;
 	/* Clocks are learnt from answers, and a follower does not poll its peers. So its median
 	 * omits the leader and rests on stray answers. A single late or false answer must not make
-	 * the follower refuse every value. */
+	 * the follower refuse every value, so it uses its own clock if that is later. */
 	if (px->role == PAXOS_FOLLOWER)
 		clock_ms = later_ms;
-	/* The margin applies to the clock, not to the last slot's time;
-	 * otherwise a leader could add it again with every slot. */
+	/* The margin PAXOS_AHEAD_MS applies to the clock, not to the last slot's time; otherwise a
+	 * leader could add it again with every slot. */
 	return time_ms > px->state.time_ms && time_ms > clock_ms &&
 	    time_ms - clock_ms > PAXOS_AHEAD_MS;
 }

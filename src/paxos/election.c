@@ -21,7 +21,7 @@ static bool
 has_granted_prevote(const struct paxos *px, const struct paxos_peer *peer)
 {
 	(void)px;
-	return peer == NULL || peer->has_granted; /* NULL: ourselves */
+	return peer == NULL || peer->has_granted; /* NULL stands for this registrar */
 }
 
 /* Start a ballot if a quorum has granted the pre-vote. */
@@ -77,8 +77,8 @@ election_on_prevote_granted(struct step *step, const struct paxos_message *m)
 
 /* --- voter */
 
-/* A candidate reports that our leader is stalled. Check whether we see the
- * same. */
+/* A candidate reports that our leader is stalled. Check that we follow the leader that it names,
+ * and that we too have applied no slot for PAXOS_IDLE_MS. */
 static bool
 is_leader_idle(const struct paxos *px, struct ballot named)
 {
@@ -136,9 +136,8 @@ election_on_stepped_down(struct step *step, const struct paxos_message *m)
 		for (unsigned i = 0; i < px->n_peers; i++)
 			px->peers[i].promised = px->ballot;
 	}
-	/* A lagging registrar waits for its normal timeout, because others can
-	 * become the leader sooner. If a successor is named, so does everyone
-	 * else. */
+	/* A lagging registrar waits for its normal timeout, because others can become the leader
+	 * sooner. If a successor is named, all other registrars wait too. */
 	if (peer_ahead(px) != NULL || (m->nonce != 0 && m->nonce != px->registrar))
 		return;
 	/* Otherwise campaign in turn rather than all at once. */

@@ -144,8 +144,9 @@ paxos_peer_find(const struct paxos *px, uint32_t registrar)
 }
 
 /*
- * A lagging registrar may hear from members that it does not know yet. They
- * share the entries that known members leave unused.
+ * A lagging registrar may hear from members that it does not know yet. Such
+ * peers share the elements of px->peers that known members leave unused, and
+ * replace one another when the array is full.
  */
 struct paxos_peer *
 peer_find_or_add(struct paxos *px, uint32_t registrar)
@@ -184,8 +185,9 @@ leader_is_live(const struct paxos *px, uint32_t except)
 	    px->now_ms < px->leader_ms + PAXOS_ELECTION_MS;
 }
 
-/* Any registrar can claim slots that do not exist. A live leader knows all that
- * do, so while there is one, only its claims count. */
+/* Any registrar can claim slots that do not exist. A live leader knows of all real slots, so its
+ * followers believe only the leader. The leader itself believes a peer unless a quorum answers that
+ * it has no later slot. */
 static bool
 is_claim_credible(const struct paxos *px, const struct paxos_peer *peer)
 {

@@ -6,8 +6,8 @@
 
 #include <string.h>
 
-/* PROMISE: the reported value is for the slot after the one that its sender has
- * applied. */
+/* Check the accepted value that a PROMISE reports, if any. It must be for the slot after the one
+ * that the sender has applied. */
 static bool
 report_is_valid(const struct paxos *px, const struct paxos_message *m)
 {
@@ -18,8 +18,8 @@ report_is_valid(const struct paxos *px, const struct paxos_message *m)
 		report->value.len > 0 && report->value.len <= px->space_len);
 }
 
-/* ACCEPT: for our next slot, it follows the value that we have applied, and is
- * the only value in its ballot (P3 in doc/internals/invariants.md). */
+/* Check the value in an ACCEPT. If it is for our next slot, it must follow the value that we
+ * applied last, and be the only value in its ballot (P3 in doc/internals/invariants.md). */
 static bool
 proposal_is_valid(const struct paxos *px, const struct paxos_message *m)
 {
@@ -40,7 +40,7 @@ message_is_valid(const struct paxos *px, const struct paxos_message *m)
 {
 	if (m->from == 0 || m->from == px->registrar)
 		return false;
-	/* All of these rise by one, so no cluster gets near the end of their range. */
+	/* Slots, rounds and incarnations rise by one, so no real cluster gets near this limit. */
 	if (m->applied_slot >= PAXOS_COUNT_MAX || m->slot >= PAXOS_COUNT_MAX ||
 	    m->ballot.round >= PAXOS_COUNT_MAX || m->run.incarnation >= PAXOS_COUNT_MAX)
 		return false;

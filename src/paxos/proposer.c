@@ -70,7 +70,8 @@ proposer_prepare(struct step *step)
 	px->ballot = (struct ballot){ round + 1, px->registrar };
 	px->is_undecided = false;
 	px->reported = (struct accepted){ 0 };
-	/* P7: the promise is durable, and covers earlier runs, too */
+	/* P7: this ballot is new. Our promise is durable, so it also covers the ballots that we
+	 * used before a restart. */
 	ensure(ballot_compare(px->ballot, px->promised) > 0);
 	px->vote_seq = acceptor_promise(step, px->ballot);
 	px->prepared_ms = px->now_ms;
@@ -132,8 +133,8 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	if (m->slot > px->state.slot && !INJECTED(NEW_PROMISES_ONLY))
 		return;
 	bool is_wanted = !px->is_undecided && is_for_our_state(px, report);
-	/* The value may be chosen, so we cannot skip it, but proposing it could
-	 * corrupt cluster time. Continue without this promise. */
+	/* A reported value with an implausible timestamp may have been chosen, so we cannot skip
+	 * it. But proposing it could corrupt cluster time, so continue without this promise. */
 	if (is_wanted && clock_refuses(step, report->time_ms) && !is_confirmed(step, report))
 		return;
 	step->peer->promised = m->ballot;
@@ -188,7 +189,7 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 	struct paxos *px = step->px;
 
 	ensure(px->role == PAXOS_LEADER && !px->is_undecided);
-	/* P9: promises of a quorum of this slot's voters */
+	/* P9: a quorum of this slot's voters has promised our ballot. */
 	ensure(proposer_has_promises(px));
 	/* ACCEPT waits for our disk. If that is slow, send a heartbeat
 	 * first. */
@@ -282,9 +283,8 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	delay_resend(step, m);
 	if (px->role < PAXOS_PREPARING || ballot_compare(m->ballot, px->ballot) <= 0)
 		return;
-	/* A single registrar must not block the others. If they form a quorum
-	 * without it, raise our ballot only occasionally, so that it can
-	 * rejoin. */
+	/* A single registrar must not block the others. If they form a quorum without it, raise our
+	 * ballot only occasionally, which is enough to let that registrar rejoin. */
 	step->peer->refused = px->ballot;
 	if (quorum_supports_ballot(px) &&
 	    (px->role == PAXOS_PREPARING || px->now_ms < px->raise_ms))
@@ -340,7 +340,7 @@ proposer_advance(struct step *step)
 	}
 	const struct accepted *unfinished = proposer_unfinished(px);
 	if (unfinished != NULL) {
-		/* P4: the same value, byte for byte */
+		/* P4: a value that may have been chosen is proposed again, byte for byte. */
 		ensure(unfinished->slot == px->state.slot + 1);
 		struct hash hash = unfinished->hash;
 		proposer_propose(step, &hash, unfinished->value);

@@ -1,6 +1,7 @@
 /*
- * Finds expired aging periods and builds the requests that end them. Runs on
- * the engine thread.
+ * Finds expired aging periods, for which released numbers are held back, and
+ * builds the requests that end them. An entry is one such period in the aging
+ * index (model/aging.h). Runs on the engine thread.
  */
 #include "replica/aging_expiry.h"
 
@@ -46,8 +47,8 @@ on_done(struct submission *submission)
 		on_refused(expiry, submission->request.n_changes, now_ms);
 	else if (expiry->n_max < ENDED_MAX)
 		expiry->n_max *= 2;
-	/* Scan again at once, because ending the aging period of a block with many entries takes
-	 * several requests (rules/numbering/entry_expiry.h). */
+	/* Scan again at once, because ending the aging period of a block with many routing table
+	 * entries takes several requests (rules/numbering/entry_expiry.h). */
 	if (submission->status == OK && submission->n_changed > 0)
 		expiry->next_ms = now_ms;
 	submission_destroy(submission);

@@ -1,8 +1,9 @@
 /*
- * The leader ends expired aging periods (model/aging.h) with requests that are
- * validated and decided like any other. The aging index is sorted by date, so a
- * scan reads only the expired entries and one more. A new leader needs no state
- * to continue, even after months of downtime.
+ * A released number is held back for an aging period (model/aging.h). The
+ * leader ends expired periods with requests that are validated and decided like
+ * any other. The aging index has one entry for each period and is sorted by
+ * date, so a scan reads only the expired entries and one more. A new leader
+ * needs no state to continue, even after months of downtime.
  *
  * If the rules refuse a request, the next one is half as large, until the
  * offending entry is isolated. The leader skips that entry so that it blocks no
@@ -20,7 +21,7 @@
 struct aging_expiry {
 	uint64_t next_ms; /* next scan; monotonic */
 	unsigned n_max;   /* the most entries in the next request; 0 means the maximum */
-	bool is_pending;  /* our request is pending */
+	bool is_pending;  /* our last request has not been answered yet */
 	/* These are names in the aging index: the first entry of the pending request, and the last
 	 * entry that the rules refused. The next request starts after the refused one. */
 	struct owner first;

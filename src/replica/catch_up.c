@@ -10,12 +10,12 @@
 #include <string.h>
 
 enum {
-	PAUSE_MS = 50,   /* between fetches; doubled after each empty one */
+	PAUSE_MS = 50,   /* the pause between fetches; doubled after each empty one */
 	DOUBLED_MAX = 4, /* the pause is doubled at most this many times */
-	/* After this long without a new slot, ask a second registrar. Doubled
-	 * for each fetch in progress. */
+	/* After this long without a new slot, ask a second registrar. The time is doubled for each
+	 * fetch in progress. */
 	SILENCE_MS = 500,
-	FETCHES_MAX = 3, /* at the same time */
+	FETCHES_MAX = 3, /* the most fetches in progress at the same time */
 };
 
 uint64_t
@@ -74,7 +74,8 @@ catch_up_note(
 			continue;
 		catch_up->reported[i].registrar = registrar;
 		catch_up->reported[i].slot = slot;
-		/* A voter denies the slot that we asked for only if the fetch brought nothing. */
+		/* If the voter has no slot later than ours when the fetch began, it denies that the
+		 * slot we asked for exists. */
 		const bool is_empty = slot <= catch_up->fetched_slot;
 		catch_up->reported[i].denied_slot = is_empty ? catch_up->fetched_slot + 1 : 0;
 		catch_up->reported[i].at_ms = clock_mono_ms();
@@ -118,8 +119,8 @@ catch_up_is_denied(
 
 /* --- replication lag */
 
-/* Remove the sample whose neighbors are closest together relative to their age.
- * This keeps an age of seconds exact, and one of days within 20%. */
+/* Remove the sample whose neighbors are closest together relative to their age. A lag of seconds is
+ * then still reported exactly, and a lag of days within 20%. */
 static void
 thin_out(struct lag *lag, uint64_t now_ms)
 {

@@ -3,7 +3,8 @@
  * not. The caller does the fetching. If a peer is silent or has nothing to send, another is asked.
  *
  * This module also records the last slot that each voter has reported in these fetches, because one
- * registrar's claim must neither move our time nor replace our state. Runs on the engine thread.
+ * registrar's word must not be enough to make us accept a slot with an implausible time, or replace
+ * our state with a snapshot. Runs on the engine thread.
  */
 #ifndef REPLICA_CATCH_UP_H
 #define REPLICA_CATCH_UP_H
@@ -13,8 +14,8 @@
 #include <stdint.h>
 
 struct catch_up {
-	unsigned n_fetches;       /* in progress */
-	unsigned n_empty_fetches; /* consecutive fetches without a slot */
+	unsigned n_fetches;       /* fetches in progress */
+	unsigned n_empty_fetches; /* consecutive fetches that brought no slot */
 	uint64_t fetched_slot;    /* our last applied slot when the last fetch began */
 	uint64_t since_ms;        /* when a fetch last began or ended; monotonic */
 	struct {
@@ -44,10 +45,12 @@ void catch_up_end(struct catch_up *catch_up);
 void catch_up_note(struct catch_up *catch_up, const struct consensus *consensus, uint32_t registrar,
     uint64_t slot);
 
-/* A disconnected voter counts as down after this many empty fetches, or about ten seconds. */
+/* A disconnected voter counts as down after this many empty fetches, which take about ten
+ * seconds. */
 enum { CATCH_UP_RETRIES = 16 };
 
-enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_NOT_DOWN /* not down */ };
+/* The voters that catch_up_is_unconfirmed counts: all, or only those that are not down. */
+enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_NOT_DOWN };
 
 /*
  * Whether a slot that we lack may be forged. That is so if this registrar and the voters that have
@@ -69,8 +72,8 @@ bool catch_up_is_denied(
 
 /*
  * Converts replication lag from slots to time, by recording when this registrar first learned of
- * each slot. A single missing slot can hold a port, so a slot count says nothing about how stale
- * the answers are.
+ * each slot. Even one missing slot may contain a number's port to another carrier, so a count of
+ * slots says nothing about how stale the answers are.
  *
  * Times come from the monotonic clock, so a wrong wall clock neither raises an alarm nor hides one.
  * An age is a lower bound: it never exceeds the uptime of the process. Runs on the engine thread.
@@ -80,10 +83,12 @@ enum { LAG_SAMPLES_MAX = 128 };
 
 /* Initialize to zero. */
 struct lag {
+	/* Each sample says that the slots up to `slot` were known at `at_ms`. Both fields ascend
+	 * from one sample to the next. */
 	struct lag_sample {
-		uint64_t slot;      /* the slots up to this one were known ... */
-		uint64_t at_ms;     /* ... at this time */
-	} samples[LAG_SAMPLES_MAX]; /* both fields ascend */
+		uint64_t slot;
+		uint64_t at_ms;
+	} samples[LAG_SAMPLES_MAX];
 	unsigned n;
 };
 
@@ -92,7 +97,7 @@ struct lag {
  * second. */
 void lag_note(struct lag *lag, uint64_t slot, uint64_t now_ms);
 
-/* The age of the slot after applied_slot; 0 if no such slot is known. */
+/* Return how long the slot after applied_slot has been known here, or 0 if it is not known. */
 uint64_t lag_age_ms(const struct lag *lag, uint64_t applied_slot, uint64_t now_ms);
 
 #endif

@@ -17,17 +17,19 @@
 #include <stdint.h>
 
 enum {
-	/* A larger step is a jump. Slots dated this far ahead still leave most
-	 * of the TSIG fudge. */
+	/* A step of the system clock that is larger than this counts as a jump. If a smaller step
+	 * dates slots in the future, signed requests are still well within the TSIG fudge. */
 	CLOCK_STEP_MAX_MS = 60 * 1000,
 	CLOCK_PROBATION_MS = 6 * 3600 * 1000,
 	/* A jump counts as a correction once the other registrars have agreed with it for this many
-	 * consecutive updates. A leader with a wrong clock steps down sooner than that. */
+	 * consecutive calls of clock_guard_update. A leader with a wrong clock steps down sooner
+	 * than that. */
 	CLOCK_AGREEMENTS = 3,
 };
 
 struct clock_guard {
 	pthread_mutex_t mutex;
+	/* The guard has settled on a time, and no longer adopts the system clock unchecked. */
 	bool is_pinned;
 	int64_t offset_ms;         /* the time in use minus monotonic time */
 	int64_t jump_ms;           /* as in clock_state, at the last update */
@@ -44,8 +46,8 @@ struct clock_state {
 	bool is_confirmed;     /* trusted, and confirmed by an operator */
 };
 
-/* Start the probation. The first update adopts the system clock, unless the
- * process has inherited a very different time. */
+/* Start the probation. The first clock_guard_update adopts the system clock, unless the process
+ * already uses a very different time, set by an earlier clock_pin. */
 void clock_guard_init(struct clock_guard *guard);
 
 /* Free the mutex. */

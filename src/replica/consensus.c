@@ -14,7 +14,7 @@
 #include <string.h>
 
 enum {
-	RETRY_MS = 1000, /* after a write that found no space */
+	RETRY_MS = 1000, /* the delay before retrying a write that found no space */
 	/* A refused pre-vote counts for this long as a sign that the others have a leader. */
 	REFUSED_MS = 2 * PAXOS_ELECTION_MS,
 };
@@ -68,9 +68,8 @@ begin_output(struct consensus *consensus, struct reason *reason)
 	return OK;
 }
 
-/* Make the writes of a step durable, then send the messages that depend on
- * them.
- * @return false: the write failed, temporarily or permanently. */
+/* Make the writes of a step durable, then send the messages that depend on them.
+ * @return false if the write failed, temporarily or permanently. */
 static bool
 write_output(struct consensus *consensus)
 {
@@ -91,15 +90,15 @@ write_output(struct consensus *consensus)
 	return true;
 }
 
-/* Whether the output waits for space on the disk, or for a descriptor. */
+/* Whether the output waits for space on the disk, or for a free file descriptor. */
 static bool
 is_waiting(const struct consensus *consensus)
 {
 	return consensus->write_status == ERR_FULL || consensus->write_status == ERR_BUSY;
 }
 
-/* Hold the output until it can be written. Its values live in px's buffers,
- * except for a learnt value, which belongs to the caller and must be copied. */
+/* Hold the output until it can be written. Its values live in px's buffers, except for the value of
+ * a PAXOS_LEARNT event, which belongs to the caller and must be copied. */
 static void
 hold_output(struct consensus *consensus, const struct paxos_event *event)
 {
@@ -135,7 +134,7 @@ end_event(struct consensus *consensus)
  * Feed `next` to Paxos, then the events that follow from it: PERSISTED after a
  * write, and the first event again if Paxos asks for it. Stop when a slot is
  * chosen or a write fails.
- * @param next NULL: resume a held output.
+ * @param next NULL to resume an output that was waiting to be written.
  */
 static enum status
 feed(struct consensus *consensus, const struct paxos_event *next,
@@ -207,8 +206,9 @@ consensus_unheard_leader(const struct consensus *consensus)
 	}
 	if (is_voter)
 		return px->now_ms < consensus->refused_ms + REFUSED_MS ? leader : 0;
-	/* A learner holds no pre-vote. But if the leader were down, a quorum of
-	 * the others would have elected a reachable one. */
+	/* A non-voting registrar holds no pre-vote, so it gets no refusals to go by. But if it
+	 * reaches a quorum besides the leader, the leader must be up: otherwise those voters would
+	 * have elected one of themselves. */
 	return n_others > now->n_voters / 2 ? leader : 0;
 }
 

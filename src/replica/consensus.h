@@ -32,7 +32,7 @@ struct consensus {
 	struct paxos px;
 	struct journal *journal;
 	uint8_t *space;          /* px's two buffers for values; owned */
-	consensus_send_fn *send; /* NULL: there are no other registrars */
+	consensus_send_fn *send; /* NULL if there are no other registrars */
 	void *arg;
 	uint64_t deadline_ms; /* when px wants a TIMEOUT; monotonic */
 	uint64_t newest_slot; /* the newest slot that others have applied and we lack, or 0 */
@@ -41,7 +41,8 @@ struct consensus {
 	 * our wall clock does not move it. */
 	uint64_t leader_clock_ms;
 	bool has_leader_clock; /* a heartbeat has arrived */
-	/* The slot in flight, as last reported by the leader; 0: none. */
+	/* The slot that the leader last reported as proposed but undecided, or 0 if there is
+	 * none. */
 	uint64_t proposed_slot;
 	/* When a voter last refused our pre-vote because it has a leader;
 	 * monotonic. */
@@ -50,7 +51,7 @@ struct consensus {
 	unsigned n_connected;
 	/* The state of the event that is being processed. */
 	bool is_busy;
-	const struct paxos_event *event; /* NULL if the event cannot be fed to px again */
+	const struct paxos_event *event; /* NULL if px cannot be given the event again */
 	struct paxos_output output;
 	uint64_t write_seq; /* a durable write that px has not been told of yet, or 0 */
 	bool is_again;      /* px wants the event a second time */
@@ -60,8 +61,10 @@ struct consensus {
 	 * restart: either a sync has failed (ERR_IO), or consensus_stop was called. */
 	enum status write_status;
 	struct reason write_reason;
-	bool has_disk_failed; /* see consensus_fail */
-	uint8_t *held;        /* a copy of the learnt value in a waiting `output`; owned */
+	bool has_disk_failed; /* consensus_fail has reported a disk error */
+	/* While `output` waits to be written, this is our own copy of the changeset that a
+	 * PAXOS_LEARNT event brought. Otherwise it is NULL. */
+	uint8_t *held;
 	/* Why this registrar has permanently stopped voting and only follows the cluster, or empty
 	 * if it still votes. The caller sets this when px reports lost state. */
 	struct reason lost_vote_reason;
@@ -128,12 +131,13 @@ void consensus_send_heartbeat(struct consensus *consensus);
  * @param event a PAXOS_RECEIVE that Paxos has processed. */
 void consensus_note_clock(struct consensus *consensus, const struct paxos_event *event);
 
-/* The cluster time, which dates slots, in ms since 1970. The leader uses the
+/* Return the cluster time, with which slots are timestamped, in ms since 1970. The leader uses the
  * median of all clocks; a follower uses the leader's. */
 uint64_t consensus_clock_ms(const struct consensus *consensus);
 
-/* Whether our system clock agrees with the time that the other registrars use. A registrar ignores
- * a jump of its own clock, so if all system clocks jump together, this is false everywhere. */
+/* Whether our system clock agrees with the time that the other registrars use. A registrar keeps
+ * its old time when its system clock jumps (clock_guard.h), so if all system clocks jump together,
+ * this is false everywhere. */
 bool consensus_others_agree(const struct consensus *consensus);
 
 /* A connection to a registrar was made, or has ended. */

@@ -1,6 +1,7 @@
 /*
- * Keeps the lowest held slot of each minute, so memory does not depend on the
- * number of peers or transfers.
+ * A hold keeps the changesets after some slot from expiring. Of all holds that
+ * end in the same minute, only the lowest slot is stored, so memory use does
+ * not depend on the number of peers or transfers.
  */
 #include "replica/expiry_hold.h"
 

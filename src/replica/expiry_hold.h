@@ -1,8 +1,8 @@
 /*
  * Remembers which changesets peers are fetching, so that they do not expire in
- * the middle of a transfer. A hold lasts for an hour after the last frame. In
- * that time the peer can resume a broken transfer, or build its store and ask
- * for the slots that it has missed meanwhile.
+ * the middle of a transfer. Such a hold lasts for an hour after the last frame
+ * of the transfer. In that time the peer can resume a broken transfer, or build
+ * its store and ask for the slots that it has missed meanwhile.
  *
  * A peer can renew a hold forever, so replica/trim.c limits its effect. Any
  * thread.
@@ -27,7 +27,7 @@ struct expiry_hold {
 void expiry_hold_init(struct expiry_hold *hold);
 void expiry_hold_fini(struct expiry_hold *hold);
 
-/* Hold all changesets after a slot. @param now_ms since 1970. */
+/* Keep all changesets after this slot from expiring for another hour. @param now_ms since 1970. */
 void expiry_hold_renew(struct expiry_hold *hold, uint64_t after_slot, uint64_t now_ms);
 
 /* Return the last slot that may expire, or UINT64_MAX if nothing is held. */

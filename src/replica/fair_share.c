@@ -1,6 +1,7 @@
 /*
- * Accounts for the leader's time that the busiest accounts use. Runs on the
- * engine thread.
+ * Tracks how much of the leader's time the busiest accounts use. That time is
+ * added to an account's debt, which drains in real time (see fair_share.h).
+ * Runs on the engine thread.
  */
 #include "replica/fair_share.h"
 
@@ -29,8 +30,8 @@ fair_share_charge(
 	size_t at = 0;
 
 	note_sender(fair_share, account, now_ms);
-	/* Most requests last microseconds; about one in a hundred sees the
-	 * clock tick. */
+	/* spent_ms is usually 0, because most requests take microseconds. About one in a hundred
+	 * spans a tick of the millisecond clock and is charged. */
 	if (spent_ms == 0 || account == ACCOUNT_AUTHORITY)
 		return;
 	for (size_t i = 0; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {

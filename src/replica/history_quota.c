@@ -15,7 +15,7 @@ enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
 	TRANSACTION_BYTES = 64, /* a transaction's time, sender, position and action */
-	COPIES = 2,             /* an event is stored in its entry and in an index */
+	COPIES = 2,             /* an event is stored in the history and in an index */
 	ENTRIES = 2 * HISTORY_QUOTA_SETS * HISTORY_QUOTA_WAYS,
 };
 
@@ -26,7 +26,7 @@ struct entry {
 
 struct history_quota {
 	uint64_t seed;
-	uint64_t hour; /* of the last decay; monotonic */
+	uint64_t hour; /* the hour of the last decay, on the monotonic clock */
 	struct entry entries[ENTRIES];
 	size_t n_pending;
 	size_t n_pending_max;
@@ -78,7 +78,8 @@ history_quota_advance(struct history_quota *quota, uint64_t now_ms)
 	quota->hour = hour;
 }
 
-/* The index of an account's entry, or else of the smallest in its set. */
+/* Return the index of the account's entry. If it has none, return that of the entry with the lowest
+ * count in the account's hash set, which it would replace. */
 static size_t
 index_of(const struct history_quota *quota, uint64_t account)
 {
@@ -112,8 +113,9 @@ has_effect(const struct outcome *outcome)
 }
 
 /*
- * Whether a subscriber locks the number, or cancels an order or a port code. A
- * thief with the PIN shares the account, so these steps are free. None can be
+ * Whether a subscriber locks the number, or cancels an order or a port code.
+ * Such requests are free, because a thief with the PIN shares the subscriber's
+ * account and could use up its quota. They cannot fill the disk: none can be
  * repeated until somebody has been charged for an unlock, an order or a code.
  */
 static bool

@@ -1,16 +1,18 @@
 /*
- * Counts what each account (model/account.h) has written recently. Events are
- * never deleted (storage/store/store.h), and even a refusal takes space in the
- * journal and the reply cache. So a program that keeps sending the same few
- * requests would fill the disks of all registrars. rules/access/quota_rule.h limits a
- * carrier's events. This module throttles the rest: a carrier's requests that
- * have no effect, and a subscriber's requests.
+ * Counts what each account (model/account.h) has written recently. The events
+ * of the history are never deleted (storage/store/store.h), and even a refusal
+ * takes space in the journal and the reply cache. So a program that keeps
+ * sending the same few requests would fill the disks of all registrars.
+ * rules/access/quota_rule.h limits a carrier's events. This module throttles
+ * the rest: a carrier's requests that have no effect, and a subscriber's
+ * requests.
  *
- * The table is set-associative. A new account replaces the smallest of its set
- * and inherits its count (Metwally et al.: "Efficient computation of frequent
- * and top-k elements in data streams", 2005). So no account gains by being
- * evicted, and whoever controls a million numbers gets no more than one quota
- * for each entry. Subscribers and carriers have separate sets.
+ * The table is set-associative. A new account replaces the one with the lowest
+ * count in its set, and inherits that count (Metwally et al.: "Efficient
+ * computation of frequent and top-k elements in data streams", 2005). So no
+ * account gains by being evicted, and whoever controls a million numbers gets
+ * no more than one quota for each entry of the table. Subscribers and carriers
+ * have separate sets.
  *
  * Each counter decays by 1/24 per hour, so it covers about one day. The
  * counters are not replicated: a new leader starts at 0. Runs on the engine
@@ -28,7 +30,8 @@ enum {
 	HISTORY_QUOTA_WAYS = 8,
 	/* These quotas are in bytes of changesets per day. */
 	HISTORY_QUOTA_SUBSCRIBER = 64 * 1024,
-	/* A carrier may waste this much, however full the disk is. */
+	/* A carrier may use this much for requests that have no effect, however full the disk
+	 * is. */
 	HISTORY_QUOTA_WASTE_MIN = 4 * 1024 * 1024,
 };
 
@@ -69,7 +72,8 @@ bool history_quota_throttles(const struct history_quota *quota, const struct req
 void history_quota_charge(
     struct history_quota *quota, const struct request *request, const struct outcome *outcome);
 
-/* Keep the pending charges, or refund them. */
+/* When the batch is decided or dropped, keep its pending charges (commit) or refund them
+ * (abort). */
 void history_quota_commit(struct history_quota *quota);
 void history_quota_abort(struct history_quota *quota);
 

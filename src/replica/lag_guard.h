@@ -1,14 +1,14 @@
 /*
- * Decides when a registrar is left behind: it hears a leader that has later slots, and has applied
- * none for a minute. It then stops answering, so that resolvers ask the others instead of getting a
- * losing carrier's routes.
+ * Decides when a registrar is left behind: it hears from a leader that has later slots, but has
+ * itself applied none for a minute. It then stops answering queries, so that resolvers ask the
+ * other registrars instead of getting old routes for ported numbers.
  *
  * The cause does not matter. The disk may be full, broken or hung, a slot may not fit into memory,
- * or a link may drop large packets. A member stays silent only while it sees signs of a leader, and
- * a leader has a quorum and answers queries. So however many disks fail, the cluster as a whole
- * goes on answering.
+ * or a link may drop large packets. A registrar stays silent only while it sees signs of a leader,
+ * which means that a quorum is working and answers queries. So however many disks fail, the cluster
+ * as a whole goes on answering.
  *
- * It reads no clock and takes no lock. replica/service/cluster_lag.c drives it.
+ * This module reads no clock and takes no lock. replica/service/cluster_lag.c drives it.
  */
 #ifndef REPLICA_LAG_GUARD_H
 #define REPLICA_LAG_GUARD_H
@@ -19,11 +19,14 @@
 #include <stdint.h>
 
 enum {
-	LAG_GUARD_STUCK_S = 60,   /* without progress, until a registrar is left behind */
-	LAG_GUARD_SILENCE_S = 10, /* without a heartbeat, until it answers again */
+	/* A registrar is left behind after this many seconds without progress. */
+	LAG_GUARD_STUCK_S = 60,
+	/* A registrar that was left behind answers again after this many seconds without a
+	 * heartbeat. */
+	LAG_GUARD_SILENCE_S = 10,
 };
 
-/* Initialize to zero. Seconds are counted in ticks, so that a process that was
+/* Initialize to zero. Seconds are counted in calls of lag_guard_tick, so that a process that was
  * suspended gets its minute to catch up. */
 struct lag_guard {
 	uint64_t leader_slot;  /* the last slot that the sender of the last heartbeat had applied */
@@ -39,16 +42,17 @@ struct lag_guard {
 /* A heartbeat has arrived. @param slot the last that its sender has applied. */
 void lag_guard_on_heartbeat(struct lag_guard *guard, uint64_t slot);
 
-/* A peer that follows a leader has applied this slot. That stands in for the heartbeats of a
- * leader that joined after we got stuck, and whose key we therefore refuse. */
+/* Record that a peer that follows a leader has applied this slot. This counts as a heartbeat,
+ * because the leader may have joined after we got stuck. We would then not know its key, and so
+ * could not receive its own heartbeats. */
 void lag_guard_on_follower(struct lag_guard *guard, uint64_t slot);
 
 /* Record that a majority says we were removed. That means that we lack a slot, and that no more
  * heartbeats will come. If the engine still works, it reacts sooner (engine_on_removed). */
 void lag_guard_on_removed(struct lag_guard *guard);
 
-/* Record how many names a snapshot fetch has received. Only a count higher than any before it is
- * progress. */
+/* Record how many names a snapshot fetch has received. Only a new maximum counts as progress, so a
+ * fetch that keeps starting over does not. */
 void lag_guard_on_snapshot(struct lag_guard *guard, uint64_t n_names);
 
 /*

@@ -17,7 +17,8 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	if (!is_leader || !paxos_membership_is_committed(&engine->consensus.px))
 		return OK;
 	const uint64_t now_ms = batch_time_ms(&engine->batch);
-	/* Any slot moves the time back, even one with an empty request. */
+	/* The last slot is dated in the future, and an operator has confirmed our clock. Submit an
+	 * empty request: any new slot brings the cluster's time back to the present. */
 	if (now_ms < machine->at.time_ms)
 		queue_append(out, submission_create_own());
 	struct submission *own = signing_clock_next(&engine->signing_clock, machine, now_ms);

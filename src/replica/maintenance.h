@@ -1,7 +1,7 @@
 /*
  * The leader's periodic requests: they end aging periods, run the timers of
- * port orders, advance the signing clock, and reset a slot time that is in the
- * future. Runs on the engine thread.
+ * port orders, advance the DNSSEC signing clock, and reset a slot time that is
+ * in the future. Runs on the engine thread.
  */
 #ifndef REPLICA_MAINTENANCE_H
 #define REPLICA_MAINTENANCE_H

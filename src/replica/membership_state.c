@@ -67,7 +67,7 @@ membership_state_on_removed(struct membership_state *membership_state,
 	unsigned n_others = 0;
 	unsigned n_say = 0;
 
-	/* If the list is full, start over. The peers will report our removal again. */
+	/* If removed_by is full, start over. The peers will report our removal again. */
 	if (membership_state->n_removed_by == PAXOS_PEERS_MAX)
 		membership_state->n_removed_by = 0;
 	if (!has_said_removed(membership_state, by))
@@ -102,8 +102,8 @@ expire_ms(const struct state_machine *machine)
 	return ms < EXPIRE_MAX_MS ? ms : EXPIRE_MAX_MS;
 }
 
-/* Whether this registrar has all of the leader's slots. Under load one is
- * always in flight, so the slots known at the last update are enough. */
+/* Whether this registrar has all of the leader's slots. Under load a new slot is always on its way,
+ * so it is enough to have applied those that were known at the previous call. */
 static bool
 has_caught_up(struct membership_state *membership_state, const struct consensus *consensus,
     uint64_t applied_slot)

@@ -31,7 +31,7 @@ struct membership_state {
 MUST_CHECK enum status membership_state_load(
     struct membership_state *membership_state, const struct state_dir *dir, struct reason *reason);
 
-/* Save it for the next start. */
+/* Save `records` for the next start, with the peers' current votes, addresses and keys. */
 void membership_state_save(struct membership_state *membership_state,
     const struct consensus *consensus, const struct registrar_table *members,
     const struct state_dir *dir);
@@ -44,7 +44,8 @@ bool membership_state_is_removed(const struct membership_state *membership_state
 /*
  * Record that registrar `by` says this one was removed. A single registrar could be wrong, so a
  * majority of the other voters known here has to say it. But if this registrar is ENGINE_EXPIRED,
- * most of those may have left the cluster, so one is enough.
+ * it has been out of touch for so long that most of those voters may have left the cluster, so one
+ * is enough.
  * @return whether this registrar now counts as removed.
  */
 bool membership_state_on_removed(struct membership_state *membership_state,

@@ -12,10 +12,10 @@
 #include <stdlib.h>
 
 enum {
-	HYSTERESIS_DIVISOR = 8,   /* hysteresis: see monitor_is_low */
+	HYSTERESIS_DIVISOR = 8,   /* a shortage ends only with an eighth to spare */
 	STORE_WRITES = 2,         /* the store writes each byte twice: log and pages */
-	IMAGE_SPARE_DIVISOR = 10, /* a tenth of the image should be free */
-	LEADERLESS_CHECKS = 5,    /* longer than an election */
+	IMAGE_SPARE_DIVISOR = 10, /* a tenth of the zone's memory should be free */
+	LEADERLESS_CHECKS = 5,    /* seconds without a leader until that is logged */
 	AGAIN_MS = 60000,         /* log interval while writes fail */
 };
 
@@ -121,7 +121,7 @@ monitor_on_leader(struct monitor *monitor, uint32_t leader)
 }
 
 /* Find the largest carrier, and log once when the memory or the disk becomes too small for it to
- * grow. This assumes that it has no quota-percent=. */
+ * grow. This assumes the default quota, and ignores any quota-percent= attribute of the carrier. */
 static void
 check_largest(struct monitor *monitor, const struct image_usage *usage)
 {
@@ -187,8 +187,9 @@ monitor_check(struct monitor *monitor, bool is_member)
 	    monitor->clock_guard, consensus_others_agree(consensus), monitor->machine->at.time_ms);
 	monitor->clock = clock_guard_state(monitor->clock_guard);
 	check_clocks(monitor);
-	/* Noting a lower slot than before says that a proposal was abandoned. Only a leader can
-	 * tell us that, so without one, keep the samples of later slots. */
+	/* Passing lag_note a lower slot than before discards the later slots as abandoned
+	 * proposals. Only a leader can tell us that they were abandoned, so without one, do not
+	 * lower the slot. */
 	uint64_t slot = consensus_last_slot(consensus);
 	if (consensus_leader(consensus) != 0 ||
 	    lag_age_ms(&monitor->lag, slot, clock_mono_ms()) == 0)

@@ -1,7 +1,8 @@
 /*
- * Warns the operator of problems before they do harm: a disk or image that is
- * filling up, a slow disk, clock skew, a cluster without a leader. Each
- * condition is logged once, when it starts. Runs on the engine thread.
+ * Warns the operator of problems before they do harm: a disk that is filling
+ * up, an image (the zone in memory) that nears its size limit, a slow disk,
+ * clock skew, a cluster without a leader. Each condition is logged once, when
+ * it starts. Runs on the engine thread.
  */
 #ifndef REPLICA_MONITOR_H
 #define REPLICA_MONITOR_H
@@ -23,11 +24,11 @@ struct monitor {
 	uint64_t low_disk_bytes;         /* as in engine_config */
 	uint64_t cache_bytes;            /* as in engine_config */
 	bool is_disk_low;
-	uint64_t logged_ms; /* last log of a write failure; monotonic */
+	uint64_t logged_ms; /* when a write failure was last logged; monotonic */
 	bool is_image_low;
 	struct image_carrier largest; /* the largest carrier, as of the last check */
-	bool is_largest_full;         /* that carrier has used up its quota of memory */
-	bool is_disk_tight;           /* too little disk space is left for that carrier */
+	bool is_largest_full;         /* `largest` has used up its quota of memory */
+	bool is_disk_tight;           /* too little disk space is left for `largest` */
 	bool is_ahead;                /* the last slot is dated in the future */
 	bool is_skewed;               /* our clock differs from the cluster's */
 	bool is_slow;                 /* the disk is slow */
@@ -37,7 +38,7 @@ struct monitor {
 	struct lag lag;
 	/* These are the results of the last check. */
 	struct clock_state clock;
-	int64_t skew_ms;   /* the cluster's clock minus ours; 0: not known */
+	int64_t skew_ms;   /* the cluster's clock minus ours; 0 if unknown */
 	uint64_t ahead_ms; /* how far the last slot is ahead of the cluster's clock */
 };
 

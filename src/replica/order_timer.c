@@ -1,4 +1,6 @@
-/* Reads the timers from the store, and builds the requests that apply them. */
+/* Reads the timers of port orders and contact logs from the store, and builds the requests that
+ * apply them. Such a request is called a tick. Consent periods run on the uptime, a clock that
+ * stands still during outages (struct order_book). Other timers use wall time. */
 #include "replica/order_timer.h"
 
 #include "base/sys/clock.h"
@@ -8,10 +10,10 @@
 #include "replica/clock_guard.h"
 
 enum {
-	IN_FLIGHT_MAX = 64, /* requests */
-	NUMBERS_MAX = 1000, /* numbers in the orders in flight; the last order may exceed this */
+	IN_FLIGHT_MAX = 64, /* the most requests that are pending at once */
+	NUMBERS_MAX = 1000, /* in all pending orders; the last order may exceed this */
 	HEARTBEAT_MS = 4 * 60 * 1000,
-	PAUSE_MS = 5 * 1000, /* after a request has failed */
+	PAUSE_MS = 5 * 1000, /* the delay before the next scan after a failed request */
 };
 
 struct scan {
@@ -22,7 +24,7 @@ struct scan {
 	uint64_t now_ms;     /* on the clock that these timers use: wall time or uptime */
 };
 
-/* Note the order of a timer that has run out. ERR_CLOSED ends the walk. */
+/* If this timer has run out, add its order to the due ones. ERR_CLOSED ends the walk. */
 static enum status
 note_timer(void *arg, struct blob owner, const struct node *stored)
 {
@@ -40,8 +42,8 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 	if (time_ms > scan->now_ms || timer->n_due == ORDER_TIMER_BACKLOG)
 		return ERR_CLOSED;
 	enum status status = store_get(scan->store, owner, &scan->arena, &node);
-	/* Skip a timer without an order. A dishonest registrar could otherwise fill the backlog
-	 * with such timers. */
+	/* Skip a timer without an order. A dishonest registrar could otherwise fill timer->due with
+	 * such timers. */
 	const struct owner order = order_owner(scan->targets, &id);
 	if (status == OK && node.rrsets.len > 0)
 		status = store_get(scan->store, owner_blob(&order), &scan->arena, &node);
@@ -65,8 +67,9 @@ scan_subtree(struct scan *scan, struct blob subtree, uint64_t now_ms)
 	return status == ERR_CLOSED ? OK : status;
 }
 
-/* Whether the time has run on steadily while orders were open. An ordinary
- * restart then need not delay them by the clock's probation. */
+/* Whether the order book shows that time has passed without a long gap for at least
+ * CLOCK_PROBATION_MS. If so, the clock is plausible, and port orders need not wait for the
+ * probation that follows each restart (clock_guard.h). */
 static bool
 is_steady(const struct order_book *book, uint64_t now_ms)
 {
@@ -172,7 +175,7 @@ order_timer_next(struct order_timer *timer, struct store *store, struct queue *o
 	    n_numbers < NUMBERS_MAX) {
 		const struct action *id = &timer->due[timer->next++];
 		/* Send the tick even if the order cannot be loaded: for a closed order, the tick
-		 * erases its file. */
+		 * erases the details that were kept about it (model/order_details.h). */
 		if (order_load(&order, &source, id) == OK)
 			n_numbers += order.size;
 		add_tick(timer, id, out);

@@ -16,21 +16,23 @@
 
 enum { ORDER_TIMER_BACKLOG = 16384 };
 
-/* Zeroed, it is idle. */
+/* A zeroed struct has nothing to do. */
 struct order_timer {
 	struct action due[ORDER_TIMER_BACKLOG];
 	unsigned n_due;
 	unsigned next; /* the index of the first order in `due` that is not submitted yet */
 	unsigned n_in_flight;
-	bool wants_heartbeat; /* an empty tick is due, to advance the order book's uptime */
-	uint64_t scan_ms;     /* no scan before this time; monotonic */
+	/* A request without an order is due. It only advances the uptime, the clock on which
+	 * consent periods run (struct order_book). */
+	bool wants_heartbeat;
+	uint64_t scan_ms; /* no scan before this time; monotonic */
 };
 
 /*
  * Find the orders that are due. Call this about once a second on the leader.
  * @param now_ms the time of the next slot.
- * @param is_trusted as in struct clock_state.
- * @return OK; as store_walk: the store cannot be read.
+ * @param is_trusted whether the clock is trusted (clock_guard.h).
+ * @return OK, or an error of store_walk if the store cannot be read.
  */
 MUST_CHECK enum status order_timer_scan(
     struct order_timer *timer, struct store *store, uint64_t now_ms, bool is_trusted);

@@ -2,11 +2,10 @@
  * Checks proposed values, and the proposer that each one names. Runs on the
  * engine thread.
  *
- * A leader writes its own id into each new value. But a new leader must
- * re-propose its predecessor's value byte for byte (P4 in doc/internals/invariants.md),
- * and a voter that has not seen that value cannot distinguish it from a fresh
- * one with a false name. So a voter refuses a name that it knows to be false,
- * and logs one that it cannot verify.
+ * A leader writes its own name into each new value. But a new leader must re-propose its
+ * predecessor's value byte for byte (P4 in doc/internals/invariants.md), and a voter that has not
+ * seen that value cannot distinguish it from a fresh one with a false name. So a voter refuses a
+ * name that it knows to be false, and logs one that it cannot verify.
  */
 #include "replica/proposal.h"
 
@@ -74,15 +73,17 @@ check_accept(struct state_machine *machine, const struct paxos *px, struct paxos
 	struct changeset_header header;
 
 	enum status status = proposal_check_value(machine, m->from, m->slot, m->value, &header);
-	if (status == ERR_NEWER) /* ignore it: DIFFERS would tell the leader that it is corrupt */
+	/* Ignore a value whose version is too new for us. Answering DIFFERS would wrongly tell the
+	 * leader that its state is corrupt. */
+	if (status == ERR_NEWER)
 		return status;
 	if (status != OK && status != ERR_DIVERGED)
 		return ERR_BAD_VALUE;
 	m->previous = header.previous;
 	m->digest = digest_hash(&header.before);
 	m->time_ms = header.time_ms;
-	/* Spoil the digest, so that Paxos answers DIFFERS, as it does to a value that builds on
-	 * another state. */
+	/* To refuse a value that fails verification or names a false proposer, spoil its digest.
+	 * Paxos then answers DIFFERS, as it does to a value that builds on another state. */
 	if (status == ERR_DIVERGED ||
 	    (m->slot == machine->at.slot + 1 && digest_equal(&header.before, &machine->at.digest) &&
 		!is_plausible(machine, px, m, header.proposer)))

@@ -13,9 +13,11 @@ MUST_CHECK enum status proposal_check_value(struct state_machine *machine, uint3
     uint64_t slot, struct blob value, struct changeset_header *out);
 
 /*
- * Check the values in a message, and set its fields that are read from them.
- * Call it again if a slot is applied before Paxos has handled the message.
- * @return OK; ERR_DIVERGED, ERR_NEWER: ignore the message; ERR_BAD_VALUE.
+ * Check the values in a message, and fill in the message's fields that are
+ * derived from them, such as the digest and the time. Call this again if a slot
+ * is applied before Paxos has handled the message.
+ * @return OK; ERR_DIVERGED or ERR_NEWER if the message must be ignored;
+ * ERR_BAD_VALUE if it violates the protocol.
  */
 MUST_CHECK enum status proposal_check(
     struct state_machine *machine, const struct paxos *px, struct paxos_message *m);

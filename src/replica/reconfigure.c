@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* If the request failed, the next call finds the same record to change. */
+/* If the request failed, the next reconfigure_next makes it again. */
 static void
 on_done(struct submission *submission)
 {
@@ -68,7 +68,7 @@ is_record_wrong(const struct reconfigure *reconfigure, const struct registrar *o
 		memcmp(&reconfigure->key, &own->record.key, sizeof(struct hash)) != 0);
 }
 
-/* The first new registrar that has caught up; NULL: none. */
+/* Return the first new registrar that has caught up, or NULL if there is none. */
 static const struct registrar *
 find_caught_up(
     const struct state_machine *machine, const struct consensus *consensus, uint64_t caught_up_slot)

@@ -17,9 +17,9 @@
 struct submission;
 
 struct reconfigure {
-	struct endpoint address; /* of our peer port, if there is one */
-	struct hash key;         /* of our certificate */
-	bool is_pending;         /* our request is pending */
+	struct endpoint address; /* the address of our peer port, if there is one */
+	struct hash key;         /* identifies the key of our certificate */
+	bool is_pending;         /* our last request has not been answered yet */
 };
 
 /*

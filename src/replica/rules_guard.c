@@ -1,7 +1,8 @@
 /*
  * Runs the rules inside check_try, which traps failed assertions. The rules get a copy of their
- * environment. Each function of that copy suspends the trap while it calls the original. Runs on
- * the engine thread, and on the threads of imports.
+ * environment (struct rules_env) in which each callback is wrapped. A wrapper suspends the trap
+ * while it calls the original, so that assertions outside the rules stay fatal. Runs on the engine
+ * thread, and on the threads of imports.
  */
 #include "replica/rules_guard.h"
 
@@ -16,8 +17,8 @@ static _Atomic uint64_t n_failures;
 static _Atomic uint64_t last_failure_ms;
 
 struct guard {
-	const struct rules_env *env; /* the original */
-	struct reason failure;       /* "": no assertion has failed */
+	const struct rules_env *env; /* the environment without the wrappers */
+	struct reason failure;       /* empty unless an assertion has failed */
 };
 
 /* --- calls from the rules into their environment */
@@ -115,8 +116,10 @@ find_usage(void *arg, const char *ocn, struct carrier_usage *out)
 /*
  * --- calls that lead back into the rules
  *
- * The store holds a lock or a cursor meanwhile. So each visit has a check_try of its own, and a
- * failure ends the walk in the ordinary way. The rules then get an error, and return.
+ * These functions walk the store and call the rules for each name or slot. The store holds a lock
+ * or a cursor meanwhile, so a failed assertion must not jump out of the walk. Each visit therefore
+ * has a check_try of its own, and a failure ends the walk in the ordinary way. The rules then get
+ * an error, and return.
  */
 
 struct name_visit {

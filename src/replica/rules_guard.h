@@ -1,7 +1,7 @@
 /*
  * Runs the rules so that a failed assertion fails only its request. Validation changes nothing, so
- * an abort would protect no data. It would also spread: followers resend the request to each new
- * leader, and clients to each registrar. Any thread may call these functions.
+ * aborting the process would protect no data. The crash would also spread: followers resend the
+ * request to each new leader, and clients to each registrar. Any thread may call these functions.
  */
 #ifndef REPLICA_RULES_GUARD_H
 #define REPLICA_RULES_GUARD_H

@@ -1,7 +1,8 @@
 /*
- * Builds the requests that advance the signing clock. After an outage the clock
- * catches up in steps, so that the secondaries of a large zone receive the new
- * signatures gradually. Runs on the engine thread.
+ * Builds the requests that advance the signing clock, the replicated time by
+ * which DNSSEC signatures are dated. After an outage the clock catches up in
+ * steps, so that the secondaries of a large zone receive the new signatures
+ * gradually. Runs on the engine thread.
  */
 #include "replica/signing_clock.h"
 
@@ -11,7 +12,9 @@
 #include "replica/submission.h"
 
 enum {
-	STEP_NAMES = 10000, /* names re-signed per step, but at least one bucket */
+	/* One request re-signs about this many names. It advances the clock by at least one tick,
+	 * even if that re-signs more. */
+	STEP_NAMES = 10000,
 	STEP_MS = 10 * 1000,
 	STALLED_MS = 3600 * 1000, /* log interval while stalled */
 };

@@ -1,6 +1,7 @@
 /*
- * The leader advances the DNSSEC signing clock (model/rollover_schedule.h).
- * Runs on the engine thread.
+ * The leader advances the DNSSEC signing clock, the replicated time from which
+ * signatures get their validity periods (model/rollover_schedule.h). Runs on
+ * the engine thread.
  */
 #ifndef REPLICA_SIGNING_CLOCK_H
 #define REPLICA_SIGNING_CLOCK_H
@@ -12,8 +13,8 @@
 
 struct signing_clock {
 	uint64_t next_ms; /* next check; monotonic */
-	uint64_t log_ms;  /* next log of a stall; monotonic */
-	bool is_behind;   /* the last step did not catch up */
+	uint64_t log_ms;  /* when a stalled clock may be logged again; monotonic */
+	bool is_behind;   /* the last request left the clock behind real time */
 };
 
 /*

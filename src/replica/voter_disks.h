@@ -7,10 +7,10 @@
  * Reports cannot be verified, and one voter must not be able to stop the
  * cluster. So they restrict only a carrier that has written more than
  * VOTER_DISKS_GRACE bytes in about a day: a lying voter can delay bulk loads
- * until it is fenced, but not everyday changes. A report of 0 is ignored,
- * because that voter has already stopped writing and the others must continue
- * without it. A report stays valid long enough to cover a restart. Runs on the
- * engine thread.
+ * until the operator blocks it, but not everyday changes. A report of 0 is
+ * ignored, because that voter has already stopped writing and the others must
+ * continue without it. A report stays valid long enough to cover a restart.
+ * Runs on the engine thread.
  */
 #ifndef REPLICA_VOTER_DISKS_H
 #define REPLICA_VOTER_DISKS_H
@@ -24,7 +24,7 @@ enum {
 	VOTER_DISKS_VALID_MS = 5 * 60 * 1000,
 };
 
-/* All zero is empty. */
+/* A zeroed struct has no reports. */
 struct voter_disks {
 	struct voter_disk {
 		uint32_t registrar;
@@ -33,11 +33,13 @@ struct voter_disks {
 	} voters[PAXOS_VOTERS_MAX]; /* in the order of the membership */
 };
 
-/* Note the report of a registrar, if it votes. @param now_ms monotonic. */
+/* Record the free space that a registrar has reported, if it is a voter.
+ * @param now_ms monotonic. */
 void voter_disks_note(struct voter_disks *disks, const struct paxos_membership *membership,
     uint32_t registrar, uint64_t free_bytes, uint64_t now_ms);
 
-/* The smallest disk that counts; NULL: there is none. */
+/* Return the voter's report with the least free space, or NULL if there is none. Expired reports
+ * and reports of 0 are ignored. */
 const struct voter_disk *voter_disks_smallest(
     const struct voter_disks *disks, const struct paxos_membership *membership, uint64_t now_ms);
 
