@@ -22,16 +22,16 @@
 static int64_t
 median_skew_ms(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
 {
-	const struct paxos_membership *now = &px->membership;
+	const struct paxos_membership *membership = &px->membership;
 	int64_t sorted[PAXOS_VOTERS_MAX] = { 0 };
 	unsigned n = 0;
 
 	if (!quorum_answers(px) || INJECTED(CLOCK_BELIEVED))
 		return 0;
-	for (unsigned i = 0; i < now->n_voters; i++) {
+	for (unsigned i = 0; i < membership->n_voters; i++) {
 		int64_t skew_ms = 0;
-		if (now->voters[i] != px->registrar) {
-			const struct paxos_peer *peer = paxos_peer_find(px, now->voters[i]);
+		if (membership->voters[i] != px->registrar) {
+			const struct paxos_peer *peer = paxos_peer_find(px, membership->voters[i]);
 			if (peer == NULL || !peer_answers(px, peer))
 				continue;
 			skew_ms = (int64_t)(peer->clock_ms + now_ms - wall_ms);

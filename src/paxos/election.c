@@ -110,13 +110,13 @@ election_on_prevote(struct step *step, const struct paxos_message *m)
 static unsigned
 succession_rank(const struct paxos *px, uint32_t leader)
 {
-	const struct paxos_membership *now = &px->membership;
+	const struct paxos_membership *membership = &px->membership;
 	unsigned rank = 0;
 
 	require(leader != px->registrar);
-	for (unsigned i = 0; i < now->n_voters; i++) {
+	for (unsigned i = 0; i < membership->n_voters; i++) {
 		/* unsigned subtraction wraps: ids below `leader` come last */
-		uint32_t distance = now->voters[i] - leader;
+		uint32_t distance = membership->voters[i] - leader;
 		rank += distance != 0 && distance < px->registrar - leader;
 	}
 	return rank;

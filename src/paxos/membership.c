@@ -171,7 +171,7 @@ peer_find_or_add(struct paxos *px, uint32_t registrar)
 }
 
 static bool
-has_no_more(const struct paxos *px, const struct paxos_peer *peer)
+has_no_later_slot(const struct paxos *px, const struct paxos_peer *peer)
 {
 	return peer == NULL || (peer_answers(px, peer) && peer->applied_slot <= px->state.slot);
 }
@@ -192,7 +192,7 @@ static bool
 is_claim_credible(const struct paxos *px, const struct paxos_peer *peer)
 {
 	if (px->role == PAXOS_LEADER)
-		return !membership_quorum(px, &px->membership, has_no_more);
+		return !membership_quorum(px, &px->membership, has_no_later_slot);
 	return !leader_is_live(px, peer->registrar);
 }
 

@@ -132,13 +132,14 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	/* P10: ignore the promise of a peer that has applied more than we */
 	if (m->slot > px->state.slot && !INJECTED(NEW_PROMISES_ONLY))
 		return;
-	bool is_wanted = !px->is_undecided && is_for_our_state(px, report);
+	bool is_report_relevant = !px->is_undecided && is_for_our_state(px, report);
 	/* A reported value with an implausible timestamp may have been chosen, so we cannot skip
 	 * it. But proposing it could corrupt cluster time, so continue without this promise. */
-	if (is_wanted && clock_refuses(step, report->time_ms) && !is_confirmed(step, report))
+	if (is_report_relevant && clock_refuses(step, report->time_ms) &&
+	    !is_confirmed(step, report))
 		return;
 	step->peer->promised = m->ballot;
-	if (!is_wanted)
+	if (!is_report_relevant)
 		return;
 	/* Phase 2a: of the reported values, the one with the highest ballot has
 	 * to be proposed. */
@@ -211,7 +212,7 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 
 /* Does m answer the proposal in flight? */
 static bool
-is_about_proposal(const struct paxos *px, const struct paxos_message *m)
+answers_proposal(const struct paxos *px, const struct paxos_message *m)
 {
 	return px->role == PAXOS_LEADER && px->is_undecided && m->slot == px->accepted.slot &&
 	    ballot_compare(m->ballot, px->ballot) == 0;
@@ -223,7 +224,7 @@ proposer_on_accepted(struct step *step, const struct paxos_message *m)
 	struct paxos *px = step->px;
 	struct paxos_peer *peer = step->peer;
 
-	if (!is_about_proposal(px, m))
+	if (!answers_proposal(px, m))
 		return;
 	if (INJECTED(COUNTED_BY_NUMBER) && peer->has_accepted)
 		peer = &px->peers[step->entropy % px->n_peers];
@@ -253,7 +254,7 @@ proposer_on_differs(struct step *step, const struct paxos_message *m)
 {
 	struct paxos *px = step->px;
 
-	if (!is_about_proposal(px, m))
+	if (!answers_proposal(px, m))
 		return;
 	delay_resend(step, m);
 	step->peer->has_differed = true;
@@ -268,7 +269,7 @@ proposer_on_heard(struct step *step, const struct paxos_message *m)
 	const struct paxos_peer *peer = step->peer;
 
 	/* A voter that names the slot in flight lacks its value, so send the value again. */
-	if (!is_about_proposal(px, m) || peer->has_accepted || px->now_ms < peer->resend_ms ||
+	if (!answers_proposal(px, m) || peer->has_accepted || px->now_ms < peer->resend_ms ||
 	    !membership_votes(&px->membership, peer->registrar))
 		return;
 	accept_message(step);

@@ -67,10 +67,10 @@ void
 catch_up_note(
     struct catch_up *catch_up, const struct consensus *consensus, uint32_t registrar, uint64_t slot)
 {
-	const struct paxos_membership *now = &consensus->px.membership;
+	const struct paxos_membership *membership = &consensus->px.membership;
 
-	for (unsigned i = 0; i < now->n_voters; i++) {
-		if (now->voters[i] != registrar)
+	for (unsigned i = 0; i < membership->n_voters; i++) {
+		if (membership->voters[i] != registrar)
 			continue;
 		catch_up->reported[i].registrar = registrar;
 		catch_up->reported[i].slot = slot;
@@ -86,35 +86,35 @@ bool
 catch_up_is_unconfirmed(const struct catch_up *catch_up, const struct consensus *consensus,
     uint64_t slot, enum catch_up_voters voters)
 {
-	const struct paxos_membership *now = &consensus->px.membership;
+	const struct paxos_membership *membership = &consensus->px.membership;
 	unsigned n_without = 0;
 
-	for (unsigned i = 0; i < now->n_voters; i++) {
-		uint32_t voter = now->voters[i];
+	for (unsigned i = 0; i < membership->n_voters; i++) {
+		uint32_t voter = membership->voters[i];
 		if (catch_up->reported[i].registrar == voter && catch_up->reported[i].slot >= slot)
 			continue;
 		n_without += voters == CATCH_UP_ALL ||
 		    catch_up->n_empty_fetches < CATCH_UP_RETRIES ||
 		    voter == consensus->px.registrar || consensus_is_connected(consensus, voter);
 	}
-	return n_without > now->n_voters / 2;
+	return n_without > membership->n_voters / 2;
 }
 
 bool
 catch_up_is_denied(
     const struct catch_up *catch_up, const struct consensus *consensus, uint64_t slot)
 {
-	const struct paxos_membership *now = &consensus->px.membership;
+	const struct paxos_membership *membership = &consensus->px.membership;
 	const uint64_t now_ms = clock_mono_ms();
 	unsigned n_without = 0;
 
-	for (unsigned i = 0; i < now->n_voters; i++) {
-		const bool is_recent = catch_up->reported[i].registrar == now->voters[i] &&
+	for (unsigned i = 0; i < membership->n_voters; i++) {
+		const bool is_recent = catch_up->reported[i].registrar == membership->voters[i] &&
 		    now_ms < catch_up->reported[i].at_ms + CATCH_UP_DENIAL_MS;
-		n_without += now->voters[i] == consensus->px.registrar ||
+		n_without += membership->voters[i] == consensus->px.registrar ||
 		    (is_recent && catch_up->reported[i].denied_slot == slot);
 	}
-	return n_without > now->n_voters / 2;
+	return n_without > membership->n_voters / 2;
 }
 
 /* --- replication lag */

@@ -111,14 +111,14 @@ hold_output(struct consensus *consensus, const struct paxos_event *event)
 	consensus->deadline_ms = is_waiting(consensus) ? clock_mono_ms() + RETRY_MS : UINT64_MAX;
 	if (event == NULL || event->kind != PAXOS_LEARNT)
 		return;
-	ensure(consensus->held == NULL && output->n_chosen == 1);
-	consensus->held = xmalloc(event->value.len);
-	memcpy(consensus->held, event->value.data, event->value.len);
+	ensure(consensus->learnt_copy == NULL && output->n_chosen == 1);
+	consensus->learnt_copy = xmalloc(event->value.len);
+	memcpy(consensus->learnt_copy, event->value.data, event->value.len);
 	for (unsigned i = 0; i < output->n_writes; i++) {
 		if (output->writes[i].value.data == event->value.data)
-			output->writes[i].value.data = consensus->held;
+			output->writes[i].value.data = consensus->learnt_copy;
 	}
-	output->chosen[0].value.data = consensus->held;
+	output->chosen[0].value.data = consensus->learnt_copy;
 }
 
 static void
@@ -126,8 +126,8 @@ end_event(struct consensus *consensus)
 {
 	consensus->is_busy = false;
 	consensus->event = NULL;
-	free(consensus->held);
-	consensus->held = NULL;
+	free(consensus->learnt_copy);
+	consensus->learnt_copy = NULL;
 }
 
 /*
@@ -192,24 +192,24 @@ uint32_t
 consensus_unheard_leader(const struct consensus *consensus)
 {
 	const struct paxos *px = &consensus->px;
-	const struct paxos_membership *now = &px->membership;
+	const struct paxos_membership *membership = &px->membership;
 	uint32_t leader = px->seen.registrar;
 	unsigned n_others = 0;
 	bool is_voter = false;
 
 	if (consensus_leader(consensus) != 0 || leader == px->registrar)
 		return 0;
-	for (unsigned i = 0; i < now->n_voters; i++) {
-		is_voter |= now->voters[i] == px->registrar;
-		n_others +=
-		    now->voters[i] != leader && consensus_is_connected(consensus, now->voters[i]);
+	for (unsigned i = 0; i < membership->n_voters; i++) {
+		is_voter |= membership->voters[i] == px->registrar;
+		n_others += membership->voters[i] != leader &&
+		    consensus_is_connected(consensus, membership->voters[i]);
 	}
 	if (is_voter)
 		return px->now_ms < consensus->refused_ms + REFUSED_MS ? leader : 0;
 	/* A non-voting registrar holds no pre-vote, so it gets no refusals to go by. But if it
 	 * reaches a quorum besides the leader, the leader must be up: otherwise those voters would
 	 * have elected one of themselves. */
-	return n_others > now->n_voters / 2 ? leader : 0;
+	return n_others > membership->n_voters / 2 ? leader : 0;
 }
 
 uint64_t

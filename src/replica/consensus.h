@@ -64,7 +64,7 @@ struct consensus {
 	bool has_disk_failed; /* consensus_fail has reported a disk error */
 	/* While `output` waits to be written, this is our own copy of the changeset that a
 	 * PAXOS_LEARNT event brought. Otherwise it is NULL. */
-	uint8_t *held;
+	uint8_t *learnt_copy;
 	/* Why this registrar has permanently stopped voting and only follows the cluster, or empty
 	 * if it still votes. The caller sets this when px reports lost state. */
 	struct reason lost_vote_reason;

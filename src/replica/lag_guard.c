@@ -40,13 +40,13 @@ lag_guard_tick(struct lag_guard *guard, const struct engine_status *status, uint
 {
 	/* Under load a slot is always in flight, so it is enough to have applied the slots that the
 	 * leader had at the last tick. */
-	const bool has_caught_up = status->slot_applied >= guard->wanted_slot;
+	const bool has_caught_up = status->slot_applied >= guard->required_slot;
 	/* A faulty registrar must not silence the others by claiming slots that do not exist. */
-	const bool knows_better = status->has_all_slots && engine_status_is_fresh(status, now_ms);
+	const bool lacks_no_slot = status->has_all_slots && engine_status_is_fresh(status, now_ms);
 
 	if (guard->heard_s > 0 && !guard->is_removed)
 		guard->heard_s--;
-	if (has_caught_up || knows_better) {
+	if (has_caught_up || lacks_no_slot) {
 		guard->stuck_s = 0;
 		guard->is_stale = false;
 	} else if (status->slot_applied > guard->applied_slot) {
@@ -58,7 +58,7 @@ lag_guard_tick(struct lag_guard *guard, const struct engine_status *status, uint
 		    (!status->can_write && status->since_current_s >= LAG_GUARD_STUCK_S))
 			guard->is_stale = true;
 	}
-	guard->wanted_slot = guard->leader_slot;
+	guard->required_slot = guard->leader_slot;
 	guard->applied_slot = status->slot_applied;
 }
 

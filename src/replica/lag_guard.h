@@ -29,14 +29,14 @@ enum {
 /* Initialize to zero. Seconds are counted in calls of lag_guard_tick, so that a process that was
  * suspended gets its minute to catch up. */
 struct lag_guard {
-	uint64_t leader_slot;  /* the last slot that the sender of the last heartbeat had applied */
-	unsigned heard_s;      /* seconds for which that heartbeat still counts */
-	bool is_removed;       /* since that heartbeat, a majority has said that we were removed */
-	uint64_t wanted_slot;  /* leader_slot at the last tick */
-	uint64_t applied_slot; /* our last applied slot at the last tick */
-	uint64_t n_names;      /* the most names that any snapshot fetch has received */
-	unsigned stuck_s;      /* seconds spent behind a leader without progress */
-	bool is_stale;         /* we were stuck for too long, and have not caught up since */
+	uint64_t leader_slot; /* the last slot that the sender of the last heartbeat had applied */
+	unsigned heard_s;     /* seconds for which that heartbeat still counts */
+	bool is_removed;      /* since that heartbeat, a majority has said that we were removed */
+	uint64_t required_slot; /* leader_slot at the last tick */
+	uint64_t applied_slot;  /* our last applied slot at the last tick */
+	uint64_t n_names;       /* the most names that any snapshot fetch has received */
+	unsigned stuck_s;       /* seconds spent behind a leader without progress */
+	bool is_stale;          /* we were stuck for too long, and have not caught up since */
 };
 
 /* A heartbeat has arrived. @param slot the last that its sender has applied. */

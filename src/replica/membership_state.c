@@ -65,7 +65,7 @@ membership_state_on_removed(struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar, uint32_t by)
 {
 	unsigned n_others = 0;
-	unsigned n_say = 0;
+	unsigned n_confirming = 0;
 
 	/* If removed_by is full, start over. The peers will report our removal again. */
 	if (membership_state->n_removed_by == PAXOS_PEERS_MAX)
@@ -77,10 +77,10 @@ membership_state_on_removed(struct membership_state *membership_state,
 		if (other->state != REGISTRAR_VOTER || other->id == registrar)
 			continue;
 		n_others++;
-		n_say += has_said_removed(membership_state, other->id);
+		n_confirming += has_said_removed(membership_state, other->id);
 	}
-	unsigned enough = membership_state->now == ENGINE_EXPIRED ? 1 : n_others / 2 + 1;
-	membership_state->records.is_removed |= n_say >= enough;
+	unsigned n_required = membership_state->now == ENGINE_EXPIRED ? 1 : n_others / 2 + 1;
+	membership_state->records.is_removed |= n_confirming >= n_required;
 	return membership_state->records.is_removed;
 }
 
@@ -109,13 +109,13 @@ has_caught_up(struct membership_state *membership_state, const struct consensus 
     uint64_t applied_slot)
 {
 	bool has_leader = consensus_leader(consensus) != 0;
-	uint64_t earlier = membership_state->missing_slot;
+	uint64_t previously_missing = membership_state->missing_slot;
 
 	membership_state->missing_slot = has_leader ? consensus->newest_slot : 0;
 	bool is_caught_up = (has_leader && consensus->newest_slot <= applied_slot) ||
-	    (earlier != 0 && earlier <= applied_slot);
+	    (previously_missing != 0 && previously_missing <= applied_slot);
 
-	if (!has_leader || earlier > applied_slot)
+	if (!has_leader || previously_missing > applied_slot)
 		membership_state->is_keeping_up = false;
 	else if (is_caught_up)
 		membership_state->is_keeping_up = true;

@@ -96,12 +96,12 @@ monitor_check_disk(struct monitor *monitor)
 
 /* Store the current value of a condition. @return whether it has just become true. */
 static bool
-begins(bool *is_so, bool now)
+becomes_true(bool *condition, bool is_true)
 {
-	bool was_so = *is_so;
+	bool was_true = *condition;
 
-	*is_so = now;
-	return now && !was_so;
+	*condition = is_true;
+	return is_true && !was_true;
 }
 
 /* --- leaders */
@@ -129,7 +129,7 @@ check_largest(struct monitor *monitor, const struct image_usage *usage)
 	const uint64_t space = monitor_space(monitor);
 
 	*largest = image_largest_carrier(monitor->machine->image);
-	if (begins(&monitor->is_largest_full,
+	if (becomes_true(&monitor->is_largest_full,
 		largest->bytes / QUOTA_IMAGE > usage->max - usage->used)) {
 		const struct log_field fields[] = {
 			log_text("ocn", largest->ocn),
@@ -139,7 +139,7 @@ check_largest(struct monitor *monitor, const struct image_usage *usage)
 	}
 	const uint64_t used = largest->bytes + largest->private_bytes;
 	/* Once no space is left, the log event disk-low reports that instead. */
-	if (space > 0 && begins(&monitor->is_disk_tight, used > space / QUOTA_DISK)) {
+	if (space > 0 && becomes_true(&monitor->is_disk_tight, used > space / QUOTA_DISK)) {
 		const struct log_field fields[] = {
 			log_text("directory", monitor->dir->path),
 			log_number("free", space >> 20),
@@ -162,13 +162,14 @@ check_clocks(struct monitor *monitor)
 	monitor->ahead_ms = slot_ms > cluster_ms ? slot_ms - cluster_ms : 0;
 	/* While a slot is dated in the future, requests that are signed now
 	 * look too old. */
-	if (begins(&monitor->is_ahead, monitor->ahead_ms > FUDGE_MAX_S * 1000)) {
+	if (becomes_true(&monitor->is_ahead, monitor->ahead_ms > FUDGE_MAX_S * 1000)) {
 		const struct log_field fields[] = {
 			log_number("seconds", monitor->ahead_ms / 1000),
 		};
 		log_event(LOG_SLOT_AHEAD, LOG_FIELDS(fields));
 	}
-	if (begins(&monitor->is_skewed, skew_ms > PAXOS_SKEW_MS || skew_ms < -PAXOS_SKEW_MS)) {
+	if (becomes_true(
+		&monitor->is_skewed, skew_ms > PAXOS_SKEW_MS || skew_ms < -PAXOS_SKEW_MS)) {
 		const struct log_field fields[] = {
 			log_number("seconds", (uint64_t)llabs(skew_ms) / 1000),
 			log_text("way", skew_ms > 0 ? "behind" : "ahead of"),
@@ -194,14 +195,14 @@ monitor_check(struct monitor *monitor, bool is_member)
 	if (consensus_leader(consensus) != 0 ||
 	    lag_age_ms(&monitor->lag, slot, clock_mono_ms()) == 0)
 		lag_note(&monitor->lag, slot, clock_mono_ms());
-	if (begins(&monitor->is_slow, paxos_is_slow(&consensus->px))) {
+	if (becomes_true(&monitor->is_slow, paxos_is_slow(&consensus->px))) {
 		const struct log_field fields[] = {
 			log_text("directory", monitor->dir->path),
 			log_number("ms", PAXOS_SLOW_MS),
 		};
 		log_event(LOG_DISK_SLOW, LOG_FIELDS(fields));
 	}
-	if (begins(&monitor->is_image_low,
+	if (becomes_true(&monitor->is_image_low,
 		monitor_is_low(monitor->is_image_low, usage.max - usage.used,
 		    usage.max / IMAGE_SPARE_DIVISOR))) {
 		const struct log_field fields[] = {

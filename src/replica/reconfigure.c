@@ -61,7 +61,7 @@ make_request(struct submission **out, const struct state_machine *machine,
 
 /* Whether our record has an outdated address or key. */
 static bool
-is_record_wrong(const struct reconfigure *reconfigure, const struct registrar *own)
+is_record_outdated(const struct reconfigure *reconfigure, const struct registrar *own)
 {
 	return own != NULL && endpoint_is_set(&reconfigure->address) &&
 	    (!endpoint_equal(&reconfigure->address, &own->record.peer) ||
@@ -95,7 +95,7 @@ reconfigure_next(struct reconfigure *reconfigure, const struct state_machine *ma
 	*out = NULL;
 	if (reconfigure->is_pending)
 		return OK;
-	if (is_record_wrong(reconfigure, row)) {
+	if (is_record_outdated(reconfigure, row)) {
 		now = row->record;
 		now.peer = reconfigure->address;
 		now.key = reconfigure->key;

@@ -45,16 +45,16 @@ signing_clock_next(
 		}
 		return NULL;
 	}
-	const struct signing_command order = { .verb = SIGNING_TICK,
+	const struct signing_command command = { .verb = SIGNING_TICK,
 		.n_ticks = 1 +
 		    (uint32_t)((uint64_t)STEP_NAMES * SIGNING_ROUND /
 			(image_usage(machine->image).names + 1)) };
 	struct submission *submission = submission_create_own();
 	struct request *request = &submission->request;
-	signing_request(&submission->arena, request, &order);
+	signing_request(&submission->arena, request, &command);
 	submission->done = on_done;
 	submission->arg = clock;
-	clock->is_behind = now > signing->clock + order.n_ticks;
+	clock->is_behind = now > signing->clock + command.n_ticks;
 	clock->next_ms = UINT64_MAX; /* no further request until this one is done */
 	return submission;
 }
