@@ -1,7 +1,8 @@
 /*
- * Counts failed PIN and port code attempts in private records
- * (model/failed_attempts.h), and enforces the backoff. The engine thread calls
- * this.
+ * Counts failed PIN and port code attempts in private records (model/failed_attempts.h), and
+ * enforces the backoff, the waiting time after too many failures. "The OCN" is the carrier that
+ * sends the request. An "attempts" record counts its failures at one number or one shared PIN, and
+ * its "guesses" record counts its wrong PINs at all numbers together. The engine thread calls this.
  */
 #include "rules/access/attempts_rule.h"
 
@@ -59,7 +60,7 @@ put(struct validation *validation, struct write_set_name *name, uint16_t type, c
 	return write_set_put(&validation->write_set, name, &record);
 }
 
-/* The link to the record of the OCN whose last wrong PIN is oldest. */
+/* Return the link to the counter whose last failed attempt is the oldest in the RRset. */
 static struct write_set_record **
 oldest_attempts(struct write_set_rrset *set)
 {
@@ -188,7 +189,8 @@ attempts_rule_backoff(
 	attempts_find(&record, records, validation->request->actor.ocn, validation->env->now_ms);
 	uint64_t until_ms = attempts_until_ms(&record);
 	bool must_wait = validation->env->now_ms < until_ms;
-	/* Reporting the backoff would reveal that a port code exists. */
+	/* For a port code, answer as if it were wrong. Reporting the backoff would reveal that the
+	 * number has a code. */
 	if (result->outcome == PIN_IS_CODE)
 		return must_wait ? attempts_rule_refuse(validation, result) : OK;
 	if (!must_wait)
@@ -346,7 +348,8 @@ attempts_rule_unauthenticated(
 	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
-	/* "anon" cannot collide with a real OCN, because OCNs have no lowercase letters. */
+	/* Clients without a key share one counter, under the OCN "anon". That cannot collide with a
+	 * real OCN, which has no lowercase letters. */
 	attempts_find(&record, records, "anon", now_ms);
 	if (record.wrong > 0 && now_ms < record.last_ms + ATTEMPTS_REPORT_MS)
 		return attempts_rule_refuse(validation, result);

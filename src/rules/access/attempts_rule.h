@@ -1,15 +1,15 @@
 /*
- * Failed attempts with PINs and port codes are counted, and too many put the
- * OCN into backoff (model/failed_attempts.h). Only an OCN's own attempts count
- * against it; otherwise one carrier could block all others from porting a
- * number.
+ * Counts failed attempts with PINs and port codes. "The OCN" here is the carrier that sends the
+ * request. Too many failures put that OCN into backoff: it must wait before it may try again
+ * (model/failed_attempts.h). Only an OCN's own attempts count against it; otherwise one carrier
+ * could block all others from porting a number.
  *
  * A wrong PIN counts twice: at its number, and for the OCN across all numbers,
  * so that nobody can try a weak PIN everywhere. A wrong port code counts only
  * at its number, because a random code cannot be guessed. A carrier in PIN
  * backoff can therefore still port with codes.
  *
- * The numbers of a range share one PIN, so a guesser could get a fresh allowance at each of them.
+ * A range of numbers can share one PIN, so a guesser could get a fresh allowance at each of them.
  * To prevent that, a wrong PIN also counts at its verifier, the stored hash that those numbers
  * share. While the OCN is in backoff there, even the correct PIN is treated as wrong, because any
  * other answer would reveal which numbers belong together.
@@ -49,20 +49,21 @@ MUST_CHECK enum status attempts_rule_shared(
 MUST_CHECK enum status attempts_rule_forget(
     struct validation *validation, const struct write_set_name *pin);
 
-/* The PIN or port code is correct: reset the OCN's counter at this number.
+/* Call this for a correct PIN or port code. It resets the OCN's counter at this number.
  * @return see validation.h. */
 MUST_CHECK enum status attempts_rule_right(
     struct validation *validation, struct write_set_name *attempts);
 
-/* Count a failed attempt.
+/* Count a wrong PIN or port code, and refuse the request.
  * @return ERR_REFUSED; see validation.h. */
 MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
     const struct pin_result *result, struct write_set_name *attempts);
 
 /*
  * Refuse the wrong PIN of a client that has no key, and report it to the number's holder at most
- * once an hour. The report counts one attempt for each PIN result of the request. There is no
- * backoff here, because the handlers count the attempts of each client (subscriber_queue.h).
+ * once an hour. The report gives the number of PINs that the request presents as the number of
+ * attempts. There is no backoff here, because the handlers count the attempts of each client
+ * (subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h.
  */
 MUST_CHECK enum status attempts_rule_unauthenticated(struct validation *validation,
@@ -72,8 +73,9 @@ MUST_CHECK enum status attempts_rule_unauthenticated(struct validation *validati
  * Call this when the OCN ports a number with its PIN. If the OCN gave a wrong PIN for that number
  * today, one failed attempt is refunded to its daily allowance (guesses_refund).
  *
- * Presenting the correct PIN earns no refund without the port. A refused request leaves the counter
- * at the number in place, so the same attempt could be refunded again and again.
+ * The refund needs a successful port, and not just the correct PIN. A request that is refused does
+ * not reset the counter at the number, so repeating it would refund the same attempt again and
+ * again.
  * @return see validation.h.
  */
 MUST_CHECK enum status attempts_rule_port(struct validation *validation, struct blob number);

@@ -17,7 +17,7 @@ enum {
 
 _Static_assert(DEFAULT_CHANGES_LEN == N_DEFAULTS * TIMES_LEN, "the times fill the record");
 
-/* In the order of the record. */
+/* The defaults, in the order in which the stored record has their times (default_rule.h). */
 static const struct {
 	enum attribute_id id;
 	char text[16];

@@ -6,14 +6,13 @@
  * subscriber or from the holder on the subscriber's behalf. The holder removes the lock, with a key
  * of the scope `all`.
  *
- * frozen=yes: only the authority can change anything, and only the authority sets
- * and removes the lock. At <ocn>._ocn it freezes everything that the carrier
+ * A name with frozen=yes can be changed only by the authority, and only the authority sets and
+ * removes this lock. At a carrier's own name, <ocn>._ocn, it freezes everything that the carrier
  * holds, and makes the carrier's keys read-only.
  *
- * A carrier cannot lock a number on its own, or it could keep a subscriber from
- * leaving. lock=port applies to numbers only. frozen=yes at a block covers
- * everything that its holder has inside. Only a delete of its exact text
- * removes a lock; a port does not.
+ * A carrier cannot lock a number on its own, or it could keep a subscriber from leaving. lock=port
+ * applies to numbers only. frozen=yes at a block covers everything that its holder has inside. A
+ * lock is removed only by a delete that gives its exact text. It survives a port.
  *
  * The engine thread calls this.
  */
@@ -38,7 +37,8 @@ MUST_CHECK enum status lock_rule_actor(struct validation *validation);
 MUST_CHECK enum status lock_rule_recipient(
     struct validation *validation, const struct write_set_name *name, struct blob ocn);
 
-/* Whether the record is lock= or frozen=, which no delete of a type or name removes. */
+/* Whether the record is lock= or frozen=. Such a record survives the delete of its whole RRset or
+ * name. */
 bool lock_rule_is_lock(uint16_t type, struct blob rdata);
 
 /*
@@ -52,13 +52,14 @@ MUST_CHECK enum status lock_rule_check(struct validation *validation);
 /* Whether a number had lock=port before the request and was not aging. */
 bool lock_rule_is_port_locked(const struct write_set_name *number);
 
-/* Whether a name itself has a lock: ATTRIBUTE_LOCK or ATTRIBUTE_FROZEN. */
+/* Whether a name itself has a lock, rather than inheriting it.
+ * @param lock ATTRIBUTE_LOCK or ATTRIBUTE_FROZEN. */
 bool lock_rule_has(const struct write_set_name *name, enum attribute_id lock, enum moment moment);
 
-/* Whether a number has a lock now that it did not have before the request. */
+/* Whether the request newly sets lock=port or frozen=yes at a number. */
 bool lock_rule_is_added(const struct write_set_name *number);
 
-/* Whether the request gives a number a lock that it did not have before.
+/* Like lock_rule_is_added, but for only one kind of lock.
  * @param lock ATTRIBUTE_LOCK or ATTRIBUTE_FROZEN. */
 bool lock_rule_adds(const struct write_set_name *number, enum attribute_id lock);
 
@@ -76,9 +77,10 @@ MUST_CHECK enum status lock_rule_port(
     struct validation *validation, const struct write_set_name *name);
 
 /*
- * Refuse a carrier's request if a frozen name would get another holder, or would begin or cease to
- * belong to a number. For example, the frozen range +4930555062* would go along if its main number
- * +4930555062 were assigned, ported or released.
+ * Refuse a carrier's request if, as a side effect, a frozen name would get another holder, or would
+ * begin or cease to be an extension of a number. For example, while +4930555062* is frozen, a
+ * carrier cannot assign, port or release the number +4930555062, because the frozen prefix would go
+ * along with it.
  *
  * This checks only the names in the write set, so call it after reallocation_follow. By then, the
  * rules have loaded all names below a number that is new or changes hands (nesting_rule.h), and
@@ -88,9 +90,9 @@ MUST_CHECK enum status lock_rule_port(
 MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
 
 /*
- * Refuse the request if a number loses lock=port and the key's scope is less than `all`. The check
- * of the events against the key's scope would miss some cases, because a port or a reinstatement
- * that removes a lock produces no event `unlocked`.
+ * Refuse the request if a number loses lock=port and the key's scope is less than `all`.
+ * events_permit, which looks for the event `unlocked`, would miss some cases, because a port or a
+ * reinstatement can remove a lock without that event.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_check_scope(struct validation *validation);

@@ -1,4 +1,5 @@
-/* Walks the names below what a carrier wants to take. The engine thread calls this. */
+/* Walks the names below a number or block that a carrier wants to allocate, to find any that belong
+ * to others. The engine thread calls this. */
 #include "rules/access/overlap_rule.h"
 
 #include "rules/numbering/aging_rule.h"
@@ -37,9 +38,9 @@ peek_below(struct write_set_name *out, struct validation *validation, struct blo
 	return status;
 }
 
-/* Check a number without ocn= below `subtree`. It belongs to the authority
- * unless it inherits a holder from a smaller block, which is checked
- * separately. */
+/* Check a number below `subtree` that has records but no ocn=. If the number inherits a holder from
+ * a smaller block inside `subtree`, that block gets its own check. Otherwise the records are the
+ * authority's, and the request is refused. */
 static enum status
 check_unheld(struct validation *validation, struct write_set_name *subtree, struct blob owner)
 {
@@ -52,7 +53,8 @@ check_unheld(struct validation *validation, struct write_set_name *subtree, stru
 	return refuse_overlap(validation, subtree, owner, (struct blob){ .data = NULL });
 }
 
-/* An aging name below `subtree` blocks all carriers except its last holder. */
+/* Check an aging (recently released) name below `subtree`. Only that name's last holder may
+ * allocate `subtree`. */
 static enum status
 check_aging_below(struct validation *validation, struct write_set_name *subtree, struct blob owner)
 {
@@ -109,7 +111,8 @@ overlap_rule_check(struct validation *validation, struct write_set_name *name)
 	while (view->next_below(view->arg, digits, owner_blob(&at), &at)) {
 		const struct name_class class = name_classify(owner_blob(&at));
 		enum status status = validation_charge_name(validation, name->change, &class);
-		if (status == OK && class.kind != NAME_ENTRY) /* an entry holds nothing */
+		/* Skip routing table entries, because they give their carrier no numbers. */
+		if (status == OK && class.kind != NAME_ENTRY)
 			status = check_one_below(validation, name, owner_blob(&at));
 		if (status != OK)
 			return status;

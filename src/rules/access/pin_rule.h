@@ -9,15 +9,15 @@
  * PIN is replaced or removed, or the number is locked. Any code becomes void
  * when the number is reinstated.
  *
- * Checking a PIN against its verifier is slow, so the handler does it and sends
- * a PIN result. The result identifies the verifier; if the PIN has changed
- * since, the handler must check again. A port code needs no such work: the
- * result carries its hash, and the rules compare it.
+ * A PIN is stored as a hash, its "verifier". Checking a PIN against it is slow, so the request
+ * handler does that in advance, and puts a "PIN result" into the request. The result says which
+ * verifier was used; if the PIN has changed since, the handler must check again. A port code needs
+ * no such work: its result carries the code's hash, and the rules compare that.
  *
  * Wrong PINs are counted only at numbers that are held or aging; otherwise anybody could leave
  * counters at every possible number. Wrong codes are counted at the name that stores the code, and
  * only while the code is valid. A new PIN or a new holder resets both counters. Too many failed
- * attempts put the OCN into backoff (attempts_rule.h).
+ * attempts make the carrier wait before it may try again (attempts_rule.h).
  *
  * The engine thread calls this.
  */
@@ -35,7 +35,8 @@
 MUST_CHECK enum status pin_rule_results(struct validation *validation);
 
 /*
- * Apply a change at _pin.N or _code.N. prescan_check has passed it.
+ * Apply a change at _pin.N or _code.N, which sets or removes the PIN or port code of the number N.
+ * prescan_check must have accepted the change.
  * @return see validation.h.
  */
 MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at);
@@ -57,8 +58,8 @@ MUST_CHECK enum status pin_rule_settle(struct validation *validation);
 MUST_CHECK enum status pin_rule_port(struct validation *validation, struct blob number);
 
 /*
- * Void the PIN, the port code and the counters of a number that changes holder.
- * Those that this request sets remain.
+ * Void the PIN, the port code and the counters of failed attempts of a number whose holder changes.
+ * A PIN or code that this request has set remains valid.
  * @return see validation.h.
  */
 MUST_CHECK enum status pin_rule_void(struct validation *validation, struct blob number);

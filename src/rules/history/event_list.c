@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* Return the sort position of a kind of event. This is the order of event.def, except that
- * acquisitions and transfers are moved up, so that they precede `changed`. */
+ * `assigned`, `reinstated` and `transferred` are moved up, so that they precede `changed`. */
 static int
 rank(enum event_kind kind)
 {
@@ -16,7 +16,8 @@ rank(enum event_kind kind)
 	return kind == EVENT_TRANSFERRED ? EVENT_PORTED : (int)kind;
 }
 
-/* Sort by number, then by rank. The events of entries follow those of their block. */
+/* Sort by number, then by rank. The events of routing table entries follow those of the block with
+ * the same prefix. */
 static int
 compare(const void *a, const void *b)
 {
@@ -35,7 +36,8 @@ compare(const void *a, const void *b)
 	return order != 0 ? order : rank(x->kind) - rank(y->kind);
 }
 
-/* Add the words of an event to those of another one about the same number. */
+/* Merge an event into another one about the same number. Their details, which are lists of words
+ * such as "cnam,lrn", are joined. */
 static void
 merge(struct arena *arena, struct history_event *into, const struct history_event *event)
 {
@@ -54,9 +56,12 @@ merge(struct arena *arena, struct history_event *into, const struct history_even
 }
 
 /*
- * Whether an allocation, port or release makes `changed` redundant. A number in
- * a block may already have had a subscriber, who must be notified of a new
- * contact or a removed PIN.
+ * Whether the event `changed` can be dropped, because it follows `first`, an event such as an
+ * allocation, port or release of the same number. It is kept in two cases:
+ *
+ * - Its `from` names a carrier that `first` does not concern.
+ * - It reports a new contact or a removed PIN of a number that is being assigned or reinstated.
+ *   Such a number may already have had a subscriber, who must be notified.
  */
 static bool
 says_enough(const struct history_event *first, const struct history_event *changed)
@@ -86,8 +91,9 @@ append(
 	return n + 1;
 }
 
-/* Like append, for the event of an entry. The changes of a block and of the entry at its prefix are
- * merged into one `changed` for each carrier. */
+/* Append the event of a routing table entry to the sorted array. If the array already has a
+ * `changed` for the same prefix and carrier, merge the event into that one instead.
+ * @return the new length. */
 static size_t
 append_of_entry(
     struct arena *arena, struct history_event *events, size_t n, const struct history_event *event)

@@ -1,7 +1,8 @@
 /*
- * Holds the events of a transaction while they are being derived. They need merging, because
- * several names can yield an event about one number: its public, whois and PIN names, and the
- * entries at a block's prefix. The leader's engine thread calls this.
+ * Holds the history events of a transaction while they are being derived. They need merging,
+ * because several names can yield an event about one number: its public name, and the private names
+ * with its subscriber data (whois) and its PIN. A block and the routing table entries for its
+ * prefix also yield events about the same prefix. The leader's engine thread calls this.
  */
 #ifndef RULES_HISTORY_EVENT_LIST_H
 #define RULES_HISTORY_EVENT_LIST_H
@@ -12,7 +13,8 @@
 struct event_node {
 	struct event_node *next;
 	struct history_event event;
-	bool is_of_entry; /* the event is about an entry of the carrier event.to */
+	/* The event is about an entry in the routing table of the carrier event.to. */
+	bool is_of_entry;
 };
 
 /* Sort a list by number, merge events of one kind about the same number, and drop redundant ones.

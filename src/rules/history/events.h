@@ -1,17 +1,19 @@
 /*
- * Derives the events of a transaction (model/event.h): what it did to numbers,
- * blocks, keys and settings. They depend only on the records before and after
- * it. Only the leader derives them; verify.h says what the others demand.
- * The request adds what no record shows: wrong PINs, since=, how a port was
- * authorized, and whether a move was a relabeling, an undo or a sync.
- * The engine thread calls this.
+ * Derives the history events of a transaction (model/event.h), which say what it did to numbers,
+ * blocks, keys and settings. Most of that follows from the records before and after the
+ * transaction. The request adds what no record shows: wrong PINs, the date in since=, how a port
+ * was authorized, and whether a change of holder was a relabeling or an undo.
  *
- * A transaction has at most one event of each kind for a number. A number that
- * was allocated, ported or released has no event for the records that changed
- * along with it, except for its locks if the holder stays the same.
+ * A transaction has at most one event of each kind for a number. A number that was allocated,
+ * ported or released has no event for the records that changed along with it. The exception is a
+ * change of its locks, which is reported if the holder stays the same.
  *
- * A change of an entry is always reported as `changed` at its prefix, and `to`
- * is the entry's carrier. So a prefix can have one such event for each carrier.
+ * An entry is what one carrier's routing table has for one prefix. A change of an entry is always
+ * reported as the event `changed` at that prefix, with the entry's carrier as `to`. So a prefix can
+ * have one such event for each carrier.
+ *
+ * Only the leader derives events, on its engine thread. The other registrars merely check that no
+ * change lacks its event (verify.h).
  */
 #ifndef RULES_HISTORY_EVENTS_H
 #define RULES_HISTORY_EVENTS_H
@@ -19,8 +21,8 @@
 #include "rules/validation.h"
 
 /*
- * Derive the events of a transaction. The result depends only on the view and on the records
- * `before` and `now`. Any records are valid input.
+ * Derive the events of a transaction. The result depends only on the stored state (the write set's
+ * view) and on each name's records `before` and `now`. Any records are valid input.
  * @param out the events, sorted by number, in the write set's arena. Ports lack their
  * authorization, and relabelings appear as ports; events_collect completes both.
  * @param write_set none of its names may be in decoded form (is_decoded).
@@ -49,8 +51,8 @@ MUST_CHECK enum status events_wrong_pin(
 MUST_CHECK enum status events_collect(struct validation *validation);
 
 /*
- * Refuse what a limited key may not do (enum key_scope). Call it after
- * events_collect.
+ * Refuse the request if its events show a change that the scope of its key does not allow (enum
+ * key_scope). Call this after events_collect.
  * @return see validation.h.
  */
 MUST_CHECK enum status events_permit(struct validation *validation);

@@ -1,11 +1,13 @@
-/* Copies the contacts of the numbers in a transaction's events into it. */
+/* Looks up whom to notify of each event of a transaction, and stores those contacts in the
+ * transaction. */
 #include "rules/history/notices.h"
 
 #include "model/event.h"
 #include "model/port_order.h"
 #include "model/recipients.h"
 
-/* Hidden recipients are charged to nobody, so they get little space. */
+/* Recipients are "hidden" if the sender of the request may not read them, as in a port. They count
+ * against nobody's quota, so they get little space: a fixed amount, plus some for each event. */
 enum { HIDDEN_BYTES = 4096, HIDDEN_BYTES_PER_EVENT = 128 };
 
 static bool
@@ -51,8 +53,8 @@ find_recipients(struct recipients *out, const struct write_set *write_set,
 	}
 	if (status != OK)
 		return status;
-	/* A number's first contact is notified only if a port order is open, because that contact
-	 * has missed the warning about the order. */
+	/* When a number gets its first contact, send a notice only if a port order is open for the
+	 * number. The new contact has then missed the warning about that order. */
 	if (event->kind == EVENT_CHANGED &&
 	    !attribute_in(before.rrsets, ATTRIBUTE_CONTACT, &(struct blob){ .len = 0 })) {
 		const struct owner index = order_index_owner(event->number);

@@ -1,7 +1,7 @@
 /*
- * Finds whom to notify of a transaction's events (model/recipients.h). The other
- * registrars do not check the result (verify.h). The leader's engine thread calls
- * this.
+ * Finds the subscribers' contacts that must be notified of a transaction's events
+ * (model/recipients.h). The leader's engine thread calls this. The other registrars accept the
+ * result without checking it (verify.h).
  */
 #ifndef RULES_HISTORY_NOTICES_H
 #define RULES_HISTORY_NOTICES_H
@@ -12,8 +12,8 @@
 /*
  * Set the recipients of a transaction, and set has_recipients in its events. Recipients that do not
  * fit are left out, so that a long list of contacts cannot prevent a port.
- * @param is_hidden set to true if the sender of the request may not read these contacts. Their size
- * must then not show in the sender's usage.
+ * @param is_hidden set to true if the sender of the request may not read these contacts. The caller
+ * must then not charge their size to the sender, who could otherwise learn it from its quota usage.
  * @param write_set only its records `before` are read.
  * @return OK; an error of the view.
  */

@@ -1,6 +1,8 @@
 /*
- * An undo returns a number or a block to the state before an earlier request, together with what
- * that request changed inside the name.
+ * An undo returns a number or block to the state before an earlier action, that is, a request that
+ * changed the registry. It also reverts what the action changed inside that name, such as the
+ * numbers of a block. Below, N is a number or block, Z is the zone, and a slot is a position in the
+ * cluster's log of changesets.
  *
  *	_undo.N TXT "ACTION_ID"       as before that action (model/action.h)
  *	_undo.N TXT "last"            as before the last request that changed N
@@ -9,29 +11,31 @@
  *
  * The leader reconstructs the earlier records from the local store by reverting each change since
  * the action, so a client cannot forge them. The result is an ordinary transaction, which the other
- * registrars apply. The leader reads only the slots that the index lists for these numbers.
+ * registrars apply. The leader reads only the slots that the history's index lists for these
+ * numbers.
  *
  * Only the carrier that acted and the authority may undo an action. If a name has changed since the
- * action, the undo of that name is refused. The undo of a whole action or of a part skips such a
- * name instead. A write that follows an undo counts as a change, whatever the values. A name that
- * has already been undone is skipped. If the authority forces the undo, the later changes are lost
- * too.
+ * action, _undo.N is refused, whereas _undo.Z skips that name. If the authority forces the undo,
+ * the later changes are reverted too. A name that has already been undone is skipped. If somebody
+ * has edited the name after that undo, it counts as changed, even if the edit brought back the
+ * action's values.
  *
  * No PIN or port code comes back, since a thief may know the secret. Undoing the allocation of an
  * available number releases the number. A number in a block goes back to the block; if the block
  * has moved since, the number is assigned to the earlier holder instead.
  *
- * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. An entry also stays as
- * it is in these cases:
+ * An entry of a carrier's routing table (entry_rule.h) is undone like a block. For a prefix P,
+ * _undo.*.P names both the block and the entry. Even if it has not changed since, an entry is left
+ * as it is in these cases:
  *
  * - The action also changed the allocation at that prefix, and that change is not undone.
  * - The undo would delete the entry, although numbers that stay with the carrier inherit from it.
- *   This counts as UNDO_REFUSED, because the entry's values may be the mistake that was to be
- *   undone.
+ *   This is reported as UNDO_REFUSED, because the entry's values may be the very mistake that the
+ *   client wanted to undo.
  * - A deleted entry would come back below an assigned number, and the undo is not forced.
  *
- * An undo is alone in its message and is the first request of its slot. The
- * engine thread calls this.
+ * A message with an undo may contain no other change, and an undo is always the first request of
+ * its slot. The engine thread calls this.
  */
 #ifndef RULES_HISTORY_UNDO_H
 #define RULES_HISTORY_UNDO_H
@@ -39,7 +43,8 @@
 #include "rules/validation.h"
 
 enum {
-	/* changeset bytes that one undo may read: a few tenths of a second */
+	/* How many bytes of old changesets one undo may read. The first limit is the authority's,
+	 * and amounts to a few tenths of a second. */
 	UNDO_BYTES_MAX = 256 * 1024 * 1024,
 	UNDO_CARRIER_BYTES_MAX = UNDO_BYTES_MAX / 8,
 };

@@ -1,8 +1,8 @@
 /*
- * The checks that a registrar makes before it accepts or learns another
- * registrar's changeset. It cannot repeat the leader's validation, because a
- * changeset has no signatures or PINs. But it can verify that the changes apply
- * and that the events report all of them. The engine thread calls this.
+ * The checks that a registrar makes before it accepts or learns another registrar's changeset. A
+ * registrar cannot repeat the leader's validation, because a changeset lacks the requests'
+ * signatures and PINs. But it can verify that the changes fit its own records, and that the history
+ * events report all of them. The engine thread calls this.
  */
 #ifndef RULES_HISTORY_VERIFY_H
 #define RULES_HISTORY_VERIFY_H
@@ -13,12 +13,14 @@
 #include "model/view.h"
 #include "rules/write_set.h"
 
-/* The state that a changeset is made for. */
+/* The state of the registry against which a changeset is checked. */
 struct verify_env {
-	const struct view *view; /* only get is used */
-	/* NULL: changes of membership are not checked. */
+	/* The registry's records. Only view->get is called. */
+	const struct view *view;
+	/* The members of the cluster, or NULL to skip the check of membership changes. */
 	const struct registrar_table *registrars;
-	uint64_t slot; /* of the changeset */
+	/* The changeset's position in the cluster's log. */
+	uint64_t slot;
 };
 
 /*
@@ -33,12 +35,16 @@ const char *verify_transactions(struct arena *arena, const struct verify_env *en
  * Find a change that no event reports:
  *
  * 1. Each changed number, block, key and setting, and each new PIN and port code, needs an event
- *    that names it. The DNSSEC record is exempt, because routine signing has none.
+ *    that names it. The record with the DNSSEC state is exempt, because routine signing changes it
+ *    without an event.
  * 2. If the name stores an ocn=, or is a carrier's record, that carrier must be the event's `to`.
- * 3. If the name's ocn= changes, the event must be a move, with the old OCN, if any, as `from`.
- * 4. A changed entry needs the event `changed` for its prefix, with its carrier as `to`.
+ * 3. If the name's ocn= changes, the event must be of a kind that can report that
+ *    (history_event_is_move). If the name had an OCN before, that OCN must be the event's `from`.
+ * 4. A changed routing table entry needs the event `changed` for its prefix, with its carrier as
+ *    `to`.
  *
- * All else in events and recipients is the leader's choice, so that a patch release can correct it.
+ * Nothing else about the events or their recipients is checked. A patch release can therefore
+ * correct how they are derived, and older registrars still accept its changesets.
  * @param changed the names of the write set whose encoded records differ.
  * @return a changed name that lacks its event, or NULL if all are reported.
  */

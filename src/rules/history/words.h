@@ -1,6 +1,7 @@
 /*
- * Builds the detail of an event that lists what has changed: distinct words,
- * separated by commas. The thread that owns the arena calls this.
+ * Builds the `detail` text of a history event, which lists what has changed. It consists of
+ * distinct words that are separated by commas, such as "cnam,lrn". The thread that owns the arena
+ * calls this.
  */
 #ifndef RULES_HISTORY_WORDS_H
 #define RULES_HISTORY_WORDS_H
@@ -11,7 +12,8 @@
 #include <stdbool.h>
 
 struct words {
-	uint8_t *text; /* as long as a detail can be */
+	/* A buffer of 255 bytes, the greatest length of a detail. The text has no NUL. */
+	uint8_t *text;
 	size_t len;
 };
 

@@ -4,10 +4,10 @@
  * again.
  *
  * Each record must be an https URL, or a STIR certificate that has not expired. A certificate must
- * name the number or its holder, unless it is stored at a carrier's own name. Records that are
- * stored already, or that the registry moves or restores, are exempt, so that an old certificate
- * never blocks a change. Readers must therefore check the expiry and the scope again
- * (api/numbers/certificates.c).
+ * name the number or its holder in its TNAuthList, unless it is stored at a carrier's own name.
+ * Records that are stored already, or that the registry itself moves or brings back, are exempt, so
+ * that an old certificate never blocks a change. Code that reads certificates must therefore check
+ * their expiry and TNAuthList again (api/numbers/certificates.c).
  */
 #ifndef RULES_UPDATE_CERTIFICATE_RULE_H
 #define RULES_UPDATE_CERTIFICATE_RULE_H

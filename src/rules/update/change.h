@@ -1,12 +1,13 @@
 /*
- * The update section (RFC 2136 3.4.2). Its changes are applied to the write set
- * in order, as in any DNS server, with these additions at registry names:
+ * Applies the update section (RFC 2136 3.4.2) to the write set, the request's working copy of the
+ * registry. This works as in any DNS server, with these additions at the registry's own kinds of
+ * names, such as numbers, blocks and carriers:
  *
  * - A TXT record is one string `attribute=value` (model/attribute.def). A new
  *   value of a single-valued attribute replaces the old one.
- * - No delete removes the ocn= of a number or block, just as none removes the
- *   SOA and the last NS of a zone (3.4.2.3). Clients that edit by deleting and
- *   adding never lose a number.
+ * - No delete removes the ocn= of a number or block, just as none removes the SOA and the last NS
+ *   of a zone (3.4.2.3). So a client that edits a number by deleting all records and adding new
+ *   ones does not give the number up.
  * - Only a delete of its exact text removes lock= or frozen= (lock_rule.h).
  * - `status=released` releases a number or block (release.h).
  *
@@ -18,7 +19,7 @@
 #include "rules/validation.h"
 
 /*
- * Apply all changes. prescan_check has passed them.
+ * Apply all changes of the request. Call this only after prescan_check has accepted them.
  * @return see validation.h.
  */
 MUST_CHECK enum status change_apply(struct validation *validation);
@@ -31,8 +32,12 @@ MUST_CHECK enum status change_apply(struct validation *validation);
  */
 MUST_CHECK enum status change_check_deletes(struct validation *validation);
 
-/* Get the form in which a name stores a record. Additions, deletions and prerequisites all use it,
- * so a client can name a record as it wrote it. @return rdata itself, or a copy in the arena. */
+/*
+ * Convert rdata to the normalized form in which this name would store it. Additions, deletions and
+ * prerequisites all use this form, so a client can refer to a record with the same spelling that it
+ * used to add it.
+ * @return rdata itself, or a copy in the arena.
+ */
 struct blob change_stored_form(
     struct validation *validation, struct write_set_name *name, uint16_t type, struct blob rdata);
 

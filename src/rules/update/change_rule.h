@@ -1,8 +1,8 @@
 /*
- * The input checks for a single record that a request adds. A record that could harm those who use
- * it is always refused. At a registry name, the record's type must also be allowed, and attributes
- * and NAPTR records must be valid; the authority can override these checks with force. The engine
- * thread calls this.
+ * The input checks for a single record that a request adds. A record that could harm the programs
+ * that read it, such as a URI with control codes, is always refused. At a number, block, carrier,
+ * pool or whois name, the record's type must also be allowed, and attributes and NAPTR records must
+ * be valid; the authority can override these checks with force. The engine thread calls this.
  *
  * A new version of e164d may make these checks stricter, so they apply only to new values.
  * Otherwise an upgrade would fail open port orders, and each import that repeats a stored value.
@@ -22,9 +22,9 @@ MUST_CHECK enum status change_rule_check(
     struct validation *validation, struct write_set_name *name, size_t at, struct blob stored);
 
 /*
- * Whether the input checks apply to an added record. They do not if the name or entry already had
- * the record before the request, or if it is a value of an open order and so was checked when the
- * order was placed.
+ * Whether an added record counts as new, so that the input checks apply to it. It does not if the
+ * name already had the record before the request. Nor does it if the request carries out a stored
+ * port order, whose records were checked when the order was placed.
  */
 bool change_rule_is_new(const struct validation *validation, const struct write_set_name *name,
     uint16_t type, struct blob rdata);

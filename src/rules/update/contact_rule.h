@@ -1,4 +1,5 @@
-/* Limits the contacts of a number, and keeps its log (model/contact.h). */
+/* Limits how many contacts (addresses for notices to the subscriber) a number may have, and keeps
+ * the log of its present and former contacts (model/contact.h). */
 #ifndef RULES_UPDATE_CONTACT_RULE_H
 #define RULES_UPDATE_CONTACT_RULE_H
 
@@ -6,8 +7,8 @@
 
 /*
  * Log the request's changes of contacts, and erase the logs of numbers that are given up for good.
- * If the request is the tick of a log's timer, drop the expired contacts from that log. The
- * contents of a log never cause a refusal.
+ * Each log has a timer. If the registry has sent this request because such a timer is due, drop the
+ * expired contacts from that log. The contents of a log never cause a refusal.
  * @return OK; ERR_REFUSED if a number would have too many contacts; an error of the view.
  */
 MUST_CHECK enum status contact_rule_apply(struct validation *validation);

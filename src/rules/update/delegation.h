@@ -1,8 +1,8 @@
 /*
- * Rules for prefixes that are delegated to another registry (NS). DNS does not
- * find the numbers below them here (RFC 1034 4.3.2). So nothing can be held at
- * or below such a prefix, and a prefix cannot be delegated while something
- * below it is held. This also binds the authority. The engine thread calls
+ * Rules for prefixes that are delegated to another registry (NS). A query for a number below such a
+ * prefix gets a referral, and never this registry's records (RFC 1034 4.3.2). So no carrier can
+ * hold a number or block at or below a delegated prefix, and a prefix cannot be delegated while
+ * something below it is held. Not even the authority can override this. The engine thread calls
  * this.
  */
 #ifndef RULES_UPDATE_DELEGATION_H
@@ -11,7 +11,8 @@
 #include "rules/validation.h"
 
 /*
- * Check every name that the request changes, by the net effect.
+ * Check every name that the request changes. Call this after all changes are applied, because only
+ * their net effect counts.
  * @return see validation.h.
  */
 MUST_CHECK enum status delegation_check(struct validation *validation);

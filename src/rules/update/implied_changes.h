@@ -9,13 +9,14 @@
 #include "rules/validation.h"
 
 /*
- * Complete every number and block that the request changed. All changes are
- * applied by now, so the net effect counts.
+ * Complete and check every number, block and routing table entry that the request has changed. Call
+ * this after all changes are applied, because only their net effect counts.
  *
- * - The NAPTR record of lrn= (model/lrn.h) is added, updated and deleted with
- *   it.
- * - The NAPTR records of a name must be consistent (naptr_check_set), unless
- *   all new ones are the authority's route, backup_route and lrn.
+ * - The attribute lrn= (the routing number, model/lrn.h) is also served as a NAPTR record. That
+ *   record is added, updated and deleted along with the attribute.
+ * - The NAPTR records of a name must be consistent (naptr_check_set). This check is skipped if the
+ *   only new records are those that the authority has set as the values `route`, `backup_route` or
+ *   `lrn`.
  *
  * @return see validation.h.
  */

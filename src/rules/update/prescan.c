@@ -15,7 +15,7 @@
 #include "rules/history/undo.h"
 #include "rules/update/secondary_compat.h"
 
-/* Reason why nobody may add records of this type, or NULL. */
+/* Return the reason why nobody may add records of this type, or NULL if there is none. */
 static const char *
 type_error(uint16_t type)
 {
@@ -67,14 +67,16 @@ check_type(struct validation *validation, size_t at)
 	    rdata_mnemonic(rr->type) != NULL ? rdata_mnemonic(rr->type) : "record", error);
 }
 
-/* Whether the change deletes a PIN, code or key without naming it. */
+/* Whether the change deletes a whole TXT RRset or name. That is how a client removes a PIN, port
+ * code or key, without giving its value. */
 static bool
 deletes_all(const struct request_rr *rr)
 {
 	return rr->rclass == CLASS_ANY && (rr->type == TYPE_TXT || rr->type == TYPE_ANY);
 }
 
-/* A PIN arrives as the verifier that the handler derived from it. */
+/* Check a change of a PIN. The request handler has already replaced the client's TXT record by a
+ * hash of the PIN (its verifier). */
 static enum status
 check_pin(struct validation *validation, size_t at)
 {
@@ -90,7 +92,8 @@ check_pin(struct validation *validation, size_t at)
 	    validation, at, ERROR_CODE_PIN_INVALID, rr->owner, "add one TXT string, or delete all");
 }
 
-/* A port code arrives as a hash; its TTL is its lifetime. */
+/* Check a change of a port code. The request handler has already replaced the code by its hash. The
+ * record's TTL is the code's lifetime. */
 static enum status
 check_code(struct validation *validation, size_t at)
 {
@@ -106,7 +109,8 @@ check_code(struct validation *validation, size_t at)
 	    "add one TXT string with a TTL of 1 to %d, or delete all", CODE_TTL_MAX);
 }
 
-/* An undo is one TXT string; undo_apply reads it. */
+/* Check that an undo is one TXT string, which undo_apply parses later. The registry's own requests
+ * for an undo by key have records of TYPE_RESTORE instead. */
 static enum status
 check_undo(struct validation *validation, size_t at)
 {
@@ -122,7 +126,8 @@ check_undo(struct validation *validation, size_t at)
 	    "an undo needs a message of its own, and adds TXT \"ACTION_ID\"");
 }
 
-/* A key arrives with its secret sealed by the handler. */
+/* Check a change of a key. The request handler has already turned a new secret into a key record,
+ * in which the secret is sealed (encrypted). */
 static enum status
 check_key(struct validation *validation, size_t at)
 {
@@ -193,7 +198,8 @@ check_name(struct validation *validation, size_t at)
 	case SCOPE_PRIVATE:
 		if (validation_is_internal(validation))
 			return OK;
-		/* Only TXT is allowed, because a CNAME there would make all later syncs fail. */
+		/* A sync (the import of a regularly updated file) may store which file it has read.
+		 * Only TXT is allowed, because a CNAME there would make all later syncs fail. */
 		if (validation->import == IMPORT_SYNC && rr->type == TYPE_TXT &&
 		    synced_file_is_owner(owner))
 			return OK;

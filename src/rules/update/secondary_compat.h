@@ -16,7 +16,7 @@
  * Check the data of a record that is added. NAPTR records are left to
  * naptr_safety_error, which is stricter than any secondary.
  * @param rdata well formed (rdata_check).
- * @return NULL: all secondaries accept it; else why not, a static string.
+ * @return NULL if all secondaries accept the record, or else a static string that says why not.
  */
 const char *secondary_compat_error(uint16_t type, struct blob rdata);
 
