@@ -64,7 +64,7 @@ merge(struct arena *arena, struct history_event *into, const struct history_even
  *   Such a number may already have had a subscriber, who must be notified.
  */
 static bool
-says_enough(const struct history_event *first, const struct history_event *changed)
+makes_change_redundant(const struct history_event *first, const struct history_event *changed)
 {
 	if (changed->from[0] != '\0' && !history_event_concerns(first, changed->from))
 		return false;
@@ -85,7 +85,7 @@ append(
 		merge(arena, last, event);
 		return n;
 	}
-	if (is_same && event->kind == EVENT_CHANGED && says_enough(last, event))
+	if (is_same && event->kind == EVENT_CHANGED && makes_change_redundant(last, event))
 		return n;
 	events[n] = *event;
 	return n + 1;

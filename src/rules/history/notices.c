@@ -111,9 +111,9 @@ notices_address(struct transaction *transaction, bool *is_hidden, const struct w
 			*address = arena_copy_blob(arena, *address);
 		}
 		const size_t len = found.n * sizeof found.at[0];
-		const struct number_recipients one = { NULL, event.number,
+		const struct number_recipients recipients = { NULL, event.number,
 			arena_copy(arena, found.at, len), found.n };
-		*end = arena_copy(arena, &one, sizeof one);
+		*end = arena_copy(arena, &recipients, sizeof recipients);
 		end = &(*end)->next;
 	}
 	arena_fini(scratch);
