@@ -653,7 +653,7 @@ rules_validate__no_room_for_the_naptr_of_lrn__refused(void **state)
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "3.2.1", "lrn=+1290");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
-	assert_non_null(strstr(fixture->out.reason.text, "goes with an attribute"));
+	assert_non_null(strstr(fixture->out.reason.text, "goes with lrn="));
 }
 
 /* 100 types a name. */
