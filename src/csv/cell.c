@@ -42,7 +42,8 @@ csv_fail(struct row_error *error, const struct csv_reader *reader, const struct 
 	return ERR_MALFORMED;
 }
 
-/* @param name of the column; "" if `why` has it already. */
+/* Set an error that quotes a cell.
+ * @param name the column's name, or "" if `why` includes it already. */
 static enum status
 fail_quoted(struct row_error *error, const struct csv_reader *reader, const struct field *field,
     const char *name, const char *why)
@@ -62,7 +63,7 @@ cell_fail(struct row_error *error, const struct csv_reader *reader, const struct
 	    error, reader, field, reader->column_names[field - reader->line.fields], why);
 }
 
-/* Remove the apostrophes that the writer puts after semicolons, in place. */
+/* Remove the apostrophes that csv_write.c puts between a semicolon and a formula, in place. */
 static void
 remove_inner_apostrophes(struct fields_record *line)
 {
@@ -180,7 +181,7 @@ cell_value(const struct csv_reader *reader, const struct field *field, enum valu
 struct value_check {
 	const struct csv_reader *reader;
 	struct subject subject;
-	struct reason error; /* "": none so far */
+	struct reason error; /* "" while there is no error */
 };
 
 /* Whether the registry already has a cell's record at the row's name. For a block, the record
@@ -209,8 +210,8 @@ is_stored(const struct value_check *check, bool is_private, const struct request
 	return options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata);
 }
 
-/* Apply those checks of the rules that depend only on the value. Like the rules, accept an
- * invalid value if it is already stored. */
+/* Check one record of a cell, by those of the registry's rules that need only the value itself.
+ * Like the rules, accept an invalid value if it is already stored. */
 static void
 check_change(struct value_sink *sink, struct request_rr rr)
 {
@@ -230,7 +231,8 @@ check_change(struct value_sink *sink, struct request_rr rr)
 		check->error = why;
 }
 
-/* The first number or block of a line. The rules check its cells again for the others. */
+/* Return the first number or block of a line. If the line is a range, its cells are checked here
+ * only against this one. The registry's rules check them for the others later. */
 static struct subject
 first_subject(const struct csv_reader *reader)
 {

@@ -1,6 +1,6 @@
 /*
- * The cells of the line that a CSV reader has read, and their errors. This is private to the reader
- * (csv.h), and runs on its thread.
+ * Helpers that read and check the cells of a CSV reader's current line, and report errors in them.
+ * They are private to the reader (csv.h), and run on its thread.
  */
 #ifndef CSV_CELL_H
 #define CSV_CELL_H
@@ -20,9 +20,10 @@ cell_is_control(uint8_t c)
 MUST_CHECK enum status csv_read_first_line(struct csv_reader *out, struct source *source,
     struct csv_options options, struct row_error *error);
 
-/* Find the name that a heading stands for: "Caller name" gives "cnam".
- * @param out text.len + 1 bytes for the heading in lower case; it may be the text itself.
- * @return out, or a constant. */
+/* Find the column name that a heading stands for: "Caller name" gives "cnam".
+ * @param out a buffer of text.len + 1 bytes, which receives the heading in lower case. It may be
+ * the same memory as `text`.
+ * @return a constant string if the heading is that of a known value, and otherwise `out`. */
 const char *csv_name_of(char *out, struct blob text);
 
 /* Whether an import knows a column of this name. */
@@ -31,18 +32,21 @@ bool csv_is_column(const char *name);
 /* Read the next line into reader->line. @return as fields_read. */
 MUST_CHECK enum status csv_read_fields(struct csv_reader *reader, struct row_error *error);
 
-/* The unescaped text of a cell. @param field NULL if the file has no such column. */
+/* Return the text of a cell, without the leading apostrophe that protects it in a spreadsheet.
+ * @param field NULL if the file has no such column; the text is then empty. */
 struct blob cell_text(const struct field *field);
 
-/* The value of a cell that is not empty, as value_from_text reads it. A server in the column
- * `route_host` becomes the route to it. @return a new reference; NULL: the cell is malformed. */
+/* Convert a cell that is not empty to JSON, as value_from_text does. In the column `route_host`, a
+ * host name such as pbx.example becomes the route sip:{number}@pbx.example.
+ * @return a new reference, or NULL if the cell is malformed. */
 json_t *cell_value(
     const struct csv_reader *reader, const struct field *field, enum value_form form);
 
-/* The position of a cell. @param field NULL: the line as a whole. */
+/* Return the position of a cell in the file, or that of the whole line if `field` is NULL. */
 struct position cell_position(const struct csv_reader *reader, const struct field *field);
 
-/* How many bytes of a text an error quotes. */
+/* Return how many bytes of a text an error message should quote. The quotation ends at the first
+ * control character, or after about 60 bytes. */
 int cell_quoted_len(struct blob text);
 
 /* Set an error at the position that cell_position gives for `field`. @return ERR_MALFORMED. */
@@ -53,14 +57,16 @@ enum status csv_fail(struct row_error *error, const struct csv_reader *reader,
 enum status cell_fail(struct row_error *error, const struct csv_reader *reader,
     const struct field *field, const char *why);
 
-/* Check the form of cell i, and its content if the importer reads that column itself.
+/* Check that cell i has no stray control characters, and is empty if its column has no heading. If
+ * the column is one that the importer interprets itself, such as `ocn` or `since`, check the cell's
+ * syntax too.
  * @return OK; ERR_MALFORMED with error. */
 MUST_CHECK enum status cell_check_form(
     const struct csv_reader *reader, size_t i, struct row_error *error);
 
-/* Like cell_check_form, but also check the cell of a value. Leaving that to the rules would hide
- * errors: they stop at a row's first invalid value, and never see a row whose number is
- * mistyped. */
+/* Like cell_check_form, but also check a cell that holds a value, such as `route` or `lrn`. Leaving
+ * that to the registry's rules would hide errors: they stop at a row's first invalid value, and
+ * never see a row whose number is mistyped. */
 MUST_CHECK enum status cell_check(
     const struct csv_reader *reader, size_t i, struct row_error *error);
 

@@ -54,7 +54,8 @@ bool
 column_map_apply(
     char *names[FIELDS_MAX], char *map, const struct fields_record *header, struct reason *reason)
 {
-	char *others = NULL; /* the name after '*' */
+	/* The name that a rule such as "*=ignore" gives to all remaining columns. */
+	char *others = NULL;
 
 	memset(names, 0, FIELDS_MAX * sizeof *names);
 	for (char *rest = map; rest != NULL;) {

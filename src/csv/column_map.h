@@ -15,18 +15,18 @@
 
 #include "csv/fields.h"
 
-enum { COLUMN_MAP_MAX = 8192 }; /* bytes of a map, with its NUL */
+enum { COLUMN_MAP_MAX = 8192 }; /* in bytes, including the NUL */
 
 #define COLUMN_IGNORE "ignore"
 
 /*
  * Find the name that a map gives to each column.
- * @param names out, by position: a part of `map`, or NULL if no rule applies. The caller checks
- * whether it is the name of a column.
+ * @param names out: for each column, a name that points into `map`, or NULL if no rule applies. The
+ * caller must check that an import knows these names.
  * @param map is cut into pieces by NUL characters.
  * @param header the first line of the file.
- * @return false, with reason: a rule is malformed, names no column or several, or names a column
- * that has a rule already. Import nothing.
+ * @return false, with a reason, if a rule is malformed, matches no column or several, or matches a
+ * column that has a rule already. The caller should then import nothing.
  */
 MUST_CHECK bool column_map_apply(
     char *names[FIELDS_MAX], char *map, const struct fields_record *header, struct reason *reason);

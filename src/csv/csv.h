@@ -1,6 +1,10 @@
 /*
  * Reads numbers and blocks, or the entries of routing tables, from a CSV file (RFC 4180).
  * doc/reference/csv.md describes the form, and api/numbers/number_csv.c writes it.
+ *
+ * A block is all numbers with a prefix, such as +1201555*, and a "subject" is a number or a block.
+ * An entry has one carrier's values, such as a route, for a prefix. Carriers are identified by
+ * their OCN, and the carrier that serves a number is its holder.
  */
 #ifndef CSV_CSV_H
 #define CSV_CSV_H
@@ -12,7 +16,8 @@
 #include "csv/values.h"
 #include "phone/spelling.h"
 
-/* The columns that are not values (values.h). */
+/* The columns that the importer interprets itself. All other columns hold values, such as `route`
+ * or `lrn` (values.h). */
 enum csv_column {
 	CSV_NUMBER,
 	CSV_BLOCK_FIRST,
@@ -33,24 +38,30 @@ enum csv_column {
 	"the registry has several carriers: the sheet must name its own, in a column 'ocn'"
 
 struct csv_options {
-	const char *holder;     /* for a file without the column ocn; may be NULL */
-	const char *fallback;   /* the holder of a row that cannot do without one; may be NULL */
+	/* The OCN of the carrier that gets all rows if the file has no column `ocn`, or NULL. */
+	const char *holder;
+	/* The OCN to use as a last resort, or NULL. If no carrier is named otherwise, it applies to
+	 * a sheet, to a routing table, and to a row that has only a number. */
+	const char *fallback;
 	const char *column_map; /* shorter than COLUMN_MAP_MAX; may be NULL */
 	struct dial_plan dial_plan;
-	/* The file is a sheet. All its rows then have the same carrier: `holder` if that is set,
-	 * or else the carrier of the first row, or else `fallback`. An empty cell removes its
-	 * value. */
+	/* The file is a sheet, which lists everything that one carrier holds. That carrier is
+	 * `holder` if that is set, or else the carrier of the first row, or else `fallback`. An
+	 * empty cell removes its value. */
 	bool is_sheet;
-	bool checks_areas; /* refuse a number that lacks a digit for its area; this is slow */
-	/* A range in `block_first` and `block_last` may have another length than the registry
-	 * has for those numbers. */
+	/* Refuse a number that is one digit too short for its area. This check is slow. */
+	bool checks_areas;
+	/* Accept a range in `block_first` and `block_last` even if its numbers have a different
+	 * length than the registry expects there. */
 	bool sets_lengths;
-	bool assigns; /* a range in `number` stands for its numbers */
-	/* Whether the registry has a record at a name. If it has a cell's record, that cell is
-	 * accepted even if its value fails the checks. May be NULL. */
+	/* Accept a range in the column `number`, and yield each of its numbers. */
+	bool assigns;
+	/* This callback tells whether the registry already has a given record at a name. A cell
+	 * whose record is already stored is accepted even if its value is invalid. May be NULL. */
 	bool (*is_stored)(void *arg, struct blob owner, uint16_t type, struct blob rdata);
 	void *arg;
-	/* The limit on numbers and blocks. With ranges, even a small file can yield very many. */
+	/* The most numbers and blocks that the file may yield. With ranges, even a small file can
+	 * yield very many. */
 	uint64_t rows_max;
 };
 
@@ -61,13 +72,17 @@ struct csv_reader {
 	bool has_backup_route;
 	bool
 	    is_table; /* `route_prefix` replaces `number`: the rows are entries of routing tables */
-	/* Of the lines that have been read: */
-	uint64_t n_latin1;      /* those that were not UTF-8 */
-	uint64_t n_long_ranges; /* those that assign over RANGE_NUMBERS_MAX */
-	bool lacks_line_end;    /* the last one has no line end: the file may be cut off */
-	uint64_t fingerprint;   /* the sum of the rows' fields_hash, in any order */
-	char holder[OCN_TEXT];  /* options.holder, or the carrier of a sheet; "": none yet */
-	struct spelling number; /* of the last line; it has no digits if that was refused */
+	/* What is known about the lines that have been read so far. */
+	uint64_t n_latin1;      /* how many lines were not UTF-8 */
+	uint64_t n_long_ranges; /* how many assign more than RANGE_NUMBERS_MAX numbers */
+	bool lacks_line_end;    /* the last line has no newline: the file may be cut off */
+	/* The sum of the fields_hash of all lines. It does not depend on their order. */
+	uint64_t fingerprint;
+	/* The OCN of the file's carrier: options.holder, or the one found for a sheet or routing
+	 * table. It is "" while none is known. */
+	char holder[OCN_TEXT];
+	/* The number, block or range of the current line. It has no digits if it was refused. */
+	struct spelling number;
 
 	/* private: */
 	struct csv_options options;
@@ -77,9 +92,12 @@ struct csv_reader {
 	/* The name of each column, or NULL if the column is ignored. The name is "" if the
 	 * column has no heading. Spreadsheets add such columns, and their cells must be empty. */
 	const char *column_names[FIELDS_MAX];
-	enum csv_column kinds[FIELDS_MAX];        /* CSV_COLUMNS: not a column of the importer */
-	const struct field *columns[CSV_COLUMNS]; /* NULL: absent */
-	const struct field *hosts; /* `route_host`, which `values` lists as "route" */
+	/* The enum csv_column of each column, or CSV_COLUMNS if the column holds a value. */
+	enum csv_column kinds[FIELDS_MAX];
+	const struct field *columns[CSV_COLUMNS]; /* NULL if the file lacks the column */
+	/* The cell of the column `route_host`, or NULL. In `values`, that column is named
+	 * "route". */
+	const struct field *hosts;
 	struct csv_value_column {
 		const char *name;
 		const struct value_type *type;
@@ -87,11 +105,12 @@ struct csv_reader {
 	} values[FIELDS_MAX];
 	size_t n_values;
 	char names[FIELDS_RECORD_MAX + FIELDS_MAX];
-	char column_map[COLUMN_MAP_MAX]; /* holds the names that it gives */
+	/* A copy of options.column_map. The mapped names in column_names point into it. */
+	char column_map[COLUMN_MAP_MAX];
 	struct fields_record line;
 	bool is_line_unused; /* the file has no headings, so its first line is still to be used */
-	struct position refused_at; /* of the line's first error */
-	size_t n_checked;           /* fields that csv_next_error has passed */
+	struct position refused_at; /* the position of the line's first error */
+	size_t n_checked;           /* how many fields csv_next_error has checked */
 	struct range rest;          /* the line's numbers that have not been returned yet */
 	struct digits_range digits; /* the line's column `digits`; see struct row */
 	unsigned range_digits;
@@ -119,10 +138,11 @@ MUST_CHECK enum status csv_read_sample(json_t **out, struct csv_reader *reader,
     struct source *source, struct csv_options options, struct row_error *error);
 
 /*
- * Read the next number or block. A line with a range yields several:
- * the fewest blocks for `block_first` and `block_last`, and each number for `number`.
- * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue with the next line; ERR_IO. The last two set error.
+ * Read the next number or block. A line with a range yields several, one for each call. A range in
+ * `block_first` and `block_last` yields the fewest blocks that cover it, and a range in `number`
+ * yields each of its numbers.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which reading may continue
+ * with the next line; ERR_IO. The last two set error.
  */
 MUST_CHECK enum status csv_read_subject(
     struct csv_reader *reader, struct subject *out, struct row_error *error);
@@ -139,16 +159,20 @@ bool csv_row_name(struct owner *out, const struct csv_reader *reader, struct sub
 MUST_CHECK enum status csv_make_row(struct csv_reader *reader, struct row *out,
     struct subject subject, struct arena *arena, struct row_error *error);
 
-/* Write all that the row of a number depends on, apart from that number and the
- * line: the position and text of the other fields that are not ignored. */
+/* Write a cache key for the current line. If two lines have the same key, their rows differ only in
+ * the number and the line number. The key has the position and text of each field, except for the
+ * number and the ignored columns. */
 void csv_write_key(struct writer *w, const struct csv_reader *reader);
 
-/* After ERR_MALFORMED, replace the error by that of another cell of its line.
- * @return false: there is none. */
+/* After ERR_MALFORMED, call this repeatedly to get the errors in the line's other cells.
+ * @param error in: the previous error; out: the next one.
+ * @return false if the line has no more errors. */
 bool csv_next_error(struct csv_reader *reader, struct row_error *error);
 
-/* The line's number as the file has it, until the next line is read.
- * @return empty for a range, and for the plain E.164 that messages have anyway. */
+/* Return the current line's number as the file spells it, for error messages. The text is valid
+ * until the next line is read.
+ * @return an empty blob for a range, and for a number in plain E.164 form, which messages show
+ * anyway. */
 struct blob csv_spelling(const struct csv_reader *reader);
 
 /* Whether the file has one of the importer's columns. */
@@ -158,7 +182,7 @@ csv_has_column(const struct csv_reader *reader, enum csv_column column)
 	return reader->columns[column] != NULL;
 }
 
-/* Whether the file has a column for this value. */
+/* Whether the file has a column for the value with this name, such as "route". */
 bool csv_has_value(const struct csv_reader *reader, const char *name);
 
 #endif

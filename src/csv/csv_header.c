@@ -99,7 +99,7 @@ is_misspelling(struct blob name, const char *known)
 	return spelling_distance((const char *)name.data, name.len, known, strlen(known)) == 1;
 }
 
-/* @return the column that a name misses by one letter, or NULL. */
+/* Return a known column name that differs from `name` by one letter, or NULL. */
 static const char *
 similar_column(struct blob name)
 {
@@ -197,7 +197,8 @@ add_column(struct csv_reader *reader, const struct field *field, const char *nam
 	return OK;
 }
 
-/* Check the columns of a file of entries, and find their carrier if it has no column `ocn`. */
+/* Check the columns of a file of routing table entries. If it has no column `ocn`, also decide
+ * which carrier the entries belong to. */
 static enum status
 check_table(struct csv_reader *reader, struct row_error *error)
 {
@@ -285,7 +286,8 @@ find_names(const char *names[FIELDS_MAX], struct csv_reader *reader, struct row_
 }
 
 /* Whether the first line has a number where a heading should be. That can happen only with a column
- * map. Taking the line for headings would drop a row, and a sheet would then release its number. */
+ * map. Mistaking the line for headings would drop a row. If the file is a sheet (the complete list
+ * of a carrier's numbers), the import would then release that row's number. */
 static bool
 is_first_line_a_row(const struct csv_reader *reader)
 {
@@ -296,7 +298,8 @@ is_first_line_a_row(const struct csv_reader *reader)
 
 	for (size_t i = 0; i < text.len; i++)
 		n_digits += text.data[i] >= '0' && text.data[i] <= '9';
-	const bool is_e164 = text.len > 0 && dns_lower(text.data[0]) == 'e'; /* or "E.164" */
+	/* The headings "E164" and "E.164" are mostly digits too, but are not numbers. */
+	const bool is_e164 = text.len > 0 && dns_lower(text.data[0]) == 'e';
 	return 2 * n_digits > text.len && !is_e164;
 }
 

@@ -1,5 +1,9 @@
 /*
  * Converts the lines of a CSV file into rows. doc/reference/csv.md describes the form.
+ *
+ * A row has the records of one number or block (row.h), so a line with a range yields many rows.
+ * "Lengths" say how many digits numbers have. A sheet is a file that lists everything that one
+ * carrier holds. An entry is one carrier's values for a prefix, in its routing table.
  */
 #include "csv/csv.h"
 
@@ -13,7 +17,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* A mistyped end must not fill the memory. */
+/* The most numbers that one line may assign, so that a typing error in the end of a range cannot
+ * fill the memory. */
 enum { ASSIGNED_RANGE_MAX = 1000000 };
 
 #define BLOCK_ROW_ADVICE "and without subscriber or note; a column such as '#notes' is ignored"
@@ -24,9 +29,10 @@ struct builder {
 	struct row *row;
 	struct arena *arena;
 	struct subject subject;
-	struct field holder; /* stands in for the column ocn */
+	/* A made-up cell that holds the OCN, if that does not come from the line's column `ocn`. */
+	struct field holder;
 	struct value values[FIELDS_MAX];
-	const struct field *fields[FIELDS_MAX]; /* of the values */
+	const struct field *fields[FIELDS_MAX]; /* the cell that each value comes from */
 	size_t n;
 };
 
@@ -45,7 +51,9 @@ is_too_short(struct range range, const struct dial_plan *plan)
 	    spelling_fits(prefix, plan) && phone_lengths(&longer, range.first);
 }
 
-/* Check what a line's numbers are used for. @return NULL, or what is wrong, perhaps with advice. */
+/* Check that a line's number, block or range is acceptable in its columns and in this kind of file.
+ * @param has_ends whether the range comes from `block_first` and `block_last`.
+ * @return NULL if it is acceptable, or else an error message. *advice may then be set too. */
 static const char *
 check_numbers(
     const struct csv_reader *reader, struct range range, bool has_ends, enum advice *advice)
@@ -79,7 +87,8 @@ check_numbers(
 	return NULL;
 }
 
-/* Refuse the numbers of a line. A block's row has several rules, so show them all at once. */
+/* Refuse the numbers of a line. If they look like an attempt to write a block, the message lists
+ * all requirements for a block's row, so that the user can meet them in one try. */
 static enum status
 refuse_numbers(struct row_error *error, const struct csv_reader *reader, const struct field *field,
     struct blob text, const struct spelling *number, const char *problem)
@@ -101,9 +110,9 @@ refuse_numbers(struct row_error *error, const struct csv_reader *reader, const s
 	return ERR_MALFORMED;
 }
 
-/* Parse block_first..block_last. A numbering plan may reissue a block with another length. So
- * with sets_lengths, the length need not agree with the registry, unless the numbers seem to
- * lack a digit (spelling_lacks_digit). */
+/* Parse block_first..block_last. A regulator may reissue a block with another length. So with the
+ * option sets_lengths, the length need not agree with the registry. The range is still refused if
+ * its numbers seem to lack a digit (spelling_lacks_digit). */
 static enum status
 parse_allocation(
     struct spelling *out, const struct csv_reader *reader, struct blob text, struct reason *why)
@@ -135,8 +144,8 @@ join_ends(struct writer *w, struct blob first, struct blob last)
 	return (struct blob){ w->start, writer_len(w) };
 }
 
-/* Read the columns `number` and `number_last`, or else `block_first` and `block_last`; and
- * `digits`. */
+/* Read a line's numbers, either from the columns `number` and `number_last` or from `block_first`
+ * and `block_last`. Also read its column `digits`. */
 static enum status
 read_numbers(struct csv_reader *reader, struct row_error *error)
 {
@@ -241,7 +250,7 @@ read_sheet_holder(struct csv_reader *reader, struct row_error *error)
 	return cell_fail(error, reader, field, why.text);
 }
 
-/* Take the next number or block of the line. @return false: there is none. */
+/* Take the next number or block of the line. @return false if none is left. */
 static bool
 next_subject(struct csv_reader *reader, struct subject *out)
 {
@@ -260,7 +269,7 @@ next_subject(struct csv_reader *reader, struct subject *out)
 }
 
 /* Remove the blanks around the cells of a sheet, which nobody sees in a spreadsheet.
- * @return whether anything but notes is left. */
+ * @return whether any text is left, apart from that in ignored columns. */
 static bool
 trim_cells(struct csv_reader *reader)
 {
@@ -282,7 +291,7 @@ read_line(struct csv_reader *reader, struct row_error *error)
 
 	reader->number = (struct spelling){ 0 };
 	reader->range_digits = 0;
-	reader->n_checked = reader->n_fields; /* until the cells are known */
+	reader->n_checked = reader->n_fields; /* gives csv_next_error nothing to check yet */
 	enum status status = reader->is_line_unused ? OK : csv_read_fields(reader, error);
 	reader->is_line_unused = false;
 	if (status != OK)
@@ -312,7 +321,7 @@ read_line(struct csv_reader *reader, struct row_error *error)
 
 /* --- a row */
 
-/* Note the value of a field. An empty one removes the value. */
+/* Add a cell's value to the builder. A cell that is empty or "-" removes the stored value. */
 static void
 take_value(struct builder *builder, const struct field *field, struct value value)
 {
@@ -324,7 +333,7 @@ take_value(struct builder *builder, const struct field *field, struct value valu
 	builder->values[builder->n++] = value;
 }
 
-/* Like take_value, for one of the importer's own columns. Skip it if it is empty or missing. */
+/* Like take_value, for a column of enum csv_column. A cell that is empty or missing is skipped. */
 static void
 take_column(struct builder *builder, enum csv_column column)
 {
@@ -334,7 +343,7 @@ take_column(struct builder *builder, enum csv_column column)
 		take_value(builder, field, (struct value){ .name = csv_column_names[column] });
 }
 
-/* Note a holder that the line does not name. */
+/* Add an ocn= that does not come from the line's own cell to the builder. */
 static void
 take_holder(struct builder *builder, const char *ocn)
 {
@@ -496,9 +505,12 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 		.carrier = copy_text(arena, columns[CSV_CARRIER]) };
 	const unsigned n = tn_count(builder.subject.tn);
 	if (out->range_digits > 0 && out->digits.max != 0) {
-		if (plan_is_open(builder.subject.tn)) /* the ends have the regular length */
+		/* In an open numbering plan, where callers may append and omit digits, the ends of
+		 * the range give the regular length. */
+		if (plan_is_open(builder.subject.tn))
 			out->digits = (struct digits_range){ out->range_digits, out->range_digits };
-		/* The block's prefix N is not itself a number of a range that has N0 to N9. */
+		/* A range from 5550 to 5559 becomes the block 555*, but does not include the number
+		 * 555. So raise the least length above the length of the prefix. */
 		else if (out->digits.min <= n)
 			out->digits.min = n < out->range_digits ? n + 1 : n;
 	}

@@ -30,14 +30,14 @@ is_sip_address(const char *cell, const struct dial_plan *plan)
 }
 
 /* Whether a cell is a SIP address with {number} in it. Any other SIP address may be a login or a
- * contact, and must not replace a route unasked. */
+ * contact, so its column must not be suggested as the route. */
 static bool
 is_route_template(const char *cell, const struct dial_plan *plan)
 {
 	return is_sip_address(cell, plan) && strstr(cell, "{number}") != NULL;
 }
 
-/* A column of names has few digits, unlike one of customer numbers. */
+/* Whether a cell has no digits. This tells a customer's name from a customer number. */
 static bool
 is_name(const char *cell, const struct dial_plan *plan)
 {
@@ -61,7 +61,8 @@ has_mostly(const json_t *column, bool (*test)(const char *cell, const struct dia
 	return lead > 0;
 }
 
-/* The subscriber is private, so a wrong guess here publishes nothing. */
+/* Whether a heading suggests the subscriber's name. That value is private, so a wrong guess
+ * publishes nothing. */
 static bool
 names_subscriber(const char *heading)
 {
@@ -75,7 +76,7 @@ names_subscriber(const char *heading)
 	return strcasecmp(heading, "name") == 0;
 }
 
-/* @return what a column with an unknown heading seems to hold, or NULL. */
+/* Guess the name of a column with an unknown heading, such as "route". @return NULL if unsure. */
 static const char *
 guess_name(const json_t *column, const struct dial_plan *plan)
 {
@@ -91,8 +92,8 @@ guess_name(const json_t *column, const struct dial_plan *plan)
 	return names_subscriber(heading) && has_mostly(column, is_name, plan) ? "assignee" : NULL;
 }
 
-/* Give a name to each column whose guess is obvious: no other column has or wants that name. For
- * example, a contact's mobile number must not be taken for the number to import. */
+/* Give each unnamed column the name guessed for it, unless another column has that name or the same
+ * guess. For example, a contact's mobile number must not be taken for the number to import. */
 static void
 suggest_names(json_t *columns, const struct dial_plan *plan)
 {

@@ -15,7 +15,7 @@
 
 enum {
 	EXACT_DIGITS_MAX = 11, /* Excel gives a longer integer an exponent */
-	REAL_DIGITS = 10,      /* finer than a LOC record */
+	REAL_DIGITS = 10,      /* more precise than the coordinates in a LOC record */
 };
 
 #define FORMULA_SIGNS "=+-@"
@@ -53,8 +53,8 @@ is_word_of_time(struct blob word)
 	return is_word(word, "am") || is_word(word, "pm");
 }
 
-/* Whether a text may pass for a number, an amount, a date or a time, and is
- * not an integer that keeps its form. */
+/* Whether a spreadsheet may take a text for a number, an amount, a date or a time, and so reformat
+ * it. A plain integer is safe, unless it is too long or has a leading zero. */
 static bool
 is_reformatted(struct blob text)
 {
@@ -155,7 +155,7 @@ csv_write_token(struct csv_writer *writer, struct blob text)
 	write_field(writer, text, n < text.len && csv_needs_apostrophe(text));
 }
 
-/* @return empty unless the value is a string. */
+/* Return the text of a JSON string, or an empty blob for any other value. */
 static struct blob
 string_of(const json_t *value)
 {

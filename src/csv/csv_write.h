@@ -12,32 +12,32 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Set `out`, and zero the rest. */
+/* To initialize a writer, set `out` and zero the rest. */
 struct csv_writer {
 	FILE *out;
 	bool is_in_row; /* the next field needs a separator */
 };
 
 /*
- * Whether a spreadsheet would evaluate a text or save it in another form,
- * ignoring leading apostrophes. The writer puts an apostrophe before such a
- * text, and the reader removes one.
+ * Whether a spreadsheet would evaluate a text, such as =1+1, or reformat it, such as 0123. The test
+ * ignores apostrophes that the text already begins with. The CSV writer puts an apostrophe before
+ * such a text, and the CSV reader removes one.
  */
 bool csv_needs_apostrophe(struct blob text);
 
 /*
- * Whether the byte at an offset is a semicolon before a formula, ignoring
- * spaces, quotes and apostrophes. Where the comma is the decimal point, a
- * spreadsheet begins a cell there, even inside a quoted field. The writer puts
- * an apostrophe after such a semicolon, and the reader removes one.
+ * Whether the byte at an offset is a semicolon before a formula, ignoring spaces, quotes and
+ * apostrophes. An example is "a;=1+1". In locales where the comma is the decimal point, a
+ * spreadsheet begins a new cell at that semicolon, even inside a quoted field. The writer puts an
+ * apostrophe after such a semicolon, and the reader removes one.
  */
 bool csv_splits_off_formula(struct blob text, size_t at);
 
 /* Write a field. Control characters become spaces, so a row is one line. */
 void csv_write_text(struct csv_writer *writer, struct blob text);
 
-/* The same, but a text of letters, digits, signs, dots and stars gets no apostrophe:
- * a spreadsheet may reformat it, but it cannot be a harmful formula. */
+/* Like csv_write_text, but a text that has only letters, digits and the characters "+-.*" gets no
+ * apostrophe. A spreadsheet may reformat such a text, but it cannot be a harmful formula. */
 void csv_write_token(struct csv_writer *writer, struct blob text);
 
 /* Write a field that reads back exactly: a string as text, NULL and null as
@@ -51,10 +51,10 @@ void csv_write_cell(struct csv_writer *writer, const json_t *value);
 /* End the row. */
 void csv_end_row(struct csv_writer *writer);
 
-/* Write the names of columns as a row. @param columns the last one is NULL. */
+/* Write the names of columns as a row. @param columns a NULL-terminated array. */
 void csv_write_header(FILE *out, const char *const *columns);
 
-/* Write these members of an object as a row of cells. */
+/* Write a row with the members of `object` that the NULL-terminated array `columns` names. */
 void csv_write_object(FILE *out, const char *const *columns, const json_t *object);
 
 #endif

@@ -26,8 +26,8 @@ position_of(const struct source *source)
 	return (struct position){ source->line, source->column };
 }
 
-/* Note the first error of a row. Reading goes on to the row's end, so that a later line of a quoted
- * field never passes for a row. */
+/* Note the first error of a row. The caller still reads to the end of the row. Otherwise, the next
+ * line of a quoted field with line breaks would be mistaken for a new row. */
 static void
 fields_fail(struct fields_cursor *cursor, struct position at, const char *text)
 {
@@ -49,7 +49,7 @@ add_byte(struct fields_cursor *cursor, int c, struct position at)
 		cursor->record->bytes[cursor->used++] = (uint8_t)c;
 }
 
-/* Read a field from its opening quote. @return false: it has no closing one. */
+/* Read a field from its opening quote. @return false if its closing quote is missing. */
 static bool
 read_quoted(struct fields_cursor *cursor)
 {
@@ -126,7 +126,6 @@ read_plain(struct fields_cursor *cursor)
 	}
 }
 
-/* Whether text is UTF-8. */
 static bool
 is_utf8(struct blob text)
 {
@@ -143,7 +142,8 @@ is_utf8(struct blob text)
 static void
 convert_field(struct fields_cursor *cursor, struct field *field)
 {
-	/* bytes 0x80 to 0x9f; 0: unassigned. All others are as in Latin-1. */
+	/* The code points of the bytes 0x80 to 0x9f, or 0 where a byte is unassigned. All other
+	 * bytes are as in Latin-1. */
 	static const uint16_t special[32] = { 0x20ac, 0, 0x201a, 0x192, 0x201e, 0x2026, 0x2020,
 		0x2021, 0x2c6, 0x2030, 0x160, 0x2039, 0x152, 0, 0x17d, 0, 0, 0x2018, 0x2019, 0x201c,
 		0x201d, 0x2022, 0x2013, 0x2014, 0x2dc, 0x2122, 0x161, 0x203a, 0x153, 0, 0x17e,
@@ -182,7 +182,8 @@ convert_field(struct fields_cursor *cursor, struct field *field)
 	cursor->record->is_latin1 = true;
 }
 
-/* Read a field, up to its terminator. @return as read_quoted, with the error. */
+/* Read a field, up to the next separator or the end of the line.
+ * @return false, with the error set, if a closing quote is missing. */
 static bool
 read_field(struct fields_cursor *cursor)
 {
@@ -258,6 +259,7 @@ fields_hash(const struct fields_record *record)
 
 	for (size_t i = 0; i < record->n; i++)
 		hash = mix_bytes(hash, record->fields[i].text);
-	/* Without another round, two rows could swap their last fields and keep the same sum. */
+	/* Mix once more. Otherwise two rows could swap their last fields without changing the sum
+	 * of their hashes, which is the file's fingerprint. */
 	return mix_bytes(hash, blob_of_text(""));
 }

@@ -34,7 +34,7 @@ struct fields_record {
 	uint64_t line;
 	struct field fields[FIELDS_MAX];
 	size_t n;         /* at least 1 */
-	bool is_latin1;   /* was not UTF-8 and has been converted */
+	bool is_latin1;   /* the line was not UTF-8, and has been converted */
 	bool has_control; /* a field has a line break, or another control character */
 	uint8_t bytes[FIELDS_RECORD_MAX];
 };
@@ -49,8 +49,9 @@ struct fields_record {
 MUST_CHECK enum status fields_read(struct fields_record *out, struct source *source,
     enum fields_form form, struct row_error *error);
 
-/* Hash the fields of a row, ignoring quotes, separators and line ending. Lists store sums of these
- * hashes (model/synced_file.h), so the function must not change. The hash is not cryptographic. */
+/* Hash the fields of a row, ignoring quotes, separators and line ending. The registry stores sums
+ * of these hashes as the fingerprints of synced files (model/synced_file.h), so the function must
+ * never change. The hash is not cryptographic. */
 uint64_t fields_hash(const struct fields_record *record);
 
 #endif

@@ -30,8 +30,9 @@ void raw_write(FILE *out, const struct row_record *record);
 
 /*
  * Read and check the next record.
- * @return OK; ERR_NOT_FOUND at the end of the file; ERR_IO with reason if it is
- * cut short or malformed, or if the name is neither public nor whois data.
+ * @return OK; ERR_NOT_FOUND at the end of the file; ERR_IO with reason if the record is cut short
+ * or malformed, or if its name belongs neither to the public zone nor to the subscribers' whois
+ * data.
  */
 MUST_CHECK enum status raw_read(
     struct raw_record *out, struct source *source, struct reason *reason);

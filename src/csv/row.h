@@ -1,6 +1,10 @@
 /*
  * A row of an import file: the records of one number, block or other name. All
  * readers produce rows, and report errors as a struct row_error.
+ *
+ * A block is all numbers with a prefix, such as +1201555*. The holder of a number or block is the
+ * carrier that serves it, identified by its OCN. An attribute is a TXT record such as "ocn=1510".
+ * "Lengths" say how many digits the numbers have, including the country code.
  */
 #ifndef CSV_ROW_H
 #define CSV_ROW_H
@@ -23,7 +27,7 @@ enum {
 
 /* A position in a file. Both count from 1. */
 struct position {
-	uint64_t line; /* 0: the file as a whole */
+	uint64_t line; /* 0 stands for the file as a whole */
 	uint32_t column;
 };
 
@@ -34,14 +38,20 @@ struct row_record {
 
 /* A zeroed struct is empty. All that it points to is in the reader's arena. */
 struct row {
-	struct blob name; /* the records belong to it, or to its whois name */
+	/* The owner name. Each record is at this name, or at the private name that holds its
+	 * subscriber's whois data. */
+	struct blob name;
 	struct position at;
-	bool is_delete;             /* such a row has no records but ocn= and since= */
-	struct digits_range digits; /* as the file states them; max 0: none */
-	unsigned range_digits;      /* the length of `block_first` and `block_last`, or 0 */
-	struct blob from;           /* the holder that the file expects, or empty */
-	struct blob carrier;        /* the name of the row's carrier, or empty */
-	struct blob spelling;       /* of its number in the file, for errors; may be empty */
+	/* The row asks to delete its name. It then has no records other than ocn= and since=. */
+	bool is_delete;
+	/* The lengths that the file states, as in the column `digits`; max is 0 if it has none. */
+	struct digits_range digits;
+	/* How many digits `block_first` and `block_last` have, or 0 if the row is not from such a
+	 * range. */
+	unsigned range_digits;
+	struct blob from;     /* the OCN that the file expects as the present holder, or empty */
+	struct blob carrier;  /* the name of the row's carrier, or empty */
+	struct blob spelling; /* the number as the file spells it, for errors; may be empty */
 	struct row_record *records;
 	size_t n;
 	size_t cap;
@@ -51,7 +61,7 @@ struct row {
 struct row_error {
 	const char *path;
 	struct position at;
-	/* name of the record; len 0: unknown, or the apex */
+	/* The name of the record concerned. It is empty if that is unknown, or is the apex. */
 	struct owner owner;
 	struct reason reason;
 	enum advice advice;
@@ -69,10 +79,12 @@ void row_add_attribute(struct row *row, struct arena *arena, struct blob owner, 
 bool row_adds(const struct row *row, uint16_t type, struct blob rdata);
 bool row_has(const struct row *row, enum attribute_id id);
 
-/* Whether a row adds a record of a category (model/inherit.h). */
+/* Whether a row adds a record of a category, such as CATEGORY_CALL_ROUTE (model/inherit.h). */
 bool row_adds_category(const struct row *row, uint64_t category);
 
-/* Find the date of a row. @param out_ms as from date_parse; 0 if it has none. @return its text. */
+/* Find a row's date, its attribute since=.
+ * @param out_ms the date as date_parse gives it, or 0 if the row has none.
+ * @return the text of the date, or an empty blob. */
 struct blob row_since(uint64_t *out_ms, const struct row *row);
 
 /* Return the lengths that a row gives its numbers. If the row states none, but allocates or
@@ -81,8 +93,8 @@ struct blob row_since(uint64_t *out_ms, const struct row *row);
 struct digits_range row_lengths(const struct row *row);
 
 /*
- * Find the OCN that a row gives its number or block to.
- * @return its record; NULL, with ocn empty, if there is none.
+ * Find the OCN of the carrier to which a row gives its number or block.
+ * @return the row's ocn= record. If it has no valid one, this returns NULL and empties *ocn.
  */
 const struct row_record *row_ocn(const struct row *row, struct blob *ocn);
 

@@ -22,7 +22,7 @@ source_adopt(struct source *out, int fd, const char *path, struct reason *reason
 		reason_set(reason, "%s", strerror(errno));
 		return ERR_IO;
 	}
-	(void)lseek(fd, 0, SEEK_SET); /* a pipe is read only once */
+	(void)lseek(fd, 0, SEEK_SET); /* fails harmlessly on a pipe */
 	source.path = memcpy(xmalloc(strlen(path) + 1), path, strlen(path) + 1);
 	source.buffer = xmalloc(SOURCE_BUFFER);
 	if (source_skip(&source, "\xff\xfe") || source_skip(&source, "\xfe\xff")) {

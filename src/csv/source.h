@@ -24,8 +24,8 @@ struct source {
 	uint8_t *buffer; /* SOURCE_BUFFER bytes */
 	size_t pos;      /* next byte in buffer */
 	size_t len;      /* bytes in buffer */
-	uint64_t line;   /* of the next byte, from 1 */
-	uint32_t column; /* of the next byte, in characters, from 1 */
+	uint64_t line;   /* the line of the next byte, from 1 */
+	uint32_t column; /* the column of the next byte, in characters, from 1 */
 	int error;       /* errno after SOURCE_FAILED */
 };
 
@@ -36,9 +36,10 @@ struct source {
 MUST_CHECK enum status source_open(struct source *out, const char *path, struct reason *reason);
 
 /*
- * The same for an open file, which is read from its beginning.
- * @param fd belongs to the source from now on; negative: errno says why.
- * @param path for errors.
+ * Like source_open, but for a file that is already open. It is read from its beginning.
+ * @param fd belongs to the source from now on. If it is negative, this fails with the reason in
+ * errno.
+ * @param path the file's name in error messages.
  */
 MUST_CHECK enum status source_adopt(
     struct source *out, int fd, const char *path, struct reason *reason);
@@ -49,7 +50,7 @@ void source_close(struct source *source);
 /* Read binary data. @return false if the file has less than len bytes left. */
 bool source_read(struct source *source, uint8_t *out, size_t len);
 
-/* Skip `text` if it comes next. It looks at one buffer only, so use it only at
+/* Skip `text` if it comes next. This cannot match across the end of the buffer, so use it only at
  * the start of a file.
  * @return whether it was skipped. */
 bool source_skip(struct source *source, const char *text);

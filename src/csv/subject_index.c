@@ -20,8 +20,8 @@ enum {
 	NIBBLE_BLOCK = 1,
 	NIBBLE_DIGIT = 2, /* encodes the digit 0 */
 	NIBBLE_OTHER = 15,
-	BUCKETS = 256,    /* of the radix sort */
-	FEW_ENTRIES = 32, /* are sorted by insertion */
+	BUCKETS = 256,    /* one for each value of a byte, in the radix sort */
+	FEW_ENTRIES = 32, /* up to this many entries are sorted by insertion */
 };
 
 _Static_assert((int)NIBBLES > (int)TN_DIGITS_MAX, "there is a nibble after all digits");
@@ -42,8 +42,7 @@ key_of(struct tn tn, unsigned last)
 	return ((tn.packed << 4) + NIBBLE_DIGIT * ones) | nibble(n, last);
 }
 
-/* The key of a number, a block or the name of its whois data; 0 for other
- * names. */
+/* Return the key of a number, a block or a number's whois name, or 0 for any other name. */
 static uint64_t
 key_of_owner(struct blob owner)
 {

@@ -1,8 +1,9 @@
 /*
- * A compact index of the numbers and blocks in a file or a list.
+ * A compact index of numbers and blocks, such as those of an import file. A block is all numbers
+ * with a prefix, and a "subject" is a number or a block.
  *
- * Each entry is a key and a value, 16 bytes in all. Keys sort in zone order: a
- * number, then the block with that prefix, then the longer numbers.
+ * Each entry is a key and a value, 16 bytes in all. Keys sort in zone order: the number +1201555,
+ * then the block +1201555*, then longer numbers and blocks such as +12015550.
  */
 #ifndef CSV_SUBJECT_INDEX_H
 #define CSV_SUBJECT_INDEX_H
@@ -53,11 +54,13 @@ bool subject_index_find(const struct subject_index *index, uint64_t key, uint64_
 unsigned subject_index_around(
     const struct subject_index *index, struct subject subject, uint64_t *out);
 
-/* Whether there is an entry below a number: its block, or a longer name. */
+/* Whether the index has the block with a number's digits, or a longer name that begins with those
+ * digits. */
 bool subject_index_has_inside(const struct subject_index *index, struct tn number);
 
-/* The key of any name. All names below a number that are neither numbers nor
- * blocks have the same key. It is 0 for a name that is not below a number. */
+/* Return the key of any owner name. A number's whois name has the key of that number. Names below a
+ * number that are neither numbers nor blocks, such as _sip._tcp, all share one key. A name that
+ * belongs to no number has the key 0. */
 uint64_t subject_key_of_owner(struct blob owner);
 
 /* The key of a number or block. */

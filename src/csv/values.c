@@ -1,6 +1,7 @@
 /*
- * Converts values into changes (doc/reference/update.md). A single attribute replaces its
- * old value by itself. All other forms delete theirs first.
+ * Converts values, such as a route, into the changes of a DNS UPDATE (doc/reference/update.md).
+ * Adding an attribute (a TXT record "name=value") that can occur only once replaces its old value.
+ * For all other forms of value, a change that deletes the old records comes first.
  */
 #include "csv/values.h"
 
@@ -17,12 +18,13 @@
 
 enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
-/* Clients set x-..., which may stand anywhere, only in public. */
+/* A value is public if the set of places `at` includes numbers or blocks. So the x-... attributes,
+ * which are allowed at any name, count as public here. */
 #define GROUP_AT(at) ((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PUBLIC : GROUP_PRIVATE)
 
 #define ATTRIBUTE_GROUP(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : GROUP_AT(at))
 
-/* Rows without a group are not for clients. */
+/* All values, from attribute.def. Those with the group 0 are not values that clients can set. */
 static const struct value_type types[] = {
 #define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUP_AT(at), false, label },
 #define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, version, label, ...)          \
@@ -109,8 +111,8 @@ point_from_text(const char *text)
 	return json_pack("[ff]", north, east);
 }
 
-/* Split at commas and semicolons. Text without any element is malformed, so
- * that it does not remove a list. */
+/* Split a text at commas and semicolons into a JSON array. A text without any element, such as ",",
+ * is malformed and gives NULL, because an empty array would remove the stored value. */
 static json_t *
 list_from_text(const char *text)
 {
@@ -164,8 +166,8 @@ value_compact_lrn(json_t *lrn)
 	/* Leave +44 (0)20 as it is, and so invalid. Compacting it would add a digit. */
 	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL)
 		return;
-	/* Also leave a float invalid, and the negative number that a spreadsheet computes from
-	 * +1-201-555-0000. */
+	/* Do not repair what a spreadsheet has turned into a float, or the negative number that it
+	 * computes from +1-201-555-0000. These must stay invalid. */
 	if (text[text[0] == '+'] == '-' || text_is_float(blob_of_text(text)))
 		return;
 	for (; *text != '\0'; text++) {
@@ -189,7 +191,9 @@ fail_type(struct value_sink *sink, const char *error)
 	return fail(sink, error);
 }
 
-/* Pass on the rdata that was written, unless that has failed with `error`. */
+/* Pass a change with the rdata in `w` to the sink.
+ * @param error if this is not NULL, encoding the rdata has failed, and the sink gets this error
+ * instead. */
 static bool
 emit(struct value_sink *sink, uint16_t rclass, uint16_t type, const struct writer *w,
     const char *error)
@@ -202,7 +206,7 @@ emit(struct value_sink *sink, uint16_t rclass, uint16_t type, const struct write
 	return true;
 }
 
-/* Add an attribute. @param text NULL: delete it by its name. */
+/* Add the attribute name=text. If `text` is NULL, delete the attribute with that name instead. */
 static bool
 emit_named(struct value_sink *sink, const char *name, const char *text)
 {
@@ -229,7 +233,8 @@ emit_attribute(struct value_sink *sink, const char *text)
 }
 
 /* Find out whether a route or backup is written "rank ORDER PREFERENCE URI". It then replaces only
- * the record of that rank, or without a URI removes it. @return as rank_read. */
+ * the record of that rank, or without a URI removes it.
+ * @return the length of the part before the URI, as from rank_read, or 0 if there is no rank. */
 static size_t
 read_rank(uint32_t *out, const struct value *value)
 {
@@ -259,8 +264,9 @@ delete_value(struct value_sink *sink)
 	return true;
 }
 
-/* Describe the route that user@host or a bare host probably stands for.
- * @return NULL: the text is neither. */
+/* Make an error message for an invalid route that suggests what was probably meant, such as
+ * sip:user@host for user@host, or sip:{number}@host for a bare host name.
+ * @return NULL if there is no suggestion. */
 static const char *
 advise_route(struct value_sink *sink, const char *text)
 {

@@ -1,8 +1,8 @@
 /*
- * Converts the public and private values of a number or block into the changes that set them,
- * whatever was there before. Request bodies and CSV rows share this code; api/numbers/number_json.c
- * is the inverse. The conversion reads no state, and leaves the checking of values to the rules.
- * Any thread may call these functions.
+ * Converts the values of a number or block, such as its route or its subscriber's name, into the
+ * changes (as in a DNS UPDATE) that set them, whatever was there before. Request bodies and CSV
+ * rows share this code; api/numbers/number_json.c is the inverse. The conversion reads no state,
+ * and leaves the checking of values to the rules. Any thread may call these functions.
  */
 #ifndef CSV_VALUES_H
 #define CSV_VALUES_H
@@ -11,8 +11,9 @@
 
 #include <jansson.h>
 
-/* Values are added in this order. NAPTR records are last, because the rules
- * blame a conflict among them on the last change of a number. */
+/* How a value is stored in records. Values are added in the order of this enum. The forms that are
+ * NAPTR records come last, because the rules blame a conflict among NAPTR records on the last
+ * change of a number. */
 enum value_form {
 	FORM_ATTRIBUTE,
 	FORM_CERTIFICATE,
@@ -27,51 +28,55 @@ enum value_form {
 enum value_group {
 	GROUP_PUBLIC = 1,
 	GROUP_PRIVATE,
-	GROUP_SETTINGS, /* written like a public value, but not served: inherit */
+	/* Settings, such as `inherit`, are written like public values, but DNS does not serve
+	 * them. */
+	GROUP_SETTINGS,
 };
 
 struct value_type {
 	const char *name;
 	enum value_form form;
 	enum value_group group;
-	bool is_for_blocks; /* neither a number nor an entry can have it */
-	const char *label;  /* in the console; may be empty */
+	bool is_for_blocks; /* only an allocated block can have this value */
+	const char *label;  /* the value's name in the web console; may be empty */
 };
 
 struct value {
 	const char *name;
 	json_t *json; /* null removes the value */
 	enum value_form form;
-	bool is_private; /* the subscriber's */
+	bool is_private; /* the value is private data about the subscriber */
 };
 
-/* Receives changes, or the reason why a value has none. */
+/* Receives the changes that values_convert makes, or the error if a value is malformed. */
 struct value_sink {
-	/* @param rr has no owner and no TTL, and is valid during the call. */
+	/* This is called for each change. `rr` has no owner and no TTL, and is valid only during
+	 * the call. */
 	void (*add)(struct value_sink *sink, struct request_rr rr);
 	void *arg;
-	/* What the change or error is about: */
+	/* The value that the current change or the error is about. */
 	const struct value *value;
-	int element; /* of its array, or -1 */
+	int element; /* the index in that value's array, or -1 if there is none */
 	const char *error;
 	char advice[256];    /* private: error may point here */
 	bool has_wrong_type; /* the error is about the JSON type */
 };
 
 /*
- * Step through the writable values, in the order of an export's columns. The
- * last one, "x-", stands for all names that begin so.
- * @param type NULL: get the first. @return NULL after the last.
+ * Step through the writable values, in the order of an export's columns. The last one, "x-", stands
+ * for all names with that prefix.
+ * @param type the previous result, or NULL to get the first.
+ * @return NULL after the last.
  */
 const struct value_type *value_type_next(const struct value_type *type);
 
-/* Translate a heading that a person has read and typed, such as "Caller name", caller_name or CNAM.
+/* Find the value that a column heading means. "Caller name", caller_name and CNAM all mean "cnam".
  * @return the name of the value, or `heading` itself if no value matches. */
 const char *value_name_of(const char *heading);
 
 /*
  * Convert a value as a person types it (doc/reference/attributes.md) to its JSON form.
- * @return a new reference; NULL, which values_convert refuses, if malformed.
+ * @return a new reference, or NULL if the text is malformed. values_convert refuses that NULL.
  */
 json_t *value_from_text(enum value_form form, struct blob text);
 
@@ -79,27 +84,28 @@ json_t *value_from_text(enum value_form form, struct blob text);
  * but a string, including NULL, is left alone. */
 void value_compact_lrn(json_t *lrn);
 
-/* Look up a name. @return NULL if there is no such value. */
+/* Look up a value by its name. @return NULL if there is no such value. */
 const struct value_type *value_type_find(const char *name);
 
-/* Remove all members of an object but the values of one group. */
+/* Remove all members of a JSON object except the values that belong to `group`. */
 void values_keep_group(json_t *values, enum value_group group);
 
-/* Whether a value has any number of elements. */
+/* Whether values of this form are JSON arrays, with any number of elements. */
 static inline bool
 value_is_list(enum value_form form)
 {
 	return form == FORM_ATTRIBUTES || form == FORM_NAPTRS;
 }
 
-/* Whether a column is the subscriber's. */
+/* Whether a value is private data about the subscriber. */
 static inline bool
 value_is_private(const struct value_type *type)
 {
 	return type->group == GROUP_PRIVATE;
 }
 
-/* Whether a number or block can have a value, and also be without it. */
+/* Whether it makes sense to remove this value from a block (if is_block) or from a number. It does
+ * not for a setting, or for a value that such a name cannot have. */
 static inline bool
 value_is_removable(const struct value_type *type, bool is_block)
 {

@@ -1,4 +1,6 @@
-/* Orders and checks the rows that give stored records their first holder (adoption.h). */
+/* Orders and checks the rows that "adopt" stored records: they give a first holder (a carrier) to
+ * names that have records but no holder yet. See adoption.h. "Lengths" say how many digits numbers
+ * may have, and so whether a number can have extensions. */
 #include "import/adoption.h"
 
 #include "zone/walk.h"
@@ -105,7 +107,7 @@ find_target(struct target *out, struct planner *planner, struct subject_entry na
 	return true;
 }
 
-/* The first position from i on whose name does not begin with a prefix. */
+/* Return the first position, from i on, whose name does not begin with `prefix`. */
 static size_t
 skip_prefix(const struct subject_index *names, size_t i, struct tn prefix)
 {
@@ -119,7 +121,7 @@ adoption_find_early(struct subject_index *early, struct planner *planner)
 {
 	const struct subject_index *names = &planner->import->names;
 	struct subject_index found = { .n = 0 };
-	/* The position after the rows inside the last block that adopts any records. */
+	/* Rows before this position in `names` lie inside a block that adopts records. */
 	size_t block_end = 0;
 	struct target target;
 
@@ -166,8 +168,9 @@ adoption_check_extensions(struct planner *planner, const struct target *target)
 	    !adopts(planner, target))
 		return true;
 	for (struct owner at = { .len = 0 }; next_unheld(&at, planner, target->subject.tn);) {
-		/* The extension needs a row with a carrier and without lengths. A sync cannot have
-		 * such a row, because it takes every prefix for a block. */
+		/* The extension needs a row with a carrier and without lengths. A sync (the import
+		 * of a complete list) cannot have such a row, because it treats every prefix as a
+		 * block. */
 		if (!import_is_sync(import) &&
 		    import_find_row(import, &planner->arena, &row, owner_blob(&at)) &&
 		    row_ocn(&row, &ocn) != NULL && row_lengths(&row).max == 0)

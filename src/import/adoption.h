@@ -1,12 +1,14 @@
 /*
- * A zone file without ocn= leaves routes at names that have no holder. A later row that gives such
- * a name its first holder adopts those records, and no call may change its destination by that.
+ * Importing a zone file without ocn= leaves routes at names that have no holder (no carrier that
+ * serves them). A later row that gives such a name its first holder "adopts" those records.
+ * Adoption must not change where any call goes.
  *
  * The order matters if the same file allocates the block around the name. Once +4930555* belongs
  * to carrier A:
  *
  * - a row for carrier B inside the block is a port or block transfer, which ends the routes;
- * - +49305551230* is an entry of A, and no longer routes the extensions of +49305551230.
+ * - +49305551230* is an entry in A's routing table, and no longer routes the extensions of
+ *   +49305551230.
  *
  * Such rows are therefore planned before the block. All functions run on the import's thread.
  */
@@ -15,16 +17,16 @@
 
 #include "import/target.h"
 
-/* Whether a row must be planned before the row that allocates the block around it. This is never so
- * for a row with `from` or a future date, because such a row does ask for a port or transfer. */
+/* Whether a row must be planned before the row that allocates the block around it. This is false
+ * for a row with `from` or a future date, because such a row really asks for a port or transfer. */
 bool adoption_precedes_block(struct planner *planner, const struct target *target);
 
 /* Add the rows for which adoption_precedes_block holds to a sorted index, which stays sorted.
  * Extensions are left out, because their main number must be planned first. */
 void adoption_find_early(struct subject_index *early, struct planner *planner);
 
-/* Return the lengths that the step of a number must state if the number is planned before its
- * block, and so cannot inherit them.
+/* Return the lengths (digits=) that must be written for a number that is planned before its block,
+ * and so cannot inherit the block's lengths.
  * @return a range with max 0 for any other row, and if the file states no lengths. */
 struct digits_range adoption_lengths(struct planner *planner, const struct target *target);
 

@@ -1,4 +1,5 @@
-/* Checks whether a list has had a sync's file before, and stores the file's fingerprint. */
+/* Checks whether a file has been synced into the same list before, and stores the file's
+ * fingerprint. earlier_file.h explains why. */
 #include "import/earlier_file.h"
 
 #include "base/check.h"
@@ -21,7 +22,7 @@ read_text(struct planner *planner, const struct owner *name)
 	return (struct blob){ rdata.data + 1, rdata.data[0] };
 }
 
-/* Make a step replace the TXT records of a name. */
+/* Add to `step` the changes that replace the TXT records of a name by one with `text`. */
 static void
 replace_text(struct row *step, struct arena *arena, const struct owner *name, const char *text)
 {

@@ -1,7 +1,8 @@
 /*
- * A source may serve an old export again, which would reverse all ports since. So a list remembers
- * the fingerprints of past files (model/synced_file.h). The fingerprints decide only whether a sync
- * needs a confirmation, and never what the sync does.
+ * A sync imports the current file of a list that another system maintains, such as a database of
+ * ported numbers. If that system serves an old export again, syncing it would reverse all later
+ * ports. So the registry remembers the fingerprints of a list's past files (model/synced_file.h).
+ * The fingerprints decide only whether a sync needs a confirmation, and never what the sync does.
  */
 #ifndef IMPORT_EARLIER_FILE_H
 #define IMPORT_EARLIER_FILE_H

@@ -1,7 +1,10 @@
 /*
- * Walks over the names of the sandbox, and then over those of the registry. Holder and routing
- * number are part of a template (zone/template.h), so one name stands for all that share it.
- * The routing number of an entry counts only if the entry still supplies it to some number.
+ * Searches for routing numbers (LRNs) that lie outside their carrier's blocks. It walks over the
+ * names that the import would change (the sandbox), and then over those of the registry.
+ *
+ * Names with the same records share a template (zone/template.h), which includes the holder and the
+ * LRN. So it is enough to check one name for each template. An LRN can also come from an entry of a
+ * carrier's routing table. It then counts only if some number or block still inherits it.
  */
 #include "import/foreign_lrns.h"
 
@@ -15,7 +18,7 @@ struct search {
 	struct entry_id last_entry;    /* the last entry that has been checked */
 	struct tn from;                /* where the next batch begins */
 	struct offset_cache templates; /* the set of templates that have been checked */
-	json_t *reported;              /* the set of "LRN of OCN" */
+	json_t *reported;              /* the pairs reported so far, with keys "LRN of OCN" */
 };
 
 static void
@@ -92,7 +95,9 @@ check_batch(struct search *search, const struct image_version *version)
 	return true;
 }
 
-/* Check a number or block if an entry supplies its routing number. @return whether it does. */
+/* If the number or block `heir` inherits its routing number from `entry`, check that routing
+ * number.
+ * @return whether it inherits from that entry. */
 static bool
 check_heir(struct search *search, const struct entry_id *entry, struct subject heir)
 {

@@ -1,6 +1,8 @@
 /*
- * The rules check a routing number when it is set, but its block may go to another carrier later.
- * No index leads from that block to the numbers concerned, so a sync's dry run looks for them.
+ * A routing number (LRN) is "foreign" if it lies outside the blocks of the carrier that uses it.
+ * The rules check for that when the LRN is set, but the LRN's block may go to another carrier
+ * later. No index leads from that block to the numbers that use the LRN, so the dry run of a sync
+ * (the import of a complete list) searches for them.
  */
 #ifndef IMPORT_FOREIGN_LRNS_H
 #define IMPORT_FOREIGN_LRNS_H
@@ -9,7 +11,7 @@
 
 /* Warn if the routing number of a number or block would lie outside its carrier's blocks after the
  * import. There is one warning for each pair of routing number and carrier. Call this on the
- * import's thread, after the last step. */
+ * import's thread, after everything else has been planned. */
 void foreign_lrns_warn(struct planner *planner);
 
 #endif

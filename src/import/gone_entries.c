@@ -1,4 +1,6 @@
-/* Visits the entries of all routing tables, and finds those of a list that have no row. */
+/* Visits the entries of all routing tables, and finds those that an earlier sync of this list has
+ * written, but for which the file no longer has a row. An entry is one carrier's values for a
+ * prefix. A sync imports the current file of a list that another system maintains. */
 #include "import/gone_entries.h"
 
 #include "base/check.h"

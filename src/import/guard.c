@@ -1,4 +1,5 @@
-/* Counts and hashes a plan, and compares it with its limit and its confirmation. */
+/* Counts the numbers that a plan affects, hashes the plan into its id, and decides whether somebody
+ * must confirm it (guard.h). */
 #include "import/guard.h"
 
 #include "base/check.h"

@@ -1,15 +1,20 @@
 /*
  * The importer works in three passes:
  *
- * 1. rows.c reads the file into a spool, and sorts the names.
+ * 1. rows.c reads the file into a spool (a temporary file of rows), and sorts the names.
  * 2. The planner of the import's mode (ordinary.c, sync.c or sheet.c) decides on each row. step.c
- *    turns that decision into a step, which the rules validate in a sandbox (planner.h). Then the
- *    guard (guard.h) may demand a confirmation. A dry run ends here.
+ *    turns that decision into a step: the changes and prerequisites to send for one name. The rules
+ *    validate the step in a sandbox, a private layer over the registry (planner.h). Then the guard
+ *    (guard.h) may demand a confirmation. A dry run ends here.
  * 3. send.c submits the steps that change something.
  *
- * Unless the caller keeps going, an error in the first two passes ends the
- * import before anything has changed. An interrupted import is resumed by
- * running it again. report.c writes the progress stream.
+ * An ordinary import changes only what its rows name. A sync makes the registry follow a list: a
+ * named file that another system maintains, such as a regulator's table of blocks. A sheet is a
+ * file with everything that one carrier holds. In a sync or sheet, a missing row means a removal.
+ *
+ * Unless options.keeps_going is set, an error in the first two passes ends the import before
+ * anything has changed. An interrupted import is resumed by running it again. report.c writes the
+ * progress stream.
  *
  * An import runs on a dedicated thread, and needs 17 bytes of memory for each row, and a copy of
  * the changed names.
@@ -35,7 +40,8 @@ enum effect {
 	EFFECT_RELEASE,
 	EFFECT_NONE,
 	EFFECT_REFUSED,
-	EFFECTS /* also: the step is not counted */
+	/* The number of effects. As the effect of a step, it means that the step is not counted. */
+	EFFECTS
 };
 
 /* A step's tag in the spool (spool_add) combines its enum effect, under the mask STEP_EFFECT, with
@@ -46,61 +52,72 @@ enum import_line { LINE_ERROR, LINE_WARNING, LINE_DIFFERENCE, LINE_TYPES };
 
 enum {
 	IMPORT_BATCH_ROWS = 1000,
-	IMPORT_BATCH_BYTES = 1 << 20, /* send.c fills a batch to about half of this, at most */
+	/* In bytes. send.c stops filling a batch when it has reached half of this. */
+	IMPORT_BATCH_BYTES = 1 << 20,
 	/* The most lines of each type that the progress stream lists. The differences of a sync or
 	 * sheet have no limit. */
 	IMPORT_LINES_MAX = 10000,
-	/* The most lines of one kind that are listed, so that they do not crowd out the others. */
+	/* The most similar errors, or warnings of some common kinds, that the progress stream
+	 * lists, so that they do not crowd out the others. */
 	IMPORT_LINES_PER_KIND_MAX = 1000,
 };
 
 /* Errors that differ only in digits and quoted text, and so are probably one mistake. */
 struct error_group {
-	uint64_t first_line; /* in the file */
+	uint64_t first_line; /* the line in the file of the group's first error */
 	uint64_t last_line;
 	uint64_t n_allowed; /* how many more may be listed */
 	uint64_t n_omitted;
 };
 
 struct import_options {
-	enum import_kind kind; /* not IMPORT_NONE, even if a carrier sends it */
+	enum import_kind kind; /* never IMPORT_NONE, even in a carrier's import */
 	bool is_raw;           /* the file has raw records (csv/raw.h), not CSV */
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
 	bool assigns;           /* a range in the column `number` stands for assignments */
 	const char *list;       /* the name of the list to sync, or NULL */
-	const char *ocn;        /* the holder for a file without that column, or NULL */
+	const char *ocn;        /* the carrier for a file without the column `ocn`, or NULL */
 	const char *column_map; /* see csv/column_map.h; or NULL */
-	const char *confirm;    /* the id of a plan, or NULL */
-	uint64_t max_affected;  /* numbers; UINT64_MAX: the planner's limit applies */
+	const char *confirm;    /* the id of the plan that the client confirms, or NULL */
+	/* How many numbers a plan may affect without a confirmation, or UINT64_MAX to use the
+	 * planner's default. */
+	uint64_t max_affected;
 };
 
 struct import {
 	struct http_call *call;
 	struct import_options options;
 	struct dname apex;
-	char sole_carrier[OCN_TEXT]; /* the holder where the authority names none, or "" */
+	/* The OCN of the registry's only carrier, or "". In the authority's CSV files, it is the
+	 * default for rows that name no carrier. */
+	char sole_carrier[OCN_TEXT];
 	/* The registry has no carriers yet. This is set only if the authority imports a CSV
 	 * file. */
 	bool has_no_carriers;
 	/* Convert records to a new JSON object of values, as the API shows them. */
 	json_t *(*values_of)(struct blob rrsets);
-	/* Find in the history when a name last changed its holder. This returns 0 if that is
-	 * unknown. */
+	/* Find in the history when a name last changed its holder. This returns the time, or 0 if
+	 * that is unknown. */
 	uint64_t (*moved_ms)(struct service *service, struct subject subject);
-	bool is_stopped;     /* by an error in the file */
-	bool is_interrupted; /* the same file may succeed later */
+	bool is_stopped; /* an error or a missing confirmation has ended the import */
+	/* The import has ended for a reason outside the file, so the same file may succeed
+	 * later. */
+	bool is_interrupted;
 
 	/* rows.c */
 	struct source source;
 	struct csv_reader csv;
-	struct raw_record next; /* read ahead, to see where a row ends */
+	struct raw_record next; /* the next raw record, read ahead to see where a row ends */
 	enum status next_status;
 	struct reason next_reason;
 	struct spool rows;
-	struct offset_cache originals; /* offsets in `rows`, by csv_write_key */
-	struct subject_index names;    /* each with the offset of its row */
+	/* Maps the values of a line (csv_write_key) to the offset in `rows` of an earlier row with
+	 * the same values. */
+	struct offset_cache originals;
+	/* The file's names. The value of each element is the offset of its row in `rows`. */
+	struct subject_index names;
 	bool has_soa;
 	bool has_deletes;
 	bool has_refused_rows; /* `names` includes placeholders for refused lines */
@@ -112,30 +129,33 @@ struct import {
 	json_t *carriers;
 
 	/* planner.c */
-	json_t *new_carriers; /* an array of the schema CarrierName */
+	json_t *new_carriers; /* the carriers to create, as an array of the API's CarrierName */
 	struct spool steps;
 	struct guard guard;
 	uint64_t planned[EFFECTS]; /* how many names a sheet's plan has, by effect */
 
 	/* send.c */
-	json_t *failures; /* of a sync's steps, by prefix */
+	/* Maps each prefix at or below which a step of a sync was refused to FAILED_* flags. */
+	json_t *failures;
 
 	/* report.c */
-	json_t *lines;       /* not yet written */
-	json_t *error_kinds; /* maps the text that a group's errors share to its index */
+	json_t *lines; /* the lines that wait to be written to the progress stream */
+	/* Maps the text that the errors of a group share to the group's index in error_groups. */
+	json_t *error_kinds;
 	struct error_group error_groups[IMPORT_LINES_MAX];
 	uint64_t n_listed_errors;
-	uint64_t n_omitted_errors; /* that belong to no group */
+	uint64_t n_omitted_errors; /* unlisted errors that no error_group has counted */
 	bool suits_sheet;          /* a row was refused that a sheet would accept */
 	uint64_t next_progress_ms;
 	uint64_t n_lines[LINE_TYPES];
-	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
+	uint64_t warning_counts[WARNING_CODE_COUNT]; /* including omitted warnings */
 	uint64_t counts[EFFECTS];
-	uint64_t n_unlisted; /* ported numbers in no list; only a dry run counts them */
-	uint64_t n_not_due;  /* unchanged names whose rows are not yet due */
+	/* How many ported numbers belong to no list. Only the dry run of a sync counts them. */
+	uint64_t n_unlisted;
+	uint64_t n_not_due; /* names left unchanged because their rows wait for a date */
 	uint64_t n_total;
 	uint64_t n_done; /* rows */
-	uint64_t slot;   /* of the last accepted request */
+	uint64_t slot;   /* the position in the cluster's log of the last accepted request */
 };
 
 /* --- rows.c */
@@ -143,7 +163,7 @@ struct import {
 /* The first pass: read the file, and report what is wrong with it. */
 void import_read(struct import *import);
 
-/* Read the row of a number or block. @return false: the file has none. */
+/* Read the row of a number or block. @return false if the file has no such row. */
 bool import_find_row(
     const struct import *import, struct arena *arena, struct row *out, struct blob owner);
 
@@ -206,7 +226,8 @@ void import_refuse_step(
  * be EFFECT_NONE or EFFECT_REFUSED. */
 const char *import_effect_code(enum effect effect);
 
-/* Report what a step of a dry run does. @param changes see http_changes, or NULL; consumed. */
+/* Report what a step of a dry run does.
+ * @param changes the old and new values, as from http_changes, or NULL; consumed. */
 void import_report_change(
     struct import *import, const struct row *step, enum effect effect, json_t *changes);
 
@@ -226,7 +247,7 @@ void import_count(struct import *import, enum effect effect);
  * @return whether the caller should report the row, with the warning not-due. */
 bool import_count_not_due(struct import *import);
 
-/* Seal a spool, and interrupt the import if that fails.
+/* Finish writing a spool (spool_seal), and interrupt the import if that fails.
  * @return false if the import has ended, for this or any other reason. */
 bool import_seal(struct import *import, struct spool *spool);
 

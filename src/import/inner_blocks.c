@@ -7,7 +7,7 @@
 #include "zone/template.h"
 #include "zone/walk.h"
 
-/* Collect the stored blocks and entries that begin with a prefix and have no row. */
+/* Collect the stored blocks and routing table entries that begin with a prefix and have no row. */
 static void
 find_inner(struct subject_index *out, const struct planner *planner, struct tn prefix)
 {
@@ -27,7 +27,8 @@ find_inner(struct subject_index *out, const struct planner *planner, struct tn p
 	}
 }
 
-/* List the columns of the file in which two names have different values, each after a blank. */
+/* Append to `out` the names of the file's columns in which the records `outer` and `inner` both
+ * have a value, but not the same one. Each name is preceded by a space. */
 static void
 find_overrides(
     struct reason *out, const struct import *import, struct blob outer, struct blob inner)
@@ -101,7 +102,8 @@ check_inner(struct planner *planner, struct subject subject)
 		    "%s lies inside this row, but is aging: to route it, reinstate it and import "
 		    "again",
 		    text);
-	/* PREFIX* leaves the entries inside it alone, whereas a range means all its numbers */
+	/* A row such as +1201555* is not meant for the routing table entries inside it, so they
+	 * draw no warning. A range is meant for all its numbers. */
 	if (row.is_delete || !blob_equal(inner.holder, outer.holder) ||
 	    (row.range_digits == 0 && inner.stored.kind != NUMBERING_ALLOCATION))
 		return;
@@ -112,8 +114,8 @@ check_inner(struct planner *planner, struct subject subject)
 	    "%s lies inside this row, but keeps its own values: to make it follow the row, "
 	    "unset its%s",
 	    text, names.text);
-	/* Only one such error is listed for each line of the file, so it is the warnings above that
-	 * name the blocks. */
+	/* This error does not name the inner block, because it is listed only once for each line of
+	 * the file. The warning above names each block. */
 	if (row.range_digits > 0 && !import->options.forces &&
 	    misses_new_routing(planner, subject_of(row.name), outer.records, inner.records))
 		import_refuse(import, &row, row.at, ERROR_CODE_FORMAT,

@@ -1,16 +1,17 @@
 /*
- * A range is stored as blocks, and an import removes none that it is not told to. When a range
- * grows, its earlier blocks therefore stay inside the new ones, and keep their values. They look
- * like blocks that were given other values on purpose, so the import cannot tell whether a new
- * route for the range is meant for them. It refuses such a row, and otherwise only warns.
+ * A range is stored as blocks, and an ordinary import removes no block unless a row says so. So
+ * when a range grows, as from +12015550* to +1201555*, the old block stays inside the new one and
+ * keeps its values. It looks like a block that was given other values on purpose, and the import
+ * cannot tell whether the range's values are meant for it. The import therefore refuses a range
+ * whose new route or lrn would miss such a block. For other differences it only warns.
  */
 #ifndef IMPORT_INNER_BLOCKS_H
 #define IMPORT_INNER_BLOCKS_H
 
 #include "import/planner.h"
 
-/* Report each name without a row that overrides the row around it. Call this on the import's
- * thread, after the last step. */
+/* Report each stored block that has no row, and whose values override those of the row around it.
+ * Call this on the import's thread, after everything else has been planned. */
 void inner_blocks_check(struct planner *planner);
 
 #endif

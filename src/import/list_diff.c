@@ -1,7 +1,13 @@
 /*
- * Merges the sorted rows of a file with a walk over the image. Most numbers of
- * a port list share their records (zone/template.h) and their row (spool.h)
- * with many others. Each such pair is compared once in a batch.
+ * Compares the file of a sync with the registry, by merging the sorted rows with a walk over the
+ * image (the zone in memory). A sync imports the current file of a list that another system
+ * maintains, such as a database of ported numbers. A stored name is "in" the list that wrote it,
+ * and a route or lrn that the list wrote is "marked" (marks.h). An entry is a carrier's values for
+ * a prefix, in its routing table.
+ *
+ * Most ported numbers share their stored records (a template, zone/template.h) and their row's
+ * values (spool.h) with many others. A template and a row that are found to match are not compared
+ * again in the same batch of names.
  */
 #include "import/list_diff.h"
 
@@ -12,7 +18,8 @@
 #include "zone/template.h"
 #include "zone/walk.h"
 
-/* The rows of an unsorted file are scattered over the spool. */
+/* How many rows ahead to prefetch. If the file was not sorted, consecutive names have their rows
+ * far apart in the temporary file. */
 enum { PREFETCH_ROWS = 4 };
 
 /* In import->names, this replaces the offset of an unchanged number's row. drop_unchanged removes
@@ -22,9 +29,10 @@ static const uint64_t UNCHANGED = UINT64_MAX;
 /* Outside a dry run, only this many names without a list get a warning. The rest are counted. */
 enum { UNLISTED_NAMED = 10 };
 
-enum { CONTENTS = 251 }; /* a prime, since the keys are aligned addresses */
+/* The size of the cache merge.contents. It is a prime, because the keys are aligned addresses. */
+enum { CONTENTS = 251 };
 
-/* What a name has in the image. Valid for one batch. */
+/* The stored records of a name, and what follows from them. This is valid for one batch. */
 struct content {
 	/* The template of the numbers that share this content, or NULL if it is not shared. */
 	const struct template *template;
@@ -40,20 +48,22 @@ struct content {
 struct merge {
 	struct list_diff *diff;
 	struct planner *planner;
-	size_t next_row;      /* in import->names */
-	uint64_t last_key;    /* of the last name that the walk has visited */
+	size_t next_row;      /* the next row to compare, as an index into import->names */
+	uint64_t last_key;    /* the key of the last name that the walk has visited */
 	struct tn outermost;  /* the last block that n_held includes */
 	bool reports_blocks;  /* report held blocks that are in no list */
 	bool reports_numbers; /* report ported numbers that are in no list */
-	/* The allocations around the walk, outermost first. A registry may have millions of
-	 * assignments in no list, too many to look up the state of each. */
+	/* The allocations that enclose the walk's current name, outermost first. They tell whether
+	 * a number is ported. A registry may have millions of assignments in no list, too many to
+	 * look up the state of each. */
 	struct {
 		struct tn tn;
 		char holder[OCN_TEXT];
 	} around[TN_DIGITS_MAX];
 	unsigned n_around;
-	/* The last name, if it is an assignment in no list. The verdict on it waits for the next
-	 * name, which may be the block with the same digits, and so may be its allocation. */
+	/* The last name visited, if it is an assignment in no list. Whether it is ported is decided
+	 * only at the next name, because that may be the block with the same digits, which could be
+	 * the number's allocation. */
 	struct tn unlisted;
 	bool is_ported;
 	bool is_by_port;
@@ -78,7 +88,8 @@ may_delete(const struct request_rr *rr, uint16_t type, struct blob rdata)
 	    attribute_same_name(&attribute, &deleted);
 }
 
-/* Whether a row adds again all that one of its changes deletes. */
+/* Whether the deletion `rr` has no net effect on `records`, because the row adds again every record
+ * that it would delete. */
 static bool
 deletes_nothing(const struct row *row, const struct request_rr *rr, struct blob records)
 {
@@ -196,7 +207,8 @@ matches(struct planner *planner, struct content *content, struct subject_entry e
 
 	if (!content->is_listed && import->options.takes_over)
 		return false;
-	/* joining the list needs a step, but is no difference that a dry run should report */
+	/* A real sync must write a number that joins the list, even if its values are equal. A dry
+	 * run should not report that as a difference. */
 	if (list_diff_may_join(&content->stored) && !import->call->is_dry_run)
 		return false;
 	if (content->equal_row != original) {
@@ -207,9 +219,9 @@ matches(struct planner *planner, struct content *content, struct subject_entry e
 	return content->equal_row == original;
 }
 
-/* --- names that no list has */
+/* --- names that are in no list */
 
-/* Report a held block or a ported number. */
+/* Report a held block or a ported number that is in no list and has no row. */
 static void
 report_unlisted(struct planner *planner, struct subject subject)
 {
@@ -271,11 +283,14 @@ note_unlisted(struct merge *merge, const struct image_number *found, bool is_by_
 	}
 }
 
-/* Decide about the pending number merge->unlisted, if there is one. If it is ported, report that
+/*
+ * Decide about the pending number merge->unlisted, if there is one. If it is ported, report that
  * the file does not list it. If this registry has already ported it back to the carrier of its
  * block, and the import has `take_over`, add it to diff->ports_back.
- * @param next the digits of the next name; empty at the end. The same digits mean a block that may
- * be the number's allocation, so whether the number is ported is then looked up again. */
+ * @param next the digits of the next name; empty at the end. If they equal the number's digits, the
+ * next name is a block that may be the number's allocation. This function then looks up again
+ * whether the number is ported.
+ */
 static void
 finish_unlisted(struct merge *merge, struct tn next)
 {
@@ -337,8 +352,9 @@ list_diff_is_released_port(
 	    blob_is(numbering_in(records, false).list, planner->import->options.list);
 }
 
-/* Whether a name without a row leaves the registry or its list. A withdrawn
- * block stops aging when a row around it allocates its numbers again. */
+/* Whether the sync must remove a name that has no row, or take it out of the list. That includes a
+ * withdrawn block that is still aging (held back from reuse), if a row around it allocates its
+ * numbers again. */
 static bool
 is_gone(struct planner *planner, const struct image_number *found, bool is_listed)
 {
@@ -346,7 +362,8 @@ is_gone(struct planner *planner, const struct image_number *found, bool is_liste
 	uint64_t around[TN_DIGITS_MAX];
 	struct number_state state;
 
-	/* a numbering plan need not look up every aging number */
+	/* A file that has only allocations is a regulator's numbering plan. Its sync need not look
+	 * up every aging number. */
 	const bool is_plan = planner->import->has_allocations && !planner->import->has_assignments;
 	if (found->holder != NULL || (is_plan && !subject.is_block && !is_listed))
 		return is_listed;

@@ -1,7 +1,11 @@
 /*
- * Finds the differences between the file of a list and the registry. Rows and stored names have the
- * same order, so one merge compares them, without the rules. The merge reads the store only for
- * subscriber data and aging numbers, and runs on the import's thread.
+ * Finds the differences between the registry and the file of a sync. A sync imports the current
+ * file of a list that another system maintains, such as a database of ported numbers. A stored name
+ * is "in" the list that wrote it.
+ *
+ * Rows and stored names have the same order, so one merge compares them, without the rules. The
+ * merge reads the database on disk only for subscriber data and aging (recently released) numbers.
+ * It runs on the import's thread.
  */
 #ifndef IMPORT_LIST_DIFF_H
 #define IMPORT_LIST_DIFF_H
@@ -19,7 +23,7 @@ struct list_diff {
 	 * their block. The file agrees with such a port back, since it does not list the number as
 	 * ported. They are collected only with `take_over`. */
 	struct subject_index ports_back;
-	uint64_t n_held; /* numbers to which the list gives a holder so far */
+	uint64_t n_held; /* how many numbers the list gives a holder before this sync */
 };
 
 /*
@@ -32,7 +36,8 @@ struct list_diff {
  */
 void list_diff_find(struct list_diff *out, struct planner *planner);
 
-/* Whether a name joins a list without `take_over`, as soon as a row names the present holder. */
+/* Whether a name joins the sync's list as soon as a row names its present holder, even without the
+ * option `take_over`. That is so for an assigned number that is in no list yet. */
 static inline bool
 list_diff_may_join(const struct numbering *stored)
 {

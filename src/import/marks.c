@@ -1,4 +1,5 @@
-/* Compares the route and lrn of a row with those of its assignment or entry. */
+/* Compares the route and lrn of a row with the stored ones. A stored value is "marked" if it came
+ * from a synced list; see marks.h. */
 #include "import/marks.h"
 
 #include "dns/rdata.h"
@@ -27,7 +28,7 @@ marks_filled(const struct import *import, const struct row *row)
 	const unsigned columns = marks_columns(import);
 	unsigned filled = 0;
 
-	/* backwards, because a row begins with its carrier */
+	/* Search backwards, to finish sooner: a row's first record is normally its ocn=. */
 	for (size_t i = row->n; i-- > 0 && filled != columns;) {
 		const struct request_rr *rr = &row->records[i].rr;
 		if (rr->rclass == CLASS_IN)

@@ -1,8 +1,9 @@
 /*
- * A route or lrn that a sync writes is marked as coming from the list
- * (rules/numbering/list_rule.h). A sync removes only marked values. At a name outside its list, it
- * also replaces only marked values. A sheet leaves marked values alone. The mark of a route also
- * covers the route's backups. The values of a block's row are stored in the entry of the block's
+ * A sync imports a list that another system maintains. A route or lrn (routing number) that a sync
+ * writes is "marked" as coming from that list (rules/numbering/list_rule.h). A sync removes only
+ * marked values. At a name outside its list, it also replaces only marked values. A sheet (a
+ * carrier's own complete file) leaves marked values alone. The mark of a route also covers the
+ * route's backups. The values of a block's row are stored in the routing table entry of the block's
  * carrier.
  *
  * A set of routing values is a mask of ROUTING_ROUTE and ROUTING_LRN (model/numbering.h). All
@@ -13,7 +14,8 @@
 
 #include "import/planner.h"
 
-/* The routing value that a change sets or deletes, or 0. Adding a backup sets the route. */
+/* Return the routing value that a change sets or deletes, or 0 if there is none. A change that adds
+ * a backup route gives ROUTING_ROUTE. */
 unsigned marks_routing_of(const struct request_rr *rr);
 
 /* The routing values for which the file has a column. */
@@ -38,7 +40,8 @@ bool marks_are_current(
 bool marks_drop_backup(
     const struct import *import, const struct row *row, unsigned marked, struct blob records);
 
-/* Whether a row gives one of the values in the set `routing` a record that `records` lack. */
+/* Whether a row differs from the stored `records` in a routing value of the mask `routing`: the row
+ * adds a record for that value, and `records` do not have it. */
 bool marks_contradict(const struct row *row, unsigned routing, struct blob records);
 
 #endif

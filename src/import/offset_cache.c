@@ -14,7 +14,8 @@ struct offset_slot {
 	uint8_t key[OFFSET_KEY_MAX];
 };
 
-/* @return NULL if the cache cannot have this key. */
+/* Return the slot to which a key maps, or NULL if the cache is unused or the key is empty or too
+ * long. */
 static struct offset_slot *
 slot_of(const struct offset_cache *cache, struct blob key)
 {

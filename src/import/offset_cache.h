@@ -1,7 +1,7 @@
 /*
- * Remembers where a spool already has something, so that it need not be
- * converted or stored again. The cache is direct-mapped: it may forget a key,
- * but never confuses two. It belongs to one thread.
+ * Maps short keys to offsets in a spool, the temporary file of an import's rows. It finds an
+ * earlier copy of a row or record, which then need not be converted or stored again. The cache is
+ * direct-mapped: it may forget a key, but never confuses two. It belongs to one thread.
  */
 #ifndef IMPORT_OFFSET_CACHE_H
 #define IMPORT_OFFSET_CACHE_H
@@ -18,7 +18,7 @@ struct offset_cache {
 /* Remember an offset, unless the key is empty or too long. */
 void offset_cache_put(struct offset_cache *cache, struct blob key, uint64_t offset);
 
-/* Get the offset of a key. @return false: it is unknown. */
+/* Get the offset of a key. @return false if the cache does not have the key. */
 bool offset_cache_get(const struct offset_cache *cache, struct blob key, uint64_t *out);
 
 /* Free the memory. */

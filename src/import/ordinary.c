@@ -1,6 +1,9 @@
 /*
- * Plans an ordinary import. The order of the lines in the file does not matter, because the rows
- * are planned in three stages:
+ * Plans an ordinary import, which changes only the names that have a row. A name's holder is the
+ * carrier that serves it, and an entry is a carrier's values for a prefix, in its routing table.
+ * "Lengths" say how many digits numbers may have.
+ *
+ * The order of the lines in the file does not matter, because the rows are planned in three stages:
  *
  * 1. Blocks that leave their holder, and the rows inside those blocks, innermost first. If
  *    +1201555* goes from carrier A to B and +12015550123 to C, the number never belongs to B.
@@ -103,8 +106,8 @@ check_edge(struct import *import, const struct target *target)
 	return false;
 }
 
-/* Check that the carrier of an entry exists. Exported tables need `force`, with which the rules
- * would accept a mistyped OCN.
+/* Check that the carrier of an entry exists. The rules cannot be relied on for this: exported
+ * routing tables are imported with `force`, and the rules then accept a mistyped OCN.
  * @return false after refusing the row. */
 static bool
 check_table(struct planner *planner, const struct row *row)
@@ -120,8 +123,9 @@ check_table(struct planner *planner, const struct row *row)
 	return false;
 }
 
-/* Give a row that lacks a holder to the registry's only carrier. A wildcard such as +1201555* or a
- * forced row needs no holder and is served as written, unless the row states lengths or a range. */
+/* If the registry has only one carrier, make it the holder of a row that would otherwise have none.
+ * A wildcard such as +1201555*, or any row of a forced import, is served as written without a
+ * holder. Such a row therefore gets the carrier only if it states lengths or a range. */
 static void
 supply_holder(struct planner *planner, struct target *target)
 {
@@ -143,7 +147,8 @@ supply_holder(struct planner *planner, struct target *target)
 }
 
 /* Plan a row that sets values.
- * @param is_last whether no later stage reads the result, so that the step may skip the sandbox. */
+ * @param is_last true if no later stage reads the row's result. The row may then skip its trial run
+ * in the sandbox (planner.h). */
 static void
 plan_row(struct planner *planner, const struct row *row, bool is_last)
 {
@@ -174,7 +179,8 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 	    !adoption_check_extensions(planner, &target) ||
 	    (!import_is_by_carrier(import) && !check_authority(planner, &target)))
 		return;
-	/* a new holder gets none of the old routes */
+	/* If the holder changes, the old routes are removed, so they cannot conflict with the
+	 * row's. */
 	if (!target_is_taken(&target) && !zone_row_check_routes(planner, row, target.state.records))
 		return;
 	enum effect effect = target_effect(&target);
@@ -290,9 +296,9 @@ find_early(struct plan *plan)
 
 /* --- deletions */
 
-/* Whether a number is ported now, or was before the import. A port list also deletes +12015550123
- * when +1201555* is transferred to the number's carrier, and stage 1 has already applied that
- * transfer. */
+/* Whether a number is ported now, or was before the import. The earlier state matters if one file
+ * transfers +1201555* to the carrier of the ported number +12015550123, and deletes that number as
+ * no longer ported. Stage 1 has already applied the transfer by then. */
 static bool
 is_or_was_ported(struct planner *planner, const struct target *target)
 {
@@ -335,13 +341,14 @@ plan_delete(void *arg, struct subject_entry name)
 	    state->stored.kind == NUMBERING_ASSIGNMENT && state->status == NUMBER_ASSIGNED &&
 	    is_or_was_ported(planner, &target);
 	/* An earlier run may have withdrawn the block +1201555*, so that the same row now names the
-	 * entry of the enclosing block's holder. An entry is therefore deleted only if the carrier
-	 * is beyond doubt. */
+	 * entry of the enclosing block's holder. So the authority's row deletes an entry only if it
+	 * names a carrier in `ocn` or `from`, or if the registry has only one carrier. */
 	const bool spares_entry = state->stored.kind == NUMBERING_ENTRY &&
 	    !import_is_by_carrier(import) && import->sole_carrier[0] == '\0' &&
 	    target.ocn.len == 0 && row.from.len == 0;
-	/* A port list deletes a number to say that the number is no longer ported. If +12015550123
-	 * is with the carrier of +1201555* already, its subscriber must not be disconnected. */
+	/* A file of ported numbers deletes a number to say that the number is no longer ported. If
+	 * +12015550123 is with the carrier of +1201555* already, its subscriber must not be
+	 * disconnected. */
 	const bool ends_port = row.from.len > 0 && !import_is_by_carrier(import) &&
 	    state->stored.kind == NUMBERING_ASSIGNMENT;
 	const bool is_home = ends_port ? !state->is_ported : is_other && takes_over && !returns;

@@ -1,4 +1,5 @@
-/* Compares what the registry has about a name with the columns of a sheet. */
+/* Finds the stored data of a name that the columns of an import file cannot express, and that a
+ * removal would therefore lose for good. See outside_data.h. */
 #include "import/outside_data.h"
 
 #include "base/check.h"
@@ -17,7 +18,7 @@ outside_data_add(json_t *words, const char *word)
 	json_array_append_new(words, http_string(word, strlen(word)));
 }
 
-/* Whether the values of a name, as the API shows them, stand for all records of a type. */
+/* Whether the API shows all records of this type as values, such as `route` or `cnam`. */
 static bool
 is_shown(uint16_t type)
 {
@@ -50,7 +51,7 @@ outside_data_add_records(json_t *words, const struct import *import, struct blob
 	}
 }
 
-/* Whether a name has others that go with it, such as _sip._tcp.N. */
+/* Whether a number or block has names below it that are removed with it, such as _sip._tcp. */
 static bool
 has_attached_names(struct planner *planner, struct blob name)
 {
@@ -89,8 +90,8 @@ add_subscriber(json_t *words, struct planner *planner, const struct target *numb
 }
 
 /* Append a word for the way in which a name came to its carrier, such as "port", if a new row could
- * not reproduce the result. This reads the published state, because earlier steps may have changed
- * the blocks around the name in the sandbox. */
+ * not reproduce the result. This reads the published state, because the changes planned so far may
+ * already have altered the blocks around the name. */
 static void
 add_provenance(json_t *words, struct planner *planner, const struct target *target,
     const struct numbering *stored)
@@ -118,7 +119,7 @@ outside_data_of(struct planner *planner, const struct target *target)
 	json_t *words = json_array();
 
 	require(state->stored.kind != NUMBERING_NONE && state->stored.kind != NUMBERING_ENTRY);
-	if (state->stored.is_undone) /* it never was in service */
+	if (state->stored.is_undone) /* its allocation was undone, so it never was in service */
 		return words;
 	const struct blob records = state->status == NUMBER_AGING ?
 	    released_records(planner, target->subject, state) :

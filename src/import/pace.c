@@ -14,7 +14,8 @@ pace_on_commit(struct pace *pace, size_t in_flight, uint64_t elapsed_ms)
 {
 	if (elapsed_ms < pace->fastest_ms)
 		pace->fastest_ms = elapsed_ms;
-	/* A request waits for the slot in flight, and then for its own. */
+	/* Even without a backlog, a request may wait for two commits: the one in progress, and then
+	 * its own. */
 	const uint64_t target_ms = 2 * pace->fastest_ms + PACE_DELAY_MS;
 	/* Estimate the window that would have met the target, but stay between half and twice the
 	 * bytes that were in flight. */
@@ -25,7 +26,8 @@ pace_on_commit(struct pace *pace, size_t in_flight, uint64_t elapsed_ms)
 		fitting = (size_t)(in_flight * target_ms / elapsed_ms);
 	if (fitting < PACE_WINDOW_MIN)
 		fitting = PACE_WINDOW_MIN;
-	/* Only a late request shrinks the window, and only an early one widens it. */
+	/* Only a request that missed the target may shrink the window, and only one that met it may
+	 * widen the window. */
 	if ((elapsed_ms > target_ms) == (fitting < pace->window))
 		pace->window = fitting;
 }

@@ -1,9 +1,9 @@
 /*
- * Limits the bytes that an import has in flight, because the changes of
- * carriers wait behind them. As in LEDBAT (RFC 6817), the fastest commit so far
- * stands for the delay of an idle cluster, and the window is sized so that the
- * import adds about PACE_DELAY_MS to it. So the import adapts to whatever is
- * slowest: link, disk or CPU. Distance alone does not shrink the window.
+ * Limits the bytes that an import has submitted but not yet committed, because the changes of
+ * carriers wait behind them. That limit is the window. As in LEDBAT (RFC 6817), the fastest commit
+ * so far stands for the delay of an idle cluster, and the window is sized so that the import adds
+ * about PACE_DELAY_MS to it. So the import adapts to whatever is slowest: link, disk or CPU. A long
+ * round trip between the servers does not by itself shrink the window.
  */
 #ifndef IMPORT_PACE_H
 #define IMPORT_PACE_H

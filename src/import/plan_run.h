@@ -1,6 +1,7 @@
 /*
- * A plan joins neighbors with equal lines into one run, such as "+12015550110..+12015550119". A run
- * belongs to one thread.
+ * A plan lists what would happen to each number or block, one line for each. Consecutive numbers or
+ * blocks whose lines are otherwise equal are joined into one "run", such as
+ * "+12015550110..+12015550119". A run belongs to one thread.
  */
 #ifndef IMPORT_PLAN_RUN_H
 #define IMPORT_PLAN_RUN_H
@@ -11,7 +12,7 @@
 
 /* A zeroed struct is empty. */
 struct plan_run {
-	json_t *members; /* the members that the lines share; NULL: the run is empty */
+	json_t *members; /* the JSON members that the lines share; NULL in an empty run */
 	struct subject first;
 	struct subject last;
 	uint64_t count;

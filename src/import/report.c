@@ -1,6 +1,9 @@
 /*
- * Writes the progress stream of an import, one JSON object a line. Lines are
- * queued, because a slow client must not block a reader of the zone.
+ * Writes the progress stream of an import, one JSON object a line. Lines are queued and written
+ * later, because the import must not wait for a slow client while it holds a version of the zone.
+ *
+ * A step has the changes that the import sends for one name. Similar errors form a group, of which
+ * only the first are listed.
  */
 #include "import/import.h"
 
@@ -71,8 +74,10 @@ group_of(struct import *import, const char *detail, uint64_t line)
 	return &import->error_groups[index];
 }
 
-/* Decide whether to list an error at a line of the file, and count it if not. The numbers of a
- * range share their line, and one error stands for all. @param group from group_of. */
+/* Decide whether to list an error at a line of the file. An error beyond the limits is counted as
+ * omitted. One that repeats the group's last line is dropped, because all numbers of a range share
+ * a line, and one error stands for them all.
+ * @param group the result of group_of. */
 static bool
 lists_error(struct import *import, struct error_group *group, uint64_t line)
 {
@@ -127,7 +132,8 @@ import_omit_alike(struct import *import, const json_t *line)
 		import->error_groups[json_integer_value(group)].n_allowed = 0;
 }
 
-/* The position in the file of a change in a step's request. */
+/* Return the position in the file from which a step's change with the index `change` comes.
+ * Prerequisites do not count as changes. */
 static struct position
 step_position(const struct row *step, size_t change)
 {
@@ -193,7 +199,8 @@ import_refuse(struct import *import, const struct row *row, struct position at,
     enum error_code error_code, const char *text)
 {
 	import->counts[EFFECT_REFUSED]++;
-	/* only a sheet creates the first carrier without naming it */
+	/* In a registry without carriers, suggest importing the file as a sheet (a carrier's
+	 * complete file). Only that mode creates a first carrier that the file does not name. */
 	import->suits_sheet |= error_code == ERROR_CODE_NOT_ALLOCATED && import->has_no_carriers;
 	if (row != NULL && row->spelling.len > 0)
 		return import_report(import, LINE_ERROR, row, at, error_code_id(error_code),
@@ -372,7 +379,8 @@ import_flush(struct import *import, bool is_urgent)
 	json_array_clear(import->lines);
 }
 
-/* The members of the result that only a sync or sheet has. */
+/* Return the members that the result has only for a sync or sheet, the two kinds of import whose
+ * plan may need a confirmation. */
 static json_t *
 describe_plan(const struct import *import)
 {
@@ -399,7 +407,9 @@ report_omitted(struct import *import)
 		const struct error_group *group = &import->error_groups[i];
 		if (group->n_omitted == 0)
 			continue;
-		if (import->options.is_raw) { /* only the client can interpret its line numbers */
+		/* The registrar cannot name a line of a zone file in a message, because only the
+		 * client can interpret those line numbers. */
+		if (import->options.is_raw) {
 			import->n_omitted_errors += group->n_omitted;
 			continue;
 		}

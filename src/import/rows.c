@@ -1,6 +1,10 @@
 /*
  * The first pass of an import: reads the file, whatever its format, and refuses
  * what is wrong with a row in itself.
+ *
+ * A row has the records of one name (csv/row.h). The rows go into the spool, a temporary file. The
+ * input is either CSV, or the "raw" records of a zone file (csv/raw.h). A sync imports a complete
+ * list that another system maintains, such as a list of ported numbers.
  */
 #include "import/import.h"
 
@@ -39,7 +43,7 @@ compare_soa(struct import *import, const struct row_record *record)
 	struct blob own;
 
 	if (import->has_soa)
-		return; /* a saved zone transfer repeats it at the end */
+		return; /* a saved zone transfer repeats the SOA record at its end */
 	import->has_soa = true;
 	const struct image_version *version = publish_acquire_shared(publish);
 	if (version == NULL)
@@ -68,7 +72,7 @@ read_ahead(struct import *import)
 		compare_soa(import, record);
 }
 
-/* See struct csv_options. */
+/* Whether the registry has this record at a name. This is the callback csv_options.is_stored. */
 static bool
 is_stored(void *arg, struct blob owner, uint16_t type, struct blob rdata)
 {
@@ -107,7 +111,8 @@ refuse_file(struct import *import, const struct row_error *error)
 		import_omit_alike(import, line);
 }
 
-/* @return false after reporting an error that ends the reading. */
+/* Open the uploaded file, and read its CSV header or its first raw record.
+ * @return false after reporting an error that ends the reading. */
 static bool
 open_file(struct import *import)
 {
@@ -122,7 +127,8 @@ open_file(struct import *import)
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
 		.assigns = import->options.assigns,
 		.dial_plan = import->call->dial_plan,
-		/* this test would tell a carrier what others have stored */
+		/* A carrier does not get this callback, which would let it probe for what others
+		 * have stored. */
 		.is_stored = is_by_carrier ? NULL : is_stored,
 		.arg = import->call->service,
 	};
@@ -153,7 +159,7 @@ open_file(struct import *import)
 	return !import->is_stopped;
 }
 
-/* Whether a record gives a number or block its lengths. */
+/* If a record is the digits= of a number or block, parse it into *out and return true. */
 static bool
 read_lengths(struct digits_range *out, const struct request_rr *rr)
 {
@@ -189,7 +195,8 @@ read_raw_row(struct import *import, struct row *out, struct arena *arena, struct
 
 /* --- checks of a row; each returns false after refusing it */
 
-/* In the zone of a country, all numbers begin with its code. */
+/* Check that a row's number belongs in the zone. If the zone is that of one country, all numbers
+ * must begin with that country's code. */
 static bool
 check_digits(struct import *import, const struct row *row)
 {
@@ -281,7 +288,7 @@ add_row(struct import *import, struct arena *arena, const struct row *row)
 	}
 }
 
-/* Add a number whose line has the same values as an accepted row. */
+/* Add a number whose line has the same values as the earlier row at the spool offset `original`. */
 static void
 repeat_row(struct import *import, struct subject number, uint64_t original)
 {
@@ -306,7 +313,8 @@ has_whois(const struct row *row)
 	return false;
 }
 
-/* Warn once for a line whose number is not known. */
+/* Warn if a line's number was accepted only because it has the right length for its country
+ * (spelling.is_unknown). A line with a range gets one warning. */
 static void
 warn_if_unknown(struct import *import)
 {
@@ -322,7 +330,8 @@ warn_if_unknown(struct import *import)
 	    import, &(struct row){ .at = { import->csv.line.line, 1 } }, &warning);
 }
 
-/* Report what else is wrong with a refused line. */
+/* Report the other errors of a refused line. If the line has a single number or block, also add a
+ * placeholder for it, so that other lines with that name are detected. */
 static void
 finish_refused_line(struct import *import, struct arena *arena, struct row_error *error)
 {
@@ -362,7 +371,8 @@ add_csv_row(struct import *import, struct arena *arena, struct row_error *error)
 	if (status != OK)
 		return status;
 	warn_if_unknown(import);
-	/* A sync keeps no spellings, because a regulator's list is too long for that. */
+	/* Rows normally keep the number as the file spells it, for error messages. A sync does not,
+	 * because a regulator's list is too long for that. */
 	const struct blob spelling =
 	    import_is_sync(import) ? blob_of_text("") : csv_spelling(&import->csv);
 	if (!subject.is_block && !import_is_by_carrier(import) && spelling.len == 0)
@@ -478,7 +488,8 @@ compare_table_rows(const void *a, const void *b)
 	return order != 0 ? order : (x->offset > y->offset) - (x->offset < y->offset);
 }
 
-/* The entries of all carriers at a prefix share their key. Make those of one carrier adjacent. */
+/* In a file of routing tables, the rows of all carriers for one prefix have the same key in
+ * import->names. Sort such rows by carrier, so that duplicates become adjacent. */
 static void
 sort_tables(struct import *import, struct arena *arena)
 {
@@ -580,7 +591,8 @@ import_read(struct import *import)
 			import_flush(import, false);
 	}
 	offset_cache_clear(&import->originals);
-	/* free the upload's disk space; closing it later does so too */
+	/* Free the upload's disk space now. A failure is harmless, because closing the file later
+	 * frees the space too. */
 	(void)!ftruncate(import->source.fd, 0);
 	subject_index_sort(&import->names);
 	if (import_seal(import, &import->rows) && !import->options.is_raw)

@@ -1,4 +1,6 @@
-/* Implements a view (model/view.h) that merges a sandbox with the registry. */
+/* Implements a view (model/view.h), the interface through which the rules read names. This view
+ * shows the changes that an import has tried so far, on top of the registry. The changed names are
+ * in the sandbox's own image (a zone in memory). */
 #include "import/sandbox.h"
 
 #include "model/version.h"
@@ -10,7 +12,7 @@
 
 /* --- the view */
 
-/* @return false: the sandbox has not touched the name. */
+/* Get a name that the sandbox has changed, copied or deleted. @return false if there is none. */
 static bool
 get_changed(const struct sandbox *sandbox, struct blob owner, struct arena *arena, struct node *out)
 {
@@ -46,7 +48,7 @@ put(struct sandbox *sandbox, struct blob owner, struct arena *arena, const struc
 	return image_apply(sandbox->image, &change);
 }
 
-/* Copy a public name into our image, and the carrier that it names. */
+/* Copy a public name into the sandbox's image, and also the records of the carrier in its ocn=. */
 static void
 copy_name(struct sandbox *sandbox, struct owner name, struct arena *arena)
 {
@@ -97,7 +99,8 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 	return has_own;
 }
 
-/* A deleted block keeps its bit, which only costs the caller a look-up. */
+/* Return a bit for each prefix of `digits` that may have records. The bit of a block that the
+ * sandbox has deleted stays set, which only costs the caller a look-up. */
 static uint32_t
 prefixes(void *arg, struct tn digits)
 {

@@ -1,7 +1,8 @@
 /*
- * A sandbox is a private layer of changes over the registry. An import runs its
- * requests through the rules there, so that each sees the result of the earlier
- * ones before anything is submitted.
+ * A sandbox is a private layer of changes over the registry. An import runs its requests through
+ * the rules there, so that each sees the result of the earlier ones before anything is submitted.
+ * The table shows where each name is found. An image is a zone in memory, and the store is the
+ * database on disk.
  *
  *	changed names    an image of the sandbox's own, for all scopes
  *	deleted names    a hash table
@@ -26,7 +27,7 @@ struct sandbox {
 	void *region;
 	size_t region_len;
 	struct overlay deleted;
-	struct arena arena; /* of `deleted` */
+	struct arena arena; /* holds the contents of `deleted` */
 };
 
 /*
@@ -34,8 +35,8 @@ struct sandbox {
  * case.
  * @param len bytes of address space for the changed names. If the system grants less, as with
  * strict overcommit accounting, the sandbox gets as much as the zone (zone-max-size).
- * @return OK; ERR_NO_SPACE: not even that is available; or an error of service_get, which reads the
- * cluster version. The import cannot go on after any of these.
+ * @return OK; ERR_NO_SPACE if not even that much is available; or an error of service_get, which
+ * reads the cluster version. The import cannot go on after any of these.
  */
 MUST_CHECK enum status sandbox_init(struct sandbox *out, struct service *service, size_t len);
 void sandbox_fini(struct sandbox *sandbox);

@@ -1,15 +1,16 @@
 /*
- * The last pass of an import submits its steps. They are collected in batches,
- * and several batches of a phase are in flight, so that one slot can commit
- * them together. Their size and count follow the commit time (pace.h).
+ * The last pass of an import submits its steps. A step has the changes and prerequisites for one
+ * name. The steps are divided into phases, each of which waits for the one before. The steps of a
+ * phase are collected in batches, and several batches are in flight, so that the cluster can commit
+ * them together. The size and count of the batches follow the commit time (pace.h).
  *
- * A batch is normally one request. The leader refuses one only if the registry
- * has changed since the plan, or a quota is exhausted. The request is then
- * halved until the step is found. Submitting a step twice is harmless, so a
- * request with an unknown result is simply repeated.
+ * A batch is normally one request. The leader refuses one only if the registry has changed since
+ * the plan, or a quota is exhausted. The request is then halved until the refused step is found.
+ * Submitting a step twice is harmless, so a request with an unknown result is simply repeated.
  *
- * A carrier can cause such a refusal at will, by changing its own number. So a
- * sync goes on, and leaves out only the steps that rely on the refused one.
+ * A carrier can cause such a refusal at will, by changing its own number. That must not stop a
+ * sync, the import of a complete list that another system maintains. So a sync goes on, and leaves
+ * out only the steps that rely on the refused one.
  */
 #include "import/import.h"
 
@@ -27,13 +28,14 @@
 enum {
 	WINDOW = 8,         /* batches in flight, at most */
 	CARRIER_WINDOW = 2, /* the limit instead of WINDOW, if a carrier imports */
-	/* The most steps in a carrier's batch. It is small because the changes of others wait for
-	 * the batch's slot. */
+	/* The most steps in a carrier's batch. It is small because other clients' changes have to
+	 * wait until the batch is committed. */
 	CARRIER_ROWS = 250,
-	RECORD_HEAD_LEN = 11, /* bytes in a request, beside owner and data */
+	RECORD_HEAD_LEN = 11, /* a record's bytes in a request, besides owner and rdata */
 };
 
-/* Conditions that end by themselves, or once an operator has acted. */
+/* The errors after which a request is retried, because they end by themselves or once an operator
+ * has acted. */
 static const struct retry {
 	enum status status;
 	unsigned attempts;
@@ -54,9 +56,9 @@ struct batch {
 	size_t span; /* steps in flight, beginning at `next`; may be 0 */
 	struct submission submission;
 	sem_t decided;
-	size_t len;        /* bytes of the steps in a request */
+	size_t len;        /* how many bytes the steps take in a request */
 	size_t in_flight;  /* bytes of this batch and those ahead of it */
-	uint64_t begun_ms; /* this and decided_ms are monotonic times */
+	uint64_t begun_ms; /* on the monotonic clock, as is decided_ms */
 	uint64_t decided_ms;
 };
 
@@ -72,7 +74,8 @@ struct flight {
 
 /* --- requests */
 
-/* The prerequisite _force. @param rdata of its TXT record. */
+/* Make a prerequisite TXT record at the pseudo-name _force. Its rdata either forces the request, or
+ * tells the rules the kind of import. */
 static struct request_rr
 force_record(struct blob rdata)
 {
@@ -92,7 +95,7 @@ import_request(struct request *request, const struct import *import, struct aren
 	struct request_rr *prereqs = arena_alloc(arena, cap * sizeof *prereqs);
 	request->changes = changes;
 	request->prereqs = prereqs;
-	/* a zone file may come from a registry with other rules */
+	/* A zone file is always forced, because it may come from a registry with other rules. */
 	if (options->is_raw || options->forces)
 		prereqs[request->n_prereqs++] = force_record(blob_of_text("\0011"));
 	if (!import_is_by_carrier(import))
@@ -148,10 +151,12 @@ submit(struct import *import, struct batch *batch, size_t span)
 
 /* --- the steps of a sync that rely on a failed one */
 
-/* If more prefixes than this have failures, the cause is hardly one carrier, so the sync stops. */
+/* A sync stops once this many prefixes have failures, because one carrier is unlikely to have
+ * caused so many. */
 enum { FAILED_PREFIXES_MAX = 20000 };
 
-/* What has failed at a prefix; flags in import->failures. */
+/* The flags of a prefix in import->failures. A step has failed at exactly these digits, at a longer
+ * name, or at a longer name that is a block. */
 enum { FAILED_HERE = 1, FAILED_BELOW = 2, FAILED_BLOCK_BELOW = 4 };
 
 static json_int_t
@@ -214,7 +219,9 @@ on_refused(struct import *import, const struct row *step, const struct outcome *
 	if (import_is_sync(import) && tn_count(name.tn) > 0 &&
 	    json_object_size(import->failures) < FAILED_PREFIXES_MAX)
 		note_failure(import, name);
-	else /* the removals of a complete file may rely on any earlier step */
+	/* A sync or sheet stops here even with keeps_going, because its later removals may rely on
+	 * any earlier step. */
+	else
 		import->is_stopped =
 		    !import->options.keeps_going || import_kind_is_complete(import->options.kind);
 }
@@ -233,7 +240,8 @@ on_undecided(struct import *import, const struct submission *submission, unsigne
 	}
 	if (retry == NULL || n_attempts >= retry->attempts)
 		import_interrupt(import, submission->status, text);
-	/* The first failure may be as old as that of the batch before. */
+	/* Repeat at once after the first failure. It may date from the same outage as the previous
+	 * batch's failure, and that outage may be over. */
 	if (!import_is_running(import) || n_attempts == 0)
 		return;
 	if (n_attempts == 1 && retry->warning != NULL)
@@ -256,9 +264,9 @@ step_of(const struct batch *batch, const struct warning *warning)
 	return NULL;
 }
 
-/* Count the steps of an accepted request. The planner has already reported most warnings. It leaves
- * to this function those that a step could draw without having been rehearsed
- * (vacancy_may_warn). */
+/* Count the steps of an accepted request, and report its warnings. The planner has already reported
+ * most kinds of warning, from its trial run of the steps. But some steps skip that trial, so the
+ * kinds that they can draw (vacancy_may_warn) are reported here. */
 static void
 on_accepted(struct import *import, struct batch *batch)
 {
@@ -373,7 +381,8 @@ send_phase(struct import *import, struct flight *flight, uint64_t *offset)
 			finish_oldest(import, flight);
 		const size_t next = (flight->oldest + flight->n++) % flight->cap;
 		struct batch *batch = &flight->batches[next];
-		/* half, so that one batch is ready when the other commits */
+		/* A batch gets half of the window, so that one batch is ready when the other
+		 * commits. */
 		has_more = fill_batch(import, batch, flight->pace.window / 2, phase, offset);
 		flight->len += batch->len;
 		batch->in_flight = flight->len;

@@ -1,7 +1,10 @@
 /*
- * Finds the stored names that a sheet may have to change although they have no row. Its carrier may
- * have millions of synced numbers. Most of them have nothing that the sheet could empty, and the
- * search skips those without looking up their state. It runs on the import's thread.
+ * A sheet is a file with everything that one carrier holds, so its import also changes stored names
+ * that have no row. This module finds those names.
+ *
+ * The carrier may have millions of synced numbers, which come from a list that another system
+ * maintains. A missing row only empties the values of such a number. Most have no value to empty,
+ * and the search skips those without looking up their state. It runs on the import's thread.
  */
 #ifndef IMPORT_SHEET_NAMES_H
 #define IMPORT_SHEET_NAMES_H
@@ -15,7 +18,8 @@ struct sheet_names {
 	 * inside a row. If the carrier is the registry's only one, the names without a holder are
 	 * here too. */
 	struct subject_index stored;
-	struct subject_index entries; /* the prefixes of its entries, as blocks */
+	/* The prefixes of the entries in the carrier's routing table, with the keys of blocks. */
+	struct subject_index entries;
 };
 
 /* Search the published zone. A failure interrupts the import. */

@@ -1,4 +1,7 @@
-/* Describes the steps of a sheet, and passes them on to the guard and the progress stream. */
+/* Makes the plan for the import of a sheet, a file with everything that one carrier holds. Each
+ * step (the changes for one name) gets a line. The line goes to the client's progress stream, and
+ * to the guard, which hashes it into the plan's id and decides whether the plan needs a
+ * confirmation. Equal lines of consecutive numbers are joined into a "run" (plan_run.h). */
 #include "import/sheet_plan.h"
 
 #include "base/check.h"
@@ -27,10 +30,10 @@ append(struct sheet_plan *plan, struct subject subject, struct position at, json
 
 /* --- what a step changes */
 
-/* Return the values of a name, for a line of the plan. An aging name has none: if its date were
- * included, the plan's id would change at midnight.
- * @param has_all whether to include `inherit` and `origin` even if they are as usual for a new
- * number. */
+/* Return the values of a name, for a line of the plan. An aging (recently released) name gets none,
+ * because the date on which its aging ends would make the plan's id change at midnight.
+ * @param has_all whether to include `inherit` and `origin` even if they have the default values of
+ * a new number. */
 static json_t *
 values_at(struct planner *planner, struct blob owner, bool has_all)
 {
@@ -83,7 +86,7 @@ add_side_effects(json_t *loses, const struct import *import, json_t *changes)
 
 /* --- what a wrong line would cost */
 
-/* Whether a name was vacant when the import began, with all that is inside it. */
+/* Whether a name, and everything inside it, was vacant when the import began. */
 static bool
 was_vacant(struct planner *planner, struct subject subject)
 {
@@ -93,7 +96,8 @@ was_vacant(struct planner *planner, struct subject subject)
 	struct owner inside;
 	struct node number;
 
-	/* a block of one number is too long to have a holder, but it has an allocation */
+	/* A new block of one number, such as +12015550005*, has no holder in its state even if it
+	 * lies in a carrier's block. So test the allocation too. */
 	if (before.holder.len > 0 || before.allocation.is_block || before.status == NUMBER_AGING ||
 	    before.has_route)
 		return false;
@@ -117,7 +121,8 @@ count_affected(struct planner *planner, struct subject subject, enum effect effe
 		planner_state(&state, planner, subject);
 	if (state.status == NUMBER_ASSIGNED)
 		return 1;
-	/* the limit must hold even if all numbers in service have the greatest length */
+	/* Count a block's numbers at their greatest length, because all of those may be in
+	 * service. */
 	const struct digits_range longest = { .min = state.digits.max, .max = state.digits.max };
 	return numbering_size(longest, tn_count(subject.tn));
 }

@@ -1,7 +1,9 @@
 /*
- * The plan of a sheet has a line for each name that changes, with its old and new values. What the
- * user reads, what the guard counts and hashes, and what is sent all come from that one line, so
- * the import changes nothing that its plan does not show. It runs on the import's thread.
+ * A sheet is a file with everything that one carrier holds. The plan of its import has a line for
+ * each name that changes, with the old and new values. Each line belongs to one step, the changes
+ * to send for that name. What the user reads, what is counted and hashed for the confirmation
+ * (guard.h), and what is sent all come from that one line. So the import changes nothing that its
+ * plan does not show. These functions run on the import's thread.
  */
 #ifndef IMPORT_SHEET_PLAN_H
 #define IMPORT_SHEET_PLAN_H
@@ -9,12 +11,12 @@
 #include "import/plan_run.h"
 #include "import/target.h"
 
-/* Set `planner`, and zero the rest. */
+/* To initialize a plan, set `planner` and zero the rest. */
 struct sheet_plan {
 	struct planner *planner;
 	/* private: */
 	struct plan_run run;
-	struct position at; /* of the run's first line */
+	struct position at; /* where the first row of `run` is in the file */
 };
 
 /* What the planner says about a step. */
@@ -22,12 +24,19 @@ struct plan_line {
 	enum effect effect;
 	/* What the step does, in words; NULL if it only adds the name or changes its values. */
 	const char *text;
-	json_t *loses;  /* see outside_data.h; may be NULL; consumed */
-	bool is_plain;  /* the step only adds, edits or releases, and so may run unattended */
-	bool is_routed; /* the step begins or ends the aging of a number that a block would route */
+	/* The data, such as a PIN, that the step loses for good (outside_data.h). May be NULL.
+	 * sheet_plan_add releases this array. */
+	json_t *loses;
+	/* The step only adds, edits or releases, and so need not always be confirmed by a
+	 * person. */
+	bool is_plain;
+	/* The step releases a number, or ends its aging (the pause after a release), and the number
+	 * lies in a block with a route. It could thus be in service even without a row. */
+	bool is_routed;
 };
 
-/* Rehearse a step. If it is accepted and changes anything, add it to the plan. */
+/* Validate a step (planner_rehearse). If it is accepted and changes anything, add it to the
+ * plan. */
 void sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line line);
 
 /* Report a row that is skipped. @param why a complete explanation. */

@@ -1,9 +1,8 @@
 /*
  * Encodes rows as varints and counted strings. Only this process reads them.
  *
- * The rows of a list repeat a few carriers and routing numbers. A record is
- * therefore encoded relative to its row's name and line, which makes it the
- * same in all rows.
+ * The rows of a large file repeat a few carriers and routing numbers. A record is therefore encoded
+ * relative to its row's name and line, which makes it the same in all rows.
  *
  *	row     number, line, then 0 and a body, or 1 + the offset of the row
  *	        whose body it shares
@@ -14,7 +13,7 @@
 
 #include <sys/mman.h>
 
-enum { HEAD_MAX = 80 }; /* bytes of the varints of a row or a record */
+enum { HEAD_MAX = 80 }; /* the most bytes that the varints of a row or a record take */
 
 static void
 write_blob(struct writer *w, struct blob blob)
@@ -78,7 +77,7 @@ read_record(struct row_record *out, struct reader *r, struct arena *arena, const
 struct row_head {
 	struct tn number;
 	uint64_t line;
-	uint64_t shared; /* 1 + the offset of another row, or 0 */
+	uint64_t shared; /* 1 + the offset of the row whose body this one shares, or 0 */
 };
 
 static void

@@ -13,7 +13,7 @@
 
 #include <stdio.h>
 
-/* Set `file`, and zero the rest. */
+/* To initialize a spool, set `file` and zero the rest. */
 struct spool {
 	FILE *file;
 	uint64_t len;                /* bytes; the offset of the next row */
@@ -22,8 +22,8 @@ struct spool {
 	struct offset_cache records; /* private */
 };
 
-/* Append a row, without its carrier's name. spool_seal reports errors.
- * @param tag any value below 256 that the caller wants back. */
+/* Append a row. Its member `carrier` is not stored. A write error is reported later, by spool_seal.
+ * @param tag any value below 256, which spool_get returns with the row. */
 void spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsigned tag);
 
 /*

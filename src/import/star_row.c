@@ -1,11 +1,11 @@
-/* Compares the row N* of a sheet with the number N. */
+/* Compares a row such as +49305550123* with the number +49305550123. star_row.h explains why. */
 #include "import/star_row.h"
 
 #include "import/marks.h"
 #include "rules/numbering/entry_rule.h"
 #include "zone/walk.h"
 
-/* Look up a name that has a row with a route. @return false if it has none. */
+/* Look up a number or block with its row. @return false unless it has a row that sets a route. */
 static bool
 find_routed_row(struct target *out, struct planner *planner, struct subject subject)
 {

@@ -1,8 +1,10 @@
 /*
- * Where lengths vary, N* is an entry if it was written before the number N was assigned, and
- * otherwise has the values of N's extensions (doc/concepts/blocks.md). These functions find the
- * rows of a sheet that would get the wrong one of these meanings. They run on the import's
- * thread.
+ * Where numbers vary in length, a row N*, such as +49305550123*, can have two meanings
+ * (doc/concepts/blocks.md). If it was written before the number N was assigned, it is an entry in
+ * the carrier's routing table. Otherwise it has the values of N's extensions.
+ *
+ * These functions find the rows of a sheet (a file with everything that one carrier holds) that
+ * would get the wrong meaning. They run on the import's thread.
  */
 #ifndef IMPORT_STAR_ROW_H
 #define IMPORT_STAR_ROW_H

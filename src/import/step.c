@@ -1,4 +1,9 @@
-/* Translates the decisions of the planners into changes (doc/reference/update.md). */
+/*
+ * Translates the decisions of the planners into changes (doc/reference/update.md).
+ *
+ * A step has the changes and prerequisites that an import sends for one name. An attribute is a TXT
+ * record such as "ocn=1510". A name's holder is the carrier that serves it.
+ */
 #include "import/step.h"
 
 #include "base/check.h"
@@ -29,7 +34,7 @@ add_attribute(struct draft *draft, enum attribute_id id, struct blob value)
 	row_add_attribute(&draft->step, draft->arena, draft->step.name, ROW_TTL, id, value);
 }
 
-/* @param name the attribute's name after a length byte, such as "\3lrn". */
+/* Delete an attribute. @param name its name after a length byte, such as "\3lrn". */
 static void
 delete_attribute(struct draft *draft, struct blob owner, const char *name)
 {
@@ -48,7 +53,8 @@ delete_routing(struct draft *draft, unsigned routing)
 		delete_attribute(draft, draft->step.name, "\3lrn");
 }
 
-/* Add the stored backups again, because cells of backup_route and naptr have deleted them. */
+/* Add the stored backup routes again, because the changes for the columns backup_route and naptr
+ * delete them. */
 static void
 keep_backups(struct draft *draft, struct blob records)
 {
@@ -123,7 +129,7 @@ keep_ttls(struct planner *planner, struct row *step, struct blob records)
 
 /* --- the step of a row */
 
-/* Whether a record repeats the origin of an assignment, as exports do. */
+/* Whether a record is an origin= that only repeats the stored one, as in an exported file. */
 static bool
 repeats_origin(const struct target *target, struct blob rdata)
 {
@@ -134,7 +140,7 @@ repeats_origin(const struct target *target, struct blob rdata)
 	    blob_equal(origin, stored.len > 0 ? stored : blob_of_text("none"));
 }
 
-/* Whether a change of a row stays out of its step. */
+/* Whether to leave one of a row's changes out of its step. */
 static bool
 is_omitted(const struct import *import, const struct target *target, const struct intent *intent,
     const struct request_rr *rr)
@@ -158,7 +164,8 @@ is_omitted(const struct import *import, const struct target *target, const struc
 }
 
 /* Whether a number goes to the carrier to which the file also gives its block. The number moves
- * first, so the rules would take it for one that is ported in. */
+ * before the block, so the rules would mistake it for a ported-in number, which ignores its
+ * carrier's routing table. */
 static bool
 precedes_block(struct planner *planner, const struct target *target)
 {
@@ -242,7 +249,7 @@ step_of_other_row(struct planner *planner, const struct row *row)
 	return draft.step;
 }
 
-/* --- the steps of names that go, or have no row */
+/* --- the steps of names that are removed, or have no row */
 
 struct row
 step_of_removal(struct planner *planner, const struct target *target, enum departure departure,

@@ -2,6 +2,10 @@
  * A step has the records and prerequisites by which the rules carry out a planner's decision
  * (planner.h). Only these functions make the step of a number, block or entry, and nothing changes
  * it afterwards. They run on the import's thread, and a step is valid until the planner's next row.
+ *
+ * An entry is a carrier's values for a prefix, in its routing table. The "routing values" are the
+ * route and the lrn (routing number). A list is a named file that another system maintains, and a
+ * sync is the import of such a file. A released name "ages", which keeps it out of use for a while.
  */
 #ifndef IMPORT_STEP_H
 #define IMPORT_STEP_H
@@ -10,18 +14,21 @@
 
 /* What a planner has decided about a row. A zeroed struct applies the row as it is written. */
 struct intent {
-	bool erases;                /* first remove the name with all its data, without aging */
-	bool erases_entry;          /* first delete the entry that a block's row writes to */
-	bool expects_holder;        /* fail if the holder has changed since the plan */
-	bool spares_allocation;     /* for a block: write no holder and no lengths */
-	bool spares_locality;       /* for a block: leave the locality as it is */
-	unsigned spared;            /* routing values (model/numbering.h) to leave as they are */
-	struct blob stored;         /* the stored records that have the spared values */
-	unsigned deleted;           /* routing values to delete, although the row does not say so */
-	bool drops_backup_route;    /* delete backup_route, although the row does not say so */
-	bool joins_list;            /* the number or block joins the sync's list */
-	bool lists_entry;           /* the entry that gets the block's values joins the list */
-	bool is_origin;             /* the row's carrier counts as the number's origin */
+	bool erases;            /* first remove the name with all its data, without aging */
+	bool erases_entry;      /* first delete the entry that a block's row writes to */
+	bool expects_holder;    /* fail if the holder has changed since the plan */
+	bool spares_allocation; /* for a block: write no holder and no lengths */
+	bool spares_locality;   /* for a block: leave the locality as it is */
+	/* The routing values to leave as they are, as a mask of ROUTING_ROUTE and ROUTING_LRN. */
+	unsigned spared;
+	struct blob stored;      /* the stored records that have the spared values */
+	unsigned deleted;        /* routing values to delete, although the row does not say so */
+	bool drops_backup_route; /* delete backup_route, although the row does not say so */
+	bool joins_list;         /* the number or block joins the sync's list */
+	bool lists_entry;        /* the entry that gets the block's values joins the list */
+	/* Write origin= with the row's carrier, so that the number counts as allocated to that
+	 * carrier, and not as ported, even without a block. */
+	bool is_origin;
 	struct digits_range digits; /* lengths to write; if max is 0, target_lengths decides */
 };
 
@@ -51,9 +58,9 @@ struct row step_of_entry_removal(struct planner *planner, struct blob entry);
 
 /* The values that a number or entry loses because it has no row. */
 struct emptying {
-	unsigned routing;   /* model/numbering.h */
-	bool other_columns; /* every other value for which the file has a column */
-	bool keeps_backups; /* but not the backups, because their route stays */
+	unsigned routing;   /* which routing values to delete: ROUTING_ROUTE, ROUTING_LRN */
+	bool other_columns; /* also delete every other value for which the file has a column */
+	bool keeps_backups; /* keep the backup routes, because their main route stays */
 	bool leaves_list;
 	struct blob holder; /* if not empty, fail unless the number still has this holder */
 };

@@ -1,4 +1,10 @@
-/* Compares a row with the present state of the row's number or block (target.h). */
+/*
+ * Compares a row with the present state of the row's number or block (target.h).
+ *
+ * A name's holder is the carrier that serves it. "Lengths" say how many digits the numbers of a
+ * block may have. A "main number" is one that has extensions. A released name "ages", which keeps
+ * it out of use for a while.
+ */
 #include "import/target.h"
 
 #include "base/check.h"
@@ -19,8 +25,8 @@ target_find(struct target *out, struct planner *planner, const struct row *row)
 	out->is_future = planner_is_future(planner, row);
 	planner_state(&out->state, planner, out->subject);
 	/* A row may state lengths that the enclosing allocation lacks, such as 11-15 for
-	 * +49305550123 in a block of 13 digits. The name is invalid so far, but belongs to the
-	 * allocation's carrier. */
+	 * +49305550123 in a block of 13 digits. Until the row is applied, such a name is invalid
+	 * and has no holder. Treat it as held by the allocation's carrier. */
 	const unsigned least = out->state.digits.min;
 	const bool is_main_number = tn_count(out->subject.tn) < least && row->digits.max >= least;
 	if ((out->subject.is_block || is_main_number) && out->state.status == NUMBER_INVALID &&
@@ -136,7 +142,8 @@ target_report_waiting(struct planner *planner, const struct target *target, cons
 	char number[SUBJECT_TEXT];
 	uint64_t since_ms;
 
-	/* An operator must add a new carrier before the row is due, so even a nightly job warns. */
+	/* Normally only a dry run warns of a waiting row. If its carrier is new, every run warns,
+	 * because an operator must add that carrier before the row is due. */
 	const bool is_new_carrier = planner_creates(planner, target->ocn);
 	if (!import_count_not_due(import) && !is_new_carrier)
 		return;
@@ -280,7 +287,8 @@ target_lengths(const struct planner *planner, const struct target *target)
 	/* A carrier cannot set lengths, but a carrier's file may repeat the stored lengths. */
 	if (import_is_by_carrier(planner->import)) {
 		const bool fits = given.min >= state->digits.min && given.max <= state->digits.max;
-		/* an export states the extensions that an open plan gives every number */
+		/* In an open numbering plan, every number may have extensions up to 15 digits. An
+		 * export states those lengths, but they need not be written. */
 		if ((!target->subject.is_block || target_is_number_entry(target)) &&
 		    given.min >= state->digits.min && given.max == TN_DIGITS_MAX &&
 		    given.max == lengths_of_number(target->subject.tn, state->digits).max)

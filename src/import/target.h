@@ -2,6 +2,11 @@
  * A target is what a planner (planner.h) decides on: a row, together with the state of its number
  * or block. All functions run on the import's thread, and their results are valid until the
  * planner's next row.
+ *
+ * The planner turns each row into a step (the changes to send), and "rehearses" it: the rules
+ * validate it in a sandbox, a private layer over the registry. A name's holder is the carrier that
+ * serves it. A released name "ages", which keeps it out of use for a while. "Lengths" say how many
+ * digits numbers may have. An entry is a carrier's values for a prefix, in its routing table.
  */
 #ifndef IMPORT_TARGET_H
 #define IMPORT_TARGET_H
@@ -14,7 +19,7 @@ struct target {
 	struct subject subject;
 	struct number_state state;
 	struct blob ocn;
-	bool is_future; /* planner_is_future */
+	bool is_future; /* the row's date has not come yet (planner_is_future) */
 };
 
 /* Look up the number or block of a row. */
@@ -29,12 +34,13 @@ void target_give_to(struct planner *planner, struct target *target, struct blob 
 /* Whether the name has an allocation, assignment or reservation of its own. */
 bool target_is_stored(const struct target *target);
 
-/* Whether the row is a prefix that stands for the extensions of an assigned number. N* is a block
- * all the same if the row's lengths make N one of its numbers. */
+/* Whether a row such as +49305550123* stands for the extensions of an assigned number. It does not
+ * if the row's lengths allow +49305550123 itself, because the row is then a block that contains
+ * that number. */
 bool target_is_extensions(const struct target *target);
 
-/* Whether a row N* describes an entry, although it states lengths. The lengths then only say that
- * the entry also serves the number N itself. */
+/* Whether a row such as +49305550123* describes an entry, although it states lengths as an
+ * allocation does. The lengths then only say that the entry also serves +49305550123 itself. */
 bool target_is_number_entry(const struct target *target);
 
 /* Whether the row takes the name from its holder by a port or block
@@ -46,12 +52,13 @@ bool target_is_taken(const struct target *target);
  * file gives it a holder. Any other row with a future date is written now, without its date. */
 bool target_waits(struct planner *planner, const struct target *target);
 
-/* Count a name whose change waits for the date of a row (import_count_not_due).
+/* Count a name whose change waits for the date of a row (import_count_not_due). Also warn of it, in
+ * a dry run or if the row's carrier is new.
  * @param dated the row with the date: the target's row, or an overlapping row. */
 void target_report_waiting(
     struct planner *planner, const struct target *target, const struct row *dated);
 
-/* What the row does, if it changes anything. */
+/* Return the effect that the row has if it changes anything: an addition, a port or a change. */
 enum effect target_effect(const struct target *target);
 
 /* Whether the authority's row moves an aging number in a block away from its last holder, whom the
@@ -89,10 +96,10 @@ bool target_can_skip_sandbox(struct planner *planner, const struct target *targe
 /* The numbers of a block that do not belong to a smaller allocation inside it. */
 struct share {
 	uint64_t n_numbers;
-	uint64_t n_unassigned; /* of those, the ones that change hands with the block */
+	uint64_t n_unassigned; /* the unassigned ones, which change hands with the block */
 };
 
-/* Count a block's share. This visits the stored names inside the block. */
+/* Count a block's numbers, as struct share describes. This visits the stored names inside it. */
 struct share target_share(struct planner *planner, const struct target *block);
 
 /* Whether a number has extensions with records of their own. */

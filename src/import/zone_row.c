@@ -67,7 +67,9 @@ zone_has_naptr(struct planner *planner, struct blob name, struct blob rdata)
 	return false;
 }
 
-/* 'unset' needs a number or prefix, which a name such as 'www' does not have. */
+/* Refuse a row whose name has a stored NAPTR record that the file lacks. The message suggests the
+ * command 'unset' only for a number or prefix, because that command cannot address a name such as
+ * 'www'. */
 static void
 refuse_old_route(struct import *import, const struct row *row)
 {
@@ -147,9 +149,9 @@ zone_has_branch(const struct import *import, struct tn prefix)
 	    subject_index_has_inside(&import->names, prefix);
 }
 
-/* Report a name that a wildcard would not route. The error has no position, because only one error
- * of a kind is listed for each line of the file. These errors may use only half of
- * IMPORT_LINES_MAX, so that the errors of rows are still listed. */
+/* Report a name that a wildcard would not route. The error has no position in the file, because
+ * otherwise only the first such error for the wildcard's line would be listed. These errors may use
+ * only half of IMPORT_LINES_MAX, so that the errors of rows are still listed. */
 static void
 report_unrouted(struct import *import, const struct row *wildcard, struct subject subject)
 {
@@ -166,11 +168,13 @@ report_unrouted(struct import *import, const struct row *wildcard, struct subjec
 }
 
 /*
- * List the stored names that need a route, and for which a standard name server would
- * answer from a wildcard of the file. Any name in their branch hides the wildcard (RFC 4592 3.3.1):
+ * Report the stored names that need a route, and for which a standard name server would answer from
+ * a wildcard of the file. Any name of the file in their branch hides the wildcard (RFC 4592 3.3.1):
  * with +12015550123 in the file, +1* matches nothing that begins with +12.
- * The list goes on to the limit of report_unrouted, because the file's copy of the wildcard for one
- * block hides the wildcard from that block's neighbors, and the next run would accept them.
+ *
+ * Report all of them, up to the limit of report_unrouted, and not just the first. Once the user has
+ * copied the wildcard to one block, that copy hides the wildcard from the block's neighbors, and
+ * the next run would no longer find them.
  * @return how many there are.
  */
 static size_t
@@ -200,9 +204,10 @@ list_matched(struct planner *planner, const struct row *row, struct tn wildcard)
 }
 
 /*
- * Refuse a bare *. Only a wildcard with digits answers for the neighbors of a name below it, so the
- * first customer in +44 would hide a bare * from all of +4. The error suggests a wildcard for each
- * first digit for which the * answers in the file.
+ * Refuse a bare *, the wildcard at the apex. In this registry, a wildcard with digits keeps
+ * answering beside the names below it, but a bare * does not. So the first customer in +44 would
+ * hide a bare * from all of +4. The error suggests a wildcard for each first digit for which the *
+ * answers in the file.
  * @return false.
  */
 static bool
@@ -293,7 +298,8 @@ zone_row_warn_of_copy(struct planner *planner, const struct target *target)
 	char texts[2][SUBJECT_TEXT];
 	struct subject original;
 
-	/* only an export states lengths, and its blocks are no copies */
+	/* A row that states the lengths of its numbers comes from an e164d export. It is then a
+	 * real block, and not a copy of a wildcard. */
 	if (!planner->import->options.is_raw || !target->subject.is_block || row->digits.max != 0 ||
 	    !(row_has(row, ATTRIBUTE_OCN) || row_adds_category(row, CATEGORY_CALL_ROUTE)) ||
 	    !find_original(&original, planner, target->subject))

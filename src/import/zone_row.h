@@ -13,10 +13,13 @@
  * later rows. */
 struct row zone_row_join(struct planner *planner, struct subject_entry name);
 
-/* A zone file only adds records. Refuse a row whose routes would join routes that the file lacks,
- * as when +12015550123 has moved to another host since an earlier version of the file.
+/*
+ * A zone file only adds records. So refuse a row with a route if its name already has a route that
+ * the file lacks, because the name would end up with both. That happens if +12015550123 has moved
+ * to another host since an earlier version of the file.
  * @param stored the name's own records.
- * @return false after refusing the row. */
+ * @return false after refusing the row.
+ */
 bool zone_row_check_routes(struct planner *planner, const struct row *row, struct blob stored);
 
 /* Refuse a wildcard of a zone file that would not route the calls that it routes in standard DNS.
@@ -26,9 +29,9 @@ bool zone_row_check_routes(struct planner *planner, const struct row *row, struc
  * @return false after refusing the row. */
 bool zone_row_check_wildcard(struct planner *planner, const struct row *row);
 
-/* In standard DNS, a name hides the wildcard around it from its neighbors, so zones repeat that
- * wildcard (RFC 4592 2.2.1). Warn if a row is such a copy, and could be removed without rerouting
- * any call. Call this after the row has been planned. */
+/* In standard DNS, a wildcard does not match in a branch that has names of its own, so zone files
+ * repeat the wildcard inside such branches (RFC 4592 2.2.1). Warn if a row is such a copy, and
+ * could be removed without rerouting any call. Call this after the row has been planned. */
 void zone_row_warn_of_copy(struct planner *planner, const struct target *target);
 
 #endif
