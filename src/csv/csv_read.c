@@ -188,15 +188,17 @@ read_numbers(struct csv_reader *reader, struct row_error *error)
 		problem = check_numbers(reader, number.range, has_ends, &number.advice);
 	if (problem != NULL)
 		return refuse_numbers(error, reader, field, text, &number, problem);
-	const unsigned n = has_ends ? tn_count(number.range.first) : 0;
-	if (has_ends && digits->max != 0 && (n < digits->min || n > digits->max))
+	const unsigned range_digits = has_ends ? tn_count(number.range.first) : 0;
+	if (has_ends && digits->max != 0 &&
+	    (range_digits < digits->min || range_digits > digits->max))
 		return csv_fail(error, reader, reader->columns[CSV_DIGITS],
-		    "digits: 'block_first' and 'block_last' have a different length, %u", n);
+		    "digits: 'block_first' and 'block_last' have a different length, %u",
+		    range_digits);
 	if (!has_ends && number.range.first.packed != number.range.last.packed)
 		reader->n_long_ranges += range_size(number.range) > RANGE_NUMBERS_MAX;
 	reader->number = number;
-	reader->range_digits = n;
-	known->lengths |= 1u << n;
+	reader->range_digits = range_digits;
+	known->lengths |= 1u << range_digits;
 	return OK;
 }
 
@@ -503,7 +505,7 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 		.range_digits = reader->range_digits,
 		.from = copy_text(arena, columns[CSV_FROM]),
 		.carrier = copy_text(arena, columns[CSV_CARRIER]) };
-	const unsigned n = tn_count(builder.subject.tn);
+	const unsigned prefix_digits = tn_count(builder.subject.tn);
 	if (out->range_digits > 0 && out->digits.max != 0) {
 		/* In an open numbering plan, where callers may append and omit digits, the ends of
 		 * the range give the regular length. */
@@ -511,8 +513,9 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 			out->digits = (struct digits_range){ out->range_digits, out->range_digits };
 		/* A range from 5550 to 5559 becomes the block 555*, but does not include the number
 		 * 555. So raise the least length above the length of the prefix. */
-		else if (out->digits.min <= n)
-			out->digits.min = n < out->range_digits ? n + 1 : n;
+		else if (out->digits.min <= prefix_digits)
+			out->digits.min =
+			    prefix_digits < out->range_digits ? prefix_digits + 1 : prefix_digits;
 	}
 	if (!out->is_delete)
 		status = add_changes(&builder, error);

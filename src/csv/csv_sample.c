@@ -51,14 +51,14 @@ has_mostly(const json_t *column, bool (*test)(const char *cell, const struct dia
     const struct dial_plan *plan)
 {
 	const json_t *cells = json_object_get(column, "cells");
-	int lead = 0;
+	int balance = 0;
 
 	for (size_t i = 0; i < json_array_size(cells); i++) {
 		const char *cell = json_string_value(json_array_get(cells, i));
 		if (cell != NULL && cell[0] != '\0')
-			lead += test(cell, plan) ? 1 : -1;
+			balance += test(cell, plan) ? 1 : -1;
 	}
-	return lead > 0;
+	return balance > 0;
 }
 
 /* Whether a heading suggests the subscriber's name. That value is private, so a wrong guess

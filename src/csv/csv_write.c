@@ -41,7 +41,7 @@ first_word(const uint8_t *text, size_t len)
 }
 
 static bool
-is_word_of_time(struct blob word)
+is_month_or_am_pm(struct blob word)
 {
 	static const char *const months[] = { "january", "february", "march", "april", "may",
 		"june", "july", "august", "september", "october", "november", "december" };
@@ -67,7 +67,7 @@ is_reformatted(struct blob text)
 			const struct blob word = first_word(text.data + i, text.len - i);
 			const bool is_exponent =
 			    is_word(word, "e") && n_digits > 0 && i + 1 < text.len;
-			if (!is_exponent && !is_word_of_time(word))
+			if (!is_exponent && !is_month_or_am_pm(word))
 				return false;
 			i += word.len - 1;
 		}

@@ -8,7 +8,7 @@
 /* Advance to the next number or wildcard below a prefix that has records but no holder.
  * @param at empty at first. */
 static bool
-next_unheld(struct owner *at, struct planner *planner, struct tn prefix)
+next_holderless(struct owner *at, struct planner *planner, struct tn prefix)
 {
 	const struct view *view = &planner->sandbox.view;
 	const struct owner top = numbers_owner(prefix, false);
@@ -27,11 +27,11 @@ next_unheld(struct owner *at, struct planner *planner, struct tn prefix)
 }
 
 static bool
-has_unheld_below(struct planner *planner, struct tn prefix)
+has_holderless_below(struct planner *planner, struct tn prefix)
 {
 	struct owner at = { .len = 0 };
 
-	return next_unheld(&at, planner, prefix);
+	return next_holderless(&at, planner, prefix);
 }
 
 /* Whether a row gives a first holder to stored records at or below its name. This is false for a
@@ -44,7 +44,7 @@ adopts(struct planner *planner, const struct target *target)
 	if (planner->import->options.is_raw || target->ocn.len == 0 || state->holder.len > 0 ||
 	    state->stored.kind != NUMBERING_NONE)
 		return false;
-	return state->records.len > 0 || has_unheld_below(planner, target->subject.tn);
+	return state->records.len > 0 || has_holderless_below(planner, target->subject.tn);
 }
 
 /* Return the lengths that a row states, or else those of the nearest enclosing row that states any.
@@ -88,7 +88,7 @@ adoption_precedes_block(struct planner *planner, const struct target *target)
 	    !planner_file_allocates(planner, subject, &target->state, NULL))
 		return false;
 	return !planner_file_allocates(planner, subject, &target->state, &target->ocn) ||
-	    (!subject.is_block && has_unheld_below(planner, subject.tn));
+	    (!subject.is_block && has_holderless_below(planner, subject.tn));
 }
 
 /* Read a row, and look up its number or block.
@@ -167,7 +167,7 @@ adoption_check_extensions(struct planner *planner, const struct target *target)
 	if (target->state.holder.len > 0 || !is_main_number(planner, target) ||
 	    !adopts(planner, target))
 		return true;
-	for (struct owner at = { .len = 0 }; next_unheld(&at, planner, target->subject.tn);) {
+	for (struct owner at = { .len = 0 }; next_holderless(&at, planner, target->subject.tn);) {
 		/* The extension needs a row with a carrier and without lengths. A sync (the import
 		 * of a complete list) cannot have such a row, because it treats every prefix as a
 		 * block. */

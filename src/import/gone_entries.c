@@ -50,7 +50,7 @@ is_left_behind(const struct view *view, struct arena *arena, struct blob owner, 
 /* Whether an entry's carrier no longer holds the prefix, but still has numbers there that need the
  * entry. */
 static bool
-has_numbers_behind(struct planner *planner, const struct entry_id *entry)
+has_numbers_left_behind(struct planner *planner, const struct entry_id *entry)
 {
 	const struct view *view = &planner->sandbox.view;
 	const struct owner top = numbers_owner(entry->prefix, false);
@@ -80,7 +80,7 @@ plan_entry(struct planner *planner, const struct entry_id *entry)
 	    numbering_in(planner_records(planner, owner_blob(&owner)), true);
 
 	if (!blob_is(stored.list, import->options.list) || has_listed_block(planner, entry) ||
-	    has_row(planner, entry) || has_numbers_behind(planner, entry))
+	    has_row(planner, entry) || has_numbers_left_behind(planner, entry))
 		return;
 	const struct row step = step_of_emptying(planner, owner_blob(&owner),
 	    (struct emptying){ stored.marked, .other_columns = true,

@@ -33,20 +33,21 @@ static void
 find_overrides(
     struct reason *out, const struct import *import, struct blob outer, struct blob inner)
 {
-	json_t *wanted = import->values_of(outer);
-	json_t *own = import->values_of(inner);
+	json_t *outer_values = import->values_of(outer);
+	json_t *inner_values = import->values_of(inner);
 	const char *name;
 	json_t *value;
 
-	json_object_foreach(own, name, value)
+	json_object_foreach(inner_values, name, value)
 	{
-		const json_t *other = json_object_get(wanted, name);
+		const json_t *outer_value = json_object_get(outer_values, name);
 		const struct reason before = *out;
-		if (other != NULL && !json_equal(value, other) && csv_has_value(&import->csv, name))
+		if (outer_value != NULL && !json_equal(value, outer_value) &&
+		    csv_has_value(&import->csv, name))
 			reason_set(out, "%s %s", before.text, name);
 	}
-	json_decref(own);
-	json_decref(wanted);
+	json_decref(inner_values);
+	json_decref(outer_values);
 }
 
 /* Whether the import gives a block a new route or lrn, which a name inside it overrides. */
@@ -65,15 +66,15 @@ misses_new_routing(
 	    OK);
 	json_t *old = import->values_of(before.records);
 	json_t *new = import->values_of(now);
-	json_t *own = import->values_of(inner);
+	json_t *inner_values = import->values_of(inner);
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		const json_t *wanted = json_object_get(new, names[i]);
-		const json_t *kept = json_object_get(own, names[i]);
-		misses |= wanted != NULL && kept != NULL && !json_equal(wanted, kept) &&
-		    !json_equal(wanted, json_object_get(old, names[i])) &&
+		const json_t *requested = json_object_get(new, names[i]);
+		const json_t *kept = json_object_get(inner_values, names[i]);
+		misses |= requested != NULL && kept != NULL && !json_equal(requested, kept) &&
+		    !json_equal(requested, json_object_get(old, names[i])) &&
 		    csv_has_value(&import->csv, names[i]);
 	}
-	json_decref(own);
+	json_decref(inner_values);
 	json_decref(new);
 	json_decref(old);
 	return misses;

@@ -147,10 +147,10 @@ supply_holder(struct planner *planner, struct target *target)
 }
 
 /* Plan a row that sets values.
- * @param is_last true if no later stage reads the row's result. The row may then skip its trial run
- * in the sandbox (planner.h). */
+ * @param is_last_stage true if no later stage reads the row's result. The row may then skip its
+ * trial run in the sandbox (planner.h). */
 static void
-plan_row(struct planner *planner, const struct row *row, bool is_last)
+plan_row(struct planner *planner, const struct row *row, bool is_last_stage)
 {
 	struct import *import = planner->import;
 	const enum name_kind kind = name_classify(row->name).kind;
@@ -192,7 +192,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 		.digits = adoption_lengths(planner, &target),
 	};
 	const struct row step = step_of_row(planner, &target, intent);
-	if (is_last && target_can_skip_sandbox(planner, &target))
+	if (is_last_stage && target_can_skip_sandbox(planner, &target))
 		planner_add(planner, &step, effect);
 	else
 		planner_try(planner, &step, effect);
@@ -336,7 +336,7 @@ plan_delete(void *arg, struct subject_entry name)
 	}
 	const struct number_state *state = &target.state;
 	const bool takes_over = import->options.takes_over;
-	const bool is_other = row.from.len == 0 && target_is_taken(&target);
+	const bool names_other_carrier = row.from.len == 0 && target_is_taken(&target);
 	const bool returns = !import_is_by_carrier(import) &&
 	    state->stored.kind == NUMBERING_ASSIGNMENT && state->status == NUMBER_ASSIGNED &&
 	    is_or_was_ported(planner, &target);
@@ -351,10 +351,12 @@ plan_delete(void *arg, struct subject_entry name)
 	 * disconnected. */
 	const bool ends_port = row.from.len > 0 && !import_is_by_carrier(import) &&
 	    state->stored.kind == NUMBERING_ASSIGNMENT;
-	const bool is_home = ends_port ? !state->is_ported : is_other && takes_over && !returns;
-	if (spares_entry || is_home || state->records.len == 0 || state->status == NUMBER_AGING) {
+	const bool port_has_ended =
+	    ends_port ? !state->is_ported : names_other_carrier && takes_over && !returns;
+	if (spares_entry || port_has_ended || state->records.len == 0 ||
+	    state->status == NUMBER_AGING) {
 		import_count(import, EFFECT_NONE);
-	} else if (is_other && !takes_over && !import_is_by_carrier(import)) {
+	} else if (names_other_carrier && !takes_over && !import_is_by_carrier(import)) {
 		refuse_holder(import, &target);
 	} else if (target_check_from(planner, &target) && target_check_removal(planner, &target)) {
 		const struct row step = step_of_removal(

@@ -20,7 +20,7 @@ outside_data_add(json_t *words, const char *word)
 
 /* Whether the API shows all records of this type as values, such as `route` or `cnam`. */
 static bool
-is_shown(uint16_t type)
+is_shown_as_value(uint16_t type)
 {
 	return type == TYPE_TXT || type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_LOC;
 }
@@ -46,7 +46,7 @@ outside_data_add_records(json_t *words, const struct import *import, struct blob
 		outside_data_add(words, "freeze");
 	while (rrset_next(&records, &rrset)) {
 		/* the registry writes the private types itself */
-		if (!is_shown(rrset.type) && rrset.type < TYPE_PRIVATE_FIRST)
+		if (!is_shown_as_value(rrset.type) && rrset.type < TYPE_PRIVATE_FIRST)
 			outside_data_add(words, "other records");
 	}
 }

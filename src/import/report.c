@@ -79,7 +79,7 @@ group_of(struct import *import, const char *detail, uint64_t line)
  * a line, and one error stands for them all.
  * @param group the result of group_of. */
 static bool
-lists_error(struct import *import, struct error_group *group, uint64_t line)
+should_list_error(struct import *import, struct error_group *group, uint64_t line)
 {
 	if (group == NULL) {
 		import->n_omitted_errors++;
@@ -112,7 +112,7 @@ import_report(struct import *import, enum import_line type, const struct row *ro
 	va_end(args);
 	if (type == LINE_ERROR && at.line > 0) {
 		group = group_of(import, detail.text, at.line);
-		if (!lists_error(import, group, at.line))
+		if (!should_list_error(import, group, at.line))
 			return NULL;
 	}
 	import->n_listed_errors += type == LINE_ERROR;

@@ -185,7 +185,7 @@ note_failure(struct import *import, struct name_class name)
  * numbers in it, because those that are assigned stay with their carrier.
  * @return whether it is refused. */
 static bool
-holds_back(struct import *import, const struct row *step)
+refuse_if_dependent(struct import *import, const struct row *step)
 {
 	if (json_object_size(import->failures) == 0)
 		return false;
@@ -193,8 +193,8 @@ holds_back(struct import *import, const struct row *step)
 	const json_int_t below = name.kind == NAME_BLOCK ? FAILED_BLOCK_BELOW : FAILED_BELOW;
 
 	for (unsigned n = 1; n <= tn_count(name.tn); n++) {
-		const json_int_t wanted = FAILED_HERE | (n == tn_count(name.tn) ? below : 0);
-		if ((failures_at(import, tn_prefix(name.tn, n)) & wanted) == 0)
+		const json_int_t blocking = FAILED_HERE | (n == tn_count(name.tn) ? below : 0);
+		if ((failures_at(import, tn_prefix(name.tn, n)) & blocking) == 0)
 			continue;
 		char number[NAME_TEXT_MAX];
 		struct reason why;
@@ -343,7 +343,7 @@ fill_batch(struct import *import, struct batch *batch, size_t len, uint64_t phas
 		if (batch->n == max || batch->len >= len)
 			return true;
 		ensure(step.n > 0); /* the planner adds only steps that change something */
-		if (holds_back(import, &step))
+		if (refuse_if_dependent(import, &step))
 			continue;
 		batch->effects[batch->n] = tag & STEP_EFFECT;
 		batch->steps[batch->n++] = step;

@@ -178,7 +178,7 @@ report_unrouted(struct import *import, const struct row *wildcard, struct subjec
  * @return how many there are.
  */
 static size_t
-list_matched(struct planner *planner, const struct row *row, struct tn wildcard)
+report_unrouted_matches(struct planner *planner, const struct row *row, struct tn wildcard)
 {
 	const struct view *view = &planner->sandbox.view;
 	const struct owner top = numbers_owner(wildcard, false);
@@ -248,7 +248,8 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 	if (row_has(row, ATTRIBUTE_OCN) || !row_adds_category(row, CATEGORY_CALL_ROUTE))
 		return true;
 	planner_state(&state, planner, wildcard);
-	const size_t n = state.holder.len > 0 ? 0 : list_matched(planner, row, wildcard.tn);
+	const size_t n =
+	    state.holder.len > 0 ? 0 : report_unrouted_matches(planner, row, wildcard.tn);
 	if (n == 0)
 		return true;
 	reason_set(&why,
