@@ -172,7 +172,8 @@ read_numbers(struct csv_reader *reader, struct row_error *error)
 	} else if (range_end.len > 0) {
 		text = join_ends(&w, text, range_end);
 		if (w.bad)
-			return csv_fail(error, reader, field, "it is too long for a range");
+			return csv_fail(error, reader, field,
+			    "'number' and 'number_last' are too long for a range");
 	}
 	/* A numbering plan may have lengths that libphonenumber does not know. Once a row states
 	 * a length, it is also accepted for the numbers further down in the file. */
@@ -192,7 +193,7 @@ read_numbers(struct csv_reader *reader, struct row_error *error)
 	if (has_ends && digits->max != 0 &&
 	    (range_digits < digits->min || range_digits > digits->max))
 		return csv_fail(error, reader, reader->columns[CSV_DIGITS],
-		    "digits: 'block_first' and 'block_last' have a different length, %u",
+		    "digits: 'block_first' and 'block_last' have a different length (%u digits)",
 		    range_digits);
 	if (!has_ends && number.range.first.packed != number.range.last.packed)
 		reader->n_long_ranges += range_size(number.range) > RANGE_NUMBERS_MAX;
@@ -300,7 +301,7 @@ read_line(struct csv_reader *reader, struct row_error *error)
 		return status;
 	if (line->n != reader->n_fields)
 		return csv_fail(error, reader, &line->fields[line->n - 1],
-		    "the line has %zu field%s, the first line %zu: %s", line->n,
+		    "the line has %zu field%s, but the first line has %zu: %s", line->n,
 		    line->n == 1 ? "" : "s", reader->n_fields,
 		    line->n < reader->n_fields ? "add a separator for each empty cell" :
 						 "quote a cell that contains the separator");

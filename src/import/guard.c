@@ -84,7 +84,7 @@ guard_allows(struct guard *guard, const char *confirmed, struct reason *why)
 	if (guard->n_objections > 0)
 		reason_set(&cause, "%.300s%.40s", guard->objection.text, others.text);
 	else
-		reason_set(&cause, "the limit without one is %" PRIu64, guard->limit);
+		reason_set(&cause, "the limit for an unconfirmed plan is %" PRIu64, guard->limit);
 	reason_set(why, "%splan %s affects %" PRIu64 " number%s, and needs a confirmation: %.340s",
 	    confirmed != NULL ? "the plan has changed: " : "", guard->plan_id, n, n == 1 ? "" : "s",
 	    cause.text);

@@ -219,7 +219,7 @@ check_holder(struct import *import, const struct row *row, struct blob ocn)
 		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &other) && !blob_equal(other, ocn)) {
 			struct reason why;
 			reason_set(&why,
-			    "this name has the holder %.*s already: remove one of them",
+			    "this name has the holder %.*s already: give it only one ocn=",
 			    (int)ocn.len, (const char *)ocn.data);
 			import_refuse(import, row, row->records[i].at, ERROR_CODE_FORMAT, why.text);
 			return false;
@@ -391,7 +391,7 @@ add_csv_row(struct import *import, struct arena *arena, struct row_error *error)
 	if (lone != NULL) {
 		error->at = lone->at;
 		reason_set(&error->reason,
-		    "a list gives a backup only with its route: fill the cell 'route', or empty "
+		    "in a sync, a backup route needs a route: fill the cell 'route', or empty "
 		    "this one");
 		return ERR_MALFORMED;
 	}

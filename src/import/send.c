@@ -43,7 +43,7 @@ static const struct retry {
 	const char *warning;
 } retries[] = {
 	{ ERR_FULL, 3600, 1000, "the import waits until there is space" },
-	{ ERR_NO_QUORUM, 60, 1000, "the import waits for one" },
+	{ ERR_NO_QUORUM, 60, 1000, "the import waits for a quorum" },
 	{ ERR_BUSY, 600, 50, NULL },
 };
 

@@ -167,7 +167,7 @@ find_objection(struct planner *planner, struct subject subject, const struct pla
 	bool is_allowed = !subject.is_block;
 
 	if (json_array_size(line->loses) > 0)
-		return "no row could restore what it loses";
+		return "no row could bring back the data that it loses";
 	if (was_frozen(planner, subject))
 		return "it is frozen";
 	if (!subject.is_block && has_frozen_range(planner, subject.tn))

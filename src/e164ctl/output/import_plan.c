@@ -5,7 +5,7 @@
  *
  *	  - +12015550102  release: it gets no more calls
  *	      loses: PIN
- *	      objection: no row could restore what it loses
+ *	      objection: no row could bring back the data that it loses
  *	  ~ +12015550100  (line 2)
  *	      cnam: "ACME" -> (empty)
  *	      the same for: +12015550104 +12015550107

@@ -416,7 +416,7 @@ class Failures(Case):
 
         def waits():
             with open(said) as text:
-                return "the import waits for one" in text.read()
+                return "the import waits for a quorum" in text.read()
 
         fixture.until("it waits", waits, child=child, log=said)
         for one in others:

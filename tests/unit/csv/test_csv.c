@@ -153,7 +153,8 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "+12,\x81,\n"
 	    "030 555123,1510,\n"
 	    "+13,1510,\n",
-	    "2:5! the line has 2 fields, the first line 3: add a separator for each empty cell\n"
+	    "2:5! the line has 2 fields, but the first line has 3: add a separator for each empty "
+	    "cell\n"
 	    "3:1! the number is missing\n"
 	    "4:1! '12a': character 3 of the number, 'a', is not a digit\n"
 	    "5:1! '1234567890123456': a number has at most 15 digits\n"
@@ -334,7 +335,7 @@ csv_read__digits__fit_the_range(void **state)
 	    "+2125930001,+2125930005,A,\n",
 	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
-	    "3:17! digits: 'block_first' and 'block_last' have a different length, 5\n"
+	    "3:17! digits: 'block_first' and 'block_last' have a different length (5 digits)\n"
 	    "4:17! '16': digits: expected a length with the country code, such as 11 or 9-12\n"
 	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their "
 	    "country code, or give their length in the column 'digits'\nend\n");
