@@ -1,5 +1,5 @@
 /*
- * Keeps the usage of the accounts that have a reservation in a hash table.
+ * A hash table holds the usage of each account that currently has a reservation.
  */
 #include "replica/intake/account_quota.h"
 

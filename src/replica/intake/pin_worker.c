@@ -1,9 +1,12 @@
 /*
- * Does the slow cryptography for an UPDATE, so that no clear-text secret
- * reaches the engine. Each PIN or port code that the client presents becomes a
- * struct pin_result (model/request.h). Each new PIN, port code or TSIG secret
- * becomes a hashed or encrypted record. Then the request is submitted to the
- * engine. Runs on the "pin" work queue.
+ * Does the slow cryptography for an UPDATE, so that no clear-text secret reaches the engine. Each
+ * PIN or port code that the client presents becomes a struct pin_result (model/request.h). Each new
+ * PIN, port code or TSIG secret becomes a hashed or encrypted record. Then the request is submitted
+ * to the engine. Runs on the "pin" work queue.
+ *
+ * A verifier is the stored hash of a PIN. A carrier, identified by its OCN, is in backoff while it
+ * must wait after too many wrong PINs. A round is one pass over a job's secrets; another follows if
+ * validation finds the results stale.
  */
 #include "replica/intake/pin_worker.h"
 
@@ -30,7 +33,8 @@ enum {
 	 * requests can arrive by the thousand. The delay lets them share a
 	 * slot and its disk sync. */
 	SKIP_DELAY_MS = 20,
-	/* The fewest PINs that make a batch. A port that sets a PIN has two. */
+	/* The fewest PINs that make a batch. A port that also sets a new PIN has two PINs, and
+	 * should not count as a batch. */
 	BATCH_PINS_MIN = 3,
 };
 
@@ -58,9 +62,9 @@ struct pin_worker {
 /* --- checking PINs */
 
 /*
- * Whether the OCN is in backoff, for this number or for all numbers. Validation
- * repeats the test with the leader's clock. If the backoff has ended by then,
- * the request comes back as stale.
+ * Whether the OCN is in backoff, for this number or for all numbers. Validation repeats this test
+ * with the leader's clock. If it finds that the backoff has ended, the request comes back with
+ * ERR_STALE, and the PIN is checked in the next round.
  */
 static enum status
 is_locked_out(
@@ -96,8 +100,11 @@ is_locked_out(
 	return OK;
 }
 
-/* Whether the OCN is in backoff at a verifier (rules/access/attempts_rule.h). The PIN
- * is then not compared, so that not even the timing tells if it is right. */
+/*
+ * Whether the OCN is in backoff for a verifier, which several numbers may share
+ * (rules/access/attempts_rule.h). If so, the PIN is not compared with that verifier, so that not
+ * even the timing reveals whether it is right.
+ */
 static enum status
 is_barred_from(
     bool *out, struct pin_worker *worker, struct submission *submission, uint64_t verifier)
@@ -225,8 +232,11 @@ make_record(struct pin_worker *worker, struct submission *submission, const stru
 	return OK;
 }
 
-/* Replace a port code with its id, which the rules compare. A code keeps the
- * pepper that it was created with. */
+/*
+ * Replace a port code with its id, which the rules compare. The id is a hash that is keyed with a
+ * secret, the pepper. A new code uses the newest pepper, and a presented code uses the pepper with
+ * which the stored code was created.
+ */
 static enum status
 identify_code(
     struct pin_worker *worker, struct submission *submission, const struct update_pin *pin)
@@ -300,8 +310,11 @@ process_turn(struct pin_worker *worker, struct pin_job *job)
 	return status;
 }
 
-/* Complete a job without submitting it. It is refused if it has not begun, or
- * has a malformed or disallowed key; anything else is our own failure. */
+/*
+ * Complete a job without submitting its request. The request is refused if the job has not begun,
+ * or if a new key in it is malformed or disallowed. Any other error is reported as a failure of the
+ * server.
+ */
 static void
 return_unsubmitted(struct pin_job *job, enum status status)
 {
@@ -328,7 +341,7 @@ return_unsubmitted(struct pin_job *job, enum status status)
 	submission->done(submission);
 }
 
-/* Run one step of a job: check one PIN. After the last, submit the request. */
+/* Run one turn of a job, which costs at most one hash. After the last turn, submit the request. */
 static void
 run_turn(void *arg)
 {
@@ -358,7 +371,8 @@ run_turn(void *arg)
 		duration_sleep(SKIP_DELAY_MS);
 }
 
-/* Move a job to the "pin" queue, and keep the next one waiting. */
+/* Move a job to the "pin" queue, and wait until it is finished, so that the gate's next job cannot
+ * start. */
 static void
 pass_gate(void *arg)
 {

@@ -1,22 +1,26 @@
 /*
- * Verifies and hashes PINs off the query threads. One Argon2id hash costs about
- * 20 ms and 19 MiB, in a separate process (crypto/hasher.h). One work queue
- * serves UPDATE and the API. Accounts take turns in it, one hash at a time.
+ * Verifies and hashes PINs, so that the query threads do not have to. A PIN is a subscriber's
+ * secret for a telephone number, and the registry stores only its hash, the "verifier". One
+ * Argon2id hash costs about 20 ms and 19 MiB, in a separate process (crypto/hasher.h). One work
+ * queue serves UPDATE and the API. Accounts (carriers and other senders) take turns in it, one hash
+ * at a time.
  *
- * Overload wastes no hash. A job is refused only before its first one, if it
- * has waited for PIN_WAIT_MS or its client has left. Once begun, it is finished
- * however long that takes. Batches, which are jobs with many PINs, run one
- * after the other: if they took turns, all would finish as late as the last.
- * So do the jobs of subscribers, because one client can have many numbers.
- * Together they get the share of one carrier.
+ * So that overload wastes no hash, a job is refused only before its first hash. That happens if it
+ * has waited for PIN_WAIT_MS or its client has left. Once begun, a job is finished however long
+ * that takes.
  *
- * Numbers that get one PIN in one message share its verifier, so a range costs
- * one hash to set and one to check. A PIN that is presented for several numbers
- * is tried until it fails, and so counts as one failed attempt.
+ * Batches, which are jobs with many PINs, run one after the other. If they took turns, all would
+ * finish as late as the last. The jobs of subscribers also run one after the other, because each
+ * number is an account and one client can have many numbers. So all subscribers together get the
+ * share of one carrier.
  *
- * The PINs of an OCN in backoff are not hashed: the request is passed on as not
- * checked, and validation refuses it. Port codes (model/pin.h) and new keys go
- * through the same queue, but cost almost nothing.
+ * Numbers that get the same PIN in one message share its verifier, so a range of numbers costs one
+ * hash to set and one to check. A PIN that is presented for several numbers is checked only until
+ * it is first found wrong, and so counts as one failed attempt.
+ *
+ * After too many wrong PINs, a carrier must wait ("is in backoff"). Its PINs are then not hashed
+ * but marked as not checked, and validation refuses the request. Port codes (model/pin.h) and new
+ * keys go through the same queue, but cost almost nothing.
  *
  *	query thread         worker                           engine thread
  *	pin_worker_submit -> reads verifiers, failed attempts,
@@ -51,13 +55,15 @@ struct pin_job {
 	struct update_pins *pins;
 	uint64_t account;  /* the account that is charged for the hashes */
 	size_t n_done;     /* PINs checked in this round */
-	size_t n_tried;    /* verifiers that they were compared with */
+	size_t n_tried;    /* verifiers compared with a PIN in this round */
 	uint64_t since_ms; /* arrival of the message, monotonic */
 	unsigned rounds;   /* how often its PINs have been checked */
 	/* Tells whether the client has left. This is NULL if the handler cannot know. */
 	bool (*is_abandoned)(struct submission *submission);
 	bool has_begun;
-	struct pin_gate *gate; /* the gate at which the job waits first, or NULL */
+	/* Batches and subscribers' jobs first wait at a gate, which admits one job at a time. This
+	 * is NULL for all other jobs. */
+	struct pin_gate *gate;
 	/* When the worker finished with the job, in monotonic ms. This is 0 if the worker never had
 	 * the job, and UINT64_MAX while it still has it. Any thread may read this. */
 	_Atomic uint64_t finished_ms;
@@ -67,7 +73,7 @@ struct pin_job {
  * Create the worker. All pointers must outlive it.
  * @param service used to read records and to submit requests.
  * @param conf says whether carriers may create hmac-sha1 keys.
- * @param hasher used only by this worker; NULL: hash in this process.
+ * @param hasher used only by this worker; if it is NULL, PINs are hashed in this process.
  */
 struct pin_worker *pin_worker_start(struct service *service, const struct cluster_secrets *secrets,
     const struct conf *conf, struct hasher *hasher);
@@ -76,9 +82,9 @@ struct pin_worker *pin_worker_start(struct service *service, const struct cluste
 void pin_worker_stop(struct pin_worker *worker);
 
 /*
- * Check the PINs of a message, then submit its request. A job that does not
- * begin is refused with ERROR_CODE_BUSY.
- * @param job submission, pins, account and since_ms are set. n_done counts the
+ * Check the PINs of a message, then submit its request. A job that waits too long to begin, or
+ * whose client leaves first, is refused with ERROR_CODE_BUSY.
+ * @param job the caller must set its submission, pins, account and since_ms. Its n_done counts the
  * PINs that are already checked; at least one must remain.
  */
 void pin_worker_submit(struct pin_worker *worker, struct pin_job *job);
@@ -87,7 +93,7 @@ void pin_worker_submit(struct pin_worker *worker, struct pin_job *job);
  * Check the PINs again after the request came back with ERR_STALE, which means
  * that a PIN changed between the check and validation. Only the PINs that are
  * not known to be right are hashed again.
- * @return false if that has happened PIN_ROUNDS_MAX times.
+ * @return false, without doing anything, if the PINs were already checked PIN_ROUNDS_MAX times.
  */
 bool pin_worker_again(struct pin_worker *worker, struct pin_job *job);
 

@@ -16,11 +16,12 @@ enum {
 	WAYS = 8,
 	MINUTE_MS = 60 * 1000,
 	DAY_MS = 24 * 60 * MINUTE_MS,
-	REFILL_DAYS = 5, /* to refill the whole allowance */
+	REFILL_DAYS = 5, /* the days it takes to refill the whole allowance of attempts */
 	LEVELS = 2,
 };
 
-/* A client, and its network. */
+/* Attempts are counted at two levels: per client (IPv4 /32, IPv6 /56) and per network (IPv4 /24,
+ * IPv6 /48). */
 static const struct {
 	unsigned ipv4_len; /* bytes */
 	unsigned ipv6_len;
@@ -28,11 +29,12 @@ static const struct {
 } levels[LEVELS] = { { 4, 7, SUBSCRIBER_ATTEMPTS }, { 3, 6, SUBSCRIBER_NETWORK_ATTEMPTS } };
 
 struct count {
-	uint64_t key;      /* of a client, a network or a verifier; 0: free */
-	uint64_t until_ms; /* end of the backoff */
+	/* The key identifies a client, a network or a PIN's verifier. It is 0 if unused. */
+	uint64_t key;
+	uint64_t until_ms; /* when the backoff ends, or a verifier's next report is allowed */
 	uint32_t wrong;
-	uint32_t day;    /* of the last refill */
-	uint32_t minute; /* of the last attempt */
+	uint32_t day;    /* the day on which the allowance was last refilled */
+	uint32_t minute; /* the minute of the last attempt */
 	uint32_t recent; /* attempts in that minute */
 };
 

@@ -1,6 +1,6 @@
 /*
- * Checks subscribers' PINs at a fixed rate. They wait in a subscriber_queue,
- * which decides their order; a single work item drains it.
+ * Checks subscribers' PINs at a fixed rate. The jobs wait in a subscriber_queue, which decides
+ * their order. A single work item drains that queue.
  */
 #include "replica/intake/subscriber_worker.h"
 
@@ -62,8 +62,8 @@ check_pin(struct subscriber_worker *worker, struct subscriber_job *job)
 	return is_right ? SUBSCRIBER_RIGHT : SUBSCRIBER_WRONG;
 }
 
-/* Build a request that contains only wrong PINs. Validation refuses it and
- * generates the event pin-wrong. */
+/* Build a request that reports n_wrong wrong PINs to the cluster. Validation refuses the request,
+ * but records the history event pin-wrong. */
 static struct submission *
 make_report(const struct subscriber_job *job, size_t n_wrong)
 {

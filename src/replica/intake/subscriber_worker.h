@@ -1,9 +1,8 @@
 /*
- * Checks the PINs of unauthenticated clients that want to sign in. It has
- * its own queue (replica/intake/subscriber_queue.h) and hashing process, so
- * that these clients cannot delay a carrier. It checks ten PINs a second; at
- * that rate, brute force against three registrars finds one random 10-digit PIN
- * in ten years.
+ * Checks the PINs of unauthenticated clients that want to sign in as the subscriber of a number.
+ * The worker has its own queue (replica/intake/subscriber_queue.h) and hashing process, so that
+ * these clients cannot delay a carrier. It checks ten PINs a second; at that rate, brute force
+ * against three registrars finds one random 10-digit PIN in ten years.
  *
  * A wrong PIN, a number without a PIN and a nonexistent number each cost one
  * hash and have the same result. Wrong PINs are reported to the cluster only
@@ -24,7 +23,7 @@ struct subscriber_worker;
 /*
  * Create the worker. All pointers must outlive it.
  * @param service used to read records and to submit requests.
- * @param hasher used only by this worker; NULL: hash in this process.
+ * @param hasher used only by this worker; if it is NULL, PINs are hashed in this process.
  */
 struct subscriber_worker *subscriber_worker_start(
     struct service *service, const struct cluster_secrets *secrets, struct hasher *hasher);
@@ -32,8 +31,11 @@ struct subscriber_worker *subscriber_worker_start(
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void subscriber_worker_stop(struct subscriber_worker *worker);
 
-/* As subscriber_queue_ask. Handlers call this first, so that a flood does not
- * use up their capacity. */
+/*
+ * Test whether a job from this client would be admitted. The results are those of
+ * subscriber_queue_ask. Handlers call this before they reserve anything for a request, so that a
+ * flood does not use up their capacity.
+ */
 enum subscriber_result subscriber_worker_ask(
     struct subscriber_worker *worker, const struct client_key *client);
 
@@ -42,7 +44,7 @@ enum subscriber_result subscriber_worker_ask(
 void subscriber_worker_submit(struct subscriber_worker *worker, struct subscriber_job *job);
 
 /*
- * Read the verifier of a number's PIN from the store.
+ * Read the verifier (the stored hash) of a number's PIN from the store.
  * @param id receives the verifier's id, or 0 if the number has no PIN.
  * @return as service_get.
  */

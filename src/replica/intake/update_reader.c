@@ -37,7 +37,7 @@ is_for_subscribers(const struct request *request, const struct update_pins *pins
 	return true;
 }
 
-/* Whether the subscriber sets a PIN too short to be used without a key. */
+/* Whether the subscriber sets a new PIN that is too short to sign in with. */
 static bool
 sets_short_pin(const struct update_pins *pins)
 {
@@ -49,7 +49,7 @@ sets_short_pin(const struct update_pins *pins)
 }
 
 /* Check the request of a subscriber's session. If it cannot succeed, refuse it before it costs a
- * hash or a slot. */
+ * PIN hash or an entry in the cluster's log. */
 static enum status
 check_subscriber(struct update_reading *reading)
 {

@@ -1,7 +1,6 @@
 /*
- * Converts UPDATE messages to requests. A 64 KB message can hold 4,500 names
- * and costs as much as a thousand queries, so a worker reads long messages,
- * round-robin by OCN.
+ * Converts UPDATE messages to requests. A 64 KB message can hold 4,500 names and costs as much as a
+ * thousand queries. So long messages are read on a worker thread, where the carriers take turns.
  */
 #ifndef REPLICA_INTAKE_UPDATE_READER_H
 #define REPLICA_INTAKE_UPDATE_READER_H
@@ -25,22 +24,23 @@ struct update_reading {
 	bool can_check_pins;       /* there is a PIN worker */
 	struct net_ticket *ticket; /* posted once a long message has been read */
 	/* The reader sets the submission's request, pins.pins, and this field. */
-	struct update_refusal refusal; /* ERROR_CODE_NONE: the message is valid */
+	struct update_refusal refusal; /* ERROR_CODE_NONE if the message is valid */
 };
 
 /* Read a message now. Any thread. */
 void update_reading_run(struct update_reading *reading);
 
 /*
- * The second half of update_reading_run, for a request that did not arrive as a
- * message: check the sender's role, and extract the PINs. Any thread.
- * @param reading message and apex are not used.
+ * Check the sender's role, and extract the PINs from the request. update_reading_run does this
+ * after parsing, so call it directly only for a request that did not arrive as a DNS message. Any
+ * thread may call this.
+ * @param reading its `message` and `apex` are not used.
  * @return OK; ERR_REFUSED with reading->refusal.
  */
 MUST_CHECK enum status update_reading_admit(struct update_reading *reading);
 
-/* Read a long message on a worker, then post its ticket. Any thread; the queue
- * owns *reading until then. */
+/* Read a long message on a worker thread, then post reading->ticket. The queue owns *reading until
+ * the ticket is posted. Any thread may call this. */
 void update_reader_submit(
     struct work_queue *queue, struct update_reading *reading, uint64_t account);
 

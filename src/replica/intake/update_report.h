@@ -11,7 +11,7 @@
 #include "replica/submission.h"
 #include "serving/serving.h"
 
-/* Log a refusal. @param key the key name; NULL: there is none. */
+/* Log a refusal. `key` is the name of the client's key, or NULL if there is none. */
 void update_log_refusal(enum log_id id, const struct dname *key, const char *client,
     enum error_code error_code, const char *text);
 
@@ -20,13 +20,15 @@ enum { REFUSAL_LOG_BUCKETS = 1021 }; /* a prime */
 /* Counts the lines logged in the current rate-limit window. Initialize it with zeroes. */
 struct refusal_log {
 	struct log_limit limit;
-	uint16_t n_of[REFUSAL_LOG_BUCKETS]; /* lines by account; a few accounts collide */
+	/* The number of lines that each account has logged. The index is the account modulo the
+	 * array's size, so a few accounts share a counter. */
+	uint16_t n_of[REFUSAL_LOG_BUCKETS];
 };
 
 /*
- * Log a refusal for a known caller. An account may log only while it has used fewer lines than are
- * still free in the window. Its further refusals are only counted. So a runaway client can neither
- * fill the disk nor hide the refusals of others.
+ * Log a refusal for a known caller. An account (a carrier or other sender) may log only while it
+ * has used fewer lines than are still free in the window. Its further refusals are only counted. So
+ * a runaway client can neither fill the disk nor hide the refusals of others.
  */
 void update_log_refused(struct refusal_log *log, uint64_t account, const struct dname *key,
     const char *client, enum error_code error_code, const char *text);
@@ -36,7 +38,7 @@ void update_log_refused(struct refusal_log *log, uint64_t account, const struct 
 struct update_answer update_count_refusal(
     struct update_counters *counters, const struct update_refusal *refusal);
 
-/* What a client is told when its call fails with this status. The text names no file. */
+/* Return the text for a client whose request fails with this status. It reveals no file name. */
 const char *update_failure_text(enum status status);
 
 /*
@@ -51,8 +53,8 @@ struct update_answer update_count_result(
  * change of a key, or a repeated request, which may have been any of these. */
 bool update_is_audited(const struct submission *submission);
 
-/* Log a request for which update_is_audited is true. Only repeats are rate-limited, so that a thief
- * cannot hide one change behind others. Any thread may call this. */
+/* Log a request for which update_is_audited is true. Only repeats are rate-limited, so that the
+ * thief of a key cannot hide one change behind others. Any thread may call this. */
 void update_log_accepted(const struct submission *submission, const char *client);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Sends a frame to all members, without holding a lock while it does.
+ * Sends a frame to all members, without holding a lock while sending.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -13,8 +13,11 @@ cluster_send_to_all(
 	pthread_mutex_lock(&cluster->mutex);
 	for (n = 0; n < cluster->members.n; n++)
 		ids[n] = cluster->members.rows[n].record.id;
-	/* Send our progress to recently removed registrars too, because one whose engine is stuck
-	 * learns of its removal only when it connects again. */
+	/*
+	 * PEER_PROGRESS, which reports how far we have applied the log, also goes to recently
+	 * removed registrars. If the engine of such a registrar is stuck, it does not learn of its
+	 * removal until it reconnects, and these frames show it that it is falling behind.
+	 */
 	for (unsigned i = 0; type == PEER_PROGRESS && i < cluster->n_removed; i++)
 		ids[n++] = cluster->removed[i].registrar.record.id;
 	pthread_mutex_unlock(&cluster->mutex);

@@ -25,7 +25,7 @@ cluster_health_is_wanted(struct cluster *cluster)
 void
 cluster_health_send(struct cluster *cluster, struct blob report)
 {
-	/* Reports are not droppable, because a registrar under load must not look silent. */
+	/* Do not use PEER_DROPPABLE, because a registrar under load must not look silent. */
 	cluster_send_to_all(cluster, PEER_HEALTH, report, PEER_IMPORTANT);
 }
 
@@ -55,7 +55,8 @@ cluster_health_get(struct cluster *cluster, uint32_t registrar, struct arena *ar
 	if (cluster == NULL)
 		return copy;
 	pthread_mutex_lock(&cluster->mutex);
-	/* Search all rows, because the member may have had another one when its report came. */
+	/* Search all of `health`, because the member's index in the member table may have changed
+	 * since its report arrived. */
 	for (unsigned i = 0; i < REGISTRARS_MAX && copy.len == 0; i++) {
 		const struct peer_message *report = cluster->health[i].report;
 		if (report == NULL || report->from != registrar ||

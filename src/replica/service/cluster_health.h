@@ -1,7 +1,7 @@
 /*
- * Registrars send each other the results of their health checks, so that any
- * one of them can show those of all. A report is opaque here; api/operations/status.c
- * writes and reads it. Any thread may call these functions.
+ * Registrars send each other the results of their health checks, so that any registrar can show the
+ * health of the whole cluster. A report is opaque here; api/operations/status.c writes and reads
+ * it. Any thread may call these functions.
  */
 #ifndef REPLICA_SERVICE_CLUSTER_HEALTH_H
 #define REPLICA_SERVICE_CLUSTER_HEALTH_H
@@ -23,7 +23,7 @@ bool cluster_health_is_wanted(struct cluster *cluster);
 /* Send our report to all connected registrars. */
 void cluster_health_send(struct cluster *cluster, struct blob report);
 
-/* Keep a member's report in place of its last one. Takes ownership. */
+/* Store a member's report, replacing its previous one. This takes ownership of `report`. */
 void cluster_health_receive(struct peer_message *report);
 
 /*

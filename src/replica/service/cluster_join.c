@@ -1,7 +1,7 @@
 /*
- * Admits a new registrar that presents an invitation. An invitation is bound to
- * the first key that uses it, and a registrar with that key may retry until it
- * has received the snapshot. Runs on the stream's thread.
+ * Admits a new registrar that presents an invitation. An invitation is bound to the first TLS key
+ * that uses it, and a registrar with that key may retry until it has received the snapshot. Runs on
+ * the stream's thread.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -17,8 +17,8 @@
 /* The current membership, and the records of the joining registrar. */
 struct present_state {
 	struct registrar_table table;
-	const struct registrar *row; /* in table; NULL: no such name */
-	struct node node;            /* its records */
+	const struct registrar *row; /* the joining registrar's row in `table`, or NULL */
+	struct node node;            /* the records at that registrar's name */
 };
 
 static enum status
@@ -37,8 +37,8 @@ read_state(
 	return service_get(service, owner_blob(&owner), arena, &now->node);
 }
 
-/* Whether the registrar was already admitted, and is retrying because the
- * answer or the snapshot was lost. Its record then holds its key. */
+/* Whether the registrar was already admitted, and is retrying because the answer or the snapshot
+ * was lost. If so, its record holds the key with which it is asking now. */
 static bool
 was_admitted(const struct registrar *row, const struct join *join)
 {
@@ -47,8 +47,11 @@ was_admitted(const struct registrar *row, const struct join *join)
 	    memcmp(&row->record.key, &join->record.key, sizeof row->record.key) == 0;
 }
 
-/* Return the reason to refuse a registrar that was admitted before, or NULL. A registrar that has
- * already voted may not rejoin, because its promises are in the state that it lost. */
+/*
+ * Return the reason to refuse a registrar that was admitted before, or NULL. A registrar that has
+ * already voted may not rejoin, because it has lost the state directory that held its Paxos
+ * promises.
+ */
 static const char *
 rejoin_error(const struct registrar_record *was, const struct join *join)
 {
@@ -106,8 +109,11 @@ on_decided(struct submission *submission)
 	sem_post(&((struct join_request *)submission)->is_done);
 }
 
-/* Give the registrar the renewed secrets in the slot that admits it, so that
- * every state in which it is a member has its wrapped key. */
+/*
+ * If the cluster's secrets have been rotated, add the newest key to the request that admits the
+ * registrar. The key is "wrapped", which means encrypted for that registrar. Doing both in one
+ * request ensures that the registrar is never a member without its wrapped key.
+ */
 static enum status
 add_wrapped_key(struct service *service, const struct join *join, struct submission *submission)
 {
@@ -172,7 +178,7 @@ decide_join(struct cluster *cluster, const struct join *join, const struct prese
 }
 
 /* Try once to admit a registrar, from the present state of the cluster.
- * @param slot out: the slot in which it joined. */
+ * @param slot out: the position (slot) in the cluster's log at which the registrar joined. */
 static enum status
 admit(struct cluster *cluster, const struct join *join, const struct peer_rpc *rpc, uint64_t *slot,
     struct reason *reason)
@@ -201,7 +207,8 @@ admit(struct cluster *cluster, const struct join *join, const struct peer_rpc *r
 	return status;
 }
 
-/* Send version 0 of the cluster's secrets. */
+/* Send the WELCOME frame with the cluster's original secrets (version 0). The registrar gets newer
+ * versions through add_wrapped_key. */
 static enum status
 send_welcome(const struct cluster *cluster, struct stream *stream, uint64_t slot)
 {

@@ -1,7 +1,8 @@
 /*
- * Drives replica/lag_guard.h, and stops or resumes the answers to queries. This
- * bypasses the engine thread, which a bad disk can block: the peers' thread notes
- * the heartbeats, and a periodic job decides.
+ * Stops answering queries when the cluster has left this registrar behind, and resumes when it has
+ * caught up. replica/lag_guard.h makes that decision. This code bypasses the engine thread, which a
+ * bad disk can block. Instead, the thread that receives from other registrars notes the leader's
+ * heartbeats, and a periodic job evaluates them.
  */
 #include "replica/service/cluster_internal.h"
 
@@ -91,8 +92,8 @@ tick(void *arg)
 	}
 	/*
 	 * A failed store is rebuilt only at startup, so restart. The start may fail too, but this
-	 * registrar answers no queries anyway. Ask only once, or the new process would inherit the
-	 * signal.
+	 * registrar answers no queries anyway. Do not schedule another tick, because the new
+	 * process would inherit a second restart signal.
 	 */
 	if (is_left_behind && store_has_failed(engine_store(service->engine), &unused)) {
 		cluster_restart();

@@ -20,10 +20,10 @@
 #include <string.h>
 
 enum {
-	/* The minimum tenure of a leader. By then it has heard from all voters,
-	 * and repeated transfer requests cannot stall the cluster. */
+	/* A leader steps down only after it has led for this long. By then it has heard from all
+	 * voters. The delay also keeps repeated transfer requests from stalling the cluster. */
 	TENURE_MS = 2000,
-	BEHIND_MS = 1000, /* a voter with this lag is not eligible */
+	BEHIND_MS = 1000, /* a voter that lags by this much cannot be the successor */
 	TRANSFER_MS = 10000,
 	STEP_MS = 100, /* between two attempts */
 };
@@ -45,7 +45,7 @@ step_down(struct engine_task *task, struct engine *engine)
 	free(step_down_task);
 }
 
-/* Whether member i is eligible as the successor. @param reason out: why not. */
+/* Whether member i is eligible as the successor. If not, `reason` says why. */
 static bool
 can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 {
@@ -67,7 +67,7 @@ can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 
 /*
  * Choose the most up-to-date eligible voter.
- * @param wanted the only candidate, or 0 for any voter but the leader.
+ * @param wanted the id of the only voter to consider, or 0 to consider all but the leader.
  * @return the voter's id, or 0, with reason, if none is eligible.
  */
 static uint32_t
@@ -95,9 +95,9 @@ choose_successor(const struct engine_cluster *view, uint32_t wanted, struct reas
 }
 
 /*
- * Step down in favor of registrar `wanted`.
- * @return OK if we are that registrar and already the leader; ERR_BUSY if the caller should ask
- * again; ERR_REFUSED with reason.
+ * Begin to step down in favor of registrar `wanted`, or of the best successor if that is 0.
+ * @return OK if this registrar is `wanted` and is already the leader; ERR_BUSY if the transfer is
+ * not complete yet, so the caller should ask again; ERR_REFUSED with reason.
  */
 static enum status
 hand_over(struct service *service, uint32_t wanted, struct reason *reason)

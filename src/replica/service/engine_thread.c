@@ -1,6 +1,6 @@
 /*
- * The engine thread's main loop: it drains the queues that other threads fill,
- * runs the engine, and publishes its status.
+ * The engine thread's main loop: in each turn it drains the queues that other threads fill, runs
+ * the engine, and publishes the engine's status.
  */
 #include "replica/service/engine_thread.h"
 
@@ -18,7 +18,7 @@
 enum {
 	TICK_MS = 1000,      /* between two calls of engine_tick */
 	LOG_TICKS = 60,      /* ticks between log lines while the start is delayed */
-	HAND_OVER_MS = 2000, /* timeout of the transfer at shutdown */
+	HAND_OVER_MS = 2000, /* how long a leadership transfer may delay the shutdown */
 };
 
 struct engine_thread {
@@ -26,17 +26,17 @@ struct engine_thread {
 	pthread_t id;
 	pthread_mutex_t mutex;
 	pthread_cond_t wake;
-	struct submission *first; /* queue */
+	struct submission *first; /* the queue of submissions */
 	struct submission **last;
 	struct engine_task *first_task;
 	struct engine_task **last_task;
 	unsigned queued;
-	unsigned n_undecided; /* requests in the engine, as of its last turn */
-	bool is_stopping;     /* accepts no more submissions */
-	bool is_ended;        /* accepts no more tasks */
+	unsigned n_undecided; /* requests waiting in the engine, as of the last turn */
+	bool is_stopping;     /* no more submissions are accepted */
+	bool is_ended;        /* no more tasks are accepted */
 	bool is_running;
 	bool has_watchdog;
-	uint64_t watchdog_ms;          /* when to feed it next; monotonic */
+	uint64_t watchdog_ms;          /* when to feed the systemd watchdog next; monotonic */
 	struct engine_status status;   /* copy under the mutex */
 	struct engine_cluster cluster; /* copy under the mutex */
 };
@@ -112,7 +112,8 @@ run_once(struct engine_thread *thread, const struct intake *intake)
 	engine_thread_refresh(thread);
 }
 
-/* Time of the next turn. */
+/* Return when the next turn is due: at the engine's deadline or at next_tick_ms, whichever comes
+ * first. */
 static uint64_t
 next_turn_ms(const struct engine_thread *thread, uint64_t next_tick_ms)
 {
@@ -148,9 +149,11 @@ engine_thread_feed_watchdog(struct engine_thread *thread)
 	thread->watchdog_ms = now_ms + TICK_MS / 2;
 }
 
-/* Refuse the waiting requests, then sleep. Without the reply cache a retried
- * request could be applied twice.
- * @return false: the thread must stop. */
+/*
+ * Refuse the waiting requests, then sleep for a tick. This is used while the reply cache cannot be
+ * loaded. That cache recognizes retried requests, so without it a request could be applied twice.
+ * @return false if the thread must stop.
+ */
 static bool
 refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 {
@@ -180,8 +183,8 @@ refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 	return !is_stopping;
 }
 
-/* Retry until the reply cache is loaded. @return false: the thread must
- * stop. */
+/* Load the reply cache, retrying until that succeeds.
+ * @return false if the thread must stop. */
 static bool
 load_reply_cache(struct engine_thread *thread)
 {

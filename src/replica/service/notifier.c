@@ -29,7 +29,7 @@
 
 enum {
 	SOCKETS = 2,      /* IPv4, IPv6 */
-	ANSWERS_MAX = 64, /* read from a socket in one go */
+	ANSWERS_MAX = 64, /* the most messages read from a socket at a time */
 };
 
 struct secondary {
@@ -41,7 +41,7 @@ struct secondary {
 	uint64_t next_ms;       /* earliest time of the next message */
 	uint16_t id;            /* the DNS id of the last NOTIFY */
 	struct tsig_state tsig; /* the state of that NOTIFY's signature */
-	struct tsig_key signer; /* its key; mac is NULL if it was not signed */
+	struct tsig_key signer; /* that NOTIFY's key; mac is NULL if it was unsigned */
 	struct secondary_check check;
 	uint64_t check_ms; /* when to ask for the SOA again */
 	uint16_t check_id; /* the DNS id of the last SOA query */
@@ -70,10 +70,11 @@ struct notifier {
 	struct publish_reader *reader;
 	struct secondaries secondaries;
 	struct sources sources;
-	uint32_t published_serial; /* as last seen */
+	uint32_t published_serial; /* our serial, as of the last notify_all */
 	pthread_mutex_t mutex;
 	/* The mutex protects all the fields below. */
-	struct secondaries configured; /* address and key only */
+	/* In this list, only each secondary's address and key are set. */
+	struct secondaries configured;
 	struct sources configured_sources;
 	struct engine_secondary report[NOTIFIER_TARGETS_MAX];
 	size_t n_report;
@@ -198,9 +199,12 @@ sources_include(const struct sources *sources, const struct registrar_address *a
 
 /*
  * Choose the source address for a message to a secondary. RFC 1996 3.10 lets a secondary ignore a
- * NOTIFY that is not from a known primary. Among the listen.dns addresses, the secondary most
- * likely knows the one that the kernel would choose, because that is on its network. If notify-from
- * is set, its order is the operator's preference. A loopback address reaches only this machine.
+ * NOTIFY that is not from a known primary.
+ *
+ * If notify-from is set, use the first suitable address in it. Otherwise use a listen.dns address,
+ * preferably the one that the kernel would choose. That one is on the secondary's network, so the
+ * secondary most likely knows it. A loopback address is suitable only for a secondary that has a
+ * loopback address too.
  * @return false if the kernel should choose.
  */
 static bool
@@ -232,7 +236,7 @@ choose_source(
 	return is_found;
 }
 
-/* Send a message. A failed send is treated as a loss, and retransmitted. */
+/* Send a message. A failed send is treated like a lost packet, and retried later. */
 static void
 send_message(
     const struct notifier *notifier, const struct net_address *address, uint8_t *bytes, size_t len)
@@ -343,8 +347,7 @@ notify(struct notifier *notifier, struct secondary *secondary, const struct imag
 	send_message(notifier, &secondary->address, bytes, len);
 }
 
-/* Ask a secondary for its SOA. If it is not catching up, NOTIFY is due
- * again. */
+/* Ask a secondary for its SOA, and schedule another NOTIFY if it is not catching up. */
 static void
 query_soa(struct notifier *notifier, struct secondary *secondary, uint64_t now_ms)
 {
@@ -360,8 +363,8 @@ query_soa(struct notifier *notifier, struct secondary *secondary, uint64_t now_m
 	send_message(notifier, &secondary->address, bytes, len);
 }
 
-/* Notify all secondaries that are due. @return milliseconds until the next one
- * is due; -1: none is. */
+/* Send all NOTIFYs and SOA queries that are due.
+ * @return the milliseconds until the next message is due, or -1 if none is scheduled. */
 static int
 notify_all(struct notifier *notifier, const struct image_version *version)
 {

@@ -1,9 +1,8 @@
 /*
- * Sends NOTIFY (RFC 1996) as soon as the zone changes, to the configured
- * secondaries. A secondary gets the next message only after answering the
- * previous one, so one message may cover several changes. It is retransmitted
- * with backoff until the secondary has answered and caught up. The notifier has
- * its own thread.
+ * Sends NOTIFY (RFC 1996) to the configured secondaries as soon as the zone changes. A secondary
+ * gets the next message only after answering the previous one, so one message may cover several
+ * changes. A NOTIFY is retransmitted with backoff until the secondary has answered and caught up.
+ * The notifier has its own thread.
  */
 #ifndef REPLICA_SERVICE_NOTIFIER_H
 #define REPLICA_SERVICE_NOTIFIER_H
@@ -18,7 +17,7 @@
 
 enum {
 	NOTIFIER_GAP_MS = 10,    /* between an answer and the next message */
-	NOTIFIER_RETRY_MS = 500, /* until the first retry; doubles */
+	NOTIFIER_RETRY_MS = 500, /* until the first retry; doubles with each retry */
 	NOTIFIER_RETRY_MAX_MS = 60 * 1000,
 	NOTIFIER_SILENT = 5, /* unanswered messages before a warning is logged */
 	NOTIFIER_TARGETS_MAX = ENGINE_SECONDARIES_MAX,
@@ -29,7 +28,7 @@ struct notifier;
 
 /*
  * Start the thread. It sends nothing before notifier_configure.
- * @param apex, tsig, publish must outlive it.
+ * @param apex, tsig, publish must outlive the notifier.
  * @return OK; ERR_BUSY if no thread can be made.
  */
 MUST_CHECK enum status notifier_start(struct notifier **out, const struct dname *apex,
@@ -41,19 +40,22 @@ MUST_CHECK enum status notifier_start(struct notifier **out, const struct dname 
  */
 void notifier_configure(struct notifier *notifier, const struct conf *conf);
 
-/* Stop notifying, before the server stops listening. NULL is allowed. */
+/* Stop notifying. Call this before the server stops listening. NULL is allowed. */
 void notifier_mute(struct notifier *notifier);
 
-/* A version with this serial was published. Any thread may call it. NULL is
- * allowed. */
+/* Tell the notifier that the zone is now served with this serial. Any thread may call this.
+ * `notifier` may be NULL. */
 void notifier_on_publish(struct notifier *notifier, uint32_t serial);
 
 /* Tell the notifier whether the cluster may have changes that this registrar lacks. While that is
  * so, the notifier does not conclude that a secondary is ahead. Any thread may call it. */
 void notifier_set_stale(struct notifier *notifier, bool is_stale);
 
-/* Report the secondaries and their serials (replica/service/secondary_check.h).
- * Any thread may call it. NULL is allowed. @return how many. */
+/*
+ * Report the secondaries and their serials (replica/service/secondary_check.h). Any thread may call
+ * this. `notifier` may be NULL.
+ * @return the number of secondaries in `out`.
+ */
 size_t notifier_report(
     struct notifier *notifier, struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
 

@@ -43,7 +43,7 @@ secondary_check_update(
 			check->ahead = there;
 			check->ahead_ms = now_ms;
 		} else if (has_reached(here, check->ahead) || !has_reached(there, check->ahead)) {
-			/* We have reached that serial, or the secondary no longer has it. */
+			/* We have reached check->ahead, or the secondary no longer has it. */
 			check->state = SECONDARY_CURRENT;
 			check->ahead = there;
 			check->ahead_ms = now_ms;
@@ -93,7 +93,8 @@ secondary_check_remind(struct secondary_check *check, uint64_t now_ms)
 {
 	uint64_t since_ms = check->since_ms != 0 ? check->since_ms : check->asked_ms;
 	uint64_t last_ms = check->reminded_ms > since_ms ? check->reminded_ms : since_ms;
-	/* Waiting for the time already elapsed doubles the interval. */
+	/* Pause for as long as the problem had lasted at the last reminder. This doubles the
+	 * interval each time. */
 	uint64_t pause_ms = last_ms - since_ms;
 
 	if (pause_ms < SECONDARY_REMIND_MS)

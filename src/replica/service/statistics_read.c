@@ -1,6 +1,7 @@
 /*
- * The counters of the whole zone come from the store. Those of a prefix are
- * counted from the history, whose index says which slots can be skipped.
+ * The counters of the whole zone are kept in the store. Those of a prefix are recounted from the
+ * history's events. The history is ordered by slot (the position in the cluster's log), and its
+ * index tells which slots have relevant events, so that the others can be skipped.
  */
 #include "replica/service/statistics_read.h"
 
@@ -12,9 +13,12 @@
 #include <stdlib.h>
 
 enum {
-	INDEX_ROWS_MAX = 4096,     /* a busier prefix leaves little to skip */
-	CARRIER_SLOTS_MAX = 65536, /* a busier carrier leaves little to skip */
-	/* Skip only gaps of more than this many slots. Nearer slots probably share a row. */
+	/* If a prefix has more index rows than this, or a carrier more slots, there is little to
+	 * skip, so all slots are read. */
+	INDEX_ROWS_MAX = 4096,
+	CARRIER_SLOTS_MAX = 65536,
+	/* Skip only gaps of more than this many slots. Slots that are closer together are probably
+	 * stored in the same database row. */
 	SKIP_MIN = 4,
 };
 
@@ -25,7 +29,7 @@ struct recount {
 	uint64_t *slots; /* the slots still to be read, descending */
 	size_t n_slots;
 	size_t cap_slots;
-	bool has_skipped; /* the last read stopped before the end */
+	bool has_skipped; /* the last read stopped early, in order to skip slots */
 };
 
 static bool
@@ -98,7 +102,7 @@ count_history(struct recount *recount, struct store *store)
 		return status;
 	search.after = run.low - 1;
 	/* For a carrier, find the slots by the carrier and not by the prefix. Otherwise the
-	 * response time would tell it what other carriers did with a number. */
+	 * response time would tell the carrier what other carriers did with a number. */
 	if (query->subject[0] == '\0' || query->table == STATISTICS_GROWTH)
 		status = store_find_slots(store, &search);
 	else

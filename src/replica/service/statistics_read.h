@@ -1,4 +1,4 @@
-/* Reads the counters of the reports, on a worker. */
+/* Reads the counters behind the statistical reports. Call this on a worker thread. */
 #ifndef REPLICA_SERVICE_STATISTICS_READ_H
 #define REPLICA_SERVICE_STATISTICS_READ_H
 
@@ -14,9 +14,10 @@ struct statistics_sink {
 /*
  * Read the rows of a query. Call service_wait_for_store first, or the latest changes may be
  * missing.
- * @param prefix count only the numbers with this prefix, or all if it is empty. Prefixes have no
- * stored counters, so for a prefix this counts events or aging names.
- * @return OK; ERR_CLOSED: canceled; ERR_IO, ERR_CORRUPT.
+ * @param prefix count only the numbers with this prefix, or all if it is empty. Counters are stored
+ * only for the whole zone. For a prefix they are computed from the history's events, or from the
+ * released numbers that are still held back ("aging").
+ * @return OK; ERR_CLOSED if sink->is_canceled returned true; ERR_IO, ERR_CORRUPT.
  */
 MUST_CHECK enum status statistics_read(struct service *service,
     const struct statistics_query *query, struct tn prefix, const struct statistics_sink *sink);

@@ -1,11 +1,12 @@
 /*
- * Adds up the image's tallies (zone/tally.h). Pools and blocks are nested
- * ranges, so a walk over them keeps a stack. A range begins with its own
- * numbers, and adds its counts to its parent when the walk leaves it.
+ * Adds up the counts that the in-memory zone keeps for each pool and block (zone/tally.h). Pools
+ * and blocks are nested ranges, so a walk over them keeps a stack. A range's counts first cover
+ * only the numbers that are in no nested range. When the walk leaves a range, its counts are added
+ * to those of its parent.
  *
- * Numbers differ in length, and a short one occupies the space of many long
- * ones. So "space" is measured in numbers of 15 digits, and converted when
- * the walk leaves a range whose length is known.
+ * Numbers differ in length, and a short one occupies the space of many long ones. So "space" is
+ * measured in numbers of 15 digits: a 13-digit number has a space of 100. Space is converted to
+ * counts when the walk leaves a range in which the length of the numbers is known.
  */
 #include "replica/service/utilization.h"
 
@@ -30,10 +31,11 @@ struct range {
 	/* The status and the holder of those numbers in the range that have no records. */
 	enum number_status status;
 	char holder[OCN_TEXT];
-	/* These are kept while the walk is inside the range. */
+	/* The remaining fields are working data for the time that the walk is inside the range. */
 	size_t at;        /* its index among the shown rows */
 	unsigned longest; /* digits of the longest number so far */
-	/* The range lies below a number that already occupies its space. */
+	/* Whether a shorter number, or a name of the authority, is a prefix of this range. If so,
+	 * the range's space is already counted as occupied. */
 	bool is_covered;
 	uint64_t occupied;    /* space of the numbers and ranges in it */
 	uint64_t available;   /* space of available numbers */
@@ -49,7 +51,7 @@ struct utilization {
 	struct image_states states;
 	struct range stack[DEPTH_MAX];
 	struct range *subtree;
-	struct utilization_rows rows; /* of shown ranges, or else of carriers */
+	struct utilization_rows rows; /* the result: a row per shown range, or per carrier */
 	unsigned n_open;              /* shown ranges on the stack */
 };
 
@@ -103,7 +105,8 @@ state_at(struct utilization *utilization, struct tn prefix)
 	return image_states_find(&utilization->states, (struct subject){ prefix, true });
 }
 
-/* Find what a range is, and the status of its numbers that have no records. */
+/* Determine whether a range is a pool, a block or the report's prefix, and find the status of its
+ * numbers that have no records. */
 static void
 describe_range(struct range *out, struct utilization *utilization, const struct tally_range *found)
 {
@@ -116,7 +119,8 @@ describe_range(struct range *out, struct utilization *utilization, const struct 
 		ocn_copy(out->holder, blob_of_text(found->holder));
 		memcpy(out->row.ocn, out->holder, OCN_TEXT);
 	}
-	/* Avoid the look-up below if possible. It takes many times as long as all the rest. */
+	/* Avoid the look-up below if possible. It takes many times as long as the rest of the work
+	 * on a range. */
 	if (out->holder[0] != '\0' && out->digits != 0)
 		return;
 	const struct number_state state = state_at(utilization, found->prefix);
@@ -161,7 +165,8 @@ enter_range(struct utilization *utilization, const struct tally_range *found)
 			range->longest = n;
 	}
 	range->is_covered = found->cover == COVER_NUMBER;
-	/* The authority's names take up space only inside an open pool. */
+	/* Names that the numbering authority keeps without a holder, such as delegations, take up
+	 * space only inside an open pool. */
 	if (found->cover == COVER_AUTHORITY)
 		range->is_covered = tn_count(state_at(utilization, found->outer).pool) > 0;
 	range->is_shown = range->is_shown && (query->kinds >> row->kind & 1) != 0 &&
@@ -174,7 +179,7 @@ enter_range(struct utilization *utilization, const struct tally_range *found)
 	}
 }
 
-/* --- leaving it */
+/* --- leaving a range */
 
 static void
 sum_size(struct utilization_row *row)

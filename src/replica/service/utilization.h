@@ -1,6 +1,8 @@
 /*
- * Counts how pools, blocks and carriers use their numbers (doc/guides/operations.md
- * explains the statistics). It reads each range, so it runs on a worker.
+ * Counts how pools, blocks and carriers use their numbers (doc/guides/operations.md explains the
+ * statistics). A pool is a prefix for which the numbering authority has set rules, and a block is a
+ * prefix that is allocated to a carrier. Counting visits every pool and block, so run it on a
+ * worker thread.
  */
 #ifndef REPLICA_SERVICE_UTILIZATION_H
 #define REPLICA_SERVICE_UTILIZATION_H
@@ -26,10 +28,11 @@ struct utilization_row {
 	struct tn prefix;
 	char ocn[OCN_TEXT];                    /* the carrier, or the holder of the block; or "" */
 	uint64_t counts[UTILIZATION_STATUSES]; /* by enum number_status */
-	uint64_t size; /* their sum, without invalid and unallocated numbers */
+	/* This is the sum of `counts`, without the invalid and unallocated numbers. */
+	uint64_t size;
 	uint64_t n_ported;
-	/* The share of a pool that is available. A short number weighs as much as all the long
-	 * numbers that it rules out. */
+	/* The share of a pool that is available. Numbers are weighted by length: a 10-digit number
+	 * counts as much as the ten 11-digit numbers that it rules out. */
 	unsigned available_percent;
 };
 
@@ -44,7 +47,7 @@ struct utilization_query {
 	struct tn prefix;     /* only rows at or below this prefix; may be empty */
 	struct subject after; /* only rows after this pool or block, if it is set */
 	unsigned kinds;       /* a bit for each enum utilization_kind */
-	const char *ocn;      /* only this carrier's blocks; "": all rows */
+	const char *ocn;      /* only this carrier's blocks, or "" for all rows */
 	size_t limit;         /* the maximum number of rows */
 };
 
@@ -54,14 +57,14 @@ struct utilization_rows utilization_of_ranges(
 
 /*
  * Count the carriers' assigned and allocated numbers. Aging numbers are not counted, because the
- * image does not know who released them.
+ * in-memory zone does not record who released them.
  * @param prefix count only the numbers with this prefix; it may be empty.
  * @return the carriers' rows, sorted by OCN.
  */
 struct utilization_rows utilization_of_carriers(
     const struct image_version *version, struct tn prefix);
 
-/* Add numbers to the row of a carrier, which is made if need be.
+/* Add numbers to the row of a carrier, creating the row if necessary.
  * @return that row, valid until the next call. */
 struct utilization_row *utilization_add(
     struct utilization_rows *carriers, const char *ocn, enum number_status status, uint64_t n);

@@ -1,6 +1,7 @@
 /*
- * Creates the directory, secrets, keys and an empty journal, then has an engine
- * decide slot 1. A failure removes everything. Offline, one thread.
+ * Creates the directory, secrets, keys and an empty journal, then runs an engine to write slot 1,
+ * the first entry of the cluster's log. A failure removes everything. This code runs in e164ctl, on
+ * one thread.
  */
 #include "replica/setup/init.h"
 
@@ -83,11 +84,12 @@ set_servers(struct bootstrap_server *servers, size_t *n, const struct conf *conf
 	return set_address(&servers[0], &conf->dns[0]);
 }
 
-/* The authority's key, for its file and its record. */
+/* The keys that are generated for a new cluster. `key` is the numbering authority's TSIG key, and
+ * `sealed` is its secret in the encrypted form that the registry stores. */
 struct authority {
 	struct key_file key;
-	struct hash own_key;                /* by which other registrars know this one */
-	uint8_t backup_key[BACKUP_KEY_LEN]; /* public */
+	struct hash own_key;                /* identifies this registrar's TLS key to its peers */
+	uint8_t backup_key[BACKUP_KEY_LEN]; /* the public half */
 	struct wrapping_key wrapping_key;
 	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
 	size_t sealed_len;

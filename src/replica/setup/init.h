@@ -1,8 +1,8 @@
 /*
- * Bootstraps the first registrar of a new cluster: `e164ctl init`. Creates its
- * state directory and decides slot 1, which holds the SOA, the NS records and
- * their addresses, the zone cut at w, and the authority's key. Slot 1 is
- * validated and decided like any later slot. Offline, one thread.
+ * Bootstraps the first registrar of a new cluster: `e164ctl init`. This creates its state directory
+ * and writes slot 1, the first entry of the cluster's log. Slot 1 holds the SOA, the NS records and
+ * their addresses, the delegation of w.<zone> (for whois data), and the numbering authority's key.
+ * It is validated and decided like any later slot. This code runs in e164ctl, on one thread.
  */
 #ifndef REPLICA_SETUP_INIT_H
 #define REPLICA_SETUP_INIT_H
@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { INIT_NS_MAX = 20 }; /* name servers */
+enum { INIT_NS_MAX = 20 }; /* the limit on name servers */
 
 struct init_ns {
 	struct dname name;
@@ -39,9 +39,9 @@ MUST_CHECK enum status init_ns_parse(
 /*
  * Create the state directory conf->state. It contains authority.key, in the
  * format of tsig-keygen, and backup.key, the private key for backups.
- * @return OK: everything is durable, and e164d can be started. Otherwise no
- * state is left: as state_dir_create; ERR_BAD_VALUE: invalid options; ERR_IO,
- * ERR_FULL; with reason.
+ * @return OK if everything is durable, so that e164d can be started; ERR_BAD_VALUE if the options
+ * are invalid; ERR_IO, ERR_FULL; the errors of state_dir_create. An error sets `reason` and leaves
+ * no state behind.
  */
 MUST_CHECK enum status init_cluster(
     const struct conf *conf, const struct init_options *options, struct reason *reason);

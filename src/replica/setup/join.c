@@ -1,11 +1,11 @@
 /*
- * A join has four steps: create the directory and TLS key, exchange the
- * invitation for the cluster's secrets, fetch a snapshot, and let an engine
- * build the store and image from it.
+ * A join has four steps: create the directory and TLS key, exchange the invitation for the
+ * cluster's secrets, fetch a snapshot, and let an engine build the database ("store") and the
+ * in-memory zone ("image") from it.
  *
- * An invitation is valid for one key. So once the cluster may know our key, all
- * files are preserved until the join has finished: presenting the invitation
- * again with the same key gets the same answer. Offline, one thread.
+ * An invitation is valid only for the first TLS key that uses it. So once the cluster may know our
+ * key, a failed join keeps its files. A retry then presents the invitation with the same key, and
+ * gets the same answer. This code runs in e164ctl, on one thread.
  */
 #include "replica/setup/join.h"
 
@@ -25,8 +25,8 @@
 #include <unistd.h>
 
 enum {
-	ATTEMPTS = 10, /* consecutive snapshot fetches without progress */
-	RETRY_S = 1,   /* between two of them */
+	ATTEMPTS = 10, /* give up after this many fetches in a row without progress */
+	RETRY_S = 1,   /* the pause between two snapshot fetches */
 };
 
 /* Files that an unfinished join leaves for the next attempt. */
@@ -93,7 +93,8 @@ open_directory(struct joining *joining, struct reason *reason)
 		return state_dir_create(&joining->dir, conf->state, &identity, reason);
 	if (status != OK)
 		return status;
-	/* An engine may already have adopted the fetched snapshot. */
+	/* The engine of an earlier attempt may already have renamed snapshot.fetched to snapshot.
+	 * If so, rename it back, so that it is not fetched again. */
 	state_dir_file(fetched, &joining->dir, "snapshot.fetched");
 	state_dir_file(adopted, &joining->dir, "snapshot");
 	if (access(fetched, F_OK) != 0)
@@ -285,7 +286,7 @@ on_progress(void *arg, uint64_t n, uint64_t of)
 }
 
 /* Whether another attempt may succeed. ERR_REFUSED can mean that the other registrar has not yet
- * applied the slot that makes us a member. */
+ * applied the change that makes us a member. */
 static bool
 may_retry(enum status status)
 {
@@ -374,7 +375,8 @@ join_in_directory(struct joining *joining, struct reason *reason)
 		status = fetch_snapshot(joining, reason);
 	if (status != OK)
 		return status;
-	stream_close(joining->stream); /* unblock other joins */
+	/* Close the stream now, because the other registrar serves only a few joins at a time. */
+	stream_close(joining->stream);
 	joining->stream = NULL;
 	on_step(joining, "snapshot received; building the store and image from it");
 	status = make_files(joining, reason);

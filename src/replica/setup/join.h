@@ -1,8 +1,7 @@
 /*
- * Joins a new registrar to a cluster before its first start: `e164ctl join`.
- * Presents the invitation to the registrar that issued it, receives the
- * cluster's secrets, and fetches a snapshot into a new state directory.
- * Offline, one thread.
+ * Joins a new registrar to a cluster before its first start: `e164ctl join`. Presents the
+ * invitation to the registrar that issued it, receives the cluster's secrets, and fetches a
+ * snapshot into a new state directory. This code runs in e164ctl, on one thread.
  */
 #ifndef REPLICA_SETUP_JOIN_H
 #define REPLICA_SETUP_JOIN_H
@@ -17,11 +16,12 @@
 
 struct join_options {
 	struct invitation invitation;
-	struct dname server_name;  /* in the zone's NS records; len 0: none */
-	struct net_address server; /* its address; the port does not matter */
-	bool is_learner;           /* it follows and serves, but never votes */
-	/* Reports that n of about `of` names have arrived; also called at the
-	 * start. May be NULL. */
+	/* The name by which the zone's NS records list this registrar. Its len is 0 for none. */
+	struct dname server_name;
+	struct net_address server; /* the address of server_name; the port does not matter */
+	bool is_learner;           /* the registrar will answer queries, but never vote */
+	/* Reports that n of about `of` names in the snapshot have arrived. It is also called when
+	 * the fetch starts. May be NULL. */
 	void (*progress)(void *arg, uint64_t n, uint64_t of);
 	/* Reports the current step to the operator. May be NULL. */
 	void (*on_step)(void *arg, const char *what);
@@ -31,9 +31,9 @@ struct join_options {
 /*
  * Create the state directory conf->state for a new member. An interrupted join
  * resumes when called again with the same options.
- * @return OK: everything is durable, and e164d can be started; ERR_BAD_VALUE:
- * the configuration does not match the invitation; ERR_REFUSED: the invitation
- * is no longer valid; as state_dir_create and stream_open; with reason.
+ * @return OK if everything is durable, so that e164d can be started; ERR_BAD_VALUE if the
+ * configuration does not match the invitation; ERR_REFUSED if the invitation is no longer valid;
+ * the errors of state_dir_create and stream_open. Errors set `reason`.
  */
 MUST_CHECK enum status join_cluster(
     const struct conf *conf, const struct join_options *options, struct reason *reason);

@@ -47,8 +47,8 @@ on_done(struct submission *submission)
 	(void)submission; /* the caller reads the result after engine_run */
 }
 
-/* The engine runs only once for a request, so it must not have to wait for the
- * store. */
+/* Wait for the store to catch up if it is behind. offline_decide calls engine_run only once, so a
+ * request that had to wait for the store would not be decided. */
 static enum status
 await_store(struct engine *engine, struct reason *reason)
 {
@@ -90,7 +90,8 @@ offline_decide_own(struct engine *engine, struct submission *submission, struct 
 {
 	struct request *request = &submission->request;
 
-	/* The rules allow more on the bootstrap channel. */
+	/* Use the bootstrap channel, on which validation allows changes that it refuses on other
+	 * channels. */
 	request->channel = CHANNEL_BOOTSTRAP;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	sec_random(&request->id, sizeof request->id);

@@ -1,6 +1,7 @@
 /*
- * An engine that e164ctl runs by itself, on a state directory that no registrar
- * uses: for init, join and recover. One thread.
+ * Lets e164ctl run the engine, which validates and applies requests, on a state directory that no
+ * running e164d uses. The commands init, join, recover and backup restore do this. Everything runs
+ * on one thread.
  */
 #ifndef REPLICA_SETUP_OFFLINE_H
 #define REPLICA_SETUP_OFFLINE_H
@@ -9,26 +10,27 @@
 #include "replica/engine.h"
 
 /*
- * Make the engine's configuration. If the state is corrupt, the process exits
- * with a message on stderr.
+ * Make the engine's configuration. If an engine with this configuration finds its state corrupt,
+ * the process exits with a message on stderr.
  * @param conf must outlive the result, which points into it.
  */
 struct engine_config offline_config(const struct conf *conf);
 
-/* Open an engine. The lock of the directory stays the caller's.
+/* Open an engine. The caller keeps its lock on the directory.
  * @return as engine_open_dir, with reason. */
 MUST_CHECK enum status offline_open(struct engine **out, const struct engine_config *config,
     const struct state_dir *dir, struct reason *reason);
 
 /*
- * Decide one request, without other registrars.
- * @return OK: it is done and durable; ERR_REFUSED; others: it was not decided,
- * or the disk failed afterwards; with reason.
+ * Validate and apply one request, without other registrars.
+ * @return OK if the change is durable; ERR_REFUSED if the request was refused. Any other error
+ * means that the request was not decided, or that the disk failed afterwards. Errors set `reason`.
  */
 MUST_CHECK enum status offline_decide(
     struct engine *engine, struct submission *submission, struct reason *reason);
 
-/* Like offline_decide, for a request of the registrar itself. This sets its actor and id. */
+/* Like offline_decide, for a request of the registrar itself. This sets the request's channel,
+ * actor and id. */
 MUST_CHECK enum status offline_decide_own(
     struct engine *engine, struct submission *submission, struct reason *reason);
 

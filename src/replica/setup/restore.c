@@ -1,8 +1,8 @@
 /*
- * Restores a backup into an empty state directory. It writes the identity and
- * key files from the backup, loads the store, and bumps the slot number
- * (slot_bump.h). Then it runs an engine that removes all other registrars from
- * the membership, and ends open orders and port codes. Offline, one thread.
+ * Restores a backup into an empty state directory. It writes the identity and key files from the
+ * backup, loads the store, and skips ahead in the cluster's log ("bumps the slot", slot_bump.h).
+ * Then it runs an engine that removes all other registrars from the membership, and ends open port
+ * orders and port codes. This code runs in e164ctl, on one thread.
  */
 #include "replica/setup/restore.h"
 
@@ -21,7 +21,7 @@ struct restoring {
 	const struct restore_options *options;
 	struct reason *reason;
 	struct recovery recovery;
-	uint64_t slot; /* the last one of the backup */
+	uint64_t slot; /* the last slot in the backup */
 	uint32_t bump; /* number of slots skipped */
 	struct state_dir dir;
 	bool has_dir;
@@ -67,7 +67,7 @@ on_file(void *arg, const char *name, struct blob content)
 	struct restoring *restoring = arg;
 	char path[STATE_FILE_MAX];
 
-	if (!restoring->has_dir) /* the identity comes first */
+	if (!restoring->has_dir) /* the first file in a backup is the identity */
 		return make_directory(restoring, content);
 	return file_replace(&file_ops_system, state_dir_file(path, &restoring->dir, name),
 	    content.data, content.len, restoring->reason);
@@ -75,8 +75,8 @@ on_file(void *arg, const char *name, struct blob content)
 
 /* --- the state */
 
-/* Refuse to delete unusable databases. This store was only just created, so
- * there is nothing to rebuild it from. */
+/* The store calls this to ask whether it may delete databases that it cannot use. Refuse, because
+ * this store was only just created, so there is nothing to rebuild it from. */
 static enum status
 on_remove(void *arg, bool is_corrupt, const char *why, struct reason *reason)
 {

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { CODES_MAX = 250 }; /* in one request */
+enum { CODES_MAX = 250 }; /* the most port codes that one request voids */
 
 static enum status
 collect(void *arg, struct blob owner, const struct node *node)

@@ -1,8 +1,9 @@
 /*
- * Ends the open orders and port codes of a state that has lost recent changes. Any of them may have
- * been canceled or used in the lost changes, so a restore or a recovery ends them before e164d can
- * start. The exception is an order that is ported in parts and has already begun. It continues,
- * because otherwise its numbers would be split between two carriers. Offline, one thread.
+ * Ends the open port orders and the port codes (secrets that authorize one port) of a registry that
+ * has lost recent changes. Any of them may have been canceled or used in the lost changes, so a
+ * restore or a recovery ends them before e164d can start. The exception is an order that is so
+ * large that it is carried out in parts, and has already begun. It continues, because otherwise its
+ * numbers would be split between two carriers. This code runs in e164ctl, on one thread.
  */
 #ifndef REPLICA_SETUP_STALE_PORTS_H
 #define REPLICA_SETUP_STALE_PORTS_H
@@ -30,8 +31,11 @@ struct stale_ports {
 	struct stale_code *codes;
 };
 
-/* Cancel the orders, void the codes, and list both in `ports`. These are ordinary requests, so the
- * carriers get events. @return as store_walk and offline_decide. */
+/*
+ * Cancel the orders, void the codes, and list both in `ports`. This is done with ordinary requests,
+ * so the carriers see events for it.
+ * @return as store_walk and offline_decide.
+ */
 MUST_CHECK enum status stale_ports_end(
     struct stale_ports *ports, struct engine *engine, struct reason *reason);
 
