@@ -47,9 +47,10 @@ account_quotas_destroy(struct account_quotas *quotas)
 	struct usage *next;
 
 	for (size_t i = 0; quotas != NULL && i < BUCKETS; i++) {
-		for (struct usage *at = LIST_FIRST(&quotas->buckets[i]); at != NULL; at = next) {
-			next = LIST_NEXT(at, entry);
-			free(at);
+		for (struct usage *usage = LIST_FIRST(&quotas->buckets[i]); usage != NULL;
+		    usage = next) {
+			next = LIST_NEXT(usage, entry);
+			free(usage);
 		}
 	}
 	free(quotas);

@@ -67,7 +67,7 @@ struct pin_worker {
  * ERR_STALE, and the PIN is checked in the next round.
  */
 static enum status
-is_locked_out(
+check_carrier_backoff(
     bool *out, struct pin_worker *worker, struct submission *submission, struct blob number)
 {
 	const struct actor *actor = &submission->request.actor;
@@ -106,7 +106,7 @@ is_locked_out(
  * even the timing reveals whether it is right.
  */
 static enum status
-is_barred_from(
+check_verifier_backoff(
     bool *out, struct pin_worker *worker, struct submission *submission, uint64_t verifier)
 {
 	uint64_t now_ms = clock_wall_ms();
@@ -134,7 +134,7 @@ check_pin(struct pin_worker *worker, struct pin_job *job, const struct update_pi
 	struct pin_record verifier;
 	struct owner owner;
 	struct node node;
-	bool is_locked = false;
+	bool is_in_backoff = false;
 	bool is_barred = false;
 	bool is_right = false;
 
@@ -164,19 +164,20 @@ check_pin(struct pin_worker *worker, struct pin_job *job, const struct update_pi
 	/* In later rounds, validation has already found that the backoff is
 	 * over, whatever our clock says. */
 	if (job->rounds == 1)
-		status = is_locked_out(&is_locked, worker, submission, result->number);
-	if (status == OK && !is_locked && job->rounds == 1)
-		status = is_barred_from(&is_barred, worker, submission, result->verifier);
-	if (status == OK && !is_locked)
+		status = check_carrier_backoff(&is_in_backoff, worker, submission, result->number);
+	if (status == OK && !is_in_backoff && job->rounds == 1)
+		status = check_verifier_backoff(&is_barred, worker, submission, result->verifier);
+	if (status == OK && !is_in_backoff)
 		status = pin_verifier_check(&is_right, has_pin && !is_barred ? &verifier : NULL,
 		    pin->pin, worker->secrets, worker->hasher);
-	if (is_locked)
+	if (is_in_backoff)
 		result->outcome = PIN_NOT_CHECKED;
 	else if (is_right)
 		result->outcome = PIN_IS_RIGHT;
-	counter_add(&worker->service->carrier_pins.paused, is_locked);
+	counter_add(&worker->service->carrier_pins.paused, is_in_backoff);
 	counter_add(&worker->service->carrier_pins.right, is_right);
-	counter_add(&worker->service->carrier_pins.wrong, status == OK && !is_locked && !is_right);
+	counter_add(
+	    &worker->service->carrier_pins.wrong, status == OK && !is_in_backoff && !is_right);
 	return status;
 }
 

@@ -152,9 +152,9 @@ subscriber_queue_ask(
 
 	if (is_in_backoff(queue, client, now_ms))
 		return SUBSCRIBER_BACKOFF;
-	uint64_t own = key_of(client, 0);
+	uint64_t client_key = key_of(client, 0);
 	TAILQ_FOREACH(job, &queue->jobs, entry) {
-		if (key_of(&job->client, 0) == own)
+		if (key_of(&job->client, 0) == client_key)
 			return SUBSCRIBER_BUSY;
 	}
 	return SUBSCRIBER_WAITS;

@@ -147,10 +147,10 @@ add_wrapped_key(struct service *service, const struct join *join, struct submiss
 /* Put the registrar into the cluster, and wait for the decision. */
 static enum status
 decide_join(struct cluster *cluster, const struct join *join, const struct present_state *now,
-    struct join_request *own)
+    struct join_request *pending)
 {
 	struct service *service = cluster->service;
-	struct submission *submission = &own->submission;
+	struct submission *submission = &pending->submission;
 	struct request *request = &submission->request;
 	struct registrar_record record = join->record;
 	const struct registrar_step step = {
@@ -170,10 +170,10 @@ decide_join(struct cluster *cluster, const struct join *join, const struct prese
 	request->channel = CHANNEL_CONTROL;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
 	sec_random(&request->id, sizeof request->id);
-	sem_init(&own->is_done, 0, 0);
+	sem_init(&pending->is_done, 0, 0);
 	submission->done = on_decided;
 	engine_thread_submit(service->engine_thread, submission);
-	cluster_wait(&own->is_done);
+	cluster_wait(&pending->is_done);
 	return submission->status;
 }
 
@@ -183,8 +183,8 @@ static enum status
 admit(struct cluster *cluster, const struct join *join, const struct peer_rpc *rpc, uint64_t *slot,
     struct reason *reason)
 {
-	struct join_request own = { .submission.status = OK };
-	struct submission *submission = &own.submission;
+	struct join_request pending = { .submission.status = OK };
+	struct submission *submission = &pending.submission;
 	struct present_state now = { .row = NULL };
 	const char *error = NULL;
 
@@ -195,7 +195,7 @@ admit(struct cluster *cluster, const struct join *join, const struct peer_rpc *r
 	if (status == OK && error == NULL && was_admitted(now.row, join)) {
 		*slot = now.row->record.slot;
 	} else if (status == OK && error == NULL) {
-		status = decide_join(cluster, join, &now, &own);
+		status = decide_join(cluster, join, &now, &pending);
 		*slot = submission->slot;
 		*reason = submission->outcome.reason;
 	}

@@ -67,11 +67,11 @@ can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 
 /*
  * Choose the most up-to-date eligible voter.
- * @param wanted the id of the only voter to consider, or 0 to consider all but the leader.
+ * @param requested_id the id of the only voter to consider, or 0 to consider all but the leader.
  * @return the voter's id, or 0, with reason, if none is eligible.
  */
 static uint32_t
-choose_successor(const struct engine_cluster *view, uint32_t wanted, struct reason *reason)
+choose_successor(const struct engine_cluster *view, uint32_t requested_id, struct reason *reason)
 {
 	uint64_t min_lag = UINT64_MAX;
 	uint32_t best = 0;
@@ -79,41 +79,41 @@ choose_successor(const struct engine_cluster *view, uint32_t wanted, struct reas
 	for (unsigned i = 0; i < view->members.n; i++) {
 		const struct engine_peer *peer = &view->peers[i];
 		uint32_t id = view->members.rows[i].record.id;
-		if (peer->is_leader || (wanted != 0 && id != wanted) ||
+		if (peer->is_leader || (requested_id != 0 && id != requested_id) ||
 		    !can_lead(view, i, reason) || peer->lag >= min_lag)
 			continue;
 		min_lag = peer->lag;
 		best = id;
 	}
-	if (wanted == 0)
+	if (requested_id == 0)
 		reason_set(reason,
 		    "no other voter is up and has caught up: see 'e164ctl member list' on the "
 		    "leader");
-	else if (registrar_by_id(&view->members, wanted) == NULL)
+	else if (registrar_by_id(&view->members, requested_id) == NULL)
 		reason_set(reason, "that registrar has left the cluster");
 	return best;
 }
 
 /*
- * Begin to step down in favor of registrar `wanted`, or of the best successor if that is 0.
- * @return OK if this registrar is `wanted` and is already the leader; ERR_BUSY if the transfer is
- * not complete yet, so the caller should ask again; ERR_REFUSED with reason.
+ * Begin to step down in favor of registrar `requested_id`, or of the best successor if that is 0.
+ * @return OK if this registrar is `requested_id` and is already the leader; ERR_BUSY if the
+ * transfer is not complete yet, so the caller should ask again; ERR_REFUSED with reason.
  */
 static enum status
-hand_over(struct service *service, uint32_t wanted, struct reason *reason)
+hand_over(struct service *service, uint32_t requested_id, struct reason *reason)
 {
 	struct engine_status now;
 
 	engine_thread_status(service->engine_thread, &now);
 	if (strcmp(now.leader, now.registrar) != 0)
 		return ERR_BUSY;
-	if (wanted == engine_identity(service->engine)->id)
+	if (requested_id == engine_identity(service->engine)->id)
 		return OK;
 	if (now.voters > 1 && clock_mono_ms() < now.elected_ms + TENURE_MS)
 		return ERR_BUSY;
 	struct engine_cluster *view = xcalloc(1, sizeof *view);
 	engine_thread_cluster(service->engine_thread, view);
-	uint32_t successor = choose_successor(view, wanted, reason);
+	uint32_t successor = choose_successor(view, requested_id, reason);
 	free(view);
 	if (successor == 0)
 		return ERR_REFUSED;
@@ -128,16 +128,16 @@ cluster_serve_transfer(struct cluster *cluster, struct stream *stream, struct bl
 {
 	struct reader r = reader_make(request.data, request.len);
 	struct reason reason = { "" };
-	uint32_t wanted = read_u32(&r);
+	uint32_t requested_id = read_u32(&r);
 
 	enum status status =
-	    reader_done(&r) ? hand_over(cluster->service, wanted, &reason) : ERR_MALFORMED;
+	    reader_done(&r) ? hand_over(cluster->service, requested_id, &reason) : ERR_MALFORMED;
 	return cluster_send_end(stream, status, 0, status == ERR_REFUSED ? reason.text : "");
 }
 
 /* --- at the registrar that received the command */
 
-struct question {
+struct transfer_rpc {
 	sem_t is_done;
 	struct pull_end answer;
 };
@@ -145,54 +145,54 @@ struct question {
 static void
 receive_answer(void *arg, enum status status, struct stream *stream, const struct reason *reason)
 {
-	struct question *question = arg;
+	struct transfer_rpc *rpc = arg;
 	enum peer_frame type;
 	struct blob body;
 
 	(void)reason;
 	if (status != OK || stream_receive(stream, &type, &body) != OK || type != PEER_END ||
-	    pull_end_read(&question->answer, body) != OK)
-		question->answer.status = ERR_BUSY;
-	sem_post(&question->is_done);
+	    pull_end_read(&rpc->answer, body) != OK)
+		rpc->answer.status = ERR_BUSY;
+	sem_post(&rpc->is_done);
 }
 
 /* Run hand_over on the leader. @return as hand_over. */
 static enum status
-ask_leader(struct service *service, uint32_t leader, uint32_t wanted, struct reason *reason)
+ask_leader(struct service *service, uint32_t leader, uint32_t requested_id, struct reason *reason)
 {
-	struct question question = { .answer.status = ERR_BUSY };
-	uint8_t body[sizeof wanted];
+	struct transfer_rpc rpc = { .answer.status = ERR_BUSY };
+	uint8_t body[sizeof requested_id];
 	struct writer w = writer_make(body, sizeof body);
 
 	if (leader == engine_identity(service->engine)->id)
-		return hand_over(service, wanted, reason);
-	write_u32(&w, wanted);
-	sem_init(&question.is_done, 0, 0);
+		return hand_over(service, requested_id, reason);
+	write_u32(&w, requested_id);
+	sem_init(&rpc.is_done, 0, 0);
 	if (peers_start_rpc(service->cluster->peers, leader, PEER_TRANSFER,
-		(struct blob){ body, sizeof body }, receive_answer, &question) != OK)
-		sem_post(&question.is_done);
-	cluster_wait(&question.is_done);
-	*reason = question.answer.reason;
-	return question.answer.status;
+		(struct blob){ body, sizeof body }, receive_answer, &rpc) != OK)
+		sem_post(&rpc.is_done);
+	cluster_wait(&rpc.is_done);
+	*reason = rpc.answer.reason;
+	return rpc.answer.status;
 }
 
 enum status
-cluster_transfer(struct service *service, const struct registrar_table *members, uint32_t wanted,
-    char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason)
+cluster_transfer(struct service *service, const struct registrar_table *members,
+    uint32_t requested_id, char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason)
 {
 	const uint64_t end_ms = clock_mono_ms() + TRANSFER_MS;
 	struct engine_status now;
-	uint32_t first = 0; /* the leader when the command began */
+	uint32_t first_leader = 0; /* the leader when the command began */
 
 	do {
 		engine_thread_status(service->engine_thread, &now);
 		const struct registrar *row = registrar_find(members, now.leader);
 		if (row != NULL) {
 			uint32_t id = row->record.id;
-			first = first == 0 ? id : first;
+			first_leader = first_leader == 0 ? id : first_leader;
 			/* If no successor was named, any new leader counts as the successor. */
-			enum status status = ask_leader(
-			    service, id, wanted == 0 && id != first ? id : wanted, reason);
+			enum status status = ask_leader(service, id,
+			    requested_id == 0 && id != first_leader ? id : requested_id, reason);
 			snprintf(leader, sizeof now.leader, "%s", now.leader);
 			if (status != ERR_BUSY)
 				return status;

@@ -493,13 +493,13 @@ read_conf(struct notifier *notifier, struct secondaries *configured, bool *is_ch
 	notifier->sources = notifier->configured_sources;
 	notifier->n_report = notifier->secondaries.n;
 	for (size_t i = 0; i < notifier->n_report; i++) {
-		const struct secondary *one = &notifier->secondaries.list[i];
+		const struct secondary *secondary = &notifier->secondaries.list[i];
 		struct engine_secondary *row = &notifier->report[i];
-		row->state = secondary_state_name(one->check.state);
-		row->serial = one->check.serial;
-		row->lacks_ms = one->check.since_ms;
-		row->asked_ms = one->check.asked_ms;
-		net_address_format(row->address, sizeof row->address, &one->address);
+		row->state = secondary_state_name(secondary->check.state);
+		row->serial = secondary->check.serial;
+		row->lacks_ms = secondary->check.since_ms;
+		row->asked_ms = secondary->check.asked_ms;
+		net_address_format(row->address, sizeof row->address, &secondary->address);
 	}
 	bool is_stopping = notifier->is_stopping;
 	pthread_mutex_unlock(&notifier->mutex);
@@ -610,11 +610,11 @@ notifier_on_publish(struct notifier *notifier, uint32_t serial)
 		return;
 	pthread_mutex_lock(&notifier->mutex);
 	bool is_new = !notifier->has_serial || notifier->serial != serial;
-	bool is_wanted = notifier->configured.n > 0;
+	bool has_secondaries = notifier->configured.n > 0;
 	notifier->has_serial = true;
 	notifier->serial = serial;
 	pthread_mutex_unlock(&notifier->mutex);
-	if (is_new && is_wanted)
+	if (is_new && has_secondaries)
 		notifier_wake(notifier);
 }
 

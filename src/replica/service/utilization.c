@@ -50,7 +50,7 @@ struct utilization {
 	const struct utilization_query *query;
 	struct image_states states;
 	struct range stack[DEPTH_MAX];
-	struct range *subtree;
+	struct range *top;
 	struct utilization_rows rows; /* the result: a row per shown range, or per carrier */
 	unsigned n_open;              /* shown ranges on the stack */
 };
@@ -146,7 +146,7 @@ enter_range(struct utilization *utilization, const struct tally_range *found)
 {
 	const struct utilization_query *query = utilization->query;
 	const struct tally *numbers = &found->tally.numbers;
-	struct range *range = ++utilization->subtree;
+	struct range *range = ++utilization->top;
 	struct utilization_row *row = &range->row;
 
 	ensure(range < utilization->stack + DEPTH_MAX);
@@ -231,8 +231,8 @@ fill_row(struct utilization_row *row, const struct range *range)
 static void
 leave_range(struct utilization *utilization)
 {
-	struct range *range = utilization->subtree--;
-	struct range *parent = utilization->subtree;
+	struct range *range = utilization->top--;
+	struct range *parent = utilization->top;
 
 	if (!range->is_covered)
 		count_blank(utilization, range);
@@ -261,7 +261,7 @@ walk_ranges(const struct image_version *version, const struct utilization_query 
 	struct utilization utilization = { .query = query };
 	struct tally_range found = { .prefix = query->prefix };
 
-	utilization.subtree = utilization.stack;
+	utilization.top = utilization.stack;
 	image_states_init(&utilization.states, version);
 	if (tn_count(query->after.tn) > 0 && tn_compare(query->after.tn, query->prefix) >= 0) {
 		found.prefix = query->after.tn;
@@ -272,11 +272,11 @@ walk_ranges(const struct image_version *version, const struct utilization_query 
 	}
 	while ((utilization.rows.n < query->limit || utilization.n_open > 0) &&
 	    tally_next(version, &found) && tn_is_prefix(query->prefix, found.prefix)) {
-		while (!tn_is_prefix(utilization.subtree->row.prefix, found.prefix))
+		while (!tn_is_prefix(utilization.top->row.prefix, found.prefix))
 			leave_range(&utilization);
 		enter_range(&utilization, &found);
 	}
-	while (utilization.subtree > utilization.stack)
+	while (utilization.top > utilization.stack)
 		leave_range(&utilization);
 	image_states_fini(&utilization.states);
 	return utilization.rows;

@@ -88,7 +88,7 @@ set_servers(struct bootstrap_server *servers, size_t *n, const struct conf *conf
  * `sealed` is its secret in the encrypted form that the registry stores. */
 struct authority {
 	struct key_file key;
-	struct hash own_key;                /* identifies this registrar's TLS key to its peers */
+	struct hash tls_key;                /* identifies this registrar's TLS key to its peers */
 	uint8_t backup_key[BACKUP_KEY_LEN]; /* the public half */
 	struct wrapping_key wrapping_key;
 	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
@@ -135,7 +135,7 @@ build_request(struct submission *submission, const struct conf *conf,
 			    authority->sealed_len },
 		},
 		.registrar = conf->registrar,
-		.member = { .id = FIRST_ID, .key = authority->own_key },
+		.member = { .id = FIRST_ID, .key = authority->tls_key },
 	};
 
 	bootstrap.member.peer = conf_advertised(conf);
@@ -167,7 +167,7 @@ decide_first_slot(const struct conf *conf, const struct state_dir *dir,
 }
 
 static enum status
-make_own_key(const struct state_dir *dir, struct hash *out, struct reason *reason)
+make_tls_key(const struct state_dir *dir, struct hash *out, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 	struct tls tls;
@@ -208,7 +208,7 @@ make_files(
 		status = envelope_key_create(
 		    authority->backup_key, state_dir_file(path, dir, "backup.key"), reason);
 	if (status == OK)
-		status = make_own_key(dir, &authority->own_key, reason);
+		status = make_tls_key(dir, &authority->tls_key, reason);
 	if (status == OK)
 		status = state_dir_wrapping_key(&authority->wrapping_key, dir, reason);
 	if (status == OK)

@@ -40,7 +40,7 @@ struct joining {
 	struct tls tls;
 	struct stream *stream;
 	struct welcome welcome;
-	bool is_known; /* the cluster may know our key, so the key must be kept */
+	bool is_key_known; /* the cluster may know our key, so the key must be kept */
 };
 
 static void
@@ -61,8 +61,8 @@ check_conf(const struct conf *conf, const struct invitation *invitation, struct 
 		    invitation->name, conf->registrar);
 		return ERR_BAD_VALUE;
 	}
-	const struct endpoint own = conf_advertised(conf);
-	if (endpoint_is_specified(&own))
+	const struct endpoint advertised = conf_advertised(conf);
+	if (endpoint_is_specified(&advertised))
 		return OK;
 	reason_set(reason,
 	    "the configuration has no address that peers can reach: set listen.peer to such an "
@@ -88,7 +88,7 @@ open_directory(struct joining *joining, struct reason *reason)
 	memcpy(identity.cluster, invitation->cluster, sizeof identity.cluster);
 	enum status status =
 	    state_dir_resume(&joining->dir, conf->state, &identity, kept_files, reason);
-	joining->is_known = status == OK;
+	joining->is_key_known = status == OK;
 	if (status == ERR_NOT_FOUND)
 		return state_dir_create(&joining->dir, conf->state, &identity, reason);
 	if (status != OK)
@@ -106,7 +106,7 @@ open_directory(struct joining *joining, struct reason *reason)
 static void
 leave_directory(struct joining *joining)
 {
-	if (joining->is_known)
+	if (joining->is_key_known)
 		state_dir_close(&joining->dir);
 	else
 		state_dir_discard(&joining->dir);
@@ -121,8 +121,8 @@ try_listen(enum net_transport transport, const struct net_address *addresses, si
 	enum status status = OK;
 
 	for (size_t i = 0; i < n && status == OK; i++) {
-		struct net_address one = addresses[i];
-		status = sockets_probe(transport, &one, reason);
+		struct net_address address = addresses[i];
+		status = sockets_probe(transport, &address, reason);
 		if (status == ERR_REFUSED)
 			status = OK;
 	}
@@ -175,12 +175,12 @@ open_rpc(struct joining *joining, uint32_t id, enum peer_frame type, struct blob
 	struct peer_self self = { .tls = &joining->tls, .registrar = id };
 	const struct peer_target target = { .address = invitation->address,
 		.key = invitation->key };
-	const struct stream_rpc how = {
+	const struct stream_rpc rpc = {
 		.self = &self, .target = &target, .type = type, .request = request, .stop = -1
 	};
 
 	memcpy(self.cluster, invitation->cluster, sizeof self.cluster);
-	return stream_open(&joining->stream, &how, reason);
+	return stream_open(&joining->stream, &rpc, reason);
 }
 
 /* Make the record of this registrar for the cluster. */
@@ -252,7 +252,7 @@ present_invitation(struct joining *joining, struct reason *reason)
 	}
 	if (status == OK)
 		status = receive_welcome(joining, reason);
-	joining->is_known = joining->is_known || !is_rejected(status);
+	joining->is_key_known = joining->is_key_known || !is_rejected(status);
 	return status;
 }
 
@@ -307,8 +307,8 @@ fetch_snapshot(struct joining *joining, struct reason *reason)
 		enum status status = snapshot_fetch(&fetch, reason);
 		stream_close(joining->stream);
 		joining->stream = NULL;
-		bool has_come = fetch.n_frames > 0 && status != ERR_NOT_FOUND;
-		n_empty_fetches = has_come ? 0 : n_empty_fetches + 1;
+		bool has_progressed = fetch.n_frames > 0 && status != ERR_NOT_FOUND;
+		n_empty_fetches = has_progressed ? 0 : n_empty_fetches + 1;
 		if (!may_retry(status) || n_empty_fetches == ATTEMPTS)
 			return status;
 		snprintf(line, sizeof line, "%s; %s", reason->text,
@@ -399,7 +399,7 @@ join_cluster(const struct conf *conf, const struct join_options *options, struct
 	stream_close(joining.stream);
 	sec_wipe(&joining.welcome, sizeof joining.welcome);
 	tls_close(&joining.tls);
-	bool may_continue = joining.is_known && status != OK && status != ERR_REFUSED &&
+	bool may_continue = joining.is_key_known && status != OK && status != ERR_REFUSED &&
 	    status != ERR_STALE && status != ERR_NEWER;
 	if (may_continue) {
 		const struct reason why = *reason;

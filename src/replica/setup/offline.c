@@ -34,11 +34,11 @@ enum status
 offline_open(struct engine **out, const struct engine_config *config, const struct state_dir *dir,
     struct reason *reason)
 {
-	struct state_dir own = *dir;
+	struct state_dir engine_dir = *dir;
 
 	/* The engine closes this descriptor; the caller keeps the lock. */
-	own.lock_fd = dup(dir->lock_fd);
-	return engine_open_dir(out, config, &own, reason);
+	engine_dir.lock_fd = dup(dir->lock_fd);
+	return engine_open_dir(out, config, &engine_dir, reason);
 }
 
 static void
