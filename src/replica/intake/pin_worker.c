@@ -336,8 +336,9 @@ return_unsubmitted(struct pin_job *job, enum status status)
 		reason_set(&outcome->reason, "%s",
 		    status == ERR_REFUSED ?
 			"hmac-sha1 is deprecated and needs the setting 'tsig.sha1: yes'" :
-			"a key is \"algorithm:secret\", such as hmac-sha256 and base64 of 16 to 64 "
-			"bytes; scope=, until= and user= follow in records of their own");
+			"write a key as \"algorithm:secret\", with an algorithm such as "
+			"hmac-sha256 and 16 to 64 bytes in base64; put scope=, until= and user= "
+			"in separate records");
 	}
 	submission->done(submission);
 }

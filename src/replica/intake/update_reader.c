@@ -63,7 +63,7 @@ check_subscriber(struct update_reading *reading)
 		text = SUBSCRIBER_RULE_TEXT;
 	} else if (sets_short_pin(pins)) {
 		refusal->error_code = ERROR_CODE_PIN_INVALID;
-		text = "a subscriber's new PIN has 10 characters or more";
+		text = "a subscriber's new PIN must have 10 characters or more";
 	} else if (pins->pins[0].class.kind != NAME_PIN || pins->pins[0].pin.len == 0) {
 		refusal->error_code = ERROR_CODE_PIN_WRONG;
 	} else {

@@ -58,15 +58,15 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 	const struct registrar_record *now = &join->record;
 
 	if (was->state != REGISTRAR_JOINING && was->state != REGISTRAR_SYNCING)
-		return "it has joined already, and was running; if its state is lost, remove it "
-		       "from the cluster and invite it again";
+		return "this registrar has joined already and has run; if its state is lost, "
+		       "remove it from the cluster and invite it again";
 	if (was->state != now->state)
 		return was->state == REGISTRAR_SYNCING ?
-		    "it began to join as a learner: use --learner again" :
-		    "it began to join as a voter: leave out --learner";
+		    "this join was started as a learner: use --learner again" :
+		    "this join was started as a voter: leave out --learner";
 	if (!dname_equal(&was->server_name, &now->server_name) ||
 	    !registrar_address_equal(&was->server, &now->server))
-		return "it began to join with another --ns: use the same again";
+		return "this join was started with a different --ns: use the original one";
 	return NULL;
 }
 
@@ -134,8 +134,8 @@ add_wrapped_key(struct service *service, const struct join *join, struct submiss
 	    secrets_find(engine_secrets(service->engine), record.version);
 	if (newest == NULL) {
 		reason_set(&submission->outcome.reason,
-		    "the inviting registrar lacks the newest secrets; try again, or let another "
-		    "one invite");
+		    "the inviting registrar lacks the newest secrets; try again, or get an "
+		    "invitation from another registrar");
 		return ERR_BUSY;
 	}
 	if (!renewal_wrap(wrapped, newest, join->record.wrapping_key))

@@ -45,8 +45,8 @@ make_directory(struct restoring *restoring, struct blob content)
 		return status;
 	if (strcmp(identity.registrar, conf->registrar) != 0) {
 		reason_set(reason,
-		    "registrar '%s' made the backup, but the configuration says '%s': use the "
-		    "first name in the configuration",
+		    "registrar '%s' made the backup, but the configuration says '%s': change the "
+		    "configuration to the name in the backup",
 		    identity.registrar, conf->registrar);
 		return ERR_NOT_OURS;
 	}
