@@ -38,15 +38,17 @@ admission_decide(const struct query_view *view, enum query_transport transport, 
 	bool has_cookie = cookie->kind >= COOKIE_FIRST;
 	if (has_cookie)
 		reply_set_cookie(reply, cookie->bytes);
-	/* An error has no records, so it is as short as a slip. */
+	/* Send an error as it is, even if the rate limit asks for an empty answer (RRL_SLIP). An
+	 * error has no records, so it is just as short. */
 	if (*rcode != RCODE_NOERROR)
 		return ADMISSION_ACCEPTED;
 	if (cookie->kind == COOKIE_MALFORMED) {
 		*rcode = RCODE_FORMERR;
 		return ADMISSION_REJECTED;
 	}
-	/* 5.2.3: the client retries with the cookie of this answer. 5.4: a
-	 * query without a question learns whether its cookie is valid. */
+	/* Answer BADCOOKIE in two cases. A client over the rate limit then retries with the cookie
+	 * of this answer (RFC 7873 5.2.3). A client that sent no question learns that its cookie is
+	 * invalid (RFC 7873 5.4). */
 	if ((has_cookie && rrl == RRL_SLIP) ||
 	    (cookie->kind == COOKIE_INVALID && reply->query->qname_len == 0)) {
 		*rcode = RCODE_BADCOOKIE;

@@ -19,11 +19,11 @@ enum admission {
 /*
  * Check the cookie of a query, add one to the answer, and apply the rate limit.
  * Call it before the name is looked up.
- * @param reply has no records yet; may get TC.
- * @param is_parsed false: the message is malformed, so its cookie is ignored.
+ * @param reply must have no records yet. This function may set its TC flag.
+ * @param is_parsed false if the message is malformed. Its cookie is then ignored.
  * @param tsig the valid signature of the query, or NULL.
  * @param cookie out; must live until the reply is finished.
- * @param rcode in: the RCODE so far; out: set with ADMISSION_REJECTED.
+ * @param rcode in and out: the RCODE so far. It changes only if the result is ADMISSION_REJECTED.
  */
 enum admission admission_decide(const struct query_view *view, enum query_transport transport,
     struct reply *reply, bool is_parsed, const struct tsig_state *tsig, struct cookie *cookie,

@@ -3,9 +3,12 @@
  * answers (RFC 2308) and minimal ANY responses (RFC 8482). With DO, each step
  * also adds its signatures and NSEC records (RFC 4035 3.1, dnssec_proof.h).
  *
- * Owner names are always compression pointers: to QNAME (also in a wildcard
- * answer, which preserves its case), to the apex within it (SOA), or to the
- * rdata of a CNAME (its target) or of an NS (addresses).
+ * The owner names of records are written as compression pointers. They point to
+ *
+ * - QNAME, even in a wildcard answer, so that the client's upper and lower case is preserved
+ * - the apex at the end of QNAME, for the SOA
+ * - the rdata of a CNAME, for the records of its target
+ * - the rdata of an NS record, for the addresses of that name server
  */
 #include "nameserver/answer.h"
 
@@ -21,7 +24,7 @@ enum step { STEP_DONE, STEP_FOLLOW };
 _Static_assert((int)PROOF_NSECS_MAX >= ANSWER_CHAIN_MAX + 2,
     "each name of a chain may need an NSEC, and the last one two");
 
-/* Offset of the apex, with which the question's name ends. */
+/* Return the offset in the reply of the apex, which is the end of QNAME. */
 static uint16_t
 apex_offset(const struct answer *a)
 {
@@ -34,7 +37,8 @@ is_truncated(const struct answer *a)
 	return (a->reply->flags & FLAG_TC) != 0;
 }
 
-/* The first n labels of an owner. */
+/* Return the first n labels of a name in owner form (dns/name.h), which are those nearest to the
+ * apex. */
 static struct blob
 owner_front(struct blob owner, unsigned n)
 {
@@ -50,7 +54,8 @@ static void
 wildcard_of(struct owner *out, const struct answer *a, const struct image_match *match)
 {
 	const struct qname *qname = &a->name.qname;
-	/* apex labels that are also part of the owner (dns/name.h) */
+	/* If the apex has digits, as 0.2.4.e164.arpa does, the owner form begins with those labels
+	 * too (dns/name.h). Count them. */
 	unsigned n_prefix = (unsigned)(qname->n_labels - a->name.n_below);
 	bool is_at_apex = match->encloser_labels <= n_prefix;
 
@@ -61,7 +66,9 @@ wildcard_of(struct owner *out, const struct answer *a, const struct image_match 
 		out->len = (uint8_t)owner_add_digits(out->bytes, out->len, a->apex);
 }
 
-/* The name that has the records of a match. @param space for a wildcard. */
+/* Return the name that has the records of a match: the current name, the zone cut above it, or a
+ * wildcard.
+ * @param space holds the result if that is a wildcard. */
 static struct blob
 source_of(const struct answer *a, const struct image_match *match, struct owner *space)
 {
@@ -72,7 +79,7 @@ source_of(const struct answer *a, const struct image_match *match, struct owner 
 }
 
 /* Write an RRset of a match, and its signatures if they are wanted.
- * @return false: the reply is truncated. */
+ * @return false if the reply is truncated. */
 static bool
 put_rrset(struct answer *a, enum message_section section, const struct image_match *match,
     const struct image_rrset *rrset, uint16_t owner)
@@ -128,7 +135,7 @@ put_absent(struct answer *a, const struct image_match *match)
 }
 
 /* End the authority section, and add the addresses of name servers.
- * @param start, ns the NS records in the reply. */
+ * @param start the offset in the reply of the first record of `ns`. */
 static void
 put_addresses(struct answer *a, size_t start, const struct image_rrset *ns, const struct blob *cut)
 {
@@ -262,8 +269,9 @@ answer_node(struct answer *a, const struct image_match *match)
 	return is_alias ? follow(a, start) : STEP_DONE;
 }
 
-/* In a zone with a prefix, the image has the apex's wildcard among the numbers.
- * It answers for other names below the apex as well. */
+/* Look up the wildcard *.<apex> in a zone whose apex has digits, such as 0.2.4.e164.arpa. The
+ * in-memory zone keeps that wildcard among the numbers, as +420*. So image_find misses it for names
+ * that are not numbers, although it must answer for those too. */
 static void
 find_apex_wildcard(const struct answer *a, struct image_match *match)
 {

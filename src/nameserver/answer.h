@@ -14,9 +14,10 @@
 #include <stdint.h>
 
 enum {
-	ANSWER_CHAIN_MAX = 16,      /* CNAMEs followed */
-	ANSWER_ADDITIONAL_MAX = 13, /* names whose addresses are added; glue
-	                             * that a referral needs does not count */
+	ANSWER_CHAIN_MAX = 16, /* the most CNAMEs that one answer follows */
+	/* The most name servers whose addresses are added to an answer. Glue that a referral needs
+	 * is added even beyond this limit. */
+	ANSWER_ADDITIONAL_MAX = 13,
 };
 
 /* The query that is being answered. */
@@ -24,21 +25,25 @@ struct answer {
 	const struct dname *apex;
 	const struct image_version *version;
 	struct reply *reply;
-	struct proof *proof;     /* NULL: the answer gets no signatures */
-	struct proof *on_demand; /* for QTYPE NSEC and RRSIG; NULL: neither */
+	/* Writes the answer's RRSIG and NSEC records. It is NULL if the answer gets none. */
+	struct proof *proof;
+	/* Writes the records that a query for the type NSEC or RRSIG asks for. It is NULL for other
+	 * types, and in an unsigned zone. */
+	struct proof *on_demand;
 	uint16_t qtype;
-	uint16_t rcode; /* out */
-	uint16_t owner; /* offset in the reply of the current name */
+	uint16_t rcode; /* set by the look-up */
+	uint16_t owner; /* where `name` is in the reply, as an offset */
 	/* The name that is being looked up: QNAME, or the target of a CNAME. */
 	struct query_name name;
 	uint16_t n_chain;
-	uint16_t chain[ANSWER_CHAIN_MAX]; /* offsets of earlier names */
+	/* The offsets in the reply of the names whose CNAMEs have been followed. */
+	uint16_t chain[ANSWER_CHAIN_MAX];
 };
 
 /*
- * Decide which DNSSEC records the answer gets. Set apex, version and reply
- * first. @param signing NULL: the zone is not signed.
- * @return whether the proof was begun.
+ * Decide which DNSSEC records the answer gets. Set answer->apex, version and reply first.
+ * @param signing the zone's DNSSEC state, or NULL if the zone is not signed.
+ * @return true if the answer needs DNSSEC records, in which case proof_begin has been called.
  */
 static inline bool
 answer_prepare(struct answer *answer, const struct signing *signing, struct proof *proof)
@@ -68,8 +73,8 @@ answer_prepare(struct answer *answer, const struct signing *signing, struct proo
 void answer_name(struct answer *answer);
 
 /*
- * Write the answer for w.<apex> itself: its SOA and NS, NODATA for other types.
- * For DS the parent zone answers.
+ * Write the answer for w.<apex>, the apex of the subzone with the whois data. It has an SOA and NS
+ * records, and other types get NODATA. A query for DS is answered from the parent zone.
  */
 void answer_whois_apex(struct answer *answer);
 

@@ -12,7 +12,7 @@
 #include <string.h>
 
 static const struct {
-	const char *wire; /* with the root label as final NUL */
+	const char *wire; /* in wire form; the string's NUL is the root label */
 	uint8_t len;
 	bool is_version;
 } names[] = {
@@ -22,7 +22,7 @@ static const struct {
 	{ "\10hostname\4bind", 15, false },
 };
 
-/* @return "" if there is no answer. */
+/* Return the configured text for the query's name, or "" if there is none. */
 static const char *
 find_text(const struct query_env *env, const struct message *query)
 {

@@ -13,8 +13,8 @@ struct query_env;
 
 /*
  * Answer a query of class CHAOS.
- * @return RCODE: NOERROR with a TXT record (without for other types); REFUSED:
- * an unknown name, or an empty setting.
+ * @return the RCODE. It is REFUSED if the name is unknown, or if no text is configured for it.
+ * Otherwise it is NOERROR, and a query for TXT or ANY gets the text as a TXT record.
  */
 uint16_t chaos_answer(const struct query_env *env, struct reply *reply);
 

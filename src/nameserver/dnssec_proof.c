@@ -12,8 +12,10 @@ enum { POINTER = 0xc000 };
 /* Where and how records are written. */
 struct placement {
 	enum message_section section;
-	struct blob labels; /* of the owner, in front of a pointer */
-	uint16_t offset;    /* for that pointer */
+	/* The owner name is written as these labels, followed by a compression pointer to
+	 * `offset`. */
+	struct blob labels;
+	uint16_t offset;
 	uint32_t ttl;
 };
 
@@ -45,8 +47,8 @@ apex_offset(const struct proof *proof)
 
 /*
  * Add a record whose rdata begins with `front`.
- * @param n_more bytes of rdata that the caller writes after it.
- * @return where to write them; NULL: there is no space.
+ * @param n_more how many bytes of rdata the caller will write after `front`.
+ * @return where to write those bytes, or NULL if there is no space.
  */
 static uint8_t *
 put_record(struct proof *proof, const struct placement *placement, uint16_t type, struct blob front,
@@ -70,7 +72,8 @@ put_record(struct proof *proof, const struct placement *placement, uint16_t type
 	return NULL;
 }
 
-/* Charge the client for one signature. @return false: the proof has failed. */
+/* Charge the client for one signature.
+ * @return false if its budget is used up. The proof is then marked as failed. */
 static bool
 charge(struct proof *proof)
 {
@@ -105,8 +108,9 @@ put_rrsigs(struct proof *proof, const struct placement *placement, struct rrsig_
 	}
 }
 
-/* Read an RRset of the image into proof->records.
- * @param set gets rdatas in canonical form. @return false: it is too long. */
+/* Copy an RRset of the in-memory zone into proof->records.
+ * @param set gets the rdata of its records, in canonical form.
+ * @return false if the RRset is too long. */
 static bool
 read_rrset(struct proof *proof, struct rrsig_set *set, const struct image_rrset *rrset)
 {
@@ -143,7 +147,7 @@ proof_sign(struct proof *proof, enum message_section section, struct blob owner,
 		proof->has_failed = true;
 }
 
-/* Read the SOA. @param rdata out. @return the TTL of negative answers. */
+/* Read the zone's SOA into *set and *rdata. @return the TTL of negative answers. */
 static uint32_t
 read_soa(struct proof *proof, struct rrsig_set *set, struct blob *rdata)
 {
@@ -208,7 +212,7 @@ make_nsec(struct proof *proof, struct blob owner)
 		nsec_write(proof->records, proof->apex, owner_blob(&next), &types) };
 }
 
-/* @param placement without its TTL. */
+/* Add the NSEC of a name, and its RRSIG if the query has DO. placement.ttl is ignored. */
 static void
 put_nsec(struct proof *proof, struct placement placement, struct blob owner)
 {

@@ -19,9 +19,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { PROOF_NSECS_MAX = 20 }; /* one for each CNAME, and two at the end */
+/* An answer may need one NSEC for each CNAME that it follows, and two for the last name. */
+enum { PROOF_NSECS_MAX = 20 };
 
-/* One for each query thread. */
+/* The work space for the DNSSEC records of an answer. Each query thread has its own. */
 struct proof {
 	struct signer signer;
 	/* The members below describe the current answer. proof_begin starts a new one. */
@@ -29,11 +30,12 @@ struct proof {
 	const struct image_version *version;
 	const struct signing *signing;
 	struct reply *reply;
-	bool has_failed; /* a signature cannot be made: answer SERVFAIL */
+	bool has_failed; /* a signature could not be made, so the answer must be SERVFAIL */
 	/* The client that is charged for new signatures, or NULL. */
 	const struct query_client *account;
-	bool is_proven;      /* TCP or a cookie has proved the client's address */
-	bool is_over_budget; /* has_failed is due to the client's spent budget */
+	bool is_proven; /* TCP or a cookie has proved the client's address */
+	/* The proof has failed because the client has used up its budget of signatures. */
+	bool is_over_budget;
 	unsigned n_nsecs;
 	struct owner nsecs[PROOF_NSECS_MAX];
 	/* space for an RRset, and for the data that its signature covers */
@@ -41,7 +43,8 @@ struct proof {
 	uint8_t data[MESSAGE_MAX + (RRSIG_SET_MAX + 1) * RRSIG_NAME_MAX];
 };
 
-/* Begin an answer. @param signing the version's signing state, which must have keys. */
+/* Begin an answer.
+ * @param signing the DNSSEC state of `version`. It must have keys. */
 void proof_begin(struct proof *proof, const struct dname *apex, const struct image_version *version,
     const struct signing *signing, struct reply *reply);
 
@@ -50,7 +53,7 @@ void proof_begin(struct proof *proof, const struct dname *apex, const struct ima
  * they do not fit.
  * @param owner the name that has the records; for a wildcard answer, the
  * wildcard.
- * @param offset of the owner's name in the reply.
+ * @param offset where the records' owner name is in the reply.
  */
 void proof_sign(struct proof *proof, enum message_section section, struct blob owner,
     const struct image_rrset *rrset, uint16_t offset);

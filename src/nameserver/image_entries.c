@@ -1,6 +1,7 @@
 /*
- * A walk over numbers finds the prefixes that have entries, and skips the rest of the zone.
- * The entries of one prefix are the names below its label _route.
+ * Walks over routing table entries, each of which has one carrier's values for one prefix. An inner
+ * walk over the numbers (zone/walk.h) finds the prefixes that have entries, and skips the rest of
+ * the zone. The entries of a prefix are the names OCN._route.PREFIX.
  */
 #include "nameserver/image_entries.h"
 
@@ -25,7 +26,8 @@ entries_walk_begin(struct entries_walk *walk, const struct image_version *versio
 	walk->is_in_prefix = false;
 }
 
-/* Go to the next selected entry of the current prefix. */
+/* Go to the next entry of the current prefix. If the walk is restricted to one carrier, skip the
+ * entries of the others. */
 static bool
 next_in_prefix(struct entries_walk *walk)
 {

@@ -1,6 +1,7 @@
 /*
- * Walks over the entries of routing tables in one version of the image: by prefix in dialing
- * order, and then by carrier. Only one thread at a time may use a walk.
+ * Walks over the entries of routing tables in one version of the in-memory zone (zone/image.h). An
+ * entry has one carrier's values, such as its route, for one prefix. Entries are visited by prefix
+ * in dialing order, and then by carrier. Only one thread at a time may use a walk.
  */
 #ifndef NAMESERVER_IMAGE_ENTRIES_H
 #define NAMESERVER_IMAGE_ENTRIES_H
@@ -8,7 +9,7 @@
 #include "model/subject.h"
 #include "zone/walk.h"
 
-/* Names an entry. */
+/* An entry is identified by its prefix and its carrier. */
 struct entry_id {
 	struct tn prefix;
 	char ocn[OCN_TEXT];
@@ -36,7 +37,8 @@ void entries_walk_begin(struct entries_walk *walk, const struct image_version *v
 /* Go to the next entry. @return false at the end. */
 bool entries_walk_next(struct entries_walk *walk);
 
-/* Begin a walk over the heirs of an entry: its carrier's allocations and assignments under its
+/* Begin a walk over the heirs of an entry, which are the blocks and numbers that can inherit its
+ * values. They are the allocations and assignments that the entry's carrier has under the entry's
  * prefix, except those with inherit=defaults. */
 void entry_begin_heirs(
     struct numbers_walk *walk, const struct image_version *version, const struct entry_id *entry);

@@ -1,4 +1,7 @@
-/* A number_reader grows with each look-up, so this replaces it regularly. */
+/*
+ * Finds the states of numbers with a number_reader. A reader's memory grows with each look-up, so
+ * the reader is replaced after every READER_LOOKUPS look-ups.
+ */
 #include "nameserver/image_states.h"
 
 #include "base/check.h"

@@ -13,12 +13,12 @@
 static bool
 ends_with_apex(const uint8_t *tail, const struct dname *apex)
 {
-	/* fast path: nearly always the case is the same, too */
+	/* Try memcmp first, because it is faster and the case nearly always matches too. */
 	return memcmp(tail, apex->bytes, apex->len) == 0 || dns_equal(tail, apex->bytes, apex->len);
 }
 
 /* Copy labels in reverse order and lower case.
- * @return their count; 0: owner_len is not at the end of a label. */
+ * @return their count, or 0 if the first owner_len bytes of `wire` end in the middle of a label. */
 static unsigned
 reverse_labels(uint8_t *owner, const uint8_t *wire, size_t owner_len)
 {
@@ -39,8 +39,8 @@ reverse_labels(uint8_t *owner, const uint8_t *wire, size_t owner_len)
 	return n;
 }
 
-/* The fast path of query_name_make, for a name that is a number, as nearly all
- * are. @return false: it is not a number. */
+/* The fast path of query_name_make, for a name that is a number, as nearly all are. @return false
+ * if the name is not a number. */
 static bool
 make_number(struct query_name *out, const uint8_t *wire, size_t owner_len)
 {

@@ -1,5 +1,5 @@
 /*
- * Counts queries by transport, RCODE and type: at most four increments each.
+ * Counts queries by transport, RCODE and type. One query increments at most four counters.
  */
 #include "nameserver/query_counters.h"
 
@@ -33,7 +33,7 @@ of_rcode(uint16_t rcode)
 		return QUERY_COUNTER_badvers;
 	case RCODE_BADCOOKIE:
 		return QUERY_COUNTER_badcookie;
-	default: /* query_answer gives no other */
+	default: /* SERVFAIL is the only other RCODE that query_answer gives */
 		return QUERY_COUNTER_servfail;
 	}
 }

@@ -23,14 +23,14 @@ struct query_counters {
 };
 
 /*
- * Count one message. One without an answer counts only in its transport and as
- * silent. Only the thread that owns the counters may call it.
+ * Count one message. A message that gets no answer increments only the counter of its transport,
+ * and the counter `silent`. Only the thread that owns the counters may call this.
  * @param result, len from query_answer.
  */
 void query_count(struct query_counters *counters, enum query_transport transport,
     const struct query_result *result, size_t len);
 
-/* Name of a counter: "query_type_naptr". */
+/* Return the name of a counter, such as "query_type_naptr". */
 const char *query_counter_name(enum query_counter counter);
 
 #endif

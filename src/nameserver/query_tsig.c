@@ -27,7 +27,8 @@ signature_check(struct signature *out, const struct query_env *env, const struct
 		out->kind = SIGNATURE_BADKEY;
 		return RCODE_NOTAUTH;
 	}
-	/* 5.2.3 time check; 5.2.4 truncation comes after it */
+	/* Check the time (RFC 8945 5.2.3). A truncated MAC (5.2.4) is reported only if the time is
+	 * right. */
 	if (!tsig_check_time(&out->state, view->now_s) || out->state.error != RCODE_NOERROR) {
 		out->kind = SIGNATURE_BADTIME;
 		return RCODE_NOTAUTH;
@@ -42,7 +43,8 @@ signature_reserve(const struct signature *signature, struct reply *reply)
 {
 	if (signature->kind == SIGNATURE_NONE)
 		return;
-	if (signature->kind == SIGNATURE_BADKEY) { /* sent only if it fits */
+	/* Reserve no space, because the unsigned TSIG error is sent only if it fits. */
+	if (signature->kind == SIGNATURE_BADKEY) {
 		reply->tsig_len = (uint16_t)tsig_error_space(&signature->tsig);
 		return;
 	}
@@ -52,8 +54,8 @@ signature_reserve(const struct signature *signature, struct reply *reply)
 	reply->limit = limit > reply->len ? limit : reply->len;
 }
 
-/* 5.3.2: an unsigned TSIG record reports the error. With two names of 255 bytes
- * it may not fit; then the client gets only the RCODE. */
+/* Append the unsigned TSIG record that reports the error (RFC 8945 5.3.2). The record may not fit,
+ * because its key name and QNAME can each have 255 bytes. The client then gets only the RCODE. */
 static size_t
 write_error(const struct signature *signature, const struct reply *reply, size_t len)
 {

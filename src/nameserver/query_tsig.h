@@ -14,20 +14,21 @@
 enum signature_kind {
 	SIGNATURE_NONE,
 	SIGNATURE_GOOD,    /* the answer is signed */
-	SIGNATURE_BADTIME, /* or BADTRUNC: the error is signed, too */
-	SIGNATURE_BADKEY,  /* or BADSIG: the error is not signed */
+	SIGNATURE_BADTIME, /* BADTIME or BADTRUNC; the error response is signed */
+	SIGNATURE_BADKEY,  /* BADKEY or BADSIG; the error response is not signed */
 };
 
 struct signature {
 	enum signature_kind kind;
-	const struct keyring_key *key; /* NULL unless GOOD */
+	const struct keyring_key *key; /* NULL unless kind is SIGNATURE_GOOD */
 	struct tsig_state state;
 	struct tsig tsig;
 };
 
 /*
  * Check the signature of a well-formed query, if it has one.
- * @return RCODE_NOERROR: good, or not signed; else the RCODE of the answer.
+ * @return RCODE_NOERROR if the signature is valid or there is none. Otherwise return the RCODE for
+ * the error response.
  */
 uint16_t signature_check(struct signature *out, const struct query_env *env,
     const struct query_view *view, const struct message *m);
@@ -41,7 +42,7 @@ void signature_reserve(const struct signature *signature, struct reply *reply);
 /*
  * Sign the finished answer.
  * @param len its length, from reply_finish.
- * @return length with the signature, bytes.
+ * @return the length of the signed answer, in bytes.
  */
 size_t signature_finish(struct signature *signature, const struct query_env *env,
     const struct query_view *view, const struct reply *reply, size_t len);

@@ -1,6 +1,6 @@
 /*
- * Writes RRsets into sections. RFC 2308 3 and 5 (TTL of negative answers), RFC
- * 1034 4.3.2 and RFC 9471 (addresses of name servers).
+ * Writes RRsets into the sections of a reply. For the TTL of negative answers, see RFC 2308 3 and
+ * 5. For the addresses of name servers, see RFC 1034 4.3.2 and RFC 9471.
  */
 #include "nameserver/section.h"
 
@@ -13,12 +13,11 @@
 #include "zone/chain.h"
 
 enum {
-	SOA_MINIMUM_BACK = 4, /* bytes from the end of SOA rdata */
-	RECORD_TTL = 6,       /* offset in a record with a pointer as owner */
+	SOA_MINIMUM_BACK = 4, /* MINIMUM begins this many bytes before the end of an SOA */
+	RECORD_TTL = 6,       /* the offset of the TTL in a record whose owner is a pointer */
 };
 
-/* Write an RRset at the end of the reply. @return its length; 0: it does not
- * fit. */
+/* Write an RRset at the end of the reply. @return its length, or 0 if it does not fit. */
 static size_t
 emit(struct reply *reply, const struct image_rrset *rrset, uint16_t owner)
 {
@@ -51,7 +50,8 @@ section_put_negative(struct reply *reply, const struct image_version *version, u
 	return reply_commit(reply, SECTION_AUTHORITY, TYPE_SOA, 1, len) ? OK : ERR_NO_SPACE;
 }
 
-/* Write the addresses of the name at offset. @return false: one did not fit. */
+/* Write the A and AAAA records of a name server, whose name is at `offset` in the reply.
+ * @return false if an RRset did not fit. */
 static bool
 put_address(struct reply *reply, const struct image_version *version, const struct qname *target,
     size_t offset, struct proof *proof)
@@ -63,7 +63,7 @@ put_address(struct reply *reply, const struct image_version *version, const stru
 		return true;
 	if (proof != NULL &&
 	    (chain_is_occluded(version, target->owner) || chain_is_cut(version, target->owner)))
-		proof = NULL; /* glue */
+		proof = NULL; /* glue is not signed */
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		struct image_rrset rrset;
 		if (!image_rrset(&node, types[i], &rrset))
@@ -80,8 +80,9 @@ put_address(struct reply *reply, const struct image_version *version, const stru
 
 enum glue { GLUE_NEEDED, GLUE_USEFUL };
 
-/* Write the addresses of some NS targets: of those below the cut, which a
- * client cannot find otherwise, or of the others. */
+/* Write the addresses of some of the name servers. The pass GLUE_NEEDED takes the servers inside
+ * the delegated zone, which a client cannot find without glue. The pass GLUE_USEFUL takes the
+ * others. */
 static bool
 put_pass(struct reply *reply, const struct image_version *version, const struct dname *apex,
     size_t start, uint16_t count, const struct blob *cut, enum glue pass, unsigned *n_names,

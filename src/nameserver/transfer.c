@@ -1,5 +1,5 @@
 /*
- * Checks a transfer query, and whether its key may have the zone.
+ * Checks a transfer query, and whether its key may transfer the zone.
  */
 #include "nameserver/transfer.h"
 
@@ -8,7 +8,7 @@
 #include "model/soa.h"
 
 /* Read the client's serial from the SOA in the authority section (RFC 1995 3).
- * @return false: there is none. */
+ * @return false if the query has no such SOA. */
 static bool
 read_serial(uint32_t *out, const struct message *m, const struct dname *zone)
 {

@@ -1,7 +1,7 @@
 /*
- * Validates and authorizes AXFR and IXFR queries (RFC 5936 2.1, 4.2; RFC 1995
- * 2, 3). nameserver/xfr performs the transfer itself. Transfer keys and the
- * authority may have the zone. Query threads call this.
+ * Validates and authorizes AXFR and IXFR queries (RFC 5936 2.1, 4.2; RFC 1995 2, 3). nameserver/xfr
+ * performs the transfer itself. Only keys with the role `transfer` or `authority` may transfer the
+ * zone. Query threads call this.
  */
 #ifndef NAMESERVER_TRANSFER_H
 #define NAMESERVER_TRANSFER_H
@@ -15,11 +15,12 @@
 
 /*
  * Classify a well-formed query with QTYPE AXFR or IXFR.
- * @param key that signed it; NULL: none.
+ * @param key the key that signed the query, or NULL if it is not signed.
  * @param error out: the extended error for the RCODE.
- * @param result out: wants_transfer and its fields.
- * @return RCODE_NOERROR: start the transfer if result->wants_transfer is set,
- * else answer with our SOA (IXFR over UDP); any other RCODE: refuse.
+ * @param result out: this sets wants_transfer, is_incremental and client_serial.
+ * @return the RCODE with which to refuse the query, or RCODE_NOERROR if it is accepted. In that
+ * case, start the transfer if result->wants_transfer is set. If it is not set, the query is an IXFR
+ * over UDP, and must be answered with our SOA.
  */
 uint16_t transfer_classify(const struct message *m, const struct dname *apex,
     const struct keyring_key *key, enum query_transport transport, enum edns_error *error,

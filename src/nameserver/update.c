@@ -1,8 +1,8 @@
 /*
- * Converts an UPDATE message into a request, and writes the response. It
- * refuses what is invalid in any state, in the order of RFC 2136 3.1, 3.2,
- * 3.4.1 (FORMERR, NOTAUTH, NOTZONE). The rules check what depends on the state.
- * Runs on a query thread.
+ * Converts an UPDATE message into a request, and writes the response. This file refuses what is
+ * invalid whatever the zone contains (FORMERR, NOTAUTH, NOTZONE), in the order of RFC 2136 3.1, 3.2
+ * and 3.4.1. The checks that depend on the zone's contents are in src/rules. Section numbers below
+ * refer to RFC 2136. This runs on a query thread.
  */
 #include "nameserver/update.h"
 
@@ -16,9 +16,10 @@
 #include <string.h>
 
 enum {
-	EXPANDED_MAX = 2 * DNAME_MAX, /* bytes added when names are expanded */
+	EXPANDED_MAX = 2 * DNAME_MAX, /* the most that decompression adds to rdata, in bytes */
 	STRING_MAX = 255,             /* bytes in one string of a TXT record */
-	/* bytes of _reason besides the text: the owner, fixed fields, and two strings' lengths */
+	/* The bytes that the record _reason.ZONE TXT needs besides its text: the owner name, the
+	 * fixed fields, and the length bytes of two strings. */
 	REASON_OVERHEAD = 10 + 10 + 2,
 };
 
@@ -27,9 +28,9 @@ struct parser {
 	struct arena *arena;
 	const struct message *m;
 	const struct dname *apex;
-	struct blob subtree; /* owner of the zone section's name */
+	struct blob subtree; /* the name in the zone section, in owner form */
 	struct update_refusal *refusal;
-	struct blob owner; /* of the last record */
+	struct blob owner; /* the owner name of the previous record */
 };
 
 static const char *const section_names[] = { "prerequisite", "change" };
@@ -45,7 +46,8 @@ refuse(struct parser *parser, enum error_code error_code, enum request_section s
 
 /* --- 3.1 the zone section */
 
-/* Get the owner of the zone's name. @return false: it is not our zone. */
+/* Get the name in the zone section, in owner form (dns/name.h).
+ * @return false if it is neither our apex nor the whois subzone below it. */
 static bool
 find_zone(const struct message *m, const struct dname *apex, struct owner *subtree)
 {
@@ -62,7 +64,8 @@ static enum status
 check_zone(const struct message *m, const struct dname *apex, struct owner *subtree,
     struct update_refusal *refusal)
 {
-	/* 3.1.1: one SOA; message_parse has checked the count */
+	/* 3.1.1: the zone section must be one record of the type SOA. message_parse has already
+	 * rejected more than one. */
 	if (m->qname_len == 0 || m->qtype != TYPE_SOA) {
 		refusal->error_code = ERROR_CODE_FORMAT;
 		reason_set(&refusal->reason, "the zone section is not one SOA");
@@ -148,8 +151,9 @@ read_rr(struct parser *parser, const struct message_rr *from, enum request_secti
 	const char *error = request_rr_error(out, section);
 	if (error != NULL)
 		return refuse(parser, ERROR_CODE_FORMAT, section, at, error);
-	/* At _has, _pin and _code, a client may send only TXT or ANY. Records of other types may
-	 * come only from update_extract_pins. */
+	/* At names that exist only inside an UPDATE, such as _has, _pin and _code, a client may
+	 * send only the types TXT and ANY. Records of other types there must come from
+	 * update_extract_pins. */
 	if (from->type != TYPE_TXT && from->type != TYPE_ANY &&
 	    owner_scope(out->owner) == SCOPE_UPDATE_ONLY)
 		return refuse(parser, ERROR_CODE_RESERVED_NAME, section, at,
@@ -159,7 +163,8 @@ read_rr(struct parser *parser, const struct message_rr *from, enum request_secti
 	return read_rdata(parser, from, section, at, &out->rdata);
 }
 
-/* Read a section. @param offset in: its first record; out: after the last. */
+/* Read the n records of a section.
+ * @param offset in and out: the offset of the first record, which is advanced past the last. */
 static enum status
 read_rrs(struct parser *parser, enum request_section section, size_t *offset,
     const struct request_rr **out, size_t n)
@@ -217,8 +222,9 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 
 /* --- 3.8 the response, which is never truncated */
 
-/* The extended error of an answer (RFC 8914 4). NOTAUTH means another zone (RFC
- * 2136 2.2) or a bad signature (RFC 8945 3). */
+/* Choose the extended error of an answer (RFC 8914 4). The RCODE alone is not enough, because
+ * NOTAUTH can mean either a zone that is not ours (RFC 2136 2.2) or a bad signature (RFC 8945
+ * 3). */
 static enum edns_error
 error_of(const struct update_answer *answer)
 {
@@ -269,7 +275,8 @@ add_reason(struct reply *reply, const char *text)
 {
 	const size_t space = reply_space(reply, TYPE_TXT);
 
-	/* The record points to the zone section, which must exist and have the class IN. */
+	/* The record's owner name ends in a compression pointer to the zone section. So that
+	 * section must exist, and have the class IN. */
 	if (reply->query->qname_len == 0 || reply->query->qclass != CLASS_IN ||
 	    space <= REASON_OVERHEAD)
 		return;

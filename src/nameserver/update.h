@@ -31,27 +31,27 @@ struct update_refusal {
 };
 
 /*
- * Check that the zone section is `apex` or w.`apex`, class IN. This is the
- * cheap part of update_read, for messages without a signature.
- * @param m well formed.
- * @return OK; ERR_REFUSED with refusal.
+ * Check that the zone section has the class IN, and names `apex` or its whois subzone w.<apex>.
+ * This is the cheap part of update_read, for messages without a signature.
+ * @param m must be well formed.
+ * @return OK, or ERR_REFUSED after filling in *refusal.
  */
 MUST_CHECK enum status update_check_zone(
     const struct message *m, const struct dname *apex, struct update_refusal *refusal);
 
-/* Upper bound of the memory for an update: the message, plus what update_read
+/* Return an upper bound on the bytes that an update needs: the message, plus what update_read
  * allocates from the arena.
- * @param m well formed. */
+ * @param m must be well formed. */
 size_t update_read_space(const struct message *m);
 
 /*
- * Read prerequisites and changes of an UPDATE message. Checks the zone section
- * (3.1), that names are in the zone, and the rules of 3.2 and 3.4.1 that need
- * no state. Work and memory are proportional to the length of the message.
- * @param out its prereqs, n_prereqs, changes and n_changes are set, in arena;
- * rdata may point into the message.
- * @param m well formed; its bytes must live as long as *out.
- * @return OK; ERR_REFUSED with refusal.
+ * Read the prerequisites and changes of an UPDATE message. This checks the zone section (RFC 2136
+ * 3.1), that all names are in the zone, and those rules of 3.2 and 3.4.1 that do not depend on the
+ * zone's contents. Work and memory are proportional to the length of the message.
+ * @param out gets its prereqs, n_prereqs, changes and n_changes. They are allocated in the arena,
+ * but rdata may point into the message.
+ * @param m must be well formed, and its bytes must live as long as *out.
+ * @return OK, or ERR_REFUSED after filling in *refusal.
  */
 MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
     const struct message *m, const struct dname *apex, struct update_refusal *refusal);
@@ -60,22 +60,23 @@ MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
 struct update_answer {
 	uint16_t rcode; /* may be above 15 (RFC 6891) */
 	enum error_code error_code;
-	const char *text;      /* why it was refused; "": no text */
-	const struct hash *id; /* of an accepted request; else NULL */
+	const char *text;      /* why the request was refused, or "" */
+	const struct hash *id; /* the request's id if it was accepted, or else NULL */
 	enum advice advice;    /* the advice that goes with the text */
 	bool is_signed;        /* the request's MAC was valid */
 };
 
 /*
- * Write the response (3.8): ID, opcode and zone section of the request. A client that sent EDNS
- * also gets the reason for a refusal (RFC 8914). nsupdate sends no EDNS, so a signed answer without
- * EDNS has the text in the additional section, as _reason.ZONE TXT. An accepted request gets the
- * action id in the additional section, as the record that would undo the action
- * (rules/history/undo.h).
+ * Write the response (RFC 2136 3.8), which repeats the ID, opcode and zone section of the request.
+ *
+ * A client that sent EDNS also gets the reason for a refusal (RFC 8914). nsupdate sends no EDNS, so
+ * a signed answer without EDNS has the text in the additional section, as _reason.ZONE TXT. If the
+ * request was accepted, the additional section has its action id, as _undo.ZONE TXT. A client can
+ * send that record back to undo the action (rules/history/undo.h).
  * @param m the request; only header, question and EDNS are used.
  * @param out cap bytes, at least 512.
  * @param space bytes to reserve after the response for the TSIG.
- * @return length of the response, bytes.
+ * @return the length of the response, in bytes.
  */
 size_t update_reply(const struct message *m, const struct update_answer *answer, uint8_t *out,
     size_t cap, size_t space);

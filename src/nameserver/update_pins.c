@@ -1,7 +1,7 @@
 /*
- * Extracts secrets from an UPDATE: TXT records with data at _pin.N, at _code.N
- * and below _key of an OCN. The records that set a key's limits are not secret,
- * and stay in the request.
+ * Extracts secrets from an UPDATE. They are the TXT records with data at _pin.N and _code.N, where
+ * N is a number, and at the names of a carrier's keys below _key. The records that set a key's
+ * limits are not secret, and stay in the request.
  */
 #include "nameserver/update_pins.h"
 
@@ -36,7 +36,7 @@ count(const struct request_rr *rrs, size_t n, enum name_kind kind)
 	return found;
 }
 
-/* The string of a TXT record; empty if it has several. */
+/* Return the string of a TXT record, or an empty blob unless the record has exactly one. */
 static struct blob
 string_of(const struct request_rr *rr)
 {
@@ -53,8 +53,8 @@ refuse(struct update_refusal *refusal, enum error_code error_code, const char *t
 	return ERR_REFUSED;
 }
 
-/* Refuse a malformed new PIN or port code. Name the number: the message may set
- * several. */
+/* Refuse a malformed new PIN or port code. The error names the number, because one message may set
+ * PINs for several numbers. */
 static enum status
 refuse_new(struct update_refusal *refusal, const struct update_pin *pin)
 {
@@ -95,7 +95,7 @@ has_too_many_hashes(const struct update_pins *pins)
 	return n_checks > UPDATE_PINS_MAX || n_new > UPDATE_PINS_MAX;
 }
 
-/* Replace each PIN among the prerequisites by a PIN result, still to be filled
+/* Replace each PIN among the prerequisites by a struct pin_result, which a worker thread will fill
  * in. */
 static void
 extract_checks(
@@ -138,7 +138,7 @@ stored_type(enum name_kind kind)
 	return kind == NAME_CODE ? TYPE_CODE_RECORD : TYPE_PIN_RECORD;
 }
 
-/* Check a new PIN, or parse a new port code. @return false: malformed. */
+/* Check a new PIN, or parse a new port code. @return false if it is malformed, or a weak PIN. */
 static bool
 read_new(struct update_pin *pin)
 {
@@ -150,8 +150,8 @@ read_new(struct update_pin *pin)
 	    (pin_is_valid(pin->pin) && pin_weakness(pin->pin, pin->class.tn) == NULL);
 }
 
-/* Replace each new secret among the changes by the record that is stored for
- * it, still without data. */
+/* Replace each new secret among the changes by the record that is stored for it. A worker thread
+ * will fill in the record's data. */
 static enum status
 extract_new(struct arena *arena, struct request *request, struct update_pins *out,
     struct update_refusal *refusal)

@@ -23,7 +23,9 @@ apex_query_write(uint8_t *out, uint16_t id, const struct dname *apex, uint16_t q
 bool
 soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len, uint16_t id)
 {
-	enum { NUMBERS_LEN = 20 }; /* serial, refresh, retry, expire, minimum */
+	/* The SOA's rdata ends with five 32-bit numbers: serial, refresh, retry, expire and
+	 * minimum. */
+	enum { NUMBERS_LEN = 20 };
 	struct message m;
 	struct message_rr rr;
 

@@ -1,6 +1,6 @@
 /*
- * Sends a whole zone by walking a version of the image (zone/image.h).
- * RRsets are copied from the image directly into the message.
+ * Sends a whole zone by walking one version of the image, the in-memory zone (zone/image.h). RRsets
+ * are copied from the image directly into the message.
  */
 #include "nameserver/xfr/axfr.h"
 
@@ -18,8 +18,7 @@ axfr_init(struct axfr *axfr, const struct image_version *version, const struct z
 	ensure(image_find_exact(version, apex, &axfr->walk.node));
 }
 
-/* Go to the next RRset, except for the apex's SOA. @return false: there is
- * none. */
+/* Go to the next RRset, except for the apex's SOA. @return false at the end of the zone. */
 static bool
 next_rrset(struct axfr *axfr)
 {
@@ -35,8 +34,12 @@ next_rrset(struct axfr *axfr)
 	return true;
 }
 
-/* Write the records of the current RRset that are among rrsets.
- * @param n in, out: how many of its records came before these. */
+/*
+ * Write the records in `rrsets` that have the type of the current RRset, except those that have
+ * been sent already.
+ * @param n in and out: counts the records of the RRset, sent or skipped, across calls.
+ * @return false if the message is full.
+ */
 static bool
 put_records(
     struct axfr *axfr, struct pack *pack, struct blob owner, struct blob rrsets, unsigned *n)
@@ -56,8 +59,8 @@ put_records(
 	return true;
 }
 
-/* Write the rest of an RRset record by record: own ones, then inherited
- * ones. */
+/* Write the rest of the current RRset record by record, so that it can span messages. The name's
+ * own records come first, and then those that it inherits. */
 static bool
 put_one_by_one(struct axfr *axfr, struct pack *pack)
 {

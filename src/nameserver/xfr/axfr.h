@@ -1,8 +1,9 @@
 /*
- * Full zone transfer, one message at a time: SOA, the apex, all other names in
- * owner order, SOA (RFC 5936 2.2). It includes derived names
- * (zone/inheritance.h), glue and occluded names (3.5); private names and whois
- * data (model/scope.h) are never sent. One thread at a time.
+ * Sends a full zone transfer, one message at a time: the SOA, the apex, all other names sorted by
+ * their owner form (dns/name.h), and the SOA again (RFC 5936 2.2). The transfer includes glue and
+ * occluded names (RFC 5936 3.5), and the derived names that keep a block's wildcard effective
+ * (zone/inheritance.h). Private names and whois data (model/scope.h) are never sent. Only one
+ * thread at a time may use a transfer.
  */
 #ifndef NAMESERVER_XFR_AXFR_H
 #define NAMESERVER_XFR_AXFR_H
@@ -29,11 +30,11 @@ struct axfr {
 	unsigned n_sent; /* records of rrset sent so far, if they go one by one */
 };
 
-/* Begin a transfer. @param version has an SOA. */
+/* Begin a transfer. @param version the version of the zone to send, which must have an SOA. */
 void axfr_init(struct axfr *axfr, const struct image_version *version, const struct zone_soa *soa,
     struct arena *arena);
 
-/* Fill a message. @return FILL_FAILED: a record is longer than any message. */
+/* Fill a message. @return FILL_FAILED only if a record is longer than any message. */
 enum fill axfr_fill(struct axfr *axfr, struct pack *pack);
 
 #endif

@@ -1,12 +1,13 @@
 /*
- * The diff of the served zone between two slots: the names that are served
- * differently, each with its records before and after. An IXFR sends it
- * condensed, as one difference sequence (RFC 1995 5).
+ * A diff lists the names whose served records differ between two states of the zone, each with its
+ * records before and after. A state is identified by its slot, a position in the cluster's log.
+ * Each slot holds one changeset, a batch of changes. An IXFR sends the diff condensed, as one
+ * difference sequence (RFC 1995 5).
  *
- * It is computed in bounded steps: first the changesets are reverted from
- * newest to oldest, then the two states are compared (zone/rewind.h). After a
- * NOTIFY all secondaries ask for the same diff, so they share one: each
- * transfer computes a step in turn, and the last diff is cached for latecomers.
+ * A diff is computed in steps of bounded work. First the changesets are reverted, from newest to
+ * oldest, and then the two states are compared (zone/rewind.h). After a NOTIFY all secondaries ask
+ * for the same diff, so their transfers share one. They take turns to compute its steps, and the
+ * last diff is cached for latecomers.
  *
  * Only one thread at a time may use a `struct diffs` and the diffs in it.
  */
@@ -24,13 +25,15 @@
 #include <stdint.h>
 
 enum {
-	/* A step of reading ends at the first of these limits. */
+	/* A step stops reading changesets when it reaches either of these two limits. It can exceed
+	 * the limit on bytes, because it always reads a changeset in full. */
 	DIFF_STEP_SLOTS = 32,
-	DIFF_STEP_BYTES = 1024 * 1024, /* one changeset may be longer */
-	/* Above these limits, in bytes, the client gets a full transfer: */
-	DIFF_READ_MAX = 512 * 1024 * 1024, /* changesets */
-	DIFF_REWIND_MAX = 64 * 1024 * 1024,
-	DIFF_ZONE_MAX = 256 * 1024 * 1024, /* all diffs of the zone together */
+	DIFF_STEP_BYTES = 1024 * 1024,
+	/* If a diff exceeds one of the next three limits, in bytes, the client gets a full transfer
+	 * instead. */
+	DIFF_READ_MAX = 512 * 1024 * 1024,  /* the changesets that one diff reads */
+	DIFF_REWIND_MAX = 64 * 1024 * 1024, /* the memory for reverting them */
+	DIFF_ZONE_MAX = 256 * 1024 * 1024,  /* the memory of all diffs in use */
 	/* A diff larger than this is not cached after its last transfer. */
 	DIFF_CACHED_MAX = 64 * 1024 * 1024,
 };
@@ -38,10 +41,12 @@ enum {
 /* Access to earlier changesets. */
 struct xfr_source {
 	void *arg;
-	/* Find the slot that made a serial. @return false: it is not known. */
+	/* Find the slot whose changeset gave the zone this serial.
+	 * @return false if that slot is not known. */
 	bool (*slot_of)(void *arg, uint32_t serial, uint64_t *slot);
-	/* Get the value of a slot, in arena. @return OK; ERR_NOT_FOUND: it was
-	 * deleted; ERR_BUSY: the next step retries; ERR_IO, ERR_CORRUPT. */
+	/* Read the encoded changeset of a slot into the arena.
+	 * @return OK; ERR_NOT_FOUND if it has been deleted; ERR_BUSY if the caller should try again
+	 * in its next step; ERR_IO or ERR_CORRUPT. */
 	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena, struct blob *value);
 };
 
@@ -49,10 +54,14 @@ struct xfr_source {
 struct diff_range {
 	const struct xfr_source *source;
 	const struct dname *apex;
-	uint64_t from_slot; /* before the slot of the version */
-	/* The version must stay readable until diff_step has finished, or until diff_release. */
+	/* The slot of the client's copy of the zone. It must be earlier than the slot of
+	 * `version`. */
+	uint64_t from_slot;
+	/* The version of the zone at which the diff ends. It must stay readable until diff_step has
+	 * finished, or until diff_release. */
 	const struct image_version *version;
-	const struct signing *signing; /* of the version; NULL: not signed */
+	/* The DNSSEC state of `version`, or NULL if the zone is not signed. */
+	const struct signing *signing;
 };
 
 struct diff_name {
@@ -68,31 +77,35 @@ struct diff_name {
 struct diff {
 	/* The result. */
 	struct diff_name *names;
-	struct blob apex_before; /* `before` of the apex; empty if it is unchanged */
+	/* The member `before` of the apex's diff_name. It is empty if the apex is unchanged. */
+	struct blob apex_before;
 	/*
-	 * The diff of a signed zone also lists the apex, and the names whose
-	 * NSEC record may differ: the predecessors of added or removed names,
-	 * and all names below an added or removed zone cut. They are in
-	 * canonical order, and also in this array.
+	 * The diff of a signed zone also lists the apex, and the names whose NSEC record may
+	 * differ: the predecessors of added or removed names, and all names below an added or
+	 * removed zone cut. In a signed zone, `names` is in canonical order (RFC 4034 6.1), and
+	 * this array has the same names for binary search.
 	 */
 	struct diff_name **sorted;
 	size_t n_sorted;
+	/* In a signed zone: whether a zone cut was added or removed. */
 	bool has_other_cuts;
-	struct signing signing; /* at the earlier slot */
+	struct signing signing; /* the DNSSEC state at range.from_slot */
 	/* private: */
 	struct diff *next;
 	struct diff_range range;
 	uint64_t to_slot;
 	bool is_signed;
 	unsigned refcount;
-	enum status status; /* ERR_BUSY while it is computed */
-	uint64_t slot;      /* the next one to revert */
-	size_t read_len;    /* bytes of changesets so far */
+	enum status status; /* ERR_BUSY until the computation has ended */
+	uint64_t slot;      /* the slot whose changeset is reverted next */
+	size_t read_len;    /* bytes of changesets read so far */
 	struct rewind *rewind;
 	struct list_sorter sorter;
 	struct diff_name **end;
-	struct blob previous[2]; /* the last records, before and after */
-	struct arena arena;      /* of the result */
+	/* The records that were last copied for a `before` [0] and for an `after` [1]. The next
+	 * name shares the copy if it has the same records. */
+	struct blob previous[2];
+	struct arena arena; /* holds the result */
 };
 
 /* The diffs in use, and the cached one. All zeroes when there are none. */
@@ -100,20 +113,20 @@ struct diffs {
 	struct diff *first;
 };
 
-/* Get a shared or cached diff, or begin a new one. Never NULL. Release it with
+/* Get a shared or cached diff, or begin a new one. This never returns NULL. Release the diff with
  * diff_release. */
 struct diff *diff_acquire(struct diffs *all, const struct diff_range *range);
 
 /* Release a diff. NULL is allowed. */
 void diff_release(struct diffs *all, struct diff *diff);
 
-/* Free the cached diff. No other may be in use. */
+/* Free the cached diff. No diff may be in use any more. */
 void diffs_fini(struct diffs *all);
 
 /*
  * Compute the next step, if any.
- * @return OK: the diff is complete; ERR_BUSY: call this again; others: send the
- * whole zone.
+ * @return OK if the diff is complete, or ERR_BUSY if the caller must call this again. After any
+ * other error, the caller must send the whole zone instead.
  */
 MUST_CHECK enum status diff_step(struct diffs *all, struct diff *diff);
 

@@ -5,7 +5,8 @@
 
 #include "model/rrset.h"
 
-/* @return false: the message is full. */
+/* Write the removed or the added records, depending on the stage, starting where the last message
+ * ended. @return false if the message is full. */
 static bool
 put_names(struct ixfr *ixfr, struct pack *pack)
 {
@@ -33,8 +34,7 @@ put_names(struct ixfr *ixfr, struct pack *pack)
 	return true;
 }
 
-/* Write the SOA or the records of a stage. @return false: the message is
- * full. */
+/* Write the SOA or the records of a stage. @return false if the message is full. */
 static bool
 put_stage(struct ixfr *ixfr, struct pack *pack)
 {

@@ -1,10 +1,10 @@
 /*
- * Incremental transfer of an unsigned zone, message by
- * message. It has one difference sequence (RFC 1995 4, 5):
+ * Sends an incremental transfer of an unsigned zone, one message at a time. The transfer has one
+ * difference sequence (RFC 1995 4, 5):
  *
- * 	SOA new | SOA old, removed.., SOA new, added.. | SOA new
+ *	SOA new | SOA old, removed.., SOA new, added.. | SOA new
  *
- * One thread at a time.
+ * Only one thread at a time may use a transfer.
  */
 #ifndef NAMESERVER_XFR_IXFR_H
 #define NAMESERVER_XFR_IXFR_H
@@ -26,8 +26,8 @@ enum ixfr_stage {
 
 /* The caller sets the first four members, and the others to zero. */
 struct ixfr {
-	const struct diff *diff;    /* complete */
-	const struct zone_soa *soa; /* of to_serial */
+	const struct diff *diff;    /* must be complete (diff_step) */
+	const struct zone_soa *soa; /* the zone's SOA at to_serial */
 	uint32_t from_serial;
 	uint32_t to_serial;
 	enum ixfr_stage stage;
@@ -35,7 +35,7 @@ struct ixfr {
 	unsigned n_sent; /* records of `at` that have been sent */
 };
 
-/* Fill a message. @return FILL_FAILED: a record is longer than any message. */
+/* Fill a message. @return FILL_FAILED only if a record is longer than any message. */
 enum fill ixfr_fill(struct ixfr *ixfr, struct pack *pack);
 
 #endif

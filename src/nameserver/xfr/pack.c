@@ -46,7 +46,7 @@ pack_begin(
 	pack->offsets[0] = MESSAGE_HEADER;
 }
 
-/* Count the labels that an owner shares with the last name. */
+/* Count the labels that a name shares with the previous name, starting at the apex. */
 static unsigned
 shared_labels(const struct pack *pack, struct blob owner)
 {
@@ -67,8 +67,8 @@ shared_labels(const struct pack *pack, struct blob owner)
 /*
  * Write the labels that the previous name did not have, the deepest first. The
  * caller writes the pointer after them.
- * @param parent out: offset for that pointer.
- * @return false: no space; nothing has changed.
+ * @param parent out: the offset to which that pointer must point.
+ * @return false if there is no space. Nothing is changed then.
  */
 static bool
 put_labels(struct pack *pack, struct blob owner, uint16_t *parent)
@@ -77,7 +77,8 @@ put_labels(struct pack *pack, struct blob owner, uint16_t *parent)
 	size_t used = pack->ends[n];
 	size_t len = owner.len - used;
 
-	/* a pointer must reach each label, because in an IXFR a name's parent may come next */
+	/* Every label must stay within reach of a compression pointer. In an IXFR, the next name
+	 * may be this name's parent, and would then point to one of these labels. */
 	if (len > 0 && pack->len + len > REPLY_POINTER_MAX)
 		return false;
 	if (len + REPLY_RECORD_FIXED > pack->limit - pack->len)

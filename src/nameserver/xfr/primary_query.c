@@ -1,5 +1,6 @@
 /*
- * Writes a secondary's queries, and tells from an answer what is wrong with its configuration.
+ * Writes a secondary's queries to its primary, and checks the answers. If an answer is an error,
+ * this finds out what is wrong, such as the key or the zone's name.
  */
 #include "nameserver/xfr/primary_query.h"
 
@@ -37,8 +38,8 @@ primary_query_write(struct primary_query *query, uint8_t *out, uint64_t now_s)
 		write_soa(&w, query->serial);
 	struct writer opt = writer_make(w.pos, (size_t)(w.end - w.pos));
 	edns_write(&opt, &(struct edns){ .flags = 0 }, RCODE_NOERROR, EDNS_ERROR_NONE, empty);
-	/* In a query for the SOA, this option asks the registrar to clear AA if it may lack
-	 * changes. */
+	/* In a transfer query, this option asks for e164d's own format (stored.h). In a query for
+	 * the SOA, it asks the primary to clear the AA flag if it may be behind its cluster. */
 	edns_add_option(&opt, EDNS_OPTION_STORED, empty);
 	w.pos = opt.pos;
 	query->has_answer = false;
@@ -50,7 +51,8 @@ static enum primary_answer
 classify_rcode(const struct primary_query *query, const struct message *m)
 {
 	switch (m->flags & FLAG_RCODE) {
-	case RCODE_NOERROR: /* a name inside a zone has no SOA */
+	/* An empty answer means that our apex is just a name inside the primary's zone. */
+	case RCODE_NOERROR:
 		return m->counts[SECTION_ANSWER] > 0 ? PRIMARY_ANSWERED : PRIMARY_WRONG_ZONE;
 	case RCODE_REFUSED:
 		return query->qtype == TYPE_SOA ? PRIMARY_WRONG_ZONE : PRIMARY_WRONG_ROLE;

@@ -1,6 +1,10 @@
 /*
  * Sends AXFR and IXFR of a signed zone, computing its RRSIG and NSEC records on
  * the fly.
+ *
+ * The old zone is the zone at the client's serial, and `version` is the zone that is being sent. A
+ * name is listed if it is in the diff between the two (diff.h). An IXFR makes two passes over the
+ * names, one for the removed records and one for the added ones. An AXFR makes only the second.
  */
 #include "nameserver/xfr/signed.h"
 
@@ -61,8 +65,9 @@ was_occluded(const struct old_zone *old_zone, struct blob owner)
 	return false;
 }
 
-/* Find the successor of a name in the old chain. It is the next listed name
- * that existed, unless an unlisted name of the version comes first. */
+/* Find the name that followed the diff's name i in the old zone's NSEC chain. That is the next
+ * listed name that existed in the old zone, unless an unlisted name comes before it. Unlisted names
+ * are the same in both zones, so they are found in the current one. */
 static void
 find_next(const struct old_zone *old_zone, size_t i, bool is_cut, struct owner *out)
 {
@@ -78,7 +83,9 @@ find_next(const struct old_zone *old_zone, size_t i, bool is_cut, struct owner *
 		else if (name->after.len > 0)
 			last_new = name->owner;
 	}
-	/* The predecessor of each new name is listed, so none lies between. */
+	/* The search can start at last_new. The predecessor of each new name is listed, so no
+	 * unlisted name lies between `owner` and last_new. That shortcut is not taken where zone
+	 * cuts are involved. */
 	if (is_cut || old_zone->diff->has_other_cuts ||
 	    chain_is_occluded(old_zone->version, last_new))
 		last_new = owner;
@@ -112,7 +119,7 @@ old_zone_describe(
 	out->next = owner_blob(next);
 }
 
-/* A batch ends at the first of these limits: some milliseconds of work. */
+/* A batch ends when it reaches any of these limits, so that it takes only some milliseconds. */
 enum {
 	BATCH_SIGNATURES = 512,
 	BATCH_BYTES = 1024 * 1024,
@@ -142,7 +149,7 @@ signed_init(struct signed_xfr *xfr, const struct xfr_config *config, const struc
 void
 signed_fini(struct signed_xfr *xfr)
 {
-	/* other threads may still write signatures */
+	/* Wait for the signer's threads, which may still be writing signatures into the arenas. */
 	(void)signer_end(xfr->signer, &xfr->jobs);
 	arena_fini(&xfr->ahead_arena);
 	arena_fini(&xfr->arena);
@@ -157,7 +164,8 @@ signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial)
 	xfr->old_soa = xfr->soa;
 	(void)zone_soa_read(&xfr->old_soa, diff->apex_before);
 	/* Two kinds of change affect names that the diff does not list. A new NSEC TTL affects all
-	 * of them, so the transfer stays an AXFR. Re-signing affects the names of some buckets. */
+	 * of them, so the transfer stays an AXFR. The regular renewal of signatures affects only
+	 * some names, because it works on one hash bucket of names at a time. */
 	if (ttl_of_nsec(&xfr->old_soa) != xfr->zone.nsec_ttl)
 		return false;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
@@ -183,7 +191,8 @@ is_incremental(const struct signed_xfr *xfr)
 
 /* --- a pass */
 
-/* Describe a name as the version has it. @param next space for out->next. */
+/* Describe a name as it is in the current zone.
+ * @param next a buffer for the name to which out->next will point. */
 static void
 describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out, struct owner *next)
 {
@@ -200,7 +209,7 @@ describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out, str
 	out->next = owner_blob(next);
 }
 
-/* Advance the walk by one name. @return true: the name belongs to the pass. */
+/* Advance the walk by one name. @return whether the pass must examine that name. */
 static bool
 walk(struct signed_xfr *xfr)
 {
@@ -221,7 +230,8 @@ walk(struct signed_xfr *xfr)
 		return true;
 	if (xfr->is_resigned[rollover_bucket(owner)])
 		return !old_zone_has(&xfr->old_zone, owner);
-	/* skip the subtree: all names in a cell have the same bucket */
+	/* This name's bucket was not re-signed. Names that share their first ROLLOVER_CELL bytes
+	 * are in the same bucket, so skip all of them. */
 	size_t len = 0;
 	while (len < owner.len && len < ROLLOVER_CELL)
 		len += 1u + owner.data[len];
@@ -260,7 +270,8 @@ next_records(struct signed_xfr *xfr)
 					      signed_name_subtract(new, old);
 }
 
-/* Give the n RRSIGs of a batch their rdata. @return jobs that complete it. */
+/* Allocate the rdata of the n RRSIGs in a batch, and fill in all but the signatures.
+ * @return the signing jobs that will write the signatures. */
 static struct sign_batch
 list_jobs(struct signed_xfr *xfr, struct signed_record *batch, size_t n)
 {
@@ -279,15 +290,15 @@ list_jobs(struct signed_xfr *xfr, struct signed_record *batch, size_t n)
 		};
 		record->data = (struct blob){ rdata, front.len + RRSIG_SIGNATURE };
 	}
-	/* The next secondary needs the same signatures. But those of a large
-	 * zone would only evict the ones that queries need. */
+	/* Cache the signatures, because the next secondary needs the same ones. The exception is
+	 * the AXFR of a large zone, whose signatures would only evict those that queries need. */
 	bool should_cache =
 	    is_incremental(xfr) || image_records(xfr->version) < cache->n_sets * SIGNATURE_WAYS / 2;
 	return (struct sign_batch){ .jobs = jobs, .n = n, .should_cache = should_cache };
 }
 
-/* Advance the pipeline: start signing a new batch, which may be empty, and make
- * the previous one ready to send. @return false: signing failed. */
+/* Advance the pipeline: start signing a new batch, which may be empty, and make the previous one
+ * ready to send. @return false if signing has failed. */
 static bool
 advance(struct signed_xfr *xfr)
 {
@@ -336,7 +347,7 @@ fill_pass(struct signed_xfr *xfr, struct pack *pack)
 	return FILL_DONE;
 }
 
-/* Write the records of the stage. @return FILL_DONE if that is all of them. */
+/* Write the records of the current stage. @return FILL_DONE once all of them are written. */
 static enum fill
 fill_stage(struct signed_xfr *xfr, struct pack *pack)
 {

@@ -6,11 +6,14 @@
  *	IXFR   SOA new | SOA old, removed.., SOA new, added.. | SOA new
  *	AXFR   SOA     |                              added.. | SOA
  *
- * A pass visits the names that the diff lists, then those whose signatures have
- * been renewed since the client's serial; names are re-signed in hash buckets
- * (doc/guides/dnssec.md). It signs only what it sends, in pipelined batches: while the
- * signer's threads work on one batch, the caller's thread sends the previous
- * one and prepares the next. One thread at a time may call.
+ * The removed records are sent in one pass over the names, and the added records in another. A pass
+ * visits the names that the diff lists, and then those whose signatures have been renewed since the
+ * client's serial. For that renewal, names are hashed into buckets, which are re-signed one at a
+ * time (doc/guides/dnssec.md).
+ *
+ * Only the records that are sent get signed, in pipelined batches: while the signer's threads work
+ * on one batch, the caller's thread sends the previous one and prepares the next. Only one thread
+ * at a time may use a transfer.
  */
 #ifndef NAMESERVER_XFR_SIGNED_H
 #define NAMESERVER_XFR_SIGNED_H
@@ -28,22 +31,23 @@
 #include <stdint.h>
 
 /*
- * A signed zone as it was at an earlier serial. An IXFR must remove exactly the
- * old RRSIG and NSEC records, which are not stored. So it recomputes them from
- * the current version and the diff. Names that the diff does not list have the
- * same records and NSEC in both zones. One thread at a time.
+ * A signed zone as it was at an earlier serial. An IXFR must remove exactly the old RRSIG and NSEC
+ * records, which are not stored. So they are recomputed from the current version of the zone and
+ * the diff. Names that the diff does not list have the same records and NSEC in both zones. Only
+ * one thread at a time may use an old_zone.
  */
 
 struct old_zone {
 	const struct image_version *version;
-	const struct diff *diff; /* complete; NULL: an AXFR */
+	const struct diff *diff; /* a complete diff, or NULL in an AXFR */
 	struct signed_zone zone; /* at the earlier serial */
 };
 
 /* Whether the diff lists a name. */
 bool old_zone_has(const struct old_zone *old_zone, struct blob owner);
 
-/* Describe the diff's name i as it was. @param next space for out->next. */
+/* Describe the name diff->sorted[i] as it was in the old zone.
+ * @param next a buffer for the name to which out->next will point. */
 void old_zone_describe(
     const struct old_zone *old_zone, size_t i, struct signed_name *out, struct owner *next);
 
@@ -64,18 +68,21 @@ struct signed_xfr {
 	struct zone_soa soa;
 	struct old_zone old_zone;
 	struct zone_soa old_soa;
-	bool is_resigned[SIGNING_ROUND]; /* by bucket */
+	/* For each bucket, whether it has been re-signed since the client's serial. */
+	bool is_resigned[SIGNING_ROUND];
 	unsigned n_resigned;
 	enum signed_stage stage;
-	/* the pass: */
-	size_t n_listed;             /* names of the diff that are done */
-	struct image_walk walk;      /* over the buckets */
+	/* The remaining members are the state of the current pass. */
+	size_t n_listed; /* how many names of the diff have been visited */
+	/* This walk finds the names of the re-signed buckets in an IXFR, and all names in an
+	 * AXFR. */
+	struct image_walk walk;
 	bool is_walking;             /* the walk has begun */
 	bool is_walked;              /* the walk has ended */
-	struct signed_record *batch; /* signed and not sent yet */
-	struct arena arena;          /* of that batch, or of a new one */
+	struct signed_record *batch; /* the records that are signed but not sent yet */
+	struct arena arena;          /* holds `batch`, or a batch being prepared */
 	struct signed_record *ahead; /* the next batch, which is being signed */
-	struct sign_batch jobs;      /* for its signatures */
+	struct sign_batch jobs;      /* the signing jobs of `ahead` */
 	struct arena ahead_arena;
 };
 
@@ -86,14 +93,15 @@ void signed_init(
 void signed_fini(struct signed_xfr *xfr);
 
 /*
- * Turn the transfer into an IXFR, if that is shorter.
- * @param diff complete; it must live as long as the transfer.
- * @param serial of the client.
- * @return false: it stays an AXFR.
+ * Turn the transfer into an IXFR, unless so many signatures have changed that an AXFR is shorter.
+ * @param diff must be complete, and must live as long as the transfer.
+ * @param serial the client's serial.
+ * @return false if the transfer stays an AXFR.
  */
 bool signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial);
 
-/* Fill a message. @return FILL_FAILED: a signature cannot be made. */
+/* Fill a message. @return FILL_FAILED if a signature cannot be made, or if a record is longer than
+ * any message. */
 enum fill signed_fill(struct signed_xfr *xfr, struct pack *pack);
 
 #endif

@@ -1,7 +1,9 @@
 /*
- * The format of a transfer of stored records (doc/internals/stored-transfer.md). A stock secondary
- * gets every derived record. A secondary that runs e164d gets only those that the registry stores,
- * and derives the others with the registrar's code. The format is experimental.
+ * The format of a transfer of stored records (doc/internals/stored-transfer.md). Many records that
+ * the zone serves are not stored but derived, such as a route that a number inherits. An ordinary
+ * secondary, such as Knot or NSD, needs all of them. A secondary that runs e164d gets only the
+ * records that the registry stores, and derives the others with the registrar's code. The format is
+ * experimental.
  *
  * The query is an AXFR or IXFR with TSIG and an empty EDNS_OPTION_STORED. Each message of the
  * answer is signed, and has that option with one byte, SERVING_RULES. Its records are:
@@ -11,23 +13,26 @@
  *	TYPE_STORED_NAME   any    bytes to follow   a piece of its records (model/rrset.h)
  *	TYPE_SOA           apex   as in the zone    with the new serial
  *
- * - A reset means: forget everything, because all names follow. It is the first of its message.
- * - A name comes with all that it stores now, or with nothing if it is gone. Its pieces are
- *   consecutive. The order and repeats of names do not matter.
+ * - A reset tells the secondary to forget the whole zone, because all names follow. It must be the
+ *   first record of its message.
+ * - A name is sent with all its current records, or with none if it has been deleted. The encoded
+ *   records may be split into consecutive pieces. Names may come in any order, and more than once.
  * - The SOA ends the transfer.
  */
 #ifndef NAMESERVER_XFR_STORED_H
 #define NAMESERVER_XFR_STORED_H
 
 enum {
-	/* These two types exist only in this transfer, so a stored record may have the same
-	 * type. */
+	/* These two type codes have their meaning only in this transfer. They cannot clash with a
+	 * stored record of the same type, because stored records travel inside the rdata. */
 	TYPE_STORED_RESET = 65320,
 	TYPE_STORED_NAME = 65321,
-	STORED_PIECE_MAX = 8192, /* bytes; a sender's pieces fit into any message */
-	/* The version of the rules by which stored records become answers. It rises only when a
-	 * finalized upgrade serves the same records differently. A release keeps all earlier
-	 * rules. */
+	/* The longest piece that a sender writes, in bytes. A piece of this size fits into any
+	 * empty message. */
+	STORED_PIECE_MAX = 8192,
+	/* The version of the rules by which stored records become answers. It rises only if a new
+	 * release serves the same records differently, and only once the operator has finalized the
+	 * upgrade to it. Each release must still support all earlier versions of the rules. */
 	SERVING_RULES = 1,
 };
 

@@ -1,6 +1,7 @@
 /*
- * Checks each record of a transfer of stored records, and applies it. The checks are those that a
- * registrar makes of a changeset, because the query path relies on them.
+ * Checks each record of a transfer of stored records (stored.h), and applies it to the in-memory
+ * zone. The code that answers queries relies on valid data, so the checks are the same that a
+ * registrar makes before it applies a change.
  */
 #include "nameserver/xfr/stored_receive.h"
 
@@ -89,7 +90,8 @@ store_name(
 	return image_apply(receiver->image, &change);
 }
 
-/* @param n_left bytes of the name's records that follow this piece. */
+/* Collect one piece of a name's encoded records, and store the name after its last piece.
+ * @param n_left how many bytes of the name's records follow this piece. */
 static enum status
 receive_piece(struct stored_receiver *receiver, const struct owner *owner, struct blob piece,
     uint32_t n_left, struct reason *reason)
@@ -126,7 +128,7 @@ receive_end(struct stored_receiver *receiver, struct blob rdata, struct reason *
 	struct node apex;
 
 	if (candidate == image_current(receiver->image))
-		return ERR_FULL; /* not even a version fits */
+		return ERR_FULL; /* there was no memory even for an empty candidate */
 	image_get(candidate, (struct blob){ .data = NULL }, &receiver->scratch, &apex);
 	if (rdata_check(TYPE_SOA, rdata, NULL) != OK ||
 	    rrset_only(apex.rrsets, TYPE_SOA, &soa) != OK)
@@ -138,7 +140,7 @@ receive_end(struct stored_receiver *receiver, struct blob rdata, struct reason *
 	return OK;
 }
 
-/* @param is_first of its message. */
+/* @param is_first whether the record is the first one in its message. */
 static enum status
 receive_record(struct stored_receiver *receiver, const struct message *message,
     const struct message_rr *rr, bool is_first, struct reason *reason)

@@ -1,7 +1,9 @@
 /*
- * Receives one transfer of stored records (stored.h), from a primary.
- * The names go into the candidate of an image, so readers see all of a
- * transfer or nothing. The messages may be hostile. One thread at a time.
+ * Receives one transfer of stored records (stored.h) from a primary, into an image, the in-memory
+ * zone (zone/image.h). The names go into the image's candidate, which is its next and still
+ * unpublished version. So readers see all of a transfer or nothing. If the transfer has a reset,
+ * which means that all names follow, they go into a new image instead. The messages may be hostile.
+ * Only one thread at a time may use a receiver.
  *
  *	stored_receiver_init -> stored_receive ... until has_ended -> stored_receiver_commit
  *	                    \-> after any error, or at any time    -> stored_receiver_abort
@@ -13,34 +15,37 @@
 #include "dns/message.h"
 #include "zone/image.h"
 
-/* What the apex of a complete transfer says. */
+/* What a complete transfer says about the zone, in the records of the apex. */
 struct stored_zone {
 	uint32_t serial;
-	uint32_t expire_s; /* of the SOA */
-	bool is_signed;    /* it has a DNSKEY */
+	uint32_t expire_s; /* the EXPIRE field of the SOA */
+	bool is_signed;    /* the apex has a DNSKEY */
 };
 
 struct stored_receiver {
 	bool has_ended;          /* the transfer is complete */
 	struct stored_zone zone; /* valid once has_ended is set */
-	bool has_reset;          /* `image` is a new one, in the spare region */
-	struct image *image;     /* its candidate gets the names; NULL: none yet */
+	/* The transfer had a reset, so `image` is a new image in the memory at `spare`. */
+	bool has_reset;
+	/* The image whose candidate gets the names, or NULL if there is none yet. */
+	struct image *image;
 	/* private: */
 	const struct dname *apex;
 	void *spare;
 	size_t spare_len;
 	struct arena scratch;
-	/* a name whose last piece is still to come: */
+	/* A name's records may arrive in several pieces. These two members collect them until the
+	 * last one has come. */
 	struct owner owner;
-	struct writer pieces; /* in scratch; start is NULL between names */
+	struct writer pieces; /* writes into `scratch`; pieces.start is NULL between names */
 };
 
 /*
  * Begin a transfer.
  * @param apex as from zone_name_parse; must live as long as the receiver.
- * @param served the image that the transfer changes, without an open candidate; NULL: there is
- * none, so it must begin with a reset.
- * @param spare, spare_len the region for a new image (image_create). Nobody may use it.
+ * @param served the image that the transfer changes, which must have no open candidate. If it is
+ * NULL, the transfer must begin with a reset.
+ * @param spare, spare_len the memory for a new image (image_create). Nothing else may be using it.
  */
 void stored_receiver_init(struct stored_receiver *receiver, const struct dname *apex,
     struct image *served, void *spare, size_t spare_len);
@@ -48,9 +53,12 @@ void stored_receiver_init(struct stored_receiver *receiver, const struct dname *
 /*
  * Apply the next message. This does not check its TSIG (primary_query.h).
  * @param message one that message_parse has accepted.
- * @return OK; otherwise abort the transfer, with reason:
- * ERR_UNSUPPORTED: it is an ordinary transfer, or has unknown serving rules;
- * ERR_NOT_OURS: it is of another zone; ERR_MALFORMED; ERR_FULL: the region is full.
+ * @return OK, or one of the errors below. Then *reason says why, and the caller must abort the
+ * transfer.
+ * - ERR_UNSUPPORTED if this is an ordinary zone transfer, or has other SERVING_RULES than ours
+ * - ERR_NOT_OURS if the transfer is for another zone
+ * - ERR_MALFORMED
+ * - ERR_FULL if the image's memory is full
  */
 MUST_CHECK enum status stored_receive(
     struct stored_receiver *receiver, const struct message *message, struct reason *reason);
@@ -58,7 +66,8 @@ MUST_CHECK enum status stored_receive(
 /*
  * End a complete transfer, and make it the current version of receiver->image. After a reset, the
  * caller owns that image, and destroys the served one when no reader uses it.
- * @param slot above that of every version that a reader may use, in either image.
+ * @param slot the sequence number of the new version. It must be higher than that of every version
+ * that a reader may still use, in either image.
  */
 const struct image_version *stored_receiver_commit(struct stored_receiver *receiver, uint64_t slot);
 

@@ -1,6 +1,7 @@
 /*
- * Chooses the names of a transfer of stored records, and writes them in pieces. The changesets only
- * say which names to send. Their records come from the version, so no diff is computed.
+ * Chooses the names of a transfer of stored records, and writes them in pieces. In an incremental
+ * transfer, the changesets in the cluster's log only say which names to send. The records come from
+ * the current version of the zone, so no diff is computed.
  */
 #include "nameserver/xfr/stored_send.h"
 
@@ -10,7 +11,7 @@
 #include <search.h>
 #include <string.h>
 
-static const struct blob nothing = { .data = NULL }; /* also the owner of the apex */
+static const struct blob nothing = { .data = NULL }; /* also the apex, in owner form */
 
 static int
 compare_owners(const void *a, const void *b)
@@ -71,8 +72,9 @@ stored_sender_has_reset(const struct stored_sender *sender)
 
 /* --- one name */
 
-/* The part of a numbering record that answers and look-ups depend on. Its list and its marks are
- * not public. */
+/* Return the part of a numbering record (model/numbering.h) that answers and look-ups depend on.
+ * The rest is not public, such as the imported list that the name came from, and which of its
+ * values that list supplied. */
 static struct numbering
 public_numbering(struct blob owner, struct blob rdata)
 {
@@ -82,13 +84,14 @@ public_numbering(struct blob owner, struct blob rdata)
 	return (struct numbering){ .kind = own.kind,
 		.digits = own.digits,
 		.skips_table = own.skips_table,
-		/* Every assignment gets the same value, so that most of them need no numbering
-		 * record. */
+		/* Report every assignment as made by a port. Most assignments then have only
+		 * default values, for which no numbering record needs to be sent. */
 		.is_by_port = own.kind == NUMBERING_ASSIGNMENT,
 		.origin = own.origin };
 }
 
-/* Replace the numbering record of a name by its public part. @return in arena, or `rrsets`. */
+/* Replace the numbering record of a name by its public part.
+ * @return the new records, in the arena, or `rrsets` itself if the name has no numbering record. */
 static struct blob
 public_records(struct arena *arena, struct blob owner, struct blob rrsets)
 {
@@ -114,7 +117,7 @@ public_records(struct arena *arena, struct blob owner, struct blob rrsets)
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
-/* @param owner must live until the name is sent. */
+/* Load the records of the next name to send. `owner` must live until the name is sent. */
 static void
 begin_name(struct stored_sender *sender, struct blob owner)
 {
@@ -127,7 +130,7 @@ begin_name(struct stored_sender *sender, struct blob owner)
 	sender->unsent = public_records(&sender->records, owner, node.rrsets);
 }
 
-/* @return false: the message is full. */
+/* Write the next piece of the current name's records. @return false if the message is full. */
 static bool
 send_piece(struct stored_sender *sender, struct pack *pack)
 {
@@ -146,10 +149,13 @@ send_piece(struct stored_sender *sender, struct pack *pack)
 
 /* --- the names of the changesets */
 
-/* Remember that a name is sent. Its records come from the version, so once is enough. Otherwise a
- * carrier could outrun every secondary's link with small requests that change many large names.
- * The set is a balanced tree because carriers choose the names, and could make them collide in a
- * hash table. @return false: it was sent already. */
+/*
+ * Remember that a name is being sent. It is always sent with its current records, so once is
+ * enough. If it were sent for each change, a carrier could saturate every secondary's link with
+ * small requests that change many large names. The set is a balanced tree because carriers choose
+ * the names, and could make them collide in a hash table.
+ * @return false if the name has been sent already.
+ */
 static bool
 note_sent(struct stored_sender *sender, struct blob owner)
 {
@@ -166,7 +172,7 @@ note_sent(struct stored_sender *sender, struct blob owner)
 	return true;
 }
 
-/* Begin the next public name of the current changeset. @return false: there is none. */
+/* Begin the next public name of the current changeset. @return false if there is none. */
 static bool
 begin_changed_name(struct stored_sender *sender)
 {
@@ -184,8 +190,9 @@ begin_changed_name(struct stored_sender *sender)
 	return false;
 }
 
-/* Read the next changeset, or turn to a reset if it is not there.
- * @param n_bytes incremented by its length. @return false: try again later. */
+/* Read the next changeset. If it is missing or unreadable, fall back to sending the whole zone.
+ * @param n_bytes is incremented by the length of the changeset.
+ * @return false if the caller must try again later. */
 static bool
 read_changeset(struct stored_sender *sender, size_t *n_bytes)
 {
@@ -210,7 +217,8 @@ read_changeset(struct stored_sender *sender, size_t *n_bytes)
 	return true;
 }
 
-/* Go on to the next changed name, or to the next phase. @return false: try again later. */
+/* Go on to the next changed name, or to the next phase.
+ * @return false if the caller must pause, and try again later. */
 static bool
 advance_changes(struct stored_sender *sender, unsigned *n_slots, size_t *n_bytes)
 {
@@ -226,9 +234,12 @@ advance_changes(struct stored_sender *sender, unsigned *n_slots, size_t *n_bytes
 
 /* --- the transfer */
 
-/* End a step that has read enough changesets. A long run of them may have nothing new, but a
- * secondary gives up on a silent connection. So every STORED_PAUSES_MAX pauses, a step ends the
- * message. It sends the apex again, because a secondary refuses an empty message. */
+/*
+ * End a call of stored_sender_fill that has read enough changesets. A long run of changesets may
+ * yield no name to send, but a secondary gives up on a silent connection. So every
+ * STORED_PAUSES_MAX pauses, the message is sent as it is. The apex is added to it, because a
+ * secondary refuses an empty message.
+ */
 static enum fill
 pause_changes(struct stored_sender *sender, struct pack *pack)
 {
@@ -239,7 +250,8 @@ pause_changes(struct stored_sender *sender, struct pack *pack)
 	return FILL_FULL;
 }
 
-/* @return false: the message must be sent first. */
+/* Write the reset, which tells the secondary to forget the zone. It must be the first record of its
+ * message. @return false if the current message must be sent first. */
 static bool
 send_reset(struct stored_sender *sender, struct pack *pack)
 {

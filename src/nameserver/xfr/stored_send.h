@@ -1,5 +1,8 @@
 /*
- * Sends a transfer of stored records (stored.h). One thread at a time for each transfer.
+ * Sends a transfer of stored records (stored.h). An incremental transfer finds the changed names in
+ * the cluster's log, which has one changeset, a batch of changes, at each of its positions (slots).
+ * A full transfer sends a reset, which makes the secondary forget the zone, and then all names.
+ * Only one thread at a time may use a sender.
  */
 #ifndef NAMESERVER_XFR_STORED_SEND_H
 #define NAMESERVER_XFR_STORED_SEND_H
@@ -9,15 +12,19 @@
 #include "zone/walk.h"
 
 enum {
-	STORED_REMEMBERED_MAX = 65536, /* names; about 5 MB for numbers */
-	/* A message is ended after this many steps that have paused to read changesets. */
+	/* The most names that a sender remembers in order to skip repeats. If they are numbers,
+	 * they take about 5 MB. */
+	STORED_REMEMBERED_MAX = 65536,
+	/* stored_sender_fill pauses when it has read enough changesets for one call. After this
+	 * many pauses it ends the message even if that is not full, so that the secondary does not
+	 * time out. */
 	STORED_PAUSES_MAX = 16,
 };
 
 enum stored_phase {
-	STORED_CHANGES, /* the names of the changesets */
+	STORED_CHANGES, /* send the names that the changesets have changed */
 	STORED_RESET,
-	STORED_ALL, /* all names */
+	STORED_ALL, /* send all names */
 	STORED_SOA,
 };
 
@@ -30,16 +37,17 @@ struct stored_sender {
 	bool has_reset;
 	uint64_t slot; /* the slot whose changeset was read last */
 	struct arena changeset;
-	const struct transaction *transactions; /* those that are left */
+	/* The transactions of that changeset whose names have yet to be sent. */
+	const struct transaction *transactions;
 	size_t n_transactions;
 	size_t next_change; /* index of the next change in transactions[0] */
-	unsigned n_pauses;  /* steps that have paused to read changesets */
+	unsigned n_pauses;  /* see STORED_PAUSES_MAX */
 	bool skips_repeats;
 	void *sent; /* a tree of tsearch(3) with the changed names that were sent */
 	size_t n_sent;
 	struct arena sent_owners;
 	struct image_walk walk;
-	/* the name that is being sent: */
+	/* If has_name is set, the members below describe the name that is being sent. */
 	bool has_name;
 	struct blob owner;
 	struct blob unsent; /* the rest of its records; points into `records` */
@@ -54,8 +62,9 @@ void stored_sender_init(struct stored_sender *sender, const struct image_version
     const struct xfr_source *source, const struct zone_soa *soa);
 void stored_sender_fini(struct stored_sender *sender);
 
-/* Send only the names that have changed after a slot, which is before that of the version. Call
- * this before stored_sender_fill. If a changeset turns out to be missing, a reset follows. */
+/* Send only the names that have changed after `slot`, which must be earlier than the slot of the
+ * version being sent. Call this before stored_sender_fill. If a changeset turns out to be missing,
+ * the sender falls back to a reset and all names. */
 void stored_sender_since(struct stored_sender *sender, uint64_t slot);
 
 /* From now on, send a changed name only once, however often it has changed. The sender remembers

@@ -29,12 +29,12 @@ struct xfr {
 	bool is_open;        /* a message has been begun */
 	bool has_sent_first; /* the first message was sent */
 	struct pack pack;
-	struct arena arena; /* of axfr */
+	struct arena arena; /* scratch memory for `axfr` */
 	struct zone_soa soa;
-	uint32_t serial; /* of version */
+	uint32_t serial; /* the serial of `version` */
 	struct axfr axfr;
 	struct diffs *diffs;
-	struct diff *diff; /* of an IXFR; else NULL */
+	struct diff *diff; /* what an IXFR sends, or NULL */
 	bool is_comparing; /* the diff is not complete yet */
 	struct ixfr ixfr;
 	struct signed_xfr *signed_xfr; /* replaces axfr and ixfr in a signed zone */
@@ -135,8 +135,8 @@ xfr_destroy(struct xfr *xfr)
 	arena_fini(&xfr->arena);
 }
 
-/* The first message has OPT, and so has each that is padded (RFC 5936
- * 2.2.5) or has stored records. */
+/* Whether the current message gets an OPT record. The first one does if the query had one. Later
+ * ones do only if they are padded (RFC 5936 2.2.5), or are in the format of stored.h. */
 static bool
 has_opt(const struct xfr *xfr)
 {
@@ -161,7 +161,7 @@ begin_message(struct xfr *xfr, uint8_t *out)
 	xfr->is_open = true;
 }
 
-/* Add OPT and TSIG. @return length of the message, bytes. */
+/* Add OPT and TSIG. @return the length of the message, in bytes. */
 static size_t
 finish_message(struct xfr *xfr, uint64_t now_s)
 {

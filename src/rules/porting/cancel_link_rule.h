@@ -1,8 +1,8 @@
 /*
  * The warning that a subscriber gets about a port order contains a cancel link. When the subscriber
- * confirms that link, the registrar that receives the confirmation verifies it, as it would a PIN,
- * and sends a request on CHANNEL_LINK. The request adds TXT "id=ID" at _port.N for each number that
- * is to leave the order, and can do nothing else.
+ * confirms the cancellation, a registrar verifies the link, as it would a PIN, and sends a request
+ * on CHANNEL_LINK. The request adds TXT "id=ID" at _port.N for each number N that is to leave the
+ * order, and can do nothing else.
  *
  * Functions return as described in validation.h. The engine thread calls them.
  */
@@ -12,7 +12,8 @@
 #include "model/port_order.h"
 #include "rules/validation.h"
 
-/* Give a new order the version of the secrets that its links will use. */
+/* Note in a new order the current version of the registry's secrets (model/secrets.h). The order's
+ * cancel links will be made with that version. */
 MUST_CHECK enum status cancel_link_rule_prepare(
     struct validation *validation, struct port_order *order);
 

@@ -1,4 +1,7 @@
-/* Writes an order, and keeps its index, its timers and the totals in step. */
+/*
+ * Stores port orders. Along with each order, it updates the index from numbers to orders, the
+ * timers and the totals (model/port_order.h).
+ */
 #include "rules/porting/open_orders.h"
 
 #include "model/account.h"
@@ -6,7 +9,8 @@
 
 #include <string.h>
 
-/* The changes of a port are split into records, each with its index first. */
+/* The encoded changes of a port are stored in chunks of at most CHUNK_LEN bytes. Each chunk is one
+ * record, whose first byte is the chunk's index. */
 enum { CHUNK_LEN = 60000, CHUNKS_MAX = 16 };
 
 static const struct blob nothing = { .len = 0 };
@@ -16,7 +20,7 @@ get_now(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
 	struct write_set_name *name;
 
-	(void)arena; /* the write set has the same one */
+	(void)arena; /* the write set already uses this arena */
 	enum status status = write_set_get(&name, arg, owner);
 	if (status == OK && name->is_written)
 		return write_set_encode(out, arg, name);
@@ -38,7 +42,7 @@ add(struct validation *validation, struct owner owner, uint16_t type, struct blo
 	    &(struct record){ type, 0, arena_copy_blob(validation->arena, rdata) });
 }
 
-/* Replace the records of a name by one, or by none if rdata is empty. */
+/* Replace all records of a name by a single record. If rdata is empty, only remove them. */
 static enum status
 set(struct validation *validation, struct owner owner, struct blob rdata)
 {
@@ -104,14 +108,14 @@ orders_save_book(struct validation *validation, const struct order_book *book)
 	    order_book_has_open(book) ? order_book_encode(validation->arena, book) : nothing);
 }
 
-/* If `adds`, add an open order to the totals and the lists, and start its timers. Otherwise remove
- * it from them, and stop its timers. */
+/* If `adds` is true, add an open order to the totals and to the lists of open orders, and start its
+ * timers. Otherwise remove it from them, and stop its timers. */
 static enum status
 account_for(struct validation *validation, struct order_book *book, const struct port_order *order,
     bool adds)
 {
 	const struct blob mark = adds ? blob_of_text("1") : nothing;
-	const uint64_t sign = adds ? 1 : UINT64_MAX; /* modulo 2^64 */
+	const uint64_t sign = adds ? 1 : UINT64_MAX; /* +1 or -1, modulo 2^64 */
 
 	book->n_open[order->state] += sign;
 	book->n_porting += sign * order->is_porting;
@@ -236,7 +240,8 @@ ending_party(struct validation *validation, const struct port_order *order)
 	return PARTY_RIVAL;
 }
 
-/* Give a state to an order, or to the numbers that leave one. */
+/* Put an order into a new state, and note that for the history, but do not save the order. If only
+ * some numbers leave an order, `order` is a copy that has just those numbers. */
 static enum status
 note_state(struct validation *validation, struct port_order *order, enum order_state state,
     const char *reason)
@@ -245,7 +250,9 @@ note_state(struct validation *validation, struct port_order *order, enum order_s
 	memcpy(order->reason, reason, strlen(reason) + 1);
 	order->state = state;
 	order->ended_by = ending_party(validation, order);
-	if (state != ORDER_COMPLETED) /* the port has its own events */
+	/* A completed order needs no event here, because the port of its numbers makes the
+	 * events. */
+	if (state != ORDER_COMPLETED)
 		orders_note(validation, order, (enum event_kind)(EVENT_PORT_PENDING + (int)state));
 	if (order->ended_by == PARTY_SUBSCRIBER)
 		return claims_decline(validation, order);

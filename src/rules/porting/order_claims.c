@@ -1,5 +1,8 @@
-/* Counts each carrier's claims, and remembers those that subscribers stopped.
- * Neither needs a timer: later requests drop what has expired. */
+/*
+ * A claim is a port order without proof (order_claims.h). This file counts the numbers that each
+ * carrier claims. It also remembers each refusal, which here means that a subscriber has stopped an
+ * order. Neither needs a timer, because later requests drop what has expired.
+ */
 #include "rules/porting/order_claims.h"
 
 #include "base/text.h"
@@ -43,7 +46,7 @@ write_record(struct validation *validation, struct write_set_name *name, struct 
 
 struct tally {
 	uint64_t n_open;
-	uint64_t n_closed[ORDER_CLAIM_DAYS + 1]; /* by age in days */
+	uint64_t n_closed[ORDER_CLAIM_DAYS + 1]; /* indexed by the days since the order closed */
 };
 
 static struct tally
@@ -96,8 +99,8 @@ claims_count(
 	const uint64_t today = validation->env->now_ms / DAY_MS;
 	const uint64_t n_before = count_open(old);
 	const uint64_t n_now = count_open(now);
-	/* A claim that a restore cancels stops counting at once, so that the carrier can repeat
-	 * it. */
+	/* If a claim is canceled because a backup is restored, it stops counting at once, so that
+	 * the carrier can place it again. */
 	const bool is_restore = validation->request->channel == CHANNEL_BOOTSTRAP;
 	uint8_t bytes[ORDER_TALLY_VARINTS * VARINT_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
@@ -149,7 +152,8 @@ struct sweep {
 	size_t n_left;
 };
 
-/* Delete an expired refusal. ERR_CLOSED ends the walk. */
+/* Delete an expired refusal.
+ * @return ERR_CLOSED, to end the walk, once the sweep has deleted as many as it may. */
 static enum status
 sweep_name(void *arg, struct blob owner)
 {
@@ -165,7 +169,7 @@ sweep_name(void *arg, struct blob owner)
 	return status;
 }
 
-/* Delete up to n refusals of past periods. */
+/* Delete up to n refusals that expired before the current period of ORDER_DECLINED_DAYS began. */
 static enum status
 sweep_expired(struct validation *validation, size_t n)
 {

@@ -1,16 +1,19 @@
 /*
  * A claim is an order without proof: one that is pending, or that was confirmed only because the
  * losing carrier stayed silent. Claims can be abused, so they are limited in two ways
- * (doc/guides/porting.md, "Set a deadline for answers"). A carrier may claim only so many numbers.
- * And after a subscriber has stopped a carrier's order, silence does not port that number to the
- * carrier for ORDER_DECLINED_DAYS.
+ * (doc/guides/porting.md, "Set a deadline for answers"). First, each carrier has a limit on the
+ * numbers that it may claim. Second, if a subscriber stops an order, then for ORDER_DECLINED_DAYS
+ * silence does not port that number to the same gaining carrier.
  *
- * OCN._pending._registry counts the numbers that a carrier claims. It holds these varints: the
- * count in open orders; a day since 1970; and the counts in orders that closed on that day and on
- * each of the ORDER_CLAIM_DAYS before it.
+ * OCN._pending._registry counts the numbers that a carrier claims. It holds these varints:
  *
- * N.OCN.PERIOD._declined._registry holds the time until which silence does not port N to the
- * carrier, as 8 bytes of ms since 1970.
+ * - the count of numbers in open orders
+ * - the day on which the record was written, in days since 1970
+ * - the count of numbers in orders that closed on that day
+ * - one such count for each of the ORDER_CLAIM_DAYS days before it
+ *
+ * N.OCN.PERIOD._declined._registry holds the time until which silence does not port the number N to
+ * the carrier OCN, as 8 bytes of ms since 1970.
  *
  * PERIOD is that time divided by ORDER_DECLINED_DAYS, so expired names are found together in the
  * subtrees of past periods.
@@ -23,8 +26,9 @@
 #include "model/port_order.h"
 #include "rules/validation.h"
 
-/* Count a change of an order against its gaining carrier, and refuse a new
- * claim above that carrier's limit. @param old NULL: the order is new. */
+/* Update the gaining carrier's count of claimed numbers after an order has changed. Refuse a new
+ * claim that would exceed that carrier's limit.
+ * @param old the order before the change, or NULL if the order is new. */
 MUST_CHECK enum status claims_count(
     struct validation *validation, const struct port_order *old, const struct port_order *now);
 

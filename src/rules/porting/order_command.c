@@ -1,4 +1,7 @@
-/* Parses the records at _port. The engine thread calls this. */
+/*
+ * Parses the records at _port. Together they are one step: a command that places a port order or
+ * acts on one (order_command.h). The engine thread calls this.
+ */
 #include "rules/porting/order_command.h"
 
 #include "base/rfc3339.h"
@@ -10,7 +13,7 @@
 static const char grammar[] = "expected one of TXT \"order\", \"approve\", \"reject=REASON\", "
 			      "\"cancel\", \"postpone=TIME\" and \"activate\"";
 
-/* The functions that read a value return NULL, or what is wrong. */
+/* Each read_ function below returns NULL on success, or else the error message for the client. */
 
 static const char *
 read_time(uint64_t *out, struct blob value)
@@ -18,7 +21,8 @@ read_time(uint64_t *out, struct blob value)
 	char text[UINT8_MAX + 1] = "";
 
 	memcpy(text, value.data, value.len);
-	/* The time 0 is refused. It would mean that there is no due time, and so port at once. */
+	/* Refuse the time 0 (the start of 1970). It stands for "no due time", so the numbers would
+	 * be ported at once. */
 	if (strlen(text) != value.len || !rfc3339_parse(out, text) || *out == 0)
 		return RFC3339_EXPECTED;
 	return NULL;

@@ -1,6 +1,7 @@
 /*
- * Reads the step of a port order from a request. A step consists of TXT records that the request
- * adds at _port.N, where N is a number of the order, or at _port directly below the zone's apex:
+ * Reads the step of a port order from a request. A step is a command that places an order or acts
+ * on one. It consists of TXT records that the request adds at _port.N, where N is a number of the
+ * order, or at _port directly below the zone's apex:
  *
  *	order          places an order for the port that the request's other changes describe;
  *	               may come with due=TIME, activation=manual, reference=TEXT,
@@ -13,7 +14,7 @@
  *	tick           sent by the leader to apply the timers and to advance the uptime clock,
  *	               which stands still during outages
  *	note=TEXT      with any step of a carrier or the authority
- *	id=ID          names the order, instead of N or in addition
+ *	id=ID          names the order by its id, with or without a number N
  *
  * The engine thread calls this.
  */
@@ -36,14 +37,15 @@ enum order_verb {
 
 struct order_command {
 	enum order_verb verb;
-	struct blob number; /* owner of N, or empty */
+	/* The owner name of the number N in _port.N. It is empty for _port below the apex. */
+	struct blob number;
 	bool has_id;
 	/* The parts of an order that the records give, such as the due time. order_rule.c adds the
 	 * order's id and carriers. */
 	struct port_order given;
 	struct blob claimant[CLAIMANT_FIELDS];
 	struct step_note note;
-	const char *reason; /* of a rejection */
+	const char *reason; /* the REASON in reject=REASON */
 };
 
 /*

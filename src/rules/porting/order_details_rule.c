@@ -1,4 +1,8 @@
-/* Writes the claimant and the notes of an order, and erases them in time. */
+/*
+ * Maintains the file of each port order, and erases it ORDER_DETAILS_DAYS after the order has
+ * closed. The file has the claimant, who is the customer that asks for the port, and the notes that
+ * came with the order's steps, such as its approval.
+ */
 #include "rules/porting/order_details_rule.h"
 
 #include "base/text.h"
@@ -27,7 +31,7 @@ put(struct validation *validation, struct owner owner, uint16_t type, struct blo
 	    &(struct record){ type, 0, arena_copy_blob(validation->arena, rdata) });
 }
 
-/* Write a file, and start its timer if its order is closed. */
+/* Write an order's file. If the order is closed, also start the timer that will erase the file. */
 static enum status
 save(struct validation *validation, const struct action *id, struct order_details *file)
 {
@@ -82,7 +86,8 @@ file_command(struct validation *validation, const struct order_command *command)
 		return validation_refuse(validation, 0, ERROR_CODE_ORDER_OPEN,
 		    "this action has made an order already: send the next one with an idempotency "
 		    "key of its own");
-	/* A full file must not fail a step. Keep the first and latest notes. */
+	/* A full file must not make the step fail. Drop the second note instead, which keeps the
+	 * first one and the latest ones. */
 	if (has_text && file.n_notes == ORDER_NOTES_MAX) {
 		file.n_notes--;
 		memmove(&file.notes[1], &file.notes[2], (file.n_notes - 1) * sizeof file.notes[0]);

@@ -1,7 +1,8 @@
 /*
- * Maintains the file of each port order: the private record of its claimant and of the notes on its
- * steps (model/order_details.h). Functions return as described in validation.h. The engine thread
- * calls this.
+ * Maintains the file of each port order (model/order_details.h). The file is a private record of
+ * the claimant, who is the customer that asks for the port, and of the notes that came with the
+ * order's steps, such as its approval. Functions return as described in validation.h. The engine
+ * thread calls this.
  */
 #ifndef RULES_PORTING_ORDER_DETAILS_RULE_H
 #define RULES_PORTING_ORDER_DETAILS_RULE_H
@@ -11,8 +12,9 @@
 
 /*
  * Add the claimant and the note of the request's step to the order's file, and start the timers
- * that will erase the files of orders that have closed. If the step is a tick, erase the file if
- * its time has come. Call this after all changes to orders.
+ * that will erase the files of orders that have closed. If the step is a tick, which the leader
+ * sends when a timer runs out, erase the file if it is due for that. Call this after all changes to
+ * orders.
  */
 MUST_CHECK enum status order_details_rule_apply(struct validation *validation);
 

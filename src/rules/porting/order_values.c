@@ -1,8 +1,8 @@
 /*
- * Packs the changes of a stored port, so that values that all numbers of a range share are stored
- * only once. A packed port begins with the changes of its first number. These also apply to every
- * number that has no changes of its own. PINs are never shared that way. The engine thread calls
- * this.
+ * Packs the changes that an open order stores for its port. If all numbers of a range get the same
+ * values, these are stored only once. A packed port begins with the changes of its first number.
+ * These also apply to every number that has no changes of its own. PINs are never shared that way.
+ * The engine thread calls this.
  */
 #include "rules/porting/open_orders.h"
 
@@ -13,7 +13,7 @@ struct value {
 };
 
 struct number_values {
-	struct value *values; /* public and whois */
+	struct value *values; /* changes of the number's public records and whois data */
 	struct value *pins;
 };
 
@@ -32,13 +32,16 @@ orders_number_of(struct blob owner)
 	}
 }
 
-/* Group the changes by number, and leave out all others.
+/* Group the changes of a port by number. Leave out those at _port, and those that belong to none of
+ * `numbers`.
  * @return an array that parallels `numbers`. */
 static struct number_values *
 group(struct arena *arena, const struct request *port, const struct subject *numbers, size_t n)
 {
 	struct number_values *groups = arena_alloc(arena, n * sizeof *groups);
-	size_t at = 0; /* the changes mostly follow the order of the numbers */
+	/* Each search starts where the last one ended, because the changes are mostly in the same
+	 * order as the numbers. */
+	size_t at = 0;
 
 	for (size_t i = port->n_changes; i-- > 0;) {
 		const struct request_rr *rr = &port->changes[i];

@@ -1,16 +1,19 @@
 /*
- * Ports to and from carriers outside the registry, for which OCN_OTHER stands. Nobody there can
- * consent, so such a port is only recorded: by the authority, or by the order of a carrier that has
- * outside-ports=yes. With a key of the scope `port`, that carrier may
+ * Rules for ports to and from carriers outside the registry. The carrier code OCN_OTHER stands for
+ * all of those carriers. They cannot give their consent here, so such a port is agreed elsewhere
+ * and only recorded. The authority may record one, and so may a carrier that has outside-ports=yes,
+ * by an order. With a key of the scope `port`, that carrier may
  *
  *	port out     a number that it holds
- *	port in      a number that overlaps no holder, aging, reservation or pool
- *	take back    a ported-out number from its own blocks and numbers, or from nobody's
- *	redirect     such a number, by a new lrn=
+ *	port in      a number that overlaps nothing that is held, aging, reserved or in a pool
+ *	take back    a ported-out number that came from its own blocks and numbers, or from nobody's
+ *	redirect     a number that it could take back, by giving it a new lrn=
  *
- * These rules also bind the authority: OCN_OTHER cannot hold a block, and its numbers get no route
- * and no subscriber data, unless the authority forces those. A port-in is refused if the number or
- * an extension has records without a holder.
+ * Three rules bind the authority too:
+ *
+ * - OCN_OTHER cannot hold a block.
+ * - Its numbers get no route and no subscriber data, unless the authority forces those.
+ * - A port-in is refused if the number or an extension has records without a holder.
  *
  * doc/guides/outside-ports.md explains this to carriers. The engine thread calls this.
  */
@@ -23,14 +26,15 @@
  * held, aging nor reserved in this registry. */
 struct blob outside_rule_loser(const struct holder *holder);
 
-/* Whether a carrier's change of a number is authorized here, and not by carrier_check. */
+/* Whether it is up to outside_rule_check, instead of carrier_check, to authorize a carrier's change
+ * of a number. That is so for a recorded port, and for a number that is and stays ported out. */
 bool outside_rule_decides(const struct validation *validation, const struct write_set_name *name);
 
 /*
  * Authorize a carrier's undo if it would port a number in or out again. The rules are those for a
  * new port.
  * @param holder the name's holder before the undo.
- * @param earlier the records that the undo restores.
+ * @param earlier the records that the undo puts back.
  * @return see validation.h.
  */
 MUST_CHECK enum status outside_rule_permit_undo(struct validation *validation,

@@ -1,4 +1,4 @@
-/* Records the refusals of ports that a number's holder may have caused. */
+/* Records in the history that a port was refused, if the number's holder may have caused that. */
 #include "rules/porting/refused_port.h"
 
 #include "dns/rdata.h"
@@ -36,8 +36,9 @@ is_dry_run(const struct request *request)
 	return false;
 }
 
-/* Choose the number for the event: `named` if the request ports it, or else the first number of the
- * port. @return false if the request is not a port. */
+/* Choose the number for the event. That is `named`, the number that the refusal is about, if the
+ * request ports it. Otherwise it is the first number of the port.
+ * @return false if the request is not a port. */
 static bool
 find_number(struct blob *out, const struct request *request, struct tn named)
 {
@@ -74,7 +75,8 @@ refused_port_record(const struct validation *refused, const struct request *requ
 {
 	struct outcome *out = refused->out;
 	struct outcome unused = { .error_code = ERROR_CODE_NONE };
-	/* Use a fresh write set, because the refused request may have changed its own halfway. */
+	/* Use a fresh write set, because the refused request may have left its write set half
+	 * changed. */
 	struct validation clean = { .arena = refused->arena, .env = refused->env, .out = &unused };
 	struct write_set_name *name;
 	struct holder holder;
