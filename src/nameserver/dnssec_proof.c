@@ -75,7 +75,7 @@ put_record(struct proof *proof, const struct placement *placement, uint16_t type
 /* Charge the client for one signature.
  * @return false if its budget is used up. The proof is then marked as failed. */
 static bool
-charge(struct proof *proof)
+charge_signature(struct proof *proof)
 {
 	const struct query_client *account = proof->account;
 
@@ -103,7 +103,7 @@ put_rrsigs(struct proof *proof, const struct placement *placement, struct rrsig_
 			return;
 		struct sign_batch batch = { .jobs = &job, .n = 1, .should_cache = true };
 		signer_look_up(&proof->signer, &batch);
-		if (batch.n > 0 && charge(proof) && !signer_end(&proof->signer, &batch))
+		if (batch.n > 0 && charge_signature(proof) && !signer_end(&proof->signer, &batch))
 			proof->has_failed = true;
 	}
 }
@@ -229,7 +229,7 @@ put_nsec(struct proof *proof, struct placement placement, struct blob owner)
 	if ((proof->reply->query->edns.flags & EDNS_FLAG_DO) == 0) {
 		/* Charge for one signature anyway. Otherwise walking the zone without DO would cost
 		 * nothing. */
-		(void)charge(proof);
+		(void)charge_signature(proof);
 		return;
 	}
 	if (placement.labels.len > 0 && start <= REPLY_POINTER_MAX) {

@@ -140,7 +140,7 @@ stored_type(enum name_kind kind)
 
 /* Check a new PIN, or parse a new port code. @return false if it is malformed, or a weak PIN. */
 static bool
-read_new(struct update_pin *pin)
+read_new_secret(struct update_pin *pin)
 {
 	if (pin->class.kind == NAME_CODE)
 		return code_parse(pin->class.ocn, &pin->pin);
@@ -207,7 +207,7 @@ update_extract_pins(struct arena *arena, struct request *request, struct update_
 		    "more than 16 different PINs or keys in one message");
 	/* Check the new secrets only after the limits, because the search for weak PINs is slow. */
 	for (size_t i = n_checks; i < (*out)->n; i++) {
-		if (!read_new(&(*out)->pins[i]))
+		if (!read_new_secret(&(*out)->pins[i]))
 			return refuse_new(refusal, &(*out)->pins[i]);
 	}
 	return OK;

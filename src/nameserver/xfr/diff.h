@@ -88,7 +88,7 @@ struct diff {
 	struct diff_name **sorted;
 	size_t n_sorted;
 	/* In a signed zone: whether a zone cut was added or removed. */
-	bool has_other_cuts;
+	bool has_changed_cuts;
 	struct signing signing; /* the DNSSEC state at range.from_slot */
 	/* private: */
 	struct diff *next;

@@ -54,7 +54,7 @@ was_occluded(const struct old_zone *old_zone, struct blob owner)
 	const size_t prefix_len =
 	    owner.len - owner_below_apex(owner, old_zone->zone.apex->n_digits).len;
 
-	if (!old_zone->diff->has_other_cuts || owner.len == 0)
+	if (!old_zone->diff->has_changed_cuts || owner.len == 0)
 		return chain_is_occluded(old_zone->version, owner);
 	for (owner = owner_parent(owner); owner.len > prefix_len; owner = owner_parent(owner)) {
 		const struct diff_name *above = find(old_zone, owner);
@@ -86,7 +86,7 @@ find_next(const struct old_zone *old_zone, size_t i, bool is_cut, struct owner *
 	/* The search can start at last_new. The predecessor of each new name is listed, so no
 	 * unlisted name lies between `owner` and last_new. That shortcut is not taken where zone
 	 * cuts are involved. */
-	if (is_cut || old_zone->diff->has_other_cuts ||
+	if (is_cut || old_zone->diff->has_changed_cuts ||
 	    chain_is_occluded(old_zone->version, last_new))
 		last_new = owner;
 	chain_next(old_zone->version, apex, last_new, is_cut, out);
@@ -169,10 +169,10 @@ signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial)
 	if (ttl_of_nsec(&xfr->old_soa) != xfr->zone.nsec_ttl)
 		return false;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
-		uint32_t turn = rollover_turn(new, bucket);
-		xfr->is_resigned[bucket] = turn != rollover_turn(old, bucket) ||
-		    memcmp(rollover_key(old, turn)->public, rollover_key(new, turn)->public,
-			SIGNING_PUBLIC_LEN) != 0;
+		uint32_t signed_tick = rollover_turn(new, bucket);
+		xfr->is_resigned[bucket] = signed_tick != rollover_turn(old, bucket) ||
+		    memcmp(rollover_key(old, signed_tick)->public,
+			rollover_key(new, signed_tick)->public, SIGNING_PUBLIC_LEN) != 0;
 		xfr->n_resigned += xfr->is_resigned[bucket];
 	}
 	if (xfr->n_resigned >= SIGNING_ROUND / 2)
@@ -215,14 +215,14 @@ walk(struct signed_xfr *xfr)
 {
 	const struct blob apex = { .data = NULL };
 
-	if (!xfr->is_walking) {
-		xfr->is_walking = true;
+	if (!xfr->has_walk_begun) {
+		xfr->has_walk_begun = true;
 		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex, apex);
-		xfr->is_walked = is_incremental(xfr) && xfr->n_resigned == 0;
+		xfr->has_walk_ended = is_incremental(xfr) && xfr->n_resigned == 0;
 		return !is_incremental(xfr); /* in an IXFR, the diff lists the apex */
 	}
 	if (!image_walk_next(&xfr->walk)) {
-		xfr->is_walked = true;
+		xfr->has_walk_ended = true;
 		return false;
 	}
 	const struct blob owner = owner_blob(&xfr->walk.owner);
@@ -308,7 +308,7 @@ advance(struct signed_xfr *xfr)
 
 	require(xfr->batch == NULL);
 	arena_reset(&xfr->arena);
-	for (unsigned n = 0; n < BATCH_NAMES && !xfr->is_walked &&
+	for (unsigned n = 0; n < BATCH_NAMES && !xfr->has_walk_ended &&
 	    n_signatures < BATCH_SIGNATURES && xfr->arena.total < BATCH_BYTES;
 	    n++) {
 		for (*end = next_records(xfr); *end != NULL; end = &(*end)->next)
@@ -339,11 +339,11 @@ fill_pass(struct signed_xfr *xfr, struct pack *pack)
 		if (!pack_record(pack, record->owner, record->type, record->ttl, record->data))
 			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;
 	}
-	if (!xfr->is_walked || xfr->ahead != NULL)
+	if (!xfr->has_walk_ended || xfr->ahead != NULL)
 		return FILL_LATER;
 	xfr->n_listed = 0;
-	xfr->is_walking = false;
-	xfr->is_walked = false;
+	xfr->has_walk_begun = false;
+	xfr->has_walk_ended = false;
 	return FILL_DONE;
 }
 

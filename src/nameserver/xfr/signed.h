@@ -77,8 +77,8 @@ struct signed_xfr {
 	/* This walk finds the names of the re-signed buckets in an IXFR, and all names in an
 	 * AXFR. */
 	struct image_walk walk;
-	bool is_walking;             /* the walk has begun */
-	bool is_walked;              /* the walk has ended */
+	bool has_walk_begun;
+	bool has_walk_ended;
 	struct signed_record *batch; /* the records that are signed but not sent yet */
 	struct arena arena;          /* holds `batch`, or a batch being prepared */
 	struct signed_record *ahead; /* the next batch, which is being signed */

@@ -68,7 +68,7 @@ erase_if_due(
 }
 
 static enum status
-file_command(struct validation *validation, const struct order_command *command)
+add_command_to_file(struct validation *validation, const struct order_command *command)
 {
 	const struct order_source source = orders_source(validation);
 	const struct port_order *order = &command->given;
@@ -115,7 +115,7 @@ order_details_rule_apply(struct validation *validation)
 	enum status status = OK;
 
 	if (validation->command != NULL)
-		status = file_command(validation, validation->command);
+		status = add_command_to_file(validation, validation->command);
 	for (const struct closed_order *closed = validation->closed_orders;
 	    closed != NULL && status == OK; closed = closed->next) {
 		struct order_details file;

@@ -128,7 +128,7 @@ orders_unpack_values(struct request *port, struct arena *arena, const struct por
 	const struct subject first = subject_at(port->changes[0].owner);
 	const struct value *shared = group(arena, port, &first, 1)->values;
 	const struct number_values *groups = group(arena, port, order->numbers, order->n_numbers);
-	for (const struct value *one = shared; one != NULL; one = one->next)
+	for (const struct value *value = shared; value != NULL; value = value->next)
 		n_shared++;
 	for (size_t i = 0; i < order->n_numbers; i++)
 		n_copies += groups[i].values == NULL ? n_shared : 0;

@@ -10,7 +10,7 @@
 #include <string.h>
 
 static bool
-may_be_holders_doing(const struct outcome *refusal)
+may_be_caused_by_holder(const struct outcome *refusal)
 {
 	switch (refusal->error_code) {
 	case ERROR_CODE_LOCKED:
@@ -83,8 +83,8 @@ refused_port_record(const struct validation *refused, const struct request *requ
 	struct blob number;
 
 	if (out->validated != VALIDATED || request->actor.role != ROLE_CARRIER ||
-	    refused->scope > KEY_SCOPE_PORT || !may_be_holders_doing(out) || is_dry_run(request) ||
-	    !find_number(&number, request, out->subject.tn))
+	    refused->scope > KEY_SCOPE_PORT || !may_be_caused_by_holder(out) ||
+	    is_dry_run(request) || !find_number(&number, request, out->subject.tn))
 		return OK;
 	validation_set_request(&clean, request);
 	write_set_init(&clean.write_set, clean.arena, clean.env->view, 1);
