@@ -176,7 +176,7 @@ check_message(const struct dname *apex, const struct message *message, struct re
 
 	if (message->qname_len != apex->len ||
 	    !dns_equal(message_qname(message), apex->bytes, apex->len)) {
-		reason_set(reason, "the transfer is of another zone");
+		reason_set(reason, "the transfer is for another zone");
 		return ERR_NOT_OURS;
 	}
 	if (option == NULL) {

@@ -50,7 +50,7 @@ static const char *
 read_text(struct blob *out, struct blob value)
 {
 	if (out->len > 0)
-		return "a step has one note, and an order one claimant";
+		return "the note or a claimant's field is given twice";
 	if (!order_text_is_valid(value))
 		return "a note or a claimant's field is a line of at most 200 bytes of UTF-8";
 	*out = value;
@@ -95,7 +95,7 @@ read_attribute(struct order_command *out, enum order_verb *verb, struct attribut
 			return read_text(&out->claimant[i], pair.value);
 	}
 	if (!blob_is(pair.name, "reference"))
-		return "an order has due=, activation=, reference=, note=, claimant=, "
+		return "an order takes only due=, activation=, reference=, note=, claimant=, "
 		       "claimant-account= and claimant-zip=";
 	if (pair.value.len > ORDER_REFERENCE_MAX || !utf8_is_text(pair.value.data, pair.value.len))
 		return "a reference has at most 64 bytes of UTF-8";
@@ -129,7 +129,7 @@ read_record(struct order_command *out, const struct request_rr *rr)
 	if (out->verb == VERB_NONE)
 		out->verb = verb;
 	if (error == NULL && verb != VERB_NONE && verb != out->verb)
-		return "a message has one step of one order";
+		return "a message may have only one step, such as approve or cancel";
 	return error;
 }
 
