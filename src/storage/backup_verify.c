@@ -1,7 +1,9 @@
 /*
- * Follows the chain of keys in a backup: tls.pem opens the registrar's wrapped
- * key, and that opens the renewed secrets. The file secrets opens the TSIG keys
- * of its version. Any thread.
+ * Checks that each key in a backup decrypts ("opens") the next one. The cluster's secrets, which
+ * encrypt the TSIG keys, have versions. Version 0 is in the file `secrets`, and must open the TSIG
+ * keys that were sealed with it. Later ("renewed") versions are in the registry's records. For
+ * those, a key derived from tls.pem opens this registrar's wrapped key, which in turn opens the
+ * renewed secrets (model/secrets.h). Any thread may call this.
  */
 #include "storage/backup_verify.h"
 
@@ -17,8 +19,8 @@ struct chain {
 	bool has_secrets;
 	bool has_key;
 	bool has_wrong_secrets;
-	/* A slot changed a name at or below secrets_owner while the backup was made, so `renewed`
-	 * and `wrapped` may not match. */
+	/* The records at or below secrets_owner changed while the backup was being made. `renewed`
+	 * and `wrapped` may then be from different moments, and need not match. */
 	bool is_torn;
 	struct node renewed;
 	struct node wrapped;
@@ -35,7 +37,7 @@ on_file(void *arg, const char *name, struct blob content)
 	struct hash own;
 
 	if (content.len >= sizeof text)
-		return OK; /* counts as missing */
+		return OK; /* a file that is too long counts as missing */
 	memcpy(text, content.data, content.len);
 	if (strcmp(name, "identity") == 0) {
 		if (identity_read(&identity, text, content.len, name, &unused) == OK)

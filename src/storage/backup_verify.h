@@ -1,4 +1,5 @@
-/* Checks that a backup can be restored, with all its keys. Any thread. */
+/* Checks that a backup can be restored, and that the secrets in it can be decrypted. Any thread may
+ * call this. */
 #ifndef STORAGE_BACKUP_VERIFY_H
 #define STORAGE_BACKUP_VERIFY_H
 
@@ -6,7 +7,7 @@
 
 /*
  * Read a backup, and open its secrets as a restored registrar would.
- * @param key NULL: verify only the checksum.
+ * @param key the private key for backups, or NULL to verify only the checksum.
  * @return as backup_file_read.
  */
 MUST_CHECK enum status backup_verify(

@@ -1,5 +1,6 @@
 /*
- * A small file that ends with the BLAKE2b of its content. Any thread.
+ * Helpers for small files that end with the BLAKE2b hash of their content. Any thread may call
+ * them.
  */
 #ifndef STORAGE_CHECKSUM_FILE_H
 #define STORAGE_CHECKSUM_FILE_H
@@ -11,14 +12,14 @@
 
 /*
  * Read and verify a file.
- * @param out receives its content, which lies in `data`.
- * @param cap of `data`, including HASH_LEN bytes for the checksum.
+ * @param out receives the file's content without the checksum. It points into `data`.
+ * @param cap the size of `data`, including HASH_LEN bytes for the checksum.
  * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status checksum_file_load(
     struct blob *out, const char *path, uint8_t *data, size_t cap, struct reason *reason);
 
-/* Append the checksum to a file's content. @param data where `w` began. */
+/* Append the checksum of all that `w` has written. @param data the start of the writer's buffer. */
 void checksum_file_finish(struct writer *w, const uint8_t *data);
 
 #endif

@@ -34,7 +34,8 @@ fence_list_set(struct fence_list *list, uint32_t registrar, bool is_fenced,
 		if (one != registrar && registrar_by_id(members, one) != NULL)
 			list->registrars[n++] = one;
 	}
-	/* There is always space, because all entries are members, and so is this registrar. */
+	/* There is always space, because `registrar` and all remaining entries are distinct members
+	 * of the cluster. */
 	if (is_fenced && n < REGISTRARS_MAX)
 		list->registrars[n++] = registrar;
 	list->n = n;

@@ -1,8 +1,8 @@
 /*
- * The registrars that the operator has fenced on this one with `e164ctl member fence`.
- * The file <state>/fenced has their ids, 4 bytes each, and a checksum. Ids are
- * never reused, so one is harmless once its registrar has left the cluster.
- * Any thread.
+ * The list of peers whose traffic this registrar blocks, because the operator has fenced them with
+ * `e164ctl member fence`. The file <state>/fenced has their ids, 4 bytes each, and a checksum. Ids
+ * are never reused, so it does no harm if the id of a former member stays in the list. Any thread
+ * may call these functions.
  */
 #ifndef STORAGE_FENCE_LIST_H
 #define STORAGE_FENCE_LIST_H
@@ -23,7 +23,8 @@ struct fence_list {
 /* Whether a registrar is fenced. */
 bool fence_list_has(const struct fence_list *list, uint32_t registrar);
 
-/* Fence or unfence a registrar. Also drops those that have left the cluster. */
+/* Fence or unfence a registrar. This also removes from the list all registrars that have left the
+ * cluster. */
 void fence_list_set(struct fence_list *list, uint32_t registrar, bool is_fenced,
     const struct registrar_table *members);
 

@@ -39,7 +39,7 @@ identity_leave_cluster(struct identity *identity)
 	identity->lost_vote_reason[0] = '\0';
 }
 
-/* Format the last line, which is the same in all versions. */
+/* Format the file's last line, the checksum of `lines`. Its format is the same in all versions. */
 static void
 format_check(char out[CHECK_LINE_LEN + 1], const char *lines, size_t len)
 {
@@ -81,7 +81,7 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 }
 
 /* Read a line "word value", and move *at to the next line.
- * @return the value; NULL: the line begins with another word. */
+ * @return the value, or NULL if the line begins with another word. */
 static char *
 read_line(char **at, const char *word)
 {

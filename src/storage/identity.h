@@ -20,9 +20,11 @@ enum { IDENTITY_CAP = 2560 }; /* bytes of the text, with NUL */
 /* `e164ctl init` or `e164ctl join` sets these fields. A running registrar
  * changes only version and lost_vote_reason. */
 struct identity {
-	uint8_t version; /* the cluster version that the directory needs */
+	/* The cluster version (model/version.h) that a build must support to use this directory. */
+	uint8_t version;
 	char registrar[64];
-	uint32_t id; /* in the cluster, never 0, never used twice */
+	/* The registrar's id in the cluster. It is never 0, and never reused. */
+	uint32_t id;
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	struct dname zone;
 	/* Why this registrar must not vote any more, for example because it has
@@ -31,14 +33,14 @@ struct identity {
 };
 
 /*
- * The id of the registry: the first half of its cluster id. `init` generates
- * it, and it never changes; `recover` and a restore regenerate only the other
- * half.
+ * The id of the registry: the first half of its cluster id. `e164ctl init` generates it, and it
+ * never changes. `e164ctl recover` and the restore of a backup regenerate only the second half.
  */
 uint64_t identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN]);
 
-/* Turn an identity into that of a new cluster of the same registry. The old
- * members cannot connect to it, and nothing was promised in it. */
+/* Give the identity a new cluster id within the same registry, so that members of the old cluster
+ * cannot connect. This also lets the registrar vote again, because it has made no Paxos promises in
+ * the new cluster. */
 void identity_leave_cluster(struct identity *identity);
 
 /* Format an identity. @return its length without NUL. */
@@ -46,10 +48,11 @@ size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
 
 /*
  * Parse an identity.
- * @param text len bytes, less than IDENTITY_CAP, and space for a NUL.
+ * @param text has `len` bytes, and space for a NUL after them. `len` must be less than
+ * IDENTITY_CAP.
  * @param path of the file, for error messages.
- * @return OK; ERR_NOT_OURS: not an e164d file; ERR_NEWER: this build is too
- * old for it; ERR_CORRUPT; with reason.
+ * @return OK; ERR_NOT_OURS if it is not an e164d file; ERR_NEWER if this build is too old for the
+ * file; ERR_CORRUPT. Errors set `reason`.
  */
 MUST_CHECK enum status identity_read(
     struct identity *out, char *text, size_t len, const char *path, struct reason *reason);

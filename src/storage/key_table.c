@@ -30,7 +30,7 @@ log_unusable(const struct dname *name, const char *why)
 	log_event(LOG_KEY_UNUSABLE, LOG_FIELDS(fields));
 }
 
-/* Decrypt the secret of a key. @return its length; 0: it cannot be used. */
+/* Decrypt the secret of a key. @return the secret's length, or 0 if the key cannot be used. */
 static size_t
 open_secret(const struct key_table *table, const struct dname *name, const struct key_record *key,
     uint8_t secret[KEY_SEALED_MAX])
@@ -50,7 +50,8 @@ open_secret(const struct key_table *table, const struct dname *name, const struc
 	return key->sealed.len - SEAL_EXTRA;
 }
 
-/* Update the keyring from the records of a key, or of its sign-outs. */
+/* Update the keyring from the records at `owner`. They describe either a key, or the sessions of a
+ * key that were ended by signing out (model/sign_outs.h). */
 static void
 update_key(
     const struct key_table *table, struct keyring *keyring, struct blob owner, struct blob rrsets)

@@ -1,8 +1,11 @@
 /*
- * The TSIG keyring of the applied state, loaded from the store at startup and
- * updated with each slot. A slot that changes keys creates a new keyring; the
- * old one is freed when no reader holds an image version from before that slot.
- * Runs on the engine thread.
+ * The registry's TSIG keys in memory, as of the last applied slot (position in the cluster's log).
+ * The keyring is loaded from the store, the on-disk database, at startup, and updated with each
+ * slot.
+ *
+ * Other threads may still be reading the zone as of an earlier slot, with the keyring of that time.
+ * So a slot that changes keys creates a new keyring, and the old one is freed only when those
+ * readers have finished. Runs on the engine thread.
  */
 #ifndef STORAGE_KEY_TABLE_H
 #define STORAGE_KEY_TABLE_H
@@ -22,27 +25,28 @@
 struct old_keyring;
 
 struct key_table {
-	struct keyring *keyring; /* NULL: not loaded yet */
-	struct old_keyring *old; /* replaced ones, newest first */
+	struct keyring *keyring; /* NULL until key_table_load */
+	struct old_keyring *old; /* replaced keyrings, newest first */
 	const struct cluster_secrets *secrets;
 	bool is_sha1_allowed;
 };
 
 /*
- * Load the keyring from the store, waiting until it has `slot`. A key that
- * cannot be used is logged and left out.
- * @param table secrets and is_sha1_allowed are set, the rest is zero.
+ * Wait until the store has written `slot`, then load the keyring from it. A key that cannot be used
+ * is logged and left out.
+ * @param table must be zeroed, except for `secrets` and `is_sha1_allowed`.
  * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
 MUST_CHECK enum status key_table_load(
     struct key_table *table, struct store *store, uint64_t slot, struct reason *reason);
 
-/* Apply a slot's changes to the table. @param overlay has the private names
- * after the slot. */
+/* Apply a slot's changes to the table.
+ * @param overlay provides the new records of the key names that the slot has changed. */
 void key_table_follow(struct key_table *table, const struct transaction *transactions,
     size_t n_transactions, const struct overlay *overlay, uint64_t slot);
 
-/* Free old keyrings. @param oldest slot of the oldest version still in use. */
+/* Free the replaced keyrings that no reader needs any more.
+ * @param oldest the oldest slot at which any thread may still be reading. */
 void key_table_release(struct key_table *table, uint64_t oldest);
 
 /* Free everything. There must be no readers. */

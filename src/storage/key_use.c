@@ -16,14 +16,16 @@
 
 enum {
 	BUCKETS = 131072,
-	PROBES = 32, /* if all are occupied, evict the oldest */
+	/* The number of buckets that are tried for a key. If other keys occupy all of them, the key
+	 * with the oldest day is evicted. */
+	PROBES = 32,
 	DAY_BITS = 16,
 };
 
 struct key_use {
 	char path[STATE_FILE_MAX];
 	atomic_bool is_changed;
-	_Atomic uint64_t entries[BUCKETS]; /* 0: empty */
+	_Atomic uint64_t entries[BUCKETS]; /* 0 in an empty bucket */
 	uint8_t file[BUCKETS * 8];
 };
 
@@ -61,7 +63,7 @@ find_bucket(struct key_use *use, uint64_t entry, uint64_t *found)
 	return oldest;
 }
 
-/* @return false: the key has this day already, or a later one. */
+/* Store an entry. @return false if the table already has this day or a later one for the key. */
 static bool
 put(struct key_use *use, uint64_t entry)
 {

@@ -1,7 +1,7 @@
 /*
- * Tracks the day on which each key was last used. A registrar sees all changes
- * in the cluster, but only its own queries and transfers. The days are not
- * replicated, because a query must not trigger a write to the cluster.
+ * Tracks the day on which each key was last used. A registrar sees a key's changes wherever in the
+ * cluster they were made, but sees its queries and zone transfers only if it serves them itself.
+ * The days are not replicated, because a query must not trigger a write to the cluster.
  *
  * The file `key-use` has 8 bytes for each key: 48 bits of a hash of its name,
  * and 16 bits of days since 1970. It is informational only.
@@ -18,18 +18,19 @@ struct key_use;
 /* Read the file of a state directory, if there is one. @return never NULL. */
 struct key_use *key_use_open(const char *state);
 
-/* Write the file if a day has changed. One thread at a time. */
+/* Write the file if the day of any key has changed. Only one thread at a time may call this. */
 void key_use_save(struct key_use *use);
 
 /* Save and free the table. */
 void key_use_close(struct key_use *use);
 
-/* Record a use. Lock-free; any thread.
- * @param key in lower case. @param time_ms since 1970. */
+/* Record that a key was used. This takes no lock, and any thread may call it.
+ * @param key the key's name, in lower case.
+ * @param time_ms the time of the use, in ms since 1970. */
 void key_use_note(struct key_use *use, const struct dname *key, uint64_t time_ms);
 
 /* Get the day of the last use. Any thread may call it.
- * @return days since 1970; 0: no use is known. */
+ * @return days since 1970, or 0 if no use is known. */
 unsigned key_use_day(struct key_use *use, const struct dname *key);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Builds the membership table from registrar records, on the engine thread.
- * Also converts their addresses to and from socket addresses.
+ * Builds the membership table from registrar records, on the engine thread. Also converts socket
+ * addresses to the form in which those records store them.
  */
 #include "storage/members.h"
 

@@ -1,7 +1,7 @@
 /*
- * Cluster membership in the applied state, loaded from the store at startup and
- * updated with each slot. It tells Paxos who votes, and the server whom to
- * connect to. Runs on the engine thread.
+ * The cluster's membership as of the last applied slot (position in the cluster's log). The table
+ * is loaded from the store, the on-disk database, at startup, and updated with each slot. It tells
+ * Paxos who votes, and the server whom to connect to. Runs on the engine thread.
  */
 #ifndef STORAGE_MEMBERS_H
 #define STORAGE_MEMBERS_H
@@ -18,13 +18,14 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Load the table from the store, waiting until it has `slot`.
+/* Wait until the store has written `slot`, then load the table from it.
  * @return OK; ERR_IO, ERR_CORRUPT; with reason. */
 MUST_CHECK enum status members_load(
     struct registrar_table *table, struct store *store, uint64_t slot, struct reason *reason);
 
-/* Apply a slot's changes to the table. @param overlay has the private names
- * after the slot. @return whether the membership changed. */
+/* Apply a slot's changes to the table.
+ * @param overlay provides the new records of the registrars that the slot has changed.
+ * @return whether the membership changed. */
 bool members_follow(struct registrar_table *table, const struct transaction *transactions,
     size_t n_transactions, const struct overlay *overlay);
 
@@ -34,12 +35,12 @@ void members_to_paxos(struct paxos_membership *out, const struct registrar_table
 /* --- addresses: socket form and stored form; any thread */
 
 /* Convert a socket address to the stored form.
- * @return OK; ERR_BAD_VALUE: neither IPv4 nor IPv6. */
+ * @return OK; ERR_BAD_VALUE if the address is neither IPv4 nor IPv6. */
 MUST_CHECK enum status registrar_address_pack(
     struct registrar_address *out, const struct net_address *in);
 
-/* Whether peers can connect to an address: false for the wildcards 0.0.0.0 and
- * ::. */
+/* Whether peers can connect to an address. They cannot connect to the wildcards "0.0.0.0" and
+ * "::". */
 bool registrar_address_is_specified(const struct net_address *address);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * An open-addressing hash table of the private names that the next slot has
- * read or changed, layered over the store. Runs on the engine thread.
+ * An open-addressing hash table of the whois and private names that were read or changed while
+ * building the candidate, the next uncommitted state (storage/state_machine.h). Runs on the engine
+ * thread.
  */
 #include "storage/overlay.h"
 
@@ -23,7 +24,7 @@ bucket_of(const struct overlay *overlay, struct blob owner)
 {
 	uint64_t sum = fnv_add(FNV_START, owner);
 
-	ensure(overlay->n < overlay->n_slots); /* or the loop never ends */
+	ensure(overlay->n < overlay->n_slots); /* in a full table, the loop might never end */
 	size_t at = (size_t)(sum ^ sum >> 32) & (overlay->n_slots - 1);
 	for (;; at = (at + 1) & (overlay->n_slots - 1)) {
 		const struct overlay_entry *entry = overlay->slots[at];
@@ -62,7 +63,8 @@ enum status
 overlay_walk(const struct overlay *overlay, struct blob subtree,
     enum status (*each)(void *arg, struct blob owner), void *arg)
 {
-	/* If `each` makes the table grow, the old slots stay in the arena. */
+	/* Walk the present array even if `each` makes the table grow. That is safe, because the old
+	 * array stays in the arena. */
 	struct overlay_entry *const *slots = overlay->slots;
 	size_t n_slots = overlay->n_slots;
 

@@ -1,9 +1,11 @@
 /*
- * The overlay holds uncommitted changes on top of the store, and caches reads
- * from the store. It covers the whois and private names, which are not in the
- * image. It belongs to the candidate, the state that the next slot is building
- * (storage/state_machine.h). It lives in an arena and is freed with it. Runs on the
- * engine thread.
+ * The overlay is a table of names that is consulted before the store, the on-disk database. It
+ * holds uncommitted changes, and caches reads from the store. It covers only the names that DNS
+ * does not serve, whois data and private names, because the in-memory zone has all others.
+ *
+ * The overlay belongs to the candidate: the state that results if the next changeset is committed
+ * (storage/state_machine.h). It lives in an arena and is freed with that arena. Runs on the engine
+ * thread.
  */
 #ifndef STORAGE_OVERLAY_H
 #define STORAGE_OVERLAY_H
@@ -18,19 +20,19 @@
 
 struct overlay_entry;
 
-/* Zeroed, it is empty. */
+/* A zeroed struct is an empty overlay. */
 struct overlay {
 	struct overlay_entry **slots; /* open addressing, in the arena */
 	size_t n_slots;               /* a power of two, or 0 */
 	size_t n;
 };
 
-/* Get the node at owner. @return false: a miss; ask the store. */
+/* Get the records at `owner`. @return false if the overlay lacks the name; then ask the store. */
 bool overlay_get(const struct overlay *overlay, struct blob owner, struct node *out);
 
 /*
- * Call `each` for every changed name at or below `subtree`, in any order. It
- * may call overlay_cache, but not overlay_put.
+ * Call `each` for every changed name at or below `subtree`, in any order. `each` may call
+ * overlay_cache, but not overlay_put.
  * @return OK, or what `each` returned, which ends the walk.
  */
 MUST_CHECK enum status overlay_walk(const struct overlay *overlay, struct blob subtree,

@@ -1,12 +1,12 @@
 /*
- * The file <state>/peers: a record of what each other registrar has promised,
- * their addresses, and when this registrar was last up to date. It is written
- * periodically and not synced. It is only an additional check for lost state
- * (paxos/handshake.c), so losing it is safe.
+ * The file <state>/peers: a record of what each other registrar has promised, their addresses, and
+ * when this registrar was last up to date. It is written periodically and not synced. The promises
+ * serve only as an additional check that no peer has lost its state (paxos/handshake.c), so losing
+ * the file is safe. The table shows offset, length and content:
  *
- *	 0  8  when it was last up to date, ms since 1970
- *	 8  1  flags; 1: others said that this registrar was removed
- *	 9  4  number of rows, each:
+ *	 0  8  when this registrar was last up to date, ms since 1970
+ *	 8  1  flags: 1 if peers have said that this registrar was removed
+ *	 9  4  number of rows, each a struct paxos_peer_record (paxos/paxos.h):
  *	       0  4  registrar               4  8  incarnation of its last start
  *	      12  8  ballot: round,         20  4  registrar     24  8  slot
  *	      32  8  nonce of that start    40  8  other incarnation (paxos.h)
@@ -28,7 +28,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A peer's address, for when the store is unreadable (storage/repair.h). */
+/* How to reach a peer. A repair needs this when the membership cannot be read from the registrar's
+ * database (storage/repair.h). */
 struct peer_contact {
 	uint32_t registrar;
 	struct hash key;
@@ -36,8 +37,11 @@ struct peer_contact {
 };
 
 struct peer_records {
-	uint64_t quorum_ms; /* wall clock; 0: never */
-	bool is_removed;    /* according to peers, not our own state */
+	/* When this registrar was last up to date, in ms since 1970, or 0 if it never was. */
+	uint64_t quorum_ms;
+	/* Peers have said that this registrar was removed from the cluster. Its own copy of the
+	 * registry need not show that. */
+	bool is_removed;
 	struct paxos_peer_record rows[PAXOS_PEERS_MAX];
 	size_t n;
 	struct peer_contact contacts[REGISTRARS_MAX];
@@ -47,8 +51,8 @@ struct peer_records {
 /*
  * Load the file.
  * @param out zeroed if the file is missing or corrupt.
- * @return OK; ERR_BUSY with reason: out of file descriptors, so its content is
- * unknown.
+ * @return OK; ERR_BUSY with reason if the process is out of file descriptors, so the file could not
+ * be read.
  */
 MUST_CHECK enum status peer_records_load(
     struct peer_records *out, const struct state_dir *dir, struct reason *reason);

@@ -1,6 +1,7 @@
 /*
- * <state>/purge records the latest purge of expired data (replica/trim.h), so
- * that a restart neither abandons nor repeats it.
+ * <state>/purge records the latest purge of expired data (replica/trim.h), so that a restart
+ * neither abandons nor repeats it. A slot is a changeset's position in the cluster's log. The table
+ * shows the offset and length of each field of struct purge:
  *
  *	 0   8  slot
  *	 8   8  began_ms

@@ -1,6 +1,6 @@
 /*
- * Unwraps each new version of the cluster's secrets as its slot is applied, so
- * that keys sealed with it can be opened. Runs on the engine thread.
+ * Decrypts each new version of the cluster's secrets when the changeset that adds it is applied, so
+ * that keys that were encrypted with that version can be used. Runs on the engine thread.
  */
 #include "storage/secrets_table.h"
 
@@ -66,8 +66,8 @@ secrets_table_follow(struct secrets_table *table, const struct transaction *tran
 		if (!transaction_changes_below(&transactions[i], secrets_owner))
 			continue;
 		(void)overlay_get(overlay, owner_blob(&table->wrapped), &own);
-		/* The secrets themselves may be unchanged, because a join writes only a wrapped
-		 * key. */
+		/* The overlay may lack the record of the secrets, because a registrar that joins
+		 * changes only its own wrapped key (model/secrets.h). */
 		if (overlay_get(overlay, secrets_owner, &secrets))
 			secrets_table_adopt(table, &secrets, &own);
 		return;

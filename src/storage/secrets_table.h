@@ -1,7 +1,11 @@
 /*
- * All versions of the cluster's secrets up to the applied state: version 0 from
- * its file, and the others from the records of model/secrets.h. Only the engine
- * thread changes the table; any thread may read it.
+ * The cluster's secrets in memory, which decrypt ("open") the TSIG keys. Each renewal adds a
+ * version. Version 0 is in the file <state>/secrets, and later versions are in replicated records
+ * (model/secrets.h). To read those, each registrar has a wrapped key there: a key that is encrypted
+ * to the registrar's own wrapping key.
+ *
+ * The table has all versions up to the last applied slot (position in the cluster's log). Only the
+ * engine thread changes the table; any thread may read it.
  */
 #ifndef STORAGE_SECRETS_TABLE_H
 #define STORAGE_SECRETS_TABLE_H
@@ -27,20 +31,22 @@ MUST_CHECK enum status secrets_table_open(
 
 /*
  * Open the renewed versions of the secrets, and add them to the table.
- * @param secrets the node at secrets_owner.
- * @param own the node at table->wrapped.
+ * @param secrets the records at secrets_owner, which hold the encrypted versions.
+ * @param own the records at table->wrapped, which hold this registrar's wrapped key.
  * @return false if the versions cannot be opened, which is logged.
  */
 bool secrets_table_adopt(
     struct secrets_table *table, const struct node *secrets, const struct node *own);
 
-/* Adopt the versions that the store has. If they cannot be opened, that is
- * logged. @return OK; ERR_IO, ERR_CORRUPT with reason. */
+/* Add the versions from the store (the on-disk database) to the table. If they cannot be opened,
+ * that is logged.
+ * @return OK; ERR_IO, ERR_CORRUPT with reason. */
 MUST_CHECK enum status secrets_table_load(
     struct secrets_table *table, struct store *store, struct reason *reason);
 
-/* Adopt the versions that a slot adds. Call this before the slot's keys are used.
- * @param overlay has the private names after the slot. */
+/* If a slot renews the secrets, add the new version to the table. Call this before using the TSIG
+ * keys of that slot.
+ * @param overlay provides the new records of the names that the slot has changed. */
 void secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
     size_t n_transactions, const struct overlay *overlay);
 

@@ -1,7 +1,7 @@
 /*
- * Maintains a list of DNSSEC signing states, newest first, so that each image
- * version is signed with the keys of its own slot. Only the engine thread
- * modifies it.
+ * Maintains a list of DNSSEC signing states, newest first, so that each version of the zone is
+ * signed with the keys that were current at its slot (position in the cluster's log). Only the
+ * engine thread modifies the list.
  */
 #include "storage/signing_table.h"
 

@@ -1,8 +1,8 @@
 /*
- * The DNSSEC signing state (keys and signing clock) for each version of the
- * image that a reader may still use. A zone transfer must sign with the state
- * of the version that it sends, even if the keys have changed since. The table
- * is a list with one entry for each change:
+ * The DNSSEC signing state (keys and signing clock) for each version of the zone that another
+ * thread may still be reading. Each slot (position in the cluster's log) makes a new version of the
+ * image, the zone in memory. A zone transfer must sign with the state of the version that it sends,
+ * even if the keys have changed since. The table is a list with one entry for each change:
  *
  *	newest -> since slot 90 -> since slot 41 -> since the start
  *
@@ -27,7 +27,7 @@ struct signing_entry;
 struct store;
 
 struct signing_table {
-	_Atomic(struct signing_entry *) newest; /* NULL: not loaded yet */
+	_Atomic(struct signing_entry *) newest; /* NULL until signing_table_load */
 	const struct cluster_secrets *secrets;
 };
 
@@ -46,11 +46,13 @@ MUST_CHECK enum status signing_table_load(
 void signing_table_follow(struct signing_table *table, const struct transaction *transactions,
     size_t n_transactions, const struct overlay *overlay, uint64_t slot);
 
-/* The state after a slot whose version the caller may read. It lives as long as
- * that version. NULL: the zone is not signed. */
+/* Get the signing state after a slot. The caller must be a reader of that slot's version of the
+ * image, and the result is valid as long as that version is.
+ * @return NULL if the zone is not signed. */
 const struct signing *signing_table_at(const struct signing_table *table, uint64_t slot);
 
-/* Free old entries. @param oldest slot of the oldest version still in use. */
+/* Free the entries that no reader needs any more.
+ * @param oldest the slot of the oldest version of the image that is still in use. */
 void signing_table_release(struct signing_table *table, uint64_t oldest);
 
 /* Free everything. There must be no readers. */

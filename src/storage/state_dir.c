@@ -1,6 +1,7 @@
 /*
- * Creates, opens and locks state directories. Nothing is written to a directory
- * until it is known to be ours. Single-threaded.
+ * Creates, opens and locks state directories. Nothing is written to a directory until it is known
+ * to be ours. A directory is "unfinished" while init, join or restore is still filling it: its
+ * identity file is then named identity.new. Single-threaded.
  */
 #include "storage/state_dir.h"
 
@@ -51,8 +52,8 @@ is_empty(const char *path)
 	return !has_content;
 }
 
-/* Find the process that has locked a directory (proc(5)). @return 0:
- * unknown. */
+/* Find the process that has locked a directory, from /proc/locks (proc(5)).
+ * @return its pid, or 0 if it is unknown. */
 static long
 lock_holder(int fd)
 {
@@ -180,8 +181,8 @@ state_dir_wait_unlocked(const char *path)
 	close(fd);
 }
 
-/* If `identity` also exists, identity.new is just left over from replacing
- * it. */
+/* Whether the directory has identity.new but no `identity`. If it has both, identity.new is only
+ * left over from an attempt to replace `identity`. */
 static bool
 is_unfinished(const char *state)
 {
@@ -203,8 +204,9 @@ make_directory(const char *path, struct reason *reason)
 	return error == ENOSPC ? ERR_FULL : ERR_IO;
 }
 
-/* Write the identity under its temporary name, durably. A volume that belongs to root keeps its
- * mode (state_owner.h). */
+/* Durably write the identity as identity.new, and set the directory's mode to 0700. The chmod may
+ * fail with EPERM, which is ignored, because the directory may be a mounted volume that belongs to
+ * root (state_owner.h). */
 static enum status
 mark_unfinished(const struct state_dir *dir, struct reason *reason)
 {
@@ -239,7 +241,7 @@ state_dir_set_identity(
 	return status;
 }
 
-/* Whether a file of the directory has this identity. */
+/* Whether the file `name` in the directory contains exactly this identity. */
 static bool
 has_identity(const struct state_dir *dir, const char *name, const struct identity *identity)
 {
@@ -281,7 +283,7 @@ state_dir_resume(struct state_dir *out, const char *path, const struct identity 
 	return status;
 }
 
-/* Refuse the directory of a secondary to a registrar. */
+/* Fail if the directory belongs to a secondary, because a registrar must not use it. */
 static enum status
 check_not_secondary(const struct state_dir *dir, struct reason *reason)
 {
@@ -341,8 +343,8 @@ state_dir_create(
 		return status;
 	/* Check again under the lock: another command may have won the race. */
 	status = check_unused(out, identity, reason);
-	/* Remove old files first, or a resumed join would mistake them for its
-	 * own. */
+	/* Remove the files of an earlier attempt before writing the new identity. Otherwise, if
+	 * this join is interrupted and resumed, it would mistake them for its own. */
 	if (status == OK)
 		status = remove_others(out, &no_names, reason);
 	out->identity = *identity;

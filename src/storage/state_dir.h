@@ -34,23 +34,23 @@ struct state_dir {
  * Create a state directory, mode 0700, and lock it. An existing directory must
  * be empty, or hold only the leftovers of an unfinished init, which are
  * removed. The directory counts as unfinished until state_dir_finish.
- * @return OK; ERR_EXISTS: it holds a registrar's state; ERR_NOT_OURS: it holds
- * something else; ERR_LOCKED, ERR_IO, ERR_FULL; with reason.
+ * @return OK; ERR_EXISTS if the directory holds a registrar's state; ERR_NOT_OURS if it holds
+ * something else; ERR_LOCKED, ERR_IO, ERR_FULL. Errors set `reason`.
  */
 MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
     const struct identity *identity, struct reason *reason);
 
 /*
- * Lock an unfinished directory that was made for this identity.
- * @param kept names of the files to keep, ending with NULL; others are removed.
- * @return OK; ERR_NOT_FOUND: there is no such directory, and nothing was
- * changed; ERR_EXISTS: another command has just finished it; ERR_LOCKED,
- * ERR_IO; with reason.
+ * Lock an unfinished directory that was made for this identity, in order to continue an interrupted
+ * join.
+ * @param kept the names of the files to keep, ending with NULL. All others are removed.
+ * @return OK; ERR_NOT_FOUND if there is no such directory, in which case nothing was changed;
+ * ERR_EXISTS if another command has just finished it; ERR_LOCKED, ERR_IO. Errors set `reason`.
  */
 MUST_CHECK enum status state_dir_resume(struct state_dir *out, const char *path,
     const struct identity *identity, const char *const *kept, struct reason *reason);
 
-/* Mark the directory as finished. Everything in it must be durable.
+/* Mark the directory as finished. The caller must have synced everything in it.
  * @return OK, ERR_IO with reason. */
 MUST_CHECK enum status state_dir_finish(const struct state_dir *dir, struct reason *reason);
 
@@ -65,38 +65,39 @@ void state_dir_discard(struct state_dir *dir);
 /*
  * Open and lock an existing directory.
  * @param registrar the configured name; must match the identity.
- * @return OK; ERR_NOT_FOUND: it is empty; ERR_NOT_OURS: it belongs to another
- * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish;
- * ERR_LOCKED, with the process that uses it; ERR_IO; with reason.
+ * @return OK; ERR_NOT_FOUND if the directory is empty; ERR_NOT_OURS if it belongs to another
+ * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish; ERR_LOCKED if another
+ * process uses it; ERR_IO. Errors set `reason`, which for ERR_LOCKED names that process.
  */
 MUST_CHECK enum status state_dir_open(
     struct state_dir *out, const char *path, const char *registrar, struct reason *reason);
 
-/* The saved copy in the state directory of a secondary (secondary/copy_file.h). */
+/* The file in a secondary's state directory that holds its copy of the zone
+ * (secondary/copy_file.h). */
 #define STATE_SECONDARY_FILE "copy"
 
 /*
- * Lock the state directory of a secondary, and create it if it is missing. It has no identity.
- * If it has a saved copy, it need not be writable.
- * @return OK; ERR_NOT_OURS: it is a registrar's; ERR_LOCKED, ERR_IO, ERR_FULL; with reason.
+ * Lock the state directory of a secondary, and create it if it is missing. Such a directory has no
+ * identity file. If it already holds a saved copy of the zone, it need not be writable.
+ * @return OK; ERR_NOT_OURS if it is a registrar's directory; ERR_LOCKED, ERR_IO, ERR_FULL; with
+ * reason.
  */
 MUST_CHECK enum status state_dir_open_secondary(
     struct state_dir *out, const char *path, struct reason *reason);
 
-/* Unlock. */
+/* Release the lock on the directory. */
 void state_dir_close(struct state_dir *dir);
 
 /*
- * Record permanently in the identity that this registrar has lost promises and
- * must not vote. Best effort: if the write fails, the other registrars still
- * know. Invariant: E8.
+ * Record permanently in the identity that this registrar has lost Paxos promises and must not vote.
+ * A failed write is ignored, because the other registrars still know of the loss (E8 in
+ * doc/internals/invariants.md).
  */
 void state_dir_mark_lost(struct state_dir *dir, const char *why);
 
 /*
- * A secret that only this registrar has, the same at each start in one cluster:
- * with it the registrar recognizes its own earlier messages (paxos.h). It is
- * derived from tls.pem.
+ * Derive a secret that only this registrar has, from tls.pem and the cluster id. The secret is the
+ * same at each start, so the registrar can use it to recognize its own earlier messages (paxos.h).
  * @return OK; as tls_open.
  */
 MUST_CHECK enum status state_dir_secret(
@@ -104,8 +105,12 @@ MUST_CHECK enum status state_dir_secret(
 
 struct wrapping_key;
 
-/* The key that opens renewed secrets. It is derived from tls.pem too, and
- * survives a restore or recovery. @return as state_dir_secret. */
+/*
+ * Derive from tls.pem the key with which this registrar decrypts new versions of the cluster's
+ * secrets (model/secrets.h). It does not depend on the cluster id, so it survives a restore or
+ * recovery.
+ * @return as state_dir_secret.
+ */
 MUST_CHECK enum status state_dir_wrapping_key(
     struct wrapping_key *out, const struct state_dir *dir, struct reason *reason);
 
@@ -129,18 +134,19 @@ char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir, cons
  * open files would still succeed, but be lost at the next start. */
 bool state_dir_is_gone(const struct state_dir *dir);
 
-/* Bytes that this process can still write; UINT64_MAX if not known. */
+/* Return the free disk space that this process can use, in bytes, or UINT64_MAX if it is
+ * unknown. */
 uint64_t state_dir_free(const struct state_dir *dir);
 
-/* Create the ballast, a file that reserves disk space, if len is not 0 and
- * twice as much is free.
- * @return whether the file exists. */
+/* Create the ballast, a file that reserves `len` bytes of disk space for when the disk fills up.
+ * Nothing is created if `len` is 0, or if less than twice `len` is free.
+ * @return whether a ballast of that length now exists. */
 bool state_dir_make_ballast(const struct state_dir *dir, uint64_t len);
 
 /*
- * If less than len bytes are free, truncate the ballast to half of len, so that
- * the store can write what was accepted. Whatever is filling the disk may
- * consume that space, so the other half stays reserved for the next start.
+ * If less than len bytes are free, truncate the ballast to half of len, so that the database can
+ * still write the changes that were already accepted. Whatever is filling the disk may consume that
+ * space, so the other half stays reserved for the next start.
  */
 void state_dir_halve_ballast(const struct state_dir *dir, uint64_t len);
 

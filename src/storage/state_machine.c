@@ -1,8 +1,11 @@
 /*
- * Applies changes to the replicated state. Public names are read from the
- * image, all others from the store. The store's writer lags by a few slots, so
- * store_get merges in its pending changes, and the overlay adds those of the
- * candidate. Runs on the engine thread.
+ * Applies changes to the replicated state. Each slot (position in the cluster's log) has one
+ * changeset. The candidate is the uncommitted state after the next slot.
+ *
+ * Public names are read from the image, the zone in memory. All other ("private") names are read
+ * from the store, the on-disk database. The store's writer lags by a few slots, so store_get merges
+ * in the changes that are not written yet. The candidate's own changes to private names are in a
+ * table called the overlay, which is consulted first. Runs on the engine thread.
  */
 #include "storage/state_machine.h"
 
@@ -88,7 +91,7 @@ state_machine_check_store(struct state_machine *machine, bool (*should_stop)(voi
 		store_fail(machine->store, &reason);
 }
 
-/* Bytes that a private name's account is charged for it. */
+/* Return how many bytes of a carrier's quota this private name uses. */
 static int64_t
 private_cost(struct blob owner, const struct node *node)
 {
@@ -210,7 +213,8 @@ get_private(struct state_machine *machine, struct blob owner, struct arena *aren
 	if (overlay_get(&next->overlay, owner, out))
 		return OK;
 	enum status status = store_get(machine->store, owner, arena, out);
-	/* Cache it: every signed request reads its key's record. */
+	/* Cache the records, because the same name is often read again: every signed request reads
+	 * the record of its key. */
 	if (status == OK && out->rrsets.len > 0)
 		overlay_cache(&next->overlay, next->overlay_arena, owner, out);
 	return status;
@@ -238,8 +242,9 @@ state_machine_walk_private(struct state_machine *machine, struct blob subtree,
 
 /* --- changing the candidate */
 
-/* Apply a change to a node. @return OK; ERR_DIVERGED: the change was made for
- * other records. */
+/* Apply a change to a node.
+ * @return OK; ERR_DIVERGED if the change does not fit the node's records, for example because it
+ * removes one that does not exist. */
 static enum status
 patch_node(struct node *node, struct arena *arena, const struct name_change *change)
 {
@@ -248,16 +253,18 @@ patch_node(struct node *node, struct arena *arena, const struct name_change *cha
 	return OK;
 }
 
-/* A private name that counts toward a carrier's quota was added or removed. */
+/* One pending change to the storage that a carrier uses for private names, which counts toward its
+ * quota. */
 struct candidate_account {
 	struct candidate_account *next;
 	struct blob ocn;
 	int64_t bytes;
-	int aging; /* see image_count_private */
+	int aging; /* 1 if a name starts aging (model/aging.h), -1 if it stops, else 0 */
 };
 
-/* Note a change in an account's usage, to be counted at commit.
- * @param sign 1 or -1. */
+/* Note that a private name's records count toward their carrier's quota, or no longer do. The
+ * carrier's total is updated at commit.
+ * @param sign 1 for records that appear, or -1 for records that disappear. */
 static void
 note_account(struct candidate *next, struct blob owner, const struct node *node, int sign)
 {
@@ -273,7 +280,8 @@ note_account(struct candidate *next, struct blob owner, const struct node *node,
 	next->accounts = account;
 }
 
-/* Update the accounts. If the image is full, new carriers are not counted. */
+/* Add the candidate's pending changes to the carriers' storage totals in the image. If the image is
+ * full, a carrier that has no total there yet is not counted. */
 static void
 count_accounts(struct state_machine *machine)
 {
@@ -483,7 +491,8 @@ applied_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	return OK;
 }
 
-/* The cluster version that a transaction leaves. */
+/* Return the cluster version after a transaction, which is `before` unless it changes the
+ * version. */
 static uint8_t
 version_after(const struct transaction *transaction, uint8_t before)
 {
@@ -494,7 +503,8 @@ version_after(const struct transaction *transaction, uint8_t before)
 	return before;
 }
 
-/* @return as verify_transactions. */
+/* Check the cluster version in the header, and then the transactions.
+ * @return NULL if the changeset is valid, or else a text that says what is wrong. */
 static const char *
 verify_changeset(struct arena *arena, const struct verify_env *env,
     const struct changeset_header *header, const struct transaction *transactions,

@@ -23,8 +23,9 @@ is_group_volume(const char *path)
 	    (info.st_gid == getegid() || group_member(info.st_gid));
 }
 
-/* Remove the group's access to a directory and our entries in it. That also hides what is
- * in subdirectories. After a failure, the code that loads a secret refuses it. */
+/* Remove the group's permissions from a directory, and from those of its entries that we own. There
+ * is no need to recurse, because the group can then no longer enter the subdirectories. Failures
+ * are not reported here: the code that loads a secret file refuses one that others can read. */
 static void
 close_to_group(const char *path)
 {

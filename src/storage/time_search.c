@@ -1,4 +1,5 @@
-/* Searches the history rather than the changesets, because those expire. */
+/* Finds slots (positions in the cluster's log) by their time. This searches the history's events,
+ * which are kept forever, rather than the changesets, which expire. */
 #include "storage/time_search.h"
 
 #include "base/check.h"
@@ -6,7 +7,7 @@
 #include <stdlib.h>
 
 struct probe {
-	uint64_t slot; /* UINT64_MAX: there is no further entry */
+	uint64_t slot; /* UINT64_MAX if there is no further entry */
 	uint64_t time_ms;
 };
 
@@ -47,7 +48,8 @@ bisect(uint64_t *out, struct time_search *search, struct store *store, struct ti
 	return status;
 }
 
-/* Take the slots up to the nearest rewind out of the search. */
+/* Remove from the search the next run of slots in which time never goes back, and return it in
+ * `out`. The run reaches to the nearest rewind, a slot at which the clock was set back. */
 static enum status
 take_rising(struct time_run *out, struct time_search *search, struct store *store)
 {

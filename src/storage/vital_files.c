@@ -1,6 +1,7 @@
 /*
- * Compares the vital files with their copies in memory, and rewrites them. The
- * mutex also orders the writes. Any thread.
+ * Compares the files identity, secrets and tls.pem with their copies in memory, and rewrites them
+ * if they differ. The mutex protects the copies, and also serializes the writes to the files. Any
+ * thread may call these functions.
  */
 #include "storage/vital_files.h"
 
@@ -145,8 +146,9 @@ repair_file(
 	}
 	if (status != OK && status != ERR_BUSY) {
 		*damage = *reason;
-		/* A crash must not leave identity.new alone: that marks a directory as
-		 * unfinished, and init would empty it. */
+		/* If the file is missing, first create an empty one, because file_replace writes
+		 * NAME.new. If a crash left identity.new without `identity`, the directory would
+		 * look like that of an interrupted init, and the next init would empty it. */
 		if (status == ERR_NOT_FOUND && mknod(path, S_IFREG | 0600, 0) != 0)
 			status = file_error(reason, "make", path);
 		else

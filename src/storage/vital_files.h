@@ -1,7 +1,7 @@
 /*
- * The files that a registrar cannot rebuild from its other files: identity,
- * secrets and tls.pem. It keeps them in memory while it runs, so that it can
- * rewrite them, and so that no damage reaches a backup. Any thread.
+ * The files that a registrar cannot rebuild from its other files: identity, secrets and tls.pem. It
+ * keeps them in memory while it runs, so that it can rewrite them if they are damaged, and so that
+ * a backup never includes a damaged file. Any thread.
  */
 #ifndef STORAGE_VITAL_FILES_H
 #define STORAGE_VITAL_FILES_H
@@ -16,20 +16,24 @@ enum { VITAL_FILE_MAX = TLS_FILE_MAX }; /* bytes, with NUL */
 
 struct vital_files {
 	pthread_mutex_t mutex;
-	struct state_dir dir; /* a copy, whose identity records a lost vote */
+	/* A private copy of the caller's struct. Its identity is the correct content of that file,
+	 * and is updated when the registrar loses its vote or the cluster version rises. */
+	struct state_dir dir;
 	const struct cluster_secrets *secrets;
 	char tls[TLS_FILE_MAX]; /* the content of tls.pem; "" until it is loaded */
 };
 
-/* Initialize. @param secrets must outlive `files`, as must the lock of `dir`. */
+/* Initialize `files`. Until vital_files_fini, `secrets` must stay valid, and `dir` must stay
+ * locked. */
 void vital_files_init(
     struct vital_files *files, const struct state_dir *dir, const struct cluster_secrets *secrets);
 
-/* Wipe the copies. */
+/* Wipe the copy of tls.pem from memory, and destroy the mutex. */
 void vital_files_fini(struct vital_files *files);
 
 /*
- * Read tls.pem, once the directory is finished. A corrupt certificate is reissued.
+ * Read tls.pem into memory. Call this only after init, join or restore has finished the directory.
+ * A corrupt certificate is reissued.
  * @param names as in tls_file_certify.
  * @return as tls_file_certify. After an error, the earlier copy stays.
  */
@@ -41,18 +45,20 @@ MUST_CHECK enum status vital_files_load(
 void vital_files_mark_lost(struct vital_files *files, const char *why);
 
 /*
- * Record the cluster version in the identity, so that a build that is too old
- * stops before it touches a file. If the write fails, the next repair repeats
- * it. Does nothing before vital_files_load.
+ * Record the cluster version in the identity, so that a build that is too old stops before it
+ * touches a file. If the write fails, the next vital_files_repair repeats it. Does nothing before
+ * vital_files_load.
  */
 void vital_files_set_version(struct vital_files *files, uint8_t version);
 
-/* Get the correct content of one of snapshot_files. Wipe it after use. @return its length. */
+/* Get the correct content of "identity", "secrets" or "tls.pem" from memory. The caller must wipe
+ * `out` after use.
+ * @return the length of the content. */
 size_t vital_files_get(struct vital_files *files, const char *name, char out[VITAL_FILE_MAX]);
 
 /*
  * Rewrite each file that is missing, unreadable or changed. Does nothing before vital_files_load.
- * @param damage set if there was such a file.
+ * @param damage out: says what was wrong with a file. It is untouched if all files were intact.
  * @return OK; ERR_NOT_FOUND: the directory is gone; ERR_BUSY, ERR_FULL, ERR_IO; with reason.
  */
 MUST_CHECK enum status vital_files_repair(
@@ -60,9 +66,12 @@ MUST_CHECK enum status vital_files_repair(
 
 struct store;
 
-/* Whether the store holds a renewed version of the cluster's secrets that this registrar could not
- * open with its identity and tls.pem. Only then is `reason` set.
- * @param known the versions that it has opened. */
+/*
+ * Whether this registrar's identity and tls.pem are the wrong ones for its database. That shows
+ * when the database has a renewed version of the cluster's secrets (model/secrets.h) that the
+ * registrar could not decrypt with them. Only then is `reason` set.
+ * @param known the versions that the registrar has decrypted.
+ */
 bool vital_files_are_wrong(
     struct store *store, const struct cluster_secrets *known, struct reason *reason);
 

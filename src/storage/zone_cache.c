@@ -1,9 +1,12 @@
 /*
- * Dumps the image to a file, loads it at startup, and replays the journal on top. No failure here
- * is fatal: without the file, the next start is merely slower. The file is therefore not synced;
- * the check at startup detects one that a power failure left incomplete. Its content becomes
- * process memory, so it is authenticated with a MAC under the cluster's secret. Runs on the engine
- * thread.
+ * Dumps the image (the public zone in memory) to a file, and loads it at startup. It then replays
+ * slots (changesets) from the journal until the image has caught up with the store, the on-disk
+ * database.
+ *
+ * No failure here is fatal: without the file, the next start is merely slower. The file is
+ * therefore not synced; the check at startup detects one that a power failure left incomplete. Its
+ * content becomes process memory, so it is authenticated with a MAC under the cluster's secret.
+ * Runs on the engine thread.
  */
 #include "storage/zone_cache.h"
 
@@ -32,11 +35,16 @@ enum {
 	CHAIN_AT = LEN_AT + 8,
 	SLOT_AT = CHAIN_AT + HASH_LEN,
 	MAC_AT = DUMP_HEAD_LEN - HASH_LEN,
-	REPLAY_FRACTION = 4, /* a start replays up to 1/4 of the image's length */
-	BULK_FACTOR = 2,     /* or twice that length, after a crash in an import */
+	/* A new file is due when the changes since the last one reach the image's length divided by
+	 * this. That limits how much a start has to replay. */
+	REPLAY_FRACTION = 4,
+	/* During an import, a new file is due only when the changes reach the image's length times
+	 * this. */
+	BULK_FACTOR = 2,
 	/* A slot that changes this many names counts as part of an import. */
 	BULK_NAMES = 100,
-	/* After this long without such a slot, the import counts as ended. */
+	/* After this long without a slot that changes BULK_NAMES names, the import counts as
+	 * ended. */
 	BULK_MS = 2000,
 };
 
@@ -56,8 +64,13 @@ head_mac(const uint8_t *head, const uint8_t *key)
 	return code;
 }
 
-/* Encode a header. @param out DUMP_HEAD_LEN bytes. @param at the image's position.
- * @param len of the image's memory. @param chain hash of it. */
+/*
+ * Encode the file's header.
+ * @param out DUMP_HEAD_LEN bytes.
+ * @param at the image's position.
+ * @param len the length of the image's memory.
+ * @param chain the hash of that memory.
+ */
 static void
 make_head(uint8_t *out, const struct zone_cache *cache, const struct store_position *at, size_t len,
     const struct hash *chain)
@@ -101,7 +114,7 @@ read_head(
 	return read_u64(&r) == *len ? OK : ERR_CORRUPT;
 }
 
-/* The position that a head names. */
+/* Decode the position at which the image was dumped from the file's header. */
 static struct store_position
 head_position(const uint8_t head[DUMP_HEAD_LEN])
 {
@@ -117,9 +130,12 @@ head_position(const uint8_t head[DUMP_HEAD_LEN])
 	return at;
 }
 
-/* @param at out: the state that the file shows.
- * @return OK; ERR_NOT_FOUND: the file is of no use for the store's slot, or was
- * written by another version of the program; others: it is corrupt. */
+/*
+ * Load the file as the state machine's image.
+ * @param at out: the position of the loaded image.
+ * @return OK; ERR_NOT_FOUND if the file is of no use for the store's slot, or was written by
+ * another version of the program. Any other error means that the file is corrupt.
+ */
 static enum status
 read_file(struct zone_cache *cache, int fd, const char *path, struct store_position *at,
     struct reason *reason)
@@ -134,9 +150,13 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 	if (status != OK)
 		return status;
 	if (len > machine->region_len)
-		return ERR_NOT_FOUND; /* the image's limit was lowered */
-	/* A replay reads the store. If the store must be verified first, the
-	 * image is built from it in the same pass. */
+		return ERR_NOT_FOUND; /* zone-max-size was lowered since the dump */
+	/*
+	 * A file from before the store's slot needs a replay, which reads the store. So accept such
+	 * a file only if the store is known to be complete. Otherwise the whole store must be read
+	 * to verify it, and that pass can build the image too. Setting *at to the store's position
+	 * makes the comparison below reject a file from any other position.
+	 */
 	*at = head_position(head);
 	if (at->slot >= machine->at.slot || !store_is_complete(machine->store))
 		*at = machine->at;
@@ -154,7 +174,8 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 	return image_adopt(&machine->image, machine->region, machine->region_len, (size_t)len);
 }
 
-/* The last byte of MAGIC is the format. Nothing after it is the same in all formats. */
+/* Whether the file is a zone cache in another format. The last byte of MAGIC is the format's
+ * number. The rest of the header differs between formats, so check this first. */
 static bool
 has_other_format(int fd)
 {
@@ -195,8 +216,8 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 		cache->replay_len = replayed;
 		return true;
 	}
-	/* Remove the unusable file. A power cut may have torn it, and the scrub would blame the
-	 * disk for that. */
+	/* Remove the unusable file. A power cut may have left it incomplete, and the scrub (the
+	 * daily check of the files) would report that as corruption of the disk. */
 	zone_cache_remove(cache);
 	machine->image = NULL;
 	(void)madvise(machine->region, machine->region_len, MADV_DONTNEED);
@@ -274,7 +295,8 @@ make_present_head(const void *arg, uint8_t head[DUMP_HEAD_LEN], const struct has
 	make_head(head, cache, &machine->at, image_memory(machine->image).len, checksum);
 }
 
-/* Prepare to write image.new for the present slot. @param path out; the result points to it. */
+/* Prepare to write image.new for the current slot.
+ * @param path a buffer for the file's path. The result points to it, so it must stay valid. */
 static struct dump
 prepare_dump(struct zone_cache *cache, char path[STATE_FILE_MAX])
 {
@@ -343,7 +365,7 @@ zone_cache_step(struct zone_cache *cache)
 		return;
 	}
 	cache->slot = cache->new_slot;
-	zone_cache_cancel(cache); /* image.new is the old cache now */
+	zone_cache_cancel(cache); /* after an exchange, image.new is the old cache */
 }
 
 void
@@ -365,13 +387,15 @@ zone_cache_write(struct zone_cache *cache)
 /*
  * --- replay
  *
- * All slots go into one candidate. Each changeset names the hash of its
- * predecessor, and the last one must match the store's hash. The image thus
- * gets exactly the changes that produced the store, and no digest is needed.
+ * All replayed slots are applied as one uncommitted change to the image, and committed together.
+ * Each changeset names the hash of its predecessor, and the last one must match the store's hash.
+ * The image thus gets exactly the changes that produced the store, and there is no need to compare
+ * a checksum of all records.
  *
- * The image also tracks each carrier's usage of private records. A change does
- * not name the account to charge, and the store has only the final state. So
- * private changes are collected and then undone from that state, newest first.
+ * The image also tracks how much storage each carrier uses for private (unpublished) records.
+ * Finding the carrier to charge takes all records of the changed name, which a change does not
+ * include, and the store has only the final state. So the private changes are collected, and then
+ * reverted one by one from that state, newest first, to get the records before and after each.
  */
 
 struct private_change {
@@ -381,10 +405,10 @@ struct private_change {
 
 struct replay {
 	struct state_machine *machine;
-	struct hash hash;              /* of the last slot that the image has */
+	struct hash hash;              /* the hash of the last slot that the image has */
 	uint64_t len;                  /* work so far, in bytes */
-	struct arena arena;            /* of one changeset */
-	struct private_change *newest; /* in the candidate's arena */
+	struct arena arena;            /* holds the changeset that is being replayed */
+	struct private_change *newest; /* the list is allocated in machine->next.arena */
 };
 
 static enum status
@@ -412,7 +436,7 @@ on_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
 	const struct transaction *transactions;
 	size_t n_transactions = 0;
 
-	(void)slot; /* the hashes fix the order */
+	(void)slot; /* the check of header.previous ensures the right order */
 	arena_reset(&replay->arena);
 	enum status status =
 	    changeset_decode(&replay->arena, &header, &transactions, &n_transactions, value);

@@ -1,6 +1,8 @@
 /*
- * The zone cache is a dump of the image in <state>/image (doc/internals/disk-format.md). It saves
- * startup from rebuilding the image from the store name by name.
+ * The zone cache, the file <state>/image, is a dump of the image, which is the public zone in
+ * memory (doc/internals/disk-format.md). It saves startup from rebuilding the image name by name
+ * from the store, the on-disk database. A slot is a changeset's position in the cluster's log. A
+ * candidate is an uncommitted change to the image (storage/state_machine.h).
  *
  * The cache is written on a clean shutdown, and whenever the changes since the last one amount to a
  * quarter of the image plus ZONE_CACHE_SLACK_LEN. A child process writes image.new while changes
@@ -39,10 +41,12 @@ struct zone_cache {
 	const struct state_dir *dir;   /* where the file is */
 	const uint8_t *key;            /* SEAL_KEY_LEN bytes: authenticates the file */
 	uint64_t slot;                 /* the file's slot; 0 if absent or unknown */
-	/* The work, in bytes, that startup would have to replay after the
-	 * newest file, complete or not. See REPLAY_NAME_BYTES. */
+	/* How much a start would have to replay on top of the newest file, even if that file is
+	 * still being written. This counts the bytes of the changesets, plus REPLAY_NAME_BYTES for
+	 * each changed name. */
 	uint64_t replay_len;
-	/* Until this monotonic time, the higher limit for bulk changes applies. */
+	/* Until this monotonic time, an import is assumed to be running, so more changes may
+	 * accumulate before the cache is written again. */
 	uint64_t bulk_until_ms;
 	/* A write has begun since startup, or since the last zone_cache_remove. */
 	bool has_begun;
@@ -55,18 +59,19 @@ struct zone_cache {
  * is unusable has been removed. */
 bool zone_cache_load(struct zone_cache *cache, const struct journal_config *journal);
 
-/* Count a slot that was applied. @param len bytes of the changeset. */
+/* Add a slot that was just applied to replay_len. @param len the bytes of its changeset. */
 void zone_cache_on_slot(struct zone_cache *cache, size_t len);
 
-/* Whether it is time for zone_cache_begin; never while a candidate is open. */
+/* Whether it is time to call zone_cache_begin. This is always false while a candidate is open. */
 bool zone_cache_is_due(const struct zone_cache *cache);
 
-/* Fork a process that writes the current image to image.new. No candidate may be open. After a
- * failure, the next attempt is due no sooner than after a success. */
+/* Fork a process that writes the current image to image.new. No candidate may be open. A failed
+ * write is not retried at once: the next one is due only after the usual amount of further
+ * changes. */
 void zone_cache_begin(struct zone_cache *cache);
 
-/* Install image.new if it is complete and the store has reached its slot. Never
- * blocks on either. */
+/* Install image.new if it is complete and the store has reached its slot. This does not wait for
+ * the writer or for the store, so call it periodically. */
 void zone_cache_step(struct zone_cache *cache);
 
 /* Kill the writer, if any, and remove image.new. */
@@ -80,7 +85,7 @@ void zone_cache_remove(struct zone_cache *cache);
 void zone_cache_write(struct zone_cache *cache);
 
 /* Whether a cache file fails its checksums. Any thread.
- * @param key as in struct zone_cache. */
+ * @param key the SEAL_KEY_LEN bytes that authenticate the file. */
 bool zone_cache_is_corrupt(const char *path, const uint8_t *key);
 
 /* --- replay: catch a loaded image up with the store, at startup only */
@@ -95,9 +100,9 @@ enum { REPLAY_NAME_BYTES = 64 };
  * Replay the journal into the image, up to machine->at. Writes no file.
  * @param from the image's position; its slot is below the store's.
  * @param len out: the work done, in bytes.
- * @return OK; otherwise the caller must discard the image. ERR_NOT_FOUND: the
- * journal starts too late; ERR_DIVERGED: the image is from another history; as
- * journal_preview, image_apply, store_get; with reason.
+ * @return OK; ERR_NOT_FOUND if the journal lacks some of the slots; ERR_DIVERGED if the image is
+ * from another history; an error of journal_preview, image_apply or store_get, with reason. After
+ * any error, the caller must discard the image.
  */
 MUST_CHECK enum status image_replay(struct state_machine *machine,
     const struct journal_config *journal, const struct store_position *from, uint64_t *len,

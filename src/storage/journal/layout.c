@@ -111,8 +111,8 @@ read_state(struct reader *r, struct header *header)
 	read_hash(r, &header->before);
 }
 
-/* A counter at its maximum would overflow. We never get that far, so we did not
- * write such a header. */
+/* Whether a counter is at its maximum, and would overflow next. No real journal gets that far, so
+ * such a header is corrupt. */
 static bool
 is_at_end(const struct journal_state *state)
 {
@@ -308,7 +308,7 @@ static enum status
 apply_accepted(struct journal_state *state, const struct entry *entry, struct location at)
 {
 	/* Only the slot after the applied one can be accepted, and never at a ballot below the
-	 * promised one (P2). */
+	 * promised one (P2 in doc/internals/invariants.md). */
 	if (entry->slot != state->applied_slot + 1 ||
 	    ballot_compare(entry->ballot, state->promised) < 0)
 		return ERR_CORRUPT;
@@ -341,7 +341,8 @@ enum status
 state_apply(struct journal_state *state, const struct entry *entry, struct location at,
     struct location *chosen)
 {
-	/* A counter at its maximum would overflow, so we cannot have written this entry. */
+	/* Refuse a counter at its maximum, which would overflow next. No real journal gets that
+	 * far. */
 	if (entry->incarnation == UINT64_MAX || entry->slot == UINT64_MAX)
 		return ERR_CORRUPT;
 	switch (entry->kind) {

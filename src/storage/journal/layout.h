@@ -1,5 +1,10 @@
 /*
- * The journal's bytes on the disk. All numbers are in network order.
+ * The on-disk format of the journal, the write-ahead log of Paxos (journal.h). The tables show
+ * offset, length and content. All numbers are in network order.
+ *
+ * A slot is a position in the cluster's log, and its value is one changeset. A record's chain is
+ * its checksum, which also covers the previous record's chain. The incarnation is a counter that
+ * rises at least once with each start.
  *
  * Header: the state of the journal at one point. Every segment and both halves
  * of the mark (the high-water mark file, see journal.h) begin with one.
@@ -15,8 +20,8 @@
  *	  96   8  incarnation
  *	 104   8  promised ballot: round
  *	 112   4                   registrar
- *	 116   4  1: a value is accepted for the slot after the applied one;
- *	          2: the journal begins here, after the applied slot
+ *	 116   4  1 if a value is accepted for the slot after the applied one;
+ *	          2 if the journal begins here, after the applied slot; else 0
  *	 120   8  applied slot (last known to be chosen)
  *	 128  32  its hash
  *	 160   8  accepted ballot: round       (zeroes to 216 if none)
@@ -28,13 +33,13 @@
  *	 216   4  in the mark: length of the record after this header, 0: none
  *	 220  32                chain of the record before that one
  *	 252      zeroes
- *	4064  32  BLAKE2b of the 4064 bytes before (here in all versions)
+ *	4064  32  BLAKE2b of the 4064 bytes before; at this offset in all versions
  *
- * Record: the writes of one step. Records follow the header, each at a multiple
- * of 8.
+ * Record: the writes that Paxos makes for one event. Records follow the header, each at an offset
+ * that is a multiple of 8.
  *
- *	   0  32  chain: BLAKE2b of this record, computed with the chain of
- *	          the record before in this place
+ *	   0  32  chain: BLAKE2b of this record, computed while this field
+ *	          holds the previous record's chain
  *	  32   4  length, bytes, this head included, padding not
  *	  36   2  entries, 1..RECORD_ENTRIES_MAX
  *	  38   2  zero
@@ -52,8 +57,9 @@
  *	          CHOSEN       8 slot, 32 hash, value (left out if it is the
  *	                       accepted one)
  *
- * A value above COMPRESS_ABOVE may be stored as a zstd frame; no changeset
- * begins like one. The hash is always that of the uncompressed value.
+ * A value longer than COMPRESS_ABOVE bytes may be stored as a zstd frame. No flag marks this,
+ * because no changeset begins with zstd's magic number. The hash is always that of the uncompressed
+ * value.
  *
  * Any thread may call these functions.
  */
@@ -80,7 +86,7 @@ enum {
 	RECORD_ALIGN = 8,
 };
 
-/* Where a value is stored. Its hash is in the 32 bytes before it. */
+/* Where a value is stored. The value's hash is in the 32 bytes before `offset`. */
 struct location {
 	uint32_t segment;
 	uint32_t offset;
@@ -108,15 +114,18 @@ struct header {
 	uint32_t registrar;
 	uint32_t segment;
 	uint32_t segment_len;
-	bool is_journal_start; /* the journal begins here */
+	bool is_journal_start; /* the journal begins here; ignore older segments */
+	/* The checksum of the previous segment's header. */
 	struct hash previous;
 	struct hash checksum; /* set by header_encode and header_decode */
 	struct journal_state state;
 	/* The remaining fields are used only in the mark. */
-	uint32_t held_len;  /* bytes of the record that follows; 0: none */
-	struct hash before; /* chain of the record before that one */
-	/* mark_load sets this if the other half is valid too, which proves that no newer half was
-	 * lost. */
+	/* A copy of the last record may follow this header. This is its length, or 0 if there is no
+	 * copy. */
+	uint32_t held_len;
+	struct hash before; /* the chain of the record before the copied one */
+	/* The mark has two halves, each with a header. mark_load returns the newer valid one, and
+	 * sets this if the other half is valid too. That proves that no newer half was lost. */
 	bool is_other_valid;
 };
 
@@ -141,8 +150,8 @@ void header_encode(uint8_t *out, struct header *header, const struct hash_ops *h
 
 /*
  * Decode and check HEADER_LEN bytes.
- * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT; ERR_NEWER: of another
- * format; ERR_NOT_OURS: of another registrar.
+ * @return OK; ERR_NOT_FOUND if the bytes are all zero; ERR_CORRUPT; ERR_NEWER if the format is too
+ * new for this build; ERR_NOT_OURS if another registrar wrote the header.
  */
 MUST_CHECK enum status header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
     uint32_t registrar, const struct hash_ops *hash);
@@ -151,36 +160,39 @@ MUST_CHECK enum status header_decode(struct header *out, const uint8_t *data, en
  * file. */
 void header_explain_format(struct reason *reason, const char *path, const uint8_t *data);
 
-/* Bytes of a record of these entries, without padding. */
+/* Return the length of a record with these entries, in bytes and without padding. */
 size_t record_len(const struct entry *entries, unsigned n);
 
 /* `len` rounded up to a multiple of RECORD_ALIGN. */
 size_t record_padded(size_t len);
 
 /*
- * Encode a record with its padding. @param out record_padded(record_len) bytes.
- * @param before chain of the record before. @param chain out: of this one.
+ * Encode a record with its padding.
+ * @param out must have space for record_padded(record_len(entries, n)) bytes.
+ * @param before the previous record's chain.
+ * @param chain out: this record's chain.
  */
 void record_encode(uint8_t *out, const struct entry *entries, unsigned n, uint64_t sequence,
     const struct hash *before, struct hash *chain, const struct hash_ops *hash);
 
 /*
  * Get the length of a record from its first RECORD_HEAD_LEN bytes.
- * @return 0: this cannot be the record with that sequence number.
+ * @return the length, or 0 if the bytes cannot begin a record with this sequence number.
  */
 size_t record_peek(const uint8_t *data, uint64_t sequence);
 
 /*
  * Verify the checksum of a record.
  * @param data `len` bytes; modified temporarily.
- * @param before chain of the previous record. @param chain out: of this one.
+ * @param before the previous record's chain.
+ * @param chain out: this record's chain.
  */
 bool record_check(uint8_t *data, size_t len, const struct hash *before, struct hash *chain,
     const struct hash_ops *hash);
 
 /*
  * Read the next entry of a record.
- * @return OK; ERR_NOT_FOUND: that was the last one; ERR_MALFORMED.
+ * @return OK; ERR_NOT_FOUND if no entry is left; ERR_MALFORMED.
  */
 MUST_CHECK enum status entry_next(struct reader *entries, struct entry *out);
 

@@ -73,7 +73,8 @@ explain(const struct journal_config *config, const enum status found[2], const u
 	return ERR_STATE_LOST;
 }
 
-/* Whether the record in a half is complete, rather than torn. */
+/* Whether the copy of a record in one half of the mark is intact, rather than torn. A half without
+ * a copy counts as intact. */
 static bool
 is_complete(const struct header *header, uint8_t *record, const struct hash_ops *hash)
 {
@@ -156,8 +157,8 @@ mark_open(int *fd, const struct journal_config *config, struct reason *reason)
 	*fd = config->files->open(mark_path(path, config), O_RDWR, 0);
 	if (*fd < 0)
 		return file_error(reason, "open", path);
-	/* Linux may have cached the file as one large folio, all of which each
-	 * small write would dirty. */
+	/* Drop the file from the page cache. Linux may have cached it as one large unit (a folio),
+	 * and each small write would then cause the whole unit to be written to disk. */
 	(void)posix_fadvise(*fd, 0, 0, POSIX_FADV_DONTNEED);
 	return OK;
 }
