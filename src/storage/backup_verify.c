@@ -100,7 +100,7 @@ on_slot(void *arg, const struct changeset_header *header, const struct snapshot_
 }
 
 static bool
-is_unbroken(struct chain *chain)
+opens_all_secrets(struct chain *chain)
 {
 	if (!chain->has_secrets || !chain->has_key || chain->has_wrong_secrets)
 		return false;
@@ -121,7 +121,7 @@ backup_verify(const char *path, const struct envelope_key *key, struct reason *r
 		return backup_file_read(path, NULL, NULL, reason);
 	arena_init(&chain.arena);
 	enum status status = backup_file_read(path, key, &sink, reason);
-	if (status == OK && !is_unbroken(&chain)) {
+	if (status == OK && !opens_all_secrets(&chain)) {
 		reason_set(reason,
 		    "the files secrets and tls.pem in %.300s do not open the registry's keys: use "
 		    "an older backup, or one of another registrar",

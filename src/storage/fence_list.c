@@ -30,9 +30,9 @@ fence_list_set(struct fence_list *list, uint32_t registrar, bool is_fenced,
 
 	require(registrar != 0);
 	for (size_t i = 0; i < list->n; i++) {
-		uint32_t one = list->registrars[i];
-		if (one != registrar && registrar_by_id(members, one) != NULL)
-			list->registrars[n++] = one;
+		uint32_t id = list->registrars[i];
+		if (id != registrar && registrar_by_id(members, id) != NULL)
+			list->registrars[n++] = id;
 	}
 	/* There is always space, because `registrar` and all remaining entries are distinct members
 	 * of the cluster. */

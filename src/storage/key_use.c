@@ -50,13 +50,13 @@ find_bucket(struct key_use *use, uint64_t entry, uint64_t *found)
 
 	for (unsigned i = 0; i < PROBES; i++) {
 		_Atomic uint64_t *bucket = &use->entries[((entry >> DAY_BITS) + i) % BUCKETS];
-		uint64_t there = atomic_load(bucket);
-		if (there == 0 || is_same_key(there, entry)) {
-			*found = there;
+		uint64_t content = atomic_load(bucket);
+		if (content == 0 || is_same_key(content, entry)) {
+			*found = content;
 			return bucket;
 		}
-		if (oldest == NULL || (uint16_t)there < (uint16_t)*found) {
-			*found = there;
+		if (oldest == NULL || (uint16_t)content < (uint16_t)*found) {
+			*found = content;
 			oldest = bucket;
 		}
 	}

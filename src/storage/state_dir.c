@@ -246,13 +246,13 @@ static bool
 has_identity(const struct state_dir *dir, const char *name, const struct identity *identity)
 {
 	char file[STATE_FILE_MAX];
-	char wanted[IDENTITY_CAP];
+	char expected[IDENTITY_CAP];
 	char text[IDENTITY_CAP];
 	struct reason unused;
 	size_t len = 0;
 
 	return file_load(state_dir_file(file, dir, name), text, sizeof text, &len, &unused) == OK &&
-	    len == identity_write(wanted, identity) && memcmp(text, wanted, len) == 0;
+	    len == identity_write(expected, identity) && memcmp(text, expected, len) == 0;
 }
 
 enum status

@@ -197,7 +197,7 @@ state_machine_begin(struct state_machine *machine)
 	next->overlay = (struct overlay){ 0 };
 	next->overlay_arena = arena_create_child(&next->arena);
 	next->accounts = NULL;
-	next->more_aging = 0;
+	next->aging_delta = 0;
 	next->digest = machine->at.digest;
 	next->serial = machine->at.serial;
 	next->version = machine->version;
@@ -308,7 +308,7 @@ change_private(struct state_machine *machine, const struct name_change *change)
 		return status;
 	note_account(next, change->owner, &node, 1);
 	if (owner_is_at_or_below(change->owner, aging_subtree))
-		next->more_aging += (node.rrsets.len > 0) - was_there;
+		next->aging_delta += (node.rrsets.len > 0) - was_there;
 	if (blob_equal(change->owner, version_owner))
 		next->version = version_read(node.rrsets);
 	overlay_put(&next->overlay, next->overlay_arena, change->owner, &node);
@@ -368,7 +368,7 @@ state_machine_commit(struct state_machine *machine, uint64_t slot, const struct 
 	if (!machine->has_tables)
 		return;
 	key_table_follow(&machine->keys, transactions, n_transactions, &next->overlay, slot);
-	machine->n_aging += (uint64_t)next->more_aging;
+	machine->n_aging += (uint64_t)next->aging_delta;
 	signing_table_follow(&machine->signing, transactions, n_transactions, &next->overlay, slot);
 	if (members_follow(&machine->members, transactions, n_transactions, &next->overlay))
 		machine->members_slot = slot;
@@ -378,14 +378,14 @@ enum status
 state_machine_count_stored(struct state_machine *machine, const struct name_change *change)
 {
 	struct candidate *next = &machine->next;
-	const struct name_change back = { .removed = change->added, .added = change->removed };
+	const struct name_change inverse = { .removed = change->added, .added = change->removed };
 	struct node node;
 
 	enum status status = get_private(machine, change->owner, &next->arena, &node);
 	if (status != OK)
 		return status;
 	note_account(next, change->owner, &node, 1);
-	status = patch_node(&node, &next->arena, &back);
+	status = patch_node(&node, &next->arena, &inverse);
 	if (status != OK)
 		return status;
 	note_account(next, change->owner, &node, -1);

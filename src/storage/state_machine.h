@@ -52,7 +52,7 @@ struct candidate {
 	 * These changes are added to the carriers' totals at commit. */
 	struct candidate_account *accounts;
 	/* What the commit will add to state_machine.n_aging. This may be negative. */
-	int64_t more_aging;
+	int64_t aging_delta;
 	struct digest digest;
 	uint64_t time_ms; /* the next slot's timestamp */
 	uint32_t serial;

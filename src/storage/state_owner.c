@@ -27,7 +27,7 @@ is_group_volume(const char *path)
  * is no need to recurse, because the group can then no longer enter the subdirectories. Failures
  * are not reported here: the code that loads a secret file refuses one that others can read. */
 static void
-close_to_group(const char *path)
+remove_group_access(const char *path)
 {
 	DIR *dir = opendir(path);
 	bool is_complete = true;
@@ -62,7 +62,7 @@ state_owner_claim(const char *path, struct reason *reason)
 	const bool has_state = stat(identity, &info) == 0 || stat(unfinished, &info) == 0;
 	if (is_group_volume(path)) {
 		if (has_state && info.st_uid == geteuid())
-			close_to_group(path);
+			remove_group_access(path);
 	} else if (file_check_owner(path, reason) != OK) {
 		const struct reason why = *reason;
 		if (!has_state && access(path, W_OK) == 0 && geteuid() != 0)

@@ -51,7 +51,7 @@ bisect(uint64_t *out, struct time_search *search, struct store *store, struct ti
 /* Remove from the search the next run of slots in which time never goes back, and return it in
  * `out`. The run reaches to the nearest rewind, a slot at which the clock was set back. */
 static enum status
-take_rising(struct time_run *out, struct time_search *search, struct store *store)
+take_monotonic_run(struct time_run *out, struct time_search *search, struct store *store)
 {
 	const struct topic_query query = { .ocn = "",
 		.topics = EVENT_BIT(TOPIC_REWIND),
@@ -83,7 +83,7 @@ time_search_next(struct time_run *out, struct time_search *search, struct store 
 	*out = (struct time_run){ .low = search->low };
 	while (search->low <= search->high) {
 		struct probe first;
-		enum status status = take_rising(out, search, store);
+		enum status status = take_monotonic_run(out, search, store);
 		if (status == OK && search->until_ms != 0) {
 			status = bisect(&out->high, search, store, *out, search->until_ms);
 			out->high--;

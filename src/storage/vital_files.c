@@ -127,15 +127,15 @@ static enum status
 repair_file(
     const struct vital_files *files, const char *name, struct reason *damage, struct reason *reason)
 {
-	char wanted[VITAL_FILE_MAX];
+	char expected[VITAL_FILE_MAX];
 	char found[VITAL_FILE_MAX];
 	char path[STATE_FILE_MAX];
 	size_t found_len = 0;
 
-	const size_t len = format_file(files, name, wanted);
+	const size_t len = format_file(files, name, expected);
 	enum status status = file_load(
 	    state_dir_file(path, &files->dir, name), found, sizeof found, &found_len, reason);
-	if (status == OK && (found_len != len || !sec_equal(found, wanted, len))) {
+	if (status == OK && (found_len != len || !sec_equal(found, expected, len))) {
 		reason_set(reason, "%.300s is corrupt", path);
 		status = ERR_CORRUPT;
 	}
@@ -152,9 +152,9 @@ repair_file(
 		if (status == ERR_NOT_FOUND && mknod(path, S_IFREG | 0600, 0) != 0)
 			status = file_error(reason, "make", path);
 		else
-			status = file_replace(&file_ops_system, path, wanted, len, reason);
+			status = file_replace(&file_ops_system, path, expected, len, reason);
 	}
-	sec_wipe(wanted, sizeof wanted);
+	sec_wipe(expected, sizeof expected);
 	sec_wipe(found, sizeof found);
 	return status;
 }

@@ -142,7 +142,7 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 {
 	struct state_machine *machine = cache->machine;
 	uint8_t head[DUMP_HEAD_LEN];
-	uint8_t wanted[DUMP_HEAD_LEN];
+	uint8_t expected[DUMP_HEAD_LEN];
 	struct hash chain = { { 0 } };
 	uint64_t len = 0;
 
@@ -161,15 +161,15 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 	if (at->slot >= machine->at.slot || !store_is_complete(machine->store))
 		*at = machine->at;
 	/* Compare the header, except its hashes, before the expensive read. */
-	make_head(wanted, cache, at, (size_t)len, &chain);
-	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
-	    memcmp(head + SLOT_AT, wanted + SLOT_AT, MAC_AT - SLOT_AT) != 0)
+	make_head(expected, cache, at, (size_t)len, &chain);
+	if (memcmp(head, expected, CHAIN_AT) != 0 ||
+	    memcmp(head + SLOT_AT, expected + SLOT_AT, MAC_AT - SLOT_AT) != 0)
 		return ERR_NOT_FOUND;
 	status = dump_read_memory(machine->region, &chain, len, fd, path, &hash_ops_sodium, reason);
 	if (status != OK)
 		return status;
-	make_head(wanted, cache, at, (size_t)len, &chain);
-	if (memcmp(head, wanted, sizeof head) != 0)
+	make_head(expected, cache, at, (size_t)len, &chain);
+	if (memcmp(head, expected, sizeof head) != 0)
 		return ERR_CORRUPT;
 	return image_adopt(&machine->image, machine->region, machine->region_len, (size_t)len);
 }
@@ -326,10 +326,10 @@ zone_cache_is_due(const struct zone_cache *cache)
 		return false;
 	const size_t len = image_memory(cache->machine->image).len;
 	/* Without a file, all of the image counts as changed. */
-	const bool has_none = cache->slot == 0 && !cache->has_begun;
+	const bool has_no_file = cache->slot == 0 && !cache->has_begun;
 	const bool is_bulk = clock_mono_ms() < cache->bulk_until_ms;
 	const size_t limit = is_bulk ? len * BULK_FACTOR : len / REPLAY_FRACTION;
-	return cache->replay_len + (has_none ? len : 0) >= limit + ZONE_CACHE_SLACK_LEN;
+	return cache->replay_len + (has_no_file ? len : 0) >= limit + ZONE_CACHE_SLACK_LEN;
 }
 
 void

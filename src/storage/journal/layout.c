@@ -13,7 +13,7 @@
 enum {
 	MAGIC_LEN = 8,
 	BALLOT_LEN = 12,
-	HEADER_HELD_AT = 216, /* offset of the fields that only a mark has */
+	HEADER_COPY_AT = 216, /* offset of the fields that only a mark has */
 	HEADER_USED = 252,    /* bytes before the zeroes */
 	/* These are the values of the header's field at offset 116. */
 	HEADER_ACCEPTED = 1,
@@ -78,10 +78,10 @@ header_encode(uint8_t *out, struct header *header, const struct hash_ops *hash)
 		write_u32(&w, state->accepted_at.offset);
 		write_u32(&w, state->accepted_at.len);
 		write_hash(&w, &state->accepted_hash);
-		ensure(writer_len(&w) == HEADER_HELD_AT);
+		ensure(writer_len(&w) == HEADER_COPY_AT);
 	}
-	w = writer_make(out + HEADER_HELD_AT, HEADER_USED - HEADER_HELD_AT);
-	write_u32(&w, header->held_len);
+	w = writer_make(out + HEADER_COPY_AT, HEADER_USED - HEADER_COPY_AT);
+	write_u32(&w, header->copy_len);
 	write_hash(&w, &header->before);
 	hash->blake2b(&header->checksum, out, HEADER_CHECKSUM_AT);
 	memcpy(out + HEADER_CHECKSUM_AT, header->checksum.bytes, HASH_LEN);
@@ -107,14 +107,14 @@ read_state(struct reader *r, struct header *header)
 	state->accepted_at.offset = read_u32(r);
 	state->accepted_at.len = read_u32(r);
 	read_hash(r, &state->accepted_hash);
-	header->held_len = read_u32(r);
+	header->copy_len = read_u32(r);
 	read_hash(r, &header->before);
 }
 
 /* Whether a counter is at its maximum, and would overflow next. No real journal gets that far, so
  * such a header is corrupt. */
 static bool
-is_at_end(const struct journal_state *state)
+has_counter_at_max(const struct journal_state *state)
 {
 	return state->sequence == UINT64_MAX || state->incarnation == UINT64_MAX ||
 	    state->applied_slot == UINT64_MAX;
@@ -149,7 +149,7 @@ header_decode(struct header *out, const uint8_t *data, enum header_kind kind, ui
 	read_state(&r, &header);
 	if (header.registrar != registrar)
 		return ERR_NOT_OURS;
-	if (is_at_end(&header.state))
+	if (has_counter_at_max(&header.state))
 		return ERR_CORRUPT;
 	*out = header;
 	return OK;

@@ -122,7 +122,7 @@ struct header {
 	/* The remaining fields are used only in the mark. */
 	/* A copy of the last record may follow this header. This is its length, or 0 if there is no
 	 * copy. */
-	uint32_t held_len;
+	uint32_t copy_len;
 	struct hash before; /* the chain of the record before the copied one */
 	/* The mark has two halves, each with a header. mark_load returns the newer valid one, and
 	 * sets this if the other half is valid too. That proves that no newer half was lost. */

@@ -51,8 +51,8 @@ read_halves(uint8_t *halves, const struct journal_config *config, struct reason 
 /* Explain why neither half is usable. @param found the result of decoding each
  * half. */
 static enum status
-explain(const struct journal_config *config, const enum status found[2], const uint8_t *halves,
-    struct reason *reason)
+explain_unusable(const struct journal_config *config, const enum status found[2],
+    const uint8_t *halves, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
@@ -76,23 +76,23 @@ explain(const struct journal_config *config, const enum status found[2], const u
 /* Whether the copy of a record in one half of the mark is intact, rather than torn. A half without
  * a copy counts as intact. */
 static bool
-is_complete(const struct header *header, uint8_t *record, const struct hash_ops *hash)
+is_copy_intact(const struct header *header, uint8_t *record, const struct hash_ops *hash)
 {
 	struct hash chain;
 
-	if (header->held_len == 0)
+	if (header->copy_len == 0)
 		return true;
-	if (header->held_len > MARK_HELD_MAX ||
-	    record_peek(record, header->state.sequence) != header->held_len)
+	if (header->copy_len > MARK_COPY_MAX ||
+	    record_peek(record, header->state.sequence) != header->copy_len)
 		return false;
-	return record_check(record, header->held_len, &header->before, &chain, hash) &&
+	return record_check(record, header->copy_len, &header->before, &chain, hash) &&
 	    memcmp(&chain, &header->state.chain, sizeof chain) == 0;
 }
 
 /* Choose the newer half. */
 static enum status
-choose(struct header *out, uint8_t **held, uint8_t *halves, const struct journal_config *config,
-    struct reason *reason)
+choose_newer_half(struct header *out, uint8_t **record_copy, uint8_t *halves,
+    const struct journal_config *config, struct reason *reason)
 {
 	struct header headers[2];
 	enum status found[2];
@@ -102,33 +102,33 @@ choose(struct header *out, uint8_t **held, uint8_t *halves, const struct journal
 		uint8_t *half = halves + i * MARK_HALF;
 		found[i] =
 		    header_decode(&headers[i], half, HEADER_MARK, config->registrar, config->hash);
-		if (found[i] == OK && !is_complete(&headers[i], half + HEADER_LEN, config->hash))
+		if (found[i] == OK && !is_copy_intact(&headers[i], half + HEADER_LEN, config->hash))
 			found[i] = ERR_CORRUPT;
 		if (found[i] == OK &&
 		    (newest < 0 || headers[i].state.sequence > headers[newest].state.sequence))
 			newest = i;
 	}
 	if (newest < 0 || found[0] == ERR_NEWER || found[1] == ERR_NEWER)
-		return explain(config, found, halves, reason);
+		return explain_unusable(config, found, halves, reason);
 	*out = headers[newest];
 	out->is_other_valid = found[1 - newest] == OK;
-	if (out->held_len == 0)
+	if (out->copy_len == 0)
 		return OK;
-	*held = xmalloc(out->held_len);
-	memcpy(*held, halves + newest * MARK_HALF + HEADER_LEN, out->held_len);
+	*record_copy = xmalloc(out->copy_len);
+	memcpy(*record_copy, halves + newest * MARK_HALF + HEADER_LEN, out->copy_len);
 	return OK;
 }
 
 enum status
-mark_load(
-    struct header *out, uint8_t **held, const struct journal_config *config, struct reason *reason)
+mark_load(struct header *out, uint8_t **record_copy, const struct journal_config *config,
+    struct reason *reason)
 {
 	uint8_t *halves = xmalloc(MARK_LEN);
 
-	*held = NULL;
+	*record_copy = NULL;
 	enum status status = read_halves(halves, config, reason);
 	if (status == OK)
-		status = choose(out, held, halves, config, reason);
+		status = choose_newer_half(out, record_copy, halves, config, reason);
 	free(halves);
 	return status;
 }
@@ -171,12 +171,12 @@ mark_put(int fd, const struct journal_config *config, const struct header *heade
 	struct header copy = *header;
 	uint64_t half = header->state.sequence & 1;
 
-	require(header->held_len <= MARK_HELD_MAX);
+	require(header->copy_len <= MARK_COPY_MAX);
 	header_encode(buffer, &copy, config->hash);
-	if (header->held_len > 0)
-		memcpy(buffer + HEADER_LEN, record, header->held_len);
+	if (header->copy_len > 0)
+		memcpy(buffer + HEADER_LEN, record, header->copy_len);
 	return file_write_at(config->files, fd, mark_path(path, config), buffer,
-	    HEADER_LEN + header->held_len, half * MARK_HALF, reason);
+	    HEADER_LEN + header->copy_len, half * MARK_HALF, reason);
 }
 
 enum status
@@ -185,8 +185,8 @@ mark_wipe(int fd, const struct journal_config *config, uint64_t sequence, uint8_
 {
 	char path[JOURNAL_PATH_CAP];
 
-	memset(buffer, 0, MARK_HELD_MAX);
-	return file_write_at(config->files, fd, mark_path(path, config), buffer, MARK_HELD_MAX,
+	memset(buffer, 0, MARK_COPY_MAX);
+	return file_write_at(config->files, fd, mark_path(path, config), buffer, MARK_COPY_MAX,
 	    (sequence & 1) * MARK_HALF + HEADER_LEN, reason);
 }
 

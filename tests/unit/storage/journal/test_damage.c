@@ -183,9 +183,9 @@ journal_open__long_record_cut__state_lost(void **state)
 	char name[SEGMENT_NAME_CAP];
 	char path[32];
 
-	f->config.segment_len = 4 * (size_t)MARK_HELD_MAX;
+	f->config.segment_len = 4 * (size_t)MARK_COPY_MAX;
 	assert_int_equal(fixture_open(f, 0), OK);
-	for (size_t len = MARK_HELD_MAX - 200; len < MARK_HELD_MAX + 200; len += 100)
+	for (size_t len = MARK_COPY_MAX - 200; len < MARK_COPY_MAX + 200; len += 100)
 		accept_long(f, len);
 	snprintf(path, sizeof path, "journal/%s", segment_name(name, f->journal->current.number));
 	uint64_t end = f->journal->offset;
