@@ -117,7 +117,7 @@ set_path(struct state_dir *dir, const char *path, struct reason *reason)
 
 	if (len == 0 || len >= sizeof dir->path) {
 		reason_set(reason,
-		    "the path of the state directory has %zu bytes, 1 to %zu are allowed", len,
+		    "the path of the state directory has %zu bytes, but must have 1 to %zu", len,
 		    sizeof dir->path - 1);
 		return ERR_TOO_LONG;
 	}
@@ -293,8 +293,8 @@ check_not_secondary(const struct state_dir *dir, struct reason *reason)
 	    access(state_dir_file(file, dir, STATE_SECONDARY_FILE), F_OK) != 0)
 		return OK;
 	reason_set(reason,
-	    "%s is the state of a secondary: give its settings 'primary', or choose another "
-	    "directory for a registrar",
+	    "%s is the state of a secondary: set 'primary' to run it as one, or choose "
+	    "another directory for a registrar",
 	    dir->path);
 	return ERR_NOT_OURS;
 }
@@ -436,7 +436,7 @@ state_dir_open_secondary(struct state_dir *out, const char *path, struct reason 
 
 	if (status == OK && (state_dir_is_finished(path) || is_unfinished(path))) {
 		reason_set(reason,
-		    "%s is the state of a registrar: remove the settings 'primary', or choose "
+		    "%s is the state of a registrar: remove all 'primary' settings, or choose "
 		    "another directory for a secondary",
 		    path);
 		return ERR_NOT_OURS;

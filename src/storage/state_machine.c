@@ -119,7 +119,7 @@ state_machine_load_image(struct state_machine *machine, struct reason *reason)
 
 	if (status != OK) {
 		reason_set(
-		    reason, "the image has %zu bytes, which is too little", machine->region_len);
+		    reason, "%zu bytes of memory are too few for the zone", machine->region_len);
 		return status;
 	}
 	tally_enable(machine->image);

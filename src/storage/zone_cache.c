@@ -206,7 +206,7 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 	if (status == OK && at.slot < machine->at.slot) {
 		status = image_replay(machine, journal, &at, &replayed, &reason);
 		if (status != OK) {
-			reason_set(&reason, "%s cannot be continued with the journal: %s", path,
+			reason_set(&reason, "%s cannot be updated from the journal: %s", path,
 			    status_text(status));
 			image_destroy(machine->image);
 		}
