@@ -12,10 +12,12 @@
 #include <unistd.h>
 
 enum {
-	CONNECT_MS = 1000, /* TCP would retransmit the SYN after this long anyway */
+	/* The timeout for connecting. TCP would have to retransmit the SYN after this long
+	 * anyway. */
+	CONNECT_MS = 1000,
 	GREET_MS = 5000,   /* the timeout for handshake, greeting and request */
-	TURN_RECORDS = 16, /* TLS records per turn, for fairness */
-	PARTIAL_MS = 100,  /* between reports of a partial frame */
+	TURN_RECORDS = 16, /* TLS records read per callback, for fairness */
+	PARTIAL_MS = 100,  /* the least time between two CONNECTION_PARTIAL events */
 };
 
 static void

@@ -5,7 +5,8 @@
  * with them and when to close it. In each libevent callback (a "turn"), the
  * owner calls connection_next until it returns CONNECTION_WAITS.
  *
- * Its states are below. SILENT: the other end has not sent a byte yet.
+ * A connection goes through the states below. SILENT means that the other end has not sent a byte
+ * yet.
  *
  *	outbound:  CONNECTING -> HANDSHAKING -> OPEN
  *	inbound:   SILENT     -> HANDSHAKING -> OPEN
@@ -31,18 +32,18 @@ enum connection_state {
 
 enum connection_event {
 	CONNECTION_WAITS,       /* idle until the next callback */
-	CONNECTION_FIRST_BYTES, /* inbound: the first bytes have arrived */
-	CONNECTION_SECURE,      /* the handshake is complete, and key is set */
-	CONNECTION_FRAME,       /* type and body are set until the next call */
+	CONNECTION_FIRST_BYTES, /* an inbound connection has received its first bytes */
+	CONNECTION_SECURE,      /* the handshake is complete, and `key` is set */
+	CONNECTION_FRAME,       /* a frame is in `type` and `body`, until the next call */
 	CONNECTION_PARTIAL,     /* part of a long frame has arrived */
-	CONNECTION_FAILED,      /* status and why are set; close it */
+	CONNECTION_FAILED,      /* `status` and `why` are set; close the connection */
 };
 
 struct peer;
 struct peers;
 
 struct connection {
-	enum tls_side side; /* TLS_CLIENT: we dialed */
+	enum tls_side side; /* TLS_CLIENT if we dialed */
 	enum connection_state state;
 	struct event readable;
 	struct event writable;
@@ -50,11 +51,11 @@ struct connection {
 	unsigned records_left; /* TLS records that this turn may still read */
 	bool has_more;         /* TLS may have buffered input */
 	uint64_t partial_ms;   /* when the next partial frame may be reported */
-	bool is_refused;       /* set by the owner: discard all input */
-	/* Protects is_blocked and link, except link.in, while other threads send.
-	 * NULL: only the peers' thread uses the connection. */
+	bool is_refused;       /* the owner sets this to have all input discarded */
+	/* If other threads send over the connection, this mutex protects is_blocked and `link`,
+	 * except link.in. It is NULL if only the peers' thread uses the connection. */
 	pthread_mutex_t *mutex;
-	/* The socket has refused part of the queue. The peers' thread sends the rest
+	/* The socket was too full to take the whole send queue. The peers' thread sends the rest
 	 * when there is room, so other threads only append to the queue. */
 	bool is_blocked;
 	struct link link;
@@ -69,14 +70,14 @@ struct connection {
 	/* Fields of the owner: */
 	struct peers *peers;
 	struct peer *peer;         /* peer.c: the registrar at the other end */
-	uint32_t registrar;        /* unauth_peer.c: the id in its greeting; 0: none */
-	bool has_greeted;          /* unauth_peer.c: its request comes next */
-	struct unauth_conn unauth; /* unauth_peer.c */
+	uint32_t registrar;        /* unauth_peer.c: the id in the client's greeting, or 0 */
+	bool has_greeted;          /* unauth_peer.c: the greeting has arrived */
+	struct unauth_conn unauth; /* unauth_peer.c: its entry in peers->unauth_table */
 };
 
 /* Called by libevent with the connection as argument. */
 struct connection_callbacks {
-	event_callback_fn ready;   /* call connection_begin_turn */
+	event_callback_fn ready;   /* the socket is ready; must call connection_begin_turn */
 	event_callback_fn expired; /* the deadline has passed */
 };
 
@@ -84,7 +85,7 @@ struct connection_callbacks {
  * Wrap a socket that is connecting (TLS_CLIENT) or was accepted (TLS_SERVER),
  * and start polling it.
  * @param fd closed with the connection, or on failure.
- * @return pass it to connection_close; NULL: out of memory.
+ * @return the connection, to be freed with connection_close, or NULL if there is no memory.
  */
 struct connection *connection_open(struct event_base *base, int fd, const struct tls *tls,
     enum tls_side side, const struct connection_callbacks *callbacks);

@@ -19,7 +19,8 @@
 enum {
 	RECORD_MAX = 16 * 1024,       /* bytes of a TLS record (RFC 8446 5.1) */
 	WRAPPER_HEAD = PEER_HEAD + 4, /* bytes before a compressed body */
-	/* Bounds the work and memory that a peer can cause with each byte. */
+	/* A compressed frame may expand by at most this factor. That bounds the work and memory
+	 * that a peer can cause with each byte that it sends. */
 	EXPANSION_MAX = 32,
 };
 
@@ -172,7 +173,7 @@ link_fill(struct link *link)
 {
 	size_t got = 0;
 
-	consume(&link->in, 0); /* free the frame from link_next */
+	consume(&link->in, 0); /* frees the last frame that link_next returned */
 	consume(&link->expanded, 0);
 	uint8_t *p = reserve(&link->in, RECORD_MAX);
 
@@ -198,7 +199,7 @@ link_next(struct link *link, enum peer_frame *type, struct blob *body)
 		return ERR_NOT_FOUND;
 	*type = head.type;
 	*body = (struct blob){ p + PEER_HEAD, head.len };
-	link->in.start += PEER_HEAD + head.len; /* its bytes stay valid */
+	link->in.start += PEER_HEAD + head.len; /* *body stays valid until link_fill */
 	return head.type == PEER_COMPRESSED ? unwrap(link, type, body) : OK;
 }
 
@@ -211,9 +212,9 @@ link_discard_input(struct link *link)
 /* --- the socket: connecting, and TCP timeouts */
 
 enum {
-	/* TCP user timeouts. The one for messages is short because, after a
-	 * partition heals, a new connection works at once while an old one
-	 * waits for its next retransmission. */
+	/* TCP user timeouts. The one for consensus messages is short, so that a stalled connection
+	 * is soon replaced. After a network partition heals, a new connection works at once, while
+	 * an old one waits for its next retransmission. */
 	MESSAGES_MS = 2000,
 	RPC_MS = 30000,
 };

@@ -10,12 +10,13 @@
  *	link_put -> out --link_flush--> TLS -> socket
  *	link_next <- in <--link_fill--- TLS <- socket
  *
- * A frame above COMPRESS_ABOVE travels inside a PEER_COMPRESSED frame if that
- * is shorter. Callers never see the wrapper. Its body:
+ * A frame whose body is longer than COMPRESS_ABOVE travels inside a PEER_COMPRESSED frame if that
+ * is shorter. Callers never see the wrapper. The wrapper's body is, by offset and length:
  *
- *	 0  8  header of the frame
+ *	 0  8  header of the inner frame
  *	 8  4  length of its compressed body
- *	12     that body; then zeroes, up to 1/32 of the uncompressed length
+ *	12     the compressed body, then any zeroes that the wrapper needs to
+ *	       reach 1/32 of the uncompressed length
  */
 #ifndef CLUSTER_LINK_H
 #define CLUSTER_LINK_H
@@ -38,7 +39,7 @@ struct byte_queue {
 };
 
 struct link {
-	int fd; /* -1: closed */
+	int fd; /* -1 if the link is closed */
 	const struct tls *tls;
 	struct tls_session *session;
 	size_t max; /* maximum body of a received frame, in bytes */
@@ -50,19 +51,19 @@ struct link {
 /* How long the other end may be silent. */
 enum link_timeouts {
 	LINK_MESSAGES, /* short, to detect failures quickly */
-	LINK_RPC,      /* longer: the other end may wait for its disk */
+	LINK_RPC,      /* longer, because the other end may wait for its disk */
 };
 
 /*
  * Start TLS on a connected or connecting socket.
  * @param out pass it to link_close.
  * @param fd closed with the link, or on failure.
- * @return OK; ERR_FULL: out of memory.
+ * @return OK; ERR_FULL if there is no memory.
  */
 MUST_CHECK enum status link_open(
     struct link *out, int fd, const struct tls *tls, enum tls_side side);
 
-/* Close it and wipe its queues. Does nothing if it is closed. */
+/* Close a link and wipe its queues. Does nothing if it is already closed. */
 void link_close(struct link *link);
 
 /* Set the TCP user timeout and keepalive interval. */
@@ -88,17 +89,18 @@ link_queued(const struct link *link)
 /* Queue a frame. @param body at most PEER_BODY_MAX bytes; copied. */
 void link_put(struct link *link, enum peer_frame type, struct blob body);
 
-/* Send queued frames. @return TLS_DONE: all are sent. */
+/* Send queued frames. @return TLS_DONE if all have been sent. */
 enum tls_result link_flush(struct link *link);
 
-/* Receive one TLS record. @return TLS_DONE: link_next may have a frame. */
+/* Receive one TLS record.
+ * @return TLS_DONE if data arrived, so that link_next may have a frame. */
 enum tls_result link_fill(struct link *link);
 
 /*
  * Dequeue the next complete frame.
  * @param body out: valid until link_fill or the next call.
- * @return OK; ERR_NOT_FOUND: none yet; ERR_MALFORMED, ERR_TOO_LONG: not a
- * frame, close the link.
+ * @return OK; ERR_NOT_FOUND if no frame is complete yet; ERR_MALFORMED or ERR_TOO_LONG if the input
+ * is not a valid frame, in which case the caller must close the link.
  */
 MUST_CHECK enum status link_next(struct link *link, enum peer_frame *type, struct blob *body);
 

@@ -30,21 +30,21 @@ enum {
 	FENCES_MAX = 8, /* pending fence requests; more are dropped */
 };
 
-/* How an address of a registrar was learned. */
+/* How an address of a registrar was learned. A peer has one location for each source. */
 enum address_source {
-	BY_CLUSTER,  /* the cluster's state */
-	BY_OPERATOR, /* peers_set_address */
-	BY_INBOUND,  /* source of an authenticated connection */
+	BY_CLUSTER,  /* from the cluster's list of members */
+	BY_OPERATOR, /* from peers_set_address */
+	BY_INBOUND,  /* the registrar has connected to us from that address */
 	ADDRESS_SOURCES
 };
 
-/* Where one source says that a registrar is. */
+/* A registrar's host name or IP address according to one source, and what it resolves to. */
 struct location {
 	struct peer *peer;
-	struct endpoint endpoint; /* under the peer's mutex; unset: not known */
+	struct endpoint endpoint; /* under the peer's mutex; unset if it is not known */
 	/* The location's last known addresses, which are kept if the resolver fails. */
 	struct resolved resolved;
-	struct resolution *resolution; /* in progress; NULL: none */
+	struct resolution *resolution; /* the lookup in progress, or NULL */
 	struct event resolution_done;
 };
 
@@ -53,27 +53,31 @@ struct peer {
 	struct peers *peers;
 	struct connection *dialing; /* an outbound connection before the greeting, or NULL */
 	struct event redial;
-	uint32_t backoff_ms; /* current backoff */
-	uint64_t up_ms;      /* when it was connected */
+	uint32_t backoff_ms;
+	uint64_t up_ms;      /* when the peer last went from down to up */
 	uint64_t blocked_ms; /* its connections are refused until then */
-	/* A bit for each status of failure that was logged since the peer was last up. */
+	/* The dialing failures that were logged since the peer was last up, as one bit for each
+	 * enum status. This keeps the same failure from being logged again. */
 	uint64_t logged;
-	bool is_resolving; /* dialing waits for the resolver, until redial fires */
+	bool is_resolving; /* dialing is waiting for the resolver, until `redial` fires */
 	unsigned n_tried;  /* how many addresses of the dialed location were tried */
 	struct location location[ADDRESS_SOURCES];
-	/* Written with both mutexes held, so one is enough to read it. */
-	struct peer_entry entry; /* registrar 0: unused */
-	/* A connection may have held messages. This is atomic so that peers_flush can skip the
-	 * other peers without waiting for their mutexes. */
+	/* `entry` is written with both this peer's mutex and that of struct peers held, so either
+	 * is enough to read it. If entry.registrar is 0, this struct peer is unused. */
+	struct peer_entry entry;
+	/* One of the peer's connections may have unsent PEER_HELD messages. This is atomic so that
+	 * peers_flush can skip the other peers without waiting for their mutexes. */
 	atomic_bool has_held;
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
 	struct endpoint reached;    /* the IP address of up[TLS_CLIENT] */
 	enum address_source dialed; /* the location being dialed */
 	bool has_new_address;       /* the operator has set an address, so dial at once */
-	struct connection *up[2];   /* by enum tls_side; NULL: none */
-	struct connection *newest;  /* the newer of `up`; messages are sent over it */
-	struct software software;   /* from the peer's last greeting */
+	/* The established connections: up[TLS_CLIENT] was dialed by us, and up[TLS_SERVER] by the
+	 * peer. Either may be NULL. */
+	struct connection *up[2];
+	struct connection *newest; /* the newer of `up`; messages are sent over it */
+	struct software software;  /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
 };
@@ -94,7 +98,7 @@ struct peers {
 	struct event wakeup_event;
 	int wakeup; /* signaled by other threads */
 	pthread_t thread;
-	struct unauth_table unauth_table; /* the owner of each entry is a struct connection */
+	struct unauth_table unauth_table; /* each entry's `owner` is a struct connection */
 	struct stream_threads threads;
 	struct peer peer[PEERS_MAX];
 	/* The counters of peers.def that the peers' thread increments: */
@@ -128,14 +132,15 @@ void unauth_table_close(struct peers *peers);
 
 /*
  * Find the member with this id and key.
- * @param status out: OK; ERR_REFUSED: not in the cluster; ERR_BUSY: it is
- * temporarily fenced.
+ * @param status out: OK; ERR_REFUSED if there is no such member; ERR_BUSY if it is temporarily
+ * fenced (peer_fence).
  * @return NULL unless OK.
  */
 struct peer *peer_find(
     struct peers *peers, uint32_t registrar, const struct hash *key, enum status *status);
 
-/* Whether the cluster or the operator knows the peer by a name. The caller holds its mutex. */
+/* Whether the cluster or the operator has given the peer a host name rather than an IP address. The
+ * caller holds the peer's mutex. */
 bool peer_has_name(const struct peer *peer);
 
 /* Adopt a connection on which greetings have been exchanged.
@@ -148,7 +153,7 @@ void peer_fence(struct peer *peer, const char *why);
 /* Apply the latest peer table: dial new registrars and drop removed ones. */
 void peers_apply(struct peers *peers);
 
-/* Dial the registrars whose address was just overridden. */
+/* Dial the registrars that have just been given an address by peers_set_address. */
 void peers_dial_overrides(struct peers *peers);
 
 /* Close all connections without invoking callbacks. */

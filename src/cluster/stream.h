@@ -35,7 +35,7 @@ struct peer_self {
 	const struct tls *tls;
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	uint32_t registrar; /* our id, or 0 while we are asking to join */
-	uint32_t conf;      /* as in struct software */
+	uint32_t conf;      /* a hash of the settings that all registrars must share */
 };
 
 /* Queue the greeting with which each connection begins. */
@@ -44,7 +44,7 @@ void peer_self_greet(const struct peer_self *self, struct link *link, enum peer_
 /* The registrar to connect to. */
 struct peer_target {
 	struct endpoint address;
-	struct hash key; /* as tls_ops.peer_key gives it */
+	struct hash key; /* the hash of its TLS key, from tls_ops.peer_key */
 };
 
 /* A request, and the registrar that it goes to. */
@@ -59,16 +59,15 @@ struct stream_rpc {
 };
 
 /*
- * Connect, check the other end's key, and send the request. For programs
- * without struct peers (e164ctl join); others use peers_start_rpc.
- * The addresses of a name are tried in turn, until one has the key.
- * @param rpc only `stop` is retained.
- * @return OK: pass the stream to stream_close; ERR_NOT_RUNNING (no answer at
- * that address, or an unresolvable name),
- * ERR_NOT_OURS (another key or cluster), ERR_REFUSED (it does
- * not know us), ERR_STALE (it says that we were removed from the cluster),
- * ERR_BUSY (it has too many streams), ERR_NEWER (no common version),
- * ERR_TIMED_OUT, ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
+ * Connect, check the other end's key, and send the request. This is for programs that have no
+ * struct peers, such as `e164ctl join`. Others use peers_start_rpc. If the target is a host name,
+ * its addresses are tried in turn until one presents the expected key.
+ * @param rpc need not outlive the call, but the stream keeps using rpc->stop.
+ * @return OK, and then pass the stream to stream_close. Otherwise one of these, with reason:
+ * ERR_NOT_RUNNING (no answer at that address, or an unresolvable name), ERR_NOT_OURS (the other end
+ * has another key or cluster), ERR_REFUSED (it does not know us), ERR_STALE (it says that we were
+ * removed from the cluster), ERR_BUSY (it has too many streams), ERR_NEWER (no common version),
+ * ERR_TIMED_OUT, ERR_CLOSED, ERR_MALFORMED, ERR_IO.
  */
 MUST_CHECK enum status stream_open(
     struct stream **out, const struct stream_rpc *rpc, struct reason *reason);
@@ -93,8 +92,8 @@ MUST_CHECK enum status stream_flush(struct stream *stream);
 /*
  * Wait for the next frame.
  * @param body out: valid until the next call.
- * @return OK; ERR_CLOSED, ERR_TIMED_OUT as stream_send; ERR_MALFORMED,
- * ERR_TOO_LONG: not a frame.
+ * @return OK; ERR_CLOSED or ERR_TIMED_OUT as stream_send; ERR_MALFORMED or ERR_TOO_LONG if the
+ * input is not a valid frame.
  */
 MUST_CHECK enum status stream_receive(
     struct stream *stream, enum peer_frame *type, struct blob *body);
@@ -118,11 +117,11 @@ typedef void stream_run_fn(void *job, int stop);
 
 struct stream_thread {
 	pthread_t thread;
-	bool is_started; /* must be joined */
+	bool is_started; /* `thread` exists, and must be joined */
 	bool is_running;
 	enum stream_kind kind;
-	struct hash key; /* of the other end */
-	int stop;        /* open while it is running */
+	struct hash key; /* the key of the other end */
+	int stop;        /* signaled to cancel `run`; open only while is_running */
 	stream_run_fn *run;
 	void *job;
 	struct stream_threads *threads;
@@ -147,10 +146,10 @@ void stream_threads_init(struct stream_threads *threads);
 MUST_CHECK enum status stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
     const struct hash *key, stream_run_fn *run, void *job);
 
-/* Stop the functions that talk to the owner of this key. Does not wait. */
+/* Tell the threads whose other end has this key to stop. This does not wait for them. */
 void stream_threads_stop(struct stream_threads *threads, const struct hash *key);
 
-/* Stop all functions, and wait until they have returned. */
+/* Tell all stream threads to stop, and wait until they have ended. */
 void stream_threads_end(struct stream_threads *threads);
 void stream_threads_fini(struct stream_threads *threads);
 

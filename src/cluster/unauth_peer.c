@@ -21,7 +21,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { REFUSED_MS = 1000 }; /* time to read a refusal */
+enum { REFUSED_MS = 1000 }; /* how long a client gets to read our refusal */
 
 static void
 close_unauth(struct connection *unauth)
@@ -30,8 +30,8 @@ close_unauth(struct connection *unauth)
 	connection_close(unauth);
 }
 
-/* --- refusing. A function that returns bool returns false if the connection
- * was closed or handed over */
+/* --- refusing. In the rest of this file, a handler returns false if it has closed the connection
+ * or handed it over, so that the caller must not touch it again */
 
 static void
 log_refused(const struct connection *unauth, const char *why)
@@ -159,7 +159,7 @@ on_request(struct connection *unauth)
 	served->rpc = (struct peer_rpc){
 		.key = unauth->key, .type = unauth->type, .request = { served->request, body.len }
 	};
-	connection_unwatch(unauth); /* the thread may use the socket at once */
+	connection_unwatch(unauth); /* the new thread may use the socket at once */
 	if (stream_threads_run(&peers->threads, is_joining ? STREAM_OF_JOINER : STREAM_OF_PEER,
 		&unauth->key, serve, served) != OK) {
 		sec_free(served);

@@ -9,21 +9,21 @@
 
 #include <stdbool.h>
 
-/* The texts point into argv, and are NULL if their option is not given. */
+/* The strings point into argv. Each is NULL if its option is not given. */
 struct arguments {
 	struct conf_source source;
-	const char *zone; /* --init */
+	const char *zone; /* the argument of --init */
 	const char *ns[INIT_NS_MAX];
 	size_t n_ns;
-	struct init_options init; /* zone, ns and country, parsed */
+	struct init_options init; /* the parsed form of `zone`, `ns` and `country` */
 	const char *import;
 	const char *country;
 	const char *ocn;
-	const char *invitation; /* --join: a path */
+	const char *invitation; /* the path given to --join */
 	bool is_check;
 };
 
-/* Read the command line. Exits after --help and --version, and with 2 after an error. */
+/* Read the command line. Exits after --help and --version, and with status 2 after an error. */
 void arguments_parse(struct arguments *out, int argc, char **argv);
 
 #endif

@@ -8,7 +8,7 @@
 #define E164D_DEFERRED_H
 
 struct deferred {
-	/* Sends the answer and releases the ticket. */
+	/* Sends the answer, and releases the ticket that net_defer or net_detach returned. */
 	void (*resume)(struct deferred *deferred);
 };
 

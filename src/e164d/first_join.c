@@ -1,6 +1,7 @@
 /*
  * Joins a cluster at the first start. Without an invitation the process waits instead of exiting,
- * because an operator can only run commands in a container that is running. Main thread.
+ * because an operator can only run commands in a container that is running. This runs on the main
+ * thread.
  */
 #include "e164d/first_join.h"
 
@@ -35,7 +36,8 @@ on_step(void *arg, const char *what)
 	log_event(LOG_PROGRESS, LOG_FIELDS(fields));
 }
 
-/* @return ERR_NOT_FOUND also for an empty file, which a shell creates before it writes. */
+/* Read the invitation from a file. An empty file gives ERR_NOT_FOUND like a missing one, because a
+ * shell creates the file before it writes to it. */
 static enum status
 read_invitation(struct invitation *out, const char *path, struct reason *reason)
 {
@@ -50,7 +52,8 @@ read_invitation(struct invitation *out, const char *path, struct reason *reason)
 	return status;
 }
 
-/* @return OK also if a later attempt may succeed. */
+/* Make one attempt to join.
+ * @return OK if it succeeded, and also if it failed but a later attempt may succeed. */
 static enum status
 try_join(const struct conf *conf, const struct join_options *options, struct reason *reason)
 {
@@ -123,6 +126,7 @@ first_join(const struct conf *conf, const char *path, struct reason *reason)
 	if (status == OK)
 		state_dir_wait_unlocked(conf->state);
 	(void)pthread_sigmask(SIG_SETMASK, &before, NULL);
-	/* Another user may have run e164ctl. */
+	/* Check the owner of the state directory again, because another user may have created its
+	 * files with e164ctl. */
 	return status == OK ? state_owner_claim(conf->state, reason) : status;
 }

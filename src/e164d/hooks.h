@@ -1,7 +1,7 @@
 /*
- * Opens the engine with the callbacks through which it publishes new versions
- * of the zone (zone/image.h), sends messages to other registrars, and
- * terminates the process.
+ * Opens the engine (replica/engine.h), which keeps this registrar's copy of the registry. It gets
+ * the callbacks through which it publishes new versions of the zone (zone/image.h), sends messages
+ * to other registrars, and terminates the process.
  */
 #ifndef E164D_HOOKS_H
 #define E164D_HOOKS_H
@@ -11,7 +11,7 @@
 
 struct server;
 
-/* Open the engine, and publish its state.
+/* Open the engine, and make its zone and keys available to the query threads.
  * @return as engine_open. */
 MUST_CHECK enum status hooks_open(struct server *server, struct reason *reason);
 

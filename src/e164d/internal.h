@@ -22,17 +22,17 @@
 struct server {
 	struct conf *conf;
 	struct serving serving;
-	int signals; /* a signalfd */
-	struct http_server *socket;
-	struct http_server *http; /* NULL without listen.http(s) */
+	int signals;                /* a signalfd */
+	struct http_server *socket; /* serves the control socket */
+	struct http_server *http;   /* NULL without listen.http and listen.https */
 	struct query_env query_env;
 	struct query_threads *query_threads;
 
-	/* Only start_secondary sets this: */
+	/* These are set only in a secondary, by start_secondary. */
 	struct secondary *secondary;
 	struct state_dir secondary_dir; /* locked while `secondary` exists */
 
-	/* Only start_registrar sets these, and passes them on: */
+	/* The rest is set only in a registrar, by start_registrar. */
 	struct service service;
 	struct keyed_handlers handlers;
 	struct whois_handler *whois;

@@ -21,11 +21,12 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-/* Carries the clock offset across restart; see clock_pin. */
+/* This environment variable passes the offset between the wall clock and the monotonic clock on to
+ * the restarted process, which gives it to clock_pin. */
 #define CLOCK_VARIABLE "E164D_CLOCK_OFFSET"
 
-/* A member of a cluster that has lost its disk must not come back as an empty registry, nor
- * import an old file again. */
+/* Refuse --init, --import and --country in a cluster. With them, a member that has lost its disk
+ * would come back as an empty registry, or import an old file again. */
 static bool
 check_cluster_options(const struct conf *conf, const struct arguments *arguments)
 {
@@ -47,7 +48,7 @@ check_cluster_options(const struct conf *conf, const struct arguments *arguments
 
 /* Check a secondary's options and settings early, so that --check finds their errors too. A
  * secondary has no registry of its own to create, join or fill.
- * @param config the name of the configuration. */
+ * @param config the name of the configuration, for error messages. */
 static bool
 check_secondary_options(
     const struct conf *conf, const struct arguments *arguments, const char *config)
@@ -192,7 +193,8 @@ main(int argc, char **argv)
 	static struct arguments arguments;
 	static struct conf conf;
 
-	/* After restart, the kernel would call the process "exe". */
+	/* restart() executes /proc/self/exe, after which the kernel would call the process
+	 * "exe". */
 	(void)prctl(PR_SET_NAME, "e164d");
 	memory_init();
 	memory_forbid_dumps();

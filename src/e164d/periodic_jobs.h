@@ -1,11 +1,11 @@
 /*
- * The server's periodic background jobs: journal trimming and the pool watch,
- * which reports pools that run low (model/low_pool.h).
+ * The server's periodic background jobs: journal trimming and the pool watch, which reports pools
+ * that run low (model/low_pool.h). A pool is a prefix from which carriers allocate numbers.
  *
- * The trim job deletes old segments and changesets according to the settings
- * `journal-size`, `retention` and `retention-size` (replica/trim.h). It runs at low
- * priority. It first checks the store, unless startup has already done so, and
- * it also runs the steps of scrubs (replica/service/scrubber.h).
+ * The trim job deletes old journal segments and changesets according to the settings
+ * `journal-size`, `retention` and `retention-size` (replica/trim.h). It runs at low priority. It
+ * begins by checking the store (the database on disk), unless startup has already done so. It also
+ * runs the scrubs, which check and repair the registrar's files daily (replica/service/scrubber.h).
  */
 #ifndef E164D_PERIODIC_JOBS_H
 #define E164D_PERIODIC_JOBS_H

@@ -1,8 +1,8 @@
 /*
- * Dispatches each incoming message. Ordinary queries are answered immediately.
- * UPDATEs, transfers and whois queries are slower, so they go to their
- * handlers, which answer later. All functions except the exported ones run
- * on a query thread.
+ * Dispatches each incoming message. Ordinary queries are answered immediately. UPDATEs, transfers
+ * and whois queries are slower, so they go to their handlers, which answer later. A thread reads
+ * its messages in batches, and uses one version of the zone for a whole batch. All functions except
+ * the exported ones run on a query thread.
  */
 #include "e164d/query_thread.h"
 
@@ -29,13 +29,14 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-/* Only one batch in this many is timed, because reading the clock costs a tenth
- * of an answer. It is prime to avoid aliasing with periodic clients. */
+/* Only one batch in this many is timed, because reading the clock costs a tenth as much as
+ * answering a query. The number is prime, so that the samples do not fall into step with clients
+ * that send at regular intervals. */
 enum { TIMED_BATCHES = 17 };
 
 enum {
-	TURN_US = 500,         /* a batch yields after this time */
-	TURN_CLOCK_EVERY = 16, /* cheap messages between two clock readings */
+	TURN_US = 500,         /* after this time, a batch yields to other clients */
+	TURN_CLOCK_EVERY = 16, /* is_turn_over reads the clock once in this many messages */
 };
 
 /* State of one query thread. */
@@ -43,23 +44,24 @@ struct query_thread {
 	struct query_threads *threads;
 	struct publish_reader *reader;
 	struct query_view view;        /* set during a batch of queries */
-	struct thread_stats *stats;    /* in serving.threads */
-	struct update_handler *update; /* only with keyed_handlers */
+	struct thread_stats *stats;    /* points into serving->threads */
+	struct update_handler *update; /* NULL in a secondary */
 	struct query_client client;
-	const struct net_origin *origin; /* of the current message */
+	const struct net_origin *origin; /* where the current message came from */
 	struct cookie_keys cookie_keys;
 	uint32_t cookie_day; /* the last day that cookie_keys has a key for */
-	/* the secrets from which cookie_keys was made */
+	/* The secrets from which cookie_keys was derived. */
 	const struct cluster_secrets *cookie_secrets;
 	unsigned n_batches;
 	uint64_t began_us;  /* when this batch began, or 0 if the batch is not timed */
-	uint64_t n_earlier; /* queries before this batch */
-	unsigned n_in_turn; /* messages in this batch */
-	/* first clock reading of this batch; 0: none yet */
+	uint64_t n_earlier; /* the thread's query count when a timed batch began */
+	unsigned n_in_turn; /* messages so far in this batch */
+	/* When is_turn_over first read the clock in this batch, or 0 if it has not yet. */
 	uint64_t turn_us;
-	uint64_t n_signed;       /* signatures made up to the last reading */
+	/* How many DNSSEC signatures the thread had made when is_turn_over last read the clock. */
+	uint64_t n_signed;
 	uint64_t limited_s;      /* when this thread last logged a rate-limited client */
-	unsigned limits_version; /* last applied by this thread */
+	unsigned limits_version; /* the threads->limits_version that it last applied */
 	struct network_acl allow_query;
 	struct proof proof;
 };
@@ -75,7 +77,8 @@ struct query_threads {
 	struct query_thread *each;      /* conf->threads entries */
 };
 
-/* The handlers for a message that is signed with an active key. Only a registrar has keys. */
+/* Return the handlers. Call this only for a message that is signed with an active key: a secondary
+ * has no handlers, but it has no keys either. */
 static const struct keyed_handlers *
 handlers_of(const struct query_thread *own)
 {
@@ -83,7 +86,8 @@ handlers_of(const struct query_thread *own)
 	return own->threads->handlers;
 }
 
-/* Only a query with a cookie needs the address. */
+/* Get the client's IP address. This is called only for queries with a DNS cookie, so it also counts
+ * those. */
 static size_t
 client_address(void *arg, uint8_t out[QUERY_ADDRESS_MAX])
 {
@@ -201,7 +205,8 @@ thread_start(void *arg, unsigned thread)
 		.arg = own };
 	own->cookie_day = UINT32_MAX;
 	own->reader = publish_register(own->threads->serving->publish);
-	/* the configuration allows fewer threads than PUBLISH_READERS_MAX */
+	/* This cannot fail, because the configuration allows fewer threads than
+	 * PUBLISH_READERS_MAX. */
 	ensure(own->reader != NULL);
 	return own;
 }
@@ -268,8 +273,9 @@ batch_end_reading(void *thread_arg)
 	own->began_us = 0;
 }
 
-/* A new signature costs as much as a hundred answers, so the clock is read
- * after each message that needed one. */
+/* Whether the batch has run for TURN_US, and should yield to other clients. The clock is read only
+ * every TURN_CLOCK_EVERY messages, and after each message that needed a new DNSSEC signature,
+ * because signing costs as much as a hundred answers. */
 static bool
 is_turn_over(void *thread_arg)
 {
@@ -355,9 +361,8 @@ expect(void *thread_arg, const struct blob *messages, size_t n)
 }
 
 /*
- * An UPDATE that is answered immediately was refused, and anybody can trigger
- * that from a spoofed address. The answer therefore counts against the rate
- * limit.
+ * Handle a DNS UPDATE. An immediate answer is always a refusal, which anybody can provoke from a
+ * spoofed address. Over UDP, it therefore counts against the rate limit.
  */
 static size_t
 answer_update(struct query_thread *own, const uint8_t *in, size_t in_len, uint8_t *out, size_t cap)

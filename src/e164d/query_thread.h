@@ -8,7 +8,8 @@
 #include "nameserver/query.h"
 #include "serving/serving.h"
 
-/* What a registrar adds to the query path: all that needs a TSIG key or a DNSSEC key. */
+/* The parts of the query path that need a TSIG key or a DNSSEC key. A registrar has them, but a
+ * secondary does not. */
 struct keyed_handlers {
 	struct key_use *key_use;
 	struct update_env update;
@@ -16,7 +17,8 @@ struct keyed_handlers {
 	struct xfr_handler *xfr;
 	const struct signing_table *signing;
 	struct signer signer; /* each thread gets a copy */
-	/* Whether this registrar has the cluster's changes, for the signed polls of secondaries. */
+	/* Tells whether this registrar is sure to have the cluster's latest changes. It is called
+	 * when a secondary polls with a signed query. */
 	bool (*is_current)(void *arg);
 	void *arg;
 };
@@ -24,7 +26,8 @@ struct keyed_handlers {
 struct query_threads;
 
 /*
- * Make the state of all query threads, and set serving->threads. All arguments must outlive it.
+ * Make the state of all query threads, and set serving->threads. All arguments must outlive the
+ * result.
  * @param handlers NULL for a secondary. A secondary's keyring is empty, so no message ever needs
  * a handler.
  * @return never NULL.
@@ -38,8 +41,8 @@ void query_threads_destroy(struct query_threads *threads);
 /* Get the callbacks for net_start. */
 struct net_service query_threads_service(struct query_threads *threads);
 
-/* Pass allow-query and the rate limits on to the query threads, which apply
- * them from their next batch. Any thread. */
+/* Pass the setting allow-query and the rate limits on to the query threads, which apply them from
+ * their next batch of messages. Any thread may call this. */
 void query_threads_configure(struct query_threads *threads, const struct conf *conf);
 
 #endif

@@ -1,15 +1,16 @@
 /*
- * The lock-free tables of the rate limit. Each counter is one word, so that one
- * atomic operation updates it: the second is in the upper half, and the number
- * of answers in that second is in the lower half.
+ * The lock-free tables of the rate limit. Each counter is one word, so that one atomic operation
+ * updates it. The upper half holds a time in seconds, and the lower half the number of answers in
+ * that second.
  *
- * A budget of DNSSEC signatures is also one word: the time up to which it is
- * spent, in units of one signature (the generic cell rate algorithm).
+ * A budget of DNSSEC signatures is also one word (the generic cell rate algorithm). It holds the
+ * time at which the budget will be full again, multiplied by the rate. Each signature increments
+ * it.
  *
- * Bloom filters remember the TSIG signatures seen, one filter for each interval
- * of Time Signed. All bits of a signature are in one word. The top of the word
- * identifies the cycle through the filters in which they were set, so nothing
- * needs clearing.
+ * To detect replays, Bloom filters remember the TSIG signatures that were seen. Each filter covers
+ * SPAN_S seconds of Time Signed, and the filters are reused in a cycle. All bits of a signature are
+ * in one word, whose top bits hold the number of the cycle. A word from another cycle counts as
+ * empty, so the filters never need clearing.
  */
 #include "e164d/rate_limit.h"
 
@@ -19,16 +20,16 @@
 #include <stdlib.h>
 
 enum {
-	TABLE_BITS = 18, /* 2 MiB, which are not touched while the limit is off */
-	IPV4_LEN = 3,    /* bytes of a network */
+	TABLE_BITS = 18, /* `counts` has 2 MiB, untouched while the limit is off */
+	IPV4_LEN = 3,    /* the bytes of an address that identify its network */
 	IPV6_LEN = 7,
 	IPV6_SITE_LEN = 6,
-	BUDGET_BITS = 16, /* 1 MiB, touched only in a signed zone */
+	BUDGET_BITS = 16, /* `budgets` has 1 MiB, touched only in a signed zone */
 	SPAN_S = 64,
 	FILTERS = 16,
-	FILTER_WORDS = 1 << 15, /* 4 MiB in all, touched only by signatures */
-	WORD_BITS = 48,         /* below the cycle */
-	MAC_BITS = 4,           /* bits set per signature */
+	FILTER_WORDS = 1 << 15, /* `seen` has 4 MiB, touched only by messages with TSIG */
+	WORD_BITS = 48,         /* the filter's bits in a word; the rest hold the cycle */
+	MAC_BITS = 4,           /* bits set per TSIG signature */
 };
 
 _Static_assert((FILTERS - 1) * SPAN_S > 2 * TSIG_FUDGE_S,
@@ -38,9 +39,9 @@ struct rate_limit {
 	_Atomic unsigned answers;
 	_Atomic unsigned slip;
 	_Atomic unsigned signatures;
-	uint64_t factor; /* of the hash; odd */
+	uint64_t factor; /* the multiplier of the hash function; it is odd */
 	_Atomic uint64_t counts[1 << TABLE_BITS];
-	_Atomic uint64_t budgets[2][1 << BUDGET_BITS]; /* unproven, proven */
+	_Atomic uint64_t budgets[2][1 << BUDGET_BITS]; /* indexed first by is_proven */
 	_Atomic uint64_t unproven_budget;
 	_Atomic uint64_t seen[FILTERS][FILTER_WORDS];
 };
@@ -100,7 +101,8 @@ count_up(_Atomic uint64_t *count, uint32_t second)
 {
 	uint64_t old = atomic_load_explicit(count, memory_order_relaxed);
 
-	/* Another thread may already be in the next second; keep its count. */
+	/* Restart the count if it belongs to another second. The exception is the next second,
+	 * which another thread may already have reached. */
 	if ((uint32_t)(old >> 32) - second > 1 &&
 	    atomic_compare_exchange_strong(count, &old, (uint64_t)second << 32 | 1))
 		return 1;
@@ -112,7 +114,7 @@ rate_limit_count(struct rate_limit *limit, const struct client_key *client, uint
 {
 	const unsigned answers = limit->answers;
 	const unsigned slip = limit->slip;
-	/* multiply and shift: Dietzfelbinger et al., 1997 */
+	/* This is the multiply-shift hash of Dietzfelbinger et al., 1997. */
 	uint64_t hash = client_key_prefix(client, IPV4_LEN, IPV6_LEN) * limit->factor;
 
 	uint32_t n = count_up(&limit->counts[hash >> (64 - TABLE_BITS)], (uint32_t)now_s);
@@ -131,8 +133,9 @@ spend(_Atomic uint64_t *budget, uint64_t rate, uint64_t now_s)
 	uint64_t spent;
 
 	do {
-		/* Another thread may be a second ahead. A larger lead means
-		 * that the clock was set back, or the rate was lowered. */
+		/* A value beyond `empty` is normal if another thread's clock is a second ahead. If
+		 * it is further beyond, the clock was set back or the rate was lowered, so start
+		 * again with a full budget. */
 		spent = old < full || old > empty + rate ? full : old;
 		if (spent >= empty)
 			return false;

@@ -17,8 +17,11 @@
 #include "net/clients.h"
 
 enum {
-	RATE_BURST_S = 10,        /* size of a full budget, in seconds */
-	RATE_UNPROVEN_FACTOR = 4, /* total budget of unproven addresses */
+	/* A full budget holds as many signatures as it gains in this many seconds. */
+	RATE_BURST_S = 10,
+	/* All unproven addresses together (see rate_limit_sign) get this many times the budget of
+	 * one network. */
+	RATE_UNPROVEN_FACTOR = 4,
 };
 
 struct rate_limit;
@@ -31,10 +34,10 @@ void rate_limit_destroy(struct rate_limit *limit);
 
 /*
  * Configure the limit.
- * @param answers per second and network; 0: off.
- * @param slip above the limit, one answer in this many slips and the others are
- * dropped; 0: all are dropped.
- * @param signatures per second and network; 0: no limit.
+ * @param answers the limit per second and network, or 0 for no limit.
+ * @param slip above the limit, one answer in this many is sent without records (RRL_SLIP), and the
+ * others are dropped. If it is 0, all are dropped.
+ * @param signatures the limit on new DNSSEC signatures per second and network, or 0 for no limit.
  */
 void rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip, unsigned signatures);
 
@@ -42,9 +45,9 @@ void rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip, u
 bool rate_limit_is_on(const struct rate_limit *limit);
 
 /*
- * Whether a message with a valid signature is exempt from the limit. It is
- * exempt only once, because anyone who captured it can replay it from a spoofed
- * address until it expires. Rarely, a new message is mistaken for a replay.
+ * Whether a message with a valid TSIG signature is exempt from the limit. Each message is exempt
+ * only once, because anyone who captured it can replay it from a spoofed address until it expires.
+ * Rarely, a new message is mistaken for a replay.
  */
 bool rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig);
 
@@ -53,10 +56,10 @@ enum rrl_action rate_limit_count(
     struct rate_limit *limit, const struct client_key *client, uint64_t now_s);
 
 /*
- * Charge one signature to the budget of a client's /24 or /48.
- * @param is_proven TCP or a cookie proves the address. An unproven address may
- * be spoofed, so such queries use a second budget of the network, and also a
- * global one.
+ * Charge one DNSSEC signature to the budget of a client's /24 or /48.
+ * @param is_proven true if TCP or a DNS cookie proves the client's address. An unproven address may
+ * be spoofed, so its queries are charged to a separate budget of the network, and also to one that
+ * all unproven addresses share.
  * @return false if the budget is exhausted.
  */
 bool rate_limit_sign(

@@ -4,8 +4,10 @@
  *	start: engine -> published version -> engine thread -> net -> control
  *	stop:  control -> net -> engine thread -> engine
  *
- * In a secondary, secondary.h takes the place of the engine and its thread.
- * doc/concepts/architecture.md lists the threads and the work queues.
+ * The engine (replica/engine.h) keeps the registry, and publishes versions of the zone for the
+ * query threads. "net" serves DNS, and "control" is the socket that e164ctl uses. In a secondary,
+ * secondary/secondary.h takes the place of the engine and its thread. doc/concepts/architecture.md
+ * lists the threads and the work queues.
  */
 #ifndef E164D_SERVER_H
 #define E164D_SERVER_H
@@ -21,9 +23,10 @@
  * reload the configuration. Call server_block_signals before creating any
  * thread.
  * @param conf modified by a reload.
- * @param arguments say what to import first, and what a reload reads.
- * @param must_restart out: true if SIGUSR1 stopped the server (cluster_restart). The caller then
- * executes the program again.
+ * @param arguments the command line. It names what to import at startup, and the configuration that
+ * a reload reads.
+ * @param must_restart out: true if SIGUSR1 stopped the server, which is how cluster_restart asks
+ * for a restart. The caller must then execute the program again.
  * @return OK after a clean stop; otherwise the reason why it could not start.
  */
 MUST_CHECK enum status server_run(struct conf *conf, const struct arguments *arguments,

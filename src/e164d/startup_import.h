@@ -1,5 +1,6 @@
 /*
- * e164d --country and --import. Main thread.
+ * Implements the options --country and --import, which fill an empty registry at startup. The main
+ * thread calls these functions.
  */
 #ifndef E164D_STARTUP_IMPORT_H
 #define E164D_STARTUP_IMPORT_H
@@ -12,18 +13,20 @@
 struct publish;
 struct server;
 
-/* The first number or block of the zone. It has no digits if there is neither. */
+/* Return the first number or block in the zone. The result has no digits if the zone has
+ * neither. */
 struct subject first_served_subject(struct publish *publish);
 
 /* Find the e164ctl that was built or installed with this program.
- * @return out, or the bare name for a search in PATH. */
+ * @return out, or just "e164ctl" if it was not found, so that the caller searches PATH. */
 const char *e164ctl_path(char out[PATH_MAX]);
 
 /*
- * Give a registry without numbers and blocks its country, and import the file as a sheet. Any other
- * registry stays as it is, and the log names the commands that apply the options.
- * @param server running, but not yet accepting clients of the control socket.
- * @return OK: all is durable; otherwise with reason: do not start.
+ * Apply --country and --import if the registry has no numbers or blocks yet. The file is imported
+ * as a sheet, a CSV file with all that one carrier holds. A registry that is not empty stays as it
+ * is, and the log shows the e164ctl commands that would apply the options.
+ * @param server is running, but not yet accepting clients on the control socket.
+ * @return OK once all changes are durable. After an error, with reason, the server must not start.
  */
 MUST_CHECK enum status startup_import(
     struct server *server, const struct arguments *arguments, struct reason *reason);

@@ -19,7 +19,8 @@
 
 enum { KEY_PATH_MAX = CONF_PATH_MAX + sizeof "/tls.pem" };
 
-/* Whether the last name, which begins at offset `last`, also appears earlier. */
+/* Whether the last name in a comma-separated list also appears earlier in it. `last` is the offset
+ * of the comma before that name. */
 static bool
 is_repeated(const char *names, size_t last)
 {
@@ -32,7 +33,8 @@ is_repeated(const char *names, size_t last)
 	return false;
 }
 
-/* Append a name for tls_file_certify, if it is valid, new, and fits. */
+/* Append a name to the list for tls_file_certify, unless it is invalid, is there already, or does
+ * not fit. */
 static void
 add_name(char names[TLS_NAMES_MAX], const char *kind, const char *name)
 {
@@ -57,8 +59,8 @@ add_endpoint(char names[TLS_NAMES_MAX], struct endpoint endpoint)
 	add_name(names, endpoint_is_name(&endpoint) ? "DNS" : "IP", endpoint.host);
 }
 
-/* Append the address of a listener. Either wildcard stands for 127.0.0.1 and ::1 alike, since a
- * host without IPv6 drops [::] from its configuration. */
+/* Append the address of a listener. A wildcard address, whether 0.0.0.0 or [::], adds both
+ * 127.0.0.1 and ::1, because a host without IPv6 drops [::] from its configuration. */
 static void
 add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
 {
@@ -76,9 +78,10 @@ add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
 		add_name(names, "DNS", "localhost");
 }
 
-/* Put the configured names and addresses into the self-signed certificate. Those of the machine
- * stay out: a container gets new ones at each start, and clients would refuse the new certificate.
- * The zone's name gives all registrars one in common, which nginx needs for its upstreams. */
+/* The certificate gets only names and addresses from the configuration. The machine's own are left
+ * out, because a container gets new ones at each start, and clients would refuse the changed
+ * certificate. The zone's name is included so that all registrars have one name in common, which
+ * nginx needs if they are its upstream servers. */
 bool
 tls_port_list_names(struct serving *serving)
 {
@@ -121,7 +124,8 @@ tls_port_certify_secondary(struct serving *serving, struct reason *reason)
 	enum status status = tls_file_make(key_path(path, conf), name, reason);
 	if (status != OK)
 		return status;
-	/* A secondary has no health check that would report a missing name. */
+	/* Let the certificate be replaced if it lacks a name, because a secondary has no health
+	 * check that would report that. */
 	serving->tls_names.must_cover = true;
 	status = tls_file_certify(text, path, name, names, &why);
 	sec_wipe(text, sizeof text);

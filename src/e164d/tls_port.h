@@ -8,12 +8,13 @@
 #include "serving/serving.h"
 
 /* List the names that the self-signed certificate should have, in serving->tls_names.
- * @return false: that certificate is not in use. */
+ * @return false if that certificate is not in use. */
 bool tls_port_list_names(struct serving *serving);
 
 /*
- * Give a secondary a key, unless it has one, and a self-signed certificate with those names. A
- * registrar has storage/vital_files.h for that. Does nothing without listen.tls or listen.https.
+ * Give a secondary a TLS key, unless it has one, and a self-signed certificate with the names from
+ * tls_port_list_names. A registrar uses storage/vital_files.h instead. Does nothing without
+ * listen.tls or listen.https.
  * @return OK; ERR_CORRUPT, or as tls_file_make, with reason.
  */
 MUST_CHECK enum status tls_port_certify_secondary(struct serving *serving, struct reason *reason);

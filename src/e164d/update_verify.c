@@ -84,15 +84,15 @@ describe_bad_signature(
 }
 
 /*
- * Verify the signature. RFC 8945 5.2 requires this order: key, MAC, time,
- * truncation. If the message is otherwise valid, the rules check its time, so
- * that a retransmission gets the cached reply however late it arrives.
+ * Verify the signature. RFC 8945 5.2 requires this order: key, MAC, time, truncation. However, the
+ * time of an otherwise valid message is checked only later, when the request is validated, so that
+ * a retransmission gets the cached reply however late it arrives.
  */
 static size_t
 on_signed(struct update_arrival *arrival, const struct keyring *keyring)
 {
 	const struct message *m = &arrival->message;
-	struct tsig_state *signer = NULL; /* of the answer */
+	struct tsig_state *signer = NULL; /* signs the answer, once the MAC is known to be valid */
 	struct update_answer answer;
 	struct tsig tsig;
 	struct tsig_state state;
@@ -113,7 +113,7 @@ on_signed(struct update_arrival *arrival, const struct keyring *keyring)
 		struct reason why;
 		describe_bad_signature(&why, state.error, &tsig, key);
 		answer = refuse_unverified(arrival, &tsig.key, ERROR_CODE_BAD_SIGNATURE, why.text);
-		/* these answers are never signed (RFC 8945 5.3.2) */
+		/* A BADKEY or BADSIG answer is never signed (RFC 8945 5.3.2). */
 		size_t len =
 		    update_reply(m, &answer, arrival->out, arrival->cap, tsig_error_space(&tsig));
 		struct writer w = writer_make(arrival->out, arrival->cap);
@@ -122,7 +122,8 @@ on_signed(struct update_arrival *arrival, const struct keyring *keyring)
 		return writer_len(&w);
 	}
 	signer = &state;
-	/* Also refuse a time of 0 here, because the rules would read it as "not signed". */
+	/* Also refuse a Time Signed of 0 here, because validation would later read it as "not
+	 * signed". */
 	if (state.error == RCODE_BADTRUNC || state.time_signed_s == 0) {
 		bool is_late = !tsig_check_time(&state, clock_wall_ms() / 1000);
 		answer = refuse_unverified(arrival, &tsig.key,

@@ -21,21 +21,24 @@ struct update_arrival {
 	size_t cap; /* bytes, at least UPDATE_REPLY_MAX */
 	/* Set by update_verify: */
 	struct message message;
-	const struct keyring_key *key; /* NULL: the message is refused */
-	/* Its error is RCODE_NOERROR if the message has a correct MAC. The time is not checked. */
+	const struct keyring_key *key; /* the signing key, or NULL if the message is refused */
+	/* tsig.error is RCODE_NOERROR if the message has a correct MAC, whatever its Time
+	 * Signed. */
 	struct tsig_state tsig;
 };
 
 /*
- * Parse and verify a message. If this sets arrival->key, pass it on to update_handler_accept.
- * @param keyring the active keys; NULL: none.
- * @return the length of the refusal in arrival->out; 0 if there is none.
+ * Parse and verify a message. If this sets arrival->key, pass the arrival on to
+ * update_handler_accept.
+ * @param keyring the active keys, or NULL if there are none.
+ * @return the length of the refusal in arrival->out, or 0 if there is none to send.
  */
 size_t update_verify(struct update_arrival *arrival, const struct keyring *keyring, struct blob in);
 
-/* Write an answer to m.
- * @param tsig signs it; NULL: the request's MAC was not valid, so the answer is unsigned.
- * @return its length. */
+/* Write an answer to the message m.
+ * @param tsig signs the answer. If the request had no valid MAC, pass NULL to leave the answer
+ * unsigned.
+ * @return the length of the answer. */
 size_t update_answer_write(const struct tsig_env *env, const struct message *m,
     struct tsig_state *tsig, struct update_answer answer, uint8_t *out, size_t cap);
 

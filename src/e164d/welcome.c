@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The first number, or one in the first block. It has no digits if there is neither. */
+/* Return a number for the examples: the registry's first number, or one in its first block. The
+ * result has no digits if the registry has neither. */
 static struct tn
 find_example(struct publish *publish)
 {

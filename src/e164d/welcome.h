@@ -1,5 +1,5 @@
 /*
- * Tells a new user how to query the registrar and sign in. Main thread.
+ * Tells a new user how to query the registrar and sign in. This runs on the main thread.
  */
 #ifndef E164D_WELCOME_H
 #define E164D_WELCOME_H
@@ -7,7 +7,8 @@
 struct conf_source;
 struct service;
 
-/* Print to standard output, with a number of the registry as the example. */
+/* Print example commands to standard output. They use one of the registry's numbers, if it has
+ * any. */
 void welcome_print(struct service *service, const struct conf_source *source);
 
 #endif

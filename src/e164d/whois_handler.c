@@ -27,7 +27,7 @@ struct job {
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
 	size_t message_len;
-	struct actor actor; /* only role and OCN */
+	struct actor actor; /* only its role and OCN (carrier code) are set */
 	enum status status;
 	struct whois whois;
 	struct work_item queued;
@@ -38,7 +38,7 @@ struct whois_handler {
 	struct service *service;
 	struct work_queue *queue;
 	pthread_mutex_t mutex;
-	struct account_quotas *quotas; /* of unanswered queries; under the mutex */
+	struct account_quotas *quotas; /* limits the unanswered queries; under the mutex */
 };
 
 /* --- on a worker */

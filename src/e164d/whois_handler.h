@@ -1,7 +1,8 @@
 /*
- * Handles whois queries. These read the disk, so the query thread passes them
- * to a worker and answers when the data comes back. Each OCN has a quota and is
- * served round-robin; beyond the quota, the answer is SERVFAIL.
+ * Handles whois queries, which are signed DNS queries for a subscriber's data. They read the disk,
+ * so the query thread passes them to a worker and answers when the data comes back. Each carrier
+ * has a quota of queries, and the carriers are served round-robin. Beyond the quota, the answer is
+ * SERVFAIL.
  *
  *	query thread                                  worker
  *	query_answer: wants_whois
@@ -20,7 +21,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { WHOIS_JOBS_MAX = 1024 }; /* unanswered queries */
+enum { WHOIS_JOBS_MAX = 1024 }; /* the most queries that may be unanswered at a time */
 
 struct service;
 struct whois_handler;
@@ -46,7 +47,7 @@ void whois_handler_stop(struct whois_handler *handler);
  * received it.
  * @param in the query; copied.
  * @param wanted the result of query_answer.
- * @return OK; ERR_BUSY: too many queries are unanswered.
+ * @return OK; ERR_BUSY if too many queries are unanswered.
  */
 MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
     const struct whois_requester *requester, const struct net_origin *origin, struct blob in,

@@ -2,6 +2,11 @@
  * Multiplexes all outgoing transfers in one job, which runs while any exist. A *time slice* is one
  * pass over the transfers, in which each advances by at most one buffer. Between two time slices,
  * the job polls until a transfer can continue.
+ *
+ * A transfer needs one of XFR_ACTIVE_MAX *slots* to be sent. The oldest transfer of each TSIG key
+ * is its *first*, and takes precedence. All others are *further* transfers, of which only a few
+ * advance in each time slice. A *round* ends when all further transfers that can advance have done
+ * so once.
  */
 #include "e164d/xfr_handler.h"
 
@@ -31,7 +36,7 @@
 enum {
 	CHUNK = 64 * 1024, /* a transfer sends its buffer once that has this many bytes */
 	BUFFER = CHUNK + TCP_PREFIX + MESSAGE_MAX,
-	TICK_MS = 50, /* between two checks for slow clients */
+	TICK_MS = 50, /* the interval between checks for slow clients */
 	/* After this long without sending, a message is sent even if the buffer is not full. */
 	SILENCE_MS = 1000,
 	FURTHER_PER_SLICE = 4, /* further transfers that advance in one time slice */
@@ -47,23 +52,24 @@ struct transfer {
 	struct xfr_config config;
 	struct message message;
 	struct tsig_key key;
-	uint64_t account; /* of that key */
-	bool has_space;
+	uint64_t account; /* whom the key belongs to (model/account.h) */
+	bool has_space;   /* the transfer is counted in handler->quotas */
 	bool is_done;
-	/* used by the job alone: */
+	/* Only the job uses the remaining fields. */
 	int fd;
 	bool is_first;   /* no older transfer is signed with the same key */
 	bool is_resting; /* this transfer has just become the first, and skips a time slice */
 	uint64_t round;  /* the last round in which this transfer advanced without being first */
-	struct xfr *xfr; /* NULL: not begun yet */
-	const struct image_version *version; /* acquired; NULL: released */
-	size_t used;                         /* bytes of the image at the beginning */
-	uint8_t *buffer;                     /* BUFFER bytes */
-	size_t start;                        /* of the bytes that are not sent yet */
+	struct xfr *xfr; /* NULL until the transfer begins */
+	/* The version of the zone that is being sent, or NULL if the transfer holds none. */
+	const struct image_version *version;
+	size_t used;     /* the zone's memory use at the start, in bytes */
+	uint8_t *buffer; /* BUFFER bytes */
+	size_t start;    /* buffer[start, end) is not sent yet */
 	size_t end;
-	bool is_filled;     /* false: filling the buffer; true: sending it */
-	bool is_last;       /* the buffer ends the transfer */
-	bool is_waiting;    /* until the client reads */
+	bool is_filled;     /* true while the buffer is sent, false while it is filled */
+	bool is_last;       /* the buffer holds the transfer's last message */
+	bool is_waiting;    /* the socket is full, so the client must read first */
 	uint64_t moved_ms;  /* when the client last read something */
 	uint64_t filled_ms; /* when the buffer was filled */
 	uint64_t bytes;
@@ -77,18 +83,18 @@ struct xfr_handler {
 	struct work_queue *work;
 	struct work_item job;
 	int wakeup; /* signaled when a transfer is queued */
-	/* used by the job alone: */
+	/* Only the job uses these: */
 	struct transfer_list transfers;
 	struct diffs diffs;
-	uint64_t round;        /* ends when each further transfer has had a time slice */
+	uint64_t round;        /* the number of the current round */
 	bool has_queued;       /* some transfer has no slot */
 	bool has_queued_first; /* some first transfer has no slot */
 	pthread_mutex_t mutex;
 	/* under the mutex: */
-	struct transfer_list queue;    /* new ones */
-	struct account_quotas *quotas; /* all transfers */
+	struct transfer_list queue;    /* new transfers that the job has not fetched yet */
+	struct account_quotas *quotas; /* counts the active and queued transfers */
 	uint32_t write_ms;             /* tcp.write-timeout */
-	uint64_t end_ms;               /* when all transfers are aborted */
+	uint64_t end_ms;               /* when to abort all transfers, at shutdown */
 };
 
 /* Time and limits of one time slice. */
@@ -96,13 +102,13 @@ struct time_slice {
 	uint64_t now_ms;
 	uint64_t end_ms;
 	uint32_t write_ms;
-	unsigned n_due; /* further transfers that have asked to work in it */
+	unsigned n_due; /* how many further transfers have asked to advance in this slice */
 };
 
 enum progress {
 	MADE_MESSAGE,
-	READY,   /* to continue in a later time slice */
-	BLOCKED, /* until the client reads */
+	READY,   /* the transfer can continue in a later time slice */
+	BLOCKED, /* it cannot continue until the client reads */
 	DONE,
 	ABORTED,
 };
@@ -154,7 +160,8 @@ fill(struct transfer *transfer, const struct time_slice *time_slice)
 	uint8_t *to = transfer->buffer + transfer->end;
 	size_t len = 0;
 
-	/* The acquired version keeps old data alive while the zone changes. */
+	/* While the zone changes, the version that the transfer holds keeps old data from being
+	 * freed. Abort the transfer if that costs too much memory. */
 	if (transfer->version != NULL && transfer->end == 0 &&
 	    image_used(transfer->handler) > transfer->used + XFR_RETAINED_MAX)
 		return ABORTED;
@@ -224,8 +231,9 @@ advance(struct transfer *transfer, const struct time_slice *time_slice)
 		return is_too_slow(transfer, time_slice) ? ABORTED : BLOCKED;
 	if (transfer->xfr == NULL && !begin(transfer, time_slice))
 		return ABORTED;
-	/* Only a key's first transfer skips repeats. That needs a list of the names sent, and
-	 * one for every transfer would take too much memory. */
+	/* If a name has changed several times, an IXFR can skip the repeats, but it must then
+	 * remember the names that it has sent. That would take too much memory for every transfer,
+	 * so only a key's first transfer does it. */
 	if (transfer->is_first)
 		xfr_skip_repeats(transfer->xfr);
 	while (!transfer->is_filled) {
@@ -289,10 +297,10 @@ finish(struct transfer *transfer, enum progress progress)
 
 /* --- all transfers */
 
-/* Make the oldest transfer of a key its first, if it has any. Call this whenever one of its
- * transfers comes or goes. A secondary may ask again before we have noticed that its last
- * connection is dead, and the new transfer must not remain a further one after that.
- * @return that transfer, or NULL. */
+/* Mark the oldest transfer of a key as its first. Call this whenever a transfer of that key is
+ * added or removed. For example, a secondary may ask again before we notice that its previous
+ * connection is dead. Its new transfer must become the first when the dead one is removed.
+ * @return the first transfer, or NULL if the key has no transfers. */
 static struct transfer *
 mark_first(struct xfr_handler *handler, uint64_t account)
 {
@@ -307,7 +315,7 @@ mark_first(struct xfr_handler *handler, uint64_t account)
 	return transfer;
 }
 
-/* Fetch new transfers and limits. */
+/* Begin a time slice: take over the newly queued transfers, and read the current limits. */
 static void
 prepare_time_slice(struct xfr_handler *handler, struct time_slice *time_slice)
 {
@@ -375,8 +383,9 @@ advance_all(struct xfr_handler *handler, struct time_slice *time_slice)
 		is_ready = is_ready || !transfer->is_waiting;
 		if (progress == DONE || progress == ABORTED) {
 			TAILQ_REMOVE(&handler->transfers, transfer, entry);
-			/* Without a rest, all of a key's short transfers could run in this
-			 * time slice, because each becomes the first when the one before ends. */
+			/* The key's new first transfer skips one time slice. Otherwise all of a
+			 * key's short transfers could run in this slice, because each becomes the
+			 * first when the one before it ends. */
 			struct transfer *successor = mark_first(handler, transfer->account);
 			if (successor != NULL && transfer->is_first)
 				successor->is_resting = true;

@@ -1,19 +1,20 @@
 /*
- * Outgoing zone transfers (AXFR, RFC 5936; IXFR, RFC 1995). The query thread
- * detaches the connection. One worker serves all transfers round-robin, 64 KiB
- * at a time, so a slow secondary delays no other.
+ * Outgoing zone transfers (AXFR, RFC 5936; IXFR, RFC 1995). The query thread hands the connection
+ * over to a worker thread. That one worker serves all transfers round-robin, 64 KiB at a time, so a
+ * slow secondary delays no other.
  *
- * Competing carriers hold the keys, and a secondary with a key of its own needs
- * one transfer at a time. So the oldest transfer of each key is its *first*,
- * and takes precedence. The *further* transfers of all keys together get only a
- * part of the slots, of the queue and of the worker's time.
+ * A transfer needs one of XFR_ACTIVE_MAX *slots* to be sent, and is queued until it gets one. The
+ * TSIG keys belong to competing carriers, which must not crowd each other out, and a secondary with
+ * a key of its own needs only one transfer at a time. So the oldest transfer of each key, called
+ * its *first*, takes precedence. All others are *further* transfers. Together they get only a part
+ * of the slots, of the queue and of the worker's time. All keys of one carrier count as one key
+ * here.
  *
- * A transfer is aborted if the secondary reads nothing within
- * tcp.write-timeout, or needs eight times that for 64 KiB, or if the transfer prevents
- * more than XFR_RETAINED_MAX bytes of old versions of the zone (zone/image.h)
- * from being freed. While other transfers are queued, the timeout is at most
- * XFR_OVERLOAD_MS. A queued further transfer does not shorten the timeout of a
- * first one.
+ * A transfer is aborted if the secondary reads nothing within tcp.write-timeout, or needs eight
+ * times that for 64 KiB. While other transfers are queued, the timeout is at most XFR_OVERLOAD_MS,
+ * except that a queued further transfer does not shorten the timeout of a first one. A transfer is
+ * also aborted if it prevents more than XFR_RETAINED_MAX bytes of old versions of the zone
+ * (zone/image.h) from being freed.
  *
  *	query thread                                worker
  *	query_answer: wants_transfer
@@ -34,16 +35,17 @@
 #include <stdint.h>
 
 enum {
-	XFR_ACTIVE_MAX = 256,              /* slots: transfers that are being sent */
+	XFR_ACTIVE_MAX = 256,              /* the number of slots */
 	XFR_RESERVED = XFR_ACTIVE_MAX / 4, /* slots that only first transfers get */
 	XFR_FURTHER_MAX = XFR_ACTIVE_MAX - XFR_RESERVED,
-	XFR_KEY_MAX = XFR_ACTIVE_MAX / 2, /* active and queued transfers of one key */
-	/* Active and queued transfers. Each holds a TCP connection that cannot be evicted, so
-	 * half of this capacity is reserved for keys that have few transfers. */
+	XFR_KEY_MAX = XFR_ACTIVE_MAX / 2, /* the most active and queued transfers of one key */
+	/* The most active and queued transfers in all. Each holds a TCP connection that cannot be
+	 * evicted, so half of this capacity is reserved for keys that have few transfers. */
 	XFR_QUEUE_MAX = XFR_ACTIVE_MAX * 4,
 	XFR_OVERLOAD_MS = 1000, /* write timeout while others are queued */
 	XFR_END_MS = 500,       /* grace period when e164d stops */
-	/* growth of the image that one transfer may cause */
+	/* A transfer keeps its version of the zone in memory while the zone changes. It is aborted
+	 * if the zone's memory grows by more than this many bytes meanwhile. */
 	XFR_RETAINED_MAX = 512 * 1024 * 1024,
 };
 

@@ -42,8 +42,9 @@ greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting)
 	return GREETING_LEN + len;
 }
 
-/* The version is shown on terminals and in monitoring systems, so only harmless
- * characters are allowed. @param out zeroed. */
+/* Read the version of the sender's program. It is shown on terminals and in monitoring systems, so
+ * only harmless characters are allowed.
+ * @param out must be zeroed by the caller. */
 static bool
 read_version(struct reader *r, char out[SOFTWARE_VERSION_MAX + 1])
 {

@@ -1,11 +1,11 @@
 /*
- * The first frame on a connection, in both directions, and the refusal of a
- * connection. Registrars connect if their ranges of cluster versions overlap.
- * A later release may append to the greeting, so the bytes after its end are
- * ignored.
+ * The first frame on a connection, in both directions, and the refusal of a connection. Each
+ * release supports a range of cluster versions, which determine the features that a cluster uses.
+ * Two registrars connect only if their ranges overlap. A later release may append to the greeting,
+ * so the bytes after its end are ignored. The columns give each field's offset and length.
  *
  *	GREETING  0 16  id of the cluster
- *	         16  4  id of the sender; 0: it wants to join
+ *	         16  4  id of the sender, or 0 if it wants to join
  *	         20  1  VERSION_MIN of the sender (model/version.h)
  *	         21  1  its VERSION_MAX
  *	         22  1  purpose of the connection, enum peer_purpose
@@ -32,7 +32,9 @@ enum { SOFTWARE_VERSION_MAX = 31 }; /* bytes */
 struct software {
 	char version[SOFTWARE_VERSION_MAX + 1]; /* "" if the registrar is not connected */
 	struct version_range range;
-	uint32_t conf; /* conf_fingerprint; 0: not announced */
+	/* A hash of the settings that all registrars must share (conf_fingerprint), or 0 if none
+	 * was announced. */
+	uint32_t conf;
 };
 
 /* The software of this process. */
@@ -47,7 +49,7 @@ enum {
 
 enum peer_purpose {
 	PEER_FOR_MESSAGES = 1,
-	PEER_FOR_RPC = 2, /* PULL or JOIN follows at once */
+	PEER_FOR_RPC = 2, /* the RPC's request follows at once */
 };
 
 enum peer_refusal {
@@ -69,8 +71,8 @@ struct greeting {
 size_t greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting);
 
 /* Decode a GREETING.
- * @return OK; ERR_MALFORMED; ERR_NEWER: `out` is set, but its range and ours do
- * not overlap. */
+ * @return OK; ERR_MALFORMED; ERR_NEWER if the sender's range of cluster versions does not overlap
+ * ours. `out` is also set after ERR_NEWER. */
 MUST_CHECK enum status greeting_read(struct greeting *out, struct blob body);
 
 /*

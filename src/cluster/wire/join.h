@@ -1,7 +1,7 @@
 /*
- * Joining a cluster. `e164ctl member invite` prints an invitation, which an operator
- * carries to the new registrar. It says which registrar to connect to, and
- * allows the new one to join once.
+ * Joining a cluster. `e164ctl member invite` prints an invitation, which an operator carries to the
+ * new registrar. It says which registrar to connect to, and allows the new one to join once. The
+ * columns give each field's offset and length.
  *
  *	invitation, as base64url (RFC 4648 5) without padding:
  *	           0  1  the cluster version (model/version.h)
@@ -9,19 +9,19 @@
  *	          17  4  id of the new registrar
  *	          21 32  secret of this invitation
  *	          53 32  hash of the inviting registrar's key
- *	          85  n  its endpoint for peers (base/endpoint.h)
+ *	          85  n  the inviting registrar's address (base/endpoint.h)
  *	              1  bytes of the new registrar's name, then the name
  *	                 the apex of the zone, in wire form
  *	                 then the digits with which all numbers of the
  *	                 zone begin, as text
  *
- *	JOIN       0 32  secret
- *	          32  1  bytes of the name,  33  the name
+ *	JOIN       0 32  secret of the invitation
+ *	          32  1  bytes of the new registrar's name,  33  the name
  *	                 then its record (model/registrar.h), in state
  *	                 joining or syncing, with the key of this connection
  *
  *	WELCOME    0 64  version 0 of the cluster's secrets (crypto/seal.h)
- *	          64  8  slot in which the new registrar joined
+ *	          64  8  slot (position in the cluster's log) of the join
  *
  * The answer to JOIN is WELCOME, or END (cluster/wire/pull.h) with a reason.
  * After WELCOME the new registrar may send PULL over the same stream.
@@ -59,7 +59,8 @@ struct invitation {
 	struct dname zone;
 };
 
-/* Format as text. The caller wipes it after use. @return out. */
+/* Format an invitation as text. The text contains the secret, so the caller must wipe it after use.
+ * @return out. */
 char *invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation);
 
 /* Parse the text of an invitation, with or without white space around it.
@@ -78,11 +79,12 @@ struct welcome {
 	uint64_t slot;
 };
 
-/* Append JOIN and WELCOME. */
+/* Append the body of a JOIN or a WELCOME. */
 void join_write(struct writer *w, const struct join *join);
 void welcome_write(struct writer *w, const struct welcome *welcome);
 
-/* Decode JOIN and WELCOME. @return OK; ERR_MALFORMED; ERR_NEWER for a newer record. */
+/* Decode a JOIN or a WELCOME.
+ * @return OK; ERR_MALFORMED; ERR_NEWER if the record in a JOIN is from a newer release. */
 MUST_CHECK enum status join_read(struct join *out, struct blob body);
 MUST_CHECK enum status welcome_read(struct welcome *out, struct blob body);
 

@@ -15,7 +15,8 @@ static const struct hash no_hash;
 _Static_assert(CONSENSUS_HEAD + CHANGESET_MAX <= PEER_BODY_MAX,
     "a message with the longest value fits a frame");
 
-/* A message has one value at most. */
+/* Return the value that a message carries. A PROMISE has it in accepted.value and an ACCEPT in
+ * `value`, and no message has both. */
 static struct blob
 value_of(const struct paxos_message *m)
 {
@@ -92,7 +93,7 @@ is_consistent(const struct paxos_message *m, uint8_t flags, struct blob value)
 	    ballot_compare(m->accepted.ballot, nothing.ballot) == 0;
 }
 
-/* Read up to the sender's applied slot. @return the flags. */
+/* Read the first fields of a message, up to and including applied_slot. @return the flags. */
 static uint8_t
 read_head(struct reader *r, struct paxos_message *m)
 {
