@@ -33,26 +33,26 @@ _Static_assert(
 static uint8_t *
 reserve(struct byte_queue *buffer, size_t len)
 {
-	size_t held = buffer->end - buffer->start;
+	size_t n_buffered = buffer->end - buffer->start;
 
 	if (buffer->cap - buffer->end >= len)
 		return buffer->data + buffer->end;
-	if (held > 0 && buffer->start > 0)
-		memmove(buffer->data, buffer->data + buffer->start, held);
+	if (n_buffered > 0 && buffer->start > 0)
+		memmove(buffer->data, buffer->data + buffer->start, n_buffered);
 	buffer->start = 0;
-	buffer->end = held;
-	if (buffer->cap - held >= len)
-		return buffer->data + held;
+	buffer->end = n_buffered;
+	if (buffer->cap - n_buffered >= len)
+		return buffer->data + n_buffered;
 	size_t cap = buffer->cap < RECORD_MAX ? RECORD_MAX : buffer->cap;
-	while (cap - held < len)
+	while (cap - n_buffered < len)
 		cap *= 2;
 	uint8_t *data = xmalloc(cap); /* realloc would not wipe the old one */
-	if (held > 0)
-		memcpy(data, buffer->data, held);
+	if (n_buffered > 0)
+		memcpy(data, buffer->data, n_buffered);
 	sec_free(buffer->data);
 	buffer->data = data;
 	buffer->cap = cap;
-	return data + held;
+	return data + n_buffered;
 }
 
 /* Remove `len` bytes from the start. Free a large buffer when it is empty. */
@@ -187,15 +187,15 @@ enum status
 link_next(struct link *link, enum peer_frame *type, struct blob *body)
 {
 	struct peer_head head;
-	size_t held = link->in.end - link->in.start;
+	size_t n_buffered = link->in.end - link->in.start;
 
-	if (held < PEER_HEAD)
+	if (n_buffered < PEER_HEAD)
 		return ERR_NOT_FOUND;
 	const uint8_t *p = link->in.data + link->in.start;
 	enum status status = peer_head_read(&head, p, link->max);
 	if (status != OK)
 		return status;
-	if (held - PEER_HEAD < head.len)
+	if (n_buffered - PEER_HEAD < head.len)
 		return ERR_NOT_FOUND;
 	*type = head.type;
 	*body = (struct blob){ p + PEER_HEAD, head.len };

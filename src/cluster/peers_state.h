@@ -112,8 +112,8 @@ struct peers {
 	struct counter served;
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
-	struct peer_entry wanted[PEERS_MAX]; /* the latest peer table */
-	size_t n_wanted;
+	struct peer_entry members[PEERS_MAX]; /* the latest peer table */
+	size_t n_members;
 	bool is_changed;
 	bool is_closing;
 	struct fence fences[FENCES_MAX];

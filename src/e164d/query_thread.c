@@ -319,7 +319,7 @@ transport_of(const struct net_origin *origin)
  * @return as whois_handler_accept. */
 static enum status
 answer_later(struct query_thread *own, const struct net_origin *origin, const uint8_t *in,
-    size_t in_len, const struct query_result *wanted)
+    size_t in_len, const struct query_result *result)
 {
 	const struct whois_requester requester = {
 		.view = &own->view,
@@ -328,14 +328,14 @@ answer_later(struct query_thread *own, const struct net_origin *origin, const ui
 	};
 	const struct blob query = { in, in_len };
 
-	if (wanted->key != NULL)
+	if (result->key != NULL)
 		net_origin_trust(origin);
-	if (wanted->wants_transfer)
+	if (result->wants_transfer)
 		return xfr_handler_accept(
-			   handlers_of(own)->xfr, &own->view, origin, query, wanted) ?
+			   handlers_of(own)->xfr, &own->view, origin, query, result) ?
 		    OK :
 		    ERR_BUSY;
-	return whois_handler_accept(handlers_of(own)->whois, &requester, origin, query, wanted);
+	return whois_handler_accept(handlers_of(own)->whois, &requester, origin, query, result);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */
@@ -353,7 +353,7 @@ log_refused_transfer(const struct net_origin *origin, uint16_t rcode)
 
 /* Prefetch the data for a batch of queries into the CPU cache. */
 static void
-expect(void *thread_arg, const struct blob *messages, size_t n)
+prefetch_batch(void *thread_arg, const struct blob *messages, size_t n)
 {
 	struct query_thread *own = thread_arg;
 
@@ -450,7 +450,7 @@ query_threads_service(struct query_threads *threads)
 		.batch_end = batch_end_reading,
 		.sleep = thread_sleep,
 		.wake = thread_wake,
-		.expect = expect,
+		.expect = prefetch_batch,
 		.answer = answer,
 		.is_turn_over = is_turn_over,
 		.resume = thread_resume,

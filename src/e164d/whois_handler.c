@@ -146,14 +146,14 @@ job_create(struct whois_handler *handler, const struct keyring_key *key)
 
 enum status
 whois_handler_accept(struct whois_handler *handler, const struct whois_requester *requester,
-    const struct net_origin *origin, struct blob in, const struct query_result *wanted)
+    const struct net_origin *origin, struct blob in, const struct query_result *result)
 {
-	struct job *job = job_create(handler, wanted->key);
+	struct job *job = job_create(handler, result->key);
 	if (job == NULL)
 		return ERR_BUSY;
 	job->requester = *requester;
-	job->owner = wanted->whois_owner;
-	job->cookie = wanted->cookie;
+	job->owner = result->whois_owner;
+	job->cookie = result->cookie;
 	job->message = arena_copy(&job->arena, in.data, in.len);
 	job->message_len = in.len;
 	job->ticket = net_defer(origin, &job->deferred);

@@ -46,11 +46,11 @@ void whois_handler_stop(struct whois_handler *handler);
  * Accept a query, to be answered later. Called by the query thread that
  * received it.
  * @param in the query; copied.
- * @param wanted the result of query_answer.
+ * @param result the result of query_answer.
  * @return OK; ERR_BUSY if too many queries are unanswered.
  */
 MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
     const struct whois_requester *requester, const struct net_origin *origin, struct blob in,
-    const struct query_result *wanted);
+    const struct query_result *result);
 
 #endif

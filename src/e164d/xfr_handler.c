@@ -57,21 +57,21 @@ struct transfer {
 	bool is_done;
 	/* Only the job uses the remaining fields. */
 	int fd;
-	bool is_first;   /* no older transfer is signed with the same key */
-	bool is_resting; /* this transfer has just become the first, and skips a time slice */
+	bool is_first;         /* no older transfer is signed with the same key */
+	bool skips_next_slice; /* this transfer has just become the first, and skips a time slice */
 	uint64_t round;  /* the last round in which this transfer advanced without being first */
 	struct xfr *xfr; /* NULL until the transfer begins */
 	/* The version of the zone that is being sent, or NULL if the transfer holds none. */
 	const struct image_version *version;
-	size_t used;     /* the zone's memory use at the start, in bytes */
-	uint8_t *buffer; /* BUFFER bytes */
-	size_t start;    /* buffer[start, end) is not sent yet */
+	size_t used_at_start; /* the zone's memory use at the start, in bytes */
+	uint8_t *buffer;      /* BUFFER bytes */
+	size_t start;         /* buffer[start, end) is not sent yet */
 	size_t end;
-	bool is_filled;     /* true while the buffer is sent, false while it is filled */
-	bool is_last;       /* the buffer holds the transfer's last message */
-	bool is_waiting;    /* the socket is full, so the client must read first */
-	uint64_t moved_ms;  /* when the client last read something */
-	uint64_t filled_ms; /* when the buffer was filled */
+	bool is_filled;        /* true while the buffer is sent, false while it is filled */
+	bool is_last;          /* the buffer holds the transfer's last message */
+	bool is_waiting;       /* the socket is full, so the client must read first */
+	uint64_t last_sent_ms; /* when the client last read something */
+	uint64_t filled_ms;    /* when the buffer was filled */
 	uint64_t bytes;
 };
 
@@ -132,14 +132,14 @@ begin(struct transfer *transfer, const struct time_slice *time_slice)
 	transfer->version = publish_acquire_shared(service->serving->publish);
 	if (transfer->version == NULL)
 		return false;
-	transfer->used = image_used(transfer->handler);
+	transfer->used_at_start = image_used(transfer->handler);
 	transfer->config.version = transfer->version;
 	transfer->config.signing = service_signing(service, transfer->version);
 	transfer->xfr = xfr_create(&transfer->arena, &transfer->config);
 	if (transfer->xfr == NULL)
 		return false;
 	transfer->buffer = xmalloc(BUFFER);
-	transfer->moved_ms = time_slice->now_ms;
+	transfer->last_sent_ms = time_slice->now_ms;
 	return true;
 }
 
@@ -163,7 +163,7 @@ fill(struct transfer *transfer, const struct time_slice *time_slice)
 	/* While the zone changes, the version that the transfer holds keeps old data from being
 	 * freed. Abort the transfer if that costs too much memory. */
 	if (transfer->version != NULL && transfer->end == 0 &&
-	    image_used(transfer->handler) > transfer->used + XFR_RETAINED_MAX)
+	    image_used(transfer->handler) > transfer->used_at_start + XFR_RETAINED_MAX)
 		return ABORTED;
 	enum xfr_result result =
 	    xfr_step(transfer->xfr, clock_wall_ms() / 1000, to + TCP_PREFIX, &len);
@@ -177,7 +177,7 @@ fill(struct transfer *transfer, const struct time_slice *time_slice)
 	transfer->end += TCP_PREFIX + len;
 	transfer->is_last = result == XFR_LAST;
 	transfer->is_filled = transfer->is_last || transfer->end >= CHUNK ||
-	    time_slice->now_ms - transfer->moved_ms >= SILENCE_MS;
+	    time_slice->now_ms - transfer->last_sent_ms >= SILENCE_MS;
 	transfer->filled_ms = time_slice->now_ms;
 	return MADE_MESSAGE;
 }
@@ -188,13 +188,13 @@ static bool
 is_too_slow(const struct transfer *transfer, const struct time_slice *time_slice)
 {
 	const struct xfr_handler *handler = transfer->handler;
-	const bool is_in_the_way =
+	const bool others_wait_for_slot =
 	    transfer->is_first ? handler->has_queued_first : handler->has_queued;
 	uint64_t write_ms = time_slice->write_ms;
 
-	if (is_in_the_way && write_ms > XFR_OVERLOAD_MS)
+	if (others_wait_for_slot && write_ms > XFR_OVERLOAD_MS)
 		write_ms = XFR_OVERLOAD_MS;
-	return time_slice->now_ms - transfer->moved_ms >= write_ms ||
+	return time_slice->now_ms - transfer->last_sent_ms >= write_ms ||
 	    time_slice->now_ms - transfer->filled_ms >= write_ms * TCP_DRAIN_FACTOR;
 }
 
@@ -209,7 +209,7 @@ send_some(struct transfer *transfer, const struct time_slice *time_slice)
 		return ABORTED;
 	if (n < 0)
 		return is_too_slow(transfer, time_slice) ? ABORTED : BLOCKED;
-	transfer->moved_ms = time_slice->now_ms;
+	transfer->last_sent_ms = time_slice->now_ms;
 	transfer->start += (size_t)n;
 	transfer->bytes += (uint64_t)n;
 	counter_add(&transfer->handler->service->xfr.bytes, (uint64_t)n);
@@ -345,9 +345,9 @@ claim_time_slice(struct transfer *transfer, struct time_slice *time_slice)
 	if (transfer->is_waiting) /* it is only checked for its timeout */
 		return true;
 	if (transfer->is_first) {
-		const bool was_resting = transfer->is_resting;
-		transfer->is_resting = false;
-		return !was_resting;
+		const bool must_skip = transfer->skips_next_slice;
+		transfer->skips_next_slice = false;
+		return !must_skip;
 	}
 	if (transfer->round == round || ++time_slice->n_due > FURTHER_PER_SLICE)
 		return false;
@@ -388,7 +388,7 @@ advance_all(struct xfr_handler *handler, struct time_slice *time_slice)
 			 * first when the one before it ends. */
 			struct transfer *successor = mark_first(handler, transfer->account);
 			if (successor != NULL && transfer->is_first)
-				successor->is_resting = true;
+				successor->skips_next_slice = true;
 			finish(transfer, progress);
 		} else {
 			n_active++;
@@ -410,15 +410,15 @@ wait_for_clients(const struct xfr_handler *handler, bool is_ready)
 {
 	struct pollfd fds[1 + XFR_ACTIVE_MAX];
 	struct transfer *waiting[1 + XFR_ACTIVE_MAX];
-	struct transfer *t;
+	struct transfer *transfer;
 	nfds_t n = 1;
 
 	fds[0] = (struct pollfd){ .fd = handler->wakeup, .events = POLLIN };
-	TAILQ_FOREACH(t, &handler->transfers, entry) {
-		if (!t->is_waiting || n > XFR_ACTIVE_MAX)
+	TAILQ_FOREACH(transfer, &handler->transfers, entry) {
+		if (!transfer->is_waiting || n > XFR_ACTIVE_MAX)
 			continue;
-		waiting[n] = t;
-		fds[n++] = (struct pollfd){ .fd = t->fd, .events = POLLOUT };
+		waiting[n] = transfer;
+		fds[n++] = (struct pollfd){ .fd = transfer->fd, .events = POLLOUT };
 	}
 	int timeout_ms = -1;
 	if (is_ready)
@@ -492,7 +492,7 @@ resume(struct deferred *deferred)
 /* Copy the query, and the key that signs the transfer. */
 static void
 copy_query(struct transfer *transfer, const struct query_view *view, struct blob in,
-    const struct query_result *wanted)
+    const struct query_result *result)
 {
 	const struct query_env *env = transfer->handler->env;
 	struct message *m = &transfer->message;
@@ -510,8 +510,8 @@ copy_query(struct transfer *transfer, const struct query_view *view, struct blob
 		.message = m,
 		.apex = &env->apex,
 		.signer = &transfer->handler->service->xfr_signer,
-		.is_incremental = wanted->is_incremental,
-		.serial = wanted->client_serial,
+		.is_incremental = result->is_incremental,
+		.serial = result->client_serial,
 		.source = &transfer->handler->service->source,
 		.diffs = &transfer->handler->diffs,
 		.env = &env->tsig,
@@ -535,13 +535,13 @@ reserve_space(struct transfer *transfer)
 
 bool
 xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
-    const struct net_origin *origin, struct blob in, const struct query_result *wanted)
+    const struct net_origin *origin, struct blob in, const struct query_result *result)
 {
 	struct transfer *transfer = xcalloc(1, sizeof *transfer);
 	transfer->deferred.resume = resume;
 	transfer->handler = handler;
 	arena_init(&transfer->arena);
-	copy_query(transfer, view, in, wanted);
+	copy_query(transfer, view, in, result);
 	transfer->message.is_encrypted = net_origin_is_tls(origin);
 	if (reserve_space(transfer))
 		transfer->ticket = net_detach(origin, &transfer->deferred);

@@ -73,10 +73,10 @@ void xfr_handler_stop(struct xfr_handler *handler);
 /*
  * Start a transfer. Called by the query thread that received the query.
  * @param in the query; copied.
- * @param wanted the result of query_answer.
+ * @param result the result of query_answer.
  * @return false if the queue has no space for another transfer of this key.
  */
 MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
-    const struct net_origin *origin, struct blob in, const struct query_result *wanted);
+    const struct net_origin *origin, struct blob in, const struct query_result *result);
 
 #endif
