@@ -194,7 +194,7 @@ next_frame(struct connection *connection)
 		if (status == OK)
 			return CONNECTION_FRAME;
 		if (status != ERR_NOT_FOUND)
-			return fail(connection, status, "it sent something that is not a frame");
+			return fail(connection, status, "it sent a malformed or oversized frame");
 		if (has_read && link_has_partial_frame(link) &&
 		    clock_mono_ms() >= connection->partial_ms) {
 			connection->partial_ms = clock_mono_ms() + PARTIAL_MS;

@@ -148,7 +148,7 @@ on_request(struct connection *unauth)
 
 	if (unauth->type != PEER_JOIN &&
 	    (is_joining || (unauth->type != PEER_PULL && unauth->type != PEER_TRANSFER)))
-		return refuse(unauth, ERR_REFUSED, "it may not ask for that");
+		return refuse(unauth, ERR_REFUSED, "its request is unknown or only for members");
 	if (!is_joining && peer_find(peers, unauth->registrar, &unauth->key, &status) == NULL)
 		return refuse(unauth, status, "it is no longer in the cluster");
 	struct served *served = xcalloc(1, sizeof *served + body.len);
@@ -164,7 +164,7 @@ on_request(struct connection *unauth)
 		&unauth->key, serve, served) != OK) {
 		sec_free(served);
 		connection_watch(unauth);
-		return refuse(unauth, ERR_BUSY, "there are too many calls");
+		return refuse(unauth, ERR_BUSY, "too many peer requests are in progress");
 	}
 	counter_add(&peers->served, 1);
 	unauth_table_leave(&peers->unauth_table, &unauth->unauth);

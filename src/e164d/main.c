@@ -34,8 +34,8 @@ check_cluster_options(const struct conf *conf, const struct arguments *arguments
 		return true;
 	if (arguments->zone != NULL)
 		fputs("e164d: --init cannot be used with listen.peer or advertise: after the loss "
-		      "of its state, the registrar would serve an empty registry. Leave it out; "
-		      "create a new cluster once, with 'e164ctl init'\n",
+		      "of its state, the registrar would serve an empty registry. Leave it out. "
+		      "To create a new cluster, run 'e164ctl init' once\n",
 		    stderr);
 	if (arguments->import != NULL)
 		fputs(
@@ -60,7 +60,7 @@ check_secondary_options(
 	    arguments->country != NULL) {
 		fputs(
 		    "e164d: --init, --join, --import and --country need a registrar, but 'primary' "
-		    "makes this a secondary: remove one of them\n",
+		    "makes this a secondary: remove those options, or the setting 'primary'\n",
 		    stderr);
 		return false;
 	}

@@ -106,7 +106,7 @@ on_signed(struct update_arrival *arrival, const struct keyring *keyring)
 	key = keyring_find(keyring, &tsig.key);
 	if (tsig_check(&state, arrival->env, m, &tsig, key != NULL ? &key->tsig : NULL) != OK) {
 		answer = refuse_unverified(arrival, &tsig.key, ERROR_CODE_FORMAT,
-		    "its MAC is longer than the algorithm's, or shorter than half of it");
+		    "the TSIG MAC is too long or too short for its algorithm");
 		goto refused;
 	}
 	if (state.error == RCODE_BADKEY || state.error == TSIG_BADSIG) {

@@ -291,7 +291,7 @@ snapshot_stream_feed__other_digest__diverged(void **state)
 	f->digest.lane[2]++;
 	add_state(f, 3, &f->digest);
 	assert_int_equal(receive_all(f, NULL), ERR_DIVERGED);
-	assert_non_null(strstr(f->reason.text, "digest of its slot"));
+	assert_non_null(strstr(f->reason.text, "match its checksum"));
 }
 
 /* Add a frame with an entry for each slot and index. */
