@@ -44,7 +44,7 @@ void *arena_alloc(struct arena *arena, size_t len) __attribute__((returns_nonnul
 void *arena_copy(struct arena *arena, const void *data, size_t len)
     __attribute__((returns_nonnull));
 
-/* The same for a blob. */
+/* Copy the bytes of a blob into the arena. */
 struct blob arena_copy_blob(struct arena *arena, struct blob blob);
 
 /* Make room for at least `n` items in a growing array that lives in the arena. The arguments are
@@ -52,8 +52,9 @@ struct blob arena_copy_blob(struct arena *arena, struct blob blob);
 void *arena_grow(struct arena *arena, void *items, size_t *cap, size_t n, size_t item_len);
 
 /*
- * Make an empty arena for scratch data. Its user may reset or free it at any time. Otherwise it is
- * freed with the parent's allocations, so it cannot leak if an assertion fails (check_try).
+ * Make an empty arena for scratch data. The caller may reset or free the child at any time.
+ * Otherwise the child is freed with the parent's allocations, so it cannot leak if a failed
+ * assertion abandons the caller (check_try in base/check.h).
  * @return the child, which is itself allocated in the parent.
  */
 struct arena *arena_create_child(struct arena *parent) __attribute__((returns_nonnull));

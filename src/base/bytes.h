@@ -209,7 +209,7 @@ read_blob(struct reader *r, size_t len)
 
 /* Read a length of one byte, and a string of that length.
  * @param out has space for `max` characters and a NUL.
- * @return false: the string is incomplete or too long, or it contains a NUL. */
+ * @return false if the string is incomplete or too long, or contains a NUL. */
 static inline bool
 read_short_string(struct reader *r, char *out, size_t max)
 {
@@ -317,7 +317,6 @@ write_short_blob(struct writer *w, struct blob blob)
 
 enum { VARINT_MAX = 10 }; /* bytes */
 
-/* Append a number. */
 static inline void
 write_varint(struct writer *w, uint64_t v)
 {

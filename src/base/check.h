@@ -22,9 +22,10 @@ struct reason;
 _Noreturn void check_fail(const char *kind, const char *what, const char *file, int line);
 
 /*
- * Call a function, and return at once if an assertion fails in it, on this thread. The function
- * must hold no lock, change nothing that outlives the call, and allocate only from its caller's
- * arena. A lack of memory still aborts, as does every assertion in a debug build.
+ * Call run(arg). If an assertion fails on this thread during the call, abandon `run` and return
+ * instead of aborting. So `run` must hold no lock, change nothing that outlives the call, and
+ * allocate only from its caller's arena. A lack of memory still aborts, as does every failed
+ * assertion in a debug build.
  * @param failure out: the assertion and its place in the source.
  * @return false if an assertion has failed.
  */

@@ -1,6 +1,6 @@
 /*
- * Aborts after a failed assertion, or returns to check_try. No other file of the pure modules
- * writes to stderr. Thread-safe.
+ * Aborts after a failed assertion, or returns to check_try. No other file of the pure (I/O-free)
+ * modules writes to stderr. Thread-safe.
  */
 #include "base/check.h"
 
@@ -22,7 +22,8 @@ struct check_trap {
 	struct reason *failure;
 };
 
-static _Thread_local struct check_trap *innermost; /* NULL: assertions are fatal */
+/* The trap of this thread's innermost check_try. While this is NULL, assertions are fatal. */
+static _Thread_local struct check_trap *innermost;
 
 /* Weak, so that a test can replace it and still link check_try. */
 __attribute__((weak)) void

@@ -41,7 +41,7 @@ struct histogram {
 /* The inclusive upper bound of a bucket; UINT64_MAX for the last one. */
 uint64_t histogram_bound(unsigned bucket);
 
-/* Count a value n times. Only the thread that owns it may call this. */
+/* Count a value n times. Only the thread that owns the histogram may call this. */
 void histogram_add(struct histogram *histogram, uint64_t value, uint64_t n);
 
 /* Add the counts of `from` to `to`. The calling thread must own `to`; any thread may own `from`. */

@@ -42,6 +42,7 @@ endpoint_read(struct reader *r, struct endpoint *out)
 	if (len > ENDPOINT_HOST_MAX)
 		return false;
 	read_bytes(r, out->host, len);
-	/* The host ends up in logs, in JSON and at the resolver. */
+	/* Accept only harmless characters, because the host ends up in logs, in JSON and at the
+	 * resolver. */
 	return !r->bad && strspn(out->host, "abcdefghijklmnopqrstuvwxyz0123456789-_.:") == len;
 }

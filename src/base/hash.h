@@ -1,7 +1,6 @@
 /*
- * The interface through which the pure modules use cryptographic hashes. The
- * program implements it with libsodium (crypto/crypto.h); tests may substitute
- * their own.
+ * The interface through which the pure (I/O-free) modules use cryptographic hashes. The program
+ * implements it with libsodium (crypto/crypto.h); tests may substitute their own.
  */
 #ifndef BASE_HASH_H
 #define BASE_HASH_H

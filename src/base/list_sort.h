@@ -9,7 +9,7 @@
 /*
  * Stable merge sort, in place and O(n log n) in the worst case.
  * @param first first item, or NULL.
- * @param next offsetof the member that points to the next item.
+ * @param next the offset, within an item, of the pointer to the next item.
  * @param compare returns negative, 0 or positive, as for qsort.
  * @return the new first item.
  */
@@ -23,7 +23,7 @@ struct list_sorter {
 	size_t next;
 	int (*compare)(const void *a, const void *b);
 	void *runs[LIST_SORTER_RUNS]; /* runs[i] is NULL, or a sorted list of 2^i items */
-	size_t n_runs;                /* high-water mark of `runs` */
+	size_t n_runs;                /* runs[i] is NULL for every i >= n_runs */
 };
 
 /* Add an item. Its link is overwritten. */

@@ -41,7 +41,7 @@ mac_name(enum mac_algorithm algorithm)
 	return NULL;
 }
 
-/* Compare a with b, which is in lower case. */
+/* Whether a equals b, ignoring the case of a. b must be in lower case. */
 static bool
 equals_lower(const char *a, const char *b, size_t len)
 {

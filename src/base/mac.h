@@ -1,5 +1,5 @@
 /*
- * The interface through which the pure modules use HMAC (RFC 2104). The program
+ * The interface through which the pure (I/O-free) modules use HMAC (RFC 2104). The program
  * implements it with OpenSSL (crypto/crypto.h). All functions are thread-safe.
  */
 #ifndef BASE_MAC_H

@@ -10,7 +10,7 @@
 enum { REASON_CAP = 480 }; /* bytes, with the final NUL */
 
 struct reason {
-	char text[REASON_CAP]; /* "": no reason given */
+	char text[REASON_CAP]; /* empty if no reason was given */
 };
 
 /*
@@ -21,7 +21,7 @@ struct reason {
 void reason_set(struct reason *reason, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* The same for a va_list. */
+/* Like reason_set, but takes a va_list. */
 void reason_vset(struct reason *reason, const char *format, va_list args)
     __attribute__((format(printf, 2, 0)));
 

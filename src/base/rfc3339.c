@@ -9,7 +9,7 @@
 
 static const uint64_t last_ms = 253402300799999; /* the end of the year 9999 */
 
-/* Consume the next character if it is in `any`. @return whether it was. */
+/* Consume the next character if it is in `any`. @return whether a character was consumed. */
 static bool
 skip(const char **text, const char *any)
 {
@@ -19,7 +19,7 @@ skip(const char **text, const char *any)
 	return is_there;
 }
 
-/* Consume exactly n digits, whose value is at most max. */
+/* Consume exactly n digits. @return false if there are fewer, or if their value exceeds max. */
 static bool
 read_digits(const char **text, int *out, unsigned n, int max)
 {
@@ -31,7 +31,9 @@ read_digits(const char **text, int *out, unsigned n, int max)
 	return *out <= max;
 }
 
-/* Consume what follows the T. @param out milliseconds after midnight UTC. */
+/* Consume the time of day and the time zone, as in "09:15:00.250+01:00".
+ * @param out milliseconds after midnight UTC. The time zone can make this negative, or longer than
+ * a day. */
 static bool
 read_time(const char **text, int64_t *out)
 {

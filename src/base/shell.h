@@ -1,6 +1,6 @@
 /*
  * Quoting for the commands that our messages ask the user to paste into a POSIX
- * shell. Any thread.
+ * shell. Thread-safe.
  */
 #ifndef BASE_SHELL_H
 #define BASE_SHELL_H
@@ -14,7 +14,7 @@
  * Write a word so that the shell reads it back unchanged. A word that needs no quotes gets none.
  * Bytes that could control a terminal are written as calls of printf(1). A newline is written as it
  * is, because command substitution would strip it.
- * @param w gets its sticky error if the result does not fit.
+ * If the result does not fit, w->bad is set.
  */
 void shell_write_word(struct writer *w, const char *word);
 

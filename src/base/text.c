@@ -23,7 +23,7 @@ days_before(unsigned year)
 	return n * 365 + n / 4 - n / 100 + n / 400;
 }
 
-/* @param month 1 to 12. */
+/* The number of days in a month, where January is 1. */
 static unsigned
 days_of_month(unsigned year, unsigned month)
 {
@@ -52,7 +52,7 @@ date_format(char out[DATE_TEXT], uint64_t time_ms)
 		days -= days_of_year(year);
 	for (; month < 12 && days >= days_of_month(year, month); month++)
 		days -= days_of_month(year, month);
-	/* clamp later times to the last day */
+	/* A time after the year 9999 is shown as 9999-12-31. */
 	if (days >= days_of_month(year, month))
 		days = days_of_month(year, month) - 1;
 	write_digits(out, year, 4);

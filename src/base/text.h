@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { DIGITS_MAX = 20 }; /* of a 64-bit number */
+enum { DIGITS_MAX = 20 }; /* the most decimal digits that a 64-bit number has */
 
 /* Write a number in decimal at the end of `space`, and return its digits. */
 static inline struct blob
@@ -27,7 +27,7 @@ digits_of_number(uint8_t space[DIGITS_MAX], uint64_t number)
 }
 
 /* Parse a decimal number of exactly n digits, where n is at most 9.
- * @return false: a character is not a digit. */
+ * @return false if a character is not a digit. */
 bool digits_read(unsigned *out, const uint8_t *text, size_t n);
 
 /* --- classes of ASCII characters, which do not depend on the locale */
@@ -44,7 +44,7 @@ ascii_is_hex(uint8_t c)
 	return ascii_is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
 }
 
-/* Whether a set has a character. Unlike strchr, this never finds the final NUL. */
+/* Whether c occurs in the string `set`. Unlike strchr, this never finds the final NUL. */
 static inline bool
 ascii_is_one_of(uint8_t c, const char *set)
 {
@@ -70,7 +70,8 @@ ascii_all_between(struct blob text, uint8_t first, uint8_t last)
 /*
  * Length of the character at the start of data.
  * @param left bytes at data, at least 1.
- * @return 1..4; 0 if it is invalid: overlong, a surrogate or incomplete.
+ * @return 1 to 4, or 0 if the character is invalid, for example overlong, a surrogate or
+ * incomplete.
  */
 static inline size_t
 utf8_length(const uint8_t *data, size_t left)
@@ -155,8 +156,8 @@ enum { TIME_TEXT = DATE_TEXT + 10 }; /* "2027-02-18T09:15:00Z" */
 char *time_format(char out[TIME_TEXT], uint64_t time_ms);
 
 /* Parse a date in the format of date_format.
- * @param out_ms the start of that day, since 1970.
- * @return false: invalid date. */
+ * @param out_ms the start of that day, in milliseconds since 1970.
+ * @return false if the date is invalid. */
 bool date_parse(uint64_t *out_ms, struct blob text);
 
 /* Whether text is a valid date in 1970 or later. */

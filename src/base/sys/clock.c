@@ -10,7 +10,9 @@
 #include <time.h>
 
 enum {
-	READ_MAX_US = 1000, /* if reading both clocks takes longer, we were preempted */
+	/* If reading the monotonic and the system clock takes longer than this, the thread was
+	 * preempted in between, so clock_system_offset_ms reads them again. */
+	READ_MAX_US = 1000,
 	READ_ATTEMPTS = 10,
 };
 

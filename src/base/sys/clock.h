@@ -15,8 +15,9 @@ uint64_t clock_wall_ms(void);
 int64_t clock_system_offset_ms(void);
 
 /*
- * Decouple the wall clock from the system clock: from now on, clock_wall_ms
- * returns clock_mono_ms plus this offset, process-wide (replica/clock_guard.h).
+ * Decouple the wall clock from the system clock, so that a jump of the system clock has no effect
+ * (replica/clock_guard.h). From now on, clock_wall_ms returns clock_mono_ms plus this offset, in
+ * all threads.
  */
 void clock_pin(int64_t offset_ms);
 
@@ -24,7 +25,7 @@ void clock_pin(int64_t offset_ms);
  * while the machine is suspended. */
 uint64_t clock_mono_ms(void);
 
-/* The same clock in microseconds, for measuring latency. */
+/* The monotonic clock in microseconds, for measuring latency. */
 uint64_t clock_mono_us(void);
 
 /* CPU time of the calling thread, in milliseconds. */

@@ -20,7 +20,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { PIECE_LEN = 1 << 20 }; /* bytes; part of the format, because of the checksum */
+/* The checksum is computed over pieces of this many bytes, so the value is part of the file
+ * format. */
+enum { PIECE_LEN = 1 << 20 };
 
 static size_t
 piece_len(uint64_t at, uint64_t len)
@@ -53,7 +55,8 @@ write_at(int fd, const uint8_t *data, size_t len, size_t offset)
 	return 0;
 }
 
-/* Write the memory, and then the head, which needs its checksum. @return 0 or an errno. */
+/* Write the memory, and then the head, which contains the memory's checksum.
+ * @return 0 or an errno. */
 static int
 write_content(const struct dump *dump, int fd)
 {
@@ -98,14 +101,15 @@ dump_begin(pid_t *writer, const struct dump *dump)
 {
 	const pid_t parent = getpid();
 
-	/* If this process inherited SIG_IGN, waitpid would lose the result. */
+	/* This process may have inherited SIG_IGN for SIGCHLD. waitpid could then not report the
+	 * child's exit status. */
 	(void)signal(SIGCHLD, SIG_DFL);
 	const pid_t child = fork();
 	if (child == 0) {
 		closefrom(0); /* the child must not hold the parent's locks and sockets */
 		(void)prctl(PR_SET_NAME, "e164d-writer");
 		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-		/* The parent may have died before that call. */
+		/* If the parent died before PR_SET_PDEATHSIG was set, no signal will come. */
 		_exit(getppid() == parent ? dump_write(dump) : ECANCELED);
 	}
 	*writer = child > 0 ? child : 0;

@@ -1,6 +1,7 @@
 /*
- * A dump is a file that holds a piece of memory as it is, so that a start can read it back without
- * parsing it. A registrar's zone cache and a secondary's saved copy are dumps of the zone.
+ * A dump is a file that holds an exact copy of a piece of memory, so that the server can read it
+ * back at startup without parsing it. A registrar's zone cache and a secondary's saved copy are
+ * dumps of the zone. The file begins with a header of fixed size, called its head:
  *
  *	0              the head; the caller defines it, and stores the length and the checksum in it
  *	DUMP_HEAD_LEN  the memory
@@ -8,8 +9,8 @@
  * The checksum is a chain over pieces of 1 MiB: it begins as 32 zero bytes, and each piece replaces
  * it by BLAKE2b(checksum || BLAKE2b(piece)).
  *
- * A forked child writes the file, as in Redis. Copy-on-write gives that child a consistent view of
- * the memory, while the caller goes on changing it and never waits for the disk.
+ * A forked child, the writer, writes the file, as in Redis. Copy-on-write gives that child a
+ * consistent view of the memory, while the caller goes on changing it and never waits for the disk.
  */
 #ifndef BASE_SYS_DUMP_H
 #define BASE_SYS_DUMP_H
@@ -29,12 +30,12 @@ enum { DUMP_HEAD_LEN = 512 }; /* bytes */
 struct dump {
 	/* The writer replaces an existing file at this path, and removes it after a failure. */
 	const char *path;
-	/* If this is not NULL, the complete file is synced and then renamed to it. */
+	/* If this is not NULL, the complete file is synced and then renamed to this path. */
 	const char *final_path;
 	struct blob memory;
 	const struct hash_ops *hash;
-	/* Fill in the head, which is all zero. This may run in the child of a threaded process, so
-	 * it must take no lock: no malloc, stdio or log. */
+	/* Fill in the head, which starts out zeroed. This may run in the forked child of a threaded
+	 * process, so it must take no lock: no malloc, stdio or log. */
 	void (*make_head)(
 	    const void *arg, uint8_t head[DUMP_HEAD_LEN], const struct hash *checksum);
 	const void *arg;
@@ -46,15 +47,16 @@ MUST_CHECK int dump_write(const struct dump *dump);
 /*
  * Fork a child that writes the dump. The kernel kills that child if the calling thread ends, so a
  * writer never outlives a crash.
- * @param writer out: pass it to dump_finish or dump_cancel; 0 after a failure.
+ * @param writer out: the child's process id, for dump_finish or dump_cancel, or 0 after a failure.
  * @return 0, or an errno.
  */
 MUST_CHECK int dump_begin(pid_t *writer, const struct dump *dump);
 
 /*
  * Collect the result of a writer.
- * @param writer not 0. It becomes 0 if the child has ended.
- * @param must_wait false: return at once if the child is still at work.
+ * @param writer the process id from dump_begin, which must not be 0. It is set to 0 if the child
+ * has ended.
+ * @param must_wait whether to wait for a child that is still writing.
  * @return OK: the file is complete; ERR_BUSY: call again later; ERR_IO: reason has the cause.
  */
 MUST_CHECK enum status dump_finish(pid_t *writer, bool must_wait, struct reason *reason);
@@ -65,17 +67,18 @@ void dump_cancel(pid_t *writer);
 
 /*
  * Read the head of an open dump. Any thread.
- * @param path only for the reason. @param len out: the bytes that follow the head.
- * @return OK; ERR_CORRUPT: the file is shorter than a head; as file_read_at.
+ * @param len out: the number of bytes that follow the head.
+ * @param path is used only in error messages.
+ * @return OK; ERR_CORRUPT if the file is shorter than a head; or an error of file_read_at.
  */
 MUST_CHECK enum status dump_read_head(
     uint8_t head[DUMP_HEAD_LEN], uint64_t *len, int fd, const char *path, struct reason *reason);
 
 /*
  * Read the memory of an open dump. Any thread.
- * @param out len bytes; NULL: only compute the checksum.
+ * @param out receives len bytes. If it is NULL, only the checksum is computed.
  * @param checksum out: the caller must compare it with the one in the head.
- * @return OK; ERR_CORRUPT: the file is too short; as file_read_at.
+ * @return OK; ERR_CORRUPT if the file is too short; or an error of file_read_at.
  */
 MUST_CHECK enum status dump_read_memory(uint8_t *out, struct hash *checksum, uint64_t len, int fd,
     const char *path, const struct hash_ops *hash, struct reason *reason);

@@ -10,7 +10,7 @@
 #include <sys/time.h>
 #include <time.h>
 
-/* For setsockopt and libevent. */
+/* Convert milliseconds to the form that setsockopt and libevent take. */
 struct timeval duration_timeval(uint64_t ms);
 
 /*

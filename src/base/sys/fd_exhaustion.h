@@ -17,7 +17,7 @@ enum { EXHAUSTION_CALM_MS = 1000 };
 
 struct fd_exhaustion {
 	const char *listener; /* its name in the log, e.g. "DNS over TCP" */
-	uint64_t n;           /* failures in this episode; 0: none */
+	uint64_t n;           /* failures in this episode, or 0 between episodes */
 	uint64_t last_ms;     /* time of the last failure; monotonic */
 };
 
@@ -42,7 +42,8 @@ fd_exhaustion_end(struct fd_exhaustion *exhaustion, uint64_t now_ms)
 	return n;
 }
 
-/* Call one of these after each attempt. @param error errno. */
+/* Call one of these two after each accept(). They log the start and the end of an episode.
+ * @param error the errno of accept(). */
 void fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error);
 void fd_exhaustion_succeeded(struct fd_exhaustion *exhaustion);
 

@@ -16,8 +16,8 @@
 
 struct parallel_sync;
 
-/* Each behaves like the system call of the same name: -1 and errno on
- * failure. */
+/* Each function behaves like the system call of the same name. On failure it returns -1 and sets
+ * errno. */
 struct file_ops {
 	int (*open)(const char *path, int flags, mode_t mode);
 	ssize_t (*pread)(int fd, void *data, size_t len, off_t offset);
@@ -39,7 +39,7 @@ extern const struct file_ops file_ops_system;
  * Open /dev/null on each standard descriptor that is closed. Every program
  * calls this first: otherwise a file opened later could become descriptor 2 and
  * be overwritten by log lines.
- * @return false: /dev/null cannot be opened, and the program must exit.
+ * @return false if /dev/null cannot be opened. The program must then exit.
  */
 MUST_CHECK bool file_open_standard(void);
 
@@ -48,7 +48,7 @@ MUST_CHECK bool file_open_standard(void);
 bool file_is_missing(const char *path);
 
 /*
- * Describe a system call that has just failed: "cannot OPEN PATH: ERROR".
+ * Describe a system call that has just failed, as in "cannot open /a/b: Permission denied".
  * @param doing a verb, such as "open".
  * @return what errno means to the caller: ERR_FULL (no space on the disk);
  * ERR_BUSY (no file descriptor or memory now, try again later); ERR_IO
@@ -57,18 +57,18 @@ bool file_is_missing(const char *path);
 enum status file_error(struct reason *reason, const char *doing, const char *path);
 
 /* Like file_error, for a failed open of a file that may not exist.
- * @return ERR_NOT_FOUND: there is no such file; otherwise as file_error. */
+ * @return ERR_NOT_FOUND if there is no such file; otherwise what file_error returns. */
 enum status file_open_error(struct reason *reason, const char *path);
 
 /* Like file_error, for a failed read.
- * @return ERR_CORRUPT: the disk has lost the data (EIO); otherwise as file_error. */
+ * @return ERR_CORRUPT if the disk has lost the data (EIO); otherwise what file_error returns. */
 enum status file_read_error(struct reason *reason, const char *path);
 
 /*
  * Read or write `len` bytes at `offset`, continuing after short transfers.
- * @param path only for the reason.
+ * @param path is used only in error messages.
  * @param got out: bytes read; less than `len` only at the end of the file.
- * @return OK; as file_read_error or file_error.
+ * @return OK, or the result of file_read_error (for a read) or file_error (for a write).
  */
 MUST_CHECK enum status file_read_at(const struct file_ops *ops, int fd, const char *path,
     void *data, size_t len, uint64_t offset, size_t *got, struct reason *reason);
@@ -77,8 +77,8 @@ MUST_CHECK enum status file_write_at(const struct file_ops *ops, int fd, const c
 
 /*
  * fdatasync a file.
- * @return OK; ERR_FULL, ERR_IO with reason: data may be lost, although a later
- * sync may report success.
+ * @return OK; ERR_FULL or ERR_IO with reason. After an error, written data may be lost even if a
+ * later sync succeeds.
  */
 MUST_CHECK enum status file_sync(
     const struct file_ops *ops, int fd, const char *path, struct reason *reason);
@@ -86,8 +86,8 @@ MUST_CHECK enum status file_sync(
 /*
  * Atomically install a completely written temporary file: sync it, close it,
  * rename it to `path`, and sync the directory.
- * @param fd closed in any case. @param temporary the file's current name.
- * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
+ * @param fd is closed even after a failure. @param temporary the file's current name.
+ * @return OK once the file is durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status file_install(const struct file_ops *ops, int fd, const char *temporary,
     const char *path, struct reason *reason);
@@ -96,7 +96,7 @@ MUST_CHECK enum status file_install(const struct file_ops *ops, int fd, const ch
  * Replace a small file atomically, by writing and syncing PATH.new and renaming
  * it. After a crash the file has either its old or its new content. Its mode
  * is 0600.
- * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
+ * @return OK once the new content is durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
 MUST_CHECK enum status file_replace(const struct file_ops *ops, const char *path, const void *data,
     size_t len, struct reason *reason);
@@ -104,8 +104,8 @@ MUST_CHECK enum status file_replace(const struct file_ops *ops, const char *path
 /*
  * Read a small file whole.
  * @param cap space at `data`, bytes. @param len out: bytes read.
- * @return OK; ERR_NOT_FOUND, ERR_TOO_LONG (more than `cap`) with reason; as
- * file_read_error.
+ * @return OK; ERR_NOT_FOUND; ERR_TOO_LONG if the file has more than `cap` bytes; or the result of
+ * file_read_error. Every error sets the reason.
  */
 MUST_CHECK enum status file_load(
     const char *path, void *data, size_t cap, size_t *len, struct reason *reason);
@@ -119,7 +119,7 @@ MUST_CHECK enum status file_sync_directory(
     const struct file_ops *ops, const char *path, struct reason *reason);
 
 /* Remove a file, or a directory with its content. Symbolic links are not followed.
- * @return 0; -1 with errno. */
+ * @return 0, or -1 with errno set. */
 int file_remove_tree(const char *path);
 
 /*

@@ -39,11 +39,13 @@ _Static_assert(sizeof rows / sizeof rows[0] == LOG_IDS, "a row for each event");
 
 static struct {
 	pthread_mutex_t mutex;  /* guards the other members and stderr */
-	struct log_style style; /* AUTO until stderr is examined */
+	struct log_style style; /* its format is AUTO until stderr has been examined */
 	enum log_level level;
 	struct log_limit limits[LOG_IDS];
 	uint64_t n_dropped; /* lines dropped since the last report */
-	int fd;             /* stderr, or its terminal opened again */
+	/* Lines are written to this descriptor. It is stderr itself, unless stderr is a terminal
+	 * that set_style has reopened in non-blocking mode. */
+	int fd;
 } state = {
 	.fd = STDERR_FILENO,
 	.mutex = PTHREAD_MUTEX_INITIALIZER,
@@ -111,8 +113,9 @@ log_configure(enum log_format format, enum log_level level)
 	pthread_mutex_unlock(&state.mutex);
 }
 
-/* Whether stderr becomes writable in time. A writable pipe has space for
- * PIPE_BUF bytes, which is a whole line. */
+/* Whether a line can be written without blocking. A writable pipe has space for PIPE_BUF bytes,
+ * which is a whole line. For a line that explains why the process exits, wait up to
+ * LAST_LINE_MS. */
 static bool
 is_writable(enum log_id id)
 {
@@ -151,7 +154,7 @@ report_dropped(void)
 		state.n_dropped = write_line(LOG_DROPPED, LOG_FIELDS(fields)) ? 0 : n;
 }
 
-/* If an event's window has ended, report how many lines were suppressed. */
+/* If the window of an event's rate limit has ended, report how many lines were suppressed. */
 static void
 report_limited(enum log_id id, uint64_t now_ms)
 {
@@ -210,5 +213,5 @@ log_flush(void)
 void
 log_finish(void)
 {
-	flush(UINT64_MAX); /* ends every window */
+	flush(UINT64_MAX); /* at UINT64_MAX, the window of every rate limit has ended */
 }

@@ -47,12 +47,13 @@ log_number(const char *key, uint64_t number)
 	return (struct log_field){ key, NULL, number };
 }
 
-/* An array of fields as the two arguments of log_event. */
+/* Expands an array of fields into the last two arguments of log_event. */
 #define LOG_FIELDS(fields) (fields), sizeof(fields) / sizeof((fields)[0])
 
 enum {
-	LOG_BURST = 10,    /* lines of one rate-limited event ... */
-	LOG_WINDOW_S = 10, /* ... per window of this many seconds */
+	/* A rate-limited event gets at most LOG_BURST lines in LOG_WINDOW_S seconds. */
+	LOG_BURST = 10,
+	LOG_WINDOW_S = 10,
 };
 
 /*

@@ -11,7 +11,7 @@
 #include <time.h>
 
 enum {
-	VALUE_MAX = 1000, /* bytes of one value as written */
+	VALUE_MAX = 1000, /* the most bytes of one value, after escaping */
 	END_SPACE = 16,   /* bytes reserved for closing quotes, brace and newline */
 };
 
@@ -61,8 +61,8 @@ has_space(const struct buffer *out, size_t len)
 	return len + END_SPACE <= LOG_LINE_CAP - out->len;
 }
 
-/* Append untrusted text, sanitized. @param is_quoted the text is inside quotes,
- * so escape quotes and backslashes. */
+/* Append untrusted text. Unprintable characters become '?', and a long text is cut off with "...".
+ * @param is_quoted whether the text is inside quotes, where quotes and backslashes are escaped. */
 static void
 put_clean(struct buffer *out, const char *text, bool is_quoted)
 {

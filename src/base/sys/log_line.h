@@ -11,8 +11,8 @@
 #include <stdint.h>
 
 enum {
-	/* bytes of a line, with its newline. This is PIPE_BUF, so writes to a
-	 * pipe are atomic and lines never interleave. */
+	/* The most bytes in a line, including its newline. This is PIPE_BUF, so writes to a pipe
+	 * are atomic and lines never interleave. */
 	LOG_LINE_CAP = 4096,
 };
 
@@ -28,8 +28,8 @@ struct log_line {
 
 /* How a line is formatted. */
 struct log_style {
-	enum log_format format; /* not AUTO */
-	bool has_color;         /* in format TEXT */
+	enum log_format format; /* must not be LOG_FORMAT_AUTO */
+	bool has_color;         /* only LOG_FORMAT_TEXT uses color */
 	/* For systemd: the line begins with its priority, <N>, and has no time,
 	 * because the journal adds one. */
 	bool has_priority;

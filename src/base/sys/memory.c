@@ -38,8 +38,9 @@ memory_trim(void)
 	malloc_trim(0);
 }
 
-/* Linux ignores a limit of 0 if core_pattern is a pipe, but treats 1 as "never" (fs/coredump.c),
- * and one byte is too small for a file. The call fails only if the hard limit is 0 already. */
+/* The limit is 1 byte, not 0. If core_pattern is a pipe, Linux ignores a limit of 0, but treats 1
+ * as "never" (fs/coredump.c). If core_pattern is a file, no core dump fits into 1 byte. The call
+ * fails only if the hard limit is 0 already. */
 void
 memory_forbid_dumps(void)
 {

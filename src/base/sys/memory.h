@@ -10,21 +10,21 @@
 
 #include <stddef.h>
 
-/* Limit the free memory that each thread's arena keeps. Call it before any
- * thread starts. */
+/* Limit the free memory that malloc keeps for each thread. Call this before any thread starts. */
 void memory_init(void);
 
-/* Keep more freed memory for reuse, until the next memory_trim. Otherwise an import would incur
- * page faults for new buffers in each of its slots (commits). Thread-safe. */
+/* Keep more freed memory for reuse, until the next memory_trim. Otherwise each of the many commits
+ * of an import would incur page faults for its new buffers. Thread-safe. */
 void memory_expect_bulk(void);
 
 /* Trim the heap, where the C library supports it (glibc). This costs about 1 ms
  * per 100 MB, so call it when idle. Thread-safe. */
 void memory_trim(void);
 
-/* Reserve the region of an image (zone/image.h). Its pages cost nothing until they are written.
- * @param out receives the region on success; release it with munmap.
- * @param len the setting zone-max-size, bytes.
+/* Reserve the address range that holds the zone in memory (zone/image.h). Its pages cost nothing
+ * until they are written.
+ * @param out receives the address on success; release the range with munmap.
+ * @param len the setting zone-max-size, in bytes.
  * @return OK; ERR_NO_SPACE with reason. Thread-safe. */
 MUST_CHECK enum status memory_reserve_zone(void **out, size_t len, struct reason *reason);
 

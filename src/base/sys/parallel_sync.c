@@ -1,6 +1,6 @@
 /*
- * Syncs two files at the same time. While the job is queued, `fd` and `error`
- * belong to it.
+ * Syncs two files at the same time: the caller syncs one, and a job on a work queue syncs the
+ * other. While that job waits or runs, only the job may use the members `fd` and `error`.
  */
 #include "base/sys/parallel_sync.h"
 
@@ -15,7 +15,7 @@ struct parallel_sync {
 	struct work_queue *queue;
 	struct work_item job;
 	int fd;
-	int error; /* errno of the job's sync; 0: the file is durable */
+	int error; /* errno of the job's sync, or 0 if it has succeeded */
 };
 
 static void

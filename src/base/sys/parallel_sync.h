@@ -15,7 +15,7 @@ void parallel_sync_destroy(struct parallel_sync *sync);
 
 /*
  * fdatasync two files.
- * @return 0 when both are durable; -1 and errno when one of them may not be.
+ * @return 0 if both are durable, or -1 with errno set if either sync has failed.
  */
 int parallel_sync_files(struct parallel_sync *sync, int fd, int other);
 

@@ -26,14 +26,14 @@ void priority_lower(void);
  */
 
 /* Create a wakeup.
- * @return a descriptor that the caller closes; -1 with errno. */
+ * @return a descriptor that the caller closes, or -1 with errno set. */
 int wakeup_open(void);
 
 /* Make the descriptor readable. Pending signals coalesce. */
 void wakeup_signal(int fd);
 
-/* Clear the descriptor before checking for work, so that a signal that arrives
- * in between is not lost. */
+/* Consume the pending signals. Call this before checking for work, not afterward: otherwise a
+ * signal that arrives right after the check would be lost. */
 void wakeup_clear(int fd);
 
 #endif

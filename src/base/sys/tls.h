@@ -31,28 +31,28 @@ struct ssl_st;
 
 struct tls_ops {
 	/* Start a session on a non-blocking socket, which the caller closes
-	 * after the session. @return NULL: out of memory. */
+	 * after the session. @return NULL if memory is short. */
 	struct tls_session *(*open)(void *context, int fd, enum tls_side side);
 	void (*close)(struct tls_session *session);
 	/* Continue the handshake. Repeat until TLS_DONE. */
 	enum tls_result (*handshake)(struct tls_session *session);
-	/* TLS_DONE: 1 to `cap` bytes were read. */
+	/* Read data. After TLS_DONE, *got is the number of bytes read, from 1 to `cap`. */
 	enum tls_result (*read)(struct tls_session *session, void *data, size_t cap, size_t *got);
-	/* TLS_DONE: the first 1 to `len` bytes were written. */
+	/* Write data. After TLS_DONE, *put is the number of bytes written, from 1 to `len`. */
 	enum tls_result (*write)(
 	    struct tls_session *session, const void *data, size_t len, size_t *put);
 	/* Whether the session has buffered input. If so, do not poll the socket
 	 * before reading. */
 	bool (*has_more)(struct tls_session *session);
 	/* SHA-256 of the peer's SubjectPublicKeyInfo (RFC 7858 4.2).
-	 * @return false: the peer presented no key, or the handshake is
+	 * @return false if the peer presented no key, or the handshake is
 	 * incomplete. */
 	bool (*peer_key)(struct tls_session *session, struct hash *out);
 	/* Send close_notify, if that does not block. */
 	void (*finish)(struct tls_session *session);
-	/* Create and shut down a server session for a libevent bufferevent,
-	 * which owns the object. NULL: out of memory.
-	 * @param is_http the protocol for ALPN is HTTP/1.1, not DNS. */
+	/* `accept` creates a server session for a libevent bufferevent, which then owns the object.
+	 * It returns NULL if memory is short. `end` shuts that session down.
+	 * @param is_http whether the protocol for ALPN is HTTP/1.1 instead of DNS. */
 	struct ssl_st *(*accept)(void *context, int fd, bool is_http);
 	void (*end)(struct ssl_st *ssl);
 };
@@ -66,11 +66,11 @@ struct tls {
 /*
  * Wait until a call can be retried.
  * @param fd socket of the session.
- * @param stop a descriptor that becomes readable to cancel the wait; -1: none.
+ * @param stop a descriptor that becomes readable to cancel the wait, or -1 if there is none.
  * @param result what the call returned.
- * @param deadline_ms of clock_mono_ms.
- * @return OK: retry the call, or continue after TLS_DONE; ERR_CLOSED (the
- * session is over, or `stop` is readable), ERR_TIMED_OUT, ERR_IO.
+ * @param deadline_ms when to give up, as a value of clock_mono_ms.
+ * @return OK if the call can be retried, or if `result` is TLS_DONE; ERR_CLOSED if the session is
+ * over or `stop` is readable; ERR_TIMED_OUT; ERR_IO.
  */
 MUST_CHECK enum status tls_await(int fd, int stop, enum tls_result result, uint64_t deadline_ms);
 

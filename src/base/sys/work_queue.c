@@ -3,6 +3,9 @@
  * mutex guards a pool and all its queues. Invariant: while a queue has a job
  * that may start, some worker is idle and has been told about it.
  * Code that might break this calls keep_one_idle and signals `wake`.
+ *
+ * Each job belongs to an account, such as a carrier, and the accounts of a queue take turns
+ * (work_queue.h). A queue's width is the number of jobs that it may run at a time.
  */
 #include "base/sys/work_queue.h"
 
@@ -16,8 +19,10 @@
 #include <unistd.h>
 
 enum {
-	WORKERS_MAX = 512,      /* exceeds the total width of e164d's queues */
-	ACCOUNT_BUCKETS = 1021, /* accounts in one bucket are charged together */
+	WORKERS_MAX = 512, /* more than the jobs that all of e164d's queues can run at a time */
+	/* The time that jobs take is added up in this many buckets. Accounts that fall into the
+	 * same bucket share one total. */
+	ACCOUNT_BUCKETS = 1021,
 	BACKGROUND_WORKERS_MAX = 2,
 	LINGER_MS = 2000, /* idle time after which a spare worker exits */
 };
@@ -34,14 +39,15 @@ struct work_queue {
 	const char *name;
 	TAILQ_HEAD(, work_item) turns; /* each account's first job, sorted by `start` */
 	size_t n_waiting;
-	uint64_t due_ms; /* no job starts earlier */
+	uint64_t due_ms; /* no job of this queue starts before this time */
 	LIST_HEAD(, run) runs;
 	unsigned n_running;
 	unsigned width;
 	unsigned account_width;
-	/* Both are virtual times. `now` is the highest `start` of any job that has begun. `served`
-	 * advances by the time that an account's jobs take, and the account's next turn starts
-	 * no earlier. */
+	/* `now` and `served` are the virtual times of fair queueing, which count milliseconds of
+	 * work. `now` is the highest `start` of any job that has begun. An account's element of
+	 * `served` advances by the time that its jobs take. The `start` of the account's next turn
+	 * is the higher of the two, so an account that has used much time waits longer. */
 	uint64_t now;
 	uint64_t served[ACCOUNT_BUCKETS];
 	bool has_yielded;
@@ -51,7 +57,9 @@ struct work_queue {
 
 struct worker_pool {
 	enum work_priority priority;
-	pid_t process; /* the creator; a forked child has no workers and needs a new pool */
+	/* The process that created the pool. A forked child has no workers, so it needs a pool of
+	 * its own. */
+	pid_t process;
 	pthread_mutex_t mutex;
 	pthread_cond_t wake;
 	TAILQ_HEAD(, work_queue) queues;
@@ -65,7 +73,7 @@ struct worker_pool {
 static pthread_mutex_t pools_mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct worker_pool *pools[WORK_BACKGROUND + 1];
 
-/* The clock of pthread_cond_timedwait. Tests do not replace it. */
+/* Read the clock that pthread_cond_timedwait uses. Tests may fake clock_mono_ms, but not this. */
 static uint64_t
 now_ms(void)
 {
@@ -86,7 +94,7 @@ first_of_account(struct work_queue *queue, uint64_t account)
 	return first;
 }
 
-/* Give an account's first job its place among the accounts. */
+/* Compute the `start` of an account's first waiting job, and insert the job into queue->turns. */
 static void
 insert_turn(struct work_queue *queue, struct work_item *first)
 {
@@ -119,7 +127,7 @@ append(struct work_queue *queue, struct work_item *job)
 	queue->n_waiting++;
 }
 
-/* The job that may start next; NULL: none. */
+/* The job that may start next, or NULL if there is none. */
 static struct work_item *
 next_job(struct work_queue *queue)
 {
@@ -160,8 +168,9 @@ begin_turn(struct work_queue *queue)
 	return job;
 }
 
-/* Charge an account for a job's time, which moves its next turn back.
- * @param yielded the job if it has yielded, or else NULL. It becomes the account's first job. */
+/* Charge an account for a job's time, which delays the account's next turn.
+ * @param yielded the job if it has called work_queue_yield, or else NULL. Such a job is queued
+ * again, ahead of the account's other jobs. */
 static void
 end_turn(struct work_queue *queue, uint64_t account, uint64_t spent_ms, struct work_item *yielded)
 {
@@ -198,7 +207,7 @@ keep_one_idle(struct worker_pool *pool)
 		pool->n_workers++;
 }
 
-/* Of the queues that need a worker, the one that is due first; NULL: none. */
+/* Of the queues that need a worker, the one that is due first, or NULL if there is none. */
 static struct work_queue *
 next_queue(struct worker_pool *pool)
 {
@@ -304,7 +313,8 @@ pool_create(enum work_priority priority)
 	return pool;
 }
 
-/* The pool is stopping, so no worker starts or retires any more. */
+/* Join the workers and free the pool. The caller has set is_stopping, so no worker starts or
+ * retires any more, and `workers` can be read without the mutex. */
 static void
 pool_destroy(struct worker_pool *pool)
 {
@@ -423,7 +433,7 @@ void
 work_queue_yield(struct work_queue *queue)
 {
 	require(queue->width == 1);
-	queue->has_yielded = true; /* needs no lock: only this worker reads it */
+	queue->has_yielded = true; /* needs no lock, because only this worker reads the flag */
 }
 
 size_t

@@ -8,11 +8,11 @@
  * block without delaying other queues. Spare workers exit after two idle
  * seconds. Dispatch queues and the workqueues of Linux follow the same model.
  *
- * Each job has an account (model/account.h), which is charged for the time that
- * the job takes. Accounts with waiting jobs get equal shares of the time
- * (Goyal, Vin, Cheng: "Start-time fair queueing", 1996), and the jobs of one
- * account start in order. So a carrier that sends many or slow jobs delays only
- * itself. Here 1510, 5678 and 9ABC are accounts:
+ * Each job belongs to an account, such as a carrier (model/account.h), which is
+ * charged for the time that the job takes. Accounts with waiting jobs get equal
+ * shares of the time (Goyal, Vin, Cheng: "Start-time fair queueing", 1996), and
+ * the jobs of one account start in order. So a carrier that sends many or slow
+ * jobs delays only itself. Here 1510, 5678 and 9ABC are accounts:
  *
  *	queue -> job of 1510 -> job of 5678 -> job of 9ABC
  *	           |              |
@@ -40,7 +40,7 @@ enum work_priority {
 	WORK_BACKGROUND,
 };
 
-/* A job. It may free or add itself while it runs. */
+/* A job. While it runs, it may free itself, or add itself to the queue again. */
 struct work_item {
 	/* Set by the owner, who zeroes the other members: */
 	void (*run)(void *arg);
@@ -52,7 +52,8 @@ struct work_item {
 	/* The remaining members are valid only in an account's first waiting job. `last` is that
 	 * account's last job. */
 	struct work_item *last;
-	uint64_t start;              /* the virtual time at which the account's turn starts */
+	/* The account's start tag in fair queueing. The account with the lowest tag runs next. */
+	uint64_t start;
 	TAILQ_ENTRY(work_item) turn; /* links the accounts in order of `start` */
 };
 
@@ -61,8 +62,8 @@ struct work_queue;
 /*
  * Create a queue. Creating the first queue of a priority starts its pool, and aborts the process if
  * no thread can be started.
- * @param name a literal of at most 15 characters. A worker has the name of the queue that it served
- * last.
+ * @param name a literal of at most 15 characters. A worker thread takes the name of the queue that
+ * it served last.
  * @return never NULL.
  */
 struct work_queue *work_queue_create(const char *name, enum work_priority priority);
@@ -81,15 +82,15 @@ void work_queue_close(struct work_queue *queue);
 /* Whether a queue is closed. A long job polls this to cancel itself. */
 bool work_queue_is_closed(struct work_queue *queue);
 
-/* Add a job, unless it is waiting already. */
+/* Add a job, unless that job is already waiting in the queue. */
 void work_queue_add(struct work_queue *queue, struct work_item *job);
 
 /* Add a job, and start no job of this queue for `delay_ms`. A periodic job
  * calls this at the end of each run. */
 void work_queue_schedule(struct work_queue *queue, struct work_item *job, unsigned delay_ms);
 
-/* Called by the running job: run it again at its account's next turn, before
- * the account's other jobs. */
+/* A running job calls this to be run again at its account's next turn, ahead of that account's
+ * other jobs. */
 void work_queue_yield(struct work_queue *queue);
 
 /* The number of jobs that wait or run. */
