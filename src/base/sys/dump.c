@@ -119,19 +119,19 @@ dump_begin(pid_t *writer, const struct dump *dump)
 enum status
 dump_finish(pid_t *writer, bool must_wait, struct reason *reason)
 {
-	int how = 0;
+	int wait_status = 0;
 
 	require(*writer > 0);
-	const pid_t ended = waitpid(*writer, &how, must_wait ? 0 : WNOHANG);
+	const pid_t ended = waitpid(*writer, &wait_status, must_wait ? 0 : WNOHANG);
 	if (ended == 0)
 		return ERR_BUSY;
 	*writer = 0;
 	if (ended < 0)
 		reason_set(reason, "%s", strerror(errno));
-	else if (WIFSIGNALED(how))
+	else if (WIFSIGNALED(wait_status))
 		reason_set(reason, "its writer was killed");
-	else if (WEXITSTATUS(how) != 0)
-		reason_set(reason, "%s", strerror(WEXITSTATUS(how)));
+	else if (WEXITSTATUS(wait_status) != 0)
+		reason_set(reason, "%s", strerror(WEXITSTATUS(wait_status)));
 	else
 		return OK;
 	return ERR_IO;

@@ -258,7 +258,7 @@ file_check_owner(const char *path, struct reason *reason)
 {
 	struct stat info;
 	struct reason owner;
-	struct reason own;
+	struct reason current_user;
 
 	if (stat(path, &info) != 0)
 		return OK;
@@ -272,11 +272,11 @@ file_check_owner(const char *path, struct reason *reason)
 	if (info.st_uid == geteuid())
 		return OK;
 	name_user(&owner, info.st_uid);
-	name_user(&own, geteuid());
+	name_user(&current_user, geteuid());
 	reason_set(reason,
 	    "%s belongs to user %s, but this program runs as %s: start it as %s, for example with "
 	    "'sudo -u %s'",
-	    path, owner.text, own.text, owner.text, owner.text);
+	    path, owner.text, current_user.text, owner.text, owner.text);
 	return ERR_REFUSED;
 }
 

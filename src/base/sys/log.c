@@ -59,15 +59,16 @@ is_journal(void)
 {
 	const char *stream = getenv("JOURNAL_STREAM");
 	struct stat info;
-	char own[64];
+	char stderr_id[64];
 
 	if (stream == NULL || fstat(STDERR_FILENO, &info) != 0)
 		return false;
-	snprintf(own, sizeof own, "%ju:%ju", (uintmax_t)info.st_dev, (uintmax_t)info.st_ino);
+	snprintf(
+	    stderr_id, sizeof stderr_id, "%ju:%ju", (uintmax_t)info.st_dev, (uintmax_t)info.st_ino);
 	for (size_t i = 0;; i++) {
-		if (own[i] != stream[i])
+		if (stderr_id[i] != stream[i])
 			return false;
-		if (own[i] == '\0')
+		if (stderr_id[i] == '\0')
 			return true;
 	}
 }

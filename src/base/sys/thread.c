@@ -62,11 +62,11 @@ wakeup_open(void)
 void
 wakeup_signal(int fd)
 {
-	const uint64_t one = 1;
+	const uint64_t increment = 1;
 
 	/* The write fails only if the counter is full, and then the descriptor is readable
 	 * anyway. */
-	(void)!write(fd, &one, sizeof one);
+	(void)!write(fd, &increment, sizeof increment);
 }
 
 void

@@ -45,7 +45,7 @@ const warningsIn = answers =>
 	paragraphs(api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }));
 
 // Divide the items of a list into those `wanted`, each only once, and those `unread`.
-function sortOut(items) {
+function splitByValidity(items) {
 	const [wanted, unread] = [new Map(), []];
 	for (const item of items) {
 		if (item.error) unread.push({ ...item, why: item.error });
@@ -85,7 +85,7 @@ export function listForm() {
 		place.replaceChildren();
 		const body = { carrier: ownOcn() ?? chosenCarrier(values.carrier), ...typedValues(values) };
 		const { items, hasColumns } = await readPasted(values.lines);
-		const { wanted, unread } = sortOut(items);
+		const { wanted, unread } = splitByValidity(items);
 		const { done, failed, answers } = await addItems(t('Checking numbers'), wanted, body, {
 			dry_run: true,
 		});

@@ -112,7 +112,7 @@ const portLink = (item, text) =>
 	html`<a href=${addressOf('ports', { view: 'new', n: item })}>${text}</a>`;
 
 // A link to the next step, such as a port, if the numbers may belong to somebody
-function wayOn({ item, num }, ocn) {
+function nextStepLink({ item, num }, ocn) {
 	const { number, status, carrier, assignee } = num;
 	if (status === 'unallocated')
 		return (
@@ -286,7 +286,7 @@ class AddForm {
 	// Say below the field whether the numbers are free.
 	#describe(wanted, button) {
 		this.#shown = wanted;
-		const text = wanted && [verdictOn(wanted, this.#ocn), ' ', wayOn(wanted, this.#ocn)];
+		const text = wanted && [verdictOn(wanted, this.#ocn), ' ', nextStepLink(wanted, this.#ocn)];
 		$('#about-number', this.#form).replaceChildren(html`${text} ${button}`);
 		$('.main', this.#form).textContent =
 			wanted && isRange(wanted.item) ? t('Add numbers') : t('Add number');

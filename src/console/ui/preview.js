@@ -75,7 +75,7 @@ export function warnings({ warning_counts: counts, new_carriers: added }, lines)
 }
 
 // Count the names in lines. Only a sheet joins neighbors into one line, which has a `count`.
-export const namesIn = lines => lines.reduce((n, { count = 1 }) => n + count, 0);
+export const countNames = lines => lines.reduce((n, { count = 1 }) => n + count, 0);
 
 function describe(line) {
 	if (line.code === 'removed') return t('Release or removal');
@@ -110,12 +110,12 @@ export function grouped(lines) {
 		groups.get(key).push(line);
 	}
 	return [...groups.values()]
-		.sort((a, b) => namesIn(a) - namesIn(b))
+		.sort((a, b) => countNames(a) - countNames(b))
 		.map(alike => ({ ...alike[0], alike }));
 }
 
 // The numbers of a group, a page at a time
-function wheresOf(alike) {
+function pagedNumbers(alike) {
 	const shown = html`<div>${alike.slice(0, GROUP_LINES).map(whereOf)}</div>`.firstElementChild;
 	function more({ target }) {
 		const n = shown.children.length;
@@ -124,12 +124,12 @@ function wheresOf(alike) {
 	}
 	return html`<div>${shown}
 		<button type="button" data-more hidden=${alike.length <= GROUP_LINES} @click=${more}>
-			${t('Show more of {total}', { total: figure(namesIn(alike)) })}</button></div>`;
+			${t('Show more of {total}', { total: figure(countNames(alike)) })}</button></div>`;
 }
 
 // The lines of a plan, which may be `grouped`
 export const planCells = line => [
-	wheresOf(line.alike ?? [line]),
+	pagedNumbers(line.alike ?? [line]),
 	html`<div>${describePlanned(line)}</div>`,
 ];
 
