@@ -129,7 +129,7 @@ dump_finish(pid_t *writer, bool must_wait, struct reason *reason)
 	if (ended < 0)
 		reason_set(reason, "%s", strerror(errno));
 	else if (WIFSIGNALED(wait_status))
-		reason_set(reason, "its writer was killed");
+		reason_set(reason, "the writing process was killed");
 	else if (WEXITSTATUS(wait_status) != 0)
 		reason_set(reason, "%s", strerror(WEXITSTATUS(wait_status)));
 	else
