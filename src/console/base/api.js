@@ -138,7 +138,7 @@ async function call(method, path, query, body, headers, pauses) {
 	if (!problem || response.status >= 500)
 		throw new Outage(headers?.['Idempotency-Key'] ? `${message} ${UNKNOWN}` : message);
 	if (response.status === 401 && path !== 'login') {
-		// A person waits for this call, unlike for one that only keeps a page current.
+		// Ask for a new sign-in only if a person waits for this call.
 		if (method !== 'GET' || document.body.ariaBusy) dispatchEvent(new Event('signed-out'));
 		throw new Outage(t('Your sign-in has ended. Sign in again.'), undefined, problem);
 	}
@@ -239,7 +239,7 @@ const encode = body => (body instanceof Blob ? body : body && JSON.stringify(bod
 // Sign-ins, cancel links and dry runs have no Idempotency-Key.
 export const post = (path, body, query) =>
 	call('POST', path, query, encode(body), null, []).then(jsonOf);
-// Even a failure removes the cookie, so a repeat would only hide that failure.
+// No retry: even a failed call removes the cookie, so a retry would hide the failure.
 export const signOut = () => call('DELETE', 'login', null, null, null, []);
 
 // `consume` reads the Response. Until it has, the result counts as unknown.

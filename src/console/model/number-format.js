@@ -1,6 +1,6 @@
 // Shows telephone numbers, and has the registrar read those that people type. Everywhere else a
 // number is written as in the API: +12015550123, +1201555* for a block, or
-// +12015550100..+12015550149 for a range. The registrar reads back all that `spell` writes.
+// +12015550100..+12015550149 for a range. The registrar can parse all that `spell` writes.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { figure, html, refuse } from '../base/dom.js';
@@ -119,14 +119,14 @@ export async function parseList(list, layout) {
 export const lengthNote = digits =>
 	digits ? t('A number here has {digits} digits.', { digits: digits.replace('-', '–') }) : '';
 
-// Whether a Number only gets calls: an open block answers for lengths that cannot be assigned.
+// Whether a Number is too short or too long to be assigned, although its block takes its calls
 export function hasIrregularLength({ number, status, digits }) {
 	if (status !== 'allocated' || isBlock(number) || !digits) return false;
 	const [least, greatest = least] = digits.split('-').map(Number);
 	return digitsOf(number).length < least || digitsOf(number).length > greatest;
 }
 
-// Whether a Number follows a longer one, as the switchboard -0 follows -00
+// Whether a Number's calls go to a longer number, such as from a switchboard's -0 to -00
 export const isShortened = num =>
 	!isBlock(num.number) && num.extension_of?.length > num.number.length;
 
@@ -138,7 +138,7 @@ export function followsNote(num, show) {
 		: t('An extension of {number}.', values);
 }
 
-// Say whose calls a number or range gets.
+// Say which dialed numbers a number or range covers.
 export function coverageNote(item, isOpenPlan) {
 	const n = countIn(item);
 	return isOpenPlan

@@ -1,7 +1,7 @@
 // What the fields Route and Backup route stand for: the records that callers try first and second.
-// The API has only the ranks 100 10 and 100 20 as `route` and `backup_route`. An imported zone may
-// use any others, which are raw records in `naptr`. The registrar then lists all call routes in
-// `call_routes`, so the console never parses a record.
+// A rank is a NAPTR's order and preference. The API shows only the ranks 100 10 and 100 20 as
+// `route` and `backup_route`. An imported zone may use any others, which are raw records in
+// `naptr`. The registrar then lists all routes in `call_routes`, so the console parses no record.
 import { Problem } from '../base/api.js';
 import { t } from '../base/text.js';
 

@@ -276,7 +276,7 @@ class AddForm {
 		for (const name of ['number', 'last']) refuse(this.#form, name);
 		this.#describe(null);
 		const timer = setTimeout(async () => {
-			// A number that is refused may only be incomplete, so show nothing but an offer.
+			// A refused number may just be incomplete, so show no error, only an offer.
 			const found = await this.#check().catch(problem => ({ offer: problem.offer }));
 			if (timer === this.#typing) this.#describe(found.item && found, found.offer);
 		}, TYPING_MS);
@@ -293,8 +293,8 @@ class AddForm {
 		this.#drawRoutes();
 	}
 
-	// The placeholders show what the number inherits. A backup belongs to a route, but a typed
-	// backup stays editable: a disabled field would be dropped unseen.
+	// The placeholders show what the number inherits. Without a route, the backup field is
+	// disabled, but only if it is empty: the form would silently drop its text.
 	#drawRoutes() {
 		const { route, backup_route: backup, cnam } = this.#fields;
 		const { num, refusal } = this.#shown ?? {};
@@ -362,7 +362,7 @@ async function addAll(wanted, body) {
 // ---- the result
 
 async function showAdded(place, item, { done, failed }) {
-	// The numbers are added, even if a later call fails.
+	// The numbers have been added, so a failed read must not hide that.
 	const explain = problem => html`<p>${wrong(problem.message)}</p>`;
 	const calls = await api.getNumber(numbersOf(done[0].number)[0]).then(callFacts, explain);
 	const answers = done.map(part => part.answer);

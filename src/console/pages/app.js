@@ -55,7 +55,7 @@ const PAGES = new Map(
 		settings: [t('Settings'), settings, 'authority', t('Settings')],
 	}),
 );
-const WRITING_PAGES = ['add', 'import', 'sync', 'assign', 'allocate']; // these pages show no data
+const WRITING_PAGES = ['add', 'import', 'sync', 'assign', 'allocate']; // not for a read-only key
 const WATCH_MS = 5000;
 
 const main = $('#main');

@@ -25,7 +25,6 @@ export async function cancelLink(_, token) {
 			${numbers}
 		</div>`;
 
-	// A carrier chooses its own name, but not its OCN.
 	const carrier = order.to ? nameAndOcn(order.to) : t('Another carrier');
 	const cancel = () => api.post('cancellation', { token }).finally(() => refresh());
 	return html`<div><h1>${t('Did you ask to change carriers?')}</h1>

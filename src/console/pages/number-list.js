@@ -133,7 +133,7 @@ function countText(rows) {
 const valuesOf = ({ number, formatted, domain, uri, has_pin, latest, allocation, ...values }) =>
 	JSON.stringify([values, allocation?.carrier]);
 
-// The list of blocks has a row for each, because it shows how full they are.
+// The list of blocks joins no rows, because it shows how full each block is.
 const isBlockList = () => list.kind === 'block';
 
 // Add an item to the rows. A selected row does not grow.
@@ -366,7 +366,7 @@ class ListView {
 	#loading = null; // the promise of the latest load
 	#failure; // the Problem of that load
 	#filter;
-	#usageHead = html`<span></span>`.firstElementChild; // heads Utilization or the subscriber
+	#usageHead = html`<span></span>`.firstElementChild; // says Utilization or Subscriber
 	#grid;
 	#input;
 	#choices;
@@ -428,7 +428,7 @@ class ListView {
 		});
 	}
 
-	// Where numbers join into ranges, a page of rows needs more of them.
+	// If numbers join into ranges, it takes more numbers to fill a page of rows.
 	#loadMore() {
 		const n = countOf(list.found);
 		this.#load(n + (n > 10 * list.found.length ? api.PAGE_MAX : PAGE_ROWS));
@@ -626,7 +626,7 @@ addEventListener('changed', ({ detail: body }) => {
 	if (!readDraft(LAST_EDIT)?.ids.includes(body?.action_id)) writeDraft(LAST_EDIT);
 });
 
-// The note is also removed once all its actions are undone, whether here or under Changes.
+// Remove the note of the bulk edit once all its actions are undone, here or under Changes.
 addEventListener('undone', ({ detail: id }) => {
 	const lastEdit = readDraft(LAST_EDIT);
 	const ids = lastEdit?.ids.filter(one => one !== id);

@@ -129,7 +129,7 @@ async function summary(num, hasEditor) {
 	return extensions && html`<div class="calls">${facts([extensions])}</div>`;
 }
 
-// The fact that a number can be dialed with more digits, with the extensions that are exceptions
+// A row for `facts`: the number takes more digits, and which extensions have their own values
 async function extensionsOf({ number, extension_digits: n }) {
 	if (!n) return null;
 	const { items, next } = await api.get('numbers', { prefix: number, limit: EXTENSIONS_MAX + 1 });

@@ -13,7 +13,7 @@ import { filteredList, searchField } from '../ui/filter.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
 const kept = new Map(); // forms, which keep their lists and results while other pages are shown
-let keptFor; // the carrier that those forms do not ask for
+let keptFor; // ownOcn() when the kept forms were made
 
 // Go to the form that ports these numbers 'in', or creates codes to port them 'out'.
 export function goPort(direction, numbers) {

@@ -41,7 +41,7 @@ const ownNames = (row, names) => names.filter(name => row[name] && !row.inherite
 async function readRoutes(ocn, host) {
 	const progress = n => toast(t('{n} numbers read …', { n: figure(n) }));
 	const [numbers, entries, carrier] = await Promise.all([
-		// A lone authority's routes may have no holder.
+		// For the authority of a sole carrier, also find routes without a holder.
 		api.getAll('numbers', { q: host, carrier: !ownOcn() && ocn }, progress),
 		api.getAll('routes', { carrier: ocn }),
 		api.get(`carriers/${ocn}`),
@@ -171,7 +171,7 @@ async function finish(ocn, { n, ids, notes, failed, isComplete }, { host, more }
 		(await setDefault(ocn, after).catch(problem => {
 			notes.push(t('The default route stays. {reason}', { reason: problem.message }));
 		}));
-	// The registrar's undo omits defaults.
+	// The registrar's undo omits the default route, so set it back here.
 	async function onUndone() {
 		if (isMoved && (await api.get(`carriers/${ocn}`)).default_route === after)
 			await setDefault(ocn, before);

@@ -6,7 +6,7 @@ import * as session from '../model/session.js';
 import { authority, isStaff, me } from '../model/session.js';
 import { contactLink } from '../ui/components.js';
 
-// The forms do not use `submitting`, because they must work while other work waits for them.
+// The forms do not use `submitting`, which would ignore them while another action is running.
 function forms(done) {
 	async function attempt(form, readKey) {
 		for (const one of form.parentNode.querySelectorAll('form')) refuse(one);
@@ -80,7 +80,7 @@ export function signIn() {
 			${contact && contactLink(contact)}</p>`;
 }
 
-// A change was refused because the sign-in has ended. The page stays, with all that was typed.
+// A call was refused because the sign-in has ended. The page stays, with all that was typed.
 addEventListener('signed-out', () => {
 	if (!isStaff() || $('dialog .key')) return;
 	async function resume() {

@@ -328,7 +328,7 @@ function termsForm(earlier, onDone) {
 			)
 		).isComplete;
 		if (!areCodesTried) return;
-		// A refused line is still ordered, by itself, because the port report counts no dry runs.
+		// Order a refused line anyway, by itself, so that the port report counts the refusal.
 		const orders = [
 			...items.filter(item => item.isRefused).flatMap(item => ordersOf([item])),
 			...ordersOf(items.filter(item => !item.isRefused)),
@@ -393,7 +393,7 @@ async function readLines(text, column, typed) {
 		);
 	for (const item of items)
 		item.secret = (column ? item.cells?.[column - 2] : typed)?.replace(/\s/g, '');
-	// Only the registrar can tell that a list has no secrets.
+	// `isPlain` means that the registrar found only numbers, so the list has no secrets.
 	return { items, hasColumns, isPlain: !hasColumns && !lines.some(line => line.error) };
 }
 
@@ -446,7 +446,7 @@ export function orderForm(text, earlier) {
 	const send = submitting(async ({ lines, column, secret, carrier }) => {
 		const to = own ?? chosenCarrier(carrier);
 		const { items, hasColumns, isPlain } = await readLines(lines, column, secret.trim());
-		// A draft has only the numbers, so it must not pass for a repeated order with its terms.
+		// Save no draft of a repeated order, because a draft has only numbers, not terms.
 		if (isPlain && !earlier) writeDraft('port-order', lines);
 		showProofField(listForm, hasColumns);
 		const { done, failed } = await inBatches(

@@ -88,7 +88,7 @@ async function run(title, edits, isDryRun) {
 		changed: linesOf('changed'),
 		failed: [
 			...['refused', 'held'].flatMap(linesOf).map(refusal),
-			// An added number is no longer in use, and the import would allocate it again.
+			// If the import would add a number, that number was released meanwhile.
 			...linesOf('added').map(({ number }) => ({
 				number,
 				why: t('It is no longer in use.'),
@@ -111,7 +111,7 @@ function byRole({ route, backup_route, naptr, ...others }, row, typed) {
 	return { ...Object.fromEntries(routes), ...others };
 }
 
-// The registrar reports only stored values. Callers got the inherited ones.
+// The registrar reports only stored values, so add the inherited ones as old values.
 function withInherited({ number, changes: stored = {}, edit }) {
 	const row = withRoutes(edit.row);
 	const changes = row.ranked?.length && edit.typed ? byRole(stored, row, edit.typed) : stored;

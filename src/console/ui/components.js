@@ -71,7 +71,7 @@ export const carrierAddress = (ocn, values) =>
 export const routingAddress = (ocn, values) =>
 	addressOf('routing', ownOcn() ? values : { ocn, ...values });
 
-// The main button of Overview and Numbers. The authority of several carriers has no subscribers.
+// The main button of Overview and Numbers. The authority of several carriers allocates instead.
 export function addButton() {
 	if (!mayChange()) return null;
 	return ownOcn() || !carriers.size
@@ -201,7 +201,7 @@ export function confirmButton({
 // Refresh the page after a change, and say what was done and what the registrar warns of.
 export const report = (done, answer) => refresh([done, ...warningsOf(answer)].join(' '));
 
-// For a lone carrier that has just got or changed numbers. Only the authority's key imports sheets.
+// Warn a sole carrier that importing a sheet reverts this change. Only the authority imports those.
 export const sheetNote = () =>
 	registry.sole_carrier &&
 	!me.ocn &&

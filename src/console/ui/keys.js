@@ -37,7 +37,7 @@ export const outsidePortsBox = isOn => html`<p class="field"><label>
 	<input type="checkbox" name="outside_ports" checked=${!!isOn} disabled=${!!me.ocn}>
 	${t('Let the carrier record ports to and from carriers outside this registry')}</label></p>`;
 
-// A lone authority gives its clerks keys of its carrier. All their ports are with the outside.
+// In a registry with one carrier, the authority gives its colleagues keys of that carrier.
 const isForColleague = ocn => !!ocn && !me.ocn && ocn === registry.sole_carrier;
 
 function usualRights(ocn) {

@@ -96,7 +96,7 @@ export async function pagedTable({
 	await load(PAGE);
 	const isLoading = compare && cursor;
 	draw({ isLoading });
-	// After a failure the button remains, and says what is wrong.
+	// Ignore a failure: "Load more" then appears, and a click on it retries.
 	if (isLoading)
 		load(Infinity)
 			.catch(() => {})

@@ -47,7 +47,7 @@ export async function readPasted(text, { hasSecrets } = {}) {
 		const isPart = parts.length > 1;
 		return parts.map(number => ({ number, cells, warning, isOpenPlan, isPart }));
 	}
-	// A heading has no digits.
+	// Skip lines without digits, such as a heading.
 	const items = lines.filter(line => /\p{N}/u.test(line.text)).flatMap(itemsOf);
 	if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
 	return { items, lines, hasColumns: lines.some(line => line.cells.some(Boolean)) };

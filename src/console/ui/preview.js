@@ -74,7 +74,7 @@ export function warnings({ warning_counts: counts, new_carriers: added }, lines)
 		${paragraphs(api.summarize(lines.warning, problemOf, counts))}`;
 }
 
-// Count the names in lines. Only a sheet joins neighbors into one line, which has a `count`.
+// Count the numbers and blocks in lines. A line of a sheet's plan may stand for `count` of them.
 export const countNames = lines => lines.reduce((n, { count = 1 }) => n + count, 0);
 
 function describe(line) {
