@@ -386,6 +386,7 @@ sign(struct writer *message, const struct tsig_env *env, enum mac_form form, str
 	tsig->mac.data = mac;
 	ensure(put_record(message, tsig));
 	memcpy(state->mac, mac, tsig->mac.len);
+	tsig->mac.data = state->mac;
 	state->mac_len = (uint16_t)tsig->mac.len;
 	state->mac_full_len = (uint16_t)tsig->mac.len;
 	return OK;

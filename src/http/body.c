@@ -200,7 +200,7 @@ static bool
 parse_body(struct http_call *call)
 {
 	const struct writer *text = &call->exchange->text;
-	json_error_t error;
+	json_error_t error = { .position = 0 };
 
 	if (call->exchange->body_len == 0)
 		call->body = json_object();

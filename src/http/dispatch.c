@@ -145,7 +145,7 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name, const char 
 	else if (value == NULL || http_parameter(call, name) != NULL)
 		http_refuse(
 		    call, 400, ERROR_CODE_FORMAT, NULL, "%s: expected exactly one value", name);
-	if (exchange->response != NULL)
+	if (value == NULL || exchange->response != NULL)
 		return MHD_NO;
 	char *text = arena_copy(&call->arena, value, strlen(value) + 1);
 	if (text[0] == ' ')

@@ -355,7 +355,7 @@ open_process(const char *path)
 	const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
 	snprintf(address.sun_path, sizeof address.sun_path, "%.107s", path);
-	if (connect(fd, (struct sockaddr *)&address, sizeof address) == 0)
+	if (fd >= 0 && connect(fd, (struct sockaddr *)&address, sizeof address) == 0)
 		(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len);
 	if (fd >= 0)
 		close(fd);

@@ -424,7 +424,6 @@ open_csv(struct upload *upload, const char *path)
 	FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "rb");
 	char buffer[64 * 1024];
 	struct stat info;
-	size_t n;
 
 	const bool is_regular =
 	    in != NULL && fstat(fileno(in), &info) == 0 && S_ISREG(info.st_mode);
@@ -432,8 +431,8 @@ open_csv(struct upload *upload, const char *path)
 	if (is_regular && !upload->may_ask)
 		return in;
 	FILE *copy = in == NULL ? NULL : tmpfile();
-	while (copy != NULL && (n = fread(buffer, 1, sizeof buffer, in)) > 0)
-		(void)fwrite(buffer, 1, n, copy);
+	while (copy != NULL && !feof(in) && !ferror(in))
+		(void)fwrite(buffer, 1, fread(buffer, 1, sizeof buffer, in), copy);
 	if (copy == NULL || ferror(in) || fflush(copy) != 0 || ferror(copy)) {
 		fprintf(stderr, "e164ctl: %s: %s\n", path, strerror(errno));
 		if (copy != NULL)

@@ -295,13 +295,11 @@ static bool
 print_file(FILE *file)
 {
 	char buffer[64 * 1024];
-	size_t n;
 
-	if (fflush(file) != 0 || ferror(file))
+	if (fflush(file) != 0 || ferror(file) || fseek(file, 0, SEEK_SET) != 0)
 		return false;
-	rewind(file);
-	while ((n = fread(buffer, 1, sizeof buffer, file)) > 0)
-		(void)fwrite(buffer, 1, n, stdout);
+	while (!feof(file) && !ferror(file))
+		(void)fwrite(buffer, 1, fread(buffer, 1, sizeof buffer, file), stdout);
 	return !ferror(file);
 }
 

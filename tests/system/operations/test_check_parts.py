@@ -11,7 +11,7 @@ from fixtures import fixture
 
 STUBS = (
     "bin/autoreconf bin/make configure contrib/demo contrib/lint contrib/packages "
-    "tests/bench/smoke tests/system/run tests/year-ahead"
+    "tests/analyze tests/bench/smoke tests/system/run tests/year-ahead"
 ).split()
 # It notes its call, leaves what make would, and fails if the call matches $BROKEN.
 STUB = """#!/bin/sh
