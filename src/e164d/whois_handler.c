@@ -27,7 +27,6 @@ struct job {
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
 	size_t message_len;
-	struct actor actor; /* only its role and OCN (carrier code) are set */
 	enum status status;
 	struct whois whois;
 	struct work_item queued;
@@ -126,9 +125,6 @@ resume(struct deferred *deferred)
 static struct job *
 job_create(struct whois_handler *handler, const struct keyring_key *key)
 {
-	struct actor actor = { .role = key->role };
-
-	memcpy(actor.ocn, key->ocn, sizeof actor.ocn);
 	pthread_mutex_lock(&handler->mutex);
 	bool has_space = account_quotas_acquire(handler->quotas, account_of_key(key), 0);
 	pthread_mutex_unlock(&handler->mutex);
@@ -137,7 +133,6 @@ job_create(struct whois_handler *handler, const struct keyring_key *key)
 	struct job *job = xcalloc(1, sizeof *job);
 	job->deferred.resume = resume;
 	job->handler = handler;
-	job->actor = actor;
 	job->queued =
 	    (struct work_item){ .run = look_up, .arg = job, .account = account_of_key(key) };
 	arena_init(&job->arena);

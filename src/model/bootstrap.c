@@ -104,7 +104,7 @@ bootstrap_check_server(
 		return OK; /* the server's name is outside the zone */
 	struct name_class class = name_classify(owner_blob(&owner));
 	if (class.scope == SCOPE_PUBLIC && (class.kind == NAME_OTHER || class.kind == NAME_APEX) &&
-	    owner.bytes[0] != 1) /* one-character labels are for w and digits */
+	    (owner.len == 0 || owner.bytes[0] != 1)) /* one-character labels are for w and digits */
 		return OK;
 	reason_set(reason, "%s: the registry reserves that name", text);
 	return ERR_BAD_VALUE;

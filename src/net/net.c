@@ -108,8 +108,10 @@ net_start(struct net **out, const struct net_address *addresses, size_t n_addres
 	net->n_addresses = n_addresses;
 	net->clients = clients_create(net->limits.tcp_clients, net->limits.tcp_per_address);
 	net->threads = xcalloc(threads, sizeof(struct thread *));
-	if (net->clients == NULL)
+	if (net->clients == NULL) {
+		reason_set(reason, "no memory for query threads");
 		goto out;
+	}
 	memcpy(net->addresses, addresses, n_addresses * sizeof addresses[0]);
 	net->n_threads = threads;
 	status = OK;
@@ -127,8 +129,6 @@ out:
 		*out = net;
 		return OK;
 	}
-	if (status == ERR_FULL)
-		reason_set(reason, "no memory for query threads");
 	net_stop(net);
 	return status;
 }

@@ -1,8 +1,8 @@
 /*
  * A subscriber needs no key. With the number's PIN, over TLS or loopback, the subscriber can set a
- * new PIN, lock the number against ports, add a contact to its whois data, get a port code, and
- * cancel any of the number's port codes. Only PINs of at least PIN_SUBSCRIBER_MIN characters are
- * accepted, because anybody can try them.
+ * new PIN, lock the number against ports, add or delete a contact in its whois data, get a port
+ * code, and cancel a port code or a port order. Only PINs of at least PIN_SUBSCRIBER_MIN characters
+ * are accepted, because anybody can try them.
  *
  * The actor of such a request has ROLE_NONE. The engine thread calls this.
  */
