@@ -4,7 +4,7 @@ system's export. It shows what will happen first, and each test checks the resul
 import pathlib
 import time
 
-from fixtures import api
+from fixtures import api, fixture
 from fixtures import update_fixture as uf
 from fixtures.console_fixture import ConsoleTest
 
@@ -43,6 +43,7 @@ class IntakeTest(ConsoleTest):
         return path.read_text()
 
 
+@fixture.slow
 class Typed(IntakeTest):
     def test_block_as_in_the_letter(self):
         page = self.sign_in("authority", "assign")
@@ -138,6 +139,7 @@ class Typed(IntakeTest):
         self.is_unrouted("441614960300")
 
 
+@fixture.slow
 class Imported(IntakeTest):
     def test_export_of_a_billing_system(self):
         export = (
@@ -200,6 +202,7 @@ class Imported(IntakeTest):
         self.assertNotIn("Dismiss", page.text())
 
 
+@fixture.slow
 class Orders(IntakeTest):
     def rejected(self, numbers, **terms):
         """The id of an order of 5678 that 1510 has rejected."""
@@ -293,6 +296,7 @@ class Orders(IntakeTest):
         self.rings("441614960200", "old")
 
 
+@fixture.slow
 class Reports(IntakeTest):
     def test_list_of_blocks_has_utilization(self):
         self.assign("+441614960000..+441614960249")

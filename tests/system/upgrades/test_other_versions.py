@@ -15,7 +15,7 @@ class OtherProtocol(unittest.TestCase):
         self.addCleanup(cluster.stop)
         r1, r2 = cluster.members
         r2.stop()
-        for version in peer_fixture.VERSION - 1, peer_fixture.VERSION + 1:
+        for version in 0, peer_fixture.VERSION + 1:
             line, answer = peer_fixture.greet(r1, r2, "9.9", version)
             line.close()
             self.assertEqual(answer, (peer_fixture.REFUSAL, bytes([peer_fixture.OTHER_VERSION])))

@@ -714,7 +714,7 @@ value_with(
     struct arena *arena, struct transaction transaction, uint64_t time_ms, const char *proposer)
 {
 	const struct engine_status now = status_of(r2.engine);
-	struct changeset_header header = { .version = VERSION_FIRST,
+	struct changeset_header header = { .version = VERSION_MAX,
 		.slot = now.slot_applied + 1,
 		.time_ms = time_ms != 0 ? time_ms : now.time_ms,
 		.serial = now.serial,
