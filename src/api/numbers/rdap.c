@@ -7,7 +7,6 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "nameserver/image_states.h"
-#include "replica/engine.h"
 #include "rules/numbering/holder.h"
 
 #include <string.h>

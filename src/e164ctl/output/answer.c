@@ -40,15 +40,6 @@ answer_print_warnings(const json_t *answer)
 }
 
 bool
-answer_print_notice(void *unused, json_t *line)
-{
-	(void)unused;
-	if (strcmp(rest_text(line, "type"), "progress") != 0)
-		print_coded(rest_text(line, "type"), line);
-	return true;
-}
-
-bool
 answer_next_run(const json_t *answer, size_t *at, struct range *out)
 {
 	const json_t *pins = json_object_get(answer, "pins");

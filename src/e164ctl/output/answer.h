@@ -15,9 +15,6 @@ void answer_print_line(FILE *out, const char *front, const char *text);
 /* Print the `warnings` of an answer to stderr. */
 void answer_print_warnings(const json_t *answer);
 
-/* A rest_item_fn that prints the errors and warnings of a stream to stderr. */
-bool answer_print_notice(void *unused, json_t *line);
-
 /*
  * Get the next run of consecutive numbers from an answer's array `numbers`, as a range. If the
  * answer also has PINs, a run only has numbers with the same PIN.

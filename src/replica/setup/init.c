@@ -11,7 +11,6 @@
 #include "crypto/key_file.h"
 #include "crypto/renewal.h"
 #include "crypto/tls.h"
-#include "dns/tn.h"
 #include "model/bootstrap.h"
 #include "replica/setup/offline.h"
 #include "storage/journal/journal.h"

@@ -4,7 +4,6 @@
  */
 #include "rules/porting/open_orders.h"
 
-#include "model/account.h"
 #include "rules/porting/order_claims.h"
 
 #include <string.h>

@@ -6,7 +6,6 @@
 #include "rules/porting/order_details_rule.h"
 
 #include "base/text.h"
-#include "model/account.h"
 #include "rules/porting/open_orders.h"
 #include "rules/porting/order_command.h"
 

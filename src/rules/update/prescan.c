@@ -8,7 +8,6 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/key.h"
-#include "model/numbering.h"
 #include "model/pin.h"
 #include "model/synced_file.h"
 #include "model/zone_prefix.h"
