@@ -34,7 +34,8 @@ enum base64_variant {
 };
 
 /* Write bytes in base64, followed by a NUL.
- * @param cap the size of `out`, at least (bytes.len + 2) / 3 * 4 + 1.
+ * @param cap the size of `out`, at least (bytes.len + 2) / 3 * 4 + 1. All `cap` bytes are written:
+ * those after the text become NULs.
  * @return out. */
 char *base64_format(char *out, size_t cap, struct blob bytes, enum base64_variant variant);
 

@@ -31,8 +31,8 @@ struct cluster_secrets {
 	uint8_t seal_key[SEAL_KEY_LEN];
 	uint8_t pepper[PEPPER_LEN];
 	uint32_t version;
-	_Atomic(struct cluster_secrets *)
-	    newer; /* the next version, or NULL if this is the newest */
+	/* The next version, or NULL if this is the newest. */
+	_Atomic(struct cluster_secrets *) newer;
 };
 
 /* Make random secrets, as version 0. */

@@ -1,6 +1,6 @@
 /*
- * Reads an X.509 certificate with OpenSSL, which does not know the TNAuthList extension of RFC 8226
- * 9. So this file decodes that extension itself. Its ASN.1 tags are explicit:
+ * Reads an X.509 certificate with OpenSSL, which does not know the TNAuthList extension
+ * (RFC 8226 9). So this file decodes that extension itself. Its ASN.1 tags are explicit:
  *
  *	TNAuthorizationList ::= SEQUENCE SIZE (1..MAX) OF CHOICE {
  *	    spc   [0] IA5String,

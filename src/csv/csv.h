@@ -92,7 +92,8 @@ struct csv_reader {
 	/* The name of each column, or NULL if the column is ignored. The name is "" if the
 	 * column has no heading. Spreadsheets add such columns, and their cells must be empty. */
 	const char *column_names[FIELDS_MAX];
-	/* The enum csv_column of each column, or CSV_COLUMNS if the column holds a value. */
+	/* The enum csv_column of each column, or CSV_COLUMNS if the column holds a value or is
+	 * ignored. */
 	enum csv_column kinds[FIELDS_MAX];
 	const struct field *columns[CSV_COLUMNS]; /* NULL if the file lacks the column */
 	/* The cell of the column `route_host`, or NULL. In `values`, that column is named

@@ -346,7 +346,7 @@ take_column(struct builder *builder, enum csv_column column)
 		take_value(builder, field, (struct value){ .name = csv_column_names[column] });
 }
 
-/* Add an ocn= that does not come from the line's own cell to the builder. */
+/* Give the builder an ocn= that does not come from the line's own cell. */
 static void
 take_holder(struct builder *builder, const char *ocn)
 {

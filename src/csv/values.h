@@ -37,8 +37,9 @@ struct value_type {
 	const char *name;
 	enum value_form form;
 	enum value_group group;
-	bool is_for_blocks; /* only an allocated block can have this value */
-	const char *label;  /* the value's name in the web console; may be empty */
+	/* A block can have this value, but a number or a routing table entry cannot. */
+	bool is_for_blocks;
+	const char *label; /* the value's name in the web console; may be empty */
 };
 
 struct value {

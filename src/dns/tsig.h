@@ -26,7 +26,7 @@ enum {
 	TSIG_FUDGE_S = 300,
 	TSIG_MAC_FLOOR = 10, /* bytes; a shorter MAC gets FORMERR (5.2.2.1) */
 	TSIG_MAC_MIN = 16,   /* bytes; a shorter MAC gets BADTRUNC (5.2.4) */
-	/* BADSIG is missing from enum dns_rcode because there 16 means BADVERS. */
+	/* The TSIG error BADSIG. It is not in enum dns_rcode, where 16 means BADVERS. */
 	TSIG_BADSIG = 16,
 	TSIG_LEN_MAX = 700, /* the longest TSIG record that we write, in bytes */
 };
@@ -82,8 +82,8 @@ MUST_CHECK enum status tsig_read(
 
 /*
  * Check key, MAC and truncation of a request (RFC 8945 5.2.1, 5.2.2, 5.2.4).
- * @param out receives the result. out->error names the first check that failed, and may be set even
- * if OK is returned.
+ * @param out receives the result. OK does not mean that the signature is valid: look at out->error,
+ * which names the first check that failed.
  * @param m a message with a TSIG.
  * @param tsig that record, from tsig_read.
  * @param key the key that the record names, or NULL if none is known.

@@ -122,7 +122,8 @@ bool tool_time(
 /*
  * Supply --server, --key, --cacert and --pin-sha256 where the command line lacks them. The values
  * come from the environment variables E164_SERVER and E164_KEY, or else from
- * ~/.config/e164ctl/config.yaml.
+ * ~/.config/e164ctl/config.yaml. That file's other settings apply only if the server is the one
+ * that the file names.
  * @return false after printing an error.
  */
 bool tool_add_defaults(struct tool *tool);

@@ -1,6 +1,7 @@
 /*
  * The server's periodic background jobs: journal trimming and the pool watch, which reports pools
- * that run low (model/low_pool.h). A pool is a prefix from which carriers allocate numbers.
+ * that run low (model/low_pool.h). A pool is a prefix for which the numbering authority has set
+ * rules. If it is open, carriers allocate numbers from it.
  *
  * The trim job deletes old journal segments and changesets according to the settings
  * `journal-size`, `retention` and `retention-size` (replica/trim.h). It runs at low priority. It

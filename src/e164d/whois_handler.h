@@ -1,8 +1,8 @@
 /*
  * Handles whois queries, which are signed DNS queries for a subscriber's data. They read the disk,
- * so the query thread passes them to a worker and answers when the data comes back. Each carrier
- * has a quota of queries, and the carriers are served round-robin. Beyond the quota, the answer is
- * SERVFAIL.
+ * so the query thread passes them to a worker and answers when the data comes back. Each account,
+ * such as a carrier or a reader's key, has a quota of queries, and the accounts are served
+ * round-robin. Beyond the quota, the answer is SERVFAIL.
  *
  *	query thread                                  worker
  *	query_answer: wants_whois

@@ -466,7 +466,8 @@ enum status http_list_poll(struct http_call *call);
 void http_list_close(struct http_call *call, enum status status, const struct reason *reason);
 
 /* Set the two counts in the end line of a CSV list, "#end skipped=N defaults=M".
- * @param n_records the records that were left out because no column can show them.
+ * @param n_records the records that were left out, because an import of the list would not
+ * reproduce them.
  * @param n_defaults the rows that get their route or routing number from a carrier's default or
  * routing table entry that is not in the list. */
 void http_list_set_skipped(struct http_call *call, uint64_t n_records, uint64_t n_defaults);

@@ -2,7 +2,7 @@
  * Bounds the connections of the HTTP API. libmicrohttpd ("the library") would keep any client that
  * sends a byte now and then. So when there are too many connections, a new one evicts an old one
  * (net/unauth.h). A connection cannot be evicted while it carries a call (an HTTP request) that is
- * authenticated by a key.
+ * authenticated by a key, or that is admitted to a monitoring route of a registrar.
  *
  * A call that has a key, or whose connection is suspended while it waits, counts against the quota
  * of its account (its carrier, subscriber or network). The quota counts calls and not connections,

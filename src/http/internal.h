@@ -42,14 +42,14 @@ enum {
 #define HTTP_HAS_WORKAROUNDS (MHD_VERSION < 0x01000000)
 
 /* The work queues of a server. Reads by unauthenticated clients have their own queue, QUEUE_PUBLIC.
- * Each network address is an account, so these clients could otherwise take most of a shared
- * queue. */
+ * Each IPv4 address and each IPv6 /56 is an account, so these clients could otherwise take most of
+ * a shared queue. */
 enum http_queue { QUEUE_PUBLIC, QUEUE_READ, QUEUE_CHANGE, QUEUE_LONG, HTTP_QUEUES };
 
 struct http_server {
 	struct http_env env;
 	struct relay *relays[2]; /* for HTTP and HTTPS; NULL if not configured */
-	struct clients *known;   /* the addresses from which valid keys have come */
+	struct clients *known;   /* the addresses of callers with keys, and of monitors */
 	int listener;            /* the listening Unix socket, or -1 */
 	struct fd_exhaustion exhaustion;
 	struct MHD_Daemon *daemon;
@@ -266,7 +266,8 @@ void http_body_begin(struct http_call *call);
 bool http_body_should_discard(const struct http_call *call);
 
 /* Receive a piece of the body. This may refuse the call; the rest of the body is then discarded.
- * @return false if too much has been discarded. The caller must then close the connection. */
+ * @return false if too much has been discarded, or the body has far too many chunks. The caller
+ * must then close the connection. */
 bool http_body_add(struct http_call *call, const char *data, size_t len);
 
 /* Parse a JSON body into call->body, or rewind call->upload. Unlike the functions above, this one

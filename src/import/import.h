@@ -57,8 +57,8 @@ enum {
 	/* The most lines of each type that the progress stream lists. The differences of a sync or
 	 * sheet have no limit. */
 	IMPORT_LINES_MAX = 10000,
-	/* The most similar errors, or warnings of some common kinds, that the progress stream
-	 * lists, so that they do not crowd out the others. */
+	/* The progress stream lists at most this many errors of one error_group, so that they do
+	 * not crowd out the others. The limit also applies to some common kinds of warning. */
 	IMPORT_LINES_PER_KIND_MAX = 1000,
 };
 
@@ -91,7 +91,8 @@ struct import {
 	struct import_options options;
 	struct dname apex;
 	/* The OCN of the registry's only carrier, or "". In the authority's CSV files, it is the
-	 * default for rows that name no carrier. */
+	 * default for rows that name no carrier. If the authority imports a sheet into a registry
+	 * without carriers, it is "LOCAL". */
 	char sole_carrier[OCN_TEXT];
 	/* The registry has no carriers yet. This is set only if the authority imports a CSV
 	 * file. */

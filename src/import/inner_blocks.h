@@ -10,8 +10,9 @@
 
 #include "import/planner.h"
 
-/* Report each stored block that has no row, and whose values override those of the row around it.
- * Call this on the import's thread, after everything else has been planned. */
+/* Report each stored block or routing table entry that has no row, and whose values override those
+ * of the row around it. Call this on the import's thread, after everything else has been
+ * planned. */
 void inner_blocks_check(struct planner *planner);
 
 #endif

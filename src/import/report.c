@@ -3,7 +3,7 @@
  * later, because the import must not wait for a slow client while it holds a version of the zone.
  *
  * A step has the changes that the import sends for one name. Similar errors form a group, of which
- * only the first are listed.
+ * at most IMPORT_LINES_PER_KIND_MAX are listed.
  */
 #include "import/import.h"
 

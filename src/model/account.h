@@ -4,14 +4,15 @@
  * of different kinds never collide. The number is the same on every host.
  *
  * Records that are stored but not published (model/scope.h) count against the disk quota of one
- * carrier, called their account (rules/access/quota_rule.h). Whois data and port codes
- * (model/pin.h) name their account in an account record, which clients never see. Its type is
- * higher than any that clients can write, so it sorts after their records. Its rdata is:
+ * carrier, called their account (rules/access/quota_rule.h). Whois data, port codes (model/pin.h),
+ * contact logs and port orders name their account in an account record, which clients never see.
+ * Its type is higher than any that clients can write, so it sorts after their records. Its rdata
+ * is:
  *
  *	0 n  OCN
  *
- * Other private names need no account record, because the ocn= attribute among their records names
- * the account. Any thread may call these functions.
+ * A private name without an account record is charged to the carrier in its ocn= attribute, if it
+ * has one. Any thread may call these functions.
  */
 #ifndef MODEL_ACCOUNT_H
 #define MODEL_ACCOUNT_H

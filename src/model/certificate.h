@@ -19,7 +19,9 @@ enum {
 	CERT_PKIX = 1,
 	CERT_IPKIX = 4,
 	CERT_HEAD_LEN = 5,
-	CARRIER_CERTIFICATES_MAX = 8, /* enough for four keys, each with an old and a new one */
+	/* This is enough for four keys, each with an old and a new certificate during a
+	 * rollover. */
+	CARRIER_CERTIFICATES_MAX = 8,
 };
 
 /* An entry of the TNAuthList: a carrier, or consecutive numbers. */

@@ -2,8 +2,8 @@
  * Tells whether the registry's own records (model/private_type.h) can be decoded.
  *
  * An unreadable record must never pass for an absent one: a number would lose its open order, or a
- * revoked session would be valid again. Other code need not guard against that, because this
- * function is called in two places. The semantic check (semantic_check.h) keeps the cluster from
+ * revoked session would be valid again. Other code need not guard against that, because two
+ * safeguards use this function. The semantic check (semantic_check.h) keeps the cluster from
  * accepting a change with an unreadable record, and the database returns ERR_UNREADABLE if it holds
  * one anyway. Any thread may call this.
  */

@@ -47,7 +47,8 @@ refuse(struct parser *parser, enum error_code error_code, enum request_section s
 /* --- 3.1 the zone section */
 
 /* Get the name in the zone section, in owner form (dns/name.h).
- * @return false if it is neither our apex nor the whois subzone below it. */
+ * @return false if the class is not IN, or if the name is neither our apex nor the whois subzone
+ * below it. */
 static bool
 find_zone(const struct message *m, const struct dname *apex, struct owner *subtree)
 {

@@ -370,8 +370,8 @@ end_turn(struct conn *conn, bool has_progress, uint64_t now_ms)
 		list = LIST_MESSAGE;
 	else if (is_deferred)
 		list = LIST_DEFERRED;
-	/* Within the same list, only an answered message restarts the timeout. A few more bytes of
-	 * an unfinished message do not. */
+	/* If the connection stays in the same list, only an answered message restarts its timeout.
+	 * A few more bytes of an unfinished message do not. */
 	if (has_progress || conn->list != list)
 		conn_list_move(conn, list, now_ms);
 	return WANT_READ;

@@ -186,8 +186,8 @@ leader_is_live(const struct paxos *px, uint32_t except)
 }
 
 /* Any registrar can claim slots that do not exist. A live leader knows of all real slots, so its
- * followers believe only the leader. The leader itself believes a peer unless a quorum answers that
- * it has no later slot. */
+ * followers believe only the leader. The leader itself believes a peer, unless a quorum of the
+ * voters reports having applied no more slots than the leader. */
 static bool
 is_claim_credible(const struct paxos *px, const struct paxos_peer *peer)
 {

@@ -82,7 +82,7 @@ read_typography(char *ascii, const uint8_t *text, size_t left)
 }
 
 /* Convert a spelling to ASCII, and strip what surrounds the number: blanks, a spreadsheet's leading
- * apostrophe, and the other parts of a sip: or tel: URI.
+ * apostrophe, the scheme sip: or tel:, and the @host of a SIP URI.
  * @return a pointer into buffer, or NULL if the text is too long. */
 static char *
 make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)

@@ -51,7 +51,9 @@ struct consensus {
 	unsigned n_connected;
 	/* The state of the event that is being processed. */
 	bool is_busy;
-	const struct paxos_event *event; /* NULL if px cannot be given the event again */
+	/* The caller's event, kept in case px needs it a second time. It is NULL between events,
+	 * and after a failed write, because the caller may have freed the event by then. */
+	const struct paxos_event *event;
 	struct paxos_output output;
 	uint64_t write_seq; /* a durable write that px has not been told of yet, or 0 */
 	bool is_again;      /* px wants the event a second time */

@@ -7,9 +7,10 @@
  * reset builds the next image in the other. The served image is saved from time to time
  * (copy_file.h).
  *
- * A registry that is created anew for the same zone repeats the serials of the old one, and only
- * its TSIG keys differ. So a copy belongs to the key with which the whole zone was fetched, and is
- * saved with a digest of that key. With any other key, the secondary fetches the whole zone again.
+ * A registry that is created anew for the same zone repeats the serials of the old one, so only the
+ * TSIG key tells the two apart. A copy therefore belongs to the key with which the whole zone was
+ * fetched, and is saved with a digest of that key. With any other key, the secondary fetches the
+ * whole zone again.
  *
  * A contact is a poll or a transfer that shows the copy to be current. The copy expires if there
  * has been none for the SOA record's expire time.
@@ -58,7 +59,7 @@ struct settings {
 struct secondary {
 	struct serving *serving;
 	struct cluster_secrets secrets; /* random; only for DNS cookies */
-	struct keyring *keyring;        /* has no keys, but publish_set needs a keyring */
+	struct keyring *keyring;        /* the query threads' keyring; it has no keys */
 	pthread_t thread;
 	bool has_thread;
 	int first_round; /* a wakeup (base/sys/thread.h) that the thread signals after each round */

@@ -17,7 +17,8 @@
  * a batch holds it with publish_acquire_shared. We use C11 atomics instead of liburcu so that
  * ThreadSanitizer can follow them.
  *
- * In a secondary, the thread that follows the primaries acts as the engine thread.
+ * In a secondary, the thread that follows the primaries acts as the engine thread, and slots only
+ * count the secondary's own zone transfers.
  */
 #ifndef SERVING_PUBLISH_H
 #define SERVING_PUBLISH_H

@@ -1,7 +1,8 @@
 /*
- * Tracks the day on which each key was last used. A registrar sees a key's changes wherever in the
- * cluster they were made, but sees its queries and zone transfers only if it serves them itself.
- * The days are not replicated, because a query must not trigger a write to the cluster.
+ * Tracks the day on which each key was last used. A registrar sees every change that was made with
+ * a key, anywhere in the cluster. It sees the key's queries and zone transfers only if it serves
+ * them itself. The days are not replicated, because a query must not trigger a write to the
+ * cluster.
  *
  * The file `key-use` has 8 bytes for each key: 48 bits of a hash of its name,
  * and 16 bits of days since 1970. It is informational only.

@@ -1,7 +1,7 @@
 /*
  * The overlay is a table of names that is consulted before the store, the on-disk database. It
- * holds uncommitted changes, and caches reads from the store. It covers only the names that DNS
- * does not serve, whois data and private names, because the in-memory zone has all others.
+ * holds uncommitted changes, and caches reads from the store. It covers only whois data and private
+ * names, because the in-memory zone has all other names.
  *
  * The overlay belongs to the candidate: the state that results if the next changeset is committed
  * (storage/state_machine.h). It lives in an arena and is freed with that arena. Runs on the engine

@@ -5,7 +5,7 @@
  * The state is kept in two places. The store is the on-disk database of all names. The image is the
  * in-memory zone, with only the public names. Each slot makes a new version of the image, while
  * readers on other threads may still use older ones. Whois data and private names (internal
- * records, such as keys) are never served, and are only in the store.
+ * records, such as keys) are only in the store.
  *
  *   begin -> change ... -> commit   the state advances by one slot
  *                       `> abort    the state stays as it was

@@ -260,7 +260,7 @@ is_full(const struct listing *listing)
 	    listing->work > PAGE_WORK_MAX;
 }
 
-/* Add the requests of the cursor's slot, and move the cursor past them. */
+/* Add the requests of the cursor's slot until the page is full, and move the cursor past them. */
 static enum status
 add_slot(struct listing *listing, struct service *service)
 {

@@ -27,7 +27,8 @@
 #include "csv/subject_index.h"
 
 enum {
-	/* The most names and port orders that are tracked. Each takes about 700 bytes. */
+	/* The most names and port orders that are tracked, besides the names that
+	 * DAMAGE_SECRETS_MAX allows. Each takes about 700 bytes. */
 	DAMAGE_NAMES_MAX = 1000000,
 	/* The most left-out names of each enum damage_kind that are tracked. */
 	DAMAGE_LEFT_OUT_MAX = 10000,

@@ -43,8 +43,9 @@ void exporter_fini(struct exporter *exporter);
 void exporter_add_column(
     struct exporter *exporter, const char *name, const struct value_type *type);
 
-/* Add a column for each custom value (x-...) in the records, unless it has one already. Call this
- * only after all other columns have been added. */
+/* Add a column for each custom value (x-...) in the records, unless it has one already, up to
+ * CUSTOM_COLUMNS_MAX. A name that an import could misread, such as one with ";", gets no column.
+ * Call this only after all other columns have been added. */
 void exporter_add_custom_columns(struct exporter *exporter, struct blob rrsets);
 
 /* Write the names of the columns.

@@ -53,8 +53,8 @@ cancel_link_add_tokens(const struct http_call *call, json_t *event, struct blob 
 	json_decref(tokens);
 }
 
-/* Set link->numbers to those of `numbers` that the link may cancel. These are the numbers of which
- * the link's address was a contact when the order was placed, or in the CONTACT_DAYS before. */
+/* Set link->numbers to those of `numbers` that belong to the link. A number does if the link's
+ * address was its contact when the order was placed, or in the CONTACT_DAYS before. */
 static enum status
 select_numbers(
     struct cancel_link *link, struct http_call *call, const struct subject *numbers, size_t n)

@@ -556,7 +556,7 @@ http_get_report(struct http_call *call)
 {
 	const struct report_kind *kind = report_kinds;
 	struct report report = { .call = call, .cursor = "" };
-	unsigned by = 3; /* not an index of by_words; it stays if `by` is absent */
+	unsigned by = 3; /* not an index of by_words: the default without ?by= */
 
 	while (kind->name != NULL && strcmp(kind->name, call->args[0]) != 0)
 		kind++;

@@ -1,7 +1,7 @@
 /*
  * Answers with a list of flat JSON objects: one page of them, or all of them as CSV if the client
  * accepts that. The first column identifies a row, and serves as the cursor. A route that runs on
- * the server's main thread (HTTP_INLINE) must not use these functions.
+ * the HTTP thread (HTTP_INLINE) must not use these functions.
  */
 #ifndef API_REGISTRY_ROWS_H
 #define API_REGISTRY_ROWS_H

@@ -42,7 +42,8 @@ fd_exhaustion_end(struct fd_exhaustion *exhaustion, uint64_t now_ms)
 	return n;
 }
 
-/* Call one of these two after each accept(). They log the start and the end of an episode.
+/* Call the first function when accept() fails for lack of resources, and the second whenever
+ * accept() succeeds. They log the start and the end of an episode.
  * @param error the errno of accept(). */
 void fd_exhaustion_failed(struct fd_exhaustion *exhaustion, int error);
 void fd_exhaustion_succeeded(struct fd_exhaustion *exhaustion);

@@ -31,8 +31,9 @@ enum {
 	EXAMPLES = 3,      /* how many example numbers a dry run prints per kind */
 };
 
-/* The kinds of outcome that the registrar counts. `name` is the JSON member with the count in its
- * result. The first few names also occur as the `code` of a "difference" line. */
+/* The outcomes that the registrar counts. `name` is the member of the registrar's JSON result that
+ * holds the count. The names from "added" to "removed" are also the `code` of the "difference"
+ * lines, each of which reports one change. */
 static const struct {
 	const char *name;
 	const char *done;

@@ -1,7 +1,7 @@
 /*
- * The command `undo`. It reverts an action (one request that changed the registry), or the last
- * change of a number. With --by and --since, it reverts all that stolen keys have changed. That is
- * an "undo by key", which identifiers and the API call "restore"; it has nothing to do with
+ * The command `undo`. It reverts an action (one request, or all requests of an import or undo), or
+ * the last change of a number. With --by and --since, it reverts all that stolen keys have changed.
+ * That is an "undo by key", which identifiers and the API call "restore"; it has nothing to do with
  * backups. An undo by key first produces a plan of its changes, which the user confirms.
  *
  * The registrar does the work (api/history/undo.c, api/history/restore.h).

@@ -26,8 +26,7 @@ bool confirmation_ask(bool is_again);
  * @param is_pipe true if the input came from a pipe, and the user must supply it again. */
 void confirmation_print(const struct tool *tool, const char *plan_id, bool is_pipe);
 
-/* Print the command that undoes an action (one request that changed the registry) to standard
- * error. */
+/* Print to standard error the command that undoes an action, such as a whole import. */
 void confirmation_print_undo(const struct tool *tool, const char *action);
 
 #endif

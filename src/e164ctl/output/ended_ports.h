@@ -1,5 +1,5 @@
-/* `backup restore` and `recover` cancel all open port orders and void all port codes. This reports
- * them to the operator. */
+/* `backup restore` and `recover` cancel open port orders and void port codes
+ * (replica/setup/stale_ports.h). This file reports those orders and codes to the operator. */
 #ifndef E164CTL_OUTPUT_ENDED_PORTS_H
 #define E164CTL_OUTPUT_ENDED_PORTS_H
 

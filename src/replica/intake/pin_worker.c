@@ -33,8 +33,8 @@ enum {
 	 * requests can arrive by the thousand. The delay lets them share a
 	 * slot and its disk sync. */
 	SKIP_DELAY_MS = 20,
-	/* The fewest PINs that make a batch. A port that also sets a new PIN has two PINs, and
-	 * should not count as a batch. */
+	/* The fewest PINs that make a batch. A request that ports a number and sets its new PIN has
+	 * two PINs, and should not count as a batch. */
 	BATCH_PINS_MIN = 3,
 };
 

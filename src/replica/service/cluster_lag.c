@@ -1,8 +1,8 @@
 /*
  * Stops answering queries when the cluster has left this registrar behind, and resumes when it has
- * caught up. replica/lag_guard.h makes that decision. This code bypasses the engine thread, which a
- * bad disk can block. Instead, the thread that receives from other registrars notes the leader's
- * heartbeats, and a periodic job evaluates them.
+ * caught up or no longer hears of a leader. replica/lag_guard.h makes that decision. This code
+ * bypasses the engine thread, which a bad disk can block. Instead, the thread that receives from
+ * other registrars notes the leader's heartbeats, and a periodic job evaluates them.
  */
 #include "replica/service/cluster_internal.h"
 

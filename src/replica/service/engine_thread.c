@@ -37,8 +37,8 @@ struct engine_thread {
 	bool is_running;
 	bool has_watchdog;
 	uint64_t watchdog_ms;          /* when to feed the systemd watchdog next; monotonic */
-	struct engine_status status;   /* copy under the mutex */
-	struct engine_cluster cluster; /* copy under the mutex */
+	struct engine_status status;   /* a copy for other threads, guarded by the mutex */
+	struct engine_cluster cluster; /* a copy for other threads, guarded by the mutex */
 };
 
 /* Work that has arrived since the last turn. */

@@ -63,7 +63,7 @@ void engine_thread_cluster(struct engine_thread *thread, struct engine_cluster *
  */
 void engine_thread_stop(struct engine_thread *thread);
 
-/* Free the queues. Call engine_thread_stop first. No thread may submit or post any more. */
+/* Free `thread`. Call engine_thread_stop first. No thread may submit or post any more. */
 void engine_thread_destroy(struct engine_thread *thread);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * Creates the directory, secrets, keys and an empty journal, then runs an engine to write slot 1,
- * the first entry of the cluster's log. A failure removes everything. This code runs in e164ctl, on
- * one thread.
+ * the first entry of the cluster's log. A failure removes everything. This code runs on one thread,
+ * in e164ctl or in `e164d --init` before the server starts.
  */
 #include "replica/setup/init.h"
 

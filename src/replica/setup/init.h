@@ -2,7 +2,8 @@
  * Bootstraps the first registrar of a new cluster: `e164ctl init`. This creates its state directory
  * and writes slot 1, the first entry of the cluster's log. Slot 1 holds the SOA, the NS records and
  * their addresses, the delegation of w.<zone> (for whois data), and the numbering authority's key.
- * It is validated and decided like any later slot. This code runs in e164ctl, on one thread.
+ * It is validated and decided like any later slot. This code runs on one thread, in e164ctl or in
+ * `e164d --init` before the server starts.
  */
 #ifndef REPLICA_SETUP_INIT_H
 #define REPLICA_SETUP_INIT_H

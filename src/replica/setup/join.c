@@ -5,7 +5,8 @@
  *
  * An invitation is valid only for the first TLS key that uses it. So once the cluster may know our
  * key, a failed join keeps its files. A retry then presents the invitation with the same key, and
- * gets the same answer. This code runs in e164ctl, on one thread.
+ * gets the same answer. This code runs on one thread, in e164ctl or in `e164d --join` before the
+ * server starts.
  */
 #include "replica/setup/join.h"
 

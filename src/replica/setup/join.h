@@ -1,7 +1,8 @@
 /*
  * Joins a new registrar to a cluster before its first start: `e164ctl join`. Presents the
  * invitation to the registrar that issued it, receives the cluster's secrets, and fetches a
- * snapshot into a new state directory. This code runs in e164ctl, on one thread.
+ * snapshot into a new state directory. This code runs on one thread, in e164ctl or in
+ * `e164d --join` before the server starts.
  */
 #ifndef REPLICA_SETUP_JOIN_H
 #define REPLICA_SETUP_JOIN_H

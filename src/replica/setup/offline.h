@@ -1,7 +1,7 @@
 /*
- * Lets e164ctl run the engine, which validates and applies requests, on a state directory that no
- * running e164d uses. The commands init, join, recover and backup restore do this. Everything runs
- * on one thread.
+ * Runs the engine, which validates and applies requests, on a state directory that no running
+ * server uses. The e164ctl commands init, join, recover and backup restore do this, and so do
+ * `e164d --init` and `e164d --join` before the server starts. Everything runs on one thread.
  */
 #ifndef REPLICA_SETUP_OFFLINE_H
 #define REPLICA_SETUP_OFFLINE_H

@@ -50,6 +50,7 @@ MUST_CHECK enum status key_rule_change(struct validation *validation, size_t at)
  *
  * - A key would have more rights or a later expiry than its creator.
  * - A key that has descendants revokes itself without _force.
+ * - The request adds or changes a key, and revokes that key's creator.
  * - One user would have two active keys.
  * @return see validation.h.
  */

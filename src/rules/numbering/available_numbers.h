@@ -4,9 +4,9 @@
  * held number or block nor a delegation. A block is available if all its
  * numbers are.
  *
- * In one step, the search skips a held block, or 1,000 consecutive numbers that all have records,
- * so its cost depends on the names that precede the results, not on the size of the pool. For
- * example:
+ * The search takes only one step to skip a held block, or 1,000 consecutive numbers that all have
+ * records. So its cost depends on the names that precede the results, not on the size of the pool.
+ * For example:
  *
  *	pool 12015   names  ...0001 ...0002 ...003* ...0040
  *	available, 11 digits:  ...0000, ...0003 to ...0029, then ...0041, ...

@@ -1,5 +1,5 @@
 /*
- * The authority reserves a number or block, so that nobody can take it, with TXT reserved=REASON. A
+ * The authority adds TXT reserved=REASON to a number or block so that nobody can take it. A
  * reserved name has no holder and inherits nothing, even inside a carrier's block. Names inside it
  * that have their own ocn= keep their holder, and age as usual. No carrier may allocate the name,
  * or anything inside or around it. The reservation ends when the authority writes ocn= there. The

@@ -1,10 +1,10 @@
 /*
  * Finds the full number for a shortened one. Callers may omit the final zeros of a number where
- * lengths are open: in Germany and Austria, or in a block with lengths such as 9-15
- * (lengths_are_open). So a call to a firm's switchboard +49 30 1234-0 goes to its number +49 30
- * 1234-00 (doc/guides/pbx.md). zone/inheritance.h implements this in the DNS answers, and this file
- * predicts those answers for the rules and for look-ups. The thread that owns the write set calls
- * this.
+ * lengths are open: in Austria and most of Germany, or in a block with lengths such as 9-15
+ * (lengths_are_open). So a call to a firm's switchboard +49 30 1234-0 goes to its number
+ * +49 30 1234-00 (doc/guides/pbx.md). zone/inheritance.h implements this in the DNS answers, and
+ * this file predicts those answers for the rules and for look-ups. The thread that owns the write
+ * set calls this.
  */
 #ifndef RULES_NUMBERING_SHORTENED_H
 #define RULES_NUMBERING_SHORTENED_H

@@ -37,7 +37,8 @@ enum order_verb {
 
 struct order_command {
 	enum order_verb verb;
-	/* The owner name of the number N in _port.N. It is empty for _port below the apex. */
+	/* The owner name of the number N in _port.N. It is empty if _port is directly below the
+	 * apex. */
 	struct blob number;
 	bool has_id;
 	/* The parts of an order that the records give, such as the due time. order_rule.c adds the

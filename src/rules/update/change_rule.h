@@ -1,8 +1,9 @@
 /*
  * The input checks for a single record that a request adds. A record that could harm the programs
- * that read it, such as a URI with control codes, is always refused. At a number, block, carrier,
- * pool or whois name, the record's type must also be allowed, and attributes and NAPTR records must
- * be valid; the authority can override these checks with force. The engine thread calls this.
+ * that read it, such as a URI with control codes, is always refused. At a number, block, routing
+ * table entry, carrier, pool or whois name, the record's type must also be allowed, and attributes
+ * and NAPTR records must be valid; the authority can override these checks with force. The engine
+ * thread calls this.
  *
  * A new version of e164d may make these checks stricter, so they apply only to new values.
  * Otherwise an upgrade would fail open port orders, and each import that repeats a stored value.

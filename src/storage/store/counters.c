@@ -6,7 +6,8 @@
  * The rows share meta.db with the position, so they cannot be older than it. A query names a
  * subject (a carrier or a prefix), or "" for all rows. So that each query reads one range of keys,
  * a row is stored once for every subject that selects it. For example, a row about ports from
- * carrier A to B is stored under "", A and B.
+ * carrier A to B is stored under "", A and B. Rows of STATISTICS_GROWTH are stored only under their
+ * prefix.
  *
  *	key    1  table; all other keys of the file begin with a letter
  *	       1  length of the query's subject, then that subject

@@ -5,7 +5,9 @@
  * many entries with prefix compression. The key is the slot (8 bytes) of the first entry and its
  * index in the slot (2).
  *
- *   1  layout, 1; then for each entry, as varints (base/bytes.h):
+ * A row begins with one byte for its layout. In layout 1, each entry follows as these varints
+ * (base/bytes.h):
+ *
  *      slot and time, each minus that of the previous entry
  *      index in the slot
  *      the earlier entry whose prefix it shares, counted backward, or 0 if there is none
