@@ -50,8 +50,10 @@ static const int sodium_variants[] = {
 char *
 base64_format(char *out, size_t cap, struct blob bytes, enum base64_variant variant)
 {
-	require(cap > (bytes.len + 2) / 3 * 4);
-	return sodium_bin2base64(out, cap, bytes.data, bytes.len, sodium_variants[variant]);
+	const size_t needed = sodium_base64_encoded_len(bytes.len, sodium_variants[variant]);
+
+	require(cap >= needed);
+	return sodium_bin2base64(out, needed, bytes.data, bytes.len, sodium_variants[variant]);
 }
 
 bool

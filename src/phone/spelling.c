@@ -549,8 +549,8 @@ check_trunk_zero(const struct dial_plan *plan, const char *digits, struct reason
 	if (country.trunk[0] != '0')
 		return true;
 	const size_t at = strlen(country.code);
-	if (country.trunk[0] == '\0' || !text_begins_with(digits + at, country.trunk) ||
-	    find_entry(plan, digits).depth > at || phone_is_valid(digits))
+	if (!text_begins_with(digits + at, country.trunk) || find_entry(plan, digits).depth > at ||
+	    phone_is_valid(digits))
 		return true;
 	reason_set(reason, "the trunk prefix %s must not follow a country code: write +%s%s",
 	    country.trunk, country.code, digits + at + strlen(country.trunk));

@@ -393,7 +393,8 @@ primary_read_transfer(struct primary *primary, const struct primary_env *env, st
 		return OK;
 	if (primary->answer == PRIMARY_UNVERIFIED)
 		reason_set(reason,
-		    "a message failed its TSIG check, so it may have been altered in transit");
+		    "a message is malformed or failed its TSIG check, so it may have been altered "
+		    "in transit");
 	else
 		reason_set(reason, "%s", problems[primary->answer].text);
 	return ERR_REFUSED;

@@ -26,7 +26,7 @@ char *
 certificate_pem(struct blob der)
 {
 	enum { LINE_BYTES = 48, LINE_TEXT = 65 }; /* RFC 7468 2: lines of 64 characters */
-	char *text = xmalloc(2 * der.len + 80);
+	char *text = xmalloc(2 * der.len + 80 + LINE_TEXT);
 	char *end = stpcpy(text, "-----BEGIN CERTIFICATE-----");
 
 	for (size_t at = 0; at < der.len; at += LINE_BYTES) {

@@ -43,6 +43,17 @@ base64_format__each_variant__its_alphabet_and_padding(void **state)
 	assert_string_equal(base64_format(text, sizeof text, bytes, BASE64_URL), "-_8");
 }
 
+/* libsodium would fill the rest of the buffer with zeros. */
+static void
+base64_format__large_buffer__writes_only_the_text(void **state)
+{
+	char text[] = "........";
+
+	(void)state;
+	base64_format(text, sizeof text, blob_of_text("a"), BASE64_PADDED);
+	assert_memory_equal(text, "YQ==\0...", sizeof text);
+}
+
 /* Bytes have one spelling only: no other alphabet, no padding, and no stray bits at the end. */
 static void
 base64_parse__another_spelling__refused(void **state)
@@ -82,6 +93,7 @@ main(void)
 		cmocka_unit_test(hex_format__bytes__two_digits_each),
 		cmocka_unit_test(hex_parse__anything_but_the_exact_digits__refused),
 		cmocka_unit_test(base64_format__each_variant__its_alphabet_and_padding),
+		cmocka_unit_test(base64_format__large_buffer__writes_only_the_text),
 		cmocka_unit_test(base64_parse__another_spelling__refused),
 		cmocka_unit_test(base64_parse__one_byte_too_many__writer_is_bad),
 	};
