@@ -43,7 +43,8 @@ open_secret(const struct key_table *table, const struct dname *name, const struc
 	if (key->sealed.len <= SEAL_EXTRA ||
 	    secret_open(secret, key->sealed.data, key->sealed.len, table->secrets) != OK) {
 		log_unusable(name,
-		    "was not sealed with this cluster's secrets: it is not used; restore the right "
+		    "was not sealed with this cluster's secrets: it is not used; put back the "
+		    "right "
 		    "secrets file, or revoke the key and make another");
 		return 0;
 	}

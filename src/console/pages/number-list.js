@@ -780,7 +780,7 @@ function releaseMany(selected) {
 			${t('Assigned numbers stay unless you selected them too.')}`
 		}
 			${numbers.length > 0 && `${t('Calls to released numbers end.')} ${agingNote(days)}`}</p>
-			${entries > 0 && html`<p>${plural(entries, 'The entry is deleted, so that its route reaches no later subscriber. Undo restores it, but Reinstate does not.', 'The {n} entries are deleted, so that their routes reach no later subscriber. Undo restores them, but Reinstate does not.')}</p>`}
+			${entries > 0 && html`<p>${plural(entries, 'The entry is deleted, so that its route reaches no later subscriber. Undo brings it back, but Reinstate does not.', 'The {n} entries are deleted, so that their routes reach no later subscriber. Undo brings them back, but Reinstate does not.')}</p>`}
 			${leavers && portOutNote(...leavers)}${again}`,
 		t('Release'),
 		values => {

@@ -280,7 +280,7 @@ function about(num, isOurs, history) {
 	].map(sentence => [sentence, ' ']);
 }
 
-// An event with its old and new values, while the registrar retains them. Restoring puts the old
+// An event with its old and new values, while the registrar retains them. Its button puts the old
 // values into the form, unsaved.
 function valuesIn(event, num, set) {
 	const edits = editsOf(event);
@@ -294,7 +294,7 @@ function valuesIn(event, num, set) {
 	const others = changedNames(event).filter(name => name !== 'ocn' && !(name in event.changes));
 	if (others.length) words.push(inWords({ ...event, what: others }));
 	const older = edits.filter(([name, from]) => name in num.values && from !== num.values[name]);
-	const restore = () => older.forEach(([name, from]) => set(name, from).focus());
+	const putBack = () => older.forEach(([name, from]) => set(name, from).focus());
 	if (!set || event.number !== num.number) return { words };
 	// An event has only the records that differ, and not their places among the others. Only the
 	// registrar can put them back.
@@ -304,7 +304,7 @@ function valuesIn(event, num, set) {
 			words,
 			button: event.action_id && undoButton([event.action_id], null, num.number),
 		};
-	const button = html`<button class="plain" data-write @click=${restore}>${t('Restore')}</button>`;
+	const button = html`<button class="plain" data-write @click=${putBack}>${t('Put back')}</button>`;
 	return { words, button: older.length > 0 && button };
 }
 

@@ -205,7 +205,7 @@ export const report = (done, answer) => refresh([done, ...warningsOf(answer)].jo
 export const sheetNote = () =>
 	registry.sole_carrier &&
 	!me.ocn &&
-	html`<p class="hint more">${t('If you keep your numbers in a spreadsheet, make this change there too. The next import of a sheet restores its values, and releases each number that has no row.')}</p>`;
+	html`<p class="hint more">${t('If you keep your numbers in a spreadsheet, make this change there too. The next import of a sheet puts its values back, and releases each number that has no row.')}</p>`;
 
 // The items for which inBatches has a reason; nothing if there are none
 export const failures = (heading, failed) =>

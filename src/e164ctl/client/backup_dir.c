@@ -141,7 +141,7 @@ backup_dir_check(const struct backup_dir *dir, uint64_t registry, struct reason 
 		reason_set(reason,
 		    "%.180s is a backup of another registry (%.60s, id %016" PRIx64
 		    ", not %016" PRIx64 "): give each registry a directory of its own. After a "
-		    "mistaken 'init', restore that file",
+		    "mistaken 'init', restore that backup",
 		    backup->path, dname_format(zone, sizeof zone, &backup->header.zone),
 		    backup->header.registry, registry);
 		return ERR_NOT_OURS;

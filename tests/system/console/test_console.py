@@ -363,7 +363,7 @@ class Screens(ConsoleTest):
         page.press("Save 2 changes")
         page.sees("FASTER → CHEN & SONS", "(empty) → sip:desk@pbx.example")
         # the command for curl does what the button would do
-        page.press("Restore")
+        page.press("Put back")
         page.press("More fields")
         page.fill(coordinates="-33.9, 151.2", assignee="O'Neil")
         page.press("Show as curl")

@@ -78,7 +78,7 @@ class Tasks:
         self.rings(ANN, "wrong", "cell")
         self.screen(f"number-{self.name}", "sip:{number}@ann.example → sip:{last4}@wrong.example")
         if self.ranks[0] == "100 10":
-            page.press("Restore", "Save 1 change")
+            page.press("Put back", "Save 1 change")
             page.sees("is saved")
         else:
             page.press("Undo")
