@@ -36,7 +36,7 @@ OUTSIDE_PORTS = "doc/guides/outside-ports.md"
 RECIPES = "doc/guides/recipes.md"
 ROUTING = "doc/guides/routing.md"
 PBX = "doc/guides/pbx.md"
-SHEETS = "doc/reference/sheets.md"
+SHEETS = "doc/guides/spreadsheets.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090", "5403")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
@@ -127,11 +127,11 @@ class Pages(unittest.TestCase):
 
     @fixture.slow
     def test_from_a_spreadsheet_to_a_call(self):
-        self.follow([SINGLE_CARRIER], ON_TEST_PORTS + AGREEING)
+        self.follow_to_a_call()
 
     @fixture.slow
     def test_from_libreoffice_to_a_call(self):
-        said = self.follow([SINGLE_CARRIER], ON_TEST_PORTS + AGREEING, LIBREOFFICE)
+        said = self.follow_to_a_call(LIBREOFFICE)
         self.assertEqual(
             re.findall(r"(?m)^(\+\S+) +LOCAL", said),
             [
@@ -142,7 +142,22 @@ class Pages(unittest.TestCase):
             ],
         )
 
-    def follow(self, pages, prelude="", sheet=None):
+    def follow_to_a_call(self, sheet=None):
+        """The tutorial's resolver needs port 53, /etc/unbound and a PID file, and becomes a daemon.
+        So it gets namespaces of its own, in which the test is root."""
+        unshare = [fixture.tool("unshare"), "--net", "--pid", "--fork", "--mount-proc"]
+        settings = "pidfile: $PWD/unbound.pid"
+        if os.geteuid() != 0:
+            unshare.append("--map-root-user")
+            settings += ' username: \\"\\"'  # there is no other user to become
+        as_root = f"""{fixture.tool("ip")} link set lo up
+mount -t tmpfs none /etc/unbound
+sudo() {{ "$@"; }}
+unbound() {{ echo "server: {settings}" >>"$2"; {fixture.tool("unbound")} "$@"; }}
+"""
+        return self.follow([SINGLE_CARRIER], ON_TEST_PORTS + AGREEING + as_root, sheet, unshare)
+
+    def follow(self, pages, prelude="", sheet=None, wrapper=()):
         """Run the blocks of the pages, and return all output."""
         blocks = [
             block
@@ -154,14 +169,14 @@ class Pages(unittest.TestCase):
             rf"\b({'|'.join(PORTS)})\b",
             lambda found: str(port + PORTS.index(found[0])),
             prelude + "echo NEXT-BLOCK\n".join(blocks),
-        )
+        ).replace("/run/unbound.pid", "unbound.pid")
         directory = fixture.scratch()
         for name in "zones", "contrib", "src":
             os.symlink(f"{fixture.Options.top}/{name}", f"{directory}/{name}")
         if sheet:
             pathlib.Path(directory, "numbers.csv").write_bytes(sheet)
         with subprocess.Popen(
-            ["sh", "-c", PRELUDE + script],
+            [*wrapper, "sh", "-c", PRELUDE + script],
             cwd=directory,
             text=True,
             stdout=subprocess.PIPE,
