@@ -1,7 +1,7 @@
 /*
  * A claim is an order without proof: one that is pending, or that was confirmed only because the
  * losing carrier stayed silent. Claims can be abused, so they are limited in two ways
- * (doc/guides/porting.md, "Set a deadline for answers"). First, each carrier has a limit on the
+ * (doc/reference/port-rules.md, "Consent periods"). First, each carrier has a limit on the
  * numbers that it may claim. Second, if a subscriber stops an order, then for ORDER_DECLINED_DAYS
  * silence does not port that number to the same gaining carrier.
  *

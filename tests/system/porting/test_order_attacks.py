@@ -1,4 +1,4 @@
-"""Attacks on the promises of doc/guides/porting.md that need a whole registrar. The
+"""Attacks on the promises of doc/reference/port-rules.md that need a whole registrar. The
 table of steps, and its deadlines, are in tests/unit/rules/test_order_model.c.
 
 L and M are the OCNs of the losing carrier, G and H those of the gaining one."""

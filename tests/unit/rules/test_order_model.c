@@ -1,5 +1,5 @@
 /*
- * States the rules of port orders (doc/guides/porting.md) a second time, and plays
+ * States the rules of port orders (doc/reference/port-rules.md) a second time, and plays
  * random steps against both, on a simulated clock. After each request they must
  * agree on its acceptance, the events, the holders and the open orders.
  * fixture_send checks that followers accept each transaction.
