@@ -403,8 +403,8 @@ read_dialed(char out[PHONE_TEXT], const struct written *written, const struct co
 	return false;
 }
 
-/* Convert written digits to E.164 by the five rules in doc/guides/api.md, "Accept numbers as people
- * dial them". The first rule that fits applies. */
+/* Convert written digits to E.164 by the five rules in doc/reference/api-conventions.md, "Accept
+ * numbers as people dial them". The first rule that fits applies. */
 static bool
 apply_rules(char out[PHONE_TEXT], const struct written *written, struct spelling *spelling,
     const struct country *country, struct reason *reason)

@@ -61,8 +61,8 @@ struct spelling {
 };
 
 /*
- * Find the number, block or range that a text stands for, by the rules in doc/guides/api.md,
- * "Accept numbers as people dial them".
+ * Find the number, block or range that a text stands for, by the rules in
+ * doc/reference/api-conventions.md, "Accept numbers as people dial them".
  * @param country may be empty.
  * @return OK; ERR_MALFORMED with reason, which says how to write it.
  */

@@ -21,6 +21,7 @@ PAGES = (
     "README.md",
     "doc/tutorials/first-day.md",
     "doc/guides/api.md",
+    "doc/reference/api-conventions.md",
     "doc/internals/recipes.md",
     "zones/README.md",
     "doc/tutorials/first-port.md",

@@ -383,7 +383,7 @@ class Switch:
         return True
 
     def look_up(self, number):
-        """(holder, lrn) of the best match, as doc/guides/api.md defines it."""
+        """(holder, lrn) of the best match, as doc/reference/api-conventions.md defines it."""
         matches, padded = {}, number.ljust(15 * is_open_plan(number), "0")
         for name in filter(
             self.rows.get, (top for block in prefixes_of(padded) for top in (block, block[:-1]))

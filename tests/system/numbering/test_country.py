@@ -1,4 +1,5 @@
-"""What a text means depends only on that text and one stated country (doc/guides/api.md)."""
+"""What a text means depends only on that text and one stated country
+(doc/reference/api-conventions.md)."""
 
 import random
 import unittest
