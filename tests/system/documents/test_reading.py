@@ -37,7 +37,7 @@ class Page(unittest.TestCase):
         for event, detail, shown in rows:
             fields = [*re.findall("from|to", shown.lower()), *detail.split()]
             self.assertRegex(
-                (top / "doc/guides/history.md").read_text(),
+                (top / "doc/reference/events.md").read_text(),
                 rf"\| .*`{event}`.*\|" + "".join(f".*`{field}`" for field in fields),
             )
 
