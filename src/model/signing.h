@@ -2,7 +2,7 @@
  * The DNSSEC state: the keys and the signing clock, a replicated timestamp from which signatures
  * get their validity periods. The state is one record at _dnssec._registry; a zone without it is
  * unsigned. Signatures depend only on this record and the public records, so all servers of the
- * cluster produce identical ones (doc/guides/dnssec.md).
+ * cluster produce identical ones (doc/internals/decisions.md).
  *
  * Times are ticks: seconds since 1970, divided by SIGNING_TICK_S. The record holds the fields of
  * struct signing:

@@ -9,7 +9,7 @@
  * The removed records are sent in one pass over the names, and the added records in another. A pass
  * visits the names that the diff lists, and then those whose signatures have been renewed since the
  * client's serial. For that renewal, names are hashed into buckets, which are re-signed one at a
- * time (doc/guides/dnssec.md).
+ * time (doc/internals/decisions.md).
  *
  * Only the records that are sent get signed, in pipelined batches: while the signer's threads work
  * on one batch, the caller's thread sends the previous one and prepares the next. Only one thread

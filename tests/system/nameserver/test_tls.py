@@ -175,7 +175,7 @@ class StrictBind(stock.Bind):
 
     def __init__(self, registrar, authority, name):
         key = registrar.ctl("key", "add", name, "--role", "transfer").stdout
-        page = pathlib.Path(fixture.Options.top, "doc/guides/secondaries.md").read_text()
+        page = pathlib.Path(fixture.Options.top, "doc/reference/secondary-rules.md").read_text()
         lines = page.split("```text\n")[1].split("```")[0]
         for old, new in (
             ("192.0.2.1 port 853", f"127.0.0.1 port {registrar.tls_port}"),
