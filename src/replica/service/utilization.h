@@ -1,5 +1,5 @@
 /*
- * Counts how pools, blocks and carriers use their numbers (doc/guides/operations.md explains the
+ * Counts how pools, blocks and carriers use their numbers ('e164ctl help report' explains the
  * statistics). A pool is a prefix for which the numbering authority has set rules, and a block is a
  * prefix that is allocated to a carrier. Counting visits every pool and block, so run it on a
  * worker thread.

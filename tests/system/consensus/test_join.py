@@ -147,7 +147,7 @@ class Addresses(Case):
 
 @fixture.slow
 class Used(Case):
-    """doc/guides/operations.md "Add a registrar"."""
+    """doc/guides/operations.md "Add a server"."""
 
     def interrupted(self, *more):
         """Somebody whose join is killed when it was let in."""

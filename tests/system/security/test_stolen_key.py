@@ -1,5 +1,5 @@
-"""A thief does all that a stolen key may do, and the operator follows "When a carrier's key was
-stolen" in doc/guides/operations.md. Every change is on record, and nothing is left unnamed."""
+"""A thief does all that a stolen key may do, and the operator follows "A carrier's key was
+stolen" in doc/guides/emergencies.md. Every change is on record, and nothing is left unnamed."""
 
 import base64
 import datetime
