@@ -1,6 +1,6 @@
 /*
  * paxos: stories of whole clusters, recorded as cluster.h says. Read them in
- * order to learn the protocol; doc/concepts/consensus.md explains why it is safe.
+ * order to learn the protocol; doc/internals/consensus.md explains why it is safe.
  */
 #include "unit/unit.h"
 
