@@ -1,7 +1,7 @@
 /*
  * Where numbers vary in length, a row N*, such as +49305550123*, can have two meanings
- * (doc/concepts/blocks.md). If it was written before the number N was assigned, it is an entry in
- * the carrier's routing table. Otherwise it has the values of N's extensions.
+ * (doc/reference/number-rules.md). If it was written before the number N was assigned, it is an
+ * entry in the carrier's routing table. Otherwise it has the values of N's extensions.
  *
  * These functions find the rows of a sheet (a file with everything that one carrier holds) that
  * would get the wrong meaning. They run on the import's thread.
