@@ -4,7 +4,7 @@
  * changes, and nothing else: the checker knows no exception for them.
  *
  * Three lies are left out, because no majority protocol can withstand them
- * (doc/concepts/security.md): a vote that it has not cast or denies, a proposal without
+ * (doc/reference/attacks.md): a vote that it has not cast or denies, a proposal without
  * promises, and a false word of what was chosen.
  */
 #include "model/version.h"

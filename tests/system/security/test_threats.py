@@ -1,5 +1,6 @@
-"""Attacks on promises of doc/concepts/security.md that span several parts of the
-registrar. tests/gate/promises.map lists the tests of all promises."""
+"""Attacks on promises of doc/concepts/security.md and doc/reference/attacks.md that
+span several parts of the registrar. tests/gate/promises.map lists the tests of
+all promises."""
 
 import base64
 import concurrent.futures

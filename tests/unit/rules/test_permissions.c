@@ -1,6 +1,7 @@
 /*
  * Who may do what: every act below is tried by every client, each time in a new registry. The
- * expectations are those of doc/concepts/security.md and the guides to porting.
+ * expectations are those of doc/concepts/security.md, doc/reference/attacks.md and the guides to
+ * porting.
  *
  * All clients send the same lines, so those who succeed show that the others are refused for who
  * they are. DNS UPDATE and the API reach the rules by the same channel; test_rights.py checks what
