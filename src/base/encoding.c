@@ -43,7 +43,6 @@ hex_parse(void *out, size_t len, struct blob text)
 
 static const int sodium_variants[] = {
 	[BASE64_PADDED] = sodium_base64_VARIANT_ORIGINAL,
-	[BASE64_UNPADDED] = sodium_base64_VARIANT_ORIGINAL_NO_PADDING,
 	[BASE64_URL] = sodium_base64_VARIANT_URLSAFE_NO_PADDING,
 };
 
@@ -57,19 +56,10 @@ base64_format(char *out, size_t cap, struct blob bytes, enum base64_variant vari
 }
 
 bool
-base64_parse(struct writer *out, struct blob text, enum base64_variant variant, const char *ignored)
+base64_parse(uint8_t *out, size_t cap, size_t *len, struct blob text, enum base64_variant variant)
 {
-	const size_t room = (size_t)(out->end - out->pos);
-	size_t len = 0;
-
 	/* libsodium 1.0.18 reads each byte above 127 as the last digit of the alphabet. */
-	if (out->bad || !ascii_all_between(text, 1, 127))
-		return false;
-	if (sodium_base642bin(out->pos, room, (const char *)text.data, text.len, ignored, &len,
-		NULL, sodium_variants[variant]) != 0) {
-		out->bad = text.len * 3 / 4 > room;
-		return false;
-	}
-	out->pos += len;
-	return true;
+	return ascii_all_between(text, 1, 127) &&
+	    sodium_base642bin(out, cap, (const char *)text.data, text.len, NULL, len, NULL,
+		sodium_variants[variant]) == 0;
 }

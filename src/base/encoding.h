@@ -28,9 +28,8 @@ bool hex_is_lower(struct blob text);
 bool hex_parse(void *out, size_t len, struct blob text);
 
 enum base64_variant {
-	BASE64_PADDED,   /* RFC 4648 4 */
-	BASE64_UNPADDED, /* RFC 4648 4, without the final "=" */
-	BASE64_URL,      /* RFC 4648 5, without the final "=" */
+	BASE64_PADDED, /* RFC 4648 4 */
+	BASE64_URL,    /* RFC 4648 5, without the final "=" */
 };
 
 /* Write bytes in base64, followed by a NUL.
@@ -39,10 +38,9 @@ enum base64_variant {
  * @return out. */
 char *base64_format(char *out, size_t cap, struct blob bytes, enum base64_variant variant);
 
-/* Decode base64, and append the bytes to `out`. If they do not fit, set out->bad.
- * @param ignored the characters that may stand between the digits, such as line breaks, or NULL.
+/* Decode base64 into `out`, which has room for `cap` bytes, and set `len` to their number.
  * @return false if the bytes do not fit, or if the text is not what base64_format writes. */
 bool base64_parse(
-    struct writer *out, struct blob text, enum base64_variant variant, const char *ignored);
+    uint8_t *out, size_t cap, size_t *len, struct blob text, enum base64_variant variant);
 
 #endif

@@ -94,6 +94,30 @@ naptr_from_text(struct writer *out, const char *text)
 
 /* --- CERT */
 
+/* Decode the base64 of a PEM file, and skip its padding. Like OpenSSL, this ignores the unused bits
+ * of the last digit, so it decodes groups of four digits, and fills up the last one.
+ * @return the text that follows, or NULL if a character is not base64. */
+static const char *
+copy_base64(struct writer *out, const char *text)
+{
+	for (size_t n = 4; n == 4;) {
+		uint8_t group[4] = { 'A', 'A', 'A', 'A' };
+		uint8_t bytes[3];
+		size_t len;
+		for (n = 0; n < 4; n++) {
+			text += strspn(text, spaces);
+			if (*text == '\0' || *text == '=' || *text == '-')
+				break;
+			group[n] = (uint8_t)*text++;
+		}
+		if (!base64_parse(
+			bytes, sizeof bytes, &len, (struct blob){ group, 4 }, BASE64_PADDED))
+			return NULL;
+		write_bytes(out, bytes, n * 3 / 4);
+	}
+	return text + strspn(text, "= \t\r\n");
+}
+
 const char *
 cert_from_text(struct writer *out, const char *text)
 {
@@ -112,16 +136,8 @@ cert_from_text(struct writer *out, const char *text)
 	text += strspn(text, spaces);
 	if (!text_begins_with(text, begin))
 		return "expected a certificate in PEM, or an https URL";
-	text += strlen(begin);
-	/* Some programs omit the padding, so it is skipped instead of checked. */
-	const char *padding = strpbrk(text, "=-");
-	if (padding == NULL)
-		return "the certificate is not valid PEM";
-	const struct blob base64 = { (const uint8_t *)text, (size_t)(padding - text) };
-	text = padding + strspn(padding, "= \t\r\n");
-	/* The caller reports a certificate that does not fit. */
-	const bool is_base64 = base64_parse(out, base64, BASE64_UNPADDED, spaces) || out->bad;
-	if (!is_base64 || !text_begins_with(text, end))
+	text = copy_base64(out, text + strlen(begin));
+	if (text == NULL || !text_begins_with(text, end))
 		return "the certificate is not valid PEM";
 	text += strlen(end);
 	if (text[strspn(text, spaces)] != '\0')

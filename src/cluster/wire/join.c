@@ -89,10 +89,10 @@ invitation_parse(struct invitation *out, const char *text, struct reason *reason
 	size_t len = strlen(text);
 	while (len > 0 && strchr(space, text[len - 1]) != NULL)
 		len--;
-	struct writer w = writer_make(bytes, sizeof bytes);
-	const bool is_base64 =
-	    base64_parse(&w, (struct blob){ (const uint8_t *)text, len }, BASE64_URL, NULL);
-	struct reader r = reader_make(bytes, writer_len(&w));
+	const struct blob base64 = { (const uint8_t *)text, len };
+	size_t n = 0;
+	const bool is_base64 = base64_parse(bytes, sizeof bytes, &n, base64, BASE64_URL);
+	struct reader r = reader_make(bytes, n);
 	if (!is_base64 || !read_invitation(&r, &invitation)) {
 		reason_set(reason,
 		    "this is not a complete invitation: copy all that 'e164ctl member invite' "

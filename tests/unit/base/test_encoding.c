@@ -39,7 +39,6 @@ base64_format__each_variant__its_alphabet_and_padding(void **state)
 
 	(void)state;
 	assert_string_equal(base64_format(text, sizeof text, bytes, BASE64_PADDED), "+/8=");
-	assert_string_equal(base64_format(text, sizeof text, bytes, BASE64_UNPADDED), "+/8");
 	assert_string_equal(base64_format(text, sizeof text, bytes, BASE64_URL), "-_8");
 }
 
@@ -60,30 +59,26 @@ base64_parse__another_spelling__refused(void **state)
 {
 	static const char *const bad[] = { "+/8", "-_8=", "-_9", "-", "-_ 8", "-\303w" };
 	uint8_t bytes[8];
+	size_t len;
 
 	(void)state;
-	struct writer w = writer_make(bytes, sizeof bytes);
-	assert_true(base64_parse(&w, blob_of_text("-_\n8\n"), BASE64_URL, "\n"));
-	assert_int_equal(writer_len(&w), 2);
+	assert_true(base64_parse(bytes, sizeof bytes, &len, blob_of_text("-_8"), BASE64_URL));
+	assert_int_equal(len, 2);
 	assert_memory_equal(bytes, "\xfb\xff", 2);
-	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
-		w = writer_make(bytes, sizeof bytes);
-		assert_false(base64_parse(&w, blob_of_text(bad[i]), BASE64_URL, NULL));
-		assert_false(w.bad);
-	}
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
+		assert_false(
+		    base64_parse(bytes, sizeof bytes, &len, blob_of_text(bad[i]), BASE64_URL));
 }
 
 static void
-base64_parse__one_byte_too_many__writer_is_bad(void **state)
+base64_parse__one_byte_too_many__refused(void **state)
 {
 	uint8_t bytes[4];
+	size_t len;
 
 	(void)state;
-	struct writer w = writer_make(bytes, sizeof bytes);
-	assert_true(base64_parse(&w, blob_of_text("AAAAAA"), BASE64_URL, NULL));
-	w = writer_make(bytes, sizeof bytes);
-	assert_false(base64_parse(&w, blob_of_text("AAAAAAA"), BASE64_URL, NULL));
-	assert_true(w.bad);
+	assert_true(base64_parse(bytes, sizeof bytes, &len, blob_of_text("AAAAAA"), BASE64_URL));
+	assert_false(base64_parse(bytes, sizeof bytes, &len, blob_of_text("AAAAAAA"), BASE64_URL));
 }
 
 int
@@ -95,7 +90,7 @@ main(void)
 		cmocka_unit_test(base64_format__each_variant__its_alphabet_and_padding),
 		cmocka_unit_test(base64_format__large_buffer__writes_only_the_text),
 		cmocka_unit_test(base64_parse__another_spelling__refused),
-		cmocka_unit_test(base64_parse__one_byte_too_many__writer_is_bad),
+		cmocka_unit_test(base64_parse__one_byte_too_many__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -73,6 +73,8 @@ cert_from_text__pem_or_url__one_certificate(void **state)
 
 	(void)state;
 	ASSERT_RDATA(cert_from_text, PEM("YWJj\r\n/w=="), "\0\1\0\0\0abc\377");
+	/* Like OpenSSL, accept stray bits in the last digit. */
+	ASSERT_RDATA(cert_from_text, PEM("YWJj /x"), "\0\1\0\0\0abc\377");
 	ASSERT_RDATA(cert_from_text, "https://a", "\0\4\0\0\0https://a");
 	assert_prefixes_refused(cert_from_text, PEM("YWJj"), strlen(PEM("YWJj")) - 1);
 	assert_non_null(cert_from_text(&w, PEM("YWJj") PEM("YWJj")));
