@@ -323,6 +323,24 @@ available_numbers_find__size__empty_blocks(void **state)
 	    "a carrier's block begins with at least 3 digits at +12: ask for a smaller size");
 }
 
+/* A carrier cannot take a frozen number, so the search goes on behind a frozen part of a block. It
+ * also passes a number or block that has a frozen part below it. */
+static void
+available_numbers_find__frozen_part__passed(void **state)
+{
+	struct available_numbers_query order = {
+		.prefix = tn("121"), .digits = 5, .count = 2, .holder = "1510"
+	};
+
+	put(*state, "*.1.2.1", "ocn=1510");
+	put(*state, "*.0.1.2.1", "frozen=yes");
+	put(*state, "*.0.1.1.2.1", "frozen=yes");
+	put(*state, "*.7.1.1.1.2.1", "frozen=yes");
+	(void)expect_of(*state, order, "12112 12113");
+	order.size = 10;
+	(void)expect_of(*state, order, "1212 1213");
+}
+
 /* Only its holder finds numbers in a block: those without any values. */
 static void
 available_numbers_find__own_block__unused(void **state)
@@ -505,6 +523,7 @@ main(void)
 		TEST(available_numbers_find__full__said),
 		TEST(available_numbers_find__pattern__whole_prefix),
 		TEST(available_numbers_find__size__empty_blocks),
+		TEST(available_numbers_find__frozen_part__passed),
 		TEST(available_numbers_find__own_block__unused),
 		TEST(available_numbers_find__15_digits__found),
 		TEST(available_numbers_find__out_of_range__refused),
