@@ -25,4 +25,6 @@ listen:
   # tls: [192.0.2.54:853]
   control: /run/e164d/control.sock
 
-# allow-query: [192.0.2.0/24]  # who may query; default: all
+# Who may query; by default, everybody. Keep 127.0.0.1 for the SIP servers on
+# this machine.
+# allow-query: [192.0.2.0/24, 127.0.0.1]
