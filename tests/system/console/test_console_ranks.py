@@ -168,7 +168,7 @@ class Tasks:
             page.sees(f"{selected} selected", "Port out")
             page.press("Release")
             page.fill(again="10")
-            self.screen(f"release-entry-{self.name}", "Undo restores it, but Reinstate does not")
+            self.screen(f"release-entry-{self.name}", "Undo brings it back, but Reinstate does not")
             page.press("Release")
             page.sees("10 numbers and 1 entry released")
             self.assertEqual(self.routes(IN_RANGE), [])
