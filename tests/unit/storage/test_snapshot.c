@@ -63,7 +63,7 @@ bring_one_frame(struct store *store, struct pull *rest)
 
 	assert_int_equal(snapshot_file_resume(&line.file, path, &reason), OK);
 	snapshot_file_remaining(line.file, rest);
-	source.wanted = *rest;
+	source.request = *rest;
 	source.slot = store_last_slot(store);
 	enum status status = snapshot_send(&source, put_one, &line, &reason);
 	if (status != OK && status != ERR_CLOSED)
@@ -284,7 +284,7 @@ snapshot_send__next_changeset_expired__not_found(void **state)
 	struct line line = { .n = 0 };
 	const struct snapshot_source source = { .store = sender,
 		.slot = 3,
-		.wanted = { .kind = PULL_STATE,
+		.request = { .kind = PULL_STATE,
 		    .value = 3,
 		    .last_slot = 3,
 		    .names = PULL_ALL_NAMES,
@@ -329,7 +329,7 @@ snapshot_send__other_has_more__busy(void **state)
 	struct line line = { .n = 0 };
 	struct snapshot_source source = { .store = engine_store(engine),
 		.slot = 1,
-		.wanted = { .kind = PULL_STATE, .value = 1, .last_slot = 2 } };
+		.request = { .kind = PULL_STATE, .value = 1, .last_slot = 2 } };
 
 	(void)state;
 	assert_int_equal(snapshot_send(&source, put_one, &line, &reason), ERR_BUSY);
