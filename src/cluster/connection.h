@@ -72,7 +72,7 @@ struct connection {
 	struct peer *peer;         /* peer.c: the registrar at the other end */
 	uint32_t registrar;        /* unauth_peer.c: the id in the client's greeting, or 0 */
 	bool has_greeted;          /* unauth_peer.c: the greeting has arrived */
-	struct unauth_conn unauth; /* unauth_peer.c: its entry in peers->unauth_table */
+	struct unauth_conn unauth; /* unauth_peer.c: the entry in peers->unauth_table */
 };
 
 /* Called by libevent with the connection as argument. */

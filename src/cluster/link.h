@@ -50,8 +50,8 @@ struct link {
 
 /* How long the other end may be silent. */
 enum link_timeouts {
-	LINK_MESSAGES, /* short, to detect failures quickly */
-	LINK_RPC,      /* longer, because the other end may wait for its disk */
+	LINK_MESSAGES, /* a short timeout, to detect failures quickly */
+	LINK_RPC,      /* a longer timeout, because the other end may be waiting for a disk */
 };
 
 /*

@@ -288,9 +288,9 @@ finish_if_repaired(struct damaged *name, struct arena *arena, bool is_by_thief, 
 		only_locks(name, arena, damage_piece_net(name->pieces))) &&
 	    !(name->since.is_allocated && attribute_in(added, ATTRIBUTE_AGING_UNTIL, &date)))
 		return;
-	/* other_ms makes the plan warn that somebody else's change is lost. Clear it if an honest
-	 * change, such as an earlier undo, has finished the name, because the loss was then
-	 * deliberate. Keep it if a carrier has finished the name by porting the number back. */
+	/* other_ms makes the plan warn that somebody else's change is lost. Clear other_ms if
+	 * an honest change, such as an earlier undo, has finished the name, because the loss was
+	 * then deliberate. Keep other_ms if a carrier has finished the name by porting it back. */
 	if (!is_by_thief && !(is_by_carrier && name->since.is_ported))
 		name->other_ms = 0;
 	else if (is_by_thief && (name->since.locks & ~locks_in(added)) != 0)

@@ -56,7 +56,8 @@ enum contact_source { CONTACT_FROM_BEFORE, CONTACT_FROM_OTHERS, CONTACT_FROM_THI
 /* A number, block, routing table entry, setting or key that the thief has touched. The RESTORE_*
  * flags are defined in rules/history/restore_rule.h. */
 struct damaged {
-	struct blob owner; /* must be first, because it is the key in a search tree */
+	/* The owner must be the first member, because the search tree uses the owner as its key. */
+	struct blob owner;
 	struct damaged *next;
 	struct damage_piece *pieces; /* the difference, or NULL if the name is finished */
 	/* The slot of the name's last change, not counting the changes that this undo makes. */

@@ -53,7 +53,7 @@ struct report {
 	json_t *items;
 	char last[KEY_TEXT]; /* the key of the last item */
 	bool has_more;
-	struct reason reason; /* why the report has failed, if it has */
+	struct reason reason; /* the error message, if the report has failed */
 };
 
 /* Set the columns, and write the header if the answer is CSV. Call this before the first row. */

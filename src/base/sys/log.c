@@ -39,7 +39,7 @@ _Static_assert(sizeof rows / sizeof rows[0] == LOG_IDS, "a row for each event");
 
 static struct {
 	pthread_mutex_t mutex;  /* guards the other members and stderr */
-	struct log_style style; /* its format is AUTO until stderr has been examined */
+	struct log_style style; /* style.format is AUTO until stderr has been examined */
 	enum log_level level;
 	struct log_limit limits[LOG_IDS];
 	uint64_t n_dropped; /* lines dropped since the last report */

@@ -15,7 +15,7 @@ struct parallel_sync {
 	struct work_queue *queue;
 	struct work_item job;
 	int fd;
-	int error; /* errno of the job's sync, or 0 if it has succeeded */
+	int error; /* errno of the job's sync, or 0 on success */
 };
 
 static void
