@@ -385,7 +385,7 @@ refuse_step(struct http_call *call)
 	const struct order_command *step = call->state;
 	struct port_view view;
 
-	if (http_status_of(answer->error_code) == 503)
+	if (http_status_of(answer->error_code) == 503 || answer->advice != ADVICE_NONE)
 		http_change_reply(call, 0, NULL);
 	else if (!port_view_of_path(&view, call))
 		return;
@@ -430,6 +430,7 @@ http_act_on_port(struct http_call *call)
 {
 	struct order_command step = { .verb = VERB_APPROVE };
 	const char *due = NULL;
+	bool is_forced;
 
 	while (step.verb <= VERB_ACTIVATE && strcmp(verbs[step.verb].name, call->args[1]) != 0)
 		step.verb++;
@@ -445,7 +446,8 @@ http_act_on_port(struct http_call *call)
 	snprintf(members, sizeof members, "note %s", field != NULL ? field + 1 : "");
 	if (!http_check_members(call, call->body, "", members) || !add_note(call) ||
 	    !http_unpack(call, "{s?s,s?s}", "reason", &step.reason, "due", &due) ||
-	    !read_due(call, due, &step.given.due_ms))
+	    !read_due(call, due, &step.given.due_ms) ||
+	    !http_parameter_flag(call, "force", &is_forced))
 		return;
 	if (field != NULL && json_object_get(call->body, field + 1) == NULL) {
 		http_refuse(call, 400, ERROR_CODE_FORMAT, field, "this is required to %s an order",
@@ -454,6 +456,8 @@ http_act_on_port(struct http_call *call)
 	}
 	add_command(call, call->args[1], due != NULL ? due : step.reason);
 	add_command(call, "id", call->args[0]);
+	if (is_forced && step.verb == VERB_APPROVE)
+		http_change_add_flag(call, "_force");
 	call->state = arena_copy(&call->arena, &step, sizeof step);
 	http_change_submit_then(call, reply_step);
 }

@@ -85,6 +85,7 @@ print_order(const struct tool *tool, const json_t *order)
 
 	print_headline(order, from, to);
 	print_numbers("Numbers", order, "numbers");
+	print_numbers("Locked", order, "locked");
 	print_numbers("Ported", order, "ported");
 	layout_field("From", from);
 	layout_field("To", to);
@@ -122,7 +123,11 @@ port_order_print_state(FILE *out, const json_t *order)
 		terminal_plain(&terminal, text);
 	}
 	const size_t n = json_array_size(json_object_get(order, "numbers"));
-	fprintf(out, "; %zu number%s\n", n, n == 1 ? "" : "s");
+	const size_t n_locked = json_array_size(json_object_get(order, "locked"));
+	fprintf(out, "; %zu number%s", n, n == 1 ? "" : "s");
+	if (n_locked > 0)
+		fprintf(out, ", %zu locked", n_locked);
+	fputc('\n', out);
 }
 
 /* List the orders for the number in the first argument.
@@ -260,8 +265,9 @@ port_order_step(const struct tool *tool, const char *step, json_t *body)
 		code = find_order(tool, id, true);
 	if (code == EXIT_DONE)
 		code = rest_json(tool, &order, "POST",
-		    json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run")), json_incref(body),
-		    "/v1/ports/%s/%s", id, step);
+		    json_pack("{sb,so*}", "dry_run", tool_flag(tool, "dry-run"), "force",
+			tool_flag(tool, "force") ? json_true() : NULL),
+		    json_incref(body), "/v1/ports/%s/%s", id, step);
 	json_decref(body);
 	if (code != EXIT_DONE)
 		return code;
@@ -311,7 +317,18 @@ run_port_show(const struct tool *tool)
 }
 
 static const char list_columns[] = "ID=id,STATE=state,FROM=from.ocn,TO=to.ocn,?DUE=due,?CONSENT="
-				   "consent_at,NUMBERS=numbers,?REFERENCE=reference";
+				   "consent_at,NUMBERS=numbers,?REFERENCE=reference,?LOCKED=locked";
+
+/* Replace a list of numbers by its first number and the count of the others. */
+static void
+shorten_numbers(json_t *order, const char *member)
+{
+	const size_t n = json_array_size(json_object_get(order, member));
+
+	if (n > 1)
+		json_object_set_new(order, member,
+		    json_sprintf("%s and %zu more", rest_text_at(order, member, 0), n - 1));
+}
 
 /* Print orders as a table. Only the first number of each is shown, so that an order fits on one
  * line. */
@@ -319,12 +336,8 @@ static void
 print_list(json_t *orders)
 {
 	for (size_t i = 0; i < json_array_size(orders); i++) {
-		json_t *order = json_array_get(orders, i);
-		const size_t n = json_array_size(json_object_get(order, "numbers"));
-		if (n > 1)
-			json_object_set_new(order, "numbers",
-			    json_sprintf(
-				"%s and %zu more", rest_text_at(order, "numbers", 0), n - 1));
+		shorten_numbers(json_array_get(orders, i), "numbers");
+		shorten_numbers(json_array_get(orders, i), "locked");
 	}
 	table_print(list_columns, orders);
 }

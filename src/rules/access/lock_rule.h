@@ -1,8 +1,8 @@
 /*
  * Locks on numbers and blocks, stored as TXT records.
  *
- * A number with lock=port can be ported only with its holder's approval, or with a port code that
- * the holder has issued. The PIN is not enough. Setting the lock requires the PIN, from the
+ * A number with lock=port can be ported only with its holder's forced approval, or with a port code
+ * that the holder has issued. The PIN is not enough. Setting the lock requires the PIN, from the
  * subscriber or from the holder on the subscriber's behalf. The holder removes the lock, with a key
  * of the scope `all`.
  *
@@ -19,6 +19,7 @@
 #ifndef RULES_ACCESS_LOCK_RULE_H
 #define RULES_ACCESS_LOCK_RULE_H
 
+#include "model/port_order.h"
 #include "rules/numbering/holder.h"
 #include "rules/validation.h"
 
@@ -75,6 +76,14 @@ MUST_CHECK enum status lock_rule_frozen(
  */
 MUST_CHECK enum status lock_rule_port(
     struct validation *validation, const struct write_set_name *name);
+
+/*
+ * Refuse the approval of an order that has a locked number, unless the request is forced. A clerk
+ * could otherwise approve a thief's order like any other, without knowing of the lock.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status lock_rule_approval(
+    struct validation *validation, const struct port_order *order);
 
 /*
  * Refuse a carrier's request if, as a side effect, a frozen name would get another holder, or would

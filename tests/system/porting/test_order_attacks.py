@@ -151,7 +151,8 @@ class Loser(Base):
             self.assert_refused(
                 "M", "POST", "/v1/ports", {"numbers": [number], "code": self.code(number, "L", "M")}
             )
-            self.edit("L", number, current_pin=PIN, locks={"port": True})
+            if order == orders[0]:  # the subscriber's lock does end an approval
+                self.edit("L", number, current_pin=PIN, locks={"port": True})
             self.must("L", "POST", "/v1/numbers/release?force=true", {"numbers": [number]})
             self.assertEqual(self.must("G", "POST", order + "/activate", {})["state"], "completed")
 

@@ -132,6 +132,17 @@ party_of(const struct order *o, enum event_kind kind)
 	return actor == o->to ? PARTY_GAINING : PARTY_RIVAL;
 }
 
+/* A claim that has stopped counting does not count again if the clock goes back. */
+static void
+forget_old_claims(unsigned carrier)
+{
+	for (size_t i = 0; i < model.n_closed_claims; i++) {
+		if (model.closed_claims[i].carrier == carrier &&
+		    fixture->now_ms / DAY > model.closed_claims[i].day + 7)
+			model.closed_claims[i].day = 0;
+	}
+}
+
 /* End an order for some of its names. */
 static void
 end(struct order *o, enum event_kind kind, const char *why, unsigned names)
@@ -146,6 +157,7 @@ end(struct order *o, enum event_kind kind, const char *why, unsigned names)
 			model.names[i].declined_until_ms[o->to] = fixture->now_ms + 30 * DAY;
 		if (strength(o) > 0)
 			continue;
+		forget_old_claims(o->to);
 		const size_t at = model.n_closed_claims++;
 		model.closed_claims[at].carrier = o->to;
 		model.closed_claims[at].day = fixture->now_ms / DAY;
@@ -173,6 +185,16 @@ static bool
 is_frozen(unsigned i)
 {
 	return model.names[i].is_frozen || model.is_frozen[model.names[i].holder];
+}
+
+static bool
+has_locked(const struct order *o)
+{
+	EACH_NAME(i, o->names) {
+		if (model.names[i].is_locked && !model.names[i].ages)
+			return true;
+	}
+	return false;
 }
 
 /* Why the port of an order would be refused now, or NULL. */
@@ -318,7 +340,7 @@ protect(unsigned i, bool is_lock)
 		model.names[i].code_until_ms = 0;
 	if (o == NULL)
 		return true;
-	if (o->is_from_pin || (is_lock && strength(o) == 0)) {
+	if (o->is_from_pin || (is_lock && (strength(o) == 0 || o->proof == ORDER_BY_APPROVAL))) {
 		end(o, EVENT_PORT_CANCELED, is_lock ? "locked" : "pin-changed", BIT(i));
 		return actor == AUTHORITY || can_pin_stop(o, i);
 	}
@@ -666,6 +688,10 @@ play_step(unsigned i)
 	if (verb == APPROVE) {
 		put(at, "approve", true);
 		fits &= has_id || o->names == BIT(i);
+		if (roll(2) == 0)
+			fixture_force(fixture);
+		else if (actor != AUTHORITY) /* the fixture forces its requests */
+			fits &= !has_locked(o);
 		confirm(o, ORDER_BY_APPROVAL);
 	} else if (verb == REJECT) {
 		put(at, "reject=other", true);

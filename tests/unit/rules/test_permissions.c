@@ -139,7 +139,8 @@ static const struct act {
 
 	/* ports, as the losing carrier */
 	{ "approve an order", MAY_PORT, LOSING, "add _port." OWN " approve\n" },
-	{ "approve despite a lock", MAY_PORT, LOCKED(OWN) LOSING, "add _port." OWN " approve\n" },
+	{ "approve despite a lock", MAY_PORT, LOCKED(OWN) LOSING,
+	    "prereq _force 1\nadd _port." OWN " approve\n" },
 	{ "reject an order", MAY_PORT, LOSING, "add _port." OWN " reject=other\n" },
 	{ "cancel another's order", AUTHORITY | SUBSCRIBER, LOSING, "add _port." OWN " cancel\n" },
 	{ "postpone another's order", AUTHORITY, LOSING,
