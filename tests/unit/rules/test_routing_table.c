@@ -287,6 +287,57 @@ default_lrn__its_block_is_lost__warns_once(void **state)
 	}
 }
 
+/* Make the authority's next requests unforced, and let it send one. */
+static void
+put_unforced(struct fixture *fixture, const char *digits, const char *text)
+{
+	fixture->is_unforced = true;
+	fixture_as_authority(fixture);
+	put(fixture, digits, text);
+}
+
+/* The block 130* contains the number 130 only while its lengths say so. */
+static void
+undo__block_would_lie_inside_its_prefix_number__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put_unforced(fixture, "130*", "ocn=A");
+	put(fixture, "130*", "digits=3-6");
+	const size_t widened = fixture->n_slots;
+	put(fixture, "130", "cnam=PBX");
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, widened));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
+
+	/* Force cannot cut the number off from an extension, whether by an undo or not. */
+	put(fixture, "1301", "cnam=DESK");
+	fixture_force(fixture);
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, widened));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LENGTH);
+	fixture_force(fixture);
+	refused(fixture, name(fixture, "130*"), "digits=6", ERROR_CODE_LENGTH);
+
+	put(fixture, "130", "status=returned");
+	undo_slot(fixture, widened);
+	assert_int_equal(state_of(fixture, "130*").stored.digits.min, 6);
+}
+
+/* While the number had no extensions, a block could be allocated below it. */
+static void
+undo__number_would_get_a_block_as_its_extension__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "130001", "digits=6-8");
+	put_unforced(fixture, "130001", "ocn=A");
+	put(fixture, "130001", "digits=6");
+	const size_t narrowed = fixture->n_slots;
+	add(fixture, "1300012*", "digits=8");
+	put(fixture, "1300012*", "ocn=B");
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, narrowed));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
+}
+
 static void
 add_pstn(struct fixture *fixture, unsigned preference, const char *rn)
 {
@@ -1104,6 +1155,8 @@ main(void)
 		TEST(entry__unknown_carrier_or_below_a_number__refused),
 		TEST(release__extension_for_another_carrier__refused),
 		TEST(undo__entry_below_a_newer_number__stays_deleted),
+		TEST(undo__block_would_lie_inside_its_prefix_number__refused),
+		TEST(undo__number_would_get_a_block_as_its_extension__refused),
 		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),
 		TEST(wildcard__of_a_pbx_in_a_new_block__refused_if_its_number_has_a_route),
 		TEST(wildcard__has_the_value_of_its_entry__is_read),
