@@ -85,3 +85,26 @@ prefix_walk_end(struct prefix_walk *walk, enum status status)
 	arena_fini(walk->scratch);
 	return status != OK ? status : walk->status;
 }
+
+enum status
+prefix_walk_measure(uint64_t *out, struct validation *validation, struct write_set_name *top,
+    struct digits_range digits, bool (*is_chosen)(void *arg, struct write_set_name *name),
+    void *arg)
+{
+	struct write_set_name *name;
+	struct prefix_walk walk;
+
+	*out = 0;
+	prefix_walk_begin(&walk, validation, top);
+	while ((name = prefix_walk_next(&walk)) != NULL) {
+		const unsigned count = tn_count(name->class.tn);
+		if (name->class.kind == NAME_ENTRY || blob_equal(name->owner, top->owner) ||
+		    !is_chosen(arg, name))
+			continue;
+		if (count > digits.max || (name->class.kind == NAME_NUMBER && count < digits.min))
+			continue;
+		*out += numbering_space(count);
+		prefix_walk_skip(&walk);
+	}
+	return prefix_walk_end(&walk, OK);
+}

@@ -44,4 +44,17 @@ void prefix_walk_skip(struct prefix_walk *walk);
  * @return `status` if it is an error, or else the walk's own result; see validation.h. */
 MUST_CHECK enum status prefix_walk_end(struct prefix_walk *walk, enum status status);
 
+/*
+ * Measure how much of the numbering space below a prefix the chosen numbers and blocks take. The
+ * names inside a chosen one are not visited, so nothing counts twice.
+ * @param out in the unit of numbering_space.
+ * @param top the wildcard for the prefix. It is not visited itself.
+ * @param digits the lengths of the numbers there. A number of another length takes no space.
+ * @param is_chosen is called with `arg` for each number and block.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status prefix_walk_measure(uint64_t *out, struct validation *validation,
+    struct write_set_name *top, struct digits_range digits,
+    bool (*is_chosen)(void *arg, struct write_set_name *name), void *arg);
+
 #endif

@@ -7,7 +7,8 @@
  *	aging-numbers  how many aging numbers that carrier can still reinstate
  *	old-entry      which earlier entries of the gaining carrier begin to apply
  *
- * Further warnings come from route_rule.h, for the names inside. The engine thread calls this.
+ * Further warnings come from route_rule.h, for the names inside. The walk also applies the rules of
+ * routed_part.h and new_block.h. The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_REALLOCATION_H
 #define RULES_NUMBERING_REALLOCATION_H

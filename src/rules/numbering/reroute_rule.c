@@ -13,13 +13,6 @@
 #include "rules/numbering/lineage.h"
 #include "rules/numbering/prefix_walk.h"
 
-static bool
-serve_the_same(
-    const struct lineage *a, const struct lineage *b, uint64_t category, struct arena *arena)
-{
-	return blob_equal(lineage_records(a, category, arena), lineage_records(b, category, arena));
-}
-
 /* --- relabeling */
 
 /* Whether two lineages agree on each value that the first inherits from an entry. route=none is not
@@ -36,7 +29,7 @@ agree_on_entries(const struct lineage *a, const struct lineage *b, struct arena 
 			    attribute_is(record.rdata, ATTRIBUTE_ROUTE, &none))
 				continue;
 			if (entry_is_value(record.type, record.rdata) &&
-			    !serve_the_same(
+			    !lineage_serve_the_same(
 				a, b, inherit_category(record.type, record.rdata), arena))
 				return false;
 		}
@@ -51,9 +44,9 @@ find_difference(const struct lineage *before, const struct lineage *now, struct 
 	const bool rejoins = lineage_is_default(before, CATEGORY_LRN) && !now->is_ported &&
 	    !now->is_pooled && !now->skips_table && lineage_source(now, CATEGORY_LRN) == NULL;
 
-	if (!serve_the_same(before, now, CATEGORY_CALL_ROUTE, arena))
+	if (!lineage_serve_the_same(before, now, CATEGORY_CALL_ROUTE, arena))
 		return "route or backup_route";
-	if (!rejoins && !serve_the_same(before, now, CATEGORY_LRN, arena))
+	if (!rejoins && !lineage_serve_the_same(before, now, CATEGORY_LRN, arena))
 		return "lrn";
 	if (!agree_on_entries(before, now, arena) || !agree_on_entries(now, before, arena))
 		return "other values";
@@ -111,7 +104,7 @@ reroutes(bool *out, struct validation *validation, const struct write_set_name *
 		 * purpose. */
 		const struct write_set_name *source = lineage_source(&now, categories[i]);
 		*out |= (source == entry || source == NULL) &&
-		    !serve_the_same(&before, &now, categories[i], validation->arena);
+		    !lineage_serve_the_same(&before, &now, categories[i], validation->arena);
 	}
 	return status;
 }

@@ -359,7 +359,7 @@ class Integrity(LoneCarrier):
         self.ctl("set", "+49302312510", "cnam=BAKERY", expect=1)
         self.assertIn("pbx.example", self.routes("+49302312510"))
 
-    def test_a_main_number_warns_that_it_takes_the_calls_of_its_extensions(self):
+    def test_an_entry_that_its_main_number_hides_draws_a_warning(self):
         def route(name, host):
             body = {"route": f"sip:{{number}}@{host}.example"}
             said = self.clerk.ok("PATCH", f"/v1/numbers/{name}", body)
@@ -367,7 +367,7 @@ class Integrity(LoneCarrier):
 
         self.load("number,ocn,route,digits\n+3902123*,LOCAL,sip:a@sbc.example,9-12\n")
         self.assertEqual(route("+3902123666", "desk") + route("+3902123666*", "pbx"), [])
-        route("+3902123777*", "pbx")
+        route("+3902123777*", "desk")
         self.assertEqual(route("+3902123777", "desk"), ["hidden-entry"])
         self.assertEqual(route("+3902123777*", "pbx"), ["hidden-entry"])
         self.assertIn("desk", self.routes("+390212377712"))

@@ -9,6 +9,8 @@ import dns.query
 
 from fixtures import fixture, update_fixture as uf
 
+FORCE = f'prereq yxrrset _force.{fixture.ZONE}. TXT "1"'
+
 
 def name(digits, front=""):
     return f"{front}{'.'.join(reversed(digits))}.{fixture.ZONE}."
@@ -125,7 +127,7 @@ class Entries(unittest.TestCase):
             "1510", f"prereq yxdomain {block(self.pbx)}", f"prereq yxrrset {block(self.pbx)} NAPTR"
         )
         self.send("1510", f"prereq nxdomain {block(self.pbx)}", rcode="YXDOMAIN")
-        self.transfer("1510", "5678")
+        self.transfer("1510", "5678", FORCE)
         self.send("5678", f"prereq nxdomain {block(self.pbx)}")
 
     def test_an_entry_holds_only_values(self):
@@ -170,7 +172,7 @@ class Entries(unittest.TestCase):
         self.send("1510", text(number, "inherit=table"), rcode="REFUSED")
 
     def test_the_last_change_at_a_prefix_is_that_of_the_senders_table(self):
-        self.transfer("1510", "5678")
+        self.transfer("1510", "5678", FORCE)
         self.send("1510", text(entry("1510", self.pbx), "cnam=OLD"))
         self.send("5678", text(block(self.pbx), "cnam=NEW"))
         undo = f'update add _undo.{block(self.pbx)} 0 TXT "last"'
