@@ -3,6 +3,8 @@
 
 static const struct blob subtree = { (const uint8_t *)"\11_registry\7_synced", 18 };
 
+const struct blob pins_voided_owner = { (const uint8_t *)"\11_registry\7_synced\11pins+void", 28 };
+
 struct owner
 synced_file_owner(struct blob list, struct blob fingerprint)
 {

@@ -15,6 +15,7 @@
 #include "dns/rdata.h"
 #include "model/pin.h"
 #include "model/scope.h"
+#include "model/synced_file.h"
 #include "nameserver/whois.h"
 #include "replica/service/service.h"
 
@@ -154,14 +155,48 @@ find(struct http_call *call, struct pin_walk *walk, uint64_t since, struct reaso
 	return service_walk(call->service, owner_blob(&subtree), visit_number, walk, reason);
 }
 
-/* Delete some secrets in one request.
+/* Send a request, and destroy its submission.
  * @return false if that failed; the error has then been written to the stream. */
+static bool
+send_request(struct http_call *call, struct submission *submission)
+{
+	const struct outcome *outcome = &submission->outcome;
+
+	const bool is_done = http_await(call, submission);
+	const char *why = outcome->reason.text[0] != '\0' ? outcome->reason.text :
+							    status_text(submission->status);
+	if (!is_done)
+		(void)http_stream_json(call,
+		    json_pack("{ss,so}", "type", "error", "detail", http_string(why, strlen(why))));
+	submission_destroy(submission);
+	return is_done;
+}
+
+/* Keep the undo of an earlier import from bringing back a PIN that would have been voided.
+ * @return as send_request. */
+static bool
+mark_voiding(struct http_call *call)
+{
+	struct submission *submission = submission_create();
+	struct request_rr *changes = arena_alloc(&submission->arena, 2 * sizeof *changes);
+	uint8_t *rdata = arena_alloc(&submission->arena, 1 + sizeof(uint64_t));
+
+	rdata[0] = sizeof(uint64_t);
+	put_u64(rdata + 1, service_history_last(call->service));
+	changes[0] = (struct request_rr){ pins_voided_owner, TYPE_TXT, CLASS_ANY, 0, { .len = 0 } };
+	changes[1] = (struct request_rr){ pins_voided_owner, TYPE_TXT, CLASS_IN, 0,
+		{ rdata, 1 + sizeof(uint64_t) } };
+	submission->request.changes = changes;
+	submission->request.n_changes = 2;
+	return send_request(call, submission);
+}
+
+/* Delete some secrets in one request. @return as send_request. */
 static bool
 void_batch(struct http_call *call, const struct secret *secrets, size_t n)
 {
 	struct submission *submission = submission_create();
 	struct request_rr *changes = arena_alloc(&submission->arena, n * sizeof *changes);
-	const struct outcome *outcome = &submission->outcome;
 
 	for (size_t i = 0; i < n; i++) {
 		const struct owner owner =
@@ -173,14 +208,7 @@ void_batch(struct http_call *call, const struct secret *secrets, size_t n)
 	}
 	submission->request.changes = changes;
 	submission->request.n_changes = n;
-	const bool is_done = http_await(call, submission);
-	const char *why = outcome->reason.text[0] != '\0' ? outcome->reason.text :
-							    status_text(submission->status);
-	if (!is_done)
-		(void)http_stream_json(call,
-		    json_pack("{ss,so}", "type", "error", "detail", http_string(why, strlen(why))));
-	submission_destroy(submission);
-	return is_done;
+	return send_request(call, submission);
 }
 
 static void
@@ -202,6 +230,7 @@ void_all(struct http_call *call, const struct secrets *found)
 			    subject_format(number, secret->subject), "ocn", secret->holder, "what",
 			    secret->is_code ? "code" : "pin"));
 	}
+	is_ok = is_ok && (call->is_dry_run || mark_voiding(call));
 	(void)http_stream_json(call, json_pack("{ss,sb}", "type", "result", "ok", is_ok));
 }
 

@@ -20,7 +20,8 @@
  * has edited the name after that undo, it counts as changed, even if the edit brought back the
  * action's values.
  *
- * No PIN or port code comes back, since a thief may know the secret. Undoing the allocation of an
+ * No PIN or port code comes back, since a thief may know the secret. The exception is a PIN that the
+ * authority's import has erased (undo_pin.h). Undoing the allocation of an
  * available number releases the number. A number in a block goes back to the block; if the block
  * has moved since, the number is assigned to the earlier holder instead.
  *
