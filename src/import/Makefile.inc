@@ -8,6 +8,8 @@ src_libimport_a_SOURCES = \
 	src/import/earlier_file.h \
 	src/import/foreign_lrns.c \
 	src/import/foreign_lrns.h \
+	src/import/give_back.c \
+	src/import/give_back.h \
 	src/import/gone_entries.c \
 	src/import/gone_entries.h \
 	src/import/guard.c \
@@ -17,6 +19,8 @@ src_libimport_a_SOURCES = \
 	src/import/inner_blocks.h \
 	src/import/list_diff.c \
 	src/import/list_diff.h \
+	src/import/lost_values.c \
+	src/import/lost_values.h \
 	src/import/marks.c \
 	src/import/marks.h \
 	src/import/offset_cache.c \
@@ -46,6 +50,8 @@ src_libimport_a_SOURCES = \
 	src/import/star_row.h \
 	src/import/step.c \
 	src/import/step.h \
+	src/import/takings.c \
+	src/import/takings.h \
 	src/import/sync.c \
 	src/import/target.c \
 	src/import/target.h \

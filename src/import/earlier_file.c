@@ -63,3 +63,12 @@ earlier_file_plan(struct planner *planner, struct reason *objection)
 	    (int)then.len, (const char *)then.data);
 	return then.len > 0;
 }
+
+bool
+earlier_file_exists(struct planner *planner)
+{
+	const struct blob list = blob_of_text(planner->import->options.list);
+	const struct owner latest = synced_file_owner(list, blob_of_text(""));
+
+	return planner_next_row(planner) && read_text(planner, &latest).len > 0;
+}

@@ -19,4 +19,7 @@
  */
 bool earlier_file_plan(struct planner *planner, struct reason *objection);
 
+/* Whether any file has been synced into the sync's list. Call this before earlier_file_plan. */
+bool earlier_file_exists(struct planner *planner);
+
 #endif

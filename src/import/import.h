@@ -153,7 +153,8 @@ struct import {
 	uint64_t counts[EFFECTS];
 	/* How many ported numbers belong to no list. Only the dry run of a sync counts them. */
 	uint64_t n_unlisted;
-	uint64_t n_not_due; /* names left unchanged because their rows wait for a date */
+	uint64_t n_not_due;    /* names left unchanged because their rows wait for a date */
+	uint64_t n_given_back; /* numbers that return to a carrier with its values (give_back.h) */
 	uint64_t n_total;
 	uint64_t n_done; /* rows */
 	uint64_t slot;   /* the position in the cluster's log of the last accepted request */

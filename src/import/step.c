@@ -234,6 +234,8 @@ step_of_row(struct planner *planner, const struct target *target, struct intent 
 	}
 	if (intent.joins_list)
 		add_attribute(&draft, ATTRIBUTE_LIST, blob_of_text(import->options.list));
+	if (intent.leaves_list)
+		delete_attribute(&draft, row->name, "\4list");
 	keep_ttls(planner, &draft.step, target->state.records);
 	return draft.step;
 }

@@ -76,24 +76,30 @@ transaction_recipients_cap(const struct transaction *transaction)
 	return len < CHANGESET_MAX ? CHANGESET_MAX - len : 0;
 }
 
-const struct name_change *
-transaction_change_of(const struct transaction *transaction, struct blob owner)
+size_t
+transaction_first_change_from(const struct transaction *transaction, struct blob owner)
 {
 	size_t low = 0;
 	size_t high = transaction->n_changes;
 
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
-		const struct name_change *change = &transaction->changes[middle];
-		const int order = blob_compare(owner, change->owner);
-		if (order == 0)
-			return change;
-		if (order < 0)
+		if (blob_compare(owner, transaction->changes[middle].owner) <= 0)
 			high = middle;
 		else
 			low = middle + 1;
 	}
-	return NULL;
+	return low;
+}
+
+const struct name_change *
+transaction_change_of(const struct transaction *transaction, struct blob owner)
+{
+	const size_t i = transaction_first_change_from(transaction, owner);
+
+	if (i == transaction->n_changes || !blob_equal(owner, transaction->changes[i].owner))
+		return NULL;
+	return &transaction->changes[i];
 }
 
 static void

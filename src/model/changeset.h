@@ -167,6 +167,10 @@ size_t transaction_len(const struct transaction *transaction);
  * still fits into a changeset by itself. */
 size_t transaction_recipients_cap(const struct transaction *transaction);
 
+/* Return the index of a transaction's first change whose owner does not sort before `owner`, or
+ * n_changes if there is none. The changes at and below a name follow each other from there. */
+size_t transaction_first_change_from(const struct transaction *transaction, struct blob owner);
+
 /* Return the change that a transaction makes at a name, or NULL if it makes none there. */
 const struct name_change *transaction_change_of(
     const struct transaction *transaction, struct blob owner);

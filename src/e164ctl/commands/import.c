@@ -44,11 +44,12 @@ static const struct {
 	{ "ported", "ported", "take from another holder" },
 	{ "relabeled", "relabeled", "relabel" },
 	{ "removed", "removed", "release" },
+	{ "given_back", "with their old values back", "give old values back to" },
 	{ "unchanged", "unchanged", "leave as it is" },
 	{ "not_due", "not due", "skip until it is due" },
 	{ "refused", "refused", "refuse" },
 };
-enum { ADDED, CHANGED, PORTED, RELABELED, REMOVED, UNCHANGED, NOT_DUE, REFUSED, KINDS };
+enum { ADDED, CHANGED, PORTED, RELABELED, REMOVED, GIVEN_BACK, UNCHANGED, NOT_DUE, REFUSED, KINDS };
 
 /* What the registrar's answer to one upload of the file has told us. */
 struct attempt {
@@ -278,9 +279,10 @@ print_counts(const struct upload *upload, const json_t *result, uint64_t elapsed
 {
 	const uint64_t *counts = upload->attempt.counts;
 	const bool relabels = tool_flag(upload->tool, "relabel");
-	const bool is_omitted[KINDS] = {
-		[PORTED] = relabels, [RELABELED] = !relabels, [NOT_DUE] = counts[NOT_DUE] == 0
-	};
+	const bool is_omitted[KINDS] = { [PORTED] = relabels,
+		[RELABELED] = !relabels,
+		[GIVEN_BACK] = counts[GIVEN_BACK] == 0,
+		[NOT_DUE] = counts[NOT_DUE] == 0 };
 
 	if (upload->is_dry_run) {
 		puts("nothing was changed; the import would");

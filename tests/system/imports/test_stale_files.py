@@ -1,4 +1,4 @@
-"""A sync asks before it goes back to an earlier file, and only an undo restores values."""
+"""A sync asks before it goes back to an earlier file."""
 
 import concurrent.futures
 import os
@@ -104,14 +104,6 @@ class EarlierFiles(Story):
         self.job(RIGHT)
         self.expect(_1001="B bob")
 
-    def test_only_undos_restore_values(self):
-        wrong, right = self.job("1002,B"), self.job(RIGHT + " 1004,B")
-        self.expect(_1001="B")
-        for result in right, wrong:
-            self.registrar.ctl("undo", result["action_id"])
-        self.job(RIGHT + " 1004,B")
-        self.expect(_1001="B bob", _1004="B")
-
     def test_rows_that_went_before_the_plan_came_can_be_undone(self):
         early = self.job("1003,C")
         self.sync("plan", "1*,B")
@@ -121,12 +113,6 @@ class EarlierFiles(Story):
 
 
 class RightFiles(Story):
-    def test_a_number_that_returns_has_nothing_of_its_former_subscriber(self):
-        self.edit(self.a, "1000", route=route("former"))
-        self.job(RIGHT + " 1000,B")
-        self.job(RIGHT + " 1004,B")
-        self.expect(_1000="A")
-
     def test_a_port_made_here_is_protected_until_a_row_agrees(self):
         self.port("1000", "A", "B")
         self.job(RIGHT)

@@ -1,0 +1,29 @@
+/*
+ * A wrong file can make a sync take a number from its carrier, which erases the carrier's routes and
+ * subscriber data there. If a later sync returns the number within TAKINGS_DAYS, it gives those
+ * values back. The history decides only about values: who holds a number depends on the file alone.
+ *
+ * The values arrive in the step that returns the number, so no call goes astray in between. That
+ * step keeps the number out of the list, because the rules would otherwise mark the carrier's route
+ * as the list's (marks.h). A later step lets the number join the list. If the sync is interrupted
+ * between the two, the next one does that, as for any assigned number that its file names.
+ *
+ * This runs on the import's thread.
+ */
+#ifndef IMPORT_GIVE_BACK_H
+#define IMPORT_GIVE_BACK_H
+
+#include "import/step.h"
+#include "import/takings.h"
+
+/*
+ * Plan a number's row together with the values that its carrier has recently lost, if there are
+ * any. Afterwards the number is in no list, unless this is a dry run.
+ * @param number its row gives it to the carrier number->ocn, which does not hold it now.
+ * @param intent, effect what the caller would plan without this function.
+ * @return false if nothing was planned, and the caller must plan the row itself.
+ */
+bool give_back_plan(
+    struct takings *takings, const struct target *number, struct intent intent, enum effect effect);
+
+#endif

@@ -1,0 +1,38 @@
+/*
+ * Finds in the history what a carrier had at a number when an import took the number from it. A
+ * sync needs this to repair a wrong file (give_back.h). All functions run on the import's thread.
+ */
+#ifndef IMPORT_TAKINGS_H
+#define IMPORT_TAKINGS_H
+
+#include "import/planner.h"
+
+/* A number that returns to a carrier within this many days still has the same subscriber. */
+enum { TAKINGS_DAYS = 7 };
+
+/* A search of the recent history. Its members are private. */
+struct takings {
+	struct planner *planner;
+	uint64_t too_old; /* no slot up to this one is recent */
+	/* The changeset that was read last. Neighboring rows mostly need the same one. */
+	struct arena arena;
+	uint64_t slot;
+	const struct transaction *transactions;
+	size_t n_transactions;
+};
+
+/* Begin a search, which the caller must end with takings_end. */
+void takings_begin(struct takings *out, struct planner *planner);
+
+/* End a search, and free its memory. */
+void takings_end(struct takings *takings);
+
+/*
+ * Find the transaction in which an import took a number from the carrier `ocn`. It counts only if
+ * that carrier had assigned the number, has not had it since, and lost it in the last TAKINGS_DAYS.
+ * A failure of the store interrupts the import.
+ * @return the transaction, which is valid until the next call; or NULL if there is none.
+ */
+const struct transaction *takings_find(struct takings *takings, struct tn number, struct blob ocn);
+
+#endif

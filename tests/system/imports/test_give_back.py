@@ -1,0 +1,215 @@
+"""A sync gives a carrier back what a wrong file took, and the undo of an import brings back PINs."""
+
+from fixtures import hosts, lists, update_fixture
+from fixtures.lists import route
+
+DAY = 86400
+OWN = {
+    "route": route("pbx"),
+    "backup_route": route("home"),
+    "cnam": "CLINIC",
+    "assignee": "Clinic",
+    "location": "1 Old Road",
+    "contact": ["desk@clinic.example"],
+    "note": "account 17",
+    "x-site": "north",
+    "locks": {"port": True},
+}
+
+
+class Nights(lists.Lists):
+    """A holds 1*. The list has ported 1001 to B, and 1002 to C."""
+
+    def setUp(self):
+        super().setUp()
+        self.nights = 0
+        self.sync("plan", "1*,A")
+        self.night("1001,B")
+
+    def night(self, rows, query="", columns="route,lrn"):
+        """Sync these rows. A further row makes each file a new one."""
+        self.nights += 1
+        return self.sync("ports", f"{rows} 1002,C 19{self.nights:02},C", query, columns)
+
+    def values(self, digits, names=OWN):
+        shown = self.show(digits)
+        return {name: shown[name] for name in names if shown.get(name)}
+
+
+class GivingBack(Nights):
+    def test_the_right_file_repairs_a_short_one_and_a_wrong_carrier(self):
+        self.edit(self.boss, "1001", **OWN)
+        for wrong in [""], ["1001,C"], ["", "1001,C", ""]:
+            for rows in wrong:
+                self.assertEqual(self.night(rows)["given_back"], 0)
+            self.assertNotIn("route", self.values("1001"))
+            self.assertEqual(self.night("1001,B")["given_back"], 1)
+            self.assertEqual(self.values("1001"), OWN)
+
+    def test_the_carrier_of_the_block_gets_its_customer_back_when_the_row_goes(self):
+        self.edit(self.boss, "1005", **OWN)
+        self.night("1001,B 1005,B")
+        self.expect(_1005="B")
+        self.assertEqual(self.night("1001,B")["given_back"], 1)
+        self.assertEqual(self.values("1005"), OWN)
+        self.assertEqual(self.night("1001,B")["given_back"], 0)
+        self.expect(_1005="A pbx")
+
+    def test_the_row_wins_and_only_its_values_are_the_lists(self):
+        lrn = f"+{self.prefix}1999"
+        self.edit(self.b, "1001", route=route("pbx"), lrn=f"+{self.prefix}1998")
+        self.night("")
+        self.night(f"1001,B,,{lrn}")
+        self.expect(_1001=f"B pbx {lrn}")
+        path = f"/v1/numbers/+{self.prefix}1001"
+        self.assertEqual(self.b.refusal("PATCH", path, {"lrn": None}), (409, "listed"))
+        self.night(f"1001,B,,{lrn}")
+        self.edit(self.b, "1001", route=route("new"))
+        self.expect(_1001=f"B new {lrn}")
+
+    def test_a_value_of_the_list_does_not_come_back(self):
+        self.night("1001,B,@listed")
+        for wrong in "", "1001,C,@other":
+            self.night(wrong)
+            self.assertEqual(self.night("1001,B")["given_back"], 0)
+            self.expect(_1001="B")
+            self.night("1001,B,@listed")
+
+    def test_a_dry_run_shows_the_values_and_changes_nothing(self):
+        self.edit(self.b, "1001", route=route("pbx"))
+        self.night("")
+        self.assertEqual(self.night("1001,B", "dry_run=true")["given_back"], 1)
+        [line] = [one for one in self.lines if one.get("number") == f"+{self.prefix}1001"]
+        self.assertEqual(line["changes"]["route"], [None, route("pbx")])
+        self.expect(_1001="A")
+
+    def test_the_next_sync_finishes_after_the_first_of_the_two_steps(self):
+        self.edit(self.b, "1001", route=route("pbx"))
+        self.night("")
+        self.night("1001,B")
+        name = ".".join(reversed(f"{self.prefix}1001"))
+        update = update_fixture.message(update_fixture.authority(self.registrar))
+        update.delete(name, "TXT", "list")
+        self.assertEqual(update_fixture.send(self.registrar.address, update).rcode, "NOERROR")
+        self.night("")
+        self.assertIn(("1001", "unlisted"), self.said("warning"))
+        self.night("1001,B")
+        self.expect(_1001="B pbx")
+        self.night("")
+        self.expect(_1001="A")
+
+    def test_nothing_comes_back_that_an_order_or_the_carrier_ended(self):
+        for digits in "1005", "1006":
+            self.edit(self.a, digits, route=route("former"), assignee="Former")
+        self.port("1005", "A", "B")
+        self.a.ok("POST", "/v1/numbers/release", {"numbers": [f"+{self.prefix}1006"]})
+        self.night("1001,B 1005,B 1006,B")
+        self.assertEqual(self.night("1001,B")["given_back"], 0)
+        self.expect(_1005="A", _1006="A")
+
+    def test_extensions_and_inherit_come_back(self):
+        def sync(*rows):
+            text = "".join(
+                f"{row}\n" for row in ("number,ocn", f"+4930555999{len(files)},C", *rows)
+            )
+            files.append(text)
+            self.assertTrue(self.boss.load("sync=de", text, confirms=True)[-1]["ok"])
+
+        def state():
+            shown = [self.boss.get(f"/v1/numbers/+49305550123{more}") for more in ("", "7", "88")]
+            return [[one.get(name) for name in ("uri", "assignee", "inherit")] for one in shown]
+
+        files = []
+        self.registrar.ctl("allocate", "+4930555*", "--ocn", "A", "--digits", "11-13", "--force")
+        sync("+49305550123,B")
+        for number, values in (
+            ("", {"route": route("desk"), "inherit": "table"}),
+            ("*", {"route": route("pbx")}),
+            ("7", {"route": route("fax"), "assignee": "Fax"}),
+        ):
+            self.b.ok("PATCH", f"/v1/numbers/+49305550123{number}", values)
+        before = state()
+        self.assertEqual(len({uri for uri, _, _ in before}), 3)
+        for wrong in (), ("+49305550123,C",):
+            sync(*wrong)
+            self.assertNotEqual(state(), before)
+            sync("+49305550123,B")
+            self.assertEqual(state(), before)
+
+    def test_the_command_counts_the_numbers(self):
+        self.edit(self.b, "1001", route=route("pbx"))
+        self.night("")
+        words = "import", "-", "--format", "csv", "--sync", f"ports{self.prefix}"
+        said = self.registrar.ctl(*words, input=f"number,ocn\n+{self.prefix}1001,B\n").stderr
+        self.assertIn(" 1 with their old values back, ", said)
+
+
+class AWeekLater(Nights):
+    @classmethod
+    def setUpClass(cls):
+        cls.clock = hosts.Clock()
+        cls.env = cls.clock.env
+        super().setUpClass()
+
+    def test_a_number_that_returns_after_a_week_has_nothing_of_its_former_subscriber(self):
+        self.night("1001,B 1003,B")
+        for digits in "1001", "1003":
+            self.edit(self.b, digits, route=route("pbx"))
+        self.night("")
+        for days, rows in (6, "1001,B"), (8, "1001,B 1003,B"):
+            self.clock.set(days * DAY)
+            self.registrar.ctl("clock", "accept")
+            self.night(rows)
+        self.expect(_1001="B pbx", _1003="B")
+
+
+class Pins(Nights):
+    def setUp(self):
+        super().setUp()
+        self.number = f"+{self.prefix}1001"
+        answer = self.b.ok("PATCH", f"/v1/numbers/{self.number}", {"pin": "random"})
+        self.pin = answer["pins"][self.number]
+        self.assertTrue(self.pin_works())
+
+    def pin_works(self):
+        """The authority asks, because its wrong PINs cause no backoff."""
+        holder = self.show("1001")["carrier"]["ocn"]
+        gaining = "C" if holder != "C" else "A"
+        body = {"numbers": [self.number], "from": holder, "to": gaining, "pin": self.pin}
+        _, code = self.boss.refusal("POST", "/v1/ports?dry_run=true", body)
+        self.assertIn(code, (None, "pin-wrong"))
+        return code is None
+
+    def test_the_undo_of_an_import_brings_back_the_pin(self):
+        for rows in "", "1001,C":
+            wrong = self.night(rows)
+            self.assertFalse(self.pin_works())
+            self.registrar.ctl("undo", wrong["action_id"])
+            self.assertTrue(self.pin_works())
+
+    def test_the_next_file_does_not(self):
+        self.night("")
+        self.night("1001,B")
+        self.assertFalse(self.pin_works())
+
+    def test_the_undo_of_a_port_order_does_not(self):
+        body = {"numbers": [self.number], "from": "B", "to": "C"}
+        self.registrar.ctl("undo", self.boss.ok("POST", "/v1/ports", body)["action_id"])
+        self.expect(_1001="B")
+        self.assertFalse(self.pin_works())
+
+    def assert_pin_stays_void(self, *command):
+        wrong = self.night("1001,C")
+        self.registrar.ctl(*command)
+        self.registrar.ctl("undo", wrong["action_id"], "--force")
+        self.expect(_1001="B")
+        self.assertFalse(self.pin_works())
+
+    def test_not_after_a_change_of_the_number(self):
+        self.assert_pin_stays_void("set", self.number, "cnam=NEW")
+
+    def test_not_after_a_voiding_of_pins(self):
+        self.assert_pin_stays_void("pins", "void")
+
+    def test_not_after_a_renewal_of_the_secrets(self):
+        self.assert_pin_stays_void("secrets", "renew")
