@@ -32,6 +32,17 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 	return r.bad ? ERR_MALFORMED : OK;
 }
 
+enum openness
+edns_openness(const struct edns *answer)
+{
+	const uint8_t *option = answer->stored;
+
+	if (option == NULL || get_u16(option + 2) == 0 ||
+	    option[EDNS_OPTION_HEAD] > OPENNESS_CLOSED)
+		return OPENNESS_UNKNOWN;
+	return (enum openness)option[EDNS_OPTION_HEAD];
+}
+
 void
 edns_write(struct writer *w, const struct edns *query, uint16_t rcode, enum edns_error error,
     struct blob text)

@@ -38,6 +38,10 @@ enum {
 	EDNS_OPTION_STORED = 65164,
 };
 
+/* What a registrar says about its allow-query when a secondary polls it. The value is the only byte
+ * of EDNS_OPTION_STORED in the answer. Before release 1.3, that answer lacked the option. */
+enum openness { OPENNESS_UNKNOWN = 0, OPENNESS_OPEN = 1, OPENNESS_CLOSED = 2 };
+
 /* Codes of extended errors that we send (RFC 8914 4). */
 enum edns_error {
 	EDNS_ERROR_NONE = -1,
@@ -72,6 +76,9 @@ struct edns {
  */
 MUST_CHECK enum status edns_read(
     struct edns *out, uint16_t class_, uint32_t ttl, struct blob options);
+
+/* Return what the answer to a secondary's poll says about the registrar's allow-query. */
+enum openness edns_openness(const struct edns *answer);
 
 /*
  * Write the OPT record of an answer.

@@ -29,6 +29,7 @@ reply_init(struct reply *reply, const struct message *query, uint8_t *out, size_
 	reply->limit = max < reply->cap ? max : reply->cap;
 	reply->query = query;
 	reply->cookie = NULL;
+	reply->openness = OPENNESS_UNKNOWN;
 	reply->flags = (uint16_t)(FLAG_QR | (query->flags & (FLAG_OPCODE | FLAG_RD | FLAG_CD)));
 	reply->tsig_len = 0;
 	memset(reply->counts, 0, sizeof reply->counts);
@@ -316,6 +317,8 @@ finish_edns(struct reply *reply, uint16_t rcode, enum edns_error error, const ch
 	edns_write(&w, &reply->query->edns, rcode, error, blob);
 	if (reply->cookie != NULL)
 		edns_add_option(&w, EDNS_OPTION_COOKIE, (struct blob){ reply->cookie, COOKIE_LEN });
+	if (reply->openness != OPENNESS_UNKNOWN && w.end - w.pos > EDNS_OPTION_HEAD)
+		edns_add_option(&w, EDNS_OPTION_STORED, (struct blob){ &reply->openness, 1 });
 	if (message_wants_padding(reply->query))
 		edns_pad(&w, reply->len + reply->tsig_len);
 	ensure(!w.bad);

@@ -39,6 +39,7 @@ struct reply {
 	size_t cap;   /* bytes of the buffer */
 	const struct message *query;
 	const uint8_t *cookie; /* COOKIE_LEN bytes for the OPT record, or NULL */
+	uint8_t openness;      /* an enum openness for the OPT record, if it is known and fits */
 	uint16_t flags;        /* QR, AA, TC, ...; without the RCODE */
 	/* The length of the TSIG record that will follow the OPT record. Padding takes it into
 	 * account. */

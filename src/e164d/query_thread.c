@@ -63,6 +63,8 @@ struct query_thread {
 	uint64_t limited_s;      /* when this thread last logged a rate-limited client */
 	unsigned limits_version; /* the threads->limits_version that it last applied */
 	struct network_acl allow_query;
+	bool is_closed;                /* allow_query closes the registry */
+	const struct network_acl *acl; /* who may query in this batch (serving_query_acl) */
 	struct proof proof;
 };
 
@@ -138,7 +140,7 @@ client_is_allowed(void *arg)
 	uint8_t host[QUERY_ADDRESS_MAX];
 	const size_t len = net_origin_host(own->origin, host);
 
-	if (network_acl_has(&own->allow_query, (struct blob){ host, len }))
+	if (network_acl_has(own->acl, (struct blob){ host, len }))
 		return true;
 	log_limited(own, LOG_QUERY_DENIED);
 	return false;
@@ -187,7 +189,7 @@ apply_limits(struct query_thread *own)
 	pthread_mutex_lock(&threads->allow_query_mutex);
 	own->allow_query = threads->allow_query;
 	pthread_mutex_unlock(&threads->allow_query_mutex);
-	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed : NULL;
+	own->is_closed = network_acl_is_closed(&own->allow_query);
 	own->client.rrl = rate_limit_is_on(threads->rate_limit) ? client_rrl : NULL;
 }
 
@@ -245,9 +247,13 @@ batch_begin_reading(void *thread_arg)
 		.keyring = publish_keyring(own->reader),
 		.now_s = clock_wall_ms() / 1000,
 		.client = &own->client,
-		.has_rrl_or_acl = own->client.rrl != NULL || own->client.is_allowed != NULL,
+		.is_closed = own->is_closed,
 		.proof = &own->proof,
 	};
+	/* A secondary closes before it publishes its first copy, so get the list after the zone. */
+	own->acl = serving_query_acl(own->threads->serving, &own->allow_query);
+	own->client.is_allowed = own->acl->is_set ? client_is_allowed : NULL;
+	own->view.has_rrl_or_acl = own->client.rrl != NULL || own->acl->is_set;
 	if (own->view.version != NULL && own->threads->handlers != NULL)
 		own->view.signing = signing_table_at(
 		    own->threads->handlers->signing, image_slot(own->view.version));

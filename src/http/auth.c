@@ -7,28 +7,45 @@
 #include "base/sys/log.h"
 #include "serving/no_engine.h"
 
+#define HIDDEN_CLIENT_ADVICE                                                                       \
+	"the registry is closed, and a proxy hides this client's address: list the proxy in "      \
+	"proxy.trusted, and have it set X-Forwarded-For"
+
 bool
 http_is_registry_open(const struct http_call *call)
 {
 	struct http_server *server = call->exchange->server;
 
 	pthread_mutex_lock(&server->mutex);
-	const bool is_open = !server->allow_query.is_set;
+	const bool is_closed =
+	    network_acl_is_closed(serving_query_acl(call->serving, &server->allow_query));
 	pthread_mutex_unlock(&server->mutex);
-	return is_open;
+	return !is_closed;
 }
 
 static bool
-is_in_allow_query(const struct http_call *call)
+has_allow_query(const struct http_call *call)
 {
 	struct http_server *server = call->exchange->server;
-	const struct net_address *client = &call->client;
-	const struct network host =
-	    network_of(client, client->storage.ss_family == AF_INET ? 32 : 128);
 
 	pthread_mutex_lock(&server->mutex);
-	const bool is_allowed = !server->allow_query.is_set ||
-	    network_acl_has(&server->allow_query, (struct blob){ host.bytes, host.len });
+	const bool is_set = server->allow_query.is_set;
+	pthread_mutex_unlock(&server->mutex);
+	return is_set;
+}
+
+/* Whether the client may look up numbers without a key. */
+static bool
+may_query(const struct http_call *call)
+{
+	struct http_server *server = call->exchange->server;
+
+	if (call->is_client_hidden && !http_is_registry_open(call))
+		return false;
+	pthread_mutex_lock(&server->mutex);
+	const struct network_acl *acl = serving_query_acl(call->serving, &server->allow_query);
+	const bool is_allowed =
+	    !acl->is_set || network_acl_has(acl, net_address_host(&call->client));
 	pthread_mutex_unlock(&server->mutex);
 	return is_allowed;
 }
@@ -73,7 +90,7 @@ find_grants(const struct http_call *call)
 	if (call->caller == CALLER_SUBSCRIBER)
 		grants |= GRANT_PIN;
 	if (call->caller != CALLER_KEY)
-		return is_in_allow_query(call) ? grants | GRANT_QUERY : grants;
+		return may_query(call) ? grants | GRANT_QUERY : grants;
 	grants |= GRANT_KEY | GRANT_QUERY;
 	if (call->actor.role == ROLE_TRANSFER)
 		return grants;
@@ -97,6 +114,8 @@ describe_need(const struct http_call *call, enum http_right right)
 {
 	const unsigned needed = right;
 
+	if ((needed & GRANT_QUERY) && call->is_client_hidden)
+		return HIDDEN_CLIENT_ADVICE "; or use a key";
 	if (needed & GRANT_QUERY)
 		return "allow-query does not list this address: use a key";
 	if (call->caller == CALLER_ANONYMOUS)
@@ -131,9 +150,14 @@ authorize_at_secondary(struct http_call *call, enum http_right right)
 	call->grants = find_grants(call);
 	/* A secondary knows no keys, so it lets a monitoring system in by its address, if
 	 * allow-query is set and lists that address. */
-	const bool is_listed = (call->grants & GRANT_QUERY) != 0 && !http_is_registry_open(call);
+	const bool is_listed = (call->grants & GRANT_QUERY) != 0 && has_allow_query(call);
 	if ((call->grants & right) != 0 || (right == HTTP_MONITOR && is_listed))
 		return true;
+	if (!has_allow_query(call))
+		need = "the registry is closed, so this secondary answers only private addresses: "
+		       "list its clients in its allow-query";
+	if (call->is_client_hidden)
+		need = HIDDEN_CLIENT_ADVICE;
 	if (right == HTTP_MONITOR)
 		need =
 		    "a secondary serves metrics only to loopback, and to addresses in allow-query";

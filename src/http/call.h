@@ -171,6 +171,9 @@ struct http_call {
 	const char *proxy_user; /* the user whom a trusted proxy has signed in, or NULL */
 	/* The call came over the Unix socket, or from loopback without a proxy. */
 	bool is_local;
+	/* `client` is only the address of a reverse proxy. Either the proxy is not trusted, or it
+	 * has not named its client. */
+	bool is_client_hidden;
 	bool is_private; /* nobody can read the call in transit */
 
 	const char *args[HTTP_PATH_ARGS_MAX]; /* the values of the path's placeholders, in order */
@@ -266,8 +269,7 @@ bool http_unpack(struct http_call *call, const char *format, ...);
 const struct image_version *http_version_acquire(struct http_call *call);
 void http_version_release(struct http_call *call);
 
-/* Whether allow-query is unset, so that anybody may read public data
- * (auth.c). */
+/* Whether this server lets the public look up numbers without a key (auth.c). */
 bool http_is_registry_open(const struct http_call *call);
 
 /* Refuse a subscriber who names anything but the subscriber's own number (auth.c). Call this before

@@ -127,6 +127,10 @@ http_identify_client(struct http_call *call)
 	call->client = forwarding.client;
 	const bool is_loopback = net_address_is_loopback(&call->client);
 	call->is_local = is_loopback && !forwarding.is_present && has_literal_host(call);
+	/* An untrusted proxy on another machine may be a carrier's outbound proxy, whose address is
+	 * the one to check. One on this machine can only be a reverse proxy. */
+	call->is_client_hidden = forwarding.is_present && !forwarding.has_client &&
+	    (is_loopback || forwarding.trusted != NULL);
 	call->is_private = !forwarding.is_clear || (is_loopback && forwarding.has_client);
 	/* If the request reached the proxy in clear text, allow it only if it cannot contain a
 	 * secret: it has no credentials, and its route takes no body, which is the only place for a

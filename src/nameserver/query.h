@@ -92,6 +92,7 @@ struct query_view {
 	/* The sender of the query. If this is NULL, there are no cookies and no limits. */
 	const struct query_client *client;
 	bool has_rrl_or_acl; /* the client has a rate limit or an access list */
+	bool is_closed;      /* allow-query closes the registry; a secondary's poll is told so */
 	/* A whois query takes two calls of query_answer (see wants_whois). In the second call, this
 	 * points to result.cookie of the first, and the cookie and the rate limit are not checked
 	 * again. Otherwise it is NULL. */

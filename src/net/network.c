@@ -58,3 +58,28 @@ network_acl_has(const struct network_acl *acl, struct blob host)
 	}
 	return false;
 }
+
+bool
+network_acl_is_closed(const struct network_acl *acl)
+{
+	for (unsigned i = 0; i < acl->n; i++) {
+		if (acl->networks[i].bits == 0)
+			return false;
+	}
+	return acl->is_set;
+}
+
+const struct network_acl network_acl_private = {
+	.is_set = true,
+	.n = 8,
+	.networks = {
+		{ { 127 }, 4, 8 },
+		{ { 10 }, 4, 8 },
+		{ { 172, 16 }, 4, 12 },
+		{ { 192, 168 }, 4, 16 },
+		{ { 169, 254 }, 4, 16 },
+		{ { [15] = 1 }, 16, 128 },
+		{ { 0xfc }, 16, 7 },
+		{ { 0xfe, 0x80 }, 16, 10 },
+	},
+};

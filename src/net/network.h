@@ -33,4 +33,12 @@ bool network_parse(struct network *out, const char *text);
 /* Whether an address is in one of the list's networks. */
 bool network_acl_has(const struct network_acl *acl, struct blob host);
 
+/* Whether a list keeps the public out. A list that is not set does not, and neither does one that
+ * has all of IPv4 or all of IPv6. */
+bool network_acl_is_closed(const struct network_acl *acl);
+
+/* The loopback, private (RFC 1918, RFC 4193) and link-local networks, which the Internet does not
+ * route. */
+extern const struct network_acl network_acl_private;
+
 #endif

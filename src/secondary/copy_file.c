@@ -303,3 +303,9 @@ copy_file_flush(struct copy_file *file, const struct copy *copy)
 	}
 	collect_writer(file, true);
 }
+
+void
+copy_file_cancel(struct copy_file *file)
+{
+	dump_cancel(&file->writer);
+}

@@ -86,4 +86,7 @@ void copy_file_request_save(struct copy_file *file);
  * calls copy_file_tick must call this before it exits. A failure is logged. */
 void copy_file_flush(struct copy_file *file, const struct copy *copy);
 
+/* End a running save, and leave the file as it is. This may take the place of copy_file_flush. */
+void copy_file_cancel(struct copy_file *file);
+
 #endif

@@ -151,6 +151,7 @@ receive_poll(struct primary *primary)
 	if (primary->answer == PRIMARY_UNVERIFIED || primary->answer == PRIMARY_WRONG_KEY)
 		return;
 	if (primary->answer == PRIMARY_ANSWERED) {
+		primary->openness = edns_openness(&message.edns);
 		primary->is_current = (message.flags & FLAG_AA) != 0;
 		primary->has_serial =
 		    soa_answer_read(&primary->serial, bytes, (size_t)len, message.id);

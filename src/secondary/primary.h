@@ -31,6 +31,7 @@ struct primary {
 	/* The primary answers polls, and says (by the AA flag) that it is up to date with its
 	 * cluster. */
 	bool is_current;
+	enum openness openness; /* from its last answer, however old that is */
 	uint32_t serial;
 	uint64_t retry_ms; /* no transfer before this time; monotonic */
 	/* private: */

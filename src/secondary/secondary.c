@@ -28,6 +28,7 @@
 #include "crypto/tls.h"
 #include "model/zone_prefix.h"
 #include "secondary/copy_file.h"
+#include "secondary/openness.h"
 #include "secondary/primary.h"
 #include "model/soa.h"
 #include "nameserver/xfr/stored_receive.h"
@@ -74,6 +75,7 @@ struct secondary {
 	struct primary_env env; /* borrows the key and TLS from `settings` */
 	struct primary primaries[CONF_ADDRESSES_MAX];
 	struct copy_file file;
+	struct registry_openness openness;
 	void *region; /* the memory of the image that is served */
 	void *spare;
 	size_t region_len;
@@ -522,6 +524,17 @@ judge_poll(struct secondary *secondary)
 	}
 }
 
+/* Close or open with the registry. This precedes the transfer, so that the first copy of a closed
+ * registry is never served to everybody. */
+static void
+inherit_openness(struct secondary *secondary)
+{
+	openness_judge(&secondary->openness, secondary->primaries, secondary->settings.n_addresses,
+	    secondary->copy.image != NULL && !secondary->is_expired);
+	secondary->serving->copy.is_closed = secondary->openness.is_closed;
+	openness_save(&secondary->openness);
+}
+
 static void
 run_round(struct secondary *secondary)
 {
@@ -529,6 +542,7 @@ run_round(struct secondary *secondary)
 	primary_poll_all(secondary->primaries, secondary->settings.n_addresses, &secondary->env,
 	    served_serial(secondary));
 	count_current_primaries(secondary);
+	inherit_openness(secondary);
 	judge_poll(secondary);
 	check_expiry(secondary);
 	struct primary *primary = find_highest(secondary, clock_mono_ms());
@@ -552,14 +566,20 @@ follow(void *arg)
 		const uint64_t next_ms = clock_mono_ms() + PRIMARY_POLL_MS;
 		run_round(secondary);
 		wakeup_signal(secondary->first_round);
-		copy_file_tick(&secondary->file, &secondary->copy, clock_mono_ms());
-		secondary->serving->copy.is_unsaved = secondary->file.is_unsaved;
+		/* Save no copy that a restart might wrongly serve to everybody. */
+		if (!secondary->openness.is_unsaved)
+			copy_file_tick(&secondary->file, &secondary->copy, clock_mono_ms());
+		secondary->serving->copy.is_unsaved =
+		    secondary->file.is_unsaved || secondary->openness.is_unsaved;
 		primary_probe_tls(
 		    secondary->primaries, secondary->settings.n_addresses, &secondary->env);
 		const uint64_t now_ms = clock_mono_ms();
 		wait_ms = next_ms > now_ms ? next_ms - now_ms : 0;
 	} while (poll(&stop, 1, (int)wait_ms) <= 0);
-	copy_file_flush(&secondary->file, &secondary->copy);
+	if (secondary->openness.is_unsaved)
+		copy_file_cancel(&secondary->file);
+	else
+		copy_file_flush(&secondary->file, &secondary->copy);
 	return NULL;
 }
 
@@ -615,6 +635,8 @@ secondary_start(
 	struct secondary *secondary = *out = create(serving);
 
 	copy_file_init(&secondary->file, path, &secondary->env.apex);
+	openness_load(&secondary->openness, path);
+	serving->copy.is_closed = secondary->openness.is_closed;
 	enum status status = secondary_check_conf(&secondary->env.apex, conf, reason);
 	if (status == OK)
 		status = secondary_prepare(secondary, conf, reason);

@@ -1,5 +1,6 @@
 /*
- * Sums the counters of the query threads, and stops the server. Any thread may call this.
+ * Says who may query, sums the counters of the query threads, and stops the server. Any thread may
+ * call this.
  */
 #include "serving/serving.h"
 
@@ -8,6 +9,12 @@
 
 #include <signal.h>
 #include <unistd.h>
+
+const struct network_acl *
+serving_query_acl(const struct serving *serving, const struct network_acl *allow_query)
+{
+	return !allow_query->is_set && serving->copy.is_closed ? &network_acl_private : allow_query;
+}
 
 void
 named_counter_add(

@@ -12,6 +12,7 @@
 #include "crypto/sign.h"
 #include "crypto/tls.h"
 #include "nameserver/query_counters.h"
+#include "net/network.h"
 #include "serving/publish.h"
 #include "serving/reload.h"
 
@@ -43,6 +44,7 @@ struct copy_status {
 	/* The number of primaries that answer and are up to date with their cluster. */
 	atomic_uint n_current_primaries;
 	atomic_bool is_unsaved; /* the last save of the copy has failed, or is overdue */
+	atomic_bool is_closed;  /* the registry is closed (secondary/openness.h) */
 };
 
 /* Return the milliseconds since the last contact with a primary, or since the start if there has
@@ -65,6 +67,12 @@ struct serving {
 	struct thread_stats *threads; /* conf->threads entries */
 	struct copy_status copy;      /* all zero in a registrar */
 };
+
+/* Return the list of those who may query without a key. That is `allow_query`, the caller's copy of
+ * the setting. But if a secondary of a closed registry lacks the setting, it is the private
+ * networks. */
+const struct network_acl *serving_query_acl(
+    const struct serving *serving, const struct network_acl *allow_query);
 
 enum { NAMED_COUNTERS_MAX = 96 };
 

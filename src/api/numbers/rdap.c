@@ -18,7 +18,7 @@ reply(struct http_call *call, unsigned status, json_t *top)
 	json_object_set_new(top, "rdapConformance", json_pack("[s]", "rdap_level_0"));
 	http_reply(call, status, top);
 	http_reply_header(call, "Content-Type", "application/rdap+json");
-	/* Allow cross-origin requests (RFC 7480 5.6), but not if allow-query is set. Any web page
+	/* Allow cross-origin requests (RFC 7480 5.6), but not in a closed registry. Any web page
 	 * could otherwise read the registry through a browser in one of the allowed networks. */
 	if (http_is_registry_open(call))
 		http_reply_header(call, "Access-Control-Allow-Origin", "*");

@@ -229,6 +229,7 @@ health_sample_gather_secondary(struct serving *serving)
 	sample->contact_age_ms = copy_status_age_ms(&serving->copy);
 	sample->n_current_primaries = serving->copy.n_current_primaries;
 	sample->is_copy_unsaved = serving->copy.is_unsaved;
+	sample->is_registry_closed = serving->copy.is_closed;
 	read_machine(sample, serving->conf->state);
 	return sample;
 }

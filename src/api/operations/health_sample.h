@@ -60,6 +60,7 @@ struct health_sample {
 	uint64_t contact_age_ms;
 	unsigned n_current_primaries;
 	bool is_copy_unsaved;
+	bool is_registry_closed;
 };
 
 /* Take a sample, without waiting for the engine thread.

@@ -253,7 +253,7 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 	if (!is_learner && n_voters >= REGISTRAR_VOTERS_MAX)
 		return "a cluster has at most 20 voters, invitations included: remove a voter "
 		       "or an unused invitation ('e164ctl member list' lists them), or invite "
-		       "and join with --learner";
+		       "with --learner";
 	return NULL;
 }
 
@@ -288,6 +288,9 @@ http_invite_member(struct http_call *call)
 	invitation.zone = status.apex;
 	snprintf(invitation.name, sizeof invitation.name, "%s", name);
 	sec_random(invitation.secret, sizeof invitation.secret);
+	invitation_set_terms(&invitation,
+	    (struct invitation_terms){
+		.is_learner = is_learner, .is_closed = !http_is_registry_open(call) });
 	hash_ops_sodium.blake2b(&now.key, invitation.secret, sizeof invitation.secret);
 	if (take_step(call,
 		(struct registrar_step){ .table = &cluster->members, .name = name, .now = &now }))

@@ -20,6 +20,29 @@ _Static_assert((int)JOIN_MAX <= (int)PEER_FIRST_MAX, "unknown senders may send i
 
 /* --- invitations */
 
+static const uint8_t TERMS_TAG[] = { 0xe1, 0x64, 0xd1, 0x3f };
+enum { TERMS_AT = sizeof TERMS_TAG, TERM_LEARNER = 1, TERM_CLOSED = 2 };
+
+_Static_assert((INVITATION_SECRET_LEN - TERMS_AT - 1) * 8 >= 192, "random bits of the secret");
+
+void
+invitation_set_terms(struct invitation *invitation, struct invitation_terms terms)
+{
+	memcpy(invitation->secret, TERMS_TAG, sizeof TERMS_TAG);
+	invitation->secret[TERMS_AT] =
+	    (uint8_t)((terms.is_learner ? TERM_LEARNER : 0) | (terms.is_closed ? TERM_CLOSED : 0));
+}
+
+struct invitation_terms
+invitation_terms(const struct invitation *invitation)
+{
+	const bool has_terms = memcmp(invitation->secret, TERMS_TAG, sizeof TERMS_TAG) == 0;
+	const uint8_t terms = has_terms ? invitation->secret[TERMS_AT] : 0;
+
+	return (struct invitation_terms){ .is_learner = (terms & TERM_LEARNER) != 0,
+		.is_closed = (terms & TERM_CLOSED) != 0 };
+}
+
 char *
 invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation)
 {

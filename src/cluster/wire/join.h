@@ -15,6 +15,11 @@
  *	                 then the digits with which all numbers of the
  *	                 zone begin, as text
  *
+ *	its secret:
+ *	           0  4  the bytes e1 64 d1 3f
+ *	           4  1  the terms: 1 for a learner, plus 2 if the registry is closed
+ *	           5 27  random bytes
+ *
  *	JOIN       0 32  secret of the invitation
  *	          32  1  bytes of the new registrar's name,  33  the name
  *	                 then its record (model/registrar.h), in state
@@ -58,6 +63,20 @@ struct invitation {
 	char name[REGISTRAR_NAME_MAX + 1];
 	struct dname zone;
 };
+
+/* What an invitation demands of the new registrar. The terms are a part of the secret, so an
+ * invitation whose terms were changed is invalid. */
+struct invitation_terms {
+	bool is_learner; /* it never votes */
+	bool is_closed;  /* the inviting registrar keeps the public out, with allow-query */
+};
+
+/* Write the terms into an invitation's secret, which the caller has filled with random bytes. */
+void invitation_set_terms(struct invitation *invitation, struct invitation_terms terms);
+
+/* Return the terms of an invitation. One from a release before 1.3 has a wholly random secret, and
+ * demands nothing. */
+struct invitation_terms invitation_terms(const struct invitation *invitation);
 
 /* Format an invitation as text. The text contains the secret, so the caller must wipe it after use.
  * @return out. */

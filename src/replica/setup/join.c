@@ -62,6 +62,13 @@ check_conf(const struct conf *conf, const struct invitation *invitation, struct 
 		    invitation->name, conf->registrar);
 		return ERR_BAD_VALUE;
 	}
+	if (invitation_terms(invitation).is_closed && !conf->allow_query.is_set) {
+		reason_set(reason,
+		    "the registry is closed, but this registrar would answer everybody: copy the "
+		    "setting allow-query from the registrar that made the invitation, or, to make "
+		    "this one public, set it to [0.0.0.0/0, \"::/0\"]");
+		return ERR_BAD_VALUE;
+	}
 	const struct endpoint advertised = conf_advertised(conf);
 	if (endpoint_is_specified(&advertised))
 		return OK;
@@ -189,13 +196,15 @@ static enum status
 fill_record(struct registrar_record *out, const struct joining *joining, struct reason *reason)
 {
 	const struct join_options *options = joining->options;
+	const bool is_learner =
+	    options->is_learner || invitation_terms(&options->invitation).is_learner;
 	struct wrapping_key key;
 
 	enum status status = state_dir_wrapping_key(&key, &joining->dir, reason);
 	if (status != OK)
 		return status;
 	*out = (struct registrar_record){
-		.state = options->is_learner ? REGISTRAR_SYNCING : REGISTRAR_JOINING,
+		.state = is_learner ? REGISTRAR_SYNCING : REGISTRAR_JOINING,
 		.id = options->invitation.id,
 		.key = tls_own_key(&joining->tls),
 		.peer = conf_advertised(joining->conf),

@@ -20,7 +20,7 @@ struct join_options {
 	/* The name by which the zone's NS records list this registrar. Its len is 0 for none. */
 	struct dname server_name;
 	struct net_address server; /* the address of server_name; the port does not matter */
-	bool is_learner;           /* the registrar will answer queries, but never vote */
+	bool is_learner;           /* never vote, even if the invitation allows it */
 	/* Reports that n of about `of` names in the snapshot have arrived. It is also called when
 	 * the fetch starts. May be NULL. */
 	void (*progress)(void *arg, uint64_t n, uint64_t of);

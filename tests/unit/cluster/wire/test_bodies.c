@@ -371,6 +371,30 @@ invitation_parse__carried__same(void **state)
 	}
 }
 
+/* Rule: the terms travel in the first five bytes of the secret. A secret without their tag, as from
+ * release 1.2, demands nothing. */
+static void
+invitation_terms__carried__same(void **state)
+{
+	struct invitation in = invitation;
+	struct invitation out;
+	char text[INVITATION_TEXT];
+	struct reason reason = { "" };
+
+	(void)state;
+	memset(in.secret, 0xff, sizeof in.secret);
+	assert_false(invitation_terms(&in).is_learner || invitation_terms(&in).is_closed);
+	for (uint8_t bits = 0; bits < 4; bits++) {
+		const struct invitation_terms terms = { (bits & 1) != 0, (bits & 2) != 0 };
+		const uint8_t begins[] = { 0xe1, 0x64, 0xd1, 0x3f, bits, 0xff };
+		invitation_set_terms(&in, terms);
+		assert_int_equal(invitation_parse(&out, invitation_format(text, &in), &reason), OK);
+		assert_memory_equal(out.secret, begins, sizeof begins);
+		assert_int_equal(invitation_terms(&out).is_learner, terms.is_learner);
+		assert_int_equal(invitation_terms(&out).is_closed, terms.is_closed);
+	}
+}
+
 /* Rule: a text that was cut, or is something else, is refused with words. */
 static void
 invitation_parse__corrupt__refused(void **state)
@@ -453,6 +477,7 @@ main(void)
 		cmocka_unit_test(pull_read__resumed_snapshot__checked),
 		cmocka_unit_test(pull_state_read__written__same),
 		cmocka_unit_test(invitation_parse__carried__same),
+		cmocka_unit_test(invitation_terms__carried__same),
 		cmocka_unit_test(invitation_parse__corrupt__refused),
 		cmocka_unit_test(join_read__foreign__checked),
 		cmocka_unit_test(welcome_read__written__same),
