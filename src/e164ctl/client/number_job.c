@@ -4,6 +4,7 @@
 #include "e164ctl/client/number_job.h"
 
 #include "e164ctl/output/answer.h"
+#include "e164ctl/output/secret_output.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -268,6 +269,9 @@ read_and_call(struct job *job)
 int
 job_finish(struct job *job, int code)
 {
+	if (code == EXIT_DONE && job->prints_secrets && !job->is_dry_run &&
+	    !secret_output_protect())
+		code = EXIT_REFUSED;
 	if (code == EXIT_DONE && tool_flag(job->tool, "count"))
 		code = call_for(job, NULL, "");
 	else if (code == EXIT_DONE)

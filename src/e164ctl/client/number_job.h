@@ -31,9 +31,10 @@ struct job {
 	 * prefix, and not for one block. */
 	bool is_port;
 	bool is_dry_run;
+	bool prints_secrets; /* the answers have new PINs or port codes */
 	bool is_split; /* the call is one of several parts */
 	/* The last call failed for a reason that has nothing to do with its numbers, such as a bad
-	 * key or a server that is down. Further calls would fail too. */
+	 * key or a server that is down, or the user has declined it. No further call is made. */
 	bool has_fatal_error;
 };
 

@@ -8,6 +8,7 @@
 
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "e164ctl/output/secret_output.h"
 #include "e164ctl/output/table.h"
 #include "model/attribute.h"
 #include "model/key.h"
@@ -80,6 +81,8 @@ run_key_add(const struct tool *tool)
 		    "--ocn: '%.100s' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z, "
 		    "such as 1510",
 		    ocn);
+	if (!secret_output_protect())
+		return EXIT_REFUSED;
 	int code = rest_json(tool, &key, "POST", NULL,
 	    json_pack("{ss,ss,ss*,ss*,ss*,ss*,ss*}", "name", tool->args[0], "role", role, "ocn",
 		ocn, "scope", tool_value(tool, "scope"), "expires",
@@ -221,6 +224,8 @@ run_key_rotate(const struct tool *tool)
 		return tool_usage(tool,
 		    "--all would also rotate the key you are using: run it on a registrar's "
 		    "machine, without --server");
+	if (!secret_output_protect())
+		return EXIT_REFUSED;
 	if (is_all)
 		return rotate_all(tool);
 	return rotate(
@@ -272,6 +277,9 @@ run_pins_void(const struct tool *tool)
 
 	if (!tool_expect(tool, 0, 0, "") || !tool_integer(tool, "since", &slot, 0, INT64_MAX))
 		return EXIT_USAGE;
+	/* The list has no PIN, but it tells whose PINs are weak. */
+	if (!secret_output_protect())
+		return EXIT_REFUSED;
 	struct rest_call call = { .method = "POST",
 		.path = "/v1/pins/void",
 		.query = json_pack("{sb,ss*}", "dry_run", tool_flag(tool, "dry-run"), "since",

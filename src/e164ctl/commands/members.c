@@ -6,6 +6,7 @@
 #include "e164ctl/client/soa_probe.h"
 #include "e164ctl/output/ended_ports.h"
 #include "e164ctl/output/progress.h"
+#include "e164ctl/output/secret_output.h"
 #include "e164ctl/output/table.h"
 
 #include "base/sys/clock.h"
@@ -32,6 +33,8 @@ run_invite(const struct tool *tool)
 
 	if (!tool_expect(tool, 1, 1, "the name of one registrar"))
 		return EXIT_USAGE;
+	if (!secret_output_protect())
+		return EXIT_REFUSED;
 	const int code = rest_json(tool, &reply, "POST", NULL,
 	    json_pack("{ss,sb}", "name", tool->args[0], "learner", tool_flag(tool, "learner")),
 	    "/v1/members");

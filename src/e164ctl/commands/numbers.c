@@ -243,6 +243,7 @@ begin_with_values(struct job *job)
 	if (!tool_flag(job->tool, "new-pin"))
 		return copy_pin(job, "new-pin-file", values_of(job), "pin");
 	json_object_set_new(values_of(job), "pin", json_string("random"));
+	job->prints_secrets = true;
 	if (tool_flag(job->tool, "new-pin-file"))
 		return tool_usage(job->tool, "expected --new-pin or --new-pin-file, not both");
 	return EXIT_DONE;
@@ -491,6 +492,7 @@ run_port_code(const struct tool *tool)
 		.method = cancels ? "DELETE" : "POST",
 		.path = "/v1/port-codes",
 		.is_port = true,
+		.prints_secrets = !cancels,
 		.done = cancels ? "without a port code" : "given a port code",
 		.print = cancels || tool_flag(tool, "dry-run") ? NULL : print_code };
 

@@ -8,6 +8,7 @@
 #include "csv/values.h"
 #include "e164ctl/commands/port_orders.h"
 #include "e164ctl/input/pin_file.h"
+#include "e164ctl/output/secret_output.h"
 #include "model/subject.h"
 
 #include <strings.h>
@@ -89,6 +90,8 @@ change(const struct tool *tool, const char *number, json_t *values, uint64_t hou
 
 	if (tool_flag(tool, "cancel-port"))
 		return port_order_step(tool, "cancel", NULL);
+	if ((tool_flag(tool, "code-for") || tool_flag(tool, "new-pin")) && !secret_output_protect())
+		return EXIT_REFUSED;
 	if (tool_flag(tool, "cancel-code"))
 		code = rest_json(tool, &answer, "DELETE", NULL, NULL, "/v1/port-codes/%s", number);
 	else if (tool_flag(tool, "code-for"))
