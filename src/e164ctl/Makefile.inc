@@ -22,6 +22,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/rest.c \
 	src/e164ctl/client/rest.h \
 	src/e164ctl/client/rest_progress.c \
+	src/e164ctl/client/route_question.c \
+	src/e164ctl/client/route_question.h \
 	src/e164ctl/client/soa_probe.c \
 	src/e164ctl/client/soa_probe.h \
 	src/e164ctl/command.c \

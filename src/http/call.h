@@ -311,6 +311,11 @@ const char *http_default_carrier(struct http_call *call);
 bool http_read_range(
     struct http_call *call, const char *text, const char *field, struct range *out);
 
+/* Like http_read_range, but refuse a number that may be an abbreviated range, such as
+ * 089 444400-29. Most calls accept it, because Germans write an extension that way. */
+bool http_read_range_strictly(
+    struct http_call *call, const char *text, const char *field, struct range *out);
+
 /* If a text looks like an abbreviated range, add the full range to a JSON object as the member
  * `suggestion` (spelling_suggest_range). */
 void http_suggest_range(json_t *object, struct blob text, const struct dial_plan *plan);

@@ -225,8 +225,20 @@ http_suggest_range(json_t *object, struct blob text, const struct dial_plan *pla
 		json_object_set_new(object, "suggestion", json_string(range_format(plain, range)));
 }
 
-bool
-http_read_range(struct http_call *call, const char *text, const char *field, struct range *out)
+/* Whether a number may just as well be a range, as 089 444400-29 may. If so, set the reason. */
+static bool
+may_be_range(const struct spelling *spelling, const char *text, const struct dial_plan *plan,
+    struct reason *reason)
+{
+	struct range unused;
+
+	return spelling_is_ambiguous(spelling, reason) &&
+	    spelling_suggest_range(&unused, blob_of_text(text), plan);
+}
+
+static bool
+read_range(
+    struct http_call *call, const char *text, const char *field, bool is_strict, struct range *out)
 {
 	const struct dial_plan *plan = plan_for(call, text);
 	struct spelling spelling;
@@ -236,7 +248,8 @@ http_read_range(struct http_call *call, const char *text, const char *field, str
 		return false;
 	if (spelling_parse(&spelling, blob_of_text(text), plan, &reason) != OK ||
 	    (call->exchange->route->mode == HTTP_CHANGE &&
-		spelling_is_letterhead(&spelling, &reason))) {
+		spelling_is_letterhead(&spelling, &reason)) ||
+	    (is_strict && may_be_range(&spelling, text, plan, &reason))) {
 		json_t *problem = http_problem(field, "'%.80s': %s", text, reason.text);
 		http_suggest_range(problem, blob_of_text(text), plan);
 		return http_refuse_with(
@@ -255,6 +268,19 @@ http_read_range(struct http_call *call, const char *text, const char *field, str
 	return takes_any_number(call->exchange->route) ||
 	    http_refuse(
 		call, 409, ERROR_CODE_OUTSIDE_ZONE, field, "'%.80s': %s", text, reason.text);
+}
+
+bool
+http_read_range(struct http_call *call, const char *text, const char *field, struct range *out)
+{
+	return read_range(call, text, field, false, out);
+}
+
+bool
+http_read_range_strictly(
+    struct http_call *call, const char *text, const char *field, struct range *out)
+{
+	return read_range(call, text, field, true, out);
 }
 
 bool

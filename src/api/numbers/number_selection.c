@@ -68,8 +68,8 @@ number_field(struct http_call *call, size_t i)
 	return field;
 }
 
-bool
-edit_read_numbers(struct number_edit *edit)
+static bool
+read_numbers(struct number_edit *edit, bool is_strict)
 {
 	struct http_call *call = edit->call;
 	const json_t *numbers = json_object_get(call->body, "numbers");
@@ -89,9 +89,25 @@ edit_read_numbers(struct number_edit *edit)
 			    "expected strings, as in \"numbers\": [\"+12015550123\"]; for "
 			    "different values at each number, POST a CSV file to /v1/imports");
 		const char *text = edit_read_string(edit, json_array_get(numbers, i), field);
-		if (text == NULL || !http_read_range(call, text, field, &range) ||
-		    !edit_select(edit, range, field))
+		if (text == NULL)
+			return false;
+		const bool is_read = is_strict ?
+		    http_read_range_strictly(call, text, field, &range) :
+		    http_read_range(call, text, field, &range);
+		if (!is_read || !edit_select(edit, range, field))
 			return false;
 	}
 	return true;
+}
+
+bool
+edit_read_numbers(struct number_edit *edit)
+{
+	return read_numbers(edit, true);
+}
+
+bool
+edit_read_numbers_or_extensions(struct number_edit *edit)
+{
+	return read_numbers(edit, false);
 }

@@ -3,6 +3,7 @@
  */
 #include "e164ctl/client/number_job.h"
 
+#include "e164ctl/client/route_question.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/secret_output.h"
 
@@ -65,6 +66,17 @@ delete_at(struct job *job, const char *text)
 	return code;
 }
 
+/* Whether a call may be made. The user is asked at most once for the whole command. */
+static bool
+is_confirmed(struct job *job, const struct rest_call *call)
+{
+	if (!job->asks_for_route)
+		return true;
+	const enum route_answer answer = route_question_ask(job->tool, call);
+	job->asks_for_route = answer == ROUTE_NOT_ASKED;
+	return answer != ROUTE_DECLINED;
+}
+
 /* Make one call for some numbers, and print its answer.
  * @param port_code the port code on the numbers' line in the file of --list, or "". */
 static int
@@ -82,6 +94,12 @@ call_for(struct job *job, json_t *numbers, const char *port_code)
 		json_object_set_new(call.body, "code", json_string(port_code));
 	if (job->is_dry_run)
 		json_object_set_new(call.query, "dry_run", json_true());
+	if (!is_confirmed(job, &call)) {
+		json_decref(call.query);
+		json_decref(call.body);
+		job->has_fatal_error = true;
+		return EXIT_REFUSED;
+	}
 	const int code = rest_run(job->tool, &call);
 	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
 		fputs("the change may have been made anyway: check with 'e164ctl show' "
@@ -123,6 +141,12 @@ add_item(struct parts *parts, const struct job *job, const json_t *item)
 
 	if (!job->is_port && strchr(number, '*') != NULL) {
 		add_to_parts(parts, number, 1);
+		return;
+	}
+	/* Send a number that may be a range as the user wrote it, because the registrar decides
+	 * which calls accept it. A path could not hold every such text. */
+	if (json_object_get(item, "suggestion") != NULL && strcmp(job->method, "DELETE") != 0) {
+		add_to_parts(parts, rest_text(item, "text"), 1);
 		return;
 	}
 	for (size_t i = 0; i < json_array_size(sizes); i++)

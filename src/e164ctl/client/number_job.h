@@ -32,6 +32,8 @@ struct job {
 	bool is_port;
 	bool is_dry_run;
 	bool prints_secrets; /* the answers have new PINs or port codes */
+	/* The calls place port orders, and the user has not yet accepted one that lacks a route. */
+	bool asks_for_route;
 	bool is_split; /* the call is one of several parts */
 	/* The last call failed for a reason that has nothing to do with its numbers, such as a bad
 	 * key or a server that is down, or the user has declined it. No further call is made. */

@@ -556,6 +556,8 @@ run_port(const struct tool *tool)
 		.print = print_port };
 
 	int code = begin_with_values(&job);
+	/* The user who writes a route has not forgotten it, even if it is route=none. */
+	job.asks_for_route = json_object_get(json_object_get(job.body, "set"), "route") == NULL;
 	copy_option(&job, "code", "code");
 	copy_option(&job, "from", "from");
 	copy_option(&job, "to", "to");

@@ -19,13 +19,12 @@ confirmation_may_ask(const struct tool *tool)
 }
 
 bool
-confirmation_ask(bool is_again)
+confirmation_ask_question(const char *question)
 {
 	char answer[16];
 
-	if (is_again) /* Discard anything typed so far, because it refers to the old plan. */
-		(void)tcflush(STDIN_FILENO, TCIFLUSH);
-	fputs("Apply this plan? [y/N] ", stdout);
+	clearerr(stdin); /* the user may have ended a typed list with Ctrl-D */
+	printf("%s [y/N] ", question);
 	fflush(stdout);
 	if (fgets(answer, sizeof answer, stdin) == NULL) {
 		putchar('\n');
@@ -33,6 +32,14 @@ confirmation_ask(bool is_again)
 		return false;
 	}
 	return strcasecmp(answer, "y\n") == 0 || strcasecmp(answer, "yes\n") == 0;
+}
+
+bool
+confirmation_ask(bool is_again)
+{
+	if (is_again) /* Discard anything typed so far, because it refers to the old plan. */
+		(void)tcflush(STDIN_FILENO, TCIFLUSH);
+	return confirmation_ask_question("Apply this plan?");
 }
 
 static void

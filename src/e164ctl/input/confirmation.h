@@ -16,6 +16,9 @@ enum { PLAN_ID_CAP = 65 }; /* bytes; the id is opaque */
  * --json. */
 bool confirmation_may_ask(const struct tool *tool);
 
+/* Ask a question whose default answer is no. @return true after a yes. */
+bool confirmation_ask_question(const char *question);
+
 /* Ask whether to apply the plan that has just been printed.
  * @param is_again true if the user has already agreed to a plan, which has changed since.
  * @return true after a yes. */
