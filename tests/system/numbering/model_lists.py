@@ -27,6 +27,7 @@ from numbering.model_steps import (
     age,
     allocate,
     assign,
+    clear_undone,
     is_extension,
     make,
     port,
@@ -178,6 +179,8 @@ class SyncPlan(Sync):
         if is_local and row.carrier != holder:
             return False
         allocate(facts, name, row.carrier, row.digits)
+        if row.carrier and not holder:
+            clear_undone(facts, name)
         if not is_local:
             facts.remember(name, list=self.list)
         return not row.carrier or self.write_cells(facts, (name, row.carrier), row, not is_local)

@@ -435,10 +435,8 @@ class Story:
             )
 
     def unless_reserved(self, step):
-        if (
-            step.actor != AUTHORITY
-            or step.moves_blocks
-            or RESERVED not in map(self.facts.status, step.names)
+        if step.actor != AUTHORITY or all(
+            self.facts.deciding(name).state != RESERVED for name in step.names
         ):
             yield step
 
@@ -511,7 +509,8 @@ class Story:
             isinstance(past.step, SetCarrier) and past.step.ocn == ocn for past in self.history
         )
         if count < 4:  # the daily limit
-            yield SetCarrier(self.mostly(ocn), ocn, key, self.mostly(self.value(key), [None]))
+            others = [None, f"+{self.area.top}005" if key == "lrn" else None]
+            yield SetCarrier(self.mostly(ocn), ocn, key, self.mostly(self.value(key), others))
 
     def release(self):
         selector = self.selector()
