@@ -182,7 +182,7 @@ exhaust_date(const struct report *report, const struct utilization_row *row, dou
 	const uint64_t end_ms = report->until_ms < now_ms ? report->until_ms : now_ms;
 	char date[DATE_TEXT];
 
-	if (row->kind > UTILIZATION_RANGE || left == UTILIZATION_UNKNOWN ||
+	if (row->kind != UTILIZATION_POOL || left == UTILIZATION_UNKNOWN ||
 	    (left > 0 && (growth <= 0 || report->since_ms >= end_ms)))
 		return json_null();
 	const double left_ms =
@@ -230,7 +230,7 @@ add_ranges(struct report *report, struct utilization_rows rows)
 	for (size_t i = 0; i < rows.n && status == OK; i++) {
 		const struct utilization_row *row = &rows.at[i];
 		double growth = 0;
-		if (row->kind != UTILIZATION_BLOCK && row->size != UTILIZATION_UNKNOWN)
+		if (row->kind == UTILIZATION_POOL && row->size != UTILIZATION_UNKNOWN)
 			status = find_growth(&growth, report, row);
 		snprintf(key + tn_digits(key, row->prefix), 3, "-%c", '0' + row->kind);
 		if (status == OK)
@@ -387,18 +387,19 @@ add_carrier_day(void *arg, const struct statistics_row *counted)
 	return !sums->report->has_more;
 }
 
-/* Add one day's counters for the port orders that had the same two carriers and the same
- * outcome. */
+/* Add one day's counters for the ports that had the same two carriers and the same outcome. */
 static bool
 add_outcome(void *arg, const struct statistics_row *counted)
 {
 	struct sums *sums = arg;
 	const struct statistics_key *key = &counted->key;
 	const char *party = order_party_names[key->ended_by];
-	const char *outcome = "refused";
+	const char *outcome = key->outcome == STATISTICS_UNDONE ? "undone" : "refused";
 	char name[NAME_TEXT];
 
-	if (key->outcome != STATISTICS_REFUSED)
+	if (key->outcome == STATISTICS_UNDONE && counted->counts[PORTS_NUMBERS] == 0)
+		return true; /* these undos were undone in turn */
+	if (key->outcome < ORDER_STATES)
 		outcome = order_state_names[key->outcome];
 	snprintf(name, sizeof name, "%s-%s-%s-%s-%s", key->subject, key->gaining, outcome,
 	    party != NULL ? party : "", key->reason);

@@ -2,7 +2,8 @@
  * Adds up the counts that the in-memory zone keeps for each pool and block (zone/tally.h). Pools
  * and blocks are nested ranges, so a walk over them keeps a stack. A range's counts first cover
  * only the numbers that are in no nested range. When the walk leaves a range, its counts are added
- * to those of its parent.
+ * to those of its parent. A block's row then leaves out its inner blocks again, so that each number
+ * counts in one block.
  *
  * Numbers differ in length, and a short one occupies the space of many long ones. So "space" is
  * measured in numbers of 15 digits: a 13-digit number has a space of 100. Space is converted to
@@ -21,6 +22,13 @@ enum {
 	/* The stack may hold a pool and a block of each length, the report's prefix, and the whole
 	 * zone. */
 	DEPTH_MAX = 2 * TN_DIGITS_MAX + 2,
+};
+
+/* The part of a range's figures that lies in the blocks inside it. */
+struct inner_blocks {
+	uint64_t counts[UTILIZATION_STATUSES];
+	uint64_t uncounted[UTILIZATION_STATUSES];
+	uint64_t n_ported;
 };
 
 /* A pool, a block, or the prefix of the report. */
@@ -44,6 +52,7 @@ struct range {
 	 * Space that is not yet converted to counts, because the length of its numbers is unknown.
 	 */
 	uint64_t uncounted[UTILIZATION_STATUSES];
+	struct inner_blocks inner;
 };
 
 struct utilization {
@@ -209,7 +218,8 @@ count_blank(struct utilization *utilization, struct range *range)
 		    digits == 0 ? UTILIZATION_UNKNOWN : blank / unit);
 	for (size_t i = 0; i < UTILIZATION_STATUSES && digits != 0; i++) {
 		range->row.counts[i] += range->uncounted[i] / unit;
-		range->uncounted[i] = 0;
+		range->inner.counts[i] += range->inner.uncounted[i] / unit;
+		range->uncounted[i] = range->inner.uncounted[i] = 0;
 	}
 }
 
@@ -217,10 +227,15 @@ static void
 fill_row(struct utilization_row *row, const struct range *range)
 {
 	const uint64_t space = numbering_space(tn_count(range->row.prefix)) - range->unallocated;
+	struct inner_blocks omitted = { .n_ported = 0 };
 
 	*row = range->row;
+	if (row->kind == UTILIZATION_BLOCK)
+		omitted = range->inner;
+	row->n_ported -= omitted.n_ported;
 	for (size_t i = 0; i < UTILIZATION_STATUSES; i++) {
-		if (range->uncounted[i] > 0)
+		row->counts[i] -= omitted.counts[i];
+		if (range->uncounted[i] > omitted.uncounted[i])
 			row->counts[i] = UTILIZATION_UNKNOWN;
 	}
 	sum_size(row);
@@ -233,6 +248,7 @@ leave_range(struct utilization *utilization)
 {
 	struct range *range = utilization->top--;
 	struct range *parent = utilization->top;
+	const bool is_block = range->row.kind == UTILIZATION_BLOCK;
 
 	if (!range->is_covered)
 		count_blank(utilization, range);
@@ -242,8 +258,12 @@ leave_range(struct utilization *utilization)
 	for (size_t i = 0; i < UTILIZATION_STATUSES; i++) {
 		parent->row.counts[i] += range->row.counts[i];
 		parent->uncounted[i] += range->uncounted[i];
+		parent->inner.counts[i] += is_block ? range->row.counts[i] : range->inner.counts[i];
+		parent->inner.uncounted[i] +=
+		    is_block ? range->uncounted[i] : range->inner.uncounted[i];
 	}
 	parent->row.n_ported += range->row.n_ported;
+	parent->inner.n_ported += is_block ? range->row.n_ported : range->inner.n_ported;
 	if (range->is_covered)
 		return;
 	if (parent->longest < range->longest)

@@ -13,7 +13,7 @@
 enum utilization_kind {
 	UTILIZATION_POOL,
 	UTILIZATION_RANGE, /* the requested prefix, inside a pool or block */
-	UTILIZATION_BLOCK,
+	UTILIZATION_BLOCK, /* without the blocks inside it */
 	UTILIZATION_CARRIER,
 };
 

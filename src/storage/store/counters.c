@@ -91,7 +91,7 @@ read_key(struct statistics_key *out, const DBT *key, const struct statistics_que
 	read_text(&r, out->reason, ORDER_REASON_MAX);
 	out->outcome = read_u8(&r);
 	out->ended_by = read_u8(&r);
-	if (!reader_done(&r) || out->outcome > STATISTICS_REFUSED || out->ended_by >= ORDER_PARTIES)
+	if (!reader_done(&r) || out->outcome > STATISTICS_UNDONE || out->ended_by >= ORDER_PARTIES)
 		return DB_VERIFY_BAD;
 	return 0;
 }

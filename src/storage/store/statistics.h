@@ -61,9 +61,10 @@ enum {
 	STATISTICS_COLUMNS = 7, /* the most columns that a table has */
 	/* The store keeps STATISTICS_GROWTH only for prefixes of up to this many digits. */
 	GROWTH_DIGITS = 7,
-	/* The `outcome` of a port order that the registry did not accept at all. The other outcomes
-	 * are those of enum order_state. */
+	/* The `outcome` of a port order that the registry did not accept at all, and that of a port
+	 * that an undo has reversed. The other outcomes are those of enum order_state. */
 	STATISTICS_REFUSED = ORDER_STATES,
+	STATISTICS_UNDONE,
 };
 
 /* Identifies a row. Keys are hashed and compared as bytes, so unused members and bytes must be
@@ -71,15 +72,15 @@ enum {
 struct statistics_key {
 	uint32_t day; /* since 1970 */
 	uint8_t table;
-	uint8_t outcome;  /* enum order_state, or STATISTICS_REFUSED */
+	uint8_t outcome;  /* enum order_state, STATISTICS_REFUSED or STATISTICS_UNDONE */
 	uint8_t ended_by; /* enum order_party */
 	/* The carrier's code (OCN). In STATISTICS_PORTS this is the losing carrier, and in
 	 * STATISTICS_GROWTH it is the digits of a prefix instead. */
 	char subject[OCN_TEXT];
 	char gaining[OCN_TEXT];
 	char reason[ORDER_REASON_MAX + 3]; /* this length avoids padding */
-	/* Only in STATISTICS_SEEN: the id of an order, or the number for which an order was
-	 * refused. */
+	/* Only in STATISTICS_SEEN: the id of an order, the number for which an order was
+	 * refused, or the last number of a run of undone ports. */
 	struct action id;
 };
 

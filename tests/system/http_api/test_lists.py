@@ -397,6 +397,24 @@ class Shapes(Registry):
         )
         self.assertIn("Firm", self.by("1510", "list --search 12016000105"))
 
+    def test_each_number_counts_in_one_block(self):
+        """Even if there is a pool between two blocks."""
+        for prefix, ocn in ("1305555", "1510"), ("130555512", "5678"), ("1305555123", "1510"):
+            self.by(None, f"allocate {prefix}* --ocn {ocn} --digits 11 --force")
+        self.by(None, "pool open 13055551 --digits 11")
+        rows = self.api[None].get("/v1/reports/utilization?prefix=1305555")["items"]
+        self.assertEqual(
+            [(row["kind"], row["size"], row["exhaust_date"] is not None) for row in rows],
+            [
+                ("block", 9900, False),
+                ("pool", 1000, True),
+                ("block", 90, False),
+                ("block", 10, False),
+                ("carrier", 9910, False),
+                ("carrier", 90, False),
+            ],
+        )
+
     def test_a_closed_pool_is_not_available(self):
         self.by(None, "pool open 1404555 --digits 11")
         self.by(None, "pool close 14045559")
@@ -459,7 +477,7 @@ class Reports(Registry):
     def test_utilization(self):
         everything = [
             "pool,+1201,,10000000,5,9996,1001,0,9988998,4,0,",
-            "block,+1201555*,1510,10000,4,9996,0,0,0,3,0,",
+            "block,+1201555*,1510,9900,3,9897,0,0,0,2,0,",
             "block,+120155509*,5678,100,1,99,0,0,0,1,1,",
             "pool,+1201592,,10000,1,0,1001,0,8998,1,0,",
             "block,+12015929*,,1000,0,0,1000,0,0,0,0,",
@@ -471,9 +489,9 @@ class Reports(Registry):
         self.assertEqual(self.report(who="5678"), everything[2::4])
         self.assertEqual(self.report("--by pool", "reader"), everything[0:4:3])
         self.assertEqual(
-            [re.sub(r"\d+-\d+-\d+", "now", row) for row in self.report("120155500")],
+            self.report("120155500"),
             [
-                "range,+120155500,,100,3,97,0,0,0,2,3,now",
+                "range,+120155500,,100,3,97,0,0,0,2,3,",
                 "carrier,,1510,98,1,97,0,0,0,0,1,",
                 "carrier,,5678,2,2,0,0,0,0,2,100,",
             ],

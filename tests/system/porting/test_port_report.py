@@ -177,3 +177,59 @@ class Report(unittest.TestCase):
         self.order(c, pin=PIN)
         self.refused(c, pin=PIN)
         self.assertEqual(self.rows(), ["L G completed pin 1 1 0"])
+
+    def sync(self, *holders):
+        """Sync a list that gives the numbers of a block of L these holders. Return the action."""
+        block, self.prefix = "+1201666", 1201666
+        rows = "".join(f"{block}000{i},{ocn}\n" for i, ocn in enumerate(holders) if ocn)
+        words = "import", "-", "--format", "csv"
+        self.registrar.ctl(*words, input=f"number,ocn,digits\n{block}*,L,11\n")
+        words += "--sync", "ports", "--max-affected", 100
+        self.registrar.ctl(*words, input="number,ocn\n" + rows)
+        return self.last_action()
+
+    def last_action(self):
+        return self.operator.get("/v1/events?limit=1000")["items"][-1]["action_id"]
+
+    def undo(self, action):
+        self.registrar.ctl("undo", action)
+        return self.last_action()
+
+    def totals(self):
+        rows = self.operator.get(f"/v1/reports/ports?by=carrier&prefix={self.prefix}")["items"]
+        return {row["ocn"]: (row["ported_out"], row["ported_in"]) for row in rows}
+
+    def test_an_undo_takes_a_port_from_the_totals(self):
+        a, b, c, _, _ = self.numbers
+        self.order(c, pin=PIN)
+        self.order(a, b, pin=PIN)
+        undo = self.undo(self.last_action())
+        self.assertEqual(self.rows(), ["L G completed pin 2 3 0", "L G undone 0 2 0"])
+        self.assertEqual(self.totals(), {"L": (1, 0), "G": (0, 1)})
+        redo = self.undo(undo)
+        self.assertEqual(self.rows(), ["L G completed pin 2 3 0"])
+        self.assertEqual(self.totals(), {"L": (3, 0), "G": (0, 3)})
+        self.undo(redo)
+        self.assertEqual(self.totals(), {"L": (1, 0), "G": (0, 1)})
+
+    def test_imported_ports_count_until_they_are_undone(self):
+        self.sync("G", "G", "G")
+        self.assertEqual(self.rows(), ["L G completed imported 0 3 0"])
+        wrong = self.sync("G", "T", None, "G")
+        self.assertEqual(self.totals(), {"L": (4, 1), "G": (2, 4), "T": (0, 1)})
+        self.undo(wrong)
+        self.assertEqual(self.totals(), {"L": (3, 0), "G": (0, 3), "T": (0, 0)})
+        self.assertEqual(
+            [row for row in self.rows() if "undone" in row],
+            ["G L undone 0 1 0", "G T undone 0 1 0", "L G undone 0 1 0"],
+        )
+
+    def test_an_extension_is_no_imported_port(self):
+        self.registrar.ctl("allocate", "+120177*", "--ocn", "L", "--digits", "11-13")
+        for number in "+12017700000", "+120177000001":
+            self.loser.ok("PATCH", f"/v1/numbers/{number}", {"cnam": "FIRM"})
+        self.prefix = 120177
+        self.loser.ok("POST", self.order("+12017700000") + "/approve")
+        self.assertEqual(self.rows(), ["L G completed approval 1 1 0"])
+        self.undo(self.last_action())
+        self.assertEqual(self.totals(), {"L": (0, 0), "G": (0, 0)})
