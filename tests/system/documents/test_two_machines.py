@@ -12,11 +12,11 @@ import unittest
 from fixtures import cluster_fixture, fixture
 
 
-def join_options(page, heading):
-    """The options for `join` that a section of a guide gives to an owner of two machines."""
+def invite_options(page, heading):
+    """The options for `member invite` that a section of a guide gives to an owner of two machines."""
     text = pathlib.Path(fixture.Options.top, "doc/guides", f"{page}.md").read_text()
     (section,) = (part for part in text.split("\n## ") if part.startswith(f"{heading}\n"))
-    advice = re.search(r"If you have only \[?two\s+machines[^`]*`(--[a-z]+)`", section)
+    advice = re.search(r"If\s+you\s+have\s+only\s+\[?two\s+machines[^`]*`(--[a-z]+)`", section)
     return advice.groups() if advice else ()
 
 
@@ -26,7 +26,16 @@ class TwoMachines(unittest.TestCase):
         self.cluster = cluster_fixture.Cluster(1)
         self.addCleanup(self.cluster.stop)
         self.first = self.cluster.members[0]
-        self.second = self.cluster.add("r2", *join_options("deploy", "7. Add more servers"))
+        self.second = self.add("r2", "deploy", "7. Add more servers")
+
+    def add(self, name, page, heading):
+        """Add a server as that section says. Only the invitation names its role."""
+        options = invite_options(page, heading)
+        invitation = self.cluster.members[0].ctl("member", "invite", name, *options).stdout
+        new = cluster_fixture.registrar(name)
+        new.ctl("join", "--invitation", "-", input=invitation)
+        self.cluster.members.append(new.start())
+        return new
 
     def lose(self, machine):
         """Stop the machine's server, and destroy its disk."""
@@ -46,7 +55,7 @@ class TwoMachines(unittest.TestCase):
     def test_the_second_machine_is_replaced(self):
         self.lose(self.second)
         self.first.ctl("member", "remove", "r2")
-        new = self.cluster.add("r2", *join_options("operations", "Replace a server"))
+        new = self.add("r2", "operations", "Replace a server")
         self.assert_changes_continue_without(new)
 
     def test_the_learner_takes_over_from_a_lost_first_machine(self):
@@ -55,7 +64,7 @@ class TwoMachines(unittest.TestCase):
         self.second.stop()
         self.second.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
         self.second.start().ctl("wait")
-        new = self.cluster.add("r1", *join_options("emergencies", "Recover from a lost quorum"))
+        new = self.add("r1", "emergencies", "Recover from a lost quorum")
         self.assert_changes_continue_without(new)
 
     def test_both_machines_are_restored_from_a_backup(self):
@@ -68,5 +77,5 @@ class TwoMachines(unittest.TestCase):
             "backup", "restore", backups, "--as-only-member", "--private-key", self.first.backup_key
         )
         self.first.start().ctl("wait")
-        new = self.cluster.add("r2", *join_options("backup", "Restore"))
+        new = self.add("r2", "backup", "Restore")
         self.assert_changes_continue_without(new)
