@@ -190,6 +190,38 @@ add_holder(struct planner *planner, struct draft *draft, const struct target *ta
 		add_prereq(draft, "\4_has", ATTRIBUTE_OCN, holder);
 }
 
+static void
+delete_whois(struct draft *draft, struct blob number)
+{
+	const struct owner whois = owner_join(whois_subtree, number);
+
+	delete_name(draft, owner_blob(&whois));
+}
+
+/* Delete the subscriber data of a number that is ported, and of its extensions, so that the gaining
+ * carrier cannot read them. The rules do that only in a port order. */
+static void
+drop_subscriber(struct planner *planner, struct draft *draft, const struct target *number)
+{
+	delete_whois(draft, draft->step.name);
+	for (struct owner at = { .len = 0 }; target_next_extension(&at, planner, number);) {
+		if (!subject_at(owner_blob(&at)).is_block)
+			delete_whois(draft, owner_blob(&at));
+	}
+}
+
+/* Whether a row ports a number whose subscriber data must not follow. They follow in a relabeling,
+ * and if an ordinary import takes the customers over, as after an insolvency. */
+static bool
+leaves_subscriber(const struct import *import, const struct target *target)
+{
+	const enum import_kind kind = import->options.kind;
+
+	return !target->subject.is_block && target->state.records.len > 0 &&
+	    target_is_taken(target) && !import_is_by_carrier(import) && kind != IMPORT_RELABELING &&
+	    (kind != IMPORT_PLAIN || !import->options.takes_over);
+}
+
 struct row
 step_of_row(struct planner *planner, const struct target *target, struct intent intent)
 {
@@ -208,6 +240,8 @@ step_of_row(struct planner *planner, const struct target *target, struct intent 
 		delete_name(&draft, owner_blob(&entry));
 	}
 	add_holder(planner, &draft, target, intent.expects_holder);
+	if (leaves_subscriber(import, target))
+		drop_subscriber(planner, &draft, target);
 	if (precedes_block(planner, target))
 		add_attribute(&draft, ATTRIBUTE_INHERIT, blob_of_text("table"));
 	delete_routing(&draft, intent.deleted);
@@ -268,6 +302,7 @@ step_of_removal(struct planner *planner, const struct target *target, enum depar
 		 * move the number to the allocation's carrier instead of removing it. */
 		add_prereq(&draft, "\6_force", ATTRIBUTE_OCN, state->holder);
 		add_attribute(&draft, ATTRIBUTE_OCN, state->allocated_to);
+		drop_subscriber(planner, &draft, target);
 		keep_ttls(planner, &draft.step, state->records);
 	} else {
 		add_status(&draft, state, departure == DEPART_RELEASE ? "released" : "returned");

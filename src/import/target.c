@@ -376,9 +376,8 @@ target_share(struct planner *planner, const struct target *block)
 	return (struct share){ n, subtract(n, n_assigned) };
 }
 
-/* Advance to a number's next stored extension. @param at empty at first. */
-static bool
-next_extension(struct owner *at, struct planner *planner, const struct target *number)
+bool
+target_next_extension(struct owner *at, struct planner *planner, const struct target *number)
 {
 	const struct view *view = &planner->sandbox.view;
 	const struct owner top = numbers_owner(number->subject.tn, false);
@@ -399,7 +398,7 @@ target_has_extensions(struct planner *planner, const struct target *number)
 {
 	struct owner at = { .len = 0 };
 
-	return next_extension(&at, planner, number);
+	return target_next_extension(&at, planner, number);
 }
 
 bool
@@ -412,7 +411,7 @@ target_check_removal(struct planner *planner, const struct target *number)
 
 	if (!subject_index_has_inside(rows, number->subject.tn))
 		return true;
-	for (struct owner at = { .len = 0 }; next_extension(&at, planner, number);) {
+	for (struct owner at = { .len = 0 }; target_next_extension(&at, planner, number);) {
 		if (!subject_index_find(rows, subject_key_of_owner(owner_blob(&at)), &name.value))
 			continue;
 		const struct row row = planner_row(planner, name);

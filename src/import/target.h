@@ -102,6 +102,10 @@ struct share {
 /* Count a block's numbers, as struct share describes. This visits the stored names inside it. */
 struct share target_share(struct planner *planner, const struct target *block);
 
+/* Advance `at`, which is empty at first, to the owner of a number's next stored extension.
+ * @return false if there is none. */
+bool target_next_extension(struct owner *at, struct planner *planner, const struct target *number);
+
 /* Whether a number has extensions with records of their own. */
 bool target_has_extensions(struct planner *planner, const struct target *number);
 
