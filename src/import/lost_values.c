@@ -124,6 +124,9 @@ lost_values_add(struct row *step, struct arena *arena, const struct transaction 
 	if (!is_known)
 		return has_values;
 	add_setting(&lost, ATTRIBUTE_INHERIT, number_inherit_name(before.skips_table));
+	/* Outside all blocks, a number that is in no list would otherwise count as not ported. */
+	if (before.origin.len == 0)
+		add_setting(&lost, ATTRIBUTE_ORIGIN, "none");
 	if (before.digits.max != 0)
 		add_setting(&lost, ATTRIBUTE_DIGITS, digits_range_format(digits, before.digits));
 	return has_values || before.list.len == 0 || before.is_edited;

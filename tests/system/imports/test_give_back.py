@@ -55,6 +55,15 @@ class GivingBack(Nights):
         self.assertEqual(self.night("1001,B")["given_back"], 0)
         self.expect(_1005="A pbx")
 
+    def test_a_number_outside_all_blocks_is_still_ported(self):
+        self.night("1001,B 2001,B")
+        self.edit(self.b, "2001", route=route("pbx"))
+        self.night("1001,B 2001,C")
+        self.night("1001,B")
+        self.assertEqual(self.night("1001,B 2001,B")["given_back"], 1)
+        self.expect(_2001="B pbx")
+        self.assertTrue(self.show("2001").get("ported"))
+
     def test_the_row_wins_and_only_its_values_are_the_lists(self):
         lrn = f"+{self.prefix}1999"
         self.edit(self.b, "1001", route=route("pbx"), lrn=f"+{self.prefix}1998")
