@@ -1,6 +1,6 @@
-# contrib/check at each push, with --all for a pull request, and with --long each
-# week or on request. Each part is a job. Another job runs both commands of the
-# README as an ordinary user, under AppArmor and systemd, which containers lack.
+# contrib/check and the linters at each push, contrib/check --all for a pull request,
+# and --long each week or on request. Each part is a job. Another job runs both commands
+# of the README as an ordinary user, under AppArmor and systemd, which containers lack.
 name: check
 
 on:
@@ -44,7 +44,7 @@ jobs:
             contrib/check "$1" --list | sed "s/ .*//; s/^/$1 /" | jq -Rnc '[inputs]'
           }
           case $GITHUB_EVENT_NAME in
-          push) arguments='[""]' ;;
+          push) arguments='["", "--all lint"]' ;;
           pull_request) arguments=$(list --all) ;;
           *) arguments=$(list --long) ;;
           esac
