@@ -14,6 +14,8 @@ src_libbase_a_SOURCES = \
 	src/base/encoding.h \
 	src/base/endpoint.c \
 	src/base/endpoint.h \
+	src/base/fold.c \
+	src/base/fold.h \
 	src/base/hash.h \
 	src/base/list_sort.c \
 	src/base/list_sort.h \

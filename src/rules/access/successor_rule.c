@@ -1,0 +1,121 @@
+/* Refuses to give a number to a new subscriber with the last one's secrets (successor_rule.h). */
+#include "rules/access/successor_rule.h"
+
+#include "dns/rdata.h"
+#include "model/backup_route.h"
+#include "model/pin.h"
+#include "model/subscriber_name.h"
+#include "rules/numbering/holder.h"
+
+/* Whether the request gives a number a route of its own that the number did not have. */
+static bool
+is_rerouted(const struct write_set_name *number)
+{
+	struct record_cursor now = record_cursor_make(number, NOW);
+
+	for (struct record record; record_cursor_next(&now, &record);) {
+		if (record.type == TYPE_NAPTR && routing_of(record.type, record.rdata) != 0 &&
+		    !rrsets_have(write_set_before(number), record.type, record.rdata))
+			return true;
+	}
+	return false;
+}
+
+/* If a record is one that a subscriber must not inherit, return its name for an error text. */
+static const char *
+name_of_personal(const struct validation *validation, uint16_t type, struct blob rdata)
+{
+	struct code_record code;
+	struct blob value;
+
+	if (type == TYPE_PIN_RECORD)
+		return "PIN";
+	if (type == TYPE_CODE_RECORD && code_decode(&code, rdata) == OK &&
+	    validation->env->now_ms < code.until_ms)
+		return "port code";
+	if (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_CONTACT, &value))
+		return "contact";
+	return record_is_backup(type, rdata) ? "backup route" : NULL;
+}
+
+/* Find a personal record that a name keeps, and that the request does not repeat.
+ * @return as name_of_personal. */
+static const char *
+find_inherited(struct validation *validation, struct write_set_name *name)
+{
+	write_set_decode(&validation->write_set, name);
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
+		for (const struct write_set_record *at = set->records; at != NULL; at = at->next) {
+			const char *what = name_of_personal(validation, set->type, at->rdata);
+			if (what != NULL && !at->is_added)
+				return what;
+		}
+	}
+	return NULL;
+}
+
+static enum status
+refuse(struct validation *validation, const struct write_set_name *whois,
+    const struct write_set_name *number, const char *what)
+{
+	/* A sheet cannot be forced. */
+	const bool is_sheet = validation->import == IMPORT_SHEET;
+
+	const enum status status = validation_refuse_name(validation, whois->change,
+	    ERROR_CODE_IN_USE, number->owner,
+	    "a new subscriber would get the last one's %s: release the number first, or replace "
+	    "or remove that value. If the subscriber is the same, %s",
+	    what, is_sheet ? "first change the name by hand, with force" : "force the change");
+	if (!is_sheet)
+		validation->out->advice = ADVICE_FORCE;
+	return status;
+}
+
+static enum status
+check_whois(struct validation *validation, struct write_set_name *whois)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_name *number;
+	struct write_set_name *pin;
+	struct blob old_name;
+	struct blob new_name;
+	struct owner owner;
+
+	if (!attribute_before(whois, ATTRIBUTE_ASSIGNEE, &old_name) ||
+	    !attribute_now(whois, ATTRIBUTE_ASSIGNEE, &new_name) || blob_equal(old_name, new_name))
+		return OK;
+	owner = subject_owner((struct subject){ .tn = whois->class.tn }, "", "");
+	enum status status = write_set_get(&number, write_set, owner_blob(&owner));
+	/* A port has its own rules for the data that follow the number. */
+	if (status != OK || whois->port.dropped_old_values || number->losing.len > 0 ||
+	    number->ported_with != NULL)
+		return status;
+	if (!is_rerouted(number) && subscriber_names_match(old_name, new_name))
+		return OK;
+	pin_owner(&owner, number->owner);
+	status = write_set_get(&pin, write_set, owner_blob(&owner));
+	if (status != OK)
+		return status;
+	const char *what = find_inherited(validation, pin);
+	if (what == NULL)
+		what = find_inherited(validation, whois);
+	if (what == NULL)
+		what = find_inherited(validation, number);
+	return what == NULL ? OK : refuse(validation, whois, number, what);
+}
+
+enum status
+successor_rule_check(struct validation *validation)
+{
+	enum status status = OK;
+
+	if (validation->forces || validation->undo != NULL || validation->order != NULL ||
+	    validation->import == IMPORT_SYNC)
+		return OK;
+	for (struct write_set_name *name = validation->write_set.names;
+	    name != NULL && status == OK; name = name->next) {
+		if (name->is_written && write_set_class(name)->kind == NAME_WHOIS_NUMBER)
+			status = check_whois(validation, name);
+	}
+	return status;
+}
