@@ -2,7 +2,7 @@
  * Deletes the routing table entries of a released block when the block becomes free, so that the
  * next subscriber of a number does not get the previous one's route. Only the entries of the
  * block's last holder are deleted, and only those under which that carrier has no numbers left.
- * Entries never expire in any other way. The engine thread calls this.
+ * Entries inside a block that stays expire by range_expiry.h. The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_ENTRY_EXPIRY_H
 #define RULES_NUMBERING_ENTRY_EXPIRY_H
