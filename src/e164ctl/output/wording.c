@@ -59,6 +59,7 @@ wording_proof(const char *proof)
 		{ "recorded", "as agreed outside the registry" },
 		{ "approval", "with the holder's approval" },
 		{ "timer", "after the consent period" },
+		{ "imported", "by an earlier import" },
 		{ "authority", "by the authority" },
 		{ "undo", "by an undo" },
 	};

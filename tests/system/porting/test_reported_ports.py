@@ -1,0 +1,79 @@
+"""An order survives an import that reports the order's own port."""
+
+from fixtures import lists
+from fixtures.lists import route
+
+PIN = "tulip-49382177"
+VALUES = {"route": route("new"), "assignee": "Ann"}
+
+
+class ReportedPorts(lists.Lists):
+    """A holds 1*, and B orders 1001 and 1002."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.registrar.hurry_hasher()
+
+    def setUp(self):
+        super().setUp()
+        self.sync("plan", "1*,A")
+        self.sync("ports", "1999,C")
+        self.numbers = [f"+{self.prefix}{digits}" for digits in ("1001", "1002")]
+        self.a.ok("PATCH", "/v1/numbers", {"numbers": self.numbers, "pin": PIN})
+
+    def order(self, **terms):
+        body = {"numbers": self.numbers, "activation": "manual", "set": VALUES, **terms}
+        return "/v1/ports/" + self.b.ok("POST", "/v1/ports", body)["id"]
+
+    def complete(self, order):
+        done = self.b.ok("POST", order + "/activate", {})
+        self.assertEqual(done["state"], "completed", done)
+        self.assertEqual(self.b.get(order)["state"], "completed")
+        self.expect(_1001="B new", _1002="B new")
+        self.assertEqual(self.b.get(f"/v1/numbers/{self.numbers[0]}")["assignee"], "Ann")
+
+    def test_an_order_by_pin_survives_an_increment(self):
+        order = self.order(pin=PIN)
+        self.send("1001,A,B", "", "number,from,ocn")
+        self.expect(_1001="B", _1002="A")
+        self.complete(order)
+
+    def test_an_approved_order_survives_a_sync_of_all_its_numbers(self):
+        order = self.order()
+        self.a.ok("POST", order + "/approve", {})
+        self.sync("ports", "1001,B 1002,B 1999,C")
+        self.complete(order)
+        self.sync("ports", "1001,B 1002,B 1999,C")
+        self.expect(_1001="B new", _1002="B new")
+
+    def test_a_pending_order_survives(self):
+        order = self.order()
+        self.sync("ports", "1001,B 1999,C")
+        self.a.ok("POST", order + "/approve", {})
+        self.complete(order)
+
+    def test_a_port_in_survives(self):
+        self.registrar.ctl("carrier", "set", "B", "outside_ports=yes")
+        self.prefix = str(int(self.prefix) + 1000)  # outside the pool
+        self.numbers = [f"+{self.prefix}{digits}" for digits in ("1001", "1002")]
+        order = self.order()
+        self.sync("ports", "1001,B")
+        self.assertNotIn("order-spoiled", str(self.lines))
+        self.complete(order)
+
+    def test_the_order_does_not_take_a_number_from_a_third_carrier(self):
+        order = self.order()
+        self.a.ok("POST", order + "/approve", {})
+        self.sync("ports", "1001,C 1002,C 1999,C")
+        self.b.call("POST", order + "/activate", {})
+        self.assertNotEqual(self.b.get(order)["state"], "completed")
+        self.expect(_1001="C", _1002="C")
+
+    def test_the_reports_count_each_number_once(self):
+        order = self.order(pin=PIN)
+        self.sync("ports", "1001,B 1999,C")
+        self.complete(order)
+        for report, name in ("ports", "ported_in"), ("activity", "ported_in"):
+            rows = self.boss.get(f"/v1/reports/{report}?by=carrier&prefix={self.prefix}")["items"]
+            self.assertEqual(sum(row[name] for row in rows if row["ocn"] == "B"), 2, report)
