@@ -157,6 +157,32 @@ has_frozen_range(struct planner *planner, struct tn number)
 	return false;
 }
 
+/* Whether somebody has added or rerouted a number, extension or entry by hand, and no sheet has
+ * agreed with that yet (rules/numbering/sheet_rule.h). */
+static bool
+was_edited(struct planner *planner, struct subject subject)
+{
+	const struct number_state before = image_states_find(&planner->published, subject);
+	struct numbering stored = before.stored;
+
+	if (subject.is_block && stored.kind != NUMBERING_EXTENSION)
+		stored = numbering_in(before.entry, true);
+	return stored.is_edited && stored.list.len == 0 && before.status != NUMBER_AGING;
+}
+
+/* Whether a line changes where the calls to its name go. */
+static bool
+moves_calls(const struct plan_line *line, const json_t *changes)
+{
+	static const char *const names[] = { "route", "backup_route", "naptr", "lrn" };
+
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		if (json_object_get(changes, names[i]) != NULL)
+			return true;
+	}
+	return line->effect == EFFECT_RELEASE;
+}
+
 /* Without a confirmation, a sheet only adds and releases numbers, adds vacant blocks, and edits
  * values.
  * @return why a line needs a confirmation, or NULL. */
@@ -168,6 +194,8 @@ find_objection(struct planner *planner, struct subject subject, const struct pla
 
 	if (json_array_size(line->loses) > 0)
 		return "no row could bring back the data that it loses";
+	if (moves_calls(line, changes) && was_edited(planner, subject))
+		return "somebody has added or rerouted it outside the sheet: correct the sheet";
 	if (was_frozen(planner, subject))
 		return "it is frozen";
 	if (!subject.is_block && has_frozen_range(planner, subject.tn))
@@ -235,12 +263,16 @@ sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line
 	json_t *changes = http_changes(before, values_at(planner, step->name, is_change));
 	if (is_own_or_none(import, json_object_get(changes, "ocn")))
 		json_object_del(changes, "ocn");
-	/* A row with the same values may still change the name's numbering record. Such a step is
-	 * dropped, so that it causes no line in the plan. */
+	/* A row with the same values may still change the name's numbering record. Such a step
+	 * causes no line in the plan. It is sent only if the row agrees with a change by hand, so
+	 * that the name follows the sheet again. */
 	const bool is_equal =
 	    rehearsal == STEP_CHANGES_NOTHING || (is_change && json_object_size(changes) == 0);
 	if (is_equal && is_row && rehearsal != STEP_REFUSED)
 		import_count(import, EFFECT_NONE);
+	if (is_equal && is_row && rehearsal == STEP_CHANGES &&
+	    was_edited(planner, subject_of(step->name)))
+		planner_add(planner, step, EFFECTS);
 	if (!is_equal && import->n_lines[LINE_ERROR] == 0 && import_is_running(import)) {
 		import->n_total += !is_row;
 		add_line(plan, step, &line, json_incref(changes));
