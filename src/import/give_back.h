@@ -1,6 +1,6 @@
 /*
- * A wrong file can make a sync take a number from its carrier, which erases the carrier's routes and
- * subscriber data there. If a later sync returns the number within TAKINGS_DAYS, it gives those
+ * A wrong file can make a sync take a number from its carrier, which erases the carrier's routes
+ * and subscriber data there. If a later sync returns the number within TAKINGS_DAYS, it gives those
  * values back. The history decides only about values: who holds a number depends on the file alone.
  *
  * The values arrive in the step that returns the number, so no call goes astray in between. That

@@ -20,10 +20,10 @@
  * has edited the name after that undo, it counts as changed, even if the edit brought back the
  * action's values.
  *
- * No PIN or port code comes back, since a thief may know the secret. The exception is a PIN that the
- * authority's import has erased (undo_pin.h). Undoing the allocation of an
- * available number releases the number. A number in a block goes back to the block; if the block
- * has moved since, the number is assigned to the earlier holder instead.
+ * No PIN or port code comes back, since a thief may know the secret. The exception is a PIN that
+ * the authority's import has erased (undo_pin.h). Undoing the allocation of an available number
+ * releases the number. A number in a block goes back to the block; if the block has moved since,
+ * the number is assigned to the earlier holder instead.
  *
  * An entry of a carrier's routing table (entry_rule.h) is undone like a block. For a prefix P,
  * _undo.*.P names both the block and the entry. Even if it has not changed since, an entry is left

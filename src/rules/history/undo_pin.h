@@ -1,7 +1,8 @@
 /*
  * An undo normally brings back no PIN, because a thief may know it: a port shows the PIN to the
  * gaining carrier. An import of the authority erases PINs that nobody has seen, and one wrong file
- * can erase thousands. So the undo of such an import brings them back. The engine thread calls this.
+ * can erase thousands. So the undo of such an import brings them back. The engine thread calls
+ * this.
  */
 #ifndef RULES_HISTORY_UNDO_PIN_H
 #define RULES_HISTORY_UNDO_PIN_H
