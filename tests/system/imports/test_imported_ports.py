@@ -42,9 +42,9 @@ class SubscriberData(lists.Lists):
 
     def test_the_old_contact_gets_the_notice(self):
         self.sync("ports", "1001,B")
-        [event] = self.boss.get(
-            f"/v1/events?type=ported&number=%2B{self.prefix}1001&notices=true"
-        )["items"]
+        [event] = self.boss.get(f"/v1/events?type=ported&number=%2B{self.prefix}1001&notices=true")[
+            "items"
+        ]
         self.assertIn("ann@example.org", str(event))
 
     def test_an_undo_brings_them_back(self):

@@ -370,27 +370,51 @@ class RealFixes(FromLastRelease, Case):
         self.serials = itertools.count(100)
         first = self.all[0]
         first.ctl("pool", "open", "+49", "--digits", "9-13")
-        first.ctl("carrier", "add", "L")
+        for ocn in "LM":
+            first.ctl("carrier", "add", ocn)
         first.ctl("allocate", "+4930555*", "--ocn", "L", "--digits", "9-13")
         self.key = first.ctl("key", "add", "l", "--role", "carrier", "--ocn", "L").stdout
 
     def assert_refuses(self, asked, is_fixed):
-        """A stricter rule: a carrier cannot release the main number of a frozen range. Returns
-        that number."""
+        """A stricter rule: a new subscriber does not inherit the last one's contact. Returns the
+        number."""
         number = f"+4930555{next(self.serials)}"
-        asked.ctl("set", f"{number}*", "frozen=yes")
-        got = api.Client(asked, self.key).call("POST", "/v1/numbers/release", {"numbers": [number]})
+        asked.ctl("set", number, "assignee=Ann", "contact=ann@example.org")
+        client = api.Client(asked, self.key)
+        got = client.call("PATCH", f"/v1/numbers/{number}", {"assignee": "Bob"})
         if is_fixed:
-            self.assertEqual(got.body.get("code"), "locked", got.body)
+            self.assertEqual(got.body.get("code"), "in-use", got.body)
         else:
             self.assertEqual(got.status, 200, got.body)
         return number
+
+    def assert_warns(self, asked, leader):
+        """A new warning, which a registrar of the last release passes on without its code."""
+        block = f"+4940{next(self.serials)}"
+        asked.ctl("reserve", f"{block}1*", "--reason", "kept")
+        said = asked.ctl("allocate", f"{block}*", "--ocn", "L", "--digits", "11").stderr
+        code = "numbers-withheld" if asked.builddir == self.new else "other-warning"
+        self.assertEqual(f"[{code}]" in said, leader.builddir == self.new, said)
+
+    def assert_completes_reported_port(self, asked, leader):
+        """An event that the last release would not have made."""
+        number = f"+4930555{next(self.serials)}"
+        operator = api.operator(asked)
+        terms = {"numbers": [number], "from": "L", "to": "M", "activation": "manual"}
+        order = "/v1/ports/" + operator.ok("POST", "/v1/ports", terms)["id"]
+        asked.ctl("import", "-", "--format", "csv", input=f"number,from,ocn\n{number},L,M\n")
+        state = operator.ok("POST", order + "/activate", {})["state"]
+        self.assertEqual(state, "completed" if leader.builddir == self.new else "failed")
+        self.cluster.settle()
+        self.assertEqual({api.operator(one).get(order)["state"] for one in self.all}, {state})
 
     def assert_leader_decides(self, leader):
         """Whichever registrar is asked. Each stores the leader's result."""
         self.lead(leader)
         for asked in self.all:
             number = self.assert_refuses(asked, leader.builddir == self.new)
+            self.assert_warns(asked, leader)
+            self.assert_completes_reported_port(asked, leader)
         self.cluster.settle()
         for one in self.all:
             events = [[event["type"] for event in at.history(number)] for at in (one, leader)]
@@ -419,29 +443,8 @@ class RealFixes(FromLastRelease, Case):
             route = f"route=sip:{turn}@a.example"
             first.ctl("import", "-", "--format", "csv", input="number,ocn\n+4930123456,X\n")
             first.ctl("set", "+4930123456", route)
-            secondary.check_same(first, queries, by_http=own == self.new)
+            secondary.check_same(first, queries)
             secondary.stop()
-
-    def test_a_secondary_follows_the_last_release(self):
-        """1.1 withholds the first carrier of a ported number outside any block. A look-up then
-        lacks only `allocation`, until an upgraded registrar sends the number again."""
-        registrar, number = self.all[0], "+12015560100"
-        registrar.ctl("carrier", "add", "M")
-        registrar.ctl("allocate", number, "--ocn", "L")
-        registrar.ctl("port", number, "--from", "L", "--to", "M", "route=sip:a@m.example")
-        key = secondary_fixture.transfer_key(registrar)
-        secondary = secondary_fixture.Secondary(key, [registrar]).start()
-        self.addCleanup(secondary.stop)
-        queries = secondary_fixture.queries_for(secondary_fixture.names_around([number[1:]]))
-        secondary.check_same(registrar, queries, by_http=False)
-        found = api.Client(secondary).get(f"/v1/numbers/{number}")
-        self.assertEqual((found["carrier"]["ocn"], found["ported"]), ("M", True))
-        self.assertNotIn("allocation", found)
-        install(registrar, self.new)
-        whole = api.Client(registrar).get(f"/v1/numbers/{number}")
-        self.assertEqual({**found, "allocation": whole["allocation"]}, whole)
-        registrar.ctl("set", number, "cnam=BOB")
-        secondary.check_same(registrar, queries)
 
 
 @fixture.slow
