@@ -27,11 +27,13 @@ from numbering.model_facts import (
     is_open_plan,
     prefixes_of,
 )
-from numbering.model_steps import AUTHORITY, LOCKS, SUBSCRIBER, GiveCode, Undo
+from numbering.model_steps import AUTHORITY, LOCKS, SUBSCRIBER, Decide, GiveCode, Undo
 from numbering.model_stories import CARRIERS, DESK
 
 # `warnings` counts numbers by code; an UPDATE has None. `said` is the whole answer.
-Result = collections.namedtuple("Result", "is_done action warnings said")
+Result = collections.namedtuple(
+    "Result", "is_done action warnings said was_confirmed", defaults=[False]
+)
 
 
 def digits_of(text):
@@ -215,6 +217,8 @@ class Client:
         return result
 
     def call(self, step, is_dry_run=False, confirmation=""):
+        if isinstance(step, Decide):
+            step.id = self.order_id(step.names[0])
         method, path, body = step.call()
         path += confirmation
         fields = [f"Idempotency-Key: {len(self.actions)}{confirmation[-16:]}"]
@@ -233,7 +237,7 @@ class Client:
             api.validate(method, path, status, headers["content-type"], text)
             said = [json.loads(line) for line in text.splitlines()]
             if not confirmation and (confirmation := api.confirmation(said)):
-                return self.call(step, is_dry_run, confirmation)
+                return self.call(step, is_dry_run, confirmation)._replace(was_confirmed=True)
             last, warnings = said[-1], [line for line in said if line["type"] == "warning"]
         else:
             last = said = json.loads(text)
@@ -258,9 +262,8 @@ class Client:
                 made.present(owner, "TXT", f'"{text}"')
             elif verb == "delete":
                 made.delete(owner, "TXT", *[f'"{text}"'] * bool(text))
-            elif verb == "add-id":  # each registry has chosen its own
-                for order in self.get(f"/v1/ports?state=open&number={text}")["items"]:
-                    made.add(owner, 0, "TXT", f'"id={order["id"]}"')
+            elif verb == "add-id":
+                made.add(owner, 0, "TXT", f'"id={self.order_id(text)}"')
             elif verb == "add-naptr":
                 made.add(owner, 300, "NAPTR", text)
             elif verb == "delete-naptr":
@@ -287,6 +290,10 @@ class Client:
             pages.append(self.get(f"{path}&cursor={pages[-1]['next']}", actor))
         return [item for page in pages for item in page["items"]]
 
+    def order_id(self, number):
+        """The id of a number's open order. Each registry has chosen its own."""
+        return self.items(f"/v1/ports?state=open&number={number}")[0]["id"]
+
     def ask(self, numbers):
         """{number: Answer}, from DNS."""
         got = wire.ask_many(
@@ -298,12 +305,12 @@ class Client:
 
     def observe(self):
         """The facts that the registrar lists, the items that they come from, and what DNS answers."""
-        order_ids = {
+        orders = {
             Order(
                 tuple(number[1:] for number in item["numbers"]),
                 ocn_of(item, "from"),
                 ocn_of(item, "to"),
-            ): item["id"]
+            )
             for item in self.items("/v1/ports?state=open")
         }
         items = {
@@ -336,7 +343,7 @@ class Client:
                 )
                 for item in self.items("/v1/pools")
             },
-            {*order_ids},
+            orders,
         )
         for name in sorted(facts.names, key=len, reverse=True):  # a list also shows inherited locks
             for lock in LOCKS:
@@ -346,7 +353,6 @@ class Client:
                     facts.change(name, **{lock: None})
         return types.SimpleNamespace(
             facts=facts,
-            order_ids=order_ids,
             items=items,
             routes=routes,
             dns=self.ask(self.area.numbers),

@@ -9,11 +9,13 @@ from numbering.model_facts import (
     ALLOCATION,
     ASSIGNMENT,
     DEFAULTS,
+    EXTENSION,
     HELD,
     NOTHING,
     RESERVED,
     ROUTING,
     TABLE,
+    Fact,
     blocks_of,
     brief,
     covers,
@@ -255,6 +257,7 @@ class SyncPorts(Sync):
         )
         if is_local and fact.carrier != row.carrier:
             return False
+        is_new_holder = row.carrier not in (fact.carrier, facts.holder(number))
         if fact.state == AGING and fact.carrier != row.carrier:
             self.take(facts, number, None)
         elif fact.state == AGING and memory.ended_by == "release":
@@ -269,18 +272,34 @@ class SyncPorts(Sync):
             self.take(facts, number, row.carrier)
         elif not memory.list:
             facts.remember(number, is_edited=True)
+        if is_new_holder and (loss := self.loss(facts, number, row.carrier)):
+            self.give_back(facts, number, loss, row)
+            facts.remember(number, is_edited=True)
         facts.remember(number, list=self.list, is_by_port=False)
         return self.write_cells(facts, number, row, True)
+
+    def loss(self, facts, number, carrier):
+        """What a carrier has lost at a number, if that is anything. A story lasts less than the
+        week for which a sync remembers it."""
+        loss = self.list in facts.synced and facts.taken.get((number, carrier))
+        return loss and (loss.was_own or loss.values != {number: {}}) and loss
+
+    def give_back(self, facts, number, loss, row=Row(None)):
+        """A number that has returned to its carrier gets that carrier's values, but not its PIN.
+        The values of a row take precedence."""
+        facts.met.add("a sync gives values back" + " to a block's carrier" * (not row.carrier))
+        given = {value for value in ROUTING if getattr(row, value)} | {row.lrn and "pstn"}
+        for name, values in loss.values.items():
+            facts.names.setdefault(name, Fact(EXTENSION, facts.holder(number)))
+            store(
+                facts, name, {k: v for k, v in values.items() if name != number or k not in given}
+            )
+        facts.change(number, inherit=loss.inherit)
 
     def take(self, facts, number, gaining):
         """Port a number, or end its assignment if no carrier gains it."""
         if gaining:
-            subscribers = {
-                name: facts.get(name).assignee for name in with_extensions(facts, number)
-            }
             port(facts, number, gaining)
-            for name, assignee in subscribers.items():  # unlike a port order, an import keeps them
-                facts.change(name, assignee=assignee)
             facts.memories.pop(number)
         else:
             forget(facts, number)
@@ -293,8 +312,12 @@ class SyncPorts(Sync):
     def remove(self, facts, number):
         fact, memory = facts.get(number), facts.memory(number)
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
+        loss = home != fact.carrier and self.loss(facts, number, home)
         if fact.state == AGING and memory.list == self.list and has_block and home != fact.carrier:
             self.take(facts, number, None)
+            if loss:
+                assign(facts, number, home)
+                self.give_back(facts, number, loss)
         if (
             fact.state == HELD
             and self.take_over
@@ -309,6 +332,9 @@ class SyncPorts(Sync):
         is_edited = memory.is_edited or {*with_extensions(facts, number)} != {number}
         if not facts.is_ported(number) and (is_edited or not has_block):
             leave_list(facts, number)
+        elif loss:
+            self.take(facts, number, home)
+            self.give_back(facts, number, loss)
         elif not facts.is_ported(number) or not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
         elif not home:

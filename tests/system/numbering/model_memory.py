@@ -1,9 +1,10 @@
 """Carries what no reader shows from one turn of test_model.py to the next: secrets, lists,
-marks, and what an aging name had. A mistake here, or in the registry, shows when a later step
-is refused or a sync has another effect."""
+marks, what an aging name had, and what a sync has taken from a carrier. A mistake here, or in the
+registry, shows when a later step is refused or a sync has another effect."""
 
-from numbering.model_facts import AGING, ASSIGNMENT, HELD, Fact, Memory
-from numbering.model_steps import Decide, Port
+from numbering.model_facts import AGING, ASSIGNMENT, HELD, VALUES, Fact, Loss, Memory
+from numbering.model_lists import Sync, SyncPorts
+from numbering.model_steps import AUTHORITY, Decide, Port, Release, with_extensions
 
 
 def lasting(fact):
@@ -44,12 +45,54 @@ def infer(turn, key):
     )
 
 
+def is_taking(turn, number):
+    """Whether the authority has taken a number from its carrier without a port order or aging."""
+    old, new = turn.before.facts.get(number), turn.after.facts.get(number)
+    return (
+        isinstance(turn.step, (SyncPorts, Release))
+        and turn.step.actor == AUTHORITY
+        and (old.kind, old.state) == (ASSIGNMENT, HELD)
+        and new.state != AGING
+        and new.carrier != old.carrier
+    )
+
+
+def loss_of(turn, number):
+    old, new = turn.before.facts, turn.after.facts
+    values = {
+        name: {
+            key: value
+            for key in (*VALUES, "assignee", "is_locked", "is_frozen")
+            if (value := getattr(old.get(name), key))
+            and value != getattr(new.get(name), key)
+            and key not in old.memory(name).marks
+        }
+        for name in with_extensions(old, number)
+    }
+    memory = old.memory(number)
+    return Loss(values, old.get(number).inherit, memory.is_edited or not memory.list)
+
+
+def carry_losses(turn):
+    """Only a carrier's last loss of a number counts."""
+    old, new = turn.before.facts, turn.after.facts
+    new.taken = dict(old.taken)
+    for number in filter(old.holder, old.of_kind(ASSIGNMENT)):
+        key = number, old.holder(number)
+        if is_taking(turn, number):
+            new.taken[key] = loss_of(turn, number)
+        elif new.get(number)[1:3] != old.get(number)[1:3]:
+            new.taken.pop(key, None)
+
+
 def carry(turn):
     """Complete turn.after.facts."""
     old, new, step = turn.before.facts, turn.after.facts, turn.step
     known = turn.wanted if turn.wanted and turn.has_run else old
     new.secrets = {**old.secrets, **(step.secrets() if turn.result.is_done else {})}
     new.ended = known.ended
+    new.synced = old.synced | ({step.list} if isinstance(step, Sync) and turn.has_run else set())
+    carry_losses(turn)
     for key in new.records:
         if (memory := infer(turn, key) if known is old else known.memory(key)) != Memory():
             new.memories[key] = memory

@@ -144,7 +144,7 @@ class Story:
             self.port_by_authority: 6,
             self.port_with_code: 4,
             self.use_pin: 1.5,
-            self.order: 3,
+            self.order: 5,
             self.decide: 3,
             self.release: 5,
             self.withdraw: 4,
@@ -161,6 +161,8 @@ class Story:
             self.toggle_pool: 1,
             self.move_nested_blocks: 3,
             self.write_pstn: 5,
+            self.rename_subscriber: 1.5,
+            self.retire_range: 1.5,
         }
         # Each story has its own mix ("Swarm Testing", Groce et al., ISSTA 2012).
         self.weights = {kind: weight * self.pick([0, 1, 1, 3]) for kind, weight in weights.items()}
@@ -232,7 +234,7 @@ class Story:
             "route": "sip:{number}@sbc%d.example",
             "lrn": "+49409990%03d",
             "cnam": "NAME %d",
-            "assignee": "Customer %d",
+            "assignee": ("Customer %d", "Tenant %d")[self.serial % 2],
             "pin": "secret-pin-%d",
         }[key] % self.serial
 
@@ -516,6 +518,24 @@ class Story:
         selector = self.selector()
         yield Release(self.mostly(self.holder(selector)), selector)
 
+    def rename_subscriber(self):
+        """A clerk writes over the name of a subscriber who has a PIN or a port code."""
+        number = self.one_of(ASSIGNMENT) or self.number()
+        yield from self.edit(number, {"assignee": self.value("assignee")})
+        if (holder := self.holder(number)) and self.odds(0.6):
+            yield GiveCode(holder, number, self.rival(holder))
+        else:
+            yield from self.edit(number, {"pin": self.value("pin")})
+        for _ in range(2):
+            yield from self.edit(number, {**self.values("pin"), "assignee": self.value("assignee")})
+
+    def retire_range(self):
+        """A customer whose range has an entry gives it up, or all but one number of it."""
+        first, last = self.area.run[2], self.area.run[self.pick([10, 11, 11])]
+        yield from self.edit(first[:-1] + "*", {"route": self.value("route")})
+        yield Release(self.mostly(self.holder(first)), f"{first}..{last}")
+        yield from self.end_aging(first)
+
     def reinstate(self):
         if name := self.one_of(ALLOCATION, ASSIGNMENT, state=AGING):
             last = self.facts.get(name).carrier
@@ -580,14 +600,36 @@ class Story:
         selector = self.selector()
         if losing := self.holder(selector):
             gaining = self.rival(losing)
-            yield Port(gaining, selector, losing, gaining)
-            yield from self.pick([self.decide, self.transfer, list])()
+            yield Port(gaining, selector, losing, gaining, self.values("assignee"))
+            yield from self.pick([self.decide, self.report_order] * 2 + [self.transfer, list])()
+
+    def report_order(self):
+        """The list of ports tells of a port whose order is still open. It does so by a new row, or
+        by dropping the row of a number that goes back to its block."""
+        if self.facts.orders and self.sync_ports in self.weights:
+            order, rows = self.pick(sorted(self.facts.orders)), dict(self.files[SyncPorts])
+            for number in sorted({*order.numbers} & {*self.area.ported}):
+                rows[number] = self.row(number, order.gaining, True)
+                if self.facts.allocated_to(number) == order.gaining and self.odds(0.5):
+                    del rows[number]
+            yield from self.resume(SyncPorts)
+            self.files[SyncPorts] = rows
+            yield SyncPorts(AUTHORITY, rows, take_over=self.odds(0.3))
+            yield from self.decide()
 
     def decide(self):
-        if ids := self.history[-1].after.order_ids:
-            order = self.pick(sorted(ids))
+        if self.facts.orders:
+            order = self.pick(sorted(self.facts.orders))
+            placed = next(
+                past.step
+                for past in reversed(self.history)
+                if isinstance(past.step, Port)
+                and past.has_run
+                and order.numbers[0] in past.step.names
+            )
             verb, actor = self.pick([("approve", order.losing)] * 3 + [("cancel", order.gaining)])
-            yield Decide(self.mostly(actor), order, ids[order], verb)
+            force = verb == "approve" and self.odds(0.3)
+            yield Decide(self.mostly(actor), order, verb, placed.values, force)
 
     # --- the authority's day
 
@@ -808,7 +850,7 @@ class OutsideStory(Story):
         if losing := self.holder(selector := self.selector()):
             values = self.mostly({"lrn": self.value("lrn")}, [self.values("assignee")])
             yield Port(self.mostly(losing), selector, losing, OTHER, values)
-            yield from self.edit_leaver()
+            yield from self.pick([self.edit_leaver, self.edit_leaver, self.port_in])()
 
     def port_in(self):
         selector = self.odds(0.6) and self.one_of(ASSIGNMENT, carrier=OTHER) or self.selector()
