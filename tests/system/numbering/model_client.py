@@ -292,7 +292,7 @@ class Client:
 
     def order_id(self, number):
         """The id of a number's open order. Each registry has chosen its own."""
-        return self.items(f"/v1/ports?state=open&number={number}")[0]["id"]
+        return self.items(f"/v1/ports?state=open&number=%2B{number}")[0]["id"]
 
     def ask(self, numbers):
         """{number: Answer}, from DNS."""
