@@ -6,6 +6,7 @@
 #include "model/pin.h"
 #include "model/subscriber_name.h"
 #include "rules/numbering/holder.h"
+#include "rules/numbering/prefix_walk.h"
 
 /* Whether the request gives a number a route of its own that the number did not have. */
 static bool
@@ -35,6 +36,9 @@ name_of_personal(const struct validation *validation, uint16_t type, struct blob
 		return "port code";
 	if (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_CONTACT, &value))
 		return "contact";
+	if (type == TYPE_LOC ||
+	    (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_LOCATION, &value)))
+		return "location";
 	return record_is_backup(type, rdata) ? "backup route" : NULL;
 }
 
@@ -52,6 +56,21 @@ find_inherited(struct validation *validation, struct write_set_name *name)
 		}
 	}
 	return NULL;
+}
+
+/* Find out whether a number keeps an extension that the request does not mention. */
+static enum status
+keeps_extension(bool *out, struct validation *validation, struct write_set_name *number)
+{
+	struct write_set_name *name;
+	struct prefix_walk walk;
+
+	*out = false;
+	prefix_walk_begin(&walk, validation, number);
+	while (!*out && (name = prefix_walk_next(&walk)) != NULL)
+		*out = !name->is_targeted && numbering_of(name, NOW).kind == NUMBERING_EXTENSION &&
+		    write_set_has_explicit(name);
+	return prefix_walk_end(&walk, OK);
 }
 
 static enum status
@@ -80,6 +99,7 @@ check_whois(struct validation *validation, struct write_set_name *whois)
 	struct blob old_name;
 	struct blob new_name;
 	struct owner owner;
+	bool has_extension;
 
 	if (!attribute_before(whois, ATTRIBUTE_ASSIGNEE, &old_name) ||
 	    !attribute_now(whois, ATTRIBUTE_ASSIGNEE, &new_name) || blob_equal(old_name, new_name))
@@ -101,7 +121,11 @@ check_whois(struct validation *validation, struct write_set_name *whois)
 		what = find_inherited(validation, whois);
 	if (what == NULL)
 		what = find_inherited(validation, number);
-	return what == NULL ? OK : refuse(validation, whois, number, what);
+	if (what != NULL)
+		return refuse(validation, whois, number, what);
+	status = keeps_extension(&has_extension, validation, number);
+	return status == OK && has_extension ? refuse(validation, whois, number, "extension") :
+					       status;
 }
 
 enum status

@@ -141,7 +141,7 @@ class Together(Case):
                         {
                             "ttl": 0,
                             "type": 65300,  # the numbering record
-                            "rdata": b"\3\0\0\0\0041510\0".hex(),
+                            "rdata": b"\3\0\0\2\0041510\0".hex(),
                         },
                     ],
                 }

@@ -42,6 +42,7 @@ class NewSubscriber(lists.Lists):
         for what, name, value in (
             ("PIN", "pin", PIN),
             ("contact", "contact", ["ann@example.org"]),
+            ("location", "location", "1 Secret Lane"),
             ("backup route", "backup_route", route("mobile")),
         ):
             self.edit(self.a, "1001", **{name: value})
@@ -53,6 +54,16 @@ class NewSubscriber(lists.Lists):
     def test_a_port_code_stops_the_change(self):
         self.a.ok("POST", "/v1/port-codes", {"numbers": [self.number], "for": "B"})
         self.refused("port code", assignee="Bob Miller")
+
+    def test_an_extension_stops_the_change(self):
+        self.registrar.ctl("allocate", "+4930555*", "--ocn", "A", "--digits", "11-13", "--force")
+        main = "/v1/numbers/+49305550123"
+        self.a.ok("PATCH", main, {"assignee": "Acme"})
+        self.a.ok("PATCH", main + "9", {"route": "sip:fax@acme.example"})
+        got = self.a.call("PATCH", main, {"assignee": "Zenith"})
+        self.assertIn("the last one's extension:", got.body["detail"])
+        self.registrar.ctl("release", "+493055501239")
+        self.a.ok("PATCH", main, {"assignee": "Zenith"})
 
     def test_a_new_pin_replaces_the_old_one(self):
         self.edit(self.a, "1001", pin=PIN)

@@ -545,9 +545,9 @@ whois__holder_only(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_add_txt(fixture, "3.2.1.w", "assignee=Example University");
+	fixture_add_txt(fixture, "3.2.1.w", "assignee=Jo at Example University");
 	fixture_done(fixture);
-	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Example University"));
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Jo at Example University"));
 	/* they change nothing public */
 	assert_false(fixture->out.is_public);
 	fixture_add_txt(fixture, "4.2.1.w", "zip=00476");
