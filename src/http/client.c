@@ -14,7 +14,7 @@ struct forwarding {
 	struct net_address client;
 	bool has_client;
 	bool is_malformed;
-	bool is_present; /* a header field shows that the request came through a proxy */
+	bool is_present; /* the request shows that it came through a proxy */
 	bool is_clear;   /* the request reached the proxy without TLS */
 	bool has_scheme;
 };
@@ -117,6 +117,9 @@ http_identify_client(struct http_call *call)
 	if (forwarding.trusted != NULL && server->proxy_user_header[0] != '\0')
 		call->proxy_user = http_header(call, server->proxy_user_header);
 	pthread_mutex_unlock(&server->mutex);
+	/* By default, nginx adds no such field. But it speaks HTTP/1.0, which today's clients
+	 * don't. */
+	forwarding.is_present |= exchange->is_http_1_0;
 	if (forwarding.has_scheme)
 		exchange->is_https = !forwarding.is_clear;
 	if (forwarding.is_malformed)

@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import socket
 import ssl
 import unittest
 
@@ -195,6 +196,17 @@ class Invitations(Registry):
 
 
 class Proxies(Registry):
+    def test_nginx_with_its_defaults_lends_no_address(self):
+        """It adds no field, and speaks HTTP/1.0."""
+        for path in PATH, "/metrics":
+            for version, status in ("1.1", "200"), ("1.0", "401"):
+                with socket.create_connection(
+                    (fixture.LOOPBACK, self.first.http_port)
+                ) as connection:
+                    head = f"GET {path} HTTP/{version}\r\nHost: 127.0.0.1\r\n\r\n"
+                    connection.sendall(head.encode())
+                    self.assertEqual(connection.recv(12).decode()[9:], status, (path, version))
+
     def test_a_proxy_that_hides_its_client_lends_no_address(self):
         secondary = self.follower(self.first, extra="")
         for server in self.first, secondary:
