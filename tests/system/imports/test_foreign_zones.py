@@ -703,16 +703,19 @@ class SecondSteps(Zones):
             update.delete(name, "NAPTR")
             update.add(name, 300, *RECORDS["pstn"].format(0).split(" ", 1))
             answer = uf.send(self.registrar.address, update, "tcp")
-            self.assertEqual(answer.rcode, "NOERROR" if key else "REFUSED")
-            if not key:
-                update.add(
-                    re.search(r"update add (\S+) 300 TXT route=none", str(answer))[1],
-                    300,
-                    "TXT",
-                    "route=none",
-                )
-                self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "NOERROR")
-            self.assertEqual(self.hosts(number), ["h0"] if key else [])
+            self.assertEqual(answer.rcode, "REFUSED")
+            owner = re.search(r"update add (\S+) 300 TXT route=none", str(answer))[1]
+            update.add(owner, 300, "TXT", "route=none")
+            self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "NOERROR")
+            self.assertEqual(self.hosts(number), [])
+
+    def test_a_carriers_pstn_record_for_its_own_switch_is_no_port_out(self):
+        self.ctl("allocate", "+1201555*", "+1212555*", "--ocn", "A")
+        self.load(lines_of({"1201555*": "sip"}))
+        update = uf.message(self.key, fixture.ZONE)
+        update.add(".".join(self.NUMBER[::-1]), 300, *RECORDS["pstn"].format(0).split(" ", 1))
+        self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "NOERROR")
+        self.assertEqual(self.hosts(self.NUMBER), ["h0"])
 
     def test_numbers_with_and_without_a_holder_are_changed_in_any_order(self):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
