@@ -1,6 +1,6 @@
 """An order survives an import that reports the order's own port."""
 
-from fixtures import lists
+from fixtures import api, lists
 from fixtures.lists import route
 
 PIN = "tulip-49382177"
@@ -52,6 +52,37 @@ class ReportedPorts(lists.Lists):
         self.sync("ports", "1001,B 1999,C")
         self.a.ok("POST", order + "/approve", {})
         self.complete(order)
+
+    def test_a_port_back_is_reported_by_a_missing_row(self):
+        self.sync("plan", "1*,A 2*,B")
+        self.sync("ports", "2001,A 2002,A")
+        self.numbers = [f"+{self.prefix}{digits}" for digits in ("2001", "2002")]
+        order = self.order()
+        self.sync("ports", "2002,A")
+        self.a.ok("POST", order + "/approve", {})
+        self.b.ok("POST", order + "/activate", {})
+        self.assertEqual(self.b.get(order)["state"], "completed")
+        self.expect(_2001="B new", _2002="B new")
+        events = self.b.get(f"/v1/events?type=ported&number={self.numbers[0][1:]}")["items"]
+        self.assertEqual(events[-1]["proof"], "imported")
+
+    def test_what_the_gaining_carrier_sets_meanwhile_stays(self):
+        values = {**VALUES, "pin": "order-50493288", "location": "1 Road", "cnam": "ANN"}
+        order = self.order(pin=PIN, set={**values, "contact": ["old@example.org"]})
+        self.sync("ports", "1001,B,@listed 1999,C")
+        self.send("1002,A,B,@listed", "", "number,from,ocn,route")
+        later = {"pin": "later-50493288", "contact": ["new@example.org"], "location": "2 Road"}
+        self.edit(self.b, "1002", route=route("fixed"), **later)
+        self.edit(self.b, "1002", locks={"port": True}, current_pin=later["pin"])
+        self.b.ok("POST", order + "/activate", {})
+        self.expect(_1001="B new", _1002="B fixed")
+        shown = self.show("1002")
+        self.assertEqual(
+            [shown[name] for name in ("assignee", "cnam", "location", "contact")],
+            ["Ann", "ANN", "2 Road", ["new@example.org"]],
+        )
+        for number, pin in zip(self.numbers, (values["pin"], later["pin"])):
+            api.Client(self.registrar).ok("POST", "/v1/login", {"number": number, "pin": pin})
 
     def test_a_port_in_survives(self):
         self.registrar.ctl("carrier", "set", "B", "outside_ports=yes")

@@ -197,11 +197,20 @@ has_locked(const struct order *o)
 	return false;
 }
 
+/* Whether the authority has given a number of an open order to the gaining carrier. */
+static bool
+is_reported(const struct order *o, const struct name *name)
+{
+	return name->holder == o->to && !name->ages && o->to != OTHER && o->to != o->from;
+}
+
 /* Why the port of an order would be refused now, or NULL. */
 static const char *
 obstacle(const struct order *o, enum order_proof proof)
 {
 	EACH_NAME(i, o->names) {
+		if (o->slot <= fixture->n_slots && is_reported(o, &model.names[i]))
+			continue;
 		if (model.names[i].holder != o->from || model.names[i].holder == o->to)
 			return "not-holder";
 	}
@@ -222,6 +231,14 @@ port(struct order *o)
 
 	EACH_NAME(i, set) {
 		struct name *name = &model.names[i];
+		if (is_reported(o, name)) {
+			log_event(model.events[i], EVENT_PORTED, fixture_action(fixture, o->slot),
+			    ocns[o->from], ocns[o->to], blob_of_text(EVENT_PROOF_IMPORTED),
+			    PARTY_NONE);
+			o->names &= ~BIT(i);
+			name->is_assigned = true;
+			continue;
+		}
 		name->port_slot = name->ages || o->from == OTHER ? 0 : fixture->n_slots + 1;
 		name->porter = actor;
 		name->previous = name->holder;
@@ -340,7 +357,8 @@ protect(unsigned i, bool is_lock)
 		model.names[i].code_until_ms = 0;
 	if (o == NULL)
 		return true;
-	if (o->is_from_pin || (is_lock && (strength(o) == 0 || o->proof == ORDER_BY_APPROVAL))) {
+	if (!is_reported(o, &model.names[i]) &&
+	    (o->is_from_pin || (is_lock && (strength(o) == 0 || o->proof == ORDER_BY_APPROVAL)))) {
 		end(o, EVENT_PORT_CANCELED, is_lock ? "locked" : "pin-changed", BIT(i));
 		return actor == AUTHORITY || can_pin_stop(o, i);
 	}
