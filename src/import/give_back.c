@@ -33,3 +33,34 @@ give_back_plan(
 	    (const char *)number->ocn.data, why.text);
 	return false;
 }
+
+static void
+plan_if_unassigned(void *arg, struct subject_entry name)
+{
+	struct takings *takings = arg;
+	struct target number;
+
+	target_find_stored(&number, takings->planner, subject_of_key(name.key));
+	if (number.state.status != NUMBER_ALLOCATED)
+		return;
+	target_give_to(takings->planner, &number, number.state.holder);
+	(void)give_back_plan(takings, &number, (struct intent){ .erases = false }, EFFECT_CHANGE);
+}
+
+void
+give_back_in_blocks(struct takings *takings, const struct subject_index *blocks)
+{
+	struct planner *planner = takings->planner;
+	struct subject_index numbers = { .n = 0 };
+	struct number_state state;
+
+	for (size_t i = 0; i < blocks->n && planner_next_row(planner); i++) {
+		const struct subject block = subject_of_key(blocks->entries[i].key);
+		planner_state(&state, planner, block);
+		if (state.allocated_to.len > 0)
+			takings_list(&numbers, takings, block.tn, state.allocated_to);
+	}
+	subject_index_sort(&numbers);
+	planner_visit(planner, &numbers, OUTER_FIRST, plan_if_unassigned, takings);
+	subject_index_clear(&numbers);
+}

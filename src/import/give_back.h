@@ -26,4 +26,12 @@
 bool give_back_plan(
     struct takings *takings, const struct target *number, struct intent intent, enum effect effect);
 
+/*
+ * If a carrier gets a block, its ported numbers there leave the list of ports. That list may say so
+ * some days before the numbering plan does, which takes the numbers from the carrier. Plan to give
+ * back the values of all such numbers that nobody has assigned since.
+ * @param blocks the blocks that the earlier steps have given to another carrier.
+ */
+void give_back_in_blocks(struct takings *takings, const struct subject_index *blocks);
+
 #endif

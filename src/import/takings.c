@@ -112,3 +112,55 @@ takings_find(struct takings *takings, struct tn number, struct blob ocn)
 		import_interrupt(import, status, "");
 	return loss != NULL && is_taking(loss, number) ? loss : NULL;
 }
+
+/* The state of takings_list. */
+struct listing {
+	struct takings *takings;
+	struct subject_index *numbers;
+	struct tn prefix;
+	struct blob ocn;
+	enum status status;
+};
+
+static bool
+list_slot(void *arg, uint64_t slot)
+{
+	struct listing *listing = arg;
+	const struct takings *takings = listing->takings;
+	struct event_reader reader;
+	struct history_event event;
+
+	listing->status = read_recent(listing->takings, slot);
+	for (size_t i = 0; listing->status == OK && i < takings->n_transactions; i++) {
+		events_begin(&reader, takings->transactions[i].events);
+		while (events_next(&reader, &event)) {
+			if (event.is_block || !history_event_is_taking(&event) ||
+			    !blob_is(listing->ocn, event.from) ||
+			    !tn_is_prefix(listing->prefix, event.number))
+				continue;
+			const uint64_t key = subject_key((struct subject){ .tn = event.number });
+			subject_index_add(listing->numbers, (struct subject_entry){ .key = key });
+		}
+	}
+	return listing->status == OK;
+}
+
+void
+takings_list(struct subject_index *out, struct takings *takings, struct tn prefix, struct blob ocn)
+{
+	struct import *import = takings->planner->import;
+	struct listing listing = { takings, out, prefix, ocn, OK };
+	const struct history_query query = { .numbers = &prefix,
+		.n_numbers = 1,
+		.with_longer = true,
+		.after = takings->too_old,
+		.rows_max = SIZE_MAX,
+		.visit = list_slot,
+		.arg = &listing };
+
+	enum status status = service_find_slots(import->call->service, &query);
+	if (status == OK)
+		status = listing.status;
+	if (status != OK && status != ERR_NOT_FOUND)
+		import_interrupt(import, status, "");
+}

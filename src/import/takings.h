@@ -35,4 +35,10 @@ void takings_end(struct takings *takings);
  */
 const struct transaction *takings_find(struct takings *takings, struct tn number, struct blob ocn);
 
+/* Add to `out` each number with this prefix that the authority has taken from the carrier `ocn` in
+ * the last TAKINGS_DAYS. A number may be added twice. A failure of the store interrupts the
+ * import. */
+void takings_list(
+    struct subject_index *out, struct takings *takings, struct tn prefix, struct blob ocn);
+
 #endif

@@ -44,7 +44,7 @@ static const struct {
 	{ "ported", "ported", "take from another holder" },
 	{ "relabeled", "relabeled", "relabel" },
 	{ "removed", "removed", "release" },
-	{ "given_back", "with their old values back", "give old values back to" },
+	{ "given_back", "with their old values back except PINs", "give old values back to" },
 	{ "unchanged", "unchanged", "leave as it is" },
 	{ "not_due", "not due", "skip until it is due" },
 	{ "refused", "refused", "refuse" },

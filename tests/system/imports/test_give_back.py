@@ -55,6 +55,30 @@ class GivingBack(Nights):
         self.assertEqual(self.night("1001,B")["given_back"], 0)
         self.expect(_1005="A pbx")
 
+    def test_a_customer_who_really_left_does_not_come_back_when_the_row_goes(self):
+        for digits in "1005", "1006":
+            self.edit(self.boss, digits, **OWN)
+        self.night("1005,B 1006,B")
+        self.edit(self.b, "1005", assignee="Clinic")
+        self.ctl("release", "1006")
+        self.assertEqual(self.night("")["given_back"], 0)
+        self.assertEqual(
+            [self.values(n, ["assignee", "route"]) for n in ("1005", "1006")], [{}, {}]
+        )
+
+    def test_a_late_plan_gives_the_customers_back_with_the_block(self):
+        """B gets the block, so its rows leave the list, some nights before the plan says so."""
+        self.night("1001,B 1003,B 1004,C")
+        for digits in "1001", "1003", "1004":
+            self.edit(self.boss, digits, **OWN)
+        self.night("")
+        self.edit(self.a, "1003", assignee="Newcomer")
+        self.assertEqual(self.sync("plan", "1*,B", "dry_run=true", ok=None)["given_back"], 1)
+        self.assertEqual(self.sync("plan", "1*,B")["given_back"], 1)
+        self.assertEqual(self.values("1001"), OWN)
+        self.assertEqual(self.night("")["given_back"], 0)
+        self.expect(_1001="B pbx", _1003="A", _1004="B")
+
     def test_a_number_outside_all_blocks_is_still_ported(self):
         self.night("1001,B 2001,B")
         self.edit(self.b, "2001", route=route("pbx"))
@@ -150,7 +174,7 @@ class GivingBack(Nights):
         self.night("")
         words = "import", "-", "--format", "csv", "--sync", f"ports{self.prefix}"
         said = self.registrar.ctl(*words, input=f"number,ocn\n+{self.prefix}1001,B\n").stderr
-        self.assertIn(" 1 with their old values back, ", said)
+        self.assertIn(" 1 with their old values back except PINs, ", said)
 
 
 class AWeekLater(Nights):

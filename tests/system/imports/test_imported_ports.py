@@ -95,6 +95,17 @@ class FirstSync(lists.Lists):
         self.assertEqual(self.job("1001,B 1002,B 1003,B", "max_affected=1", False)["affected"], 2)
         self.job("1001,B 1002,B 1003,B", "max_affected=2")
 
+    def test_it_asks_before_it_takes_numbers_from_a_catch_all(self):
+        zone = 'NAPTR 10 10 "u" "E2U+sip" "!^.*$!sip:out@gateway.example!" .'
+        self.registrar.ctl(
+            "import", "-", "--format", "zone", input=f"*.3.3.e164.example. 60 {zone}"
+        )
+        head = "number,ocn,digits,route\n"
+        for name, row in ("block", "+3319900*,B,11,"), ("number", "+33199011234,B,,"):
+            lines = self.boss.load(f"sync={name}", head + row + "\n")
+            self.assertIn("would lose the route of a wildcard", str(lines))
+            self.assertTrue(self.boss.load(f"sync={name}", f"{head}{row}{route('b')}\n")[-1]["ok"])
+
     def test_a_later_sync_does_not_ask(self):
         self.edit(self.a, "1001", route=route("sbc"))
         self.job("1002,B")
