@@ -124,6 +124,24 @@ class Sync(Step):
         }
         return kept | self.remove_gone(facts, rows)
 
+    def loss(self, facts, number, carrier):
+        """What a carrier has lost at a number, if that is anything. A story lasts less than the
+        week for which a sync remembers it."""
+        loss = self.list in facts.synced and facts.taken.get((number, carrier))
+        return loss and (loss.was_own or loss.values != {number: {}}) and loss
+
+    def give_back(self, facts, number, loss, row=Row(None)):
+        """A number that has returned to its carrier gets that carrier's values, but not its PIN.
+        The values of a row take precedence."""
+        facts.met.add("a sync gives values back" + " to a block's carrier" * (not row.carrier))
+        given = {value for value in ROUTING if getattr(row, value)} | {row.lrn and "pstn"}
+        for name, values in loss.values.items():
+            facts.names.setdefault(name, Fact(EXTENSION, facts.holder(number)))
+            store(
+                facts, name, {k: v for k, v in values.items() if name != number or k not in given}
+            )
+        facts.change(number, inherit=loss.inherit)
+
     def write_cells(self, facts, key, row, joins):
         """A filled cell is written and marks its value; an empty one removes only a marked
         value. Outside the list, the carrier's own values stay. False: one of them differs."""
@@ -154,6 +172,19 @@ class SyncPlan(Sync):
             for selector, row in self.rows.items()
             for block in blocks_of(selector)
         }
+
+    def apply(self, facts):
+        """A block brings back the values that its new carrier has lately lost there."""
+        holders = {block: facts.holder(block) for block in self.by_name()}
+        kept = super().apply(facts)
+        moved = [block for block, old in holders.items() if old not in (None, facts.holder(block))]
+        for number, carrier in sorted(facts.taken):
+            is_back = any(covers(one, number) and facts.holder(one) == carrier for one in moved)
+            is_back = is_back and number not in facts.names and facts.holder(number) == carrier
+            if is_back and (loss := self.loss(facts, number, carrier)):
+                assign(facts, number, carrier)
+                self.give_back(facts, number, loss)
+        return kept
 
     def follow(self, facts, name, row):
         """Apply a row. False: it is reported as kept."""
@@ -278,24 +309,6 @@ class SyncPorts(Sync):
         facts.remember(number, list=self.list, is_by_port=False)
         return self.write_cells(facts, number, row, True)
 
-    def loss(self, facts, number, carrier):
-        """What a carrier has lost at a number, if that is anything. A story lasts less than the
-        week for which a sync remembers it."""
-        loss = self.list in facts.synced and facts.taken.get((number, carrier))
-        return loss and (loss.was_own or loss.values != {number: {}}) and loss
-
-    def give_back(self, facts, number, loss, row=Row(None)):
-        """A number that has returned to its carrier gets that carrier's values, but not its PIN.
-        The values of a row take precedence."""
-        facts.met.add("a sync gives values back" + " to a block's carrier" * (not row.carrier))
-        given = {value for value in ROUTING if getattr(row, value)} | {row.lrn and "pstn"}
-        for name, values in loss.values.items():
-            facts.names.setdefault(name, Fact(EXTENSION, facts.holder(number)))
-            store(
-                facts, name, {k: v for k, v in values.items() if name != number or k not in given}
-            )
-        facts.change(number, inherit=loss.inherit)
-
     def take(self, facts, number, gaining):
         """Port a number, or end its assignment if no carrier gains it."""
         if gaining:
@@ -312,12 +325,10 @@ class SyncPorts(Sync):
     def remove(self, facts, number):
         fact, memory = facts.get(number), facts.memory(number)
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
-        loss = home != fact.carrier and self.loss(facts, number, home)
+        # If its holder has edited or released the number, the port to that holder was real.
+        loss = home != fact.carrier and not memory.is_edited and self.loss(facts, number, home)
         if fact.state == AGING and memory.list == self.list and has_block and home != fact.carrier:
             self.take(facts, number, None)
-            if loss:
-                assign(facts, number, home)
-                self.give_back(facts, number, loss)
         if (
             fact.state == HELD
             and self.take_over
