@@ -214,7 +214,9 @@ const TABLE_MAX = 200; // rows that a table shows at first
 export function table(caption, heads, items, cellsOf, none = t('Nothing here yet.')) {
 	if (!items.length) return html`<p class="empty">${none}</p>`;
 	const first = items.slice(0, TABLE_MAX).map(cellsOf);
-	const kinds = heads.map((_, i) => first.every(cells => /^[\d,]+$/.test(cells[i])) && 'figures');
+	const kinds = heads.map(
+		(_, i) => first.every(cells => /^-?[\d,]+$/.test(cells[i])) && 'figures',
+	);
 	const head = (name, i) => html`<th scope="col" class=${kinds[i]}>
 		${name || html`<span class="away">${t('Actions')}</span>`}</th>`;
 	const cell = (content, i) => html`<td data-head=${heads[i]} class=${kinds[i]}>${content}</td>`;

@@ -5,7 +5,7 @@ import { Problem } from '../base/api.js';
 import { addressOf, figure, html, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { freeNumbers } from '../model/free-numbers.js';
-import { prefixOf, tel } from '../model/number-format.js';
+import { prefixOf, sizeOf, tel } from '../model/number-format.js';
 import { usageBar } from '../ui/components.js';
 
 export const listLink = block =>
@@ -46,6 +46,7 @@ async function utilization({ number, digits }, query) {
 	];
 	return html`${size > 0 && usageBar(assigned, size)}
 		<p>${counts.filter(Boolean).join(', ')}</p>
+		${size !== null && size < sizeOf({ number, digits }) && html`<p class="hint">${t('The blocks inside it are counted separately.')}</p>`}
 		${most && html`<p class="hint">${t('Free numbers are counted with {n} digits.', { n: least })}</p>`}`;
 }
 

@@ -370,7 +370,7 @@ function actions(num) {
 				text: frozen
 					? t('Its carrier can change, port and release it again.')
 					: t(
-							'Nobody else can change, port or release it until you unfreeze it. Calls still work.',
+							'Nobody else can change, port or release it until you unfreeze it. Calls still follow its carrier’s routing table and default route, which the carrier can change. To keep them where they go now, also set its own route.',
 						),
 				act: () => freeze(number, !frozen),
 				done: frozen

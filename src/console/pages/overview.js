@@ -157,9 +157,9 @@ function blocksCard({ items, next }) {
 	const heads = [t('Block'), t('Utilization'), t('Assigned'), t('Unassigned')];
 	const cells = ({ number, size, assigned, allocated }) => [
 		numberLink(number),
-		size ? usageBar(assigned, size) : t('Not known'),
+		size === null ? t('Not known') : usageBar(assigned, size),
 		figure(assigned),
-		size ? figure(allocated) : t('Not known'),
+		size === null ? t('Not known') : figure(allocated),
 	];
 	const title = next ? t('The first {n} blocks', { n: BLOCKS_MAX }) : t('Blocks');
 	return card(title, table(title, heads, items, cells), {

@@ -52,7 +52,10 @@ const settingFields = pool =>
 			label: t('Aging period, in days'),
 			name: 'aging_days',
 			inputmode: 'numeric',
-			hint: t('How long a released number ages before another carrier can allocate it'),
+			hint: t(
+				'How long a released number ages before another carrier can allocate it. If empty: as in the pool around it, or {default_aging_days}',
+				session.registry.limits,
+			),
 		},
 		{
 			label: t('Consent period, in hours'),
@@ -107,6 +110,7 @@ const openPool = () =>
 	ask(
 		t('Open a pool'),
 		[
+			html`<p>${t('If the pool exists, an empty field leaves its setting as it is.')}</p>`,
 			field({
 				label: t('Prefix'),
 				name: 'prefix',
@@ -120,7 +124,7 @@ const openPool = () =>
 					'With the country code. Examples: 11, or 9-12. Optional if the country has one length',
 				),
 			}),
-			settingFields({ aging_days: session.registry.limits.default_aging_days }),
+			settingFields({}),
 		],
 		t('Open pool'),
 		async values => {

@@ -27,7 +27,7 @@ const SHOWN_MAX = 5;
 const SUSPECT_ORDERS_MIN = 3;
 const DAY_MS = 24 * 3600 * 1000;
 const USUAL_DAYS = 30;
-const OUTCOMES = { ...STATES, refused: ['wrongly', t('Refused')] };
+const OUTCOMES = { ...STATES, refused: ['wrongly', t('Refused')], undone: ['none', t('Undone')] };
 const PARTIES = {
 	gaining: t('Gaining carrier'),
 	losing: t('Losing carrier'),
@@ -38,6 +38,7 @@ const PARTIES = {
 };
 const CAUSES = {
 	...PROOFS,
+	imported: t('by an import, without an order'),
 	unanswered: t('the holder did not answer'),
 	'not-activated': t('it was not activated'),
 	'pin-wrong': t('the PIN or code was wrong or void'),
@@ -173,7 +174,7 @@ export async function portReport(query) {
 		saveFile('port-report.csv', (await api.getCsv('reports/ports', filter)).pieces);
 	});
 	return html`${pageHeading(t('Port report'), html`<button @click=${save}>${t('Export')}</button>`)}
-		<p class="hint">${t('The orders that ended in this period, by days in UTC.')}
+		<p class="hint">${t('The orders that ended in this period, and the ports that were imported or undone, by days in UTC.')}
 			${t('Unassigned numbers are counted only where silence ported them.')}</p>
 		${form}${list}`;
 }

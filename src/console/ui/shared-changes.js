@@ -3,7 +3,7 @@
 import * as api from '../base/api.js';
 import { html } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { inWords } from '../model/events.js';
+import { inWords, isAgreement } from '../model/events.js';
 import { editList } from './preview.js';
 
 const COMPARED_MAX = 100; // numbers; reading a larger action would make the page too heavy
@@ -15,7 +15,7 @@ const isSame = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
 // What happened to one number: its events in `words`, and its old and new values as `changes`
 const factsOf = events => ({
-	words: events.filter(event => event.type !== 'changed').map(inWords),
+	words: events.filter(event => event.type !== 'changed' || isAgreement(event)).map(inWords),
 	changes: Object.assign({}, ...events.map(event => event.changes)),
 	call_routes: events.flatMap(event => event.call_routes ?? []),
 });
