@@ -3,13 +3,14 @@
 import { FROM_CONSOLE, language, t } from './text.js';
 
 // A sentence for the person at the page, and the name of the form field that it is about. `status`,
-// `code` and perhaps `number` are set if the registrar refused. `suggestion` is the range that a
-// refused text probably means. A form shows the button `offer` after the sentence.
+// `code`, `detail` and perhaps `number` and `advice` are set if the registrar refused. `suggestion`
+// is the range that a refused text probably means. A form shows the button `offer` after the
+// sentence.
 export class Problem extends Error {
 	name = 'Problem';
-	constructor(message, field, { status, code, number, suggestion, offer } = {}) {
+	constructor(message, field, { status, code, detail, number, advice, suggestion, offer } = {}) {
 		super(message);
-		Object.assign(this, { field, status, code, number, suggestion, offer });
+		Object.assign(this, { field, status, code, detail, number, advice, suggestion, offer });
 	}
 }
 

@@ -326,3 +326,28 @@ export function ask(title, body, button, act, kind = 'main', no = t('Cancel')) {
 		</form>`,
 	);
 }
+
+// Ask in the middle of an action. `answers` has the text of each button, by name. Returns the values
+// of the fields, with the name of the button as `answer`; nothing if the person cancels. The focus
+// begins at Cancel, so that the Enter that started the action cannot also answer.
+export async function choose(title, body, answers, kind) {
+	let values;
+	function onSubmit({ target, submitter }) {
+		values = Object.fromEntries(new FormData(target, submitter));
+		dialog.close();
+	}
+	const button = ([name, text]) =>
+		html`<button name="answer" value=${name} class=${kind}>${text}</button>`;
+	const dialog = openDialog(
+		title,
+		html`<form novalidate @submit=${onSubmit}>${body}
+			<p class="buttons">${Object.entries(answers).map(button)}
+				<button type="button" autofocus @click=${() => dialog.close()}>${t('Cancel')}</button></p>
+		</form>`,
+	);
+	const { ariaBusy } = document.body;
+	document.body.ariaBusy = null;
+	await new Promise(resolve => dialog.addEventListener('close', resolve));
+	document.body.ariaBusy = ariaBusy;
+	return values;
+}

@@ -52,11 +52,12 @@ export function rangeOffer(range, accept) {
 }
 
 export const SHORT_RANGE = t('This looks like a range.');
-export const NUMBER_OR_RANGE = t('This may be one number or a range.');
+const NUMBER_OR_RANGE = t('This may be one number or a range. Write one number without the dash.');
 
 // Read a number, block or range that is to be stored, from a form's field `name` and its optional
 // field `last`. The result has the `item`, `isOpenPlan`, and for a range the `blocks` that it
-// consists of. It may also have a `warning` to show first, with the `offer` of a range.
+// consists of. It may also have a `warning` to show first. A text that may abbreviate a range,
+// such as 089 444400-29, is refused with the offer of that range.
 export async function parseEnds(form, name) {
 	const [first, last] = [form.elements[name], form.elements.last];
 	function accept(range) {
@@ -78,10 +79,9 @@ export async function parseEnds(form, name) {
 	let answer = await read(first.value, name);
 	if (last.value.trim()) answer = await read(`${first.value}..${last.value}`, 'last');
 	const { numbers, blocks, warning, suggestion, open_plan: isOpenPlan } = answer;
-	const found = { item: numbers[0], blocks, isOpenPlan, warning };
 	if (suggestion)
-		Object.assign(found, { warning: NUMBER_OR_RANGE, offer: rangeOffer(suggestion, accept) });
-	return found;
+		throw new Problem(NUMBER_OR_RANGE, name, { offer: rangeOffer(suggestion, accept) });
+	return { item: numbers[0], blocks, isOpenPlan, warning };
 }
 
 // Divide a number or range into parts that each fit one request, or refuse it at a field.
@@ -108,10 +108,7 @@ export async function parseList(list, layout) {
 	return all.map(item => {
 		const { line, text, cells, suggestion } = item;
 		let error = item.ambiguity ?? item.error;
-		if (suggestion)
-			error = error
-				? SHORT_RANGE
-				: `${NUMBER_OR_RANGE} ${t('Write one number without the dash.')}`;
+		if (suggestion) error = error ? SHORT_RANGE : NUMBER_OR_RANGE;
 		return error ? { line, text, cells, error, suggestion } : item;
 	});
 }

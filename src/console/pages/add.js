@@ -55,6 +55,7 @@ import {
 	paragraphs,
 	sheetNote,
 } from '../ui/components.js';
+import { sendOrAsk } from '../ui/override.js';
 import { undoButton } from '../ui/undo.js';
 import { rememberRoute, typedValues, valueField } from '../ui/value-fields.js';
 import { goList, listForm } from './add-list.js';
@@ -317,7 +318,7 @@ class AddForm {
 		});
 		if (wanted.warning && this.#warned !== wanted.item) {
 			this.#warned = wanted.item;
-			this.#describe(wanted, wanted.offer);
+			this.#describe(wanted);
 			throw new Problem(
 				`${api.sentence(wanted.warning)} ${t('Submit again to go ahead.')}`,
 				'number',
@@ -326,6 +327,7 @@ class AddForm {
 		this.#ocn ??= await addFirstCarrier(this.#fields.ocn);
 		const body = { carrier: this.#ocn, ...typedValues(values) };
 		const outcome = await addAll(wanted, body).catch(problem => this.#explain(problem, wanted));
+		if (!outcome) return;
 		rememberSource(wanted.num);
 		rememberRoute(body);
 		await showAdded(this.node, wanted.item, outcome);
@@ -349,7 +351,15 @@ class AddForm {
 
 // Returns the parts that are `done`, each with its `answer`, and those that `failed`. A single
 // request gets no dry run: if its answer was lost, a dry run would refuse the retry.
+// Returns nothing if the person declines to force it. A range is never forced, because force for
+// one reserved number would also take those that are aging.
 async function addAll(wanted, body) {
+	const { item } = wanted;
+	if (!isRange(item)) {
+		const title = t('Add {number} anyway?', { number: spell(item) });
+		const answer = await sendOrAsk(query => add(item, body, query), title, t('Add'));
+		return answer && { done: [{ number: item, answer }], failed: [] };
+	}
 	const parts = wanted.parts.map(number => ({ number, count: numbersOf(number).length }));
 	const send = async ([part]) => (part.answer = await add(part.number, body));
 	if (parts.length === 1) return send(parts).then(() => ({ done: parts, failed: [] }));

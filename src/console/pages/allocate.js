@@ -20,7 +20,6 @@ import {
 import { plural, t } from '../base/text.js';
 import { LABELS } from '../model/fields.js';
 import {
-	SHORT_RANGE,
 	countIn,
 	digitsOf,
 	isBlock,
@@ -44,6 +43,7 @@ import {
 } from '../model/session.js';
 import { inBatches, reasonFor } from '../ui/batch.js';
 import { carrierField, chosenCarrier, numberLink, paragraphs } from '../ui/components.js';
+import { goAhead, objectionList, rehearse } from '../ui/override.js';
 import { changeMany } from './number-list.js';
 
 async function allocateBatch(items) {
@@ -126,6 +126,24 @@ const effectOf = reserved =>
 		? t('No carrier can allocate them until the reservation ends.')
 		: t('The numbers of a block stay unassigned until they are given out.');
 
+// Make the dry run of one request. Force would cover all its blocks, so if one of them needs that,
+// check each by itself: a reserved block must not hide that its neighbor is aging.
+async function check(numbers, send) {
+	const rehearseOf = some =>
+		rehearse(query => send(some, query)).catch(problem => {
+			if (problem.status !== 409 && problem.code !== 'not-holder') throw problem;
+			throw new Problem(
+				t('Not all of them are available. {reason} Choose other numbers.', {
+					reason: reasonFor(problem),
+				}),
+			);
+		});
+	const { warnings, objections } = await rehearseOf(numbers);
+	if (!objections || numbers.length === 1) return { warnings, objections };
+	for (const one of numbers) objections.push(...((await rehearseOf([one])).objections ?? []));
+	return { warnings, objections: [...new Set(objections)] };
+}
+
 // Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of
 // numbers, ranges or blocks. `what` names them all, and `extent` may say more about them.
 async function confirm(requests, what, values, onDone) {
@@ -139,17 +157,10 @@ async function confirm(requests, what, values, onDone) {
 			{ numbers, carrier: ocn, digits: digits?.trim() || undefined, ...stored },
 			{ query },
 		);
-	const check = numbers =>
-		send(numbers, { dry_run: true }).catch(problem => {
-			if (problem.status !== 409 && problem.code !== 'not-holder') throw problem;
-			throw new Problem(
-				t('Not all of them are available. {reason} Choose other numbers.', {
-					reason: reasonFor(problem),
-				}),
-			);
-		});
-	const warnings = [];
-	for (const numbers of requests) warnings.push(...((await check(numbers)).warnings ?? []));
+	const parts = [];
+	for (const numbers of requests) parts.push({ numbers, ...(await check(numbers, send)) });
+	const warnings = parts.flatMap(part => part.warnings ?? []);
+	const objections = parts.flatMap(part => part.objections ?? []);
 	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
 	const [verb, question, result] = wordsOf(reserved, names);
 	const notes = [
@@ -159,21 +170,21 @@ async function confirm(requests, what, values, onDone) {
 		requests.length > 1 && splitNote(),
 		...api.warningsOf({ warnings }),
 	];
-	ask(question, paragraphs(notes), verb, async () => {
-		const parts = requests.map(numbers => ({ numbers }));
-		const { done, failed } = await inBatches(verb, parts, ([part]) => send(part.numbers), {
-			size: 1,
-			lanes: 1,
-		});
+	const button = goAhead(verb, objections);
+	const sendPart = ([part]) => send(part.numbers, { force: !!part.objections });
+	ask(question, [objectionList(objections), paragraphs(notes)], button, async () => {
+		const { done, failed } = await inBatches(verb, parts, sendPart, { size: 1, lanes: 1 });
 		if (!done.length) throw new Problem(failed[0].why);
 		const count = some =>
 			figure(some.flatMap(part => part.numbers).reduce((n, one) => n + countIn(one), 0));
 		const heading = failed.length
 			? t('{done} done, {failed} not', { done: count(done), failed: count(failed) })
 			: result;
-		const cells = ({ numbers, why }) => [
+		const cells = ({ numbers, why, warnings }) => [
 			numbers.map(one => html`<div>${numberLink(one)}</div>`),
-			why ? wrong(why) : t('Done'),
+			why
+				? wrong(why)
+				: html`<div>${t('Done')}${paragraphs(api.warningsOf({ warnings }))}</div>`,
 		];
 		present(
 			$('#allocated'),
@@ -224,9 +235,8 @@ function extentOf(range, blocks) {
 // A range becomes its blocks, whose numbers are as long as its ends. Only the authority sets a
 // length: a carrier's block has that of its pool, and the registrar has checked the ends against
 // it.
-function allocateBlocks(values, { item, blocks, warning, offer }, onDone) {
+function allocateBlocks(values, { item, blocks, warning }, onDone) {
 	if (isBlock(item)) return confirm([[item]], spell(item), { ...values, warning }, onDone);
-	if (offer) throw new Problem(SHORT_RANGE, 'first', { offer });
 	if (!isRange(item))
 		throw new Problem(
 			t(

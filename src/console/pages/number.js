@@ -71,6 +71,7 @@ import {
 } from '../ui/components.js';
 import { editor } from '../ui/editor.js';
 import { positionMap } from '../ui/map.js';
+import { goAhead, objectionList, objectionsIn, rehearse, withoutForced } from '../ui/override.js';
 import { askReinstate } from '../ui/reinstate.js';
 import { undoButton } from '../ui/undo.js';
 import { blockUse, listLink } from './block-use.js';
@@ -471,16 +472,24 @@ function askTransfer({ number, carrier: { ocn: from } }) {
 			const names = { block, carrier: carrierName(ocn) };
 			const send = query =>
 				api.change('POST', 'transfers', { numbers: [number], from, to: ocn }, { query });
+			const { objections, ...dryRun } = await rehearse(send);
 			ask(
 				t('Transfer {block} to {carrier}?', names),
-				paragraphs([
-					t(
-						'Its unassigned numbers move, and then follow the new carrier’s routing table.',
+				[
+					objectionList(objections),
+					paragraphs([
+						t(
+							'Its unassigned numbers move, and then follow the new carrier’s routing table.',
+						),
+						...consequences(dryRun),
+					]),
+				],
+				goAhead(t('Transfer'), objections),
+				async () =>
+					report(
+						t('{block} is transferred to {carrier}.', names),
+						withoutForced(await send({ force: !!objections })),
 					),
-					...consequences(await send({ dry_run: true })),
-				]),
-				t('Transfer'),
-				async () => report(t('{block} is transferred to {carrier}.', names), await send()),
 				'danger',
 			);
 		},
@@ -509,12 +518,14 @@ async function askRelease(num) {
 	const numbers = [number];
 	const send = query =>
 		api.change('POST', 'numbers/release', { numbers }, { query: { ...query, force: true } });
+	const dryRun = await send({ dry_run: true });
+	const objections = objectionsIn(dryRun);
 	ask(
 		t('{verb} {object}?', { verb, object: spell(number) }),
-		html`${paragraphs(effectsOfRelease(num, await send({ dry_run: true })))}
+		html`${objectionList(objections)}${paragraphs(effectsOfRelease(num, withoutForced(dryRun)))}
 			${mayPortOut(num) && portOutNote(numbers, num.carrier.ocn)}
 			${field({ label: t('Type {number} to confirm', { number: wanted }), name: 'again', type: 'tel', autofocus: true })}`,
-		verb,
+		goAhead(verb, objections),
 		async ({ again }) => {
 			if (
 				digitsOf(again) !== digitsOf(number) &&
@@ -524,7 +535,10 @@ async function askRelease(num) {
 					t('This is another number. Type {number}.', { number: wanted }),
 					'again',
 				);
-			report(t('{number} is released.', { number: spell(number) }), await send());
+			report(
+				t('{number} is released.', { number: spell(number) }),
+				withoutForced(await send()),
+			);
 		},
 		'danger',
 	);

@@ -1,7 +1,18 @@
 // Port orders: lists, an order's page, and the steps that people take (doc/guides/porting.md).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { addressOf, ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';
+import {
+	addressOf,
+	ask,
+	choose,
+	copy,
+	facts,
+	field,
+	html,
+	minute,
+	refresh,
+	table,
+} from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
 import { LABELS, TEXT_FIELDS, fieldValue, shownRoute } from '../model/fields.js';
@@ -18,11 +29,13 @@ import {
 	registry,
 } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
-import { contactLink, failures, numberLink, state, who } from '../ui/components.js';
+import { contactLink, failures, numberLink, paragraphs, state, who } from '../ui/components.js';
+import { mayOverride } from '../ui/override.js';
 import { pagedTable } from '../ui/paged-table.js';
 import { claimantOf } from './claimant.js';
 
 const HOUR_MS = 3600 * 1000;
+const LOCKED_SHOWN = 3; // numbers in a sentence
 
 const isOpen = order => ['pending', 'confirmed'].includes(order.state);
 const mayAnswer = order => order.state === 'pending' && actsFor(order.from);
@@ -198,25 +211,64 @@ const STEPS = {
 	},
 };
 
+const listOf = numbers => numbers.map((number, i) => [i > 0 && ', ', tel(number)]);
+
+// Which numbers of an open order their subscriber has locked; nothing if there are none
+function lockNote({ locked = [] }) {
+	const numbers =
+		locked.length > LOCKED_SHOWN ? titleOf({ numbers: locked }) : html`${listOf(locked)}`;
+	return (
+		locked.length > 0 && t('The subscriber has locked {numbers} against ports.', { numbers })
+	);
+}
+
+// Ask whether to approve the orders that were refused because of a lock.
+async function confirmLocked(items) {
+	const orders = await Promise.all(items.map(({ id }) => api.get(`ports/${id}`)));
+	const notes = orders.map((order, i) => lockNote(order) || items[i].why);
+	return choose(
+		t('Has the subscriber agreed?'),
+		html`<div class="objections">${paragraphs(notes)}</div>
+			<p>${t('A lock guards against somebody who poses as the subscriber. Ask the subscriber, by the contact in your own records, before you approve.')}</p>
+			<p>${plural(orders.length, 'If you cancel, the order keeps waiting for your answer.', 'If you cancel, these {n} orders keep waiting for your answer.')}</p>`,
+		{ force: t('The subscriber has agreed: approve') },
+		'danger',
+	);
+}
+
+// Take a step for some orders. Returns a table of those for which it failed, if any.
+async function takeAll(name, orders, body) {
+	const step = STEPS[name];
+	const items = orders.map(({ id, numbers }) => ({ id, number: numbers[0] }));
+	async function one([item]) {
+		const query = { force: item.isForced };
+		const order = await api
+			.change('POST', `ports/${item.id}/${name}`, body, { query })
+			.catch(problem => {
+				throw (item.problem = problem);
+			});
+		if (order.state === 'failed')
+			throw new Problem(t('The port failed: {reason}.', { reason: reasonOf(order) }));
+	}
+	const { done, failed, isComplete } = await inBatches(step.label, items, one, { size: 1 });
+	const wrongField = failed.find(({ problem }) => problem?.field)?.problem;
+	if (wrongField && !done.length) throw wrongField;
+	const locked = failed.filter(
+		({ problem }) => problem?.code === 'locked' && mayOverride(problem),
+	);
+	if (isComplete && locked.length && (await confirmLocked(locked))) {
+		for (const item of locked) item.isForced = true;
+		await inBatches(step.label, locked, one, { size: 1 });
+	}
+	const left = items.filter(item => item.why);
+	refresh(step.done(items.length - left.length));
+	return failures(t('These did not succeed'), left);
+}
+
 function take(name, orders) {
 	const step = STEPS[name];
-	async function act(values) {
-		const body = { ...step.read?.(values), note: values.note.trim() };
-		const items = orders.map(({ id, numbers }) => ({ id, number: numbers[0] }));
-		let wrongField;
-		async function one([{ id }]) {
-			const order = await api.change('POST', `ports/${id}/${name}`, body).catch(problem => {
-				if (problem.field) wrongField = problem;
-				throw problem;
-			});
-			if (order.state === 'failed')
-				throw new Problem(t('The port failed: {reason}.', { reason: reasonOf(order) }));
-		}
-		const { done, failed } = await inBatches(step.label, items, one, { size: 1 });
-		if (wrongField && !done.length) throw wrongField;
-		refresh(step.done(done.length));
-		return failures(t('These did not succeed'), failed);
-	}
+	const act = values =>
+		takeAll(name, orders, { ...step.read?.(values), note: values.note.trim() });
 	// Orders on which the step has the same effect share a line.
 	function line([effect, alike]) {
 		const count = alike.reduce((sum, order) => sum + sizeOf(order), 0);
@@ -270,7 +322,7 @@ export const orderList = (query, areOpen) =>
 			html`<div><bdi>${subscriberOf(order)}</bdi></div>
 				<div class="hint"><bdi>${routeOf(order)}</bdi></div>`,
 			...partiesOf(order),
-			stateOf(order),
+			html`${stateOf(order)}${order.locked?.length > 0 && html`<div>${state('locked', t('Locked'))}</div>`}`,
 			outlookOf(order),
 			areOpen ? dueOf(order) : minute(order.created),
 		],
@@ -357,12 +409,13 @@ export async function orderPage(id) {
 	]);
 	return html`<div class="tools"><h1>${t('Port of {numbers}', { numbers: titleOf(order) })}</h1>
 			${stateOf(order)}<span class="right">${steps.map(button)}</span></div>
+		${lockNote(order) && html`<p class="objections">${lockNote(order)}</p>`}
 		${await claimantOf(order, isOpen(order) && order.from.ocn !== OTHER && actsFor(order.from))}
 		${valuesOf(order)}
 		<div class="beside more">
 			<section><h2>${t('Timeline')}</h2>${timeline(order)}</section>
 			<section><h2>${t('Order')}</h2>${terms}
-				<div class="more">${table(t('Numbers'), [t('Number')], order.numbers, one => [numberLink(one)])}</div>
+				<div class="more">${table(t('Numbers'), [t('Number')], order.numbers, one => [html`<div>${numberLink(one)} ${order.locked?.includes(one) && state('locked', t('Locked'))}</div>`])}</div>
 				<p class="buttons"><button @click=${() => copy(order.numbers.join('\n'))}>
 					${t('Copy the numbers')}</button></p>
 			</section>

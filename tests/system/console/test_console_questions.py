@@ -5,6 +5,7 @@ import pathlib
 
 from console import test_console_clerk
 from fixtures import api, fixture, update_fixture as uf
+from fixtures.console_fixture import PIN
 
 BLOCK = "+1201555*"
 
@@ -60,6 +61,90 @@ class Texts(QuestionTest):
         page = self.sign_in("authority", "numbers/+12015550100")
         page.press("Freeze +1 201 555 0100")
         self.screen("freeze", "still follow its carrier’s routing table", "set its own route")
+
+    def test_dashed_range_is_not_taken_for_one_number(self):
+        self.ctl("country", "DE")
+        self.ctl("allocate", "+49894444*", "--ocn", "1510", "--digits", "10-13")
+        offer = "Use +49 89 444400 to +49 89 444429 (30 numbers)"
+        page = self.sign_in("5678", "ports?view=new")
+        page.fill(lines="089 444400-29")
+        page.press("Check numbers")
+        page.sees("0 can be ported", "one number or a range", offer)
+        self.allocate(first="089 444400-29")
+        self.screen("allocate-dashed", "one number or a range", offer)
+        self.sign_in("1510", "add").fill(number="089 444400-29", assignee="Firm")
+        page.press("Add number", "Add number")
+        self.screen("add-dashed", "one number or a range", "without the dash")
+        self.assertEqual(self.values("+498944440029", "status"), ["allocated"])
+        page.press(offer, "Add numbers")
+        page.sees("is added")
+        self.assertEqual(self.values("+4989444415", "assignee"), ["Firm"])
+
+
+@fixture.slow
+class Overrides(QuestionTest):
+    def test_approval_asks_about_a_lock(self):
+        locked, other = "+12015550100", "+12015550200"
+        self.client("1510").ok("PATCH", f"/v1/numbers/{locked}", {"assignee": "Ann", "pin": PIN})
+        lock = {"locks": {"port": True}, "current_pin": PIN}
+        self.client("1510").ok("PATCH", f"/v1/numbers/{locked}", lock)
+        order, _ = (
+            self.client("5678").ok("POST", "/v1/ports", {"numbers": numbers})
+            for numbers in ([locked, "+12015550101"], [other])
+        )
+        page = self.sign_in(self.add_key("port.1510", "--scope", "port"), "ports")
+        self.screen("orders-locked", "Locked")
+        page.tick("all")
+        page.press("Approve (2)", "Approve")
+        self.screen(
+            "approve-locked", "Has the subscriber agreed?", "locked +1 201 555 0100 against"
+        )
+        page.press("Cancel")
+        page.sees("These did not succeed")
+        self.assertEqual([self.holder(locked), self.holder(other)], ["1510", "5678"])
+        page.open(f"ports?id={order['id']}")
+        self.screen("order-locked", "The subscriber has locked +1 201 555 0100 against ports")
+        page.press("Approve", "Approve", "The subscriber has agreed: approve")
+        page.sees("1 order approved")
+        self.assertEqual(self.holder(locked), "5678")
+
+    def test_transfer_shows_all_that_it_overrides(self):
+        self.ctl("set", "+120155501*", "route=sip:{number}@pbx.example")
+        self.ctl("carrier", "set", "1510", "default_lrn=+12015559999")
+        page = self.sign_in("authority", f"numbers/{BLOCK}")
+        page.press("Transfer")
+        page.fill(carrier="5678")
+        page.press("Continue")
+        self.screen("transfer-anyway", "advises against", "+120155501*", "+12015559999")
+        self.assertEqual(self.holder(BLOCK), "1510")
+        page.press("Transfer anyway")
+        page.sees("is transferred to Harbour")
+        self.assertEqual(self.holder(BLOCK), "5678")
+
+    def test_reserved_block(self):
+        self.operator.ok("PATCH", "/v1/numbers/+1201558*", {"reserved": "for tests"})
+        page = self.allocate(first="+1201558*")
+        self.screen("allocate-anyway", "advises against", "reserved")
+        page.has_focus(".objections")
+        page.keys("Enter")
+        self.assertIsNone(self.holder("+12015580000"))
+        page.press("Allocate anyway")
+        page.sees("Allocated to Harbour")
+        self.assertEqual(self.holder("+12015580000"), "5678")
+
+    def test_reserved_block_does_not_force_its_neighbor(self):
+        self.operator.ok("PATCH", "/v1/numbers/+1201554*", {"reserved": "for tests"})
+        self.operator.ok("POST", "/v1/numbers/release?force=true", {"numbers": [BLOCK]})
+        page = self.allocate(first="+12015540000", last="+12015559999")
+        page.sees("Not all of them are available", "aging")
+        self.assertNotIn("anyway", page.text())
+
+    def test_allocation_counts_what_it_withholds(self):
+        self.operator.ok("PATCH", "/v1/numbers/+12015580*", {"reserved": "for tests"})
+        page = self.allocate(first="+1201558*")
+        self.screen("allocate-withheld", "1000 of its 10000 numbers")
+        page.press("Allocate")
+        self.screen("allocated-withheld", "Allocated to Harbour", "1000 of its 10000 numbers")
 
 
 @fixture.slow
