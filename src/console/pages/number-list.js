@@ -55,10 +55,14 @@ import { askPortOut, portOutNote } from '../ports/outside.js';
 import { inBatches } from '../ui/batch.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
+import { renameMany } from '../ui/bulk-rename.js';
 import { addButton, failures, numberLink, state, usageBar } from '../ui/components.js';
 import { filterBar, searchField } from '../ui/filter.js';
 import { Grid } from '../ui/grid.js';
+import { goAhead, objectionList, objectionsIn, withoutForced } from '../ui/override.js';
+import { grouped } from '../ui/preview.js';
 import { askReinstate } from '../ui/reinstate.js';
+import { askSameSubscriber, isRenamed } from '../ui/subscriber-change.js';
 import { undoButton } from '../ui/undo.js';
 import { goPort } from './ports.js';
 
@@ -611,7 +615,12 @@ function actions() {
 					),
 				),
 			leavers && button(t('Port out'), 'port', () => askPortOut(...leavers)),
-			isAllowed && button(t('Release'), 'all', releaseMany),
+			isAllowed &&
+				button(
+					t('Release'),
+					'all',
+					onClick(() => releaseMany(rows)),
+				),
 		];
 	}
 	return html`<strong>${t('{count} selected', { count: countText(selected) })}</strong>
@@ -699,15 +708,40 @@ const unreserveMany = rows =>
 // Ask for new values, and give them to many numbers.
 export function changeMany(rows) {
 	const title = t('Change {count}', { count: countText(rows) });
-	function prepare(values) {
-		const { edits, leftOut } = splitPatch(rows, bulkPatch(values));
+	const choices = new WeakMap(); // by `values`, so that Apply does not ask again
+	async function prepare(values) {
+		const patch = bulkPatch(values);
+		const { edits, leftOut } = splitPatch(rows, patch);
 		const n = rows.length - edits.length - leftOut.length;
 		const note = n
 			? plural(n, '{n} more follows its block.', '{n} more follow their block.')
 			: '';
-		return { edits, leftOut, note };
+		const named = edits.filter(({ row }) => isRenamed(row, patch));
+		if (!named.length) return { edits, leftOut, note };
+		const choice =
+			choices.get(values) ??
+			(await askSameSubscriber(
+				named.map(({ row }) => row),
+				patch,
+			));
+		choices.set(values, choice);
+		const checked = choice && (await renameMany(named, choice, true));
+		if (!checked?.isComplete) return;
+		return {
+			edits: edits.filter(({ row }) => !isRenamed(row, patch)),
+			leftOut: [...leftOut, ...checked.failed],
+			note: [note, ...checked.notes].join(' ').trim(),
+			more: grouped(checked.lines),
+			rename: () => renameMany(checked.edits, choice, false),
+		};
 	}
-	function finish(outcome, { note }) {
+	async function finish(outcome, { note, rename }) {
+		if (rename && outcome.isComplete) {
+			const renamed = await rename();
+			outcome.n += renamed.edits.length;
+			outcome.rows.push(...renamed.edits.map(({ row }) => row));
+			for (const name of ['ids', 'failed']) outcome[name].push(...renamed[name]);
+		}
 		const count = countText(outcome.rows);
 		return conclude(`${t('{count} changed.', { count })} ${note}`.trim(), outcome);
 	}
@@ -724,21 +758,8 @@ export const agingNote = days =>
 			)
 		: t('There is no aging period here: others can allocate at once what you release.');
 
-// The rows, and the entries that serve only numbers among them. A search for a subscriber does not
-// find the entry of its range, which would send the next subscriber's calls to the old PBX.
-function withTheirEntries(rows) {
-	const selected = new Set(rows.map(row => row.number));
-	const mains = rows.filter(row => row.kind === 'assignment');
-	const entries = [...Map.groupBy(mains, row => row.from_entry?.route)].filter(
-		([number, [{ allocation, digits }]]) =>
-			number &&
-			!selected.has(number) &&
-			number.length > allocation?.number.length &&
-			mains.filter(row => row.number.startsWith(prefixOf(number))).length ===
-				sizeOf({ number, digits }),
-	);
-	return [...entries.map(([number]) => ({ number, kind: 'entry' })), ...rows];
-}
+const release = (numbers, query) =>
+	api.change('POST', 'numbers/release', { numbers }, { query: { ...query, force: true } });
 
 // A function that releases some of the rows. It keeps the entry of a number that it could not
 // release, whose calls would otherwise leave the subscriber's PBX.
@@ -751,20 +772,35 @@ function releaser(rows) {
 		refused = [...others, ...numbers.filter(one => !entries.has(one))];
 		if (numbers.some(one => entries.has(one) && routesOne(one)))
 			throw new Problem(t('It still routes a number that was not released.'));
-		const query = { force: true };
-		const answer = await api.change('POST', 'numbers/release', { numbers }, { query });
+		const answer = await release(numbers);
 		refused = others;
-		return answer;
+		return withoutForced(answer);
 	};
 }
 
-function releaseMany(selected) {
-	const rows = withTheirEntries(selected);
+// What the withdrawal of these blocks would override; nothing if the user stops the check
+async function objectionsTo(blocks) {
+	const objections = [];
+	async function check(some) {
+		const answer = await release(
+			some.map(item => item.number),
+			{ dry_run: true },
+		);
+		objections.push(...objectionsIn(answer));
+	}
+	const items = blocks.map(({ number }) => ({ number }));
+	const { isComplete } = await inBatches(t('Checking'), items, check, { lanes: 1 });
+	return isComplete && objections;
+}
+
+async function releaseMany(rows) {
+	const blocks = rows.filter(row => row.kind === 'allocation');
+	const objections = await objectionsTo(blocks);
+	if (!objections) return;
 	const numbers = rows.filter(row => !isEntry(row));
 	const entries = rows.length - numbers.length;
 	const n = numbers.length || entries;
 	const days = numbers.reduce((min, { number }) => Math.min(min, agingDays(number)), Infinity);
-	const blocks = rows.filter(row => row.kind === 'allocation').length;
 	const leavers = leaversIn(rows);
 	const again = field({
 		label: t('Type {n} to confirm', { n }),
@@ -774,15 +810,15 @@ function releaseMany(selected) {
 	});
 	ask(
 		t('Release {count}?', { count: countText(rows) }),
-		html`<p>${
-			blocks > 0 &&
-			html`<strong>${plural(blocks, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>
+		html`${objectionList(objections)}<p>${
+			blocks.length > 0 &&
+			html`<strong>${plural(blocks.length, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>
 			${t('Assigned numbers stay unless you selected them too.')}`
 		}
 			${numbers.length > 0 && `${t('Calls to released numbers end.')} ${agingNote(days)}`}</p>
-			${entries > 0 && html`<p>${plural(entries, 'The entry is deleted, so that its route reaches no later subscriber. Undo brings it back, but Reinstate does not.', 'The {n} entries are deleted, so that their routes reach no later subscriber. Undo brings them back, but Reinstate does not.')}</p>`}
+			${entries > 0 && html`<p>${plural(entries, 'The selected entry is deleted at once.', 'The {n} selected entries are deleted at once.')}</p>`}
 			${leavers && portOutNote(...leavers)}${again}`,
-		t('Release'),
+		goAhead(t('Release'), objections),
 		values => {
 			if (values.again.replace(/\D/g, '') !== String(n))
 				throw new Problem(

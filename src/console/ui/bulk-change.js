@@ -126,8 +126,10 @@ function withInherited({ number, changes: stored = {}, edit }) {
 	return { number, code: 'changed', stored, changes: Object.fromEntries(pairs) };
 }
 
-// Returns nothing if the user stops the check.
-async function makePlan({ edits, note, rest, more = [], leftOut = [] }) {
+// Returns nothing if the user cancels or stops the check.
+async function makePlan(prepared) {
+	if (!prepared) return;
+	const { edits, note, rest, more = [], leftOut = [] } = prepared;
 	const { isComplete, changed, notes, ...checked } = await run(t('Checking'), edits, true);
 	if (!isComplete) return;
 	const failed = [...checked.failed, ...leftOut];
@@ -145,7 +147,8 @@ function previewOf({ lines, more, failed, notes, rest }) {
 
 // Open the dialog of a bulk change.
 // - `prepare` gets the values of the `fields`. It returns the `edits`, perhaps a `note`, and
-//   perhaps `more` lines for the preview: { label, changes } each, which `finish` must apply.
+//   perhaps `more` lines for the preview: { label, changes } each, or `grouped` lines of
+//   numbers, which `finish` must apply. It returns nothing if the user cancels.
 //   Its `rest` is shown below the preview, and so is what it has `leftOut`: { number, why } each.
 // - `finish` gets the outcome { n, rows, ids, notes, failed, isComplete } and what was prepared.
 //   What it returns takes the place of the preview.
@@ -185,7 +188,7 @@ export function askBulkChange(title, fields, prepare, finish) {
 	}
 
 	function offer(values, plan, alert) {
-		const n = plan.lines.length + plan.more.length;
+		const n = plan.lines.length + plan.more.flatMap(line => line.alike ?? line).length;
 		const buttons = html`<button class="main" data-write data-off=${!n}>
 				${plural(n, 'Apply {n} change', 'Apply {n} changes')}</button>
 			<button type="button" @click=${() => show(form)}>${t('Back')}</button>`;
@@ -198,7 +201,7 @@ export function askBulkChange(title, fields, prepare, finish) {
 		if (!plan) return;
 		// A wrong value is refused once, not at every number.
 		const [first] = plan.failed;
-		if (!plan.lines.length && form.elements[first?.field])
+		if (!plan.lines.length && !plan.more.length && form.elements[first?.field])
 			throw new Problem(first.why, first.field);
 		offer(values, plan);
 	});

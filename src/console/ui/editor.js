@@ -27,6 +27,8 @@ import { keepRanks, whyReadOnly, withRoutes } from '../model/routes.js';
 import { mayChange, me } from '../model/session.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
+import { sendOrAsk } from './override.js';
+import { askSameSubscriber, isRenamed, renamingOf, sendRenaming } from './subscriber-change.js';
 
 const HINTS = {
 	cnam: t('Telephones show 15 letters'),
@@ -41,10 +43,23 @@ const HINTS = {
 };
 const SAVE_ATTEMPTS = 3;
 
+// `choice` is the answer to "Same subscriber?", if the name changes.
+function sendChanges(num, changed, choice, query) {
+	const headers = { 'If-Match': num.etag };
+	const send = (patch, query) =>
+		api.change('PATCH', `numbers/${num.number}`, patch, { headers, query });
+	if (!choice) return send(patchOf(keepRanks(num, changed)), query);
+	return sendRenaming(
+		send,
+		{ rows: [num], patch: renamingOf(num, changed, choice), choice },
+		query,
+	);
+}
+
 // Save changes, all or none. `seen` has the value that each changed field had when the person began
 // to edit it. Somebody else's change stops the save only if it touched one of the same fields, and
 // only once: saving again overwrites that change.
-async function save(num, changed, seen) {
+async function save(num, { changed, seen, choice }, query) {
 	const names = Object.keys(changed);
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
 		const lost = names.find(name => ![seen[name], changed[name]].includes(num.values[name]));
@@ -60,9 +75,7 @@ async function save(num, changed, seen) {
 			);
 		}
 		try {
-			const headers = { 'If-Match': num.etag };
-			const patch = patchOf(keepRanks(num, changed));
-			return await api.change('PATCH', `numbers/${num.number}`, patch, { headers });
+			return await sendChanges(num, changed, choice, query);
 		} catch (problem) {
 			if (problem.status !== 412) throw problem;
 		}
@@ -71,7 +84,7 @@ async function save(num, changed, seen) {
 			throw new Problem(t('This number was ported or released meanwhile.'));
 		Object.assign(
 			num,
-			{ naptr: [], call_routes: undefined, ranked: undefined },
+			{ naptr: [], call_routes: undefined, ranked: undefined, port_code: undefined },
 			withRoutes(fresh),
 			{
 				values: ownValues(fresh),
@@ -79,6 +92,18 @@ async function save(num, changed, seen) {
 		);
 	}
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
+}
+
+// Save, with the questions that this needs. Returns nothing if the person cancels.
+async function askAndSave(num, changed, seen) {
+	const renames = isRenamed(num, changed);
+	const choice = renames && (await askSameSubscriber([num], changed));
+	if (renames && !choice) return;
+	return sendOrAsk(
+		query => save(num, { changed, seen, choice }, query),
+		t('Save {number} anyway?', { number: spell(num.number) }),
+		t('Save'),
+	);
 }
 
 // Where the inherited value comes from, or else what to type
@@ -259,7 +284,8 @@ export function editor(num, notes, onPoint) {
 
 	const submit = submitting(async () => {
 		if (!Object.keys(changed).length) return;
-		const answer = await save(num, changed, seen).finally(drawBar);
+		const answer = await askAndSave(num, changed, seen).finally(drawBar);
+		if (!answer) return;
 		writeDraft(number);
 		// Whoever suspends a number needs no warning that it has no route.
 		if (changed.route === 'none')

@@ -40,7 +40,6 @@ export async function askReinstate(numbers, act) {
 	ask(
 		plural(numbers.length, 'Reinstate {n} number?', 'Reinstate {n} numbers?'),
 		html`${routes.length > 0 && routeTable(routes)}
-			<p>${t('This does not bring back an entry that was deleted. For that, undo the release under Changes.')}</p>
 			${failures(t('These cannot be reinstated'), failed)}`,
 		t('Reinstate'),
 		done.length > 0 && act,

@@ -121,6 +121,40 @@ class Overrides(QuestionTest):
         page.sees("is transferred to Harbour")
         self.assertEqual(self.holder(BLOCK), "5678")
 
+    def test_withdrawal_shows_what_it_overrides(self):
+        self.ctl("allocate", "+1201557*", "--ocn", "5678")
+        self.operator.ok(
+            "POST", "/v1/numbers?force=true", {"numbers": ["+12015571*"], "carrier": "1510"}
+        )
+        self.ctl("set", "+120155711*", "route=sip:{number}@pbx.example")
+        page = self.sign_in("authority", "numbers/+12015571*")
+        page.press("Withdraw")
+        self.screen("withdraw-anyway", "advises against", "+120155711*", "Withdraw anyway")
+        page.open("numbers?kind=block&carrier=1510&q=%2B12015571*")
+        page.press("Select all", "Release")
+        page.fill(again="1")
+        self.screen("release-anyway", "advises against", "+120155711*")
+        page.press("Release anyway")
+        page.sees("released")
+        self.assertEqual(self.holder("+12015571100"), "5678")
+
+    def test_route_of_a_main_number(self):
+        main = "+4930231251"
+        self.ctl("allocate", "+493023*", "--ocn", "1510", "--digits", "10-13")
+        self.ctl("set", f"{main}*", "route=sip:{number}@pbx.example")
+        self.ctl("set", main, "assignee=Firm")
+        for key in "1510", "authority":
+            page = self.sign_in(key, f"numbers/{main}")
+            page.fill(assignee="Acme", route="sip:desk@desk.example")
+            page.press("Save 2 changes", "Same subscriber")
+            page.sees("extensions")
+            self.assertEqual("Save anyway" in page.text(), key == "authority")
+            self.assertIn("@pbx", self.answer(f"{main[1:]}12", "NAPTR"))
+        self.screen("save-anyway", "advises against")
+        page.press("Save anyway")
+        page.sees("is saved")
+        self.assertIn("@desk", self.answer(f"{main[1:]}12", "NAPTR"))
+
     def test_reserved_block(self):
         self.operator.ok("PATCH", "/v1/numbers/+1201558*", {"reserved": "for tests"})
         page = self.allocate(first="+1201558*")

@@ -162,30 +162,30 @@ class Tasks:
         self.assertEqual(hosts, ["y", "z"] if self.ranks[0] == "100 10" else ["z"])
 
     def test_range_with_an_entry_is_released_and_reinstated(self):
-        def release(search, selected):
+        def release(search, selected, *words):
             page.open("numbers?q=" + search)
             page.press("Select all")
             page.sees(f"{selected} selected", "Port out")
             page.press("Release")
             page.fill(again="10")
-            self.screen(f"release-entry-{self.name}", "Undo brings it back, but Reinstate does not")
+            self.screen(f"release-entry-{self.name}", *words)
             page.press("Release")
-            page.sees("10 numbers and 1 entry released")
+            page.sees(f"{selected} released")
             self.assertEqual(self.routes(IN_RANGE), [])
 
         page = self.sign_in("1510")
-        release("yarra", "10 numbers and 1 entry")
+        release("yarra", "10 numbers and 1 entry", "The selected entry is deleted at once")
         page.press("Undo")
         page.sees("changes undone")
         self.rings(IN_RANGE, "yarra")
-        release("Yarra&field=assignee", "10 numbers")  # its entry goes all the same
+        release("Yarra&field=assignee", "10 numbers")  # its entry stays while the numbers age
         page.open("numbers?kind=aging")
         page.press("Select all", "Reinstate")
-        self.screen(f"reinstate-{self.name}", "and 9 more sip:{number}@sbc.example", "@spare")
+        self.screen(f"reinstate-{self.name}", "and 9 more sip:{number}@yarra.example")
         self.assertEqual(self.routes(IN_RANGE), [])
         page.press("Reinstate")
         page.sees("10 numbers reinstated")
-        self.rings(IN_RANGE, "sbc", "spare")
+        self.rings(IN_RANGE, "yarra")
 
 
 @fixture.slow

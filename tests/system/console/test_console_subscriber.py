@@ -1,0 +1,191 @@
+"""The console asks "Same subscriber?" whenever a name is replaced. The same subscriber keeps
+everything, and a new one gets nothing of the last one."""
+
+from console import test_console_clerk
+from fixtures import api, fixture, update_fixture as uf
+from fixtures.console_fixture import PIN
+
+ANN, NEXT, NAMELESS = "+12015550100", "+12015550101", "+12015550102"
+OWN = {
+    "route": "sip:ann@ann.example",
+    "backup_route": "sip:ann@cell.example",
+    "cnam": "ANN",
+    "contact": ["ann@ann.example"],
+    "zip": "07030",
+    "location": "1 Old Road",
+    "coordinates": [40.5, -74.25],
+    "note": "pays late",
+}
+MAIL = '300 10 "u" "E2U+email:mailto" "!^.*$!mailto:ann@mail.example!" .'
+EMPTY = dict.fromkeys([*OWN, "naptr", "port_code", "locked"], None) | {
+    "has_pin": False,
+    "route": "sip:{number}@sbc.example",
+}
+
+
+def raw_route(rank, host):
+    return rf'{rank} "u" "E2U+sip" "!^(.*)$!sip:\\1@{host}.example!" .'
+
+
+class SubscriberTest(test_console_clerk.ClerkTest):
+    def setUp(self):
+        super().setUp()
+        self.keys["1510"] = self.add_key("mia.1510")
+        self.add_key("max.5678")
+        self.ctl("allocate", "+1201555*", "--ocn", "1510", f"route={EMPTY['route']}")
+        self.client = api.Client(self.registrar, uf.Key.of_file(self.keys["1510"]))
+        for number in ANN, NEXT:
+            self.set(number, assignee="Ann", pin=PIN, naptr=[MAIL], **OWN)
+        self.client.ok("POST", "/v1/port-codes", {"numbers": [ANN], "for": "5678"})
+        self.set(ANN, locks={"port": True}, current_pin=PIN)
+
+    def set(self, number, **values):
+        self.client.ok("PATCH", f"/v1/numbers/{number}", values)
+
+    def data(self, number):
+        found = self.client.get(f"/v1/numbers/{number}")
+        found["locked"] = found.get("locks", {}).get("port") or None
+        return {name: found.get(name) for name in [*EMPTY, "assignee"]}
+
+    def save(self, answer, **values):
+        self.page.fill(**values)
+        self.page.press(f"Save {len(values)} change" + "s" * (len(values) > 1), answer)
+
+    def change_all(self, key, **values):
+        page = self.sign_in(key, f"numbers?q={ANN}..{NAMELESS}&kind=assigned")
+        page.press("Select all", "Change")
+        page.fill(**values)
+        page.press("Preview")
+        return page
+
+
+@fixture.slow
+class OneNumber(SubscriberTest):
+    def test_same_subscriber_keeps_everything(self):
+        before = self.data(ANN)
+        for key, name in ("1510", "Acme"), ("authority", "Zenith"):
+            page = self.sign_in(key, f"numbers/{ANN}")
+            self.save("Same subscriber", assignee=name, route=f"sip:ann@{key}.example")
+            page.sees("is saved")
+            self.assertEqual(
+                self.data(ANN), before | {"assignee": name, "route": f"sip:ann@{key}.example"}
+            )
+
+    def test_new_subscriber_gets_nothing(self):
+        before = self.data(ANN)
+        page = self.sign_in("1510", f"numbers/{ANN}")
+        page.fill(assignee="Ann Other", zip="07601")  # the registrar alone would let this pass
+        page.press("Save 2 changes")
+        page.has_focus("[autofocus]")
+        page.keys("Enter")  # at Cancel
+        page.until("no dialog", "!document.querySelector('dialog')")
+        self.assertEqual(self.data(ANN), before)
+        page.press("Save 2 changes")
+        self.screen("same-subscriber", "from “Ann” to “Ann Other”", "PIN, Port code, Port lock")
+        page.press("New subscriber")
+        page.sees("is saved")
+        self.assertEqual(self.data(ANN), EMPTY | {"assignee": "Ann Other", "zip": "07601"})
+
+    def test_refused_value_costs_no_port_code_and_is_not_forced(self):
+        before = self.data(ANN)
+        for answer in "New subscriber", "Same subscriber":
+            page = self.sign_in("authority", f"numbers/{ANN}")
+            self.save(answer, assignee="Bob", cnam="<BOB>")
+            self.has("cnam", "ariaInvalid", "true")
+            self.assertEqual(self.data(ANN), before)
+            page.press("Discard")
+
+    def test_imported_routes(self):
+        def hosts():
+            records = uf.records(self.registrar.address, ".".join(reversed(NEXT[1:])), "NAPTR")
+            return [record.split("@")[1].split(".")[0] for record in sorted(records)]
+
+        raw = [raw_route("10 100", "ann"), raw_route("20 100", "cell"), MAIL]
+        for values, keeps_route, expected in (
+            ({}, False, ["sbc"]),
+            ({}, True, ["ann"]),
+            ({"route": "sip:bob@bob.example"}, False, ["bob"]),
+            ({"backup_route": "sip:bob@bob.example"}, False, ["ann", "bob"]),
+            ({"naptr": "\n".join(raw).replace("@ann", "@bob")}, False, ["bob", "mail"]),
+        ):
+            with self.subTest(values=values, keeps_route=keeps_route):
+                self.set(NEXT, assignee=None, route=None, backup_route=None, naptr=raw)
+                self.set(NEXT, assignee="Ann")
+                page = self.sign_in("1510", f"numbers/{NEXT}")
+                page.press("More fields")
+                page.fill(assignee="Bob", **values)
+                page.press("Save 2 changes" if values else "Save 1 change")
+                if keeps_route:
+                    page.tick("removes_route")
+                page.press("New subscriber")
+                page.sees("is saved")
+                self.assertEqual(hosts(), expected)
+
+    def test_key_that_may_not_unlock_changes_nothing(self):
+        before = self.data(ANN)
+        page = self.sign_in(self.add_key("port.1510", "--scope", "port"), f"numbers/{ANN}")
+        self.save("New subscriber", assignee="Bob")
+        page.sees("needs the scope 'all'")
+        self.assertEqual(self.data(ANN), before)
+
+    def test_add_overwrites_nobody(self):
+        before = self.data(ANN)
+        page = self.sign_in("authority", "add")
+        page.fill(number=ANN, carrier="1510", assignee="Bob")
+        page.press("Add number")
+        page.sees("This cannot be added", "Ann has this number")
+        self.assertEqual(self.data(ANN), before)
+
+
+@fixture.slow
+class ManyNumbers(SubscriberTest):
+    def setUp(self):
+        super().setUp()
+        self.set(NAMELESS, pin=PIN)
+
+    def test_same_subscriber_keeps_everything(self):
+        for key, name in ("1510", "Acme"), ("authority", "Zenith"):
+            before = {number: self.data(number) for number in (ANN, NEXT, NAMELESS)}
+            page = self.change_all(key, assignee=name, cnam=name)
+            page.press("Same subscriber", "Apply 3 changes")
+            page.sees("3 numbers changed")
+            for number, data in before.items():
+                self.assertEqual(self.data(number), data | {"assignee": name, "cnam": name})
+
+    def test_new_subscriber_gets_nothing(self):
+        before = self.data(ANN)
+        page = self.change_all("1510", assignee="Bob")
+        self.screen("same-subscriber-many", "The name at 2 numbers changes", "own routes of 2")
+        page.press("New subscriber")
+        self.screen("new-subscriber-preview", "Contact: ann@ann.example → (empty)", "PIN")
+        self.assertEqual(self.data(ANN), before)
+        page.press("Apply 3 changes")
+        page.sees("3 numbers changed")
+        for number in ANN, NEXT:
+            self.assertEqual(self.data(number), EMPTY | {"assignee": "Bob"})
+        self.assertEqual(self.values(NAMELESS, "assignee", "has_pin"), ["Bob", True])
+        page.press("Undo")
+        page.sees("undone")
+        self.assertEqual(self.values(NEXT, "assignee", "route"), ["Ann", OWN["route"]])
+
+    def test_refused_value_is_not_forced(self):
+        self.change_all("authority", assignee="Bob", cnam="<BOB>").press("Same subscriber")
+        self.has("cnam", "ariaInvalid", "true")
+        self.assertEqual(self.values(ANN, "assignee"), ["Ann"])
+
+    def test_import_asks_for_each_file(self):
+        before = self.data(NEXT)
+        rows = self.file("names.csv", f"number,assignee\n{NEXT},Acme\n")
+        page = self.sign_in("1510", "import")
+        page.choose_file(rows)
+        self.screen("import-new-name", "last one's PIN", "option above", "as the same subscriber")
+        page.tick("force")
+        page.sees("Import 1 number")
+        page.choose_file(self.file("others.csv", f"number,assignee\n{NEXT},Bob\n"))
+        page.sees("Preview of others.csv", "last one's PIN", "Import 0 numbers")
+        page.choose_file(rows)
+        page.sees("Preview of names.csv")
+        page.tick("force")
+        page.press("Import 1 number")
+        page.sees("1 number imported")
+        self.assertEqual(self.data(NEXT), before | {"assignee": "Acme"})
