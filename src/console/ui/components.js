@@ -201,11 +201,11 @@ export function confirmButton({
 // Refresh the page after a change, and say what was done and what the registrar warns of.
 export const report = (done, answer) => refresh([done, ...warningsOf(answer)].join(' '));
 
-// Warn a sole carrier that importing a sheet reverts this change. Only the authority imports those.
+// Remind a sole carrier that its sheet lacks this change. Only the authority imports sheets.
 export const sheetNote = () =>
 	registry.sole_carrier &&
 	!me.ocn &&
-	html`<p class="hint more">${t('If you keep your numbers in a spreadsheet, make this change there too. The next import of a sheet puts its values back, and releases each number that has no row.')}</p>`;
+	html`<p class="hint more">${t('If you keep your numbers in a spreadsheet, make this change there too.')}</p>`;
 
 // The items for which inBatches has a reason; nothing if there are none
 export const failures = (heading, failed) =>

@@ -183,6 +183,45 @@ class Overrides(QuestionTest):
 
 @fixture.slow
 class Files(QuestionTest):
+    def sync(self, rows):
+        page = self.sign_in("authority", "sync")
+        page.fill(sync="ports")
+        page.choose_file(self.file("ports.csv", "number,ocn\n" + rows))
+        return page
+
+    def test_first_sync_asks_and_the_next_gives_back(self):
+        number, route = "+12015550100", "sip:ann@ann.example"
+        self.ctl("set", number, "assignee=Ann", f"route={route}")
+        page = self.sync(f"{number},5678\n")
+        self.screen("sync-objection", "is in service at 1510")
+        page.press("Apply 1 difference")
+        self.screen("sync-objection-question", "Apply this plan?", "is in service at 1510")
+        page.press("Apply the plan")
+        page.sees("1 number imported")
+        self.assertEqual(self.holder(number), "5678")
+        self.sync(f"{number},1510\n")
+        self.screen("sync-returns", "1 number returns to the carrier")
+        page.press("Apply 1 difference")
+        self.screen("sync-returned", "1 number has returned to its carrier")
+        self.assertEqual(self.values(number, "assignee", "route"), ["Ann", route])
+
+    def test_sheet_asks_before_it_reverts_a_route(self):
+        number = "+12015550100"
+        sheet = self.file(
+            "sheet.csv", f"number,ocn,route\n{BLOCK},1510,\n{number},1510,sip:a@old.example\n"
+        )
+        self.ctl("import", "--sheet", "--max-affected", "9", sheet)
+        self.ctl("set", number, "route=sip:a@new.example")
+        page = self.sign_in("authority", "import")
+        page.tick("sheet")
+        page.choose_file(sheet)
+        self.screen("sheet-objection", "outside the sheet")
+        page.press("Apply 1 difference")
+        self.screen("sheet-objection-question", "Apply this plan?", "outside the sheet")
+        page.press("Apply the plan")
+        page.sees("1 number imported")
+        self.assertEqual(self.values(number, "route"), ["sip:a@old.example"])
+
     def test_history_says_that_a_sheet_agreed(self):
         def import_sheet(host):
             rows = "".join(f"+1201555010{i},1510,sip:a@{host}.example\n" for i in (0, 1))
