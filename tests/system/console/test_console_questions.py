@@ -155,6 +155,18 @@ class Overrides(QuestionTest):
         page.sees("is saved")
         self.assertIn("@desk", self.answer(f"{main[1:]}12", "NAPTR"))
 
+    def test_reserved_number(self):
+        number = "+12025550199"
+        self.operator.ok("PATCH", f"/v1/numbers/{number}", {"reserved": "for tests"})
+        page = self.sign_in("authority", "add")
+        page.fill(number=number, carrier="1510", assignee="Ann")
+        page.press("Add number")
+        self.screen("add-anyway", "advises against", "it is reserved")
+        self.assertIsNone(self.holder(number))
+        page.press("Add anyway")
+        page.sees("is added")
+        self.assertEqual(self.holder(number), "1510")
+
     def test_reserved_block(self):
         self.operator.ok("PATCH", "/v1/numbers/+1201558*", {"reserved": "for tests"})
         page = self.allocate(first="+1201558*")
