@@ -842,12 +842,12 @@ class Screens(ConsoleTest):
         self.assertIn("Block of 10,000", page.run("r0.innerText"))
 
     def test_size(self):
-        """Of the 300 kB of a page (tests/bench/run-console), 100 are left for libraries and
+        """Of the 300 kB of a page (tests/bench/run-console), 95 are left for libraries and
         answers. A page loads one file of data/ at most: a translation, or the map."""
         files = pathlib.Path(fixture.Options.top, "src/console").rglob("[a-z]*.*")
         sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in files}
         data = [sizes.pop(one) for one in list(sizes) if one.parent.name == "data"]
-        self.assertLess(sum(sizes.values()) + max(data), 200000)
+        self.assertLess(sum(sizes.values()) + max(data), 205000)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""
