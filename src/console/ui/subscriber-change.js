@@ -119,15 +119,17 @@ export async function askSameSubscriber(rows, typed) {
 	return chosen && { isSame: chosen.answer === 'same', removesRoute: !!chosen.removes_route };
 }
 
-// The registrar's refusal of a name that looks like somebody else's
-const isDoubt = problem => problem.code === 'in-use';
+// The registrar's refusal of a name that looks like somebody else's hides any later refusal. So
+// make a dry run of the other values, and throw unless the name was the only obstacle.
+async function checkWithoutName(problem, send, { assignee, ...others }, query) {
+	if (problem.code !== 'in-use') throw problem;
+	return Object.keys(others).length ? send(others, { ...query, dry_run: true }) : {};
+}
 
-// Force only the name: the other values must pass a dry run without force.
+// Force only the name: the other values must pass without force.
 const sendForSame = (send, patch, query) =>
 	send(patch, query).catch(async problem => {
-		if (!isDoubt(problem)) throw problem;
-		const { assignee, ...others } = patch;
-		if (Object.keys(others).length) await send(others, { ...query, dry_run: true });
+		await checkWithoutName(problem, send, patch, query);
 		return withoutForced(await send(patch, { ...query, force: true }));
 	});
 
@@ -136,10 +138,9 @@ const sendForSame = (send, patch, query) =>
 async function sendForNew(send, patch, query, rows) {
 	const coded = rows.filter(row => row.port_code);
 	if (!coded.length) return send(patch, query);
-	const rehearsal = await send(patch, { ...query, dry_run: true }).catch(problem => {
-		if (!isDoubt(problem)) throw problem;
-		return {};
-	});
+	const rehearsal = await send(patch, { ...query, dry_run: true }).catch(problem =>
+		checkWithoutName(problem, send, patch, query),
+	);
 	for (const { number } of coded)
 		await api.change('DELETE', `port-codes/${number}`, null, {
 			query: { dry_run: query.dry_run },
