@@ -33,7 +33,7 @@ class Overview(ConsoleTest):
         ctl("carrier", "set", "5678", "default_lrn=+12017770000")
         self.addCleanup(self.client("5678").ok, "PATCH", "/v1/carriers/5678", {"default_lrn": None})
         self.assertNotIn("foreign_lrn", self.client("5678").get("/v1/carriers/5678"))
-        for words in ("--dry-run",), ():
+        for words in ("--force", "--dry-run"), ("--force",):
             self.assertIn(
                 "[foreign-lrn-default]",
                 ctl("transfer", "+1201777*", "--from", "5678", "--to", "1510", *words).stderr,
