@@ -2,9 +2,12 @@
 #include "model/subscriber_name.h"
 
 #include "base/fold.h"
+#include "base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+enum { TYPO_WORD_MIN = 5 }; /* bytes */
 
 /* The folded words that unrelated names often share: legal forms, titles and particles. */
 static const char *const common_words[] = { "ab", "ag", "aps", "as", "bv", "co", "company", "corp",
@@ -42,11 +45,21 @@ is_distinctive(struct blob word)
 	return word.len > 1;
 }
 
+/* Whether two words differ at most by a typing error. Short names, such as "Dan" and "Jan", often
+ * differ by one letter, so they must be equal. */
+static bool
+are_alike(struct blob a, struct blob b)
+{
+	return blob_equal(a, b) ||
+	    (a.len >= TYPO_WORD_MIN && b.len >= TYPO_WORD_MIN &&
+		spelling_distance((const char *)a.data, a.len, (const char *)b.data, b.len) == 1);
+}
+
 static bool
 has_word(const char *text, struct blob sought)
 {
 	for (struct blob word = next_word(&text); word.len > 0; word = next_word(&text)) {
-		if (blob_equal(word, sought))
+		if (are_alike(word, sought))
 			return true;
 	}
 	return false;

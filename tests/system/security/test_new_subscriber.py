@@ -95,6 +95,8 @@ class NewSubscriber(lists.Lists):
             ("Smith, Ann", "ANN SMITH", True),
             ("Łukasz Żółć", "lukasz zolc", True),
             ("AB", "ab", True),
+            ("Meier", "Meyer", True),
+            ("Dan", "Jan", False),
             ("山田 花子", "佐藤 花子", True),
             ("Acme Ltd", "Zenith Ltd", False),
             ("Dr. A. van Dijk", "Dr. A. van Loon", False),
