@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "http/fields.h"
 #include "import/outside_data.h"
+#include "model/subscriber_name.h"
 #include "zone/walk.h"
 
 /* @param line the line of a finished run, or NULL; consumed. */
@@ -157,7 +158,7 @@ has_frozen_range(struct planner *planner, struct tn number)
 	return false;
 }
 
-/* Whether somebody has added or rerouted a number, extension or entry by hand, and no sheet has
+/* Whether somebody has added, rerouted or released a name by hand, and no sheet has
  * agreed with that yet (rules/numbering/sheet_rule.h). */
 static bool
 was_edited(struct planner *planner, struct subject subject)
@@ -167,10 +168,38 @@ was_edited(struct planner *planner, struct subject subject)
 
 	if (subject.is_block && stored.kind != NUMBERING_EXTENSION)
 		stored = numbering_in(before.entry, true);
-	return stored.is_edited && stored.list.len == 0 && before.status != NUMBER_AGING;
+	return stored.is_edited && stored.list.len == 0;
 }
 
-/* Whether a line changes where the calls to its name go. */
+/* Return one side of a change of `assignee`: 0 for the old name, or 1 for the new one. The result
+ * is NULL if there is no such change or name. */
+static const char *
+assignee_of(const json_t *changes, size_t side)
+{
+	return json_string_value(json_array_get(json_object_get(changes, "assignee"), side));
+}
+
+/* Whether a line gives a nameless number a name, while the number keeps a PIN or contact. These may
+ * be those of a leaver whose row was emptied, which the rules cannot tell. */
+static bool
+names_number_with_secrets(struct planner *planner, struct subject number, const json_t *changes)
+{
+	const struct owner name = subject_owner(number, "", "");
+	const struct owner secrets = owner_join(pin_subtree, owner_blob(&name));
+	const struct owner whois = owner_join(whois_subtree, owner_blob(&name));
+	struct rrset rrset;
+	struct blob contact;
+
+	if (assignee_of(changes, 0) != NULL || assignee_of(changes, 1) == NULL)
+		return false;
+	return rrset_find(
+		   planner_records(planner, owner_blob(&secrets)), TYPE_PIN_RECORD, &rrset) ||
+	    (json_object_get(changes, "contact") == NULL &&
+		attribute_in(
+		    planner_records(planner, owner_blob(&whois)), ATTRIBUTE_CONTACT, &contact));
+}
+
+/* Whether a line changes where the calls to its name go, or for whom they are. */
 static bool
 moves_calls(const struct plan_line *line, const json_t *changes)
 {
@@ -180,7 +209,11 @@ moves_calls(const struct plan_line *line, const json_t *changes)
 		if (json_object_get(changes, names[i]) != NULL)
 			return true;
 	}
-	return line->effect == EFFECT_RELEASE;
+	const char *before = assignee_of(changes, 0);
+	const char *after = assignee_of(changes, 1);
+	return line->effect != EFFECT_CHANGE ||
+	    (before != NULL && after != NULL &&
+		!subscriber_names_match(blob_of_text(before), blob_of_text(after)));
 }
 
 /* Without a confirmation, a sheet only adds and releases numbers, adds vacant blocks, and edits
@@ -192,10 +225,15 @@ find_objection(struct planner *planner, struct subject subject, const struct pla
 {
 	bool is_allowed = !subject.is_block;
 
+	if (moves_calls(line, changes) && was_edited(planner, subject))
+		return "somebody has added, rerouted or released it outside the sheet: check the "
+		       "sheet";
 	if (json_array_size(line->loses) > 0)
 		return "no row could bring back the data that it loses";
-	if (moves_calls(line, changes) && was_edited(planner, subject))
-		return "somebody has added or rerouted it outside the sheet: correct the sheet";
+	if (line->effect == EFFECT_CHANGE && names_number_with_secrets(planner, subject, changes))
+		return "it gets a name, and keeps its PIN or contact: if the customer is new, "
+		       "release the "
+		       "number first";
 	if (was_frozen(planner, subject))
 		return "it is frozen";
 	if (!subject.is_block && has_frozen_range(planner, subject.tn))

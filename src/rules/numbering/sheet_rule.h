@@ -18,7 +18,15 @@
  * @param old the name's numbering record before the request.
  * @param is_new whether the request assigns or reinstates the name.
  */
-bool sheet_rule_is_edited(const struct validation *validation, const struct write_set_name *name,
+bool sheet_rule_is_edited(struct validation *validation, const struct write_set_name *name,
     const struct numbering *old, bool is_new);
+
+/* Like sheet_rule_is_edited, for a ported number. The port counts if an order routes the number. */
+bool sheet_rule_is_port_edited(
+    const struct validation *validation, const struct write_set_name *name);
+
+/* Like sheet_rule_is_edited, for a number that the request releases. A job must not reconnect a
+ * leaver whose row is still in the sheet. */
+bool sheet_rule_is_release_edited(const struct validation *validation);
 
 #endif

@@ -92,8 +92,9 @@ class Ownership(sheets.Registry):
         self.ctl("port", OTHER, "--from", "B", "--to", "A", "lrn=+12015550000")
         self.ctl("port", BOB, "--from", "A", "--to", "B")
         self.ctl("set", ANN, "--new-pin")
-        done = self.unattended(*self.export(), max_affected=0)
-        self.assertEqual((done.plan, done.result["slot"]), ([], 0))
+        self.assertEqual(self.unattended(*self.export(), max_affected=0).plan, [])
+        # The first run has only noted that the sheet agrees with the changes by hand.
+        self.assertEqual(self.unattended(*self.export(), max_affected=0).result["slot"], 0)
 
     def test_the_exported_entry_of_one_number_does_not_extend_that_number(self):
         self.apply("number,block_first,block_last,route", f"{BLOCK},,,", f",{ANN},{ANN},sip:x@a")

@@ -31,6 +31,11 @@ class Edits(sheets.Registry):
             self.assertEqual(self.asked(*SHEET).objections, [name])
         self.assertEqual(self.served("+12015550100")[1], "pbx.example")
 
+    def test_a_job_spares_what_an_ordinary_import_has_added_or_rerouted(self):
+        for name in "+12015550100", "+12015550200":
+            self.load("number,route", f"{name},sip:bulk@new.example")
+            self.assertEqual(self.asked(*SHEET).objections, [name])
+
     def test_a_job_spares_a_removed_route(self):
         self.edit("+12015550100", route=None)
         self.objected(*SHEET)
@@ -60,3 +65,32 @@ class Edits(sheets.Registry):
         body = {"numbers": ["+12125550123"], "set": {"route": "sip:jo@new.example"}}
         self.clerk.ok("POST", "/v1/ports", body)
         self.assertEqual(self.objected(*SHEET).objections, ["+12125550123"])
+
+    def test_a_job_spares_the_route_of_a_port_in(self):
+        self.ctl("carrier", "set", "A", "outside_ports=yes")
+        body = {"numbers": ["+12125550123"], "set": {"route": "sip:jo@new.example"}}
+        self.clerk.ok("POST", "/v1/ports", body)
+        self.objected(*SHEET, "+12125550123,,Jo,")
+        self.unattended(*SHEET, "+12125550123,sip:jo@new.example,Jo,")
+
+    def test_a_job_spares_a_reinstated_number(self):
+        self.unattended(HEAD, BLOCK, FIRM)
+        self.ctl("reinstate", "+12015550100")
+        self.assertEqual(self.objected(HEAD, BLOCK, FIRM).objections, ["+12015550100"])
+
+    def test_a_job_does_not_reconnect_a_leaver_but_repairs_its_own_release(self):
+        self.unattended(HEAD, BLOCK, FIRM)
+        self.unattended(*SHEET)
+        self.clerk.ok("POST", "/v1/numbers/release", {"numbers": ["+12015550100"]})
+        self.assertEqual(self.objected(*SHEET).objections, ["+12015550100"])
+        self.unattended(HEAD, BLOCK, FIRM, max_affected=0)
+
+    def test_a_job_spares_a_new_subscriber_on_an_old_number(self):
+        self.edit("+12015550100", assignee="Bob")
+        self.objected(*SHEET)
+        self.objected(HEAD, BLOCK, FIRM)
+
+    def test_a_job_passes_no_pin_on_through_an_emptied_row(self):
+        self.ctl("set", "+12015550100", "--new-pin")
+        self.unattended(HEAD, BLOCK, FIRM, "+12015550100,,,")
+        self.objected(HEAD, BLOCK, FIRM, "+12015550100,sip:bob@pbx.example,Bob,")

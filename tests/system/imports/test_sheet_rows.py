@@ -359,7 +359,7 @@ class EntriesAtNumbers(sheets.Registry):
 
     def test_a_new_route_for_the_entry_of_a_routed_number_is_for_its_extensions(self):
         self.assign_under_entry()
-        self.ctl("set", self.MAIN, "route=sip:x@desk")
+        self.ctl("set", self.MAIN, "route=sip:x@desk", "--force")
         self.assertEqual(self.unattended(*self.HEAD, self.DESK, self.PBX).plan, [])
         self.asked(*self.HEAD, self.DESK, f"{self.MAIN}*,sip:x@new,")
         self.assertEqual(self.hosts(), ["desk", "new"])
@@ -406,7 +406,7 @@ class EntriesAtNumbers(sheets.Registry):
         for route in "pbx", "desk":
             self.assign_under_entry()
             if route == "desk":
-                self.ctl("set", self.MAIN, "route=sip:x@desk")
+                self.ctl("set", self.MAIN, "route=sip:x@desk", "--force")
             lines = self.export()
             for load in self.load, self.apply:
                 load(*lines)

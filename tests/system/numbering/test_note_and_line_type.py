@@ -131,7 +131,7 @@ class Note(Registry):
         subscriber.ok(
             "PATCH", path, {"contact": ["jo@mail.example"]}, {"If-Match": before.headers["ETag"]}
         )
-        for other in "assignee=Jo", "zip=07024", "assignee=Bo":  # the note is first or last
+        for other in "assignee=Jo", "zip=07024", "assignee=Jo Bo":  # the note is first or last
             self.ctl("set", number, f"note=with {other}", other)
             self.assertEqual(subscriber.get(events)["items"][-1]["what"], [other.split("=")[0]])
         self.assertNotIn("note", json.dumps(subscriber.get(events)))
