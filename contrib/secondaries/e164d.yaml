@@ -25,7 +25,6 @@ listen:
   # tls: [192.0.2.54:853]
   control: /run/e164d/control.sock
 
-# Who may query. The default is everybody, or only private addresses if the
-# registrars have this setting. Keep 127.0.0.1 for the SIP servers on this
-# machine.
-# allow-query: [192.0.2.0/24, 127.0.0.1]
+# Who may query. Without this, everybody may, or only private addresses if the
+# registry is closed. Keep 127.0.0.1 for the SIP servers on this machine.
+allow-query: [192.0.2.0/24, 127.0.0.1]

@@ -9,8 +9,8 @@
 
 /*
  * Whether two values of `assignee` may name the same subscriber. They may if they share a word,
- * whatever its case and accents or one typing error, as "Ann Smith" and "ANN JONES" do. An initial, a title or a legal
- * form is not enough, so "Acme Ltd" and "Zenith Ltd" are different subscribers.
+ * whatever its case and accents or one typing error, as "Ann Smith" and "ANN JONES" do. An initial,
+ * a title or a legal form is not enough, so "Acme Ltd" and "Zenith Ltd" are different subscribers.
  */
 bool subscriber_names_match(struct blob a, struct blob b);
 

@@ -104,10 +104,9 @@ class EarlierFiles(Story):
         self.job(RIGHT)
         self.expect(_1001="B bob")
 
-    def test_rows_that_went_before_the_plan_came_can_be_undone(self):
-        early = self.job("1003,C")
+    def test_rows_that_went_before_the_plan_came_return_with_it(self):
+        self.job("1003,C")
         self.sync("plan", "1*,B")
-        self.registrar.ctl("undo", early["action_id"])
         self.job("1003,C")
         self.expect(_1001="B bob", _1002="B")
 
