@@ -23,4 +23,5 @@ src_libcsv_a_SOURCES = \
 	src/csv/subject_index.c \
 	src/csv/subject_index.h \
 	src/csv/values.c \
-	src/csv/values.h
+	src/csv/values.h \
+	src/csv/workbook.h

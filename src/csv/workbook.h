@@ -1,0 +1,32 @@
+/*
+ * Turns a worksheet of an .xlsx workbook into CSV. A short-lived child process does that with
+ * openpyxl, so that no parser of such files runs beside the registry's secrets. Any thread may call
+ * these functions.
+ */
+#ifndef CSV_WORKBOOK_H
+#define CSV_WORKBOOK_H
+
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+
+#include <jansson.h>
+
+/* Whether a file that begins with these bytes is a workbook, even one of a kind that
+ * workbook_convert refuses, such as .xls. */
+bool workbook_begins_with(struct blob start);
+
+/*
+ * Convert a worksheet to comma-separated UTF-8, in which line N is the worksheet's row N. This
+ * blocks until the child has ended, or has exceeded a limit.
+ * @param csv_fd out: a file without a name that has the CSV. The caller closes it.
+ * @param workbook_fd a regular file, which is read from its beginning and stays open.
+ * @param worksheet the name of the worksheet, or NULL for the only one that has data.
+ * @param worksheets out: if the caller must name another worksheet, a new JSON array with the names
+ * of those that have data. Otherwise it is set to NULL.
+ * @return OK; ERR_MALFORMED or ERR_IO, with a reason that says what to do.
+ */
+MUST_CHECK enum status workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet,
+    json_t **worksheets, struct reason *reason);
+
+#endif
