@@ -1,0 +1,5 @@
+EXTRA_DIST += src/workbook/README.md
+
+# e164-plan finds the module relative to itself.
+workbookdir = $(bindir)/../share/e164ctl
+dist_workbook_DATA = src/workbook/e164_workbook.py
