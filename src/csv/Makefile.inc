@@ -24,4 +24,6 @@ src_libcsv_a_SOURCES = \
 	src/csv/subject_index.h \
 	src/csv/values.c \
 	src/csv/values.h \
-	src/csv/workbook.h
+	src/csv/workbook.c \
+	src/csv/workbook.h \
+	src/csv/workbook_program.h

@@ -17,14 +17,17 @@
 bool workbook_begins_with(struct blob start);
 
 /*
- * Convert a worksheet to comma-separated UTF-8, in which line N is the worksheet's row N. This
- * blocks until the child has ended, or has exceeded a limit.
- * @param csv_fd out: a file without a name that has the CSV. The caller closes it.
- * @param workbook_fd a regular file, which is read from its beginning and stays open.
+ * Convert a worksheet to comma-separated UTF-8, in which line N is the worksheet's row N, unless
+ * a certificate above it has several lines. This blocks until the child has ended, or has exceeded
+ * a limit. Only two children run at once, so it may first wait for its turn.
+ * @param csv_fd out: a file without a name that has the CSV, at offset 0. The caller closes it.
+ * @param workbook_fd a regular file, which is read from its beginning. It stays open, and keeps its
+ * offset.
  * @param worksheet the name of the worksheet, or NULL for the only one that has data.
  * @param worksheets out: if the caller must name another worksheet, a new JSON array with the names
  * of those that have data. Otherwise it is set to NULL.
- * @return OK; ERR_MALFORMED or ERR_IO, with a reason that says what to do.
+ * @return OK; ERR_MALFORMED if the workbook is refused; ERR_IO if the fault lies with this machine.
+ * The reason says what to do.
  */
 MUST_CHECK enum status workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet,
     json_t **worksheets, struct reason *reason);

@@ -1,0 +1,219 @@
+/*
+ * Runs the Python program that converts a workbook, and reads its report. The program sets its own
+ * limits on memory and CPU time; src/workbook/README.md describes it. The child gets four files and
+ * nothing else: no other descriptor, no environment, and no memory of this process. The files that
+ * it writes are in memory, because a container may have no directory for temporary files.
+ */
+#include "csv/workbook.h"
+
+#include "base/sys/clock.h"
+#include "base/sys/file.h"
+#include "csv/workbook_program.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdatomic.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#define PYTHON "/usr/bin/python3"
+
+enum {
+	CHILDREN_MAX = 2,
+	TURN_TIMEOUT_S = 60,
+	CHILD_TIMEOUT_S = 180, /* by the clock, so it allows for a busy machine */
+	POLL_MS = 5,
+};
+
+/* The descriptors of the child. */
+enum { FD_WORKBOOK, FD_CSV, FD_REPORT, FD_PROGRAM, N_FDS };
+
+static atomic_int n_children;
+
+bool
+workbook_begins_with(struct blob start)
+{
+	static const char zip[] = "PK\x03\x04";
+	static const char ole[] = "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"; /* .xls, or encrypted */
+
+	return (start.len >= strlen(zip) && memcmp(start.data, zip, strlen(zip)) == 0) ||
+	    (start.len >= strlen(ole) && memcmp(start.data, ole, strlen(ole)) == 0);
+}
+
+/* Wait until fewer than CHILDREN_MAX children run, and count one more. */
+static enum status
+take_turn(struct reason *reason)
+{
+	const uint64_t deadline_ms = clock_mono_ms() + (uint64_t)TURN_TIMEOUT_S * 1000;
+
+	do {
+		int n = atomic_load(&n_children);
+		if (n < CHILDREN_MAX && atomic_compare_exchange_strong(&n_children, &n, n + 1))
+			return OK;
+		(void)poll(NULL, 0, POLL_MS);
+	} while (clock_mono_ms() < deadline_ms);
+	reason_set(reason, "the registrar is busy with other workbooks: try again in a minute");
+	return ERR_IO;
+}
+
+/* Open the child's files. Their descriptors are all above the child's, so that giving one to the
+ * child cannot overwrite another. The caller closes them, even after an error. */
+static enum status
+open_files(int fds[N_FDS], int workbook_fd, struct reason *reason)
+{
+	for (int i = 0; i < N_FDS; i++) {
+		const int fd =
+		    i == FD_WORKBOOK ? workbook_fd : memfd_create("workbook", MFD_CLOEXEC);
+		fds[i] = fd < 0 ? -1 : fcntl(fd, F_DUPFD_CLOEXEC, N_FDS);
+		const int error = errno;
+		if (fd >= 0 && i != FD_WORKBOOK)
+			(void)close(fd);
+		if (fds[i] < 0) {
+			reason_set(reason, "cannot open a file to convert the workbook: %s",
+			    strerror(error));
+			return ERR_IO;
+		}
+	}
+	const enum status status =
+	    file_write_at(&file_ops_system, fds[FD_PROGRAM], "the program that converts workbooks",
+		workbook_program.data, workbook_program.len, 0, reason);
+	return status == OK ? OK : ERR_IO;
+}
+
+/* Start the child. Unlike fork, posix_spawn does not copy a large server's page tables.
+ * @return 0 or an errno. */
+static int
+spawn(pid_t *child, const int fds[N_FDS], const char *worksheet)
+{
+	/* -I ignores the working directory and the user's own modules. Descriptor 3 is FD_PROGRAM. */
+	const char *const words[] = { PYTHON, "-I", "-B", "-Xutf8", "-c",
+		"exec(compile(open(3).read(), 'e164_workbook.py', 'exec'))", worksheet, NULL };
+	char *argv[sizeof words / sizeof words[0]];
+	char *environment[] = { NULL };
+	posix_spawn_file_actions_t actions;
+	posix_spawnattr_t attributes;
+	sigset_t none;
+
+	memcpy((void *)argv, (const void *)words, sizeof argv); /* a copy, to get rid of const */
+	(void)signal(SIGCHLD, SIG_DFL); /* with an inherited SIG_IGN, waitpid would fail */
+	int error = posix_spawnattr_init(&attributes);
+	if (error != 0)
+		return error;
+	/* The server blocks SIGTERM, but that signal must end the child when the service stops. */
+	(void)sigemptyset(&none);
+	(void)posix_spawnattr_setsigmask(&attributes, &none);
+	(void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+	error = posix_spawn_file_actions_init(&actions);
+	if (error == 0) {
+		for (int i = 0; i < N_FDS && error == 0; i++)
+			error = posix_spawn_file_actions_adddup2(&actions, fds[i], i);
+		if (error == 0)
+			error = posix_spawn_file_actions_addclosefrom_np(&actions, N_FDS);
+		if (error == 0)
+			error =
+			    posix_spawn(child, PYTHON, &actions, &attributes, argv, environment);
+		(void)posix_spawn_file_actions_destroy(&actions);
+	}
+	(void)posix_spawnattr_destroy(&attributes);
+	return error;
+}
+
+/* Run the child to its end, and get its exit code. */
+static enum status
+run_child(int *code, const int fds[N_FDS], const char *worksheet, struct reason *reason)
+{
+	const uint64_t deadline_ms = clock_mono_ms() + (uint64_t)CHILD_TIMEOUT_S * 1000;
+	pid_t child = 0;
+	pid_t ended = 0;
+	int how = 0;
+
+	const int error = spawn(&child, fds, worksheet);
+	if (error != 0) {
+		reason_set(reason, "cannot run " PYTHON " to read the workbook (%s): %s",
+		    strerror(error),
+		    error == ENOENT ? "install the package python3-openpyxl, or save the worksheet "
+				      "as CSV in UTF-8" :
+				      "try again, or save the worksheet as CSV in UTF-8");
+		return ERR_IO;
+	}
+	while ((ended = waitpid(child, &how, WNOHANG)) == 0 && clock_mono_ms() < deadline_ms)
+		(void)poll(NULL, 0, POLL_MS);
+	if (ended == 0) {
+		(void)kill(child, SIGKILL);
+		(void)waitpid(child, NULL, 0);
+		reason_set(reason,
+		    "the workbook was not read within %d seconds: split it, or save the worksheet "
+		    "as CSV in UTF-8",
+		    CHILD_TIMEOUT_S);
+		return ERR_IO;
+	}
+	if (ended < 0 || !WIFEXITED(how)) {
+		reason_set(reason,
+		    "the process that reads the workbook was killed, perhaps for lack of memory: "
+		    "try "
+		    "again, or save the worksheet as CSV in UTF-8");
+		return ERR_IO;
+	}
+	*code = WEXITSTATUS(how);
+	return OK;
+}
+
+/* Find out why the child has failed. It has read a stranger's file, so check what it reports. */
+static enum status
+read_report(int fd, int code, json_t **worksheets, struct reason *reason)
+{
+	json_t *report = lseek(fd, 0, SEEK_SET) == 0 ? json_loadfd(fd, 0, NULL) : NULL;
+	const char *text = json_string_value(json_object_get(report, "reason"));
+	json_t *names = json_object_get(report, "worksheets");
+
+	if (text != NULL)
+		reason_set(reason, "%s", text);
+	else
+		reason_set(reason,
+		    PYTHON
+		    " failed with exit code %d while it read the workbook: check the package "
+		    "python3-openpyxl, or save the worksheet as CSV in UTF-8",
+		    code);
+	if (json_array_size(names) > 0)
+		*worksheets = json_incref(names);
+	json_decref(report);
+	return code == EX_DATAERR ? ERR_MALFORMED : ERR_IO;
+}
+
+enum status
+workbook_convert(
+    int *csv_fd, int workbook_fd, const char *worksheet, json_t **worksheets, struct reason *reason)
+{
+	const off_t position = lseek(workbook_fd, 0, SEEK_CUR); /* the child shares it */
+	int fds[N_FDS] = { -1, -1, -1, -1 };
+	int code = 0;
+
+	*csv_fd = -1;
+	*worksheets = NULL;
+	enum status status = take_turn(reason);
+	if (status != OK)
+		return status;
+	status = open_files(fds, workbook_fd, reason);
+	if (status == OK)
+		status = run_child(&code, fds, worksheet, reason);
+	(void)atomic_fetch_sub(&n_children, 1);
+	if (status == OK && code != 0)
+		status = read_report(fds[FD_REPORT], code, worksheets, reason);
+	if (status == OK) {
+		*csv_fd = fds[FD_CSV];
+		fds[FD_CSV] = -1;
+		(void)lseek(*csv_fd, 0, SEEK_SET);
+	}
+	(void)lseek(workbook_fd, position, SEEK_SET);
+	for (int i = 0; i < N_FDS; i++) {
+		if (fds[i] >= 0)
+			(void)close(fds[i]);
+	}
+	return status;
+}
