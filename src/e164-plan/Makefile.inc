@@ -1,1 +1,4 @@
 dist_bin_SCRIPTS += src/e164-plan/e164-plan
+
+plandir = $(workbookdir)
+dist_plan_DATA = src/workbook/e164_table.py
