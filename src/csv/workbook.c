@@ -19,7 +19,6 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
-#include <sysexits.h>
 #include <unistd.h>
 
 #define PYTHON "/usr/bin/python3"
@@ -29,6 +28,7 @@ enum {
 	TURN_TIMEOUT_S = 60,
 	CHILD_TIMEOUT_S = 180, /* by the clock, so it allows for a busy machine */
 	POLL_MS = 5,
+	EXIT_REFUSED = 65, /* the exit code with which the child blames the workbook */
 };
 
 /* The descriptors of the child. */
@@ -91,7 +91,7 @@ open_files(int fds[N_FDS], int workbook_fd, struct reason *reason)
 static int
 spawn(pid_t *child, const int fds[N_FDS], const char *worksheet)
 {
-	/* -I ignores the working directory and the user's own modules. Descriptor 3 is FD_PROGRAM. */
+	/* -I ignores the working directory and the user's own modules. 3 is FD_PROGRAM. */
 	const char *const words[] = { PYTHON, "-I", "-B", "-Xutf8", "-c",
 		"exec(compile(open(3).read(), 'e164_workbook.py', 'exec'))", worksheet, NULL };
 	char *argv[sizeof words / sizeof words[0]];
@@ -183,7 +183,7 @@ read_report(int fd, int code, json_t **worksheets, struct reason *reason)
 	if (json_array_size(names) > 0)
 		*worksheets = json_incref(names);
 	json_decref(report);
-	return code == EX_DATAERR ? ERR_MALFORMED : ERR_IO;
+	return code == EXIT_REFUSED ? ERR_MALFORMED : ERR_IO;
 }
 
 enum status

@@ -34,7 +34,7 @@ CPU_MAX_S = 60
 ZIP_MAGIC = b"PK\x03\x04"
 OLE_MAGIC = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # .xls, and an .xlsx that has a password
 XML_NAMESPACE = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
-FORMULA_TAG, VALUE_TAG = XML_NAMESPACE + "f", XML_NAMESPACE + "v"
+FORMULA_TAG, VALUE_TAG, STRING_TAG, TEXT_TAG = (XML_NAMESPACE + n for n in ("f", "v", "si", "t"))
 SPLIT_IT = "split it, or save the worksheet as CSV in UTF-8"
 
 # The parts of a number format (ECMA-376 part 1, 18.8.31): quoted text, a condition or color in
@@ -49,7 +49,7 @@ COMPARISONS = {
     ">=": operator.ge,
     ">": operator.gt,
 }
-ESCAPED_CONTROL = re.compile("_x(00[01][0-9A-F])_")  # Excel stores a CR as _x000D_
+ESCAPE = re.compile("_x(00[01][0-9A-F]|005F)_")  # Excel stores a CR as _x000D_
 LINE_BREAK = re.compile(r"\r\n?|\n")
 
 
@@ -93,6 +93,7 @@ class NumberFormat:
                 sections[-1].append(token)
         self.shows_time = "h" in sections[0] or "H" in sections[0]
         self.sections = [self.read_section(tokens) for tokens in sections]
+        self.is_general = code == "General"
 
     @staticmethod
     def read_section(tokens: list[str]) -> tuple[re.Match[str] | None, str, str]:
@@ -112,7 +113,7 @@ class NumberFormat:
 
     def whole_number(self, value: int) -> str:
         digits = str(value)
-        if value < 0:
+        if self.is_general or value < 0:
             return digits
         for condition, prefix, places in self.sections:
             if not condition or COMPARISONS[condition[1]](value, float(condition[2])):
@@ -150,10 +151,10 @@ class Workbook:
     def __init__(self, file: BinaryIO) -> None:
         reader = library("reader.excel").ExcelReader(file, read_only=True, keep_links=False)
         reader.read_manifest()
-        reader.read_strings()
         reader.read_workbook()
         library("styles.stylesheet").apply_stylesheet(reader.archive, reader.wb)
         self.reader = reader
+        self.shared_strings = list(self.read_shared_strings())
         self.number_format = functools.cache(self.read_number_format)
         self.paths: dict[str, str] = {}
         self.visible: list[str] = []
@@ -164,6 +165,19 @@ class Workbook:
                     self.visible.append(sheet.name)
         if not self.paths:
             raise ValueError("no worksheet")
+
+    def read_shared_strings(self) -> Iterator[str]:
+        """Like openpyxl's read_string_table, but make its slow object only for formatted text."""
+        part = self.reader.package.find(library("xml.constants").SHARED_STRINGS)
+        if part is None:
+            return
+        formatted = library("cell.text").Text
+        with self.reader.archive.open(part.PartName[1:]) as source:
+            for _, node in library("xml.functions").iterparse(source):
+                if node.tag == STRING_TAG:
+                    is_plain = len(node) == 1 and node[0].tag == TEXT_TAG
+                    yield (node[0].text or "") if is_plain else formatted.from_tree(node).content
+                    node.clear()
 
     def read_number_format(self, style: int) -> NumberFormat:
         sheet = types.SimpleNamespace(parent=self.reader.wb)
@@ -176,7 +190,7 @@ class Workbook:
         with self.reader.archive.open(self.paths[name]) as source:
             parser = library("worksheet._reader").WorkSheetParser(
                 source,
-                self.reader.shared_strings,
+                self.shared_strings,
                 data_only=True,
                 epoch=self.reader.wb.epoch,
                 date_formats=self.reader.wb._date_formats,
@@ -213,7 +227,7 @@ class Workbook:
         elif not isinstance(value, str):
             return value_text(value, self.number_format(cell["style_id"] or 0))
         elif "_x00" in value:
-            return ESCAPED_CONTROL.sub(lambda found: chr(int(found[1], 16)), value)
+            return ESCAPE.sub(lambda found: chr(int(found[1], 16)), value)
         else:
             return value
         place = library("utils").get_column_letter(cell["column"]) + str(cell["row"])

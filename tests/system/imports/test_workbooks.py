@@ -1,0 +1,317 @@
+"""An .xlsx workbook loads as it is. One that cannot is refused with the cause and the remedy."""
+
+import concurrent.futures
+import contextlib
+import csv
+import datetime
+import io
+import json
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import unittest
+import zipfile
+
+import openpyxl
+from openpyxl.xml.constants import ARC_CONTENT_TYPES, ARC_SHARED_STRINGS
+from openpyxl.xml.constants import SHARED_STRINGS, SHEET_MAIN_NS
+
+from fixtures import api, fixture
+
+SHEET = "xl/worksheets/sheet1.xml"
+HEADINGS = ["number", "ocn", "route", "assignee", "zip"]
+ROUTE = "sip:ann@pbx.example"
+ROW = [12015550100, 1510, ROUTE, "Łukasz Żółć", (7307, "00000")]
+CERTIFICATE = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"
+
+
+def workbook(hidden=(), epoch=None, **worksheets):
+    """The bytes of a workbook. A cell is a value, or a pair of a value and its format."""
+    book = openpyxl.Workbook()
+    book.remove(book.active)
+    book.epoch = epoch or book.epoch
+    for name, rows in worksheets.items():
+        sheet = book.create_sheet(name)
+        sheet.sheet_state = "hidden" if name in hidden else "visible"
+        for row, cells in enumerate(rows, 1):
+            for column, cell in enumerate(cells, 1):
+                if isinstance(cell, tuple):
+                    sheet.cell(row, column, cell[0]).number_format = cell[1]
+                else:
+                    sheet.cell(row, column, cell)
+    out = io.BytesIO()
+    book.save(out)
+    return out.getvalue()
+
+
+def archive(members):
+    """The bytes of a ZIP archive. A member is a list of pieces of text."""
+    out = io.BytesIO()
+    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as packed:
+        for name, pieces in members.items():
+            with packed.open(name, "w") as member:
+                for piece in pieces:
+                    member.write(piece.encode())
+    return out.getvalue()
+
+
+def members(data):
+    with zipfile.ZipFile(io.BytesIO(data)) as packed:
+        return {name: [packed.read(name).decode()] for name in packed.namelist()}
+
+
+def stored(*pieces, strings=()):
+    """A workbook with the given XML as its rows, for what openpyxl does not write. It says that
+    it has only the cell A1. `strings` has the XML of each shared string."""
+    parts = members(workbook(Numbers=[["number"]]))
+    head, _, tail = re.split("<sheetData>(.*)</sheetData>", parts[SHEET][0])
+    parts[SHEET] = [head, "<sheetData>", *pieces, "</sheetData>", tail]
+    items = (f"<si>{string}</si>" for string in strings)
+    parts[ARC_SHARED_STRINGS] = [f'<sst xmlns="{SHEET_MAIN_NS}">', *items, "</sst>"]
+    entry = f'<Override PartName="/{ARC_SHARED_STRINGS}" ContentType="{SHARED_STRINGS}"/>'
+    parts[ARC_CONTENT_TYPES] = [parts[ARC_CONTENT_TYPES][0].replace("</Types>", f"{entry}</Types>")]
+    return archive(parts)
+
+
+def number_row(number):
+    return f'<row r="{number}"><c><v>{number}</v></c></row>'
+
+
+class Converting(unittest.TestCase):
+    """Runs the program that e164d and e164ctl run."""
+
+    def convert(self, data, words, options=()):
+        path = pathlib.Path(fixture.scratch(), "numbers.xlsx")
+        path.write_bytes(data)
+        program = f"{fixture.Options.top}/src/workbook/e164_workbook.py"
+        with open(path, "rb") as file:
+            command = ["/usr/bin/python3", "-I", *options, program, *words]
+            return subprocess.run(command, stdin=file, capture_output=True)
+
+    def rows(self, data, *words):
+        done = self.convert(data, words)
+        self.assertEqual((done.returncode, done.stderr), (0, b""))
+        return list(csv.reader(io.StringIO(done.stdout.decode(), newline="")))
+
+    def assert_refused(self, data, reason, *words, worksheets=()):
+        done = self.convert(data, words)
+        self.assertEqual(done.returncode, os.EX_DATAERR, done.stderr)
+        report = json.loads(done.stderr)
+        self.assertRegex(report["reason"], reason)
+        self.assertEqual(report["worksheets"], list(worksheets))
+
+
+class Cells(Converting):
+    def assert_texts(self, *pairs, **options):
+        rows = self.rows(workbook(Numbers=[[cell] for cell, _ in pairs], **options))
+        self.assertEqual(rows, [[text] for _, text in pairs])
+
+    def test_number_has_the_zeros_and_prefix_that_its_format_shows(self):
+        zip_code = r"[<=99999]00000;00000\-0000"
+        self.assert_texts(
+            (7307, "7307"),
+            ((7307, "00000"), "07307"),
+            ((123456, "00000"), "123456"),
+            ((7307, zip_code), "07307"),
+            ((73071234, zip_code), "073071234"),
+            ((612345678, '0#" "##" "##" "##" "##'), "0612345678"),
+            ((2079460100, r"\0#"), "02079460100"),
+            ((442079460100, r"\+0"), "+442079460100"),
+            ((2079460100, '"+44 "0'), "+442079460100"),
+            ((2015550100, r"[<=9999999]###\-####;\(###\)\ ###\-####"), "2015550100"),
+            ((5, "#,##0.00_);[Red](#,##0.00)"), "5"),
+            ((5, '[$€-407]0" x100"'), "5"),
+            ((-5, "000"), "-5"),
+            (0, "0"),
+            ("007", "007"),
+            (True, "TRUE"),
+        )
+
+    def test_number_has_no_exponent_and_no_rounding_error(self):
+        values = "1.20155501E+10", "8.82123456789012E14", "12015550100.000002", "1E-7", "0.1"
+        data = stored("<row>", *(f"<c><v>{value}</v></c>" for value in values), "</row>")
+        self.assertEqual(
+            self.rows(data), [["12015550100", "882123456789012", "12015550100", "0.0000001", "0.1"]]
+        )
+
+    def test_date_has_the_year_first_in_both_calendars(self):
+        day, noon = datetime.date(2021, 3, 25), datetime.datetime(2021, 3, 25, 12)
+        for epoch in datetime.datetime(1899, 12, 30), datetime.datetime(1904, 1, 1):
+            self.assert_texts(
+                ((day, "mm-dd-yy"), "2021-03-25"),
+                ((day, "dd/mm/yyyy hh:mm"), "2021-03-25"),
+                ((noon, "dd/mm/yyyy"), "2021-03-25"),
+                ((noon, "dd/mm/yyyy hh:mm"), "2021-03-25 12:00:00"),
+                epoch=epoch,
+            )
+
+    def test_shared_text_is_read_without_its_formatting_and_reading_aid(self):
+        texts = {
+            "<t/>": "",
+            "<t>Ann_x000D_\nBaker</t>": "Ann Baker",
+            "<t>a_x005F_x000D_</t>": "a_x000D_",
+            "<r><t>Ann</t></r>": "Ann",
+            "<r><rPr><b/></rPr><t>A</t></r><r><t>nn</t></r>": "Ann",
+            '<t>東京</t><rPh sb="0" eb="2"><t>トウキョウ</t></rPh>': "東京",
+        }
+        cells = (f'<c t="s"><v>{i}</v></c>' for i in range(len(texts)))
+        data = stored("<row>", *cells, "</row>", strings=texts)
+        self.assertEqual(self.rows(data), [list(texts.values())])
+
+    def test_formula_gives_its_saved_value(self):
+        data = stored(
+            '<row><c><f>1+1</f><v>2</v></c><c t="str"><f>""</f><v></v></c>',
+            '<c t="str"><f>"a"</f><v>a</v></c></row>',
+        )
+        self.assertEqual(self.rows(data), [["2", "", "a"]])
+
+    def test_cell_without_a_usable_value_is_named(self):
+        for cell, reason in ("=1+1", "a formula without a saved value"), ("#N/A", "the error #N/A"):
+            data = workbook(Numbers=[HEADINGS, [1, cell]])
+            self.assert_refused(data, f"cell B2 of the worksheet 'Numbers' has {reason}")
+
+    def test_only_a_certificate_keeps_its_line_breaks(self):
+        self.assert_texts(("a\nb", "a b"), ("a_x000D_\nb", "a b"), (CERTIFICATE, CERTIFICATE))
+
+    def test_rows_keep_their_places_whatever_size_the_worksheet_states(self):
+        data = stored(
+            '<row r="2"><c r="C2"><v>1</v></c><c r="D2"/></row>',
+            number_row(4),
+            '<row r="1048576" ht="12.8"/>',
+        )
+        self.assertEqual(self.rows(data), [[], ["", "", "1"], [], ["4"]])
+
+
+class Worksheets(Converting):
+    def test_empty_and_hidden_ones_are_passed_over(self):
+        data = workbook(Blank=[[(None, "0")]], Menu=[["a"]], Numbers=[["b"]], hidden=["Menu"])
+        self.assertEqual(self.rows(data), [["b"]])
+        self.assertEqual(self.rows(data, "Menu"), [["a"]])
+
+    def test_user_chooses_among_those_with_data(self):
+        data = workbook(North=[["a"]], Blank=[], Süd=[["b"]], Sums=[["=1+1"]])
+        choices = "North", "Süd", "Sums"
+        self.assertEqual(self.rows(data, "Süd"), [["b"]])
+        self.assert_refused(data, "several .* 'North', 'Süd', 'Sums'", worksheets=choices)
+        self.assert_refused(data, "no worksheet 'East'", "East", worksheets=choices)
+        self.assert_refused(data, "'Blank' is empty", "Blank", worksheets=choices)
+
+    def test_nothing_visible_has_data(self):
+        self.assert_refused(workbook(Blank=[]), "the workbook is empty")
+        data = workbook(Blank=[], Menu=[["a"]], hidden=["Menu"])
+        self.assert_refused(data, "only hidden", worksheets=["Menu"])
+
+
+class Refusals(Converting):
+    def test_other_kind_of_file_says_what_to_do(self):
+        for data, reason in (
+            (bytes.fromhex("d0cf11e0a1b11ae1") + bytes(504), r"\.xls file, or has a password"),
+            (archive({"mimetype": ["application/vnd.oasis"]}), r"\.ods: save it as \.xlsx"),
+            (archive({"xl/workbook.bin": [""]}), r"\.xlsb file: save it as \.xlsx"),
+            (archive({"numbers.csv": ["number\n"]}), "unpack it first"),
+        ):
+            self.assert_refused(data, reason)
+
+    def test_damage_never_loses_rows_silently(self):
+        whole = workbook(North=[["a"]], South=[["b"]])
+        one_missing = members(whole)
+        del one_missing[SHEET]
+        for data in (
+            whole[:-100],
+            archive(one_missing),
+            stored(number_row(1), "<row>"),
+            stored(number_row(2), number_row(1)),
+            stored('<row><c r="A1"><v>1</v></c><c r="A1"><v>2</v></c></row>'),
+        ):
+            self.assert_refused(data, "the workbook is damaged")
+
+    def test_missing_library_is_named(self):
+        done = self.convert(workbook(Numbers=[ROW]), (), options=["-S"])
+        self.assertEqual(done.returncode, os.EX_UNAVAILABLE)
+        self.assertIn("python3-openpyxl", json.loads(done.stderr)["reason"])
+
+
+class Limits(Converting):
+    def test_unpacked_size(self):
+        self.assert_refused(stored(*[" " * 2**20] * 256), "unpacks to more than 256 MiB")
+
+    def test_empty_rows(self):
+        self.assertEqual(self.rows(stored(number_row(1), "<row/>" * 100_000)), [["1"]])
+        # The broken end shows that the refusal does not wait for it.
+        for rest in "<row/>" * 1_000_000 + "<row>", number_row(100_003):
+            self.assert_refused(stored(number_row(1), rest), "more than 100,000 empty rows")
+
+    def test_rows(self):
+        self.assert_refused(stored('<row r="1048577"/>'), "more than 1,048,576 rows")
+
+    def test_text_that_many_cells_share(self):
+        row = "<row>" + '<c t="s"><v>0</v></c>' * 129 + "</row>"
+        self.assert_refused(
+            stored(row, strings=[f"<t>{'a' * 2**20}</t>"]), "more than 128 MiB of text"
+        )
+
+    @fixture.slow
+    def test_memory(self):
+        row = "<row>", *['<c a=""/>' * 100_000] * 50, "</row>"
+        self.assert_refused(stored(*row), "more than 512 MiB of memory")
+
+
+class Import(unittest.TestCase):
+    def setUp(self):
+        self.registrar = fixture.Registrar()
+        self.registrar.init("--country", "US")
+        self.addCleanup(self.registrar.start().stop)
+        self.client = api.operator(self.registrar)
+
+    def load(self, data, *words, expect=0):
+        path = pathlib.Path(self.registrar.directory, "numbers.xlsx")
+        path.write_bytes(data)
+        return self.registrar.ctl("import", path, "--sheet", *words, expect=expect)
+
+    def test_named_worksheet_is_stored_as_it_is_shown(self):
+        data = workbook(Notes=[["Ask Ann"]], Süd=[HEADINGS, ROW])
+        said = self.load(data, expect=1).stderr
+        self.assertIn("'Notes', 'Süd'", said)
+        self.assertIn("--worksheet", said)
+        self.load(data, "--worksheet", "Süd")
+        number = self.client.get("/v1/numbers/+12015550100")
+        self.assertEqual((number["assignee"], number["zip"]), ("Łukasz Żółć", "07307"))
+
+    def test_error_has_the_number_of_the_row(self):
+        rows = [HEADINGS, [*ROW[:3], "Ann\nBaker"], [], ["twelve", *ROW[1:]]]
+        self.assertRegex(self.load(workbook(Numbers=rows), expect=1).stderr, r"(line |:)4\b")
+
+    def test_fault_in_the_last_row_changes_nothing(self):
+        data = workbook(Numbers=[HEADINGS, ROW, [12015550101, 1510, "#REF!"]])
+        self.assertIn("cell C3", self.load(data, expect=1).stderr)
+        self.assertNotIn("Łukasz", self.registrar.ctl("export").stdout)
+
+    def stopped_child(self):
+        """Stop the process that converts a workbook, once it runs, and return its id."""
+        for children in pathlib.Path(f"/proc/{self.registrar.child.pid}/task").glob("*/children"):
+            with contextlib.suppress(OSError):
+                for pid in children.read_text().split():
+                    if b"e164_workbook" in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes():
+                        os.kill(int(pid), signal.SIGSTOP)
+                        return int(pid)
+        return None
+
+    def test_child_inherits_nothing_and_its_death_is_only_an_error(self):
+        long = stored("<row><c><v>1</v></c></row>" * 1_000_000)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            loading = pool.submit(self.load, long, expect=1)
+            pid = fixture.until("the child runs", self.stopped_child)
+            try:
+                environment = pathlib.Path(f"/proc/{pid}/environ").read_bytes()
+                files = [os.readlink(fd) for fd in pathlib.Path(f"/proc/{pid}/fd").iterdir()]
+                status = pathlib.Path(f"/proc/{pid}/status").read_text()
+            finally:
+                os.kill(pid, signal.SIGKILL)
+        self.assertEqual(environment, b"")
+        others = [name for name in files if not name.startswith(("/memfd:workbook", "/usr/"))]
+        self.assertEqual(len(others), 1, others)  # the upload
+        self.assertRegex(status, r"SigBlk:\s0+\n")
+        self.assertIn("was killed", loading.result().stderr)
+        self.load(workbook(Numbers=[HEADINGS, ROW]))
