@@ -217,6 +217,8 @@ key_file_parse(struct key_file *out, const char *text, size_t len, struct reason
 	struct scanner s = { text, text + len };
 	struct key_file key = { .len = 0 };
 
+	if (len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) /* a byte order mark */
+		s.pos += 3;
 	reason_set(reason, "expected one key statement, as tsig-keygen writes it");
 	enum status status = parse_file(&key, &s, reason);
 	if (status == OK)

@@ -24,7 +24,7 @@ cell_quoted_len(struct blob text)
 struct position
 cell_position(const struct csv_reader *reader, const struct field *field)
 {
-	return field != NULL ? field->at : (struct position){ reader->line.line, 1 };
+	return field != NULL ? field->at : (struct position){ reader->table.line.line, 1 };
 }
 
 enum status
@@ -33,7 +33,7 @@ csv_fail(struct row_error *error, const struct csv_reader *reader, const struct 
 {
 	va_list args;
 
-	error->path = reader->source->path;
+	error->path = reader->table.source->path;
 	error->at = cell_position(reader, field);
 	error->advice = ADVICE_NONE;
 	va_start(args, format);
@@ -60,42 +60,7 @@ cell_fail(struct row_error *error, const struct csv_reader *reader, const struct
     const char *why)
 {
 	return fail_quoted(
-	    error, reader, field, reader->column_names[field - reader->line.fields], why);
-}
-
-/* Remove the apostrophes that csv_write.c puts between a semicolon and a formula, in place. */
-static void
-remove_inner_apostrophes(struct fields_record *line)
-{
-	const struct blob last = line->fields[line->n - 1].text;
-
-	if (memchr(line->bytes, ';', (size_t)(last.data - line->bytes) + last.len) == NULL)
-		return;
-	for (size_t k = 0; k < line->n; k++) {
-		struct blob *text = &line->fields[k].text;
-		uint8_t *out = line->bytes + (text->data - line->bytes);
-		size_t len = 0;
-		for (size_t i = 0; i < text->len; i++) {
-			out[len++] = text->data[i];
-			if (csv_splits_off_formula(*text, i) && text->data[i + 1] == '\'')
-				i++;
-		}
-		text->len = len;
-	}
-}
-
-enum status
-csv_read_fields(struct csv_reader *reader, struct row_error *error)
-{
-	const enum status status = fields_read(&reader->line, reader->source, reader->form, error);
-
-	if (status == OK) {
-		reader->fingerprint += fields_hash(&reader->line);
-		remove_inner_apostrophes(&reader->line);
-	}
-	reader->n_latin1 += status == OK && reader->line.is_latin1;
-	reader->lacks_line_end = reader->source->column > 1;
-	return status;
+	    error, reader, field, reader->column_names[field - reader->table.line.fields], why);
 }
 
 struct blob
@@ -131,34 +96,36 @@ digits_are_valid(struct blob text)
 enum status
 cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *error)
 {
-	static const char not_ocn[] = "expected an OCN: 1 to 16 characters of 0-9 and A-Z";
 	static const struct form_check {
 		bool (*is_valid)(struct blob text);
 		const char *error;
 	} checks[CSV_COLUMNS + 1] = {
 		[CSV_ACTION] = { action_is_valid, "expected set or delete" },
-		[CSV_OCN] = { ocn_is_valid, not_ocn },
-		[CSV_FROM] = { ocn_is_valid, not_ocn },
-		[CSV_SINCE] = { date_is_valid, "expected a date such as 2026-01-31" },
 		[CSV_CARRIER] = { carrier_is_valid, "the name is too long" },
 		[CSV_DIGITS] = { digits_are_valid,
 		    "expected a length with the country code, such as 11 or 9-12" },
 	};
-	const struct field *field = &reader->line.fields[i];
+	const struct field *field = &reader->table.line.fields[i];
 	const char *name = reader->column_names[i];
 
 	if (name == NULL || field->text.len == 0)
 		return OK;
-	if (name[0] == '\0' && text_trim(field->text).len > 0)
+	if (name[0] == '\0')
 		return csv_fail(error, reader, field,
-		    "column %zu has no name in the first line: name it, or write # there to ignore "
+		    "column %zu has no heading: name it, or write # there to ignore "
 		    "it",
 		    i + 1);
-	for (size_t k = 0; reader->line.has_control && k < field->text.len; k++) {
+	for (size_t k = 0; reader->table.line.has_control && k < field->text.len; k++) {
 		const uint8_t c = field->text.data[k];
-		if (cell_is_control(c) && (c == '\0' || strcmp(name, "certificate") != 0))
-			return cell_fail(error, reader, field,
-			    "this column takes no line break or other control character");
+		if (cell_is_control(c) && i != reader->table.verbatim)
+			return cell_fail(
+			    error, reader, field, "the cell has a control character: remove it");
+	}
+	const struct cell_problem *problem = &reader->problems[reader->kinds[i]];
+	if (problem->is_set) {
+		(void)cell_fail(error, reader, field, problem->reason.text);
+		error->advice = problem->advice;
+		return ERR_MALFORMED;
 	}
 	const struct form_check *check = &checks[reader->kinds[i]];
 	if (check->is_valid != NULL && !check->is_valid(cell_text(field)))
@@ -170,12 +137,11 @@ json_t *
 cell_value(const struct csv_reader *reader, const struct field *field, enum value_form form)
 {
 	const struct blob text = cell_text(field);
-	const struct blob host = text_trim(text);
 
-	if (field != reader->hosts || host.len == 0 || blob_is(host, "none") ||
-	    memchr(host.data, '@', host.len) != NULL)
+	if (field != reader->hosts || text.len == 0 || blob_is(text, "none") ||
+	    memchr(text.data, '@', text.len) != NULL)
 		return value_from_text(form, text);
-	return json_sprintf("sip:{number}@%.*s", (int)host.len, (const char *)host.data);
+	return json_sprintf("sip:{number}@%.*s", (int)text.len, (const char *)text.data);
 }
 
 struct value_check {
@@ -249,7 +215,7 @@ first_subject(const struct csv_reader *reader)
 enum status
 cell_check(const struct csv_reader *reader, size_t i, struct row_error *error)
 {
-	const struct field *field = &reader->line.fields[i];
+	const struct field *field = &reader->table.line.fields[i];
 	const char *name = reader->column_names[i];
 	const struct value_type *type = name != NULL ? value_type_find(name) : NULL;
 	struct value_check check = { .reader = reader, .subject = first_subject(reader) };
@@ -277,7 +243,7 @@ csv_next_error(struct csv_reader *reader, struct row_error *error)
 		reader->refused_at = error->at;
 	while (reader->n_checked < reader->n_fields) {
 		const size_t i = reader->n_checked++;
-		const struct position at = reader->line.fields[i].at;
+		const struct position at = reader->table.line.fields[i].at;
 		if ((at.line != reader->refused_at.line ||
 			at.column != reader->refused_at.column) &&
 		    cell_check(reader, i, error) != OK)

@@ -15,22 +15,20 @@ cell_is_control(uint8_t c)
 	return c < ' ' || c == 0x7f;
 }
 
-/* Prepare a reader, and read the first line of its file into reader->line.
+/* Prepare a reader, and read the line with the headings into reader->table.line.
+ * @param start out: the beginning of the file, as a preview (source.h).
  * @return OK; ERR_MALFORMED or ERR_IO, with error. */
-MUST_CHECK enum status csv_read_first_line(struct csv_reader *out, struct source *source,
-    struct csv_options options, struct row_error *error);
+MUST_CHECK enum status csv_read_headings(struct csv_reader *out, struct source *start,
+    struct source *source, struct csv_options options, struct row_error *error);
 
 /* Find the column name that a heading stands for: "Caller name" gives "cnam".
  * @param out a buffer of text.len + 1 bytes, which receives the heading in lower case. It may be
  * the same memory as `text`.
- * @return a constant string if the heading is that of a known value, and otherwise `out`. */
+ * @return a constant string if the heading is that of a known column, and otherwise `out`. */
 const char *csv_name_of(char *out, struct blob text);
 
 /* Whether an import knows a column of this name. */
 bool csv_is_column(const char *name);
-
-/* Read the next line into reader->line. @return as fields_read. */
-MUST_CHECK enum status csv_read_fields(struct csv_reader *reader, struct row_error *error);
 
 /* Return the text of a cell, without the leading apostrophe that protects it in a spreadsheet.
  * @param field NULL if the file has no such column; the text is then empty. */
@@ -58,8 +56,8 @@ enum status cell_fail(struct row_error *error, const struct csv_reader *reader,
     const struct field *field, const char *why);
 
 /* Check that cell i has no stray control characters, and is empty if its column has no heading. If
- * the column is one that the importer interprets itself, such as `ocn` or `since`, check the cell's
- * syntax too.
+ * the column is one that the importer interprets itself, such as `ocn` or `since`, check that it
+ * could read the cell (typed.h).
  * @return OK; ERR_MALFORMED with error. */
 MUST_CHECK enum status cell_check_form(
     const struct csv_reader *reader, size_t i, struct row_error *error);

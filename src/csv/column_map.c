@@ -1,7 +1,8 @@
-/* Matches the rules of a column map with the first line of a CSV file. */
+/* Matches the rules of a column map with the headings of a table. */
 #include "csv/column_map.h"
 
 #include "base/text.h"
+#include "csv/heading.h"
 #include "dns/name.h"
 
 #include <stdlib.h>
@@ -18,6 +19,28 @@ trim(char *text)
 	return text + strspn(text, " ");
 }
 
+static bool
+is_same(struct blob a, struct blob b)
+{
+	return a.len == b.len && dns_equal(a.data, b.data, a.len);
+}
+
+struct blob
+column_map_find(const char *map, struct blob heading)
+{
+	for (const char *sign; (sign = strchr(map, '=')) != NULL;) {
+		const struct blob key =
+		    text_trim((struct blob){ (const uint8_t *)map, (size_t)(sign - map) });
+		const struct blob name = { (const uint8_t *)sign + 1, strcspn(sign + 1, ",") };
+		const bool is_position = strspn((const char *)key.data, "0123456789") >= key.len;
+		if (!is_position && (is_same(key, heading) || heading_equals(key, heading)))
+			return text_trim(name);
+		map = sign + 1 + name.len;
+		map += *map == ',';
+	}
+	return blob_of_text("");
+}
+
 /* Find the column that a rule names. @param key a heading or a position. */
 static bool
 find_column(size_t *out, const char *key, const struct fields_record *header, struct reason *reason)
@@ -28,20 +51,24 @@ find_column(size_t *out, const char *key, const struct fields_record *header, st
 	if (strspn(key, "0123456789") == len) {
 		*out = strtoul(key, NULL, 10) - 1;
 		if (*out >= header->n)
-			reason_set(reason, "there is no column %.20s: the first line has %zu", key,
-			    header->n);
+			reason_set(
+			    reason, "there is no column %.20s: the file has %zu", key, header->n);
 		return *out < header->n;
 	}
-	for (size_t i = 0; i < header->n; i++) {
-		const struct blob heading = text_trim(header->fields[i].text);
-		if (heading.len == len && dns_equal(heading.data, key, len)) {
-			*out = i;
-			n_found++;
+	/* Punctuation counts only where it tells two headings apart, such as "Line" and "Line #". */
+	for (int is_exact = 1; is_exact >= 0 && n_found == 0; is_exact--) {
+		for (size_t i = 0; i < header->n; i++) {
+			const struct blob heading = header->fields[i].text;
+			if (is_exact ? is_same(heading, blob_of_text(key)) :
+				       heading_equals(heading, blob_of_text(key))) {
+				*out = i;
+				n_found++;
+			}
 		}
 	}
 	if (n_found == 0)
-		reason_set(reason,
-		    "no column has the heading '%.100s': check it against the first line", key);
+		reason_set(
+		    reason, "no column has the heading '%.100s': check it against the file", key);
 	else if (n_found > 1)
 		reason_set(reason,
 		    "%zu columns have the heading '%.100s': name one by its position, as in "

@@ -4,7 +4,7 @@
  *
  *	Phone Number=number,3=route,*=ignore
  *
- * A rule begins with a heading, whose case does not matter; with the position of a column, counted
+ * A rule begins with a heading, whose case, blanks and punctuation do not matter; with the position of a column, counted
  * from 1; or with '*' for all columns that no other rule names. After '=' comes one of our column
  * names, or "ignore". A heading may contain commas, but one that contains '=' needs its position.
  *
@@ -24,11 +24,15 @@ enum { COLUMN_MAP_MAX = 8192 }; /* in bytes, including the NUL */
  * @param names out: for each column, a name that points into `map`, or NULL if no rule applies. The
  * caller must check that an import knows these names.
  * @param map is cut into pieces by NUL characters.
- * @param header the first line of the file.
+ * @param header the line with the headings.
  * @return false, with a reason, if a rule is malformed, matches no column or several, or matches a
  * column that has a rule already. The caller should then import nothing.
  */
 MUST_CHECK bool column_map_apply(
     char *names[FIELDS_MAX], char *map, const struct fields_record *header, struct reason *reason);
+
+/* Return the name that a map gives to a column with this heading, or an empty blob if no rule has
+ * that heading. The result points into `map`. */
+struct blob column_map_find(const char *map, struct blob heading);
 
 #endif

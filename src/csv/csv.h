@@ -1,5 +1,5 @@
 /*
- * Reads numbers and blocks, or the entries of routing tables, from a CSV file (RFC 4180).
+ * Reads numbers and blocks, or the entries of routing tables, from a table (table.h).
  * doc/reference/csv.md describes the form, and api/numbers/number_csv.c writes it.
  *
  * A block is all numbers with a prefix, such as +1201555*, and a "subject" is a number or a block.
@@ -9,10 +9,11 @@
 #ifndef CSV_CSV_H
 #define CSV_CSV_H
 
+#include "csv/carrier_codes.h"
 #include "csv/column_map.h"
-#include "csv/fields.h"
+#include "csv/date_spelling.h"
 #include "csv/row.h"
-#include "csv/source.h"
+#include "csv/table.h"
 #include "csv/values.h"
 #include "phone/spelling.h"
 
@@ -34,10 +35,34 @@ enum csv_column {
 	CSV_COLUMNS
 };
 
+/* How a column reads its cells (typed.h). */
+enum cell_type {
+	CELL_TEXT,
+	CELL_DIGITS,
+	CELL_KEYWORD,
+	CELL_ROUTE, /* a text, or the keyword "none" */
+	CELL_CARRIER,
+	CELL_ORIGIN, /* a carrier, or the keyword "none" */
+	CELL_DATE,
+};
+
+/* Why a column cannot read its cell of the current line. */
+struct cell_problem {
+	bool is_set;
+	enum advice advice;
+	struct reason reason;
+};
+
 #define CSV_NO_CARRIER                                                                             \
 	"the registry has several carriers: the sheet must name its own, in a column 'ocn'"
 
 struct csv_options {
+	struct table_options table;
+	uint64_t heading_line; /* the line of the headings if the user has named it, or else 0 */
+	enum date_order dates;
+	/* The registry's carriers, to which the reader adds the file's new ones. Only
+	 * csv_read_sample does without them. */
+	struct carrier_codes *carriers;
 	/* The OCN of the carrier that gets all rows if the file has no column `ocn`, or NULL. */
 	const char *holder;
 	/* The OCN to use as a last resort, or NULL. If no carrier is named otherwise, it applies to
@@ -72,12 +97,9 @@ struct csv_reader {
 	bool has_backup_route;
 	bool
 	    is_table; /* `route_prefix` replaces `number`: the rows are entries of routing tables */
-	/* What is known about the lines that have been read so far. */
-	uint64_t n_latin1;      /* how many lines were not UTF-8 */
-	uint64_t n_long_ranges; /* how many assign more than RANGE_NUMBERS_MAX numbers */
-	bool lacks_line_end;    /* the last line has no newline: the file may be cut off */
-	/* The sum of the fields_hash of all lines. It does not depend on their order. */
-	uint64_t fingerprint;
+	struct table table;     /* has the current line, and the file's fingerprint */
+	uint64_t n_skipped;     /* how many lines with text stand above the headings */
+	uint64_t n_long_ranges; /* how many lines assign more than RANGE_NUMBERS_MAX numbers */
 	/* The OCN of the file's carrier: options.holder, or the one found for a sheet or routing
 	 * table. It is "" while none is known. */
 	char holder[OCN_TEXT];
@@ -86,8 +108,6 @@ struct csv_reader {
 
 	/* private: */
 	struct csv_options options;
-	struct source *source;
-	enum fields_form form;
 	size_t n_fields;
 	/* The name of each column, or NULL if the column is ignored. The name is "" if the
 	 * column has no heading. Spreadsheets add such columns, and their cells must be empty. */
@@ -105,10 +125,11 @@ struct csv_reader {
 		const struct field *field;
 	} values[FIELDS_MAX];
 	size_t n_values;
-	char names[FIELDS_RECORD_MAX + FIELDS_MAX];
+	char names[FIELDS_BYTES_MAX + FIELDS_MAX];
 	/* A copy of options.column_map. The mapped names in column_names point into it. */
 	char column_map[COLUMN_MAP_MAX];
-	struct fields_record line;
+	enum cell_type types[FIELDS_MAX];
+	struct cell_problem problems[CSV_COLUMNS + 1]; /* by the column's kind */
 	bool is_line_unused; /* the file has no headings, so its first line is still to be used */
 	struct position refused_at; /* the position of the line's first error */
 	size_t n_checked;           /* how many fields csv_next_error has checked */
@@ -131,8 +152,9 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out, struct source *so
 /*
  * Read the first lines of a file, and describe its columns. This replaces csv_read_header, and the
  * reader is of no further use.
- * @param out an array with an object for each column: its `heading`, some `cells`, and the `name`
- * that it obviously has, if any. The caller releases it.
+ * @param out an object that the caller releases. `columns` has an object for each column: its
+ * `heading`, some `cells`, and the `name` that it obviously has, if any. `heading_line` is the line
+ * that was taken for the headings, and `first_lines` has the lines that a person could choose instead.
  * @return OK; ERR_MALFORMED if this is not a CSV file, or ERR_IO. Both set error.
  */
 MUST_CHECK enum status csv_read_sample(json_t **out, struct csv_reader *reader,

@@ -1,10 +1,13 @@
-/* Reads the first line of a CSV file: its separator, and the names of its columns. */
+/* Reads the headings of a table, and finds out what each of its columns holds. */
 #include "csv/csv.h"
 
 #include "base/check.h"
 #include "base/text.h"
 #include "csv/cell.h"
+#include "csv/heading.h"
+#include "csv/typed.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define COMMON_NAMES                                                                               \
@@ -24,41 +27,27 @@ const char *const csv_column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
 	[CSV_ORIGIN] = "origin",
 	[CSV_NUMBER_LAST] = "number_last" };
 
-/* Guess the separator: the most frequent one in the header, outside quotes. */
-static enum fields_form
-find_form(struct source *source)
-{
-	static const enum fields_form forms[] = { FIELDS_CSV, FIELDS_SEMICOLONS, FIELDS_TABS };
-	size_t counts[3] = { 0 };
-	size_t best = 0;
-	bool is_quoted = false;
-
-	if (source_peek(source) < 0)
-		return FIELDS_CSV;
-	for (size_t i = source->pos; i < source->len && (is_quoted || source->buffer[i] != '\n');
-	    i++) {
-		is_quoted ^= source->buffer[i] == '"';
-		for (size_t k = 0; k < 3 && !is_quoted; k++)
-			counts[k] += source->buffer[i] == forms[k];
-	}
-	for (size_t k = 1; k < 3; k++)
-		best = counts[k] > counts[best] ? k : best;
-	return forms[best];
-}
-
 const char *
 csv_name_of(char *out, struct blob text)
 {
-	/* These values are all private, so a misread heading publishes nothing. */
-	static const char *const usual[][2] = { { "customer", "assignee" }, { "notes", "note" },
-		{ "postcode", "zip" } };
+	/* The values of the first three are all private, so a misread heading publishes nothing. */
+	static const char *const others[][2] = { { "customer", "assignee" }, { "notes", "note" },
+		{ "postcode", "zip" }, { "route_prefix", "route_prefix" },
+		{ "route_host", "route_host" } };
 
 	for (size_t i = 0; i < text.len; i++)
 		out[i] = cell_is_control(text.data[i]) ? ' ' : (char)dns_lower(text.data[i]);
 	out[text.len] = '\0';
-	for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++) {
-		if (strcmp(out, usual[i][0]) == 0)
-			return usual[i][1];
+	if (out[0] == '#' || text_begins_with(out, "x-"))
+		return out;
+	const struct blob heading = blob_of_text(out);
+	for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+		if (heading_equals(heading, blob_of_text(others[i][0])))
+			return others[i][1];
+	}
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		if (heading_equals(heading, blob_of_text(csv_column_names[i])))
+			return csv_column_names[i];
 	}
 	return value_name_of(out);
 }
@@ -85,7 +74,7 @@ static void
 note_unknown(struct unknown_columns *unknown, const struct field *field)
 {
 	const struct reason before = unknown->names;
-	const struct blob name = text_trim(field->text);
+	const struct blob name = field->text;
 
 	if (unknown->n++ == 0)
 		unknown->first = field;
@@ -118,7 +107,7 @@ static enum status
 fail_unknown(struct row_error *error, const struct csv_reader *reader,
     const struct unknown_columns *unknown, bool has_numbers)
 {
-	const char *similar = similar_column(text_trim(unknown->first->text));
+	const char *similar = similar_column(unknown->first->text);
 	const char *advice = "use a name such as " COMMON_COLUMNS;
 
 	if (unknown->n == 1 && similar != NULL)
@@ -128,7 +117,7 @@ fail_unknown(struct row_error *error, const struct csv_reader *reader,
 	if (has_numbers && memchr(unknown->first->text.data, '+', unknown->first->text.len) != NULL)
 		advice = "the line breaks seem to be lost: with curl, use --data-binary, not -d";
 	if (!has_numbers)
-		advice = "the first line must name the columns: 'number', and others such "
+		advice = "a line at the top must name the columns: 'number', and others such "
 			 "as " COMMON_COLUMNS;
 	return csv_fail(error, reader, unknown->first, "unknown column%s %.160s: %s",
 	    unknown->n > 1 ? "s" : "", unknown->names.text, advice);
@@ -162,7 +151,7 @@ add_column(struct csv_reader *reader, const struct field *field, const char *nam
 		reader->is_table = true;
 		column = CSV_NUMBER;
 	}
-	reader->kinds[field - reader->line.fields] = (enum csv_column)column;
+	reader->kinds[field - reader->table.line.fields] = (enum csv_column)column;
 	if (column < CSV_COLUMNS) {
 		is_repeated = reader->columns[column] != NULL;
 		reader->columns[column] = field;
@@ -187,13 +176,16 @@ add_column(struct csv_reader *reader, const struct field *field, const char *nam
 			note_unknown(unknown, field);
 		return OK;
 	}
-	reader->column_names[field - reader->line.fields] = name;
+	const size_t at = (size_t)(field - reader->table.line.fields);
+	reader->column_names[at] = name;
+	reader->types[at] = typed_column(name);
+	if (type != NULL && type->form == FORM_CERTIFICATE)
+		reader->table.verbatim = at;
 	if (is_repeated && column == CSV_NUMBER && reader->is_table)
 		return csv_fail(error, reader, field,
 		    "expected one column 'number' or 'route_prefix', not two");
 	if (is_repeated)
-		return csv_fail(
-		    error, reader, field, "the first line has two columns '%.40s'", name);
+		return csv_fail(error, reader, field, "the file has two columns '%.40s'", name);
 	return OK;
 }
 
@@ -223,32 +215,60 @@ check_table(struct csv_reader *reader, struct row_error *error)
 	return OK;
 }
 
-enum status
-csv_read_first_line(struct csv_reader *out, struct source *source, struct csv_options options,
-    struct row_error *error)
+static bool
+is_number_column(struct blob name)
 {
-	/* Excel reads the separator from a line such as "sep=;". Skip it: the
-	 * header line reveals the separator as well. */
-	if (source_skip(source, "sep=") || source_skip(source, "\"sep=")) {
-		int c;
-		do {
-			c = source_getc(source);
-		} while (c >= 0 && c != '\n');
-	}
+	return heading_equals(name, blob_of_text("number")) ||
+	    heading_equals(name, blob_of_text("block_first")) ||
+	    heading_equals(name, blob_of_text("route_prefix"));
+}
+
+/* @param arg the column map, or NULL. */
+static bool
+names_numbers(const void *arg, struct blob heading)
+{
+	const struct blob mapped = arg != NULL ? column_map_find(arg, heading) : blob_of_text("");
+
+	if (mapped.len > 0)
+		return is_number_column(mapped);
+	return heading.data[0] != '#' && is_number_column(heading);
+}
+
+enum status
+csv_read_headings(struct csv_reader *out, struct source *start, struct source *source,
+    struct csv_options options, struct row_error *error)
+{
+	const struct heading_query query = { names_numbers, options.column_map,
+		options.heading_line };
+	struct heading heading;
+
 	memset(out, 0, sizeof *out);
 	out->options = options;
-	out->source = source;
 	if (options.holder != NULL)
 		ocn_copy(out->holder, blob_of_text(options.holder));
-	out->form = find_form(source);
-	out->line.line = 1;
-	if (source_skip(source, "PK\3\4") || source_skip(source, "\xd0\xcf\x11\xe0"))
-		return csv_fail(error, out, NULL, "this is a workbook: save it as \"CSV UTF-8\"");
-	enum status status = csv_read_fields(out, error);
+	enum status status = table_begin(&out->table, source, options.table, error);
+	if (status == OK)
+		status = heading_find(&heading, &out->table, query, error);
+	if (status != OK)
+		return status;
+	if (options.heading_line != 0 && !heading.is_found)
+		return csv_fail(error, out, NULL,
+		    "the headings cannot be in line %" PRIu64
+		    ": name one of the first %d lines with text",
+		    options.heading_line, HEADING_LINES_MAX);
+	if (heading.number_at.line != 0)
+		return csv_fail(error, out, &(struct field){ .at = heading.number_at },
+		    "a telephone number stands above the headings in line %" PRIu64
+		    ", where it would be skipped: move its row below them, or delete it",
+		    heading.preview.line);
+	*start = source_preview(source);
+	heading_use(&out->table, &heading);
+	out->n_skipped = heading.n_skipped;
+	status = table_read(&out->table, error);
 	if (status == ERR_NOT_FOUND)
 		return csv_fail(error, out, NULL,
 		    "the file is empty; expected a first line such as number,ocn,route");
-	out->n_fields = out->line.n;
+	out->n_fields = out->table.line.n;
 	return status;
 }
 
@@ -263,13 +283,13 @@ find_names(const char *names[FIELDS_MAX], struct csv_reader *reader, struct row_
 	if (reader->options.column_map != NULL) {
 		require(strlen(reader->options.column_map) < sizeof reader->column_map);
 		strcpy(reader->column_map, reader->options.column_map);
-		if (!column_map_apply(mapped, reader->column_map, &reader->line, &why))
+		if (!column_map_apply(mapped, reader->column_map, &reader->table.line, &why))
 			return csv_fail(error, reader, NULL, "%s", why.text);
 	}
 	for (size_t i = 0; i < reader->n_fields; i++) {
-		const struct field *field = &reader->line.fields[i];
+		const struct field *field = &reader->table.line.fields[i];
 		if (mapped[i] == NULL) {
-			names[i] = csv_name_of(space, text_trim(field->text));
+			names[i] = csv_name_of(space, field->text);
 			space += field->text.len + 1;
 			continue;
 		}
@@ -310,12 +330,14 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 	const struct field **columns = out->columns;
 	struct unknown_columns unknown = { 0 };
 	const char *names[FIELDS_MAX] = { NULL };
+	struct source start;
 
-	enum status status = csv_read_first_line(out, source, options, error);
-	if (status == OK)
-		status = find_names(names, out, error);
+	enum status status = csv_read_headings(out, &start, source, options, error);
+	if (status != OK)
+		return status;
+	status = find_names(names, out, error);
 	for (size_t i = 0; i < out->n_fields && status == OK; i++)
-		status = add_column(out, &out->line.fields[i], names[i], &unknown, error);
+		status = add_column(out, &out->table.line.fields[i], names[i], &unknown, error);
 	out->is_line_unused = is_first_line_a_row(out);
 	const bool has_numbers =
 	    (columns[CSV_BLOCK_FIRST] == NULL) == (columns[CSV_BLOCK_LAST] == NULL) &&
@@ -331,7 +353,7 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 		return check_table(out, error);
 	if (status == OK && !has_numbers)
 		return csv_fail(error, out, NULL,
-		    "the first line needs the column 'number', or both 'block_first' and "
+		    "the file needs the column 'number', or both 'block_first' and "
 		    "'block_last'");
 	return status;
 }

@@ -1,5 +1,5 @@
 /*
- * Converts the lines of a CSV file into rows. doc/reference/csv.md describes the form.
+ * Converts the lines of a table into rows. doc/reference/csv.md describes the form.
  *
  * A row has the records of one number or block (row.h), so a line with a range yields many rows.
  * "Lengths" say how many digits numbers have. A sheet is a file that lists everything that one
@@ -10,6 +10,7 @@
 #include "base/compiler.h"
 #include "base/text.h"
 #include "csv/cell.h"
+#include "csv/typed.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/numbering.h"
@@ -271,42 +272,53 @@ next_subject(struct csv_reader *reader, struct subject *out)
 	return true;
 }
 
-/* Remove the blanks around the cells of a sheet, which nobody sees in a spreadsheet.
- * @return whether any text is left, apart from that in ignored columns. */
+/* Whether a line has text only in ignored columns, such as a remark between a sheet's rows. */
 static bool
-trim_cells(struct csv_reader *reader)
+is_remark(const struct csv_reader *reader)
 {
-	bool has_text = false;
-
 	for (size_t i = 0; i < reader->n_fields; i++) {
-		struct field *field = &reader->line.fields[i];
-		field->text = text_trim(field->text);
-		has_text |= reader->column_names[i] != NULL && field->text.len > 0;
+		if (reader->column_names[i] != NULL && reader->table.line.fields[i].text.len > 0)
+			return false;
 	}
-	return has_text;
+	return true;
+}
+
+/* Give a line as many cells as the headings have. Missing cells are empty, and extra ones must be. */
+static enum status
+fit_to_headings(struct csv_reader *reader, struct row_error *error)
+{
+	struct fields_record *line = &reader->table.line;
+
+	for (size_t i = reader->n_fields; i < line->n; i++) {
+		if (line->fields[i].text.len > 0)
+			return csv_fail(error, reader, &line->fields[i],
+			    "the line has text in column %zu, but the headings end with column "
+			    "%zu: "
+			    "quote a cell that contains the separator",
+			    i + 1, reader->n_fields);
+	}
+	for (size_t i = line->n; i < reader->n_fields; i++)
+		line->fields[i] = (struct field){ blob_of_text(""), line->fields[i - 1].at };
+	line->n = reader->n_fields;
+	return OK;
 }
 
 static enum status
 read_line(struct csv_reader *reader, struct row_error *error)
 {
-	const struct fields_record *line = &reader->line;
+	const struct fields_record *line = &reader->table.line;
 	const bool is_sheet = reader->options.is_sheet;
 
 	reader->number = (struct spelling){ 0 };
 	reader->range_digits = 0;
 	reader->n_checked = reader->n_fields; /* gives csv_next_error nothing to check yet */
-	enum status status = reader->is_line_unused ? OK : csv_read_fields(reader, error);
+	enum status status = reader->is_line_unused ? OK : table_read(&reader->table, error);
 	reader->is_line_unused = false;
-	if (status != OK)
+	if (status == OK)
+		status = fit_to_headings(reader, error);
+	if (status != OK || (is_sheet && is_remark(reader)))
 		return status;
-	if (line->n != reader->n_fields)
-		return csv_fail(error, reader, &line->fields[line->n - 1],
-		    "the line has %zu field%s, but the first line has %zu: %s", line->n,
-		    line->n == 1 ? "" : "s", reader->n_fields,
-		    line->n < reader->n_fields ? "add a separator for each empty cell" :
-						 "quote a cell that contains the separator");
-	if (is_sheet && !trim_cells(reader))
-		return OK;
+	typed_read(reader);
 	reader->n_checked = 0;
 	status = read_numbers(reader, error);
 	for (size_t i = 0; i < line->n && status == OK; i++)
@@ -536,7 +548,7 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 static void
 write_field_key(struct writer *w, const struct csv_reader *reader, const struct field *field)
 {
-	write_varint(w, field->at.line - reader->line.line);
+	write_varint(w, field->at.line - reader->table.line.line);
 	write_varint(w, field->at.column);
 	write_varint(w, field->text.len);
 	write_bytes(w, field->text.data, field->text.len);
@@ -548,6 +560,6 @@ csv_write_key(struct writer *w, const struct csv_reader *reader)
 	for (size_t i = 0; i < reader->n_fields; i++) {
 		const char *name = reader->column_names[i];
 		if (name != NULL && name[0] != '\0' && reader->kinds[i] != CSV_NUMBER)
-			write_field_key(w, reader, &reader->line.fields[i]);
+			write_field_key(w, reader, &reader->table.line.fields[i]);
 	}
 }

@@ -1,16 +1,22 @@
 /*
- * Describes the columns of a CSV file, so that a person can say what each one holds. The
+ * Describes the columns of a table, so that a person can say what each one holds. The
  * suggestions made here only fill in a form. An import never uses them by itself.
  */
 #include "csv/csv.h"
 
 #include "base/text.h"
+#include "base/xalloc.h"
 #include "csv/cell.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-enum { SAMPLE_ROWS = 5 };
+enum {
+	SAMPLE_ROWS = 5,
+	FIRST_LINES = 10,
+	FIRST_LINE_MAX = 200, /* bytes that are shown */
+};
 
 static bool
 is_number(const char *cell, const struct dial_plan *plan)
@@ -130,33 +136,83 @@ suggest_names(json_t *columns, const struct dial_plan *plan)
 static json_t *
 describe_cell(const struct field *field)
 {
-	const struct blob text = text_trim(cell_text(field));
+	const struct blob text = cell_text(field);
 
 	return json_stringn((const char *)text.data, text.len);
+}
+
+/* Join the filled cells of a line, as far as they fit into FIRST_LINE_MAX. */
+static json_t *
+describe_line(const struct fields_record *line)
+{
+	uint8_t text[FIRST_LINE_MAX];
+	size_t len = 0;
+
+	for (size_t i = 0; i < line->n; i++) {
+		const struct blob cell = line->fields[i].text;
+		const size_t n = (size_t)cell_quoted_len(cell);
+		if (n == 0 || len + n + 2 > sizeof text)
+			continue;
+		if (len > 0) {
+			text[len++] = ',';
+			text[len++] = ' ';
+		}
+		memcpy(text + len, cell.data, n);
+		len += n;
+	}
+	return json_pack("{sI,ss#}", "line", (json_int_t)line->line, "text", text, (int)len);
+}
+
+/* List the first lines that have text, up to the headings and somewhat beyond. */
+static json_t *
+describe_first_lines(struct source start, const struct csv_reader *reader)
+{
+	struct fields_record *line = xmalloc(sizeof *line);
+	json_t *lines = json_array();
+	struct row_error unused;
+	enum status status;
+
+	while ((json_array_size(lines) < FIRST_LINES ||
+		   json_array_size(lines) <= reader->n_skipped + 1) &&
+	    (status = table_split(line, &start, reader->table.form, &unused)) != ERR_NOT_FOUND &&
+	    status != ERR_IO) {
+		if (status == OK && table_count_filled(line) > 0)
+			json_array_append_new(lines, describe_line(line));
+	}
+	free(line);
+	return lines;
 }
 
 enum status
 csv_read_sample(json_t **out, struct csv_reader *reader, struct source *source,
     struct csv_options options, struct row_error *error)
 {
-	const struct fields_record *line = &reader->line;
+	const struct fields_record *line = &reader->table.line;
+	struct source start;
 
-	const enum status status = csv_read_first_line(reader, source, options, error);
+	enum status status = csv_read_headings(reader, &start, source, options, error);
 	if (status != OK)
 		return status;
 	json_t *columns = json_array();
+	*out = json_pack("{so,sI,so}", "columns", columns, "heading_line", (json_int_t)line->line,
+	    "first_lines", describe_first_lines(start, reader));
 	for (size_t i = 0; i < line->n; i++) {
-		const char *name = csv_name_of(reader->names, text_trim(line->fields[i].text));
+		const char *name = csv_name_of(reader->names, line->fields[i].text);
 		json_array_append_new(columns,
 		    json_pack("{so,ss*,s[]}", "heading", describe_cell(&line->fields[i]), "name",
 			csv_is_column(name) ? name : NULL, "cells"));
 	}
-	for (size_t n = 0; n < SAMPLE_ROWS && csv_read_fields(reader, error) == OK; n++) {
+	for (size_t n = 0; n < SAMPLE_ROWS && (status = table_read(&reader->table, error)) == OK;
+	    n++) {
 		for (size_t i = 0; i < json_array_size(columns); i++)
 			json_array_append_new(json_object_get(json_array_get(columns, i), "cells"),
 			    describe_cell(i < line->n ? &line->fields[i] : NULL));
 	}
+	/* The import reports any other error, with those of the later rows. */
+	if (status == ERR_IO && error->advice == ADVICE_ENCODING) {
+		json_decref(*out);
+		return status;
+	}
 	suggest_names(columns, &options.dial_plan);
-	*out = columns;
 	return OK;
 }

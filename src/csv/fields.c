@@ -4,8 +4,8 @@
 #include "csv/fields.h"
 
 #include "base/quick_hash.h"
-#include "base/text.h"
 
+#include <errno.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -14,10 +14,8 @@ struct fields_cursor {
 	struct fields_record *record;
 	struct source *source;
 	struct row_error *error;
-	size_t used; /* bytes used in record->bytes */
-	int separator;
-	bool has_failed; /* error is set */
-	bool has_non_ascii;
+	int separators[3];  /* these are all the same, except with FIELDS_ANY */
+	enum status status; /* OK until error is set */
 };
 
 static struct position
@@ -26,27 +24,79 @@ position_of(const struct source *source)
 	return (struct position){ source->line, source->column };
 }
 
-/* Note the first error of a row. The caller still reads to the end of the row. Otherwise, the next
- * line of a quoted field with line breaks would be mistaken for a new row. */
-static void
-fields_fail(struct fields_cursor *cursor, struct position at, const char *text)
+static bool
+is_separator(const struct fields_cursor *cursor, int c)
 {
-	if (cursor->has_failed)
+	return c == cursor->separators[0] || c == cursor->separators[1] ||
+	    c == cursor->separators[2];
+}
+
+static bool
+ends_field(const struct fields_cursor *cursor, int c)
+{
+	return c < 0 || c == '\n' || c == '\r' || is_separator(cursor, c);
+}
+
+/* Note an error. After ERR_MALFORMED, the caller still reads to the end of the row. Otherwise, the
+ * next line of a quoted field with line breaks would be mistaken for a new row. ERR_IO ends the
+ * file, and replaces an earlier error of the row. */
+static void
+fields_fail(struct fields_cursor *cursor, enum status status, struct position at, const char *text)
+{
+	if (cursor->status == ERR_IO || cursor->status == status)
 		return;
-	cursor->has_failed = true;
+	cursor->status = status;
 	*cursor->error = (struct row_error){ .path = cursor->source->path, .at = at };
 	reason_set(&cursor->error->reason, "%s", text);
 }
 
-static void
-add_byte(struct fields_cursor *cursor, int c, struct position at)
+enum status
+fields_fail_encoding(struct row_error *error, const struct source *source, struct position at)
 {
-	cursor->record->has_control |= c < 0x20 || c == 0x7f;
-	cursor->has_non_ascii |= c > 0x7f;
-	if (cursor->used == FIELDS_RECORD_MAX)
-		fields_fail(cursor, at, "the line is longer than 64 KiB");
-	else
-		cursor->record->bytes[cursor->used++] = (uint8_t)c;
+	*error = (struct row_error){ .path = source->path, .at = at, .advice = ADVICE_ENCODING };
+	reason_set(&error->reason,
+	    "this is not text in the encoding %s: save the file as \"CSV UTF-8\" or as a workbook",
+	    source->encoding);
+	return ERR_IO;
+}
+
+/* Consume a byte. A CR that no LF follows ends a line too. */
+static int
+take_byte(struct source *source)
+{
+	const int c = source_getc(source);
+
+	if (c == '\r' && source_peek(source) != '\n') {
+		source->line++;
+		source->column = 1;
+	}
+	return c;
+}
+
+/* Move the next byte into the record. @return false if the record is full. */
+static bool
+add_byte(struct fields_cursor *cursor)
+{
+	struct fields_record *record = cursor->record;
+	const struct position at = position_of(cursor->source);
+	const int c = take_byte(cursor->source);
+
+	/* No text has a NUL, but UTF-16 that is read as another encoding has many. */
+	if (c == '\0')
+		cursor->status = fields_fail_encoding(cursor->error, cursor->source, at);
+	record->has_control |= c < 0x20 || c == 0x7f;
+	record->has_non_ascii |= c > 0x7f;
+	if (record->len == FIELDS_RECORD_MAX)
+		return false;
+	record->bytes[record->len++] = (uint8_t)c;
+	return true;
+}
+
+static void
+skip_blanks(struct source *source)
+{
+	for (size_t n = 0; n < FIELDS_RECORD_MAX && source_peek(source) == ' '; n++)
+		(void)source_getc(source);
 }
 
 /* Read a field from its opening quote. @return false if its closing quote is missing. */
@@ -57,24 +107,21 @@ read_quoted(struct fields_cursor *cursor)
 	const uint64_t line = source->line;
 
 	(void)source_getc(source);
-	for (;;) {
-		const struct position at = position_of(source);
-		const int c = source_getc(source);
-		if (c < 0)
-			return false;
-		if (c == '"' && source_peek(source) != '"')
-			break;
-		if (c == '"')
+	while (cursor->status != ERR_IO) {
+		if (source_peek(source) == '"') {
 			(void)source_getc(source);
-		add_byte(cursor, c, at);
+			if (source_peek(source) != '"')
+				break;
+		}
+		if (source_peek(source) < 0 || !add_byte(cursor))
+			return false;
 	}
-	if (source_peek(source) == '\r')
-		(void)source_getc(source);
-	const int next = source_peek(source);
-	if (next < 0 || next == '\n' || next == cursor->separator)
+	skip_blanks(source);
+	if (ends_field(cursor, source_peek(source)))
 		return true;
-	fields_fail(cursor, position_of(source),
-	    "expected a separator or the end of the line after the closing quote");
+	fields_fail(cursor, ERR_MALFORMED, position_of(source),
+	    "expected a separator or the end of the line after the closing quote: if the cell "
+	    "begins with a quote, enclose it in quotes and write its own quotes twice");
 	/* If the quote is on a later line, it probably opens another field, and this field lacks
 	 * its closing quote. */
 	return source->line == line;
@@ -85,18 +132,19 @@ read_quoted(struct fields_cursor *cursor)
 static void
 add_plain(struct fields_cursor *cursor)
 {
+	struct fields_record *record = cursor->record;
 	struct source *source = cursor->source;
 	const uint8_t *from = source->buffer + source->pos;
 	size_t max = source->len - source->pos;
 	size_t n = 0;
 
-	if (max > FIELDS_RECORD_MAX - cursor->used)
-		max = FIELDS_RECORD_MAX - cursor->used;
-	while (n < max && from[n] >= 0x20 && from[n] < 0x7f && from[n] != cursor->separator &&
-	    from[n] != '"')
+	if (max > FIELDS_RECORD_MAX - record->len)
+		max = FIELDS_RECORD_MAX - record->len;
+	while (n < max && from[n] >= 0x20 && from[n] < 0x7f && from[n] != cursor->separators[0] &&
+	    from[n] != cursor->separators[1])
 		n++;
-	memcpy(cursor->record->bytes + cursor->used, from, n);
-	cursor->used += n;
+	memcpy(record->bytes + record->len, from, n);
+	record->len += n;
 	source->pos += n;
 	source->column += (uint32_t)n;
 }
@@ -104,124 +152,44 @@ add_plain(struct fields_cursor *cursor)
 static void
 read_plain(struct fields_cursor *cursor)
 {
-	struct source *source = cursor->source;
-
-	for (;;) {
+	while (cursor->status != ERR_IO) {
 		add_plain(cursor);
-		const int c = source_peek(source);
-		if (c < 0 || c == '\n' || c == cursor->separator)
+		if (ends_field(cursor, source_peek(cursor->source)))
 			return;
-		const struct position at = position_of(source);
-		(void)source_getc(source);
-		if (c == '\r' && source_peek(source) == '\n')
-			return;
-		if (c == '\r')
-			fields_fail(cursor, at,
-			    "a line ends with CR alone: save the file as \"CSV UTF-8\"");
-		if (c == '"')
-			fields_fail(cursor, at,
-			    "a quote inside a field: enclose the field in quotes and write the "
-			    "quote twice");
-		add_byte(cursor, c, at);
+		if (!add_byte(cursor))
+			fields_fail(cursor, ERR_IO, (struct position){ cursor->record->line, 1 },
+			    "the line is longer than 64 KiB: check that this is a table");
 	}
 }
 
-static bool
-is_utf8(struct blob text)
-{
-	for (size_t i = 0; i < text.len;) {
-		size_t step = text.data[i] < 0x80 ? 1 : utf8_length(text.data + i, text.len - i);
-		if (step == 0)
-			return false;
-		i += step;
-	}
-	return true;
-}
-
-/* Convert the last field from Windows-1252 to UTF-8, in place. */
+/* Read a field, up to the next separator or the end of the line. */
 static void
-convert_field(struct fields_cursor *cursor, struct field *field)
-{
-	/* The code points of the bytes 0x80 to 0x9f, or 0 where a byte is unassigned. All other
-	 * bytes are as in Latin-1. */
-	static const uint16_t special[32] = { 0x20ac, 0, 0x201a, 0x192, 0x201e, 0x2026, 0x2020,
-		0x2021, 0x2c6, 0x2030, 0x160, 0x2039, 0x152, 0, 0x17d, 0, 0, 0x2018, 0x2019, 0x201c,
-		0x201d, 0x2022, 0x2013, 0x2014, 0x2dc, 0x2122, 0x161, 0x203a, 0x153, 0, 0x17e,
-		0x178 };
-	uint8_t from[FIELDS_RECORD_MAX];
-	const size_t len = field->text.len;
-
-	memcpy(from, field->text.data, len);
-	cursor->used -= len;
-	for (size_t i = 0; i < len; i++) {
-		uint16_t c = from[i];
-		if (c >= 0x80 && c < 0xa0)
-			c = special[c - 0x80];
-		if (c == 0)
-			fields_fail(cursor, field->at, "neither UTF-8 nor Windows-1252 text");
-		if (cursor->used + 3 > FIELDS_RECORD_MAX)
-			fields_fail(cursor, field->at, "the line is longer than 64 KiB");
-		if (cursor->has_failed)
-			return;
-		uint8_t *out = cursor->record->bytes + cursor->used;
-		if (c < 0x80) {
-			out[0] = (uint8_t)c;
-			cursor->used += 1;
-		} else if (c < 0x800) {
-			out[0] = (uint8_t)(0xc0 | c >> 6);
-			out[1] = (uint8_t)(0x80 | (c & 0x3f));
-			cursor->used += 2;
-		} else {
-			out[0] = (uint8_t)(0xe0 | c >> 12);
-			out[1] = (uint8_t)(0x80 | (c >> 6 & 0x3f));
-			out[2] = (uint8_t)(0x80 | (c & 0x3f));
-			cursor->used += 3;
-		}
-	}
-	field->text.len = (size_t)(cursor->record->bytes + cursor->used - field->text.data);
-	cursor->record->is_latin1 = true;
-}
-
-/* Read a field, up to the next separator or the end of the line.
- * @return false, with the error set, if a closing quote is missing. */
-static bool
 read_field(struct fields_cursor *cursor)
 {
 	struct fields_record *record = cursor->record;
-	const struct position at = position_of(cursor->source);
-	const size_t start = cursor->used;
+	struct source *source = cursor->source;
+	const struct position at = position_of(source);
+	const size_t start = record->len;
 
-	if (source_peek(cursor->source) == '"' && !read_quoted(cursor)) {
-		/* Replace any earlier error, because the missing quote is its cause. */
-		cursor->has_failed = false;
-		fields_fail(cursor, at, "the closing quote is missing");
-		return false;
+	/* People type a blank after a comma, even before a quote. Otherwise the blanks are part of
+	 * the field, because fields_hash has always counted them. */
+	while (source_peek(source) == ' ' && record->len < FIELDS_RECORD_MAX)
+		(void)add_byte(cursor);
+	if (source_peek(source) == '"') {
+		record->len = start;
+		if (!read_quoted(cursor))
+			fields_fail(cursor, ERR_IO, at,
+			    "the closing quote is missing: add it, or remove the quote at the "
+			    "start "
+			    "of this cell");
 	}
 	read_plain(cursor);
-	if (record->n == FIELDS_MAX) {
-		fields_fail(cursor, at, "more than 256 fields");
-		return true;
-	}
-	struct field *field = &record->fields[record->n++];
-	*field = (struct field){ { record->bytes + start, cursor->used - start }, at };
-	if (cursor->has_non_ascii && !is_utf8(field->text))
-		convert_field(cursor, field);
-	return true;
-}
-
-static enum status
-read_record(struct fields_cursor *cursor)
-{
-	cursor->used = 0;
-	cursor->record->n = 0;
-	cursor->record->is_latin1 = false;
-	cursor->record->has_control = false;
-	cursor->record->line = cursor->source->line;
-	do {
-		if (!read_field(cursor))
-			return ERR_IO;
-	} while (source_getc(cursor->source) == cursor->separator);
-	return cursor->has_failed ? ERR_MALFORMED : OK;
+	/* A spreadsheet may end each row with thousands of empty cells. */
+	if (record->n < FIELDS_MAX)
+		record->fields[record->n++] =
+		    (struct field){ { record->bytes + start, record->len - start }, at };
+	else if (record->len > start)
+		fields_fail(cursor, ERR_MALFORMED, at, "more than 256 fields");
 }
 
 enum status
@@ -229,27 +197,46 @@ fields_read(struct fields_record *out, struct source *source, enum fields_form f
     struct row_error *error)
 {
 	struct fields_cursor cursor = {
-		.record = out,
-		.source = source,
-		.error = error,
-		.separator = (int)form,
+		.record = out, .source = source, .error = error, .separators = { ',', ';', '\t' }
 	};
+	int c;
 
+	if (source_peek(source) == SOURCE_END)
+		return ERR_NOT_FOUND;
+	for (size_t i = 0; form != FIELDS_ANY && i < 3; i++)
+		cursor.separators[i] = (int)form;
+	out->len = out->n = 0;
+	out->has_control = out->has_non_ascii = false;
+	out->line = source->line;
 	do {
-		if (source_peek(source) == SOURCE_END)
-			return ERR_NOT_FOUND;
-		enum status status = read_record(&cursor);
-		if (source->error != 0) {
-			*error = (struct row_error){ .path = source->path,
-				.at = { source->line, source->column } };
-			reason_set(&error->reason, "cannot be read: %s", strerror(source->error));
-			return ERR_IO;
-		}
-		if (status != OK)
-			return status;
-		/* spreadsheets write an empty row as ",," */
-	} while (cursor.used == 0);
-	return OK;
+		read_field(&cursor);
+		if (source->column > 2 * FIELDS_RECORD_MAX)
+			fields_fail(&cursor, ERR_IO, (struct position){ out->line, 1 },
+			    "the line is longer than 64 KiB: check that this is a table");
+		c = cursor.status == ERR_IO ? SOURCE_END : take_byte(source);
+	} while (is_separator(&cursor, c));
+	if (c == '\r' && source_peek(source) == '\n')
+		(void)source_getc(source);
+	/* A failure right after the end of the line belongs to the next row. */
+	if (source->error == 0 || c >= 0 || source->pos < source->len)
+		return cursor.status;
+	if (source->error == EILSEQ)
+		return fields_fail_encoding(error, source, position_of(source));
+	*error = (struct row_error){ .path = source->path, .at = position_of(source) };
+	reason_set(&error->reason, "cannot be read: %s", strerror(source->error));
+	return ERR_IO;
+}
+
+bool
+fields_replace(struct fields_record *record, struct field *field, struct blob text)
+{
+	if (text.len > sizeof record->bytes - record->len)
+		return false;
+	field->text = (struct blob){ record->bytes + record->len, text.len };
+	if (text.len > 0)
+		memcpy(record->bytes + record->len, text.data, text.len);
+	record->len += text.len;
+	return true;
 }
 
 uint64_t

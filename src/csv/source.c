@@ -1,6 +1,6 @@
 /*
- * Opens an input file, handles its byte order mark, and refills the buffer
- * behind source_peek and source_getc.
+ * Opens an input file, converts its encoding with iconv, and refills the buffer behind source_peek
+ * and source_getc.
  */
 #include "csv/source.h"
 
@@ -8,15 +8,17 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 enum status
 source_adopt(struct source *out, int fd, const char *path, struct reason *reason)
 {
-	struct source source = { .fd = fd, .line = 1 };
+	struct source source = { .fd = fd, .line = 1, .column = 1, .encoding = "UTF-8" };
 
 	if (fd < 0) {
 		reason_set(reason, "%s", strerror(errno));
@@ -25,15 +27,6 @@ source_adopt(struct source *out, int fd, const char *path, struct reason *reason
 	(void)lseek(fd, 0, SEEK_SET); /* fails harmlessly on a pipe */
 	source.path = memcpy(xmalloc(strlen(path) + 1), path, strlen(path) + 1);
 	source.buffer = xmalloc(SOURCE_BUFFER);
-	if (source_skip(&source, "\xff\xfe") || source_skip(&source, "\xfe\xff")) {
-		reason_set(reason,
-		    "the file is in UTF-16; save it as \"CSV UTF-8\", or convert it with 'iconv -f "
-		    "UTF-16 -t UTF-8'");
-		source_close(&source);
-		return ERR_IO;
-	}
-	(void)source_skip(&source, "\xef\xbb\xbf");
-	source.column = 1;
 	*out = source;
 	return OK;
 }
@@ -59,22 +52,84 @@ source_close(struct source *source)
 {
 	if (source->buffer != NULL)
 		close(source->fd);
+	if (source->undecoded != NULL)
+		iconv_close(source->converter);
+	free(source->undecoded);
 	free(source->path);
 	free(source->buffer);
 	memset(source, 0, sizeof *source);
 }
 
-bool
-source_skip(struct source *source, const char *text)
+/* Skip a byte order mark. @return the encoding that it declares, or NULL if there is none. */
+static const char *
+skip_mark(struct source *source)
 {
-	size_t len = strlen(text);
+	static const struct {
+		const char *bytes;
+		size_t len;
+		const char *encoding;
+	} marks[] = {
+		{ "\xef\xbb\xbf", 3, "UTF-8" },
+		{ "\xff\xfe\0\0", 4, "UTF-32LE" },
+		{ "\0\0\xfe\xff", 4, "UTF-32BE" },
+		{ "\xff\xfe", 2, "UTF-16LE" },
+		{ "\xfe\xff", 2, "UTF-16BE" },
+	};
 
-	if (source_peek(source) < 0 || source->len - source->pos < len ||
-	    memcmp(source->buffer + source->pos, text, len) != 0)
-		return false;
-	while (len-- > 0)
-		(void)source_getc(source);
-	return true;
+	(void)source_peek(source);
+	for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+		if (source->len >= marks[i].len &&
+		    memcmp(source->buffer, marks[i].bytes, marks[i].len) == 0) {
+			source->pos = marks[i].len;
+			return marks[i].encoding;
+		}
+	}
+	return NULL;
+}
+
+enum status
+source_decode(struct source *source, const char *encoding, struct reason *reason)
+{
+	const char *declared = skip_mark(source);
+	const char *name = declared != NULL ? declared : encoding;
+
+	if (name == NULL || strcasecmp(name, "UTF-8") == 0)
+		return OK;
+	/* For iconv, an empty name means the locale's encoding, and a slash begins options. */
+	const bool is_name =
+	    name[0] != '\0' && strlen(name) <= SOURCE_ENCODING_MAX && strchr(name, '/') == NULL;
+	if (!is_name || (intptr_t)(source->converter = iconv_open("UTF-8", name)) == -1) {
+		reason_set(reason,
+		    "no encoding is called '%.40s': use a name such as windows-1252, windows-1250 "
+		    "or "
+		    "shift_jis",
+		    name);
+		return ERR_UNSUPPORTED;
+	}
+	snprintf(source->encoding, sizeof source->encoding, "%s", name);
+	source->undecoded = xmalloc(SOURCE_BUFFER);
+	source->n_undecoded = source->len - source->pos;
+	memcpy(source->undecoded, source->buffer + source->pos, source->n_undecoded);
+	source->pos = source->len = 0;
+	return OK;
+}
+
+struct source
+source_preview(struct source *source)
+{
+	(void)source_peek(source);
+	struct source preview = *source;
+	preview.fd = -1;
+	preview.error = 0;
+	return preview;
+}
+
+void
+source_advance(struct source *source, const struct source *preview)
+{
+	source->pos = preview->pos;
+	source->line = preview->line;
+	source->column = preview->column;
 }
 
 bool
@@ -91,20 +146,55 @@ source_read(struct source *source, uint8_t *out, size_t len)
 	return len == 0;
 }
 
+/* Fill a buffer from the file, as far as the file reaches.
+ * @param len how many bytes the buffer has already.
+ * @return the new length. A failure sets source->error. */
+static size_t
+fill(struct source *source, uint8_t *buffer, size_t len)
+{
+	while (len < SOURCE_BUFFER) {
+		const ssize_t n = read(source->fd, buffer + len, SOURCE_BUFFER - len);
+		if (n < 0 && errno == EINTR)
+			continue;
+		if (n < 0)
+			source->error = errno;
+		if (n <= 0)
+			break;
+		len += (size_t)n;
+	}
+	return len;
+}
+
+/* Convert the next part of the file into the buffer, and return its length. Invalid bytes are
+ * reported only when all text before them has been read, so that the error has their position. */
+static size_t
+convert(struct source *source)
+{
+	size_t left = fill(source, source->undecoded, source->n_undecoded);
+	char *in = (char *)source->undecoded;
+	char *out = (char *)source->buffer;
+	size_t room = SOURCE_BUFFER;
+
+	/* Some encodings hold back a letter that an accent could follow, until the end of the file. */
+	const bool is_valid =
+	    iconv(source->converter, left > 0 ? &in : NULL, &left, &out, &room) != (size_t)-1;
+	if (!is_valid && room == SOURCE_BUFFER)
+		source->error = EILSEQ;
+	memmove(source->undecoded, in, left);
+	source->n_undecoded = left;
+	return SOURCE_BUFFER - room;
+}
+
 int
 source_refill(struct source *source)
 {
+	if (source->fd < 0)
+		return SOURCE_END;
 	if (source->error != 0)
 		return SOURCE_FAILED;
-	ssize_t n;
-	do {
-		n = read(source->fd, source->buffer, SOURCE_BUFFER);
-	} while (n < 0 && errno == EINTR);
-	if (n < 0) {
-		source->error = errno;
-		return SOURCE_FAILED;
-	}
 	source->pos = 0;
-	source->len = (size_t)n;
-	return n == 0 ? SOURCE_END : source->buffer[0];
+	source->len = source->undecoded != NULL ? convert(source) : fill(source, source->buffer, 0);
+	if (source->len > 0)
+		return source->buffer[0];
+	return source->error != 0 ? SOURCE_FAILED : SOURCE_END;
 }

@@ -1,6 +1,6 @@
 /*
- * A buffered byte reader that tracks line and column for error messages. It
- * skips a UTF-8 byte order mark, and rejects a file with a UTF-16 one.
+ * A buffered byte reader that tracks line and column for error messages. After source_decode, it
+ * delivers a text file in UTF-8.
  */
 #ifndef CSV_SOURCE_H
 #define CSV_SOURCE_H
@@ -8,6 +8,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 
+#include <iconv.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -16,17 +17,24 @@ enum {
 	SOURCE_END = -1,            /* end of the file */
 	SOURCE_FAILED = -2,         /* reading failed, see `error` */
 	SOURCE_BUFFER = 256 * 1024, /* bytes */
+	SOURCE_ENCODING_MAX = 40,   /* characters of an encoding's name */
 };
 
 struct source {
-	int fd;
+	int fd;          /* negative in a copy from source_preview */
 	char *path;      /* as given, for errors */
 	uint8_t *buffer; /* SOURCE_BUFFER bytes */
 	size_t pos;      /* next byte in buffer */
 	size_t len;      /* bytes in buffer */
 	uint64_t line;   /* the line of the next byte, from 1 */
 	uint32_t column; /* the column of the next byte, in characters, from 1 */
-	int error;       /* errno after SOURCE_FAILED */
+	int error; /* errno after SOURCE_FAILED; EILSEQ for bytes that are not in `encoding` */
+	char encoding[SOURCE_ENCODING_MAX + 1]; /* the name of the file's encoding */
+
+	/* private: these are set if the file is converted from another encoding than UTF-8. */
+	iconv_t converter;
+	uint8_t *undecoded; /* SOURCE_BUFFER bytes */
+	size_t n_undecoded;
 };
 
 /*
@@ -50,10 +58,22 @@ void source_close(struct source *source);
 /* Read binary data. @return false if the file has less than len bytes left. */
 bool source_read(struct source *source, uint8_t *out, size_t len);
 
-/* Skip `text` if it comes next. This cannot match across the end of the buffer, so use it only at
- * the start of a file.
- * @return whether it was skipped. */
-bool source_skip(struct source *source, const char *text);
+/*
+ * Begin to read a file as text. Call this before reading anything. A byte order mark decides the
+ * encoding, and is skipped. Nothing else is detected. A file in UTF-8 is passed on as it is, so the
+ * caller must check its bytes.
+ * @param encoding that of a file without such a mark, as iconv names it. NULL means UTF-8.
+ * @return OK; ERR_UNSUPPORTED with reason, if no encoding has that name.
+ */
+MUST_CHECK enum status source_decode(
+    struct source *source, const char *encoding, struct reason *reason);
+
+/* Return a source that reads ahead, and ends where the buffer does. Reading from it does not move
+ * `source`. It is valid until `source` is read, and must not be closed. */
+struct source source_preview(struct source *source);
+
+/* Consume all that has been read from a preview of this source. */
+void source_advance(struct source *source, const struct source *preview);
 
 /* Read the next buffer. Only source_peek calls this. */
 int source_refill(struct source *source);

@@ -7,6 +7,7 @@
 
 #include "base/compiler.h"
 #include "base/text.h"
+#include "csv/heading.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/backup_route.h"
@@ -47,26 +48,15 @@ value_type_next(const struct value_type *type)
 	return NULL;
 }
 
-static uint8_t
-fold_heading(char c)
-{
-	return c == ' ' || c == '-' ? '_' : dns_lower((uint8_t)c);
-}
-
-static bool
-is_same_heading(const char *a, const char *b)
-{
-	for (; *a != '\0' && fold_heading(*a) == fold_heading(*b); a++)
-		b++;
-	return *a == '\0' && *b == '\0';
-}
-
 const char *
 value_name_of(const char *heading)
 {
-	for (const struct value_type *t = NULL;
-	    heading[0] != '\0' && (t = value_type_next(t)) != NULL;) {
-		if (is_same_heading(heading, t->name) || is_same_heading(heading, t->label))
+	const struct blob text = blob_of_text(heading);
+
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
+		if (strcmp(t->name, "x-") != 0 &&
+		    (heading_equals(text, blob_of_text(t->name)) ||
+			heading_equals(text, blob_of_text(t->label))))
 			return t->name;
 	}
 	return heading;

@@ -58,6 +58,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/input/certificates.h \
 	src/e164ctl/input/confirmation.c \
 	src/e164ctl/input/confirmation.h \
+	src/e164ctl/input/list_file.c \
+	src/e164ctl/input/list_file.h \
 	src/e164ctl/input/number_list.c \
 	src/e164ctl/input/number_list.h \
 	src/e164ctl/input/pin_file.c \

@@ -106,7 +106,7 @@ bool
 tool_option_for(const struct tool *tool, struct tool_option *out, const char *parameter)
 {
 	static const char *const synonyms[][2] = { { "carrier", "ocn" }, { "state", "status" },
-		{ "for", "code-for" }, { "pin", "pin-file" } };
+		{ "for", "code-for" }, { "pin", "pin-file" }, { "charset", "encoding" } };
 	char *name = out->name;
 
 	if (parameter[0] == '\0')

@@ -63,6 +63,8 @@ check_len(struct http_call *call, uint64_t len)
 		"the body is too large: the limit is %zu bytes", json_max(call));
 }
 
+#define WORKBOOK_TYPE "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+
 /* Whether this is a Content-Type that clients such as curl send when their user has not chosen
  * one. */
 static bool
@@ -99,6 +101,7 @@ check_type(struct http_call *call)
 		return false;
 	}
 	if (http_value_is(type, expected) || (is_default_type(type) && !may_be_forged(call)) ||
+	    (strcmp(expected, "text/csv") == 0 && http_value_is(type, WORKBOOK_TYPE)) ||
 	    (strcmp(route->method, "PATCH") == 0 &&
 		http_value_is(type, "application/merge-patch+json")))
 		return true;

@@ -50,6 +50,8 @@ src_libimport_a_SOURCES = \
 	src/import/star_row.h \
 	src/import/step.c \
 	src/import/step.h \
+	src/import/stored_spelling.c \
+	src/import/stored_spelling.h \
 	src/import/takings.c \
 	src/import/takings.h \
 	src/import/sync.c \

@@ -40,11 +40,11 @@ bool
 earlier_file_plan(struct planner *planner, struct reason *objection)
 {
 	const struct import *import = planner->import;
-	char fingerprint[2 * sizeof import->csv.fingerprint + 1];
+	char fingerprint[2 * sizeof import->csv.table.fingerprint + 1];
 	char now[TIME_TEXT];
 
 	require(import_is_sync(import));
-	snprintf(fingerprint, sizeof fingerprint, "%016" PRIx64, import->csv.fingerprint);
+	snprintf(fingerprint, sizeof fingerprint, "%016" PRIx64, import->csv.table.fingerprint);
 	const struct blob list = blob_of_text(import->options.list);
 	const struct owner latest = synced_file_owner(list, blob_of_text(""));
 	const struct owner file = synced_file_owner(list, blob_of_text(fingerprint));

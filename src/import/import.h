@@ -80,7 +80,11 @@ struct import_options {
 	const char *list;       /* the name of the list to sync, or NULL */
 	const char *ocn;        /* the carrier for a file without the column `ocn`, or NULL */
 	const char *column_map; /* see csv/column_map.h; or NULL */
-	const char *confirm;    /* the id of the plan that the client confirms, or NULL */
+	/* What the user says about the file; see struct csv_options. */
+	struct table_options table;
+	uint64_t heading_line;
+	enum date_order dates;
+	const char *confirm; /* the id of the plan that the client confirms, or NULL */
 	/* How many numbers a plan may affect without a confirmation, or UINT64_MAX to use the
 	 * planner's default. */
 	uint64_t max_affected;
@@ -110,6 +114,7 @@ struct import {
 	/* rows.c */
 	struct source source;
 	struct csv_reader csv;
+	struct carrier_codes carrier_codes; /* for the cells that name a carrier */
 	struct raw_record next; /* the next raw record, read ahead to see where a row ends */
 	enum status next_status;
 	struct reason next_reason;

@@ -450,6 +450,9 @@ import_finish(struct import *import)
 	    http_action_id(import->call));
 	if (import_kind_is_complete(import->options.kind))
 		json_object_update_new(result, describe_plan(import));
+	if (import->csv.n_skipped > 0)
+		json_object_set_new(
+		    result, "skipped_lines", json_integer((json_int_t)import->csv.n_skipped));
 	if (import_is_sync(import))
 		json_object_set_new(
 		    result, "given_back", json_integer((json_int_t)import->n_given_back));

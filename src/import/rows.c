@@ -97,7 +97,8 @@ is_stored(void *arg, struct blob owner, uint16_t type, struct blob rdata)
 	return is_found;
 }
 
-static void
+/* @return as import_report. */
+static json_t *
 refuse_file(struct import *import, const struct row_error *error)
 {
 	json_t *line =
@@ -106,9 +107,39 @@ refuse_file(struct import *import, const struct row_error *error)
 	http_advise(line, error->advice);
 	import->suits_sheet |= error->advice == ADVICE_ASSIGNMENTS ||
 	    (error->advice == ADVICE_OCN && import->has_no_carriers);
-	/* One option corrects all rows that lack a country, so later errors are only counted. */
-	if (error->advice == ADVICE_COUNTRY)
+	/* One option corrects all such rows, so later errors are only counted. */
+	if (error->advice == ADVICE_COUNTRY || error->advice == ADVICE_DATES)
 		import_omit_alike(import, line);
+	return line;
+}
+
+/* Fill import->carrier_codes with the carriers of the registry. */
+static void
+list_carriers(struct import *import)
+{
+	struct publish *publish = import->call->serving->publish;
+	const struct image_version *version = publish_acquire_shared(publish);
+	struct owner at = { .len = 0 };
+	struct arena arena;
+
+	import->carrier_codes = carrier_codes_make();
+	if (version == NULL)
+		return;
+	arena_init(&arena);
+	for (struct owner last = at;
+	    image_next_below(version, blob_of_text("\4_ocn"), owner_blob(&last), &at); last = at) {
+		const struct name_class class = name_classify(owner_blob(&at));
+		struct blob name = { .len = 0 };
+		struct node node;
+		if (class.kind != NAME_OCN)
+			continue;
+		arena_reset(&arena);
+		image_get(version, owner_blob(&at), &arena, &node);
+		(void)attribute_in(node.rrsets, ATTRIBUTE_NAME, &name);
+		carrier_codes_add(&import->carrier_codes, class.ocn, name);
+	}
+	arena_fini(&arena);
+	publish_release_shared(publish, version);
 }
 
 /* Open the uploaded file, and read its CSV header or its first raw record.
@@ -117,7 +148,12 @@ static bool
 open_file(struct import *import)
 {
 	const bool is_by_carrier = import_is_by_carrier(import);
+	json_t *worksheets = NULL;
 	struct csv_options options = {
+		.table = import->options.table,
+		.heading_line = import->options.heading_line,
+		.dates = import->options.dates,
+		.carriers = &import->carrier_codes,
 		.holder = is_by_carrier ? import->call->actor.ocn : import->options.ocn,
 		.fallback = import->sole_carrier[0] != '\0' ? import->sole_carrier : NULL,
 		.column_map = import->options.column_map,
@@ -136,6 +172,9 @@ open_file(struct import *import)
 
 	if (import_is_sync(import) && options.holder == NULL)
 		options.holder = options.fallback;
+	options.table.worksheets = &worksheets;
+	if (!import->options.is_raw)
+		list_carriers(import);
 	enum status status = source_adopt(&import->source,
 	    fcntl(fileno(import->call->upload), F_DUPFD_CLOEXEC, 0), "", &error.reason);
 	if (status == OK && import->options.is_raw)
@@ -145,7 +184,7 @@ open_file(struct import *import)
 	if (status == OK && import->csv.is_table &&
 	    (import_kind_is_complete(import->options.kind) ||
 		import->options.kind == IMPORT_RELABELING)) {
-		error.at = (struct position){ 1, 1 };
+		error.at = (struct position){ import->csv.table.line.line, 1 };
 		reason_set(&error.reason,
 		    "'route_prefix' makes this a routing table, which has no holders: it is not "
 		    "a sync, a sheet or a relabeling, so use a plain import");
@@ -153,7 +192,8 @@ open_file(struct import *import)
 	}
 	if (status == OK)
 		return true;
-	refuse_file(import, &error);
+	json_t *advice = json_object_get(refuse_file(import, &error), "advice");
+	json_object_set_new(advice, "worksheets", worksheets);
 	import->options.keeps_going = false;
 	import->is_stopped = status != ERR_BAD_VALUE;
 	return !import->is_stopped;
@@ -294,7 +334,7 @@ repeat_row(struct import *import, struct subject number, uint64_t original)
 {
 	uint8_t name[E164_NAME_MAX];
 	const struct row row = { .name = { name, e164_name_write(name, number.tn) },
-		.at = { import->csv.line.line, 1 } };
+		.at = { import->csv.table.line.line, 1 } };
 
 	if (!check_digits(import, &row))
 		return;
@@ -327,7 +367,7 @@ warn_if_unknown(struct import *import)
 		.subject.tn = number->range.first };
 	spelling_describe_unknown(&warning.reason, number->range);
 	import_report_warning(
-	    import, &(struct row){ .at = { import->csv.line.line, 1 } }, &warning);
+	    import, &(struct row){ .at = { import->csv.table.line.line, 1 } }, &warning);
 }
 
 /* Report the other errors of a refused line. If the line has a single number or block, also add a
@@ -340,14 +380,15 @@ finish_refused_line(struct import *import, struct arena *arena, struct row_error
 	struct owner name;
 
 	while (csv_next_error(&import->csv, error))
-		import_report(import, LINE_ERROR, NULL, error->at, error_code_id(ERROR_CODE_FORMAT),
-		    "%s", error->reason.text);
+		http_advise(import_report(import, LINE_ERROR, NULL, error->at,
+				error_code_id(ERROR_CODE_FORMAT), "%s", error->reason.text),
+		    error->advice);
 	warn_if_unknown(import);
 	if (range_size(range) != 1 || import->csv.range_digits > 0 ||
 	    !csv_row_name(&name, &import->csv, subject))
 		return;
 	const struct row row = { .name = owner_blob(&name),
-		.at = { import->csv.line.line, 1 },
+		.at = { import->csv.table.line.line, 1 },
 		.spelling = csv_spelling(&import->csv) };
 	subject_index_add(&import->names,
 	    (struct subject_entry){ subject_key_of_owner(row.name), import->rows.len });
@@ -544,15 +585,12 @@ check_csv(struct import *import, struct arena *arena)
 	if (import->csv.is_table)
 		sort_tables(import, arena);
 	drop_duplicates(import, arena);
-	if (import->csv.n_latin1 > 0)
-		import_warn(import, NULL, WARNING_CODE_ENCODING,
-		    "lines that are not UTF-8 were read as Windows-1252 (Latin-1): %" PRIu64,
-		    import->csv.n_latin1);
 	if (import->csv.n_long_ranges > 0)
 		import_warn(import, NULL, WARNING_CODE_RANGE_SPLIT,
 		    "ranges of more than %d numbers are split into parts: %" PRIu64,
 		    RANGE_NUMBERS_MAX, import->csv.n_long_ranges);
-	if (import_is_sync(import) && import->csv.lacks_line_end) {
+	if (import_is_sync(import) && import->csv.table.lacks_line_end &&
+	    import_is_running(import)) {
 		import_refuse(import, NULL,
 		    (struct position){ import->source.line, import->source.column },
 		    ERROR_CODE_FORMAT,

@@ -16,6 +16,9 @@ static const struct {
 	[ADVICE_TAKE_OVER_IF_LATER] = { "take_over", "apply the row (only with a later export)" },
 	[ADVICE_SHEET] = { "sheet", "import the file as all that one carrier holds" },
 	[ADVICE_COLUMN] = { "column", "leave the file as it is and say what a column holds" },
+	[ADVICE_ENCODING] = { "charset", "name its encoding, such as windows-1252" },
+	[ADVICE_WORKSHEET] = { "worksheet", "choose one" },
+	[ADVICE_DATES] = { "dates", "say which comes first (dmy or mdy)" },
 };
 
 const char *

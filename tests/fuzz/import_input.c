@@ -7,7 +7,9 @@
 #include "fuzz/fuzz.h"
 
 #include "csv/csv.h"
+#include "csv/list.h"
 #include "csv/raw.h"
+#include "csv/workbook.h"
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/rdata_text.h"
 #include "e164ctl/zonefile/zone_read.h"
@@ -94,22 +96,44 @@ static void
 read_csv(struct source *source, struct row_error *error)
 {
 	static struct csv_reader reader;
-	const struct csv_options options = { .assigns = source->len % 2 == 0, .rows_max = 1000 };
+	static const char *const encodings[] = { NULL, NULL, NULL, "windows-1252", "shift_jis" };
+	struct carrier_codes carriers = carrier_codes_make();
+	const struct source start = source_preview(source);
+	const struct csv_options options = { .table.encoding = encodings[start.len % 5],
+		.column_map = start.len % 7 == 0 ? "Phone=number,2=note" : NULL,
+		.carriers = &carriers,
+		.assigns = start.len % 2 == 0,
+		.rows_max = 1000 };
 	struct arena arena;
 	struct row row;
 
-	if (csv_read_header(&reader, source, options, error) != OK)
-		return;
+	carrier_codes_add(&carriers, "0822", blob_of_text("Northern Cable"));
 	arena_init(&arena);
-	enum status status;
-	do {
+	enum status status = csv_read_header(&reader, source, options, error);
+	for (bool goes_on = status == OK; goes_on; goes_on = check_result(status, &row, error)) {
 		struct subject subject;
 		arena_reset(&arena);
 		status = csv_read_subject(&reader, &subject, error);
 		if (status == OK)
 			status = csv_make_row(&reader, &row, subject, &arena, error);
-	} while (check_result(status, &row, error));
+	}
 	arena_fini(&arena);
+	carrier_codes_fini(&carriers);
+}
+
+static void
+read_list(struct row_error *error)
+{
+	static struct list_reader reader;
+	struct list_line line;
+
+	enum status status = list_open(&reader, path, (struct table_options){ 0 }, error);
+	while (status == OK || status == ERR_MALFORMED) {
+		status = list_read(&line, &reader, error);
+		FUZZ_CHECK(status != OK || line.line > 0);
+	}
+	FUZZ_CHECK(status == ERR_NOT_FOUND || error->reason.text[0] != '\0');
+	source_close(&reader.source);
 }
 
 static void
@@ -140,8 +164,11 @@ import_input_run(enum import_format format, const uint8_t *data, size_t len)
 	}
 	if (source_open(&source, path, &error.reason) != OK)
 		return;
-	if (format == IMPORT_CSV)
+	/* A workbook is not read in this process. */
+	if (format == IMPORT_CSV && !workbook_begins_with((struct blob){ data, len })) {
 		read_csv(&source, &error);
+		read_list(&error);
+	}
 	while (format == IMPORT_RAW && raw_read(&raw, &source, &error.reason) == OK)
 		request_check_invariants(&(struct request){ .channel = CHANNEL_CONTROL,
 		    .actor.role = ROLE_AUTHORITY,

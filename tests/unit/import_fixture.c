@@ -91,7 +91,9 @@ read_csv(FILE *out, const char *name)
 	const struct csv_options options = { .rows_max = 1000, .dial_plan.lengths = 0xff };
 	struct arena arena;
 	struct row row;
+	struct carrier_codes carriers = carrier_codes_make();
 
+	options.carriers = &carriers;
 	arena_init(&arena);
 	if (source_open(&source, name, &error.reason) != OK ||
 	    csv_read_header(&reader, &source, options, &error) != OK)
@@ -101,6 +103,7 @@ read_csv(FILE *out, const char *name)
 		    print_result(out, fixture_csv_row(&reader, &row, &arena, &error), &row, &error))
 			arena_reset(&arena);
 	source_close(&source);
+	carrier_codes_fini(&carriers);
 	arena_fini(&arena);
 }
 

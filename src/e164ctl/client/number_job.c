@@ -270,7 +270,7 @@ read_and_call(struct job *job)
 
 	job->numbers = json_array();
 	if (tool_flag(tool, "list"))
-		code = number_list_of_file(tool, job->numbers, tool_value(tool, "list"));
+		code = number_list_of_option(tool, job->numbers);
 	if (code == EXIT_DONE)
 		code = number_list_of_args(tool, job->numbers, (size_t)(job->words - tool->args));
 	/* Show the synopsis, because one of the words may not have been meant as a number. */

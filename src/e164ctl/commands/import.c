@@ -1,5 +1,5 @@
 /*
- * The command `import` uploads a file, and prints the registrar's progress. A CSV file is sent
+ * The command `import` uploads a file, and prints the registrar's progress. A table is sent
  * unchanged. A zone file is parsed here, and sent in a binary form (csv/raw.h).
  *
  * With --sheet, the file is a "sheet": it lists all that one carrier holds, and what it omits is
@@ -58,8 +58,8 @@ struct attempt {
 	char plan_id[PLAN_ID_CAP]; /* empty if there is no valid plan */
 	/* Why the plan needs a confirmation. The text is empty if it needs none. */
 	struct reason unconfirmed;
-	/* Line 1 has an error. In CSV that is the header, which --keep-going cannot skip. */
-	bool has_bad_first_line;
+	/* An error is about the headings or the whole file, so --keep-going cannot skip it. */
+	bool has_bad_file;
 	/* The registrar has refused a sync with "list-ended", because `sync end` was run for it. */
 	bool is_list_ended;
 	bool lacks_quorum;
@@ -73,8 +73,10 @@ struct upload {
 	const struct tool *tool;
 	const char *path; /* for messages */
 	FILE *file;
+	struct reason type;          /* the Content-Type of a table, with its charset */
 	struct zone_conversion zone; /* zeroed for CSV */
 	bool is_zone;
+	bool may_be_zone; /* only its name, which ends in .txt, makes it a table */
 	bool is_sheet;
 	bool is_sync;
 	bool is_dry_run;
@@ -159,7 +161,9 @@ observe_line(void *arg, const json_t *line)
 		attempt->differs = true;
 	} else if (strcmp(type, "error") == 0) {
 		attempt->lacks_quorum |= strcmp(code, "not-decided") == 0;
-		attempt->has_bad_first_line |= rest_number(line, "line") == 1;
+		const char *advised = rest_text(json_object_get(line, "advice"), "parameter");
+		attempt->has_bad_file |= rest_number(line, "line") <= 1 ||
+		    strcmp(advised, "column") == 0 || strcmp(advised, "charset") == 0;
 		attempt->is_list_ended |= strcmp(code, "list-ended") == 0;
 		if (strcmp(code, "unconfirmed") == 0)
 			reason_set(
@@ -326,7 +330,7 @@ print_advice(const struct upload *upload)
 	const struct attempt *attempt = &upload->attempt;
 	const bool may_skip = !tool_flag(upload->tool, "keep-going") && !upload->is_sync &&
 	    !upload->is_sheet && attempt->counts[REFUSED] > 0 &&
-	    (!attempt->has_bad_first_line || upload->is_zone);
+	    (!attempt->has_bad_file || upload->is_zone);
 
 	if (attempt->is_list_ended) {
 		fputs("e164ctl: nothing was imported\n", stderr);
@@ -338,6 +342,8 @@ print_advice(const struct upload *upload)
 	if (upload->is_zone && !has_changed(upload))
 		fprintf(
 		    stderr, "e164ctl: %s was read as a zone file, see --format\n", upload->path);
+	else if (upload->may_be_zone && attempt->has_bad_file)
+		fprintf(stderr, "e164ctl: if %s is a zone file, add --format zone\n", upload->path);
 }
 
 /* Print a sheet's plan, unless errors have voided it or the user has just seen it.
@@ -388,9 +394,14 @@ print_result(struct upload *upload, const json_t *result, uint64_t elapsed_ms)
 	const bool is_stopped = rest_flag(result, "stopped");
 	const bool is_pending = is_unconfirmed(attempt);
 	const bool lacks_valid_plan = upload->is_sheet && attempt->plan_id[0] == '\0';
+	const uint64_t n_skipped = rest_number(result, "skipped_lines");
 
-	if (upload->agreed_id[0] == '\0')
+	if (upload->agreed_id[0] == '\0') {
 		summarize_warnings(&upload->warning_limit, result);
+		if (n_skipped > 0)
+			fprintf(stderr, "note: skipped %" PRIu64 " line%s above the headings\n",
+			    n_skipped, n_skipped == 1 ? "" : "s");
+	}
 	const bool is_printed = !upload->is_sheet || print_plan(upload, result);
 	if (is_pending || (upload->is_dry_run && !lacks_valid_plan))
 		print_new_carriers(result, true);
@@ -416,7 +427,7 @@ print_result(struct upload *upload, const json_t *result, uint64_t elapsed_ms)
 /* --- the file */
 
 /*
- * Open a CSV file. A pipe is copied to a temporary file, because an upload must state its length. A
+ * Open a table. A pipe is copied to a temporary file, because an upload must state its length. A
  * sheet is also copied if the user may be asked to confirm its plan, because the file could be
  * edited before the second upload.
  * @return NULL after printing an error.
@@ -532,8 +543,9 @@ make_query(const struct upload *upload)
 	const bool has_agreed = upload->agreed_id[0] != '\0';
 	const char *confirm = has_agreed ? upload->agreed_id : tool_value(tool, "confirm");
 	const char *limit = has_agreed ? "0" : tool_value(tool, "max-affected");
-	json_t *query = json_pack("{ss*,ss*,ss*,ss*}", "sync", tool_value(tool, "sync"), "ocn",
-	    tool_value(tool, "ocn"), "confirm", confirm, "max_affected", limit);
+	json_t *query = json_pack("{ss*,ss*,ss*,ss*,ss*,ss*}", "sync", tool_value(tool, "sync"),
+	    "ocn", tool_value(tool, "ocn"), "confirm", confirm, "max_affected", limit, "worksheet",
+	    tool_value(tool, "worksheet"), "dates", tool_value(tool, "dates"));
 
 	for (size_t i = 0; query != NULL && i < sizeof flags / sizeof flags[0]; i++) {
 		if (tool_flag(tool, flags[i][0]))
@@ -575,7 +587,7 @@ send_file(struct upload *upload)
 		.path = upload->is_zone ? "/v1/imports/records" : "/v1/imports",
 		.query = make_query(upload),
 		.upload = upload->file,
-		.upload_type = upload->is_zone ? "application/octet-stream" : "text/csv",
+		.upload_type = upload->is_zone ? "application/octet-stream" : upload->type.text,
 		.line = on_line,
 		.observe = observe_line,
 		.arg = upload };
@@ -637,15 +649,49 @@ send_and_confirm(struct upload *upload)
 	return code;
 }
 
+static bool
+has_suffix(const char *path, const char *suffix)
+{
+	const char *dot = strrchr(path, '.');
+
+	return dot != NULL && strcasecmp(dot, suffix) == 0;
+}
+
+static bool
+is_named_as_table(const char *path)
+{
+	static const char *const suffixes[] = { ".csv", ".tsv", ".txt", ".xlsx", ".xls", ".ods" };
+
+	for (size_t i = 0; i < sizeof suffixes / sizeof suffixes[0]; i++) {
+		if (has_suffix(path, suffixes[i]))
+			return true;
+	}
+	return false;
+}
+
+/* Return the first option that was given and that only a table takes, or NULL. */
+static const char *
+find_table_option(const struct tool *tool)
+{
+	static const char *const options[] = { "sheet", "sync", "relabel", "ocn", "country",
+		"assignments", "column", "encoding", "worksheet", "dates" };
+
+	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+		if (tool_flag(tool, options[i]))
+			return options[i];
+	}
+	return NULL;
+}
+
 int
 run_import(const struct tool *tool)
 {
+	const char *encoding = tool_value(tool, "encoding");
 	const char *format = tool_value(tool, "format");
 
 	if (!tool_expect(tool, 1, 1, "a file, or - for standard input"))
 		return EXIT_USAGE;
 	const char *path = tool->args[0];
-	const char *dot = strrchr(path, '.');
 	const bool is_stdin = strcmp(path, "-") == 0;
 	const bool is_sheet = tool_flag(tool, "sheet");
 	if (is_sheet + tool_flag(tool, "sync") + tool_flag(tool, "relabel") > 1)
@@ -655,24 +701,25 @@ run_import(const struct tool *tool)
 	if (format == NULL && is_stdin)
 		return tool_usage(tool, "standard input needs --format");
 	if (format == NULL)
-		format = dot != NULL && strcasecmp(dot, ".csv") == 0 ? "csv" : "zone";
+		format = is_named_as_table(path) ? "csv" : "zone";
 	const bool is_zone = strcmp(format, "zone") == 0;
-	if (is_zone &&
-	    (tool_flag(tool, "sync") || tool_flag(tool, "ocn") || tool_flag(tool, "country") ||
-		tool_flag(tool, "assignments") || tool_flag(tool, "relabel") ||
-		tool_flag(tool, "column") || is_sheet))
+	if (is_zone && find_table_option(tool) != NULL)
 		return tool_usage(tool,
-		    "--sheet, --ocn, --sync, --relabel, --column, --assignments and --country need "
-		    "a CSV "
-		    "file, not a zone file");
+		    "--%s needs a CSV file or a workbook, not a zone file: see --format",
+		    find_table_option(tool));
+	if (encoding != NULL && encoding[strcspn(encoding, "\"; \t\r\n")] != '\0')
+		return tool_usage(tool, "--encoding: expected a name such as windows-1252");
 
 	struct upload upload = { .tool = tool,
 		.path = is_stdin ? "(standard input)" : path,
 		.is_zone = is_zone,
+		.may_be_zone = has_suffix(path, ".txt") && !tool_flag(tool, "format") &&
+		    !find_table_option(tool),
 		.is_sheet = is_sheet,
 		.is_sync = tool_flag(tool, "sync"),
 		.is_dry_run = tool_flag(tool, "dry-run"),
 		.printed_warnings = json_object() };
+	reason_set(&upload.type, "text/csv; charset=%.60s", encoding != NULL ? encoding : "utf-8");
 	upload.may_ask = is_sheet && !is_stdin && confirmation_may_ask(tool);
 	int code;
 	if (is_zone) {

@@ -1,15 +1,15 @@
 /*
- * Sends the lines of a file to POST /v1/lookups in batches, and prints the rows as they arrive, so
- * the file may have any length. Lines are not validated here, but by the registrar. A line that is
- * too long, or is not valid text, is altered only as far as is needed to send it.
+ * Sends the numbers of a list to POST /v1/lookups in batches, and prints the rows as they arrive, so
+ * the file may have any length. The numbers are not validated here, but by the registrar. One
+ * that is too long is altered only as far as is needed to send it.
  */
 #include "e164ctl/commands/show_list.h"
 
 #include "e164ctl/client/rest.h"
+#include "e164ctl/input/list_file.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/progress.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -23,57 +23,34 @@ enum {
 	TEXT_MAX = 200, /* bytes of a line that are sent */
 };
 
-static const char byte_order_mark[] = "\xef\xbb\xbf";
 /* This is appended to a line that was truncated, so that the rest cannot pass for a number. */
 static const char cut_mark[] = " [cut]";
 
 struct listing {
-	FILE *in;
+	struct list_reader *reader;
+	enum status status; /* the result of the last list_read */
+	struct row_error error;
 	struct progress progress;
 	bool is_on_terminal; /* the rows go to the terminal, which the bar also uses */
-	uint64_t n_read;     /* bytes */
 	uint64_t n_rows;
 	uint64_t n_errors;
 	bool has_header;   /* the header has been printed */
 	bool is_at_header; /* the next row is the header of an answer */
 };
 
-/* Read a line, without the blanks at its end. @return NULL at the end of the file. */
+/* Make the text to send for a line, so that a bad line gets an error in its row. */
 static json_t *
-read_line(struct listing *listing)
+text_of(const struct list_line *line, bool is_malformed)
 {
 	char text[TEXT_MAX + sizeof cut_mark];
-	bool is_cut = false;
+	const bool is_cut = is_malformed || line->number.len > TEXT_MAX;
 	size_t len = 0;
-	int c;
 
-	while ((c = getc_unlocked(listing->in)) != EOF) {
-		listing->n_read++;
-		if (c == '\n')
-			break;
-		if (c == '\t' || c == '\r')
-			c = ' ';
-		if (len < TEXT_MAX)
-			text[len++] = c < ' ' ? '?' : (char)c;
-		else
-			is_cut |= c != ' ';
-		if (listing->n_read == len && len == strlen(byte_order_mark) &&
-		    memcmp(text, byte_order_mark, len) == 0)
-			len = 0;
+	for (; len < line->number.len && len < TEXT_MAX; len++) {
+		const uint8_t c = line->number.data[len];
+		text[len] = (char)(c < ' ' || (is_cut && c > 0x7f) ? '?' : c);
 	}
-	if (c == EOF && len == 0)
-		return NULL;
-	while (len > 0 && text[len - 1] == ' ')
-		len--;
-	strcpy(text + len, is_cut ? cut_mark : "");
-	json_t *line = json_string(text);
-	if (line != NULL)
-		return line;
-	/* The line is not UTF-8, so replace all bytes that are not ASCII. */
-	for (size_t i = 0; i < len; i++) {
-		if ((uint8_t)text[i] > 0x7f)
-			text[i] = '?';
-	}
+	snprintf(text + len, sizeof text - len, "%s", is_cut ? cut_mark : "");
 	return json_string(text);
 }
 
@@ -82,15 +59,16 @@ static json_t *
 read_batch(struct listing *listing)
 {
 	json_t *batch = json_array();
+	struct list_line line;
 	size_t len = 0;
-	json_t *line;
 
-	while (json_array_size(batch) < BATCH_LINES_MAX && len < BATCH_LEN_MAX &&
-	    (line = read_line(listing)) != NULL) {
-		len += json_string_length(line);
-		if (json_string_length(line) > 0)
-			json_array_append(batch, line);
-		json_decref(line);
+	while (json_array_size(batch) < BATCH_LINES_MAX && len < BATCH_LEN_MAX) {
+		listing->status = list_read(&line, listing->reader, &listing->error);
+		if (listing->status != OK && listing->status != ERR_MALFORMED)
+			break;
+		json_t *text = text_of(&line, listing->status != OK);
+		len += json_string_length(text);
+		json_array_append_new(batch, text);
 	}
 	return batch;
 }
@@ -141,38 +119,37 @@ send_batch(const struct tool *tool, struct listing *listing, json_t *batch)
 static int
 send_all(const struct tool *tool, struct listing *listing)
 {
+	const int fd = listing->reader->source.fd;
 	struct stat file;
-	const bool has_size = fstat(fileno(listing->in), &file) == 0 && S_ISREG(file.st_mode);
+	const bool has_size = fstat(fd, &file) == 0 && S_ISREG(file.st_mode);
 	int code = EXIT_DONE;
 
 	progress_start(&listing->progress, "numbers");
-	while (code == EXIT_DONE && !feof(listing->in) && !ferror(stdout)) {
+	while (code == EXIT_DONE && listing->status != ERR_NOT_FOUND && !ferror(stdout)) {
 		json_t *batch = read_batch(listing);
-		if (ferror(listing->in)) {
+		if (listing->status == ERR_IO) {
 			json_decref(batch);
 			break;
 		}
 		code = send_batch(tool, listing, batch);
-		progress_show(&listing->progress, listing->n_rows, listing->n_read,
+		progress_show(&listing->progress, listing->n_rows,
+		    has_size ? (uint64_t)lseek(fd, 0, SEEK_CUR) : 0,
 		    has_size ? (uint64_t)file.st_size : 0);
 	}
 	progress_clear(&listing->progress);
-	return code;
+	return listing->status == ERR_IO ? list_file_fail(tool, &listing->error) : code;
 }
 
 int
 show_list(const struct tool *tool, const char *path)
 {
-	struct listing listing = { .in = strcmp(path, "-") == 0 ? stdin : fopen(path, "re"),
+	struct listing listing = { .reader = list_file_open(tool),
 		.is_on_terminal = isatty(STDOUT_FILENO) };
 
-	if (listing.in == NULL)
-		return tool_usage(tool, "%s: %s", path, strerror(errno));
-	int code = send_all(tool, &listing);
-	if (ferror(listing.in))
-		code = tool_usage(tool, "%s: %s", path, strerror(errno));
-	if (listing.in != stdin)
-		fclose(listing.in);
+	if (listing.reader == NULL)
+		return EXIT_USAGE;
+	const int code = send_all(tool, &listing);
+	list_file_close(listing.reader);
 	if (code != EXIT_DONE || listing.n_errors == 0)
 		return code;
 	fflush(stdout);

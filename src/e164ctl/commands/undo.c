@@ -130,7 +130,7 @@ add_numbers(json_t *body, const struct tool *tool)
 		code = tool_usage(
 		    tool, "give either numbers or --except, and repeat --except for each");
 	if (code == EXIT_DONE && tool_flag(tool, "list"))
-		code = number_list_of_file(tool, items, tool_value(tool, "list"));
+		code = number_list_of_option(tool, items);
 	if (code == EXIT_DONE)
 		code = number_list_of_args(tool, items, tool->n_args);
 	for (size_t i = 0; i < json_array_size(items); i++)

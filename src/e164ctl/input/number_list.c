@@ -2,34 +2,27 @@
  * into one API call. */
 #include "e164ctl/input/number_list.h"
 
+#include "e164ctl/input/list_file.h"
 #include "e164ctl/output/answer.h"
-#include "model/pin.h"
 
-#include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum {
 	PIECE_LEN = 8 * 1024, /* bytes after which a piece is sent */
+	PIECE_LINES = 1000,
 	LINE_LEN_MAX = 40 * 1024,
 };
 
 struct piece {
 	const struct tool *tool;
-	const char *path; /* the file, or NULL for the command line */
-	size_t n_lines;   /* how many lines the earlier pieces had */
+	const char *path;            /* the file, or NULL for the command line */
+	uint64_t lines[PIECE_LINES]; /* for each line of `text`, its line in the file */
+	size_t n_lines;
 	size_t len;
 	char text[PIECE_LEN + LINE_LEN_MAX];
 };
-
-/* Whether the text after a number could be a port code. Short texts, texts with spaces, and
- * anything that looks like a mistyped number or range cannot. */
-static bool
-looks_like_code(const char *cell)
-{
-	return strlen(cell) >= CODE_MIN && strchr(cell, ' ') == NULL &&
-	    strstr(cell, "..") == NULL && cell[strspn(cell, "0123456789+-./()*")] != '\0';
-}
 
 /* Check one parsed number, block or range. @return false after printing an error. */
 static bool
@@ -43,11 +36,13 @@ check_item(const struct piece *piece, const json_t *item)
 	/* Accept no further column except a port code. Otherwise a mistyped number could be
 	 * taken for a column, and be ignored. */
 	if (!is_refused &&
-	    (n_cells == 0 || (n_cells == 1 && looks_like_code(rest_text_at(item, "cells", 0)))))
+	    (n_cells == 0 ||
+		(n_cells == 1 && list_is_code(blob_of_text(rest_text_at(item, "cells", 0))))))
 		return true;
-	if (piece->path != NULL)
-		snprintf(place, sizeof place, "%.150s:%zu: ", piece->path,
-		    piece->n_lines + (size_t)rest_number(item, "line"));
+	const uint64_t at = rest_number(item, "line") - 1;
+	if (at < piece->n_lines)
+		snprintf(
+		    place, sizeof place, "%.150s:%" PRIu64 ": ", piece->path, piece->lines[at]);
 	char *error = rest_explain(piece->tool, item, "error");
 	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"),
 	    is_refused ? error : "only a port code may follow it on its line");
@@ -68,7 +63,7 @@ send_piece(struct piece *piece, json_t *list)
 	    json_pack("{ss%,sb}", "text", piece->text, piece->len, "columns", piece->path != NULL);
 	piece->len = 0;
 	if (body == NULL)
-		return tool_usage(tool, "the list is not UTF-8: convert it");
+		return tool_usage(tool, "expected the numbers in UTF-8");
 	int code = rest_json(tool, &answer, "POST",
 	    json_pack("{sb}", "force", tool_flag(tool, "force")), body, "/v1/parse");
 	json_t *items = json_object_get(answer, "items");
@@ -78,6 +73,7 @@ send_piece(struct piece *piece, json_t *list)
 	}
 	json_array_extend(list, items);
 	json_decref(answer);
+	piece->n_lines = 0;
 	return code;
 }
 
@@ -100,30 +96,52 @@ number_list_of_args(const struct tool *tool, json_t *list, size_t n)
 	return send_piece(&piece, list);
 }
 
-int
-number_list_of_file(const struct tool *tool, json_t *list, const char *path)
+/* Add a line of a list to the piece. @return false, with an error, if it cannot be sent. */
+static bool
+add_line(struct piece *piece, const struct list_line *line, struct row_error *error)
 {
-	FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
-	struct piece piece = { .tool = tool, .path = path };
-	int code = EXIT_DONE;
-	size_t n_lines = 0;
+	const struct blob number = line->number;
 
-	if (in == NULL)
-		return tool_usage(tool, "%s: %s", path, strerror(errno));
-	for (int c; code == EXIT_DONE && (c = getc(in)) != EOF;) {
-		piece.text[piece.len++] = (char)c;
-		n_lines += c == '\n';
-		if (c == '\n' && piece.len >= PIECE_LEN) {
+	*error = (struct row_error){ .path = piece->path, .at.line = line->line };
+	if (line->doubtful.len > 0)
+		reason_set(&error->reason,
+		    "'%.*s' could be the end of a range: write FIRST..LAST, or put each number on "
+		    "its own line. To have that column ignored, name the columns 'number' and '#'",
+		    (int)line->doubtful.len, (const char *)line->doubtful.data);
+	else if (number.len == 0)
+		reason_set(&error->reason, "the line has no number: add it, or delete the line");
+	else if (number.len + line->code.len + sizeof "\t\n" > LINE_LEN_MAX)
+		reason_set(&error->reason, "the line is too long for a number");
+	if (error->reason.text[0] != '\0')
+		return false;
+	piece->len += (size_t)snprintf(piece->text + piece->len, LINE_LEN_MAX, "%.*s%s%.*s\n",
+	    (int)number.len, (const char *)number.data, line->code.len > 0 ? "\t" : "",
+	    (int)line->code.len, (const char *)line->code.data);
+	piece->lines[piece->n_lines++] = line->line;
+	return true;
+}
+
+int
+number_list_of_option(const struct tool *tool, json_t *list)
+{
+	struct list_reader *reader = list_file_open(tool);
+	struct piece piece = { .tool = tool };
+	struct row_error error;
+	struct list_line line;
+	int code = EXIT_DONE;
+	enum status status;
+
+	if (reader == NULL)
+		return EXIT_USAGE;
+	piece.path = reader->source.path;
+	while (code == EXIT_DONE && (status = list_read(&line, reader, &error)) != ERR_NOT_FOUND) {
+		if (status != OK || !add_line(&piece, &line, &error))
+			code = list_file_fail(tool, &error);
+		else if (piece.len >= PIECE_LEN || piece.n_lines == PIECE_LINES)
 			code = send_piece(&piece, list);
-			piece.n_lines = n_lines;
-		} else if (c == '\0' || piece.len == sizeof piece.text) {
-			code = tool_usage(
-			    tool, "%s:%zu: the line is too long, or not text", path, n_lines + 1);
-		}
 	}
-	if (ferror(in))
-		code = tool_usage(tool, "%s: %s", path, strerror(errno));
-	if (in != stdin)
-		fclose(in);
-	return code == EXIT_DONE ? send_piece(&piece, list) : code;
+	if (code == EXIT_DONE)
+		code = send_piece(&piece, list);
+	list_file_close(reader);
+	return code;
 }

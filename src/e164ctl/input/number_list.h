@@ -11,8 +11,7 @@
 /* Read the first n arguments. */
 int number_list_of_args(const struct tool *tool, json_t *list, size_t n);
 
-/* Read a file. A line may have a port code after its number.
- * @param path "-" is standard input. */
-int number_list_of_file(const struct tool *tool, json_t *list, const char *path);
+/* Read the file of the option --list. A line may have a port code after its number. */
+int number_list_of_option(const struct tool *tool, json_t *list);
 
 #endif

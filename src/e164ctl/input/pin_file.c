@@ -2,6 +2,7 @@
 #include "e164ctl/input/pin_file.h"
 
 #include "base/text.h"
+#include "csv/clean.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -35,8 +36,12 @@ pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason)
 	bool is_read = read_without_echo(out, in);
 	if (in != stdin)
 		fclose(in);
-	if (is_read)
-		out[strcspn(out, "\r\n")] = '\0';
+	if (is_read) {
+		const struct blob pin =
+		    clean_trim((struct blob){ (uint8_t *)out, strcspn(out, "\r\n") });
+		memmove(out, pin.data, pin.len);
+		out[pin.len] = '\0';
+	}
 	if (is_read && out[0] != '\0' && strlen(out) <= PIN_MAX &&
 	    utf8_is_text((const uint8_t *)out, strlen(out)))
 		return OK;

@@ -9,7 +9,7 @@
 #include "base/status.h"
 #include "model/pin.h"
 
-enum { PIN_TEXT = PIN_MAX + 2 }; /* bytes with newline and NUL */
+enum { PIN_TEXT = 2 * PIN_MAX }; /* bytes, with room for blanks, a newline and NUL */
 
 /*
  * Read a PIN from the first line of a file.

@@ -62,6 +62,16 @@ struct zone_head {
 static const char *const signer_types[] = { "RRSIG", "NSEC", "NSEC3", "NSEC3PARAM", "DNSKEY", "CDS",
 	"CDNSKEY", "ZONEMD", "SIG", "KEY", "NXT" };
 
+static enum status
+open_text(struct source *out, const char *path, struct reason *reason)
+{
+	enum status status = source_open(out, path, reason);
+
+	if (status == OK && (status = source_decode(out, NULL, reason)) != OK)
+		source_close(out);
+	return status;
+}
+
 enum status
 zone_reader_open(
     struct zone_reader **out, const char *path, const struct dname *apex, struct reason *reason)
@@ -70,7 +80,7 @@ zone_reader_open(
 
 	reader->apex = *apex;
 	reader->files[0].origin = *apex;
-	enum status status = source_open(&reader->files[0].source, path, reason);
+	enum status status = open_text(&reader->files[0].source, path, reason);
 	if (status != OK) {
 		free(reader);
 		return status;
@@ -173,7 +183,7 @@ on_include(struct zone_reader *reader, const char *file_name, const struct word 
 		return ERR_MALFORMED;
 	}
 	struct zone_file *file = &reader->files[reader->depth];
-	if (source_open(&file->source, path, &error->reason) != OK)
+	if (open_text(&file->source, path, &error->reason) != OK)
 		return ERR_MALFORMED;
 	file->origin = origin;
 	file->owner_before = reader->owner;

@@ -1,0 +1,102 @@
+/* Finds the carrier that a cell names (carrier_codes.h). */
+#include "csv/carrier_codes.h"
+
+#include "base/fold.h"
+#include "model/attribute.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { CARRIER_NAME_MAX = 1024 }; /* bytes of a cell that is compared with the carriers' names */
+
+struct carrier_codes
+carrier_codes_make(void)
+{
+	struct carrier_codes carriers = { json_object(), json_object(), json_object() };
+
+	carrier_codes_add(&carriers, OCN_OTHER, blob_of_text(""));
+	return carriers;
+}
+
+void
+carrier_codes_fini(struct carrier_codes *carriers)
+{
+	json_decref(carriers->codes);
+	json_decref(carriers->stems);
+	json_decref(carriers->names);
+	*carriers = (struct carrier_codes){ .codes = NULL };
+}
+
+static const char *
+stem_of(const char *ocn)
+{
+	return ocn + strspn(ocn, "0");
+}
+
+void
+carrier_codes_add(struct carrier_codes *carriers, const char *ocn, struct blob name)
+{
+	char *folded = name.len > 0 ? text_fold(name) : NULL;
+
+	json_object_set_new(carriers->codes, ocn, json_true());
+	json_object_set_new(carriers->stems, stem_of(ocn), json_string(ocn));
+	if (folded != NULL) {
+		const bool is_shared = json_object_get(carriers->names, folded) != NULL;
+		json_object_set_new(
+		    carriers->names, folded, is_shared ? json_null() : json_string(ocn));
+	}
+	free(folded);
+}
+
+bool
+carrier_codes_has(const struct carrier_codes *carriers, struct blob text)
+{
+	return json_object_getn(carriers->codes, (const char *)text.data, text.len) != NULL;
+}
+
+/* Return the value in carriers->names for a text, or NULL if no carrier has that name. */
+static const json_t *
+find_named(const struct carrier_codes *carriers, struct blob text)
+{
+	char *folded = text.len <= CARRIER_NAME_MAX ? text_fold(text) : NULL;
+
+	const json_t *found = folded != NULL ? json_object_get(carriers->names, folded) : NULL;
+	free(folded);
+	return found;
+}
+
+bool
+carrier_codes_read(
+    char out[OCN_TEXT], struct carrier_codes *carriers, struct blob text, struct reason *reason)
+{
+	memset(out, 0, OCN_TEXT);
+	for (size_t i = 0; i < text.len && text.len < OCN_TEXT; i++) {
+		const uint8_t c = text.data[i];
+		out[i] = (char)(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+	}
+	if (carrier_codes_has(carriers, blob_of_text(out)))
+		return true;
+	const json_t *named = find_named(carriers, text);
+	const char *twin = json_string_value(json_object_get(carriers->stems, stem_of(out)));
+	if (json_is_string(named)) {
+		ocn_copy(out, blob_of_text(json_string_value(named)));
+		return true;
+	}
+	if (named != NULL) {
+		reason_set(reason, "several carriers have this name: write the carrier's code");
+	} else if (!ocn_is_valid(blob_of_text(out))) {
+		reason_set(reason,
+		    "expected an OCN: 1 to 16 characters of 0-9 and A-Z, or a carrier's name");
+	} else if (twin != NULL) {
+		reason_set(reason,
+		    "the code %s differs from %s only by leading zeros, which spreadsheets drop: "
+		    "correct it, and format the column as text. If they are two carriers, first "
+		    "add "
+		    "both",
+		    out, twin);
+	} else {
+		carrier_codes_add(carriers, out, blob_of_text(""));
+		return true;
+	}
+	return false;
+}

@@ -1,0 +1,38 @@
+/*
+ * Reads the cells that name a carrier. Such a cell has the carrier's code (OCN) in any case, or its
+ * name. A code that no carrier has is a new carrier's, unless a spreadsheet may have made it by
+ * dropping zeros: 822 must not take the numbers of 0822. Only one thread may use a struct at a time.
+ */
+#ifndef CSV_CARRIER_CODES_H
+#define CSV_CARRIER_CODES_H
+
+#include "base/reason.h"
+#include "model/scope.h"
+
+#include <jansson.h>
+
+/* The carriers of the registry, and the new ones that a file has named so far. */
+struct carrier_codes {
+	json_t *codes; /* a set */
+	json_t *stems; /* maps a code without its leading zeros to that code */
+	json_t *names; /* maps a folded name to its carrier's code, or to null if several have it */
+};
+
+/* Make an empty set of carriers, which the caller frees with carrier_codes_fini. */
+struct carrier_codes carrier_codes_make(void);
+
+/* Free the memory of a set. It may also be a zeroed struct. */
+void carrier_codes_fini(struct carrier_codes *carriers);
+
+/* Add a carrier. @param name may be empty. */
+void carrier_codes_add(struct carrier_codes *carriers, const char *ocn, struct blob name);
+
+/* Whether a text is exactly the code of a carrier. */
+bool carrier_codes_has(const struct carrier_codes *carriers, struct blob text);
+
+/* Find the code that a cell means, and add it to the set if it is new.
+ * @return false, with a reason, if the cell names no carrier beyond doubt. */
+bool carrier_codes_read(
+    char out[OCN_TEXT], struct carrier_codes *carriers, struct blob text, struct reason *reason);
+
+#endif

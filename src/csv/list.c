@@ -1,0 +1,172 @@
+/* Picks the numbers out of a table (list.h). */
+#include "csv/list.h"
+
+#include "csv/cell.h"
+#include "csv/clean.h"
+#include "csv/heading.h"
+#include "model/pin.h"
+
+#include <string.h>
+
+/* People end a range with only the last digits, as in "089 444400, 29". */
+enum { SHORT_END_MAX = 4 };
+
+static bool
+names_numbers(const void *arg, struct blob heading)
+{
+	(void)arg;
+	return heading.data[0] != '#' && heading_equals(heading, blob_of_text("number"));
+}
+
+static void
+note_columns(struct list_reader *reader)
+{
+	const struct fields_record *line = &reader->table.line;
+	char lowered[FIELDS_BYTES_MAX + 1];
+
+	reader->number = FIELDS_MAX;
+	for (size_t i = 0; i < line->n; i++) {
+		const char *name = csv_name_of(lowered, line->fields[i].text);
+		if (strcmp(name, "number") == 0 && reader->number == FIELDS_MAX)
+			reader->number = i;
+		else if (strcmp(name, "number_last") == 0)
+			reader->last = i;
+		else if (strcmp(name, "code") == 0)
+			reader->code = i;
+		reader->is_understood[i] = name[0] == '#' || csv_is_column(name);
+	}
+	if (reader->number == FIELDS_MAX)
+		reader->number = 0;
+}
+
+enum status
+list_open(struct list_reader *out, const char *path, struct table_options options,
+    struct row_error *error)
+{
+	struct heading heading;
+
+	memset(out, 0, sizeof *out);
+	out->last = out->code = FIELDS_MAX;
+	*error = (struct row_error){ .path = NULL };
+	enum status status = source_open(&out->source, path, &error->reason);
+	if (status == OK)
+		status = table_begin(&out->table, &out->source, options, error);
+	if (status == OK)
+		status = heading_find(&heading, &out->table,
+		    (struct heading_query){ .names_numbers = names_numbers }, error);
+	if (status != OK)
+		return ERR_IO;
+	out->is_at_start = !heading.is_found || heading.number_at.line != 0;
+	if (out->is_at_start)
+		return OK;
+	heading_use(&out->table, &heading);
+	if (table_read(&out->table, error) != OK)
+		return ERR_IO;
+	note_columns(out);
+	return OK;
+}
+
+/* Copy the last digits of a text, at most `n` of them. @return how many digits the text has. */
+static size_t
+last_digits(char out[SHORT_END_MAX + 1], struct blob text, size_t n)
+{
+	size_t n_digits = 0;
+
+	memset(out, '0', n);
+	out[n] = '\0';
+	for (size_t i = text.len; i-- > 0;) {
+		if (text.data[i] >= '0' && text.data[i] <= '9' && ++n_digits <= n)
+			out[n - n_digits] = (char)text.data[i];
+	}
+	return n_digits;
+}
+
+static bool
+could_end_range(struct blob number, struct blob cell)
+{
+	char first[SHORT_END_MAX + 1];
+	char last[SHORT_END_MAX + 1];
+
+	if (cell.len == 0 || cell.len > SHORT_END_MAX)
+		return heading_is_number(cell);
+	(void)last_digits(first, number, cell.len);
+	return last_digits(last, cell, cell.len) == cell.len && strcmp(last, first) > 0;
+}
+
+bool
+list_is_code(struct blob text)
+{
+	return text.len >= CODE_MIN && pin_is_valid(text) && !heading_is_number(text);
+}
+
+static struct blob
+cell_at(struct list_reader *reader, size_t i)
+{
+	struct fields_record *line = &reader->table.line;
+
+	if (i >= line->n)
+		return blob_of_text("");
+	clean_digits(line, &line->fields[i]);
+	return cell_text(&line->fields[i]);
+}
+
+/* Write a range whose ends are in two columns as FIRST..LAST. */
+static struct blob
+join_ends(struct fields_record *line, struct blob first, struct blob last)
+{
+	struct field pieces[3];
+
+	/* fields_replace puts its copies one after the other. */
+	if (!fields_replace(line, &pieces[0], first) ||
+	    !fields_replace(line, &pieces[1], blob_of_text("..")) ||
+	    !fields_replace(line, &pieces[2], last))
+		return blob_of_text("");
+	return (struct blob){ pieces[0].text.data, first.len + 2 + last.len };
+}
+
+static void
+read_cells(struct list_line *out, struct list_reader *reader)
+{
+	struct fields_record *line = &reader->table.line;
+	const bool has_headings = reader->table.form != FIELDS_ANY;
+	const struct blob last = cell_at(reader, reader->last);
+
+	out->number = cell_at(reader, reader->number);
+	if (last.len > 0)
+		out->number = join_ends(line, out->number, last);
+	out->code = cell_at(reader, has_headings ? reader->code : 1);
+	if (!list_is_code(out->code))
+		out->code.len = 0;
+	/* Under headings, the end of a range stands right beside its beginning. */
+	const size_t end = has_headings ? reader->number + 2 : line->n;
+	for (size_t i = reader->number + 1; i < end && i < line->n; i++) {
+		if (!reader->is_understood[i] && could_end_range(out->number, cell_at(reader, i)))
+			out->doubtful = line->fields[i].text;
+	}
+}
+
+enum status
+list_read(struct list_line *out, struct list_reader *reader, struct row_error *error)
+{
+	const struct fields_record *line = &reader->table.line;
+	char unused[SHORT_END_MAX + 1];
+
+	for (;;) {
+		const enum status status = table_read(&reader->table, error);
+		if (status != OK && status != ERR_MALFORMED)
+			return status;
+		const struct blob first = line->fields[0].text;
+		if (first.len > 0 && first.data[0] == '#' && reader->number == 0)
+			continue;
+		*out = (struct list_line){ .line = line->line, .number = first };
+		if (status != OK)
+			return status;
+		const bool is_heading =
+		    reader->is_at_start && last_digits(unused, cell_at(reader, 0), 0) == 0;
+		reader->is_at_start = false;
+		if (is_heading)
+			continue;
+		read_cells(out, reader);
+		return OK;
+	}
+}

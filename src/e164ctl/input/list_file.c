@@ -1,0 +1,51 @@
+/* Opens the file of the option --list (list_file.h). */
+#include "e164ctl/input/list_file.h"
+
+#include "base/xalloc.h"
+#include "e164ctl/output/answer.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+struct list_reader *
+list_file_open(const struct tool *tool)
+{
+	const struct table_options options = { .encoding = tool_value(tool, "encoding"),
+		.worksheet = tool_value(tool, "worksheet") };
+	struct list_reader *reader = xmalloc(sizeof *reader);
+	struct row_error error;
+
+	if (list_open(reader, tool_value(tool, "list"), options, &error) == OK)
+		return reader;
+	(void)list_file_fail(tool, &error);
+	list_file_close(reader);
+	return NULL;
+}
+
+void
+list_file_close(struct list_reader *reader)
+{
+	source_close(&reader->source);
+	free(reader);
+}
+
+int
+list_file_fail(const struct tool *tool, const struct row_error *error)
+{
+	struct reason place = { "" };
+	struct reason advice = { "" };
+	struct tool_option option;
+	struct reason text;
+
+	if (error->at.line > 0)
+		reason_set(&place, "%.120s:%" PRIu64 ": ", error->path, error->at.line);
+	else if (error->path != NULL)
+		reason_set(&place, "%.120s: ", error->path);
+	if (error->advice != ADVICE_NONE &&
+	    tool_option_for(tool, &option, advice_parameter(error->advice)))
+		reason_set(
+		    &advice, "; to %s, use --%s", advice_purpose(error->advice), option.name);
+	reason_set(&text, "%s%s%s", place.text, error->reason.text, advice.text);
+	answer_print_line(stderr, "e164ctl:", text.text);
+	return EXIT_USAGE;
+}
