@@ -75,7 +75,7 @@ def clean(cell: str) -> str:
 @functools.lru_cache(maxsize=1 << 10)
 def word_key(text: str) -> str:
     """What counts in a heading or a keyword: not its case, blanks or punctuation."""
-    return re.sub(r"[\W_]", "", text).casefold()
+    return re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", text)).casefold()
 
 
 def heading_key(heading: str) -> str:
@@ -307,34 +307,30 @@ class Table:
             key = "".join(cells[key_column : key_column + 1])
             if (
                 key.isdecimal()
+                or (self.layout.columns and any(cells[1:]))  # a first row with a damaged number
                 or (count_filled(cells) > 1 and is_mostly_digits(key))
                 or any(TELEPHONE_NUMBER.search(cell) and not DATE.match(cell) for cell in cells)
             ):
                 raise TableError(
                     line,
-                    "this line is above the table, but seems to have a telephone number: make it "
-                    "a row of the table, or delete it",
+                    "this line is above the table, but seems to be a row or to have a telephone "
+                    "number: make it a valid row of the table, or delete it",
                 )
             self.n_skipped += 1
 
-    def read_headings(self, records: Iterator[Record]) -> list[str]:
-        """Return the key of each column, which is empty if the column is ignored."""
-        line, cells = next(records)
-        headings = list(map(clean, cells))
-        keys = list(map(heading_key, headings))
-        seen = set()
-        for key, heading in zip(keys, headings):
-            if key and key in seen:
-                raise TableError(
-                    line, f"two columns have the heading {heading[:60]!r}: rename one of them"
-                )
-            seen.add(key)
-        return keys
-
     def table_rows(self, title: list[Record], records: Iterator[Record]) -> Iterator[Row]:
-        keys = list(self.layout.columns) or self.read_headings(records)
-        indexes = {key: index for index, key in enumerate(keys) if key}
-        find = functools.cache(lambda heading: indexes.get(word_key(heading)))
+        heading_line, headings = (0, self.layout.columns) if self.layout.columns else next(records)
+        keys = [heading_key(clean(heading)) for heading in headings]
+
+        @functools.cache
+        def find(heading: str) -> int | None:
+            key = word_key(heading)
+            if keys.count(key) > 1:
+                raise TableError(
+                    heading_line, f"two columns have the heading {heading!r}: rename one of them"
+                )
+            return keys.index(key) if key in keys else None
+
         self.skip_title(title, next(filter(None, map(find, self.layout.keys)), 0))
         width = len(keys)
         endings: set[tuple[int, str]] = set()  # each row's number of cells, and its last cell

@@ -131,6 +131,19 @@ class Files(unittest.TestCase):
         self.check_refusal("list:1: this line is above", "uk", "7000 0,Allocated,A,\n" + UK)
         self.check_refusal("list:1: this line is above", "es", "899\n" + SPAIN)
 
+    def test_a_damaged_first_row_is_no_title(self):
+        for first in "n/a|A\n", "|A\n":
+            self.check_refusal("list:1: this line is above", "carriers", first + "44770|B\n")
+
+    def test_columns_that_are_not_needed_may_share_a_heading(self):
+        self.assertEqual(
+            self.rows("no", NORWAY.replace("\n", ",Note,Note,#Til\n") + NORWEGIAN_ROW),
+            self.rows("no", NORWAY + NORWEGIAN_ROW),
+        )
+
+    def test_full_width_digits_and_keywords(self):
+        self.assertEqual(self.rows("uk", UK + "７７00,Ａllocated,A\n"), ["'+447700*,A,A,"])
+
     def test_a_line_below_the_table_is_not_skipped(self):
         for line in "Total,1\n", "#REF!,21 00 59 99,Tildelt,A\n":
             self.check_refusal("list:3: expected digits", "no", NORWAY + NORWEGIAN_ROW + line)
@@ -181,8 +194,8 @@ class Files(unittest.TestCase):
             ),
             (
                 "ru",
-                "АВС/ DEF;От;До;Оператор;Регион;ИНН\n900;0;120;A;;7700000001\n",
-                "'+79000000000,'+79000000120,7700000001,A,",
+                "АВС/ DEF;От;До;Оператор;Регион;ИНН\n900;0;120;A;;200000001\n",
+                "'+79000000000,'+79000000120,'0200000001,A,",
             ),
             (
                 "cl",
