@@ -88,7 +88,7 @@ read_csv(FILE *out, const char *name)
 	struct row_error error = { .path = name };
 	struct source source = { .path = NULL };
 	/* the tests write numbers of up to 7 digits for brevity */
-	const struct csv_options options = { .rows_max = 1000, .dial_plan.lengths = 0xff };
+	struct csv_options options = { .rows_max = 1000, .dial_plan.lengths = 0xff };
 	struct arena arena;
 	struct row row;
 	struct carrier_codes carriers = carrier_codes_make();

@@ -97,6 +97,11 @@ csv_read__quoted__quotes_removed(void **state)
 	    " | 2.1. 300 TXT \"cnam=a,\\\"b\\\"\"\nend\n");
 }
 
+#define AFTER_QUOTE                                                                                \
+	"expected a separator or the end of the line after the closing quote: if the cell "        \
+	"begins with a quote, enclose it in quotes and write its own quotes twice"
+#define NO_OCN "ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z, or a carrier's name"
+
 /* RFC 4180 2.6. No line of a quoted field passes for a row, even after an error. */
 static void
 csv_read__line_break_in_quotes__one_row(void **state)
@@ -105,12 +110,13 @@ csv_read__line_break_in_quotes__one_row(void **state)
 	fixture_expect(IMPORT_CSV,
 	    "\"#a,b,\nc\";number;ocn\n"
 	    "\"x\r\n;+13;B\ty\";+12;A\n"
-	    "5\" disk;\"\n;+14;B\n\";A\n"
+	    "\"5\" disk;\"\n;+14;B\n\";A\n"
 	    "\"open;+15;A\n"
 	    ";+16;A\n",
 	    "4: 2.1. 300 TXT \"ocn=A\"\n"
-	    "5:2! a quote inside a field: enclose the field in quotes and write the quote twice\n"
-	    "8:1! the closing quote is missing\n");
+	    "5:5! " AFTER_QUOTE "\n"
+	    "8:1! the closing quote is missing: add it, or remove the quote at the start of this "
+	    "cell\n");
 }
 
 /* \1 stands for the number; a value that begins with ! is the regexp. */
@@ -136,41 +142,43 @@ csv_read__bad_lines__said_and_passed(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,route\n"
-	    "+12,1510\n"
+	    "+12,1510,,x\n"
 	    ",1510,\n"
 	    "12a,1510,\n"
 	    "1234567890123456,1510,\n"
 	    "+12,-,\n"
-	    "+12,abcd,\n"
+	    "+12,01510,\n"
 	    "+12,1510,http://x\n"
 	    "+12,1510,sip:a!b\n"
 	    "+12,1510,sip:a\\2\n"
 	    "+12,1510,sip:a b\n"
-	    "+12,1510,\"sip:a\tb\"\n"
+	    "+12,1510,\"sip:a\033b\"\n"
 	    "+12,1510,\"sip:a\"b\n"
 	    "+12,15\"10,sip:a\n"
 	    "+12,\x01,\n"
-	    "+12,\x81,\n"
+	    "+12,A B,\n"
 	    "030 555123,1510,\n"
 	    "+13,1510,\n",
-	    "2:5! the line has 2 fields, but the first line has 3: add a separator for each empty "
-	    "cell\n"
+	    "2:11! the line has text in column 4, but the headings end with column 3: quote a cell "
+	    "that contains the separator\n"
 	    "3:1! the number is missing\n"
 	    "4:1! '12a': character 3 of the number, 'a', is not a digit\n"
 	    "5:1! '1234567890123456': a number has at most 15 digits\n"
-	    "6:5! '-': ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z\n"
-	    "7:5! 'abcd': ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z\n"
+	    "6:5! '-': " NO_OCN "\n"
+	    "7:5! '01510': ocn: the code 01510 differs from 1510 only by leading zeros, which "
+	    "spreadsheets drop: correct it, and format the column as text. If they are two "
+	    "carriers, first add both\n"
 	    "8:10! 'http://x': route: expected a SIP address such as sip:{number}@sbc.example.com\n"
 	    "9:10! 'sip:a!b': route: a route cannot contain '!'\n"
 	    "10:10! 'sip:a\\2': route: the placeholders are {number} or \\1, {digits}, and "
 	    "{last1} to {last12}\n"
 	    "11:10! 'sip:a b': route: the URI has a space or a character that is not ASCII: "
 	    "write a host name in Punycode (xn--)\n"
-	    "12:10! 'sip:a...': route: this column takes no line break or other control character\n"
-	    "13:17! expected a separator or the end of the line after the closing quote\n"
-	    "14:7! a quote inside a field: enclose the field in quotes and write the quote twice\n"
-	    "15:5! '...': ocn: this column takes no line break or other control character\n"
-	    "16:5! neither UTF-8 nor Windows-1252 text\n"
+	    "12:10! 'sip:a...': route: the cell has a control character: remove it\n"
+	    "13:17! " AFTER_QUOTE "\n"
+	    "14:5! '15\"10': " NO_OCN "\n"
+	    "15:5! '...': ocn: the cell has a control character: remove it\n"
+	    "16:5! 'A B': " NO_OCN "\n"
 	    "17:1! '030 555123': the registry has no country: write + and the country code "
 	    "(country)\n"
 	    "18: 3.1. 300 TXT \"ocn=1510\"\nend\n");
@@ -184,16 +192,15 @@ csv_read_header__bad__no_rows(void **state)
 	fixture_expect(IMPORT_CSV, "",
 	    "1:1! the file is empty; expected a first line such as number,ocn,route\n");
 	fixture_expect(IMPORT_CSV, "block_first,ocn\n",
-	    "1:1! the first line needs the column 'number', or both 'block_first' and "
+	    "1:1! the file needs the column 'number', or both 'block_first' and "
 	    "'block_last'\n");
 	fixture_expect(IMPORT_CSV, "First,last,ocn\n+99920,+99929,A\n",
 	    "1:1! the column 'first' is ambiguous: to allocate a range, name the columns "
 	    "'block_first' and 'block_last'; to assign its numbers, name them 'number' and "
 	    "'number_last'\n");
-	fixture_expect(IMPORT_CSV, "number,cnam,Caller name\n",
-	    "1:13! the first line has two columns 'cnam'\n");
 	fixture_expect(
-	    IMPORT_CSV, "number,ocn,OCN\n", "1:12! the first line has two columns 'ocn'\n");
+	    IMPORT_CSV, "number,cnam,Caller name\n", "1:13! the file has two columns 'cnam'\n");
+	fixture_expect(IMPORT_CSV, "number,ocn,OCN\n", "1:12! the file has two columns 'ocn'\n");
 }
 
 /* A character-string has at most 255 bytes, a line 64 KiB. */
@@ -217,17 +224,17 @@ csv_read__too_long__said(void **state)
 	int head = snprintf(text, sizeof text, "number,ocn,cnam\n+12,1510,");
 	memset(text + head, 'x', 65 * 1024);
 	text[head + 65 * 1024] = '\0';
-	fixture_expect(IMPORT_CSV, text, "2:65539! the line is longer than 64 KiB\nend\n");
+	fixture_expect(
+	    IMPORT_CSV, text, "2:1! the line is longer than 64 KiB: check that this is a table\n");
 }
 
-/* Spreadsheets write semicolons or tabs, Windows-1252, and headings as people
+/* Spreadsheets write semicolons or tabs, accents of their own, and headings as people
  * like them. Columns that begin with # are ignored. */
 static void
 csv_read__from_a_spreadsheet__understood(void **state)
 {
 	static const char *const texts[] = {
-		"Number ;OCN;#Remarks;CNAM\n+49 30 1;1510;a,b;M\xfc"
-		"ller \x80\n",
+		"Number ;OCN;#Remarks;CNAM\n+49 30 1;1510;a,b;Mu\xcc\x88ller \xe2\x82\xac\r",
 		"\"number\"\tocn\t#\tcnam\n+49301\t1510\t\tM\xc3\xbcller "
 		"\xe2\x82\xac\n",
 	};
@@ -352,13 +359,14 @@ csv_read__action_and_since__read(void **state)
 	    "set,+12,1510,2020-01-31,\n"
 	    ",+12,,2020-01-31,drama\n"
 	    "remove,+12,,,\n"
-	    ",+12,1510,31.1.2020,\n"
+	    ",+12,1510,31.2.2020,\n"
 	    ",+12,1510,,drama\n",
 	    "2: delete 2.1. 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "3: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "4: 2.1. 300 TXT \"reserved=drama\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "5:1! 'remove': action: expected set or delete\n"
-	    "6:11! '31.1.2020': since: expected a date such as 2026-01-31\n"
+	    "6:11! '31.2.2020': since: expected a date such as 2026-01-31, with all four digits of "
+	    "its year\n"
 	    "7:12! a row has either 'ocn' or 'reserved', not both\nend\n");
 }
 
@@ -392,16 +400,19 @@ read_all(struct csv_reader *reader, const char *text)
 	struct source source;
 	struct arena arena;
 	struct row row;
+	struct carrier_codes carriers = carrier_codes_make();
 
 	fixture_write("in", text, strlen(text));
 	assert_int_equal(source_open(&source, "in", &error.reason), OK);
 	arena_init(&arena);
 	enum status status = csv_read_header(reader, &source,
-	    (struct csv_options){ .assigns = true, .rows_max = 3, .dial_plan.lengths = 0xff },
+	    (struct csv_options){
+		.carriers = &carriers, .assigns = true, .rows_max = 3, .dial_plan.lengths = 0xff },
 	    &error);
 	while (status == OK)
 		status = fixture_csv_row(reader, &row, &arena, &error);
 	arena_fini(&arena);
+	carrier_codes_fini(&carriers);
 	source_close(&source);
 	return status;
 }
@@ -417,7 +428,7 @@ csv_read__cut_off__noted(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(read_all(&reader, texts[i]), ERR_NOT_FOUND);
-		assert_int_equal(reader.lacks_line_end, i % 2 == 0);
+		assert_int_equal(reader.table.lacks_line_end, i % 2 == 0);
 	}
 }
 
@@ -432,7 +443,7 @@ csv_read__same_rows__same_fingerprint(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(read_all(&reader, texts[i]), ERR_NOT_FOUND);
-		assert_int_equal(reader.fingerprint, UINT64_C(0x3175030ec96b918d));
+		assert_int_equal(reader.table.fingerprint, UINT64_C(0x3175030ec96b918d));
 	}
 }
 
