@@ -279,6 +279,15 @@ export const copy = text =>
 		() => toast(t('The browser does not let this page copy. Select the text and copy it.')),
 	);
 
+// The text of a file. A byte order mark wins over `encoding`, whose default is UTF-8.
+export const readText = (file, encoding) =>
+	new Promise((resolve, reject) => {
+		const reader = new FileReader();
+		reader.onload = () => resolve(reader.result);
+		reader.onerror = () => reject(reader.error);
+		reader.readAsText(file, encoding);
+	});
+
 // `text` is a string, or an array of its pieces.
 export function saveFile(name, text) {
 	const pieces = [text].flat();

@@ -13,7 +13,6 @@ import { cancelLink } from './cancel.js';
 import { carrier, carriers } from './carriers.js';
 import { cluster } from './cluster.js';
 import { changes, holders } from './history.js';
-import { importFile, syncFile } from './import.js';
 import { lookup } from './lookup.js';
 import { numberList } from './number-list.js';
 import { numberPage } from './number.js';
@@ -25,6 +24,14 @@ import { routing } from './routing.js';
 import { settings } from './settings.js';
 import { signIn } from './sign-in.js';
 import { subscriber } from './subscriber.js';
+
+// The Import page is large and seldom needed, so it is loaded when it is opened. A browser does not
+// fetch a module again that it once failed to get.
+const importPage = isSync => () =>
+	import('./import.js').then(
+		({ filePage }) => filePage(isSync),
+		() => Promise.reject(new Problem(t('Reload the page.'))),
+	);
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
 // followed by a number or block.
@@ -39,8 +46,8 @@ const PAGES = new Map(
 		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
 		'numbers/': [t('Number'), numberPage, 'staff'],
 		add: [t('Add a number'), addNumber, 'staff'],
-		import: [t('Import numbers'), importFile, 'staff'],
-		sync: [t('Sync a list'), syncFile, 'authority'],
+		import: [t('Import numbers'), importPage(false), 'staff'],
+		sync: [t('Sync a list'), importPage(true), 'authority'],
 		assign: [t('Allocate or reserve numbers'), allocate, 'authority'],
 		allocate: [t('Allocate numbers'), allocate, 'carrier'],
 		routing: [t('Routing'), routing, 'staff', t('Routing')],

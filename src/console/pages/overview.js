@@ -192,7 +192,7 @@ const beginCard = () =>
 	card(
 		t('There are no numbers yet'),
 		html`<p class="ways"><a href="#/import">${t('Import a file')}</a>
-				${t('Load your numbers from a spreadsheet that is saved as CSV.')}</p>
+				${t('Load your numbers from an Excel workbook or a CSV file.')}</p>
 			<p class="ways"><a href="#/add">${t('Add a number')}</a>
 				${t('Enter one subscriber, and where the calls go.')}</p>`,
 		{ look: 'full' },

@@ -1,7 +1,7 @@
 // Certificates that sign calls (RFC 8226). The registrar reads and checks them.
 import { Problem } from '../base/api.js';
 import * as api from '../base/api.js';
-import { facts, figure, html, minute, table, wrong } from '../base/dom.js';
+import { facts, figure, html, minute, readText, table, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { spell } from '../model/number-format.js';
 import { who } from './components.js';
@@ -14,7 +14,7 @@ export const CERTIFICATE_FILES = '.pem,.crt,.cer';
 // The first certificate in a file, which in a chain is the signer's. The rest of the file must not
 // leave the browser: it may hold the private key.
 export async function readCertificate(file) {
-	const [pem] = PEM.exec(await file.slice(0, FILE_MAX).text()) ?? [];
+	const [pem] = PEM.exec(await readText(file.slice(0, FILE_MAX))) ?? [];
 	if (!pem)
 		throw new Problem(t('Choose a file with a certificate in PEM format.'), 'certificate');
 	return `${pem.replaceAll('\r', '')}\n`;

@@ -1,13 +1,11 @@
-// Shows the first rows of a CSV file, and asks which column is which. The registrar reads the rows
+// Shows the first rows of a file, and asks which column is which. The registrar reads the rows
 // and suggests the obvious answers. The answers go back to it as the import's parameter `column`.
-import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { html, table } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { COMMON_FIELDS, LABELS, TEXT_FIELDS, isPublic } from '../model/fields.js';
 import { me } from '../model/session.js';
 
-const SAMPLE_BYTES = 256 * 1024; // more than the first rows can have
 const CELLS_SHOWN = 3;
 const IGNORE = 'ignore';
 const NUMBER_COLUMNS = ['number', 'block_first', 'route_prefix'];
@@ -28,16 +26,18 @@ function choices() {
 		route_host: t('Server of the route, such as pbx.example'),
 		block_first: t('First number of a block'),
 		block_last: t('Last number of a block'),
-		...(!me.ocn && { ocn: t('Carrier code (OCN)') }),
+		...(!me.ocn && {
+			ocn: t('Carrier code (OCN)'),
+			carrier: t('Name of a new carrier'),
+			digits: t('Length of the numbers, with country code'),
+			since: t('Date from which the row applies'),
+		}),
 	};
 }
 
-// Read the columns of a file. If it has the same headings as the `earlier` columns, as a corrected
-// file does, then the answers for those stay.
-export async function readColumns(csv, earlier = []) {
-	const { columns } = await api
-		.post('imports/columns', csv.slice(0, SAMPLE_BYTES, csv.type))
-		.catch(api.atField('file'));
+// Give each column its `chosen` name. If the `earlier` columns have the same headings, as they do
+// when a file was corrected, then the answers for those stay.
+export function withAnswers(columns, earlier = []) {
 	const headings = list => JSON.stringify(list.map(column => column.heading));
 	const isSame = headings(columns) === headings(earlier);
 	return columns.map((column, i) => ({

@@ -45,7 +45,7 @@ export async function runImport({ csv, options, isPart }, isDryRun, consent) {
 	const ranges = [];
 	let unconfirmed;
 	const query = { ...options, ...consent, keep_going: !isWhole(options), dry_run: isDryRun };
-	const offered = options.sheet ? ['ocn', 'take_over'] : ['force', 'take_over'];
+	const offered = [options.sheet ? 'ocn' : 'force', 'take_over', 'charset', 'dates', 'country'];
 	const result = await api
 		.stream('imports', csv, query, line => {
 			const { type, code, done, total } = line;

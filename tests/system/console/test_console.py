@@ -459,7 +459,9 @@ class Screens(ConsoleTest):
         page = self.sign_in("1510", "overview")
         self.screen("overview-certificate", "Certificate expires")
         page.press("CN=Old", "Add a certificate")
-        page.choose_file(self.certificate("New", "1510"))
+        saved = pathlib.Path(self.certificate("New", "1510"))
+        saved.write_text(saved.read_text(), encoding="utf-16")  # as PowerShell saves it
+        page.choose_file(str(saved))
         page.press("Add certificate")
         self.screen("carrier-certificates", "CN=Old", "CN=New")
         page.open("overview")
@@ -843,11 +845,21 @@ class Screens(ConsoleTest):
 
     def test_size(self):
         """Of the 300 kB of a page (tests/bench/run-console), 95 are left for libraries and
-        answers. A page loads one file of data/ at most: a translation, or the map."""
-        files = pathlib.Path(fixture.Options.top, "src/console").rglob("[a-z]*.*")
-        sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in files}
-        data = [sizes.pop(one) for one in list(sizes) if one.parent.name == "data"]
-        self.assertLess(sum(sizes.values()) + max(data), 205000)
+        answers. A page loads one file of data/ at most: a translation, or the map. The Import page
+        has no map, but loads modules of its own."""
+        top = pathlib.Path(fixture.Options.top, "src/console")
+        sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in top.rglob("[a-z]*.*")}
+        page = self.sign_in("1510")
+        modules = "performance.getEntries().map(one => one.name).filter(one => /js$/.test(one))"
+        common = set(page.run(modules))
+        page.open("import")
+        page.sees("CSV file")
+        own = [top / one.split("/console/")[1] for one in set(page.run(modules)) - common]
+        self.assertIn(top / "pages/import.js", own)
+        outline = sizes.pop(top / "data/outline.txt")
+        translation = max(sizes.pop(one) for one in top.glob("data/*.json"))
+        import_page = sum(sizes.pop(one) for one in own) + translation
+        self.assertLess(sum(sizes.values()) + max(outline, import_page), 205000)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""
