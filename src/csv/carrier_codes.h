@@ -1,7 +1,8 @@
 /*
  * Reads the cells that name a carrier. Such a cell has the carrier's code (OCN) in any case, or its
  * name. A code that no carrier has is a new carrier's, unless a spreadsheet may have made it by
- * dropping zeros: 822 must not take the numbers of 0822. Only one thread may use a struct at a time.
+ * dropping zeros: 822 must not take the numbers of 0822. Only one thread may use a struct at a
+ * time.
  */
 #ifndef CSV_CARRIER_CODES_H
 #define CSV_CARRIER_CODES_H

@@ -102,7 +102,8 @@ remove_inner_apostrophes(struct fields_record *record, struct blob *text)
 	text->len = len;
 }
 
-/* Remove the formula ="..." by which programs keep a spreadsheet from reading a text as a number. */
+/* Remove the formula ="..." by which programs keep a spreadsheet from reading a text as a
+ * number. */
 static struct blob
 remove_formula(struct blob text)
 {

@@ -4,9 +4,10 @@
  *
  *	Phone Number=number,3=route,*=ignore
  *
- * A rule begins with a heading, whose case, blanks and punctuation do not matter; with the position of a column, counted
- * from 1; or with '*' for all columns that no other rule names. After '=' comes one of our column
- * names, or "ignore". A heading may contain commas, but one that contains '=' needs its position.
+ * A rule begins with a heading, whose case, blanks and punctuation do not matter; with the position
+ * of a column, counted from 1; or with '*' for all columns that no other rule names. After '='
+ * comes one of our column names, or "ignore". A heading may contain commas, but one that contains
+ * '=' needs its position.
  *
  * Any thread may call this.
  */

@@ -283,7 +283,8 @@ is_remark(const struct csv_reader *reader)
 	return true;
 }
 
-/* Give a line as many cells as the headings have. Missing cells are empty, and extra ones must be. */
+/* Give a line as many cells as the headings have. Missing cells are empty, and extra ones must
+ * be. */
 static enum status
 fit_to_headings(struct csv_reader *reader, struct row_error *error)
 {

@@ -190,6 +190,7 @@ csv_read_sample(json_t **out, struct csv_reader *reader, struct source *source,
 	const struct fields_record *line = &reader->table.line;
 	struct source start;
 
+	options.table.is_sample = true;
 	enum status status = csv_read_headings(reader, &start, source, options, error);
 	if (status != OK)
 		return status;

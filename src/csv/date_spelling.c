@@ -14,7 +14,8 @@ struct part {
 	char separator;  /* the character that follows it */
 };
 
-/* Read the English name of a month, or at least its first three letters. @return 0 if it is none. */
+/* Read the English name of a month, or at least its first three letters. @return 0 if it is
+ * none. */
 static unsigned
 month_named(const char *word, size_t len)
 {

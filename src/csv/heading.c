@@ -158,7 +158,8 @@ heading_find(
 		const struct fit fit = find_fit(line, &next.preview, &query);
 		next.form = fit.form;
 		next.is_found = query.line != 0 ? after.line > query.line : fit.names_numbers;
-		/* Otherwise propose the line with the most words, of those above the first number. */
+		/* Otherwise propose the line with the most words, of those above the first
+		 * number. */
 		if (next.is_found || next.n_skipped == 0 ||
 		    (next.number_at.line == 0 && number_at.line == 0 && fit.n_words > n_words)) {
 			*out = next;

@@ -19,7 +19,8 @@ struct heading_query {
 };
 
 struct heading {
-	/* The line meets the query. If none does, it is only the one that looks most like headings. */
+	/* The line meets the query. If none does, it is only the one that looks most like
+	 * headings. */
 	bool is_found;
 	uint64_t n_skipped; /* how many lines above it are not empty */
 	/* The first telephone number above the line. Its `line` is 0 if there is none. */

@@ -33,7 +33,8 @@ struct list_line {
 MUST_CHECK enum status list_open(struct list_reader *out, const char *path,
     struct table_options options, struct row_error *error);
 
-/* Read the next line. @return as fields_read. After ERR_MALFORMED, *out has the line's first cell. */
+/* Read the next line. @return as fields_read. After ERR_MALFORMED, *out has the line's first
+ * cell. */
 MUST_CHECK enum status list_read(
     struct list_line *out, struct list_reader *reader, struct row_error *error);
 

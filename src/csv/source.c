@@ -175,7 +175,8 @@ convert(struct source *source)
 	char *out = (char *)source->buffer;
 	size_t room = SOURCE_BUFFER;
 
-	/* Some encodings hold back a letter that an accent could follow, until the end of the file. */
+	/* Some encodings hold back a letter that an accent could follow, until the end of the
+	 * file. */
 	const bool is_valid =
 	    iconv(source->converter, left > 0 ? &in : NULL, &left, &out, &room) != (size_t)-1;
 	if (!is_valid && room == SOURCE_BUFFER)

@@ -17,8 +17,8 @@ open_worksheet(struct source *source, struct table_options options, struct row_e
 		reason_set(&error->reason, "a workbook cannot come from a pipe: name its file");
 		return ERR_IO;
 	}
-	enum status status =
-	    workbook_convert(&fd, source->fd, options.worksheet, &worksheets, &error->reason);
+	enum status status = workbook_convert(
+	    &fd, source->fd, options.worksheet, options.is_sample, &worksheets, &error->reason);
 	if (worksheets != NULL)
 		error->advice = ADVICE_WORKSHEET;
 	if (options.worksheets != NULL)

@@ -14,12 +14,13 @@
 
 #include <jansson.h>
 
-/* What the user says about a file. A zeroed struct says nothing. */
+/* How to read a file. A zeroed struct has the defaults. */
 struct table_options {
 	const char *encoding;  /* as for source_decode */
 	const char *worksheet; /* as for workbook_convert */
-	/* If this is not NULL, and the user must name a worksheet, it receives a new JSON array with
-	 * the names to choose from. */
+	bool is_sample;        /* the caller reads only the first rows */
+	/* If this is not NULL, and the user must name a worksheet, it receives a new JSON array
+	 * with the names to choose from. */
 	json_t **worksheets;
 };
 

@@ -77,7 +77,7 @@ static void
 read_date(struct csv_reader *reader, struct field *field, struct cell_problem *problem)
 {
 	static const char *const errors[] = {
-		[DATE_AMBIGUOUS] = "the day and the month could be either way round",
+		[DATE_AMBIGUOUS] = "the day could come first (dmy), or the month (mdy)",
 		[DATE_HAS_TIME] = "expected a day without a time, such as 2026-01-31",
 		[DATE_INVALID] =
 		    "expected a date such as 2026-01-31, with all four digits of its year",

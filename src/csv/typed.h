@@ -1,7 +1,7 @@
 /*
  * Lets the type of each column read its cell. A spelling that has only one meaning becomes the one
- * that the registry stores, so "Mobile" becomes "mobile", and 25.03.2021 becomes 2021-03-25. This is
- * private to the reader (csv.h), and runs on its thread.
+ * that the registry stores, so "Mobile" becomes "mobile", and 25.03.2021 becomes 2021-03-25. This
+ * is private to the reader (csv.h), and runs on its thread.
  */
 #ifndef CSV_TYPED_H
 #define CSV_TYPED_H

@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #define PYTHON "/usr/bin/python3"
+#define SAMPLE_ROWS "1000"
 
 enum {
 	CHILDREN_MAX = 2,
@@ -89,11 +90,12 @@ open_files(int fds[N_FDS], int workbook_fd, struct reason *reason)
 /* Start the child. Unlike fork, posix_spawn does not copy a large server's page tables.
  * @return 0 or an errno. */
 static int
-spawn(pid_t *child, const int fds[N_FDS], const char *worksheet)
+spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, bool is_sample)
 {
 	/* -I ignores the working directory and the user's own modules. 3 is FD_PROGRAM. */
 	const char *const words[] = { PYTHON, "-I", "-B", "-Xutf8", "-c",
-		"exec(compile(open(3).read(), 'e164_workbook.py', 'exec'))", worksheet, NULL };
+		"exec(compile(open(3).read(), 'e164_workbook.py', 'exec'))",
+		is_sample ? SAMPLE_ROWS : "0", worksheet, NULL };
 	char *argv[sizeof words / sizeof words[0]];
 	char *environment[] = { NULL };
 	posix_spawn_file_actions_t actions;
@@ -126,14 +128,15 @@ spawn(pid_t *child, const int fds[N_FDS], const char *worksheet)
 
 /* Run the child to its end, and get its exit code. */
 static enum status
-run_child(int *code, const int fds[N_FDS], const char *worksheet, struct reason *reason)
+run_child(
+    int *code, const int fds[N_FDS], const char *worksheet, bool is_sample, struct reason *reason)
 {
 	const uint64_t deadline_ms = clock_mono_ms() + (uint64_t)CHILD_TIMEOUT_S * 1000;
 	pid_t child = 0;
 	pid_t ended = 0;
 	int how = 0;
 
-	const int error = spawn(&child, fds, worksheet);
+	const int error = spawn(&child, fds, worksheet, is_sample);
 	if (error != 0) {
 		reason_set(reason, "cannot run " PYTHON " to read the workbook (%s): %s",
 		    strerror(error),
@@ -156,8 +159,7 @@ run_child(int *code, const int fds[N_FDS], const char *worksheet, struct reason 
 	if (ended < 0 || !WIFEXITED(how)) {
 		reason_set(reason,
 		    "the process that reads the workbook was killed, perhaps for lack of memory: "
-		    "try "
-		    "again, or save the worksheet as CSV in UTF-8");
+		    "try again, or save the worksheet as CSV in UTF-8");
 		return ERR_IO;
 	}
 	*code = WEXITSTATUS(how);
@@ -187,8 +189,8 @@ read_report(int fd, int code, json_t **worksheets, struct reason *reason)
 }
 
 enum status
-workbook_convert(
-    int *csv_fd, int workbook_fd, const char *worksheet, json_t **worksheets, struct reason *reason)
+workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet, bool is_sample,
+    json_t **worksheets, struct reason *reason)
 {
 	const off_t position = lseek(workbook_fd, 0, SEEK_CUR); /* the child shares it */
 	int fds[N_FDS] = { -1, -1, -1, -1 };
@@ -201,7 +203,7 @@ workbook_convert(
 		return status;
 	status = open_files(fds, workbook_fd, reason);
 	if (status == OK)
-		status = run_child(&code, fds, worksheet, reason);
+		status = run_child(&code, fds, worksheet, is_sample, reason);
 	(void)atomic_fetch_sub(&n_children, 1);
 	if (status == OK && code != 0)
 		status = read_report(fds[FD_REPORT], code, worksheets, reason);

@@ -9,6 +9,10 @@
 
 #include <stdbool.h>
 
+/* The options that e164d passes on to the import of the file that --import names. */
+enum { IMPORT_OPTIONS = 4 };
+extern const char *const arguments_import_options[IMPORT_OPTIONS];
+
 /* The strings point into argv. Each is NULL if its option is not given. */
 struct arguments {
 	struct conf_source source;
@@ -18,8 +22,8 @@ struct arguments {
 	struct init_options init; /* the parsed form of `zone`, `ns` and `country` */
 	const char *import;
 	const char *country;
-	const char *ocn;
-	const char *invitation; /* the path given to --join */
+	const char *import_values[IMPORT_OPTIONS]; /* by arguments_import_options; NULL if absent */
+	const char *invitation;                    /* the path given to --join */
 	bool is_check;
 };
 

@@ -18,7 +18,7 @@ static const struct {
 	[ADVICE_COLUMN] = { "column", "leave the file as it is and say what a column holds" },
 	[ADVICE_ENCODING] = { "charset", "name its encoding, such as windows-1252" },
 	[ADVICE_WORKSHEET] = { "worksheet", "choose one" },
-	[ADVICE_DATES] = { "dates", "say which comes first (dmy or mdy)" },
+	[ADVICE_DATES] = { "dates", "say which comes first" },
 };
 
 const char *

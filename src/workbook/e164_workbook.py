@@ -11,6 +11,7 @@ import decimal
 import functools
 import gc
 import importlib
+import itertools
 import json
 import operator
 import os
@@ -358,11 +359,11 @@ def one_line(text: str) -> str:
     return text if "-----BEGIN " in text else LINE_BREAK.sub(" ", text)
 
 
-def convert(worksheet: str | None) -> None:
+def convert(rows_max: int | None, worksheet: str | None) -> None:
     with contextlib.suppress(MemoryError):
         with open(1, "w", encoding="utf-8", newline="", closefd=False) as out:
             writer = csv.writer(out)
-            for row in rows(sys.stdin.buffer, worksheet):
+            for row in itertools.islice(rows(sys.stdin.buffer, worksheet), rows_max):
                 writer.writerow(row if "".join(row).isprintable() else map(one_line, row))
         return
     raise WorkbookError(f"the workbook needs more than {MEMORY_MAX_MIB} MiB of memory: {SPLIT_IT}")
@@ -386,7 +387,7 @@ def main() -> None:
     sys.modules.update(unwanted)
     gc.disable()  # rows make no cycles, and the search for them is slow
     try:
-        convert(sys.argv[1] if len(sys.argv) > 1 else None)
+        convert(int(sys.argv[1]) or None, sys.argv[2] if len(sys.argv) > 2 else None)
     except WorkbookError as error:
         report(error)
 

@@ -1,6 +1,6 @@
 /*
- * Sends the numbers of a list to POST /v1/lookups in batches, and prints the rows as they arrive, so
- * the file may have any length. The numbers are not validated here, but by the registrar. One
+ * Sends the numbers of a list to POST /v1/lookups in batches, and prints the rows as they arrive,
+ * so the file may have any length. The numbers are not validated here, but by the registrar. One
  * that is too long is altered only as far as is needed to send it.
  */
 #include "e164ctl/commands/show_list.h"

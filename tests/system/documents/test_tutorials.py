@@ -62,7 +62,7 @@ AGREEING = """e164ctl() {
     esac
 }
 """
-# The output of `soffice --headless --convert-to csv` (7.4), which is not UTF-8.
+# The output of `soffice --headless --convert-to csv` (7.4), in UTF-8.
 LIBREOFFICE = (
     b"Number,Route,#Notes\n"
     b'(201) 555-0100,sip:reception@pbx.example,"Front desk, ""main line""\n'
@@ -72,7 +72,7 @@ LIBREOFFICE = (
     b"201-555-0102,sip:{number}@pbx.example,Support; weekdays\n"
     b",,\n"
     b'(201) 555-0110..(201) 555-0119,sip:{number}@pbx.example,"Workshop\n'
-    b'#2 is in the caf\xe9"\n'
+    b'#2 is in the caf\xc3\xa9"\n'
     b"+44 20 7946 0123,sip:london@pbx.example,London\n"
 )
 

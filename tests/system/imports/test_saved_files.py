@@ -129,6 +129,17 @@ class Files(unittest.TestCase):
         self.load(data, "--encoding", "windows-1250")
         self.assertEqual(self.show("002")["assignee"], "Michał")
 
+    def test_the_first_start_passes_its_options_on(self):
+        other = fixture.Registrar()
+        other.init()
+        data = "number,assignee,since\n+12015550100,Michał,03/04/2021\n".encode("windows-1250")
+        words = "--import", self.file(data), "--encoding", "windows-1250", "--dates=dmy"
+        command = [fixture.program("e164d"), "--config", other.config, *words]
+        child = fixture.spawn(command, other.log)
+        self.addCleanup(fixture.stop, child)
+        other.ctl("wait")
+        self.assertEqual(other.show("+12015550100")["assignee"], "Michał")
+
     def test_a_byte_order_mark_wins_over_a_jobs_option(self):
         self.load("\ufeffnumber,ocn,assignee\nN001,0822,Michał\n", "--encoding", "windows-1252")
         self.assertEqual(self.show("001")["assignee"], "Michał")

@@ -87,7 +87,7 @@ class Converting(unittest.TestCase):
         path.write_bytes(data)
         program = f"{fixture.Options.top}/src/workbook/e164_workbook.py"
         with open(path, "rb") as file:
-            command = ["/usr/bin/python3", "-I", *options, program, *words]
+            command = ["/usr/bin/python3", "-I", *options, program, "0", *words]
             return subprocess.run(command, stdin=file, capture_output=True)
 
     def rows(self, data, *words):
