@@ -55,8 +55,7 @@ find_column(size_t *out, const char *key, const struct fields_record *header, st
 			    reason, "there is no column %.20s: the file has %zu", key, header->n);
 		return *out < header->n;
 	}
-	/* Punctuation counts only where it tells two headings apart, such as "Line" and "Line
-	 * #". */
+	/* Punctuation counts only where it tells headings apart, as in "Line" and "Line #". */
 	for (int is_exact = 1; is_exact >= 0 && n_found == 0; is_exact--) {
 		for (size_t i = 0; i < header->n; i++) {
 			const struct blob heading = header->fields[i].text;

@@ -127,6 +127,15 @@ read_quoted(struct fields_cursor *cursor)
 	return source->line == line;
 }
 
+/* Whether a quoted text is what lies between two ditto marks: lone quotes in cells of different
+ * rows, which would swallow those rows. */
+static bool
+lies_between_dittos(const struct fields_cursor *cursor, struct blob text)
+{
+	return text.len > 1 && ends_field(cursor, text.data[0]) &&
+	    is_separator(cursor, text.data[text.len - 1]);
+}
+
 /* Fast path: copy a run of printable ASCII at once. Most files contain little
  * else. */
 static void
@@ -182,6 +191,12 @@ read_field(struct fields_cursor *cursor)
 			    "the closing quote is missing: add it, or remove the quote at the "
 			    "start "
 			    "of this cell");
+		else if (source->line > at.line &&
+		    lies_between_dittos(
+			cursor, (struct blob){ record->bytes + start, record->len - start }))
+			fields_fail(cursor, ERR_IO, at,
+			    "a lone quote joins this row with the next ones: write the value "
+			    "instead of a ditto mark");
 	}
 	read_plain(cursor);
 	/* A spreadsheet may end each row with thousands of empty cells. */

@@ -79,6 +79,7 @@ heading_is_number(struct blob cell)
 struct fit {
 	enum fields_form form;
 	bool names_numbers;
+	bool has_number; /* the line is rather a row, as in a file without headings */
 	size_t n_cells;
 	size_t n_words; /* how many cells have text, but no digit */
 };
@@ -93,13 +94,22 @@ fit_of(const struct fields_record *line, enum fields_form form, const struct hea
 		if (text.len == 0)
 			continue;
 		fit.n_words += count_digits(text) == 0;
+		fit.has_number |= heading_is_number(text);
 		fit.names_numbers |= query->names_numbers(query->arg, text);
 	}
 	return fit;
 }
 
-/* Find the separator under which a line names the numbers. If several or none do, take the one that
- * gives the most cells. */
+static bool
+is_better(struct fit a, struct fit b)
+{
+	if (a.names_numbers != b.names_numbers)
+		return a.names_numbers;
+	return a.has_number != b.has_number ? a.has_number : a.n_cells > b.n_cells;
+}
+
+/* Find the separator under which a line names the numbers, or else has one. If that leaves a doubt,
+ * take the one that gives the most cells. */
 static struct fit
 find_fit(struct fields_record *line, const struct source *start, const struct heading_query *query)
 {
@@ -112,8 +122,7 @@ find_fit(struct fields_record *line, const struct source *start, const struct he
 		if (table_split(line, &preview, forms[i], &unused) != OK)
 			continue;
 		const struct fit fit = fit_of(line, forms[i], query);
-		if (fit.names_numbers == best.names_numbers ? fit.n_cells > best.n_cells :
-							      fit.names_numbers)
+		if (is_better(fit, best))
 			best = fit;
 	}
 	return best;

@@ -113,6 +113,18 @@ refuse_file(struct import *import, const struct row_error *error)
 	return line;
 }
 
+/* Report an error after which the file cannot be read on. It counts as no refused row, because it
+ * cannot be skipped. */
+static void
+stop_reading(struct import *import, const struct row_error *error)
+{
+	json_t *line = import_report(import, LINE_ERROR, NULL, error->at,
+	    error_code_id(ERROR_CODE_FORMAT), "%s", error->reason.text);
+
+	http_advise(line, error->advice);
+	import->is_stopped = true;
+}
+
 /* Fill import->carrier_codes with the carriers of the registry. */
 static void
 list_carriers(struct import *import)
@@ -619,10 +631,10 @@ import_read(struct import *import)
 			status = add_csv_row(import, &arena, &error);
 		if (status == ERR_NOT_FOUND)
 			break;
-		if (status != OK) {
+		if (status == ERR_MALFORMED)
 			refuse_file(import, &error);
-			import->is_stopped = status != ERR_MALFORMED;
-		}
+		else if (status != OK)
+			stop_reading(import, &error);
 		if (status == ERR_MALFORMED && !import->options.is_raw)
 			finish_refused_line(import, &arena, &error);
 		if (i % IMPORT_BATCH_ROWS == 0)

@@ -106,7 +106,8 @@ add_line(struct piece *piece, const struct list_line *line, struct row_error *er
 	if (line->doubtful.len > 0)
 		reason_set(&error->reason,
 		    "'%.*s' could be the end of a range: write FIRST..LAST, or put each number on "
-		    "its own line. To have that column ignored, name the columns 'number' and '#'",
+		    "its own line. If it is something else, give the numbers the heading 'number', "
+		    "and that column one that begins with #",
 		    (int)line->doubtful.len, (const char *)line->doubtful.data);
 	else if (number.len == 0)
 		reason_set(&error->reason, "the line has no number: add it, or delete the line");

@@ -447,9 +447,9 @@ class Verbs(unittest.TestCase):
     def test_import_says_how_it_read_the_file(self):
         """A file with an unknown extension is read as a zone file, and its errors mention
         --format."""
-        path = write(self.directory, "numbers.txt", "12015550177,1510\n")
+        path = write(self.directory, "numbers.dat", "12015550177,1510\n")
         self.assertIn(
-            "numbers.txt was read as a zone file, see --format",
+            "numbers.dat was read as a zone file, see --format",
             self.ctl("import", path, expect=FAILED).stderr,
         )
 

@@ -86,7 +86,7 @@ E164CTL = [
     (f"set {HELD} cnam=A --ocn 1510", "--ocn: this names a routing table"),
     (f"unset {HELD} inherit", "set it to table or defaults"),
     ("release +1201777*", "to do it anyway, use --force"),
-    ("import dids.csv", "'did', 'destination': the first line must name the columns"),
+    ("import dids.csv", "'did', 'destination': a line at the top must name the columns"),
     ("import dids.csv", "run the same command again\n"),
     ("import typo.csv", "'cname': rename it to 'cnam'"),
     ("import bare.csv", "add its carrier in a column 'ocn'"),

@@ -220,6 +220,18 @@ class Files(unittest.TestCase):
         said = self.registrar.ctl("show", "--list", "/dev/zero", expect=2).stderr
         self.assertIn("/dev/zero:1: this is not text", said)
 
+    def test_ditto_marks_swallow_no_rows(self):
+        text = 'number,ocn,assignee\nN001,0822,Acme\nN002,0822,"\nN003,0822,"\n'
+        said = self.load(text, expect=1)
+        self.assertRegex(said, r":3:\d+: a lone quote")
+        self.assertNotIn("--keep-going", said)
+        self.load('number,ocn,note\nN001,0822,"first,\nsecond,"\n')
+
+    def test_without_headings_the_number_shows_the_separator(self):
+        rules = "--column", "1=number", "--column", "2=assignee"
+        self.load("N001;Acme, Inc.\nN002;Bo\n", "--ocn", "0822", *rules)
+        self.assertEqual(self.show("001")["assignee"], "Acme, Inc.")
+
     def test_a_list_changes_only_the_numbers_that_it_names(self):
         self.load("number,ocn\n" + "".join(f"N00{i},0822\n" for i in range(1, 7)))
         for text, error in (
