@@ -39,6 +39,7 @@ enum csv_column {
 enum cell_type {
 	CELL_TEXT,
 	CELL_DIGITS,
+	CELL_POSTAL, /* a text with digits */
 	CELL_KEYWORD,
 	CELL_ROUTE, /* a text, or the keyword "none" */
 	CELL_CARRIER,

@@ -21,7 +21,7 @@ typed_column(const char *name)
 		{ "route_prefix", CELL_DIGITS },
 		{ "digits", CELL_DIGITS },
 		{ "lrn", CELL_DIGITS },
-		{ "zip", CELL_DIGITS },
+		{ "zip", CELL_POSTAL },
 		{ "action", CELL_KEYWORD },
 		{ "line_type", CELL_KEYWORD },
 		{ "inherit", CELL_KEYWORD },
@@ -106,13 +106,13 @@ read_cell(struct csv_reader *reader, size_t i)
 	const enum cell_type type = reader->types[i];
 	char keyword[KEYWORD_MAX + 1];
 
-	/* In these columns, an apostrophe can only be a spreadsheet's guard. */
-	if (field->text.len > 1 && field->text.data[0] == '\'' && field->text.data[1] != '-' &&
-	    field->text.data[1] != '\'')
+	/* Except in a text, an apostrophe can only be a spreadsheet's guard. */
+	if (type != CELL_POSTAL && field->text.len > 1 && field->text.data[0] == '\'' &&
+	    field->text.data[1] != '-' && field->text.data[1] != '\'')
 		field->text = (struct blob){ field->text.data + 1, field->text.len - 1 };
 	if (type != CELL_ROUTE)
 		clean_digits(line, field);
-	if (type == CELL_DIGITS)
+	if (type == CELL_DIGITS || type == CELL_POSTAL)
 		return;
 	if (type == CELL_DATE) {
 		read_date(reader, field, problem);

@@ -291,7 +291,7 @@ class Pages(Events):
 
     def test_subscriber_sees_nothing_of_the_one_before(self):
         """Only a carrier's port code outlives a new PIN."""
-        number = self.allocate(assignee="Before")
+        number = self.allocate(assignee="Jo Before")
         self.code(number)
         self.patch(number, pin="4938217730", assignee="Jo")
         token = api.Client(self.registrar).ok(

@@ -150,8 +150,9 @@ class Number(sheets.Registry):
                 self.assertIn(words[0].lower(), api.contract()["paths"][path])
 
     def test_a_file_may_have_the_usual_headings_of_private_values(self):
-        self.load("Number,Customer,Notes,Postcode", f"{NUMBER},Bob,new,10001")
+        name = PRIVATE["assignee"] + " and Bob"
+        self.load("Number,Customer,Notes,Postcode", f"{NUMBER},{name},new,10001")
         self.assertEqual(
             fixture.private(self.show(NUMBER)),
-            {**PRIVATE, "assignee": "Bob", "note": "new", "zip": "10001"},
+            {**PRIVATE, "assignee": name, "note": "new", "zip": "10001"},
         )

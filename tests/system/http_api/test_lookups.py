@@ -317,10 +317,11 @@ class Many(Registry):
 
     def test_show_gives_each_bad_line_a_row_and_then_fails(self):
         bad = [
+            b"phone 1",
             b"phone",
-            b"\xff\xfe",
-            b"+12015550100\0",
-            b"+12015550100" + b" " * 100_000 + b"1",
+            b'"+12015550100" 1',
+            b"+12015550100\1",
+            b"+12015550100" + b" " * 10_000 + b"1",
             *[b'"' * 500] * 400,
         ]
         shown = self.show(b"\n".join([*bad, b"+12015550100\n"]), expect=1)

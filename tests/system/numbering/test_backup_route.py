@@ -251,7 +251,7 @@ class Files(Block):
 
     def test_a_sheet_sets_and_empties_it(self):
         for backup, hosts in (uri("spare"), "pbx spare"), ("", "pbx"):
-            self.unattended(HEAD, f"{BLOCK},{uri('one')},", f"{ANN},{uri('pbx')},{backup}")
+            self.apply(HEAD, f"{BLOCK},{uri('one')},", f"{ANN},{uri('pbx')},{backup}")
             self.assertEqual((self.hosts(ANN), self.hosts(BOB)), (hosts, "one"))
         self.refused(HEAD, f"{BLOCK},{uri('one')},", f"{ANN},,{uri('spare')}")
 

@@ -268,7 +268,7 @@ class Others(Subscribers):
         makes a change that the PIN does not permit."""
         own, pin = self.allocate()
         other, _ = self.allocate()
-        self.change(other, {"assignee": "Neighbor"})
+        self.change(other, {"assignee": "Neighbor", "pin": None, "contact": None})
         self.new_code(other)
         subscriber = self.subscriber(own, pin)
         slot = self.registrar.status()["slot_applied"]
