@@ -101,7 +101,10 @@ class Form(unittest.TestCase):
                 for registrar in (self.registrar, other)
             )
             for member in "carrier", *fixture.public(given | copy), *fixture.private(given | copy):
-                self.assertEqual(copy.get(member), given.get(member))
+                value = given.get(member)  # an import trims each cell
+                self.assertEqual(
+                    copy.get(member), value.strip(" ") if isinstance(value, str) else value
+                )
         self.changes_nothing(done.stdout)
 
     def test_numbers_mean_the_same_after_an_export(self):
