@@ -43,9 +43,7 @@ class Apt(unittest.TestCase):
         if os.geteuid() != 0 or self.sh("", None).returncode != 0:
             self.skipTest("needs root, and overlayfs in a mount namespace")
         shutil.copy(f"{fixture.Options.top}/configure.ac", self.top)
-        script = pathlib.Path(fixture.Options.top, "contrib/packages").read_text()
-        rows = "server build server\nlibrary build libcurl.pc\n"
-        self.write("contrib/packages", re.sub("(?s)(?<='LIST'\n).*?(?=LIST)", rows, script))
+        self.want("server build server\nlibrary build libcurl.pc\n")
         self.write("server/DEBIAN/postinst", POSTINST)
         self.write(
             "server/usr/lib/systemd/system/made-up.service",
@@ -59,6 +57,10 @@ class Apt(unittest.TestCase):
         (self.top / name).parent.mkdir(parents=True, exist_ok=True)
         (self.top / name).write_text(text)
         (self.top / name).chmod(0o755)
+
+    def want(self, rows):
+        script = pathlib.Path(fixture.Options.top, "contrib/packages").read_text()
+        self.write("contrib/packages", re.sub("(?s)(?<='LIST'\n).*?(?=LIST)", rows, script))
 
     def offer(self, name, version="1", fields=""):
         control = f"Package: {name}\nVersion: {version}\nArchitecture: all\n{fields}"
@@ -89,6 +91,26 @@ class Apt(unittest.TestCase):
         self.write("library/DEBIAN/postinst", "#!/bin/sh\n[ -e /run/repaired ]\n")
         self.offer("library", "8")
         self.sh(f"contrib/packages && false; touch /run/repaired; dpkg --configure -a\n{IS_OFF}")
+
+    def test_nor_is_one_that_has_only_an_init_script(self):
+        self.write(
+            "old/etc/init.d/old",
+            "#!/bin/sh\n### BEGIN INIT INFO\n# Provides: old\n# Default-Start: 2 3 4 5\n"
+            "# Default-Stop: 0 1 6\n### END INIT INFO\n",
+        )
+        self.write("old/DEBIAN/postinst", "#!/bin/sh\nupdate-rc.d old defaults\n")
+        self.offer("old")
+        self.want("old build old\n")
+        done = self.sh("contrib/packages >&2; cd /etc/rc2.d; ls *old")
+        self.assertRegex(done.stdout, r"^K\d\dold\n$")
+
+    def test_a_mail_server_is_kept_in_place_of_postfix(self):
+        self.want("server build server\npostfix build postconf\n")
+        self.write("postfix/usr/share/doc/postfix/made-up", "")
+        self.offer("postfix", fields="Conflicts: mine\n")
+        self.write("mine/usr/sbin/sendmail", "")
+        self.offer("mine")
+        self.sh(f"dpkg -i mine.deb; contrib/packages\n{IS_OFF}dpkg -s mine | grep 'ok installed'")
 
     def test_it_removes_nothing(self):
         self.offer("mine", fields="Conflicts: server\n")
