@@ -162,8 +162,11 @@ use_servers(const struct tool *tool)
 		if (*(at += len) == '\0')
 			break;
 	}
-	if (cacert != NULL)
+	if (cacert != NULL) {
 		SET(rest, CAINFO, cacert);
+		/* libcurl would otherwise still trust its built-in directory of authorities. */
+		SET(rest, CAPATH, (char *)NULL);
+	}
 	if (pin != NULL) {
 		snprintf(text, sizeof text, "sha256//%s", pin);
 		SET(rest, PINNEDPUBLICKEY, text);

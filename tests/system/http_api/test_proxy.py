@@ -242,6 +242,18 @@ class Proxies(ProxyFixture, unittest.TestCase):
         self.start_nginx()
         self.majority_is_preferred()
 
+    def test_a_certificate_that_only_the_system_trusts_is_refused(self):
+        """SSL_CERT_FILE names the system's authorities, for both Go and OpenSSL."""
+        named = self.directory / "registrars.crt"
+        system = named.rename(self.directory / "system.crt")
+        self.addCleanup(system.replace, named)
+        named.write_text((self.directory / "fullchain.pem").read_text())
+        self.proxy_env = {"SSL_CERT_FILE": str(system)}
+        for start in self.start_caddy, self.start_nginx:
+            start()
+            self.assertIn(status_of(self.client("127.1.0.1"), "GET", NUMBER), (502, 503))
+            self.assertIn("certificate", (self.directory / f"{self.port}.log").read_text())
+
     def test_caddy(self):
         self.start_caddy()
         self.check(retry_after={502, 503})  # 502 until the next probe: doc/guides/https.md

@@ -1,0 +1,57 @@
+"""An option that names what to trust replaces the system's authorities. The server in these tests
+has a certificate that only the system trusts. The clients run in a mount namespace of their own,
+where /etc/ssl/certs holds nothing but the server's authority."""
+
+import os
+import shutil
+
+from fixtures import fixture
+from fixtures.secondary_fixture import Secondary
+from nameserver import test_secondary_tls as tls
+
+WRONG_PIN = "A" * 43 + "="
+
+
+class Trust(tls.Case):
+    def setUp(self):
+        super().setUp()
+        self.public, _ = self.issue("public")
+        self.private, _ = self.issue("private")
+        self.port, self.received = self.impostor(
+            *self.issue("server", "public", "localhost"), protocols=("dot", "http/1.1")
+        )
+        self.system = self.files / "system"
+        self.system.mkdir()
+        shutil.copy(self.public, self.system / "ca-certificates.crt")
+        fixture.run([fixture.tool("openssl"), "rehash", self.system])
+
+    def isolated(self, program, *words):
+        rights = [] if os.geteuid() == 0 else ["--map-root-user"]
+        script = f'mount --bind {self.system} /etc/ssl/certs; exec "$@"'
+        unshare = [fixture.tool("unshare"), *rights, "--mount", "sh", "-ec", script, "sh"]
+        return [*unshare, fixture.program(program), *words]
+
+    def sends_request(self, *options):
+        """Whether e164ctl sends anything after the handshake."""
+        self.received.clear()
+        words = "--server", f"https://localhost:{self.port}", *options, "status"
+        fixture.run(self.isolated("e164ctl", *words), expect=1)
+        return any(fixture.until("an attempt", lambda: self.received))
+
+    def test_e164ctl_trusts_the_system_only_by_default(self):
+        self.assertFalse(self.sends_request("--cacert", self.private))
+        self.assertFalse(self.sends_request("--pin-sha256", WRONG_PIN))
+        self.assertFalse(self.sends_request("--cacert", self.public, "--pin-sha256", WRONG_PIN))
+        self.assertTrue(self.sends_request("--cacert", self.public))
+        self.assertTrue(self.sends_request())
+
+    def test_a_secondary_never_trusts_the_system(self):
+        for check, cacert in ("tls-name=localhost", self.private), (f"tls-pin={WRONG_PIN}", None):
+            self.received.clear()
+            primary = tls.Primary(self.r1, check, self.port)
+            secondary = Secondary(self.key, [primary], cacert=cacert)
+            secondary.child = fixture.spawn(
+                self.isolated("e164d", "--config", secondary.config), secondary.log
+            )
+            self.assertFalse(any(fixture.until("an attempt", lambda: self.received)), check)
+            secondary.logs(tls.UNTRUSTED).stop()
