@@ -44,6 +44,8 @@ src_libsys_a_SOURCES = \
 	src/base/sys/clock.h \
 	src/base/sys/compress.c \
 	src/base/sys/compress.h \
+	src/base/sys/disk_space.c \
+	src/base/sys/disk_space.h \
 	src/base/sys/dump.c \
 	src/base/sys/dump.h \
 	src/base/sys/duration.c \

@@ -5,6 +5,7 @@
  */
 #include "storage/state_dir.h"
 
+#include "base/sys/disk_space.h"
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
@@ -19,8 +20,12 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
+
+enum {
+	STAT_BLOCK_LEN = 512,  /* bytes in the unit of st_blocks */
+	NOISE_LEN = 32 * 1024, /* bytes per write when the ballast is filled */
+};
 
 static const char unfinished[] = "identity.new";
 static const char *const no_names = NULL; /* an empty list */
@@ -541,31 +546,65 @@ state_dir_is_gone(const struct state_dir *dir)
 uint64_t
 state_dir_free(const struct state_dir *dir)
 {
-	struct statvfs info;
+	return disk_space_at(dir->path).free_bytes;
+}
 
-	if (statvfs(dir->path, &info) != 0)
-		return UINT64_MAX;
-	return (uint64_t)info.f_bavail * (uint64_t)info.f_frsize;
+/* Whether a file of `len` bytes takes that much space on the disk. OpenZFS counts written blocks
+ * only some seconds later, so a file also passes if it ends with data from fill_ballast. */
+static bool
+is_ballast_solid(const char *path, uint64_t len)
+{
+	struct stat info;
+	uint8_t last = 0;
+
+	if (stat(path, &info) != 0 || (uint64_t)info.st_size != len)
+		return false;
+	if ((uint64_t)info.st_blocks * STAT_BLOCK_LEN >= len)
+		return true;
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	bool is_filled = pread(fd, &last, 1, (off_t)(len - 1)) == 1 && last != 0;
+	close(fd);
+	return is_filled;
+}
+
+/* Write random bytes, which the file system can neither compress nor deduplicate. The last byte
+ * is never 0, so that it cannot be mistaken for a hole. */
+static bool
+fill_ballast(int fd, const char *path, uint64_t len)
+{
+	uint8_t noise[NOISE_LEN];
+
+	for (uint64_t at = 0; at < len; at += sizeof noise) {
+		const size_t n = len - at < sizeof noise ? (size_t)(len - at) : sizeof noise;
+		sec_random(noise, n);
+		noise[n - 1] |= 1;
+		if (file_write_at(&file_ops_system, fd, path, noise, n, at, NULL) != OK)
+			return false;
+	}
+	return true;
 }
 
 bool
 state_dir_make_ballast(const struct state_dir *dir, uint64_t len)
 {
 	char path[STATE_FILE_MAX];
-	struct stat info;
 
 	state_dir_file(path, dir, "ballast");
 	if (len == 0 || len > INT64_MAX)
 		return false;
-	bool is_there = stat(path, &info) == 0;
-	if (is_there && (uint64_t)info.st_size == len)
+	if (is_ballast_solid(path, len))
 		return true;
-	if (state_dir_free(dir) / 2 < len)
+	const uint64_t free_bytes = state_dir_free(dir);
+	if (free_bytes == DISK_SPACE_UNKNOWN || free_bytes / 2 < len)
 		return false;
 	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return false;
-	bool is_done = posix_fallocate(fd, 0, (off_t)len) == 0;
+	/* On OpenZFS, posix_fallocate succeeds but only makes a sparse file. */
+	bool is_done = posix_fallocate(fd, 0, (off_t)len) == 0 &&
+	    (is_ballast_solid(path, len) || fill_ballast(fd, path, len));
 	close(fd);
 	if (!is_done)
 		unlink(path);

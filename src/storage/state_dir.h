@@ -134,12 +134,12 @@ char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir, cons
  * open files would still succeed, but be lost at the next start. */
 bool state_dir_is_gone(const struct state_dir *dir);
 
-/* Return the free disk space that this process can use, in bytes, or UINT64_MAX if it is
- * unknown. */
+/* Return the free disk space that this process can use, in bytes, or DISK_SPACE_UNKNOWN. */
 uint64_t state_dir_free(const struct state_dir *dir);
 
 /* Create the ballast, a file that reserves `len` bytes of disk space for when the disk fills up.
- * Nothing is created if `len` is 0, or if less than twice `len` is free.
+ * Nothing is created if `len` is 0, or if less than twice `len` is free. Nothing is created either
+ * if the free space is unknown, because nobody would notice when to release the ballast.
  * @return whether a ballast of that length now exists. */
 bool state_dir_make_ballast(const struct state_dir *dir, uint64_t len);
 

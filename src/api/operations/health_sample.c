@@ -5,6 +5,7 @@
 #include "api/operations/health_sample.h"
 
 #include "base/sys/clock.h"
+#include "base/sys/disk_space.h"
 #include "base/sys/file.h"
 #include "base/xalloc.h"
 #include "crypto/tls.h"
@@ -16,7 +17,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -76,13 +76,13 @@ read_backup(struct health_sample *sample, const char *state)
 static void
 read_machine(struct health_sample *sample, const char *state)
 {
-	struct statvfs disk;
+	const struct disk_space disk = disk_space_at(state);
 	struct timespec cpu;
 	uint64_t pages[2]; /* total, resident */
 
-	if (statvfs(state, &disk) == 0) {
-		sample->disk_bytes = (uint64_t)disk.f_blocks * disk.f_frsize;
-		sample->disk_free = (uint64_t)disk.f_bavail * disk.f_frsize;
+	if (disk.free_bytes != DISK_SPACE_UNKNOWN) {
+		sample->disk_bytes = disk.size_bytes;
+		sample->disk_free = disk.free_bytes;
 	}
 	if (read_two_numbers(pages, "/proc/self/statm") == OK)
 		sample->resident_bytes = pages[1] * (uint64_t)sysconf(_SC_PAGESIZE);

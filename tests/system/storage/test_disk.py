@@ -25,6 +25,24 @@ def allow_leaks(test):
 
 @unittest.skipUnless(os.getuid() == 0, "needs root, to mount a tmpfs")
 @fixture.slow
+class Unlimited(unittest.TestCase):
+    def test_a_file_system_that_reports_no_size_is_not_full(self):
+        one = fixture.Registrar(directory=fixture.disk(size=0))
+        self.assertEqual(os.statvfs(one.directory).f_blocks, 0)
+        one.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(one.start().stop)
+        key = uf.Key(one.ctl("key", "add", "clerk", "--role", "carrier", "--ocn", "1510").stdout)
+        one.ctl("pool", "open", "+1201")
+        made = uf.message(key)
+        made.add("3.2.1.0.5.5.5.1.0.2.1", 300, "TXT", '"ocn=1510"')
+        uf.send(one.address, made, "tcp")
+        self.assertIn("1510", one.ctl("show", "+12015550123").stdout)
+        self.assertNotIn("[disk]", one.ctl("check", expect=None).stdout)
+        self.assertFalse(os.path.exists(f"{one.state}/ballast"), "nothing would ever free it")
+
+
+@unittest.skipUnless(os.getuid() == 0, "needs root, to mount a tmpfs")
+@fixture.slow
 class Full(unittest.TestCase):
     def setUp(self):
         allow_leaks(self)

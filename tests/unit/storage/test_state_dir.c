@@ -5,10 +5,12 @@
 #include "model/version.h"
 #include "unit/unit.h"
 
+#include "base/sys/file.h"
 #include "storage/state_dir.h"
 #include "unit/temp_dir.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -19,6 +21,7 @@ static struct temp_dir dir;
 static char path[2 * TEMP_PATH_MAX]; /* of the state directory */
 static struct reason reason;
 static struct state_dir *rival; /* it finishes just before the next lock */
+static bool is_sparse;
 
 int
 flock(int fd, int operation)
@@ -31,6 +34,15 @@ flock(int fd, int operation)
 	return (int)syscall(SYS_flock, fd, operation);
 }
 
+/* With is_sparse, this reserves nothing, as on OpenZFS. */
+int
+posix_fallocate(int fd, off_t offset, off_t len)
+{
+	if (is_sparse)
+		return ftruncate(fd, offset + len) == 0 ? 0 : errno;
+	return syscall(SYS_fallocate, fd, 0, offset, len) == 0 ? 0 : errno;
+}
+
 static int
 setup(void **state)
 {
@@ -38,6 +50,7 @@ setup(void **state)
 	temp_dir_make(&dir);
 	temp_dir_file(path, &dir, "state");
 	reason.text[0] = '\0';
+	is_sparse = false;
 	return 0;
 }
 
@@ -396,6 +409,46 @@ state_dir_make_ballast__asked_and_dropped__there_and_gone(void **state)
 	state_dir_close(&opened);
 }
 
+/* Rule: the ballast takes its space even where posix_fallocate reserves none, and zeroes would be
+ * compressed away. A sparse ballast from an earlier start is replaced. */
+static void
+state_dir_make_ballast__sparse_files__filled(void **state)
+{
+	enum { LEN = (1 << 20) + 3 };
+	static uint8_t data[LEN];
+	struct state_dir opened;
+	char file[STATE_FILE_MAX];
+	struct stat info;
+	size_t len = 0;
+
+	(void)state;
+	make();
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
+	state_dir_file(file, &opened, "ballast");
+	is_sparse = true;
+	for (int round = 0; round < 2; round++) {
+		size_t n_zeroes = 0;
+		assert_true(state_dir_make_ballast(&opened, LEN));
+		assert_int_equal(file_load(file, data, LEN, &len, &reason), OK);
+		assert_int_equal(len, LEN);
+		for (size_t i = 0; i < LEN; i++)
+			n_zeroes += data[i] == 0;
+		assert_true(n_zeroes < LEN / 100);
+		assert_int_equal(truncate(file, 0), 0);
+		assert_int_equal(truncate(file, LEN), 0);
+	}
+	/* OpenZFS counts written blocks some seconds late. Such a ballast is not written again. */
+	const int fd = open(file, O_WRONLY);
+	assert_int_equal(pwrite(fd, "x", 1, LEN - 1), 1);
+	assert_int_equal(fstat(fd, &info), 0);
+	assert_true(info.st_blocks * 512 < LEN);
+	close(fd);
+	assert_true(state_dir_make_ballast(&opened, LEN));
+	assert_int_equal(file_load(file, data, LEN, &len, &reason), OK);
+	assert_memory_equal(data + LEN - 4, "\0\0\0x", 4);
+	state_dir_close(&opened);
+}
+
 /* E8: the note of lost promises is there at each later start. */
 static void
 state_dir_mark_lost__opened_again__noted(void **state)
@@ -432,6 +485,7 @@ main(void)
 		CASE(state_dir_open__any_byte_changed__refused),
 		CASE(state_dir_open__other_format__refused),
 		CASE(state_dir_make_ballast__asked_and_dropped__there_and_gone),
+		CASE(state_dir_make_ballast__sparse_files__filled),
 		CASE(state_dir_mark_lost__opened_again__noted),
 	};
 
