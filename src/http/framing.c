@@ -27,8 +27,8 @@ is_old_library(void)
  * Check that every header line ends with CRLF, contains no NUL and does not begin with a colon. The
  * old library mistakes a colon or NUL before a bare LF for the end of the head. It parses in place,
  * so the evidence is gone afterwards. But when it reports the request line, the fields that follow
- * `uri` are still untouched in its buffer, followed by zeroes (see BUFFER in server.c). We cannot
- * learn where that buffer ends, so this function reads only to the end of the memory page.
+ * `uri` are still untouched in its buffer, followed by zeroes (see buffer_len in server.c). We
+ * cannot learn where that buffer ends, so this function reads only to the end of the memory page.
  *
  * @return false if the head is malformed, continues beyond the page, or has not arrived in one
  * piece.

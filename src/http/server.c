@@ -31,15 +31,13 @@ enum {
 	/* The library's own limit must be out of reach: versions before 1.0
 	 * deadlock when MHD_add_connection runs into it. */
 	CONNECTIONS_MAX = 1 << 30,
-	QUEUED_MAX = 32,      /* accepted connections that wait for the HTTP thread */
-	QUEUE_WAIT_MS = 2000, /* the longest wait while QUEUED_MAX is reached */
-	/* Bytes of a connection's buffers. Above 32 KiB the library maps fresh
-	 * pages for them, which framing.c relies on. */
-	BUFFER = 36 * 1024,
-	EVICTABLE_MAX = 2000,  /* evictable connections in each class (net/unauth.h) */
-	ACCEPT_RETRY_MS = 100, /* the pause after accept has failed */
-	PROXY_SLOTS_MIN = 256, /* concurrent handshakes of trusted proxies */
-	DRAIN_MS = 2000,       /* how long clients get to read their answers at shutdown */
+	QUEUED_MAX = 32,        /* accepted connections that wait for the HTTP thread */
+	QUEUE_WAIT_MS = 2000,   /* the longest wait while QUEUED_MAX is reached */
+	BUFFER_MIN = 36 * 1024, /* bytes of a connection's buffers */
+	EVICTABLE_MAX = 2000,   /* evictable connections in each class (net/unauth.h) */
+	ACCEPT_RETRY_MS = 100,  /* the pause after accept has failed */
+	PROXY_SLOTS_MIN = 256,  /* concurrent handshakes of trusted proxies */
+	DRAIN_MS = 2000,        /* how long clients get to read their answers at shutdown */
 };
 
 /* Each work queue runs up to `width` calls at once, but only `account_width` of one account, such
@@ -167,13 +165,24 @@ unescape(void *arg, struct MHD_Connection *mhd, char *text)
 	return strstr(text, "%00") != NULL ? strlen(text) : MHD_http_unescape(text);
 }
 
+/* Return the size of a connection's buffers, in bytes. The workarounds in framing.c rely on the
+ * library mapping fresh pages for them. It does so only for more than 32 KiB and at least 4/3 of a
+ * page (MHD_pool_create), and rounds the size up to whole pages. */
+static intptr_t
+buffer_len(void)
+{
+	const intptr_t two_pages = 2 * sysconf(_SC_PAGESIZE);
+
+	return HTTP_HAS_WORKAROUNDS && two_pages > BUFFER_MIN ? two_pages : BUFFER_MIN;
+}
+
 static struct MHD_Daemon *
 start_daemon(struct http_server *server)
 {
 	const unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
 	struct MHD_OptionItem options[] = {
 		{ MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, NULL },
-		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, BUFFER, NULL },
+		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, buffer_len(), NULL },
 		{ MHD_OPTION_CONNECTION_TIMEOUT,
 		    server->listener < 0 ? HTTP_IDLE_S : HTTP_LONG_IDLE_S, NULL },
 		{ MHD_OPTION_STRICT_FOR_CLIENT, 1, NULL },

@@ -3,6 +3,7 @@
 import ctypes
 import itertools
 import json
+import os
 import pathlib
 import unittest
 import urllib.request
@@ -38,6 +39,12 @@ class Call {
     }
 }
 """
+
+
+def has_old_library():
+    version = ctypes.CDLL("libmicrohttpd.so.12").MHD_get_version
+    version.restype = ctypes.c_char_p
+    return version().startswith(b"0")
 
 
 class PlainHttp(unittest.TestCase):
@@ -144,12 +151,23 @@ class PlainHttp(unittest.TestCase):
         self.assertEqual(self.anybody.call("GET", NUMBER, iter([b"x"])).status, 400)
 
     def test_only_the_old_library_closes_after_chunks(self):
-        version = ctypes.CDLL("libmicrohttpd.so.12").MHD_get_version
-        version.restype = ctypes.c_char_p
         self.assertEqual(
             statuses(self.send(f"GET {NUMBER}", CHUNKED, body=b"0\r\n\r\n")),
-            [200] if version().startswith(b"0") else [200, 200],
+            [200] if has_old_library() else [200, 200],
         )
+
+    def test_the_old_library_gets_zeroed_buffers_with_large_pages_too(self):
+        """The check of a request's head reads on until it finds a zero."""
+        if not has_old_library():
+            self.skipTest("libmicrohttpd 1.0 needs no such check")
+        one = fixture.Registrar()
+        one.init()
+        source = f"{fixture.Options.top}/tests/system/fixtures/large_pages.c"
+        library = fixture.compile_c(source, one.directory, "-shared", "-fPIC")
+        one.launch({"LD_PRELOAD": f"{library} {os.environ.get('LD_PRELOAD', '')}"})
+        self.addCleanup(one.stop)
+        one.ctl("wait")
+        self.assertIn("libmicrohttpd maps memory", pathlib.Path(one.log).read_text())
 
     def test_chunks_have_the_same_limits(self):
         for client, path, pieces in (
