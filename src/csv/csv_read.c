@@ -64,17 +64,22 @@ check_numbers(
 
 	if (reader->is_table && !range.is_block)
 		return "expected a prefix, such as +1201555*";
-	if (has_ends && is_too_short(range, plan) &&
-	    (!options->sets_lengths || !spelling_fits(range, &(struct dial_plan){ .find = NULL })))
-		return "the numbers have too few digits: check their country code, or give their "
-		       "length in the column 'digits'";
+	if (has_ends && is_too_short(range, plan)) {
+		if (!spelling_fits(range, &(struct dial_plan){ .find = NULL }))
+			return "the numbers have too few digits, according to libphonenumber: "
+			       "check "
+			       "their country code, or give their length in the column 'digits'";
+		if (!options->sets_lengths)
+			return "the numbers have too few digits: check their country code, or give "
+			       "their length in the column 'digits'";
+	}
 	if (has_ends || range.is_block)
 		return NULL;
 	if (options->checks_areas && (plan->lengths >> tn_count(range.first) & 1) == 0 &&
 	    !blob_is(cell_text(reader->columns[CSV_ACTION]), "delete") &&
 	    spelling_lacks_digit(range.first, plan))
-		return "the number has too few digits for its area: correct it, or give its length "
-		       "in the column 'digits'";
+		return "the number has too few digits for its area, according to libphonenumber: "
+		       "correct it, or give its length in the column 'digits'";
 	if (range.first.packed == range.last.packed)
 		return NULL;
 	if (!options->assigns) {

@@ -172,6 +172,11 @@ note_result(struct http_call *call, const struct update_refusal *refusal)
 	}
 	if (refusal == NULL && !idempotency_adopt(call, &change->submission))
 		refusal = &reused;
+	struct outcome *outcome = &change->submission.outcome;
+	if (refusal == NULL && outcome->error_code == ERROR_CODE_LENGTH &&
+	    !outcome->subject.is_block)
+		spelling_note_default_length(
+		    &outcome->reason, outcome->subject.tn, &call->dial_plan);
 	change->answer = count_request(call, &change->submission, refusal, &logged);
 	/* If the engine could not decide the request, its reason may name a file on this machine,
 	 * so only the operator gets to see it. */

@@ -231,6 +231,8 @@ describe_refusal(struct reason *out, const struct import *import, const struct r
 		reason_set(out, "%s: %s", owner_describe(name, step->name, &import->apex), text);
 	else
 		reason_set(out, "%s", text);
+	if (outcome->error_code == ERROR_CODE_LENGTH && !outcome->subject.is_block)
+		spelling_note_default_length(out, outcome->subject.tn, &import->call->dial_plan);
 }
 
 void

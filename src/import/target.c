@@ -243,7 +243,10 @@ target_check_from(struct planner *planner, const struct target *target)
 		return false;
 	}
 	describe_holder(&found, &target->state);
-	reason_set(&why, "%s %.100s, but 'from' expects %.*s: correct or remove the row",
+	if (target->state.status == NUMBER_INVALID && !target->subject.is_block)
+		spelling_note_default_length(
+		    &found, target->subject.tn, &planner->import->call->dial_plan);
+	reason_set(&why, "%s %.200s, but 'from' expects %.*s: correct or remove the row",
 	    subject_format(number, target->subject), found.text, (int)row->from.len,
 	    (const char *)row->from.data);
 	import_refuse(planner->import, row, row->at, ERROR_CODE_NOT_HOLDER, why.text);

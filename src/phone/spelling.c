@@ -264,12 +264,33 @@ nearest_length(uint32_t lengths, size_t n)
 	return below;
 }
 
+void
+spelling_note_default_length(struct reason *reason, struct tn number, const struct dial_plan *plan)
+{
+	char digits[TN_DIGITS_MAX + 1];
+
+	if (reason == NULL || plan->is_unchecked || tn_count(number) == 0)
+		return;
+	const size_t n = tn_digits(digits, number);
+	const unsigned length = phone_only_length(number);
+	/* The registry does not store where a length came from, so compare the two. */
+	if (length == 0 || length == n || pool_lengths(plan, digits) != 1u << length)
+		return;
+	const struct reason refusal = *reason;
+	reason_set(reason,
+	    "%s (libphonenumber's length for this country; if it is outdated, the authority can "
+	    "set digits= at the block or pool)",
+	    refusal.text);
+}
+
 static bool
 check_length(const struct dial_plan *plan, const char *digits, struct reason *reason)
 {
 	const uint32_t pool = pool_lengths(plan, digits);
 	const size_t n = strlen(digits);
 	const uint32_t lengths = pool != 0 ? pool : country_lengths(digits);
+	struct country country;
+	struct tn number;
 
 	if ((lengths >> n & 1) != 0)
 		return true;
@@ -277,12 +298,20 @@ check_length(const struct dial_plan *plan, const char *digits, struct reason *re
 	 * the country code. */
 	const size_t nearest = nearest_length(lengths, n);
 	const size_t gap = nearest > n ? nearest - n : n - nearest;
-	if (nearest == 0)
+	if (nearest == 0) {
 		reason_set(reason, "+%s belongs to no known country or pool", digits);
-	else
-		reason_set(reason, "+%s is %zu digit%s too %s for its %s", digits, gap,
-		    gap == 1 ? "" : "s", nearest > n ? "short" : "long",
-		    pool != 0 ? "block or pool" : "country");
+		return false;
+	}
+	const char *place = "its block or pool";
+	if (pool == 0 && phone_country_of(&country, digits))
+		place = "its country, according to libphonenumber; if that is outdated, the "
+			"authority can set digits= at a pool";
+	else if (pool == 0)
+		place = "a telephone number";
+	reason_set(reason, "+%s is %zu digit%s too %s for %s", digits, gap, gap == 1 ? "" : "s",
+	    nearest > n ? "short" : "long", place);
+	if (tn_parse(&number, digits, n, NULL) == OK)
+		spelling_note_default_length(reason, number, plan);
 	return false;
 }
 
@@ -320,8 +349,10 @@ check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reas
 		return true;
 	if (!spelling_lacks_digit(end, plan))
 		return check_length(plan, digits, reason);
-	reason_set(
-	    reason, "+%s has too few digits for its area, and no pool allows this length", digits);
+	reason_set(reason,
+	    "+%s has too few digits for its area, according to libphonenumber, and no pool allows "
+	    "this length",
+	    digits);
 	return false;
 }
 
@@ -585,8 +616,8 @@ check_dialed(struct spelling *spelling, struct tn number, const struct dial_plan
 		    plan->country.region, digits);
 	else
 		reason_set(reason,
-		    "it has too %s digits for a number dialed in %s: correct it, or write + and "
-		    "the country code",
+		    "it has too %s digits for a number dialed in %s, according to libphonenumber: "
+		    "correct it, or write + and the country code",
 		    nearest_length(country_lengths(digits), n) > n ? "few" : "many",
 		    plan->country.region);
 	return false;

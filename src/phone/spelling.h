@@ -129,6 +129,13 @@ bool phone_lengths(struct digits_range *out, struct tn prefix);
  * the country has several lengths, or is unknown. */
 unsigned phone_only_length(struct tn prefix);
 
+/* Add a note to the refusal of a number's length, if its block or pool has the one length that
+ * libphonenumber gives for the country. Blocks and pools get that length by default, and the
+ * library may be older than the country's numbering plan. In any other case `reason` is unchanged.
+ * Any thread that may call plan->find may call this function. */
+void spelling_note_default_length(
+    struct reason *reason, struct tn number, const struct dial_plan *plan);
+
 /* Write "+44 20 7946 0123" or "+44 20 7946*". @return out. */
 char *spelling_format(char out[PHONE_TEXT], struct subject subject);
 

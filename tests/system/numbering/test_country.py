@@ -1,6 +1,7 @@
 """What a text means depends only on that text and one stated country
 (doc/reference/api-conventions.md)."""
 
+import pathlib
 import random
 import unittest
 
@@ -46,6 +47,30 @@ class Country(unittest.TestCase):
         ):
             update_fixture.nsupdate(registrar, lines)
             self.assertEqual(boss.get("/v1/registry")["country"], country)
+
+    def test_a_refusal_says_if_the_length_is_that_of_libphonenumber(self):
+        """Its data can be older than a country's numbering plan."""
+        registrar, _ = self.start("--country", "US")
+        registrar.ctl("carrier", "add", "1510")
+        registrar.ctl("pool", "open", "+1201")
+        registrar.ctl("pool", "open", "+1202", "--digits", 12)
+        registrar.ctl("allocate", "+1203555*", "--ocn", "1510", "--force")
+        file = pathlib.Path(registrar.directory, "numbers.csv")
+        for number, is_from_library in (
+            ("+1201555012345", True),
+            ("201555012345", True),
+            ("+1203555012345", True),
+            ("+1204555012345", True),
+            ("204555012345", True),
+            ("+1202555012345", False),
+            ("202555012345", False),
+        ):
+            file.write_text(f"number,ocn\n{number},1510\n")
+            for words in ("allocate", number, "--ocn", "1510"), ("import", file):
+                with self.subTest(words=words, number=number):
+                    said = registrar.ctl(*words, expect=None).stderr
+                    self.assertRegex(said, "too (long|many digits)|numbers there have")
+                    self.assertEqual("libphonenumber" in said, is_from_library, said)
 
     def test_a_national_zone_has_its_country(self):
         registrar, boss = self.start(zone="1.e164.arpa")

@@ -344,8 +344,9 @@ csv_read__digits__fit_the_range(void **state)
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "3:17! digits: 'block_first' and 'block_last' have a different length (5 digits)\n"
 	    "4:17! '16': digits: expected a length with the country code, such as 11 or 9-12\n"
-	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their "
-	    "country code, or give their length in the column 'digits'\nend\n");
+	    "5:1! '+2125930001..+2125930005': the numbers have too few digits, according to "
+	    "libphonenumber: check their country code, or give their length in the column "
+	    "'digits'\nend\n");
 }
 
 /* A delete has no values, and `since` goes only with a holder. */
