@@ -42,7 +42,9 @@ struct known {
 
 struct clients {
 	pthread_mutex_t lock;
-	struct known known[KNOWN_MAX]; /* a hash table */
+	struct known known[KNOWN_MAX]; /* a hash table, in which a collision evicts */
+	struct client_key trusted[CLIENTS_TRUSTED_MAX];
+	size_t n_trusted;
 	unsigned max;
 	unsigned per_address;
 	unsigned open;
@@ -224,6 +226,10 @@ is_known(struct clients *clients, const struct client_key *key)
 {
 	const struct known *known = known_slot(clients, key);
 
+	for (size_t i = 0; i < clients->n_trusted; i++) {
+		if (memcmp(&clients->trusted[i], key, sizeof *key) == 0)
+			return true;
+	}
 	return known->until_ms > clock_mono_ms() && memcmp(&known->key, key, sizeof *key) == 0;
 }
 
@@ -233,8 +239,17 @@ clients_remember(struct clients *clients, const struct client_key *key, uint64_t
 	struct known *known = known_slot(clients, key);
 
 	pthread_mutex_lock(&clients->lock);
-	if (known->until_ms != UINT64_MAX)
-		*known = (struct known){ *key, until_ms };
+	*known = (struct known){ *key, until_ms };
+	pthread_mutex_unlock(&clients->lock);
+}
+
+void
+clients_trust(struct clients *clients, const struct client_key *keys, size_t n)
+{
+	require(n <= CLIENTS_TRUSTED_MAX);
+	pthread_mutex_lock(&clients->lock);
+	memcpy(clients->trusted, keys, n * sizeof *keys);
+	clients->n_trusted = n;
 	pthread_mutex_unlock(&clients->lock);
 }
 

@@ -10,6 +10,7 @@
 #include "base/status.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>
 
@@ -18,6 +19,8 @@ enum {
 	CLIENTS_RESERVED_DIVISOR = 16,
 	/* How long a client stays known after its last signed message. */
 	CLIENTS_KNOWN_MS = 24 * 3600 * 1000,
+	/* The most clients that are always known. */
+	CLIENTS_TRUSTED_MAX = 16,
 };
 
 struct clients;
@@ -55,10 +58,17 @@ struct client_key client_key_of(const struct sockaddr_storage *address);
 uint64_t client_key_prefix(const struct client_key *key, unsigned ipv4_len, unsigned ipv6_len);
 
 /*
- * Mark a client as known. The table is bounded, so this may evict another known client.
- * @param until_ms when the mark expires, on the monotonic clock, or UINT64_MAX for never.
+ * Mark a client as known. The table is bounded, so this may evict another client that was marked in
+ * the same way.
+ * @param until_ms when the mark expires, on the monotonic clock.
  */
 void clients_remember(struct clients *clients, const struct client_key *key, uint64_t until_ms);
+
+/*
+ * Set the clients that are always known, in place of those of the previous call.
+ * @param n at most CLIENTS_TRUSTED_MAX.
+ */
+void clients_trust(struct clients *clients, const struct client_key *keys, size_t n);
 
 /* Whether a client is known now. */
 bool clients_is_known(struct clients *clients, const struct client_key *key);

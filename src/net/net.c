@@ -169,10 +169,13 @@ net_start_tls(struct net *net, const struct net_address *addresses, size_t n, co
 void
 net_trust(struct net *net, const struct net_address *addresses, size_t n)
 {
-	for (size_t i = 0; i < n; i++) {
-		const struct client_key key = client_key_of(&addresses[i].storage);
-		clients_remember(net->clients, &key, UINT64_MAX);
-	}
+	struct client_key keys[NET_ADDRESSES_MAX] = { 0 };
+
+	_Static_assert((int)NET_ADDRESSES_MAX <= CLIENTS_TRUSTED_MAX, "all can be trusted");
+	require(n <= NET_ADDRESSES_MAX);
+	for (size_t i = 0; i < n; i++)
+		keys[i] = client_key_of(&addresses[i].storage);
+	clients_trust(net->clients, keys, n);
 }
 
 struct net_address

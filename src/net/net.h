@@ -245,7 +245,8 @@ struct net_address net_bound_tls(const struct net *net, size_t i);
 struct net_address net_bound(const struct net *net, size_t i);
 
 /* Let the given addresses, such as those of secondaries, use the TCP connections that are reserved
- * for known clients (net/clients.h). */
+ * for known clients (net/clients.h). They replace the addresses of the previous call.
+ * @param n at most NET_ADDRESSES_MAX. */
 void net_trust(struct net *net, const struct net_address *addresses, size_t n);
 
 /*

@@ -63,13 +63,60 @@ clients_enter__slots_for_known__unknown_refused(void **state)
 	assert_int_equal(clients_enter(clients, &unknown), ERR_FULL);
 	assert_int_equal(clients_enter(clients, &signer), ERR_FULL);
 	clients_remember(clients, &signer, clock_mono_ms() + CLIENTS_KNOWN_MS);
-	clients_remember(clients, &secondary, UINT64_MAX);
+	clients_trust(clients, &secondary, 1);
 	assert_int_equal(clients_enter(clients, &signer), OK);
 	assert_int_equal(clients_enter(clients, &secondary), OK);
 	assert_int_equal(clients_enter(clients, &signer), ERR_FULL);
 	clients_remember(clients, &signer, clock_mono_ms());
 	assert_false(clients_is_known(clients, &signer));
 	assert_true(clients_is_known(clients, &secondary));
+	clients_destroy(clients);
+}
+
+static struct client_key
+nth_key(unsigned i)
+{
+	char text[40];
+
+	snprintf(text, sizeof text, "10.0.%u.%u", i / 256, i % 256);
+	return key_of(text);
+}
+
+/* Rule: a secondary is known, and so is the latest signer, whatever the other's address is. There
+ * are enough addresses that some must have the same hash. */
+static void
+clients_trust__any_addresses__all_known(void **state)
+{
+	struct client_key keys[2] = { key_of("192.0.2.1") };
+
+	(void)state;
+	for (unsigned i = 0; i < 8192; i++) {
+		struct clients *clients = clients_create(1, 0);
+		keys[1] = nth_key(i);
+		clients_trust(clients, keys, 1);
+		clients_remember(clients, &keys[1], clock_mono_ms() + CLIENTS_KNOWN_MS);
+		assert_true(clients_is_known(clients, &keys[0]));
+		assert_true(clients_is_known(clients, &keys[1]));
+		clients_remember(clients, &keys[1], clock_mono_ms());
+		clients_trust(clients, keys, 2);
+		assert_true(clients_is_known(clients, &keys[0]));
+		assert_true(clients_is_known(clients, &keys[1]));
+		clients_destroy(clients);
+	}
+}
+
+/* Rule: a secondary that is removed from the configuration is no longer known. */
+static void
+clients_trust__again__replaces(void **state)
+{
+	struct clients *clients = clients_create(1, 0);
+	const struct client_key keys[] = { nth_key(0), nth_key(1) };
+
+	(void)state;
+	clients_trust(clients, keys, 2);
+	clients_trust(clients, keys, 1);
+	assert_true(clients_is_known(clients, &keys[0]));
+	assert_false(clients_is_known(clients, &keys[1]));
 	clients_destroy(clients);
 }
 
@@ -210,6 +257,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(clients_enter__per_address__refused_for_that_one),
 		cmocka_unit_test(clients_enter__slots_for_known__unknown_refused),
+		cmocka_unit_test(clients_trust__any_addresses__all_known),
+		cmocka_unit_test(clients_trust__again__replaces),
 		cmocka_unit_test(clients_enter__all__full),
 		cmocka_unit_test(client_key_of__addresses__networks),
 		cmocka_unit_test(clients_leave__any_order__counts_right),
