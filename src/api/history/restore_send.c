@@ -298,8 +298,13 @@ remove_carrier(struct sender *sender, const struct task *task)
 	const struct name_class carrier = name_classify(task->name->owner);
 	struct reason use;
 
-	if (carrier_find_use(&use, sender->job->call, carrier.ocn) != OK)
+	const enum status status = carrier_find_use(&use, sender->job->call, carrier.ocn);
+	if (status != OK) {
+		restore_fail(sender->job, task->name, error_code_id(ERROR_CODE_FAILED),
+		    "cannot check whether it is still in use (%s): repeat the undo",
+		    use.text[0] != '\0' ? use.text : status_text(status));
 		return false;
+	}
 	if (use.text[0] == '\0')
 		return send_tasks(sender, task, 1);
 	restore_fail(sender->job, task->name, error_code_id(ERROR_CODE_IN_USE),
