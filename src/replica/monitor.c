@@ -7,6 +7,7 @@
 #include "base/sys/clock.h"
 #include "base/sys/log.h"
 #include "rules/access/quota_rule.h"
+#include "rules/numbering/holder.h"
 #include "rules/rules.h"
 
 #include <stdlib.h>
@@ -120,17 +121,40 @@ monitor_on_leader(struct monitor *monitor, uint32_t leader)
 	log_event(LOG_LEADER, LOG_FIELDS(fields));
 }
 
-/* Find the largest carrier, and log once when the memory or the disk becomes too small for it to
- * grow. This assumes the default quota, and ignores any quota-percent= attribute of the carrier. */
+/* Return the carrier's quota-percent=, or 0 if it has none. */
+static unsigned
+read_quota(const struct image *image, const char *ocn)
+{
+	unsigned percent = 0;
+	struct arena arena;
+	struct node node;
+	struct blob value;
+
+	if (ocn[0] == '\0')
+		return 0;
+	const struct owner owner = ocn_owner(blob_of_text(ocn));
+	arena_init(&arena);
+	image_get(image_current(image), owner_blob(&owner), &arena, &node);
+	if (attribute_in(node.rrsets, ATTRIBUTE_QUOTA, &value))
+		(void)quota_read(&percent, value);
+	arena_fini(&arena);
+	return percent;
+}
+
+/* Find the largest carrier, and log once when it reaches its quota of memory or of disk space. */
 static void
 check_largest(struct monitor *monitor, const struct image_usage *usage)
 {
 	struct image_carrier *largest = &monitor->largest;
 	const uint64_t space = monitor_space(monitor);
+	const struct carrier_usage room = {
+		.image_free = usage->max - usage->used, .image_max = usage->max, .disk_free = space
+	};
 
 	*largest = image_largest_carrier(monitor->machine->image);
+	const unsigned percent = read_quota(monitor->machine->image, largest->ocn);
 	if (becomes_true(&monitor->is_largest_full,
-		largest->bytes / QUOTA_IMAGE > usage->max - usage->used)) {
+		largest->bytes > quota_max(QUOTA_OF_MEMORY, &room, percent))) {
 		const struct log_field fields[] = {
 			log_text("ocn", largest->ocn),
 			log_number("memory", largest->bytes >> 20),
@@ -139,7 +163,9 @@ check_largest(struct monitor *monitor, const struct image_usage *usage)
 	}
 	const uint64_t used = largest->bytes + largest->private_bytes;
 	/* Once no space is left, the log event disk-low reports that instead. */
-	if (space > 0 && becomes_true(&monitor->is_disk_tight, used > space / QUOTA_DISK)) {
+	if (space > 0 &&
+	    becomes_true(
+		&monitor->is_disk_tight, used > quota_max(QUOTA_OF_DISK, &room, percent))) {
 		const struct log_field fields[] = {
 			log_text("directory", monitor->dir->path),
 			log_number("free", space >> 20),

@@ -27,7 +27,7 @@ struct monitor {
 	uint64_t logged_ms; /* when a write failure was last logged; monotonic */
 	bool is_image_low;
 	struct image_carrier largest; /* the largest carrier, as of the last check */
-	bool is_largest_full;         /* `largest` exceeds the default quota of memory */
+	bool is_largest_full;         /* `largest` exceeds its quota of memory */
 	bool is_disk_tight;           /* too little disk space is left for `largest` */
 	bool is_ahead;                /* the last slot is dated in the future */
 	bool is_skewed;               /* our clock differs from the cluster's */

@@ -58,6 +58,15 @@ enum {
 	QUOTA_REPLACE = 2,
 };
 
+enum quota_kind { QUOTA_OF_MEMORY, QUOTA_OF_DISK };
+
+/*
+ * Return the bytes that a carrier's records may take.
+ * @param usage supplies the size of the image, and the free space in it and on the disk.
+ * @param percent the carrier's quota-percent=, or 0 if it has none.
+ */
+uint64_t quota_max(enum quota_kind kind, const struct carrier_usage *usage, unsigned percent);
+
 /* Refuse the request if its carrier has exceeded its quota for one day's history.
  * @return see validation.h. */
 MUST_CHECK enum status quota_rule_history(struct validation *validation);

@@ -135,6 +135,15 @@ class Fills(unittest.TestCase):
         self.assertEqual(update_fixture.send(self.registrar.address, made).rcode, "NOERROR")
         self.assertGreater(self.fill(end), end)
 
+    def test_a_smaller_quota_is_logged_too(self):
+        self.registrar.ctl("carrier", "set", "1510", "quota_percent=2")
+        self.fill(12015550000)
+        fixture.until(
+            "a line in the log",
+            lambda: "event=quota-exceeded" in self.registrar.log_text(),
+            log=self.registrar.log,
+        )
+
 
 @unittest.skipUnless(os.getuid() == 0, "needs root, to mount a tmpfs")
 class Churns(unittest.TestCase):
