@@ -36,6 +36,27 @@ def start(sample):
     return f"cp {SOURCE}/{path} .\n({commands}) &\n"
 
 
+class Accelerator(unittest.TestCase):
+    """KVM is used only if a kernel starts with it. A script stands in for QEMU."""
+
+    def choice(self, script, **options):
+        qemu = pathlib.Path(fixture.scratch(), "qemu")
+        qemu.write_text(f"#!/bin/sh\n{script}\n")
+        qemu.chmod(0o755)
+        return debian_fixture.choose_accelerator(qemu, "vmlinuz", **options)
+
+    def test_kvm_works(self):
+        panic = "Kernel panic - not syncing: VFS: Unable to mount root fs on unknown-block(0,0)"
+        self.assertEqual(self.choice(f"echo '{panic}'"), "kvm")
+
+    def test_kvm_hangs(self):
+        self.assertEqual(self.choice("exec sleep 1d", timeout=0.1), "tcg")
+
+    def test_kvm_is_missing_or_the_guest_resets(self):
+        for code in 1, 0:
+            self.assertEqual(self.choice(f"exit {code}"), "tcg")
+
+
 class Stock:
     """Emulation is slow, so the packages are installed and e164d is built before the boot."""
 
