@@ -408,8 +408,8 @@ end_barrier(struct http_call *call)
 
 	if (call->change->submission.status == ERR_NO_QUORUM) {
 		http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-		    "this registrar has no quorum, so its data may be out of date, and this call "
-		    "has done nothing: try again, or ask another registrar");
+		    "the cluster has no quorum or is too slow, so this registrar's data may be out "
+		    "of date, and this call has done nothing: try again, or ask another registrar");
 	} else if (call->change->answer.rcode != RCODE_NOERROR) {
 		http_change_reply(call, 0, NULL);
 	} else {

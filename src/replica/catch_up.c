@@ -12,6 +12,10 @@
 enum {
 	PAUSE_MS = 50,   /* the pause between fetches; doubled after each empty one */
 	DOUBLED_MAX = 4, /* the pause is doubled at most this many times */
+	/* A learner gets all its slots by fetching, so it pauses only this long while a client
+	 * waits. Some pause must remain, because each fetch costs a TLS handshake, and the other
+	 * registrar limits those (net/unauth.h). */
+	AWAITED_PAUSE_MS = 5,
 	/* After this long without a new slot, ask a second registrar. The time is doubled for each
 	 * fetch in progress. */
 	SILENCE_MS = 500,
@@ -20,7 +24,7 @@ enum {
 
 uint64_t
 catch_up_due_ms(const struct catch_up *catch_up, const struct consensus *consensus,
-    uint64_t applied_slot, uint64_t progress_ms)
+    uint64_t applied_slot, uint64_t progress_ms, bool is_awaited)
 {
 	uint64_t since_ms = catch_up->since_ms;
 	unsigned n_doubled = 0;
@@ -35,6 +39,8 @@ catch_up_due_ms(const struct catch_up *catch_up, const struct consensus *consens
 	if (catch_up->fetched_slot == applied_slot)
 		n_doubled = catch_up->n_empty_fetches < DOUBLED_MAX ? catch_up->n_empty_fetches :
 								      DOUBLED_MAX;
+	else if (is_awaited && !consensus_is_voter(consensus))
+		return since_ms + AWAITED_PAUSE_MS;
 	return since_ms + ((uint64_t)PAUSE_MS << n_doubled);
 }
 

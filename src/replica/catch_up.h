@@ -30,9 +30,10 @@ struct catch_up {
  * Return when to begin the next fetch, in monotonic ms. The result is UINT64_MAX if no slot is
  * missing, or if enough fetches are under way.
  * @param progress_ms when a slot was last applied.
+ * @param is_awaited whether the answer to a client waits for a slot.
  */
 uint64_t catch_up_due_ms(const struct catch_up *catch_up, const struct consensus *consensus,
-    uint64_t applied_slot, uint64_t progress_ms);
+    uint64_t applied_slot, uint64_t progress_ms, bool is_awaited);
 
 /* Record that a fetch begins. @return the registrar to ask for the slots after applied_slot. */
 uint32_t catch_up_begin(

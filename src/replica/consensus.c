@@ -188,6 +188,18 @@ consensus_leader(const struct consensus *consensus)
 	return consensus_can_write(consensus) ? paxos_leader(&consensus->px) : 0;
 }
 
+bool
+consensus_is_voter(const struct consensus *consensus)
+{
+	const struct paxos *px = &consensus->px;
+
+	for (unsigned i = 0; i < px->membership.n_voters; i++) {
+		if (px->membership.voters[i] == px->registrar)
+			return true;
+	}
+	return false;
+}
+
 uint32_t
 consensus_unheard_leader(const struct consensus *consensus)
 {
@@ -195,16 +207,14 @@ consensus_unheard_leader(const struct consensus *consensus)
 	const struct paxos_membership *membership = &px->membership;
 	uint32_t leader = px->seen.registrar;
 	unsigned n_others = 0;
-	bool is_voter = false;
 
 	if (consensus_leader(consensus) != 0 || leader == px->registrar)
 		return 0;
 	for (unsigned i = 0; i < membership->n_voters; i++) {
-		is_voter |= membership->voters[i] == px->registrar;
 		n_others += membership->voters[i] != leader &&
 		    consensus_is_connected(consensus, membership->voters[i]);
 	}
-	if (is_voter)
+	if (consensus_is_voter(consensus))
 		return px->now_ms < consensus->refused_ms + REFUSED_MS ? leader : 0;
 	/* A non-voting registrar holds no pre-vote, so it gets no refusals to go by. But if it
 	 * reaches a quorum besides the leader, the leader must be up: otherwise those voters would

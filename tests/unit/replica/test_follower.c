@@ -1013,6 +1013,72 @@ engine_run__refused_again_and_again__asked_less_often(void **state)
 	forget(there);
 }
 
+/* Let r2 begin a fetch for a new slot, and end the fetch with or without that slot. */
+static void
+fetch_once(bool is_empty)
+{
+	forget(submit(r1.engine, add_number()));
+	hear_leader();
+	engine_run(r2.engine);
+	assert_int_equal(r2.engine->catch_up.n_fetches, 1);
+	if (!is_empty)
+		catch_up();
+	engine_on_fetch_end(r2.engine, 1, 0);
+}
+
+/* Return the pause that r2 would make after its last fetch, if it learned of another slot now. */
+static uint64_t
+next_pause_ms(void)
+{
+	const struct engine *engine = r2.engine;
+
+	r2.engine->consensus.newest_slot = engine->machine.at.slot + 1;
+	return engine_deadline(engine) - engine->catch_up.since_ms;
+}
+
+/* Rule: a learner fetches its slots in batches, but hardly pauses while a client waits for one. It
+ * still backs off from a registrar that sends nothing. */
+static void
+engine_deadline__client_waits_at_learner__short_pause(void **state)
+{
+	(void)state;
+	join();
+	fetch_once(false);
+	assert_int_equal(next_pause_ms(), 50);
+	struct submission *asked = submit(r2.engine, add_number());
+	struct submission *there = submit(r1.engine, asked->request);
+	engine_on_result(r2.engine, r2.tag, there);
+	assert_in_range(next_pause_ms(), 1, 5);
+	fetch_once(true);
+	assert_int_equal(next_pause_ms(), 50);
+	catch_up();
+	assert_ptr_equal(asked->arg, asked);
+	forget(there);
+	forget(asked);
+}
+
+/* Rule: a timeout blames the lack of a majority only if there is no leader. */
+static void
+engine_run__timeout__reason_depends_on_leader(void **state)
+{
+	(void)state;
+	join();
+	struct submission *slow = submit(r2.engine, add_number());
+	slow->since_ms -= ENGINE_TIMEOUT_MS;
+	engine_run(r2.engine);
+	assert_int_equal(slow->status, ERR_NO_QUORUM);
+	assert_null(strstr(slow->outcome.reason.text, "majority"));
+	assert_non_null(strstr(slow->outcome.reason.text, "has a leader"));
+	struct submission *alone = submit(r2.engine, add_number());
+	engine_on_disconnect(r2.engine, 1);
+	clock_pass(ENGINE_TIMEOUT_MS);
+	engine_run(r2.engine);
+	assert_int_equal(alone->status, ERR_NO_QUORUM);
+	assert_non_null(strstr(alone->outcome.reason.text, "no majority"));
+	forget(alone);
+	forget(slow);
+}
+
 /* Rule: a request that was lost on the way to the leader expires, however
  * many others are decided meanwhile. */
 static void
@@ -1889,6 +1955,8 @@ main(void)
 		CASE(engine_on_message__promise_of_such_a_value__not_counted),
 		CASE(engine_run__nothing_comes__another_one_asked),
 		CASE(engine_run__refused_again_and_again__asked_less_often),
+		CASE(engine_deadline__client_waits_at_learner__short_pause),
+		CASE(engine_run__timeout__reason_depends_on_leader),
 		CASE(engine_run__forwarded_and_lost__given_up),
 		CASE(engine_tick__one_slot_does_not_arrive__ages_at_both_ends),
 		CASE(engine_status__slot_stays_missing__is_not_caught_up),
