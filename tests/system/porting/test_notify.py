@@ -9,10 +9,10 @@ import json
 import os
 import pathlib
 import random
-import runpy
 import signal
 import socket
 import socketserver
+import sys
 import threading
 import time
 import unittest
@@ -23,6 +23,8 @@ from fixtures import api, fixture
 from http_api.test_events import Events, in_days, name
 
 NOTIFY = os.path.join(fixture.Options.top, "src/e164-notify/e164-notify")
+sys.path.append(os.path.dirname(NOTIFY))
+from e164_notify import failures, feeds, notice, outbox, process, queues, texts
 
 
 class Server(socketserver.ThreadingTCPServer):
@@ -78,29 +80,25 @@ class Turns(unittest.TestCase):
     def sent(self, notices, refused=()):
         """The ids of the events, as they are tried. notices: address and event."""
 
-        def send(_, address, notice):
-            sent.append(notice["event"])
-            if address in refused:
-                raise notify["Refused"]
+        def send(one, _):
+            sent.append(one.content["event"])
+            if one.address in refused:
+                raise failures.Refused("no")
 
-        notify, sent = runpy.run_path(NOTIFY)["main"].__globals__, []
-        notify.update(
-            SENDERS_MAX=1,
-            CHANNELS={"mail": send},
-            log=lambda _: None,
-            time=mock.Mock(time=lambda: 1e9),
-        )
-        outbox = notify["Outbox"](mock.Mock(dry_run=False, state=fixture.scratch()))
-        self.addCleanup(outbox.db.close)
-        outbox.add(
-            "subscribers",
-            [("mail", address, {"event": event["id"]}, [event]) for address, event in notices],
-            "1-0",
-            [event for _, event in notices],
-        )
-        notify["start"](outbox.dispatch)
-        outbox.drain()
-        outbox.stop()
+        sent, stored = [], queues.Queues(":memory:")
+        self.addCleanup(stored.db.close)
+        box = outbox.Outbox(stored, mock.Mock(send=send))
+        clock = mock.Mock(time=lambda: 1e9, monotonic=time.monotonic)
+        with mock.patch.multiple(outbox, SENDERS_MAX=1, log=lambda _: None, time=clock):
+            box.add(
+                "subscribers",
+                [notice.Notice("mail", to, {"event": one["id"]}, [one]) for to, one in notices],
+                "1-0",
+                [event for _, event in notices],
+            )
+            process.start(box.dispatch)
+            box.drain()
+            box.stop()
         return sent
 
     def flood(self, addresses):
@@ -137,7 +135,9 @@ class Turns(unittest.TestCase):
         self.assertEqual(sent[:4], ["flood 0", "flood 7", "flood 1", "warning"])
 
 
-class Notify(Events):
+class Notifier(Events):
+    """A registry, and stand-ins for a relay, a gateway and webhooks."""
+
     HANG = object()
 
     def setUp(self):
@@ -207,6 +207,8 @@ class Notify(Events):
     def subjects(self, to):
         return [mail["Subject"] for mail in self.got[to]]
 
+
+class Notify(Notifier):
     def test_previous_contact_hears_of_a_port(self):
         """A thief changes the contact first. The old one hears of it all,
         however late the notifier is. Carriers get no contact, and the
@@ -328,7 +330,7 @@ class Notify(Events):
         self.assertIn("/#/cancel/", self.got["jo@example.net"][1].get_content())
         self.assertRegex(
             " ".join(self.got["thief@example.net"][1].get_content().split()),
-            "may move on .* 22:00 UTC.* open https://example.org/#/cancel/.{44} and cancel",
+            "open https://example.org/#/cancel/.{44} and cancel.* may move on .* 22:00 UTC",
         )
         self.assertRegex(
             self.got["noc@example.org"][0].get_content(),
@@ -367,12 +369,12 @@ class Notify(Events):
         self.assertNotIn("keep.example", self.got["jo@example.net"][0].get_content())
 
     def test_translations_are_complete_and_have_the_link(self):
-        read = runpy.run_path(NOTIFY)["read_texts"]
+        read = texts.read_texts
         english = pathlib.Path(NOTIFY).with_name("notices-en.ini")
         self.order([self.allocate(contact=["jo@example.net"])])
         for language, verb in ("de", "öffnen Sie"), ("fr", "ouvrez"):
             path = english.with_stem(f"notices-{language}")
-            self.assertEqual(read(path).keys(), read(english).keys())
+            self.assertEqual(read(str(path)).keys(), read(str(english)).keys())
             self.dir = pathlib.Path(fixture.scratch())
             fixture.run(self.command("--once", "--texts", path, "--console", "https://a.example"))
             self.assertIn(
@@ -466,18 +468,14 @@ class Notify(Events):
         self.assertIn('{channel="sms",reason="no-channel"} 1\n', text)
 
     def test_one_feed_does_not_hide_that_the_other_is_stuck(self):
-        notify = runpy.run_path(NOTIFY)
-        args = mock.Mock(dry_run=True, once=True)
-        with mock.patch("time.time", return_value=0):
-            outbox = notify["Outbox"](args)
-            outbox.cursors(["subscribers", "staff"])
-        self.addCleanup(outbox.db.close)
+        options = mock.MagicMock(once=True, server=None, texts=None)
         registry = mock.Mock(get=lambda *_, **__: ({"next": "1-0", "more": False}, 0))
+        with mock.patch("time.time", return_value=0):
+            both = feeds.Feeds(options, registry, None)
         for feed, is_stuck in ("staff", True), ("subscribers", False):
             with mock.patch("sys.stderr"):
-                notify["follow"](args, registry, outbox, feed, {}, "1-0")
-            metrics = dict(line.rsplit(" ", 1) for line in outbox.metrics())
-            self.assertEqual(int(metrics["e164_notify_unread_seconds"]) > 900, is_stuck)
+                both.follow(feed, "1-0")
+            self.assertEqual(both.unread_seconds() > 900, is_stuck)
 
     def test_password_of_a_webhook(self):
         """It is sent, and neither logged nor stored."""

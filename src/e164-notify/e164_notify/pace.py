@@ -1,0 +1,70 @@
+"""How fast a channel may send.
+
+A rate limit or an outage belongs to the channel, not to a recipient. So the whole channel
+pauses, and then tries one notice. Each delivery lets it try two more, as in TCP's slow start.
+All times are seconds on the monotonic clock."""
+
+import math
+import random
+
+SENDERS_MAX = 32  # attempts in progress on one channel
+# A pause lasts a quarter of the time for which the channel has been failing. That finds the
+# rate of a busy gateway closely, and spares one that is down.
+PAUSE_MIN_S = 0.25
+PAUSE_MAX_S = 30
+WAIT_MAX_S = 600  # the longest wait that the other side can ask for
+PROBE_S = 1  # an attempt that takes longer does not hold up the next
+DEFERRALS_MAX = 5  # if so many recipients in a row are deferred, the channel is to blame
+LIMITED_S = 5  # for so long after a pause, it is to blame for every deferral
+
+
+def with_jitter(wait_s: float) -> float:
+    """Lengthen a wait by up to a tenth, so that what failed together does not retry together."""
+    return wait_s * random.uniform(1, 1.1)
+
+
+class Pace:
+    def __init__(self) -> None:
+        self.credit = SENDERS_MAX  # how many attempts may begin at once
+        self.started_at = -math.inf  # of the latest attempt
+        self.paused_until = -math.inf
+        self.failing_since: float | None = None
+        self.n_deferred = 0  # recipients since the last delivery
+
+    def ready_at(self) -> float:
+        """When the next attempt may begin."""
+        if self.credit > 0:
+            return self.paused_until
+        return max(self.paused_until, self.started_at + PROBE_S)
+
+    def failing_for(self) -> float:
+        """How long the channel will have been failing when its pause ends."""
+        return 0 if self.failing_since is None else self.paused_until - self.failing_since
+
+    def start(self, now: float) -> None:
+        self.credit, self.started_at = max(self.credit - 1, 0), now
+
+    def delivered(self) -> None:
+        self.credit = min(self.credit + 2, SENDERS_MAX)
+        self.failing_since, self.n_deferred = None, 0
+
+    def declined(self) -> None:
+        """An attempt has failed for a reason that concerns only its recipient."""
+        self.credit = min(self.credit + 1, SENDERS_MAX)
+
+    def is_to_blame(self, now: float) -> bool:
+        """Count the first deferral of a recipient. Return whether every recipient seems to get
+        one, as from a relay that limits recipients instead of messages."""
+        self.n_deferred += 1
+        return self.n_deferred >= DEFERRALS_MAX or now < self.paused_until + LIMITED_S
+
+    def pause(self, now: float, asked_s: float | None) -> None:
+        """Pause after a failure of the channel. `asked_s` is the wait that it has asked for."""
+        if self.failing_since is None:
+            self.failing_since = now
+        own_s = min(max((now - self.failing_since) / 4, PAUSE_MIN_S), PAUSE_MAX_S)
+        wait_s = max(own_s, min(asked_s or 0, WAIT_MAX_S))
+        # Attempts that were in progress when the pause began do not add their jitter.
+        if now >= self.paused_until or now + wait_s > self.paused_until + PAUSE_MIN_S:
+            self.paused_until = now + with_jitter(wait_s)
+        self.credit = 1

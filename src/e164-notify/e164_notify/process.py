@@ -1,0 +1,35 @@
+"""What every part needs of the process: its log, its threads, and files with secrets."""
+
+import sys
+import threading
+from collections.abc import Callable
+from typing import NoReturn
+
+
+def log(text: str) -> None:
+    sys.stderr.write(f"e164-notify: {text}\n")
+
+
+def fail(text: str) -> NoReturn:
+    """End the program with the status 1, from any thread."""
+    sys.exit(f"e164-notify: {text}")
+
+
+def start(function: Callable[..., object], *arguments: object) -> threading.Thread:
+    thread = threading.Thread(target=function, args=arguments, daemon=True)
+    thread.start()
+    return thread
+
+
+def read_text(path: str) -> str:
+    try:
+        with open(path, encoding="utf-8-sig") as file:
+            return file.read()
+    except UnicodeError:
+        raise OSError(f"{path}: expected text in UTF-8") from None
+
+
+def read_secret(path: str) -> str:
+    """The first line of a file. Callers read it at each use, so that the operator can
+    replace a secret without a restart."""
+    return read_text(path).partition("\n")[0].strip()

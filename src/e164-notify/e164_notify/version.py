@@ -1,0 +1,3 @@
+"""The version of the program. make install replaces this file."""
+
+VERSION = "uninstalled"
