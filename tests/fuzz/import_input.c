@@ -65,10 +65,13 @@ reads_back(const struct request_rr *rr)
 	    blob_equal((struct blob){ again, len }, rr->rdata);
 }
 
+/* Only the row of a routing table's entry may say nothing. */
 static void
 check_row(const struct row *row)
 {
-	FUZZ_CHECK(row->is_delete ? row->n <= 1 : row->n > 0 || row->digits.max > 0);
+	FUZZ_CHECK(row->is_delete ?
+		row->n <= 1 :
+		row->n > 0 || row->digits.max > 0 || name_classify(row->name).kind == NAME_ENTRY);
 	FUZZ_CHECK(row->n == 0 || row->records[0].at.line > 0);
 	FUZZ_CHECK(row->digits.min <= row->digits.max && row->digits.max <= TN_DIGITS_MAX);
 	for (size_t i = 0; i < row->n; i++) {

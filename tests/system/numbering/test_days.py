@@ -105,7 +105,7 @@ class Days(unittest.TestCase):
         )
         self.assertIn("1 of 3 numbers failed", done.stderr)
         done = self.by("5678", "port --list -", input=codes + "03O\n", expect=2)
-        self.assertIn("-:3: ", done.stderr)
+        self.assertIn("(standard input):3: ", done.stderr)
         self.by("5678", "port --list - --due 2020-01-01", input=codes, expect=2)
         self.assertEqual(self.shown("+4930555123", "holder"), "1510")
         done = self.by("5678", "port --list -", input=codes)
