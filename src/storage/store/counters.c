@@ -17,17 +17,30 @@
  *	       1  who ended it
  *	      12  id, only in STATISTICS_SEEN
  *	value     a varint (base/bytes.h) for each of the 7 columns
+ *
+ * Each batch of a country's import has ports between thousands of pairs of carriers, mostly the
+ * same pairs as the batch before. Updating their rows every time would cost a fifth of the import.
+ * So such a batch stores them together in one "bundle", and the batch that ends the bulk work adds
+ * all bundles to the rows.
+ *
+ *	key       "unsorted", then 1 byte that numbers the bundles from 0
+ *	value     for each row, its key after the length, and its value
  */
 #include "storage/store/internal.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum {
 	KEY_MAX = OCN_TEXT + sizeof(struct statistics_key), /* bytes */
 	VALUE_MAX = STATISTICS_COLUMNS * VARINT_MAX,
 	ROWS_AT_ONCE = 64, /* read per hold of `pages` */
+	BUNDLES_MAX = 128,
+	BUNDLE_KEY_LEN = sizeof "unsorted",
+	BUNDLED_ROW_MAX = 1 + KEY_MAX + VALUE_MAX,
 };
 
 struct update {
@@ -35,6 +48,7 @@ struct update {
 	DB_TXN *txn;
 	size_t n_rows;
 	int error; /* the first Berkeley DB error, or 0 */
+	struct writer bundle;
 };
 
 /* Read a text that follows its length byte. `out` must be zeroed, and have space for `max`
@@ -96,13 +110,19 @@ read_key(struct statistics_key *out, const DBT *key, const struct statistics_que
 	return 0;
 }
 
+static void
+read_columns(uint64_t out[STATISTICS_COLUMNS], struct reader *r)
+{
+	for (size_t i = 0; i < STATISTICS_COLUMNS; i++)
+		out[i] = read_varint(r);
+}
+
 static int
 read_counts(uint64_t out[STATISTICS_COLUMNS], const DBT *value)
 {
 	struct reader r = reader_make(value->data, value->size);
 
-	for (size_t i = 0; i < STATISTICS_COLUMNS; i++)
-		out[i] = read_varint(&r);
+	read_columns(out, &r);
 	return reader_done(&r) ? 0 : DB_VERIFY_BAD;
 }
 
@@ -136,9 +156,20 @@ recall(void *update, const struct statistics_key *key)
 }
 
 static void
-put_copy(struct update *update, const char *subject, const struct statistics_row *row)
+put(struct update *update, DBT key, DBT value)
 {
 	struct store *store = update->store;
+
+	if (update->n_rows++ % PUTS_AT_ONCE == 0)
+		space_wait(store);
+	pthread_rwlock_wrlock(&store->pages);
+	update->error = store->meta->put(store->meta, update->txn, &key, &value, 0);
+	pthread_rwlock_unlock(&store->pages);
+}
+
+static void
+put_copy(struct update *update, const char *subject, const struct statistics_row *row)
+{
 	uint64_t counts[STATISTICS_COLUMNS] = { 0 };
 	uint8_t buffer[KEY_MAX];
 	uint8_t data[VALUE_MAX];
@@ -151,12 +182,7 @@ put_copy(struct update *update, const char *subject, const struct statistics_row
 		return;
 	for (size_t i = 0; i < STATISTICS_COLUMNS; i++)
 		write_varint(&w, counts[i] + row->counts[i]);
-	DBT value = { .data = data, .size = (uint32_t)writer_len(&w) };
-	if (update->n_rows++ % PUTS_AT_ONCE == 0)
-		space_wait(store);
-	pthread_rwlock_wrlock(&store->pages);
-	update->error = store->meta->put(store->meta, update->txn, &key, &value, 0);
-	pthread_rwlock_unlock(&store->pages);
+	put(update, key, (DBT){ .data = data, .size = (uint32_t)writer_len(&w) });
 }
 
 static bool
@@ -175,8 +201,100 @@ put_row(void *update, const struct statistics_row *row)
 	return true;
 }
 
+static DBT
+bundle_key(char buffer[BUNDLE_KEY_LEN], unsigned index)
+{
+	memcpy(buffer, "unsorted", BUNDLE_KEY_LEN);
+	buffer[BUNDLE_KEY_LEN - 1] = (char)index;
+	return (DBT){ .data = buffer, .size = BUNDLE_KEY_LEN };
+}
+
+static unsigned
+count_bundles(struct update *update)
+{
+	struct store *store = update->store;
+	char buffer[BUNDLE_KEY_LEN];
+	unsigned n = 0;
+	int error = 0;
+
+	pthread_rwlock_rdlock(&store->pages);
+	while (error == 0 && n < BUNDLES_MAX) {
+		DBT key = bundle_key(buffer, n);
+		error = store->meta->exists(store->meta, update->txn, &key, 0);
+		n += error == 0;
+	}
+	pthread_rwlock_unlock(&store->pages);
+	if (update->error == 0 && error != DB_NOTFOUND)
+		update->error = error;
+	return n;
+}
+
+/* Add a row of ports without an order to the bundle, and store any other row. */
+static bool
+bundle_row(void *arg, const struct statistics_row *row)
+{
+	struct update *update = arg;
+	uint8_t buffer[KEY_MAX];
+
+	if (row->key.table != STATISTICS_PORTS || row->key.ended_by != PARTY_NONE ||
+	    row->counts[PORTS_ORDERS] != 0)
+		return put_row(update, row);
+	const DBT key = make_key(buffer, "", &row->key);
+	write_short_blob(&update->bundle, (struct blob){ key.data, key.size });
+	for (size_t i = 0; i < STATISTICS_COLUMNS; i++)
+		write_varint(&update->bundle, row->counts[i]);
+	return true;
+}
+
+static void
+put_bundle(struct update *update, unsigned index)
+{
+	const size_t cap = (update->store->counted.n + 1) * BUNDLED_ROW_MAX;
+	uint8_t *data = xmalloc(cap);
+	char buffer[BUNDLE_KEY_LEN];
+
+	update->bundle = writer_make(data, cap);
+	statistics_drain(&update->store->counted, bundle_row, update);
+	const DBT value = { .data = data, .size = (uint32_t)writer_len(&update->bundle) };
+	ensure(!update->bundle.bad);
+	if (update->error == 0 && value.size > 0)
+		put(update, bundle_key(buffer, index), value);
+	free(data);
+}
+
+/* Delete a bundle, and add its rows to store->counted. */
+static int
+take_bundle(struct store *store, DB_TXN *txn, unsigned index)
+{
+	static const struct statistics_query ports = { .table = STATISTICS_PORTS, .subject = "" };
+	char buffer[BUNDLE_KEY_LEN];
+	DBT key = bundle_key(buffer, index);
+	DBT value = { .flags = DB_DBT_MALLOC };
+
+	space_wait(store);
+	pthread_rwlock_wrlock(&store->pages);
+	int error = store->meta->get(store->meta, txn, &key, &value, 0);
+	if (error == 0)
+		error = store->meta->del(store->meta, txn, &key, 0);
+	pthread_rwlock_unlock(&store->pages);
+	struct reader r = reader_make(value.data, value.size);
+	while (error == 0 && reader_left(&r) > 0) {
+		struct statistics_row row;
+		uint8_t bytes[UINT8_MAX];
+		const DBT row_key = { .data = bytes, .size = read_u8(&r) };
+		read_bytes(&r, bytes, row_key.size);
+		read_columns(row.counts, &r);
+		if (r.bad || read_key(&row.key, &row_key, &ports) != 0)
+			error = DB_VERIFY_BAD;
+		else
+			statistics_add_row(&store->counted, &row);
+	}
+	free(value.data);
+	return error;
+}
+
 int
-counters_write(struct store *store, DB_TXN *txn, const struct batch *batch)
+counters_write(struct store *store, DB_TXN *txn, const struct batch *batch, bool is_bulk_ahead)
 {
 	struct update update = { .store = store, .txn = txn };
 	struct history_entry entry;
@@ -187,6 +305,13 @@ counters_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 		if (history_entry_decode(&entry, batch->events[i].bytes))
 			statistics_add(&store->counted, &entry);
 	}
+	const unsigned n_bundles = count_bundles(&update);
+	if (is_bulk_ahead && n_bundles < BUNDLES_MAX) {
+		put_bundle(&update, n_bundles);
+		return update.error;
+	}
+	for (unsigned i = 0; i < n_bundles && update.error == 0; i++)
+		update.error = take_bundle(store, txn, i);
 	statistics_drain(&store->counted, put_row, &update);
 	return update.error;
 }

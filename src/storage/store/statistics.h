@@ -108,14 +108,17 @@ struct statistics {
 	 * is no such row. May be NULL. */
 	uint64_t (*recall)(void *arg, const struct statistics_key *key);
 	void *arg;
+	size_t n; /* how many rows there are; do not change it */
 	/* private: */
 	struct statistics_entry **entries; /* a hash table */
-	size_t n;
 	size_t cap;
 };
 
 /* Count the events of a history entry. Entries must come in the history's order. */
 void statistics_add(struct statistics *statistics, const struct history_entry *entry);
+
+/* Add the counts of a row that statistics_drain has visited, but that was not stored. */
+void statistics_add_row(struct statistics *statistics, const struct statistics_row *row);
 
 /* Count a name of the store in STATISTICS_AGING, if it is the private name under which a released
  * number is kept while it ages (model/aging.h). Other names are ignored.

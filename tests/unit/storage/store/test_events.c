@@ -817,6 +817,44 @@ statistics__repeated_refusal__number_counts_once(void **state)
 	assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_ORDERS, "T", 0), 0);
 }
 
+/* Count a port without an order, as the writer would in a batch of an import. */
+static void
+count_imported_port(struct fixture *f, const char *to, bool is_bulk_ahead)
+{
+	struct history_event port = { .kind = EVENT_PORTED, .number = number("77"), .from = "L" };
+	const struct batch nothing = { .n_events = 0 };
+	DB_TXN *txn = NULL;
+
+	snprintf(port.to, sizeof port.to, "%s", to);
+	statistics_add(&f->store->counted,
+	    &(struct history_entry){ .events = events_encode(&f->arena, &port, 1) });
+	assert_int_equal(f->store->env->txn_begin(f->store->env, NULL, &txn, 0), 0);
+	assert_int_equal(counters_write(f->store, txn, &nothing, is_bulk_ahead), 0);
+	assert_int_equal(txn->commit(txn, 0), 0);
+}
+
+/* Rule: the ports of bulk work are all counted once it ends, however long it is, and also if a
+ * restart interrupts it. */
+static void
+statistics__long_import__each_port_counts_once(void **state)
+{
+	enum { BATCHES = 300 };
+	struct fixture *f = *state;
+
+	for (unsigned i = 0; i < BATCHES; i++)
+		count_imported_port(f, i % 3 == 0 ? "G" : "T", true);
+	assert_in_range(counter(f, STATISTICS_PORTS, PORTS_NUMBERS, "", 0), 1, BATCHES - 1);
+	store_close(f->store);
+	open_store(f);
+	for (unsigned i = 1; i <= 2; i++) {
+		count_imported_port(f, "G", false);
+		assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_NUMBERS, "", 0), BATCHES + i);
+		assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_NUMBERS, "L", 0), BATCHES + i);
+		assert_int_equal(
+		    counter(f, STATISTICS_PORTS, PORTS_NUMBERS, "G", 0), BATCHES / 3 + i);
+	}
+}
+
 int
 main(void)
 {
@@ -838,6 +876,7 @@ main(void)
 		TEST(open__events_behind_position__store_emptied),
 		TEST(fill__long_entry_of_any_time__read_again),
 		TEST(statistics__repeated_refusal__number_counts_once),
+		TEST(statistics__long_import__each_port_counts_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
