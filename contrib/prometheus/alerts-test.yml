@@ -204,6 +204,25 @@ tests:
           - {labels: '{alertname="E164NotifyDown", instance="bad"}', value: 1}
           - {labels: '{alertname="E164NoticesLate", instance="bad"}', value: 1}
           - {labels: '{alertname="E164NoticesDropped", instance="bad"}', value: 1}
+  - name: a dead address is no dead channel
+    interval: 1m
+    input_series:
+      - {series: 'e164_notify_refused{instance="address"}', values: 0 1x200}
+      - {series: 'e164_notify_refused_in_a_row{instance="address"}', values: 0 1x200}
+      - {series: 'e164_notify_dropped_total{instance="address", reason="refused"}', values: 0x100 1x100}
+      - {series: 'e164_notify_refused_in_a_row{instance="channel"}', values: 0 3x200}
+      - {series: 'e164_notify_refused{instance="greylisted"}', values: 0 4x5 0x190}
+      - {series: 'e164_notify_refused_in_a_row{instance="greylisted"}', values: 0 4x5 0x190}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="E164AddressRefused", instance="address"}', value: 1}
+          - {labels: '{alertname="E164ChannelRefuses", instance="channel"}', value: 1}
+      - expr: *firing
+        eval_time: 120m
+        exp_samples:
+          - {labels: '{alertname="E164ChannelRefuses", instance="channel"}', value: 1}
   - name: a secondary is down
     interval: 1m
     input_series:

@@ -143,8 +143,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot deliver notices"
           description: The log of e164-notify has the reply of the relay, gateway or registrar.
+      - alert: E164ChannelRefuses
+        expr: e164_notify_refused_in_a_row >= 3
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.channel }} channel of {{ $labels.instance }} refuses every recipient"
+          description: The relay or gateway may not accept your sender or your server. The log of e164-notify has its replies.
+      - alert: E164AddressRefused
+        expr: e164_notify_refused > min_over_time(e164_notify_refused[1h])
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach a recipient by {{ $labels.channel }}"
+          description: The log of e164-notify names the event. Ask the number's carrier to warn its subscriber, and to correct the contact.
       - alert: E164NoticesDropped
-        expr: increase(e164_notify_dropped_total[1h]) > 0
+        expr: increase(e164_notify_dropped_total{reason!="refused"}[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has dropped notices ({{ $labels.reason }})"

@@ -72,9 +72,9 @@ def carrier_option(text: str) -> tuple[str, str]:
     return ocn, address
 
 
-def host_option(text: str, default_port: int = 0) -> tuple[str, int]:
+def host_option(text: str, default_port: int = -1) -> tuple[str, int]:
     found = HOST_PORT.fullmatch(text)
-    if not found or not 0 < (port := int(found[3] or default_port)) <= 65535:
+    if not found or not 0 <= (port := int(found[3] or default_port)) <= 65535:
         raise argparse.ArgumentTypeError(
             f"expected HOST:PORT, such as localhost:25 or [::1]:25, found {text}"
         )

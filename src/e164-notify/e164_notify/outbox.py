@@ -11,6 +11,7 @@ import collections
 import contextlib
 import dataclasses
 import math
+import random
 import threading
 import time
 from collections.abc import Iterable, Iterator, Sequence
@@ -19,13 +20,14 @@ from .channels import Channels
 from .events import Event, holder_of, is_about_port
 from .failures import ChannelDown, Deferred, Failure, Refused, describe
 from .notice import CHANNELS, Channel, Notice
-from .pace import SENDERS_MAX, WAIT_MAX_S, Pace, with_jitter
+from .pace import SENDERS_MAX, WAIT_MAX_S, Pace
 from .process import log, start
 from .queues import Queue, Queues
 
 # A gateway may answer "busy" for one recipient only. So a queue that finds its channel down so
 # often in a row is postponed too, and stops pausing the others at every turn.
-STRIKES_MAX = 5
+STRIKES_MAX = 8
+JITTER = 0.25  # keeps queues that failed together from retrying together
 OUTAGE_S = 10  # for so long, --once keeps trying a channel that takes nothing
 REPORT_S = 60  # how often a failure of a channel is logged while its reason stays the same
 ERASE_S = 1  # how often the traces of delivered notices are erased
@@ -200,7 +202,8 @@ class Outbox:
         if n_lost := self.queues.expire(queue):
             self.dropped[queue.channel, reason] += n_lost
             log(f"{queue.channel}: gave up on {n_lost} notices")
-        wait_s = with_jitter(min(max(1 << failures, asked_s or 0), WAIT_MAX_S))
+        own_s = min(1 << failures, WAIT_MAX_S) * random.uniform(1 - JITTER, 1)
+        wait_s = max(own_s, min(asked_s or 0, WAIT_MAX_S))
         self.queues.move_to_back(queue, failures + 1, wait_s)
         if not self.queues.head(queue):
             del self.strikes[queue]

@@ -12,15 +12,11 @@ SENDERS_MAX = 32  # attempts in progress on one channel
 # rate of a busy gateway closely, and spares one that is down.
 PAUSE_MIN_S = 0.25
 PAUSE_MAX_S = 30
+JITTER = 0.04  # the share by which a pause may be longer; it is lost to a rate limit
 WAIT_MAX_S = 600  # the longest wait that the other side can ask for
 PROBE_S = 1  # an attempt that takes longer does not hold up the next
 DEFERRALS_MAX = 5  # if so many recipients in a row are deferred, the channel is to blame
 LIMITED_S = 5  # for so long after a pause, it is to blame for every deferral
-
-
-def with_jitter(wait_s: float) -> float:
-    """Lengthen a wait by up to a tenth, so that what failed together does not retry together."""
-    return wait_s * random.uniform(1, 1.1)
 
 
 class Pace:
@@ -66,5 +62,5 @@ class Pace:
         wait_s = max(own_s, min(asked_s or 0, WAIT_MAX_S))
         # Attempts that were in progress when the pause began do not add their jitter.
         if now >= self.paused_until or now + wait_s > self.paused_until + PAUSE_MIN_S:
-            self.paused_until = now + with_jitter(wait_s)
+            self.paused_until = now + wait_s * random.uniform(1, 1 + JITTER)
         self.credit = 1

@@ -130,6 +130,18 @@ class Edge(unittest.TestCase):
             "POST", "/v1/numbers", {"numbers": ["+12015550200"]}
         )
 
+    def test_the_notifier_follows_a_registrar_by_its_pin(self):
+        registrar = self.registrar
+        command = [
+            f"{fixture.Options.top}/src/e164-notify/e164-notify",
+            *("--server", f"https://127.0.0.1:{registrar.https_port}"),
+            *("--key", f"{registrar.state}/authority.key"),
+            *("--once", "--dry-run", "--since", "0", "--webhook", "http://hook", "/dev/null"),
+        ]
+        self.assertIn("--pin-sha256", fixture.run(command, expect=1).stderr)
+        done = fixture.run([*command, "--pin-sha256", registrar.status()["tls_pin"]])
+        self.assertIn('"type": "key-created"', done.stdout)
+
     def test_only_a_trusted_proxy_names_the_client(self):
         self.configure("allow-query: [192.0.2.1, '2001:db8::1']\n")
         self.addCleanup(self.configure, "")

@@ -372,7 +372,7 @@ class Notify(Notifier):
         read = texts.read_texts
         english = pathlib.Path(NOTIFY).with_name("notices-en.ini")
         self.order([self.allocate(contact=["jo@example.net"])])
-        for language, verb in ("de", "öffnen Sie"), ("fr", "ouvrez"):
+        for language, verb in ("de", "Öffnen Sie"), ("fr", "ouvrez"):
             path = english.with_stem(f"notices-{language}")
             self.assertEqual(read(str(path)).keys(), read(str(english)).keys())
             self.dir = pathlib.Path(fixture.scratch())

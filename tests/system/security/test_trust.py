@@ -8,6 +8,7 @@ import shutil
 from fixtures import fixture
 from fixtures.secondary_fixture import Secondary
 from nameserver import test_secondary_tls as tls
+from porting.test_notify import NOTIFY
 
 WRONG_PIN = "A" * 43 + "="
 
@@ -29,7 +30,7 @@ class Trust(tls.Case):
         rights = [] if os.geteuid() == 0 else ["--map-root-user"]
         script = f'mount --bind {self.system} /etc/ssl/certs; exec "$@"'
         unshare = [fixture.tool("unshare"), *rights, "--mount", "sh", "-ec", script, "sh"]
-        return [*unshare, fixture.program(program), *words]
+        return [*unshare, NOTIFY if program == "e164-notify" else fixture.program(program), *words]
 
     def sends_request(self, *options):
         """Whether e164ctl sends anything after the handshake."""
@@ -44,6 +45,30 @@ class Trust(tls.Case):
         self.assertFalse(self.sends_request("--cacert", self.public, "--pin-sha256", WRONG_PIN))
         self.assertTrue(self.sends_request("--cacert", self.public))
         self.assertTrue(self.sends_request())
+
+    def test_the_notifier_trusts_the_system_only_by_default(self):
+        def run(*options):
+            self.received.clear()
+            child = fixture.spawn(
+                self.isolated(
+                    "e164-notify",
+                    *("--server", f"https://localhost:{self.port}", "--key", key),
+                    *("--dry-run", "--once", "--webhook", "http://localhost", "/dev/null"),
+                    *options,
+                ),
+                self.files / "log",
+            )
+            has_sent = any(fixture.until("an attempt", lambda: self.received))
+            return "sends" if has_sent and fixture.stop(child) else child.wait(fixture.PATIENCE)
+
+        key = self.files / "key"
+        key.write_text(self.key)
+        self.assertEqual(run("--cacert", self.private), 1)
+        self.assertIn("is not trusted", (self.files / "log").read_text())
+        self.assertEqual(run("--pin-sha256", WRONG_PIN), 1)
+        self.assertEqual(run("--cacert", self.public, "--pin-sha256", WRONG_PIN), 1)
+        self.assertEqual(run("--cacert", self.public), "sends")
+        self.assertEqual(run(), "sends")
 
     def test_a_secondary_never_trusts_the_system(self):
         for check, cacert in ("tls-name=localhost", self.private), (f"tls-pin={WRONG_PIN}", None):
