@@ -27,10 +27,11 @@ carrier_codes_fini(struct carrier_codes *carriers)
 	*carriers = (struct carrier_codes){ .codes = NULL };
 }
 
+/* What a spreadsheet makes of a code. It drops zeros only from a number, so 09MOBILE stays. */
 static const char *
 stem_of(const char *ocn)
 {
-	return ocn + strspn(ocn, "0");
+	return ocn[strspn(ocn, "0123456789")] == '\0' ? ocn + strspn(ocn, "0") : ocn;
 }
 
 void
@@ -91,8 +92,7 @@ carrier_codes_read(
 		reason_set(reason,
 		    "the code %s differs from %s only by leading zeros, which spreadsheets drop: "
 		    "correct it, and format the column as text. If they are two carriers, first "
-		    "add "
-		    "both",
+		    "add both",
 		    out, twin);
 	} else {
 		carrier_codes_add(carriers, out, blob_of_text(""));
