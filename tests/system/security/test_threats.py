@@ -1,6 +1,6 @@
 """Attacks on promises of doc/concepts/security.md and doc/reference/attacks.md that
-span several parts of the registrar. tests/gate/promises.map lists the tests of
-all promises."""
+span several parts of the registrar. tests/gate/promises.map pairs the promises
+with their tests."""
 
 import base64
 import concurrent.futures
