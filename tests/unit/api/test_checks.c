@@ -38,6 +38,8 @@ set_up(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, NULL
+
 /* One check has this level and these words, and all others are good. */
 static void
 assert_only(enum health_check check, enum health_level level, const char *words)
@@ -49,10 +51,8 @@ assert_only(enum health_check check, enum health_level level, const char *words)
 }
 
 /* Rule: a registrar that answers SERVFAIL is critical. */
-static void
-health_evaluate__not_serving__critical(void **state)
+TEST(health_evaluate__not_serving__critical, FIXTURE)
 {
-	(void)state;
 	f.status.role = "syncing";
 	assert_only(HEALTH_CHECK_serving, HEALTH_WARNING, "joining");
 	f.status.is_expired = true;
@@ -63,10 +63,8 @@ health_evaluate__not_serving__critical(void **state)
 }
 
 /* Rule: the age of a missing slot counts, not the number of slots. */
-static void
-health_evaluate__slot_missing__by_age(void **state)
+TEST(health_evaluate__slot_missing__by_age, FIXTURE)
 {
-	(void)state;
 	f.status.slot_chosen = f.cluster.peers[1].lag = 100000;
 	f.status.lag_ms = f.cluster.peers[1].lag_ms = 4999;
 	assert_only(HEALTH_CHECK_serving, HEALTH_OK, "");
@@ -80,10 +78,8 @@ health_evaluate__slot_missing__by_age(void **state)
 }
 
 /* Rule: without a quorum, no check advises only what takes one. */
-static void
-health_evaluate__vote_and_quorum_lost__advises_recover(void **state)
+TEST(health_evaluate__vote_and_quorum_lost__advises_recover, FIXTURE)
 {
-	(void)state;
 	strcpy(f.status.problem, "run member remove");
 	f.status.has_lost_vote = true;
 	assert_only(HEALTH_CHECK_changes, HEALTH_CRITICAL, "member remove");
@@ -95,10 +91,8 @@ health_evaluate__vote_and_quorum_lost__advises_recover(void **state)
 }
 
 /* Rule: a forwarded request that has timed out is reported for a minute. */
-static void
-health_evaluate__forwarded_request_timed_out__warns(void **state)
+TEST(health_evaluate__forwarded_request_timed_out__warns, FIXTURE)
 {
-	(void)state;
 	f.status.timeout_ms = f.mono_ms - 59000;
 	assert_only(HEALTH_CHECK_forwarding, HEALTH_WARNING, "59 s ago");
 	f.status.timeout_ms -= 1000;
@@ -106,10 +100,8 @@ health_evaluate__forwarded_request_timed_out__warns(void **state)
 }
 
 /* Rule: an overdue order is reported, unless an outage explains it. */
-static void
-health_evaluate__order_overdue__by_age(void **state)
+TEST(health_evaluate__order_overdue__by_age, FIXTURE)
 {
-	(void)state;
 	f.overdue_ms = 59999;
 	assert_only(HEALTH_CHECK_orders, HEALTH_OK, "");
 	f.overdue_ms = 60000;
@@ -122,10 +114,8 @@ health_evaluate__order_overdue__by_age(void **state)
 
 /* Rule: 9 of 20 down is not the same as 1 of 20. A voter that is behind is
  * lost, too; a learner is not. */
-static void
-health_evaluate__no_voter_to_spare__says_so(void **state)
+TEST(health_evaluate__no_voter_to_spare__says_so, FIXTURE)
 {
-	(void)state;
 	f.status.voters = 3;
 	f.status.quorum = 2;
 	f.cluster.peers[1].is_connected = false;
@@ -146,10 +136,8 @@ health_evaluate__no_voter_to_spare__says_so(void **state)
 }
 
 /* Rule: an election wakes nobody up. */
-static void
-health_evaluate__no_leader__critical_after_an_election(void **state)
+TEST(health_evaluate__no_leader__critical_after_an_election, FIXTURE)
 {
-	(void)state;
 	f.status.has_quorum = false;
 	f.status.leaderless_s = 2;
 	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "electing");
@@ -161,10 +149,8 @@ health_evaluate__no_leader__critical_after_an_election(void **state)
 
 /* Rule: a disk that hangs or fails is critical, although the last word of the
  * engine thread was good, and does not look like a lost majority. */
-static void
-health_evaluate__cannot_write__critical(void **state)
+TEST(health_evaluate__cannot_write__critical, FIXTURE)
 {
-	(void)state;
 	f.mono_ms += 5000;
 	assert_only(HEALTH_CHECK_changes, HEALTH_CRITICAL, "for 5 s");
 	f.status.can_write = f.status.has_quorum = false;
@@ -172,14 +158,32 @@ health_evaluate__cannot_write__critical(void **state)
 	assert_only(HEALTH_CHECK_changes, HEALTH_CRITICAL, "a sync has failed");
 }
 
+/* Rule: a large disk does not warn at a tenth. */
+TEST(health_evaluate__large_disk__warns_late, FIXTURE)
+{
+	f.disk_bytes = UINT64_C(1) << 40;
+	f.measurements.disk_space = UINT64_C(5) << 30;
+	assert_only(HEALTH_CHECK_disk, HEALTH_OK, "");
+	f.measurements.disk_space--;
+	assert_only(HEALTH_CHECK_disk, HEALTH_WARNING, "5119 MiB");
+}
+
+/* Rule: the warning comes while a snapshot can still be written. */
+TEST(health_evaluate__large_snapshot__warns_early, FIXTURE)
+{
+	f.measurements.snapshot_bytes = UINT64_C(4) << 30;
+	f.measurements.disk_space = UINT64_C(12) << 30;
+	assert_only(HEALTH_CHECK_disk, HEALTH_OK, "");
+	f.measurements.disk_space--;
+	assert_only(HEALTH_CHECK_disk, HEALTH_WARNING, "next snapshot");
+}
+
 /* Rule: somebody hears of signatures that are not renewed long before they
  * expire, and of a rollover that waits. */
-static void
-health_evaluate__signing_clock_stands__warns_then_critical(void **state)
+TEST(health_evaluate__signing_clock_stands__warns_then_critical, FIXTURE)
 {
 	const uint64_t hour_ms = 3600 * 1000;
 
-	(void)state;
 	f.dnssec.signing.n_keys = 1;
 	f.dnssec.expires_s = 21 * 86400;
 	f.wall_ms = 6 * hour_ms;
@@ -195,54 +199,24 @@ health_evaluate__signing_clock_stands__warns_then_critical(void **state)
 	assert_only(HEALTH_CHECK_dnssec, HEALTH_CRITICAL, "secrets");
 }
 
-/* Rule: a large disk does not warn at a tenth. */
-static void
-health_evaluate__large_disk__warns_late(void **state)
-{
-	(void)state;
-	f.disk_bytes = UINT64_C(1) << 40;
-	f.measurements.disk_space = UINT64_C(5) << 30;
-	assert_only(HEALTH_CHECK_disk, HEALTH_OK, "");
-	f.measurements.disk_space--;
-	assert_only(HEALTH_CHECK_disk, HEALTH_WARNING, "5119 MiB");
-}
-
-/* Rule: the warning comes while a snapshot can still be written. */
-static void
-health_evaluate__large_snapshot__warns_early(void **state)
-{
-	(void)state;
-	f.measurements.snapshot_bytes = UINT64_C(4) << 30;
-	f.measurements.disk_space = UINT64_C(12) << 30;
-	assert_only(HEALTH_CHECK_disk, HEALTH_OK, "");
-	f.measurements.disk_space--;
-	assert_only(HEALTH_CHECK_disk, HEALTH_WARNING, "next snapshot");
-}
-
 /* Rule: a change of the future stops signed changes, whatever the clocks. */
-static void
-health_evaluate__slot_ahead__critical(void **state)
+TEST(health_evaluate__slot_ahead__critical, FIXTURE)
 {
-	(void)state;
 	f.status.ahead_ms = 301000;
 	assert_only(HEALTH_CHECK_clock, HEALTH_CRITICAL, "301 s ahead");
 }
 
 /* Rule: a jump is critical although the time in use agrees with the
  * cluster's. */
-static void
-health_evaluate__clock_jumped__critical(void **state)
+TEST(health_evaluate__clock_jumped__critical, FIXTURE)
 {
-	(void)state;
 	f.status.jump_ms = -61000;
 	assert_only(HEALTH_CHECK_clock, HEALTH_CRITICAL, "jumped 61 s back");
 }
 
 /* Rule: only active registrars are reported, and only a known lag counts. */
-static void
-health_evaluate__other_registrars__named(void **state)
+TEST(health_evaluate__other_registrars__named, FIXTURE)
 {
-	(void)state;
 	f.cluster.peers[1].lag_ms = 5000;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING, "r2 is 5 s behind:");
 	f.cluster.peers[1].is_current = f.cluster.peers[2].is_connected = false;
@@ -257,12 +231,10 @@ health_evaluate__other_registrars__named(void **state)
 }
 
 /* Rule: an invitation is reported for as long as it works. */
-static void
-health_evaluate__open_invitation__named(void **state)
+TEST(health_evaluate__open_invitation__named, FIXTURE)
 {
 	struct registrar_record *record = &f.cluster.members.rows[2].record;
 
-	(void)state;
 	record->state = REGISTRAR_INVITED;
 	record->changed_ms = f.wall_ms;
 	assert_only(HEALTH_CHECK_invitations, HEALTH_WARNING, "invitation of r3 ");
@@ -272,10 +244,8 @@ health_evaluate__open_invitation__named(void **state)
 
 /* Rule: a registrar that is cut off does not blame a secondary for having the
  * changes of the others. */
-static void
-health_evaluate__secondary_ahead__only_with_a_majority(void **state)
+TEST(health_evaluate__secondary_ahead__only_with_a_majority, FIXTURE)
 {
-	(void)state;
 	f.secondaries[f.n_secondaries++] =
 	    (struct engine_secondary){ .address = "192.0.2.1@53", .state = "newer" };
 	assert_only(HEALTH_CHECK_secondaries, HEALTH_CRITICAL, "ahead");
@@ -284,10 +254,8 @@ health_evaluate__secondary_ahead__only_with_a_majority(void **state)
 }
 
 /* Rule: image, certificate and reply cache warn before they run out. */
-static void
-health_evaluate__near_limits__warn_first(void **state)
+TEST(health_evaluate__near_limits__warn_first, FIXTURE)
 {
-	(void)state;
 	f.status.usage.used = 901;
 	assert_only(HEALTH_CHECK_zone_size, HEALTH_WARNING, "raise");
 	f.status.usage.used = 981;
@@ -313,10 +281,8 @@ health_evaluate__near_limits__warn_first(void **state)
 }
 
 /* Rule: a nightly backup that has never worked is noticed. */
-static void
-health_evaluate__timer_without_backup__warns(void **state)
+TEST(health_evaluate__timer_without_backup__warns, FIXTURE)
 {
-	(void)state;
 	assert_only(HEALTH_CHECK_backup, HEALTH_OK, "no backup");
 	f.has_backup_timer = true;
 	assert_only(HEALTH_CHECK_backup, HEALTH_WARNING, "timer is enabled");
@@ -327,31 +293,4 @@ health_evaluate__timer_without_backup__warns(void **state)
 	assert_only(HEALTH_CHECK_backup, HEALTH_WARNING, "backup.key");
 }
 
-#define TEST(name) cmocka_unit_test_setup(name, set_up)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(health_evaluate__not_serving__critical),
-		TEST(health_evaluate__slot_missing__by_age),
-		TEST(health_evaluate__vote_and_quorum_lost__advises_recover),
-		TEST(health_evaluate__forwarded_request_timed_out__warns),
-		TEST(health_evaluate__order_overdue__by_age),
-		TEST(health_evaluate__no_voter_to_spare__says_so),
-		TEST(health_evaluate__no_leader__critical_after_an_election),
-		TEST(health_evaluate__cannot_write__critical),
-		TEST(health_evaluate__large_disk__warns_late),
-		TEST(health_evaluate__large_snapshot__warns_early),
-		TEST(health_evaluate__signing_clock_stands__warns_then_critical),
-		TEST(health_evaluate__slot_ahead__critical),
-		TEST(health_evaluate__clock_jumped__critical),
-		TEST(health_evaluate__other_registrars__named),
-		TEST(health_evaluate__open_invitation__named),
-		TEST(health_evaluate__secondary_ahead__only_with_a_majority),
-		TEST(health_evaluate__near_limits__warn_first),
-		TEST(health_evaluate__timer_without_backup__warns),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -11,10 +11,8 @@
 static struct health_sample f = { .status.role = "voter" };
 
 /* Rule: a bucket counts all values up to its bound, the bound included. */
-static void
-metrics_format__histogram__cumulative(void **state)
+TEST(metrics_format__histogram__cumulative)
 {
-	(void)state;
 	histogram_add(&f.measurements.commit_us, 3, 1);
 	histogram_add(&f.measurements.commit_us, 200, 2);
 	histogram_add(&f.measurements.commit_us, 201, 1);
@@ -33,10 +31,8 @@ metrics_format__histogram__cumulative(void **state)
 }
 
 /* Rule: no name of a registrar can break a line. */
-static void
-metrics_format__hostile_names__replaced(void **state)
+TEST(metrics_format__hostile_names__replaced)
 {
-	(void)state;
 	f.cluster.members.n = REGISTRARS_MAX;
 	for (unsigned i = 0; i < REGISTRARS_MAX; i++) {
 		struct registrar *row = &f.cluster.members.rows[i];
@@ -51,10 +47,8 @@ metrics_format__hostile_names__replaced(void **state)
 }
 
 /* Rule: each kind of server has only the metrics that it can measure. */
-static void
-metrics_format__source__only_its_own(void **state)
+TEST(metrics_format__source__only_its_own)
 {
-	(void)state;
 	f.n_current_primaries = 2;
 	f.is_copy_unsaved = true;
 	char *registrar = metrics_format(&f, METRICS_OF_REGISTRAR);
@@ -70,14 +64,4 @@ metrics_format__source__only_its_own(void **state)
 	free(secondary);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(metrics_format__histogram__cumulative),
-		cmocka_unit_test(metrics_format__hostile_names__replaced),
-		cmocka_unit_test(metrics_format__source__only_its_own),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -69,22 +69,12 @@ expect_error(const char *text)
 
 /* Rule: if the uses of a carrier cannot be searched, the last line names the carrier and the
  * cause. */
-static void
-restore_send__carrier_cannot_be_checked__error(void **state)
+TEST(restore_send__carrier_cannot_be_checked__error)
 {
-	(void)state;
 	cause = "the disk is full";
 	expect_error(cause);
 	cause = "";
 	expect_error(status_text(ERR_BUSY));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(restore_send__carrier_cannot_be_checked__error),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

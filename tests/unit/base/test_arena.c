@@ -6,13 +6,11 @@
 #include "base/arena.h"
 
 /* Rule: every allocation is zeroed, aligned and apart from the others. */
-static void
-arena_alloc__many_sizes__apart_and_zero(void **state)
+TEST(arena_alloc__many_sizes__apart_and_zero)
 {
 	struct arena arena;
 	uint8_t *last = NULL;
 
-	(void)state;
 	arena_init(&arena);
 	for (size_t len = 1; len < 3000; len += 7) {
 		uint8_t *p = arena_alloc(&arena, len);
@@ -27,12 +25,10 @@ arena_alloc__many_sizes__apart_and_zero(void **state)
 }
 
 /* Rule: memory after a reset is zeroed again. */
-static void
-arena_reset__used_memory__zero_again(void **state)
+TEST(arena_reset__used_memory__zero_again)
 {
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
 	memset(arena_alloc(&arena, 100), 0xff, 100);
 	arena_reset(&arena);
@@ -44,28 +40,29 @@ arena_reset__used_memory__zero_again(void **state)
 }
 
 /* Rule: one allocation may be larger than any chunk. */
-static void
-arena_alloc__larger_than_chunk__whole(void **state)
+TEST(arena_alloc__larger_than_chunk__whole)
 {
+	static const uint8_t zeros[10];
+	const size_t len = 5u << 20;
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
-	memset(arena_alloc(&arena, 5u << 20), 1, 5u << 20);
-	arena_reset(&arena);
+	uint8_t *large = arena_alloc(&arena, len);
 	memset(arena_alloc(&arena, 10), 1, 10);
+	assert_true(large[0] == 0 && memcmp(large, large + 1, len - 1) == 0);
+	memset(large, 1, len);
+	arena_reset(&arena);
+	assert_memory_equal(arena_alloc(&arena, sizeof zeros), zeros, sizeof zeros);
 	arena_fini(&arena);
 }
 
 int __asan_address_is_poisoned(const volatile void *address) __attribute__((weak));
 
 /* Rule: a rewind releases only what came after its mark, children included. */
-static void
-arena_rewind__later_allocations__released(void **state)
+TEST(arena_rewind__later_allocations__released)
 {
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
 	struct arena *older = arena_create_child(&arena);
 	const char *kept = arena_copy(older, "kept", 5);
@@ -83,13 +80,31 @@ arena_rewind__later_allocations__released(void **state)
 	arena_fini(&arena);
 }
 
+TEST(arena_grow__appending__keeps_the_items_and_rarely_moves)
+{
+	struct arena arena;
+	size_t *items = NULL;
+	size_t cap = 0;
+	unsigned n_moves = 0;
+
+	arena_init(&arena);
+	for (size_t n = 0; n < 1024; n++) {
+		size_t *before = items;
+		items = arena_grow(&arena, items, &cap, n + 1, sizeof *items);
+		n_moves += items != before;
+		items[n] = n;
+	}
+	for (size_t n = 0; n < 1024; n++)
+		assert_int_equal(items[n], n);
+	assert_int_equal(n_moves, 11);
+	arena_fini(&arena);
+}
+
 /* Rule: AddressSanitizer sees the byte after an allocation, and a use after a reset. */
-static void
-arena_alloc__with_asan__only_its_bytes_are_valid(void **state)
+TEST(arena_alloc__with_asan__only_its_bytes_are_valid)
 {
 	struct arena arena;
 
-	(void)state;
 	if (__asan_address_is_poisoned == NULL)
 		SKIP_TEST("needs AddressSanitizer");
 	arena_init(&arena);
@@ -105,39 +120,4 @@ arena_alloc__with_asan__only_its_bytes_are_valid(void **state)
 	arena_fini(&arena);
 }
 
-static void
-arena_grow__appending__keeps_the_items_and_rarely_moves(void **state)
-{
-	struct arena arena;
-	size_t *items = NULL;
-	size_t cap = 0;
-	unsigned n_moves = 0;
-
-	(void)state;
-	arena_init(&arena);
-	for (size_t n = 0; n < 1024; n++) {
-		size_t *before = items;
-		items = arena_grow(&arena, items, &cap, n + 1, sizeof *items);
-		n_moves += items != before;
-		items[n] = n;
-	}
-	for (size_t n = 0; n < 1024; n++)
-		assert_int_equal(items[n], n);
-	assert_int_equal(n_moves, 11);
-	arena_fini(&arena);
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(arena_alloc__many_sizes__apart_and_zero),
-		cmocka_unit_test(arena_reset__used_memory__zero_again),
-		cmocka_unit_test(arena_alloc__larger_than_chunk__whole),
-		cmocka_unit_test(arena_rewind__later_allocations__released),
-		cmocka_unit_test(arena_grow__appending__keeps_the_items_and_rarely_moves),
-		cmocka_unit_test(arena_alloc__with_asan__only_its_bytes_are_valid),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -4,8 +4,7 @@
 #include "base/text.h"
 
 /* The text of a time is the day in UTC. */
-static void
-date_format__times__their_day(void **state)
+TEST(date_format__times__their_day)
 {
 	static const struct {
 		uint64_t time_ms;
@@ -23,33 +22,15 @@ date_format__times__their_day(void **state)
 	};
 	char text[DATE_TEXT];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
 		assert_string_equal(date_format(text, table[i].time_ms), table[i].text);
 }
 
-static void
-date_is_valid__texts__days_that_exist(void **state)
-{
-	static const char *const good[] = { "1970-01-01", "2028-02-29", "9999-12-31" };
-	static const char *const bad[] = { "", "2027-02-29", "2100-02-29", "2027-13-01",
-		"2027-00-01", "2027-01-00", "2027-04-31", "2027-1-01", "2027-01-01 ", "1969-12-31",
-		"2027/01/01", "20270101", "2027-0a-01" };
-
-	(void)state;
-	for (size_t i = 0; i < sizeof good / sizeof good[0]; i++)
-		assert_true(date_is_valid(blob_of_text(good[i])));
-	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
-		assert_false(date_is_valid(blob_of_text(bad[i])));
-}
-
-static void
-date_parse__formatted_day__its_beginning(void **state)
+TEST(date_parse__formatted_day__its_beginning)
 {
 	char text[DATE_TEXT];
 	uint64_t time_ms = 1;
 
-	(void)state;
 	for (uint64_t day = 0; day < 160 * 365; day += 13) {
 		date_format(text, day * DAY_MS);
 		assert_true(date_parse(&time_ms, blob_of_text(text)));
@@ -57,14 +38,17 @@ date_parse__formatted_day__its_beginning(void **state)
 	}
 }
 
-int
-main(void)
+TEST(date_is_valid__texts__days_that_exist)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(date_format__times__their_day),
-		cmocka_unit_test(date_parse__formatted_day__its_beginning),
-		cmocka_unit_test(date_is_valid__texts__days_that_exist),
-	};
+	static const char *const good[] = { "1970-01-01", "2028-02-29", "9999-12-31" };
+	static const char *const bad[] = { "", "2027-02-29", "2100-02-29", "2027-13-01",
+		"2027-00-01", "2027-01-00", "2027-04-31", "2027-1-01", "2027-01-01 ", "1969-12-31",
+		"2027/01/01", "20270101", "2027-0a-01" };
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	for (size_t i = 0; i < sizeof good / sizeof good[0]; i++)
+		assert_true(date_is_valid(blob_of_text(good[i])));
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
+		assert_false(date_is_valid(blob_of_text(bad[i])));
 }
+
+TEST_MAIN(NULL, NULL)

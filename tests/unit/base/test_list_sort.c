@@ -21,13 +21,11 @@ compare_keys(const void *a, const void *b)
 
 /* Rule: every item is there once, keys ascend, and items with equal keys keep
  * their order. */
-static void
-list_sort__any_length__sorted_and_stable(void **state)
+TEST(list_sort__any_length__sorted_and_stable)
 {
 	static struct item items[1000];
 	unsigned draw = 1;
 
-	(void)state;
 	for (int n = 0; n <= 1000; n = n * 3 / 2 + 1) {
 		struct item *first = n == 0 ? NULL : items;
 		for (int i = 0; i < n; i++) {
@@ -51,15 +49,13 @@ list_sort__any_length__sorted_and_stable(void **state)
 }
 
 /* Rule: items may come one by one, whatever their links hold. */
-static void
-list_sorter_add__stale_links__sorted_and_stable(void **state)
+TEST(list_sorter_add__stale_links__sorted_and_stable)
 {
 	struct item items[7];
 	static const int sorted[] = { 2, 5, 1, 4, 0, 3, 6 };
 	struct list_sorter sorter = { .next = offsetof(struct item, next),
 		.compare = compare_keys };
 
-	(void)state;
 	assert_null(list_sorter_end(&(struct list_sorter){ .next = sorter.next }));
 	for (int i = 0; i < 7; i++) {
 		items[i] = (struct item){ .key = -(i % 3), .next = items };
@@ -71,13 +67,4 @@ list_sorter_add__stale_links__sorted_and_stable(void **state)
 	assert_null(item);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(list_sort__any_length__sorted_and_stable),
-		cmocka_unit_test(list_sorter_add__stale_links__sorted_and_stable),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

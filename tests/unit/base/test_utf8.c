@@ -15,35 +15,29 @@ shown(const char *text)
 }
 
 /* ECMA-48: a terminal takes U+009B for "escape [". */
-static void
-utf8_printable_length__controls__0(void **state)
+TEST(utf8_printable_length__controls__0)
 {
 	static const char *const bad[] = { "\033[2J", "\n", "\177", "\302\200", "\302\2332J",
 		"\302\237",
 		("\233"
 		 "2J") };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
 		assert_int_equal(shown(bad[i]), 0);
 }
 
 /* Unicode TR 36 3.2: U+202E makes the rest of a line run backwards. */
-static void
-utf8_printable_length__directions_and_line_ends__0(void **state)
+TEST(utf8_printable_length__directions_and_line_ends__0)
 {
 	static const char *const bad[] = { "\342\200\250", "\342\200\252", "\342\200\256",
 		"\342\201\246", "\342\201\251" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
 		assert_int_equal(shown(bad[i]), 0);
 }
 
-static void
-utf8_printable_length__letters__as_long_as_they_are(void **state)
+TEST(utf8_printable_length__letters__as_long_as_they_are)
 {
-	(void)state;
 	assert_int_equal(shown("a"), 1);
 	assert_int_equal(shown("\302\240"), 2);
 	assert_int_equal(shown("\303\274"), 2);
@@ -54,25 +48,12 @@ utf8_printable_length__letters__as_long_as_they_are(void **state)
 }
 
 /* A reason may quote anybody, and goes to terminals and logs. */
-static void
-reason_set__text_from_outside__only_shown(void **state)
+TEST(reason_set__text_from_outside__only_shown)
 {
 	struct reason reason;
 
-	(void)state;
 	reason_set(&reason, "%s", "a\302\2332J\n\303\274\342\200\256\377b");
 	assert_string_equal(reason.text, "a??2J?\303\274????b");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(utf8_printable_length__controls__0),
-		cmocka_unit_test(utf8_printable_length__directions_and_line_ends__0),
-		cmocka_unit_test(utf8_printable_length__letters__as_long_as_they_are),
-		cmocka_unit_test(reason_set__text_from_outside__only_shown),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

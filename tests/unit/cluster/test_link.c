@@ -49,15 +49,13 @@ write_all(struct tls_session *session, const void *data, size_t len, size_t *put
 
 /* Rule: a buffer is wiped when it grows, when it is drained, and when the link
  * is closed. */
-static void
-link_put__buffer_is_freed__wiped(void **state)
+TEST(link_put__buffer_is_freed__wiped)
 {
 	static const uint8_t large[64 * 1024];
 	const struct tls_ops ops = { .write = write_all };
 	const struct tls tls = { .ops = &ops };
 	struct link link = { .fd = open("/dev/null", O_RDONLY), .tls = &tls };
 
-	(void)state;
 	link_put(&link, PEER_WELCOME, blob_of_text(secret));
 	link_put(&link, PEER_CHANGESET, (struct blob){ large, sizeof large });
 	assert_int_equal(n_leaks, 0);
@@ -84,12 +82,10 @@ received(const uint8_t body[LONG])
 }
 
 /* Rule: a frame arrives as it was sent, in as few bytes as it compresses to. */
-static void
-link_next__long_frame__same_in_fewer_bytes(void **state)
+TEST(link_next__long_frame__same_in_fewer_bytes)
 {
 	static uint8_t sent[LONG];
 
-	(void)state;
 	for (size_t noise = 0; noise <= LONG; noise += LONG / 4) {
 		enum peer_frame type;
 		struct blob body;
@@ -105,8 +101,7 @@ link_next__long_frame__same_in_fewer_bytes(void **state)
 }
 
 /* Rule: the wrapper gets no frame past a check, and carries no bomb. */
-static void
-link_next__forged_wrapper__refused(void **state)
+TEST(link_next__forged_wrapper__refused)
 {
 	static const uint8_t sent[LONG];
 	static const struct {
@@ -122,7 +117,6 @@ link_next__forged_wrapper__refused(void **state)
 		{ 20, 0, ERR_MALFORMED },    /* not zstd */
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof edits / sizeof edits[0]; i++) {
 		struct link link = received(sent);
 		enum peer_frame type;
@@ -134,14 +128,4 @@ link_next__forged_wrapper__refused(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(link_put__buffer_is_freed__wiped),
-		cmocka_unit_test(link_next__long_frame__same_in_fewer_bytes),
-		cmocka_unit_test(link_next__forged_wrapper__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -7,6 +7,7 @@
 #include "base/sys/log.h"
 #include "unit/blob.h"
 #include "unit/cluster/peer_end.h"
+#include "unit/set_up.h"
 
 enum { PIECE = 100 * 1000, PIECES = 200 };
 
@@ -67,13 +68,11 @@ give_pieces(struct peer_end *end, struct stream *stream, const struct peer_rpc *
 }
 
 /* Rule: all bytes arrive in order, and the rest is flushed when serve returns. */
-static void
-peers_start_rpc__pull__all_received(void **state)
+TEST(peers_start_rpc__pull__all_received)
 {
 	struct peer_end ends[2];
 	struct seen seen = { .end = &ends[0] };
 
-	(void)state;
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_pieces;
 	peer_ends_meet(ends, 2);
@@ -128,13 +127,11 @@ receive_nothing(void *arg, enum status status, struct stream *stream, const stru
 
 /* Rule: a registrar that does not read delays only its own stream. Messages
  * still arrive, and the serving registrar can stop at any time. */
-static void
-peers_close__serving__ends(void **state)
+TEST(peers_close__serving__ends)
 {
 	struct peer_end ends[2];
 	struct seen seen = { .end = &ends[0] };
 
-	(void)state;
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
@@ -153,13 +150,11 @@ peers_close__serving__ends(void **state)
 }
 
 /* Rule: the asking registrar can stop at any time, too. */
-static void
-peers_close__calling__ends(void **state)
+TEST(peers_close__calling__ends)
 {
 	struct peer_end ends[2];
 	struct seen seen = { .end = &ends[0] };
 
-	(void)state;
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
@@ -189,15 +184,13 @@ keep_waiting(struct peer_end *end, struct stream *stream, const struct peer_rpc 
 }
 
 /* Rule: their number is limited, at both ends. */
-static void
-peers_start_rpc__too_many__busy(void **state)
+TEST(peers_start_rpc__too_many__busy)
 {
 	struct peer_end ends[2];
 	struct seen seen[PEERS_RPCS_MAX + 1] = { { .n_done = 0 } };
 	struct stream *stream = NULL;
 	struct reason reason = { "" };
 
-	(void)state;
 	peer_ends_open(ends, 2);
 	ends[1].serve = keep_waiting;
 	peer_ends_meet(ends, 2);
@@ -220,16 +213,4 @@ peers_start_rpc__too_many__busy(void **state)
 	peer_ends_close(ends, 2);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(peers_start_rpc__pull__all_received),
-		cmocka_unit_test(peers_close__serving__ends),
-		cmocka_unit_test(peers_close__calling__ends),
-		cmocka_unit_test(peers_start_rpc__too_many__busy),
-	};
-
-	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(log_only_errors, NULL)

@@ -6,6 +6,7 @@
 #include "base/sys/log.h"
 #include "unit/blob.h"
 #include "unit/cluster/peer_end.h"
+#include "unit/set_up.h"
 
 static void
 answer_joiner(struct peer_end *end, struct stream *stream, const struct peer_rpc *call)
@@ -16,8 +17,7 @@ answer_joiner(struct peer_end *end, struct stream *stream, const struct peer_rpc
 }
 
 /* Rule: a registrar that is not in the cluster may only ask to join. */
-static void
-stream_open__unknown_client__may_join_only(void **state)
+TEST(stream_open__unknown_client__may_join_only)
 {
 	struct peer_end ends[2];
 	struct stream *stream = NULL;
@@ -25,7 +25,6 @@ stream_open__unknown_client__may_join_only(void **state)
 	enum peer_frame type = PEER_END;
 	struct blob body = { 0 };
 
-	(void)state;
 	peer_ends_open(ends, 2);
 	ends[0].serve = answer_joiner;
 	struct peer_self self = { .tls = &ends[1].tls };
@@ -48,14 +47,12 @@ stream_open__unknown_client__may_join_only(void **state)
 
 /* Rule: the other end is checked by its key; every failure has its status and
  * its words. */
-static void
-stream_open__wrong_one__refused(void **state)
+TEST(stream_open__wrong_one__refused)
 {
 	struct peer_end ends[3];
 	struct stream *stream = NULL;
 	struct reason reason = { "" };
 
-	(void)state;
 	peer_ends_open(ends, 3);
 	struct peer_self self = { .tls = &ends[0].tls, .registrar = 1 };
 	struct peer_target target = ends[1].entry.target;
@@ -73,14 +70,4 @@ stream_open__wrong_one__refused(void **state)
 	peer_ends_close(ends, 3);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(stream_open__unknown_client__may_join_only),
-		cmocka_unit_test(stream_open__wrong_one__refused),
-	};
-
-	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(log_only_errors, NULL)

@@ -51,12 +51,10 @@ expect_said(const char *text, size_t len, const char *want)
 }
 
 /* Rule: a valid file sets the options that it names. */
-static void
-conf_load__example__all_fields(void **state)
+TEST(conf_load__example__all_fields)
 {
 	char text[64];
 
-	(void)state;
 	expect_good("registrar: r1\n"
 		    "state: /var/lib/e164d              # directory\n"
 		    "listen:\n"
@@ -81,10 +79,8 @@ conf_load__example__all_fields(void **state)
 }
 
 /* Rule: words and numbers that are special in YAML are plain text. */
-static void
-conf_load__yaml_words__are_text(void **state)
+TEST(conf_load__yaml_words__are_text)
 {
-	(void)state;
 	expect_good("registrar: no\nstate: 0x10\n"
 		    "listen:\n  dns:\n  - 127.0.0.1@53\n  - '::1@53'\n"
 		    "chaos: {version-bind: \"\", id-server: 'null'}\n");
@@ -95,10 +91,8 @@ conf_load__yaml_words__are_text(void **state)
 }
 
 /* Rule: a byte order mark, CRLF and block lists are valid. */
-static void
-conf_load__bom_and_crlf__good(void **state)
+TEST(conf_load__bom_and_crlf__good)
 {
-	(void)state;
 	expect_good("\xef\xbb\xbfregistrar: r1\r\nstate: /s\r\n"
 		    "listen:\r\n  dns: [127.0.0.1@53]\r\n");
 	assert_string_equal(loaded.state, "/s");
@@ -254,10 +248,8 @@ static const struct {
 };
 
 /* Rule: all errors of a file are reported, with their location and a remedy. */
-static void
-conf_load__bad_files__exact_words(void **state)
+TEST(conf_load__bad_files__exact_words)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof bad_files / sizeof bad_files[0]; i++)
 		expect_said(bad_files[i].text, strlen(bad_files[i].text), bad_files[i].said);
 }
@@ -269,10 +261,8 @@ conf_load__bad_files__exact_words(void **state)
 #define PRIMARY "primary:\n" ZONE KEY ADDRESSES
 
 /* Rule: the section `primary` makes a secondary, which needs no name. */
-static void
-conf_load__primary__secondary(void **state)
+TEST(conf_load__primary__secondary)
 {
-	(void)state;
 	expect_good(LISTEN PRIMARY);
 	assert_true(conf_is_secondary(&loaded));
 	assert_string_equal(loaded.primary_zone, "e164.example");
@@ -285,8 +275,7 @@ conf_load__primary__secondary(void **state)
 }
 
 /* Rule: a secondary needs all of that section, and refuses what only a registrar can do. */
-static void
-conf_load__bad_secondary__refused(void **state)
+TEST(conf_load__bad_secondary__refused)
 {
 	static const char *const cases[][2] = {
 		{ LISTEN, "'registrar' is missing" },
@@ -300,7 +289,6 @@ conf_load__bad_secondary__refused(void **state)
 		    "'secondaries' needs a registrar" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		char *said = NULL;
 		assert_int_equal(
@@ -319,10 +307,8 @@ conf_load__bad_secondary__refused(void **state)
 #define CACERT "  cacert: /ca.crt\n"
 
 /* Rule: each primary has its own TLS port, and its own pin or name. */
-static void
-conf_load__primaries_with_tls__each_its_own(void **state)
+TEST(conf_load__primaries_with_tls__each_its_own)
 {
-	(void)state;
 	expect_good(FOLLOW("192.0.2.1:53" BY_PIN ", '[2001:db8::2]:53" BY_NAME "'") CACERT);
 	assert_int_equal(loaded.primary_tls[0].port, 853);
 	assert_string_equal(loaded.primary_tls[0].pin, PIN);
@@ -333,8 +319,7 @@ conf_load__primaries_with_tls__each_its_own(void **state)
 }
 
 /* Rule: settings for TLS that are incomplete or ambiguous are refused, with an example. */
-static void
-conf_load__half_given_tls__refused(void **state)
+TEST(conf_load__half_given_tls__refused)
 {
 	static const char *const cases[][2] = {
 		{ FOLLOW("192.0.2.1:53" BY_PIN ", 192.0.2.2:53" BY_PIN ", 192.0.2.3:53"),
@@ -358,7 +343,6 @@ conf_load__half_given_tls__refused(void **state)
 		{ FOLLOW("192.0.2.1:53" BY_PIN) CACERT, "'primary.cacert' is unused" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		char *said = NULL;
 		assert_int_equal(
@@ -372,12 +356,10 @@ conf_load__half_given_tls__refused(void **state)
 }
 
 /* Rule: control characters are refused. */
-static void
-conf_load__control_characters__malformed(void **state)
+TEST(conf_load__control_characters__malformed)
 {
 	static const char nul[] = "state: a\0b\n";
 
-	(void)state;
 	expect_said(nul, sizeof nul - 1,
 	    "f:1:9: error: control character 0x00 is not allowed\n"
 	    "    1 | state: a?b\n"
@@ -385,14 +367,12 @@ conf_load__control_characters__malformed(void **state)
 }
 
 /* Rule: the path of a Unix socket has at most 107 bytes. */
-static void
-conf_load__long_socket_path__refused(void **state)
+TEST(conf_load__long_socket_path__refused)
 {
 	char text[512];
 	char path[120];
 	char *said = NULL;
 
-	(void)state;
 	memset(path, 'a', sizeof path);
 	snprintf(text, sizeof text, HEAD "  control: %.107s\n", path);
 	expect_good(text);
@@ -404,13 +384,11 @@ conf_load__long_socket_path__refused(void **state)
 
 /* Rule: a file that is too large is refused. Of many errors, some are only
  * counted. */
-static void
-conf_load__huge_and_full_of_faults__bounded(void **state)
+TEST(conf_load__huge_and_full_of_faults__bounded)
 {
 	static char text[300 * 1024];
 	char *said = NULL;
 
-	(void)state;
 	memset(text, '#', sizeof text);
 	assert_int_equal(load_bytes(text, sizeof text, &said), ERR_MALFORMED);
 	assert_string_equal(said, "f: error: larger than 262144 bytes\n");
@@ -427,14 +405,12 @@ conf_load__huge_and_full_of_faults__bounded(void **state)
 }
 
 /* Rule: a missing file has another status than an invalid one. */
-static void
-conf_load__no_file__not_found(void **state)
+TEST(conf_load__no_file__not_found)
 {
 	char *said = NULL;
 	size_t len = 0;
 	FILE *errors = open_memstream(&said, &len);
 
-	(void)state;
 	assert_int_equal(conf_load(&loaded, &(struct conf_source){ .path = "nowhere/f" }, errors),
 	    ERR_NOT_FOUND);
 	fclose(errors);
@@ -443,23 +419,4 @@ conf_load__no_file__not_found(void **state)
 	free(said);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(conf_load__example__all_fields),
-		cmocka_unit_test(conf_load__yaml_words__are_text),
-		cmocka_unit_test(conf_load__bom_and_crlf__good),
-		cmocka_unit_test(conf_load__bad_files__exact_words),
-		cmocka_unit_test(conf_load__primary__secondary),
-		cmocka_unit_test(conf_load__bad_secondary__refused),
-		cmocka_unit_test(conf_load__primaries_with_tls__each_its_own),
-		cmocka_unit_test(conf_load__half_given_tls__refused),
-		cmocka_unit_test(conf_load__control_characters__malformed),
-		cmocka_unit_test(conf_load__long_socket_path__refused),
-		cmocka_unit_test(conf_load__huge_and_full_of_faults__bounded),
-		cmocka_unit_test(conf_load__no_file__not_found),
-	};
-
-	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);
-}
+TEST_MAIN(temp_dir_enter, temp_dir_leave)

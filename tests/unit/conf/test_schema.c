@@ -10,10 +10,8 @@
 #include <stdbool.h>
 
 /* Rule: every option has a text for the manual and a path of its own. */
-static void
-option_table__all_rows__have_help_and_own_path(void **state)
+TEST(option_table__all_rows__have_help_and_own_path)
 {
-	(void)state;
 	for (size_t i = 0; i < option_table_len; i++) {
 		assert_true(strlen(option_table[i].help) > 0);
 		assert_true(strlen(option_table[i].path) < OPTION_PATH_MAX);
@@ -22,10 +20,8 @@ option_table__all_rows__have_help_and_own_path(void **state)
 }
 
 /* Rule: the first letters of a cluster are not a cluster. */
-static void
-option_is_section__names__whole_ones_only(void **state)
+TEST(option_is_section__names__whole_ones_only)
 {
-	(void)state;
 	assert_true(option_is_section("listen"));
 	assert_true(option_is_section(""));
 	assert_false(option_is_section("list"));
@@ -44,12 +40,10 @@ expect_suggestion(const char *path, const char *want)
 
 /* Rule: a similar name in the same cluster is suggested, else the same name in
  * another cluster. */
-static void
-option_suggest__misspelt__nearest(void **state)
+TEST(option_suggest__misspelt__nearest)
 {
 	char near[OPTION_PATH_MAX] = "";
 
-	(void)state;
 	expect_suggestion("listn", "listen");
 	expect_suggestion("regsitrar", "registrar");
 	expect_suggestion("low_disk", "low-disk");
@@ -61,12 +55,10 @@ option_suggest__misspelt__nearest(void **state)
 }
 
 /* Rule: all defaults are valid. Required options have none. */
-static void
-value_set_defaults__nothing_given__as_in_the_table(void **state)
+TEST(value_set_defaults__nothing_given__as_in_the_table)
 {
 	static struct conf s;
 
-	(void)state;
 	value_set_defaults(&s);
 	assert_string_equal(s.registrar, "");
 	assert_string_equal(s.control, "/run/e164d/control.sock");
@@ -82,13 +74,11 @@ value_set_defaults__nothing_given__as_in_the_table(void **state)
 }
 
 /* Rule: a time needs a unit. Errors show limits with units. */
-static void
-value_set__sizes_and_times__units_and_limits(void **state)
+TEST(value_set__sizes_and_times__units_and_limits)
 {
 	static struct conf s;
 	struct reason why = { "" };
 
-	(void)state;
 	value_set_defaults(&s);
 	assert_int_equal(value_set(&s, option_find("store-cache-size"), "2G", &why), OK);
 	assert_true(s.cache_bytes == UINT64_C(2) << 30);
@@ -112,8 +102,7 @@ value_set__sizes_and_times__units_and_limits(void **state)
 
 /* Rule: a reload changes only the options that can change, and names the
  * others. */
-static void
-conf_apply__some_differ__by_the_table(void **state)
+TEST(conf_apply__some_differ__by_the_table)
 {
 	static struct conf now;
 	static struct conf loaded;
@@ -121,7 +110,6 @@ conf_apply__some_differ__by_the_table(void **state)
 	struct conf_changes waiting;
 	struct reason reason;
 
-	(void)state;
 	value_set_defaults(&now);
 	value_set_defaults(&loaded);
 	conf_apply(&now, &loaded, &applied, &waiting);
@@ -153,8 +141,7 @@ conf_apply__some_differ__by_the_table(void **state)
 }
 
 /* Rule: a list has changed if an address, a key or the order has. */
-static void
-conf_apply__secondaries__keys_count(void **state)
+TEST(conf_apply__secondaries__keys_count)
 {
 	static struct conf now;
 	static struct conf loaded;
@@ -163,7 +150,6 @@ conf_apply__secondaries__keys_count(void **state)
 	const struct option *option = option_find("secondaries");
 	struct reason reason;
 
-	(void)state;
 	value_set_defaults(&now);
 	value_set_defaults(&loaded);
 	assert_int_equal(value_set(&now, option, "::1@53 a.key", &reason), OK);
@@ -173,18 +159,4 @@ conf_apply__secondaries__keys_count(void **state)
 	assert_string_equal(now.secondary_keys[0], "b.key");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(option_table__all_rows__have_help_and_own_path),
-		cmocka_unit_test(option_is_section__names__whole_ones_only),
-		cmocka_unit_test(option_suggest__misspelt__nearest),
-		cmocka_unit_test(value_set_defaults__nothing_given__as_in_the_table),
-		cmocka_unit_test(value_set__sizes_and_times__units_and_limits),
-		cmocka_unit_test(conf_apply__some_differ__by_the_table),
-		cmocka_unit_test(conf_apply__secondaries__keys_count),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -5,6 +5,7 @@
 
 #include "crypto/key_file.h"
 #include "crypto/crypto.h"
+#include "unit/set_up.h"
 
 static struct reason reason;
 
@@ -16,8 +17,7 @@ parse(struct key_file *out, const char *text)
 }
 
 /* Rule: a key that was written is read again, for every algorithm. */
-static void
-key_file_parse__what_we_write__the_same(void **state)
+TEST(key_file_parse__what_we_write__the_same)
 {
 	static const enum mac_algorithm algorithms[] = {
 #define MAC(code, number, len, name) MAC_##code,
@@ -28,7 +28,6 @@ key_file_parse__what_we_write__the_same(void **state)
 	struct key_file in;
 	struct key_file out;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof algorithms / sizeof algorithms[0]; i++) {
 		memset(&in, 0, sizeof in);
 		assert_int_equal(dname_parse(&in.name, "a\\\"b.1510.example.", 18, NULL), OK);
@@ -51,8 +50,7 @@ key_file_parse__what_we_write__the_same(void **state)
 }
 
 /* Rule: files of tsig-keygen, and files that people edited, are read. */
-static void
-key_file_parse__others_forms__read(void **state)
+TEST(key_file_parse__others_forms__read)
 {
 	static const char *const texts[] = {
 		"key \"a.key\" {\n\talgorithm hmac-sha256;\n"
@@ -64,7 +62,6 @@ key_file_parse__others_forms__read(void **state)
 	static const uint8_t secret[] = { 0, 1, 2, 3 };
 	struct key_file key;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(parse(&key, texts[i]), OK);
 		assert_int_equal(key.name.len, 7);
@@ -75,8 +72,7 @@ key_file_parse__others_forms__read(void **state)
 }
 
 /* Rule: anything else is refused with a reason, and `out` is unchanged. */
-static void
-key_file_parse__broken__refused(void **state)
+TEST(key_file_parse__broken__refused)
 {
 	static const struct {
 		const char *text;
@@ -108,7 +104,6 @@ key_file_parse__broken__refused(void **state)
 	};
 	struct key_file key = { .len = 99 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		if (parse(&key, rows[i].text) != rows[i].status)
 			fail_msg("%s", rows[i].text);
@@ -117,16 +112,4 @@ key_file_parse__broken__refused(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(key_file_parse__what_we_write__the_same),
-		cmocka_unit_test(key_file_parse__others_forms__read),
-		cmocka_unit_test(key_file_parse__broken__refused),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

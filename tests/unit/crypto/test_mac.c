@@ -4,6 +4,7 @@
 #include "unit/unit.h"
 
 #include "crypto/crypto.h"
+#include "unit/set_up.h"
 
 #include <stdlib.h>
 
@@ -106,10 +107,8 @@ key_of(const struct vector *v)
 
 /* Rule: the MACs of RFC 4231 and 2202, also when a key is used again, and
  * when the data comes in pieces. */
-static void
-mac_compute__vectors__known(void **state)
+TEST(mac_compute__vectors__known)
 {
-	(void)state;
 	for (size_t i = 0; i < VECTORS; i++) {
 		const struct vector *v = &vectors[i];
 		struct mac_key *key = key_of(v);
@@ -134,15 +133,13 @@ mac_compute__vectors__known(void **state)
 }
 
 /* Rule: a key can be used until its last holder has released it. */
-static void
-mac_hold__released_once__still_works(void **state)
+TEST(mac_hold__released_once__still_works)
 {
 	struct mac_key *key = key_of(&vectors[4]);
 	const struct blob data = { (const uint8_t *)"Hi There", 8 };
 	uint8_t mac[MAC_MAX];
 	char hex[2 * MAC_MAX + 1];
 
-	(void)state;
 	assert_ptr_equal(mac_ops_openssl.hold(key), key);
 	mac_ops_openssl.release(key);
 	size_t n = mac_ops_openssl.compute(key, mac, &data, 1);
@@ -153,12 +150,10 @@ mac_hold__released_once__still_works(void **state)
 }
 
 /* RFC 8945 section 6: names of algorithms are compared as domain names. */
-static void
-mac_find__names__found(void **state)
+TEST(mac_find__names__found)
 {
 	enum mac_algorithm found;
 
-	(void)state;
 	assert_true(mac_find(&found, "hmac-sha256", 11));
 	assert_int_equal(found, MAC_SHA256);
 	assert_true(mac_find(&found, "HMAC-Sha1", 9));
@@ -171,28 +166,13 @@ mac_find__names__found(void **state)
 	assert_int_equal(mac_len((enum mac_algorithm)99), 0);
 }
 
-static void
-mac_equal__bytes__compared(void **state)
+TEST(mac_equal__bytes__compared)
 {
 	static const uint8_t a[] = { 1, 2, 3 };
 	static const uint8_t b[] = { 1, 2, 4 };
 
-	(void)state;
 	assert_true(mac_ops_openssl.equal(a, b, 2));
 	assert_false(mac_ops_openssl.equal(a, b, 3));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(mac_compute__vectors__known),
-		cmocka_unit_test(mac_hold__released_once__still_works),
-		cmocka_unit_test(mac_find__names__found),
-		cmocka_unit_test(mac_equal__bytes__compared),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

@@ -19,6 +19,7 @@ static int
 setup(void **state)
 {
 	(void)state;
+	assert_int_equal(sec_init(), OK);
 	secrets_generate(&secrets);
 	return 0;
 }
@@ -34,14 +35,12 @@ check(const struct pin_record *verifier, struct blob pin, const struct cluster_s
 
 /* Rule: only the right PIN is accepted, and only with the pepper of the
  * cluster. Two verifiers of one PIN differ. */
-static void
-pin_verifier_check__right_and_wrong(void **state)
+TEST(pin_verifier_check__right_and_wrong)
 {
 	struct cluster_secrets other = secrets;
 	struct pin_record verifier;
 	struct pin_record again;
 
-	(void)state;
 	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821"), &secrets, hasher), OK);
 	assert_int_equal(verifier.memory_kib, 19456);
 	assert_int_equal(verifier.passes, 2);
@@ -56,12 +55,10 @@ pin_verifier_check__right_and_wrong(void **state)
 }
 
 /* Rule: a verifier tells whether its PIN is too long to be found by trying. */
-static void
-pin_verifier_make__ten_characters__long(void **state)
+TEST(pin_verifier_make__ten_characters__long)
 {
 	struct pin_record verifier;
 
-	(void)state;
 	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821773"), &secrets, hasher), OK);
 	assert_false(pin_is_long(&verifier));
 	assert_int_equal(pin_verifier_make(&verifier, BLOB("4938217730"), &secrets, hasher), OK);
@@ -70,23 +67,19 @@ pin_verifier_make__ten_characters__long(void **state)
 }
 
 /* Rule: for a number without a PIN, every PIN is wrong. */
-static void
-pin_verifier_check__no_verifier__wrong(void **state)
+TEST(pin_verifier_check__no_verifier__wrong)
 {
-	(void)state;
 	assert_false(check(NULL, BLOB("493821"), &secrets));
 }
 
 /* Rule: a verifier that needs too much memory or time is corrupt. */
-static void
-pin_verifier_check__too_costly__corrupt(void **state)
+TEST(pin_verifier_check__too_costly__corrupt)
 {
 	struct pin_record verifier = {
 		.memory_kib = PIN_MEMORY_KIB_MAX + 1, .passes = 1, .salt = { 1 }
 	};
 	bool is_right = false;
 
-	(void)state;
 	assert_int_equal(pin_verifier_check(&is_right, &verifier, BLOB("493821"), &secrets, hasher),
 	    ERR_CORRUPT);
 	verifier.memory_kib = 1024;
@@ -97,13 +90,11 @@ pin_verifier_check__too_costly__corrupt(void **state)
 }
 
 /* Rule: the id depends on code, OCN and cluster. */
-static void
-code_id__anything_else__another(void **state)
+TEST(code_id__anything_else__another)
 {
 	struct cluster_secrets other = secrets;
 	struct blob code = BLOB("7Q2M-XK90-11ZP-0G");
 
-	(void)state;
 	uint64_t id = code_id("5678", code, &secrets);
 	assert_true(code_id("5678", code, &secrets) == id);
 	assert_true(code_id("5679", code, &secrets) != id);
@@ -115,12 +106,10 @@ code_id__anything_else__another(void **state)
 
 /* Rule: the child process computes the same hash, at our priority. If it is
  * stopped, it is continued. If it is killed, this process does the work. */
-static void
-hasher_run__own_process__same_and_survived(void **state)
+TEST(hasher_run__own_process__same_and_survived)
 {
 	struct pin_record verifier;
 
-	(void)state;
 	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821"), &secrets, NULL), OK);
 	hasher = hasher_create();
 	assert_non_null(hasher);
@@ -143,12 +132,10 @@ parse(struct key_file *file, const char *text)
 }
 
 /* Rule: a secret is "algorithm:base64" with 16 to 64 bytes. */
-static void
-key_secret_parse__forms(void **state)
+TEST(key_secret_parse__forms)
 {
 	struct key_file file;
 
-	(void)state;
 	assert_int_equal(parse(&file, "hmac-sha512:MDEyMzQ1Njc4OTAxMjM0NQ=="), OK);
 	assert_int_equal(file.algorithm, MAC_SHA512);
 	assert_int_equal(file.len, 16);
@@ -160,19 +147,4 @@ key_secret_parse__forms(void **state)
 	assert_int_equal(parse(&file, "hmac-rot13:MDEyMzQ1Njc4OTAxMjM0NQ=="), ERR_UNSUPPORTED);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pin_verifier_check__right_and_wrong),
-		cmocka_unit_test(pin_verifier_make__ten_characters__long),
-		cmocka_unit_test(pin_verifier_check__no_verifier__wrong),
-		cmocka_unit_test(pin_verifier_check__too_costly__corrupt),
-		cmocka_unit_test(code_id__anything_else__another),
-		cmocka_unit_test(hasher_run__own_process__same_and_survived),
-		cmocka_unit_test(key_secret_parse__forms),
-	};
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, setup, NULL);
-}
+TEST_MAIN(setup, NULL)

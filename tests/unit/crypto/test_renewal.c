@@ -8,6 +8,7 @@
 #include "crypto/renewal.h"
 #include "crypto/crypto.h"
 #include "unit/blob.h"
+#include "unit/set_up.h"
 
 static struct arena arena;
 static struct cluster_secrets member, other; /* both begin with version 0 */
@@ -38,6 +39,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static bool
 adopt(struct cluster_secrets *known, const struct wrapping_key *key)
 {
@@ -58,13 +61,11 @@ renew(void)
 }
 
 /* Rule: the old secrets and the records open nothing that is sealed anew. */
-static void
-renewal_adopt__not_a_member__reads_nothing(void **state)
+TEST(renewal_adopt__not_a_member__reads_nothing, FIXTURE)
 {
 	uint8_t old[4 + SEAL_EXTRA], sealed[sizeof old], opened[4];
 	const struct blob was = { old, sizeof old };
 
-	(void)state;
 	secret_seal(old, (const uint8_t *)"tsig", 4, &member);
 	assert_false(secret_reseal(sealed, was, &member));
 	renew();
@@ -78,13 +79,11 @@ renewal_adopt__not_a_member__reads_nothing(void **state)
 
 /* Rule: a PIN keeps its pepper, also for a registrar that missed that renewal.
  * One that lacks the pepper does not call the PIN wrong. */
-static void
-pin_verifier_check__older_pepper__right(void **state)
+TEST(pin_verifier_check__older_pepper__right, FIXTURE)
 {
 	struct pin_record pin;
 	bool is_right = false;
 
-	(void)state;
 	renew();
 	assert_int_equal(pin_verifier_make(&pin, BLOB("493821"), &member, NULL), OK);
 	renew();
@@ -96,14 +95,12 @@ pin_verifier_check__older_pepper__right(void **state)
 }
 
 /* Rule: a thief cannot choose the next version in advance. */
-static void
-renewal_adopt__planted_version__ignored(void **state)
+TEST(renewal_adopt__planted_version__ignored, FIXTURE)
 {
 	uint8_t plain[2][4 + SEAL_KEY_LEN + PEPPER_LEN] = { { 0, 0, 0, 1 }, { 0, 0, 0, 2 } };
 	uint8_t list[sizeof plain + SEAL_EXTRA];
 	const struct cluster_secrets thief = { .version = 1 };
 
-	(void)state;
 	record = (struct secrets_record){ .version = 1,
 		.list = { list, secret_seal(list, (uint8_t *)plain, sizeof plain, &thief) } };
 	assert_true(renewal_wrap(wrapped, &thief, member_key.public));
@@ -112,10 +109,8 @@ renewal_adopt__planted_version__ignored(void **state)
 }
 
 /* Rule: a thief cannot use up the versions. */
-static void
-renewal_list__very_many__keeps_the_newest(void **state)
+TEST(renewal_list__very_many__keeps_the_newest, FIXTURE)
 {
-	(void)state;
 	renew();
 	record.version = SECRETS_KEPT - 1;
 	renew();
@@ -128,18 +123,4 @@ renewal_list__very_many__keeps_the_newest(void **state)
 	assert_non_null(secrets_find(&other, SECRETS_KEPT));
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(renewal_adopt__not_a_member__reads_nothing),
-		TEST(pin_verifier_check__older_pepper__right),
-		TEST(renewal_adopt__planted_version__ignored),
-		TEST(renewal_list__very_many__keeps_the_newest),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

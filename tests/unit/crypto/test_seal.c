@@ -5,6 +5,7 @@
 
 #include "crypto/seal.h"
 #include "crypto/crypto.h"
+#include "unit/set_up.h"
 #include "unit/temp_dir.h"
 
 #include <sys/stat.h>
@@ -29,15 +30,15 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* Rule: saved secrets are loaded again, and only the owner can read the
  * file. */
-static void
-secrets_load__saved__same(void **state)
+TEST(secrets_load__saved__same, FIXTURE)
 {
 	struct cluster_secrets saved, loaded;
 	struct stat info;
 
-	(void)state;
 	secrets_generate(&saved);
 	assert_int_equal(secrets_save(&saved, path, NULL), OK);
 	assert_int_equal(secrets_load(&loaded, path, NULL), OK);
@@ -48,13 +49,11 @@ secrets_load__saved__same(void **state)
 }
 
 /* Rule: a changed byte anywhere is noticed. */
-static void
-secrets_load__any_byte_changed__corrupt(void **state)
+TEST(secrets_load__any_byte_changed__corrupt, FIXTURE)
 {
 	struct cluster_secrets saved, loaded;
 	char text[512];
 
-	(void)state;
 	secrets_generate(&saved);
 	assert_int_equal(secrets_save(&saved, path, NULL), OK);
 	FILE *file = fopen(path, "r");
@@ -71,13 +70,11 @@ secrets_load__any_byte_changed__corrupt(void **state)
 }
 
 /* Rule: a file that others can read is not used. */
-static void
-secrets_load__readable_by_others__corrupt(void **state)
+TEST(secrets_load__readable_by_others__corrupt, FIXTURE)
 {
 	struct cluster_secrets saved, loaded;
 	struct reason reason = { "" };
 
-	(void)state;
 	secrets_generate(&saved);
 	assert_int_equal(secrets_save(&saved, path, NULL), OK);
 	assert_int_equal(chmod(path, 0640), 0);
@@ -86,25 +83,21 @@ secrets_load__readable_by_others__corrupt(void **state)
 }
 
 /* Rule: a missing file is not the same as a corrupt one. */
-static void
-secrets_load__no_file__not_found(void **state)
+TEST(secrets_load__no_file__not_found, FIXTURE)
 {
 	struct cluster_secrets loaded;
 
-	(void)state;
 	assert_int_equal(secrets_load(&loaded, path, NULL), ERR_NOT_FOUND);
 }
 
 /* Rule: a sealed secret can be opened only with its key, and only unchanged. */
-static void
-secret_open__changed_or_other_key__corrupt(void **state)
+TEST(secret_open__changed_or_other_key__corrupt)
 {
 	static const uint8_t secret[32] = "0123456789abcdef0123456789abcde";
 	struct cluster_secrets ours, other;
 	uint8_t sealed[sizeof secret + SEAL_EXTRA];
 	uint8_t opened[sizeof secret];
 
-	(void)state;
 	secrets_generate(&ours);
 	secrets_generate(&other);
 	size_t len = secret_seal(sealed, secret, sizeof secret, &ours);
@@ -121,20 +114,4 @@ secret_open__changed_or_other_key__corrupt(void **state)
 		assert_int_not_equal(secret_open(opened, sealed, i, &ours), OK);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(secrets_load__saved__same, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    secrets_load__any_byte_changed__corrupt, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    secrets_load__readable_by_others__corrupt, setup, teardown),
-		cmocka_unit_test_setup_teardown(secrets_load__no_file__not_found, setup, teardown),
-		cmocka_unit_test(secret_open__changed_or_other_key__corrupt),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

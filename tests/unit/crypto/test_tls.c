@@ -46,13 +46,11 @@ open_tls(int i, enum tls_use use)
 }
 
 /* Rule: only the owner can read the file, and an existing key is kept. */
-static void
-tls_file_make__there_already__kept(void **state)
+TEST(tls_file_make__there_already__kept)
 {
 	struct reason reason = { "" };
 	struct stat info;
 
-	(void)state;
 	assert_int_equal(stat(path[0], &info), 0);
 	assert_int_equal(info.st_mode & 0777, 0600);
 	struct tls tls = open_tls(0, TLS_FOR_PEERS);
@@ -67,14 +65,12 @@ tls_file_make__there_already__kept(void **state)
 
 /* Rule: a key file that is missing, corrupt, or readable by others is
  * refused, with a reason. */
-static void
-tls_open__bad_file__refused(void **state)
+TEST(tls_open__bad_file__refused)
 {
 	char other[TEMP_PATH_MAX + 16];
 	struct reason reason = { "" };
 	struct tls tls;
 
-	(void)state;
 	snprintf(other, sizeof other, "%s/other.pem", dir.path);
 	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason), ERR_NOT_FOUND);
 	assert_string_not_equal(reason.text, "");
@@ -133,14 +129,12 @@ close_pair(struct pair *pair)
 /* Rule: after the handshake, not before, each end knows the other's key.
  * Then data can be sent, and an orderly end is not the same as a broken
  * connection. */
-static void
-tls_open__two_peers__know_each_other(void **state)
+TEST(tls_open__two_peers__know_each_other)
 {
 	struct pair pair;
 	char text[16] = "";
 	size_t n = 0;
 
-	(void)state;
 	connect_pair(&pair, TLS_FOR_PEERS, TLS_FOR_PEERS);
 	const struct tls_ops *ops = pair.tls[0].ops;
 	struct hash key;
@@ -163,41 +157,25 @@ tls_open__two_peers__know_each_other(void **state)
 }
 
 /* Rule: a client at the wrong port gets an error in the handshake (ALPN). */
-static void
-tls_open__peer_at_dns_port__refused(void **state)
+TEST(tls_open__peer_at_dns_port__refused)
 {
 	struct pair pair;
 
-	(void)state;
 	connect_pair(&pair, TLS_FOR_PEERS, TLS_FOR_DNS);
 	assert_false(handshake(pair.tls, pair.sessions));
 	close_pair(&pair);
 }
 
 /* RFC 7858 4.2: a pin is 32 bytes in base64. */
-static void
-tls_pin_format__key__base64(void **state)
+TEST(tls_pin_format__key__base64)
 {
 	char text[TLS_PIN_TEXT];
 	struct hash key;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof key.bytes; i++)
 		key.bytes[i] = (uint8_t)i;
 	assert_string_equal(
 	    tls_pin_format(text, &key), "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tls_file_make__there_already__kept),
-		cmocka_unit_test(tls_open__bad_file__refused),
-		cmocka_unit_test(tls_open__two_peers__know_each_other),
-		cmocka_unit_test(tls_open__peer_at_dns_port__refused),
-		cmocka_unit_test(tls_pin_format__key__base64),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, tear_down);
-}
+TEST_MAIN(set_up, tear_down)

@@ -4,20 +4,19 @@
 #include "crypto/token.h"
 
 #include "crypto/crypto.h"
+#include "unit/set_up.h"
 
 #include <string.h>
 
 enum { NOW_S = 1800000000 };
 
-static void
-token_verify__renewed__until_twelve_hours(void **state)
+TEST(token_verify__renewed__until_twelve_hours)
 {
 	struct token token = { .version = 7, .key = { 3, "\1a", 0 } };
 	struct cluster_secrets secrets;
 	char text[TOKEN_TEXT];
 	uint64_t now_s = NOW_S;
 
-	(void)state;
 	secrets_generate(&secrets);
 	token_issue(text, &token, &secrets, now_s);
 	assert_false(token_verify(&token, blob_of_text(text), &secrets, now_s + 1800));
@@ -30,15 +29,13 @@ token_verify__renewed__until_twelve_hours(void **state)
 	assert_memory_equal(token.key.bytes, "\1a", 3);
 }
 
-static void
-token_verify__altered_or_other_secrets__refused(void **state)
+TEST(token_verify__altered_or_other_secrets__refused)
 {
 	struct token token = { .version = 7, .number.packed = 99 };
 	struct cluster_secrets secrets;
 	struct cluster_secrets newer;
 	char text[TOKEN_TEXT];
 
-	(void)state;
 	secrets_generate(&secrets);
 	secrets_generate(&newer);
 	token_issue(text, &token, &secrets, NOW_S);
@@ -55,15 +52,4 @@ token_verify__altered_or_other_secrets__refused(void **state)
 	assert_false(token_verify(&token, blob_of_text(text), &secrets, NOW_S));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(token_verify__renewed__until_twelve_hours),
-		cmocka_unit_test(token_verify__altered_or_other_secrets__refused),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

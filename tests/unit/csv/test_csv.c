@@ -14,10 +14,8 @@
 
 /* Public attributes are stored at N, whois data at N.w; the location of a
  * number is whois data. */
-static void
-csv_read__number__public_and_whois(void **state)
+TEST(csv_read__number__public_and_whois)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV, ALL "+12,1510,sip:a@b.example,13,ACME,99,Jo,10027,New York\n",
 	    "2: 2.1. 300 TXT \"ocn=1510\""
 	    " | 2.1. delete TXT \"route\""
@@ -30,15 +28,13 @@ csv_read__number__public_and_whois(void **state)
 }
 
 /* Without its punctuation, each damaged one would be another routing number. */
-static void
-value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid(void **state)
+TEST(value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid)
 {
 	static const char *const rows[][2] = { { "+1.201.555.0000", "+12015550000" },
 		{ "+1 (201) 555-0000", "+12015550000" }, { "+1.2015550000", "+12015550000" },
 		{ "+12015550000.0", NULL }, { "+12015550000.00", NULL }, { "+1.2016E10", NULL },
 		{ "-755", NULL }, { "+-755", NULL } };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		json_t *lrn = json_string(rows[i][0]);
 		value_compact_lrn(lrn);
@@ -48,20 +44,16 @@ value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid(void **state)
 }
 
 /* A prefix with '*' is a block; its locality is public. */
-static void
-csv_read__block__locality_is_public(void **state)
+TEST(csv_read__block__locality_is_public)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV, "number,ocn,location,locality\n+1 (2) 0*,1510,,Jersey\n",
 	    "2: *.0.2.1. 300 TXT \"ocn=1510\""
 	    " | *.0.2.1. 300 TXT \"locality=Jersey\"\nend\n");
 }
 
 /* A row without an OCN leaves the holder, so it needs another value. */
-static void
-csv_read__no_ocn__needs_a_value(void **state)
+TEST(csv_read__no_ocn__needs_a_value)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,locality,zip\n"
 	    "120*,,Jersey,\n+12,,,1\n120*,,,\n120*,,,00476\n",
@@ -76,20 +68,16 @@ csv_read__no_ocn__needs_a_value(void **state)
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
  * lines, and a last line without newline are accepted. */
-static void
-csv_read_header__other_order__same_meaning(void **state)
+TEST(csv_read_header__other_order__same_meaning)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV, "\xef\xbb\xbfocn,cnam,number\r\n1510,X,+12\r\n\r\n1511,,+13",
 	    "2: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"cnam=X\"\n"
 	    "4: 3.1. 300 TXT \"ocn=1511\"\nend\n");
 }
 
 /* RFC 4180 2: quotes, commas and doubled quotes in fields. */
-static void
-csv_read__quoted__quotes_removed(void **state)
+TEST(csv_read__quoted__quotes_removed)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,cnam\n"
 	    "\"+12\",\"1510\",\"a,\"\"b\"\"\"\n",
@@ -103,10 +91,8 @@ csv_read__quoted__quotes_removed(void **state)
 #define NO_OCN "ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z, or a carrier's name"
 
 /* RFC 4180 2.6. No line of a quoted field passes for a row, even after an error. */
-static void
-csv_read__line_break_in_quotes__one_row(void **state)
+TEST(csv_read__line_break_in_quotes__one_row)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "\"#a,b,\nc\";number;ocn\n"
 	    "\"x\r\n;+13;B\ty\";+12;A\n"
@@ -120,10 +106,8 @@ csv_read__line_break_in_quotes__one_row(void **state)
 }
 
 /* \1 stands for the number; a value that begins with ! is the regexp. */
-static void
-csv_read__naptr__uri_or_regexp(void **state)
+TEST(csv_read__naptr__uri_or_regexp)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,route\n"
 	    "+12,1510,sips:\\1@b\n+13,1510,!^x$!sip:y!i\n",
@@ -136,10 +120,8 @@ csv_read__naptr__uri_or_regexp(void **state)
 }
 
 /* Each fault has line, column and reason, and the next line is read. */
-static void
-csv_read__bad_lines__said_and_passed(void **state)
+TEST(csv_read__bad_lines__said_and_passed)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,route\n"
 	    "+12,1510,,x\n"
@@ -185,10 +167,8 @@ csv_read__bad_lines__said_and_passed(void **state)
 }
 
 /* A wrong first line ends the import. */
-static void
-csv_read_header__bad__no_rows(void **state)
+TEST(csv_read_header__bad__no_rows)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV, "",
 	    "1:1! the file is empty; expected a first line such as number,ocn,route\n");
 	fixture_expect(IMPORT_CSV, "block_first,ocn\n",
@@ -204,13 +184,11 @@ csv_read_header__bad__no_rows(void **state)
 }
 
 /* A character-string has at most 255 bytes, a line 64 KiB. */
-static void
-csv_read__too_long__said(void **state)
+TEST(csv_read__too_long__said)
 {
 	static char text[70 * 1024];
 	char value[300];
 
-	(void)state;
 	memset(value, 'x', sizeof value);
 	snprintf(text, sizeof text,
 	    "number,ocn,cnam\n+12,1510,%.250s\n"
@@ -230,8 +208,7 @@ csv_read__too_long__said(void **state)
 
 /* Spreadsheets write semicolons or tabs, accents of their own, and headings as people
  * like them. Columns that begin with # are ignored. */
-static void
-csv_read__from_a_spreadsheet__understood(void **state)
+TEST(csv_read__from_a_spreadsheet__understood)
 {
 	static const char *const texts[] = {
 		"Number ;OCN;#Remarks;CNAM\n+49 30 1;1510;a,b;Mu\xcc\x88ller \xe2\x82\xac\r",
@@ -239,7 +216,6 @@ csv_read__from_a_spreadsheet__understood(void **state)
 		"\xe2\x82\xac\n",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		fixture_expect(IMPORT_CSV, texts[i],
 		    "2: 1.0.3.9.4. 300 TXT \"ocn=1510\" | 1.0.3.9.4. 300 TXT "
@@ -247,25 +223,21 @@ csv_read__from_a_spreadsheet__understood(void **state)
 }
 
 /* Files for Excel may name their separator first. That line counts. */
-static void
-csv_read_header__sep_line__passed_over(void **state)
+TEST(csv_read_header__sep_line__passed_over)
 {
 	static const char *const texts[] = {
 		"sep=;\r\nnumber;ocn\r\n+12;1510\r\n",
 		"\xef\xbb\xbf\"sep=,\"\nnumber,ocn\n+12,1510\n",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		fixture_expect(IMPORT_CSV, texts[i], "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
 /* `block_first` and `block_last` yield the fewest blocks, but only one error. A range in
  * `number` is ambiguous. */
-static void
-csv_read__range__fewest_rows(void **state)
+TEST(csv_read__range__fewest_rows)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,block_first,block_last,ocn,route\n"
 	    ",+99909,+99919,1510,\n"
@@ -287,10 +259,8 @@ csv_read__range__fewest_rows(void **state)
 }
 
 /* After a valid number, a dash or slash may begin an extension or the end of a range. */
-static void
-csv_read__suffix_after_a_valid_number__refused(void **state)
+TEST(csv_read__suffix_after_a_valid_number__refused)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn\n"
 	    "+43 720 880020-29,A\n"
@@ -310,15 +280,13 @@ csv_read__suffix_after_a_valid_number__refused(void **state)
 }
 
 /* Other dashes and slashes only group digits. */
-static void
-csv_read__suffix_that_ends_no_range__accepted(void **state)
+TEST(csv_read__suffix_that_ends_no_range__accepted)
 {
 	static const char *const rows[] = { "+1-201-555-0100,,", "+49 30/1234567,,",
 		"+7 495 123-45-67,,", "+49 30 123456 78,,", "+49 30 123456-7*,,",
 		",+49 30 123456-10,+49 30 123456-19" };
 	char text[128];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		snprintf(text, sizeof text, "ocn,number,block_first,block_last\nA,%s\n", rows[i]);
 		fixture_write("in", text, strlen(text));
@@ -330,10 +298,8 @@ csv_read__suffix_that_ends_no_range__accepted(void **state)
 }
 
 /* `digits` widens the lengths of a range, but adds no number outside it. */
-static void
-csv_read__digits__fit_the_range(void **state)
+TEST(csv_read__digits__fit_the_range)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "block_first,block_last,ocn,digits\n"
 	    "+99909,+99919,A,4-7\n"
@@ -350,10 +316,8 @@ csv_read__digits__fit_the_range(void **state)
 }
 
 /* A delete has no values, and `since` goes only with a holder. */
-static void
-csv_read__action_and_since__read(void **state)
+TEST(csv_read__action_and_since__read)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "action,number,ocn,since,reserved\n"
 	    "delete,+12,1510,2020-01-31,\n"
@@ -372,10 +336,8 @@ csv_read__action_and_since__read(void **state)
 }
 
 /* A list replaces the old one, a dash removes, and an apostrophe escapes. */
-static void
-csv_read__lists_and_dashes__replace_or_remove(void **state)
+TEST(csv_read__lists_and_dashes__replace_or_remove)
 {
-	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,contact,coordinates,x-a\n"
 	    "+12,\"[\"\"a\"\",\"\"b\"\"]\",,\n"
@@ -419,14 +381,12 @@ read_all(struct csv_reader *reader, const char *text)
 }
 
 /* The reader notes a last line without an end, whatever it holds. */
-static void
-csv_read__cut_off__noted(void **state)
+TEST(csv_read__cut_off__noted)
 {
 	static const char *const texts[] = { "number,ocn", "number,ocn\n", "number,ocn\n+12,1510",
 		"number,ocn\n+12,1510\r\n", "number,ocn\n+12,1510\n," };
 	static struct csv_reader reader;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(read_all(&reader, texts[i]), ERR_NOT_FOUND);
 		assert_int_equal(reader.table.lacks_line_end, i % 2 == 0);
@@ -434,14 +394,12 @@ csv_read__cut_off__noted(void **state)
 }
 
 /* Lists store the fingerprints of their files, so every release must compute the same. */
-static void
-csv_read__same_rows__same_fingerprint(void **state)
+TEST(csv_read__same_rows__same_fingerprint)
 {
 	static const char *const texts[] = { "number,ocn\n+12015550100,A\n+12015550101,B\n",
 		"number;ocn\r\n+12015550101;\"B\"\r\n\r\n+12015550100;A\r\n" };
 	static struct csv_reader reader;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(read_all(&reader, texts[i]), ERR_NOT_FOUND);
 		assert_int_equal(reader.table.fingerprint, UINT64_C(0x3175030ec96b918d));
@@ -449,45 +407,14 @@ csv_read__same_rows__same_fingerprint(void **state)
 }
 
 /* Each assigned number of a range counts toward the limit of rows. */
-static void
-csv_read__too_many_rows__stops(void **state)
+TEST(csv_read__too_many_rows__stops)
 {
 	static struct csv_reader reader;
 
-	(void)state;
 	assert_int_equal(read_all(&reader, "number,ocn\n+99901..+99903,1510\n"), ERR_NOT_FOUND);
 	assert_int_equal(read_all(&reader, "number,ocn\n+99900..+99909,1510\n"), ERR_IO);
 	assert_int_equal(
 	    read_all(&reader, "number,ocn\n9990000000..9991000000,1510\n"), ERR_MALFORMED);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(csv_read__number__public_and_whois),
-		cmocka_unit_test(value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid),
-		cmocka_unit_test(csv_read__block__locality_is_public),
-		cmocka_unit_test(csv_read__no_ocn__needs_a_value),
-		cmocka_unit_test(csv_read_header__other_order__same_meaning),
-		cmocka_unit_test(csv_read__quoted__quotes_removed),
-		cmocka_unit_test(csv_read__line_break_in_quotes__one_row),
-		cmocka_unit_test(csv_read__naptr__uri_or_regexp),
-		cmocka_unit_test(csv_read__bad_lines__said_and_passed),
-		cmocka_unit_test(csv_read_header__bad__no_rows),
-		cmocka_unit_test(csv_read__too_long__said),
-		cmocka_unit_test(csv_read__from_a_spreadsheet__understood),
-		cmocka_unit_test(csv_read_header__sep_line__passed_over),
-		cmocka_unit_test(csv_read__range__fewest_rows),
-		cmocka_unit_test(csv_read__suffix_after_a_valid_number__refused),
-		cmocka_unit_test(csv_read__suffix_that_ends_no_range__accepted),
-		cmocka_unit_test(csv_read__digits__fit_the_range),
-		cmocka_unit_test(csv_read__action_and_since__read),
-		cmocka_unit_test(csv_read__lists_and_dashes__replace_or_remove),
-		cmocka_unit_test(csv_read__cut_off__noted),
-		cmocka_unit_test(csv_read__same_rows__same_fingerprint),
-		cmocka_unit_test(csv_read__too_many_rows__stops),
-	};
-
-	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);
-}
+TEST_MAIN(temp_dir_enter, temp_dir_leave)

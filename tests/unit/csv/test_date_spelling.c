@@ -3,8 +3,7 @@
 
 #include "csv/date_spelling.h"
 
-static void
-date_spelling_read__one_meaning__that_day(void **state)
+TEST(date_spelling_read__one_meaning__that_day)
 {
 	static const char *const texts[] = { "2021-03-25", "2021/3/25", "2021.03.25", "20210325",
 		"25.03.2021", "25. 3. 2021", "25/03/2021", "3/25/2021", "03-25-2021", "25-Mar-2021",
@@ -13,7 +12,6 @@ date_spelling_read__one_meaning__that_day(void **state)
 		"3/25/2021 12:00:00 AM" };
 	char date[DATE_TEXT];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		if (date_spelling_read(date, blob_of_text(texts[i]), DATE_ORDER_UNKNOWN) !=
 		    DATE_READ)
@@ -22,8 +20,7 @@ date_spelling_read__one_meaning__that_day(void **state)
 	}
 }
 
-static void
-date_spelling_read__doubt__said_or_settled_by_the_order(void **state)
+TEST(date_spelling_read__doubt__said_or_settled_by_the_order)
 {
 	static const struct {
 		const char *text;
@@ -50,7 +47,6 @@ date_spelling_read__doubt__said_or_settled_by_the_order(void **state)
 	};
 	char date[DATE_TEXT];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		if (date_spelling_read(date, blob_of_text(rows[i].text), rows[i].order) !=
 		    rows[i].reading)
@@ -60,13 +56,4 @@ date_spelling_read__doubt__said_or_settled_by_the_order(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(date_spelling_read__one_meaning__that_day),
-		cmocka_unit_test(date_spelling_read__doubt__said_or_settled_by_the_order),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

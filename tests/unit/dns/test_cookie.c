@@ -53,14 +53,12 @@ assert_answer(const char *hex)
 }
 
 /* RFC 9018 A.1 to A.4. */
-static void
-cookie_answer__examples_of_the_rfc__same_bytes(void **state)
+TEST(cookie_answer__examples_of_the_rfc__same_bytes)
 {
 	static const char reserved[] = "fc93fc62807ddb8601abcdef5cf78f71a314227b6679ebf5";
 	static const char ipv6[] = "20010db80220000159ded0f4876982b8";
 	static const char old[] = "22681ab97d52c298010000005cf7c57926556bd0934c72f8";
 
-	(void)state;
 	assert_int_equal(ask(secret, "2464c4abcf10c957", client_a, TIME_A), COOKIE_FIRST);
 	assert_answer(cookie_a);
 	assert_int_equal(ask(secret, cookie_a, client_a, 1559734385), COOKIE_VALID);
@@ -76,10 +74,8 @@ cookie_answer__examples_of_the_rfc__same_bytes(void **state)
 }
 
 /* RFC 9018 4.3: valid for an hour, and five minutes early. */
-static void
-cookie_answer__age__valid_for_an_hour(void **state)
+TEST(cookie_answer__age__valid_for_an_hour)
 {
-	(void)state;
 	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A - 301), COOKIE_INVALID);
 	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A - 300), COOKIE_VALID);
 	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A + 1800), COOKIE_VALID);
@@ -89,12 +85,10 @@ cookie_answer__age__valid_for_an_hour(void **state)
 }
 
 /* Rule: every digit of the cookie counts, and so does the address. */
-static void
-cookie_answer__anything_changed__invalid(void **state)
+TEST(cookie_answer__anything_changed__invalid)
 {
 	char changed[sizeof cookie_a];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cookie_a - 1; i++) {
 		memcpy(changed, cookie_a, sizeof changed);
 		changed[i] = changed[i] == '0' ? '1' : '0';
@@ -104,12 +98,10 @@ cookie_answer__anything_changed__invalid(void **state)
 }
 
 /* RFC 7873 5.2.2: the lengths 8 and 16 to 40 are right. */
-static void
-cookie_answer__lengths__checked(void **state)
+TEST(cookie_answer__lengths__checked)
 {
 	char option[2 * 50 + 1];
 
-	(void)state;
 	for (size_t len = 0; len <= 50; len++) {
 		memset(option, '0', 2 * len);
 		option[2 * len] = '\0';
@@ -134,14 +126,12 @@ answer_of_cluster(uint8_t cluster, struct blob option, uint64_t now_s)
 
 /* Rule: a cookie stays valid when the keys change at midnight, in its own
  * cluster only. No key comes again. */
-static void
-cookie_keys_make__midnight__cookies_stay_valid(void **state)
+TEST(cookie_keys_make__midnight__cookies_stay_valid)
 {
 	const uint64_t midnight_s = 20000 * (uint64_t)COOKIE_DAY_S;
 	const struct cluster_secrets secrets = { .pepper = { 1 } };
 	struct cookie_keys keys[2];
 
-	(void)state;
 	for (uint64_t made_s = midnight_s - 3900; made_s < midnight_s + 600; made_s += 100) {
 		const struct cookie made = answer_of_cluster(1, blob_of_text("a client"), made_s);
 		const struct blob option = { made.bytes, COOKIE_LEN };
@@ -154,16 +144,4 @@ cookie_keys_make__midnight__cookies_stay_valid(void **state)
 	assert_memory_not_equal(keys[0].of_day[0], keys[1].of_day[0], COOKIE_KEY_LEN);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(cookie_answer__examples_of_the_rfc__same_bytes),
-		cmocka_unit_test(cookie_answer__age__valid_for_an_hour),
-		cmocka_unit_test(cookie_answer__anything_changed__invalid),
-		cmocka_unit_test(cookie_answer__lengths__checked),
-		cmocka_unit_test(cookie_keys_make__midnight__cookies_stay_valid),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

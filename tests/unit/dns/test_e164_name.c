@@ -16,12 +16,10 @@ tn_of(const char *text)
 }
 
 /* Rule: one label of one digit each, in dialing order. */
-static void
-e164_name_write__a_number__one_label_each(void **state)
+TEST(e164_name_write__a_number__one_label_each)
 {
 	uint8_t out[E164_NAME_MAX];
 
-	(void)state;
 	assert_int_equal(e164_name_write(out, tn_of("120")), 6);
 	assert_memory_equal(out,
 	    "\1"
@@ -33,13 +31,11 @@ e164_name_write__a_number__one_label_each(void **state)
 }
 
 /* Rule: RFC 6116 3.2 in both directions, for every length. */
-static void
-e164_name_read__written_numbers__same_number(void **state)
+TEST(e164_name_read__written_numbers__same_number)
 {
 	struct random random = random_make(3);
 	uint8_t bytes[E164_NAME_MAX];
 
-	(void)state;
 	for (unsigned i = 0; i < 2000; i++) {
 		struct tn tn = { 0 };
 		struct tn back = { 0 };
@@ -59,8 +55,7 @@ struct read_case {
 };
 
 /* Rule: reading stops at the first label that is not one digit. */
-static void
-e164_name_read__other_labels__stops_there(void **state)
+TEST(e164_name_read__other_labels__stops_there)
 {
 	static const struct read_case cases[] = {
 		{ "\1"
@@ -84,7 +79,6 @@ e164_name_read__other_labels__stops_there(void **state)
 		{ "", 0, 0, "" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct tn tn = { 77 };
 		char digits[TN_DIGITS_MAX + 1];
@@ -96,13 +90,11 @@ e164_name_read__other_labels__stops_there(void **state)
 }
 
 /* Rule: E.164 6.1: the sixteenth digit is not read. */
-static void
-e164_name_read__16_digits__15_of_them(void **state)
+TEST(e164_name_read__16_digits__15_of_them)
 {
 	uint8_t owner[32];
 	struct tn tn;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof owner; i += 2) {
 		owner[i] = 1;
 		owner[i + 1] = '9';
@@ -111,15 +103,4 @@ e164_name_read__16_digits__15_of_them(void **state)
 	assert_int_equal(tn.packed, tn_of("999999999999999").packed);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(e164_name_write__a_number__one_label_each),
-		cmocka_unit_test(e164_name_read__written_numbers__same_number),
-		cmocka_unit_test(e164_name_read__other_labels__stops_there),
-		cmocka_unit_test(e164_name_read__16_digits__15_of_them),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

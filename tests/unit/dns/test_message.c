@@ -18,10 +18,8 @@ parse(void)
 }
 
 /* RFC 1035 4.1: header and question are found where they stand. */
-static void
-message_parse__plain_query__fields(void **state)
+TEST(message_parse__plain_query__fields)
 {
-	(void)state;
 	packet_query(&p, "3.2.1.e164.example.", 35);
 	p.bytes[2] = 0x01; /* RD */
 	assert_int_equal(parse(), OK);
@@ -43,10 +41,8 @@ message_parse__plain_query__fields(void **state)
 
 /* Rule: every prefix of a message is refused, with no byte read behind it
  * (the sanitizer looks). */
-static void
-message_parse__cut_anywhere__malformed(void **state)
+TEST(message_parse__cut_anywhere__malformed)
 {
-	(void)state;
 	packet_query(&p, "3.2.1.e164.example.", 35);
 	packet_opt(&p, 1232, 0, "\0\12\0\4abcd", 8);
 	packet_tsig(&p, "key.example.");
@@ -61,10 +57,8 @@ message_parse__cut_anywhere__malformed(void **state)
 }
 
 /* Rule: bytes after the last record make a message malformed. */
-static void
-message_parse__trailing_byte__malformed(void **state)
+TEST(message_parse__trailing_byte__malformed)
 {
-	(void)state;
 	packet_query(&p, "e164.example.", 6);
 	packet_u8(&p, 0);
 	assert_int_equal(parse(), ERR_MALFORMED);
@@ -72,10 +66,8 @@ message_parse__trailing_byte__malformed(void **state)
 }
 
 /* RFC 1035 4.1.2 in practice: exactly one question. */
-static void
-message_parse__question_count__one_only(void **state)
+TEST(message_parse__question_count__one_only)
 {
-	(void)state;
 	packet_query(&p, "e164.example.", 6);
 	packet_count(&p, 0, 1);
 	assert_int_equal(parse(), ERR_MALFORMED);
@@ -86,10 +78,8 @@ message_parse__question_count__one_only(void **state)
 }
 
 /* RFC 1035 4.1.4: a pointer in QNAME has nothing in front to point to. */
-static void
-message_parse__pointer_in_qname__malformed(void **state)
+TEST(message_parse__pointer_in_qname__malformed)
 {
-	(void)state;
 	packet_begin(&p, 1, 0);
 	packet_u8(&p, 0xc0);
 	packet_u8(&p, 12);
@@ -100,12 +90,10 @@ message_parse__pointer_in_qname__malformed(void **state)
 }
 
 /* RFC 1035 2.3.4: labels to 63 bytes, names to 255. */
-static void
-message_parse__name_limits__255_and_63(void **state)
+TEST(message_parse__name_limits__255_and_63)
 {
 	static const unsigned last[] = { 61, 62 };
 
-	(void)state;
 	for (int i = 0; i < 2; i++) {
 		packet_begin(&p, 1, 0);
 		for (int n = 0; n < 3; n++) {
@@ -132,10 +120,8 @@ message_parse__name_limits__255_and_63(void **state)
 }
 
 /* RFC 6891 6.1.1: a second OPT is FORMERR; the answer still has one. */
-static void
-message_parse__two_opts__malformed(void **state)
+TEST(message_parse__two_opts__malformed)
 {
-	(void)state;
 	packet_query(&p, "e164.example.", 6);
 	packet_opt(&p, 1232, 0, NULL, 0);
 	packet_opt(&p, 1232, 0, NULL, 0);
@@ -144,30 +130,24 @@ message_parse__two_opts__malformed(void **state)
 }
 
 /* RFC 6891 6.1.2: the owner of OPT MUST be the root. */
-static void
-message_parse__opt_not_at_root__malformed(void **state)
+TEST(message_parse__opt_not_at_root__malformed)
 {
-	(void)state;
 	packet_query(&p, "e164.example.", 6);
 	packet_record(&p, 3, "a.", 41, 1232, 0, NULL, 0);
 	assert_int_equal(parse(), ERR_MALFORMED);
 }
 
 /* RFC 6891 6.1.1: OPT stands in the additional section. */
-static void
-message_parse__opt_in_answer__malformed(void **state)
+TEST(message_parse__opt_in_answer__malformed)
 {
-	(void)state;
 	packet_query(&p, "e164.example.", 6);
 	packet_record(&p, 1, NULL, 41, 1232, 0, NULL, 0);
 	assert_int_equal(parse(), ERR_MALFORMED);
 }
 
 /* RFC 8945 5.1: TSIG must be the last record, and there is one at most. */
-static void
-message_parse__tsig_not_last__malformed(void **state)
+TEST(message_parse__tsig_not_last__malformed)
 {
-	(void)state;
 	packet_query(&p, "e164.example.", 6);
 	packet_tsig(&p, "key.");
 	size_t at = 12 + 14 + 4;
@@ -182,8 +162,7 @@ message_parse__tsig_not_last__malformed(void **state)
 }
 
 /* RFC 1035 4.1.4: owners may be compressed, but only backwards. */
-static void
-message_parse__owner_pointers__backwards_only(void **state)
+TEST(message_parse__owner_pointers__backwards_only)
 {
 	static const struct {
 		unsigned to;
@@ -191,7 +170,6 @@ message_parse__owner_pointers__backwards_only(void **state)
 	} cases[] = { { 12, OK }, { 30, ERR_MALFORMED }, { 31, ERR_MALFORMED },
 		{ 0x3fff, ERR_MALFORMED }, { 0, ERR_MALFORMED } };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		packet_query(&p, "e164.example.", 6);
 		assert_int_equal(p.len, 30);
@@ -206,32 +184,11 @@ message_parse__owner_pointers__backwards_only(void **state)
 }
 
 /* Rule: counts that promise more than there is cost nothing. */
-static void
-message_parse__counts_of_65535__malformed(void **state)
+TEST(message_parse__counts_of_65535__malformed)
 {
-	(void)state;
 	packet_query(&p, "e164.example.", 6);
 	packet_count(&p, 3, 65535);
 	assert_int_equal(parse(), ERR_MALFORMED);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(message_parse__plain_query__fields),
-		cmocka_unit_test(message_parse__cut_anywhere__malformed),
-		cmocka_unit_test(message_parse__trailing_byte__malformed),
-		cmocka_unit_test(message_parse__question_count__one_only),
-		cmocka_unit_test(message_parse__pointer_in_qname__malformed),
-		cmocka_unit_test(message_parse__name_limits__255_and_63),
-		cmocka_unit_test(message_parse__two_opts__malformed),
-		cmocka_unit_test(message_parse__opt_not_at_root__malformed),
-		cmocka_unit_test(message_parse__opt_in_answer__malformed),
-		cmocka_unit_test(message_parse__tsig_not_last__malformed),
-		cmocka_unit_test(message_parse__owner_pointers__backwards_only),
-		cmocka_unit_test(message_parse__counts_of_65535__malformed),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -34,14 +34,12 @@ owner_of(const char *text)
 /* --- dname_read --------------------------------------------------------- */
 
 /* Rule: an uncompressed name is itself; offset goes behind it. */
-static void
-dname_read__uncompressed__same_bytes(void **state)
+TEST(dname_read__uncompressed__same_bytes)
 {
 	static const uint8_t message[] = "??\3Foo\3bar\0!";
 	struct dname name;
 	size_t offset = 2;
 
-	(void)state;
 	assert_int_equal(dname_read(&name, message, sizeof message, &offset), OK);
 	assert_int_equal(name.len, 9);
 	assert_memory_equal(name.bytes, "\3Foo\3bar\0", 9);
@@ -50,8 +48,7 @@ dname_read__uncompressed__same_bytes(void **state)
 
 /* Rule: RFC 1035 4.1.4: pointers, also to names that end in pointers; offset
  * goes behind the first pointer. */
-static void
-dname_read__pointer_to_pointer__expanded(void **state)
+TEST(dname_read__pointer_to_pointer__expanded)
 {
 	static const uint8_t message[] = "\3com\0"     /* 0 */
 					 "\2ab\xc0\0"  /* 5 */
@@ -59,7 +56,6 @@ dname_read__pointer_to_pointer__expanded(void **state)
 	struct dname name;
 	size_t offset = 10;
 
-	(void)state;
 	assert_int_equal(dname_read(&name, message, sizeof message, &offset), OK);
 	assert_int_equal(name.len, 10);
 	assert_memory_equal(name.bytes, "\1x\2ab\3com\0", 10);
@@ -73,8 +69,7 @@ struct bad_name {
 };
 
 /* Rule: forward pointers and unterminated names are refused. */
-static void
-dname_read__not_well_formed__malformed_and_untouched(void **state)
+TEST(dname_read__not_well_formed__malformed_and_untouched)
 {
 	static const struct bad_name cases[] = {
 		{ "", 0, 0 },
@@ -94,7 +89,6 @@ dname_read__not_well_formed__malformed_and_untouched(void **state)
 		{ "\0", 1, 70000 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct dname name = { .len = 77 };
 		size_t offset = cases[i].offset;
@@ -125,14 +119,12 @@ long_name(uint8_t *out, size_t n)
 }
 
 /* Rule: RFC 1035 2.3.4: 255 bytes, not 256, also when put together. */
-static void
-dname_read__255_and_256_bytes__ok_and_malformed(void **state)
+TEST(dname_read__255_and_256_bytes__ok_and_malformed)
 {
 	uint8_t message[600];
 	struct dname name;
 	size_t offset = 0;
 
-	(void)state;
 	assert_int_equal(long_name(message, 255), 255);
 	assert_int_equal(dname_read(&name, message, 255, &offset), OK);
 	assert_int_equal(name.len, 255);
@@ -150,14 +142,12 @@ dname_read__255_and_256_bytes__ok_and_malformed(void **state)
 }
 
 /* Rule: no message makes it read outside or loop. */
-static void
-dname_read__random_messages__ends_within(void **state)
+TEST(dname_read__random_messages__ends_within)
 {
 	static const uint8_t common[] = { 0, 1, 2, 3, 0xc0, 0xc0, 0xc1, 'a' };
 	struct random random = random_make(5);
 	uint8_t message[64];
 
-	(void)state;
 	for (unsigned i = 0; i < 50000; i++) {
 		size_t len = random_below(&random, sizeof message + 1);
 		for (size_t k = 0; k < len; k++)
@@ -175,12 +165,10 @@ dname_read__random_messages__ends_within(void **state)
 /* --- dname_check -------------------------------------------------------- */
 
 /* Rule: the length of the name in front, 0 if there is none. */
-static void
-dname_check__good_and_bad__length_or_0(void **state)
+TEST(dname_check__good_and_bad__length_or_0)
 {
 	uint8_t buf[300];
 
-	(void)state;
 	assert_int_equal(dname_check((const uint8_t *)"\0", 1), 1);
 	assert_int_equal(dname_check((const uint8_t *)"\1a\0xyz", 6), 3);
 	assert_int_equal(dname_check((const uint8_t *)"\1a", 2), 0);
@@ -204,8 +192,7 @@ struct text_case {
 };
 
 /* Rule: RFC 1035 5.1: dots, escapes, relative names. */
-static void
-dname_parse__texts__wire_form(void **state)
+TEST(dname_parse__texts__wire_form)
 {
 	static const struct text_case cases[] = {
 		{ ".", "\0", 1 },
@@ -218,7 +205,6 @@ dname_parse__texts__wire_form(void **state)
 		{ "a b.", "\3a b\0", 5 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct dname name = name_of(cases[i].text);
 		assert_int_equal(name.len, cases[i].len);
@@ -227,12 +213,10 @@ dname_parse__texts__wire_form(void **state)
 }
 
 /* Rule: without an origin the last dot may be missing. */
-static void
-dname_parse__no_origin__absolute(void **state)
+TEST(dname_parse__no_origin__absolute)
 {
 	struct dname name;
 
-	(void)state;
 	assert_int_equal(dname_parse(&name, "a.b", 3, NULL), OK);
 	assert_memory_equal(name.bytes, "\1a\1b\0", 5);
 	assert_int_equal(dname_parse(&name, "a.b.", 4, NULL), OK);
@@ -240,14 +224,12 @@ dname_parse__no_origin__absolute(void **state)
 }
 
 /* Rule: empty labels and broken escapes are refused. */
-static void
-dname_parse__broken__malformed(void **state)
+TEST(dname_parse__broken__malformed)
 {
 	static const char *const texts[] = { "", "..", ".a", "a..b", "a..", "\\", "a\\", "\\1",
 		"\\12", "\\12x", "\\256", "\\999." };
 	struct dname name = { .len = 77 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(
 		    dname_parse(&name, texts[i], strlen(texts[i]), NULL), ERR_MALFORMED);
@@ -256,13 +238,11 @@ dname_parse__broken__malformed(void **state)
 }
 
 /* Rule: 63 bytes a label, 255 a name with the origin. */
-static void
-dname_parse__limits__too_long_above(void **state)
+TEST(dname_parse__limits__too_long_above)
 {
 	char text[300];
 	struct dname name;
 
-	(void)state;
 	memset(text, 'a', sizeof text);
 	assert_int_equal(dname_parse(&name, text, 63, NULL), OK);
 	assert_int_equal(dname_parse(&name, text, 64, NULL), ERR_TOO_LONG);
@@ -294,12 +274,10 @@ random_name(struct random *random, uint32_t max_labels)
 }
 
 /* Rule: text reads back to the same bytes, whatever they are. */
-static void
-dname_format__any_bytes__reads_back(void **state)
+TEST(dname_format__any_bytes__reads_back)
 {
 	struct random random = random_make(6);
 
-	(void)state;
 	for (unsigned i = 0; i < ROUNDS; i++) {
 		struct dname name = random_name(&random, 10);
 		struct dname back;
@@ -314,13 +292,11 @@ dname_format__any_bytes__reads_back(void **state)
 }
 
 /* Rule: the longest text fits NAME_TEXT_MAX; less space cuts. */
-static void
-dname_format__little_space__truncated(void **state)
+TEST(dname_format__little_space__truncated)
 {
 	struct dname name;
 	char text[NAME_TEXT_MAX];
 
-	(void)state;
 	name.len = (uint8_t)long_name(name.bytes, 255);
 	for (size_t i = 0; i < 254; i++) {
 		if (name.bytes[i] == 'a')
@@ -335,25 +311,21 @@ dname_format__little_space__truncated(void **state)
 }
 
 /* Rule: what stock servers refuse unescaped in zone files is escaped. */
-static void
-dname_format__unusual_characters__escaped(void **state)
+TEST(dname_format__unusual_characters__escaped)
 {
 	struct dname name = { .len = 14, .bytes = "\6-_*/[{\5 ~z.\\" };
 	char text[NAME_TEXT_MAX];
 
-	(void)state;
 	assert_string_equal(
 	    dname_format(text, sizeof text, &name), "-_*/\\091\\123.\\032\\126z\\.\\092.");
 }
 
 /* Rule: RFC 4343: only A-Z and a-z are alike. */
-static void
-dname_equal__case__only_ascii_letters(void **state)
+TEST(dname_equal__case__only_ascii_letters)
 {
 	struct dname a = name_of("FOO.Example.");
 	struct dname b = name_of("foo.eXAMPLE.");
 
-	(void)state;
 	assert_true(dname_equal(&a, &b));
 	for (unsigned c = 0; c < 256; c++) {
 		struct dname x = { .len = 3, .bytes = { 1, (uint8_t)c, 0 } };
@@ -368,12 +340,10 @@ dname_equal__case__only_ascii_letters(void **state)
 /* --- owner -------------------------------------------------------------- */
 
 /* Rule: labels from the apex outwards, lower case. */
-static void
-owner_from_dname__names_of_the_zone__apex_first(void **state)
+TEST(owner_from_dname__names_of_the_zone__apex_first)
 {
 	struct owner owner = owner_of("3.2.1.E164.eXample.");
 
-	(void)state;
 	assert_int_equal(owner.len, 6);
 	assert_memory_equal(owner.bytes,
 	    "\1"
@@ -388,8 +358,7 @@ owner_from_dname__names_of_the_zone__apex_first(void **state)
 }
 
 /* Rule: NOTZONE: above, beside, and where only the bytes look alike. */
-static void
-owner_from_dname__other_names__not_found(void **state)
+TEST(owner_from_dname__other_names__not_found)
 {
 	static const char *const texts[] = { ".", "example.", "164.example.", "xe164.example.",
 		"e164.example.com.", "e164.exampla.",
@@ -397,7 +366,6 @@ owner_from_dname__other_names__not_found(void **state)
 		"a\\004e164\\007example.", "e164\\007example." };
 	struct owner owner = { .len = 77 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		struct dname name = name_of(texts[i]);
 		assert_int_equal(owner_from_dname(&owner, &name, &apex), ERR_NOT_FOUND);
@@ -406,12 +374,10 @@ owner_from_dname__other_names__not_found(void **state)
 }
 
 /* Rule: owner and back is the name in lower case, in any zone. */
-static void
-owner_to_dname__random_names__lower_case_of_it(void **state)
+TEST(owner_to_dname__random_names__lower_case_of_it)
 {
 	struct random random = random_make(7);
 
-	(void)state;
 	for (unsigned i = 0; i < ROUNDS; i++) {
 		struct dname name = random_name(&random, 12);
 		const struct dname *zone = &root;
@@ -432,14 +398,12 @@ owner_to_dname__random_names__lower_case_of_it(void **state)
 }
 
 /* Rule: 255 bytes with the apex. */
-static void
-owner_to_dname__too_long_for_the_apex__too_long(void **state)
+TEST(owner_to_dname__too_long_for_the_apex__too_long)
 {
 	struct owner owner = { .len = OWNER_MAX };
 	struct dname out = { .len = 77 };
 	struct blob blob = owner_blob(&owner);
 
-	(void)state;
 	for (size_t i = 0; i < OWNER_MAX; i += 2) {
 		owner.bytes[i] = 1;
 		owner.bytes[i + 1] = 'x';
@@ -455,15 +419,13 @@ owner_to_dname__too_long_for_the_apex__too_long(void **state)
 }
 
 /* Behind everything below a name, before whatever else follows. */
-static void
-owner_subtree_end__name__behind_all_below_it(void **state)
+TEST(owner_subtree_end__name__behind_all_below_it)
 {
 	uint8_t highest[LABEL_MAX];
 	struct owner subtree = owner_of("2.e164.example.");
 	struct owner below = subtree;
 	struct owner next = owner_of("3.e164.example.");
 
-	(void)state;
 	memset(highest, 0xff, sizeof highest);
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
 	assert_int_equal(owner_push(&below, highest, LABEL_MAX), OK);
@@ -474,12 +436,10 @@ owner_subtree_end__name__behind_all_below_it(void **state)
 }
 
 /* Rule: labels of 1 to 63 bytes, lower case, to the last byte. */
-static void
-owner_is_valid__foreign_bytes__checked(void **state)
+TEST(owner_is_valid__foreign_bytes__checked)
 {
 	uint8_t bytes[300];
 
-	(void)state;
 	assert_true(owner_is_valid((struct blob){ NULL, 0 }));
 	assert_true(owner_is_valid(BLOB("\1"
 					"1\1*")));
@@ -528,12 +488,10 @@ is_suffix(const struct dname *name, const struct dname *subtree)
 }
 
 /* M1: at or below another exactly if the other is a byte prefix. */
-static void
-owner_is_at_or_below__random_pairs__as_by_labels(void **state)
+TEST(owner_is_at_or_below__random_pairs__as_by_labels)
 {
 	struct random random = random_make(8);
 
-	(void)state;
 	for (unsigned i = 0; i < 10 * ROUNDS; i++) {
 		struct owner a = random_owner(&random);
 		struct owner b = random_owner(&random);
@@ -548,12 +506,10 @@ owner_is_at_or_below__random_pairs__as_by_labels(void **state)
 
 /* M1: a total order in which all names below a name stand together,
  * behind it. */
-static void
-owner_compare__random_triples__below_stays_together(void **state)
+TEST(owner_compare__random_triples__below_stays_together)
 {
 	struct random random = random_make(9);
 
-	(void)state;
 	for (unsigned i = 0; i < 20 * ROUNDS; i++) {
 		struct owner o[3];
 		struct blob b[3];
@@ -574,13 +530,11 @@ owner_compare__random_triples__below_stays_together(void **state)
 }
 
 /* Rule: numbers sort in dialing order. */
-static void
-owner_compare__numbers__dialing_order(void **state)
+TEST(owner_compare__numbers__dialing_order)
 {
 	static const char *const names[] = { "", "1", "0.1", "1.1", "2.1", "0.2.1", "2" };
 	struct owner last = owner_of("e164.example.");
 
-	(void)state;
 	for (size_t i = 1; i < sizeof names / sizeof names[0]; i++) {
 		struct owner owner = owner_of(names[i]);
 		assert_true(owner_compare(owner_blob(&last), owner_blob(&owner)) < 0);
@@ -589,14 +543,12 @@ owner_compare__numbers__dialing_order(void **state)
 }
 
 /* Rule: parent and last label are the name again. */
-static void
-owner_parent__each_name__without_last_label(void **state)
+TEST(owner_parent__each_name__without_last_label)
 {
 	struct owner owner = owner_of("www.host.example.e164.example.");
 	struct blob name = owner_blob(&owner);
 	struct blob last = owner_last_label(name);
 
-	(void)state;
 	assert_int_equal(owner_labels(name), 3);
 	assert_int_equal(last.len, 3);
 	assert_memory_equal(last.data, "www", 3);
@@ -610,13 +562,11 @@ owner_parent__each_name__without_last_label(void **state)
 }
 
 /* Rule: a label of 1 to 63 bytes, lower-cased, if it fits. */
-static void
-owner_push__limits__refused_and_unchanged(void **state)
+TEST(owner_push__limits__refused_and_unchanged)
 {
 	struct owner owner = { 0 };
 	char label[64];
 
-	(void)state;
 	memset(label, 'A', sizeof label);
 	assert_int_equal(owner_push(&owner, label, 0), ERR_MALFORMED);
 	assert_int_equal(owner_push(&owner, label, 64), ERR_MALFORMED);
@@ -632,13 +582,11 @@ owner_push__limits__refused_and_unchanged(void **state)
 }
 
 /* Rule: a copy, also from itself and of the apex. */
-static void
-owner_set__any_owner__copy(void **state)
+TEST(owner_set__any_owner__copy)
 {
 	struct owner owner = owner_of("3.2.1");
 	struct owner copy;
 
-	(void)state;
 	owner_set(&copy, owner_blob(&owner));
 	assert_true(blob_equal(owner_blob(&copy), owner_blob(&owner)));
 	owner_set(&owner, owner_parent(owner_blob(&owner)));
@@ -648,13 +596,11 @@ owner_set__any_owner__copy(void **state)
 }
 
 /* Rule: text of an owner is that of its name. */
-static void
-owner_format__owners__text_with_apex(void **state)
+TEST(owner_format__owners__text_with_apex)
 {
 	struct owner owner = owner_of("3.2.1");
 	char text[NAME_TEXT_MAX];
 
-	(void)state;
 	assert_string_equal(
 	    owner_format(text, sizeof text, owner_blob(&owner), &apex), "3.2.1.e164.example.");
 	assert_string_equal(
@@ -674,8 +620,7 @@ national(void)
 }
 
 /* Rule: the owner of a number has all its digits, that of another name none. */
-static void
-owner_from_dname__zone_of_a_country__whole_numbers(void **state)
+TEST(owner_from_dname__zone_of_a_country__whole_numbers)
 {
 	static const struct {
 		const char *name;  /* below the zone */
@@ -699,7 +644,6 @@ owner_from_dname__zone_of_a_country__whole_numbers(void **state)
 	};
 	struct dname zone = national();
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct dname name;
 		struct dname below_root;
@@ -717,14 +661,12 @@ owner_from_dname__zone_of_a_country__whole_numbers(void **state)
 }
 
 /* Rule: numbers of other countries have no name there, nor has the country. */
-static void
-owner_to_dname__other_countries__not_found(void **state)
+TEST(owner_to_dname__other_countries__not_found)
 {
 	static const char *const names[] = { "4.", "2.4.", "0.2.4.", "1.2.4.", "2.1.", "0.2.4.w.",
 		"*.2.4." };
 	struct dname zone = national();
 
-	(void)state;
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		struct dname name = name_of(names[i]);
 		struct dname out;
@@ -735,13 +677,11 @@ owner_to_dname__other_countries__not_found(void **state)
 }
 
 /* Rule: the digits are those of the name. */
-static void
-apex_set_digits__others__bad_value(void **state)
+TEST(apex_set_digits__others__bad_value)
 {
 	struct dname zone = name_of("0.2.4.e164.arpa.");
 	char digits[APEX_DIGITS_CAP];
 
-	(void)state;
 	assert_int_equal(apex_set_digits(&zone, "42"), ERR_BAD_VALUE);
 	assert_int_equal(apex_set_digits(&zone, "024"), ERR_BAD_VALUE);
 	assert_int_equal(apex_set_digits(&zone, "1420"), ERR_BAD_VALUE);
@@ -751,41 +691,4 @@ apex_set_digits__others__bad_value(void **state)
 	assert_string_equal(apex_digits(digits, &zone), "420");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(dname_read__uncompressed__same_bytes),
-		cmocka_unit_test(dname_read__pointer_to_pointer__expanded),
-		cmocka_unit_test(dname_read__not_well_formed__malformed_and_untouched),
-		cmocka_unit_test(dname_read__255_and_256_bytes__ok_and_malformed),
-		cmocka_unit_test(dname_read__random_messages__ends_within),
-		cmocka_unit_test(dname_check__good_and_bad__length_or_0),
-		cmocka_unit_test(dname_parse__texts__wire_form),
-		cmocka_unit_test(dname_parse__no_origin__absolute),
-		cmocka_unit_test(dname_parse__broken__malformed),
-		cmocka_unit_test(dname_parse__limits__too_long_above),
-		cmocka_unit_test(dname_format__any_bytes__reads_back),
-		cmocka_unit_test(dname_format__little_space__truncated),
-		cmocka_unit_test(dname_format__unusual_characters__escaped),
-		cmocka_unit_test(dname_equal__case__only_ascii_letters),
-		cmocka_unit_test(owner_from_dname__names_of_the_zone__apex_first),
-		cmocka_unit_test(owner_from_dname__other_names__not_found),
-		cmocka_unit_test(owner_to_dname__random_names__lower_case_of_it),
-		cmocka_unit_test(owner_to_dname__too_long_for_the_apex__too_long),
-		cmocka_unit_test(owner_subtree_end__name__behind_all_below_it),
-		cmocka_unit_test(owner_is_valid__foreign_bytes__checked),
-		cmocka_unit_test(owner_is_at_or_below__random_pairs__as_by_labels),
-		cmocka_unit_test(owner_compare__random_triples__below_stays_together),
-		cmocka_unit_test(owner_compare__numbers__dialing_order),
-		cmocka_unit_test(owner_parent__each_name__without_last_label),
-		cmocka_unit_test(owner_push__limits__refused_and_unchanged),
-		cmocka_unit_test(owner_set__any_owner__copy),
-		cmocka_unit_test(owner_format__owners__text_with_apex),
-		cmocka_unit_test(owner_from_dname__zone_of_a_country__whole_numbers),
-		cmocka_unit_test(owner_to_dname__other_countries__not_found),
-		cmocka_unit_test(apex_set_digits__others__bad_value),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

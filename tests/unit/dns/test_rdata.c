@@ -80,12 +80,10 @@ smallest_rdata(uint8_t *out, const char *layout)
 }
 
 /* Rule: the smallest rdata of every type is good, anything shorter is not. */
-static void
-rdata_check__every_layout__smallest_ok_and_truncations_refused(void **state)
+TEST(rdata_check__every_layout__smallest_ok_and_truncations_refused)
 {
 	uint8_t bytes[64];
 
-	(void)state;
 	for (size_t i = 0; i < N_ROWS; i++) {
 		struct blob rdata = smallest_rdata(bytes, rows[i].layout);
 		print_message("%s\n", rows[i].mnemonic);
@@ -98,12 +96,10 @@ rdata_check__every_layout__smallest_ok_and_truncations_refused(void **state)
 }
 
 /* Rule: nothing may follow the last field, unless it takes the rest. */
-static void
-rdata_check__every_layout__byte_behind_refused(void **state)
+TEST(rdata_check__every_layout__byte_behind_refused)
 {
 	uint8_t bytes[64];
 
-	(void)state;
 	for (size_t i = 0; i < N_ROWS; i++) {
 		const char *layout = rows[i].layout;
 		struct blob rdata = smallest_rdata(bytes, layout);
@@ -115,12 +111,10 @@ rdata_check__every_layout__byte_behind_refused(void **state)
 }
 
 /* Rule: the fields of a walk are the rdata, letter by letter. */
-static void
-rdata_next_field__every_layout__all_letters_in_order(void **state)
+TEST(rdata_next_field__every_layout__all_letters_in_order)
 {
 	uint8_t bytes[64];
 
-	(void)state;
 	for (size_t i = 0; i < N_ROWS; i++) {
 		struct blob rdata = smallest_rdata(bytes, rows[i].layout);
 		struct rdata_walk walk = rdata_walk_make(rows[i].type, rdata);
@@ -140,13 +134,11 @@ rdata_next_field__every_layout__all_letters_in_order(void **state)
 }
 
 /* Rule: a walk stops where the rdata is not well formed, and says so. */
-static void
-rdata_next_field__malformed__stops_not_done(void **state)
+TEST(rdata_next_field__malformed__stops_not_done)
 {
 	struct rdata_walk walk = rdata_walk_make(TYPE_MX, BLOB("\0\5\3abc"));
 	struct rdata_field field = { 0 };
 
-	(void)state;
 	assert_true(rdata_next_field(&walk, &field));
 	assert_int_equal(field.letter, '2');
 	assert_false(rdata_next_field(&walk, &field));
@@ -155,10 +147,8 @@ rdata_next_field__malformed__stops_not_done(void **state)
 }
 
 /* Rule: the table's columns; what is not in it has none. */
-static void
-rdata_layout__every_row__as_in_the_table(void **state)
+TEST(rdata_layout__every_row__as_in_the_table)
 {
-	(void)state;
 	for (size_t i = 0; i < N_ROWS; i++) {
 		assert_string_equal(rdata_layout(rows[i].type), rows[i].layout);
 		assert_string_equal(rdata_mnemonic(rows[i].type), rows[i].mnemonic);
@@ -174,10 +164,8 @@ rdata_layout__every_row__as_in_the_table(void **state)
 }
 
 /* Rule: RFC 6895 3.1: QTYPEs and meta types hold no data. */
-static void
-rdata_is_meta__every_type__never_storable(void **state)
+TEST(rdata_is_meta__every_type__never_storable)
 {
-	(void)state;
 	for (unsigned type = 0; type <= 65535; type++) {
 		bool is_meta =
 		    type == 0 || type == 41 || type == 65535 || (type >= 128 && type <= 255);
@@ -188,12 +176,10 @@ rdata_is_meta__every_type__never_storable(void **state)
 }
 
 /* Rule: RFC 3597: unknown types are opaque, also empty. */
-static void
-rdata_check__unknown_type__any_bytes(void **state)
+TEST(rdata_check__unknown_type__any_bytes)
 {
 	static const uint8_t zeros[RDATA_MAX + 1];
 
-	(void)state;
 	assert_int_equal(check(65280, BLOB("")), OK);
 	assert_int_equal(check(65280, BLOB("\xff\0\1")), OK);
 	assert_int_equal(check(65280, (struct blob){ zeros, RDATA_MAX }), OK);
@@ -201,12 +187,10 @@ rdata_check__unknown_type__any_bytes(void **state)
 }
 
 /* Rule: the reason names type and offset. */
-static void
-rdata_check__malformed__reason_says_where(void **state)
+TEST(rdata_check__malformed__reason_says_where)
 {
 	struct reason reason = { "" };
 
-	(void)state;
 	assert_int_equal(rdata_check(TYPE_MX, BLOB("\0\5\3abc"), &reason), ERR_MALFORMED);
 	assert_non_null(strstr(reason.text, "MX"));
 	assert_non_null(strstr(reason.text, "byte 2"));
@@ -221,8 +205,7 @@ struct rdata_case {
 };
 
 /* Rule: fields are checked for their content, not only their length. */
-static void
-rdata_check__odd_values__as_their_rfcs_say(void **state)
+TEST(rdata_check__odd_values__as_their_rfcs_say)
 {
 	static const struct rdata_case cases[] = {
 		/* RFC 1035 3.3.14: strings to the last byte, one at least */
@@ -261,7 +244,6 @@ rdata_check__odd_values__as_their_rfcs_say(void **state)
 		{ TYPE_A, BYTES("\1\2\3\4\5"), ERR_MALFORMED },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		print_message("case %zu\n", i);
 		assert_int_equal(check(cases[i].type, cases[i].rdata), cases[i].status);
@@ -279,10 +261,8 @@ check_loc(size_t at, uint8_t value)
 }
 
 /* Rule: RFC 1876 2: version 0, digits 0..9, a place on the earth. */
-static void
-rdata_check__loc__version_digits_and_angles(void **state)
+TEST(rdata_check__loc__version_digits_and_angles)
 {
-	(void)state;
 	assert_int_equal(check_loc(0, 1), ERR_MALFORMED);
 	assert_int_equal(check_loc(1, 0x99), OK);
 	assert_int_equal(check_loc(1, 0x9a), ERR_MALFORMED);
@@ -299,13 +279,11 @@ rdata_check__loc__version_digits_and_angles(void **state)
 }
 
 /* Rule: no bytes make the check read outside. */
-static void
-rdata_check__random_bytes__ends(void **state)
+TEST(rdata_check__random_bytes__ends)
 {
 	struct random random = random_make(10);
 	uint8_t bytes[48];
 
-	(void)state;
 	for (unsigned i = 0; i < 100000; i++) {
 		size_t len = random_below(&random, sizeof bytes + 1);
 		for (size_t k = 0; k < len; k++)
@@ -331,8 +309,7 @@ struct read_case {
 };
 
 /* Rule: names of types with N or n are expanded, and nothing else. */
-static void
-rdata_read__compressed__expanded_or_refused(void **state)
+TEST(rdata_read__compressed__expanded_or_refused)
 {
 	static const struct read_case cases[] = {
 		{ TYPE_NS, BYTES(NAMES "\1x\xc0\0"), BYTES("\1x\1a\2bc\0") },
@@ -368,7 +345,6 @@ rdata_read__compressed__expanded_or_refused(void **state)
 	};
 	static uint8_t out[RDATA_MAX];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		size_t start = sizeof NAMES - 1;
 		size_t len = 77;
@@ -388,14 +364,12 @@ rdata_read__compressed__expanded_or_refused(void **state)
 }
 
 /* Rule: a name does not go on behind the rdata's end. */
-static void
-rdata_read__name_ends_behind_rdata__malformed(void **state)
+TEST(rdata_read__name_ends_behind_rdata__malformed)
 {
 	static const uint8_t message[] = "\1x\2yy\0";
 	uint8_t out[64];
 	size_t len;
 
-	(void)state;
 	assert_int_equal(rdata_read(out, sizeof out, &len, TYPE_NS, message, 6, 0, 6), OK);
 	assert_int_equal(
 	    rdata_read(out, sizeof out, &len, TYPE_NS, message, 6, 0, 5), ERR_MALFORMED);
@@ -406,14 +380,12 @@ rdata_read__name_ends_behind_rdata__malformed(void **state)
 }
 
 /* Rule: too little space is told, not overrun. */
-static void
-rdata_read__little_space__no_space(void **state)
+TEST(rdata_read__little_space__no_space)
 {
 	static const uint8_t message[] = NAMES "\0\7\xc0\0";
 	uint8_t out[8];
 	size_t len;
 
-	(void)state;
 	for (size_t cap = 0; cap < 8; cap++)
 		assert_int_equal(rdata_read(out, cap, &len, TYPE_MX, message, 12, 8, 4),
 		    cap < 8 ? ERR_NO_SPACE : OK);
@@ -421,13 +393,11 @@ rdata_read__little_space__no_space(void **state)
 }
 
 /* Rule: uncompressed rdata of every type reads as itself. */
-static void
-rdata_read__every_layout__same_bytes(void **state)
+TEST(rdata_read__every_layout__same_bytes)
 {
 	uint8_t bytes[64];
 	uint8_t out[64];
 
-	(void)state;
 	for (size_t i = 0; i < N_ROWS; i++) {
 		struct blob rdata = smallest_rdata(bytes, rows[i].layout);
 		size_t len = 0;
@@ -449,8 +419,7 @@ struct equal_case {
 };
 
 /* Rule: RFC 2136 1.1.1, RFC 4343: names without case, the rest as bytes. */
-static void
-rdata_equal__case_differs__only_in_names(void **state)
+TEST(rdata_equal__case_differs__only_in_names)
 {
 	static const struct equal_case cases[] = {
 		{ TYPE_NS, BYTES("\3ns1\0"), BYTES("\3NS1\0"), true },
@@ -483,7 +452,6 @@ rdata_equal__case_differs__only_in_names(void **state)
 		{ 65280, BYTES(""), BYTES(""), true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const struct equal_case *c = &cases[i];
 		print_message("case %zu\n", i);
@@ -493,14 +461,12 @@ rdata_equal__case_differs__only_in_names(void **state)
 }
 
 /* Rule: a length byte is not a letter: 65 and 97 bytes of string differ. */
-static void
-rdata_equal__string_lengths_differ_like_case__not_equal(void **state)
+TEST(rdata_equal__string_lengths_differ_like_case__not_equal)
 {
 	/* HINFO has no names: RP has, NAPTR has both */
 	uint8_t a[4 + 1 + 97 + 200] = { 0 };
 	uint8_t b[sizeof a];
 
-	(void)state;
 	a[4] = 'A'; /* flags of 65 bytes, service and regexp empty, root */
 	memcpy(b, a, sizeof b);
 	b[4] = 'a'; /* of 97 bytes */
@@ -508,28 +474,4 @@ rdata_equal__string_lengths_differ_like_case__not_equal(void **state)
 	    TYPE_NAPTR, (struct blob){ a, 4 + 1 + 65 + 3 }, (struct blob){ b, 4 + 1 + 65 + 3 }));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(rdata_check__every_layout__smallest_ok_and_truncations_refused),
-		cmocka_unit_test(rdata_check__every_layout__byte_behind_refused),
-		cmocka_unit_test(rdata_next_field__every_layout__all_letters_in_order),
-		cmocka_unit_test(rdata_next_field__malformed__stops_not_done),
-		cmocka_unit_test(rdata_layout__every_row__as_in_the_table),
-		cmocka_unit_test(rdata_is_meta__every_type__never_storable),
-		cmocka_unit_test(rdata_check__unknown_type__any_bytes),
-		cmocka_unit_test(rdata_check__malformed__reason_says_where),
-		cmocka_unit_test(rdata_check__odd_values__as_their_rfcs_say),
-		cmocka_unit_test(rdata_check__loc__version_digits_and_angles),
-		cmocka_unit_test(rdata_check__random_bytes__ends),
-		cmocka_unit_test(rdata_read__compressed__expanded_or_refused),
-		cmocka_unit_test(rdata_read__name_ends_behind_rdata__malformed),
-		cmocka_unit_test(rdata_read__little_space__no_space),
-		cmocka_unit_test(rdata_read__every_layout__same_bytes),
-		cmocka_unit_test(rdata_equal__case_differs__only_in_names),
-		cmocka_unit_test(rdata_equal__string_lengths_differ_like_case__not_equal),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -47,10 +47,8 @@ put_ns(unsigned at_len, const char *target)
 }
 
 /* RFC 1035 4.1.1: ID, opcode, RD and CD come back, the rest is ours. */
-static void
-reply_init__flags__rd_and_cd_only(void **state)
+TEST(reply_init__flags__rd_and_cd_only)
 {
-	(void)state;
 	packet_query(&query, "Ab.e164.Example.", A);
 	query.bytes[2] = 0x7f; /* opcode 15, AA, TC, RD */
 	query.bytes[3] = 0xff;
@@ -64,10 +62,8 @@ reply_init__flags__rd_and_cd_only(void **state)
 
 /* RFC 1035 4.1.4: names in NS are compressed, against the question and
  * against each other, without regard to case. */
-static void
-reply_commit__ns_records__compressed(void **state)
+TEST(reply_commit__ns_records__compressed)
 {
-	(void)state;
 	packet_query(&query, "e164.EXAMPLE.", NS);
 	begin(512);
 	size_t start = r.len;
@@ -91,12 +87,10 @@ reply_commit__ns_records__compressed(void **state)
 }
 
 /* RFC 1035 3.3.13: both names of SOA; the five numbers stay. */
-static void
-reply_commit__soa__both_names(void **state)
+TEST(reply_commit__soa__both_names)
 {
 	static struct packet rdata;
 
-	(void)state;
 	packet_query(&query, "e164.example.", SOA);
 	begin(512);
 	size_t start = r.len;
@@ -111,12 +105,10 @@ reply_commit__soa__both_names(void **state)
 }
 
 /* RFC 3597 4: no other type is touched. */
-static void
-reply_commit__txt__as_it_is(void **state)
+TEST(reply_commit__txt__as_it_is)
 {
 	static struct packet rdata;
 
-	(void)state;
 	packet_query(&query, "e164.example.", TXT);
 	begin(512);
 	size_t start = r.len;
@@ -130,10 +122,8 @@ reply_commit__txt__as_it_is(void **state)
 
 /* Rule: records count as they are sent, after compression; what does not fit
  * leaves no trace, not in the names to point to either. */
-static void
-reply_commit__over_the_limit__nothing_added(void **state)
+TEST(reply_commit__over_the_limit__nothing_added)
 {
-	(void)state;
 	packet_query(&query, "e164.example.", NS);
 	begin(512);
 	r.limit = r.len + 18;
@@ -151,12 +141,10 @@ reply_commit__over_the_limit__nothing_added(void **state)
 }
 
 /* RFC 1035 4.1.4: no pointer reaches beyond 16,383. */
-static void
-reply_commit__behind_16k__no_pointer_to_it(void **state)
+TEST(reply_commit__behind_16k__no_pointer_to_it)
 {
 	static uint8_t large[65535];
 
-	(void)state;
 	packet_query(&query, "e164.example.", NS);
 	assert_int_equal(message_parse(&m, query.bytes, query.len), OK);
 	reply_init(&r, &m, large, sizeof large, sizeof large);
@@ -172,10 +160,8 @@ reply_commit__behind_16k__no_pointer_to_it(void **state)
 }
 
 /* RFC 2181 9: TC, and nothing but the question and OPT. */
-static void
-reply_truncate__after_records__question_and_opt(void **state)
+TEST(reply_truncate__after_records__question_and_opt)
 {
-	(void)state;
 	packet_query(&query, "e164.example.", NS);
 	packet_opt(&query, 1232, 0, NULL, 0);
 	begin(512);
@@ -188,10 +174,8 @@ reply_truncate__after_records__question_and_opt(void **state)
 }
 
 /* Rule: a pointer to the end of a name that itself has pointers. */
-static void
-reply_suffix__compressed_name__follows(void **state)
+TEST(reply_suffix__compressed_name__follows)
 {
-	(void)state;
 	packet_query(&query, "e164.example.", NS);
 	begin(512);
 	size_t target = r.len + 12;
@@ -207,12 +191,10 @@ reply_suffix__compressed_name__follows(void **state)
 
 /* RFC 6891 7, RFC 8914 2: space for OPT is reserved; an extended error goes in
  * only when it fits. */
-static void
-reply_finish__full_answer__opt_without_error(void **state)
+TEST(reply_finish__full_answer__opt_without_error)
 {
 	static struct packet rdata;
 
-	(void)state;
 	packet_query(&query, "e164.example.", TXT);
 	packet_opt(&query, 512, 0, NULL, 0);
 	begin(512);
@@ -224,20 +206,4 @@ reply_finish__full_answer__opt_without_error(void **state)
 	assert_memory_equal(out + 512 - EDNS_LEN, "\0\0\51\4\320\0\0\0\0\0\0", EDNS_LEN);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(reply_init__flags__rd_and_cd_only),
-		cmocka_unit_test(reply_commit__ns_records__compressed),
-		cmocka_unit_test(reply_commit__soa__both_names),
-		cmocka_unit_test(reply_commit__txt__as_it_is),
-		cmocka_unit_test(reply_commit__over_the_limit__nothing_added),
-		cmocka_unit_test(reply_commit__behind_16k__no_pointer_to_it),
-		cmocka_unit_test(reply_truncate__after_records__question_and_opt),
-		cmocka_unit_test(reply_suffix__compressed_name__follows),
-		cmocka_unit_test(reply_finish__full_answer__opt_without_error),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

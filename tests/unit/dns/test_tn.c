@@ -25,35 +25,29 @@ tn_of(const char *text)
 }
 
 /* Rule: the value is count, then digits, unused nibbles 0. */
-static void
-tn_parse__digits__packed_as_drawn(void **state)
+TEST(tn_parse__digits__packed_as_drawn)
 {
-	(void)state;
 	assert_int_equal(tn_of("1").packed, UINT64_C(0x1100000000000000));
 	assert_int_equal(tn_of("120").packed, UINT64_C(0x3120000000000000));
 	assert_int_equal(tn_of("123456789012345").packed, UINT64_C(0xf123456789012345));
 }
 
 /* Rule: '+' in front, and what people put between digits, say nothing. */
-static void
-tn_parse__plus_and_separators__same_number(void **state)
+TEST(tn_parse__plus_and_separators__same_number)
 {
 	static const char *const texts[] = { "12015550123", "+12015550123", "+1 (201) 555-0123",
 		"1.201.555.0123", "+1(201)5550123", "1 - 201 - 555 - 0123" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		assert_int_equal(tn_of(texts[i]).packed, tn_of("12015550123").packed);
 }
 
 /* Rule: E.164 6.1: 15 digits at most; separators do not count. */
-static void
-tn_parse__15_digits__ok_16_too_long(void **state)
+TEST(tn_parse__15_digits__ok_16_too_long)
 {
 	struct tn tn = { 77 };
 	struct reason reason = { "" };
 
-	(void)state;
 	assert_int_equal(tn_count(tn_of("+123-456-789-012-345")), 15);
 	assert_int_equal(tn_parse(&tn, "1234567890123456", 16, &reason), ERR_TOO_LONG);
 	assert_non_null(strstr(reason.text, "15"));
@@ -61,14 +55,12 @@ tn_parse__15_digits__ok_16_too_long(void **state)
 }
 
 /* Rule: invalid text is refused, and leaves the result unchanged. */
-static void
-tn_parse__no_number__malformed(void **state)
+TEST(tn_parse__no_number__malformed)
 {
 	static const char *const texts[] = { "", "+", "++1", "1+", "1+2", "a", "12a", "-1", "1-",
 		"1_2", "1\n2", " ", "()", "\xc2\xb2", "1*", "030", "+49 (0)30" };
 	struct tn tn = { 77 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(parse(&tn, texts[i]), ERR_MALFORMED);
 		assert_int_equal(tn.packed, 77);
@@ -77,26 +69,22 @@ tn_parse__no_number__malformed(void **state)
 }
 
 /* Rule: the reason names the character and where it is. */
-static void
-tn_parse__bad_character__reason_says_where(void **state)
+TEST(tn_parse__bad_character__reason_says_where)
 {
 	struct reason reason = { "" };
 	struct tn tn;
 
-	(void)state;
 	assert_int_equal(tn_parse(&tn, "+12x", 4, &reason), ERR_MALFORMED);
 	assert_non_null(strstr(reason.text, "4"));
 	assert_non_null(strstr(reason.text, "'x'"));
 }
 
 /* Rule: format gives '+' and the digits, and reads back. */
-static void
-tn_format__any_number__reads_back(void **state)
+TEST(tn_format__any_number__reads_back)
 {
 	char text[TN_TEXT_MAX];
 	struct random random = random_make(1);
 
-	(void)state;
 	assert_string_equal(tn_format(text, tn_of("12015550123")), "+12015550123");
 	for (unsigned i = 0; i < ROUNDS; i++) {
 		struct tn tn = { 0 };
@@ -111,34 +99,28 @@ tn_format__any_number__reads_back(void **state)
 }
 
 /* Rule: the empty value has no digits. */
-static void
-tn_digits__empty_value__empty_text(void **state)
+TEST(tn_digits__empty_value__empty_text)
 {
 	char text[TN_DIGITS_MAX + 1] = "x";
 
-	(void)state;
 	assert_int_equal(tn_digits(text, (struct tn){ 0 }), 0);
 	assert_string_equal(text, "");
 }
 
 /* Rule: the sixteenth digit is refused. */
-static void
-tn_push__15_digits__false_and_unchanged(void **state)
+TEST(tn_push__15_digits__false_and_unchanged)
 {
 	struct tn tn = tn_of("999999999999999");
 
-	(void)state;
 	assert_false(tn_push(&tn, 1));
 	assert_int_equal(tn.packed, tn_of("999999999999999").packed);
 }
 
 /* Rule: tn_digit counts from the first dialed digit. */
-static void
-tn_digit__each_place__the_digit(void **state)
+TEST(tn_digit__each_place__the_digit)
 {
 	struct tn tn = tn_of("987654321012345");
 
-	(void)state;
 	for (unsigned i = 0; i < 15; i++)
 		assert_int_equal(tn_digit(tn, i), "987654321012345"[i] - '0');
 }
@@ -156,14 +138,12 @@ few_digits(struct random *random, char *text)
 }
 
 /* Rule: prefix and order are those of the digit strings. */
-static void
-tn_compare__random_pairs__as_strings(void **state)
+TEST(tn_compare__random_pairs__as_strings)
 {
 	struct random random = random_make(2);
 	char a_text[TN_TEXT_MAX];
 	char b_text[TN_TEXT_MAX];
 
-	(void)state;
 	for (unsigned i = 0; i < ROUNDS; i++) {
 		struct tn a = few_digits(&random, a_text);
 		struct tn b = few_digits(&random, b_text);
@@ -174,12 +154,10 @@ tn_compare__random_pairs__as_strings(void **state)
 }
 
 /* Rule: the empty value is a prefix of all; 15 digits only of themselves. */
-static void
-tn_is_prefix__limits__empty_and_15(void **state)
+TEST(tn_is_prefix__limits__empty_and_15)
 {
 	struct tn longest = tn_of("123456789012345");
 
-	(void)state;
 	assert_true(tn_is_prefix((struct tn){ 0 }, longest));
 	assert_true(tn_is_prefix(longest, longest));
 	assert_false(tn_is_prefix(longest, tn_of("123456789012346")));
@@ -187,13 +165,11 @@ tn_is_prefix__limits__empty_and_15(void **state)
 }
 
 /* Rule: tn_prefix cuts, for every length. */
-static void
-tn_prefix__each_length__first_digits(void **state)
+TEST(tn_prefix__each_length__first_digits)
 {
 	struct tn tn = tn_of("123456789012345");
 	char text[TN_TEXT_MAX];
 
-	(void)state;
 	assert_int_equal(tn_prefix(tn, 0).packed, 0);
 	for (unsigned n = 1; n <= 15; n++) {
 		struct tn cut = tn_prefix(tn, n);
@@ -205,12 +181,10 @@ tn_prefix__each_length__first_digits(void **state)
 
 /* Rule: a name's digits end at the first byte that does not belong to a digit
  * label, whatever it is and wherever it stands. */
-static void
-e164_name_read__any_byte_anywhere__digits_before_it(void **state)
+TEST(e164_name_read__any_byte_anywhere__digits_before_it)
 {
 	uint8_t name[2 * (TN_DIGITS_MAX + 2)];
 
-	(void)state;
 	for (size_t k = 0; k < 256 * sizeof name; k++) {
 		struct tn expected = { 0 };
 		struct tn found;
@@ -228,24 +202,4 @@ e164_name_read__any_byte_anywhere__digits_before_it(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tn_parse__digits__packed_as_drawn),
-		cmocka_unit_test(tn_parse__plus_and_separators__same_number),
-		cmocka_unit_test(tn_parse__15_digits__ok_16_too_long),
-		cmocka_unit_test(tn_parse__no_number__malformed),
-		cmocka_unit_test(tn_parse__bad_character__reason_says_where),
-		cmocka_unit_test(tn_format__any_number__reads_back),
-		cmocka_unit_test(tn_digits__empty_value__empty_text),
-		cmocka_unit_test(tn_push__15_digits__false_and_unchanged),
-		cmocka_unit_test(tn_digit__each_place__the_digit),
-		cmocka_unit_test(tn_compare__random_pairs__as_strings),
-		cmocka_unit_test(tn_is_prefix__limits__empty_and_15),
-		cmocka_unit_test(tn_prefix__each_length__first_digits),
-		cmocka_unit_test(e164_name_read__any_byte_anywhere__digits_before_it),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -9,6 +9,7 @@
 #include "crypto/crypto.h"
 #include "unit/dns/tsig_vectors.h"
 #include "unit/packet.h"
+#include "unit/set_up.h"
 
 enum {
 	T = 1700000000, /* when dnspython signed */
@@ -110,12 +111,10 @@ signed_query(void)
 }
 
 /* RFC 8945 4.2: fields of the record. */
-static void
-tsig_read__record__fields(void **state)
+TEST(tsig_read__record__fields)
 {
 	struct tsig tsig;
 
-	(void)state;
 	size_t at = signed_query();
 	assert_int_equal(tsig_read(&tsig, p.bytes, p.len, at), OK);
 	assert_int_equal(tsig.key.len, 13);
@@ -129,8 +128,7 @@ tsig_read__record__fields(void **state)
 }
 
 /* RFC 8945 4.2: CLASS ANY, TTL 0, lengths that add up. */
-static void
-tsig_read__broken__malformed(void **state)
+TEST(tsig_read__broken__malformed)
 {
 	struct tsig tsig;
 	size_t at = signed_query();
@@ -139,7 +137,6 @@ tsig_read__broken__malformed(void **state)
 	 * other */
 	static const size_t wrong[] = { 1, 3, 7, 9, 10 + 13 + 9, 10 + 13 + 23 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
 		uint8_t *byte = p.bytes + at + 13 + wrong[i];
 		*byte ^= 1;
@@ -152,14 +149,12 @@ tsig_read__broken__malformed(void **state)
 }
 
 /* RFC 8945 5.3.2: an error comes with the query's names and no MAC. */
-static void
-tsig_write_error__badkey__unsigned(void **state)
+TEST(tsig_write_error__badkey__unsigned)
 {
 	struct tsig query;
 	struct tsig answer;
 	uint8_t out[200] = { 0 };
 
-	(void)state;
 	size_t at = signed_query();
 	assert_int_equal(tsig_read(&query, p.bytes, p.len, at), OK);
 	struct writer w = writer_make(out, sizeof out);
@@ -176,13 +171,11 @@ tsig_write_error__badkey__unsigned(void **state)
 }
 
 /* No space: the message is left as it was. */
-static void
-tsig_write_error__no_space__message_unchanged(void **state)
+TEST(tsig_write_error__no_space__message_unchanged)
 {
 	struct tsig query;
 	uint8_t out[30] = { 0 };
 
-	(void)state;
 	size_t at = signed_query();
 	assert_int_equal(tsig_read(&query, p.bytes, p.len, at), OK);
 	struct writer w = writer_make(out, sizeof out);
@@ -226,12 +219,10 @@ enum {
 
 /* 5.2, 4.3.3: what others sign is good, the key's name in any case, also
  * compressed; the full MAC is what they sent. */
-static void
-tsig_check__others_requests__good(void **state)
+TEST(tsig_check__others_requests__good)
 {
 	static struct fixture f;
 
-	(void)state;
 	for (size_t i = 0; i < DNSPYTHON + CAPTURED; i++) {
 		const struct row *row = i < DNSPYTHON ? &dnspython[i] : &captured[i - DNSPYTHON];
 		load(&f, row->query);
@@ -246,74 +237,11 @@ tsig_check__others_requests__good(void **state)
 	}
 }
 
-/* 4.3.1: with the request's MAC in front, the same MAC as another
- * implementation makes for the same answer at the same time. */
-static void
-tsig_sign_reply__as_dnspython__same_mac(void **state)
-{
-	static struct fixture f;
-	static struct fixture want;
-	static struct fixture have;
-
-	(void)state;
-	for (size_t i = 0; i < DNSPYTHON; i++) {
-		load(&f, dnspython[i].query);
-		load(&want, dnspython[i].reply);
-		make_key(&f.key, dnspython[i].algorithm);
-		check(&f);
-		struct writer w = answer_to(&f, have.bytes, CAP);
-		size_t before = writer_len(&w);
-		assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T + 5), OK);
-		have.len = writer_len(&w);
-		assert_true(have.len - before <= tsig_space(&f.state));
-		parse(&have);
-		assert_int_equal(have.m.counts[SECTION_ADDITIONAL], 1);
-		assert_int_equal(have.tsig.mac.len, want.tsig.mac.len);
-		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data, want.tsig.mac.len);
-		assert_int_equal(have.tsig.time_signed_s, T + 5);
-		assert_int_equal(have.tsig.error, 0);
-		mac_ops_openssl.release(f.key.mac);
-	}
-}
-
-/* 5.3.1: the next message of an answer has the MAC before it in front, and
- * timers only. */
-static void
-tsig_sign_next__as_dnspython__same_mac(void **state)
-{
-	static struct fixture f;
-	static struct fixture want;
-	static struct fixture have;
-	const char *const messages[] = { first, second };
-
-	(void)state;
-	load(&f, query_sha256);
-	make_key(&f.key, MAC_SHA256);
-	check(&f);
-	struct tsig_state client = f.state;
-	for (size_t i = 0; i < 2; i++) {
-		load(&want, messages[i]);
-		struct writer w = answer_to(&f, have.bytes, CAP);
-		enum status status = i == 0 ? tsig_sign_reply(&w, &env, &f.state, T + 5) :
-					      tsig_sign_next(&w, &env, &f.state, T + 5);
-		assert_int_equal(status, OK);
-		have.len = writer_len(&w);
-		parse(&have);
-		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data, 32);
-		if (i == 0)
-			assert_int_equal(
-			    tsig_check_reply(&client, &env, &have.m, &have.tsig, T + 5), OK);
-	}
-	mac_ops_openssl.release(f.key.mac);
-}
-
 /* 5.1: the original ID is what was signed. */
-static void
-tsig_check__id_changed_on_the_way__good(void **state)
+TEST(tsig_check__id_changed_on_the_way__good)
 {
 	static struct fixture f;
 
-	(void)state;
 	load(&f, update);
 	assert_int_equal(f.m.id, 0x4321);
 	assert_int_equal(f.tsig.original_id, 0x1111);
@@ -328,12 +256,10 @@ tsig_check__id_changed_on_the_way__good(void **state)
 }
 
 /* 5.2.1: no key of that name, or not for that algorithm. */
-static void
-tsig_check__unknown_key__badkey(void **state)
+TEST(tsig_check__unknown_key__badkey)
 {
 	static struct fixture f;
 
-	(void)state;
 	load(&f, query_sha256);
 	assert_int_equal(tsig_check(&f.state, &env, &f.m, &f.tsig, NULL), OK);
 	assert_int_equal(f.state.error, RCODE_BADKEY);
@@ -347,15 +273,13 @@ tsig_check__unknown_key__badkey(void **state)
 
 /* 5.2.2: any bit of what is covered. All of it is, but for the header's ID
  * and TTL, class, lengths of the record, which tsig_read looks after. */
-static void
-tsig_check__any_bit_flipped__never_good(void **state)
+TEST(tsig_check__any_bit_flipped__never_good)
 {
 	static struct fixture f;
 	struct message m;
 	struct tsig tsig;
 	struct tsig_state result;
 
-	(void)state;
 	load(&f, update);
 	make_key(&f.key, MAC_SHA256);
 	for (size_t bit = 16; bit < f.len * 8; bit++) {
@@ -378,12 +302,10 @@ tsig_check__any_bit_flipped__never_good(void **state)
 }
 
 /* 5.2.2: another secret. */
-static void
-tsig_check__other_secret__badsig(void **state)
+TEST(tsig_check__other_secret__badsig)
 {
 	static struct fixture f;
 
-	(void)state;
 	load(&f, query_sha256);
 	make_key(&f.key, MAC_SHA256);
 	mac_ops_openssl.release(f.key.mac);
@@ -396,8 +318,7 @@ tsig_check__other_secret__badsig(void **state)
 
 /* 5.2.2.1, 5.2.4: half of the MAC at least, and ten bytes; then what the
  * configuration asks for. The remaining bytes must be right. */
-static void
-tsig_check__truncated_mac__by_length(void **state)
+TEST(tsig_check__truncated_mac__by_length)
 {
 	static const struct {
 		const struct row *row;
@@ -420,7 +341,6 @@ tsig_check__truncated_mac__by_length(void **state)
 	};
 	static struct fixture f;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		load(&f, cases[i].row->query);
 		make_key(&f.key, cases[i].row->algorithm);
@@ -437,12 +357,10 @@ tsig_check__truncated_mac__by_length(void **state)
 }
 
 /* 5.2.2.1: longer than the MAC can be. */
-static void
-tsig_check__mac_too_long__malformed(void **state)
+TEST(tsig_check__mac_too_long__malformed)
 {
 	static struct fixture f;
 
-	(void)state;
 	load(&f, query_sha512);
 	make_key(&f.key, MAC_SHA256);
 	memcpy(f.tsig.algorithm.bytes, "\013hmac-sha256", 13);
@@ -451,12 +369,10 @@ tsig_check__mac_too_long__malformed(void **state)
 }
 
 /* 5.2.2: a truncated MAC with a wrong byte is BADSIG, not BADTRUNC. */
-static void
-tsig_check__truncated_and_wrong__badsig(void **state)
+TEST(tsig_check__truncated_and_wrong__badsig)
 {
 	static struct fixture f;
 
-	(void)state;
 	load(&f, query_sha1);
 	make_key(&f.key, MAC_SHA1);
 	cut_mac(&f, 12);
@@ -469,8 +385,7 @@ tsig_check__truncated_and_wrong__badsig(void **state)
 
 /* 5.2.3: within the fudge, before and after, to the second; a fudge of more
  * than five minutes counts as five minutes. */
-static void
-tsig_check_time__edges__fudge(void **state)
+TEST(tsig_check_time__edges__fudge)
 {
 	static const struct {
 		uint16_t fudge_s;
@@ -491,7 +406,6 @@ tsig_check_time__edges__fudge(void **state)
 		{ 65535, -301, false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct tsig_state s = { .fudge_s = cases[i].fudge_s, .time_signed_s = T };
 		assert_int_equal(
@@ -501,12 +415,10 @@ tsig_check_time__edges__fudge(void **state)
 }
 
 /* 5.2: key, MAC, time, truncation: the time comes before the truncation. */
-static void
-tsig_check_time__truncated_and_late__badtime(void **state)
+TEST(tsig_check_time__truncated_and_late__badtime)
 {
 	static struct fixture f;
 
-	(void)state;
 	load(&f, query_sha1);
 	make_key(&f.key, MAC_SHA1);
 	cut_mac(&f, 12);
@@ -517,15 +429,41 @@ tsig_check_time__truncated_and_late__badtime(void **state)
 	mac_ops_openssl.release(f.key.mac);
 }
 
+/* 4.3.1: with the request's MAC in front, the same MAC as another
+ * implementation makes for the same answer at the same time. */
+TEST(tsig_sign_reply__as_dnspython__same_mac)
+{
+	static struct fixture f;
+	static struct fixture want;
+	static struct fixture have;
+
+	for (size_t i = 0; i < DNSPYTHON; i++) {
+		load(&f, dnspython[i].query);
+		load(&want, dnspython[i].reply);
+		make_key(&f.key, dnspython[i].algorithm);
+		check(&f);
+		struct writer w = answer_to(&f, have.bytes, CAP);
+		size_t before = writer_len(&w);
+		assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T + 5), OK);
+		have.len = writer_len(&w);
+		assert_true(have.len - before <= tsig_space(&f.state));
+		parse(&have);
+		assert_int_equal(have.m.counts[SECTION_ADDITIONAL], 1);
+		assert_int_equal(have.tsig.mac.len, want.tsig.mac.len);
+		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data, want.tsig.mac.len);
+		assert_int_equal(have.tsig.time_signed_s, T + 5);
+		assert_int_equal(have.tsig.error, 0);
+		mac_ops_openssl.release(f.key.mac);
+	}
+}
+
 /* 5.2.3: BADTIME is signed, with the client's time, and ours as other data. */
-static void
-tsig_sign_reply__badtime__other_data(void **state)
+TEST(tsig_sign_reply__badtime__other_data)
 {
 	static const uint8_t time[6] = { 0x00, 0x01, 0x65, 0x53, 0xf1, 0x00 };
 	static struct fixture f;
 	static struct fixture have;
 
-	(void)state;
 	load(&f, query_sha256);
 	make_key(&f.key, MAC_SHA256);
 	struct tsig_state client;
@@ -549,14 +487,12 @@ tsig_sign_reply__badtime__other_data(void **state)
 }
 
 /* 4.3.1: a truncated request's MAC is in front of the answer as it came. */
-static void
-tsig_sign_reply__truncated_request__mac_as_it_came(void **state)
+TEST(tsig_sign_reply__truncated_request__mac_as_it_came)
 {
 	static struct fixture f;
 	static struct fixture have;
 	struct tsig_state client;
 
-	(void)state;
 	load(&f, query_sha256);
 	make_key(&f.key, MAC_SHA256);
 	cut_mac(&f, 20);
@@ -575,13 +511,11 @@ tsig_sign_reply__truncated_request__mac_as_it_came(void **state)
 }
 
 /* No space: the message is left as it was. */
-static void
-tsig_sign_reply__no_space__message_unchanged(void **state)
+TEST(tsig_sign_reply__no_space__message_unchanged)
 {
 	static struct fixture f;
 	static uint8_t out[CAP];
 
-	(void)state;
 	load(&f, query_sha256);
 	make_key(&f.key, MAC_SHA256);
 	check(&f);
@@ -596,15 +530,42 @@ tsig_sign_reply__no_space__message_unchanged(void **state)
 	mac_ops_openssl.release(f.key.mac);
 }
 
+/* 5.3.1: the next message of an answer has the MAC before it in front, and
+ * timers only. */
+TEST(tsig_sign_next__as_dnspython__same_mac)
+{
+	static struct fixture f;
+	static struct fixture want;
+	static struct fixture have;
+	const char *const messages[] = { first, second };
+
+	load(&f, query_sha256);
+	make_key(&f.key, MAC_SHA256);
+	check(&f);
+	struct tsig_state client = f.state;
+	for (size_t i = 0; i < 2; i++) {
+		load(&want, messages[i]);
+		struct writer w = answer_to(&f, have.bytes, CAP);
+		enum status status = i == 0 ? tsig_sign_reply(&w, &env, &f.state, T + 5) :
+					      tsig_sign_next(&w, &env, &f.state, T + 5);
+		assert_int_equal(status, OK);
+		have.len = writer_len(&w);
+		parse(&have);
+		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data, 32);
+		if (i == 0)
+			assert_int_equal(
+			    tsig_check_reply(&client, &env, &have.m, &have.tsig, T + 5), OK);
+	}
+	mac_ops_openssl.release(f.key.mac);
+}
+
 /* 5.4: only what was signed with our key, for our request, in time. */
-static void
-tsig_check_reply__others__refused(void **state)
+TEST(tsig_check_reply__others__refused)
 {
 	static struct fixture f;
 	static struct fixture reply;
 	struct tsig_state client;
 
-	(void)state;
 	load(&f, query_sha256);
 	load(&reply, reply_sha256);
 	make_key(&f.key, MAC_SHA256);
@@ -629,33 +590,4 @@ tsig_check_reply__others__refused(void **state)
 	mac_ops_openssl.release(f.key.mac);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tsig_read__record__fields),
-		cmocka_unit_test(tsig_read__broken__malformed),
-		cmocka_unit_test(tsig_write_error__badkey__unsigned),
-		cmocka_unit_test(tsig_write_error__no_space__message_unchanged),
-		cmocka_unit_test(tsig_check__others_requests__good),
-		cmocka_unit_test(tsig_check__id_changed_on_the_way__good),
-		cmocka_unit_test(tsig_check__unknown_key__badkey),
-		cmocka_unit_test(tsig_check__any_bit_flipped__never_good),
-		cmocka_unit_test(tsig_check__other_secret__badsig),
-		cmocka_unit_test(tsig_check__truncated_mac__by_length),
-		cmocka_unit_test(tsig_check__mac_too_long__malformed),
-		cmocka_unit_test(tsig_check__truncated_and_wrong__badsig),
-		cmocka_unit_test(tsig_check_time__edges__fudge),
-		cmocka_unit_test(tsig_check_time__truncated_and_late__badtime),
-		cmocka_unit_test(tsig_sign_reply__as_dnspython__same_mac),
-		cmocka_unit_test(tsig_sign_reply__badtime__other_data),
-		cmocka_unit_test(tsig_sign_reply__truncated_request__mac_as_it_came),
-		cmocka_unit_test(tsig_sign_reply__no_space__message_unchanged),
-		cmocka_unit_test(tsig_sign_next__as_dnspython__same_mac),
-		cmocka_unit_test(tsig_check_reply__others__refused),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

@@ -29,10 +29,8 @@ enum { ROWS = sizeof rows / sizeof rows[0] };
 
 /* Ids are typed by people: lower case and hyphens, short enough for the list,
  * and unique. */
-static void
-ids__every_row__short_and_unique(void **state)
+TEST(ids__every_row__short_and_unique)
 {
-	(void)state;
 	for (size_t i = 0; i < ROWS; i++) {
 		size_t len = strlen(rows[i].id);
 		assert_in_range(len, 3, 21);
@@ -43,10 +41,8 @@ ids__every_row__short_and_unique(void **state)
 }
 
 /* Each has a meaning and an action, in sentences that fit a terminal. */
-static void
-words__every_row__sentences(void **state)
+TEST(words__every_row__sentences)
 {
-	(void)state;
 	for (size_t i = 0; i < ROWS; i++) {
 		const char *const words[] = { rows[i].meaning, rows[i].action };
 		assert_true(strlen(rows[i].text) > 3);
@@ -64,10 +60,8 @@ words__every_row__sentences(void **state)
 }
 
 /* Braces in a text enclose a key. */
-static void
-fields__every_text__closed(void **state)
+TEST(fields__every_text__closed)
 {
-	(void)state;
 	for (size_t i = 0; i < ROWS; i++) {
 		const char *c = rows[i].text;
 		while ((c = strchr(c, '{')) != NULL) {
@@ -80,12 +74,10 @@ fields__every_text__closed(void **state)
 }
 
 /* Levenshtein distance, in which a swap of neighbors is one step. */
-static void
-spelling_distance__words__steps(void **state)
+TEST(spelling_distance__words__steps)
 {
 	static char word[SPELLING_MAX + 2];
 
-	(void)state;
 	assert_int_equal(spelling_distance("ready", 5, "ready", 5), 0);
 	assert_int_equal(spelling_distance("raedy", 5, "ready", 5), 1);
 	assert_int_equal(spelling_distance("redy", 4, "ready", 5), 1);
@@ -96,15 +88,4 @@ spelling_distance__words__steps(void **state)
 	assert_int_equal(spelling_distance(word, SPELLING_MAX, word, SPELLING_MAX), 0);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(ids__every_row__short_and_unique),
-		cmocka_unit_test(words__every_row__sentences),
-		cmocka_unit_test(fields__every_text__closed),
-		cmocka_unit_test(spelling_distance__words__steps),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

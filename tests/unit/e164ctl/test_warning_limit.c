@@ -6,13 +6,11 @@
 #include "e164ctl/output/warning_limit.h"
 
 /* Only a code with unprinted warnings gets a summary. */
-static void
-warning_limit_allows__same_code__three(void **state)
+TEST(warning_limit_allows__same_code__three)
 {
 	struct warning_limit limit = { .n_tallies = 0 };
 	char text[200] = "";
 
-	(void)state;
 	for (int i = 0; i < 10; i++)
 		assert_int_equal(warning_limit_allows(&limit, "a", 0), i < 3);
 	assert_true(warning_limit_allows(&limit, "b", 1000));
@@ -25,13 +23,11 @@ warning_limit_allows__same_code__three(void **state)
 }
 
 /* Warnings of more codes than there is space for are not printed. */
-static void
-warning_limit_allows__many_codes__bounded(void **state)
+TEST(warning_limit_allows__many_codes__bounded)
 {
 	struct warning_limit limit = { .n_tallies = 0 };
 	char code[200];
 
-	(void)state;
 	for (int i = 0; i < WARNING_TALLIES_MAX; i++) {
 		snprintf(code, sizeof code, "%-100d", i);
 		assert_true(warning_limit_allows(&limit, code, 0));
@@ -40,13 +36,4 @@ warning_limit_allows__many_codes__bounded(void **state)
 	assert_true(warning_limit_allows(&limit, code, 0));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(warning_limit_allows__same_code__three),
-		cmocka_unit_test(warning_limit_allows__many_codes__bounded),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

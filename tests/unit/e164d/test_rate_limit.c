@@ -27,6 +27,8 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down
+
 /* Count n answers. @return a letter for each: answer, slip, drop. */
 static const char *
 count(const char *host, uint64_t now_s, size_t n)
@@ -43,10 +45,8 @@ count(const char *host, uint64_t now_s, size_t n)
 }
 
 /* Rule: above the limit one answer of `slip` slips, until the next second. */
-static void
-rate_limit_count__above_the_limit__slips_and_drops(void **state)
+TEST(rate_limit_count__above_the_limit__slips_and_drops, FIXTURE)
 {
-	(void)state;
 	assert_false(rate_limit_is_on(limit));
 	rate_limit_set(limit, 3, 2, 0);
 	assert_true(rate_limit_is_on(limit));
@@ -58,10 +58,8 @@ rate_limit_count__above_the_limit__slips_and_drops(void **state)
 }
 
 /* Rule: a /24 or a /56 counts as one, and limits no other. */
-static void
-rate_limit_count__networks__count_apart(void **state)
+TEST(rate_limit_count__networks__count_apart, FIXTURE)
 {
-	(void)state;
 	rate_limit_set(limit, 1, 0, 0);
 	assert_string_equal(count("192.0.2.1", 100, 1), "a");
 	assert_string_equal(count("192.0.2.254", 100, 1), "d");
@@ -70,72 +68,6 @@ rate_limit_count__networks__count_apart(void **state)
 	assert_string_equal(count("2001:db8:0:1ff::2", 100, 1), "d");
 	assert_string_equal(count("2001:db8:0:200::1", 100, 1), "a");
 }
-
-/* Rule: a thread that is a moment late starts no new count; a clock that was
- * set back does. */
-static void
-rate_limit_count__clock_goes_back__still_limits(void **state)
-{
-	(void)state;
-	rate_limit_set(limit, 2, 0, 0);
-	assert_string_equal(count("192.0.2.1", 100, 3), "aad");
-	assert_string_equal(count("192.0.2.1", 99, 1), "d");
-	assert_string_equal(count("192.0.2.1", 100, 1), "d");
-	assert_string_equal(count("192.0.2.1", 50, 3), "aad");
-}
-
-/* Ask for many signatures. @return how many are granted. */
-static unsigned
-sign(const char *host, bool is_proven, uint64_t now_s)
-{
-	struct net_address address;
-	unsigned n = 0;
-
-	assert_true(net_address_parse_host(&address, host, strlen(host)));
-	const struct client_key key = client_key_of(&address.storage);
-	for (unsigned i = 0; i < 1000; i++)
-		n += rate_limit_sign(limit, &key, is_proven, now_s);
-	return n;
-}
-
-/* Rule: a /24 or /48 gets a burst of signatures, and then the rate. Neither a
- * clock that is set back nor a lower rate shuts it out. */
-static void
-rate_limit_sign__one_network__burst_then_rate(void **state)
-{
-	(void)state;
-	assert_int_equal(sign("192.0.2.1", true, 100), 1000);
-	rate_limit_set(limit, 0, 0, 3);
-	assert_int_equal(sign("192.0.2.1", true, 100), 3 * RATE_BURST_S);
-	assert_int_equal(sign("192.0.2.2", true, 102), 3 * 2);
-	assert_int_equal(sign("192.0.2.1", true, 101), 0);
-	assert_int_equal(sign("192.0.2.1", true, 50), 3 * RATE_BURST_S);
-	rate_limit_set(limit, 0, 0, 1);
-	assert_int_equal(sign("192.0.2.1", true, 50), RATE_BURST_S);
-	assert_int_equal(sign("2001:db8:1:100::1", true, 50), RATE_BURST_S);
-	assert_int_equal(sign("2001:db8:1:200::1", true, 50), 0);
-	assert_int_equal(sign("2001:db8:2::1", true, 50), RATE_BURST_S);
-}
-
-/* Rule: forged addresses get few signatures however many there are, and spend
- * none of those that their owners get with a proof. */
-static void
-rate_limit_sign__forged_addresses__victim_served(void **state)
-{
-	char host[32];
-	unsigned n = 0;
-
-	(void)state;
-	rate_limit_set(limit, 0, 0, 1);
-	for (unsigned i = 0; i < 20; i++) {
-		snprintf(host, sizeof host, "192.0.%u.1", i);
-		n += sign(host, false, 100);
-	}
-	assert_int_equal(n, RATE_UNPROVEN_FACTOR * RATE_BURST_S);
-	assert_int_equal(sign("192.0.2.1", true, 100), RATE_BURST_S);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 /* Present 6,400 signatures of one second. @return how many are exempt. */
 static unsigned
@@ -157,12 +89,10 @@ exempt(uint64_t time_s)
 
 /* Rule: a signature is exempt once. No other one that is valid at the same time
  * makes the limit forget it, and expired ones take no space. */
-static void
-rate_limit_exempt__replayed__not_again(void **state)
+TEST(rate_limit_exempt__replayed__not_again, FIXTURE)
 {
 	const uint64_t now_s = 1800000000;
 
-	(void)state;
 	assert_int_equal(exempt(now_s), 6400);
 	for (uint64_t s = 0; s <= 2 * TSIG_FUDGE_S; s += 50) {
 		(void)exempt(now_s + s);
@@ -172,17 +102,62 @@ rate_limit_exempt__replayed__not_again(void **state)
 	assert_int_equal(exempt(now_s + 1024), 6400);
 }
 
-int
-main(void)
+/* Ask for many signatures. @return how many are granted. */
+static unsigned
+sign(const char *host, bool is_proven, uint64_t now_s)
 {
-	const struct CMUnitTest tests[] = {
-		TEST(rate_limit_count__above_the_limit__slips_and_drops),
-		TEST(rate_limit_count__networks__count_apart),
-		TEST(rate_limit_exempt__replayed__not_again),
-		TEST(rate_limit_sign__one_network__burst_then_rate),
-		TEST(rate_limit_sign__forged_addresses__victim_served),
-		TEST(rate_limit_count__clock_goes_back__still_limits),
-	};
+	struct net_address address;
+	unsigned n = 0;
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	assert_true(net_address_parse_host(&address, host, strlen(host)));
+	const struct client_key key = client_key_of(&address.storage);
+	for (unsigned i = 0; i < 1000; i++)
+		n += rate_limit_sign(limit, &key, is_proven, now_s);
+	return n;
 }
+
+/* Rule: a /24 or /48 gets a burst of signatures, and then the rate. Neither a
+ * clock that is set back nor a lower rate shuts it out. */
+TEST(rate_limit_sign__one_network__burst_then_rate, FIXTURE)
+{
+	assert_int_equal(sign("192.0.2.1", true, 100), 1000);
+	rate_limit_set(limit, 0, 0, 3);
+	assert_int_equal(sign("192.0.2.1", true, 100), 3 * RATE_BURST_S);
+	assert_int_equal(sign("192.0.2.2", true, 102), 3 * 2);
+	assert_int_equal(sign("192.0.2.1", true, 101), 0);
+	assert_int_equal(sign("192.0.2.1", true, 50), 3 * RATE_BURST_S);
+	rate_limit_set(limit, 0, 0, 1);
+	assert_int_equal(sign("192.0.2.1", true, 50), RATE_BURST_S);
+	assert_int_equal(sign("2001:db8:1:100::1", true, 50), RATE_BURST_S);
+	assert_int_equal(sign("2001:db8:1:200::1", true, 50), 0);
+	assert_int_equal(sign("2001:db8:2::1", true, 50), RATE_BURST_S);
+}
+
+/* Rule: forged addresses get few signatures however many there are, and spend
+ * none of those that their owners get with a proof. */
+TEST(rate_limit_sign__forged_addresses__victim_served, FIXTURE)
+{
+	char host[32];
+	unsigned n = 0;
+
+	rate_limit_set(limit, 0, 0, 1);
+	for (unsigned i = 0; i < 20; i++) {
+		snprintf(host, sizeof host, "192.0.%u.1", i);
+		n += sign(host, false, 100);
+	}
+	assert_int_equal(n, RATE_UNPROVEN_FACTOR * RATE_BURST_S);
+	assert_int_equal(sign("192.0.2.1", true, 100), RATE_BURST_S);
+}
+
+/* Rule: a thread that is a moment late starts no new count; a clock that was
+ * set back does. */
+TEST(rate_limit_count__clock_goes_back__still_limits, FIXTURE)
+{
+	rate_limit_set(limit, 2, 0, 0);
+	assert_string_equal(count("192.0.2.1", 100, 3), "aad");
+	assert_string_equal(count("192.0.2.1", 99, 1), "d");
+	assert_string_equal(count("192.0.2.1", 100, 1), "d");
+	assert_string_equal(count("192.0.2.1", 50, 3), "aad");
+}
+
+TEST_MAIN(NULL, NULL)

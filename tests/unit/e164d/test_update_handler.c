@@ -217,6 +217,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* --- the client */
 
 static struct tsig_state request_state;
@@ -307,10 +309,8 @@ has_words(struct blob message, const char *words)
 /* --- cases */
 
 /* Rule: the request has the actor, the time and the changes of the message. */
-static void
-update_handler__done__noerror(void **state)
+TEST(update_handler__done__noerror, FIXTURE)
 {
-	(void)state;
 	send_update();
 	expect(RCODE_NOERROR, 0);
 	assert_int_equal(seen.channel, CHANNEL_UPDATE);
@@ -323,10 +323,8 @@ update_handler__done__noerror(void **state)
 }
 
 /* Rule: a refusal has its reason as an extended error (RFC 8914). */
-static void
-update_handler__refused__rcode_and_words(void **state)
+TEST(update_handler__refused__rcode_and_words, FIXTURE)
 {
-	(void)state;
 	writer.rcode = RCODE_YXDOMAIN;
 	writer.error_code = ERROR_CODE_PREREQ_NAME_IN_USE;
 	writer.reason = "somebody has it";
@@ -336,11 +334,8 @@ update_handler__refused__rcode_and_words(void **state)
 
 /* Rule: a retransmission gets the error code of its first result, without the
  * reason, which is not stored. */
-static void
-update_handler__repeat__first_result(void **state)
+TEST(update_handler__repeat__first_result, FIXTURE)
 {
-
-	(void)state;
 	writer.rcode = RCODE_REFUSED;
 	writer.error_code = ERROR_CODE_LIMIT;
 	writer.validated = VALIDATED_REPEAT;
@@ -351,10 +346,8 @@ update_handler__repeat__first_result(void **state)
 
 /* Rule: a message with a wrong time gets NOTAUTH and BADTIME, signed (RFC 8945
  * 5.2.3). */
-static void
-update_handler__late__badtime(void **state)
+TEST(update_handler__late__badtime, FIXTURE)
 {
-	(void)state;
 	writer.rcode = RCODE_NOTAUTH;
 	writer.error_code = ERROR_CODE_BAD_TIME;
 	writer.validated = VALIDATED_DROPPED;
@@ -364,10 +357,8 @@ update_handler__late__badtime(void **state)
 
 /* Rule: a message signed at time 0 is refused with BADTIME. The rules read 0 as
  * "not signed", and would accept the message at any time. */
-static void
-update_handler__signed_at_0__badtime(void **state)
+TEST(update_handler__signed_at_0__badtime, FIXTURE)
 {
-	(void)state;
 	memset(&seen, 0, sizeof seen);
 	send_signed_at(0);
 	expect(RCODE_NOTAUTH, RCODE_BADTIME);
@@ -375,12 +366,10 @@ update_handler__signed_at_0__badtime(void **state)
 }
 
 /* Rule: an undecided update gets SERVFAIL. The reason goes to the log only. */
-static void
-update_handler__not_decided__servfail(void **state)
+TEST(update_handler__not_decided__servfail, FIXTURE)
 {
 	static const enum status failures[] = { ERR_FULL, ERR_BUSY, ERR_NO_QUORUM, ERR_CLOSED };
 
-	(void)state;
 	writer.reason = "/var/lib/e164d is full";
 	for (size_t i = 0; i < sizeof failures / sizeof failures[0]; i++) {
 		writer.status = failures[i];
@@ -393,11 +382,8 @@ update_handler__not_decided__servfail(void **state)
 
 /* Rule: after 1.5 s an update gets SERVFAIL, before the client gives up at 2 s.
  * A later decision is not sent. */
-static void
-update_handler__writer_stands_still__servfail_in_time(void **state)
+TEST(update_handler__writer_stands_still__servfail_in_time, FIXTURE)
 {
-
-	(void)state;
 	writer.is_silent = true;
 	uint64_t begin_ms = clock_mono_ms();
 	send_update();
@@ -413,10 +399,8 @@ update_handler__writer_stands_still__servfail_in_time(void **state)
 }
 
 /* Rule: a long message gets the same answers as a short one. */
-static void
-update_handler__long_message__read_and_answered(void **state)
+TEST(update_handler__long_message__read_and_answered, FIXTURE)
 {
-	(void)state;
 	send_long_update(TYPE_TXT, 0);
 	expect(RCODE_NOERROR, 0);
 	assert_int_equal(seen.n_changes, LONG + 1);
@@ -448,12 +432,10 @@ has_no_space(void)
 
 /* Rule: a carrier that has sent too much is refused before its messages are
  * read. */
-static void
-update_handler__too_much_of_one_carrier__refused_unread(void **state)
+TEST(update_handler__too_much_of_one_carrier__refused_unread, FIXTURE)
 {
 	unsigned n = 0;
 
-	(void)state;
 	writer.is_silent = true;
 	do
 		send_long_update(TYPE_TXT, 0);
@@ -466,12 +448,10 @@ update_handler__too_much_of_one_carrier__refused_unread(void **state)
 
 /* Rule: whoever replays an old message neither uses up the quota of its
  * carrier, nor becomes a known client. */
-static void
-update_handler__old_message_replayed__carrier_served(void **state)
+TEST(update_handler__old_message_replayed__carrier_served, FIXTURE)
 {
 	unsigned n = 0;
 
-	(void)state;
 	writer.is_silent = true;
 	is_trusted = false;
 	do
@@ -488,13 +468,11 @@ update_handler__old_message_replayed__carrier_served(void **state)
 }
 
 /* Rule: a wrong secret gets BADSIG, unsigned, and nothing is submitted. */
-static void
-update_handler__bad_signature__not_handed_in(void **state)
+TEST(update_handler__bad_signature__not_handed_in, FIXTURE)
 {
 	uint8_t in[4096];
 	struct mac_key *good = key.mac;
 
-	(void)state;
 	memset(&seen, 0, sizeof seen);
 	key.mac = mac_ops_openssl.prepare(MAC_SHA256, (const uint8_t *)"another", 7);
 	send_update();
@@ -506,13 +484,9 @@ update_handler__bad_signature__not_handed_in(void **state)
 	key.mac = good;
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
 /* Rule: a read-only key has no quota, so it gets no space at all. */
-static void
-update_handler__key_only_reads__not_submitted(void **state)
+TEST(update_handler__key_only_reads__not_submitted, FIXTURE)
 {
-	(void)state;
 	teardown(NULL);
 	only_reads = true;
 	assert_int_equal(setup(NULL), 0);
@@ -521,23 +495,4 @@ update_handler__key_only_reads__not_submitted(void **state)
 	assert_true(has_words(expect(RCODE_REFUSED, 0), "may only read"));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(update_handler__done__noerror),
-		CASE(update_handler__refused__rcode_and_words),
-		CASE(update_handler__repeat__first_result),
-		CASE(update_handler__late__badtime),
-		CASE(update_handler__signed_at_0__badtime),
-		CASE(update_handler__not_decided__servfail),
-		CASE(update_handler__writer_stands_still__servfail_in_time),
-		CASE(update_handler__long_message__read_and_answered),
-		CASE(update_handler__too_much_of_one_carrier__refused_unread),
-		CASE(update_handler__old_message_replayed__carrier_served),
-		CASE(update_handler__bad_signature__not_handed_in),
-		CASE(update_handler__key_only_reads__not_submitted),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -17,12 +17,10 @@ settle(struct pace *pace, unsigned round_trip_ms, size_t rate)
 }
 
 /* Rule: the window follows the rate of the link in both directions. */
-static void
-pace_on_commit__rate_changes__same_delay(void **state)
+TEST(pace_on_commit__rate_changes__same_delay)
 {
 	struct pace pace = pace_make();
 
-	(void)state;
 	assert_in_range(settle(&pace, 40, FAST), 100, 150);
 	assert_in_range(settle(&pace, 40, SLOW), 100, 150);
 	assert_in_range(settle(&pace, 40, FAST), 100, 150);
@@ -31,23 +29,19 @@ pace_on_commit__rate_changes__same_delay(void **state)
 }
 
 /* Rule: a long round trip is not taken for a queue. */
-static void
-pace_on_commit__distant_registrars__link_is_used(void **state)
+TEST(pace_on_commit__distant_registrars__link_is_used)
 {
 	struct pace pace = pace_make();
 
-	(void)state;
 	assert_in_range(settle(&pace, 300, FAST), 300, 400);
 }
 
 /* Rule: a short request leaves the window alone, and one stall halves it once,
  * however many requests it has delayed. */
-static void
-pace_on_commit__outliers__window_survives(void **state)
+TEST(pace_on_commit__outliers__window_survives)
 {
 	struct pace pace = pace_make();
 
-	(void)state;
 	(void)settle(&pace, 1, FAST);
 	const size_t window = pace.window;
 	pace_on_commit(&pace, 100, 0);
@@ -57,14 +51,4 @@ pace_on_commit__outliers__window_survives(void **state)
 	assert_int_equal(pace.window, window / 2);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pace_on_commit__rate_changes__same_delay),
-		cmocka_unit_test(pace_on_commit__distant_registrars__link_is_used),
-		cmocka_unit_test(pace_on_commit__outliers__window_survives),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -110,28 +110,22 @@ static uint64_t round_trip(struct row (*make)(struct arena *arena, unsigned i))
 	return offset;
 }
 
-static void
-spool_get__any_row__as_it_was_added(void **state)
+TEST(spool_get__any_row__as_it_was_added)
 {
-	(void)state;
 	(void)round_trip(varied_row);
 }
 
-static void
-spool_add__port_list__records_are_shared(void **state)
+TEST(spool_add__port_list__records_are_shared)
 {
-	(void)state;
 	assert_true(round_trip(port_row) < 25 * N_ROWS);
 }
 
-static void
-spool_repeat__other_number__same_as_its_own_row(void **state)
+TEST(spool_repeat__other_number__same_as_its_own_row)
 {
 	struct spool spool = { .file = tmpfile() };
 	struct arena arena;
 	struct row got;
 
-	(void)state;
 	arena_init(&arena);
 	const struct row first = port_row(&arena, 1);
 	const struct row second = port_row(&arena, 51);
@@ -146,14 +140,4 @@ spool_repeat__other_number__same_as_its_own_row(void **state)
 	arena_fini(&arena);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(spool_get__any_row__as_it_was_added),
-		cmocka_unit_test(spool_add__port_list__records_are_shared),
-		cmocka_unit_test(spool_repeat__other_number__same_as_its_own_row),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -10,8 +10,7 @@
 
 /* The record that names the account counts, else ocn=; readers see neither more
  * nor less than the other records. */
-static void
-account__found_and_hidden(void **state)
+TEST(account__found_and_hidden)
 {
 	static const struct record zip = RECORD(TYPE_TXT, "\11zip=00476");
 	static const struct record ocn = RECORD(TYPE_TXT, "\10ocn=5678");
@@ -22,7 +21,6 @@ account__found_and_hidden(void **state)
 	struct blob found;
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
 	assert_int_equal(rrsets_build(&arena, &rrsets, all, 3), OK);
 	assert_true(account_find(&found, rrsets));
@@ -40,11 +38,4 @@ account__found_and_hidden(void **state)
 	arena_fini(&arena);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(account__found_and_hidden),
-	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

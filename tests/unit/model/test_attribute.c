@@ -70,10 +70,8 @@ static const struct row rows[] = {
 };
 
 /* Rule: an attribute is allowed exactly where and as attribute.def says. */
-static void
-attribute_check__every_kind_of_value__as_in_the_table(void **state)
+TEST(attribute_check__every_kind_of_value__as_in_the_table)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct row *row = &rows[i];
 		uint8_t rdata[256] = { (uint8_t)strlen(row->text) };
@@ -91,15 +89,13 @@ attribute_check__every_kind_of_value__as_in_the_table(void **state)
 	}
 }
 
-static void
-attribute_check__long_caller_name__counts_characters(void **state)
+TEST(attribute_check__long_caller_name__counts_characters)
 {
 	struct attribute name = { ATTRIBUTE_CNAM, blob_of_text("cnam"),
 		blob_of_text("M\303\274ller 89012345") };
 	struct reason warning = { "" };
 	enum error_code error_code;
 
-	(void)state;
 	assert_int_equal(attribute_check(&name, NAME_NUMBER, &error_code, &warning), OK);
 	assert_string_equal(warning.text, "");
 	name.value = blob_of_text("M\303\274ller 890123456");
@@ -107,23 +103,11 @@ attribute_check__long_caller_name__counts_characters(void **state)
 	assert_string_equal(warning.text, "cnam: telephones show 15 characters");
 }
 
-static void
-attribute_safety_error__letter_in_two_strings__refused(void **state)
+TEST(attribute_safety_error__letter_in_two_strings__refused)
 {
-	(void)state;
 	assert_null(attribute_safety_error(blob_of_text("\5cnam=\2\303\274")));
 	assert_non_null(attribute_safety_error(blob_of_text("\6cnam=\303\1\274")));
 	assert_non_null(attribute_safety_error(blob_of_text("\7cnam=\303\274\1\"")));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(attribute_check__every_kind_of_value__as_in_the_table),
-		cmocka_unit_test(attribute_check__long_caller_name__counts_characters),
-		cmocka_unit_test(attribute_safety_error__letter_in_two_strings__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -5,8 +5,7 @@
 #include "model/attribute.h"
 #include "model/calendar.h"
 
-static void
-calendar_elapsed_ms__days_off__skipped(void **state)
+TEST(calendar_elapsed_ms__days_off__skipped)
 {
 	static const struct {
 		const char *days_off, *holiday, *offset;
@@ -29,7 +28,6 @@ calendar_elapsed_ms__days_off__skipped(void **state)
 	char text[TIME_TEXT];
 	uint64_t friday_ms;
 
-	(void)state;
 	assert_true(date_parse(&friday_ms, blob_of_text("2027-01-08")));
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct calendar calendar = { 0 };
@@ -44,12 +42,4 @@ calendar_elapsed_ms__days_off__skipped(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(calendar_elapsed_ms__days_off__skipped),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -82,25 +82,27 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down, struct arena *arena
+
 static struct blob
-encode(void **state, const struct transaction *transactions, size_t n_transactions)
+encode(struct arena *arena, const struct transaction *transactions, size_t n_transactions)
 {
 	struct blob out = { 0 };
 
 	changeset_check_invariants(&sample_header, transactions, n_transactions);
 	assert_int_equal(
-	    changeset_encode(*state, &out, &sample_header, transactions, n_transactions), OK);
+	    changeset_encode(arena, &out, &sample_header, transactions, n_transactions), OK);
 	return out;
 }
 
 static enum status
-decode(void **state, struct blob data)
+decode(struct arena *arena, struct blob data)
 {
 	struct changeset_header header;
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
 
-	return changeset_decode(*state, &header, &transactions, &n_transactions, data);
+	return changeset_decode(arena, &header, &transactions, &n_transactions, data);
 }
 
 static void
@@ -137,16 +139,15 @@ assert_same_transaction(const struct transaction *got, const struct transaction 
 }
 
 /* Rule: decoding gives the fields that were encoded. */
-static void
-changeset_decode__encoded__same_fields(void **state)
+TEST(changeset_decode__encoded__same_fields, FIXTURE)
 {
-	struct blob data = encode(state, sample_transactions, 2);
+	struct blob data = encode(arena, sample_transactions, 2);
 	struct changeset_header header;
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
 
 	assert_int_equal(
-	    changeset_decode(*state, &header, &transactions, &n_transactions, data), OK);
+	    changeset_decode(arena, &header, &transactions, &n_transactions, data), OK);
 	assert_int_equal(header.slot, sample_header.slot);
 	assert_int_equal(header.time_ms, sample_header.time_ms);
 	assert_int_equal(header.serial, sample_header.serial);
@@ -158,10 +159,9 @@ changeset_decode__encoded__same_fields(void **state)
 }
 
 /* Rule: the header is as doc/internals/disk-format.md draws it. */
-static void
-changeset_encode__header__as_drawn(void **state)
+TEST(changeset_encode__header__as_drawn, FIXTURE)
 {
-	struct blob data = encode(state, NULL, 0);
+	struct blob data = encode(arena, NULL, 0);
 
 	assert_blob(data,
 	    BLOB("\0\1"
@@ -176,12 +176,11 @@ changeset_encode__header__as_drawn(void **state)
 		 "\0\0\0\0\0\0\0\3"
 		 "\377\377\377\377\377\377\377\377"
 		 "\0"));
-	assert_int_equal(decode(state, data), OK);
+	assert_int_equal(decode(arena, data), OK);
 }
 
 /* Rule: a transaction is encoded as doc/internals/disk-format.md draws it. */
-static void
-changeset_encode__transaction__as_drawn(void **state)
+TEST(changeset_encode__transaction__as_drawn, FIXTURE)
 {
 	static const struct name_change change = { OWNER_12, TXT_A, BYTES("") };
 	struct transaction transaction = sample_transactions[0];
@@ -190,7 +189,7 @@ changeset_encode__transaction__as_drawn(void **state)
 	transaction.n_changes = 1;
 	strcpy(transaction.actor.registrar, "r2");
 	transaction.actor.uid = 258;
-	struct blob data = encode(state, &transaction, 1);
+	struct blob data = encode(arena, &transaction, 1);
 	assert_int_equal(data.len, TRANSACTION_AT + transaction_len(&transaction));
 	data.data += TRANSACTION_AT;
 	data.len -= TRANSACTION_AT;
@@ -224,7 +223,7 @@ changeset_encode__transaction__as_drawn(void **state)
 /* A transaction with three events, two of which differ only in their
  * numbers. */
 static struct transaction
-eventful_transaction(void **state)
+eventful_transaction(struct arena *arena)
 {
 	const struct history_event events[] = {
 		{ .kind = EVENT_ALLOCATED, .number = tn_of_nibbles(0x12015, 5), .to = "1510" },
@@ -238,19 +237,18 @@ eventful_transaction(void **state)
 	};
 	struct transaction transaction = sample_transactions[0];
 
-	transaction.events = events_encode(*state, events, 3);
+	transaction.events = events_encode(arena, events, 3);
 	return transaction;
 }
 
 /* Rule: events come last in a transaction, as doc/internals/disk-format.md draws them,
  * and their numbers are prefix-compressed. */
-static void
-changeset_encode__events__as_drawn(void **state)
+TEST(changeset_encode__events__as_drawn, FIXTURE)
 {
-	const struct transaction transaction = eventful_transaction(state);
+	const struct transaction transaction = eventful_transaction(arena);
 	const struct transaction plain = sample_transactions[0];
-	struct blob data = encode(state, &transaction, 1);
-	size_t plain_len = encode(state, &plain, 1).len;
+	struct blob data = encode(arena, &transaction, 1);
+	size_t plain_len = encode(arena, &plain, 1).len;
 	struct changeset_header header;
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
@@ -258,7 +256,7 @@ changeset_encode__events__as_drawn(void **state)
 	assert_int_equal(data.data[1], 1); /* version */
 	assert_int_equal(data.len, TRANSACTION_AT + transaction_len(&transaction));
 	assert_int_equal(
-	    changeset_decode(*state, &header, &transactions, &n_transactions, data), OK);
+	    changeset_decode(arena, &header, &transactions, &n_transactions, data), OK);
 	assert_same_transaction(&transactions[0], &transaction);
 	assert_blob(transactions[0].events, transaction.events);
 	data.data += plain_len;
@@ -279,11 +277,10 @@ changeset_encode__events__as_drawn(void **state)
 }
 
 /* Rule: transaction_len and name_change_len are exact. */
-static void
-transaction_len__any_transaction__exact(void **state)
+TEST(transaction_len__any_transaction__exact, FIXTURE)
 {
-	struct blob one = encode(state, sample_transactions, 1);
-	struct blob both = encode(state, sample_transactions, 2);
+	struct blob one = encode(arena, sample_transactions, 1);
+	struct blob both = encode(arena, sample_transactions, 2);
 	struct transaction transaction = sample_transactions[0];
 
 	assert_int_equal(one.len, TRANSACTION_AT + transaction_len(&sample_transactions[0]));
@@ -294,29 +291,28 @@ transaction_len__any_transaction__exact(void **state)
 }
 
 /* Rule: no truncation and no byte behind is accepted. */
-static void
-changeset_decode__each_truncation__malformed(void **state)
+TEST(changeset_decode__each_truncation__malformed, FIXTURE)
 {
-	struct blob data = encode(state, sample_transactions, 2);
-	uint8_t *longer = arena_alloc(*state, data.len + 1);
+	struct blob data = encode(arena, sample_transactions, 2);
+	uint8_t *longer = arena_alloc(arena, data.len + 1);
 
 	for (size_t len = 0; len < data.len; len++) {
 		/* exact space, so that the sanitizer sees a byte too far */
 		uint8_t *cut = test_malloc(len + 1);
 		memcpy(cut, data.data, len);
-		assert_int_equal(decode(state, (struct blob){ cut, len }), ERR_MALFORMED);
+		assert_int_equal(decode(arena, (struct blob){ cut, len }), ERR_MALFORMED);
 		test_free(cut);
 	}
 	memcpy(longer, data.data, data.len);
-	assert_int_equal(decode(state, (struct blob){ longer, data.len + 1 }), ERR_MALFORMED);
+	assert_int_equal(decode(arena, (struct blob){ longer, data.len + 1 }), ERR_MALFORMED);
 }
 
 /* Flip each bit of a changeset. */
 static void
-flip_bits(void **state, const struct transaction *sample, size_t n)
+flip_bits(struct arena *arena, const struct transaction *sample, size_t n)
 {
-	struct blob data = encode(state, sample, n);
-	uint8_t *bytes = arena_copy(*state, data.data, data.len);
+	struct blob data = encode(arena, sample, n);
+	uint8_t *bytes = arena_copy(arena, data.data, data.len);
 	struct blob flipped = { bytes, data.len };
 	size_t accepted = 0;
 
@@ -326,11 +322,11 @@ flip_bits(void **state, const struct transaction *sample, size_t n)
 		struct blob again = { 0 };
 		size_t n_transactions = 0;
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
-		if (changeset_decode(*state, &header, &transactions, &n_transactions, flipped) ==
+		if (changeset_decode(arena, &header, &transactions, &n_transactions, flipped) ==
 		    OK) {
 			accepted++;
 			assert_int_equal(
-			    changeset_encode(*state, &again, &header, transactions, n_transactions),
+			    changeset_encode(arena, &again, &header, transactions, n_transactions),
 			    OK);
 			assert_blob(again, flipped);
 		}
@@ -341,27 +337,25 @@ flip_bits(void **state, const struct transaction *sample, size_t n)
 
 /* M4: there is one encoding for each changeset: after a flipped bit the bytes
  * are refused, or decode to another changeset whose encoding they are. */
-static void
-changeset_decode__each_bit_flipped__refused_or_canonical(void **state)
+TEST(changeset_decode__each_bit_flipped__refused_or_canonical, FIXTURE)
 {
-	const struct transaction eventful = eventful_transaction(state);
+	const struct transaction eventful = eventful_transaction(arena);
 
-	flip_bits(state, sample_transactions, 2);
-	flip_bits(state, &eventful, 1);
+	flip_bits(arena, sample_transactions, 2);
+	flip_bits(arena, &eventful, 1);
 }
 
 /* Rule: a newer version is not reported as corruption. */
-static void
-changeset_decode__other_version__refused(void **state)
+TEST(changeset_decode__other_version__refused, FIXTURE)
 {
-	struct blob data = encode(state, sample_transactions, 2);
-	uint8_t *bytes = arena_copy(*state, data.data, data.len);
+	struct blob data = encode(arena, sample_transactions, 2);
+	uint8_t *bytes = arena_copy(arena, data.data, data.len);
 
 	bytes[1] = VERSION_MAX + 1;
-	assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_NEWER);
-	assert_int_equal(decode(state, (struct blob){ bytes, data.len - 1 }), ERR_NEWER);
+	assert_int_equal(decode(arena, (struct blob){ bytes, data.len }), ERR_NEWER);
+	assert_int_equal(decode(arena, (struct blob){ bytes, data.len - 1 }), ERR_NEWER);
 	bytes[1] = 0;
-	assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_MALFORMED);
+	assert_int_equal(decode(arena, (struct blob){ bytes, data.len }), ERR_MALFORMED);
 }
 
 struct patch {
@@ -374,8 +368,7 @@ struct patch {
 
 /* Rule: values that validation never produces are refused. The offsets are
  * those of a changeset with one transaction, which changes 1 and 1.2. */
-static void
-changeset_decode__bad_values__malformed(void **state)
+TEST(changeset_decode__bad_values__malformed, FIXTURE)
 {
 	static const struct name_change changes[] = {
 		{ OWNER_1, BYTES(""), TXT_A },
@@ -413,24 +406,24 @@ changeset_decode__bad_values__malformed(void **state)
 	struct transaction transaction = sample_transactions[0];
 	transaction.changes = changes;
 	transaction.n_changes = 2;
-	struct blob data = encode(state, &transaction, 1);
+	struct blob data = encode(arena, &transaction, 1);
 
-	assert_int_equal(decode(state, data), OK);
+	assert_int_equal(decode(arena, data), OK);
 	for (size_t i = 0; i < sizeof patches / sizeof patches[0]; i++) {
-		uint8_t *bytes = arena_copy(*state, data.data, data.len);
+		uint8_t *bytes = arena_copy(arena, data.data, data.len);
 		print_message("patch %zu\n", i);
 		memcpy(bytes + patches[i].at, patches[i].bytes, patches[i].len);
-		assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_MALFORMED);
+		assert_int_equal(decode(arena, (struct blob){ bytes, data.len }), ERR_MALFORMED);
 	}
 }
 
 /* The bytes of a changeset with one more transaction appended. */
 static struct blob
-with_one_more_transaction(void **state, struct blob data)
+with_one_more_transaction(struct arena *arena, struct blob data)
 {
-	struct blob one = encode(state, &sample_transactions[1], 1);
+	struct blob one = encode(arena, &sample_transactions[1], 1);
 	size_t transaction = one.len - TRANSACTION_AT;
-	uint8_t *bytes = arena_alloc(*state, data.len + transaction);
+	uint8_t *bytes = arena_alloc(arena, data.len + transaction);
 
 	memcpy(bytes, data.data, data.len);
 	memcpy(bytes + data.len, one.data + TRANSACTION_AT, transaction);
@@ -440,10 +433,10 @@ with_one_more_transaction(void **state, struct blob data)
 
 /* A changeset whose one owner is replaced by bytes of the same length. */
 static enum status
-decode_with_owner(void **state, const char *owner, uint8_t len)
+decode_with_owner(struct arena *arena, const char *owner, uint8_t len)
 {
 	enum { BEHIND_OWNER = 4 + 4 + 12 };
-	uint8_t *harmless = arena_alloc(*state, len);
+	uint8_t *harmless = arena_alloc(arena, len);
 	struct name_change change = { .owner = { harmless, len }, .added = TXT_A };
 	struct transaction transaction = sample_transactions[1];
 
@@ -451,36 +444,33 @@ decode_with_owner(void **state, const char *owner, uint8_t len)
 	memset(harmless + 1, 'z', (size_t)len - 1);
 	transaction.changes = &change;
 	transaction.n_changes = 1;
-	struct blob data = encode(state, &transaction, 1);
-	uint8_t *bytes = arena_copy(*state, data.data, data.len);
+	struct blob data = encode(arena, &transaction, 1);
+	uint8_t *bytes = arena_copy(arena, data.data, data.len);
 	memcpy(bytes + data.len - BEHIND_OWNER - len, owner, len);
-	return decode(state, (struct blob){ bytes, data.len });
+	return decode(arena, (struct blob){ bytes, data.len });
 }
 
 /* M5: names that have a meaning only in an UPDATE are never in a slot. */
-static void
-changeset_decode__pseudo_name__malformed(void **state)
+TEST(changeset_decode__pseudo_name__malformed, FIXTURE)
 {
-	assert_int_equal(decode_with_owner(state,
+	assert_int_equal(decode_with_owner(arena,
 			     "\1"
 			     "1\1"
 			     "2",
 			     4),
 	    OK);
-	assert_int_equal(decode_with_owner(state,
+	assert_int_equal(decode_with_owner(arena,
 			     "\1"
 			     "1\4_has",
 			     7),
 	    ERR_MALFORMED);
-	assert_int_equal(decode_with_owner(state, "\4_pin", 5), ERR_MALFORMED);
-	assert_int_equal(decode_with_owner(state, "\4_pix", 5), OK);
+	assert_int_equal(decode_with_owner(arena, "\4_pin", 5), ERR_MALFORMED);
+	assert_int_equal(decode_with_owner(arena, "\4_pix", 5), OK);
 }
 
 /* Rule: 4 MiB and 4,096 transactions. */
-static void
-changeset_encode__limits__too_long_above(void **state)
+TEST(changeset_encode__limits__too_long_above, FIXTURE)
 {
-	struct arena *arena = *state;
 	struct transaction *transactions =
 	    arena_alloc(arena, (CHANGESET_TRANSACTIONS_MAX + 1) * sizeof *transactions);
 	struct blob out = { NULL, 77 };
@@ -491,19 +481,17 @@ changeset_encode__limits__too_long_above(void **state)
 			     CHANGESET_TRANSACTIONS_MAX + 1),
 	    ERR_TOO_LONG);
 	assert_int_equal(out.len, 77);
-	out = encode(state, transactions, CHANGESET_TRANSACTIONS_MAX);
-	assert_int_equal(decode(state, out), OK);
-	assert_int_equal(decode(state, with_one_more_transaction(state, out)), ERR_MALFORMED);
-	out = encode(state, transactions, CHANGESET_TRANSACTIONS_MAX - 1);
-	assert_int_equal(decode(state, with_one_more_transaction(state, out)), OK);
+	out = encode(arena, transactions, CHANGESET_TRANSACTIONS_MAX);
+	assert_int_equal(decode(arena, out), OK);
+	assert_int_equal(decode(arena, with_one_more_transaction(arena, out)), ERR_MALFORMED);
+	out = encode(arena, transactions, CHANGESET_TRANSACTIONS_MAX - 1);
+	assert_int_equal(decode(arena, with_one_more_transaction(arena, out)), OK);
 }
 
 /* Rule: exactly CHANGESET_MAX bytes fit. */
-static void
-changeset_encode__4_mib__ok_one_more_too_long(void **state)
+TEST(changeset_encode__4_mib__ok_one_more_too_long, FIXTURE)
 {
 	enum { FULL = 8 + 2 + RDATA_MAX, N = 63 };
-	struct arena *arena = *state;
 	struct name_change *changes = arena_alloc(arena, (N + 1) * sizeof *changes);
 	struct transaction transaction = sample_transactions[1];
 	struct blob out = { NULL, 77 };
@@ -530,8 +518,8 @@ changeset_encode__4_mib__ok_one_more_too_long(void **state)
 		    more == 0 ? OK : ERR_TOO_LONG);
 	}
 	assert_int_equal(out.len, CHANGESET_MAX);
-	assert_int_equal(decode(state, out), OK);
-	assert_int_equal(decode(state, with_one_more_transaction(state, out)), ERR_MALFORMED);
+	assert_int_equal(decode(arena, out), OK);
+	assert_int_equal(decode(arena, with_one_more_transaction(arena, out)), ERR_MALFORMED);
 }
 
 static void
@@ -541,8 +529,7 @@ assert_transaction_broken(struct transaction transaction)
 }
 
 /* Rule: the invariants in changeset.h are asserted. */
-static void
-changeset_check_invariants__each_broken__fails(void **state)
+TEST(changeset_check_invariants__each_broken__fails, FIXTURE)
 {
 	static const struct name_change changes[][2] = {
 		{ { OWNER_12, TXT_A, TXT_B }, { OWNER_1, TXT_A, TXT_B } },
@@ -553,7 +540,6 @@ changeset_check_invariants__each_broken__fails(void **state)
 	static const struct changeset_header header = { .version = VERSION_FIRST,
 		.proposer = BYTES("r 1") };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++)
 		assert_transaction_broken(
 		    (struct transaction){ .changes = changes[i], .n_changes = 2 });
@@ -563,26 +549,4 @@ changeset_check_invariants__each_broken__fails(void **state)
 	ASSERT_BROKEN(changeset_check_invariants(&header, NULL, 0));
 }
 
-#define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		FIXTURE(changeset_decode__encoded__same_fields),
-		FIXTURE(changeset_encode__header__as_drawn),
-		FIXTURE(changeset_encode__transaction__as_drawn),
-		FIXTURE(changeset_encode__events__as_drawn),
-		FIXTURE(transaction_len__any_transaction__exact),
-		FIXTURE(changeset_decode__each_truncation__malformed),
-		FIXTURE(changeset_decode__each_bit_flipped__refused_or_canonical),
-		FIXTURE(changeset_decode__other_version__refused),
-		FIXTURE(changeset_decode__bad_values__malformed),
-		FIXTURE(changeset_decode__pseudo_name__malformed),
-		FIXTURE(changeset_encode__limits__too_long_above),
-		FIXTURE(changeset_encode__4_mib__ok_one_more_too_long),
-		FIXTURE(changeset_check_invariants__each_broken__fails),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

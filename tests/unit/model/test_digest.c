@@ -56,22 +56,19 @@ assert_digest(struct digest got, struct digest expected)
 static const struct digest zero;
 
 /* Rule: removing a record that was added gives the old digest. */
-static void
-digest_change__in_and_out__as_before(void **state)
+TEST(digest_change__in_and_out__as_before)
 {
 	static const struct name_change in = { OWNER_1, BYTES(""), TXT_AB };
 	static const struct name_change out = { OWNER_1, TXT_AB, BYTES("") };
 	struct digest there = change_of(zero, &in);
 
-	(void)state;
 	assert_false(digest_equal(&there, &zero));
 	assert_digest(change_of(there, &out), zero);
 	assert_digest(change_of(change_of(zero, &out), &in), zero);
 }
 
 /* M6: the order of changes does not matter, nor in how many they come. */
-static void
-digest_change__other_order__same(void **state)
+TEST(digest_change__other_order__same)
 {
 	static const struct name_change a = { OWNER_1, BYTES(""), TXT_A };
 	static const struct name_change b = { OWNER_1, BYTES(""), TXT_B };
@@ -79,7 +76,6 @@ digest_change__other_order__same(void **state)
 	static const struct name_change a_to_b = { OWNER_1, TXT_A, TXT_B };
 	struct digest both = change_of(change_of(zero, &a), &b);
 
-	(void)state;
 	assert_digest(change_of(change_of(zero, &b), &a), both);
 	assert_digest(change_of(zero, &ab), both);
 	assert_digest(change_of(change_of(zero, &a), &a_to_b), change_of(zero, &b));
@@ -87,22 +83,19 @@ digest_change__other_order__same(void **state)
 
 /* M6: the digest of a node is the sum of its changes. What it inherits does not
  * count. */
-static void
-digest_node__same_records__as_the_changes(void **state)
+TEST(digest_node__same_records__as_the_changes)
 {
 	static const struct name_change first = { OWNER_1, BYTES(""), TXT_A };
 	static const struct name_change second = { OWNER_1, BYTES(""), TXT_B };
 	static const struct node node = { .rrsets = TXT_AB, .inherited = SPF_A };
 	struct digest scratch = zero;
 
-	(void)state;
 	digest_node(&scratch, &ops, first.owner, &node);
 	assert_digest(change_of(change_of(zero, &first), &second), scratch);
 }
 
 /* Rule: owner, type, TTL and data all count. */
-static void
-digest_change__one_thing_differs__other_digest(void **state)
+TEST(digest_change__one_thing_differs__other_digest)
 {
 	static const struct name_change changes[] = {
 		{ OWNER_1, BYTES(""), TXT_A },
@@ -115,7 +108,6 @@ digest_change__one_thing_differs__other_digest(void **state)
 	};
 	enum { N = sizeof changes / sizeof changes[0] };
 
-	(void)state;
 	for (size_t i = 0; i < N; i++) {
 		struct digest a = change_of(zero, &changes[i]);
 		assert_false(digest_equal(&a, &zero));
@@ -140,15 +132,13 @@ big_rrset(uint8_t *out, size_t len, uint8_t last)
 }
 
 /* Rule: every byte of long data counts. */
-static void
-digest_change__long_rdata__every_byte_counts(void **state)
+TEST(digest_change__long_rdata__every_byte_counts)
 {
 	static const size_t lens[] = { 1, 1023, 1024, 1025, RDATA_MAX };
 	static uint8_t a[10 + RDATA_MAX];
 	static uint8_t b[10 + RDATA_MAX];
 	struct digest last = zero;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof lens / sizeof lens[0]; i++) {
 		struct name_change x = { .owner = OWNER_1, .added = big_rrset(a, lens[i], 1) };
 		struct name_change y = { .owner = OWNER_1, .added = big_rrset(b, lens[i], 2) };
@@ -162,8 +152,7 @@ digest_change__long_rdata__every_byte_counts(void **state)
 }
 
 /* Rule: the lanes are the hash in network order, on every machine. */
-static void
-digest_change__one_record__lanes_of_its_hash(void **state)
+TEST(digest_change__one_record__lanes_of_its_hash)
 {
 	static const struct name_change change = { OWNER_1, BYTES(""), TXT_A };
 	struct digest digest = change_of(zero, &change);
@@ -175,7 +164,6 @@ digest_change__one_record__lanes_of_its_hash(void **state)
 				 "\1a");
 	struct hash hash;
 
-	(void)state;
 	fake_blake2b(&hash, input.data, input.len);
 	for (size_t lane = 0; lane < 4; lane++) {
 		struct reader r = reader_make(hash.bytes + 8 * lane, 8);
@@ -183,17 +171,4 @@ digest_change__one_record__lanes_of_its_hash(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(digest_change__in_and_out__as_before),
-		cmocka_unit_test(digest_change__other_order__same),
-		cmocka_unit_test(digest_node__same_records__as_the_changes),
-		cmocka_unit_test(digest_change__one_thing_differs__other_digest),
-		cmocka_unit_test(digest_change__long_rdata__every_byte_counts),
-		cmocka_unit_test(digest_change__one_record__lanes_of_its_hash),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

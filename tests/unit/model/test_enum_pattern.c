@@ -16,23 +16,20 @@ is_accepted(const char *text)
 	return enum_pattern_read(&pattern, blob_of_text(text)) == NULL;
 }
 
-static void
-enum_pattern_read__cuts_the_number__accepted(void **state)
+TEST(enum_pattern_read__cuts_the_number__accepted)
 {
 	static const char *const patterns[] = { "^.*$", ".*", "^.*", ".*$", "(.*)", "(^.*$)",
 		"^(.+)$", "^\\+(.*)$", "^(\\+?(.*(....)))$", "^\\+1([0-9]{3})([[:digit:]]+)$",
 		"^\\+12015550123$", "^\\+123456789012345.*", "^.{16}$", "^(.)(.)(.)(.)(.*)$",
 		"^(((((.*)))))$", ".*(.{4})$" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
 		if (!is_accepted(patterns[i]))
 			fail_msg("refused: %s", patterns[i]);
 	}
 }
 
-static void
-enum_pattern_read__refused__names_the_part(void **state)
+TEST(enum_pattern_read__refused__names_the_part)
 {
 	static const char *const cases[][2] = { { "^$", "is empty" }, { "1$", "begin it with ^" },
 		{ "^\\+1", "end it with $" }, { "^1^.*$", "^ only once" },
@@ -43,7 +40,6 @@ enum_pattern_read__refused__names_the_part(void **state)
 		{ "^a$", "a character" }, { "^..................$", "longer" } };
 	struct enum_pattern pattern;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		const char *error = enum_pattern_read(&pattern, blob_of_text(cases[i][0]));
 		if (error == NULL || strstr(error, cases[i][1]) == NULL)
@@ -51,8 +47,7 @@ enum_pattern_read__refused__names_the_part(void **state)
 	}
 }
 
-static void
-enum_pattern_read__anything_else__refused(void **state)
+TEST(enum_pattern_read__anything_else__refused)
 {
 	static const char *const patterns[] = { /* only a part of the number */
 		"", "^$", "1", "^\\+1", "1$", ".+", "[0-9]*", "\\+.*$",
@@ -70,7 +65,6 @@ enum_pattern_read__anything_else__refused(void **state)
 		"^..................$"
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
 		if (is_accepted(patterns[i]))
 			fail_msg("accepted: %s", patterns[i]);
@@ -169,14 +163,12 @@ compare(
 	return true;
 }
 
-static void
-enum_pattern_match__generated_patterns__as_the_c_library(void **state)
+TEST(enum_pattern_match__generated_patterns__as_the_c_library)
 {
 	enum { PATTERNS = 5000, DIGITS_MAX = 15 };
 	uint32_t seed = 6116;
 	unsigned n_matches = 0;
 
-	(void)state;
 	for (unsigned i = 0; i < PATTERNS; i++) {
 		struct enum_pattern ours;
 		char text[TEXT_MAX];
@@ -198,15 +190,4 @@ enum_pattern_match__generated_patterns__as_the_c_library(void **state)
 	assert_true(n_matches > 2 * PATTERNS); /* or the groups were hardly compared */
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(enum_pattern_read__cuts_the_number__accepted),
-		cmocka_unit_test(enum_pattern_read__refused__names_the_part),
-		cmocka_unit_test(enum_pattern_read__anything_else__refused),
-		cmocka_unit_test(enum_pattern_match__generated_patterns__as_the_c_library),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -6,8 +6,7 @@
 #include "model/error_code.h"
 
 /* Rule: the columns of error_code.def, by number. */
-static void
-error_code_text__every_row__as_in_the_table(void **state)
+TEST(error_code_text__every_row__as_in_the_table)
 {
 	static const struct {
 		enum error_code error_code;
@@ -20,7 +19,6 @@ error_code_text__every_row__as_in_the_table(void **state)
 #undef ERROR_CODE
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		assert_int_equal(rows[i].error_code, i);
 		assert_string_equal(error_code_id(rows[i].error_code), rows[i].id);
@@ -31,10 +29,8 @@ error_code_text__every_row__as_in_the_table(void **state)
 
 /* Rule: only ERROR_CODE_NONE is NOERROR; all others are RCODEs of RFC 2136
  * 2.2. */
-static void
-error_code_rcode__every_row__refusal_but_none(void **state)
+TEST(error_code_rcode__every_row__refusal_but_none)
 {
-	(void)state;
 	assert_int_equal(error_code_rcode(ERROR_CODE_NONE), 0);
 	for (unsigned i = 1; i < ERROR_CODE_COUNT; i++) {
 		uint16_t rcode = error_code_rcode((enum error_code)i);
@@ -43,23 +39,11 @@ error_code_rcode__every_row__refusal_but_none(void **state)
 }
 
 /* Rule: a number from a newer registrar has a text, too. */
-static void
-error_code_text__no_error_code__words_and_refused(void **state)
+TEST(error_code_text__no_error_code__words_and_refused)
 {
-	(void)state;
 	assert_string_equal(error_code_id((enum error_code)ERROR_CODE_COUNT), "unknown");
 	assert_string_not_equal(error_code_text((enum error_code)65535), "");
 	assert_int_equal(error_code_rcode((enum error_code)65535), 5);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(error_code_text__every_row__as_in_the_table),
-		cmocka_unit_test(error_code_rcode__every_row__refusal_but_none),
-		cmocka_unit_test(error_code_text__no_error_code__words_and_refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

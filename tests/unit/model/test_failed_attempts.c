@@ -8,8 +8,7 @@
 
 enum { MINUTE_MS = 60 * 1000, DAY_MS = 24 * 60 * MINUTE_MS };
 
-static void
-attempts_decode__foreign_bytes__checked(void **state)
+TEST(attempts_decode__foreign_bytes__checked)
 {
 	const struct attempts_record sample_attempts = {
 		.ocn = "15AB", .wrong = 7, .last_ms = UINT64_C(0x0102030405060708)
@@ -17,7 +16,6 @@ attempts_decode__foreign_bytes__checked(void **state)
 	uint8_t bytes[ATTEMPTS_RDATA_LEN + 1] = { 0 };
 	struct attempts_record attempts;
 
-	(void)state;
 	attempts_encode(bytes, &sample_attempts);
 	assert_int_equal(
 	    attempts_decode(&attempts, (struct blob){ bytes, ATTEMPTS_RDATA_LEN }), OK);
@@ -38,14 +36,12 @@ static const unsigned usual = GUESSES_ALLOWANCE;
 
 /* The allowance is five wrong PINs. Then the backoff is a minute and doubles,
  * up to 24 hours. */
-static void
-attempts_until_ms__more_and_more__doubles(void **state)
+TEST(attempts_until_ms__more_and_more__doubles)
 {
 	static const uint64_t minutes[] = { 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 1440,
 		1440 };
 	struct attempts_record attempts = { .ocn = "1510", .last_ms = 1000 };
 
-	(void)state;
 	for (attempts.wrong = 0; attempts.wrong <= ATTEMPTS_ALLOWANCE; attempts.wrong++)
 		assert_true(attempts_until_ms(&attempts) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
@@ -58,13 +54,11 @@ attempts_until_ms__more_and_more__doubles(void **state)
 
 /* The daily allowance is what an honest carrier needs: 100 wrong PINs. Beyond
  * it the backoff grows to an hour, and ends with the day. */
-static void
-guesses_until_ms__too_many__backoff(void **state)
+TEST(guesses_until_ms__too_many__backoff)
 {
 	static const uint64_t minutes[] = { 1, 2, 4, 8, 16, 32, 60, 60 };
 	struct guesses_record guesses = { .day = 2, .last_ms = 2 * DAY_MS };
 
-	(void)state;
 	guesses.wrong = GUESSES_ALLOWANCE;
 	assert_true(guesses_until_ms(&guesses, usual) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
@@ -77,13 +71,11 @@ guesses_until_ms__too_many__backoff(void **state)
 }
 
 /* A port refunds one of today's wrong PINs at its number, and nothing else. */
-static void
-guesses_refund__wrong_pin_of_today__one_back(void **state)
+TEST(guesses_refund__wrong_pin_of_today__one_back)
 {
 	struct guesses_record guesses = { .day = 2, .wrong = 9 };
 	struct attempts_record attempts = { .wrong = 3, .last_ms = 2 * DAY_MS - 1 };
 
-	(void)state;
 	assert_false(guesses_refund(&guesses, &attempts));
 	attempts.last_ms++;
 	assert_true(guesses_refund(&guesses, &attempts));
@@ -91,8 +83,7 @@ guesses_refund__wrong_pin_of_today__one_back(void **state)
 }
 
 /* Counts of yesterday are over. */
-static void
-guesses_find__another_day__none(void **state)
+TEST(guesses_find__another_day__none)
 {
 	const struct guesses_record today = { .day = 1, .wrong = 7, .last_ms = DAY_MS + 5 };
 	uint8_t rdata[GUESSES_RDATA_LEN];
@@ -102,7 +93,6 @@ guesses_find__another_day__none(void **state)
 	struct arena arena;
 	struct blob rrsets;
 
-	(void)state;
 	arena_init(&arena);
 	guesses_encode(rdata, &today);
 	assert_int_equal(rrsets_build(&arena, &rrsets, &record, 1), OK);
@@ -121,13 +111,11 @@ guesses_find__another_day__none(void **state)
 }
 
 /* The authority hears of the 100th, the 1000th and so on. */
-static void
-guesses_should_report__powers_of_ten__yes(void **state)
+TEST(guesses_should_report__powers_of_ten__yes)
 {
 	static const uint32_t no[] = { 0, 1, 10, 99, 101, 110, 200, 1100 };
 	struct guesses_record guesses = { .wrong = 100 };
 
-	(void)state;
 	for (; guesses.wrong <= 1000000; guesses.wrong *= 10)
 		assert_true(guesses_should_report(&guesses, usual));
 	for (size_t i = 0; i < sizeof no / sizeof no[0]; i++) {
@@ -136,14 +124,21 @@ guesses_should_report__powers_of_ten__yes(void **state)
 	}
 }
 
+/* Rule: a wrong clock does not lock a number until its time has come. */
+TEST(attempts_is_old__dated_far_ahead__yes)
+{
+	const struct attempts_record attempts = { .last_ms = 2 * 3600 * 1000 };
+
+	assert_false(attempts_is_old(&attempts, 3600 * 1000));
+	assert_true(attempts_is_old(&attempts, 3600 * 1000 - 1));
+}
+
 /* Names of the longest number and of an OCN fit, and are private. */
-static void
-owners__longest__fit(void **state)
+TEST(owners__longest__fit)
 {
 	struct owner owner;
 	uint8_t digits[30];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof digits; i += 2) {
 		digits[i] = 1;
 		digits[i + 1] = '7';
@@ -158,43 +153,15 @@ owners__longest__fit(void **state)
 }
 
 /* Rule: the authority sets the limit. */
-static void
-guesses_until_ms__limit_set__counts(void **state)
+TEST(guesses_until_ms__limit_set__counts)
 {
 	const unsigned limit = 3;
 	struct guesses_record guesses = { .wrong = 3 };
 
-	(void)state;
 	assert_true(guesses_should_report(&guesses, limit));
 	assert_true(guesses_until_ms(&guesses, limit) == 0);
 	guesses.wrong++;
 	assert_true(guesses_until_ms(&guesses, limit) > 0);
 }
 
-/* Rule: a wrong clock does not lock a number until its time has come. */
-static void
-attempts_is_old__dated_far_ahead__yes(void **state)
-{
-	const struct attempts_record attempts = { .last_ms = 2 * 3600 * 1000 };
-
-	(void)state;
-	assert_false(attempts_is_old(&attempts, 3600 * 1000));
-	assert_true(attempts_is_old(&attempts, 3600 * 1000 - 1));
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(attempts_decode__foreign_bytes__checked),
-		cmocka_unit_test(attempts_until_ms__more_and_more__doubles),
-		cmocka_unit_test(guesses_until_ms__too_many__backoff),
-		cmocka_unit_test(guesses_refund__wrong_pin_of_today__one_back),
-		cmocka_unit_test(guesses_find__another_day__none),
-		cmocka_unit_test(guesses_should_report__powers_of_ten__yes),
-		cmocka_unit_test(attempts_is_old__dated_far_ahead__yes),
-		cmocka_unit_test(owners__longest__fit),
-		cmocka_unit_test(guesses_until_ms__limit_set__counts),
-	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -73,13 +73,11 @@ find(const struct keyring *keyring, const char *name)
 }
 
 /* Keys are found in any case, whatever the order in which they were added. */
-static void
-keyring_find__many__each_found(void **state)
+TEST(keyring_find__many__each_found)
 {
 	struct keyring *keyring = keyring_create(&fake_ops, NULL);
 	char name[32];
 
-	(void)state;
 	for (uint32_t i = 0; i < MANY; i++) {
 		uint32_t n = i * 7 % MANY;
 		snprintf(name, sizeof name, "Key%u.acme", n);
@@ -101,13 +99,19 @@ keyring_find__many__each_found(void **state)
 		assert_int_equal(macs[i].holders, 0);
 }
 
+/* Without a keyring (before the first state) there are no keys. */
+TEST(keyring_find__no_keyring__none)
+{
+	assert_null(find(NULL, "a.key"));
+	assert_int_equal(keyring_count(NULL), 0);
+	keyring_destroy(NULL);
+}
+
 /* A key with the same name replaces the old one. */
-static void
-keyring_put__same_name__replaced(void **state)
+TEST(keyring_put__same_name__replaced)
 {
 	struct keyring *keyring = keyring_create(&fake_ops, NULL);
 
-	(void)state;
 	put(keyring, "a.key", 1, &macs[0]);
 	put(keyring, "A.KEY", 2, &macs[1]);
 	assert_int_equal(keyring_count(keyring), 1);
@@ -119,13 +123,11 @@ keyring_put__same_name__replaced(void **state)
 }
 
 /* Readers of the old table keep what they had. */
-static void
-keyring_create__from_another__old_one_unchanged(void **state)
+TEST(keyring_create__from_another__old_one_unchanged)
 {
 	struct keyring *old = keyring_create(&fake_ops, NULL);
 	struct dname gone = name_of("B.key");
 
-	(void)state;
 	put(old, "a.key", 1, &macs[0]);
 	put(old, "b.key", 1, &macs[1]);
 	struct keyring *new = keyring_create(&fake_ops, old);
@@ -147,25 +149,13 @@ keyring_create__from_another__old_one_unchanged(void **state)
 	assert_int_equal(macs[0].holders, 0);
 }
 
-/* Without a keyring (before the first state) there are no keys. */
-static void
-keyring_find__no_keyring__none(void **state)
-{
-	(void)state;
-	assert_null(find(NULL, "a.key"));
-	assert_int_equal(keyring_count(NULL), 0);
-	keyring_destroy(NULL);
-}
-
 /* The actor has everything that validation checks again: name, version, role,
  * OCN. */
-static void
-keyring_actor__carrier__all_of_it(void **state)
+TEST(keyring_actor__carrier__all_of_it)
 {
 	struct keyring *keyring = keyring_create(&fake_ops, NULL);
 	struct actor actor;
 
-	(void)state;
 	put(keyring, "Acme.Key", 7, &macs[0]);
 	keyring_actor(&actor, find(keyring, "acme.key"));
 	struct dname want = name_of("acme.key");
@@ -178,16 +168,4 @@ keyring_actor__carrier__all_of_it(void **state)
 	keyring_destroy(keyring);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(keyring_find__many__each_found),
-		cmocka_unit_test(keyring_find__no_keyring__none),
-		cmocka_unit_test(keyring_put__same_name__replaced),
-		cmocka_unit_test(keyring_create__from_another__old_one_unchanged),
-		cmocka_unit_test(keyring_actor__carrier__all_of_it),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -14,28 +14,24 @@
 static const struct node sample = { BYTES(TXT_A), BYTES(TXT_B) };
 
 /* Rule: the encoding is as node.h draws it, without inherited records. */
-static void
-node_write__sample__as_drawn(void **state)
+TEST(node_write__sample__as_drawn)
 {
 	uint8_t data[64];
 	struct writer w = writer_make(data, sizeof data);
 
-	(void)state;
 	node_write(&w, BLOB(OWNER), &sample);
 	assert_int_equal(writer_len(&w), node_len(BLOB(OWNER), &sample));
 	assert_true(blob_equal((struct blob){ data, writer_len(&w) }, BLOB(WRITTEN)));
 }
 
 /* Rule: nodes are read one after another to the end, and inherit nothing. */
-static void
-node_read__two_nodes__both_then_end(void **state)
+TEST(node_read__two_nodes__both_then_end)
 {
 	const struct blob data = BYTES(WRITTEN "\0\0\0\0\14" TXT_B);
 	struct reader r = reader_make(data.data, data.len);
 	struct node node = sample;
 	struct blob owner;
 
-	(void)state;
 	assert_int_equal(node_read(&r, &owner, &node), OK);
 	assert_true(blob_equal(owner, BLOB(OWNER)));
 	assert_true(blob_equal(node.rrsets, BLOB(TXT_A)));
@@ -56,12 +52,10 @@ expect_malformed(struct blob data)
 }
 
 /* Rule: a node that is truncated or corrupt anywhere is refused. */
-static void
-node_read__hostile_bytes__malformed(void **state)
+TEST(node_read__hostile_bytes__malformed)
 {
 	const struct blob whole = BYTES(WRITTEN);
 
-	(void)state;
 	for (size_t len = 1; len < whole.len; len++)
 		expect_malformed((struct blob){ whole.data, len });
 	/* a label longer than the name */
@@ -72,14 +66,4 @@ node_read__hostile_bytes__malformed(void **state)
 	expect_malformed(BLOB("\0\0\0\0\30" TXT_A TXT_B "\0\0\0\0"));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(node_write__sample__as_drawn),
-		cmocka_unit_test(node_read__two_nodes__both_then_end),
-		cmocka_unit_test(node_read__hostile_bytes__malformed),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -14,13 +14,11 @@ static const struct pin_record sample = {
 };
 
 /* 6 to 64 printable characters; a space is none. */
-static void
-pin_is_valid__lengths_and_characters__6_to_64(void **state)
+TEST(pin_is_valid__lengths_and_characters__6_to_64)
 {
 	static const char longest[] = "1234567890123456789012345678901234567890"
 				      "123456789012345678901234";
 
-	(void)state;
 	assert_true(pin_is_valid(BLOB("493821")));
 	assert_true(pin_is_valid(BLOB("a!~#%&")));
 	assert_false(pin_is_valid(BLOB("49382")));
@@ -32,15 +30,32 @@ pin_is_valid__lengths_and_characters__6_to_64(void **state)
 	assert_false(pin_is_valid((struct blob){ (const uint8_t *)longest, 65 }));
 }
 
+/* Rule: a new PIN is none that many people choose, and has no part of its
+ * number. */
+TEST(pin_weakness__common_or_with_the_number__refused)
+{
+	static const char *const yes[] = { "111111", "121212", "12312312", "123456", "456789012",
+		"987654", "109876", "abcdef", "159753", "QWERTY", "123456789x", "Password123",
+		"password123456", "1q2w3e4r5t", "1234554321", "4938249382", "!!iloveyou",
+		"admin12345", "2015550147", "550147", "x+1(201)555-0147x", "my-pin-is-555-0147",
+		"7410555102" };
+	static const char *const no[] = { "493821", "112358", "123457", "121213", "fresh-pin-7",
+		"4938217730", "50147x9", "dragon-eats-7-pears" };
+	const struct tn number = tn_of_nibbles(0x12015550147, 11);
+
+	for (size_t i = 0; i < sizeof yes / sizeof yes[0]; i++)
+		assert_non_null(pin_weakness(blob_of_text(yes[i]), number));
+	for (size_t i = 0; i < sizeof no / sizeof no[0]; i++)
+		assert_null(pin_weakness(blob_of_text(no[i]), number));
+}
+
 /* An encoded verifier reads back. A byte more or less, another layout, and 0
  * for memory, passes or id are refused. */
-static void
-pin_decode__foreign_bytes__checked(void **state)
+TEST(pin_decode__foreign_bytes__checked)
 {
 	uint8_t bytes[PIN_RDATA_LEN + 1] = { 0 };
 	struct pin_record pin;
 
-	(void)state;
 	pin_encode(bytes, &sample);
 	assert_int_equal(pin_decode(&pin, (struct blob){ bytes, PIN_RDATA_LEN }), OK);
 	assert_memory_equal(pin.salt, sample.salt, sizeof pin.salt);
@@ -61,8 +76,7 @@ pin_decode__foreign_bytes__checked(void **state)
 }
 
 /* A port code is "OCN:CODE". */
-static void
-code_parse__forms__parsed(void **state)
+TEST(code_parse__forms__parsed)
 {
 	static const char *const bad[] = { "", "5678", "5678:",
 		"5678:1234567890"
@@ -75,7 +89,6 @@ code_parse__forms__parsed(void **state)
 	struct blob text = BLOB("5AB8:1234567890:23456");
 	char ocn[OCN_TEXT];
 
-	(void)state;
 	assert_true(code_parse(ocn, &text));
 	assert_string_equal(ocn, "5AB8");
 	assert_true(blob_equal(text, BLOB("1234567890:23456")));
@@ -86,15 +99,13 @@ code_parse__forms__parsed(void **state)
 	}
 }
 
-static void
-code_decode__foreign_bytes__checked(void **state)
+TEST(code_decode__foreign_bytes__checked)
 {
 	const struct code_record sample_code = { .until_ms = UINT64_C(0x0102030405060708),
 		.id = 9 };
 	uint8_t bytes[CODE_RDATA_LEN + 1] = { 0 };
 	struct code_record code;
 
-	(void)state;
 	code_encode(bytes, &sample_code);
 	assert_int_equal(code_decode(&code, (struct blob){ bytes, CODE_RDATA_LEN }), OK);
 	assert_true(code.until_ms == sample_code.until_ms);
@@ -109,8 +120,7 @@ code_decode__foreign_bytes__checked(void **state)
 }
 
 /* Names of the longest number fit, and are private. */
-static void
-pin_owner__15_digits__fits(void **state)
+TEST(pin_owner__15_digits__fits)
 {
 	static const uint8_t digits[] = "\1"
 					"1\1"
@@ -131,43 +141,9 @@ pin_owner__15_digits__fits(void **state)
 					"5";
 	struct owner owner;
 
-	(void)state;
 	pin_owner(&owner, (struct blob){ digits, 30 });
 	assert_int_equal(owner.len, 15 + 30);
 	assert_true(owner_is_valid(owner_blob(&owner)));
 }
 
-/* Rule: a new PIN is none that many people choose, and has no part of its
- * number. */
-static void
-pin_weakness__common_or_with_the_number__refused(void **state)
-{
-	static const char *const yes[] = { "111111", "121212", "12312312", "123456", "456789012",
-		"987654", "109876", "abcdef", "159753", "QWERTY", "123456789x", "Password123",
-		"password123456", "1q2w3e4r5t", "1234554321", "4938249382", "!!iloveyou",
-		"admin12345", "2015550147", "550147", "x+1(201)555-0147x", "my-pin-is-555-0147",
-		"7410555102" };
-	static const char *const no[] = { "493821", "112358", "123457", "121213", "fresh-pin-7",
-		"4938217730", "50147x9", "dragon-eats-7-pears" };
-	const struct tn number = tn_of_nibbles(0x12015550147, 11);
-
-	(void)state;
-	for (size_t i = 0; i < sizeof yes / sizeof yes[0]; i++)
-		assert_non_null(pin_weakness(blob_of_text(yes[i]), number));
-	for (size_t i = 0; i < sizeof no / sizeof no[0]; i++)
-		assert_null(pin_weakness(blob_of_text(no[i]), number));
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pin_is_valid__lengths_and_characters__6_to_64),
-		cmocka_unit_test(pin_weakness__common_or_with_the_number__refused),
-		cmocka_unit_test(pin_decode__foreign_bytes__checked),
-		cmocka_unit_test(code_parse__forms__parsed),
-		cmocka_unit_test(code_decode__foreign_bytes__checked),
-		cmocka_unit_test(pin_owner__15_digits__fits),
-	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -36,18 +36,15 @@ assert_prefixes_refused(
 	}
 }
 
-static void
-naptr_from_text__escapes__decoded(void **state)
+TEST(naptr_from_text__escapes__decoded)
 {
 	static const char text[] = " 1 65535 u \"a b\"\t\"\\\\1\\\"\\065\" .";
 
-	(void)state;
 	ASSERT_RDATA(naptr_from_text, text, "\0\1\377\377\1u\3a b\4\\1\"A\0");
 	assert_prefixes_refused(naptr_from_text, text, strlen(text));
 }
 
-static void
-naptr_from_text__malformed__refused(void **state)
+TEST(naptr_from_text__malformed__refused)
 {
 	static const char *const texts[] = { "65536 1 u a b .", "1 -1 u a b .", "1 1 u a \\256 .",
 		"1 1 u a b example.", "1 1 u a b . .", "1 1 \"u\"\"a\" b .", "1 1 u a sip:\\1@b .",
@@ -55,7 +52,6 @@ naptr_from_text__malformed__refused(void **state)
 	uint8_t bytes[RDATA_VALUE_MAX];
 	char text[300];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		struct writer w = writer_make(bytes, sizeof bytes);
 		assert_non_null(naptr_from_text(&w, texts[i]));
@@ -65,13 +61,11 @@ naptr_from_text__malformed__refused(void **state)
 	assert_non_null(naptr_from_text(&w, text));
 }
 
-static void
-cert_from_text__pem_or_url__one_certificate(void **state)
+TEST(cert_from_text__pem_or_url__one_certificate)
 {
 	uint8_t bytes[RDATA_VALUE_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
 
-	(void)state;
 	ASSERT_RDATA(cert_from_text, PEM("YWJj\r\n/w=="), "\0\1\0\0\0abc\377");
 	/* Like OpenSSL, accept stray bits in the last digit. */
 	ASSERT_RDATA(cert_from_text, PEM("YWJj /x"), "\0\1\0\0\0abc\377");
@@ -82,13 +76,11 @@ cert_from_text__pem_or_url__one_certificate(void **state)
 	assert_non_null(cert_from_text(&w, "https://a b"));
 }
 
-static void
-loc_from_degrees__limits__inclusive(void **state)
+TEST(loc_from_degrees__limits__inclusive)
 {
 	uint8_t bytes[RDATA_VALUE_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
 
-	(void)state;
 	assert_null(loc_from_degrees(&w, -90, 180));
 	assert_int_equal(get_u32(bytes + 4), 0x80000000u - 90 * 3600000);
 	assert_int_equal(get_u32(bytes + 8), 0x80000000u + 180 * 3600000);
@@ -96,15 +88,4 @@ loc_from_degrees__limits__inclusive(void **state)
 	assert_non_null(loc_from_degrees(&w, (double)NAN, 0));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(naptr_from_text__escapes__decoded),
-		cmocka_unit_test(naptr_from_text__malformed__refused),
-		cmocka_unit_test(cert_from_text__pem_or_url__one_certificate),
-		cmocka_unit_test(loc_from_degrees__limits__inclusive),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

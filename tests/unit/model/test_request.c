@@ -65,21 +65,23 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down, struct arena *arena
+
 static struct blob
-encode(void **state, const struct request *request)
+encode(struct arena *arena, const struct request *request)
 {
 	struct blob out = { 0 };
 
-	assert_int_equal(request_encode(*state, &out, request), OK);
+	assert_int_equal(request_encode(arena, &out, request), OK);
 	return out;
 }
 
 static enum status
-decode(void **state, struct blob data)
+decode(struct arena *arena, struct blob data)
 {
 	struct request request;
 
-	return request_decode(*state, &request, data, NULL);
+	return request_decode(arena, &request, data, NULL);
 }
 
 static void
@@ -103,12 +105,11 @@ assert_same_rrs(const struct request_rr *got, const struct request_rr *expected,
 }
 
 /* Rule: decoding gives the fields that were encoded. */
-static void
-request_decode__encoded__same_fields(void **state)
+TEST(request_decode__encoded__same_fields, FIXTURE)
 {
 	struct request got;
 
-	assert_int_equal(request_decode(*state, &got, encode(state, &sample), NULL), OK);
+	assert_int_equal(request_decode(arena, &got, encode(arena, &sample), NULL), OK);
 	assert_int_equal(got.channel, CHANNEL_UPDATE);
 	assert_int_equal(got.actor.role, ROLE_CARRIER);
 	assert_string_equal(got.actor.ocn, "1510");
@@ -125,16 +126,15 @@ request_decode__encoded__same_fields(void **state)
 }
 
 /* Rule: a request without records is valid. */
-static void
-request_decode__empty__same(void **state)
+TEST(request_decode__empty__same, FIXTURE)
 {
 	struct request empty = { .channel = CHANNEL_BOOTSTRAP,
 		.actor = { .role = ROLE_REGISTRAR } };
-	struct blob data = encode(state, &empty);
+	struct blob data = encode(arena, &empty);
 	struct request got;
 
 	assert_int_equal(data.len, request_len(&empty));
-	assert_int_equal(request_decode(*state, &got, data, NULL), OK);
+	assert_int_equal(request_decode(arena, &got, data, NULL), OK);
 	assert_int_equal(got.n_prereqs + got.n_changes, 0);
 	assert_int_equal(got.actor.role, ROLE_REGISTRAR);
 	assert_int_equal(got.actor.key.len, 0);
@@ -142,14 +142,13 @@ request_decode__empty__same(void **state)
 }
 
 /* Rule: the bytes are as doc/internals/disk-format.md draws them. */
-static void
-request_encode__one_line__as_drawn(void **state)
+TEST(request_encode__one_line__as_drawn, FIXTURE)
 {
 	struct request request = sample;
 
 	request.n_prereqs = 0;
 	request.n_changes = 1;
-	assert_blob(encode(state, &request),
+	assert_blob(encode(arena, &request),
 	    BLOB("\1"
 		 "\2"
 		 "\1\2\3\4\5\6\7\10"
@@ -172,46 +171,44 @@ request_encode__one_line__as_drawn(void **state)
 		 "\0\0\1\54"
 		 "\0\11"
 		 "\10ocn=1510"));
-	assert_int_equal(encode(state, &sample).len, request_len(&sample));
+	assert_int_equal(encode(arena, &sample).len, request_len(&sample));
 }
 
 /* Rule: truncated bytes and bytes behind the end are refused with a reason. */
-static void
-request_decode__each_truncation__malformed(void **state)
+TEST(request_decode__each_truncation__malformed, FIXTURE)
 {
-	struct blob data = encode(state, &sample);
-	uint8_t *longer = arena_alloc(*state, data.len + 1);
+	struct blob data = encode(arena, &sample);
+	uint8_t *longer = arena_alloc(arena, data.len + 1);
 
 	for (size_t len = 0; len < data.len; len++) {
 		struct reason reason = { "" };
 		struct request got;
 		uint8_t *cut = test_malloc(len + 1);
 		memcpy(cut, data.data, len);
-		assert_int_equal(request_decode(*state, &got, (struct blob){ cut, len }, &reason),
-		    ERR_MALFORMED);
+		assert_int_equal(
+		    request_decode(arena, &got, (struct blob){ cut, len }, &reason), ERR_MALFORMED);
 		assert_string_not_equal(reason.text, "");
 		test_free(cut);
 	}
 	memcpy(longer, data.data, data.len);
-	assert_int_equal(decode(state, (struct blob){ longer, data.len + 1 }), ERR_MALFORMED);
+	assert_int_equal(decode(arena, (struct blob){ longer, data.len + 1 }), ERR_MALFORMED);
 }
 
 /* M4: after a flipped bit the bytes are refused, or decode to another request
  * whose encoding they are. */
-static void
-request_decode__each_bit_flipped__refused_or_canonical(void **state)
+TEST(request_decode__each_bit_flipped__refused_or_canonical, FIXTURE)
 {
-	struct blob data = encode(state, &sample);
-	uint8_t *bytes = arena_copy(*state, data.data, data.len);
+	struct blob data = encode(arena, &sample);
+	uint8_t *bytes = arena_copy(arena, data.data, data.len);
 	struct blob flipped = { bytes, data.len };
 	size_t accepted = 0;
 
 	for (size_t bit = 0; bit < 8 * data.len; bit++) {
 		struct request got;
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
-		if (request_decode(*state, &got, flipped, NULL) == OK) {
+		if (request_decode(arena, &got, flipped, NULL) == OK) {
 			accepted++;
-			assert_blob(encode(state, &got), flipped);
+			assert_blob(encode(arena, &got), flipped);
 		}
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
 	}
@@ -225,8 +222,7 @@ struct rr_case {
 };
 
 /* Rule: RFC 2136 2.4, 2.5: what class, type and data may be together. */
-static void
-request_decode__class_and_data__as_rfc_2136(void **state)
+TEST(request_decode__class_and_data__as_rfc_2136, FIXTURE)
 {
 	static const struct rr_case cases[] = {
 		{ { OWNER_12, TYPE_TXT, CLASS_IN, 0, BYTES("\1x") }, OK, OK },
@@ -254,17 +250,16 @@ request_decode__class_and_data__as_rfc_2136(void **state)
 		request.n_prereqs = 1;
 		request.prereqs = &cases[i].rr;
 		request.n_changes = 0;
-		assert_int_equal(decode(state, encode(state, &request)), cases[i].as_prereq);
+		assert_int_equal(decode(arena, encode(arena, &request)), cases[i].as_prereq);
 		request.n_prereqs = 0;
 		request.n_changes = 1;
 		request.changes = &cases[i].rr;
-		assert_int_equal(decode(state, encode(state, &request)), cases[i].as_change);
+		assert_int_equal(decode(arena, encode(arena, &request)), cases[i].as_change);
 	}
 }
 
 /* Rule: another version and bad values in front of the records are refused. */
-static void
-request_decode__bad_head__malformed(void **state)
+TEST(request_decode__bad_head__malformed, FIXTURE)
 {
 	static const struct {
 		size_t at;
@@ -282,21 +277,19 @@ request_decode__bad_head__malformed(void **state)
 		{ 64, ' ' }, /* registrar */
 		{ 64, 0 },
 	};
-	struct blob data = encode(state, &sample);
+	struct blob data = encode(arena, &sample);
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-		uint8_t *bytes = arena_copy(*state, data.data, data.len);
+		uint8_t *bytes = arena_copy(arena, data.data, data.len);
 		print_message("case %zu\n", i);
 		bytes[cases[i].at] = cases[i].value;
-		assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_MALFORMED);
+		assert_int_equal(decode(arena, (struct blob){ bytes, data.len }), ERR_MALFORMED);
 	}
 }
 
 /* Rule: at most 65,535 lines a section. */
-static void
-request_encode__lines__65535_ok_more_too_long(void **state)
+TEST(request_encode__lines__65535_ok_more_too_long, FIXTURE)
 {
-	struct arena *arena = *state;
 	struct request request = sample;
 	struct request_rr *rrs = arena_alloc(arena, (REQUEST_RRS_MAX + 1) * sizeof *rrs);
 	struct blob out = { NULL, 77 };
@@ -305,7 +298,7 @@ request_encode__lines__65535_ok_more_too_long(void **state)
 		rrs[i] = sample_changes[2];
 	request.changes = rrs;
 	request.n_changes = REQUEST_RRS_MAX;
-	assert_int_equal(decode(state, encode(state, &request)), OK);
+	assert_int_equal(decode(arena, encode(arena, &request)), OK);
 	request.n_changes = REQUEST_RRS_MAX + 1;
 	assert_int_equal(request_encode(arena, &out, &request), ERR_TOO_LONG);
 	request.n_changes = 0;
@@ -316,11 +309,9 @@ request_encode__lines__65535_ok_more_too_long(void **state)
 }
 
 /* Rule: exactly REQUEST_BYTES_MAX bytes fit, in both directions. */
-static void
-request_encode__2_mib__ok_one_more_too_long(void **state)
+TEST(request_encode__2_mib__ok_one_more_too_long, FIXTURE)
 {
 	enum { N = 32 };
-	struct arena *arena = *state;
 	uint8_t *zeros = arena_alloc(arena, RDATA_MAX);
 	struct request_rr rrs[N];
 	struct request request = sample;
@@ -335,16 +326,15 @@ request_encode__2_mib__ok_one_more_too_long(void **state)
 	rrs[N - 1].rdata.len -= over - 1;
 	assert_int_equal(request_encode(arena, &out, &request), ERR_TOO_LONG);
 	rrs[N - 1].rdata.len--;
-	out = encode(state, &request);
+	out = encode(arena, &request);
 	assert_int_equal(out.len, REQUEST_BYTES_MAX);
-	assert_int_equal(decode(state, out), OK);
+	assert_int_equal(decode(arena, out), OK);
 	out = (struct blob){ arena_alloc(arena, out.len + 1), out.len + 1 };
-	assert_int_equal(decode(state, out), ERR_TOO_LONG);
+	assert_int_equal(decode(arena, out), ERR_TOO_LONG);
 }
 
 /* Rule: the invariants in request.h are asserted. */
-static void
-request_check_invariants__each_broken__fails(void **state)
+TEST(request_check_invariants__each_broken__fails, FIXTURE)
 {
 	static const struct request_rr rrs[] = {
 		{ BYTES("\5x"), TYPE_TXT, CLASS_IN, 0, BYTES("\1x") },
@@ -360,29 +350,9 @@ request_check_invariants__each_broken__fails(void **state)
 		{ .pin_results = &result, .n_pin_results = 1 },
 	};
 
-	(void)state;
 	request_check_invariants(&sample);
 	for (volatile size_t i = 0; i < sizeof broken / sizeof broken[0]; i++)
 		ASSERT_BROKEN(request_check_invariants(&broken[i]));
 }
 
-#define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		FIXTURE(request_decode__encoded__same_fields),
-		FIXTURE(request_decode__empty__same),
-		FIXTURE(request_encode__one_line__as_drawn),
-		FIXTURE(request_decode__each_truncation__malformed),
-		FIXTURE(request_decode__each_bit_flipped__refused_or_canonical),
-		FIXTURE(request_decode__class_and_data__as_rfc_2136),
-		FIXTURE(request_decode__bad_head__malformed),
-		FIXTURE(request_encode__lines__65535_ok_more_too_long),
-		FIXTURE(request_encode__2_mib__ok_one_more_too_long),
-		FIXTURE(request_check_invariants__each_broken__fails),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -48,6 +48,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, NULL
+
 /* The tags that were served at a moment; they rise with each key. */
 struct moment {
 	uint16_t published[2]; /* lowest and highest in DNSKEY */
@@ -90,12 +92,11 @@ make_history(struct random *random)
 
 /* Rule: whatever DNSKEY set, DS and signatures a resolver has from different
  * times, the keys of the last two are in the first. */
-static void
-roll__outages_and_old_caches__chain_whole(void **state)
+TEST(roll__outages_and_old_caches__chain_whole, FIXTURE)
 {
 	for (unsigned seed = 1; seed <= 12; seed++) {
 		struct random random = random_make(seed);
-		setup(state);
+		setup(NULL);
 		make_history(&random);
 		assert_true(last_tag > 3);
 		for (uint32_t i = ZONE_AGE; i < TICKS; i++) {
@@ -110,10 +111,8 @@ roll__outages_and_old_caches__chain_whole(void **state)
 }
 
 /* Rule: each bucket is signed anew once in a round, and never ahead of time. */
-static void
-turn__any_bucket__within_the_last_round(void **state)
+TEST(turn__any_bucket__within_the_last_round, FIXTURE)
 {
-	(void)state;
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
 		uint32_t turn = rollover_turn(&signing, bucket);
 		assert_in_range(turn, START - SIGNING_ROUND + 1, START);
@@ -126,10 +125,8 @@ turn__any_bucket__within_the_last_round(void **state)
  * even if the rollover began as a regular one. The old key waits for the
  * parent.
  */
-static void
-roll_now__rollover_under_way__becomes_emergency(void **state)
+TEST(roll_now__rollover_under_way__becomes_emergency, FIXTURE)
 {
-	(void)state;
 	assert_int_equal(give(SIGNING_ROLL, START), OK);
 	assert_int_equal(give(SIGNING_ROLL_NOW, START), OK);
 	assert_int_equal(give(SIGNING_ROLL_NOW, START), ERR_REFUSED);
@@ -148,12 +145,10 @@ roll_now__rollover_under_way__becomes_emergency(void **state)
 
 /* Rule: the clock does not follow a jump of more than 28 days by itself. It
  * does follow the cluster's time back, and no wait is longer then than anew. */
-static void
-tick__time_jumps__stalls_or_goes_back(void **state)
+TEST(tick__time_jumps__stalls_or_goes_back, FIXTURE)
 {
 	const uint32_t far = START + 1000000;
 
-	(void)state;
 	assert_int_equal(give(SIGNING_TICK, START + 4033), ERR_REFUSED);
 	assert_int_equal(give(SIGNING_RESIGN, far), OK);
 	assert_int_equal(give(SIGNING_ROLL, far), OK);
@@ -164,10 +159,8 @@ tick__time_jumps__stalls_or_goes_back(void **state)
 }
 
 /* Rule: `enable` cancels `disable`, and keeps the key. */
-static void
-enable__while_leaving__stays_signed(void **state)
+TEST(enable__while_leaving__stays_signed, FIXTURE)
 {
-	(void)state;
 	assert_int_equal(give(SIGNING_ENABLE, START), ERR_REFUSED);
 	assert_int_equal(give(SIGNING_DISABLE, START), OK);
 	assert_int_equal(give(SIGNING_DS_NONE, START), OK);
@@ -192,15 +185,13 @@ key_sets(void)
 
 /* RFC 7344 6.2: whatever the operator does, also within one tick, the inception
  * never falls, and it rises with each change. It is never in the future. */
-static void
-inception__key_sets_change__rises(void **state)
+TEST(inception__key_sets_change__rises, FIXTURE)
 {
 	uint32_t last_s = signing.inception_s;
 	uint64_t last_sets = key_sets();
 	uint32_t now = START;
 	struct random random = random_make(1);
 
-	(void)state;
 	for (unsigned i = 0; i < 5000; i++) {
 		if (random_below(&random, 4) == 0) {
 			now += random_below(&random, 400);
@@ -217,19 +208,4 @@ inception__key_sets_change__rises(void **state)
 	}
 }
 
-#define CASE(name) cmocka_unit_test_setup(name, setup)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(roll__outages_and_old_caches__chain_whole),
-		CASE(turn__any_bucket__within_the_last_round),
-		CASE(roll_now__rollover_under_way__becomes_emergency),
-		CASE(tick__time_jumps__stalls_or_goes_back),
-		CASE(enable__while_leaving__stays_signed),
-		CASE(inception__key_sets_change__rises),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

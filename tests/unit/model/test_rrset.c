@@ -33,10 +33,11 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down, struct fixture *f
+
 static struct blob
-build(void **state, const struct record *records, size_t n)
+build(struct fixture *f, const struct record *records, size_t n)
 {
-	struct fixture *f = *state;
 	struct blob out = { 0 };
 
 	assert_int_equal(rrsets_build(&f->arena, &out, records, n), OK);
@@ -45,7 +46,7 @@ build(void **state, const struct record *records, size_t n)
 	return out;
 }
 
-#define BUILD(state, records) build(state, records, sizeof records / sizeof records[0])
+#define BUILD(f, records) build(f, records, sizeof records / sizeof records[0])
 
 static void
 assert_blob(struct blob got, struct blob expected)
@@ -59,8 +60,7 @@ assert_blob(struct blob got, struct blob expected)
 
 /* M2: types ascending, rdata ascending (memcmp, shorter first), as
  * drawn. */
-static void
-rrsets_build__any_order__canonical_bytes(void **state)
+TEST(rrsets_build__any_order__canonical_bytes, FIXTURE)
 {
 	static const struct record records[] = {
 		{ TYPE_TXT, 300, BYTES("\1b") },
@@ -69,7 +69,7 @@ rrsets_build__any_order__canonical_bytes(void **state)
 		{ TYPE_TXT, 300, BYTES("\1a") },
 	};
 
-	assert_blob(BUILD(state, records),
+	assert_blob(BUILD(f, records),
 	    BLOB("\0\1"
 		 "\0\0\0\74"
 		 "\0\1"
@@ -80,13 +80,12 @@ rrsets_build__any_order__canonical_bytes(void **state)
 		 "\0\2\1a"
 		 "\0\3\1a\0"
 		 "\0\2\1b"));
-	assert_blob(build(state, NULL, 0), BLOB(""));
+	assert_blob(build(f, NULL, 0), BLOB(""));
 }
 
 /* Rule: RFC 2136 1.1: duplicates collapse, names without case; the last
  * stays. */
-static void
-rrsets_build__duplicates__last_stays(void **state)
+TEST(rrsets_build__duplicates__last_stays, FIXTURE)
 {
 	static const struct record records[] = {
 		{ TYPE_NS, 1, BYTES("\3NS1\0") },
@@ -98,7 +97,7 @@ rrsets_build__duplicates__last_stays(void **state)
 		{ TYPE_TXT, 1, BYTES("\1x") },
 	};
 
-	assert_blob(BUILD(state, records),
+	assert_blob(BUILD(f, records),
 	    BLOB("\0\2\0\0\0\1\0\2"
 		 "\0\5\3Ns1\0"
 		 "\0\5\3ns0\0"
@@ -108,8 +107,7 @@ rrsets_build__duplicates__last_stays(void **state)
 }
 
 /* Rule: RFC 2181 5.2, 8: one TTL for a set, the last; over 2^31-1 is 0. */
-static void
-rrsets_build__different_ttls__last_counts(void **state)
+TEST(rrsets_build__different_ttls__last_counts, FIXTURE)
 {
 	static const struct record records[] = {
 		{ TYPE_TXT, 7, BYTES("\1b") },
@@ -119,7 +117,7 @@ rrsets_build__different_ttls__last_counts(void **state)
 		{ TYPE_SPF, 7, BYTES("\1a") },
 		{ TYPE_SPF, 9, BYTES("\1b") },
 	};
-	struct blob rrsets = BUILD(state, records);
+	struct blob rrsets = BUILD(f, records);
 	struct rrset rrset;
 
 	assert_true(rrset_find(rrsets, TYPE_TXT, &rrset));
@@ -135,8 +133,7 @@ rrsets_build__different_ttls__last_counts(void **state)
 #define SOA_REST "\0\0\0\2\0\0\0\3\0\0\0\4\0\0\0\5"
 
 /* Rule: the serial belongs to the version, not to the record. */
-static void
-rrsets_build__soa__serial_0_and_input_untouched(void **state)
+TEST(rrsets_build__soa__serial_0_and_input_untouched, FIXTURE)
 {
 	uint8_t soa[] = "\1a\0\1b\0"
 			"\0\0\0\1" SOA_REST;
@@ -145,7 +142,7 @@ rrsets_build__soa__serial_0_and_input_untouched(void **state)
 		{ TYPE_SOA, 1, { soa, sizeof soa - 1 } },
 	};
 
-	assert_blob(BUILD(state, records),
+	assert_blob(BUILD(f, records),
 	    BLOB("\0\6\0\0\0\1\0\1\0\32"
 		 "\1a\0\1b\0"
 		 "\0\0\0\0" SOA_REST "\0\20\0\0\0\1\0\1\0\2\1x"));
@@ -156,9 +153,8 @@ enum { MANY = 5000 };
 
 /* n different TXT or RRsets of one record each. */
 static struct record *
-many_records(void **state, size_t n, uint16_t first_type, uint16_t type_step)
+many_records(struct fixture *f, size_t n, uint16_t first_type, uint16_t type_step)
 {
-	struct fixture *f = *state;
 	struct record *records = arena_alloc(&f->arena, n * sizeof *records);
 
 	for (size_t i = 0; i < n; i++) {
@@ -174,30 +170,27 @@ many_records(void **state, size_t n, uint16_t first_type, uint16_t type_step)
 }
 
 /* Rule: 100 records an RRset, 100 types a name; one more is FULL. */
-static void
-rrsets_build__caps__100_ok_101_full(void **state)
+TEST(rrsets_build__caps__100_ok_101_full, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct blob out = { NULL, 77 };
-	const struct record *txt = many_records(state, 101, TYPE_TXT, 0);
-	const struct record *types = many_records(state, 101, 1000, 1);
+	const struct record *txt = many_records(f, 101, TYPE_TXT, 0);
+	const struct record *types = many_records(f, 101, 1000, 1);
 
-	(void)build(state, txt, 100);
+	(void)build(f, txt, 100);
 	assert_int_equal(rrsets_build(&f->arena, &out, txt, 101), ERR_FULL);
-	(void)build(state, types, 100);
+	(void)build(f, types, 100);
 	assert_int_equal(rrsets_build(&f->arena, &out, types, 101), ERR_FULL);
 	assert_int_equal(out.len, 77);
 }
 
 /* Rule: thousands of copies are built in reasonable time. */
-static void
-rrsets_build__thousands_of_duplicates__collapse(void **state)
+TEST(rrsets_build__thousands_of_duplicates__collapse, FIXTURE)
 {
-	struct record *records = many_records(state, MANY, TYPE_TXT, 0);
+	struct record *records = many_records(f, MANY, TYPE_TXT, 0);
 
 	for (size_t i = 100; i < MANY; i++)
 		records[i] = records[i % 100];
-	struct blob rest = build(state, records, MANY);
+	struct blob rest = build(f, records, MANY);
 	struct rrset rrset;
 	assert_true(rrset_next(&rest, &rrset));
 	assert_int_equal(rrset.count, 100);
@@ -219,10 +212,9 @@ static const struct record five[] = {
 };
 
 /* Rule: RRsets and their records come out in order, then false. */
-static void
-rrset_next__five_records__in_order(void **state)
+TEST(rrset_next__five_records__in_order, FIXTURE)
 {
-	struct blob rest = BUILD(state, five);
+	struct blob rest = BUILD(f, five);
 	struct rrset rrset;
 	struct blob rdata;
 
@@ -245,10 +237,9 @@ rrset_next__five_records__in_order(void **state)
 }
 
 /* Rule: find finds what is there and leaves *out alone otherwise. */
-static void
-rrset_find__there_and_not__true_false(void **state)
+TEST(rrset_find__there_and_not__true_false, FIXTURE)
 {
-	struct blob rrsets = BUILD(state, five);
+	struct blob rrsets = BUILD(f, five);
 	struct rrset rrset = { .type = 77 };
 
 	assert_false(rrset_find(rrsets, TYPE_A, &rrset));
@@ -265,8 +256,7 @@ rrset_find__there_and_not__true_false(void **state)
 /* --- check -------------------------------------------------------------- */
 
 /* M2: bytes that rrsets_build would not make are refused. */
-static void
-rrsets_check__foreign_bytes__malformed(void **state)
+TEST(rrsets_check__foreign_bytes__malformed, FIXTURE)
 {
 	static const struct blob cases[] = {
 		/* no record; a count of 0 */
@@ -296,7 +286,6 @@ rrsets_check__foreign_bytes__malformed(void **state)
 		      "\0\0\0\1" SOA_REST),
 	};
 
-	(void)state;
 	assert_int_equal(rrsets_check(BLOB("")), OK);
 	assert_int_equal(rrsets_check(BLOB("\0\20\177\377\377\377\0\1\0\2\1a")), OK);
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -306,13 +295,11 @@ rrsets_check__foreign_bytes__malformed(void **state)
 }
 
 /* Rule: a count above the caps is refused, also when the records are there. */
-static void
-rrsets_check__caps__100_ok_101_malformed(void **state)
+TEST(rrsets_check__caps__100_ok_101_malformed, FIXTURE)
 {
-	struct fixture *f = *state;
-	const struct record *types = many_records(state, 101, 1000, 1);
-	struct blob last = build(state, types + 100, 1);
-	struct blob rest = build(state, types, 100);
+	const struct record *types = many_records(f, 101, 1000, 1);
+	struct blob last = build(f, types + 100, 1);
+	struct blob rest = build(f, types, 100);
 	uint8_t *bytes = arena_alloc(&f->arena, rest.len + last.len);
 
 	memcpy(bytes, rest.data, rest.len);
@@ -320,9 +307,9 @@ rrsets_check__caps__100_ok_101_malformed(void **state)
 	rest = (struct blob){ bytes, rest.len + last.len };
 	assert_int_equal(rrsets_check(rest), ERR_MALFORMED);
 
-	const struct record *txt = many_records(state, 101, TYPE_TXT, 0);
-	rest = build(state, txt, 100);
-	last = build(state, txt + 100, 1);
+	const struct record *txt = many_records(f, 101, TYPE_TXT, 0);
+	rest = build(f, txt, 100);
+	last = build(f, txt + 100, 1);
 	bytes = arena_alloc(&f->arena, rest.len + last.len);
 	memcpy(bytes, rest.data, rest.len);
 	memcpy(bytes + rest.len, last.data + RRSET_HEAD_LEN, last.len - RRSET_HEAD_LEN);
@@ -332,10 +319,9 @@ rrsets_check__caps__100_ok_101_malformed(void **state)
 }
 
 /* Rule: every truncation inside an RRset is refused. */
-static void
-rrsets_check__each_truncation__malformed(void **state)
+TEST(rrsets_check__each_truncation__malformed, FIXTURE)
 {
-	struct blob rrsets = BUILD(state, five);
+	struct blob rrsets = BUILD(f, five);
 	struct blob rest = rrsets;
 	struct rrset first;
 
@@ -348,11 +334,9 @@ rrsets_check__each_truncation__malformed(void **state)
 }
 
 /* Rule: no flipped bit makes a function read outside of the bytes. */
-static void
-rrsets_check__each_bit_flipped__ends(void **state)
+TEST(rrsets_check__each_bit_flipped__ends, FIXTURE)
 {
-	struct fixture *f = *state;
-	struct blob rrsets = BUILD(state, five);
+	struct blob rrsets = BUILD(f, five);
 	struct blob removed;
 	struct blob added;
 	struct blob out;
@@ -375,7 +359,7 @@ rrsets_check__each_bit_flipped__ends(void **state)
 
 /* Random records of few kinds, so that sets overlap. */
 static struct blob
-random_rrsets(void **state, struct random *random)
+random_rrsets(struct fixture *f, struct random *random)
 {
 	static const struct record choice[] = {
 		{ TYPE_NS, 0, BYTES("\3ns1\0") },
@@ -396,20 +380,18 @@ random_rrsets(void **state, struct random *random)
 		records[i] = choice[random_below(random, 10)];
 		records[i].ttl = random_below(random, 8) == 0 ? 60 : 300;
 	}
-	return build(state, records, n);
+	return build(f, records, n);
 }
 
 /* M3: patch(before, diff(before, after)) is after; both lists are in
  * the encoding; equal sets differ in nothing. */
-static void
-rrsets_diff__random_sets__patch_gives_after(void **state)
+TEST(rrsets_diff__random_sets__patch_gives_after, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct random random = random_make(11);
 
 	for (unsigned i = 0; i < 20000; i++) {
-		struct blob before = random_rrsets(state, &random);
-		struct blob after = random_rrsets(state, &random);
+		struct blob before = random_rrsets(f, &random);
+		struct blob after = random_rrsets(f, &random);
 		struct blob removed;
 		struct blob added;
 		struct blob out;
@@ -426,28 +408,8 @@ rrsets_diff__random_sets__patch_gives_after(void **state)
 	}
 }
 
-/* Rule: a registrar that lies may send any lists. They are refused, or the
- * result is in the encoding. */
-static void
-rrsets_patch__random_lists__refused_or_valid(void **state)
-{
-	struct fixture *f = *state;
-	struct random random = random_make(12);
-
-	for (unsigned i = 0; i < 20000; i++) {
-		struct blob before = random_rrsets(state, &random);
-		struct blob removed = random_rrsets(state, &random);
-		struct blob added = random_rrsets(state, &random);
-		struct blob out;
-		if (rrsets_patch(&f->arena, &out, before, removed, added) == OK)
-			assert_int_equal(rrsets_check(out), OK);
-		arena_reset(&f->arena);
-	}
-}
-
 /* Rule: a change of TTL is removal and addition of the whole RRset. */
-static void
-rrsets_diff__ttl_differs__whole_rrset(void **state)
+TEST(rrsets_diff__ttl_differs__whole_rrset, FIXTURE)
 {
 	static const struct record old[] = {
 		{ TYPE_TXT, 60, BYTES("\1a") },
@@ -457,9 +419,8 @@ rrsets_diff__ttl_differs__whole_rrset(void **state)
 		{ TYPE_TXT, 61, BYTES("\1a") },
 		{ TYPE_TXT, 61, BYTES("\1b") },
 	};
-	struct fixture *f = *state;
-	struct blob before = BUILD(state, old);
-	struct blob after = BUILD(state, new);
+	struct blob before = BUILD(f, old);
+	struct blob after = BUILD(f, new);
 	struct blob removed;
 	struct blob added;
 
@@ -469,8 +430,7 @@ rrsets_diff__ttl_differs__whole_rrset(void **state)
 }
 
 /* Rule: only what differs is in the lists. */
-static void
-rrsets_diff__one_record_differs__only_that(void **state)
+TEST(rrsets_diff__one_record_differs__only_that, FIXTURE)
 {
 	static const struct record old[] = {
 		{ TYPE_A, 60, BYTES("\1\2\3\4") },
@@ -482,11 +442,10 @@ rrsets_diff__one_record_differs__only_that(void **state)
 		{ TYPE_TXT, 60, BYTES("\1a") },
 		{ TYPE_TXT, 60, BYTES("\1c") },
 	};
-	struct fixture *f = *state;
 	struct blob removed;
 	struct blob added;
 
-	rrsets_diff(&f->arena, BUILD(state, old), BUILD(state, new), &removed, &added);
+	rrsets_diff(&f->arena, BUILD(f, old), BUILD(f, new), &removed, &added);
 	assert_blob(removed, BLOB("\0\20\0\0\0\74\0\1\0\2\1b"));
 	assert_blob(added, BLOB("\0\20\0\0\0\74\0\1\0\2\1c"));
 }
@@ -510,8 +469,7 @@ struct patch_case {
 #define NS_UPPER BYTES("\0\2\0\0\0\1\0\1\0\5\3NS1\0")
 
 /* Rule: a patch that does not fit the state is refused. */
-static void
-rrsets_patch__state_differs__diverged(void **state)
+TEST(rrsets_patch__state_differs__diverged, FIXTURE)
 {
 	static const struct patch_case cases[] = {
 		/* removed was not there, or not with that TTL */
@@ -529,7 +487,6 @@ rrsets_patch__state_differs__diverged(void **state)
 		{ TXT_A, NONE, TXT_B_TTL_1 },
 		{ TXT_AB, TXT_A, TXT_A_TTL_1 },
 	};
-	struct fixture *f = *state;
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct blob out = { NULL, 77 };
@@ -543,10 +500,8 @@ rrsets_patch__state_differs__diverged(void **state)
 
 /* Rule: removing all records leaves nothing; a new TTL is possible if all
  * records are replaced; a record may be removed and added in one patch. */
-static void
-rrsets_patch__whole_sets__replaced(void **state)
+TEST(rrsets_patch__whole_sets__replaced, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct patch_case c = { TXT_A, TXT_A, TXT_B_TTL_1 };
 	struct blob out;
 
@@ -562,29 +517,42 @@ rrsets_patch__whole_sets__replaced(void **state)
 }
 
 /* Rule: the caps hold for the result. */
-static void
-rrsets_patch__caps__full(void **state)
+TEST(rrsets_patch__caps__full, FIXTURE)
 {
-	struct fixture *f = *state;
-	const struct record *txt = many_records(state, 101, TYPE_TXT, 0);
-	const struct record *types = many_records(state, 101, 1000, 1);
+	const struct record *txt = many_records(f, 101, TYPE_TXT, 0);
+	const struct record *types = many_records(f, 101, 1000, 1);
 	struct blob out;
 
-	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, txt, 99), BLOB(""),
-			     build(state, txt + 99, 1)),
-	    OK);
-	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, txt, 100), BLOB(""),
-			     build(state, txt + 100, 1)),
+	assert_int_equal(
+	    rrsets_patch(&f->arena, &out, build(f, txt, 99), BLOB(""), build(f, txt + 99, 1)), OK);
+	assert_int_equal(
+	    rrsets_patch(&f->arena, &out, build(f, txt, 100), BLOB(""), build(f, txt + 100, 1)),
 	    ERR_FULL);
-	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, types, 100), BLOB(""),
-			     build(state, types + 100, 1)),
+	assert_int_equal(
+	    rrsets_patch(&f->arena, &out, build(f, types, 100), BLOB(""), build(f, types + 100, 1)),
 	    ERR_FULL);
+}
+
+/* Rule: a registrar that lies may send any lists. They are refused, or the
+ * result is in the encoding. */
+TEST(rrsets_patch__random_lists__refused_or_valid, FIXTURE)
+{
+	struct random random = random_make(12);
+
+	for (unsigned i = 0; i < 20000; i++) {
+		struct blob before = random_rrsets(f, &random);
+		struct blob removed = random_rrsets(f, &random);
+		struct blob added = random_rrsets(f, &random);
+		struct blob out;
+		if (rrsets_patch(&f->arena, &out, before, removed, added) == OK)
+			assert_int_equal(rrsets_check(out), OK);
+		arena_reset(&f->arena);
+	}
 }
 
 /* Rule: own and inherited records of a type are one RRset, in order, with the
  * lower TTL. The other types keep theirs. */
-static void
-node_served__own_and_inherited__merged(void **state)
+TEST(node_served__own_and_inherited__merged, FIXTURE)
 {
 	static const struct {
 		struct node node;
@@ -600,7 +568,6 @@ node_served__own_and_inherited__merged(void **state)
 		{ { TXT_A, NS_LOWER }, NS_AND_TXT_A },
 		{ { NS_LOWER, TXT_A }, NS_AND_TXT_A },
 	};
-	struct fixture *f = *state;
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		print_message("case %zu\n", i);
@@ -610,25 +577,22 @@ node_served__own_and_inherited__merged(void **state)
 
 /* Rule: two valid sets of records give a valid one. The own records stand alone if both do not
  * fit, as in DNS. */
-static void
-node_served__too_many_together__own_records_alone(void **state)
+TEST(node_served__too_many_together__own_records_alone, FIXTURE)
 {
-	struct fixture *f = *state;
-	const struct record *cases[] = { many_records(state, 101, 16, 0),
-		many_records(state, 101, 1000, 1) };
+	const struct record *cases[] = { many_records(f, 101, 16, 0),
+		many_records(f, 101, 1000, 1) };
 
 	for (size_t i = 0; i < 2; i++) {
-		struct node node = { .rrsets = build(state, cases[i], 2),
-			.inherited = build(state, cases[i] + 2, 98) };
-		assert_blob(node_served(&f->arena, &node), build(state, cases[i], 100));
-		node.inherited = build(state, cases[i] + 2, 99);
+		struct node node = { .rrsets = build(f, cases[i], 2),
+			.inherited = build(f, cases[i] + 2, 98) };
+		assert_blob(node_served(&f->arena, &node), build(f, cases[i], 100));
+		node.inherited = build(f, cases[i] + 2, 99);
 		assert_blob(node_served(&f->arena, &node), node.rrsets);
 	}
 }
 
 /* Rule: each invariant in rrset.h is asserted. */
-static void
-rrsets_check_invariants__each_broken__fails(void **state)
+TEST(rrsets_check_invariants__each_broken__fails, FIXTURE)
 {
 	static const struct blob broken[] = {
 		/* 1: truncated */
@@ -646,40 +610,8 @@ rrsets_check_invariants__each_broken__fails(void **state)
 		BYTES("\0\6\0\0\0\1\0\1\0\26\0\0\0\0\0\1" SOA_REST),
 	};
 
-	(void)state;
 	for (volatile size_t i = 0; i < sizeof broken / sizeof broken[0]; i++)
 		ASSERT_BROKEN(rrsets_check_invariants(broken[i]));
 }
 
-#define FIXTURE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		FIXTURE(rrsets_build__any_order__canonical_bytes),
-		FIXTURE(rrsets_build__duplicates__last_stays),
-		FIXTURE(rrsets_build__different_ttls__last_counts),
-		FIXTURE(rrsets_build__soa__serial_0_and_input_untouched),
-		FIXTURE(rrsets_build__caps__100_ok_101_full),
-		FIXTURE(rrsets_build__thousands_of_duplicates__collapse),
-		FIXTURE(rrset_next__five_records__in_order),
-		FIXTURE(rrset_find__there_and_not__true_false),
-		FIXTURE(rrsets_check__foreign_bytes__malformed),
-		FIXTURE(rrsets_check__caps__100_ok_101_malformed),
-		FIXTURE(rrsets_check__each_truncation__malformed),
-		FIXTURE(rrsets_check__each_bit_flipped__ends),
-		FIXTURE(rrsets_diff__random_sets__patch_gives_after),
-		FIXTURE(rrsets_diff__ttl_differs__whole_rrset),
-		FIXTURE(rrsets_diff__one_record_differs__only_that),
-		FIXTURE(rrsets_patch__state_differs__diverged),
-		FIXTURE(rrsets_patch__whole_sets__replaced),
-		FIXTURE(rrsets_patch__caps__full),
-		FIXTURE(rrsets_patch__random_lists__refused_or_valid),
-		FIXTURE(node_served__own_and_inherited__merged),
-		FIXTURE(node_served__too_many_together__own_records_alone),
-		FIXTURE(rrsets_check_invariants__each_broken__fails),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

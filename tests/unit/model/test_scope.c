@@ -109,10 +109,8 @@ owner_of(const char *text)
 }
 
 /* Each row of the table in model/scope.h, and what looks like it. */
-static void
-name_classify__every_row__as_the_table_says(void **state)
+TEST(name_classify__every_row__as_the_table_says)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct owner owner = owner_of(cases[i].name);
 		struct name_class class = name_classify(owner_blob(&owner));
@@ -132,10 +130,8 @@ name_classify__every_row__as_the_table_says(void **state)
 }
 
 /* R6: owner_scope says what name_classify says. */
-static void
-owner_scope__every_row__as_name_classify(void **state)
+TEST(owner_scope__every_row__as_name_classify)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct owner owner = owner_of(cases[i].name);
 		assert_int_equal(owner_scope(owner_blob(&owner)), cases[i].scope);
@@ -143,15 +139,13 @@ owner_scope__every_row__as_name_classify(void **state)
 }
 
 /* Rule: both classify every name made of special labels, and agree. */
-static void
-owner_scope__random_labels__as_name_classify(void **state)
+TEST(owner_scope__random_labels__as_name_classify)
 {
 	static const char *const labels[] = { "1", "2", "*", "w", "_has", "_pin", "_code", "_ocn",
 		"_pool", "_registry", "1510", "12", "a" };
 	enum { N_LABELS = sizeof labels / sizeof labels[0] };
 	struct random random = random_make(4);
 
-	(void)state;
 	for (unsigned i = 0; i < 20000; i++) {
 		struct owner owner = { 0 };
 		for (uint32_t n = random_below(&random, 6); n > 0; n--) {
@@ -163,14 +157,4 @@ owner_scope__random_labels__as_name_classify(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(name_classify__every_row__as_the_table_says),
-		cmocka_unit_test(owner_scope__every_row__as_name_classify),
-		cmocka_unit_test(owner_scope__random_labels__as_name_classify),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

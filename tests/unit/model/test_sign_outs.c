@@ -5,15 +5,13 @@
 
 static const uint64_t start_ms = 1800000000000;
 
-static void
-sign_outs_add__more_than_fit__none_comes_back(void **state)
+TEST(sign_outs_add__more_than_fit__none_comes_back)
 {
 	enum { N = 101, GAP_MS = 60000 };
 	struct sign_outs list = { .n = 0 };
 	const uint64_t now_ms = start_ms + N * GAP_MS;
 	uint64_t ids[N];
 
-	(void)state;
 	for (unsigned i = 0; i < N; i++) {
 		ids[i] = session_id(start_ms + i * 37 % N * GAP_MS, i);
 		if (i <= SIGN_OUTS_MAX)
@@ -26,13 +24,11 @@ sign_outs_add__more_than_fit__none_comes_back(void **state)
 	assert_false(sign_outs_has(&list, 2, ids[0]));
 }
 
-static void
-sign_outs_add__in_a_loop__one_a_second(void **state)
+TEST(sign_outs_add__in_a_loop__one_a_second)
 {
 	struct sign_outs list = { .n = 0 };
 	unsigned n = 0;
 
-	(void)state;
 	for (uint64_t ms = start_ms; ms < start_ms + 60000; ms += 5) {
 		n += !sign_outs_has(&list, 1, session_id(ms, 1));
 		sign_outs_add(&list, 1, session_id(ms, 1), ms);
@@ -40,12 +36,10 @@ sign_outs_add__in_a_loop__one_a_second(void **state)
 	assert_in_range(n, SIGN_OUTS_MAX + 60, SIGN_OUTS_MAX + 62);
 }
 
-static void
-sign_outs_add__a_day_later__drops_only_the_expired(void **state)
+TEST(sign_outs_add__a_day_later__drops_only_the_expired)
 {
 	struct sign_outs list = { .n = 0 };
 
-	(void)state;
 	for (uint64_t hours = 0; hours <= 26; hours += 13) {
 		const uint64_t ms = start_ms + hours * 3600000;
 		sign_outs_add(&list, 1, session_id(ms, 0), ms);
@@ -54,14 +48,4 @@ sign_outs_add__a_day_later__drops_only_the_expired(void **state)
 	assert_false(sign_outs_has(&list, 1, session_id(start_ms, 0)));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(sign_outs_add__more_than_fit__none_comes_back),
-		cmocka_unit_test(sign_outs_add__in_a_loop__one_a_second),
-		cmocka_unit_test(sign_outs_add__a_day_later__drops_only_the_expired),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

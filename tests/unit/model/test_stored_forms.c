@@ -128,10 +128,8 @@ checksum(const struct reader_row *row)
 	return (uint32_t)(sum >> 32);
 }
 
-static void
-readers__any_release__accept_the_same(void **state)
+TEST(readers__any_release__accept_the_same)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		if (!accepts(&rows[i], blob_of_text(rows[i].sample)))
 			fail_msg("%s is refused", rows[i].sample);
@@ -142,12 +140,4 @@ readers__any_release__accept_the_same(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(readers__any_release__accept_the_same),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -25,23 +25,19 @@ assert_name(const char *text, const char *label, const char *top, const char *ex
 }
 
 /* RFC 6116 3.2: digits reversed and dotted; a block is a wildcard. */
-static void
-subject_owner__number_and_block__names_of_the_zone(void **state)
+TEST(subject_owner__number_and_block__names_of_the_zone)
 {
-	(void)state;
 	assert_name("+1 201", "", "", "1.0.2.1.e164.example.");
 	assert_name("1201*", "", "", "*.1.0.2.1.e164.example.");
 	assert_name("1201", "_pin", "", "_pin.1.0.2.1.e164.example.");
 	assert_name("1201*", "", "w", "*.1.0.2.1.w.e164.example.");
 }
 
-static void
-subject_parse__what_people_type__one_title(void **state)
+TEST(subject_parse__what_people_type__one_title)
 {
 	struct subject subject;
 	char text[SUBJECT_TEXT];
 
-	(void)state;
 	assert_int_equal(
 	    subject_parse(&subject, "+1 (201) 555-0123", strlen("+1 (201) 555-0123")), OK);
 	assert_false(subject.is_block);
@@ -52,26 +48,14 @@ subject_parse__what_people_type__one_title(void **state)
 	assert_string_equal(subject_format(text, subject), "+123456789012345*");
 }
 
-static void
-subject_parse__neither_number_nor_prefix__refused(void **state)
+TEST(subject_parse__neither_number_nor_prefix__refused)
 {
 	static const char *const bad[] = { "", "*", "x", "12a", "1*2", "12**", "1234567890123456" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		struct subject subject;
 		assert_int_not_equal(subject_parse(&subject, bad[i], strlen(bad[i])), OK);
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(subject_owner__number_and_block__names_of_the_zone),
-		cmocka_unit_test(subject_parse__what_people_type__one_title),
-		cmocka_unit_test(subject_parse__neither_number_nor_prefix__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -29,10 +29,8 @@ setup(void **state)
 }
 
 /* Rule: labels in reverse order and lower case, and the number in them. */
-static void
-query_name_make__in_zone__owner_and_number(void **state)
+TEST(query_name_make__in_zone__owner_and_number)
 {
-	(void)state;
 	assert_true(make("_SIP.a.3.2.1.E164.example."));
 	assert_int_equal(name.qname.owner.len, 13);
 	assert_memory_equal(name.qname.owner.data,
@@ -52,8 +50,7 @@ query_name_make__in_zone__owner_and_number(void **state)
 
 /* Rule: a number has up to 15 labels of one digit; the characters beside the
  * digits are none. */
-static void
-query_name_make__almost_numbers__digits_end(void **state)
+TEST(query_name_make__almost_numbers__digits_end)
 {
 	static const struct {
 		const char *text;
@@ -67,7 +64,6 @@ query_name_make__almost_numbers__digits_end(void **state)
 		{ "6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1.e164.example.", 0xf123456789012345u },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		assert_true(make(cases[i].text));
 		assert_int_equal(name.qname.tn.packed, cases[i].packed);
@@ -76,13 +72,11 @@ query_name_make__almost_numbers__digits_end(void **state)
 }
 
 /* Rule: a name whose last labels are not the apex is outside. */
-static void
-query_name_make__outside__false(void **state)
+TEST(query_name_make__outside__false)
 {
 	static const char *const names[] = { ".", "example.", "164.example.", "xe164.example.",
 		"e164.example.org.", "e165.example.", "1.e164.exampl." };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
 		assert_false(make(names[i]));
 	static const uint8_t hidden[] = "\16x\4e164\7example";
@@ -90,13 +84,11 @@ query_name_make__outside__false(void **state)
 }
 
 /* Rule: the same as dns/name and image give, one by one, for any name. */
-static void
-query_name_make__random_names__as_the_slow_way(void **state)
+TEST(query_name_make__random_names__as_the_slow_way)
 {
 	static const char letters[] = "0123456789aZ*_";
 	uint32_t random = 12345;
 
-	(void)state;
 	for (unsigned round = 0; round < 20000; round++) {
 		struct packet p = { .len = 0 };
 		random = random * 1103515245u + 12345u;
@@ -128,10 +120,8 @@ query_name_make__random_names__as_the_slow_way(void **state)
 }
 
 /* Rule: true for w and the names below it only. */
-static void
-query_name_is_whois__names__w_alone(void **state)
+TEST(query_name_is_whois__names__w_alone)
 {
-	(void)state;
 	assert_true(make("w.e164.example."));
 	assert_true(query_name_is_whois(&name));
 	assert_true(make("3.2.1.W.e164.example."));
@@ -144,16 +134,4 @@ query_name_is_whois__names__w_alone(void **state)
 	assert_false(query_name_is_whois(&name));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(query_name_make__in_zone__owner_and_number),
-		cmocka_unit_test(query_name_make__almost_numbers__digits_end),
-		cmocka_unit_test(query_name_make__outside__false),
-		cmocka_unit_test(query_name_make__random_names__as_the_slow_way),
-		cmocka_unit_test(query_name_is_whois__names__w_alone),
-	};
-
-	return cmocka_run_group_tests(tests, setup, NULL);
-}
+TEST_MAIN(setup, NULL)

@@ -103,8 +103,7 @@ ask_rows(const struct row *rows, size_t n)
 /* --- RFC 1034 4.3.2, RFC 2308, RFC 4592 */
 
 /* 4.3.2 3a: the records of the type, nothing else (minimal answers). */
-static void
-query_answer__exact_name__rrset(void **state)
+TEST(query_answer__exact_name__rrset)
 {
 	static const struct row rows[] = {
 		{ "5.5.1", TYPE_NAPTR,
@@ -127,14 +126,12 @@ query_answer__exact_name__rrset(void **state)
 		{ "ns1", TYPE_A, "NOERROR aa\nAN ns1.e164.example. 300 A 192.0.2.1\n" },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* RFC 2308 2.2, 2.1, 3: NODATA and NXDOMAIN, the SOA's TTL no more than
  * MINIMUM; RFC 8020: a name that only has names below it exists. */
-static void
-query_answer__negative__soa_with_minimum(void **state)
+TEST(query_answer__negative__soa_with_minimum)
 {
 	static const struct row rows[] = {
 		{ "5.5.1", TYPE_A, NODATA },
@@ -155,15 +152,13 @@ query_answer__negative__soa_with_minimum(void **state)
 		{ "5.5.1", 200, NODATA },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* RFC 4592 3.3: a name that does not exist below a block gets the block's
  * records under its own name. Derived records keep it so around a number with
  * records of its own. */
-static void
-query_answer__block__wildcard(void **state)
+TEST(query_answer__block__wildcard)
 {
 	static const struct row rows[] = {
 		{ "3.9.1", TYPE_TXT, "NOERROR aa\nAN 3.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
@@ -189,13 +184,11 @@ query_answer__block__wildcard(void **state)
 		{ "7.7.9.1", TYPE_NAPTR, NODATA },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* Private and pseudo names are answered like any name that does not exist. */
-static void
-query_answer__names_that_are_not_served__dns_rules(void **state)
+TEST(query_answer__names_that_are_not_served__dns_rules)
 {
 	static const struct row rows[] = {
 		{ "_registry", TYPE_TXT, NXDOMAIN },
@@ -206,14 +199,12 @@ query_answer__names_that_are_not_served__dns_rules(void **state)
 		    "AN _has.3.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* RFC 1034 4.3.2 3a, RFC 6604: aliases are followed inside the zone; the
  * RCODE is the last name's. */
-static void
-query_answer__cname__followed(void **state)
+TEST(query_answer__cname__followed)
 {
 	static const struct row rows[] = {
 		{ "alias", TYPE_CNAME,
@@ -251,14 +242,12 @@ query_answer__cname__followed(void **state)
 		    "AR ns.sub.e164.example. 600 AAAA 2001:db8::2\n" NS1_ADDRESSES },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* Rule: if an alias leads out of the zone, below w or into a loop, the answer
  * ends with the alias. */
-static void
-query_answer__cname_to_nowhere__alias_alone(void **state)
+TEST(query_answer__cname_to_nowhere__alias_alone)
 {
 	static const struct row rows[] = {
 		{ "out", TYPE_A,
@@ -280,15 +269,12 @@ query_answer__cname_to_nowhere__alias_alone(void **state)
 		    "AN x.turn.e164.example. 300 CNAME x.turn.e164.example.\n" },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* Rule: 16 aliases are followed and no more. */
-static void
-query_answer__chain_of_17__16_followed(void **state)
+TEST(query_answer__chain_of_17__16_followed)
 {
-	(void)state;
 	ask("c1", TYPE_TXT);
 	assert_int_equal(out[7], 16);
 	ask("c3", TYPE_TXT);
@@ -297,8 +283,7 @@ query_answer__chain_of_17__16_followed(void **state)
 }
 
 /* 4.3.2 3b: NS of the child, no AA, its servers' addresses. */
-static void
-query_answer__below_a_cut__referral(void **state)
+TEST(query_answer__below_a_cut__referral)
 {
 	static const char referral[] =
 	    "NOERROR\n"
@@ -320,13 +305,11 @@ query_answer__below_a_cut__referral(void **state)
 		    "AR ns.8.8.e164.example. 600 A 192.0.2.8\n" },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* RFC 4035 3.1.4.1: the parent answers for DS at a delegation. */
-static void
-query_answer__ds_at_cut__from_parent(void **state)
+TEST(query_answer__ds_at_cut__from_parent)
 {
 	static const struct row rows[] = {
 		{ "signed", TYPE_DS,
@@ -335,13 +318,11 @@ query_answer__ds_at_cut__from_parent(void **state)
 		{ "sub", TYPE_DS, NODATA },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* The apex: SOA with the version's serial, NS with addresses. */
-static void
-query_answer__apex__soa_and_ns(void **state)
+TEST(query_answer__apex__soa_and_ns)
 {
 	static const struct row rows[] = {
 		{ "@", TYPE_SOA, "NOERROR aa\nAN e164.example. 3600 SOA " SOA_RDATA },
@@ -351,13 +332,11 @@ query_answer__apex__soa_and_ns(void **state)
 		    "AN e164.example. 3600 NS ns2.other.example.\n" NS1_ADDRESSES },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* w.Z is a zone: SOA and NS to all, REFUSED below it. */
-static void
-query_answer__whois_zone__soa_and_ns_only(void **state)
+TEST(query_answer__whois_zone__soa_and_ns_only)
 {
 	static const struct row rows[] = {
 		{ "w", TYPE_SOA, "NOERROR aa\nAN w.e164.example. 3600 SOA " SOA_RDATA },
@@ -374,13 +353,11 @@ query_answer__whois_zone__soa_and_ns_only(void **state)
 		{ "ww", TYPE_TXT, NXDOMAIN },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* RFC 1034 4.3.1: no recursion; names outside of the zone are refused. */
-static void
-query_answer__outside_the_zone__refused(void **state)
+TEST(query_answer__outside_the_zone__refused)
 {
 	static const struct row rows[] = {
 		{ "example.", TYPE_NS, "REFUSED\n" },
@@ -391,29 +368,24 @@ query_answer__outside_the_zone__refused(void **state)
 		{ "e164example.", TYPE_A, "REFUSED\n" },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 }
 
 /* Labels matter, not bytes: "x\4e164.example" as one label is outside. */
-static void
-query_answer__apex_inside_a_label__refused(void **state)
+TEST(query_answer__apex_inside_a_label__refused)
 {
-	(void)state;
 	packet_begin(&p, 1, 0);
 	packet_put(&p, "\16x\4e164\7example\0\0\1\0\1", 20);
 	assert_string_equal(send_over(QUERY_UDP), "REFUSED\n");
 }
 
 /* RFC 8482 4.1: one RRset, over TCP as well. */
-static void
-query_answer__any__one_rrset(void **state)
+TEST(query_answer__any__one_rrset)
 {
 	static const char txt[] = "NOERROR aa\n"
 				  "AN 5.5.1.e164.example. 600 TXT \"ocn=1510\"\n"
 				  "AN 5.5.1.e164.example. 600 TXT \"cnam=ACME\"\n";
 
-	(void)state;
 	assert_string_equal(ask("5.5.1", TYPE_ANY), txt);
 	assert_string_equal(send_over(QUERY_TCP), txt);
 	assert_string_equal(ask("alias", TYPE_ANY),
@@ -426,10 +398,8 @@ query_answer__any__one_rrset(void **state)
 
 /* RFC 4343 4.1, and 0x20: the question comes back as it was asked; answers
  * point to it. */
-static void
-query_answer__mixed_case__kept(void **state)
+TEST(query_answer__mixed_case__kept)
 {
-	(void)state;
 	assert_string_equal(ask("AlIaS.E164.exAMPLE.", TYPE_CNAME),
 	    "NOERROR aa\n"
 	    "AN AlIaS.E164.exAMPLE. 300 CNAME 5.5.1.E164.exAMPLE.\n");
@@ -440,10 +410,8 @@ query_answer__mixed_case__kept(void **state)
 /* --- refusals */
 
 /* Only responses and messages shorter than a header get no answer. */
-static void
-query_answer__response_or_short__silence(void **state)
+TEST(query_answer__response_or_short__silence)
 {
-	(void)state;
 	query_for("5.5.1", TYPE_TXT);
 	p.bytes[2] = 0x80;
 	assert_string_equal(send_over(QUERY_UDP), "");
@@ -457,10 +425,8 @@ query_answer__response_or_short__silence(void **state)
 }
 
 /* RFC 1035 4.1.1: other opcodes are NOTIMP, question and ID as they came. */
-static void
-query_answer__other_opcodes__notimp(void **state)
+TEST(query_answer__other_opcodes__notimp)
 {
-	(void)state;
 	for (unsigned opcode = 1; opcode < 16; opcode++) {
 		if (opcode == OPCODE_NOTIFY)
 			continue;
@@ -480,10 +446,8 @@ query_answer__other_opcodes__notimp(void **state)
 }
 
 /* RFC 1035 4.1, RFC 6891 6.1.1, RFC 8945 5.1: broken messages. */
-static void
-query_answer__broken__formerr(void **state)
+TEST(query_answer__broken__formerr)
 {
-	(void)state;
 	query_for("5.5.1", TYPE_TXT);
 	packet_u8(&p, 0);
 	assert_string_equal(send_over(QUERY_UDP), "FORMERR\n");
@@ -510,10 +474,8 @@ query_answer__broken__formerr(void **state)
 }
 
 /* Rule: other additional records of a query are ignored. */
-static void
-query_answer__other_additional__ignored(void **state)
+TEST(query_answer__other_additional__ignored)
 {
-	(void)state;
 	query_for("ns1", TYPE_A);
 	packet_record(&p, 3, "a.", TYPE_TXT, 1, 60, "\1x", 2);
 	assert_string_equal(
@@ -521,8 +483,7 @@ query_answer__other_additional__ignored(void **state)
 }
 
 /* QTYPEs that are no types. AXFR and IXFR need a key over both. */
-static void
-query_answer__meta_types__refused_or_notimp(void **state)
+TEST(query_answer__meta_types__refused_or_notimp)
 {
 	static const struct row rows[] = {
 		{ "@", TYPE_AXFR, "REFUSED\n" },
@@ -532,7 +493,6 @@ query_answer__meta_types__refused_or_notimp(void **state)
 		{ "@", TYPE_TKEY, "NOTIMP\n" },
 	};
 
-	(void)state;
 	ASK_ROWS(rows);
 	query_for("@", TYPE_AXFR);
 	assert_string_equal(send_over(QUERY_TCP), "REFUSED\n");
@@ -543,10 +503,8 @@ query_answer__meta_types__refused_or_notimp(void **state)
 }
 
 /* RFC 8945 5.2.1, 5.3.2: no key is known: BADKEY, unsigned, as last record. */
-static void
-query_answer__tsig__badkey(void **state)
+TEST(query_answer__tsig__badkey)
 {
-	(void)state;
 	query_for("5.5.1", TYPE_TXT);
 	packet_opt(&p, 1232, 0, NULL, 0);
 	packet_tsig(&p, "Key.example.");
@@ -562,10 +520,8 @@ query_answer__tsig__badkey(void **state)
 
 /* Without an image the answer is SERVFAIL, unless the query is refused
  * anyway. */
-static void
-query_answer__no_version__servfail(void **state)
+TEST(query_answer__no_version__servfail)
 {
-	(void)state;
 	query_for("5.5.1", TYPE_TXT);
 	packet_opt(&p, 1232, 0, NULL, 0);
 	const struct query_view nothing = { .version = NULL };
@@ -577,13 +533,11 @@ query_answer__no_version__servfail(void **state)
 }
 
 /* A version without SOA is no zone: SERVFAIL, and no AA. */
-static void
-query_answer__empty_image__servfail(void **state)
+TEST(query_answer__empty_image__servfail)
 {
 	uint8_t *region = aligned_alloc(4096, 1 << 20);
 	struct image *empty = NULL;
 
-	(void)state;
 	assert_non_null(region);
 	memset(region, 0, 1 << 20);
 	assert_int_equal(image_create(&empty, region, 1 << 20), OK);
@@ -599,10 +553,8 @@ query_answer__empty_image__servfail(void **state)
 /* --- EDNS */
 
 /* RFC 6891 6.1.3: an unknown version is BADVERS, with the one we know. */
-static void
-query_answer__edns_version_1__badvers(void **state)
+TEST(query_answer__edns_version_1__badvers)
 {
-	(void)state;
 	query_for("5.5.1", TYPE_TXT);
 	packet_opt(&p, 1232, 0x00018000, NULL, 0);
 	assert_string_equal(send_over(QUERY_UDP), "BADVERS\nOPT 1232 0 do\n");
@@ -611,10 +563,8 @@ query_answer__edns_version_1__badvers(void **state)
 
 /* RFC 6891 6.1.2, RFC 3225 3, RFC 4035 3.2.2: unknown options ignored, DO
  * and CD and RD given back, RA and AD clear. */
-static void
-query_answer__edns_flags__as_they_should(void **state)
+TEST(query_answer__edns_flags__as_they_should)
 {
-	(void)state;
 	query_for("ns1", TYPE_A);
 	p.bytes[2] = 0x01;
 	p.bytes[3] = 0xf0; /* RA, Z, AD, CD */
@@ -625,8 +575,7 @@ query_answer__edns_flags__as_they_should(void **state)
 }
 
 /* RFC 8914: only clients with EDNS get a reason. */
-static void
-query_answer__refused_with_edns__extended_error(void **state)
+TEST(query_answer__refused_with_edns__extended_error)
 {
 	static const struct {
 		const char *name;
@@ -639,7 +588,6 @@ query_answer__refused_with_edns__extended_error(void **state)
 		{ "@", TYPE_MAILB, "NOTIMP\nOPT 1232 0 - EDE 21\n" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		query_for(rows[i].name, rows[i].type);
 		packet_opt(&p, 1232, 0, NULL, 0);
@@ -651,10 +599,8 @@ query_answer__refused_with_edns__extended_error(void **state)
 
 /* RFC 1035 4.2.1, RFC 6891 6.2.3-6.2.5: 512 without EDNS, at most what the
  * client takes and 1232 with it; TC with an empty answer otherwise. */
-static void
-query_answer__size_limits__tc(void **state)
+TEST(query_answer__size_limits__tc)
 {
-	(void)state;
 	/* five strings of 101 bytes: 25 + 5 * 114 = 600 bytes and OPT */
 	assert_string_equal(ask("five", TYPE_TXT), "NOERROR aa tc\n");
 	assert_true(result.is_truncated);
@@ -676,14 +622,12 @@ query_answer__size_limits__tc(void **state)
 }
 
 /* Every answer over UDP is within its limit, whatever is asked. */
-static void
-query_answer__all_names__within_limit(void **state)
+TEST(query_answer__all_names__within_limit)
 {
 	static const unsigned types[] = { TYPE_A, TYPE_NS, TYPE_SOA, TYPE_TXT, TYPE_NAPTR, TYPE_ANY,
 		TYPE_DS, TYPE_MX };
 	static const unsigned sizes[] = { 0, 512, 700, 1232, 65535 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof zone_lines / sizeof zone_lines[0]; i++) {
 		char name[100];
 		snprintf(
@@ -703,10 +647,8 @@ query_answer__all_names__within_limit(void **state)
 
 /* RFC 9471 3.1: a referral without all glue below the cut says TC; with space
  * it has all. */
-static void
-query_answer__glue_does_not_fit__tc(void **state)
+TEST(query_answer__glue_does_not_fit__tc)
 {
-	(void)state;
 	assert_string_equal(ask("x.wide", TYPE_A), "NOERROR tc\n");
 	query_for("x.wide", TYPE_A);
 	packet_opt(&p, 1232, 0, NULL, 0);
@@ -717,10 +659,8 @@ query_answer__glue_does_not_fit__tc(void **state)
 }
 
 /* RFC 9471 3.1: that holds for any number of servers below the cut. */
-static void
-query_answer__glue_of_14_servers__all(void **state)
+TEST(query_answer__glue_of_14_servers__all)
 {
-	(void)state;
 	query_for("x.broad", TYPE_A);
 	packet_opt(&p, 1232, 0, NULL, 0);
 	assert_null(strstr(send_over(QUERY_UDP), " tc"));
@@ -729,10 +669,8 @@ query_answer__glue_of_14_servers__all(void **state)
 }
 
 /* RFC 2181 9: addresses that are only helpful are left out without TC. */
-static void
-query_answer__helpful_address_does_not_fit__left_out(void **state)
+TEST(query_answer__helpful_address_does_not_fit__left_out)
 {
-	(void)state;
 	const char *text = ask("x.mixed", TYPE_A);
 	assert_null(strstr(text, " tc"));
 	assert_int_equal(out[9], 10);
@@ -746,10 +684,8 @@ query_answer__helpful_address_does_not_fit__left_out(void **state)
 /* --- classes */
 
 /* RFC 1035 6.2: QCLASS * is never authoritative. Other classes: none. */
-static void
-query_answer__classes__in_any_and_others(void **state)
+TEST(query_answer__classes__in_any_and_others)
 {
-	(void)state;
 	query_for("ns1", TYPE_A);
 	p.bytes[p.len - 1] = CLASS_ANY;
 	assert_string_equal(
@@ -770,10 +706,8 @@ ask_chaos(const char *name, unsigned type)
 }
 
 /* RFC 4892: name and version of the server, if configured. */
-static void
-query_answer__chaos__by_setting(void **state)
+TEST(query_answer__chaos__by_setting)
 {
-	(void)state;
 	assert_string_equal(ask_chaos("Version.Bind.", TYPE_TXT),
 	    "NOERROR aa\nAN Version.Bind. 0 (class) TXT \"e164d\"\n");
 	assert_string_equal(ask_chaos("version.server.", TYPE_ANY),
@@ -800,10 +734,8 @@ query_answer__chaos__by_setting(void **state)
 
 /* Rule: an answer that fits is the same over both transports, and the result
  * has the values that are counted. */
-static void
-query_answer__result__for_the_counters(void **state)
+TEST(query_answer__result__for_the_counters)
 {
-	(void)state;
 	ask("6.5.1", TYPE_NAPTR);
 	assert_int_equal(result.rcode, 3);
 	assert_int_equal(result.qtype, TYPE_NAPTR);
@@ -816,45 +748,4 @@ query_answer__result__for_the_counters(void **state)
 	assert_int_equal(result.qtype, 0);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(query_answer__exact_name__rrset),
-		cmocka_unit_test(query_answer__negative__soa_with_minimum),
-		cmocka_unit_test(query_answer__block__wildcard),
-		cmocka_unit_test(query_answer__names_that_are_not_served__dns_rules),
-		cmocka_unit_test(query_answer__cname__followed),
-		cmocka_unit_test(query_answer__cname_to_nowhere__alias_alone),
-		cmocka_unit_test(query_answer__chain_of_17__16_followed),
-		cmocka_unit_test(query_answer__below_a_cut__referral),
-		cmocka_unit_test(query_answer__ds_at_cut__from_parent),
-		cmocka_unit_test(query_answer__apex__soa_and_ns),
-		cmocka_unit_test(query_answer__whois_zone__soa_and_ns_only),
-		cmocka_unit_test(query_answer__outside_the_zone__refused),
-		cmocka_unit_test(query_answer__apex_inside_a_label__refused),
-		cmocka_unit_test(query_answer__any__one_rrset),
-		cmocka_unit_test(query_answer__mixed_case__kept),
-		cmocka_unit_test(query_answer__response_or_short__silence),
-		cmocka_unit_test(query_answer__other_opcodes__notimp),
-		cmocka_unit_test(query_answer__broken__formerr),
-		cmocka_unit_test(query_answer__other_additional__ignored),
-		cmocka_unit_test(query_answer__meta_types__refused_or_notimp),
-		cmocka_unit_test(query_answer__tsig__badkey),
-		cmocka_unit_test(query_answer__no_version__servfail),
-		cmocka_unit_test(query_answer__empty_image__servfail),
-		cmocka_unit_test(query_answer__edns_version_1__badvers),
-		cmocka_unit_test(query_answer__edns_flags__as_they_should),
-		cmocka_unit_test(query_answer__refused_with_edns__extended_error),
-		cmocka_unit_test(query_answer__size_limits__tc),
-		cmocka_unit_test(query_answer__all_names__within_limit),
-		cmocka_unit_test(query_answer__glue_does_not_fit__tc),
-		cmocka_unit_test(query_answer__glue_of_14_servers__all),
-		cmocka_unit_test(query_answer__helpful_address_does_not_fit__left_out),
-		cmocka_unit_test(query_answer__classes__in_any_and_others),
-		cmocka_unit_test(query_answer__chaos__by_setting),
-		cmocka_unit_test(query_answer__result__for_the_counters),
-	};
-
-	return cmocka_run_group_tests(tests, setup, teardown);
-}
+TEST_MAIN(setup, teardown)

@@ -16,14 +16,12 @@ value(enum query_counter counter)
 }
 
 /* Rule: a message counts once by transport, RCODE and QTYPE. */
-static void
-query_count__answers__each_cluster_once(void **state)
+TEST(query_count__answers__each_cluster_once)
 {
 	const struct query_result good = { RCODE_NOERROR, TYPE_NAPTR, true };
 	const struct query_result bad = { RCODE_FORMERR, 0, false };
 	const struct query_result odd = { RCODE_SERVFAIL, 4711, false };
 
-	(void)state;
 	counters = (struct query_counters){ 0 };
 	query_count(&counters, QUERY_UDP, &good, 100);
 	query_count(&counters, QUERY_TCP, &bad, 12);
@@ -45,10 +43,8 @@ query_count__answers__each_cluster_once(void **state)
 }
 
 /* Rule: every counter has a name of its own. */
-static void
-query_counter_name__all__differ(void **state)
+TEST(query_counter_name__all__differ)
 {
-	(void)state;
 	for (int i = 0; i < QUERY_COUNTERS; i++) {
 		enum query_counter a = (enum query_counter)i;
 		for (int j = 0; j < i; j++)
@@ -57,13 +53,4 @@ query_counter_name__all__differ(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(query_count__answers__each_cluster_once),
-		cmocka_unit_test(query_counter_name__all__differ),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

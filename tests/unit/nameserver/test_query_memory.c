@@ -55,8 +55,7 @@ __wrap_aligned_alloc(size_t align, size_t len)
 }
 
 /* E3: the query path allocates nothing, whatever is asked. */
-static void
-query_answer__100000_mixed_queries__no_allocation(void **state)
+TEST(query_answer__100000_mixed_queries__no_allocation)
 {
 	static const unsigned types[] = { TYPE_A, TYPE_NS, TYPE_SOA, TYPE_TXT, TYPE_NAPTR, TYPE_ANY,
 		TYPE_DS, TYPE_MX, TYPE_AXFR, 65535, 0 };
@@ -69,7 +68,6 @@ query_answer__100000_mixed_queries__no_allocation(void **state)
 	struct query_counters counters = { 0 };
 	unsigned long answered = 0;
 
-	(void)state;
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
 	strcpy(env.id_server, "r1");
 	struct image *image = fixture_image(zone_lines, NAMES, &env.apex);
@@ -112,12 +110,4 @@ query_answer__100000_mixed_queries__no_allocation(void **state)
 	fixture_destroy(image);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(query_answer__100000_mixed_queries__no_allocation),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

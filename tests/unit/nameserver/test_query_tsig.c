@@ -50,6 +50,7 @@ static int
 setup(void **state)
 {
 	(void)state;
+	assert_int_equal(sec_init(), OK);
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
 	env.tsig = (struct tsig_env){ .mac = &mac_ops_openssl };
 	image = fixture_image(lines, sizeof lines / sizeof lines[0], &env.apex);
@@ -121,10 +122,8 @@ ask(const char *key, const char *name, unsigned type)
 }
 
 /* 5.3: the answer to a signed query is signed, with its key. */
-static void
-query_answer__signed__answer_signed(void **state)
+TEST(query_answer__signed__answer_signed)
 {
-	(void)state;
 	ask("A.1510.", "5.5.1.e164.example.", TYPE_TXT);
 	struct tsig tsig = check_signed(NOW_S);
 	assert_int_equal(tsig.error, 0);
@@ -140,13 +139,11 @@ query_answer__signed__answer_signed(void **state)
 
 /* 5.2.1: a key that is not active; 5.2.2: a MAC that is wrong. Neither
  * answer is signed (5.3.2). */
-static void
-query_answer__bad_key_or_mac__unsigned(void **state)
+TEST(query_answer__bad_key_or_mac__unsigned)
 {
 	struct message m;
 	struct tsig tsig;
 
-	(void)state;
 	ask("other.", "5.5.1.e164.example.", TYPE_TXT);
 	assert_int_equal(result.rcode, RCODE_NOTAUTH);
 	assert_int_equal(message_parse(&m, out, out_len), OK);
@@ -166,10 +163,8 @@ query_answer__bad_key_or_mac__unsigned(void **state)
 }
 
 /* 5.2.3: too old, so no answer, but a signed BADTIME. */
-static void
-query_answer__late__badtime_signed(void **state)
+TEST(query_answer__late__badtime_signed)
 {
-	(void)state;
 	packet_query(&p, "5.5.1.e164.example.", TYPE_TXT);
 	sign("a.1510.", NOW_S - 301);
 	answer(NULL, QUERY_UDP);
@@ -182,13 +177,11 @@ query_answer__late__badtime_signed(void **state)
 
 /* 5.3: an answer that does not fit with its signature is truncated and
  * signed. */
-static void
-query_answer__long_names__signature_always(void **state)
+TEST(query_answer__long_names__signature_always)
 {
 	char name[256] = "";
 	struct message m;
 
-	(void)state;
 	/* two names of 250 bytes in 512 bytes, without EDNS */
 	for (int i = 0; i < 26; i++)
 		strcat(name, "12345678.");
@@ -210,10 +203,8 @@ query_answer__long_names__signature_always(void **state)
 
 /* Without a key, or with one that may not read, the answer is REFUSED, and
  * nothing is looked up. */
-static void
-query_answer__whois_without_right__refused(void **state)
+TEST(query_answer__whois_without_right__refused)
 {
-	(void)state;
 	packet_query(&p, "5.5.1.w.e164.example.", TYPE_TXT);
 	answer(NULL, QUERY_UDP);
 	assert_int_equal(result.rcode, RCODE_REFUSED);
@@ -225,8 +216,7 @@ query_answer__whois_without_right__refused(void **state)
 }
 
 /* The holder's key and the authority's read; another carrier's does not. */
-static void
-query_answer__whois__holder_and_authority(void **state)
+TEST(query_answer__whois__holder_and_authority)
 {
 	static const struct {
 		const char *key;
@@ -239,7 +229,6 @@ query_answer__whois__holder_and_authority(void **state)
 	};
 	struct whois whois = { .exists = true, .holder = "1510" };
 
-	(void)state;
 	arena_init(&arena);
 	assert_int_equal(rrsets_build(&arena, &whois.rrsets, &record, 1), OK);
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -260,12 +249,10 @@ query_answer__whois__holder_and_authority(void **state)
 }
 
 /* RFC 2308: NODATA and NXDOMAIN with the SOA of the whois zone. */
-static void
-query_answer__whois_nothing__negative(void **state)
+TEST(query_answer__whois_nothing__negative)
 {
 	struct whois whois = { .exists = true, .holder = "1510" };
 
-	(void)state;
 	ask("a.1510.", "5.5.1.w.e164.example.", TYPE_TXT);
 	answer(&whois, QUERY_UDP);
 	assert_int_equal(result.rcode, RCODE_NOERROR);
@@ -297,8 +284,7 @@ ask_transfer(const char *key_name, const char *name, unsigned type, enum query_t
 
 /* Transfers always need a key: transfer or authority. RFC 5936
  * 2.2.1: NOTAUTH for what is no zone of ours; 4.2: no AXFR over UDP. */
-static void
-query_answer__transfer__by_key(void **state)
+TEST(query_answer__transfer__by_key)
 {
 	static const char zone[] = "e164.example.";
 	static const char own[] = "1510._ocn.e164.example.";
@@ -321,7 +307,6 @@ query_answer__transfer__by_key(void **state)
 		{ "a.1510.", own, TYPE_AXFR, QUERY_TCP, RCODE_REFUSED, false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		ask_transfer(rows[i].key, rows[i].name, rows[i].type, rows[i].transport);
 		assert_int_equal(result.wants_transfer, rows[i].is_transfer);
@@ -333,10 +318,8 @@ query_answer__transfer__by_key(void **state)
 }
 
 /* RFC 1995 2: over UDP our SOA, which says whether to come over TCP. */
-static void
-query_answer__ixfr_over_udp__soa(void **state)
+TEST(query_answer__ixfr_over_udp__soa)
 {
-	(void)state;
 	ask_transfer("transfer.", "e164.example.", TYPE_IXFR, QUERY_UDP);
 	check_signed(NOW_S);
 	assert_non_null(strstr(fixture_print(out, out_len), "AN e164.example. 3600 SOA "));
@@ -344,10 +327,8 @@ query_answer__ixfr_over_udp__soa(void **state)
 }
 
 /* RFC 1995 3: an IXFR query has the client's SOA. */
-static void
-query_answer__ixfr_without_soa__formerr(void **state)
+TEST(query_answer__ixfr_without_soa__formerr)
 {
-	(void)state;
 	ask("transfer.", "e164.example.", TYPE_IXFR);
 	assert_int_equal(result.rcode, RCODE_FORMERR);
 	packet_query(&p, "e164.example.", TYPE_IXFR);
@@ -359,8 +340,7 @@ query_answer__ixfr_without_soa__formerr(void **state)
 }
 
 /* RFC 1996 3.10, 4.7: NOTIFY for our zone is answered; others are not ours. */
-static void
-query_answer__notify__answered(void **state)
+TEST(query_answer__notify__answered)
 {
 	static const struct {
 		const char *name;
@@ -373,7 +353,6 @@ query_answer__notify__answered(void **state)
 		{ "example.org.", TYPE_SOA, RCODE_NOTAUTH },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		packet_begin(&p, 0x1234, OPCODE_NOTIFY << 11 | FLAG_AA);
 		packet_name(&p, rows[i].name);
@@ -386,24 +365,4 @@ query_answer__notify__answered(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(query_answer__signed__answer_signed),
-		cmocka_unit_test(query_answer__bad_key_or_mac__unsigned),
-		cmocka_unit_test(query_answer__late__badtime_signed),
-		cmocka_unit_test(query_answer__long_names__signature_always),
-		cmocka_unit_test(query_answer__whois_without_right__refused),
-		cmocka_unit_test(query_answer__whois__holder_and_authority),
-		cmocka_unit_test(query_answer__whois_nothing__negative),
-		cmocka_unit_test(query_answer__transfer__by_key),
-		cmocka_unit_test(query_answer__ixfr_over_udp__soa),
-		cmocka_unit_test(query_answer__ixfr_without_soa__formerr),
-		cmocka_unit_test(query_answer__notify__answered),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, setup, teardown);
-}
+TEST_MAIN(setup, teardown)

@@ -33,6 +33,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* An UPDATE for a zone, without records. */
 static void
 begin(const char *zone, unsigned type, unsigned class_)
@@ -80,12 +82,10 @@ assert_owner(struct blob owner, const char *text)
 /* --- 3.1 */
 
 /* RFC 2136 3.1.1: the zone section is one SOA, else FORMERR. */
-static void
-update_read__zone_type_not_soa__formerr(void **state)
+TEST(update_read__zone_type_not_soa__formerr, FIXTURE)
 {
 	const unsigned types[] = { TYPE_A, TYPE_NS, TYPE_ANY, TYPE_AXFR, 0 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		begin("e164.example.", types[i], CLASS_IN);
 		assert_refused(ERROR_CODE_FORMAT);
@@ -93,14 +93,12 @@ update_read__zone_type_not_soa__formerr(void **state)
 }
 
 /* RFC 2136 3.1.2: another zone, or another class: NOTAUTH. */
-static void
-update_read__zone_not_ours__notauth(void **state)
+TEST(update_read__zone_not_ours__notauth, FIXTURE)
 {
 	static const char *const zones[] = { "example.", ".", "x.e164.example.",
 		"w.w.e164.example.", "e164.example.org." };
 	const unsigned classes[] = { 0, CLASS_CH, 4, CLASS_NONE, CLASS_ANY };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof zones / sizeof zones[0]; i++) {
 		begin(zones[i], TYPE_SOA, CLASS_IN);
 		assert_refused(ERROR_CODE_NOT_OUR_ZONE);
@@ -114,13 +112,11 @@ update_read__zone_not_ours__notauth(void **state)
 
 /* The zone and the whois zone are accepted, in any case; also without
  * records. */
-static void
-update_read__our_zones__accepted(void **state)
+TEST(update_read__our_zones__accepted, FIXTURE)
 {
 	static const char *const zones[] = { "e164.example.", "E164.Example.", "w.e164.example.",
 		"W.E164.EXAMPLE." };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof zones / sizeof zones[0]; i++) {
 		begin(zones[i], TYPE_SOA, CLASS_IN);
 		assert_int_equal(read_packet(), OK);
@@ -131,10 +127,8 @@ update_read__our_zones__accepted(void **state)
 /* --- names */
 
 /* RFC 2136 3.2, 3.4.1.3: names outside of the zone section's zone: NOTZONE. */
-static void
-update_read__name_outside__notzone(void **state)
+TEST(update_read__name_outside__notzone, FIXTURE)
 {
-	(void)state;
 	for (unsigned section = PREREQ; section <= CHANGE; section++) {
 		begin_plain();
 		packet_record(&packet, section, "1.example.", TYPE_TXT, CLASS_ANY, 0, NULL, 0);
@@ -147,10 +141,8 @@ update_read__name_outside__notzone(void **state)
 }
 
 /* Zone Z accepts the names below w too; owners are in lower case. */
-static void
-update_read__names__owners_in_lower_case(void **state)
+TEST(update_read__names__owners_in_lower_case, FIXTURE)
 {
-	(void)state;
 	begin_plain();
 	packet_record(&packet, PREREQ, "e164.example.", TYPE_ANY, CLASS_ANY, 0, NULL, 0);
 	packet_record(&packet, CHANGE, "HoSt.E164.example.", TYPE_TXT, CLASS_IN, 60, "\1x", 2);
@@ -164,10 +156,8 @@ update_read__names__owners_in_lower_case(void **state)
 }
 
 /* All fields of a record are read as they were sent. */
-static void
-update_read__records__in_order_and_whole(void **state)
+TEST(update_read__records__in_order_and_whole, FIXTURE)
 {
-	(void)state;
 	begin_plain();
 	packet_record(&packet, PREREQ, "a.e164.example.", TYPE_TXT, CLASS_IN, 0, "\1p", 2);
 	packet_record(&packet, PREREQ, "a.e164.example.", TYPE_A, CLASS_NONE, 0, NULL, 0);
@@ -190,13 +180,11 @@ update_read__records__in_order_and_whole(void **state)
 }
 
 /* RFC 3597 4: compressed names in rdata are written out. */
-static void
-update_read__compressed_rdata__expanded(void **state)
+TEST(update_read__compressed_rdata__expanded, FIXTURE)
 {
 	static const uint8_t rdata[] = { 0, 10, 2, 'm', 'x', 0xc0, 12 };
 	static const uint8_t whole[] = "\0\12\2mx\4e164\7example";
 
-	(void)state;
 	begin_plain();
 	packet_record(
 	    &packet, CHANGE, "a.e164.example.", TYPE_MX, CLASS_IN, 60, rdata, sizeof rdata);
@@ -214,8 +202,7 @@ struct form {
 };
 
 /* RFC 2136 3.2, 3.4.1.2: what makes a record FORMERR. */
-static void
-update_read__form__formerr(void **state)
+TEST(update_read__form__formerr, FIXTURE)
 {
 	static const struct form rows[] = {
 		/* a class that has no meaning */
@@ -249,7 +236,6 @@ update_read__form__formerr(void **state)
 		{ CHANGE, TYPE_NS, CLASS_IN, 60, "\xc0\xff", 2 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct form *row = &rows[i];
 		begin_plain();
@@ -261,13 +247,11 @@ update_read__form__formerr(void **state)
 
 /* update_extract_pins writes records of private types at the names of PINs. A
  * message may not have such records. */
-static void
-update_read__pseudo_name_not_text__refused(void **state)
+TEST(update_read__pseudo_name_not_text__refused, FIXTURE)
 {
 	static const char *const names[] = { "_pin.2.1.e164.example.", "_has.2.1.e164.example.",
 		"_code.2.1.e164.example." };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		begin_plain();
 		packet_record(&packet, CHANGE, names[i], 65282, CLASS_IN, 0, "x", 1);
@@ -280,13 +264,11 @@ update_read__pseudo_name_not_text__refused(void **state)
 
 /* Without compression a message may become longer, but not than
  * REQUEST_BYTES_MAX. */
-static void
-update_read__expands_without_end__refused(void **state)
+TEST(update_read__expands_without_end__refused, FIXTURE)
 {
 	char label[64];
 	char name[DNAME_MAX + 1];
 
-	(void)state;
 	memset(label, 'x', 63);
 	label[63] = '\0';
 	snprintf(name, sizeof name, "%s.%s.%.63s.%.40s.e164.example.", label, label, label, label);
@@ -310,8 +292,7 @@ update_read__expands_without_end__refused(void **state)
 /* --- answers */
 
 /* RFC 2136 3.8: ID, opcode, zone section; RFC 8914: why. An unsigned answer needs EDNS for that. */
-static void
-update_reply__refused__reason_for_edns(void **state)
+TEST(update_reply__refused__reason_for_edns, FIXTURE)
 {
 	static const char text[] = "not the holder";
 	static const struct update_answer refused = { RCODE_REFUSED, ERROR_CODE_NOT_HOLDER, text,
@@ -321,7 +302,6 @@ update_reply__refused__reason_for_edns(void **state)
 	struct message m;
 	struct message reply;
 
-	(void)state;
 	begin_plain();
 	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
 	size_t plain = update_reply(&m, &refused, out, sizeof out, 100);
@@ -344,15 +324,13 @@ update_reply__refused__reason_for_edns(void **state)
 
 /* RFC 6891 6.2.3: with its signature the answer is not longer than the client's
  * limit; the text is cut between two characters. */
-static void
-update_reply__small_client__text_truncated(void **state)
+TEST(update_reply__small_client__text_truncated, FIXTURE)
 {
 	char text[600];
 	const struct update_answer answer = { RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text, NULL };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
 
-	(void)state;
 	for (size_t i = 0; i + 2 < sizeof text; i += 2)
 		memcpy(text + i, "\303\244", 3);
 	begin_plain();
@@ -367,8 +345,7 @@ update_reply__small_client__text_truncated(void **state)
 }
 
 /* The record fits into 512 bytes with any signature, and ends with a whole character. */
-static void
-update_reply__signed_without_edns__reason_in_txt(void **state)
+TEST(update_reply__signed_without_edns__reason_in_txt, FIXTURE)
 {
 	char text[REASON_CAP];
 	const struct update_answer answer = {
@@ -379,7 +356,6 @@ update_reply__signed_without_edns__reason_in_txt(void **state)
 	struct message reply;
 	struct message_rr rr;
 
-	(void)state;
 	for (size_t i = 0; i + 2 < sizeof text; i += 2)
 		memcpy(text + i, "\303\244", 3);
 	begin_plain();
@@ -403,26 +379,4 @@ update_reply__signed_without_edns__reason_in_txt(void **state)
 	assert_int_equal(reply.counts[SECTION_ADDITIONAL], 1); /* only OPT */
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(update_read__zone_type_not_soa__formerr),
-		CASE(update_read__zone_not_ours__notauth),
-		CASE(update_read__our_zones__accepted),
-		CASE(update_read__name_outside__notzone),
-		CASE(update_read__names__owners_in_lower_case),
-		CASE(update_read__records__in_order_and_whole),
-		CASE(update_read__compressed_rdata__expanded),
-		CASE(update_read__form__formerr),
-		CASE(update_read__pseudo_name_not_text__refused),
-		CASE(update_read__expands_without_end__refused),
-		CASE(update_reply__refused__reason_for_edns),
-		CASE(update_reply__small_client__text_truncated),
-		CASE(update_reply__signed_without_edns__reason_in_txt),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

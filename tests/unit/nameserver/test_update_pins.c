@@ -50,9 +50,10 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* A request without any is left alone. */
-static void
-update_extract_pins__none__untouched(void **state)
+TEST(update_extract_pins__none__untouched, FIXTURE)
 {
 	/* "none is there" (RFC 2136 2.4.3) shows no PIN, so it is not wrong */
 	const struct request_rr rrs[] = {
@@ -65,7 +66,6 @@ update_extract_pins__none__untouched(void **state)
 	};
 	struct update_pins *pins = NULL;
 
-	(void)state;
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_null(pins);
 	assert_ptr_equal(request.prereqs, rrs);
@@ -74,8 +74,7 @@ update_extract_pins__none__untouched(void **state)
 
 /* A PIN among the prerequisites becomes a PIN result that is still to be filled
  * in. A malformed one counts as wrong and gets no other answer. */
-static void
-update_extract_pins__prerequisite__becomes_result(void **state)
+TEST(update_extract_pins__prerequisite__becomes_result, FIXTURE)
 {
 	const struct request_rr rrs[] = {
 		{ PIN_N, TYPE_TXT, CLASS_IN, 0,
@@ -93,7 +92,6 @@ update_extract_pins__prerequisite__becomes_result(void **state)
 	struct request request = { .actor.role = ROLE_CARRIER, .prereqs = rrs, .n_prereqs = 4 };
 	struct update_pins *pins = NULL;
 
-	(void)state;
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_int_equal(request.n_prereqs, 1);
 	assert_int_equal(request.prereqs[0].type, TYPE_ANY);
@@ -114,8 +112,7 @@ update_extract_pins__prerequisite__becomes_result(void **state)
 }
 
 /* M11: a new PIN among the changes becomes a record without data. */
-static void
-update_extract_pins__change__becomes_record(void **state)
+TEST(update_extract_pins__change__becomes_record, FIXTURE)
 {
 	const struct request_rr rrs[] = {
 		{ N, TYPE_TXT, CLASS_IN, 300, BLOB("\10ocn=5678") },
@@ -129,7 +126,6 @@ update_extract_pins__change__becomes_record(void **state)
 	struct request request = { .changes = rrs, .n_changes = 3 };
 	struct update_pins *pins = NULL;
 
-	(void)state;
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_int_equal(request.n_changes, 3);
 	assert_int_equal(request.changes[0].type, TYPE_TXT);
@@ -145,8 +141,7 @@ update_extract_pins__change__becomes_record(void **state)
 
 /* M11: a port code is extracted as a PIN is, with the OCN that uses it or that
  * the holder names. Only port codes may be sent in clear text. */
-static void
-update_extract_pins__port_code__with_its_ocn(void **state)
+TEST(update_extract_pins__port_code__with_its_ocn, FIXTURE)
 {
 	const struct request_rr rrs[] = {
 		{ CODE_N, TYPE_TXT, CLASS_IN, 0,
@@ -169,7 +164,6 @@ update_extract_pins__port_code__with_its_ocn(void **state)
 	};
 	struct update_pins *pins = NULL;
 
-	(void)state;
 	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_int_equal(pins->n, 2);
 	assert_false(pins->is_private);
@@ -195,14 +189,12 @@ update_extract_pins__port_code__with_its_ocn(void **state)
 
 /* A malformed new PIN, a delete that names the PIN, and too many are
  * refused. */
-static void
-update_extract_pins__bad_ones__refused(void **state)
+TEST(update_extract_pins__bad_ones__refused, FIXTURE)
 {
 	struct request_rr rrs[17];
 	struct request request = { .changes = rrs, .n_changes = 1 };
 	struct update_pins *pins = NULL;
 
-	(void)state;
 	for (size_t i = 0; i < 17; i++)
 		rrs[i] = (struct request_rr){ PIN_N, TYPE_TXT, CLASS_IN, 0,
 			BLOB("\5"
@@ -229,17 +221,4 @@ update_extract_pins__bad_ones__refused(void **state)
 	assert_int_equal(refusal.error_code, ERROR_CODE_LIMIT);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(update_extract_pins__none__untouched),
-		TEST(update_extract_pins__prerequisite__becomes_result),
-		TEST(update_extract_pins__change__becomes_record),
-		TEST(update_extract_pins__port_code__with_its_ocn),
-		TEST(update_extract_pins__bad_ones__refused),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

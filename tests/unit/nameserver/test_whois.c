@@ -106,10 +106,8 @@ has_text(const struct whois *whois, const char *text)
 	return memmem(whois->rrsets.data, whois->rrsets.len, text, strlen(text)) != NULL;
 }
 
-static void
-whois_find__exact__records_and_holder(void **state)
+TEST(whois_find__exact__records_and_holder)
 {
-	(void)state;
 	struct whois whois = find("w 1 5 5");
 	assert_true(whois.exists);
 	assert_true(has_text(&whois, "zip=00476"));
@@ -117,10 +115,8 @@ whois_find__exact__records_and_holder(void **state)
 }
 
 /* A name without data exists only if there are data below it. */
-static void
-whois_find__no_data__nothing(void **state)
+TEST(whois_find__no_data__nothing)
 {
-	(void)state;
 	struct whois whois = find("w 1 9 1 2 3");
 	assert_false(whois.exists);
 	assert_string_equal(whois.holder, "2000");
@@ -136,10 +132,8 @@ whois_find__no_data__nothing(void **state)
 
 /* A block's carrier does not hold what is ported out of it, nor another
  * carrier's block in it. */
-static void
-whois_find__anothers_number_in_block__nothing(void **state)
+TEST(whois_find__anothers_number_in_block__nothing)
 {
-	(void)state;
 	struct whois whois = find("w 1 9 1 5");
 	assert_false(whois.exists);
 	assert_string_equal(whois.holder, "1510");
@@ -150,10 +144,8 @@ whois_find__anothers_number_in_block__nothing(void **state)
 
 /* The data of a released number are its last holder's while it ages, and not
  * those of the holder of a block around it. */
-static void
-whois_find__aging__last_holder(void **state)
+TEST(whois_find__aging__last_holder)
 {
-	(void)state;
 	struct whois whois = find("w 1 9 4");
 	assert_true(has_text(&whois, "zip=4"));
 	assert_string_equal(whois.holder, "4000");
@@ -161,13 +153,11 @@ whois_find__aging__last_holder(void **state)
 
 /* If the number is ported during the look-up, data and holder still belong
  * together, or there is no answer. */
-static void
-whois_find__changes_hands__one_moment(void **state)
+TEST(whois_find__changes_hands__one_moment)
 {
 	struct owner owner = owner_of("w 1 5 5");
 	struct whois whois;
 
-	(void)state;
 	n_moves = 2;
 	whois = find("w 1 5 5");
 	assert_string_equal(whois.holder, "1510");
@@ -178,10 +168,8 @@ whois_find__changes_hands__one_moment(void **state)
 
 /* A block without ocn= is no holder. A derived one tells who holds
  * extensions. */
-static void
-whois_find__holder__innermost_block(void **state)
+TEST(whois_find__holder__innermost_block)
 {
-	(void)state;
 	assert_string_equal(find("w 1 9 7 7 7").holder, "2000");
 	assert_string_equal(find("w 1 9 8 1").holder, "9999");
 	assert_string_equal(find("w 1 9 *").holder, "");
@@ -192,8 +180,7 @@ whois_find__holder__innermost_block(void **state)
 
 /* Only the holder and the authority may read; without a holder only the
  * latter. */
-static void
-whois_may_read__roles__holder_and_authority(void **state)
+TEST(whois_may_read__roles__holder_and_authority)
 {
 	static const struct {
 		enum role role;
@@ -211,7 +198,6 @@ whois_may_read__roles__holder_and_authority(void **state)
 		{ ROLE_REGISTRAR, "", "", false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct keyring_key key = { .role = rows[i].role };
 		struct whois whois = { .exists = true };
@@ -237,18 +223,4 @@ teardown(void **state)
 	return 0;
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(whois_find__exact__records_and_holder),
-		cmocka_unit_test(whois_find__no_data__nothing),
-		cmocka_unit_test(whois_find__anothers_number_in_block__nothing),
-		cmocka_unit_test(whois_find__aging__last_holder),
-		cmocka_unit_test(whois_find__changes_hands__one_moment),
-		cmocka_unit_test(whois_find__holder__innermost_block),
-		cmocka_unit_test(whois_may_read__roles__holder_and_authority),
-	};
-
-	return cmocka_run_group_tests(tests, setup, teardown);
-}
+TEST_MAIN(setup, teardown)

@@ -8,13 +8,11 @@
 #include <stdio.h>
 
 /* Rule: an address survives parsing and formatting. */
-static void
-net_address_parse__good__formats_back(void **state)
+TEST(net_address_parse__good__formats_back)
 {
 	static const char *const texts[] = { "127.0.0.1:5300", "0.0.0.0:1", "[::1]:65535",
 		"[2001:db8::53]:53", "[::]:53" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		struct net_address address;
 		struct reason reason;
@@ -25,8 +23,7 @@ net_address_parse__good__formats_back(void **state)
 }
 
 /* Rule: everything else is refused with a reason that quotes it. */
-static void
-net_address_parse__bad__reason(void **state)
+TEST(net_address_parse__bad__reason)
 {
 	static const char *const texts[] = { "", "127.0.0.1", "127.0.0.1@", "127.0.0.1@0",
 		"127.0.0.1@65536", "127.0.0.1@53x", "@53", "127.0.0.1@-1", "127.0.0.1@+1",
@@ -34,7 +31,6 @@ net_address_parse__bad__reason(void **state)
 		":53", "127.0.0.1:", "127.0.0.1@000053", "1@2@3",
 		"1111:2222:3333:4444:5555:6666:7777:8888:9999:aaaa:bbbb@1" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		struct net_address address = { .len = 77 };
 		struct reason reason = { "" };
@@ -45,13 +41,11 @@ net_address_parse__bad__reason(void **state)
 }
 
 /* Rule: an endpoint has one spelling, which survives its encoding. */
-static void
-endpoint_parse__good__canonical(void **state)
+TEST(endpoint_parse__good__canonical)
 {
 	static const char *const texts[][2] = { { "R1@7300", "r1:7300" },
 		{ "0a_b-1.example.:1", "0a_b-1.example.:1" }, { "0:0::A@53", "[::a]:53" } };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		struct endpoint endpoint;
 		char text[ENDPOINT_TEXT];
@@ -69,15 +63,13 @@ endpoint_parse__good__canonical(void **state)
 }
 
 /* Rule: a mistyped address is no name, and names have the limits of DNS. */
-static void
-endpoint_parse__bad__refused(void **state)
+TEST(endpoint_parse__bad__refused)
 {
 	static const char *const texts[] = { "r1", "r1:0", ":1", ".:1", "a..b:1", "a b:1",
 		"10.0.0.256:1", "10.1:1", "[::g]:1" };
 	struct endpoint endpoint;
 	char text[2 * ENDPOINT_TEXT];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
 		assert_int_equal(endpoint_parse(&endpoint, texts[i], NULL), ERR_MALFORMED);
 	for (int last = 60; last < 64; last++) {
@@ -86,15 +78,4 @@ endpoint_parse__bad__refused(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(net_address_parse__good__formats_back),
-		cmocka_unit_test(net_address_parse__bad__reason),
-		cmocka_unit_test(endpoint_parse__good__canonical),
-		cmocka_unit_test(endpoint_parse__bad__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -27,14 +27,12 @@ key_of(const char *text)
 }
 
 /* Rule: a client has its own limit, others do not feel it. */
-static void
-clients_enter__per_address__refused_for_that_one(void **state)
+TEST(clients_enter__per_address__refused_for_that_one)
 {
 	struct clients *clients = clients_create(10, 2);
 	struct client_key a = key_of("192.0.2.1");
 	struct client_key b = key_of("192.0.2.2");
 
-	(void)state;
 	assert_non_null(clients);
 	assert_int_equal(clients_enter(clients, &a), OK);
 	assert_int_equal(clients_enter(clients, &a), OK);
@@ -47,8 +45,7 @@ clients_enter__per_address__refused_for_that_one(void **state)
 }
 
 /* Rule: unknown clients cannot use the slots reserved for known clients. */
-static void
-clients_enter__slots_for_known__unknown_refused(void **state)
+TEST(clients_enter__slots_for_known__unknown_refused)
 {
 	enum { MAX = 2 * CLIENTS_RESERVED_DIVISOR };
 	struct clients *clients = clients_create(MAX, 0);
@@ -56,7 +53,6 @@ clients_enter__slots_for_known__unknown_refused(void **state)
 	struct client_key signer = key_of("192.0.2.2");
 	struct client_key secondary = key_of("2001:db8::1");
 
-	(void)state;
 	assert_non_null(clients);
 	for (unsigned i = 0; i < MAX - 2; i++)
 		assert_int_equal(clients_enter(clients, &unknown), OK);
@@ -84,12 +80,10 @@ nth_key(unsigned i)
 
 /* Rule: a secondary is known, and so is the latest signer, whatever the other's address is. There
  * are enough addresses that some must have the same hash. */
-static void
-clients_trust__any_addresses__all_known(void **state)
+TEST(clients_trust__any_addresses__all_known)
 {
 	struct client_key keys[2] = { key_of("192.0.2.1") };
 
-	(void)state;
 	for (unsigned i = 0; i < 8192; i++) {
 		struct clients *clients = clients_create(1, 0);
 		keys[1] = nth_key(i);
@@ -106,13 +100,11 @@ clients_trust__any_addresses__all_known(void **state)
 }
 
 /* Rule: a secondary that is removed from the configuration is no longer known. */
-static void
-clients_trust__again__replaces(void **state)
+TEST(clients_trust__again__replaces)
 {
 	struct clients *clients = clients_create(1, 0);
 	const struct client_key keys[] = { nth_key(0), nth_key(1) };
 
-	(void)state;
 	clients_trust(clients, keys, 2);
 	clients_trust(clients, keys, 1);
 	assert_true(clients_is_known(clients, &keys[0]));
@@ -121,14 +113,12 @@ clients_trust__again__replaces(void **state)
 }
 
 /* Rule: there is a limit to all. */
-static void
-clients_enter__all__full(void **state)
+TEST(clients_enter__all__full)
 {
 	struct clients *clients = clients_create(2, 0);
 	struct client_key a = key_of("192.0.2.1");
 	struct client_key b = key_of("::1");
 
-	(void)state;
 	assert_non_null(clients);
 	assert_int_equal(clients_enter(clients, &a), OK);
 	assert_int_equal(clients_enter(clients, &b), OK);
@@ -139,8 +129,7 @@ clients_enter__all__full(void **state)
 }
 
 /* Rule: an IPv6 client is its /64; a mapped look-alike is not IPv4. */
-static void
-client_key_of__addresses__networks(void **state)
+TEST(client_key_of__addresses__networks)
 {
 	struct client_key a = key_of("2001:db8:0:1::1");
 	struct client_key b = key_of("2001:db8:0:1:ffff::2");
@@ -148,41 +137,14 @@ client_key_of__addresses__networks(void **state)
 	struct client_key d = key_of("192.0.2.1");
 	struct client_key e = key_of("::192.0.2.1");
 
-	(void)state;
 	assert_memory_equal(&a, &b, sizeof a);
 	assert_memory_not_equal(&a, &c, sizeof a);
 	assert_memory_not_equal(&d, &e, sizeof d);
 }
 
-/* Rule: many networks of one /48 are limited together, more generously than a
- * single one; another /48 is not affected. */
-static void
-clients_enter__many_networks_of_a_customer__refused(void **state)
-{
-	struct clients *clients = clients_create(1000, 2);
-	struct client_key other = key_of("2001:db8:2::1");
-	unsigned n = 0;
-
-	(void)state;
-	assert_non_null(clients);
-	for (unsigned i = 0; i < 1000; i++) {
-		char text[40];
-		snprintf(text, sizeof text, "2001:db8:1:%x::1", i * 64);
-		struct client_key key = key_of(text);
-		if (clients_enter(clients, &key) != OK)
-			break;
-		n++;
-	}
-	assert_int_equal(n, 2 * 16);
-	assert_int_equal(clients_enter(clients, &other), OK);
-	assert_int_equal(clients_held(clients, &other), 1);
-	clients_destroy(clients);
-}
-
 /* Rule: the count of every client is right after any order of coming and
  * going (what a deletion moves in the table is found again). */
-static void
-clients_leave__any_order__counts_right(void **state)
+TEST(clients_leave__any_order__counts_right)
 {
 	enum { CLIENTS = 61, ROUNDS = 20000 };
 	struct clients *clients = clients_create(128, 3);
@@ -190,7 +152,6 @@ clients_leave__any_order__counts_right(void **state)
 	struct client_key keys[CLIENTS];
 	uint32_t random = 1;
 
-	(void)state;
 	assert_non_null(clients);
 	for (unsigned i = 0; i < CLIENTS; i++) {
 		char text[40];
@@ -218,13 +179,34 @@ clients_leave__any_order__counts_right(void **state)
 	clients_destroy(clients);
 }
 
+/* Rule: many networks of one /48 are limited together, more generously than a
+ * single one; another /48 is not affected. */
+TEST(clients_enter__many_networks_of_a_customer__refused)
+{
+	struct clients *clients = clients_create(1000, 2);
+	struct client_key other = key_of("2001:db8:2::1");
+	unsigned n = 0;
+
+	assert_non_null(clients);
+	for (unsigned i = 0; i < 1000; i++) {
+		char text[40];
+		snprintf(text, sizeof text, "2001:db8:1:%x::1", i * 64);
+		struct client_key key = key_of(text);
+		if (clients_enter(clients, &key) != OK)
+			break;
+		n++;
+	}
+	assert_int_equal(n, 2 * 16);
+	assert_int_equal(clients_enter(clients, &other), OK);
+	assert_int_equal(clients_held(clients, &other), 1);
+	clients_destroy(clients);
+}
+
 /* Rule: the pool never has more memory than it may, and reuses what it has. */
-static void
-pool_get__limit__null_until_put_back(void **state)
+TEST(pool_get__limit__null_until_put_back)
 {
 	struct pool pool;
 
-	(void)state;
 	pool_init(&pool, 300 * 1024);
 	struct buffer *a = pool_get(&pool, POOL_BUFFER_MAX);
 	struct buffer *b = pool_get(&pool, POOL_BUFFER_MAX - 1);
@@ -251,20 +233,4 @@ pool_get__limit__null_until_put_back(void **state)
 	pool_fini(&pool);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(clients_enter__per_address__refused_for_that_one),
-		cmocka_unit_test(clients_enter__slots_for_known__unknown_refused),
-		cmocka_unit_test(clients_trust__any_addresses__all_known),
-		cmocka_unit_test(clients_trust__again__replaces),
-		cmocka_unit_test(clients_enter__all__full),
-		cmocka_unit_test(client_key_of__addresses__networks),
-		cmocka_unit_test(clients_leave__any_order__counts_right),
-		cmocka_unit_test(clients_enter__many_networks_of_a_customer__refused),
-		cmocka_unit_test(pool_get__limit__null_until_put_back),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

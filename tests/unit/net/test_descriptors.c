@@ -22,12 +22,10 @@ close(int fd)
 
 /* Rule: a fork during the probe does not make the address look taken. The server forks whenever it
  * saves its zone. */
-static void
-sockets_open__child_holds_the_probe__listens(void **state)
+TEST(sockets_open__child_holds_the_probe__listens)
 {
 	const enum net_transport transports[] = { NET_UDP, NET_TCP };
 
-	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		struct net_address address;
 		struct reason reason;
@@ -54,12 +52,10 @@ set_limit(rlim_t soft, rlim_t hard)
 }
 
 /* Rule: the soft limit is raised as far as needed. */
-static void
-descriptors_for_clients__soft_limit_low__raised(void **state)
+TEST(descriptors_for_clients__soft_limit_low__raised)
 {
 	struct rlimit limit;
 
-	(void)state;
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
 	if (limit.rlim_max < 4096)
 		SKIP_TEST("needs 4096 open files: raise ulimit -Hn");
@@ -70,11 +66,9 @@ descriptors_for_clients__soft_limit_low__raised(void **state)
 }
 
 /* Rule: with a low hard limit there are fewer clients, not fewer files for the
- * state. */
-static void
-descriptors_for_clients__hard_limit_low__fewer(void **state)
+ * state. This test stands last, because a hard limit cannot be raised again. */
+TEST(descriptors_for_clients__hard_limit_low__fewer)
 {
-	(void)state;
 	set_limit(1024, 1024);
 	assert_int_equal(descriptors_for_clients(1024, 1), 256);
 	assert_int_equal(descriptors_for_clients(1024, 3), 85);
@@ -82,15 +76,4 @@ descriptors_for_clients__hard_limit_low__fewer(void **state)
 	assert_int_equal(descriptors_for_clients(1024, 3), 1);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(sockets_open__child_holds_the_probe__listens),
-		cmocka_unit_test(descriptors_for_clients__soft_limit_low__raised),
-		/* last, as a hard limit cannot be raised again */
-		cmocka_unit_test(descriptors_for_clients__hard_limit_low__fewer),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

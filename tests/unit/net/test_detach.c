@@ -104,6 +104,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static void
 say(const char *bytes, size_t len)
 {
@@ -130,10 +132,8 @@ expect_nothing(void)
 
 /* Rule: a connection is detached when all earlier messages are answered; later
  * ones wait until it is released. */
-static void
-net_detach__others_on_the_way__after_them(void **state)
+TEST(net_detach__others_on_the_way__after_them, FIXTURE)
 {
-	(void)state;
 	say("\0\1x"
 	    "\0\1D"
 	    "\0\1B"
@@ -163,10 +163,8 @@ net_detach__others_on_the_way__after_them(void **state)
 }
 
 /* Rule: none of our timeouts ends a detached connection. */
-static void
-net_detach__long__not_expired(void **state)
+TEST(net_detach__long__not_expired, FIXTURE)
 {
-	(void)state;
 	say("\0\1B", 3);
 	assert_int_equal(turn(1), WANT_DETACH);
 	assert_null(tcp_expired(&tcp, 1000000));
@@ -178,10 +176,8 @@ net_detach__long__not_expired(void **state)
 
 /* Rule: closing a detached connection shuts down the other thread's
  * descriptor. */
-static void
-tcp_close__detached__socket_shut_down(void **state)
+TEST(tcp_close__detached__socket_shut_down, FIXTURE)
 {
-	(void)state;
 	say("\0\1B", 3);
 	assert_int_equal(turn(1), WANT_DETACH);
 	assert_ptr_equal(tickets_drain(&tickets), detached);
@@ -195,10 +191,8 @@ tcp_close__detached__socket_shut_down(void **state)
 
 /* Rule: if the connection closes before it is detached, the ticket is still
  * posted, once. */
-static void
-tcp_close__before_the_detached__borrower_told(void **state)
+TEST(tcp_close__before_the_detached__borrower_told, FIXTURE)
 {
-	(void)state;
 	say("\0\1D"
 	    "\0\1B",
 	    6);
@@ -211,10 +205,8 @@ tcp_close__before_the_detached__borrower_told(void **state)
 }
 
 /* Rule: a detached connection that was shut down is closed. */
-static void
-net_release__socket_shut_down__closed(void **state)
+TEST(net_release__socket_shut_down__closed, FIXTURE)
 {
-	(void)state;
 	say("\0\1B"
 	    "\0\1x",
 	    6);
@@ -230,15 +222,13 @@ net_release__socket_shut_down__closed(void **state)
 
 /* Rule: a client that sends as many questions at once as may be deferred gets
  * all their answers, however long they are together. */
-static void
-net_reply__many_long_answers__all_arrive(void **state)
+TEST(net_reply__many_long_answers__all_arrive, FIXTURE)
 {
 	enum { LONG = 4000 };
 	static uint8_t answer_bytes[LONG];
 	static uint8_t got[NET_CONN_TICKETS_MAX * (LONG + 2)];
 	size_t n = 0;
 
-	(void)state;
 	for (unsigned i = 0; i < NET_CONN_TICKETS_MAX; i++)
 		say("\0\1D", 3);
 	assert_int_equal(turn(1), WANT_REPLY);
@@ -259,19 +249,4 @@ net_reply__many_long_answers__all_arrive(void **state)
 	assert_int_equal(tcp.pool.busy, 0);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(net_detach__others_on_the_way__after_them),
-		CASE(net_detach__long__not_expired),
-		CASE(tcp_close__detached__socket_shut_down),
-		CASE(tcp_close__before_the_detached__borrower_told),
-		CASE(net_release__socket_shut_down__closed),
-		CASE(net_reply__many_long_answers__all_arrive),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

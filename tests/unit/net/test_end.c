@@ -217,12 +217,10 @@ stop(void *net)
 
 /* Rule: the end answers what is in the sockets: UDP, connections with queries
  * not read, connections not accepted. */
-static void
-net_stop__queries_in_sockets__answered(void **state)
+TEST(net_stop__queries_in_sockets__answered)
 {
 	static const char *const hosts[] = { "127.0.0.1", "0.0.0.0", "::1" };
 
-	(void)state;
 	for (int i = 0; i < 3; i++) {
 		struct crowd crowd;
 		pthread_t thread;
@@ -238,14 +236,12 @@ net_stop__queries_in_sockets__answered(void **state)
 
 /* Rule: a client that sends on and on, and one that never reads, do not keep
  * the server from its end. */
-static void
-net_stop__client_that_does_not_read__ends(void **state)
+TEST(net_stop__client_that_does_not_read__ends)
 {
 	static uint8_t message[2 + 65535];
 	struct net_address address = free_address("127.0.0.1");
 	struct net *net = start(&address, 2);
 
-	(void)state;
 	message[0] = message[1] = 0xff;
 	int bad = dial(&address, SOCK_STREAM);
 	while (send(bad, message, sizeof message, MSG_DONTWAIT) > 0)
@@ -277,8 +273,7 @@ change(void *arg)
 /* Rule: an address that goes answers what has arrived; connections made there
  * live on; a new query there is refused by the kernel, one at the new address
  * is answered. */
-static void
-net_change__other_address__nothing_lost(void **state)
+TEST(net_change__other_address__nothing_lost)
 {
 	struct net_address old = free_address("127.0.0.1");
 	struct net_address new = free_address("127.0.0.1");
@@ -288,7 +283,6 @@ net_change__other_address__nothing_lost(void **state)
 	pthread_t thread;
 	uint8_t got[1];
 
-	(void)state;
 	crowd_send(&crowd, &old);
 	pthread_create(&thread, NULL, change, &order);
 	sem_post(&goes);
@@ -316,15 +310,13 @@ net_change__other_address__nothing_lost(void **state)
 }
 
 /* Rule: sockets of an address that stays are not touched. */
-static void
-net_change__one_more__both_answer(void **state)
+TEST(net_change__one_more__both_answer)
 {
 	struct net_address both[2] = { free_address("127.0.0.1"), free_address("::1") };
 	struct net *net = start(&both[0], 3);
 	struct reason reason;
 	uint8_t got[1];
 
-	(void)state;
 	int old = dial(&both[0], SOCK_DGRAM);
 	assert_int_equal(net_change(net, both, 2, &defaults, &reason), OK);
 	for (int i = 0; i < 50; i++) {
@@ -340,8 +332,7 @@ net_change__one_more__both_answer(void **state)
 }
 
 /* Rule: if another server has a new address, nothing changes. */
-static void
-net_change__address_in_use__as_it_was(void **state)
+TEST(net_change__address_in_use__as_it_was)
 {
 	struct net_address good = free_address("127.0.0.1");
 	struct net_address wanted[3] = { free_address("127.0.0.1"), free_address("127.0.0.1"),
@@ -350,7 +341,6 @@ net_change__address_in_use__as_it_was(void **state)
 	struct reason reason = { "" };
 	uint8_t got[1];
 
-	(void)state;
 	int other = socket(AF_INET, SOCK_DGRAM, 0);
 	assert_int_equal(bind(other, (struct sockaddr *)&wanted[1].storage, wanted[1].len), 0);
 	assert_int_equal(net_change(net, wanted, 3, &defaults, &reason), ERR_EXISTS);
@@ -367,14 +357,84 @@ net_change__address_in_use__as_it_was(void **state)
 	net_stop(net);
 }
 
-/* Rule: new limits hold at once; open connections stay and are counted. */
 static void
-clients_limit__smaller_and_larger__counted_on(void **state)
+ask(const struct net_address *address)
+{
+	uint8_t got[1];
+	int udp = dial(address, SOCK_DGRAM);
+
+	assert_int_equal(send(udp, "x", 1, 0), 1);
+	assert_int_equal(recv(udp, got, 1, 0), 1);
+	close(udp);
+}
+
+/* Rule: an address may become one that has it in it, and back; its own sockets
+ * are nobody else's. */
+TEST(net_change__all_addresses_and_back__answered)
+{
+	struct net_address one = free_address("127.0.0.1");
+	struct net_address all = one;
+	struct net *net = start(&one, 2);
+	struct reason reason;
+
+	((struct sockaddr_in *)&all.storage)->sin_addr.s_addr = htonl(INADDR_ANY);
+	for (unsigned i = 0; i < 3; i++) {
+		assert_int_equal(net_change(net, &all, 1, &defaults, &reason), OK);
+		ask(&one);
+		assert_int_equal(net_change(net, &one, 1, &defaults, &reason), OK);
+		ask(&one);
+	}
+	net_stop(net);
+}
+
+/* Rule: a thread without memory is no reason to say that nothing changed: the
+ * others answer at the new address. */
+TEST(net_change__thread_without_memory__changed_and_said)
+{
+	struct net_address old = free_address("127.0.0.1");
+	struct net_address new = free_address("127.0.0.1");
+	struct net *net = start(&old, 2);
+	struct reason reason;
+
+	atomic_store(&has_no_memory, true);
+	assert_int_equal(net_change(net, &new, 1, &defaults, &reason), OK);
+	assert_false(atomic_load(&has_no_memory));
+	assert_non_null(strstr(reason.text, "1 of 2 threads"));
+	for (unsigned i = 0; i < 20; i++)
+		ask(&new);
+	assert_int_equal(net_change(net, &old, 1, &defaults, &reason), OK);
+	assert_string_equal(reason.text, "");
+	ask(&old);
+	net_stop(net);
+}
+
+/* Rule: a running transfer does not keep its address bound. */
+TEST(net_change__back_while_one_is_detached__answered)
+{
+	struct net_address old = free_address("127.0.0.1");
+	struct net_address new = free_address("127.0.0.1");
+	struct net *net = start(&old, 1);
+	struct reason reason;
+
+	int borrower = dial(&old, SOCK_STREAM);
+	assert_int_equal(send(borrower, "\0\1B", 3, 0), 3);
+	sem_wait(&is_detached);
+	assert_int_equal(net_change(net, &new, 1, &defaults, &reason), OK);
+	ask(&new);
+	assert_int_equal(net_change(net, &old, 1, &defaults, &reason), OK);
+	ask(&old);
+	net_post(detached);
+	sem_wait(&is_detached);
+	close(borrower);
+	net_stop(net);
+}
+
+/* Rule: new limits hold at once; open connections stay and are counted. */
+TEST(clients_limit__smaller_and_larger__counted_on)
 {
 	struct clients *clients = clients_create(4, 2);
 	struct client_key keys[200];
 
-	(void)state;
 	for (int i = 0; i < 200; i++)
 		keys[i] = (struct client_key){ { (uint8_t)i, 1 } };
 	for (int i = 0; i < 4; i++)
@@ -395,87 +455,8 @@ clients_limit__smaller_and_larger__counted_on(void **state)
 	clients_destroy(clients);
 }
 
-static void
-ask(const struct net_address *address)
-{
-	uint8_t got[1];
-	int udp = dial(address, SOCK_DGRAM);
-
-	assert_int_equal(send(udp, "x", 1, 0), 1);
-	assert_int_equal(recv(udp, got, 1, 0), 1);
-	close(udp);
-}
-
-/* Rule: an address may become one that has it in it, and back; its own sockets
- * are nobody else's. */
-static void
-net_change__all_addresses_and_back__answered(void **state)
-{
-	struct net_address one = free_address("127.0.0.1");
-	struct net_address all = one;
-	struct net *net = start(&one, 2);
-	struct reason reason;
-
-	(void)state;
-	((struct sockaddr_in *)&all.storage)->sin_addr.s_addr = htonl(INADDR_ANY);
-	for (unsigned i = 0; i < 3; i++) {
-		assert_int_equal(net_change(net, &all, 1, &defaults, &reason), OK);
-		ask(&one);
-		assert_int_equal(net_change(net, &one, 1, &defaults, &reason), OK);
-		ask(&one);
-	}
-	net_stop(net);
-}
-
-/* Rule: a running transfer does not keep its address bound. */
-static void
-net_change__back_while_one_is_detached__answered(void **state)
-{
-	struct net_address old = free_address("127.0.0.1");
-	struct net_address new = free_address("127.0.0.1");
-	struct net *net = start(&old, 1);
-	struct reason reason;
-
-	(void)state;
-	int borrower = dial(&old, SOCK_STREAM);
-	assert_int_equal(send(borrower, "\0\1B", 3, 0), 3);
-	sem_wait(&is_detached);
-	assert_int_equal(net_change(net, &new, 1, &defaults, &reason), OK);
-	ask(&new);
-	assert_int_equal(net_change(net, &old, 1, &defaults, &reason), OK);
-	ask(&old);
-	net_post(detached);
-	sem_wait(&is_detached);
-	close(borrower);
-	net_stop(net);
-}
-
-/* Rule: a thread without memory is no reason to say that nothing changed: the
- * others answer at the new address. */
-static void
-net_change__thread_without_memory__changed_and_said(void **state)
-{
-	struct net_address old = free_address("127.0.0.1");
-	struct net_address new = free_address("127.0.0.1");
-	struct net *net = start(&old, 2);
-	struct reason reason;
-
-	(void)state;
-	atomic_store(&has_no_memory, true);
-	assert_int_equal(net_change(net, &new, 1, &defaults, &reason), OK);
-	assert_false(atomic_load(&has_no_memory));
-	assert_non_null(strstr(reason.text, "1 of 2 threads"));
-	for (unsigned i = 0; i < 20; i++)
-		ask(&new);
-	assert_int_equal(net_change(net, &old, 1, &defaults, &reason), OK);
-	assert_string_equal(reason.text, "");
-	ask(&old);
-	net_stop(net);
-}
-
 /* Rule: a client that connects while the start fails does no harm. */
-static void
-thread_destroy__never_started__client_dropped(void **state)
+TEST(thread_destroy__never_started__client_dropped)
 {
 	const struct net_limits limits = { 10, 0, 1000, 1000, 1000 };
 	struct clients *clients = clients_create(10, 0);
@@ -486,7 +467,6 @@ thread_destroy__never_started__client_dropped(void **state)
 	struct thread *thread = NULL;
 	struct reason reason;
 
-	(void)state;
 	assert_int_equal(thread_create(&thread, &config, &reason), OK);
 	assert_int_equal(thread_listen(thread, &address, &reason), OK);
 	int fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -497,21 +477,4 @@ thread_destroy__never_started__client_dropped(void **state)
 	clients_destroy(clients);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(net_stop__queries_in_sockets__answered),
-		cmocka_unit_test(net_stop__client_that_does_not_read__ends),
-		cmocka_unit_test(net_change__other_address__nothing_lost),
-		cmocka_unit_test(net_change__one_more__both_answer),
-		cmocka_unit_test(net_change__address_in_use__as_it_was),
-		cmocka_unit_test(net_change__all_addresses_and_back__answered),
-		cmocka_unit_test(net_change__thread_without_memory__changed_and_said),
-		cmocka_unit_test(net_change__back_while_one_is_detached__answered),
-		cmocka_unit_test(clients_limit__smaller_and_larger__counted_on),
-		cmocka_unit_test(thread_destroy__never_started__client_dropped),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -249,14 +249,12 @@ read_all(int fd, void *data, size_t len)
 static const struct net_limits defaults;
 
 /* Rule: UDP and TCP answer on the same address, from every thread. */
-static void
-net_start__two_threads__udp_and_tcp_answer(void **state)
+TEST(net_start__two_threads__udp_and_tcp_answer)
 {
 	struct net *net = start("127.0.0.1", 2, &defaults);
 	struct net_address address = net_bound(net, 0);
 	uint8_t got[64];
 
-	(void)state;
 	for (int i = 0; i < 20; i++) {
 		int udp = dial(&address, SOCK_DGRAM);
 		int tcp = dial(&address, SOCK_STREAM);
@@ -282,15 +280,13 @@ net_start__two_threads__udp_and_tcp_answer(void **state)
 }
 
 /* RFC 1122 4.1.3.5: the answer comes from the address that was asked. */
-static void
-udp_turn__wildcard__answers_from_where_asked(void **state)
+TEST(udp_turn__wildcard__answers_from_where_asked)
 {
 	static const char *const hosts[] = { "127.0.0.1", "127.0.0.53" };
 	struct net *net = start("0.0.0.0", 1, &defaults);
 	struct net_address bound = net_bound(net, 0);
 	uint8_t got[64];
 
-	(void)state;
 	for (int i = 0; i < 2; i++) {
 		struct net_address address = any_port(hosts[i]);
 		((struct sockaddr_in *)&address.storage)->sin_port =
@@ -316,8 +312,7 @@ can_bind(const struct net_address *address)
 
 /* Rule: IPv6 answers and leaves its port to IPv4 (IPV6_V6ONLY); a machine that
  * has no IPv6 is told so. */
-static void
-net_start__ipv6__port_free_for_ipv4(void **state)
+TEST(net_start__ipv6__port_free_for_ipv4)
 {
 	struct net_address local = any_port("::1");
 	struct net_address other = any_port("0.0.0.0");
@@ -326,7 +321,6 @@ net_start__ipv6__port_free_for_ipv4(void **state)
 	bool is_free = false;
 	uint8_t got[64];
 
-	(void)state;
 	if (!can_bind(&local)) {
 		assert_int_equal(
 		    net_start(&net, &local, 1, 1, &service, &defaults, &reason), ERR_IO);
@@ -351,8 +345,7 @@ net_start__ipv6__port_free_for_ipv4(void **state)
 
 /* Rule: an address that another server has is an error with its name, even
  * though both would share it (SO_REUSEPORT). */
-static void
-net_start__address_in_use__exists(void **state)
+TEST(net_start__address_in_use__exists)
 {
 	struct net *net = start("127.0.0.1", 1, &defaults);
 	struct net_address address = net_bound(net, 0);
@@ -360,7 +353,6 @@ net_start__address_in_use__exists(void **state)
 	struct reason reason = { "" };
 	char text[NET_ADDRESS_TEXT];
 
-	(void)state;
 	assert_int_equal(
 	    net_start(&second, &address, 1, 1, &service, &defaults, &reason), ERR_EXISTS);
 	assert_null(second);
@@ -370,22 +362,19 @@ net_start__address_in_use__exists(void **state)
 
 /* Rule: if this machine does not have one address yet, the others are
  * served. */
-static void
-net_start__address_not_there_yet__starts(void **state)
+TEST(net_start__address_not_there_yet__starts)
 {
 	const struct net_address addresses[] = { any_port("192.0.2.1"), any_port("127.0.0.1") };
 	struct net *net = NULL;
 	struct reason reason = { "" };
 
-	(void)state;
 	assert_int_equal(net_start(&net, addresses, 2, 2, &service, &defaults, &reason), OK);
 	stop(net, 2);
 }
 
 /* Rule: over its own limit a client's connection is closed at once; the
  * others stay and answer. */
-static void
-net__per_address_limit__third_closed(void **state)
+TEST(net__per_address_limit__third_closed)
 {
 	const struct net_limits limits = { .tcp_per_address = 2 };
 	struct net *net = start("127.0.0.1", 1, &limits);
@@ -393,7 +382,6 @@ net__per_address_limit__third_closed(void **state)
 	uint8_t got[8];
 	int fds[3];
 
-	(void)state;
 	for (int i = 0; i < 3; i++) {
 		fds[i] = dial(&address, SOCK_STREAM);
 		if (i == 2)
@@ -411,8 +399,7 @@ net__per_address_limit__third_closed(void **state)
 }
 
 /* Rule: the loop itself ends clients that are idle or feed by the drip. */
-static void
-net__short_limits__clients_ended(void **state)
+TEST(net__short_limits__clients_ended)
 {
 	const struct net_limits limits = {
 		.tcp_idle_ms = 30, .tcp_message_ms = 30, .tcp_write_ms = 30
@@ -421,7 +408,6 @@ net__short_limits__clients_ended(void **state)
 	struct net_address address = net_bound(net, 0);
 	uint8_t got[8];
 
-	(void)state;
 	int idle = dial(&address, SOCK_STREAM);
 	int drip = dial(&address, SOCK_STREAM);
 	assert_int_equal(send(drip, "\0", 1, 0), 1);
@@ -437,15 +423,13 @@ net__short_limits__clients_ended(void **state)
 
 /* CVE-2019-6477 and its like: one client with a full pipeline that never
  * reads does not keep another from its answers. */
-static void
-net__flood_that_does_not_read__others_answered(void **state)
+TEST(net__flood_that_does_not_read__others_answered)
 {
 	struct net *net = start("127.0.0.1", 1, &defaults);
 	struct net_address address = net_bound(net, 0);
 	static uint8_t message[2 + 65535];
 	uint8_t got[8];
 
-	(void)state;
 	message[0] = message[1] = 0xff;
 	int bad = dial(&address, SOCK_STREAM);
 	/* until the server stops reading */
@@ -468,15 +452,13 @@ net__flood_that_does_not_read__others_answered(void **state)
 }
 
 /* CVE-2022-0396: connections of clients that hung up or reset are gone. */
-static void
-net__clients_hang_up_or_reset__none_left(void **state)
+TEST(net__clients_hang_up_or_reset__none_left)
 {
 	struct net *net = start("127.0.0.1", 1, &defaults);
 	struct net_address address = net_bound(net, 0);
 	struct linger reset = { .l_onoff = 1, .l_linger = 0 };
 	uint8_t got[8];
 
-	(void)state;
 	for (int i = 0; i < 50; i++) {
 		int fd = dial(&address, SOCK_STREAM);
 		assert_int_equal(send(fd, "\0\1a\0", 4, 0), 4);
@@ -499,15 +481,13 @@ net__clients_hang_up_or_reset__none_left(void **state)
 
 /* Rule: without descriptors the server accepts no connections for a while. Open
  * ones are served, and waiting ones are accepted when there are descriptors. */
-static void
-net__no_descriptors__accept_waits(void **state)
+TEST(net__no_descriptors__accept_waits)
 {
 	struct net *net = start("127.0.0.1", 1, &defaults);
 	struct net_address address = net_bound(net, 0);
 	struct rlimit before;
 	uint8_t got[8];
 
-	(void)state;
 	int first = dial(&address, SOCK_STREAM);
 	assert_int_equal(send(first, "\0\1a", 3, 0), 3);
 	read_all(first, got, 3);
@@ -581,14 +561,14 @@ reset_ticking(void **state)
 	return 0;
 }
 
+#define FIXTURE reset_ticking, NULL
+
 /* The answer goes where the message came from, on both transports. */
-static void
-net_reply__udp_and_tcp__to_who_asked(void **state)
+TEST(net_reply__udp_and_tcp__to_who_asked, FIXTURE)
 {
 	const struct net_limits limits = { 0 };
 	uint8_t in[64];
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int first = dial(&address, SOCK_DGRAM);
@@ -612,12 +592,10 @@ net_reply__udp_and_tcp__to_who_asked(void **state)
 }
 
 /* RFC 7766 6.2.1.1: a later message may be answered first. */
-static void
-net_defer__message_behind_it__answered_before(void **state)
+TEST(net_defer__message_behind_it__answered_before, FIXTURE)
 {
 	const struct net_limits limits = { 0 };
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int fd = dial(&address, SOCK_STREAM);
@@ -633,14 +611,12 @@ net_defer__message_behind_it__answered_before(void **state)
 
 /* A connection with as many tickets as it may have is not read from; none of
  * its messages is lost. */
-static void
-net_defer__more_than_a_connection_may_have__waits(void **state)
+TEST(net_defer__more_than_a_connection_may_have__waits, FIXTURE)
 {
 	enum { N = NET_CONN_TICKETS_MAX + 10 };
 	const struct net_limits limits = { 0 };
 	uint8_t in[3 * N];
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int fd = dial(&address, SOCK_STREAM);
@@ -658,12 +634,10 @@ net_defer__more_than_a_connection_may_have__waits(void **state)
 }
 
 /* The client is gone: the service is told all the same, nothing breaks. */
-static void
-net_reply__connection_gone__nothing_happens(void **state)
+TEST(net_reply__connection_gone__nothing_happens, FIXTURE)
 {
 	const struct net_limits limits = { 0 };
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int fd = dial(&address, SOCK_STREAM);
@@ -685,13 +659,11 @@ net_reply__connection_gone__nothing_happens(void **state)
 }
 
 /* The client has said all it wanted: it gets its answers, then the end. */
-static void
-net_reply__half_closed__answered_then_closed(void **state)
+TEST(net_reply__half_closed__answered_then_closed, FIXTURE)
 {
 	const struct net_limits limits = { 0 };
 	uint8_t end;
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int fd = dial(&address, SOCK_STREAM);
@@ -708,12 +680,10 @@ net_reply__half_closed__answered_then_closed(void **state)
 }
 
 /* A ticket may be released without an answer; the connection goes on. */
-static void
-net_release__without_answer__connection_goes_on(void **state)
+TEST(net_release__without_answer__connection_goes_on, FIXTURE)
 {
 	const struct net_limits limits = { 0 };
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int fd = dial(&address, SOCK_STREAM);
@@ -725,13 +695,11 @@ net_release__without_answer__connection_goes_on(void **state)
 }
 
 /* Stopping waits for what is on its way, and sends it. */
-static void
-net_stop__tickets_on_their_way__answered_first(void **state)
+TEST(net_stop__tickets_on_their_way__answered_first, FIXTURE)
 {
 	const struct net_limits limits = { 0 };
 	uint8_t in[64];
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int udp = dial(&address, SOCK_DGRAM);
@@ -749,15 +717,13 @@ net_stop__tickets_on_their_way__answered_first(void **state)
 }
 
 /* A datagram of the maximum size is received whole. */
-static void
-net_udp__largest_datagram__received_whole(void **state)
+TEST(net_udp__largest_datagram__received_whole, FIXTURE)
 {
 	enum { LEN = 65507 };
 	const struct net_limits limits = { 0 };
 	static uint8_t out[LEN];
 	uint8_t in[64];
 
-	(void)state;
 	struct net *net = start("127.0.0.1", 1, &limits);
 	struct net_address address = net_bound(net, 0);
 	int fd = dial(&address, SOCK_DGRAM);
@@ -769,31 +735,4 @@ net_udp__largest_datagram__received_whole(void **state)
 	stop(net, 1);
 }
 
-#define LATER(name) cmocka_unit_test_setup(name, reset_ticking)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(net_start__two_threads__udp_and_tcp_answer),
-		cmocka_unit_test(udp_turn__wildcard__answers_from_where_asked),
-		cmocka_unit_test(net_start__ipv6__port_free_for_ipv4),
-		cmocka_unit_test(net_start__address_in_use__exists),
-		cmocka_unit_test(net_start__address_not_there_yet__starts),
-		cmocka_unit_test(net__per_address_limit__third_closed),
-		cmocka_unit_test(net__short_limits__clients_ended),
-		cmocka_unit_test(net__flood_that_does_not_read__others_answered),
-		cmocka_unit_test(net__clients_hang_up_or_reset__none_left),
-		cmocka_unit_test(net__no_descriptors__accept_waits),
-		LATER(net_reply__udp_and_tcp__to_who_asked),
-		LATER(net_defer__message_behind_it__answered_before),
-		LATER(net_defer__more_than_a_connection_may_have__waits),
-		LATER(net_reply__connection_gone__nothing_happens),
-		LATER(net_reply__half_closed__answered_then_closed),
-		LATER(net_release__without_answer__connection_goes_on),
-		LATER(net_stop__tickets_on_their_way__answered_first),
-		LATER(net_udp__largest_datagram__received_whole),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -97,13 +97,11 @@ static const struct net_limits defaults;
 
 /* Rule: over TLS messages are answered as over TCP, several in one piece or one
  * in several, and are known to be private; the log names the client. */
-static void
-net_start_tls__queries__answered(void **state)
+TEST(net_start_tls__queries__answered)
 {
 	struct net *net = start(&defaults);
 	char got[64] = "";
 
-	(void)state;
 	for (int i = 0; i < 10; i++) {
 		struct link link;
 		dial(&link, net);
@@ -121,8 +119,7 @@ net_start_tls__queries__answered(void **state)
 
 /* Rule: longer messages than a TLS record, more than sockets hold, and a client
  * that reads only when it has sent them all: everything arrives. */
-static void
-net_start_tls__many_long__all_answered(void **state)
+TEST(net_start_tls__many_long__all_answered)
 {
 	enum { LEN = 65535, N = 12 };
 	struct net *net = start(&defaults);
@@ -130,7 +127,6 @@ net_start_tls__many_long__all_answered(void **state)
 	uint8_t *got = malloc(2 + LEN);
 	struct link link;
 
-	(void)state;
 	assert_non_null(message);
 	assert_non_null(got);
 	dial(&link, net);
@@ -153,14 +149,12 @@ net_start_tls__many_long__all_answered(void **state)
 
 /* Rule: a client that ends its side still gets its answers, then the end
  * (RFC 7766 6.2.4). */
-static void
-net_start_tls__half_closed__answered(void **state)
+TEST(net_start_tls__half_closed__answered)
 {
 	struct net *net = start(&defaults);
 	struct link link;
 	char got[8];
 
-	(void)state;
 	for (int i = 0; i < 50; i++) { /* end and answer cross, or not */
 		dial(&link, net);
 		assert_true(raw_peer_send(&link, "\0\5hello", 7));
@@ -175,8 +169,7 @@ net_start_tls__half_closed__answered(void **state)
 
 /* Rule: the limits of TCP hold. An idle client gets a TLS alert, then the
  * end. */
-static void
-net_start_tls__idle__ended(void **state)
+TEST(net_start_tls__idle__ended)
 {
 	const struct net_limits limits = { .tcp_idle_ms = 20 };
 	struct net *net = start(&limits);
@@ -184,7 +177,6 @@ net_start_tls__idle__ended(void **state)
 	char byte = 0;
 	size_t got = 0;
 
-	(void)state;
 	dial(&link, net);
 	assert_false(raw_peer_read(&link, &byte, 1));
 	assert_int_equal(tls.ops->read(link.session, &byte, 1, &got), TLS_ENDED);
@@ -192,15 +184,31 @@ net_start_tls__idle__ended(void **state)
 	net_stop(net);
 }
 
+/* Rule: an unknown client's handshakes are limited; a known client's
+ * continue. */
+TEST(net_start_tls__many_handshakes__only_unknown_refused)
+{
+	struct net *net = start(&defaults);
+	const struct net_address address = net_bound_tls(net, 0);
+	struct link link;
+
+	for (int i = 0; i <= UNAUTH_HANDSHAKES + 1; i++) {
+		if (i > UNAUTH_HANDSHAKES)
+			net_trust(net, &address, 1);
+		raw_peer_begin(&link, &tls, &address);
+		assert_int_equal(raw_peer_handshake(&link), i != UNAUTH_HANDSHAKES);
+		link_close(&link);
+	}
+	net_stop(net);
+}
+
 /* Rule: the clean end answers what has arrived over TLS, too. */
-static void
-net_stop__tls_client__answered(void **state)
+TEST(net_stop__tls_client__answered)
 {
 	struct net *net = start(&defaults);
 	struct link link;
 	char got[8];
 
-	(void)state;
 	dial(&link, net);
 	assert_true(raw_peer_send(&link, "\0\5hello", 7));
 	assert_true(raw_peer_read(&link, got, 7));
@@ -211,8 +219,7 @@ net_stop__tls_client__answered(void **state)
 
 /* Rule: silent connections, however many, do not keep others out, also if one
  * was in the middle of its handshake when they came. */
-static void
-net_start_tls__silent_clients__harmless(void **state)
+TEST(net_start_tls__silent_clients__harmless)
 {
 	enum { SILENT_CLIENTS = 300 };
 	struct net *net = start(&defaults);
@@ -221,7 +228,6 @@ net_start_tls__silent_clients__harmless(void **state)
 	struct link links[2];
 	char got[8];
 
-	(void)state;
 	raw_peer_begin(&links[0], &tls, &address);
 	for (int i = 0; i < SILENT_CLIENTS; i++)
 		assert_int_equal(link_dial(&fds[i], &address), OK);
@@ -237,26 +243,6 @@ net_start_tls__silent_clients__harmless(void **state)
 	net_stop(net);
 }
 
-/* Rule: an unknown client's handshakes are limited; a known client's
- * continue. */
-static void
-net_start_tls__many_handshakes__only_unknown_refused(void **state)
-{
-	struct net *net = start(&defaults);
-	const struct net_address address = net_bound_tls(net, 0);
-	struct link link;
-
-	(void)state;
-	for (int i = 0; i <= UNAUTH_HANDSHAKES + 1; i++) {
-		if (i > UNAUTH_HANDSHAKES)
-			net_trust(net, &address, 1);
-		raw_peer_begin(&link, &tls, &address);
-		assert_int_equal(raw_peer_handshake(&link), i != UNAUTH_HANDSHAKES);
-		link_close(&link);
-	}
-	net_stop(net);
-}
-
 static int
 set_up(void **state)
 {
@@ -264,6 +250,7 @@ set_up(void **state)
 	struct reason reason = { "" };
 
 	(void)state;
+	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
 	temp_dir_make(&dir);
 	snprintf(path, sizeof path, "%s/tls.pem", dir.path);
 	assert_int_equal(tls_file_make(path, "r1", &reason), OK);
@@ -295,8 +282,7 @@ open_files(void)
 
 /* Rule: clients that are refused have a second to read that, but only
  * UNAUTH_MAX of them at a time: they must not use up the descriptors. */
-static void
-net_start_tls__many_refused__few_descriptors(void **state)
+TEST(net_start_tls__many_refused__few_descriptors)
 {
 	enum { N = 2 * UNAUTH_MAX, FOR_ONE = 2, OTHERS = 20 };
 	const struct net_limits limits = { .tcp_clients = 1 };
@@ -304,7 +290,6 @@ net_start_tls__many_refused__few_descriptors(void **state)
 	struct link *links = calloc(N, sizeof *links);
 	unsigned before = open_files();
 
-	(void)state;
 	SLOW_TEST();
 	assert_non_null(links);
 	const struct net_address own = net_bound_tls(net, 0);
@@ -318,20 +303,4 @@ net_start_tls__many_refused__few_descriptors(void **state)
 	net_stop(net);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(net_start_tls__queries__answered),
-		cmocka_unit_test(net_start_tls__many_long__all_answered),
-		cmocka_unit_test(net_start_tls__half_closed__answered),
-		cmocka_unit_test(net_start_tls__idle__ended),
-		cmocka_unit_test(net_start_tls__many_handshakes__only_unknown_refused),
-		cmocka_unit_test(net_stop__tls_client__answered),
-		cmocka_unit_test(net_start_tls__silent_clients__harmless),
-		cmocka_unit_test(net_start_tls__many_refused__few_descriptors),
-	};
-
-	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_ERROR);
-	return cmocka_run_group_tests(tests, set_up, tear_down);
-}
+TEST_MAIN(set_up, tear_down)

@@ -81,6 +81,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static struct peer
 connect_as(const struct client_key *key, uint64_t now_ms)
 {
@@ -134,13 +136,11 @@ hear(const struct peer *peer, uint8_t *data, size_t cap)
 }
 
 /* RFC 7766 6.2.1.1: pipelined queries, answered in one turn and one batch. */
-static void
-conn_turn__pipelined__all_answered(void **state)
+TEST(conn_turn__pipelined__all_answered, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	uint8_t got[100];
 
-	(void)state;
 	say(&peer, "\0\1e\0\2en\0\1n\0\3efg", 15);
 	assert_int_equal(conn_turn(peer.conn, 1), WANT_READ);
 	assert_int_equal(hear(&peer, got, sizeof got), 12);
@@ -152,14 +152,12 @@ conn_turn__pipelined__all_answered(void **state)
 }
 
 /* RFC 7766 8: a message may come in any pieces. */
-static void
-conn_turn__byte_by_byte__answered(void **state)
+TEST(conn_turn__byte_by_byte__answered, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	static const char bytes[] = "\0\5efghi";
 	uint8_t got[100];
 
-	(void)state;
 	for (int i = 0; i < 7; i++) {
 		assert_int_equal(hear(&peer, got, sizeof got), 0);
 		say(&peer, &bytes[i], 1);
@@ -173,8 +171,7 @@ conn_turn__byte_by_byte__answered(void **state)
 }
 
 /* Rule: the largest message, in pieces, then the next one behind it. */
-static void
-conn_turn__message_of_65535__whole(void **state)
+TEST(conn_turn__message_of_65535__whole, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	uint8_t *message = calloc(1, 70000);
@@ -183,7 +180,6 @@ conn_turn__message_of_65535__whole(void **state)
 	size_t heard = 0;
 	const size_t total = 2 + 65535 + 3;
 
-	(void)state;
 	assert_non_null(message);
 	assert_non_null(got);
 	memset(message, 'e', 70000);
@@ -207,13 +203,11 @@ conn_turn__message_of_65535__whole(void **state)
 
 /* Rule: a client that sends nothing ends after the idle limit; a message
  * answered starts it anew. */
-static void
-tcp_expired__idle__after_its_limit(void **state)
+TEST(tcp_expired__idle__after_its_limit, FIXTURE)
 {
 	struct peer a = connect_at(0);
 	struct peer b = connect_at(0);
 
-	(void)state;
 	say(&a, "\0\1e", 3);
 	assert_int_equal(conn_turn(a.conn, 600), WANT_READ);
 	assert_int_equal(conn_turn(b.conn, 600), WANT_READ);
@@ -230,12 +224,10 @@ tcp_expired__idle__after_its_limit(void **state)
 
 /* Rule: a message has one deadline, from its first byte; each further byte
  * gives no more time. */
-static void
-tcp_expired__drip_fed_message__not_prolonged(void **state)
+TEST(tcp_expired__drip_fed_message__not_prolonged, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 
-	(void)state;
 	say(&peer, "\0", 1);
 	assert_int_equal(conn_turn(peer.conn, 100), WANT_READ);
 	for (uint64_t now = 150; now < 100 + MESSAGE_MS; now += 50) {
@@ -248,12 +240,10 @@ tcp_expired__drip_fed_message__not_prolonged(void **state)
 }
 
 /* Rule: the deadline is each message's own. */
-static void
-tcp_expired__message_done_in_time__new_deadline(void **state)
+TEST(tcp_expired__message_done_in_time__new_deadline, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 
-	(void)state;
 	say(&peer, "\0\2e", 3);
 	assert_int_equal(conn_turn(peer.conn, 0), WANT_READ);
 	say(&peer, "f\0", 2);
@@ -278,12 +268,10 @@ flood(struct peer *peer, uint64_t now_ms)
 
 /* CVE-2024-0760: nothing is read from a client that does not read. It holds the
  * answers of one turn, and is closed when it makes no progress. */
-static void
-conn_turn__peer_does_not_read__stops_then_ends(void **state)
+TEST(conn_turn__peer_does_not_read__stops_then_ends, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 
-	(void)state;
 	flood(&peer, 100);
 	uint64_t received = counter_read(&counters.received);
 	assert_true(received < 20);
@@ -297,14 +285,12 @@ conn_turn__peer_does_not_read__stops_then_ends(void **state)
 }
 
 /* Rule: a client that reads slowly but steadily gets everything, in order. */
-static void
-conn_turn__slow_reader__gets_all(void **state)
+TEST(conn_turn__slow_reader__gets_all, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	uint8_t got[5000];
 	size_t heard = 0;
 
-	(void)state;
 	flood(&peer, 100);
 	uint64_t now = 100;
 	while (heard < 20 * (LARGE + 2u) && now < 20000) {
@@ -320,15 +306,13 @@ conn_turn__slow_reader__gets_all(void **state)
 }
 
 /* Rule: progress alone does not hold a buffer for ever. */
-static void
-conn_turn__crawling_reader__ends(void **state)
+TEST(conn_turn__crawling_reader__ends, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	uint8_t got[2048];
 	enum conn_want want = WANT_WRITE;
 	uint64_t now = 0;
 
-	(void)state;
 	flood(&peer, now);
 	while (want == WANT_WRITE && now < 100000) {
 		(void)hear(&peer, got, sizeof got);
@@ -342,13 +326,11 @@ conn_turn__crawling_reader__ends(void **state)
 
 /* Rule: a turn answers so many messages and no more; the rest is READY and
  * comes after the others, without reading more. */
-static void
-conn_turn__more_than_a_turn__ready_again(void **state)
+TEST(conn_turn__more_than_a_turn__ready_again, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	uint8_t bytes[3 * (TCP_TURN_MESSAGES + 10)];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof bytes; i += 3)
 		memcpy(bytes + i, "\0\1n", 3);
 	say(&peer, bytes, sizeof bytes);
@@ -369,13 +351,11 @@ always(void *arg)
 }
 
 /* Rule: the service can end a turn, and no message is lost by that. */
-static void
-conn_turn__service_ends_it__rest_in_next_turn(void **state)
+TEST(conn_turn__service_ends_it__rest_in_next_turn, FIXTURE)
 {
 	static struct net_service slow;
 	struct peer peer = connect_at(0);
 
-	(void)state;
 	slow = service;
 	slow.is_turn_over = always;
 	tcp.service = &slow;
@@ -389,13 +369,11 @@ conn_turn__service_ends_it__rest_in_next_turn(void **state)
 }
 
 /* RFC 7766 6.2.4: a client that has ended its side still gets its answers. */
-static void
-conn_turn__half_closed__answers_then_closes(void **state)
+TEST(conn_turn__half_closed__answers_then_closes, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	uint8_t got[100];
 
-	(void)state;
 	say(&peer, "\0\1e\0\1e\0", 7);
 	assert_int_equal(shutdown(peer.fd, SHUT_WR), 0);
 	assert_int_equal(conn_turn(peer.conn, 1), WANT_READ);
@@ -405,15 +383,13 @@ conn_turn__half_closed__answers_then_closes(void **state)
 }
 
 /* The same with output that waits: all of it first. */
-static void
-conn_turn__half_closed_slow__all_output_first(void **state)
+TEST(conn_turn__half_closed_slow__all_output_first, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 	uint8_t got[70000];
 	size_t heard = 0;
 	enum conn_want want = WANT_WRITE;
 
-	(void)state;
 	flood(&peer, 1);
 	assert_int_equal(shutdown(peer.fd, SHUT_WR), 0);
 	for (uint64_t now = 2; want != WANT_CLOSE && now < 10000; now++) {
@@ -431,12 +407,10 @@ conn_turn__half_closed_slow__all_output_first(void **state)
 }
 
 /* Rule: a peer that is gone costs nothing more, and no signal. */
-static void
-conn_turn__peer_gone__closes(void **state)
+TEST(conn_turn__peer_gone__closes, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 
-	(void)state;
 	say(&peer, "\0\1e", 3);
 	close(peer.fd);
 	assert_int_equal(conn_turn(peer.conn, 1), WANT_CLOSE);
@@ -446,13 +420,11 @@ conn_turn__peer_gone__closes(void **state)
 
 /* Rule: the connection that has been idle longest makes space for a new one,
  * but not one that is at work or has only just connected. */
-static void
-tcp_longest_idle__idle_for_long__that_one(void **state)
+TEST(tcp_longest_idle__idle_for_long__that_one, FIXTURE)
 {
 	struct peer a = connect_at(0);
 	struct peer b = connect_at(0);
 
-	(void)state;
 	assert_null(tcp_longest_idle(&tcp, false, IDLE_MS / 100 - 1));
 	say(&a, "\0", 1);
 	assert_int_equal(conn_turn(a.conn, 10), WANT_READ);
@@ -464,13 +436,11 @@ tcp_longest_idle__idle_for_long__that_one(void **state)
 
 /* Rule: an unknown client does not evict a known one; another known one
  * does. */
-static void
-tcp_longest_idle__known_client__not_for_unknown(void **state)
+TEST(tcp_longest_idle__known_client__not_for_unknown, FIXTURE)
 {
 	struct peer a = connect_at(0);
 	struct peer b = connect_at(0);
 
-	(void)state;
 	a.conn->is_known = true;
 	assert_ptr_equal(tcp_longest_idle(&tcp, false, IDLE_MS), b.conn);
 	assert_ptr_equal(tcp_longest_idle(&tcp, true, IDLE_MS), a.conn);
@@ -480,30 +450,9 @@ tcp_longest_idle__known_client__not_for_unknown(void **state)
 	hang_up(&b);
 }
 
-/* Rule: half messages from many networks do not keep others out: the oldest one
- * makes space, a new one does not. */
-static void
-tcp_longest_unfinished__half_messages__oldest(void **state)
-{
-	struct peer a = connect_at(0);
-	struct peer b = connect_at(0);
-
-	(void)state;
-	assert_null(tcp_longest_unfinished(&tcp, false, 1000));
-	say(&b, "\0", 1);
-	assert_int_equal(conn_turn(b.conn, 10), WANT_READ);
-	say(&a, "\0", 1);
-	assert_int_equal(conn_turn(a.conn, 20), WANT_READ);
-	assert_null(tcp_longest_unfinished(&tcp, false, 9 + MESSAGE_MS / 10));
-	assert_ptr_equal(tcp_longest_unfinished(&tcp, false, 10 + MESSAGE_MS / 10), b.conn);
-	hang_up(&a);
-	hang_up(&b);
-}
-
 /* Rule: a client that has many makes space for one that has few, also when all
  * its connections are at work. One that has as many as others does not. */
-static void
-tcp_crowding__one_has_many__its_oldest(void **state)
+TEST(tcp_crowding__one_has_many__its_oldest, FIXTURE)
 {
 	static const struct client_key one = { { 1 } };
 	static const struct client_key two = { { 2 } };
@@ -511,7 +460,6 @@ tcp_crowding__one_has_many__its_oldest(void **state)
 	struct clients *clients = clients_create(10, 0);
 	struct peer a[3];
 
-	(void)state;
 	assert_null(tcp_crowding(&tcp, &new));
 	tcp.clients = clients;
 	struct peer b = connect_as(&two, 0);
@@ -534,14 +482,30 @@ tcp_crowding__one_has_many__its_oldest(void **state)
 	clients_destroy(clients);
 }
 
+/* Rule: half messages from many networks do not keep others out: the oldest one
+ * makes space, a new one does not. */
+TEST(tcp_longest_unfinished__half_messages__oldest, FIXTURE)
+{
+	struct peer a = connect_at(0);
+	struct peer b = connect_at(0);
+
+	assert_null(tcp_longest_unfinished(&tcp, false, 1000));
+	say(&b, "\0", 1);
+	assert_int_equal(conn_turn(b.conn, 10), WANT_READ);
+	say(&a, "\0", 1);
+	assert_int_equal(conn_turn(a.conn, 20), WANT_READ);
+	assert_null(tcp_longest_unfinished(&tcp, false, 9 + MESSAGE_MS / 10));
+	assert_ptr_equal(tcp_longest_unfinished(&tcp, false, 10 + MESSAGE_MS / 10), b.conn);
+	hang_up(&a);
+	hang_up(&b);
+}
+
 /* Rule: while memory is scarce, connections that hold buffers have less
  * time. */
-static void
-tcp_expired__pool_nearly_full__shorter_limits(void **state)
+TEST(tcp_expired__pool_nearly_full__shorter_limits, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 
-	(void)state;
 	say(&peer, "\0", 1);
 	assert_int_equal(conn_turn(peer.conn, 0), WANT_READ);
 	assert_null(tcp_expired(&tcp, MESSAGE_MS / 2));
@@ -552,12 +516,10 @@ tcp_expired__pool_nearly_full__shorter_limits(void **state)
 }
 
 /* Rule: without memory for a remainder only that connection ends. */
-static void
-conn_turn__pool_empty__closes(void **state)
+TEST(conn_turn__pool_empty__closes, FIXTURE)
 {
 	struct peer peer = connect_at(0);
 
-	(void)state;
 	tcp.pool.max = 0;
 	say(&peer, "\0", 1);
 	assert_int_equal(conn_turn(peer.conn, 0), WANT_CLOSE);
@@ -565,33 +527,4 @@ conn_turn__pool_empty__closes(void **state)
 	hang_up(&peer);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(conn_turn__pipelined__all_answered),
-		CASE(conn_turn__byte_by_byte__answered),
-		CASE(conn_turn__message_of_65535__whole),
-		CASE(tcp_expired__idle__after_its_limit),
-		CASE(tcp_expired__drip_fed_message__not_prolonged),
-		CASE(tcp_expired__message_done_in_time__new_deadline),
-		CASE(conn_turn__peer_does_not_read__stops_then_ends),
-		CASE(conn_turn__slow_reader__gets_all),
-		CASE(conn_turn__crawling_reader__ends),
-		CASE(conn_turn__more_than_a_turn__ready_again),
-		CASE(conn_turn__service_ends_it__rest_in_next_turn),
-		CASE(conn_turn__half_closed__answers_then_closes),
-		CASE(conn_turn__half_closed_slow__all_output_first),
-		CASE(conn_turn__peer_gone__closes),
-		CASE(tcp_longest_idle__idle_for_long__that_one),
-		CASE(tcp_longest_idle__known_client__not_for_unknown),
-		CASE(tcp_crowding__one_has_many__its_oldest),
-		CASE(tcp_longest_unfinished__half_messages__oldest),
-		CASE(tcp_expired__pool_nearly_full__shorter_limits),
-		CASE(conn_turn__pool_empty__closes),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

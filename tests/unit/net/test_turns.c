@@ -80,8 +80,7 @@ connect_client(int type)
 
 /* Rule: a query over UDP does not wait until all TCP connections have had their
  * turn. */
-static void
-thread__slow_tcp_messages__udp_between(void **state)
+TEST(thread__slow_tcp_messages__udp_between)
 {
 	const struct net_limits limits = { 0 };
 	struct reason reason = { "" };
@@ -89,7 +88,6 @@ thread__slow_tcp_messages__udp_between(void **state)
 	uint8_t in[8];
 	int tcp[CLIENTS];
 
-	(void)state;
 	sem_init(&are_all_here, 0, 0);
 	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason), OK);
 	memset((uint8_t *)&address.storage + 2, 0, 2); /* any port */
@@ -121,15 +119,13 @@ always(void *arg)
 
 /* Rule: queries that need new signatures do not keep the thread for all rounds.
  * The service can end the turn, and no message is lost by that. */
-static void
-udp_turn__service_ends_it__one_batch(void **state)
+TEST(udp_turn__service_ends_it__one_batch)
 {
 	struct sockaddr_in *any = (struct sockaddr_in *)&address.storage;
 	struct udp_counters counters = { .received = { 0 } };
 	struct net_service slow = service;
 	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
 
-	(void)state;
 	slow.is_turn_over = always;
 	*any = (struct sockaddr_in){ .sin_family = AF_INET,
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
@@ -149,13 +145,4 @@ udp_turn__service_ends_it__one_batch(void **state)
 	close(fd);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(thread__slow_tcp_messages__udp_between),
-		cmocka_unit_test(udp_turn__service_ends_it__one_batch),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

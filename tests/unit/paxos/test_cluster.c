@@ -15,10 +15,8 @@ static struct cluster cluster;
  * then the others. When a quorum has accepted it, the value is chosen, and all
  * are told. Among three voters, each follower knows that already (P14).
  */
-static void
-paxos_step__first_leader__prevote_prepare_propose(void **state)
+TEST(paxos_step__first_leader__prevote_prepare_propose)
 {
-	(void)state;
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_expect(&cluster,
@@ -52,10 +50,8 @@ paxos_step__first_leader__prevote_prepare_propose(void **state)
  * "alpha". For all that the others know, 5, which is down, has accepted it too,
  * and it is chosen. So the next leader must finish it before anything else.
  */
-static void
-paxos_step__leader_dies_undecided__value_is_proposed_again(void **state)
+TEST(paxos_step__leader_dies_undecided__value_is_proposed_again)
 {
-	(void)state;
 	cluster_begin(&cluster, 5, 5);
 	cluster.entropy[4] = cluster.entropy[5] = cluster.entropy[3];
 	cluster_run_until_ready(&cluster, 1);
@@ -97,10 +93,8 @@ paxos_step__leader_dies_undecided__value_is_proposed_again(void **state)
  * The leader steps down, as it does before it is stopped. It tells all others,
  * and the next voter holds a pre-vote at once.
  */
-static void
-paxos_step__leader_steps_down__next_voter_campaigns(void **state)
+TEST(paxos_step__leader_steps_down__next_voter_campaigns)
 {
-	(void)state;
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_forget(&cluster);
@@ -124,10 +118,8 @@ paxos_step__leader_steps_down__next_voter_campaigns(void **state)
 /*
  * If the next voter is down, the one after it stands, a heartbeat later.
  */
-static void
-paxos_step__successor_is_dead__another_leads(void **state)
+TEST(paxos_step__successor_is_dead__another_leads)
 {
-	(void)state;
 	cluster_begin(&cluster, 5, 5);
 	cluster_run_until_ready(&cluster, 4);
 	cluster_stop(&cluster, 5);
@@ -140,10 +132,8 @@ paxos_step__successor_is_dead__another_leads(void **state)
  * The leader names a successor, which leads at once. If that one is down, the
  * others elect a leader as after a crash.
  */
-static void
-paxos_step__leader_names_successor__it_leads(void **state)
+TEST(paxos_step__leader_names_successor__it_leads)
 {
-	(void)state;
 	cluster_begin(&cluster, 5, 5);
 	cluster_run_until_ready(&cluster, 4);
 	cluster_yield(&cluster, 4, 2);
@@ -159,10 +149,8 @@ paxos_step__leader_names_successor__it_leads(void **state)
  * Registrar 1 lacks a slot and cannot fetch it. When the leader dies, it stands
  * first, but no promise counts for it (P10). It must let another one stand.
  */
-static void
-paxos_step__candidate_cannot_catch_up__another_leads(void **state)
+TEST(paxos_step__candidate_cannot_catch_up__another_leads)
 {
-	(void)state;
 	cluster_begin(&cluster, 5, 5);
 	cluster_run_until_ready(&cluster, 4);
 	cluster.registrars[1].cannot_pull = true;
@@ -178,10 +166,8 @@ paxos_step__candidate_cannot_catch_up__another_leads(void **state)
  * Three candidates at the same time. All get their pre-votes, and all prepare.
  * Acceptors refuse ballots below their promise, so the highest one wins.
  */
-static void
-paxos_step__three_candidates__highest_ballot_leads(void **state)
+TEST(paxos_step__three_candidates__highest_ballot_leads)
 {
-	(void)state;
 	cluster_begin(&cluster, 3, 3);
 	cluster.entropy[2] = cluster.entropy[3] = cluster.entropy[1];
 	cluster_run_until_ready(&cluster, 3);
@@ -218,10 +204,8 @@ paxos_step__three_candidates__highest_ballot_leads(void **state)
  * shows that others have applied more. It fetches these values, and votes
  * again.
  */
-static void
-paxos_step__back_after_a_pause__catches_up(void **state)
+TEST(paxos_step__back_after_a_pause__catches_up)
 {
-	(void)state;
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_stop(&cluster, 3);
@@ -256,10 +240,8 @@ paxos_step__back_after_a_pause__catches_up(void **state)
  * promise the same ballot before it proposes again. 3 misses a slot meanwhile,
  * and says so.
  */
-static void
-paxos_step__voter_added__promises_of_the_new_quorum(void **state)
+TEST(paxos_step__voter_added__promises_of_the_new_quorum)
 {
-	(void)state;
 	cluster_begin(&cluster, 4, 2);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_forget(&cluster);
@@ -299,10 +281,8 @@ paxos_step__voter_added__promises_of_the_new_quorum(void **state)
  * A leader that is removed goes on leading until a quorum of the others has
  * durably applied that. Then it steps down.
  */
-static void
-paxos_step__leader_removed__steps_down_when_settled(void **state)
+TEST(paxos_step__leader_removed__steps_down_when_settled)
 {
-	(void)state;
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_forget(&cluster);
@@ -335,10 +315,8 @@ paxos_step__leader_removed__steps_down_when_settled(void **state)
  * after T. The others choose "beta" for the slot. When 1 is connected again it
  * learns that, and gives "alpha" up.
  */
-static void
-paxos_step__leader_partitioned__its_value_gives_way(void **state)
+TEST(paxos_step__leader_partitioned__its_value_gives_way)
 {
-	(void)state;
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_forget(&cluster);
@@ -384,10 +362,8 @@ paxos_step__leader_partitioned__its_value_gives_way(void **state)
  * 3 dies when only 4 has accepted "alpha". Now 1 leads in a higher ballot. 4
  * reports "alpha" with its promise, so 1 finishes it.
  */
-static void
-paxos_step__old_promises_after_a_change__do_not_lead(void **state)
+TEST(paxos_step__old_promises_after_a_change__do_not_lead)
 {
-	(void)state;
 	cluster_begin(&cluster, 5, 3);
 	cluster_fence(&cluster, 1, 3);
 	cluster_run_until_ready(&cluster, 1);
@@ -475,10 +451,8 @@ is_applied_early(const char *text)
  * P14. Two votes are a quorum of three voters, but not of four. A change of
  * membership is decided by the voters before it.
  */
-static void
-paxos_step__voters_change__early_only_among_three(void **state)
+TEST(paxos_step__voters_change__early_only_among_three)
 {
-	(void)state;
 	cluster_begin(&cluster, 4, 3);
 	cluster_run_until_ready(&cluster, 1);
 	assert_true(is_applied_early("+4"));
@@ -491,10 +465,8 @@ paxos_step__voters_change__early_only_among_three(void **state)
  * P14. Only 2 knows that "alpha" is chosen, and dies. The leader restarts, and
  * finishes the same value with 3, which has never seen it.
  */
-static void
-paxos_step__only_a_follower_applied__value_survives(void **state)
+TEST(paxos_step__only_a_follower_applied__value_survives)
 {
-	(void)state;
 	cluster_begin(&cluster, 3, 3);
 	cluster_run_until_ready(&cluster, 1);
 	cluster_stop(&cluster, 3);
@@ -510,25 +482,4 @@ paxos_step__only_a_follower_applied__value_survives(void **state)
 	assert_string_equal(cluster.registrars[3].log[1].text, "alpha");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(paxos_step__first_leader__prevote_prepare_propose),
-		cmocka_unit_test(paxos_step__leader_dies_undecided__value_is_proposed_again),
-		cmocka_unit_test(paxos_step__leader_steps_down__next_voter_campaigns),
-		cmocka_unit_test(paxos_step__successor_is_dead__another_leads),
-		cmocka_unit_test(paxos_step__leader_names_successor__it_leads),
-		cmocka_unit_test(paxos_step__candidate_cannot_catch_up__another_leads),
-		cmocka_unit_test(paxos_step__three_candidates__highest_ballot_leads),
-		cmocka_unit_test(paxos_step__back_after_a_pause__catches_up),
-		cmocka_unit_test(paxos_step__voter_added__promises_of_the_new_quorum),
-		cmocka_unit_test(paxos_step__leader_removed__steps_down_when_settled),
-		cmocka_unit_test(paxos_step__leader_partitioned__its_value_gives_way),
-		cmocka_unit_test(paxos_step__old_promises_after_a_change__do_not_lead),
-		cmocka_unit_test(paxos_step__voters_change__early_only_among_three),
-		cmocka_unit_test(paxos_step__only_a_follower_applied__value_survives),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -5,17 +5,17 @@
 
 #include "unit/paxos/fixture.h"
 
+#define FIXTURE set_up, NULL
+
 /* P5: a leader gives up its proposal when it learns that another value was
  * chosen. Values of later slots are ignored. */
-static void
-paxos_step__leader_learns_another_value__steps_down(void **state)
+TEST(paxos_step__leader_learns_another_value__steps_down, FIXTURE)
 {
 	struct paxos_event learnt = { .kind = PAXOS_LEARNT,
 		.slot = 9,
 		.hash = { { 'b' } },
 		.value = { (const uint8_t *)"b", 1 } };
 
-	(void)state;
 	lead();
 	propose("a");
 	persist();
@@ -28,10 +28,8 @@ paxos_step__leader_learns_another_value__steps_down(void **state)
 }
 
 /* P5: votes count by sender, and learners have none. */
-static void
-paxos_step__accepted_repeated__one_vote(void **state)
+TEST(paxos_step__accepted_repeated__one_vote, FIXTURE)
 {
-	(void)state;
 	lead();
 	propose("a");
 	assert_int_equal(waits_for(PAXOS_ACCEPT), at.px.last_seq);
@@ -47,12 +45,10 @@ paxos_step__accepted_repeated__one_vote(void **state)
 
 /* P8, P11: others remember the slot that PREPARE names. So it must be durable:
  * a registrar that starts again with less counts as one that has lost state. */
-static void
-paxos_step__slot_learnt__prepare_waits_for_it(void **state)
+TEST(paxos_step__slot_learnt__prepare_waits_for_it, FIXTURE)
 {
 	const struct paxos_state eight = { .slot = 8, .hash = { { 'b' } } };
 
-	(void)state;
 	hold_prevote();
 	persist();
 	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_LEARNT,
@@ -68,13 +64,11 @@ paxos_step__slot_learnt__prepare_waits_for_it(void **state)
 
 /* P9: a candidate that is removed from the voters starts no ballot, although
  * others have granted its pre-vote. */
-static void
-paxos_step__candidate_removed__no_ballot(void **state)
+TEST(paxos_step__candidate_removed__no_ballot, FIXTURE)
 {
 	const struct paxos_state eight = { .slot = 8, .hash = { { 'b' } } };
 	const struct paxos_membership without = { .slot = 8, .voters = { 2, 3, 4 }, .n_voters = 3 };
 
-	(void)state;
 	at.now_ms = at.px.next_ms;
 	time_out();
 	assert_int_equal(at.px.role, PAXOS_CANDIDATE);
@@ -98,10 +92,8 @@ paxos_step__candidate_removed__no_ballot(void **state)
 /* Rule: PREVOTE_GRANTED may arrive after its receiver has restarted. It must
  * not match the next PREVOTE, so nonces count on from the random nonce of the
  * start. */
-static void
-paxos_step__prevote_after_a_start__new_nonce(void **state)
+TEST(paxos_step__prevote_after_a_start__new_nonce, FIXTURE)
 {
-	(void)state;
 	at.now_ms = at.px.next_ms;
 	time_out();
 	assert_int_equal(sent(PAXOS_PREVOTE).nonce, at.px.run.nonce + 1);
@@ -109,10 +101,8 @@ paxos_step__prevote_after_a_start__new_nonce(void **state)
 
 /* Rule: with slow disks, promises may take longer than T. If a candidate
  * started a new ballot every T, there would never be a leader. */
-static void
-paxos_step__slow_disks__promise_after_t_counts(void **state)
+TEST(paxos_step__slow_disks__promise_after_t_counts, FIXTURE)
 {
-	(void)state;
 	hold_prevote();
 	at.now_ms += PAXOS_ELECTION_MS + 200;
 	persist();
@@ -122,10 +112,8 @@ paxos_step__slow_disks__promise_after_t_counts(void **state)
 }
 
 /* P8: the leader's own vote counts only when its write is durable. */
-static void
-paxos_step__own_accept_not_durable__not_counted(void **state)
+TEST(paxos_step__own_accept_not_durable__not_counted, FIXTURE)
 {
-	(void)state;
 	lead();
 	propose("a");
 	answer(2, PAXOS_ACCEPTED);
@@ -136,10 +124,8 @@ paxos_step__own_accept_not_durable__not_counted(void **state)
 }
 
 /* Rule: ACCEPT is repeated only to a voter that asks for it with HEARD. */
-static void
-paxos_step__heartbeat_answered__value_sent_if_lacking(void **state)
+TEST(paxos_step__heartbeat_answered__value_sent_if_lacking, FIXTURE)
 {
-	(void)state;
 	lead();
 	propose("a");
 	persist();
@@ -156,10 +142,8 @@ paxos_step__heartbeat_answered__value_sent_if_lacking(void **state)
 }
 
 /* Rule: a leader stops when a quorum has another state. */
-static void
-paxos_step__quorum_differs__diverged(void **state)
+TEST(paxos_step__quorum_differs__diverged, FIXTURE)
 {
-	(void)state;
 	lead();
 	propose("a");
 	persist();
@@ -172,12 +156,10 @@ paxos_step__quorum_differs__diverged(void **state)
 }
 
 /* Rule: a leader without peers sends no heartbeats until a peer joins. */
-static void
-paxos_step__alone_then_joined__heartbeats(void **state)
+TEST(paxos_step__alone_then_joined__heartbeats, FIXTURE)
 {
 	struct paxos_membership now = { .slot = 3, .voters = { SELF }, .n_voters = 1 };
 
-	(void)state;
 	start_in(&now, &disk);
 	persist();
 	assert_true(paxos_ready(&at.px));
@@ -198,29 +180,37 @@ paxos_step__alone_then_joined__heartbeats(void **state)
 
 /* Rule: a leader that steps down campaigns again only after the others had time
  * to. A single voter goes on leading. */
-static void
-paxos_step__leader_steps_down__others_come_first(void **state)
+TEST(paxos_step__leader_steps_down__others_come_first, FIXTURE)
 {
 	const struct paxos_event yield = { .kind = PAXOS_TRANSFER_LEADERSHIP };
 	const struct paxos_membership alone = { .slot = 3, .voters = { SELF }, .n_voters = 1 };
 
-	(void)state;
 	lead();
 	assert_int_equal(step(yield), OK);
 	assert_int_equal(paxos_leader(&at.px), 0);
 	assert_true(at.out.deadline_ms >= at.now_ms + (uint64_t)3 * PAXOS_ELECTION_MS);
-	set_up(state);
+	set_up(NULL);
 	start_in(&alone, &disk);
 	persist();
 	assert_int_equal(step(yield), OK);
 	assert_true(paxos_ready(&at.px));
 }
 
-/* Rule: a candidate keeps its ballot while parts of a promise arrive. */
-static void
-paxos_step__partial_promise__waits_for_it(void **state)
+/* Rule: a leader that is refused for a higher promise prepares above it at
+ * once. */
+TEST(paxos_step__leader_refused__prepares_above, FIXTURE)
 {
-	(void)state;
+	lead();
+	assert_int_equal(receive((struct paxos_message){
+			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
+	    OK);
+	assert_int_equal(at.px.role, PAXOS_PREPARING);
+	assert_int_equal(sent(PAXOS_PREPARE).ballot.round, 41);
+}
+
+/* Rule: a candidate keeps its ballot while parts of a promise arrive. */
+TEST(paxos_step__partial_promise__waits_for_it, FIXTURE)
+{
 	lead();
 	assert_int_equal(receive((struct paxos_message){
 			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
@@ -239,26 +229,10 @@ paxos_step__partial_promise__waits_for_it(void **state)
 	assert_int_equal(at.px.role, PAXOS_CANDIDATE);
 }
 
-/* Rule: a leader that is refused for a higher promise prepares above it at
- * once. */
-static void
-paxos_step__leader_refused__prepares_above(void **state)
-{
-	(void)state;
-	lead();
-	assert_int_equal(receive((struct paxos_message){
-			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
-	    OK);
-	assert_int_equal(at.px.role, PAXOS_PREPARING);
-	assert_int_equal(sent(PAXOS_PREPARE).ballot.round, 41);
-}
-
 /* Rule: after a slow write, a leader sends a heartbeat before it writes, and
  * gives the others twice the time. */
-static void
-paxos_step__disk_was_slow__patient_leader(void **state)
+TEST(paxos_step__disk_was_slow__patient_leader, FIXTURE)
 {
-	(void)state;
 	lead();
 	propose("a");
 	at.now_ms += PAXOS_ELECTION_MS / 2;
@@ -281,12 +255,10 @@ paxos_step__disk_was_slow__patient_leader(void **state)
 
 /* Rule: a leader that is busy validating sends heartbeats. That time does not
  * count as silence of the others; their silence before it does. */
-static void
-paxos_step__busy_for_long__leads_on(void **state)
+TEST(paxos_step__busy_for_long__leads_on, FIXTURE)
 {
 	const struct paxos_event busy = { .kind = PAXOS_BUSY };
 
-	(void)state;
 	lead();
 	assert_int_equal(step(busy), OK);
 	assert_int_equal(at.out.n_messages, 0); /* it was heard just now */
@@ -298,7 +270,7 @@ paxos_step__busy_for_long__leads_on(void **state)
 	at.now_ms += (uint64_t)2 * PAXOS_ELECTION_MS;
 	assert_int_equal(step(busy), OK);
 	propose("a");
-	set_up(state);
+	set_up(NULL);
 	lead();
 	at.now_ms += PAXOS_ELECTION_MS;
 	assert_int_equal(receive((struct paxos_message){ .from = 4, .kind = PAXOS_PREVOTE }), OK);
@@ -308,10 +280,8 @@ paxos_step__busy_for_long__leads_on(void **state)
 }
 
 /* Rule: the time to answer PREPARE begins when it is sent, after our write. */
-static void
-paxos_step__slow_promise__others_have_a_window(void **state)
+TEST(paxos_step__slow_promise__others_have_a_window, FIXTURE)
 {
-	(void)state;
 	lead();
 	assert_int_equal(receive((struct paxos_message){
 			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
@@ -324,10 +294,8 @@ paxos_step__slow_promise__others_have_a_window(void **state)
 
 /* Rule: a leader steps down when no quorum has answered for T. Messages that
  * are no answers do not count: their sender may not hear us. */
-static void
-paxos_step__leader_unheard__steps_down(void **state)
+TEST(paxos_step__leader_unheard__steps_down, FIXTURE)
 {
-	(void)state;
 	lead();
 	for (int i = 0; i < 4; i++) {
 		assert_int_equal(at.px.role, PAXOS_LEADER);
@@ -344,8 +312,7 @@ paxos_step__leader_unheard__steps_down(void **state)
 
 /* P4, P12: a reported value for another state is ignored, even in a higher
  * ballot. */
-static void
-paxos_step__report_for_another_state__ignored(void **state)
+TEST(paxos_step__report_for_another_state__ignored, FIXTURE)
 {
 	struct paxos_message promise = { .kind = PAXOS_PROMISE,
 		.slot = 7,
@@ -354,7 +321,6 @@ paxos_step__report_for_another_state__ignored(void **state)
 		    .time_ms = WALL_MS,
 		    .value = { (const uint8_t *)"v", 1 } } };
 
-	(void)state;
 	lead();
 	assert_int_equal(receive((struct paxos_message){
 			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
@@ -374,6 +340,61 @@ paxos_step__report_for_another_state__ignored(void **state)
 	assert_int_equal(sent(PAXOS_ACCEPT).hash.bytes[0], 'v');
 }
 
+/* A promise that reports a value with a time far ahead. */
+static struct paxos_message
+promise_from_the_future(uint32_t from)
+{
+	return (struct paxos_message){ .from = from,
+		.kind = PAXOS_PROMISE,
+		.ballot = at.px.ballot,
+		.slot = 7,
+		.accepted = { .is_set = true,
+		    .slot = 8,
+		    .ballot = { 9, 4 },
+		    .hash = { { 'v' } },
+		    .digest = applied.digest,
+		    .time_ms = WALL_MS + PAXOS_AHEAD_MS + 1,
+		    .value = { (const uint8_t *)"v", 1 } } };
+}
+
+/* Rule: a reported value with a time far ahead may be chosen, and may not. The
+ * word of one registrar is not enough to propose it, however often it comes.
+ * The promises of others are enough to lead without it. */
+TEST(paxos_step__report_from_the_future__promise_not_counted, FIXTURE)
+{
+	hold_prevote();
+	persist();
+	assert_int_equal(
+	    receive((struct paxos_message){
+		.from = 3, .kind = PAXOS_PROMISE, .ballot = at.px.ballot, .slot = applied.slot }),
+	    OK);
+	for (int i = 0; i < 10; i++) {
+		at.now_ms += PAXOS_HEARTBEAT_MS;
+		assert_int_equal(receive(promise_from_the_future(2)), OK);
+		assert_int_equal(at.px.role, PAXOS_PREPARING);
+	}
+	assert_int_equal(
+	    receive((struct paxos_message){
+		.from = 4, .kind = PAXOS_PROMISE, .ballot = at.px.ballot, .slot = applied.slot }),
+	    OK);
+	assert_int_equal(at.px.role, PAXOS_LEADER);
+	assert_false(is_sent(PAXOS_ACCEPT));
+}
+
+/* Rule: if two voters report that value, the clocks of the cluster have been
+ * corrected since, and it is proposed again. */
+TEST(paxos_step__two_report_from_the_future__proposed, FIXTURE)
+{
+	hold_prevote();
+	persist();
+	for (uint32_t from = 2; from <= 3; from++)
+		assert_int_equal(receive(promise_from_the_future(from)), OK);
+	assert_int_equal(receive(promise_from_the_future(6)), OK); /* no voter */
+	assert_int_equal(at.px.role, PAXOS_PREPARING);
+	assert_int_equal(receive(promise_from_the_future(2)), OK);
+	assert_int_equal(sent(PAXOS_ACCEPT).hash.bytes[0], 'v');
+}
+
 static enum status
 hear(uint32_t from, uint64_t round)
 {
@@ -383,10 +404,8 @@ hear(uint32_t from, uint64_t round)
 
 /* Rule: anybody can claim to lead. While a leader is heard, only one whose
  * ballot we have promised replaces it. */
-static void
-paxos_step__another_claims_to_lead__not_followed(void **state)
+TEST(paxos_step__another_claims_to_lead__not_followed, FIXTURE)
 {
-	(void)state;
 	assert_int_equal(hear(5, 11), OK);
 	assert_int_equal(hear(4, 12), OK);
 	assert_int_equal(paxos_leader(&at.px), 5);
@@ -401,7 +420,7 @@ paxos_step__another_claims_to_lead__not_followed(void **state)
 	assert_int_equal(paxos_leader(&at.px), 4);
 
 	/* a leader that has a quorum does not give way either */
-	set_up(state);
+	set_up(NULL);
 	lead();
 	assert_int_equal(hear(5, 99), OK);
 	assert_int_equal(at.px.role, PAXOS_LEADER);
@@ -420,10 +439,8 @@ refuse(uint32_t from, uint64_t round)
 
 /* Rule: a voter that refuses is not needed while the others are a quorum. A
  * leader goes above its promise now and then, so that it can follow. */
-static void
-paxos_step__one_refuses__others_are_enough(void **state)
+TEST(paxos_step__one_refuses__others_are_enough, FIXTURE)
 {
-	(void)state;
 	hold_prevote();
 	persist();
 	refuse(4, 50); /* 2 and 3 may still promise */
@@ -449,13 +466,11 @@ paxos_step__one_refuses__others_are_enough(void **state)
 /* Rule: if a leader decides nothing while requests wait, the registrar that has
  * them stands for election. Others that have seen nothing decided either agree,
  * although they hear that leader. */
-static void
-paxos_step__leader_decides_nothing__replaced(void **state)
+TEST(paxos_step__leader_decides_nothing__replaced, FIXTURE)
 {
 	const struct paxos_event stuck = { .kind = PAXOS_STUCK };
 	struct paxos_message ask = { .from = 2, .kind = PAXOS_PREVOTE };
 
-	(void)state;
 	assert_int_equal(hear(5, 11), OK);
 	assert_int_equal(step(stuck), OK); /* it has had no time yet */
 	assert_int_equal(paxos_leader(&at.px), 5);
@@ -466,7 +481,7 @@ paxos_step__leader_decides_nothing__replaced(void **state)
 	assert_int_equal(hear(5, 11), OK);
 	assert_int_equal(at.px.role, PAXOS_CANDIDATE);
 
-	set_up(state);
+	set_up(NULL);
 	assert_int_equal(hear(5, 11), OK);
 	ask.ballot = (struct ballot){ 11, 5 };
 	assert_int_equal(receive(ask), OK);
@@ -486,73 +501,12 @@ paxos_step__leader_decides_nothing__replaced(void **state)
 	assert_true(is_sent(PAXOS_PROMISE));
 }
 
-/* A promise that reports a value with a time far ahead. */
-static struct paxos_message
-promise_from_the_future(uint32_t from)
-{
-	return (struct paxos_message){ .from = from,
-		.kind = PAXOS_PROMISE,
-		.ballot = at.px.ballot,
-		.slot = 7,
-		.accepted = { .is_set = true,
-		    .slot = 8,
-		    .ballot = { 9, 4 },
-		    .hash = { { 'v' } },
-		    .digest = applied.digest,
-		    .time_ms = WALL_MS + PAXOS_AHEAD_MS + 1,
-		    .value = { (const uint8_t *)"v", 1 } } };
-}
-
-/* Rule: a reported value with a time far ahead may be chosen, and may not. The
- * word of one registrar is not enough to propose it, however often it comes.
- * The promises of others are enough to lead without it. */
-static void
-paxos_step__report_from_the_future__promise_not_counted(void **state)
-{
-	(void)state;
-	hold_prevote();
-	persist();
-	assert_int_equal(
-	    receive((struct paxos_message){
-		.from = 3, .kind = PAXOS_PROMISE, .ballot = at.px.ballot, .slot = applied.slot }),
-	    OK);
-	for (int i = 0; i < 10; i++) {
-		at.now_ms += PAXOS_HEARTBEAT_MS;
-		assert_int_equal(receive(promise_from_the_future(2)), OK);
-		assert_int_equal(at.px.role, PAXOS_PREPARING);
-	}
-	assert_int_equal(
-	    receive((struct paxos_message){
-		.from = 4, .kind = PAXOS_PROMISE, .ballot = at.px.ballot, .slot = applied.slot }),
-	    OK);
-	assert_int_equal(at.px.role, PAXOS_LEADER);
-	assert_false(is_sent(PAXOS_ACCEPT));
-}
-
-/* Rule: if two voters report that value, the clocks of the cluster have been
- * corrected since, and it is proposed again. */
-static void
-paxos_step__two_report_from_the_future__proposed(void **state)
-{
-	(void)state;
-	hold_prevote();
-	persist();
-	for (uint32_t from = 2; from <= 3; from++)
-		assert_int_equal(receive(promise_from_the_future(from)), OK);
-	assert_int_equal(receive(promise_from_the_future(6)), OK); /* no voter */
-	assert_int_equal(at.px.role, PAXOS_PREPARING);
-	assert_int_equal(receive(promise_from_the_future(2)), OK);
-	assert_int_equal(sent(PAXOS_ACCEPT).hash.bytes[0], 'v');
-}
-
 /* P13: a promise does not count any more when another process of its sender
  * has started: that one must promise, too. */
-static void
-paxos_step__promised_then_started__asked_again(void **state)
+TEST(paxos_step__promised_then_started__asked_again, FIXTURE)
 {
 	struct paxos_message m = { .from = 2, .kind = PAXOS_PROMISE, .slot = applied.slot };
 
-	(void)state;
 	hold_prevote();
 	persist();
 	m.ballot = at.px.ballot;
@@ -571,12 +525,10 @@ paxos_step__promised_then_started__asked_again(void **state)
 }
 
 /* Rule: a registrar whose clock is over 5 s off the median does not lead. */
-static void
-paxos_step__clock_off__does_not_lead(void **state)
+TEST(paxos_step__clock_off__does_not_lead, FIXTURE)
 {
-	(void)state;
 	for (int i = -1; i <= 1; i += 2) {
-		set_up(state);
+		set_up(NULL);
 		at.clock_ms = i * (PAXOS_SKEW_MS + 1);
 		at.now_ms = at.px.next_ms;
 		time_out();
@@ -592,10 +544,8 @@ paxos_step__clock_off__does_not_lead(void **state)
 
 /* Rule: the leader uses the cluster's time, whatever its own clock says:
  * the reply cache and PINs depend on it. */
-static void
-paxos_clock_ms__own_clock_jumps__the_others_count(void **state)
+TEST(paxos_clock_ms__own_clock_jumps__the_others_count, FIXTURE)
 {
-	(void)state;
 	lead();
 	uint64_t right = paxos_clock_ms(&at.px, at.now_ms, WALL_MS);
 
@@ -606,20 +556,18 @@ paxos_clock_ms__own_clock_jumps__the_others_count(void **state)
 
 /* Rule: times of slots never fall, so a leader whose clock has jumped must not
  * propose a value, not even to its own acceptor. */
-static void
-paxos_step__clock_jumps_ahead__value_refused(void **state)
+TEST(paxos_step__clock_jumps_ahead__value_refused, FIXTURE)
 {
 	struct paxos_event submit = { .kind = PAXOS_SUBMIT,
 		.value = { (const uint8_t *)"a", 1 },
 		.time_ms = WALL_MS + PAXOS_AHEAD_MS + 1 };
 
-	(void)state;
 	lead();
 	at.clock_ms = PAXOS_AHEAD_MS + 1;
 	assert_int_equal(step(submit), ERR_NOT_LEADER);
 	assert_int_equal(at.out.n_writes, 0);
 	assert_int_equal(at.px.role, PAXOS_FOLLOWER);
-	set_up(state);
+	set_up(NULL);
 	lead();
 	submit.time_ms--;
 	submit.value.len = SPACE + 1;
@@ -631,12 +579,10 @@ paxos_step__clock_jumps_ahead__value_refused(void **state)
 
 /* Rule: a leader that hears no quorum accepts no fresh value, even before it
  * steps down: it does not know the cluster's time. */
-static void
-paxos_step__no_quorum_heard__value_refused(void **state)
+TEST(paxos_step__no_quorum_heard__value_refused, FIXTURE)
 {
 	struct paxos_event submit = { .kind = PAXOS_SUBMIT, .value = { (const uint8_t *)"a", 1 } };
 
-	(void)state;
 	lead();
 	at.now_ms += PAXOS_ELECTION_MS - 1;
 	time_out();
@@ -653,14 +599,12 @@ paxos_step__no_quorum_heard__value_refused(void **state)
 }
 
 /* Rule: a membership may be proposed only if a quorum of it has answered. */
-static void
-paxos_may_change__quorum_of_the_new_one__within_a_window(void **state)
+TEST(paxos_may_change__quorum_of_the_new_one__within_a_window, FIXTURE)
 {
 	const struct paxos_membership next = {
 		.slot = 8, .voters = { 1, 2, 3, 4, 5, 6 }, .n_voters = 6
 	};
 
-	(void)state;
 	lead();
 	assert_false(paxos_may_change(&at.px, &next));
 	answer(6, PAXOS_HEARD);
@@ -670,42 +614,4 @@ paxos_may_change__quorum_of_the_new_one__within_a_window(void **state)
 	assert_false(paxos_may_change(&at.px, &next));
 }
 
-int
-main(void)
-{
-#define CASE(name) cmocka_unit_test_setup(name, set_up)
-	const struct CMUnitTest tests[] = {
-		CASE(paxos_step__leader_learns_another_value__steps_down),
-		CASE(paxos_step__accepted_repeated__one_vote),
-		CASE(paxos_step__slot_learnt__prepare_waits_for_it),
-		CASE(paxos_step__candidate_removed__no_ballot),
-		CASE(paxos_step__prevote_after_a_start__new_nonce),
-		CASE(paxos_step__slow_disks__promise_after_t_counts),
-		CASE(paxos_step__own_accept_not_durable__not_counted),
-		CASE(paxos_step__heartbeat_answered__value_sent_if_lacking),
-		CASE(paxos_step__quorum_differs__diverged),
-		CASE(paxos_step__alone_then_joined__heartbeats),
-		CASE(paxos_step__leader_steps_down__others_come_first),
-		CASE(paxos_step__leader_refused__prepares_above),
-		CASE(paxos_step__partial_promise__waits_for_it),
-		CASE(paxos_step__disk_was_slow__patient_leader),
-		CASE(paxos_step__busy_for_long__leads_on),
-		CASE(paxos_step__slow_promise__others_have_a_window),
-		CASE(paxos_step__leader_unheard__steps_down),
-		CASE(paxos_step__report_for_another_state__ignored),
-		CASE(paxos_step__report_from_the_future__promise_not_counted),
-		CASE(paxos_step__two_report_from_the_future__proposed),
-		CASE(paxos_step__another_claims_to_lead__not_followed),
-		CASE(paxos_step__one_refuses__others_are_enough),
-		CASE(paxos_step__leader_decides_nothing__replaced),
-		CASE(paxos_step__promised_then_started__asked_again),
-		CASE(paxos_step__clock_off__does_not_lead),
-		CASE(paxos_clock_ms__own_clock_jumps__the_others_count),
-		CASE(paxos_step__clock_jumps_ahead__value_refused),
-		CASE(paxos_step__no_quorum_heard__value_refused),
-		CASE(paxos_may_change__quorum_of_the_new_one__within_a_window),
-	};
-#undef CASE
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -139,14 +139,24 @@ timeout(struct story *story, uint64_t now_ms)
 
 static const struct paxos_durable fresh = { .registrar = 7, .incarnation = 1 };
 
+/* Rule: round first, then registrar id. */
+TEST(ballot_compare__pairs__total_order)
+{
+	static const struct ballot order[] = { { 0, 0 }, { 0, 1 }, { 1, 0 }, { 1, 5 }, { 2, 1 } };
+	int n = sizeof order / sizeof order[0];
+
+	for (int i = 0; i < n; i++) {
+		for (int j = 0; j < n; j++)
+			assert_int_equal(ballot_compare(order[i], order[j]), i < j ? -1 : i > j);
+	}
+}
+
 /* Rule: the promise is durable first, then the accepted value, then it is
  * chosen. The CHOSEN record waits for the next write. */
-static void
-paxos_step__first_run__golden(void **state)
+TEST(paxos_step__first_run__golden)
 {
 	struct story story = { 0 };
 
-	(void)state;
 	assert_int_equal(start(&story, &fresh), OK);
 	assert_int_equal(persisted(&story, 1), OK);
 	assert_int_equal(submit(&story, "alpha"), OK);
@@ -168,8 +178,7 @@ paxos_step__first_run__golden(void **state)
 
 /* P4, P7: after a restart, an accepted value that may be chosen is proposed
  * again, byte for byte and in a new ballot, before any fresh value. */
-static void
-paxos_step__restart_with_accepted__re_proposal(void **state)
+TEST(paxos_step__restart_with_accepted__re_proposal)
 {
 	struct story story = { 0 };
 	static const uint8_t value[] = "old";
@@ -185,7 +194,6 @@ paxos_step__restart_with_accepted__re_proposal(void **state)
 		    .value = { value, 3 } },
 	};
 
-	(void)state;
 	assert_int_equal(start(&story, &durable), OK);
 	assert_int_equal(submit(&story, "early"), ERR_NOT_LEADER);
 	assert_int_equal(persisted(&story, 1), OK);
@@ -203,12 +211,10 @@ paxos_step__restart_with_accepted__re_proposal(void **state)
 }
 
 /* P8: a promise or vote counts only when its write is durable. */
-static void
-paxos_step__older_token__never_before_persisted(void **state)
+TEST(paxos_step__older_token__never_before_persisted)
 {
 	struct story story = { 0 };
 
-	(void)state;
 	assert_int_equal(start(&story, &fresh), OK);
 	assert_int_equal(persisted(&story, 0), OK);
 	assert_int_equal(story.px.role, PAXOS_PREPARING);
@@ -223,12 +229,10 @@ paxos_step__older_token__never_before_persisted(void **state)
 }
 
 /* P6: a repeated PERSISTED hands nothing out a second time. */
-static void
-paxos_step__repeated_persisted__chosen_once(void **state)
+TEST(paxos_step__repeated_persisted__chosen_once)
 {
 	struct story story = { 0 };
 
-	(void)state;
 	assert_int_equal(start(&story, &fresh), OK);
 	assert_int_equal(persisted(&story, 1), OK);
 	assert_int_equal(submit(&story, "a"), OK);
@@ -240,12 +244,10 @@ paxos_step__repeated_persisted__chosen_once(void **state)
 }
 
 /* Rule: only one slot is undecided at a time. */
-static void
-paxos_step__submit_while_undecided__busy(void **state)
+TEST(paxos_step__submit_while_undecided__busy)
 {
 	struct story story = { 0 };
 
-	(void)state;
 	assert_int_equal(start(&story, &fresh), OK);
 	assert_false(paxos_ready(&story.px));
 	assert_int_equal(submit(&story, "a"), ERR_NOT_LEADER);
@@ -258,13 +260,11 @@ paxos_step__submit_while_undecided__busy(void **state)
 
 /* P7: the new ballot is also above a promise to a registrar with a higher
  * id. */
-static void
-paxos_step__restart__ballot_above_all(void **state)
+TEST(paxos_step__restart__ballot_above_all)
 {
 	static const struct ballot promises[] = { { 0, 0 }, { 1, 7 }, { 1, 20 },
 		{ UINT64_MAX / 2 - 1, UINT32_MAX } };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof promises / sizeof promises[0]; i++) {
 		struct story story = { 0 };
 		struct paxos_durable durable = fresh;
@@ -277,8 +277,7 @@ paxos_step__restart__ballot_above_all(void **state)
 
 /* Rule: an impossible durable state is refused, not asserted: it comes from a
  * disk. */
-static void
-paxos_step__impossible_state__bad_value(void **state)
+TEST(paxos_step__impossible_state__bad_value)
 {
 	const struct paxos_durable bad[] = {
 		{ .registrar = 0 },
@@ -305,26 +304,11 @@ paxos_step__impossible_state__bad_value(void **state)
 			.value = { (const uint8_t *)"", SPACE + 1 } } },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		struct story story = { 0 };
 		assert_int_equal(start(&story, &bad[i]), ERR_BAD_VALUE);
 		assert_int_equal(story.out.n_writes, 0);
 		assert_int_equal(story.px.registrar, 0);
-	}
-}
-
-/* Rule: round first, then registrar id. */
-static void
-ballot_compare__pairs__total_order(void **state)
-{
-	static const struct ballot order[] = { { 0, 0 }, { 0, 1 }, { 1, 0 }, { 1, 5 }, { 2, 1 } };
-	int n = sizeof order / sizeof order[0];
-
-	(void)state;
-	for (int i = 0; i < n; i++) {
-		for (int j = 0; j < n; j++)
-			assert_int_equal(ballot_compare(order[i], order[j]), i < j ? -1 : i > j);
 	}
 }
 
@@ -399,14 +383,12 @@ live(struct paxos_durable *disk, char *chosen, unsigned *seed)
 /* P1, P2, P3, P4, P5, P6 over many crashes: after each crash at a random step
  * the restarted machine continues from what was durable and no chosen value
  * changes. */
-static void
-paxos_step__crash_anywhere__chosen_never_changes(void **state)
+TEST(paxos_step__crash_anywhere__chosen_never_changes)
 {
 	static char chosen[SLOTS + 1];
 	struct paxos_durable disk = fresh;
 	unsigned seed = 4711;
 
-	(void)state;
 	while (disk.applied_slot < SLOTS)
 		live(&disk, chosen, &seed);
 	for (int i = 1; i <= SLOTS; i++)
@@ -451,29 +433,10 @@ run_unknown_token(void)
 		_exit(0);
 }
 
-static void
-paxos_step__caller_bug__aborts(void **state)
+TEST(paxos_step__caller_bug__aborts)
 {
-	(void)state;
 	expect_abort(run_without_start);
 	expect_abort(run_unknown_token);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(ballot_compare__pairs__total_order),
-		cmocka_unit_test(paxos_step__first_run__golden),
-		cmocka_unit_test(paxos_step__restart_with_accepted__re_proposal),
-		cmocka_unit_test(paxos_step__older_token__never_before_persisted),
-		cmocka_unit_test(paxos_step__repeated_persisted__chosen_once),
-		cmocka_unit_test(paxos_step__submit_while_undecided__busy),
-		cmocka_unit_test(paxos_step__restart__ballot_above_all),
-		cmocka_unit_test(paxos_step__impossible_state__bad_value),
-		cmocka_unit_test(paxos_step__crash_anywhere__chosen_never_changes),
-		cmocka_unit_test(paxos_step__caller_bug__aborts),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

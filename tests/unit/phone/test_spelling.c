@@ -49,8 +49,69 @@ check(const struct row *row)
 	}
 }
 
-static void
-spelling_parse__international__number(void **state)
+/* Rule: an abbreviated range is suggested in full, if its end comes after a valid number. */
+TEST(spelling_suggest_range__abbreviated__full_range)
+{
+	static const struct row rows[] = {
+		{ "NL", "085 060 0000 tot en met 085 060 0999", "+31850600000..+31850600999" },
+		{ "GB", "020 7946 0100-0129", "+442079460100..+442079460129" },
+		{ "GB", "020 7946 0100 to 29", "+442079460100..+442079460129" },
+		{ "GB", "020 7946 0100..0129", "+442079460100..+442079460129" },
+		{ "GB", "020 7946 0100 - 020 7946 0129", "+442079460100..+442079460129" },
+		{ "BR", "(11) 3333-0100 a 3333-0129", "+551133330100..+551133330129" },
+		{ "US", "201-555-0100-0129", "+12015550100..+12015550129" },
+		{ "DE", "030 110000-20-29", "+493011000020..+493011000029" },
+		{ "ES", "93 456 XXXX", "+34934560000..+34934569999" },
+		{ "GB", "020 7946 0129-0100", "" },
+		{ "GB", "020 7946 0100-0100", "" },
+		{ "GB", "0100-0129", "" },
+		{ "US", "201-555-0123", "" },
+		{ "GB", "020 7946 0100-", "" },
+		{ "GB", "-", "" },
+	};
+
+	for (const struct row *row = rows; row < rows + sizeof rows / sizeof rows[0]; row++) {
+		struct dial_plan plan = { .find = NULL };
+		char text[RANGE_TEXT] = "";
+		struct range range;
+		assert_true(phone_country_named(&plan.country, row->country));
+		if (spelling_suggest_range(&range, blob_of_text(row->text), &plan))
+			range_format(text, range);
+		assert_string_equal(text, row->parts);
+	}
+}
+
+/* The rules have their own list of countries. */
+TEST(phone_country_of__any_code__can_be_stored)
+{
+	struct country country;
+	char stored[COUNTRY_TEXT];
+	char text[12];
+
+	for (int i = 100; i < 1000; i++) {
+		snprintf(text, sizeof text, "%d", i);
+		if (phone_country_of(&country, text) && strcmp(country.region, "001") != 0)
+			assert_true(country_parse(stored, country.region));
+	}
+	for (int i = 0; i < 26 * 26; i++) {
+		snprintf(text, sizeof text, "%c%c", 'a' + i / 26, 'A' + i % 26);
+		assert_int_equal(country_parse(stored, text), phone_country_named(&country, text));
+	}
+}
+
+TEST(phone_lengths__prefix__longer_numbers_of_its_country)
+{
+	struct digits_range digits;
+
+	assert_true(phone_lengths(&digits, tn_of_nibbles(0x1201, 4)));
+	assert_true(digits.min == 11 && digits.max == 11);
+	assert_true(phone_lengths(&digits, tn_of_nibbles(0x493023125, 9)));
+	assert_true(digits.min == 10 && digits.max == 15);
+	assert_false(phone_lengths(&digits, tn_of_nibbles(0x12015550123, 11)));
+	assert_false(phone_lengths(&digits, tn_of_nibbles(0x999, 3)));
+}
+
+TEST(spelling_parse__international__number)
 {
 	static const struct row rows[] = {
 		{ "", "+49 (0)30 555123", "+4930555123" },
@@ -81,12 +142,10 @@ spelling_parse__international__number(void **state)
 		{ 0 },
 	};
 
-	(void)state;
 	check(rows);
 }
 
-static void
-spelling_parse__national__number(void **state)
+TEST(spelling_parse__national__number)
 {
 	static const struct row rows[] = {
 		{ "DE", "(030) 555123", "+4930555123" },
@@ -112,12 +171,10 @@ spelling_parse__national__number(void **state)
 		{ 0 },
 	};
 
-	(void)state;
 	check(rows);
 }
 
-static void
-spelling_parse__without_a_plus__clear_or_refused(void **state)
+TEST(spelling_parse__without_a_plus__clear_or_refused)
 {
 	static const struct row rows[] = {
 		{ "US", "12015550123", "+12015550123" },
@@ -143,45 +200,7 @@ spelling_parse__without_a_plus__clear_or_refused(void **state)
 		{ 0 },
 	};
 
-	(void)state;
 	check(rows);
-}
-
-static void
-spelling_parse__dialed_across_country_codes__refused_with_the_number(void **state)
-{
-	static const struct row rows[] = {
-		{ "FR", "02 62 42 00 01", "+262262420001" },
-		{ "FR", "0033 6 90 00 12 34", "+590690001234" },
-		{ "FR", "0700 60 0000 001", "+594700600000001" },
-		{ "FR", "05 08 41 00 00", "+508410000" },
-		{ "FR", "0596300000..0596300099", "+596596300000..+596596300099" },
-		{ "RE", "01 99 00 00 01", "+33199000001" },
-		{ "GP", "06 96 20 12 34", "+596696201234" },
-		{ "IE", "048 9649 6001", "+442896496001" },
-		{ "IT", "0549 886377", "+3780549886377" },
-	};
-	static const struct row others[] = {
-		{ "FR", "+33 2 62 42 00 01", "+33262420001" }, /* it may be stored */
-		{ "FR", "02 61 91 00 01", "+33261910001" },
-		{ "FR", "0589999999..0590000000", "" },
-		{ "RE", "02 62 42 00 01", "+262262420001" },
-		{ "IE", "047 81234", "+3534781234" },
-		{ "SM", "0549 886377", "+3780549886377" },
-		{ 0 },
-	};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct dial_plan plan = { .lengths = UINT32_MAX };
-		struct spelling read;
-		struct reason reason;
-		assert_true(phone_country_named(&plan.country, rows[i].country));
-		assert_int_equal(spelling_parse(&read, blob_of_text(rows[i].text), &plan, &reason),
-		    ERR_MALFORMED);
-		assert_string_equal(strchr(reason.text, '+'), rows[i].parts);
-	}
-	check(others);
 }
 
 /* An error is written "!", and a further column in brackets. */
@@ -208,10 +227,8 @@ check_list(bool has_columns, const char *text, const char *expected)
 	assert_string_equal(found, expected);
 }
 
-static void
-spelling_parse_list__blanks__no_number_is_cut_or_dropped(void **state)
+TEST(spelling_parse_list__blanks__no_number_is_cut_or_dropped)
 {
-	(void)state;
 	check_list(false, "+1 201 592 0050 +1 201*", "+12015920050+1201*");
 	check_list(false, "+3391234 +3391235", "+3391234+3391235");
 	check_list(false, "+1 201 592 0050 7", "!");
@@ -226,8 +243,42 @@ spelling_parse_list__blanks__no_number_is_cut_or_dropped(void **state)
 	check_list(true, "+3391234;\"A, Inc\";;7", "+3391234[A, Inc][][7]");
 }
 
-static void
-spelling_parse_list__misspelled_range__refused_as_a_whole(void **state)
+TEST(spelling_parse__dialed_across_country_codes__refused_with_the_number)
+{
+	static const struct row rows[] = {
+		{ "FR", "02 62 42 00 01", "+262262420001" },
+		{ "FR", "0033 6 90 00 12 34", "+590690001234" },
+		{ "FR", "0700 60 0000 001", "+594700600000001" },
+		{ "FR", "05 08 41 00 00", "+508410000" },
+		{ "FR", "0596300000..0596300099", "+596596300000..+596596300099" },
+		{ "RE", "01 99 00 00 01", "+33199000001" },
+		{ "GP", "06 96 20 12 34", "+596696201234" },
+		{ "IE", "048 9649 6001", "+442896496001" },
+		{ "IT", "0549 886377", "+3780549886377" },
+	};
+	static const struct row others[] = {
+		{ "FR", "+33 2 62 42 00 01", "+33262420001" }, /* it may be stored */
+		{ "FR", "02 61 91 00 01", "+33261910001" },
+		{ "FR", "0589999999..0590000000", "" },
+		{ "RE", "02 62 42 00 01", "+262262420001" },
+		{ "IE", "047 81234", "+3534781234" },
+		{ "SM", "0549 886377", "+3780549886377" },
+		{ 0 },
+	};
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct dial_plan plan = { .lengths = UINT32_MAX };
+		struct spelling read;
+		struct reason reason;
+		assert_true(phone_country_named(&plan.country, rows[i].country));
+		assert_int_equal(spelling_parse(&read, blob_of_text(rows[i].text), &plan, &reason),
+		    ERR_MALFORMED);
+		assert_string_equal(strchr(reason.text, '+'), rows[i].parts);
+	}
+	check(others);
+}
+
+TEST(spelling_parse_list__misspelled_range__refused_as_a_whole)
 {
 	static const char *const lines[] = { "+43 720 881020 - 0720 881029",
 		"+43 316 8720 1000-1099", "+43 316 8720 1000\u20131099 Huber",
@@ -237,7 +288,6 @@ spelling_parse_list__misspelled_range__refused_as_a_whole(void **state)
 		"+31207101000 tot en met +31207101099", "+27 11 452 7800 & 7801",
 		"+49 30 123456-00 bis -99" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++)
 		check_list(true, lines[i], "!");
 	check_list(true, "+31 20 710 3000 Al Noor 2", "+31207103000[Al Noor 2]");
@@ -248,8 +298,33 @@ spelling_parse_list__misspelled_range__refused_as_a_whole(void **state)
 	check_list(true, "+49 30 23125 - 200 Huber - Fax", "+493023125200[Huber - Fax]");
 }
 
-static void
-spelling_parse__block__needs_a_plus(void **state)
+/* A blank at the end keeps a text off the fast path. */
+TEST(spelling_parse__bare_digits__same_as_with_a_blank)
+{
+	static const char *const texts[] = { "12015550123456789012345678",
+		"+12015550123456789012345678", "+49030555123", "004930555123", "030555123",
+		"1201555*", "1201+5550123", "12015550123.0" };
+	struct dial_plan plan = { .find = find_entry };
+
+	assert_true(phone_country_named(&plan.country, "DE"));
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		for (size_t len = 0; len <= strlen(texts[i]); len++) {
+			struct reason why[2] = { { "" }, { "" } };
+			struct spelling got[2];
+			char text[PHONE_TEXT];
+			snprintf(text, sizeof text, "%.*s ", (int)len, texts[i]);
+			const struct blob bare = { (const uint8_t *)text, len };
+			assert_int_equal(spelling_parse(&got[0], bare, &plan, &why[0]),
+			    spelling_parse(&got[1], blob_of_text(text), &plan, &why[1]));
+			assert_string_equal(why[0].text, why[1].text);
+			assert_int_equal(got[0].range.first.packed, got[1].range.first.packed);
+			assert_int_equal(got[0].range.last.packed, got[1].range.last.packed);
+			assert_int_equal(got[0].range.is_block, got[1].range.is_block);
+		}
+	}
+}
+
+TEST(spelling_parse__block__needs_a_plus)
 {
 	static const struct row rows[] = {
 		{ "GB", "+44 (0)20 7946*", "+44207946*" },
@@ -270,12 +345,10 @@ spelling_parse__block__needs_a_plus(void **state)
 		{ 0 },
 	};
 
-	(void)state;
 	check(rows);
 }
 
-static void
-spelling_parse__range__fewest_parts(void **state)
+TEST(spelling_parse__range__fewest_parts)
 {
 	static const struct row rows[] = {
 		{ "", "12015550099..12015550210",
@@ -299,12 +372,10 @@ spelling_parse__range__fewest_parts(void **state)
 		{ 0 },
 	};
 
-	(void)state;
 	check(rows);
 }
 
-static void
-spelling_parse__range_lacks_a_digit__refused(void **state)
+TEST(spelling_parse__range_lacks_a_digit__refused)
 {
 	static const struct row rows[] = {
 		{ "", "1201555000..1201555999", "" },
@@ -313,12 +384,10 @@ spelling_parse__range_lacks_a_digit__refused(void **state)
 		{ 0 },
 	};
 
-	(void)state;
 	check(rows);
 }
 
-static void
-spelling_format__any_number__same_digits_in_groups(void **state)
+TEST(spelling_format__any_number__same_digits_in_groups)
 {
 	static const char *const texts[] = { "+1 201 555 0123", "+44 20 7946 0123",
 		"+39 06 123 4567", "+44 20 7946*", "+1 201 555*", "+1 201 555", "+44*", "+44", "+4",
@@ -327,7 +396,6 @@ spelling_format__any_number__same_digits_in_groups(void **state)
 	struct subject subject;
 	struct spelling read;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(spelling_parse(&read, blob_of_text(texts[i]),
 				     &(struct dial_plan){ .lengths = UINT32_MAX }, NULL),
@@ -337,122 +405,4 @@ spelling_format__any_number__same_digits_in_groups(void **state)
 	}
 }
 
-static void
-phone_lengths__prefix__longer_numbers_of_its_country(void **state)
-{
-	struct digits_range digits;
-
-	(void)state;
-	assert_true(phone_lengths(&digits, tn_of_nibbles(0x1201, 4)));
-	assert_true(digits.min == 11 && digits.max == 11);
-	assert_true(phone_lengths(&digits, tn_of_nibbles(0x493023125, 9)));
-	assert_true(digits.min == 10 && digits.max == 15);
-	assert_false(phone_lengths(&digits, tn_of_nibbles(0x12015550123, 11)));
-	assert_false(phone_lengths(&digits, tn_of_nibbles(0x999, 3)));
-}
-
-/* The rules have their own list of countries. */
-static void
-phone_country_of__any_code__can_be_stored(void **state)
-{
-	struct country country;
-	char stored[COUNTRY_TEXT];
-	char text[12];
-
-	(void)state;
-	for (int i = 100; i < 1000; i++) {
-		snprintf(text, sizeof text, "%d", i);
-		if (phone_country_of(&country, text) && strcmp(country.region, "001") != 0)
-			assert_true(country_parse(stored, country.region));
-	}
-	for (int i = 0; i < 26 * 26; i++) {
-		snprintf(text, sizeof text, "%c%c", 'a' + i / 26, 'A' + i % 26);
-		assert_int_equal(country_parse(stored, text), phone_country_named(&country, text));
-	}
-}
-
-/* A blank at the end keeps a text off the fast path. */
-static void
-spelling_parse__bare_digits__same_as_with_a_blank(void **state)
-{
-	static const char *const texts[] = { "12015550123456789012345678",
-		"+12015550123456789012345678", "+49030555123", "004930555123", "030555123",
-		"1201555*", "1201+5550123", "12015550123.0" };
-	struct dial_plan plan = { .find = find_entry };
-
-	(void)state;
-	assert_true(phone_country_named(&plan.country, "DE"));
-	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		for (size_t len = 0; len <= strlen(texts[i]); len++) {
-			struct reason why[2] = { { "" }, { "" } };
-			struct spelling got[2];
-			char text[PHONE_TEXT];
-			snprintf(text, sizeof text, "%.*s ", (int)len, texts[i]);
-			const struct blob bare = { (const uint8_t *)text, len };
-			assert_int_equal(spelling_parse(&got[0], bare, &plan, &why[0]),
-			    spelling_parse(&got[1], blob_of_text(text), &plan, &why[1]));
-			assert_string_equal(why[0].text, why[1].text);
-			assert_int_equal(got[0].range.first.packed, got[1].range.first.packed);
-			assert_int_equal(got[0].range.last.packed, got[1].range.last.packed);
-			assert_int_equal(got[0].range.is_block, got[1].range.is_block);
-		}
-	}
-}
-
-/* Rule: an abbreviated range is suggested in full, if its end comes after a valid number. */
-static void
-spelling_suggest_range__abbreviated__full_range(void **state)
-{
-	static const struct row rows[] = {
-		{ "NL", "085 060 0000 tot en met 085 060 0999", "+31850600000..+31850600999" },
-		{ "GB", "020 7946 0100-0129", "+442079460100..+442079460129" },
-		{ "GB", "020 7946 0100 to 29", "+442079460100..+442079460129" },
-		{ "GB", "020 7946 0100..0129", "+442079460100..+442079460129" },
-		{ "GB", "020 7946 0100 - 020 7946 0129", "+442079460100..+442079460129" },
-		{ "BR", "(11) 3333-0100 a 3333-0129", "+551133330100..+551133330129" },
-		{ "US", "201-555-0100-0129", "+12015550100..+12015550129" },
-		{ "DE", "030 110000-20-29", "+493011000020..+493011000029" },
-		{ "ES", "93 456 XXXX", "+34934560000..+34934569999" },
-		{ "GB", "020 7946 0129-0100", "" },
-		{ "GB", "020 7946 0100-0100", "" },
-		{ "GB", "0100-0129", "" },
-		{ "US", "201-555-0123", "" },
-		{ "GB", "020 7946 0100-", "" },
-		{ "GB", "-", "" },
-	};
-
-	(void)state;
-	for (const struct row *row = rows; row < rows + sizeof rows / sizeof rows[0]; row++) {
-		struct dial_plan plan = { .find = NULL };
-		char text[RANGE_TEXT] = "";
-		struct range range;
-		assert_true(phone_country_named(&plan.country, row->country));
-		if (spelling_suggest_range(&range, blob_of_text(row->text), &plan))
-			range_format(text, range);
-		assert_string_equal(text, row->parts);
-	}
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(spelling_suggest_range__abbreviated__full_range),
-		cmocka_unit_test(phone_country_of__any_code__can_be_stored),
-		cmocka_unit_test(phone_lengths__prefix__longer_numbers_of_its_country),
-		cmocka_unit_test(spelling_parse__international__number),
-		cmocka_unit_test(spelling_parse__national__number),
-		cmocka_unit_test(spelling_parse__without_a_plus__clear_or_refused),
-		cmocka_unit_test(spelling_parse_list__blanks__no_number_is_cut_or_dropped),
-		cmocka_unit_test(
-		    spelling_parse__dialed_across_country_codes__refused_with_the_number),
-		cmocka_unit_test(spelling_parse_list__misspelled_range__refused_as_a_whole),
-		cmocka_unit_test(spelling_parse__bare_digits__same_as_with_a_blank),
-		cmocka_unit_test(spelling_parse__block__needs_a_plus),
-		cmocka_unit_test(spelling_parse__range__fewest_parts),
-		cmocka_unit_test(spelling_parse__range_lacks_a_digit__refused),
-		cmocka_unit_test(spelling_format__any_number__same_digits_in_groups),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

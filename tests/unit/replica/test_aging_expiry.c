@@ -117,6 +117,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown, struct leader *leader
+
 /* Answer requests until there are no more, refusing any that names a number in
  * `refused`. */
 static void
@@ -149,11 +151,9 @@ run(struct leader *leader, const bool refused[N_AGING])
 	}
 }
 
-static void
-refused__some__all_others_end(void **state)
+TEST(refused__some__all_others_end, FIXTURE)
 {
 	static const bool none[N_AGING];
-	struct leader *leader = *state;
 	bool refused[N_AGING] = { [0] = true, [1] = true, [17] = true };
 
 	run(leader, refused);
@@ -169,11 +169,4 @@ refused__some__all_others_end(void **state)
 		assert_true(leader->is_over[i]);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(refused__some__all_others_end, setup, teardown),
-	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -30,10 +30,8 @@ start(int64_t off_ms)
 }
 
 /* Rule: nothing expires in the first six hours, unless an operator says so. */
-static void
-clock_guard_state__after_start__probation(void **state)
+TEST(clock_guard_state__after_start__probation)
 {
-	(void)state;
 	start(0);
 	clock_pass(CLOCK_PROBATION_MS - 1);
 	assert_false(update(0, true).is_trusted);
@@ -49,12 +47,10 @@ clock_guard_state__after_start__probation(void **state)
 
 /* Rule: a jump either way is not followed, however long it lasts, until the
  * clock is back or is accepted. A small step is. */
-static void
-clock_guard_update__jump__not_followed(void **state)
+TEST(clock_guard_update__jump__not_followed)
 {
 	const int64_t step_ms = CLOCK_STEP_MAX_MS;
 
-	(void)state;
 	start(0);
 	for (int way = -1; way <= 1; way += 2) {
 		assert_int_equal(update(way * (step_ms + 1), false).jump_ms, way * (step_ms + 1));
@@ -74,10 +70,8 @@ clock_guard_update__jump__not_followed(void **state)
 }
 
 /* Rule: a jump to the time of the others is followed, and counts as a start. */
-static void
-clock_guard_update__others_agree__followed(void **state)
+TEST(clock_guard_update__others_agree__followed)
 {
-	(void)state;
 	start(YEAR_MS);
 	clock_guard_accept(&guard);
 	for (unsigned i = 1; i < CLOCK_AGREEMENTS; i++)
@@ -91,10 +85,8 @@ clock_guard_update__others_agree__followed(void **state)
 
 /* Rule: a lone registrar that started before its last slot follows the jump
  * that corrects this, and counts it as a start. */
-static void
-clock_guard_update__started_in_the_history__followed(void **state)
+TEST(clock_guard_update__started_in_the_history__followed)
 {
-	(void)state;
 	start(-50 * YEAR_MS);
 	clock_pass(CLOCK_PROBATION_MS);
 	assert_int_equal(update(-YEAR_MS, false).jump_ms, 49 * YEAR_MS);
@@ -103,15 +95,4 @@ clock_guard_update__started_in_the_history__followed(void **state)
 	clock_guard_fini(&guard);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(clock_guard_state__after_start__probation),
-		cmocka_unit_test(clock_guard_update__jump__not_followed),
-		cmocka_unit_test(clock_guard_update__others_agree__followed),
-		cmocka_unit_test(clock_guard_update__started_in_the_history__followed),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -9,6 +9,8 @@
 
 #include <errno.h>
 
+#define FIXTURE fixture_set_up, fixture_tear_down, struct fixture *f
+
 enum { VALUE_MAX = 2048 };
 
 static _Atomic bool is_full;           /* the disk */
@@ -117,12 +119,11 @@ prepare(uint64_t round)
 
 /* P8, E13: a promise that the full disk did not take is not sent; it is when
  * the disk has space. Until then the registrar is silent. */
-static void
-consensus_receive__disk_full__promise_waits_for_space(void **state)
+TEST(consensus_receive__disk_full__promise_waits_for_space, FIXTURE)
 {
 	struct consensus consensus;
 
-	start_voter(&consensus, *state);
+	start_voter(&consensus, f);
 	is_full = true;
 	receive(&consensus, prepare(5));
 	assert_int_equal(answer, 0);
@@ -141,10 +142,8 @@ consensus_receive__disk_full__promise_waits_for_space(void **state)
 
 /* Rule: a fetched value that the full disk did not take is kept, although the
  * caller's copy is gone, and handed out when it is durable. */
-static void
-consensus_receive__disk_full__fetched_value_kept(void **state)
+TEST(consensus_receive__disk_full__fetched_value_kept, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct consensus consensus;
 	struct paxos_event event = consensus_event(PAXOS_LEARNT);
 	uint8_t value[VALUE_MAX];
@@ -172,12 +171,11 @@ consensus_receive__disk_full__fetched_value_kept(void **state)
 
 /* Rule: after a failed sync nothing is written or sent until the next start,
  * and the process goes on. */
-static void
-consensus_receive__sync_failed__silent_for_good(void **state)
+TEST(consensus_receive__sync_failed__silent_for_good, FIXTURE)
 {
 	struct consensus consensus;
 
-	start_voter(&consensus, *state);
+	start_voter(&consensus, f);
 	is_sync_bad = true;
 	receive(&consensus, prepare(5));
 	is_sync_bad = false;
@@ -188,15 +186,4 @@ consensus_receive__sync_failed__silent_for_good(void **state)
 	assert_int_equal(answer, 0);
 }
 
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(consensus_receive__disk_full__promise_waits_for_space),
-		TEST(consensus_receive__disk_full__fetched_value_kept),
-		TEST(consensus_receive__sync_failed__silent_for_good),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

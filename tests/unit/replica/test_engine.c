@@ -15,6 +15,7 @@
 #include "storage/snapshot_send.h"
 #include "storage/store/store.h"
 #include "base/sys/clock.h"
+#include "unit/set_up.h"
 
 #include <pthread.h>
 #include <signal.h>
@@ -75,6 +76,8 @@ teardown(void **state)
 	temp_dir_remove(&dir);
 	return 0;
 }
+
+#define FIXTURE setup, teardown
 
 /* How often the image was made from the store. */
 static unsigned n_made;
@@ -191,14 +194,12 @@ status_of(const struct engine *engine)
 
 /* Rule: init makes slot 1 with the serial that was asked for, and SOA and NS
  * records. */
-static void
-init_cluster__new_directory__slot_1(void **state)
+TEST(init_cluster__new_directory__slot_1, FIXTURE)
 {
 	struct arena arena;
 	struct node node;
 	struct rrset rrset;
 
-	(void)state;
 	struct engine *engine = open_engine();
 	assert_int_equal(status_of(engine).slot_applied, 1);
 	assert_int_equal(status_of(engine).serial, 41);
@@ -212,10 +213,8 @@ init_cluster__new_directory__slot_1(void **state)
 
 /* E1: a request that is answered is applied, visible and durable; slot and
  * serial have risen by 1. */
-static void
-engine_run__add__visible_and_there_after_restart(void **state)
+TEST(engine_run__add__visible_and_there_after_restart, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	assert_false(is_there(engine, "12015550123"));
 	add_number(engine, "12015550123", "ocn=1510");
@@ -235,10 +234,8 @@ engine_run__add__visible_and_there_after_restart(void **state)
 }
 
 /* Rule: an addition that changes nothing takes a slot, but the serial stays. */
-static void
-engine_run__same_add_again__serial_stays(void **state)
+TEST(engine_run__same_add_again__serial_stays, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");
 	struct engine_status before = status_of(engine);
@@ -252,13 +249,11 @@ engine_run__same_add_again__serial_stays(void **state)
 
 /* Rule: requests that wait together become one slot and one step of the
  * serial. */
-static void
-engine_run__batch__one_slot(void **state)
+TEST(engine_run__batch__one_slot, FIXTURE)
 {
 	enum { N = 50 };
 	static struct submission all[N];
 
-	(void)state;
 	struct engine *engine = open_engine();
 	struct engine_status before = status_of(engine);
 	for (unsigned i = 0; i < N; i++) {
@@ -279,77 +274,244 @@ engine_run__batch__one_slot(void **state)
 	engine_close(engine);
 }
 
-/* Make a request that adds the text at n numbers. */
-static void
-make_bulk(struct submission *submission, unsigned n, const char *text)
-{
-	char digits[24];
+enum { BULK = 8000 }; /* names of one request; the store lets them gather */
 
-	make_add(submission, "1", text);
-	struct request_rr *all = arena_alloc(&submission->arena, n * sizeof *all);
-	for (unsigned i = 0; i < n; i++) {
-		struct owner owner = { 0 };
-		snprintf(digits, sizeof digits, "1201555%04u", i);
-		for (const char *c = digits; *c != '\0'; c++)
-			assert_int_equal(owner_push(&owner, c, 1), OK);
-		all[i] = submission->request.changes[0];
-		all[i].owner.data = arena_copy(&submission->arena, owner.bytes, owner.len);
-		all[i].owner.len = owner.len;
+/* Make a key, give it another secret, or revoke it. */
+enum key_act { KEY_ADD, KEY_ROTATE, KEY_REVOKE };
+
+static void
+change_key(struct engine *engine, const struct dname *name, enum key_act act)
+{
+	static const uint8_t secret[32] = { 7 };
+	uint8_t sealed[sizeof secret + SEAL_EXTRA];
+	struct key_record key = {
+		.role = ROLE_CARRIER, .ocn = "1510", .algorithm = MAC_SHA256, .made_ms = 1
+	};
+	struct submission submission;
+	struct owner owner;
+	struct node before;
+	enum status status = OK;
+
+	make_add(&submission, "1", "x");
+	key.sealed.data = sealed;
+	key.sealed.len = secret_seal(sealed, secret, sizeof secret, engine_secrets(engine));
+	assert_int_equal(key_owner(&owner, name), OK);
+	assert_int_equal(
+	    store_get(engine_store(engine), owner_blob(&owner), &submission.arena, &before), OK);
+	if (act == KEY_ADD) {
+		status = key_add_request(
+		    &submission.arena, &submission.request, name, &key, before.rrsets);
+	} else {
+		assert_int_equal(key_read(&key, before.rrsets), OK);
+		key.version += act == KEY_ROTATE;
+		if (act == KEY_REVOKE) {
+			key.state = KEY_REVOKED;
+			key.sealed.len = 0;
+		}
+		status = key_replace_request(
+		    &submission.arena, &submission.request, name, &key, before.rrsets);
 	}
-	submission->request.changes = all;
-	submission->request.n_changes = n;
+	assert_int_equal(status, OK);
+	engine_submit(engine, &submission);
+	engine_run(engine);
+	assert_int_equal(submission.status, OK);
+	assert_int_equal(submission.outcome.rcode, 0);
+	arena_fini(&submission.arena);
 }
 
-/* Rule: expensive requests are spread over several slots, even if their
- * transactions are short. Otherwise the leader would be silent for too long. */
+/* Make a change of the carrier 1510, signed with a key of change_key. */
 static void
-engine_run__much_work__several_slots(void **state)
+make_carrier_add(struct submission *submission, const struct dname *key, const char *digits)
 {
-	enum { N = 4000, REQUESTS = 2 * ENGINE_BATCH_WORK / N };
-	static struct submission all[REQUESTS];
-	size_t work = 0;
+	make_add(submission, digits, "cnam=ACME");
+	submission->request.channel = CHANNEL_UPDATE;
+	submission->request.actor = (struct actor){ .role = ROLE_CARRIER,
+		.ocn = "1510",
+		.key = *key,
+		.key_version = 1,
+		.registrar = "r1" };
+}
 
-	(void)state;
-	SLOW_TEST();
-	struct engine *engine = open_engine();
-	for (unsigned i = 0; i < REQUESTS; i++) {
-		make_bulk(&all[i], N, "ocn=1510"); /* only the first one changes anything */
-		engine_submit(engine, &all[i]);
-	}
-	while (!engine_is_idle(engine))
+static uint64_t
+history_bytes(const struct engine *engine)
+{
+	return history_quota_usage(engine->batch.history_quota, account_of_carrier("1510"))
+	    .history_bytes;
+}
+
+/* Submit a carrier's change. @return the history that it was charged. */
+static uint64_t
+charge_of(struct engine *engine, struct submission *submission)
+{
+	const uint64_t before = history_bytes(engine);
+
+	engine_submit(engine, submission);
+	while (submission->arg == NULL)
 		engine_run(engine);
-	for (unsigned i = 0; i < REQUESTS; i++) {
-		assert_int_equal(all[i].outcome.rcode, 0);
-		if (i > 0 && all[i].slot != all[i - 1].slot)
-			work = 0;
-		assert_true(work < ENGINE_BATCH_WORK);
-		work += all[i].outcome.work;
-		arena_fini(&all[i].arena);
-	}
-	assert_true(all[REQUESTS - 1].slot > all[0].slot);
+	assert_string_equal(submission->outcome.reason.text, "");
+	arena_fini(&submission->arena);
+	return history_bytes(engine) - before;
+}
+
+/* Rule: a carrier is charged once for a request that is validated twice,
+ * because it did not fit the batch or because its batch was dropped. */
+TEST(batch_fill__validated_twice__charged_once, FIXTURE)
+{
+	struct engine *engine = open_engine();
+	struct queue waiting = { .first = NULL };
+	struct submission submission;
+	struct dname key;
+
+	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
+	change_key(engine, &key, KEY_ADD);
+	add_number(engine, "12345", "ocn=1510");
+	add_number(engine, "12346", "ocn=1510");
+	add_number(engine, "12347", "ocn=1510");
+	make_carrier_add(&submission, &key, "12345");
+	/* no decay during the test */
+	history_quota_advance(engine->batch.history_quota, UINT64_MAX);
+	const uint64_t once = charge_of(engine, &submission);
+	assert_true(once > 0);
+
+	crowded = &engine->batch;
+	make_carrier_add(&submission, &key, "12346");
+	assert_int_equal(charge_of(engine, &submission), once);
+	assert_null(crowded);
+
+	make_carrier_add(&submission, &key, "12347");
+	queue_append(&waiting, &submission);
+	assert_int_equal(batch_fill(&engine->batch, &waiting, &reason), OK);
+	assert_int_equal(engine->batch.n, 1);
+	batch_return(&engine->batch, &waiting);
+	assert_int_equal(history_bytes(engine), 2 * once);
+	arena_fini(&submission.arena);
 	engine_close(engine);
 }
 
-/* Rule: after a batch that was full by its bytes, the next one is empty
- * again. */
 static void
-engine_run__after_a_full_batch__goes_on(void **state)
+let_debts_drain(void *arg)
 {
-	enum { N = 5000 };
-	static struct submission bulk;
-	char text[251] = "x-note=";
+	(void)arg;
+	skipped_ms = FAIR_SHARE_DEBT_MS;
+}
 
-	(void)state;
-	SLOW_TEST();
-	memset(text + 7, 'a', sizeof text - 8);
+/* Rule: a carrier's requests keep their order, even if its debt drains while
+ * the first of them yields to somebody else's. */
+TEST(batch_fill__debt_drains_meanwhile__order_kept, FIXTURE)
+{
 	struct engine *engine = open_engine();
-	make_bulk(&bulk, N, text);
-	engine_submit(engine, &bulk);
+	struct fair_share *fair_share = &engine->batch.fair_share;
+	struct submission first;
+	struct submission other;
+	struct submission second;
+	struct dname key;
+
+	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
+	change_key(engine, &key, KEY_ADD);
+	add_number(engine, "12345", "ocn=1510");
+	make_carrier_add(&first, &key, "12345");
+	make_add(&other, "12346", "ocn=5678");
+	make_carrier_add(&second, &key, "12345");
+
+	fair_share->accounts[0].account = account_of_carrier("1510");
+	fair_share->accounts[0].paid_ms = clock_mono_ms() + FAIR_SHARE_DEBT_MS;
+	engine->batch.busy = let_debts_drain;
+	engine_submit(engine, &first);
+	engine_submit(engine, &other);
+	engine_submit(engine, &second);
+	while (!engine_is_idle(engine))
+		engine_run(engine);
+	/* the two are the same change, so only the earlier one has an effect */
+	assert_int_equal(first.n_changed, 1);
+	assert_int_equal(second.n_changed, 0);
+	assert_true(other.slot < first.slot);
+	arena_fini(&first.arena);
+	arena_fini(&other.arena);
+	arena_fini(&second.arena);
+	engine_close(engine);
+}
+
+/* Rule: without space in the reply cache a request is throttled and takes no
+ * slot, but a repeat still gets its first result. */
+TEST(batch_fill__reply_cache_full__only_repeats_pass, FIXTURE)
+{
+	struct engine *engine = open_engine();
+	const uint64_t now_s = clock_wall_ms() / 1000;
+	struct submission all[3]; /* a request, its repeat, and another */
+	struct dname key;
+
+	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
+	change_key(engine, &key, KEY_ADD);
+	add_number(engine, "12345", "ocn=1510");
+	engine->batch.machine->reply_cache.max = engine->batch.machine->reply_cache.n + 1;
+	for (size_t i = 0; i < 3; i++) {
+		make_carrier_add(&all[i], &key, "12345");
+		memset(&all[i].request.id, i < 2 ? 1 : 2, sizeof all[i].request.id);
+		all[i].request.time_signed_s = now_s;
+		all[i].request.fudge_s = FUDGE_MAX_S;
+		engine_submit(engine, &all[i]);
+		while (all[i].arg == NULL)
+			engine_run(engine);
+		assert_int_equal(all[i].status, OK);
+		assert_int_equal(all[i].slot, all[0].slot);
+		assert_int_equal(
+		    all[i].outcome.error_code, i < 2 ? ERROR_CODE_NONE : ERROR_CODE_THROTTLED);
+		arena_fini(&all[i].arena);
+	}
+	engine_close(engine);
+}
+
+/* Rule: the requests of a paused carrier wait in their order, and do not fail.
+ * Others go on, and the engine sleeps until the pause ends. A repeat of a
+ * decided request then gets its first result. */
+TEST(engine_run__carrier_paused__its_requests_wait, FIXTURE)
+{
+	static const char *const digits[] = { "12345", "12345", "12346" };
+	struct engine *engine = open_engine();
+	struct fair_share *fair_share = &engine->batch.fair_share;
+	const uint64_t end_ms = clock_mono_ms() + 3600 * 1000;
+	const uint64_t now_s = clock_wall_ms() / 1000;
+	struct submission all[3]; /* a request, its repeat, and another */
+	struct dname key;
+
+	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
+	change_key(engine, &key, KEY_ADD);
+	add_number(engine, "12345", "ocn=1510");
+	add_number(engine, "12346", "ocn=1510");
+	for (size_t i = 0; i < 3; i++) {
+		make_carrier_add(&all[i], &key, digits[i]);
+		memset(&all[i].request.id, i < 2 ? 1 : 2, sizeof all[i].request.id);
+		all[i].request.time_signed_s = now_s;
+		all[i].request.fudge_s = FUDGE_MAX_S;
+	}
+	(void)charge_of(engine, &all[0]);
+
+	fair_share->accounts[0].account = account_of_carrier("1510");
+	fair_share->accounts[0].paid_ms = end_ms;
+	fair_share->accounts[0].resume_ms = end_ms;
+	engine_submit(engine, &all[1]);
+	engine_submit(engine, &all[2]);
+	add_number(engine, "12347", "ocn=5678");
+	assert_null(all[1].arg);
+	assert_null(all[2].arg);
+	/* nor does a batch that has space take them */
+	struct queue *waiting = &engine->requests.waiting;
+	assert_int_equal(batch_fill(&engine->batch, waiting, &reason), OK);
+	assert_int_equal(waiting->n, 2);
+	assert_ptr_equal(waiting->first, &all[1]);
 	engine_run(engine);
-	assert_int_equal(bulk.outcome.rcode, 0);
-	assert_int_equal(status_of(engine).usage.numbers, N);
-	arena_fini(&bulk.arena);
-	add_number(engine, "12025550123", "ocn=1510");
+	assert_true(engine->retry_ms > 0 && engine->retry_ms <= end_ms);
+
+	fair_share->accounts[0].resume_ms = clock_mono_ms();
+	while (!engine_is_idle(engine))
+		engine_run(engine);
+	for (size_t i = 1; i < 3; i++) {
+		assert_int_equal(all[i].status, OK);
+		assert_int_equal(all[i].outcome.rcode, 0);
+		arena_fini(&all[i].arena);
+	}
+	assert_int_equal(all[1].slot, all[0].slot);
+	assert_int_equal(all[2].slot, all[0].slot + 2);
 	engine_close(engine);
 }
 
@@ -381,14 +543,12 @@ open_pool_without_aging(struct engine *engine)
 
 /* Rule: when a number stops aging, its whois data go, whether or not the
  * store has written them yet. */
-static void
-engine_run__number_released__whois_data_gone(void **state)
+TEST(engine_run__number_released__whois_data_gone, FIXTURE)
 {
 	static const char *const numbers[] = { "12015550001", "12015550002" };
 	struct submission submission;
 	struct arena arena;
 
-	(void)state;
 	struct engine *engine = open_engine();
 	open_pool_without_aging(engine);
 	for (unsigned i = 0; i < 2; i++) {
@@ -416,49 +576,74 @@ engine_run__number_released__whois_data_gone(void **state)
 	engine_close(engine);
 }
 
-/* E1: after kill -9, everything that was answered is there, however far the
- * store was. */
+/* Make a request that adds the text at n numbers. */
 static void
-engine_open__killed_while_adding__all_answered_there(void **state)
+make_bulk(struct submission *submission, unsigned n, const char *text)
 {
-	enum { ROUNDS = 8 };
-	uint64_t expected = 0;
+	char digits[24];
 
-	(void)state;
-	SLOW_TEST();
-	for (unsigned round = 0; round < ROUNDS; round++) {
-		int pipe_fds[2];
-		assert_int_equal(pipe(pipe_fds), 0);
-		pid_t child = fork();
-		if (child == 0) {
-			struct engine *engine = open_engine();
-			for (unsigned i = 0;; i++) {
-				char digits[16];
-				snprintf(digits, sizeof digits, "1%03u%07u", round, i);
-				add_number(engine, digits, "ocn=1510");
-				if (write(pipe_fds[1], ".", 1) != 1)
-					_exit(1);
-			}
-		}
-		close(pipe_fds[1]);
-		uint64_t answered = 0;
-		char byte;
-		while (answered < 30 + 17 * round && read(pipe_fds[0], &byte, 1) == 1)
-			answered++;
-		kill(child, SIGKILL);
-		while (read(pipe_fds[0], &byte, 1) == 1)
-			answered++;
-		close(pipe_fds[0]);
-		assert_int_equal(waitpid(child, NULL, 0), child);
-		expected += answered;
-
-		struct engine *engine = open_engine();
-		uint64_t numbers = status_of(engine).usage.numbers;
-		/* one more may have been durable before it was answered */
-		assert_true(numbers == expected || numbers == expected + 1);
-		expected = numbers;
-		engine_close(engine);
+	make_add(submission, "1", text);
+	struct request_rr *all = arena_alloc(&submission->arena, n * sizeof *all);
+	for (unsigned i = 0; i < n; i++) {
+		struct owner owner = { 0 };
+		snprintf(digits, sizeof digits, "1201555%04u", i);
+		for (const char *c = digits; *c != '\0'; c++)
+			assert_int_equal(owner_push(&owner, c, 1), OK);
+		all[i] = submission->request.changes[0];
+		all[i].owner.data = arena_copy(&submission->arena, owner.bytes, owner.len);
+		all[i].owner.len = owner.len;
 	}
+	submission->request.changes = all;
+	submission->request.n_changes = n;
+}
+
+/* Rule: expensive requests are spread over several slots, even if their
+ * transactions are short. Otherwise the leader would be silent for too long. */
+TEST(engine_run__much_work__several_slots, FIXTURE)
+{
+	enum { N = 4000, REQUESTS = 2 * ENGINE_BATCH_WORK / N };
+	static struct submission all[REQUESTS];
+	size_t work = 0;
+
+	SLOW_TEST();
+	struct engine *engine = open_engine();
+	for (unsigned i = 0; i < REQUESTS; i++) {
+		make_bulk(&all[i], N, "ocn=1510"); /* only the first one changes anything */
+		engine_submit(engine, &all[i]);
+	}
+	while (!engine_is_idle(engine))
+		engine_run(engine);
+	for (unsigned i = 0; i < REQUESTS; i++) {
+		assert_int_equal(all[i].outcome.rcode, 0);
+		if (i > 0 && all[i].slot != all[i - 1].slot)
+			work = 0;
+		assert_true(work < ENGINE_BATCH_WORK);
+		work += all[i].outcome.work;
+		arena_fini(&all[i].arena);
+	}
+	assert_true(all[REQUESTS - 1].slot > all[0].slot);
+	engine_close(engine);
+}
+
+/* Rule: after a batch that was full by its bytes, the next one is empty
+ * again. */
+TEST(engine_run__after_a_full_batch__goes_on, FIXTURE)
+{
+	enum { N = 5000 };
+	static struct submission bulk;
+	char text[251] = "x-note=";
+
+	SLOW_TEST();
+	memset(text + 7, 'a', sizeof text - 8);
+	struct engine *engine = open_engine();
+	make_bulk(&bulk, N, text);
+	engine_submit(engine, &bulk);
+	engine_run(engine);
+	assert_int_equal(bulk.outcome.rcode, 0);
+	assert_int_equal(status_of(engine).usage.numbers, N);
+	arena_fini(&bulk.arena);
+	add_number(engine, "12025550123", "ocn=1510");
+	engine_close(engine);
 }
 
 /* --- the image's file */
@@ -507,10 +692,8 @@ is_made_anew(const char *digits)
 }
 
 /* E5: after a clean end the image comes from its file, and can be changed. */
-static void
-engine_open__closed_before__image_from_its_file(void **state)
+TEST(engine_open__closed_before__image_from_its_file, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");
 	struct digest digest = status_of(engine).digest;
@@ -527,12 +710,10 @@ engine_open__closed_before__image_from_its_file(void **state)
 
 /* E11: a store that was closed cleanly is not checked before the first
  * change; one that was left open is, if the system has started again. */
-static void
-engine_run__first_change__store_known_or_read(void **state)
+TEST(engine_run__first_change__store_known_or_read, FIXTURE)
 {
 	char path[2 * TEMP_PATH_MAX];
 
-	(void)state;
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");
 	engine_close(engine);
@@ -560,13 +741,11 @@ engine_run__first_change__store_known_or_read(void **state)
 
 /* E5: a zone cache that is modified, truncated or extended is ignored; the
  * start is only slower. */
-static void
-engine_open__zone_cache_changed__made_of_the_store(void **state)
+TEST(engine_open__zone_cache_changed__made_of_the_store, FIXTURE)
 {
 	enum { CAP = 1 << 20 };
 	uint8_t *data = malloc(CAP);
 
-	(void)state;
 	SLOW_TEST();
 	assert_non_null(data);
 	struct engine *engine = open_engine();
@@ -619,13 +798,11 @@ private_bytes(const struct engine *engine)
 
 /* E5, E11: after a kill the image comes from its older file and the journal,
  * and is the one that the store gives. The store is not read. */
-static void
-engine_open__killed_after_changes__image_from_file_and_journal(void **state)
+TEST(engine_open__killed_after_changes__image_from_file_and_journal, FIXTURE)
 {
 	char path[2 * TEMP_PATH_MAX];
 	int wait_status = 0;
 
-	(void)state;
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");
 	change_whois(engine, "12015550123", "zip=07030", CLASS_IN);
@@ -662,13 +839,11 @@ engine_open__killed_after_changes__image_from_file_and_journal(void **state)
 }
 
 /* E5: an older zone cache is ignored if the journal does not continue it. */
-static void
-engine_open__zone_cache_of_another_history__made_of_the_store(void **state)
+TEST(engine_open__zone_cache_of_another_history__made_of_the_store, FIXTURE)
 {
 	char command[4 * TEMP_PATH_MAX];
 	char path[2 * TEMP_PATH_MAX];
 
-	(void)state;
 	snprintf(
 	    command, sizeof command, "cd %s && cp -a r1 other", temp_dir_file(path, &dir, "."));
 	assert_int_equal(system(command), 0);
@@ -685,8 +860,6 @@ engine_open__zone_cache_of_another_history__made_of_the_store(void **state)
 	assert_int_equal(system(command), 0);
 	assert_true(is_made_anew("12015550124"));
 }
-
-enum { BULK = 8000 }; /* names of one request; the store lets them gather */
 
 /* Let the store write all slots. The next one then gathers for a while. */
 static void
@@ -782,12 +955,10 @@ go_on_after_file(struct engine *engine)
 
 /* E5: after a kill during an import the image comes from a file that was
  * written meanwhile, and is the one that the store gives. */
-static void
-engine_open__killed_in_bulk_changes__image_from_file_and_journal(void **state)
+TEST(engine_open__killed_in_bulk_changes__image_from_file_and_journal, FIXTURE)
 {
 	char path[2 * TEMP_PATH_MAX];
 
-	(void)state;
 	SLOW_TEST();
 	kill_after(go_on_after_file);
 	struct engine *engine = open_engine();
@@ -806,13 +977,11 @@ engine_open__killed_in_bulk_changes__image_from_file_and_journal(void **state)
 
 /* E5: a file waits until the store has its slot. If it is in place although the
  * store lacks that slot, as after a power cut, it is ignored. */
-static void
-engine_open__zone_cache_ahead_of_the_store__made_of_the_store(void **state)
+TEST(engine_open__zone_cache_ahead_of_the_store__made_of_the_store, FIXTURE)
 {
 	char from[2 * TEMP_PATH_MAX];
 	char path[2 * TEMP_PATH_MAX];
 
-	(void)state;
 	SLOW_TEST();
 	kill_after(write_ahead);
 	assert_int_equal(rename(temp_dir_file(from, &dir, "r1/image.new"), image_path(path)), 0);
@@ -824,10 +993,8 @@ engine_open__zone_cache_ahead_of_the_store__made_of_the_store(void **state)
 
 /* Rule: a file that waits for the store expires, too. It may have personal data
  * that were deleted since. */
-static void
-engine_tick__image_expired__waiting_file_removed(void **state)
+TEST(engine_tick__image_expired__waiting_file_removed, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	write_ahead(engine);
 	const bool was_there = has_file("r1/image.new");
@@ -852,10 +1019,8 @@ image_inode(void)
 
 /* Rule: the cache is written after many changes, not after a few and not for
  * a pause. The old one stays until the store has the slot of the new one. */
-static void
-engine_run__many_changes__cache_replaced_after_the_store(void **state)
+TEST(engine_run__many_changes__cache_replaced_after_the_store, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	const ino_t old = image_inode();
 	(void)signal(SIGCHLD, SIG_IGN); /* as some supervisors leave it */
@@ -876,10 +1041,8 @@ engine_run__many_changes__cache_replaced_after_the_store(void **state)
 }
 
 /* Rule: an import postpones the cache until it ends, but not without limit. */
-static void
-zone_cache_is_due__during_an_import__later(void **state)
+TEST(zone_cache_is_due__during_an_import__later, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	struct zone_cache cache = engine->zone_cache;
 	const size_t len = image_memory(engine->machine.image).len;
@@ -911,10 +1074,8 @@ limit_child(void)
 
 /* Rule: if the writer fails, the old cache stays, and the engine does not try
  * again at once. */
-static void
-engine_run__cache_writer_fails__old_cache_stays(void **state)
+TEST(engine_run__cache_writer_fails__old_cache_stays, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	const ino_t old = image_inode();
 	add_number(engine, "12025550123", "ocn=1510");
@@ -931,12 +1092,10 @@ engine_run__cache_writer_fails__old_cache_stays(void **state)
 
 /* Rule: whenever the store catches up, a request that waited for it is decided,
  * or the engine asks to be run again. */
-static void
-engine_run__store_catches_up_meanwhile__request_not_forgotten(void **state)
+TEST(engine_run__store_catches_up_meanwhile__request_not_forgotten, FIXTURE)
 {
 	struct submission submission;
 
-	(void)state;
 	struct engine *engine = open_engine();
 	for (unsigned n = 1; n <= 4; n++) {
 		make_add(&submission, "12025550123", "ocn=1510");
@@ -955,13 +1114,11 @@ engine_run__store_catches_up_meanwhile__request_not_forgotten(void **state)
 
 /* Rule: while bulk changes wait for the store, the control socket pauses. A
  * later UPDATE is still validated. */
-static void
-engine_run__bulk_waits_for_store__only_control_socket_pauses(void **state)
+TEST(engine_run__bulk_waits_for_store__only_control_socket_pauses, FIXTURE)
 {
 	struct submission import;
 	struct submission update;
 
-	(void)state;
 	struct engine *engine = open_engine();
 	make_add(&import, "12025550123", "ocn=1510");
 	make_add(&update, "12025550124", "ocn=1510");
@@ -982,17 +1139,58 @@ engine_run__bulk_waits_for_store__only_control_socket_pauses(void **state)
 	engine_close(engine);
 }
 
+/* E1: after kill -9, everything that was answered is there, however far the
+ * store was. */
+TEST(engine_open__killed_while_adding__all_answered_there, FIXTURE)
+{
+	enum { ROUNDS = 8 };
+	uint64_t expected = 0;
+
+	SLOW_TEST();
+	for (unsigned round = 0; round < ROUNDS; round++) {
+		int pipe_fds[2];
+		assert_int_equal(pipe(pipe_fds), 0);
+		pid_t child = fork();
+		if (child == 0) {
+			struct engine *engine = open_engine();
+			for (unsigned i = 0;; i++) {
+				char digits[16];
+				snprintf(digits, sizeof digits, "1%03u%07u", round, i);
+				add_number(engine, digits, "ocn=1510");
+				if (write(pipe_fds[1], ".", 1) != 1)
+					_exit(1);
+			}
+		}
+		close(pipe_fds[1]);
+		uint64_t answered = 0;
+		char byte;
+		while (answered < 30 + 17 * round && read(pipe_fds[0], &byte, 1) == 1)
+			answered++;
+		kill(child, SIGKILL);
+		while (read(pipe_fds[0], &byte, 1) == 1)
+			answered++;
+		close(pipe_fds[0]);
+		assert_int_equal(waitpid(child, NULL, 0), child);
+		expected += answered;
+
+		struct engine *engine = open_engine();
+		uint64_t numbers = status_of(engine).usage.numbers;
+		/* one more may have been durable before it was answered */
+		assert_true(numbers == expected || numbers == expected + 1);
+		expected = numbers;
+		engine_close(engine);
+	}
+}
+
 /* Rule: with less free space than low_disk_bytes, changes are refused with a
  * reason, and nothing of them is done. */
-static void
-engine_submit__disk_nearly_full__refused(void **state)
+TEST(engine_submit__disk_nearly_full__refused, FIXTURE)
 {
 	struct engine_config config = fixture_config();
 	struct submission submission;
 	struct engine_status before;
 	struct engine_status after;
 
-	(void)state;
 	config.low_disk_bytes = UINT64_MAX;
 	struct engine *engine = fixture_open(&config);
 	engine_status(engine, &before);
@@ -1011,14 +1209,12 @@ engine_submit__disk_nearly_full__refused(void **state)
 
 /* Rule: a change that the image has no space for is refused with the name of
  * the setting; the zone is served as before. */
-static void
-engine_submit__image_full__refused_in_words(void **state)
+TEST(engine_submit__image_full__refused_in_words, FIXTURE)
 {
 	enum { N = 500, ROUNDS = 40 };
 	static struct submission all[N];
 	struct submission *last = &all[N - 1];
 
-	(void)state;
 	conf.image_bytes = 2 << 20;
 	struct engine *engine = open_engine();
 	last->status = OK;
@@ -1074,8 +1270,7 @@ make_poison(struct arena *arena, const struct engine_status *now, const struct h
 
 /* E14: if a chosen slot cannot be applied, a start serves the state before it,
  * and refuses changes with a reason. */
-static void
-engine_open__chosen_slot_not_applicable__state_before_it(void **state)
+TEST(engine_open__chosen_slot_not_applicable__state_before_it, FIXTURE)
 {
 	const struct journal_config config = { .directory = conf.state,
 		.files = &file_ops_system,
@@ -1086,7 +1281,6 @@ engine_open__chosen_slot_not_applicable__state_before_it(void **state)
 	struct submission submission;
 	struct arena arena;
 
-	(void)state;
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");
 	const struct engine_status now = status_of(engine);
@@ -1124,8 +1318,7 @@ engine_open__chosen_slot_not_applicable__state_before_it(void **state)
 }
 
 /* Rule: a directory whose init did not finish cannot be opened. */
-static void
-engine_open__no_first_slot__refused(void **state)
+TEST(engine_open__no_first_slot__refused, FIXTURE)
 {
 	struct identity identity = { .version = VERSION_FIRST, .registrar = "r1", .id = 1 };
 	struct engine_config config = fixture_config();
@@ -1133,7 +1326,6 @@ engine_open__no_first_slot__refused(void **state)
 	struct engine *engine = NULL;
 	char path[2 * TEMP_PATH_MAX];
 
-	(void)state;
 	config.state = temp_dir_file(path, &dir, "half");
 	assert_int_equal(state_dir_create(&state_dir, path, &identity, &reason), OK);
 	state_dir_close(&state_dir);
@@ -1164,14 +1356,12 @@ send_signed(struct engine *engine, const char *digits, uint64_t signed_s, uint64
 
 /* M10: a repeated request gets its first result and slot, and decides
  * nothing, also after a restart. */
-static void
-engine_submit__repeat__first_result(void **state)
+TEST(engine_submit__repeat__first_result, FIXTURE)
 {
 	struct engine *engine = open_engine();
 	uint64_t first = 0;
 	uint64_t again = 0;
 
-	(void)state;
 	assert_int_equal(engine_load_reply_cache(engine, &reason), OK);
 	uint64_t now_s = (uint64_t)time(NULL); /* close to the engine's clock */
 	assert_int_equal(send_signed(engine, "123", now_s, &first), 0);
@@ -1188,17 +1378,35 @@ engine_submit__repeat__first_result(void **state)
 	engine_close(engine);
 }
 
+/* M10: the size limit spares the changesets whose replies are cached. */
+TEST(engine_load_reply_cache__size_limit_0__first_result, FIXTURE)
+{
+	struct engine *engine = open_engine();
+	struct trim trim = { .engine = engine, .journal_bytes = 1 << 30 };
+	const uint64_t now_s = (uint64_t)time(NULL);
+	uint64_t first = 0;
+	uint64_t again = 0;
+
+	assert_int_equal(send_signed(engine, "123", now_s, &first), 0);
+	store_wait(engine_store(engine), first);
+	assert_int_equal(trim_step(&trim, &reason), ERR_NOT_FOUND);
+	engine_close(engine);
+	engine = open_engine();
+	assert_int_equal(engine_load_reply_cache(engine, &reason), OK);
+	assert_int_equal(send_signed(engine, "124", now_s, &again), 0);
+	assert_int_equal(again, first);
+	engine_close(engine);
+}
+
 /* M10: the same for the last slot before a crash, which the journal has only
  * as accepted: the start decides it again. */
-static void
-engine_load_reply_cache__store_gone__last_slot_too(void **state)
+TEST(engine_load_reply_cache__store_gone__last_slot_too, FIXTURE)
 {
 	struct engine *engine = open_engine();
 	struct temp_dir store = { "" };
 	uint64_t first = 0;
 	uint64_t again = 0;
 
-	(void)state;
 	uint64_t now_s = (uint64_t)time(NULL);
 	assert_int_equal(send_signed(engine, "123", now_s, &first), 0);
 	engine_close(engine);
@@ -1213,8 +1421,7 @@ engine_load_reply_cache__store_gone__last_slot_too(void **state)
 
 /* M10: the same for the slots before the snapshot from which the store was
  * rebuilt, as after a join. */
-static void
-engine_load_reply_cache__from_snapshot__earlier_slots_too(void **state)
+TEST(engine_load_reply_cache__from_snapshot__earlier_slots_too, FIXTURE)
 {
 	struct engine *engine = open_engine();
 	struct temp_dir store = { "" };
@@ -1222,7 +1429,6 @@ engine_load_reply_cache__from_snapshot__earlier_slots_too(void **state)
 	uint64_t first = 0;
 	uint64_t again = 0;
 
-	(void)state;
 	uint64_t now_s = (uint64_t)time(NULL);
 	assert_int_equal(send_signed(engine, "123", now_s, &first), 0);
 	add_number(engine, "125", "ocn=1510");
@@ -1240,36 +1446,12 @@ engine_load_reply_cache__from_snapshot__earlier_slots_too(void **state)
 	engine_close(engine);
 }
 
-/* M10: the size limit spares the changesets whose replies are cached. */
-static void
-engine_load_reply_cache__size_limit_0__first_result(void **state)
-{
-	struct engine *engine = open_engine();
-	struct trim trim = { .engine = engine, .journal_bytes = 1 << 30 };
-	const uint64_t now_s = (uint64_t)time(NULL);
-	uint64_t first = 0;
-	uint64_t again = 0;
-
-	(void)state;
-	assert_int_equal(send_signed(engine, "123", now_s, &first), 0);
-	store_wait(engine_store(engine), first);
-	assert_int_equal(trim_step(&trim, &reason), ERR_NOT_FOUND);
-	engine_close(engine);
-	engine = open_engine();
-	assert_int_equal(engine_load_reply_cache(engine, &reason), OK);
-	assert_int_equal(send_signed(engine, "124", now_s, &again), 0);
-	assert_int_equal(again, first);
-	engine_close(engine);
-}
-
 /* Rule: retries in one batch produce one transaction, and get its answer. */
-static void
-engine_submit__repeat_in_the_batch__waits(void **state)
+TEST(engine_submit__repeat_in_the_batch__waits, FIXTURE)
 {
 	struct engine *engine = open_engine();
 	struct submission copies[3];
 
-	(void)state;
 	uint64_t before = status_of(engine).slot_applied;
 	uint64_t now_s = (uint64_t)time(NULL);
 	for (size_t i = 0; i < 3; i++) {
@@ -1292,13 +1474,11 @@ engine_submit__repeat_in_the_batch__waits(void **state)
 }
 
 /* Rule: BADTIME is answered at once, so a replay costs no slot. */
-static void
-engine_submit__too_late__no_slot(void **state)
+TEST(engine_submit__too_late__no_slot, FIXTURE)
 {
 	struct engine *engine = open_engine();
 	struct submission late;
 
-	(void)state;
 	uint64_t before = status_of(engine).slot_applied;
 	make_add(&late, "125", "ocn=1510");
 	late.request.time_signed_s = (uint64_t)time(NULL) - 1000;
@@ -1312,49 +1492,6 @@ engine_submit__too_late__no_slot(void **state)
 	engine_close(engine);
 }
 
-/* Make a key, give it another secret, or revoke it. */
-enum key_act { KEY_ADD, KEY_ROTATE, KEY_REVOKE };
-
-static void
-change_key(struct engine *engine, const struct dname *name, enum key_act act)
-{
-	static const uint8_t secret[32] = { 7 };
-	uint8_t sealed[sizeof secret + SEAL_EXTRA];
-	struct key_record key = {
-		.role = ROLE_CARRIER, .ocn = "1510", .algorithm = MAC_SHA256, .made_ms = 1
-	};
-	struct submission submission;
-	struct owner owner;
-	struct node before;
-	enum status status = OK;
-
-	make_add(&submission, "1", "x");
-	key.sealed.data = sealed;
-	key.sealed.len = secret_seal(sealed, secret, sizeof secret, engine_secrets(engine));
-	assert_int_equal(key_owner(&owner, name), OK);
-	assert_int_equal(
-	    store_get(engine_store(engine), owner_blob(&owner), &submission.arena, &before), OK);
-	if (act == KEY_ADD) {
-		status = key_add_request(
-		    &submission.arena, &submission.request, name, &key, before.rrsets);
-	} else {
-		assert_int_equal(key_read(&key, before.rrsets), OK);
-		key.version += act == KEY_ROTATE;
-		if (act == KEY_REVOKE) {
-			key.state = KEY_REVOKED;
-			key.sealed.len = 0;
-		}
-		status = key_replace_request(
-		    &submission.arena, &submission.request, name, &key, before.rrsets);
-	}
-	assert_int_equal(status, OK);
-	engine_submit(engine, &submission);
-	engine_run(engine);
-	assert_int_equal(submission.status, OK);
-	assert_int_equal(submission.outcome.rcode, 0);
-	arena_fini(&submission.arena);
-}
-
 /* The version of the key in the keyring; 0: it has none. */
 static uint32_t
 version_of(const struct engine *engine, const struct dname *name)
@@ -1366,14 +1503,12 @@ version_of(const struct engine *engine, const struct dname *name)
 
 /* Rule: the keyring follows each slot that changes a key, and is the same
  * after a restart. Other slots leave it alone. */
-static void
-engine_keyring__keys_change__followed(void **state)
+TEST(engine_keyring__keys_change__followed, FIXTURE)
 {
 	struct engine *engine = open_engine();
 	struct dname name;
 	struct dname authority;
 
-	(void)state;
 	assert_int_equal(dname_parse(&name, "Acme.Key.", 9, NULL), OK);
 	assert_int_equal(dname_parse(&authority, "authority.", 10, NULL), OK);
 	assert_int_equal(version_of(engine, &authority), 1);
@@ -1400,254 +1535,4 @@ engine_keyring__keys_change__followed(void **state)
 	engine_close(engine);
 }
 
-/* Make a change of the carrier 1510, signed with a key of change_key. */
-static void
-make_carrier_add(struct submission *submission, const struct dname *key, const char *digits)
-{
-	make_add(submission, digits, "cnam=ACME");
-	submission->request.channel = CHANNEL_UPDATE;
-	submission->request.actor = (struct actor){ .role = ROLE_CARRIER,
-		.ocn = "1510",
-		.key = *key,
-		.key_version = 1,
-		.registrar = "r1" };
-}
-
-static uint64_t
-history_bytes(const struct engine *engine)
-{
-	return history_quota_usage(engine->batch.history_quota, account_of_carrier("1510"))
-	    .history_bytes;
-}
-
-/* Submit a carrier's change. @return the history that it was charged. */
-static uint64_t
-charge_of(struct engine *engine, struct submission *submission)
-{
-	const uint64_t before = history_bytes(engine);
-
-	engine_submit(engine, submission);
-	while (submission->arg == NULL)
-		engine_run(engine);
-	assert_string_equal(submission->outcome.reason.text, "");
-	arena_fini(&submission->arena);
-	return history_bytes(engine) - before;
-}
-
-/* Rule: a carrier is charged once for a request that is validated twice,
- * because it did not fit the batch or because its batch was dropped. */
-static void
-batch_fill__validated_twice__charged_once(void **state)
-{
-	struct engine *engine = open_engine();
-	struct queue waiting = { .first = NULL };
-	struct submission submission;
-	struct dname key;
-
-	(void)state;
-	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
-	change_key(engine, &key, KEY_ADD);
-	add_number(engine, "12345", "ocn=1510");
-	add_number(engine, "12346", "ocn=1510");
-	add_number(engine, "12347", "ocn=1510");
-	make_carrier_add(&submission, &key, "12345");
-	/* no decay during the test */
-	history_quota_advance(engine->batch.history_quota, UINT64_MAX);
-	const uint64_t once = charge_of(engine, &submission);
-	assert_true(once > 0);
-
-	crowded = &engine->batch;
-	make_carrier_add(&submission, &key, "12346");
-	assert_int_equal(charge_of(engine, &submission), once);
-	assert_null(crowded);
-
-	make_carrier_add(&submission, &key, "12347");
-	queue_append(&waiting, &submission);
-	assert_int_equal(batch_fill(&engine->batch, &waiting, &reason), OK);
-	assert_int_equal(engine->batch.n, 1);
-	batch_return(&engine->batch, &waiting);
-	assert_int_equal(history_bytes(engine), 2 * once);
-	arena_fini(&submission.arena);
-	engine_close(engine);
-}
-
-/* Rule: without space in the reply cache a request is throttled and takes no
- * slot, but a repeat still gets its first result. */
-static void
-batch_fill__reply_cache_full__only_repeats_pass(void **state)
-{
-	struct engine *engine = open_engine();
-	const uint64_t now_s = clock_wall_ms() / 1000;
-	struct submission all[3]; /* a request, its repeat, and another */
-	struct dname key;
-
-	(void)state;
-	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
-	change_key(engine, &key, KEY_ADD);
-	add_number(engine, "12345", "ocn=1510");
-	engine->batch.machine->reply_cache.max = engine->batch.machine->reply_cache.n + 1;
-	for (size_t i = 0; i < 3; i++) {
-		make_carrier_add(&all[i], &key, "12345");
-		memset(&all[i].request.id, i < 2 ? 1 : 2, sizeof all[i].request.id);
-		all[i].request.time_signed_s = now_s;
-		all[i].request.fudge_s = FUDGE_MAX_S;
-		engine_submit(engine, &all[i]);
-		while (all[i].arg == NULL)
-			engine_run(engine);
-		assert_int_equal(all[i].status, OK);
-		assert_int_equal(all[i].slot, all[0].slot);
-		assert_int_equal(
-		    all[i].outcome.error_code, i < 2 ? ERROR_CODE_NONE : ERROR_CODE_THROTTLED);
-		arena_fini(&all[i].arena);
-	}
-	engine_close(engine);
-}
-
-/* Rule: the requests of a paused carrier wait in their order, and do not fail.
- * Others go on, and the engine sleeps until the pause ends. A repeat of a
- * decided request then gets its first result. */
-static void
-engine_run__carrier_paused__its_requests_wait(void **state)
-{
-	static const char *const digits[] = { "12345", "12345", "12346" };
-	struct engine *engine = open_engine();
-	struct fair_share *fair_share = &engine->batch.fair_share;
-	const uint64_t end_ms = clock_mono_ms() + 3600 * 1000;
-	const uint64_t now_s = clock_wall_ms() / 1000;
-	struct submission all[3]; /* a request, its repeat, and another */
-	struct dname key;
-
-	(void)state;
-	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
-	change_key(engine, &key, KEY_ADD);
-	add_number(engine, "12345", "ocn=1510");
-	add_number(engine, "12346", "ocn=1510");
-	for (size_t i = 0; i < 3; i++) {
-		make_carrier_add(&all[i], &key, digits[i]);
-		memset(&all[i].request.id, i < 2 ? 1 : 2, sizeof all[i].request.id);
-		all[i].request.time_signed_s = now_s;
-		all[i].request.fudge_s = FUDGE_MAX_S;
-	}
-	(void)charge_of(engine, &all[0]);
-
-	fair_share->accounts[0].account = account_of_carrier("1510");
-	fair_share->accounts[0].paid_ms = end_ms;
-	fair_share->accounts[0].resume_ms = end_ms;
-	engine_submit(engine, &all[1]);
-	engine_submit(engine, &all[2]);
-	add_number(engine, "12347", "ocn=5678");
-	assert_null(all[1].arg);
-	assert_null(all[2].arg);
-	/* nor does a batch that has space take them */
-	struct queue *waiting = &engine->requests.waiting;
-	assert_int_equal(batch_fill(&engine->batch, waiting, &reason), OK);
-	assert_int_equal(waiting->n, 2);
-	assert_ptr_equal(waiting->first, &all[1]);
-	engine_run(engine);
-	assert_true(engine->retry_ms > 0 && engine->retry_ms <= end_ms);
-
-	fair_share->accounts[0].resume_ms = clock_mono_ms();
-	while (!engine_is_idle(engine))
-		engine_run(engine);
-	for (size_t i = 1; i < 3; i++) {
-		assert_int_equal(all[i].status, OK);
-		assert_int_equal(all[i].outcome.rcode, 0);
-		arena_fini(&all[i].arena);
-	}
-	assert_int_equal(all[1].slot, all[0].slot);
-	assert_int_equal(all[2].slot, all[0].slot + 2);
-	engine_close(engine);
-}
-
-static void
-let_debts_drain(void *arg)
-{
-	(void)arg;
-	skipped_ms = FAIR_SHARE_DEBT_MS;
-}
-
-/* Rule: a carrier's requests keep their order, even if its debt drains while
- * the first of them yields to somebody else's. */
-static void
-batch_fill__debt_drains_meanwhile__order_kept(void **state)
-{
-	struct engine *engine = open_engine();
-	struct fair_share *fair_share = &engine->batch.fair_share;
-	struct submission first;
-	struct submission other;
-	struct submission second;
-	struct dname key;
-
-	(void)state;
-	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
-	change_key(engine, &key, KEY_ADD);
-	add_number(engine, "12345", "ocn=1510");
-	make_carrier_add(&first, &key, "12345");
-	make_add(&other, "12346", "ocn=5678");
-	make_carrier_add(&second, &key, "12345");
-
-	fair_share->accounts[0].account = account_of_carrier("1510");
-	fair_share->accounts[0].paid_ms = clock_mono_ms() + FAIR_SHARE_DEBT_MS;
-	engine->batch.busy = let_debts_drain;
-	engine_submit(engine, &first);
-	engine_submit(engine, &other);
-	engine_submit(engine, &second);
-	while (!engine_is_idle(engine))
-		engine_run(engine);
-	/* the two are the same change, so only the earlier one has an effect */
-	assert_int_equal(first.n_changed, 1);
-	assert_int_equal(second.n_changed, 0);
-	assert_true(other.slot < first.slot);
-	arena_fini(&first.arena);
-	arena_fini(&other.arena);
-	arena_fini(&second.arena);
-	engine_close(engine);
-}
-
-int
-main(void)
-{
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		CASE(init_cluster__new_directory__slot_1),
-		CASE(engine_run__add__visible_and_there_after_restart),
-		CASE(engine_run__same_add_again__serial_stays),
-		CASE(engine_run__batch__one_slot),
-		CASE(batch_fill__validated_twice__charged_once),
-		CASE(batch_fill__debt_drains_meanwhile__order_kept),
-		CASE(batch_fill__reply_cache_full__only_repeats_pass),
-		CASE(engine_run__carrier_paused__its_requests_wait),
-		CASE(engine_run__number_released__whois_data_gone),
-		CASE(engine_run__much_work__several_slots),
-		CASE(engine_run__after_a_full_batch__goes_on),
-		CASE(engine_open__closed_before__image_from_its_file),
-		CASE(engine_run__first_change__store_known_or_read),
-		CASE(engine_open__zone_cache_changed__made_of_the_store),
-		CASE(engine_open__killed_after_changes__image_from_file_and_journal),
-		CASE(engine_open__zone_cache_of_another_history__made_of_the_store),
-		CASE(engine_open__killed_in_bulk_changes__image_from_file_and_journal),
-		CASE(engine_open__zone_cache_ahead_of_the_store__made_of_the_store),
-		CASE(engine_tick__image_expired__waiting_file_removed),
-		CASE(engine_run__many_changes__cache_replaced_after_the_store),
-		CASE(zone_cache_is_due__during_an_import__later),
-		CASE(engine_run__cache_writer_fails__old_cache_stays),
-		CASE(engine_run__store_catches_up_meanwhile__request_not_forgotten),
-		CASE(engine_run__bulk_waits_for_store__only_control_socket_pauses),
-		CASE(engine_open__killed_while_adding__all_answered_there),
-		CASE(engine_submit__disk_nearly_full__refused),
-		CASE(engine_submit__image_full__refused_in_words),
-		CASE(engine_open__chosen_slot_not_applicable__state_before_it),
-		CASE(engine_open__no_first_slot__refused),
-		CASE(engine_submit__repeat__first_result),
-		CASE(engine_load_reply_cache__size_limit_0__first_result),
-		CASE(engine_load_reply_cache__store_gone__last_slot_too),
-		CASE(engine_load_reply_cache__from_snapshot__earlier_slots_too),
-		CASE(engine_submit__repeat_in_the_batch__waits),
-		CASE(engine_submit__too_late__no_slot),
-		CASE(engine_keyring__keys_change__followed),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

@@ -53,8 +53,7 @@ expect(const struct fair_share *fair_share, uint64_t now_ms, const char *order)
 
 /* Rule: requests keep their order, but those of a carrier with much debt
  * come last until the debt is paid. */
-static void
-fair_share_pop__much_time__others_first(void **state)
+TEST(fair_share_pop__much_time__others_first)
 {
 	enum { FREE_MS = FAIR_SHARE_BURST_MS / FAIR_SHARE_DIVISOR }; /* of validation */
 	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
@@ -62,7 +61,6 @@ fair_share_pop__much_time__others_first(void **state)
 	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
 	const struct actor authority = { .role = ROLE_AUTHORITY };
 
-	(void)state;
 	expect(&fair_share, 1000, "012345|");
 	for (unsigned i = 0; i < FREE_MS; i++)
 		fair_share_charge(&fair_share, account_of_actor(&one), 1, 1000);
@@ -82,8 +80,7 @@ fair_share_pop__much_time__others_first(void **state)
 
 /* Rule: others hardly notice the start of a flood. A carrier that was idle
  * yields within a tenth of a second, although its debt drains meanwhile. */
-static void
-fair_share_yields__flood_after_a_rest__soon(void **state)
+TEST(fair_share_yields__flood_after_a_rest__soon)
 {
 	enum { REQUEST_MS = 10 };
 	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
@@ -91,7 +88,6 @@ fair_share_yields__flood_after_a_rest__soon(void **state)
 		.request.actor = { .role = ROLE_CARRIER, .ocn = "5678" },
 	};
 
-	(void)state;
 	for (uint64_t begun_ms = 1000; begun_ms < 200000; begun_ms += 60000) {
 		uint64_t now_ms = begun_ms;
 		while (!fair_share_yields(&fair_share, &request, now_ms)) {
@@ -106,13 +102,11 @@ fair_share_yields__flood_after_a_rest__soon(void **state)
 
 /* Rule: with more carriers than fit, the one with the least debt is
  * forgotten. */
-static void
-fair_share_charge__many__least_forgotten(void **state)
+TEST(fair_share_charge__many__least_forgotten)
 {
 	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
 	struct actor actor = { .role = ROLE_CARRIER, .ocn = "5678" };
 
-	(void)state;
 	fair_share_charge(&fair_share, account_of_actor(&actor), 1000, 1);
 	memcpy(actor.ocn, "A000", 5);
 	for (unsigned i = 1; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {
@@ -133,15 +127,13 @@ is_paused(const struct fair_share *fair_share, const struct actor *actor, uint64
 
 /* Rule: slow requests pause a carrier that is over its budget, but only while
  * somebody else needs the leader. Quick requests never do. */
-static void
-fair_share_charge__slow_requests__only_beside_others(void **state)
+TEST(fair_share_charge__slow_requests__only_beside_others)
 {
 	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
 	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
 	uint64_t now_ms = 0;
 
-	(void)state;
 	while (now_ms < 60000) {
 		fair_share_charge(&fair_share, account_of_actor(&one), 100, now_ms += 100);
 		assert_false(is_paused(&fair_share, &one, now_ms));
@@ -164,15 +156,4 @@ fair_share_charge__slow_requests__only_beside_others(void **state)
 	    now_ms + FAIR_SHARE_PAUSE_MS);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(fair_share_pop__much_time__others_first),
-		cmocka_unit_test(fair_share_yields__flood_after_a_rest__soon),
-		cmocka_unit_test(fair_share_charge__many__least_forgotten),
-		cmocka_unit_test(fair_share_charge__slow_requests__only_beside_others),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

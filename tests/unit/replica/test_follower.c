@@ -16,6 +16,7 @@
 #include "crypto/tls.h"
 #include "crypto/seal.h"
 #include "unit/fake_clock.h"
+#include "unit/set_up.h"
 
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -263,6 +264,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static void
 hear_leader(void)
 {
@@ -324,10 +327,8 @@ add_number(void)
 
 /* E6: the leader's result alone is no answer; r2 has to apply the slot
  * first. */
-static void
-engine_on_result__slot_not_here_yet__answered_when_it_is(void **state)
+TEST(engine_on_result__slot_not_here_yet__answered_when_it_is, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *asked = submit(r2.engine, add_number());
 	assert_int_equal(r2.n_forwarded, 1);
@@ -349,10 +350,8 @@ engine_on_result__slot_not_here_yet__answered_when_it_is(void **state)
 
 /* Rule: the turn that forwards a request also flushes it, so that it never waits for more
  * traffic. */
-static void
-engine_run__request_forwarded__flushed_in_the_same_turn(void **state)
+TEST(engine_run__request_forwarded__flushed_in_the_same_turn, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *asked = submit(r2.engine, add_number());
 	assert_int_equal(r2.n_flushed, 1);
@@ -362,12 +361,10 @@ engine_run__request_forwarded__flushed_in_the_same_turn(void **state)
 
 /* E7: a request is forwarded again if the other registrar is not the leader, or
  * the connection breaks. */
-static void
-engine_on_result__not_leader__asked_again(void **state)
+TEST(engine_on_result__not_leader__asked_again, FIXTURE)
 {
 	const struct submission no = { .status = ERR_NOT_LEADER };
 
-	(void)state;
 	join();
 	struct submission *asked = submit(r2.engine, add_number());
 	engine_on_result(r2.engine, r2.tag, &no);
@@ -392,12 +389,10 @@ engine_on_result__not_leader__asked_again(void **state)
 
 /* E7: a late result for a request from before a restart is not mistaken for the
  * result of another request. */
-static void
-engine_on_result__asked_before_the_restart__ignored(void **state)
+TEST(engine_on_result__asked_before_the_restart__ignored, FIXTURE)
 {
 	struct engine_config config = config_of(&r2, "r2");
 
-	(void)state;
 	join();
 	struct submission *before = submit(r2.engine, add_number());
 	const uint64_t tag = r2.tag;
@@ -425,12 +420,10 @@ engine_on_result__asked_before_the_restart__ignored(void **state)
 
 /* Rule: the leader's time is used for requests of the control socket. With a
  * wrong clock of our own the leader would refuse them all. */
-static void
-engine_run__own_clock_off__dated_by_the_leaders(void **state)
+TEST(engine_run__own_clock_off__dated_by_the_leaders, FIXTURE)
 {
 	const uint64_t hour_s = 3600;
 
-	(void)state;
 	join();
 	clock_pass(250);
 	engine_run(r1.engine);
@@ -490,22 +483,18 @@ expires_after_rewind(uint64_t off_ms)
 
 /* Rule: if a clock that is behind was accepted by mistake, changes still expire
  * by their own time. One that is dated in the future does not stay for ever. */
-static void
-trim_step__time_went_back__own_time(void **state)
+TEST(trim_step__time_went_back__own_time, FIXTURE)
 {
-	(void)state;
 	assert_false(expires_after_rewind(0));
 	assert_true(expires_after_rewind(0 - UINT64_C(8) * 3600 * 1000));
 }
 
 /* Rule: if our wall clock jumps, the cluster's time does not jump with it, not
  * even until the next heartbeat. */
-static void
-engine_tick__own_clock_jumps__cluster_time_stays(void **state)
+TEST(engine_tick__own_clock_jumps__cluster_time_stays, FIXTURE)
 {
 	const uint64_t hour_ms = 3600 * 1000;
 
-	(void)state;
 	join();
 	const uint64_t cluster_ms = clock_wall_ms();
 	clock_guard_accept(&r2.engine->clock_guard);
@@ -538,10 +527,8 @@ engine_tick__own_clock_jumps__cluster_time_stays(void **state)
 
 /* Rule: each turn decides something, even if the process did not run for
  * most of it: init and recover have only one turn. */
-static void
-engine_run__turn_over_at_once__one_batch_decided(void **state)
+TEST(engine_run__turn_over_at_once__one_batch_decided, FIXTURE)
 {
-	(void)state;
 	fake_look_ms = 10;
 	struct submission *asked = submit(r1.engine, add_number());
 	fake_look_ms = 0;
@@ -552,8 +539,7 @@ engine_run__turn_over_at_once__one_batch_decided(void **state)
 
 /* Rule: the leader sends heartbeats while it validates a long request, or the
  * others would elect a new leader. */
-static void
-engine_run__long_validation__heard_meanwhile(void **state)
+TEST(engine_run__long_validation__heard_meanwhile, FIXTURE)
 {
 	enum { N = 2048 };
 	static struct request_rr rrs[N];
@@ -561,7 +547,6 @@ engine_run__long_validation__heard_meanwhile(void **state)
 	struct request request = add_number();
 	unsigned n_heard = 0;
 
-	(void)state;
 	join();
 	for (unsigned i = 0; i < N; i++) {
 		rrs[i] = request.changes[0];
@@ -584,10 +569,8 @@ engine_run__long_validation__heard_meanwhile(void **state)
 
 /* P11: status shows while the others have not yet confirmed what this
  * registrar promised. */
-static void
-engine_status__others_have_not_answered__not_met(void **state)
+TEST(engine_status__others_have_not_answered__not_met, FIXTURE)
 {
-	(void)state;
 	join();
 	assert_true(status_of(r1.engine).is_handshake_done); /* of all voters */
 	assert_false(status_of(r2.engine).is_handshake_done);
@@ -596,12 +579,10 @@ engine_status__others_have_not_answered__not_met(void **state)
 }
 
 /* Rule: a corrupt changeset, or one for another slot, changes nothing. */
-static void
-engine_on_changeset__not_the_next__refused(void **state)
+TEST(engine_on_changeset__not_the_next__refused, FIXTURE)
 {
 	uint8_t spoilt[4096];
 
-	(void)state;
 	join();
 	struct submission *there = submit(r1.engine, add_number());
 	struct submission *more = submit(r1.engine, add_number());
@@ -625,13 +606,11 @@ static struct blob *removed(struct name_change *change);
 
 /* Rule: a changeset that does not follow from this registrar's state is
  * refused, and the process continues: its sender's memory may be corrupt. */
-static void
-engine_on_changeset__of_another_state__refused(void **state)
+TEST(engine_on_changeset__of_another_state__refused, FIXTURE)
 {
 	uint8_t other[4096];
 	struct arena arena;
 
-	(void)state;
 	join();
 	struct submission *there = submit(r1.engine, add_number());
 	uint64_t at = status_of(r2.engine).slot_applied;
@@ -652,10 +631,8 @@ engine_on_changeset__of_another_state__refused(void **state)
 
 /* Rule: a value that nobody could apply is not accepted: once chosen, it
  * would end the whole cluster. No correct registrar sends one. */
-static void
-engine_on_message__value_spoilt__refused(void **state)
+TEST(engine_on_message__value_spoilt__refused, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *there = submit(r1.engine, add_number());
 	uint64_t slot = status_of(r1.engine).slot_applied;
@@ -810,12 +787,10 @@ meet_three(void)
 /* E12: a value that does not fit the state that it names was made by a
  * registrar with corrupt memory. Once chosen, it would stop the whole
  * cluster. */
-static void
-engine_on_message__value_not_applicable__differs(void **state)
+TEST(engine_on_message__value_not_applicable__differs, FIXTURE)
 {
 	struct arena arena;
 
-	(void)state;
 	meet_three();
 	arena_init(&arena);
 	struct paxos_message accept = { .kind = PAXOS_ACCEPT,
@@ -855,13 +830,11 @@ silent_transaction(struct arena *arena)
 
 /* E12: a value without the events of its changes is neither accepted nor
  * learned. */
-static void
-engine_on_message__events_omitted__not_accepted(void **state)
+TEST(engine_on_message__events_omitted__not_accepted, FIXTURE)
 {
 	struct history_event event = { .kind = EVENT_ALLOCATED, .to = "5678" };
 	struct arena arena;
 
-	(void)state;
 	meet_three();
 	arena_init(&arena);
 	struct transaction transaction = silent_transaction(&arena);
@@ -877,13 +850,11 @@ engine_on_message__events_omitted__not_accepted(void **state)
 
 /* E12: the same if the message also confirms the slot before, so that the value
  * cannot be checked when it arrives. */
-static void
-engine_on_message__value_behind_a_confirmation__checked(void **state)
+TEST(engine_on_message__value_behind_a_confirmation__checked, FIXTURE)
 {
 	struct changeset_header header;
 	struct arena arena;
 
-	(void)state;
 	meet_three();
 	arena_init(&arena);
 	struct paxos_message m = accept_of(value_of(&arena, NULL, 0));
@@ -905,13 +876,11 @@ engine_on_message__value_behind_a_confirmation__checked(void **state)
 
 /* Rule: a voter refuses a proposer that it knows to be false: no voter, or
  * itself. That of a value which is proposed again may be another voter. */
-static void
-engine_on_message__false_proposer__not_accepted(void **state)
+TEST(engine_on_message__false_proposer__not_accepted, FIXTURE)
 {
 	static const char *const names[] = { "", "r9", "r2", "r1" };
 	struct arena arena;
 
-	(void)state;
 	meet_three();
 	arena_init(&arena);
 	for (size_t i = 0; i < 4; i++)
@@ -923,13 +892,11 @@ engine_on_message__false_proposer__not_accepted(void **state)
 
 /* E12, P4: a value that does not fit may be chosen all the same. So a candidate
  * that cannot propose it again does not count the promise that reports it. */
-static void
-engine_on_message__promise_of_such_a_value__not_counted(void **state)
+TEST(engine_on_message__promise_of_such_a_value__not_counted, FIXTURE)
 {
 	struct paxos_message m = { .kind = PAXOS_PREVOTE_GRANTED, .from = 3 };
 	struct arena arena;
 
-	(void)state;
 	meet_three();
 	r2.n_mail = 0;
 	clock_pass((uint64_t)2 * PAXOS_ELECTION_MS);
@@ -959,10 +926,8 @@ engine_on_message__promise_of_such_a_value__not_counted(void **state)
 
 /* Rule: if a registrar is asked for changesets and sends none, others are
  * asked, too. */
-static void
-engine_run__nothing_comes__another_one_asked(void **state)
+TEST(engine_run__nothing_comes__another_one_asked, FIXTURE)
 {
-	(void)state;
 	join();
 	engine_on_connect(r2.engine, 1);
 	engine_on_connect(r2.engine, 3);
@@ -987,12 +952,10 @@ engine_run__nothing_comes__another_one_asked(void **state)
 
 /* Rule: after fetches that end at once and bring nothing, the pauses grow. A
  * removed registrar fetches nothing. */
-static void
-engine_run__refused_again_and_again__asked_less_often(void **state)
+TEST(engine_run__refused_again_and_again__asked_less_often, FIXTURE)
 {
 	enum { STEP_MS = 10, SPAN_MS = 10000 };
 
-	(void)state;
 	join();
 	engine_on_connect(r2.engine, 1);
 	struct submission *there = submit(r1.engine, add_number());
@@ -1038,10 +1001,8 @@ next_pause_ms(void)
 
 /* Rule: a learner fetches its slots in batches, but hardly pauses while a client waits for one. It
  * still backs off from a registrar that sends nothing. */
-static void
-engine_deadline__client_waits_at_learner__short_pause(void **state)
+TEST(engine_deadline__client_waits_at_learner__short_pause, FIXTURE)
 {
-	(void)state;
 	join();
 	fetch_once(false);
 	assert_int_equal(next_pause_ms(), 50);
@@ -1058,10 +1019,8 @@ engine_deadline__client_waits_at_learner__short_pause(void **state)
 }
 
 /* Rule: a timeout blames the lack of a majority only if there is no leader. */
-static void
-engine_run__timeout__reason_depends_on_leader(void **state)
+TEST(engine_run__timeout__reason_depends_on_leader, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *slow = submit(r2.engine, add_number());
 	slow->since_ms -= ENGINE_TIMEOUT_MS;
@@ -1081,10 +1040,8 @@ engine_run__timeout__reason_depends_on_leader(void **state)
 
 /* Rule: a request that was lost on the way to the leader expires, however
  * many others are decided meanwhile. */
-static void
-engine_run__forwarded_and_lost__given_up(void **state)
+TEST(engine_run__forwarded_and_lost__given_up, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *lost = submit(r2.engine, add_number());
 	struct submission *there = submit(r1.engine, add_number());
@@ -1127,10 +1084,8 @@ lag_at_leader_ms(void)
 
 /* Rule: one missing slot ages at both ends, through new connections and jumps
  * of the wall clock, until it is applied. */
-static void
-engine_tick__one_slot_does_not_arrive__ages_at_both_ends(void **state)
+TEST(engine_tick__one_slot_does_not_arrive__ages_at_both_ends, FIXTURE)
 {
-	(void)state;
 	join();
 	forget(submit(r1.engine, add_number()));
 	talk_for(4);
@@ -1150,10 +1105,8 @@ engine_tick__one_slot_does_not_arrive__ages_at_both_ends(void **state)
 
 /* Rule: a slot in flight leaves a follower caught up; one that stays missing
  * does not, although the leader is heard. */
-static void
-engine_status__slot_stays_missing__is_not_caught_up(void **state)
+TEST(engine_status__slot_stays_missing__is_not_caught_up, FIXTURE)
 {
-	(void)state;
 	meet_three();
 	struct paxos_message beat = { .kind = PAXOS_HEARTBEAT, .from = 3, .ballot = { 100, 3 } };
 
@@ -1170,12 +1123,10 @@ engine_status__slot_stays_missing__is_not_caught_up(void **state)
 }
 
 /* Rule: a proposal that never arrives ages, until a leader abandons it. */
-static void
-engine_tick__proposal_does_not_arrive__ages(void **state)
+TEST(engine_tick__proposal_does_not_arrive__ages, FIXTURE)
 {
 	struct paxos_message beat = { .kind = PAXOS_HEARTBEAT, .from = 3, .ballot = { 100, 3 } };
 
-	(void)state;
 	meet_three();
 	beat.slot = status_of(r2.engine).slot_applied + 1;
 	for (int i = 0; i < 5; i++) {
@@ -1193,10 +1144,8 @@ engine_tick__proposal_does_not_arrive__ages(void **state)
 
 /* Rule: a voter that refuses our pre-vote hears a leader, so only our link to
  * that one is down. */
-static void
-engine_status__prevote_refused__names_the_leader(void **state)
+TEST(engine_status__prevote_refused__names_the_leader, FIXTURE)
 {
-	(void)state;
 	meet_three();
 	r2.n_mail = 0;
 	clock_pass((uint64_t)2 * PAXOS_ELECTION_MS);
@@ -1214,10 +1163,8 @@ engine_status__prevote_refused__names_the_leader(void **state)
 
 /* Rule: while the disk is nearly full, a request that was forwarded before is
  * not refused: the leader may have decided it. */
-static void
-engine_run__forwarded_and_disk_low__result_awaited(void **state)
+TEST(engine_run__forwarded_and_disk_low__result_awaited, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *asked = submit(r2.engine, add_number());
 	struct submission *lost = submit(r2.engine, add_number());
@@ -1240,12 +1187,10 @@ engine_run__forwarded_and_disk_low__result_awaited(void **state)
 
 /* Rule: while the disk is nearly full, values of others are not even checked:
  * that would read the store. */
-static void
-engine_on_changeset__disk_low__ignored_until_there_is_space(void **state)
+TEST(engine_on_changeset__disk_low__ignored_until_there_is_space, FIXTURE)
 {
 	static const uint8_t bad[] = "?";
 
-	(void)state;
 	join();
 	struct submission *there = submit(r1.engine, add_number());
 	const uint64_t slot = status_of(r2.engine).slot_applied;
@@ -1263,12 +1208,10 @@ engine_on_changeset__disk_low__ignored_until_there_is_space(void **state)
 
 /* Rule: a registrar without others serves its zone for as long as its disk is
  * full. */
-static void
-engine_tick__no_others_and_disk_low__never_expires(void **state)
+TEST(engine_tick__no_others_and_disk_low__never_expires, FIXTURE)
 {
 	static const uint64_t week_ms = UINT64_C(7) * 24 * 3600 * 1000;
 
-	(void)state;
 	engine_tick(r1.engine);
 	r1.engine->monitor.low_disk_bytes = UINT64_MAX;
 	for (int i = 0; i < 2; i++) {
@@ -1283,12 +1226,10 @@ engine_tick__no_others_and_disk_low__never_expires(void **state)
 /* Rule: a registrar counts as removed when a majority of the other voters
  * that it knows says so; one voter is not enough, and those that do not vote
  * are not counted. It remembers this after a restart. */
-static void
-engine_on_removed__word_of_a_quorum__removed(void **state)
+TEST(engine_on_removed__word_of_a_quorum__removed, FIXTURE)
 {
 	struct engine_config config = config_of(&r2, "r2");
 
-	(void)state;
 	join();
 	for (uint32_t i = 2; i < 200; i++)
 		engine_on_removed(r2.engine, i);
@@ -1305,10 +1246,8 @@ engine_on_removed__word_of_a_quorum__removed(void **state)
 
 /* Rule: a majority of the other voters is enough, without this one's own
  * voice. */
-static void
-engine_on_removed__one_of_three_gone__removed(void **state)
+TEST(engine_on_removed__one_of_three_gone__removed, FIXTURE)
 {
-	(void)state;
 	join_three();
 	engine_on_removed(r2.engine, 2);
 	engine_on_removed(r2.engine, 3);
@@ -1317,12 +1256,27 @@ engine_on_removed__one_of_three_gone__removed(void **state)
 	assert_true(engine_is_removed(r2.engine));
 }
 
+/* Rule: an expired registrar believes a single voter that it knows. */
+TEST(engine_on_removed__expired__one_is_enough, FIXTURE)
+{
+	static const uint64_t week_ms = UINT64_C(7) * 24 * 3600 * 1000;
+
+	join_three();
+	engine_tick(r2.engine);
+	engine_on_removed(r2.engine, 3);
+	clock_pass(week_ms + 1);
+	engine_run(r2.engine);
+	engine_tick(r2.engine);
+	assert_int_equal(r2.membership_state, ENGINE_EXPIRED);
+	assert_false(engine_is_removed(r2.engine));
+	engine_on_removed(r2.engine, 3); /* each time that it is asked */
+	assert_true(engine_is_removed(r2.engine));
+}
+
 /* Rule: a leader's claim of a later slot is believed until a quorum denies it, so a faulty leader
  * cannot make the others stop answering. */
-static void
-engine_status__quorum_denies_leaders_slot__has_all_slots(void **state)
+TEST(engine_status__quorum_denies_leaders_slot__has_all_slots, FIXTURE)
 {
-	(void)state;
 	join_three();
 	const uint64_t slot = status_of(r2.engine).slot_applied;
 	struct consensus *consensus = &r2.engine->consensus;
@@ -1338,35 +1292,14 @@ engine_status__quorum_denies_leaders_slot__has_all_slots(void **state)
 	assert_false(status_of(r2.engine).has_all_slots);
 }
 
-/* Rule: an expired registrar believes a single voter that it knows. */
-static void
-engine_on_removed__expired__one_is_enough(void **state)
-{
-	static const uint64_t week_ms = UINT64_C(7) * 24 * 3600 * 1000;
-
-	(void)state;
-	join_three();
-	engine_tick(r2.engine);
-	engine_on_removed(r2.engine, 3);
-	clock_pass(week_ms + 1);
-	engine_run(r2.engine);
-	engine_tick(r2.engine);
-	assert_int_equal(r2.membership_state, ENGINE_EXPIRED);
-	assert_false(engine_is_removed(r2.engine));
-	engine_on_removed(r2.engine, 3); /* each time that it is asked */
-	assert_true(engine_is_removed(r2.engine));
-}
-
 /* Rule: a registrar that has heard of no quorum for a week, or for the SOA's
  * EXPIRE, does not serve the zone. The time that has passed counts, even if
  * the wall clock was set meanwhile, or the registrar was down. */
-static void
-engine_tick__alone_and_clock_jumps__serves_a_week(void **state)
+TEST(engine_tick__alone_and_clock_jumps__serves_a_week, FIXTURE)
 {
 	static const uint64_t day_ms = UINT64_C(24) * 3600 * 1000;
 	struct engine_config config = config_of(&r2, "r2");
 
-	(void)state;
 	join();
 	engine_tick(r2.engine);
 	clock_pass(2 * PAXOS_ELECTION_MS);
@@ -1395,13 +1328,11 @@ engine_tick__alone_and_clock_jumps__serves_a_week(void **state)
 
 /* Rule: an expired registrar serves again when it has caught up, not when it
  * hears a leader. A restart, with or without its memory, changes nothing. */
-static void
-engine_tick__expired_and_behind__serves_when_caught_up(void **state)
+TEST(engine_tick__expired_and_behind__serves_when_caught_up, FIXTURE)
 {
 	struct engine_config config = config_of(&r2, "r2");
 	char path[STATE_FILE_MAX];
 
-	(void)state;
 	join();
 	engine_tick(r2.engine);
 	forget(submit(r1.engine, add_number()));
@@ -1430,13 +1361,11 @@ engine_tick__expired_and_behind__serves_when_caught_up(void **state)
 /* E8: a registrar that has lost promises never votes again in its cluster,
  * whichever registrars it can reach; but it follows the leader. recover makes
  * another cluster of it. */
-static void
-engine_open__state_was_lost__follows_only(void **state)
+TEST(engine_open__state_was_lost__follows_only, FIXTURE)
 {
 	const struct engine_config config = config_of(&r2, "r2");
 	struct state_dir opened;
 
-	(void)state;
 	meet_three();
 	(void)answer_to((struct paxos_message){ .kind = PAXOS_REMEMBER,
 	    .from = 3,
@@ -1489,10 +1418,8 @@ add_key(const char *text)
 }
 
 /* E10: a change of a key is answered when all connected registrars have it. */
-static void
-engine_run__key_added__answered_when_the_others_have_it(void **state)
+TEST(engine_run__key_added__answered_when_the_others_have_it, FIXTURE)
 {
-	(void)state;
 	join();
 	engine_on_connect(r1.engine, 2);
 	struct submission *number = submit(r1.engine, add_number());
@@ -1514,10 +1441,8 @@ engine_run__key_added__answered_when_the_others_have_it(void **state)
 }
 
 /* E10: a registrar that is down or silent delays a key change only briefly. */
-static void
-engine_run__key_added_and_other_silent__answered_in_time(void **state)
+TEST(engine_run__key_added_and_other_silent__answered_in_time, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *down = add_key("k1.");
 	assert_ptr_equal(down->arg, down);
@@ -1576,10 +1501,8 @@ decide_forwarded(struct request request)
 }
 
 /* E15: a tentative result is the answer once its value is applied. */
-static void
-engine_on_result__tentative_value_chosen__answered(void **state)
+TEST(engine_on_result__tentative_value_chosen__answered, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *asked = submit(r2.engine, add_number());
 	assert_true(decide_forwarded(asked->request));
@@ -1605,10 +1528,8 @@ refuse_tentatively(void)
 
 /* E15: if another value wins the slot, the request is forwarded again, and its
  * answer has nothing of the first result. */
-static void
-engine_on_result__another_value_wins__asked_again(void **state)
+TEST(engine_on_result__another_value_wins__asked_again, FIXTURE)
 {
-	(void)state;
 	join();
 	struct submission *asked = submit(r2.engine, add_number());
 	refuse_tentatively();
@@ -1626,12 +1547,10 @@ engine_on_result__another_value_wins__asked_again(void **state)
 
 /* E7: a request with a tentative result is still forwarded again if the
  * connection breaks or the leader steps down, and still times out. */
-static void
-engine_on_result__tentative_and_undecided__still_pending(void **state)
+TEST(engine_on_result__tentative_and_undecided__still_pending, FIXTURE)
 {
 	const struct submission no = { .status = ERR_NOT_LEADER };
 
-	(void)state;
 	join();
 	struct submission *asked = submit(r2.engine, add_number());
 	refuse_tentatively();
@@ -1654,13 +1573,11 @@ engine_on_result__tentative_and_undecided__still_pending(void **state)
 }
 
 /* E10: changes of keys and of the membership have only a final result. */
-static void
-requests_on_proposed__key_or_member__no_tentative_result(void **state)
+TEST(requests_on_proposed__key_or_member__no_tentative_result, FIXTURE)
 {
 	const struct name_change changes[] = { { .owner = key_subtree() },
 		{ .owner = registrar_subtree() }, { .owner = blob_of_text("\0011") } };
 
-	(void)state;
 	join();
 	n_tentative = 0;
 	for (unsigned i = 0; i < 3; i++) {
@@ -1674,15 +1591,13 @@ requests_on_proposed__key_or_member__no_tentative_result(void **state)
 /* E9: a recover that ends before the cluster has another id has decided
  * nothing alone. The other registrars may decide otherwise what this one had
  * accepted. */
-static void
-recover_alone__ended_before_new_cluster__nothing_decided(void **state)
+TEST(recover_alone__ended_before_new_cluster__nothing_decided, FIXTURE)
 {
 	struct engine_config config = config_of(&r1, "r1");
 	const struct known_serials none = { .n = 0 };
 	char path[STATE_FILE_MAX];
 	struct recovery done;
 
-	(void)state;
 	join_as_voter();
 	const struct dname zone = engine_identity(r1.engine)->zone;
 	uint64_t slot = status_of(r1.engine).slot_applied;
@@ -1719,8 +1634,7 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 
 /* Rule: a change of the cluster can be renumbered, although its record names
  * the old slot. */
-static void
-recover_alone__invitation_accepted__decided(void **state)
+TEST(recover_alone__invitation_accepted__decided, FIXTURE)
 {
 	const struct registrar_record now = { .state = REGISTRAR_INVITED, .id = 3 };
 	struct request request = { .channel = CHANNEL_CONTROL,
@@ -1730,7 +1644,6 @@ recover_alone__invitation_accepted__decided(void **state)
 	struct recovery done;
 	struct arena arena;
 
-	(void)state;
 	join_as_voter();
 	const struct dname zone = engine_identity(r1.engine)->zone;
 	const struct registrar_step how = {
@@ -1817,12 +1730,10 @@ accepts_key(uint32_t version, bool has_alias)
 
 /* E12: a value may fit the state, and still leave one with which no registrar
  * can go on, or start again. */
-static void
-engine_on_message__value_leaves_invalid_state__not_accepted(void **state)
+TEST(engine_on_message__value_leaves_invalid_state__not_accepted, FIXTURE)
 {
 	const struct blob none = { .data = NULL };
 
-	(void)state;
 	meet_three();
 	uint64_t slot = status_of(r2.engine).slot_applied + 1;
 	assert_false(accepts("", 0, none));
@@ -1838,10 +1749,8 @@ engine_on_message__value_leaves_invalid_state__not_accepted(void **state)
 
 /* Rule: one registrar cannot move our time by a slot that it calls chosen. If
  * others have the slot, too, our own clock is wrong. */
-static void
-engine_on_changeset__dated_ahead__needs_more_voters(void **state)
+TEST(engine_on_changeset__dated_ahead__needs_more_voters, FIXTURE)
 {
-	(void)state;
 	meet_three();
 	uint64_t at = status_of(r2.engine).slot_applied;
 	struct blob value = value_of(&slots_arena, NULL, clock_wall_ms() + 3600000);
@@ -1854,10 +1763,8 @@ engine_on_changeset__dated_ahead__needs_more_voters(void **state)
 /* Rule: one faulty registrar cannot stop the others by claiming a cluster
  * version that they lack. They neither vote for it, nor call it corrupt, nor
  * exit. */
-static void
-engine_on_message__unsupported_version__refused(void **state)
+TEST(engine_on_message__unsupported_version__refused, FIXTURE)
 {
-	(void)state;
 	meet_three();
 	engine_on_connect(r2.engine, 1);
 	engine_on_connect(r2.engine, 4);
@@ -1871,10 +1778,8 @@ engine_on_message__unsupported_version__refused(void **state)
 }
 
 /* Rule: nobody deletes the cluster version, or sets one that the build lacks. */
-static void
-engine_submit__impossible_version__refused(void **state)
+TEST(engine_submit__impossible_version__refused, FIXTURE)
 {
-	(void)state;
 	join();
 	for (size_t n = 1; n <= 2; n++) {
 		const struct request_rr changes[] = {
@@ -1896,10 +1801,8 @@ engine_submit__impossible_version__refused(void **state)
 
 /* Rule: a registrar keeps its state while a reachable quorum has no newer one.
  * Voters that are down do not prevent it from catching up. */
-static void
-engine_may_fetch_snapshot__one_voter_claims_slots__no(void **state)
+TEST(engine_may_fetch_snapshot__one_voter_claims_slots__no, FIXTURE)
 {
-	(void)state;
 	meet_three();
 	engine_on_connect(r2.engine, 1);
 	engine_on_connect(r2.engine, 3);
@@ -1917,10 +1820,8 @@ engine_may_fetch_snapshot__one_voter_claims_slots__no(void **state)
 }
 
 /* P11: a witness needs a proof even if it has never sent us one. */
-static void
-engine_on_message__witness_poses_as_old_version__ignored(void **state)
+TEST(engine_on_message__witness_poses_as_old_version__ignored, FIXTURE)
 {
-	(void)state;
 	join_three();
 	const struct paxos_message lie = { .kind = PAXOS_REMEMBER,
 		.from = 3,
@@ -1930,66 +1831,4 @@ engine_on_message__witness_poses_as_old_version__ignored(void **state)
 	assert_string_equal(status_of(r2.engine).problem, "");
 }
 
-int
-main(void)
-{
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		CASE(engine_on_result__slot_not_here_yet__answered_when_it_is),
-		CASE(engine_run__request_forwarded__flushed_in_the_same_turn),
-		CASE(engine_on_result__not_leader__asked_again),
-		CASE(engine_on_result__asked_before_the_restart__ignored),
-		CASE(engine_run__own_clock_off__dated_by_the_leaders),
-		CASE(trim_step__time_went_back__own_time),
-		CASE(engine_tick__own_clock_jumps__cluster_time_stays),
-		CASE(engine_run__turn_over_at_once__one_batch_decided),
-		CASE(engine_run__long_validation__heard_meanwhile),
-		CASE(engine_status__others_have_not_answered__not_met),
-		CASE(engine_on_changeset__not_the_next__refused),
-		CASE(engine_on_changeset__of_another_state__refused),
-		CASE(engine_on_message__value_spoilt__refused),
-		CASE(engine_on_message__value_not_applicable__differs),
-		CASE(engine_on_message__events_omitted__not_accepted),
-		CASE(engine_on_message__value_behind_a_confirmation__checked),
-		CASE(engine_on_message__false_proposer__not_accepted),
-		CASE(engine_on_message__promise_of_such_a_value__not_counted),
-		CASE(engine_run__nothing_comes__another_one_asked),
-		CASE(engine_run__refused_again_and_again__asked_less_often),
-		CASE(engine_deadline__client_waits_at_learner__short_pause),
-		CASE(engine_run__timeout__reason_depends_on_leader),
-		CASE(engine_run__forwarded_and_lost__given_up),
-		CASE(engine_tick__one_slot_does_not_arrive__ages_at_both_ends),
-		CASE(engine_status__slot_stays_missing__is_not_caught_up),
-		CASE(engine_tick__proposal_does_not_arrive__ages),
-		CASE(engine_status__prevote_refused__names_the_leader),
-		CASE(engine_run__forwarded_and_disk_low__result_awaited),
-		CASE(engine_on_changeset__disk_low__ignored_until_there_is_space),
-		CASE(engine_tick__no_others_and_disk_low__never_expires),
-		CASE(engine_on_removed__word_of_a_quorum__removed),
-		CASE(engine_on_removed__one_of_three_gone__removed),
-		CASE(engine_on_removed__expired__one_is_enough),
-		CASE(engine_status__quorum_denies_leaders_slot__has_all_slots),
-		CASE(engine_tick__alone_and_clock_jumps__serves_a_week),
-		CASE(engine_tick__expired_and_behind__serves_when_caught_up),
-		CASE(engine_open__state_was_lost__follows_only),
-		CASE(engine_run__key_added__answered_when_the_others_have_it),
-		CASE(engine_run__key_added_and_other_silent__answered_in_time),
-		CASE(engine_on_result__tentative_value_chosen__answered),
-		CASE(engine_on_result__another_value_wins__asked_again),
-		CASE(engine_on_result__tentative_and_undecided__still_pending),
-		CASE(requests_on_proposed__key_or_member__no_tentative_result),
-		CASE(recover_alone__ended_before_new_cluster__nothing_decided),
-		CASE(recover_alone__invitation_accepted__decided),
-		CASE(engine_on_message__value_leaves_invalid_state__not_accepted),
-		CASE(engine_on_changeset__dated_ahead__needs_more_voters),
-		CASE(engine_on_message__unsupported_version__refused),
-		CASE(engine_submit__impossible_version__refused),
-		CASE(engine_may_fetch_snapshot__one_voter_claims_slots__no),
-		CASE(engine_on_message__witness_poses_as_old_version__ignored),
-	};
-#undef CASE
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

@@ -6,12 +6,10 @@
 #include "replica/catch_up.h"
 
 /* Rule: a slot ages from when it was first known. Idle time is no lag. */
-static void
-lag_age_ms__one_slot_missing__ages(void **state)
+TEST(lag_age_ms__one_slot_missing__ages)
 {
 	struct lag lag = { .n = 0 };
 
-	(void)state;
 	lag_note(&lag, 5, 1000);
 	lag_note(&lag, 5, 90000);
 	assert_int_equal(lag_age_ms(&lag, 5, 90000), 0);
@@ -24,12 +22,10 @@ lag_age_ms__one_slot_missing__ages(void **state)
 }
 
 /* Rule: a slot that was abandoned does not age; those before it do. */
-static void
-lag_note__lower_slot__forgets_the_higher(void **state)
+TEST(lag_note__lower_slot__forgets_the_higher)
 {
 	struct lag lag = { .n = 0 };
 
-	(void)state;
 	lag_note(&lag, 7, 1000);
 	lag_note(&lag, 6, 2000);
 	lag_note(&lag, 7, 8000);
@@ -38,13 +34,11 @@ lag_note__lower_slot__forgets_the_higher(void **state)
 }
 
 /* Rule: after a day of changes, no age is too high or much too low. */
-static void
-lag_age_ms__history_thinned_out__close(void **state)
+TEST(lag_age_ms__history_thinned_out__close)
 {
 	const uint64_t last = 86400;
 	struct lag lag = { .n = 0 };
 
-	(void)state;
 	for (uint64_t slot = 1; slot <= last; slot++)
 		lag_note(&lag, slot, slot * 1000);
 	for (uint64_t age_s = 1; age_s < last; age_s++)
@@ -52,14 +46,4 @@ lag_age_ms__history_thinned_out__close(void **state)
 		    lag_age_ms(&lag, last - age_s - 1, last * 1000), age_s * 800, age_s * 1000);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(lag_age_ms__one_slot_missing__ages),
-		cmocka_unit_test(lag_note__lower_slot__forgets_the_higher),
-		cmocka_unit_test(lag_age_ms__history_thinned_out__close),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -37,11 +37,11 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, NULL
+
 /* Rule: after a minute without progress, a registrar is silent until it has caught up. */
-static void
-lag_guard__stuck__silent_until_caught_up(void **state)
+TEST(lag_guard__stuck__silent_until_caught_up, FIXTURE)
 {
-	(void)state;
 	assert_false(pass(MINUTE - 1, 20));
 	assert_true(pass(2, 20));
 	lag_guard_report(&guard, &status);
@@ -54,11 +54,23 @@ lag_guard__stuck__silent_until_caught_up(void **state)
 	assert_false(pass(1, 21));
 }
 
-/* Rule: a change of the members that a stuck registrar has missed does not end its silence. */
-static void
-lag_guard__members_change__stays_silent(void **state)
+/* Rule: progress keeps a registrar answering, however far behind it is. A snapshot that
+ * begins again and again is no progress. */
+TEST(lag_guard__slow__answers, FIXTURE)
 {
-	(void)state;
+	for (unsigned i = 1; i <= 10; i++) {
+		status.slot_applied++;
+		assert_false(pass(MINUTE - 1, 1000 * i));
+		lag_guard_on_snapshot(&guard, i);
+		assert_false(pass(MINUTE - 1, 1000 * i));
+	}
+	lag_guard_on_snapshot(&guard, 10);
+	assert_true(pass(2, 10000));
+}
+
+/* Rule: a change of the members that a stuck registrar has missed does not end its silence. */
+TEST(lag_guard__members_change__stays_silent, FIXTURE)
+{
 	assert_true(pass(2 * MINUTE, 20));
 	for (unsigned i = 0; i < MINUTE; i++) {
 		lag_guard_on_follower(&guard, 21);
@@ -72,27 +84,9 @@ lag_guard__members_change__stays_silent(void **state)
 	assert_false(pass(LAG_GUARD_SILENCE_S, NO_LEADER));
 }
 
-/* Rule: progress keeps a registrar answering, however far behind it is. A snapshot that
- * begins again and again is no progress. */
-static void
-lag_guard__slow__answers(void **state)
-{
-	(void)state;
-	for (unsigned i = 1; i <= 10; i++) {
-		status.slot_applied++;
-		assert_false(pass(MINUTE - 1, 1000 * i));
-		lag_guard_on_snapshot(&guard, i);
-		assert_false(pass(MINUTE - 1, 1000 * i));
-	}
-	lag_guard_on_snapshot(&guard, 10);
-	assert_true(pass(2, 10000));
-}
-
 /* Rule: only a leader that is heard silences a registrar, and time without one does not count. */
-static void
-lag_guard__no_leader__answers(void **state)
+TEST(lag_guard__no_leader__answers, FIXTURE)
 {
-	(void)state;
 	assert_false(pass(1, 20) || pass(HOUR, NO_LEADER) || pass(MINUTE / 2, 20));
 	assert_true(pass(MINUTE, 20));
 	assert_true(pass(LAG_GUARD_SILENCE_S - 2, NO_LEADER));
@@ -102,10 +96,8 @@ lag_guard__no_leader__answers(void **state)
 
 /* Rule: a registrar that cannot write answers while it lacks nothing. If its minute is over by
  * then, it gets no other. */
-static void
-lag_guard__disk_long_full__silent_at_first_change(void **state)
+TEST(lag_guard__disk_long_full__silent_at_first_change, FIXTURE)
 {
-	(void)state;
 	status.can_write = false;
 	status.since_current_s = HOUR;
 	assert_false(pass(HOUR, 10));
@@ -113,28 +105,12 @@ lag_guard__disk_long_full__silent_at_first_change(void **state)
 }
 
 /* Rule: an engine that knows better overrules a heartbeat, unless it hangs. */
-static void
-lag_guard__engine_has_all_slots__believed_while_it_runs(void **state)
+TEST(lag_guard__engine_has_all_slots__believed_while_it_runs, FIXTURE)
 {
-	(void)state;
 	status.has_all_slots = true;
 	assert_false(pass(HOUR, 20));
 	hangs = true;
 	assert_true(pass(MINUTE + 5, 20));
 }
 
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup(function, setup)
-	const struct CMUnitTest tests[] = {
-		TEST(lag_guard__stuck__silent_until_caught_up),
-		TEST(lag_guard__slow__answers),
-		TEST(lag_guard__members_change__stays_silent),
-		TEST(lag_guard__no_leader__answers),
-		TEST(lag_guard__disk_long_full__silent_at_first_change),
-		TEST(lag_guard__engine_has_all_slots__believed_while_it_runs),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

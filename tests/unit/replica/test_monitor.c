@@ -10,12 +10,11 @@
 #include "rules/numbering/holder.h"
 #include "unit/force.h"
 #include "unit/replica/fixture.h"
+#include "unit/set_up.h"
 
 /* Rule: low begins below what is needed, and ends with an eighth more. */
-static void
-monitor_is_low__too_little__low_until_an_eighth_more(void **state)
+TEST(monitor_is_low__too_little__low_until_an_eighth_more)
 {
-	(void)state;
 	assert_false(monitor_is_low(false, 800, 800));
 	assert_true(monitor_is_low(false, 799, 800));
 	assert_true(monitor_is_low(true, 899, 800));
@@ -24,13 +23,11 @@ monitor_is_low__too_little__low_until_an_eighth_more(void **state)
 
 /* Rule: while changes are refused, less space is needed. That alone does not
  * end the low condition, or it would flap. */
-static void
-monitor_is_low__around_the_mark__one_change(void **state)
+TEST(monitor_is_low__around_the_mark__one_change)
 {
 	unsigned n_changes = 0;
 	bool is_low = false;
 
-	(void)state;
 	for (unsigned i = 0; i < 100; i++) {
 		bool was_low = is_low;
 		is_low = monitor_is_low(was_low, 750 + i % 5, was_low ? 700 : 800);
@@ -41,10 +38,8 @@ monitor_is_low__around_the_mark__one_change(void **state)
 }
 
 /* Rule: the current need for space counts, not that at the start of the shortage. */
-static void
-monitor_is_low__need_changes__counts(void **state)
+TEST(monitor_is_low__need_changes__counts)
 {
-	(void)state;
 	assert_true(monitor_is_low(true, 900, 1000));
 	assert_false(monitor_is_low(true, 1125, 1000));
 	assert_false(monitor_is_low(true, 680, 410));
@@ -88,10 +83,8 @@ is_tight_after(struct engine *engine, int64_t percent)
 
 /* Rule: the quota that the authority has set counts, whether it is below the default of 25% or
  * above it. */
-static void
-monitor_check__quota_percent__replaces_default(void **state)
+TEST(monitor_check__quota_percent__replaces_default)
 {
-	(void)state;
 	fixture_make(1);
 	const struct engine_config config = fixture_config();
 	struct engine *engine = fixture_open(&config);
@@ -104,17 +97,4 @@ monitor_check__quota_percent__replaces_default(void **state)
 	temp_dir_remove(&dir);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(monitor_is_low__too_little__low_until_an_eighth_more),
-		cmocka_unit_test(monitor_is_low__around_the_mark__one_change),
-		cmocka_unit_test(monitor_is_low__need_changes__counts),
-		cmocka_unit_test(monitor_check__quota_percent__replaces_default),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

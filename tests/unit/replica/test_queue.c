@@ -33,13 +33,11 @@ assert_tags(struct queue *queue, const char *tags)
 }
 
 /* Rule: requests that come back are older, so they go first. */
-static void
-queue_push_all__two__older_in_front(void **state)
+TEST(queue_push_all__two__older_in_front)
 {
 	struct queue newer = filled(3, 2);
 	struct queue older = filled(0, 3);
 
-	(void)state;
 	queue_push_all(&newer, &older);
 	assert_null(older.first);
 	assert_tags(&newer, "12345");
@@ -50,12 +48,10 @@ queue_push_all__two__older_in_front(void **state)
 }
 
 /* Rule: a request can be removed anywhere, and the others stay in order. */
-static void
-queue_remove_tag__each_position__others_in_order(void **state)
+TEST(queue_remove_tag__each_position__others_in_order)
 {
 	static const char *const remaining[] = { "234", "134", "124", "123" };
 
-	(void)state;
 	for (unsigned i = 0; i < 4; i++) {
 		struct queue queue = filled(0, 4);
 		assert_null(queue_remove_tag(&queue, 9));
@@ -68,12 +64,10 @@ queue_remove_tag__each_position__others_in_order(void **state)
 	}
 }
 
-static void
-queue_push__popped__first_again(void **state)
+TEST(queue_push__popped__first_again)
 {
 	struct queue queue = filled(0, 1);
 
-	(void)state;
 	struct submission *popped = queue_pop(&queue);
 	queue_push(&queue, popped);
 	queue_append(&queue, &all[1]);
@@ -81,14 +75,4 @@ queue_push__popped__first_again(void **state)
 	assert_tags(&queue, "12");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(queue_push_all__two__older_in_front),
-		cmocka_unit_test(queue_remove_tag__each_position__others_in_order),
-		cmocka_unit_test(queue_push__popped__first_again),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

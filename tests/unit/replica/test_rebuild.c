@@ -98,12 +98,12 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* Rule: if the store has the missing slots, the loss is reported, and a new
  * snapshot repairs it. */
-static void
-rebuild_store__oldest_segment_lost__reported_and_repaired(void **state)
+TEST(rebuild_store__oldest_segment_lost__reported_and_repaired, FIXTURE)
 {
-	(void)state;
 	move("journal/00000001.seg", "lost");
 	run_once();
 	assert_int_equal(n_reported, 1);
@@ -115,8 +115,7 @@ rebuild_store__oldest_segment_lost__reported_and_repaired(void **state)
 
 /* Rule: a store that ends before the journal is replaced only from a snapshot.
  * Without one the start is refused, and the store stays. */
-static void
-rebuild_store__old_store_and_no_snapshot__store_kept(void **state)
+TEST(rebuild_store__old_store_and_no_snapshot__store_kept, FIXTURE)
 {
 	const struct engine_config config = fixture_config();
 	char path[STATE_FILE_MAX];
@@ -126,7 +125,6 @@ rebuild_store__old_store_and_no_snapshot__store_kept(void **state)
 	struct engine *engine = NULL;
 	struct store *store = NULL;
 
-	(void)state;
 	run_once();
 	move("store", "new");
 	move("old", "store");
@@ -139,15 +137,4 @@ rebuild_store__old_store_and_no_snapshot__store_kept(void **state)
 	run_once();
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(rebuild_store__oldest_segment_lost__reported_and_repaired),
-		TEST(rebuild_store__old_store_and_no_snapshot__store_kept),
-	};
-
-	return cmocka_run_group_tests_name("storage/rebuild", tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -143,10 +143,8 @@ aborts(enum place place, bool is_afterwards)
 
 /* Rule: the request fails without a change, and the store's walk ends in the ordinary way. A debug
  * build aborts instead. */
-static void
-rules_guard_validate__rule_fails__only_its_request(void **state)
+TEST(rules_guard_validate__rule_fails__only_its_request)
 {
-	(void)state;
 	for (enum place place = IN_RULE; place <= IN_SLOT_VISITOR; place++) {
 #ifdef ENABLE_DEBUG
 		assert_true(aborts(place, false));
@@ -164,10 +162,8 @@ rules_guard_validate__rule_fails__only_its_request(void **state)
 }
 
 /* Rule: a corrupt registrar must not stay in office. */
-static void
-rules_guard_validate__anything_else_fails__aborts(void **state)
+TEST(rules_guard_validate__anything_else_fails__aborts)
 {
-	(void)state;
 	assert_false(aborts(NOWHERE, false));
 	for (enum place place = IN_READ; place <= IN_ALLOCATION; place++)
 		assert_true(aborts(place, false));
@@ -175,13 +171,4 @@ rules_guard_validate__anything_else_fails__aborts(void **state)
 	assert_true(aborts(IN_NAME_VISITOR, true));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(rules_guard_validate__rule_fails__only_its_request),
-		cmocka_unit_test(rules_guard_validate__anything_else_fails__aborts),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

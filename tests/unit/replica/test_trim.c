@@ -110,6 +110,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static bool
 never_ends(void *arg)
 {
@@ -194,15 +196,13 @@ break_store(void)
 
 /* Rule: a snapshot replaces old segments. A store that breaks then is rebuilt
  * with the same digest and all changesets. */
-static void
-trim_step__long_journal__store_made_again(void **state)
+TEST(trim_step__long_journal__store_made_again, FIXTURE)
 {
 	char path[STATE_FILE_MAX];
 	struct engine_status before;
 	struct engine_status after;
 	struct snapshot_header header;
 
-	(void)state;
 	struct engine *engine = open_engine();
 	for (unsigned i = 0; i < NAMES; i++)
 		add_much(engine, i);
@@ -270,8 +270,7 @@ purge_until_killed(unsigned n)
 
 /* Rule: wherever a purge is killed, the next process completes it, even if the
  * store is lost. The first slot rises only then. */
-static void
-trim_step__killed_at_each_point__purge_completes(void **state)
+TEST(trim_step__killed_at_each_point__purge_completes, FIXTURE)
 {
 	unsigned n = 0;
 
@@ -291,18 +290,16 @@ trim_step__killed_at_each_point__purge_completes(void **state)
 		expect_purged(2);
 		assert_int_equal(engine->machine.at.slot, 3);
 		engine_close(engine);
-		teardown(state);
-		setup(state);
+		teardown(NULL);
+		setup(NULL);
 	}
 	assert_true(n / 2 >= 10);
 }
 
 /* Rule: a slot expires after the retention period, within another quarter. A
  * row that also has a young slot stays, and causes no further purge. */
-static void
-trim_step__row_beyond_the_limit__waits(void **state)
+TEST(trim_step__row_beyond_the_limit__waits, FIXTURE)
 {
-	(void)state;
 	open_engine();
 	add_after(DAY, "a");
 	add_after(2 * MINUTE, "b"); /* in the same row */
@@ -320,10 +317,8 @@ trim_step__row_beyond_the_limit__waits(void **state)
 }
 
 /* Rule: what the size limit has deleted is purged when it would have expired. */
-static void
-trim_step__deleted_by_size__purged_in_time(void **state)
+TEST(trim_step__deleted_by_size__purged_in_time, FIXTURE)
 {
-	(void)state;
 	open_engine();
 	trim.retention_bytes = 0;
 	add_after(50 * DAY, "a");
@@ -335,10 +330,8 @@ trim_step__deleted_by_size__purged_in_time(void **state)
 }
 
 /* Rule: on a full disk, expiry does not block, and segments still go. */
-static void
-trim_step__full_disk__only_prunes(void **state)
+TEST(trim_step__full_disk__only_prunes, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	for (unsigned i = 0; i < NAMES / 2; i++)
 		add_much(engine, i);
@@ -357,10 +350,8 @@ trim_step__full_disk__only_prunes(void **state)
 
 /* Rule: a hold suspends the size limit for its slots, until it lapses or the
  * changesets have grown too much. */
-static void
-trim_hold__size_limit__bounded(void **state)
+TEST(trim_hold__size_limit__bounded, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	trim.retention_bytes = 0;
 	add_after(DAY, "a");
@@ -381,10 +372,8 @@ trim_hold__size_limit__bounded(void **state)
 
 /* Rule: a peer that never stops fetching delays a purge by a twentieth of the
  * retention period. */
-static void
-trim_hold__renewed_forever__purge_only_delayed(void **state)
+TEST(trim_hold__renewed_forever__purge_only_delayed, FIXTURE)
 {
-	(void)state;
 	struct engine *engine = open_engine();
 	add_after(101 * DAY, "a");
 	for (int day = 0; day <= 5; day++, now_ms += DAY) {
@@ -394,20 +383,4 @@ trim_hold__renewed_forever__purge_only_delayed(void **state)
 	engine_close(engine);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(trim_step__long_journal__store_made_again),
-		TEST(trim_step__killed_at_each_point__purge_completes),
-		TEST(trim_step__row_beyond_the_limit__waits),
-		TEST(trim_step__deleted_by_size__purged_in_time),
-		TEST(trim_step__full_disk__only_prunes),
-		TEST(trim_hold__size_limit__bounded),
-		TEST(trim_hold__renewed_forever__purge_only_delayed),
-	};
-
-	return cmocka_run_group_tests_name("replica/trim", tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

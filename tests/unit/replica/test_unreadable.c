@@ -29,10 +29,8 @@ add_gap(struct engine *engine, struct slot_gap gap)
 }
 
 /* Rule: that request fails and says why. The registrar goes on with others. */
-static void
-engine_submit__unreadable_record__only_that_request_fails(void **state)
+TEST(engine_submit__unreadable_record__only_that_request_fails)
 {
-	(void)state;
 	fixture_make(1);
 	const struct engine_config config = fixture_config();
 	struct engine *engine = fixture_open(&config);
@@ -46,12 +44,4 @@ engine_submit__unreadable_record__only_that_request_fails(void **state)
 	temp_dir_remove(&dir);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(engine_submit__unreadable_record__only_that_request_fails),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -7,15 +7,13 @@
 
 /* Rule: the smallest report counts, unless it is 0, is old, or comes from a
  * registrar that does not vote. */
-static void
-voter_disks_smallest__zero_old_or_no_voter__ignored(void **state)
+TEST(voter_disks_smallest__zero_old_or_no_voter__ignored)
 {
 	struct paxos_membership membership = {
 		.voters = { 1, 2, 3, 4 }, .n_voters = 4, .learners = { 5 }, .n_learners = 1
 	};
 	struct voter_disks disks = { .voters = { { .registrar = 0 } } };
 
-	(void)state;
 	assert_null(voter_disks_smallest(&disks, &membership, 0));
 	voter_disks_note(&disks, &membership, 2, 0, 1);
 	voter_disks_note(&disks, &membership, 3, 900, 1);
@@ -28,12 +26,4 @@ voter_disks_smallest__zero_old_or_no_voter__ignored(void **state)
 	assert_int_equal(voter_disks_smallest(&disks, &membership, 1)->registrar, 3);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(voter_disks_smallest__zero_old_or_no_voter__ignored),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -28,6 +28,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static void
 release(struct fixture *fixture, const char *name)
 {
@@ -59,29 +61,9 @@ end_aging(struct fixture *fixture, const char *name, const char *text)
 	fixture->request.channel = CHANNEL_UPDATE;
 }
 
-/* Otherwise the history would go on hiding the number from a later block. */
-static void
-end__outside_of_blocks__has_an_event(void **state)
-{
-	struct fixture *fixture = *state;
-	struct event_reader reader;
-	struct history_event event;
-
-	release(fixture, "3.2.1");
-	fixture->now_ms = 45 * day_ms;
-	end_aging(fixture, "3.2.1", "aging-until=" UNTIL);
-	events_begin(&reader, fixture->out.transaction.events);
-	assert_true(events_next(&reader, &event));
-	assert_int_equal(event.kind, EVENT_RELEASED);
-	assert_int_equal(strlen(event.from) + strlen(event.to) + event.detail.len, 0);
-}
-
 /* The zone shows the day and nothing else; PIN and whois data stay. */
-static void
-release__number__ages(void **state)
+TEST(release__number__ages, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	release(fixture, "3.2.1");
 	assert_true(fixture_has_txt(fixture, "3.2.1", "aging-until=" UNTIL));
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 1);
@@ -94,12 +76,24 @@ release__number__ages(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_AGING);
 }
 
-/* aging= of the innermost pool counts; 0 is none. */
-static void
-release__pools_say_how_long__innermost_counts(void **state)
+/* Otherwise the history would go on hiding the number from a later block. */
+TEST(end__outside_of_blocks__has_an_event, FIXTURE)
 {
-	struct fixture *fixture = *state;
+	struct event_reader reader;
+	struct history_event event;
 
+	release(fixture, "3.2.1");
+	fixture->now_ms = 45 * day_ms;
+	end_aging(fixture, "3.2.1", "aging-until=" UNTIL);
+	events_begin(&reader, fixture->out.transaction.events);
+	assert_true(events_next(&reader, &event));
+	assert_int_equal(event.kind, EVENT_RELEASED);
+	assert_int_equal(strlen(event.from) + strlen(event.to) + event.detail.len, 0);
+}
+
+/* aging= of the innermost pool counts; 0 is none. */
+TEST(release__pools_say_how_long__innermost_counts, FIXTURE)
+{
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "12._pool", "aging=10");
 	fixture_add_txt(fixture, "124._pool", "aging=0");
@@ -117,11 +111,8 @@ release__pools_say_how_long__innermost_counts(void **state)
 }
 
 /* All is as it was. Refused for others, and for a number that is not aging. */
-static void
-reinstate__by_the_last_holder__as_it_was(void **state)
+TEST(reinstate__by_the_last_holder__as_it_was, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	release(fixture, "3.2.1");
 	fixture_as(fixture, "5678");
 	fixture_add_txt(fixture, "3.2.1", "status=reinstated");
@@ -146,12 +137,10 @@ reinstate__by_the_last_holder__as_it_was(void **state)
 
 /* The old subscriber's callers do not reach a new one, whoever asks: its last
  * holder, another carrier, or the authority by mistake. */
-static void
-aging__changes__refused(void **state)
+TEST(aging__changes__refused, FIXTURE)
 {
 	static const char *const texts[] = { "ocn=1510", "ocn=5678", "cnam=X", "status=assigned" };
 	static const char *const ocns[] = { "1510", "5678", "" };
-	struct fixture *fixture = *state;
 
 	fixture->is_unforced = true;
 	release(fixture, "3.2.1");
@@ -186,11 +175,8 @@ aging__changes__refused(void **state)
 
 /* `prereq nxdomain` asks whether something is written there. Aging does not
  * count, so the answer is REFUSED, not YXDOMAIN. */
-static void
-aging__prerequisites__nothing_is_there(void **state)
+TEST(aging__prerequisites__nothing_is_there, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	release(fixture, "3.2.1");
 	fixture_prereq(fixture, "3.2.1", CLASS_ANY, TYPE_ANY, none);
 	fixture_expect(fixture, NXDOMAIN, ERROR_CODE_PREREQ_NAME_MISSING);
@@ -201,11 +187,8 @@ aging__prerequisites__nothing_is_there(void **state)
 }
 
 /* The subscriber has left the carrier, and ports the number with the PIN. */
-static void
-aging__port_with_pin__as_if_in_use(void **state)
+TEST(aging__port_with_pin__as_if_in_use, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	release(fixture, "3.2.1");
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", false);
@@ -226,11 +209,8 @@ aging__port_with_pin__as_if_in_use(void **state)
 }
 
 /* Or with a code of the last holder; nobody else gives one out. */
-static void
-aging__port_with_code__by_the_last_holder(void **state)
+TEST(aging__port_with_code__by_the_last_holder, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	release(fixture, "3.2.1");
 	fixture_as(fixture, "5678");
 	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
@@ -247,11 +227,8 @@ aging__port_with_code__by_the_last_holder(void **state)
 
 /* In a block the rule is the same, whoever had the number. The block's holder
  * has no right to it before the day; then it is the block's again. */
-static void
-aging__in_a_block__then_the_blocks(void **state)
+TEST(aging__in_a_block__then_the_blocks, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "*.5.2.1", TYPE_NAPTR,
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 	fixture_set_pin(fixture, "1.5.2.1", 9);
@@ -275,11 +252,8 @@ aging__in_a_block__then_the_blocks(void **state)
 
 /* The leader ends an aging period on its day, not before, whatever its clock
  * says, and only the one that it has seen. */
-static void
-end__on_the_day__all_goes(void **state)
+TEST(end__on_the_day__all_goes, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	release(fixture, "3.2.1");
 	fixture->now_ms = 45 * day_ms - 1;
 	end_aging(fixture, "3.2.1", "aging-until=" UNTIL);
@@ -302,11 +276,8 @@ end__on_the_day__all_goes(void **state)
 }
 
 /* The authority may end the aging period early. */
-static void
-end__early__authority_forces(void **state)
+TEST(end__early__authority_forces, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	release(fixture, "3.2.1");
 	fixture_as_authority(fixture);
 	fixture_force(fixture);
@@ -317,11 +288,8 @@ end__early__authority_forces(void **state)
 
 /* Nobody allocates a number of an aging block, not even its last holder. Only
  * the last holder allocates a block around an aging name. */
-static void
-aging__block__numbers_inside_and_blocks_around(void **state)
+TEST(aging__block__numbers_inside_and_blocks_around, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->is_unforced = true;
 	fixture_as_authority(fixture);
 	release(fixture, "*.5.2.1");
@@ -359,11 +327,8 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 }
 
 /* A block that routes calls is in use: the authority has to force the release. */
-static void
-release__block_in_use__refused(void **state)
+TEST(release__block_in_use__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "*.5.2.1", TYPE_NAPTR,
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 	fixture_add_txt(fixture, "1.5.2.1", "cnam=BOB");
@@ -386,12 +351,20 @@ release__block_in_use__refused(void **state)
 	assert_true(fixture_has_txt(fixture, "1.5.2.1", "cnam=BOB"));
 }
 
-/* Extensions age with their number, come back with it, and go with it. */
-static void
-release__number_with_extensions__all_age(void **state)
+/* A smaller block in a block of its holder does not age. */
+TEST(release__smaller_block__larger_one_answers, FIXTURE)
 {
-	struct fixture *fixture = *state;
+	fixture_add_txt(fixture, "*.1.5.2.1", "cnam=WEST");
+	fixture_done(fixture);
+	release(fixture, "*.1.5.2.1");
+	assert_true(fixture_is_empty(fixture, "*.1.5.2.1"));
+	fixture_add_txt(fixture, "1.1.5.2.1", "cnam=X");
+	fixture_done(fixture);
+}
 
+/* Extensions age with their number, come back with it, and go with it. */
+TEST(release__number_with_extensions__all_age, FIXTURE)
+{
 	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "1.9.2.1", "cnam=BOSS");
 	fixture_add_txt(fixture, "1.9.2.1.w", "zip=1");
@@ -411,26 +384,9 @@ release__number_with_extensions__all_age(void **state)
 	assert_false(has_saved_records(fixture, "1.9.2.1"));
 }
 
-/* A smaller block in a block of its holder does not age. */
-static void
-release__smaller_block__larger_one_answers(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_add_txt(fixture, "*.1.5.2.1", "cnam=WEST");
-	fixture_done(fixture);
-	release(fixture, "*.1.5.2.1");
-	assert_true(fixture_is_empty(fixture, "*.1.5.2.1"));
-	fixture_add_txt(fixture, "1.1.5.2.1", "cnam=X");
-	fixture_done(fixture);
-}
-
 /* A transfer leaves the aging numbers of a block to their last holders. */
-static void
-aging__block_transferred__last_holder_stays(void **state)
+TEST(aging__block_transferred__last_holder_stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1.5.2.1", "cnam=ONE");
 	fixture_set_pin(fixture, "1.5.2.1", 9);
 	fixture_done(fixture);
@@ -460,11 +416,8 @@ aging__block_transferred__last_holder_stays(void **state)
 
 /* The authority imports the zone of another registry: what is aging there ages
  * here, until the same day. Nobody else writes aging-until=. */
-static void
-aging__imported__ages(void **state)
+TEST(aging__imported__ages, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "aging-until=" UNTIL);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_AGING);
 	fixture_as_authority(fixture);
@@ -487,12 +440,10 @@ aging__imported__ages(void **state)
 }
 
 /* The registry finds an aging name by its day, and ends the aging then. */
-static void
-aging__imported_without_a_day__refused(void **state)
+TEST(aging__imported_without_a_day__refused, FIXTURE)
 {
 	static const char *const texts[] = { "aging-until=tomorrow",
 		"aging-until=", "aging-until=2027-02-30", "aging-until=2027-2-3" };
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -503,11 +454,8 @@ aging__imported_without_a_day__refused(void **state)
 
 /* A subscriber has ported a number out of 1510's block, and may use its
  * extensions: 1510 gets none of them, whatever it writes there. */
-static void
-release__behind_a_ported_number__refused(void **state)
+TEST(release__behind_a_ported_number__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "1.5.2.1", 9);
 	fixture_done(fixture);
 	fixture_as(fixture, "5678");
@@ -532,11 +480,8 @@ release__behind_a_ported_number__refused(void **state)
 }
 
 /* Scripts delete what is at a name before they write there. */
-static void
-release__with_deletes__ages(void **state)
+TEST(release__with_deletes__ages, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_delete_name(fixture, "3.2.1");
 	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "cnam=ACME"));
 	fixture_add_txt(fixture, "3.2.1", "status=released");
@@ -550,11 +495,9 @@ release__with_deletes__ages(void **state)
 
 /* Such a record can be older than the rule. It stops no leader, and the
  * authority gets rid of it. */
-static void
-aging__stored_without_a_day__can_be_deleted(void **state)
+TEST(aging__stored_without_a_day__can_be_deleted, FIXTURE)
 {
 	static const char *const texts[] = { "aging-until=tomorrow", "aging-until=2027-02-30" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 2; i++) {
 		const struct record record = { .type = TYPE_TXT,
@@ -573,11 +516,8 @@ aging__stored_without_a_day__can_be_deleted(void **state)
 }
 
 /* aging-until= is plain text at a name that is neither number nor block. */
-static void
-aging__text_at_another_name__means_nothing(void **state)
+TEST(aging__text_at_another_name__means_nothing, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "x.7.2.1", "aging-until=" UNTIL);
 	fixture_done(fixture);
@@ -590,10 +530,8 @@ aging__text_at_another_name__means_nothing(void **state)
 }
 
 /* Rule: a state that only a liar can make ends no leader. */
-static void
-release__holder_and_aging__refused(void **state)
+TEST(release__holder_and_aging__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct record records[] = {
 		{ TYPE_TXT, 300, fixture_txt(fixture, "ocn=1510") },
 		{ TYPE_TXT, 300, fixture_txt(fixture, "aging-until=2020-01-01") },
@@ -606,35 +544,4 @@ release__holder_and_aging__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_AGING);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(release__number__ages),
-		TEST(end__outside_of_blocks__has_an_event),
-		TEST(release__pools_say_how_long__innermost_counts),
-		TEST(reinstate__by_the_last_holder__as_it_was),
-		TEST(aging__changes__refused),
-		TEST(aging__prerequisites__nothing_is_there),
-		TEST(aging__port_with_pin__as_if_in_use),
-		TEST(aging__port_with_code__by_the_last_holder),
-		TEST(aging__in_a_block__then_the_blocks),
-		TEST(end__on_the_day__all_goes),
-		TEST(end__early__authority_forces),
-		TEST(aging__block__numbers_inside_and_blocks_around),
-		TEST(release__block_in_use__refused),
-		TEST(release__smaller_block__larger_one_answers),
-		TEST(release__number_with_extensions__all_age),
-		TEST(aging__block_transferred__last_holder_stays),
-		TEST(aging__imported__ages),
-		TEST(aging__imported_without_a_day__refused),
-		TEST(release__behind_a_ported_number__refused),
-		TEST(release__with_deletes__ages),
-		TEST(aging__stored_without_a_day__can_be_deleted),
-		TEST(aging__text_at_another_name__means_nothing),
-		TEST(release__holder_and_aging__refused),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

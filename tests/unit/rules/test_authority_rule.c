@@ -15,6 +15,8 @@ setup(void **state)
 	return failed;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static void
 force(struct fixture *fixture)
 {
@@ -22,12 +24,10 @@ force(struct fixture *fixture)
 }
 
 /* The checks for mistakes of carriers apply to the authority, too. */
-static void
-authority__mistakes__refused_unless_forced(void **state)
+TEST(authority__mistakes__refused_unless_forced, FIXTURE)
 {
 	static const char *const texts[] = { "status=sold", "otc=longer than 16 bytes",
 		"ocn=Deutsche Telekom AG", "color=red", "no attribute" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		fixture_add_txt(fixture, "3.2.1", texts[i]);
@@ -42,11 +42,8 @@ authority__mistakes__refused_unless_forced(void **state)
 }
 
 /* A mistyped OCN would cut the number off from its carrier. */
-static void
-authority__unknown_ocn__refused(void **state)
+TEST(authority__unknown_ocn__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "9.2.1", "ocn=5679");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_UNKNOWN_OCN);
 	fixture_add_txt(fixture, "5679._ocn", "name=New");
@@ -56,11 +53,8 @@ authority__unknown_ocn__refused(void **state)
 
 /* It names the holder that it ports a number from. In a block that is the
  * block's holder. */
-static void
-authority__ports_a_number__names_its_holder(void **state)
+TEST(authority__ports_a_number__names_its_holder, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "5678._ocn", "name=Two");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
@@ -81,8 +75,7 @@ authority__ports_a_number__names_its_holder(void **state)
 }
 
 /* `_force.N` names whom N may be ported from. It also holds if nobody has N. */
-static void
-authority__force_at_a_number__only_from_this_holder(void **state)
+TEST(authority__force_at_a_number__only_from_this_holder, FIXTURE)
 {
 	static const struct {
 		const char *name;
@@ -97,7 +90,6 @@ authority__force_at_a_number__only_from_this_holder(void **state)
 		{ "3.2.1", "_force.3.2.1", "1", NOERROR },
 		{ "7.7.7", "_force.7.7.7", "ocn=1510", NOERROR },
 	};
-	struct fixture *fixture = *state;
 
 	fixture_add_txt(fixture, "5678._ocn", "name=Two");
 	fixture_done(fixture);
@@ -112,8 +104,7 @@ authority__force_at_a_number__only_from_this_holder(void **state)
 
 /* Rule: whatever can affect a number's route has a TTL of 900 s at most, even
  * with force. Delegations and glue keep theirs. */
-static void
-ttl__above_its_limit__lowered(void **state)
+TEST(ttl__above_its_limit__lowered, FIXTURE)
 {
 	enum { WEEK = 604800 };
 	static const struct {
@@ -135,7 +126,6 @@ ttl__above_its_limit__lowered(void **state)
 		{ "1510._ocn", TYPE_TXT, "name=A", 86400 },
 		{ "3.2.1.w", TYPE_TXT, "zip=10027", 86400 },
 	};
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const uint16_t type = rows[i].type;
@@ -156,11 +146,8 @@ ttl__above_its_limit__lowered(void **state)
 }
 
 /* Lengths that end at 15 let a number be shortened in any country, not only in an open plan. */
-static void
-authority_check__record_at_a_shortened_number__refused(void **state)
+TEST(authority_check__record_at_a_shortened_number__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "0.0.7.2.2.5.3", "ocn=1510");
 	fixture_add_txt(fixture, "0.0.7.2.2.5.3", "digits=7-15");
 	fixture_done(fixture);
@@ -172,11 +159,8 @@ authority_check__record_at_a_shortened_number__refused(void **state)
 
 /* The checks are for what the authority stores. A delete that finds nothing is ignored, as in
  * RFC 2136 3.4.2, even at a name that has the wrong length for a number. */
-static void
-authority_check__delete_at_an_empty_name__length_not_checked(void **state)
+TEST(authority_check__delete_at_an_empty_name__length_not_checked, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "44._pool", "digits=4");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "1.4.4", "ocn=1510");
@@ -185,19 +169,4 @@ authority_check__delete_at_an_empty_name__length_not_checked(void **state)
 	fixture_done(fixture);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(authority__mistakes__refused_unless_forced),
-		TEST(authority__unknown_ocn__refused),
-		TEST(authority__ports_a_number__names_its_holder),
-		TEST(authority__force_at_a_number__only_from_this_holder),
-		TEST(ttl__above_its_limit__lowered),
-		TEST(authority_check__record_at_a_shortened_number__refused),
-		TEST(authority_check__delete_at_an_empty_name__length_not_checked),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -20,6 +20,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static struct tn
 tn(const char *text)
 {
@@ -76,33 +78,28 @@ put(struct fixture *fixture, const char *name, const char *text)
 }
 
 /* A released number is not offered while it ages, nor one in an aging block. */
-static void
-available_numbers_find__aging__passed(void **state)
+TEST(available_numbers_find__aging__passed, FIXTURE)
 {
-	put(*state, "1.2.1", "ocn=1510");
-	put(*state, "*.2.2.1", "ocn=1510");
-	expect(*state, "12", 3, 3, "120 123 124");
-	put(*state, "1.2.1", "status=released");
-	put(*state, "*.2.2.1", "status=released");
-	expect(*state, "12", 3, 3, "120 123 124");
+	put(fixture, "1.2.1", "ocn=1510");
+	put(fixture, "*.2.2.1", "ocn=1510");
+	expect(fixture, "12", 3, 3, "120 123 124");
+	put(fixture, "1.2.1", "status=released");
+	put(fixture, "*.2.2.1", "status=released");
+	expect(fixture, "12", 3, 3, "120 123 124");
 }
 
 /* The lowest first, and no more than asked for. */
-static void
-available_numbers_find__empty_pool__lowest(void **state)
+TEST(available_numbers_find__empty_pool__lowest, FIXTURE)
 {
-	expect(*state, "12", 4, 3, "1200 1201 1202");
-	expect(*state, "12", 3, 100, "120 121 122 123 124 125 126 127 128 129");
-	expect(*state, "12", 2, 100, "12");
+	expect(fixture, "12", 4, 3, "1200 1201 1202");
+	expect(fixture, "12", 3, 100, "120 121 122 123 124 125 126 127 128 129");
+	expect(fixture, "12", 2, 100, "12");
 }
 
 /* A number with any record is unavailable, even if it is only the
  * authority's. */
-static void
-available_numbers_find__numbers__between_them(void **state)
+TEST(available_numbers_find__numbers__between_them, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "0.2.1", "ocn=1510");
 	put(fixture, "3.2.1", "status=reserved");
 	fixture_add(fixture, "4.2.1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
@@ -112,11 +109,8 @@ available_numbers_find__numbers__between_them(void **state)
 }
 
 /* Nothing is available inside a held block, wherever the search begins. */
-static void
-available_numbers_find__block_with_holder__passed(void **state)
+TEST(available_numbers_find__block_with_holder__passed, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "*.1.2.1", "ocn=1510");
 	put(fixture, "7.3.1.2.1", "ocn=1510"); /* in it: derived records */
 	expect(fixture, "12", 4, 12,
@@ -129,22 +123,16 @@ available_numbers_find__block_with_holder__passed(void **state)
 }
 
 /* A block that nobody holds (a locality) occupies nothing. */
-static void
-available_numbers_find__unheld_block__ignored(void **state)
+TEST(available_numbers_find__unheld_block__ignored, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "*.2.1", "locality=Here");
 	put(fixture, "0.2.1", "ocn=1510");
 	expect(fixture, "12", 3, 2, "121 122");
 }
 
 /* A number that longer names begin with is not offered. */
-static void
-available_numbers_find__longer_names__not_offered(void **state)
+TEST(available_numbers_find__longer_names__not_offered, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "5.0.2.1", "ocn=1510");
 	put(fixture, "*.1.2.1", "ocn=1510");
 	fixture_add(fixture, "_sip._tcp.2.2.1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
@@ -153,11 +141,8 @@ available_numbers_find__longer_names__not_offered(void **state)
 }
 
 /* Nor are numbers that begin with a held one. */
-static void
-available_numbers_find__shorter_number_held__passed(void **state)
+TEST(available_numbers_find__shorter_number_held__passed, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "0.2.1", "ocn=1510");
 	put(fixture, "1.2.1", "cnam=X");
 	expect(fixture, "12", 4, 2, "1210 1211");
@@ -166,11 +151,8 @@ available_numbers_find__shorter_number_held__passed(void **state)
 }
 
 /* Delegated numbers are not available. */
-static void
-available_numbers_find__delegated__passed(void **state)
+TEST(available_numbers_find__delegated__passed, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "0.2.1", TYPE_NS, fixture_name(fixture, "ns1"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	expect(fixture, "12", 4, 2, "1210 1211");
@@ -179,11 +161,8 @@ available_numbers_find__delegated__passed(void **state)
 }
 
 /* Inside a pool, around one, around several, and where there is none. */
-static void
-available_numbers_find__pools__at_around_below(void **state)
+TEST(available_numbers_find__pools__at_around_below, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "139._pool", "pool=open");
 	put(fixture, "1255._pool", "pool=open"); /* inside 12 */
 	expect(fixture, "128", 4, 2, "1280 1281");
@@ -199,11 +178,8 @@ available_numbers_find__pools__at_around_below(void **state)
 }
 
 /* The authority may store a digits= that no number can have: it is ignored. */
-static void
-available_numbers_find__pool_says_16_digits__ignored(void **state)
+TEST(available_numbers_find__pool_says_16_digits__ignored, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "12._pool", "digits=4");
 	put(fixture, "123._pool", "pool=open");
 	put(fixture, "1234._pool", "pool=open");
@@ -214,10 +190,8 @@ available_numbers_find__pool_says_16_digits__ignored(void **state)
 }
 
 /* A pool with nothing left says so. */
-static void
-available_numbers_find__full__said(void **state)
+TEST(available_numbers_find__full__said, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[] = "0.2.1";
 
 	for (char d = '0'; d <= '9'; d++) {
@@ -229,17 +203,83 @@ available_numbers_find__full__said(void **state)
 	    "+125 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
-/* Numbers of 15 digits, the most there are. */
-static void
-available_numbers_find__15_digits__found(void **state)
+/* The search jumps from match to match, however large the pool is. */
+TEST(available_numbers_find__pattern__whole_prefix, FIXTURE)
 {
-	expect(*state, "12999999999999", 15, 2, "129999999999990 129999999999991");
-	expect(*state, "129999999999999", 15, 2, "129999999999999");
+	struct available_numbers_query order = { .prefix = tn("12"),
+		.digits = 15,
+		.count = 2,
+		.steps_max = 1000,
+		.pattern = "*777777777777" };
+
+	put(fixture, "*.1.2.1", "ocn=1510");
+	(void)expect_of(fixture, order, "120777777777777 122777777777777");
+	order.digits = 5;
+	order.pattern = "?2*3*3?";
+	(void)expect_of(fixture, order, "12330 12331");
+	order.pattern = "2*";
+	(void)expect_of(fixture, order, "no such number is available in the open pools at +12");
+}
+
+/* A block is available if it is empty, and as small as its pool demands. */
+TEST(available_numbers_find__size__empty_blocks, FIXTURE)
+{
+	struct available_numbers_query order = {
+		.prefix = tn("12"), .digits = 5, .count = 2, .size = 100
+	};
+
+	put(fixture, "12._pool", "block-digits=3");
+	put(fixture, "9.9.0.2.1", "ocn=1510");
+	put(fixture, "*.1.2.1", "locality=Here");
+	put(fixture, "*.5.2.2.1", "ocn=1510");
+	(void)expect_of(fixture, order, "121 123");
+	order.size = 1000;
+	(void)expect_of(fixture, order,
+	    "a carrier's block begins with at least 3 digits at +12: ask for a smaller size");
+}
+
+/* A carrier cannot take a frozen number, so the search goes on behind a frozen part of a block. It
+ * also passes a number or block that has a frozen part below it. */
+TEST(available_numbers_find__frozen_part__passed, FIXTURE)
+{
+	struct available_numbers_query order = {
+		.prefix = tn("121"), .digits = 5, .count = 2, .holder = "1510"
+	};
+
+	put(fixture, "*.1.2.1", "ocn=1510");
+	put(fixture, "*.0.1.2.1", "frozen=yes");
+	put(fixture, "*.0.1.1.2.1", "frozen=yes");
+	put(fixture, "*.7.1.1.1.2.1", "frozen=yes");
+	(void)expect_of(fixture, order, "12112 12113");
+	order.size = 10;
+	(void)expect_of(fixture, order, "1212 1213");
+}
+
+/* Only its holder finds numbers in a block: those without any values. */
+TEST(available_numbers_find__own_block__unused, FIXTURE)
+{
+	struct available_numbers_query order = {
+		.prefix = tn("121"), .digits = 4, .count = 2, .holder = "1510"
+	};
+
+	put(fixture, "*.1.2.1", "ocn=1510");
+	put(fixture, "0.1.2.1", "cnam=USED");
+	put(fixture, "2.1.2.1.w", "assignee=Jo");
+	(void)expect_of(fixture, order, "1211 1213");
+	order.holder = "5678";
+	(void)expect_of(fixture, order,
+	    "+121 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
+}
+
+/* Numbers of 15 digits, the most there are. */
+TEST(available_numbers_find__15_digits__found, FIXTURE)
+{
+	expect(fixture, "12999999999999", 15, 2, "129999999999990 129999999999991");
+	expect(fixture, "129999999999999", 15, 2, "129999999999999");
 }
 
 /* Lengths and counts that cannot be. */
-static void
-available_numbers_find__out_of_range__refused(void **state)
+TEST(available_numbers_find__out_of_range__refused, FIXTURE)
 {
 	static const struct available_numbers_query orders[] = {
 		{ .digits = 16, .count = 1 },
@@ -251,7 +291,6 @@ available_numbers_find__out_of_range__refused(void **state)
 		{ .digits = 5, .count = 1, .pattern = "" },
 		{ .digits = 5, .count = AVAILABLE_NUMBERS_MAX + 1 },
 	};
-	struct fixture *fixture = *state;
 	struct available_numbers found;
 	struct reason reason;
 
@@ -267,10 +306,8 @@ available_numbers_find__out_of_range__refused(void **state)
 }
 
 /* An error of the view is returned. */
-static void
-available_numbers_find__view_fails__its_status(void **state)
+TEST(available_numbers_find__view_fails__its_status, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct available_numbers_query order = {
 		.prefix = tn("12"), .digits = 4, .count = 1
 	};
@@ -286,78 +323,6 @@ available_numbers_find__view_fails__its_status(void **state)
 	arena_fini(&work);
 }
 
-/* The search jumps from match to match, however large the pool is. */
-static void
-available_numbers_find__pattern__whole_prefix(void **state)
-{
-	struct available_numbers_query order = { .prefix = tn("12"),
-		.digits = 15,
-		.count = 2,
-		.steps_max = 1000,
-		.pattern = "*777777777777" };
-
-	put(*state, "*.1.2.1", "ocn=1510");
-	(void)expect_of(*state, order, "120777777777777 122777777777777");
-	order.digits = 5;
-	order.pattern = "?2*3*3?";
-	(void)expect_of(*state, order, "12330 12331");
-	order.pattern = "2*";
-	(void)expect_of(*state, order, "no such number is available in the open pools at +12");
-}
-
-/* A block is available if it is empty, and as small as its pool demands. */
-static void
-available_numbers_find__size__empty_blocks(void **state)
-{
-	struct available_numbers_query order = {
-		.prefix = tn("12"), .digits = 5, .count = 2, .size = 100
-	};
-
-	put(*state, "12._pool", "block-digits=3");
-	put(*state, "9.9.0.2.1", "ocn=1510");
-	put(*state, "*.1.2.1", "locality=Here");
-	put(*state, "*.5.2.2.1", "ocn=1510");
-	(void)expect_of(*state, order, "121 123");
-	order.size = 1000;
-	(void)expect_of(*state, order,
-	    "a carrier's block begins with at least 3 digits at +12: ask for a smaller size");
-}
-
-/* A carrier cannot take a frozen number, so the search goes on behind a frozen part of a block. It
- * also passes a number or block that has a frozen part below it. */
-static void
-available_numbers_find__frozen_part__passed(void **state)
-{
-	struct available_numbers_query order = {
-		.prefix = tn("121"), .digits = 5, .count = 2, .holder = "1510"
-	};
-
-	put(*state, "*.1.2.1", "ocn=1510");
-	put(*state, "*.0.1.2.1", "frozen=yes");
-	put(*state, "*.0.1.1.2.1", "frozen=yes");
-	put(*state, "*.7.1.1.1.2.1", "frozen=yes");
-	(void)expect_of(*state, order, "12112 12113");
-	order.size = 10;
-	(void)expect_of(*state, order, "1212 1213");
-}
-
-/* Only its holder finds numbers in a block: those without any values. */
-static void
-available_numbers_find__own_block__unused(void **state)
-{
-	struct available_numbers_query order = {
-		.prefix = tn("121"), .digits = 4, .count = 2, .holder = "1510"
-	};
-
-	put(*state, "*.1.2.1", "ocn=1510");
-	put(*state, "0.1.2.1", "cnam=USED");
-	put(*state, "2.1.2.1.w", "assignee=Jo");
-	(void)expect_of(*state, order, "1211 1213");
-	order.holder = "5678";
-	(void)expect_of(*state, order,
-	    "+121 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
-}
-
 static void
 put_pool(struct fixture *fixture, const char *name, const char *digits)
 {
@@ -365,11 +330,8 @@ put_pool(struct fixture *fixture, const char *name, const char *digits)
 	put(fixture, name, digits);
 }
 
-static void
-available_numbers_find__digits_not_given__least_of_the_pool(void **state)
+TEST(available_numbers_find__digits_not_given__least_of_the_pool, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "0.0.0.2.1", "ocn=1510");
 	expect(fixture, "12", 0, 1,
 	    "no pool or block at +12 has numbers of a suitable length: check the prefix, the "
@@ -381,11 +343,8 @@ available_numbers_find__digits_not_given__least_of_the_pool(void **state)
 
 /* The search finds exactly the numbers whose state is available, even if it
  * runs out of steps all the time. */
-static void
-available_numbers_find__nested_pools__agrees_with_number_state(void **state)
+TEST(available_numbers_find__nested_pools__agrees_with_number_state, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	struct available_numbers_query query = { .prefix = tn("1"), .count = 1, .steps_max = 1 };
 	struct available_numbers found;
 	struct number_state number;
@@ -426,11 +385,8 @@ available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 
 /* Its allocation gives the length. Numbers with a PIN or an order are in use,
  * and so are the blocks around them. */
-static void
-available_numbers_find__own_block__nothing_in_use(void **state)
+TEST(available_numbers_find__own_block__nothing_in_use, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	struct available_numbers_query query = {
 		.prefix = tn("131"), .count = 1, .holder = "1510"
 	};
@@ -451,10 +407,8 @@ available_numbers_find__own_block__nothing_in_use(void **state)
 	(void)expect_of(fixture, query, "132");
 }
 
-static void
-available_numbers_find__cursor_of_another_prefix__refused(void **state)
+TEST(available_numbers_find__cursor_of_another_prefix__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct available_numbers_query query = {
 		.prefix = tn("12"), .after = tn("130"), .digits = 3, .count = 1
 	};
@@ -467,20 +421,15 @@ available_numbers_find__cursor_of_another_prefix__refused(void **state)
 	assert_string_equal(reason.text, "the cursor does not belong to the prefix");
 }
 
-static void
-available_numbers_find__pool_of_one_15_digit_number__found(void **state)
+TEST(available_numbers_find__pool_of_one_15_digit_number__found, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "139999999999999._pool", "pool=open");
 	expect(fixture, "13", 15, 2, "139999999999999");
 }
 
 /* The exception is the entry of an allocation that includes its prefix as a number. */
-static void
-available_numbers_find__entry_for_longer_numbers__prefix_not_offered(void **state)
+TEST(available_numbers_find__entry_for_longer_numbers__prefix_not_offered, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct available_numbers_query query = {
 		.prefix = tn("1310"), .count = 1, .holder = "1510"
 	};
@@ -497,46 +446,11 @@ available_numbers_find__entry_for_longer_numbers__prefix_not_offered(void **stat
 }
 
 /* In an open numbering plan, a block below a number would become its extensions. */
-static void
-available_numbers_find__block_below_in_an_open_plan__not_offered(void **state)
+TEST(available_numbers_find__block_below_in_an_open_plan__not_offered, FIXTURE)
 {
-	put(*state, "49._pool", "pool=open");
-	put(*state, "*.5.0.0.3.9.4", "ocn=1510");
-	expect(*state, "4930", 5, 2, "49301 49302");
+	put(fixture, "49._pool", "pool=open");
+	put(fixture, "*.5.0.0.3.9.4", "ocn=1510");
+	expect(fixture, "4930", 5, 2, "49301 49302");
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(available_numbers_find__aging__passed),
-		TEST(available_numbers_find__empty_pool__lowest),
-		TEST(available_numbers_find__numbers__between_them),
-		TEST(available_numbers_find__block_with_holder__passed),
-		TEST(available_numbers_find__unheld_block__ignored),
-		TEST(available_numbers_find__longer_names__not_offered),
-		TEST(available_numbers_find__shorter_number_held__passed),
-		TEST(available_numbers_find__delegated__passed),
-		TEST(available_numbers_find__pools__at_around_below),
-		TEST(available_numbers_find__pool_says_16_digits__ignored),
-		TEST(available_numbers_find__full__said),
-		TEST(available_numbers_find__pattern__whole_prefix),
-		TEST(available_numbers_find__size__empty_blocks),
-		TEST(available_numbers_find__frozen_part__passed),
-		TEST(available_numbers_find__own_block__unused),
-		TEST(available_numbers_find__15_digits__found),
-		TEST(available_numbers_find__out_of_range__refused),
-		TEST(available_numbers_find__view_fails__its_status),
-		TEST(available_numbers_find__digits_not_given__least_of_the_pool),
-		TEST(available_numbers_find__nested_pools__agrees_with_number_state),
-		TEST(available_numbers_find__own_block__nothing_in_use),
-		TEST(available_numbers_find__cursor_of_another_prefix__refused),
-		TEST(available_numbers_find__pool_of_one_15_digit_number__found),
-		TEST(available_numbers_find__entry_for_longer_numbers__prefix_not_offered),
-		TEST(available_numbers_find__block_below_in_an_open_plan__not_offered),
-	};
-#undef TEST
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

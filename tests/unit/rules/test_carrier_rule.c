@@ -8,12 +8,11 @@
 #include "base/text.h"
 #include "rules/numbering/holder.h"
 
-/* "allocate": prereq nxdomain N.Z / add ocn=. */
-static void
-allocate__available_number_in_pool__held(void **state)
-{
-	struct fixture *fixture = *state;
+#define FIXTURE fixture_setup_lengths, fixture_teardown, struct fixture *fixture
 
+/* "allocate": prereq nxdomain N.Z / add ocn=. */
+TEST(allocate__available_number_in_pool__held, FIXTURE)
+{
 	fixture_prereq(fixture, "9.2.1", CLASS_NONE, TYPE_ANY, none);
 	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "9.2.1", "cnam=NINE");
@@ -27,11 +26,8 @@ allocate__available_number_in_pool__held(void **state)
 }
 
 /* "[YXDOMAIN] allocated", even by the same carrier. */
-static void
-allocate__allocated__yxdomain(void **state)
+TEST(allocate__allocated__yxdomain, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "4.2.1", CLASS_NONE, TYPE_ANY, none);
 	fixture_add_txt(fixture, "4.2.1", "ocn=1510");
 	fixture_expect(fixture, YXDOMAIN, ERROR_CODE_PREREQ_NAME_IN_USE);
@@ -44,11 +40,8 @@ allocate__allocated__yxdomain(void **state)
 }
 
 /* Reasons name numbers and blocks as people write them, not reversed. */
-static void
-refused__anothers__said_in_numbers(void **state)
+TEST(refused__anothers__said_in_numbers, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "*.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
 	assert_string_equal(fixture->out.reason.text, "+12*: 5678 holds +124");
@@ -59,8 +52,7 @@ refused__anothers__said_in_numbers(void **state)
 
 /* Pools limit number lengths and block sizes, so that nobody allocates a whole
  * pool with one name. The longest prefix wins. */
-static void
-allocate__digits_and_block_of_the_pool__kept(void **state)
+TEST(allocate__digits_and_block_of_the_pool__kept, FIXTURE)
 {
 	static const struct {
 		const char *name;
@@ -92,7 +84,6 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 		{ "5.4.3.2.9.1", "ocn=1510", ERROR_CODE_LENGTH },
 		{ "*.8.7.6.6.4.3.2.9.1", "ocn=1510", ERROR_CODE_LENGTH },
 	};
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "17._pool", "pool=open");
@@ -125,11 +116,8 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 }
 
 /* "[REFUSED] not in an open pool". */
-static void
-allocate__outside_of_pools__refused(void **state)
+TEST(allocate__outside_of_pools__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "9.3.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NO_POOL);
 	fixture_add_txt(fixture, "1", "ocn=1510");
@@ -154,11 +142,8 @@ allocate__outside_of_pools__refused(void **state)
 
 /* "[REFUSED] inside another OCN's block", and allocated without a
  * prerequisite. */
-static void
-allocate__anothers__refused(void **state)
+TEST(allocate__anothers__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1.6.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 	fixture_add_txt(fixture, "4.2.1", "ocn=1510");
@@ -168,11 +153,8 @@ allocate__anothers__refused(void **state)
 
 /* A caller who dials 12345 has dialed 1234 on the way. So neither is available
  * while another carrier holds the other. */
-static void
-allocate__overlap_of_numbers__refused(void **state)
+TEST(allocate__overlap_of_numbers__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "0.4.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
 	fixture_add_txt(fixture, "0.0.0.4.2.1", "ocn=1510");
@@ -191,11 +173,8 @@ allocate__overlap_of_numbers__refused(void **state)
 }
 
 /* A carrier writes its own OCN and no other. */
-static void
-allocate__for_another__refused(void **state)
+TEST(allocate__for_another__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "9.2.1", "ocn=5678");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_FOREIGN_OCN);
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
@@ -214,11 +193,8 @@ allocate__for_another__refused(void **state)
 }
 
 /* Records without ocn= at an available number allocate nothing. */
-static void
-available_number__without_ocn__refused(void **state)
+TEST(available_number__without_ocn__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "9.2.1", "cnam=NINE");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	fixture_delete_name(fixture, "9.2.1");
@@ -230,11 +206,8 @@ available_number__without_ocn__refused(void **state)
 }
 
 /* A number with records of the authority is not available. */
-static void
-allocate__authoritys_records__refused(void **state)
+TEST(allocate__authoritys_records__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "9.2.1", "cnam=NINE");
 	fixture_done(fixture);
@@ -244,11 +217,8 @@ allocate__authoritys_records__refused(void **state)
 }
 
 /* "allocate block". */
-static void
-allocate_block__available__held(void **state)
+TEST(allocate_block__available__held, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "*.9.2.1", CLASS_NONE, TYPE_ANY, none);
 	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
 	fixture_done(fixture);
@@ -261,11 +231,9 @@ allocate_block__available__held(void **state)
 }
 
 /* "[REFUSED] anything at, above or below is held by somebody else". */
-static void
-allocate_block__overlap__refused(void **state)
+TEST(allocate_block__overlap__refused, FIXTURE)
 {
 	static const char *const blocks[] = { "*.2.1", "*.4.2.1", "*.3.4.2.1" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof blocks / sizeof blocks[0]; i++) {
 		fixture_add_txt(fixture, blocks[i], "ocn=1510");
@@ -278,11 +246,8 @@ allocate_block__overlap__refused(void **state)
 }
 
 /* The same if it is below a smaller block of another carrier. */
-static void
-allocate_block__over_anothers_block__refused(void **state)
+TEST(allocate_block__over_anothers_block__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "9999");
 	fixture_add_txt(fixture, "*.1.1.4.4", "ocn=9999");
 	fixture_done(fixture);
@@ -295,11 +260,8 @@ allocate_block__over_anothers_block__refused(void **state)
 
 /* A smaller block inside one's own takes nothing from anybody: numbers that
  * were ported out of it stay where they are. */
-static void
-allocate_block__inside_own_over_ported__done(void **state)
+TEST(allocate_block__inside_own_over_ported__done, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "1.1.5.2.1", "ocn=5678");
 	fixture_done(fixture);
@@ -322,11 +284,8 @@ allocate_block__inside_own_over_ported__done(void **state)
 /* Extensions of a ported number are dialed through it. So the losing carrier
  * may not add one, although its block is around both. An assignment that the
  * authority has forced to nest stays. */
-static void
-add__inside_own_behind_ported__refused(void **state)
+TEST(add__inside_own_behind_ported__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "0.1.1.5.2.1", "cnam=OLD");
 	fixture_done(fixture);
 	fixture_as_authority(fixture);
@@ -351,11 +310,8 @@ add__inside_own_behind_ported__refused(void **state)
 }
 
 /* "number inside own block: ocn= is added by the registry". */
-static void
-number_in_own_block__gets_ocn(void **state)
+TEST(number_in_own_block__gets_ocn, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "1.5.2.1", TYPE_NAPTR,
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:1251@example.net!"));
 	fixture_done(fixture);
@@ -365,11 +321,8 @@ number_in_own_block__gets_ocn(void **state)
 }
 
 /* A block and numbers inside it in one message, in any order. */
-static void
-number_in_own_block__same_message__gets_ocn(void **state)
+TEST(number_in_own_block__same_message__gets_ocn, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1.9.2.1", "cnam=ONE");
 	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
 	fixture_done(fixture);
@@ -378,10 +331,8 @@ number_in_own_block__same_message__gets_ocn(void **state)
 
 /* Resolvers keep what a carrier wrote as long as it said, also when the number
  * is another's. */
-static void
-ttl__of_a_carrier__900_s_at_most(void **state)
+TEST(ttl__of_a_carrier__900_s_at_most, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct blob text = fixture_txt(fixture, "cnam=A");
 
 	fixture_change(fixture, "3.2.1", CLASS_IN, TYPE_TXT, 900, text);
@@ -395,11 +346,8 @@ ttl__of_a_carrier__900_s_at_most(void **state)
 }
 
 /* "change an attribute". */
-static void
-attribute__holder__changed(void **state)
+TEST(attribute__holder__changed, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "cnam=NEW");
 	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
 	fixture_add(fixture, "3.2.1", TYPE_NAPTR,
@@ -418,11 +366,9 @@ attribute__holder__changed(void **state)
 }
 
 /* A delete never passes for a release, but may be part of a rewrite. */
-static void
-delete__held_name__needs_an_addition(void **state)
+TEST(delete__held_name__needs_an_addition, FIXTURE)
 {
 	static const char *const names[] = { "3.2.1", "*.5.2.1" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 2; i++) {
 		fixture_as_authority(fixture);
@@ -439,11 +385,8 @@ delete__held_name__needs_an_addition(void **state)
 }
 
 /* M9. "[REFUSED] not the holder, or invalid value". */
-static void
-attribute__not_holder_or_invalid__refused(void **state)
+TEST(attribute__not_holder_or_invalid__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "4.2.1", "cnam=X");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 	fixture_delete_name(fixture, "4.2.1");
@@ -466,12 +409,10 @@ attribute__not_holder_or_invalid__refused(void **state)
 }
 
 /* Other kinds of names are the authority's. */
-static void
-names_of_the_authority__refused(void **state)
+TEST(names_of_the_authority__refused, FIXTURE)
 {
 	static const char *const names[] = { "@", "ns1", "new", "77._pool", "x.3.2.1", "5678._ocn",
 		"_ocn", "w" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add_txt(fixture, names[i], "pool=open");
@@ -493,11 +434,8 @@ names_of_the_authority__refused(void **state)
 }
 
 /* "only if I still hold it". */
-static void
-has__holder_is_tested(void **state)
+TEST(has__holder_is_tested, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
 	fixture_add_txt(fixture, "3.2.1", "cnam=NEW");
 	fixture_done(fixture);
@@ -515,11 +453,8 @@ has__holder_is_tested(void **state)
 }
 
 /* Which names a carrier may test: all public ones, whois of its own. */
-static void
-prereq__whois__own_only(void **state)
+TEST(prereq__whois__own_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "3.2.1.w", CLASS_ANY, TYPE_TXT, none);
 	fixture_prereq(fixture, "ns1", CLASS_ANY, TYPE_A, none);
 	fixture_prereq(fixture, "12._pool", CLASS_ANY, TYPE_ANY, none);
@@ -540,11 +475,8 @@ prereq__whois__own_only(void **state)
 }
 
 /* "whois data: holder". */
-static void
-whois__holder_only(void **state)
+TEST(whois__holder_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1.w", "assignee=Jo at Example University");
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Jo at Example University"));
@@ -564,11 +496,8 @@ whois__holder_only(void **state)
 
 /* One message allocates a number and writes its whois data; none leaves whois
  * data behind at a number that it releases. */
-static void
-whois__with_the_number(void **state)
+TEST(whois__with_the_number, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "9.2.1.w", "zip=00476");
 	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
 	fixture_done(fixture);
@@ -582,11 +511,8 @@ whois__with_the_number(void **state)
 }
 
 /* "OCN information: the OCN's administrators". */
-static void
-ocn_information__own_only(void **state)
+TEST(ocn_information__own_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1510._ocn", "name=First Telephone");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_add_txt(fixture, "1510._OCN", "contact=noc@example.net");
@@ -598,11 +524,8 @@ ocn_information__own_only(void **state)
 }
 
 /* "An OCN's administrator may add and revoke keys of its own OCN." */
-static void
-keys__own_ocn__added_and_revoked(void **state)
+TEST(keys__own_ocn__added_and_revoked, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_key(fixture, "second.1510", "1510");
 	fixture_done(fixture);
 	assert_true(fixture_has_key(fixture, "second.1510", "1510", 1));
@@ -633,10 +556,8 @@ keys__own_ocn__added_and_revoked(void **state)
 }
 
 /* Names of keys stay in the state for ever, so an OCN gets a hundred a day. */
-static void
-keys__too_many_names__refused(void **state)
+TEST(keys__too_many_names__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < 100; i++) {
@@ -657,10 +578,8 @@ keys__too_many_names__refused(void **state)
 }
 
 /* After a day only active keys count, and a revocation still finds them. */
-static void
-keys__revoked_and_a_day_old__no_longer_count(void **state)
+TEST(keys__revoked_and_a_day_old__no_longer_count, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < 100; i++) {
@@ -686,12 +605,10 @@ keys__revoked_and_a_day_old__no_longer_count(void **state)
 }
 
 /* A name reads the same in an event, a URL and a command. */
-static void
-keys__name_is_not_plain__refused(void **state)
+TEST(keys__name_is_not_plain__refused, FIXTURE)
 {
 	static const char *const names[] = { "-a.1510", "a~.1510", "a/b.1510", "*.1510",
 		"a\\.b.1510", "a\\032b.1510" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add_key(fixture, names[i], "1510");
@@ -702,11 +619,8 @@ keys__name_is_not_plain__refused(void **state)
 }
 
 /* Nobody else's: not by the OCN in the name, nor by the key's name. */
-static void
-keys__of_others__refused(void **state)
+TEST(keys__of_others__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_key(fixture, "second.5678", "5678");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	/* the authority has given 5678 a key of this name */
@@ -739,12 +653,10 @@ keys__of_others__refused(void **state)
 
 /* Names that a carrier gives its keys end in its OCN, so that it takes none
  * that the authority or another carrier will want. */
-static void
-keys__name_without_own_ocn__refused(void **state)
+TEST(keys__name_without_own_ocn__refused, FIXTURE)
 {
 	static const char *const names[] = { "second", "transfer", "admin.5678", "1510.second",
 		"x1510" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add_key(fixture, names[i], "1510");
@@ -760,10 +672,8 @@ keys__name_without_own_ocn__refused(void **state)
 }
 
 /* "bulk: all or nothing". */
-static void
-bulk__one_refused__nothing_done(void **state)
+TEST(bulk__one_refused__nothing_done, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < 1000; i++) {
@@ -782,10 +692,8 @@ bulk__one_refused__nothing_done(void **state)
 }
 
 /* A dry run is validated like a real request, and changes nothing. */
-static void
-dry_run__validated__nothing_changed(void **state)
+TEST(dry_run__validated__nothing_changed, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	uint32_t serial = fixture->fake.view.serial;
 
 	fixture_prereq(fixture, "_dryrun", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "1"));
@@ -809,11 +717,8 @@ dry_run__validated__nothing_changed(void **state)
 }
 
 /* Everybody may send _force; it gives a carrier no rights. */
-static void
-force__by_a_carrier__overrules_nothing(void **state)
+TEST(force__by_a_carrier__overrules_nothing, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "1"));
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
 	fixture_done(fixture);
@@ -823,11 +728,8 @@ force__by_a_carrier__overrules_nothing(void **state)
 }
 
 /* Holders' rights and pools do not bind the authority. */
-static void
-authority__overrules(void **state)
+TEST(authority__overrules, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "9.9.9", "ocn=5678");
 	fixture_add_txt(fixture, "*.2.1", "ocn=9999");
@@ -847,11 +749,8 @@ authority__overrules(void **state)
 
 /* Overlap, seen from the number: none is allocated that numbers or blocks of
  * others begin with. */
-static void
-allocate__number_above_others__refused(void **state)
+TEST(allocate__number_above_others__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
 	fixture_as(fixture, "5678");
@@ -872,11 +771,8 @@ allocate__number_above_others__refused(void **state)
 }
 
 /* A block cannot be allocated around a number with records of the authority. */
-static void
-allocate_block__around_authoritys_number__refused(void **state)
+TEST(allocate_block__around_authoritys_number__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "1.1.9.2.1", "status=administrative");
 	fixture_add_txt(fixture, "*.1.9.2.1", "locality=NEWARK NJ");
@@ -893,12 +789,10 @@ allocate_block__around_authoritys_number__refused(void **state)
 }
 
 /* A delegated range is another server's, so nothing is allocated there. */
-static void
-allocate__below_a_delegation__refused(void **state)
+TEST(allocate__below_a_delegation__refused, FIXTURE)
 {
 	static const char *const names[] = { "1.9.2.1", "*.9.2.1", "*.1.1.9.2.1",
 		"1.3.5.2.1" /* in an own block */ };
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	fixture_add(fixture, "9.2.1", TYPE_NS, fixture_name(fixture, "ns.example."));
@@ -914,10 +808,8 @@ allocate__below_a_delegation__refused(void **state)
 /* The registry repeats a block's records beside the names in it: with much at
  * its block a carrier could keep a number from being ported out of it, as that
  * would not fit into a changeset. */
-static void
-block__much_data__refused(void **state)
+TEST(block__much_data__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char text[260];
 
 	for (unsigned i = 0; i < 15; i++) {
@@ -934,11 +826,8 @@ block__much_data__refused(void **state)
 
 /* A block inside an own block is its holder's by an ocn= of its own, as a
  * number is; the authority's records there stay what they are. */
-static void
-block_in_own_block__gets_ocn(void **state)
+TEST(block_in_own_block__gets_ocn, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "*.1.5.2.1", "cnam=ONE");
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "*.1.5.2.1", "ocn=1510"));
@@ -950,11 +839,8 @@ block_in_own_block__gets_ocn(void **state)
 }
 
 /* ocn= names no holder among whois data, where the authority can force it. */
-static void
-whois__foreign_ocn_among_them__holder_writes(void **state)
+TEST(whois__foreign_ocn_among_them__holder_writes, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "3.2.1.w", "ocn=5678");
 	fixture_done(fixture);
@@ -964,8 +850,7 @@ whois__foreign_ocn_among_them__holder_writes(void **state)
 }
 
 /* Only an assigned number of a carrier in the registry can have a PIN. */
-static void
-take__without_proof__pin_suggested_only_if_there_can_be_one(void **state)
+TEST(take__without_proof__pin_suggested_only_if_there_can_be_one, FIXTURE)
 {
 	static const char *const rows[][2] = {
 		{ "4.2.1",
@@ -974,7 +859,6 @@ take__without_proof__pin_suggested_only_if_there_can_be_one(void **state)
 		{ "1.6.2.1", "5678 holds it, by a block" },
 		{ "7.2.1", "OTHER holds it" },
 	};
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "7.2.1", "ocn=OTHER");
@@ -987,11 +871,8 @@ take__without_proof__pin_suggested_only_if_there_can_be_one(void **state)
 	}
 }
 
-static void
-allocate__block_over_records_without_a_holder__names_the_authority(void **state)
+TEST(allocate__block_over_records_without_a_holder__names_the_authority, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "12._pool", "digits=4");
 	fixture_add(fixture, "1.7.2.1", TYPE_NAPTR,
@@ -1004,11 +885,8 @@ allocate__block_over_records_without_a_holder__names_the_authority(void **state)
 }
 
 /* In an open numbering plan, the block +4956* also contains the number +4956. */
-static void
-allocate__block_whose_prefix_is_taken__refused(void **state)
+TEST(allocate__block_whose_prefix_is_taken__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "49._pool", "pool=open");
 	fixture_add_txt(fixture, "49._pool", "block-digits=4");
@@ -1024,11 +902,8 @@ allocate__block_whose_prefix_is_taken__refused(void **state)
 }
 
 /* In its own block, a carrier may release a number and assign a former extension in its place. */
-static void
-carrier_check__extension_detached_in_own_block__assigned(void **state)
+TEST(carrier_check__extension_detached_in_own_block__assigned, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "7.5.2.1", "cnam=FIRM");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "7.5.2.1", "status=released");
@@ -1039,59 +914,4 @@ carrier_check__extension_detached_in_own_block__assigned(void **state)
 	assert_true(fixture_has_txt(fixture, "1.7.5.2.1", "ocn=1510"));
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_lengths, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(allocate__available_number_in_pool__held),
-		TEST(allocate__allocated__yxdomain),
-		TEST(refused__anothers__said_in_numbers),
-		TEST(allocate__digits_and_block_of_the_pool__kept),
-		TEST(allocate__outside_of_pools__refused),
-		TEST(allocate__anothers__refused),
-		TEST(allocate__overlap_of_numbers__refused),
-		TEST(allocate__for_another__refused),
-		TEST(available_number__without_ocn__refused),
-		TEST(allocate__authoritys_records__refused),
-		TEST(allocate_block__available__held),
-		TEST(allocate_block__overlap__refused),
-		TEST(allocate_block__over_anothers_block__refused),
-		TEST(allocate_block__inside_own_over_ported__done),
-		TEST(add__inside_own_behind_ported__refused),
-		TEST(number_in_own_block__gets_ocn),
-		TEST(number_in_own_block__same_message__gets_ocn),
-		TEST(ttl__of_a_carrier__900_s_at_most),
-		TEST(attribute__holder__changed),
-		TEST(delete__held_name__needs_an_addition),
-		TEST(attribute__not_holder_or_invalid__refused),
-		TEST(names_of_the_authority__refused),
-		TEST(has__holder_is_tested),
-		TEST(prereq__whois__own_only),
-		TEST(whois__holder_only),
-		TEST(whois__with_the_number),
-		TEST(ocn_information__own_only),
-		TEST(keys__own_ocn__added_and_revoked),
-		TEST(keys__too_many_names__refused),
-		TEST(keys__revoked_and_a_day_old__no_longer_count),
-		TEST(keys__name_is_not_plain__refused),
-		TEST(keys__of_others__refused),
-		TEST(keys__name_without_own_ocn__refused),
-		TEST(bulk__one_refused__nothing_done),
-		TEST(dry_run__validated__nothing_changed),
-		TEST(force__by_a_carrier__overrules_nothing),
-		TEST(authority__overrules),
-		TEST(allocate__number_above_others__refused),
-		TEST(allocate_block__around_authoritys_number__refused),
-		TEST(allocate__below_a_delegation__refused),
-		TEST(block__much_data__refused),
-		TEST(block_in_own_block__gets_ocn),
-		TEST(whois__foreign_ocn_among_them__holder_writes),
-		TEST(take__without_proof__pin_suggested_only_if_there_can_be_one),
-		TEST(allocate__block_over_records_without_a_holder__names_the_authority),
-		TEST(allocate__block_whose_prefix_is_taken__refused),
-		TEST(carrier_check__extension_detached_in_own_block__assigned),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

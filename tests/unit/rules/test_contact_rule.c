@@ -10,6 +10,8 @@
 
 #include <stdio.h>
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 static void
 add_contact(struct fixture *fixture, const char *address)
 {
@@ -66,14 +68,12 @@ names_after(struct fixture *fixture, unsigned days)
 	return count_names(fixture);
 }
 
-static void
-contact__unreachable__refused_even_by_force(void **state)
+TEST(contact__unreachable__refused_even_by_force, FIXTURE)
 {
 	static const char *const wrong[] = { "", "jo", "jo@example", "@a.net", "jo@a..net",
 		"jo.@a.net", "Jo <jo@a.net>", "a@a.net,b@a.net", "=?x?q?a?=@a.net",
 		"jo@b\303\274.net", "2015550100", "+1201", "+44 (0)20 7946 0000", "+0201555010",
 		"+1234567890123456" };
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
@@ -83,11 +83,8 @@ contact__unreachable__refused_even_by_force(void **state)
 	}
 }
 
-static void
-contact__any_spelling__normalized(void **state)
+TEST(contact__any_spelling__normalized, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set_contact(fixture, "O'Hara@Example.NET");
 	assert_true(fixture_has_txt(fixture, "3.2.1.w", "contact=O'Hara@example.net"));
 	set_contact(fixture, "+1 (201) 555-0100");
@@ -98,10 +95,8 @@ contact__any_spelling__normalized(void **state)
 	assert_false(fixture_has_txt(fixture, "3.2.1.w", "contact=+12015550100"));
 }
 
-static void
-contact__too_many__refused(void **state)
+TEST(contact__too_many__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char address[] = "a@example.net";
 
 	fixture_as(fixture, "1510");
@@ -110,11 +105,8 @@ contact__too_many__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
 }
 
-static void
-log__after_30_days__erased(void **state)
+TEST(log__after_30_days__erased, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set_contact(fixture, "a@example.net");
 	assert_int_equal(count_names(fixture), 0);
 	set_contact(fixture, "b@example.net");
@@ -124,22 +116,16 @@ log__after_30_days__erased(void **state)
 	assert_int_equal(names_after(fixture, 1), 0);
 }
 
-static void
-log__during_an_order__kept(void **state)
+TEST(log__during_an_order__kept, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set_contact(fixture, "a@example.net");
 	set_contact(fixture, "b@example.net");
 	order(fixture);
 	assert_int_equal(names_after(fixture, CONTACT_DAYS), 2);
 }
 
-static void
-log__number_released__erased(void **state)
+TEST(log__number_released__erased, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set_contact(fixture, "a@example.net");
 	set_contact(fixture, "b@example.net");
 	fixture_add_txt(fixture, "3.2.1", "status=released");
@@ -147,11 +133,8 @@ log__number_released__erased(void **state)
 	assert_int_equal(count_names(fixture), 0);
 }
 
-static void
-log__number_aging__kept(void **state)
+TEST(log__number_aging__kept, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "123._pool", "aging=45");
 	fixture_done(fixture);
@@ -162,11 +145,9 @@ log__number_aging__kept(void **state)
 	assert_int_equal(count_names(fixture), 2);
 }
 
-static void
-recipients__order__present_and_former_but_hidden(void **state)
+TEST(recipients__order__present_and_former_but_hidden, FIXTURE)
 {
 	const struct tn number = tn_of_nibbles(0x123, 3);
-	struct fixture *fixture = *state;
 	struct recipients all;
 
 	set_contact(fixture, "a@example.net");
@@ -184,10 +165,8 @@ recipients__order__present_and_former_but_hidden(void **state)
 }
 
 /* Rule: the leader chooses the recipients, so that a patch release can correct them. */
-static void
-recipients__left_out__changeset_accepted(void **state)
+TEST(recipients__left_out__changeset_accepted, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct verify_env env = { .view = &fixture->fake.view };
 
 	set_contact(fixture, "a@example.net");
@@ -198,11 +177,9 @@ recipients__left_out__changeset_accepted(void **state)
 	assert_null(verify_transactions(&fixture->arena, &env, &other, 1));
 }
 
-static void
-log__clock_went_back__contact_precedes_order(void **state)
+TEST(log__clock_went_back__contact_precedes_order, FIXTURE)
 {
 	const struct owner owner = contact_log_owner(tn_of_nibbles(0x123, 3));
-	struct fixture *fixture = *state;
 	const struct view *view = &fixture->fake.view;
 	struct contact_log log;
 	struct node node;
@@ -218,10 +195,8 @@ log__clock_went_back__contact_precedes_order(void **state)
 }
 
 /* The authority's undo forgets an address only if it was no former contact before the action. */
-static void
-log__undo_of_a_returning_contact__still_warned(void **state)
+TEST(log__undo_of_a_returning_contact__still_warned, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct recipients all;
 
 	set_contact(fixture, "a@example.net");
@@ -237,24 +212,4 @@ log__undo_of_a_returning_contact__still_warned(void **state)
 	assert_true(blob_is(all.at[1].contact.address, "a@example.net"));
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup_carriers, fixture_teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(contact__unreachable__refused_even_by_force),
-		TEST(contact__any_spelling__normalized),
-		TEST(contact__too_many__refused),
-		TEST(log__after_30_days__erased),
-		TEST(log__during_an_order__kept),
-		TEST(log__number_released__erased),
-		TEST(log__number_aging__kept),
-		TEST(recipients__order__present_and_former_but_hidden),
-		TEST(recipients__left_out__changeset_accepted),
-		TEST(log__clock_went_back__contact_precedes_order),
-		TEST(log__undo_of_a_returning_contact__still_warned),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

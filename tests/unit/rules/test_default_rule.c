@@ -6,6 +6,8 @@
 #include "model/carrier_defaults.h"
 #include "unit/rules/fixture.h"
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 enum { HOUR_MS = 3600 * 1000 };
 
 static void
@@ -28,11 +30,8 @@ use_up(struct fixture *fixture)
 	}
 }
 
-static void
-default__fifth_change__waits_a_day_after_the_first(void **state)
+TEST(default__fifth_change__waits_a_day_after_the_first, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	use_up(fixture);
 	fixture->now_ms += 21 * HOUR_MS - 1;
 	set_route(fixture, 5);
@@ -45,11 +44,8 @@ default__fifth_change__waits_a_day_after_the_first(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_DEFAULT_LIMIT);
 }
 
-static void
-default__deleted_and_set_again__counts(void **state)
+TEST(default__deleted_and_set_again__counts, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned host = 0; host <= 4; host++) {
 		set_route(fixture, host);
 		fixture_done(fixture);
@@ -61,11 +57,8 @@ default__deleted_and_set_again__counts(void **state)
 }
 
 /* The limit is for one default of one carrier, and not for the authority. */
-static void
-default__limit_reached__others_go_on(void **state)
+TEST(default__limit_reached__others_go_on, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	use_up(fixture);
 	set_route(fixture, 4);
 	fixture_add_txt(fixture, "1510._ocn", "default-lrn=D001");
@@ -82,8 +75,7 @@ default__limit_reached__others_go_on(void **state)
 }
 
 /* Not even force stores it. */
-static void
-default__invalid_for_some_numbers__refused(void **state)
+TEST(default__invalid_for_some_numbers__refused, FIXTURE)
 {
 	static const char *const texts[] = {
 		/* too long a URI, but only with 15 digits */
@@ -95,7 +87,6 @@ default__invalid_for_some_numbers__refused(void **state)
 		"default-route=",
 		"default-lrn=+12015550000123456789",
 	};
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -106,10 +97,8 @@ default__invalid_for_some_numbers__refused(void **state)
 }
 
 /* A stricter rule in a later release must not cut off a carrier's calls. */
-static void
-default__stored_but_now_refused__served(void **state)
+TEST(default__stored_but_now_refused__served, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct record record = { TYPE_TXT, 300,
 		fixture_txt(fixture, "default-route=sip:a@a.example?x=1") };
 	struct carrier_defaults defaults;
@@ -120,17 +109,4 @@ default__stored_but_now_refused__served(void **state)
 	assert_int_not_equal(defaults.route_len, 0);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(default__fifth_change__waits_a_day_after_the_first),
-		TEST(default__deleted_and_set_again__counts),
-		TEST(default__limit_reached__others_go_on),
-		TEST(default__invalid_for_some_numbers__refused),
-		TEST(default__stored_but_now_refused__served),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

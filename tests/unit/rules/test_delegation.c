@@ -23,6 +23,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static void
 expect(struct fixture *fixture, int rcode)
 {
@@ -32,11 +34,9 @@ expect(struct fixture *fixture, int rcode)
 }
 
 /* Nothing is held below a delegation, not even for the authority. */
-static void
-allocate__below_a_delegation__refused(void **state)
+TEST(allocate__below_a_delegation__refused, FIXTURE)
 {
 	static const char *const names[] = { "7.2.1", "2.1", "*.7.2.1", "*.2.1" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add_txt(fixture, names[i], "ocn=1510");
@@ -53,11 +53,9 @@ allocate__below_a_delegation__refused(void **state)
 
 /* A prefix is not delegated while something below it is held: resolvers would
  * not find it any more. */
-static void
-delegate__something_held_below__refused(void **state)
+TEST(delegate__something_held_below__refused, FIXTURE)
 {
 	static const char *const names[] = { "3.1", "5.3.1", "4.1", "1" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add(fixture, names[i], TYPE_NS, fixture_name(fixture, "ns1"));
@@ -71,11 +69,8 @@ delegate__something_held_below__refused(void **state)
 }
 
 /* One message counts by its net effect, in whatever order it says things. */
-static void
-delegate__one_message__net_effect(void **state)
+TEST(delegate__one_message__net_effect, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "7.1", TYPE_NS, fixture_name(fixture, "ns1"));
 	fixture_add_txt(fixture, "5.7.1", "ocn=1510");
 	expect(fixture, REFUSED);
@@ -89,11 +84,8 @@ delegate__one_message__net_effect(void **state)
 
 /* The holder of a block around a delegation can neither write there nor end
  * it. */
-static void
-delegated__inside_a_block__holder_refused(void **state)
+TEST(delegated__inside_a_block__holder_refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "7.4.1", TYPE_NS, fixture_name(fixture, "ns1"));
 	expect(fixture, NOERROR);
 	fixture_as(fixture, "1510");
@@ -111,14 +103,9 @@ delegated__inside_a_block__holder_refused(void **state)
 	assert_int_equal(fixture_count(fixture, "7.4.1", TYPE_NS), 1);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-
 /* Aging reserves a number for its last holder, so it is not allowed either. */
-static void
-release__below_a_delegation__refused(void **state)
+TEST(release__below_a_delegation__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "1.4.1", TYPE_NS, fixture_name(fixture, "ns1"));
 	fixture_add_txt(fixture, "1._pool", "aging=45");
 	expect(fixture, NOERROR);
@@ -130,27 +117,11 @@ release__below_a_delegation__refused(void **state)
 }
 
 /* The API and the port list could not follow it. */
-static void
-dname__even_forced__refused(void **state)
+TEST(dname__even_forced__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_force(fixture);
 	fixture_add(fixture, "9.1", TYPE_DNAME, fixture_name(fixture, "8.1"));
 	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(allocate__below_a_delegation__refused),
-		CASE(delegate__something_held_below__refused),
-		CASE(delegate__one_message__net_effect),
-		CASE(delegated__inside_a_block__holder_refused),
-		CASE(release__below_a_delegation__refused),
-		CASE(dname__even_forced__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -47,6 +47,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 struct vacancy {
 	bool is_vacant;
 	struct blob holder;
@@ -119,10 +121,8 @@ rehearse(struct fixture *fixture, const char *number, struct blob holder, bool i
 
 /* Rule: the rules accept every vacant number. Tried for all numbers of up to
  * five digits from 1 to 4. */
-static void
-import_can_skip_rules__vacant__rules_accept(void **state)
+TEST(import_can_skip_rules__vacant__rules_accept, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	unsigned n_vacant = 0;
 	unsigned n_refused = 0;
 
@@ -244,8 +244,7 @@ compare(struct fixture *fixture, const char *number, const char *suffix, enum at
 
 /* Rule: the rules refuse no value that the shortcut accepts, and give no warning that an import
  * would lose. Tried for every attribute, at ported and new numbers of several countries. */
-static void
-vacancy_accepts__any_attribute__rules_agree(void **state)
+TEST(vacancy_accepts__any_attribute__rules_agree, FIXTURE)
 {
 	static const char *const numbers[] = { "0.0.1.0.5.5.5.1.0.1.1", "3.1.4",
 		"6.5.4.3.2.1.0.0.9.9.7" };
@@ -256,9 +255,9 @@ vacancy_accepts__any_attribute__rules_agree(void **state)
 		size_t n_accepted = 0;
 		for (size_t i = 0; i < values.n; i++) {
 			for (size_t k = 0; k < sizeof numbers / sizeof numbers[0]; k++) {
-				n_accepted += compare(*state, numbers[k], "", id, values.texts[i]);
+				n_accepted += compare(fixture, numbers[k], "", id, values.texts[i]);
 				n_accepted +=
-				    compare(*state, numbers[k], ".w", id, values.texts[i]);
+				    compare(fixture, numbers[k], ".w", id, values.texts[i]);
 			}
 		}
 		if (n_accepted == 0 && attribute_has(id, CHECKED_ALONE))
@@ -269,11 +268,8 @@ vacancy_accepts__any_attribute__rules_agree(void **state)
 
 /* Rule: a new number in a block is vacant and has the block's holder. Blocks,
  * and numbers above or below another, are left to the rules. */
-static void
-import_can_skip_rules__kinds_of_names__only_plain_numbers(void **state)
+TEST(import_can_skip_rules__kinds_of_names__only_plain_numbers, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	assert_true(find(fixture, "2.1.1.1").is_vacant);
 	assert_true(blob_is(find(fixture, "2.1.1.1").holder, "1510"));
 	assert_false(find(fixture, "*.2.1.1").is_vacant);
@@ -287,11 +283,9 @@ import_can_skip_rules__kinds_of_names__only_plain_numbers(void **state)
 
 /* Rule: a reader that caches pools gives each number its own pool's
  * digits. */
-static void
-import_can_skip_rules__one_reader__each_pool_counts(void **state)
+TEST(import_can_skip_rules__one_reader__each_pool_counts, FIXTURE)
 {
 	static const char *const numbers[] = { "2.2.2.4", "2.2.2.5", "3.2.2.4" };
-	struct fixture *fixture = *state;
 	const struct view *view = &fixture->fake.view;
 	struct number_reader *reader = number_reader_make(&fixture->arena, view);
 	struct number_state found;
@@ -305,8 +299,7 @@ import_can_skip_rules__one_reader__each_pool_counts(void **state)
 
 /* Rule: a reader loads nothing for further unassigned numbers of a block, but
  * notices an assigned one among them, and the next block. */
-static void
-number_state_find__neighbors__one_load(void **state)
+TEST(number_state_find__neighbors__one_load, FIXTURE)
 {
 	static const struct {
 		const char *number;
@@ -319,7 +312,6 @@ number_state_find__neighbors__one_load(void **state)
 		{ "9.9.1.1", NUMBER_ALLOCATED, false },
 		{ "9.9.2.3", NUMBER_RESERVED, true },
 	};
-	struct fixture *fixture = *state;
 	struct number_reader *reader = number_reader_make(&fixture->arena, &fixture->fake.view);
 	struct number_state found;
 
@@ -333,8 +325,7 @@ number_state_find__neighbors__one_load(void **state)
 }
 
 /* Rule: only valid attributes without side effects need no dry run. */
-static void
-vacancy_accepts__changes__only_plain_attributes(void **state)
+TEST(vacancy_accepts__changes__only_plain_attributes, FIXTURE)
 {
 	static const struct {
 		const char *name;
@@ -357,7 +348,6 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 		{ "9", "no attribute", false },
 		{ "*.9", "ocn=1510", false },
 	};
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		fixture_add_txt(fixture, rows[i].name, rows[i].text);
@@ -371,31 +361,10 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 		assert_false(vacancy_accepts(&fixture->changes[i], fixture->now_ms));
 }
 
-/* Rule: where no pool has an offset, the day of a since= begins at midnight UTC. */
-static void
-since__no_offset__due_at_utc(void **state)
-{
-	static const uint64_t midnight_ms = 1600041600000;
-	struct fixture *fixture = *state;
-
-	for (uint64_t now_ms = midnight_ms - 1; now_ms <= midnight_ms; now_ms++) {
-		fixture->now_ms = now_ms;
-		fixture_as_authority(fixture);
-		fixture_add_txt(fixture, "4.4.4", "ocn=5678");
-		fixture_add_txt(fixture, "4.4.4", "since=2020-09-14");
-		if (now_ms < midnight_ms)
-			fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-		else
-			fixture_done(fixture);
-	}
-}
-
 /* Rule: only the authority's sync writes the fingerprints of a list, and only as TXT. */
-static void
-synced_file__other_writer_or_type__refused(void **state)
+TEST(synced_file__other_writer_or_type__refused, FIXTURE)
 {
 	static const char name[] = "ports._synced._registry";
-	struct fixture *fixture = *state;
 
 	fixture_add_txt(fixture, name, "0123");
 	fixture_expect(fixture, RCODE_REFUSED, ERROR_CODE_RESERVED_NAME);
@@ -414,20 +383,21 @@ synced_file__other_writer_or_type__refused(void **state)
 	assert_int_not_equal(fixture_send(fixture), RCODE_NOERROR);
 }
 
-int
-main(void)
+/* Rule: where no pool has an offset, the day of a since= begins at midnight UTC. */
+TEST(since__no_offset__due_at_utc, FIXTURE)
 {
-#define TEST(function) cmocka_unit_test_setup_teardown(function, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(import_can_skip_rules__vacant__rules_accept),
-		TEST(vacancy_accepts__any_attribute__rules_agree),
-		TEST(import_can_skip_rules__kinds_of_names__only_plain_numbers),
-		TEST(import_can_skip_rules__one_reader__each_pool_counts),
-		TEST(number_state_find__neighbors__one_load),
-		TEST(vacancy_accepts__changes__only_plain_attributes),
-		TEST(synced_file__other_writer_or_type__refused),
-		TEST(since__no_offset__due_at_utc),
-	};
+	static const uint64_t midnight_ms = 1600041600000;
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	for (uint64_t now_ms = midnight_ms - 1; now_ms <= midnight_ms; now_ms++) {
+		fixture->now_ms = now_ms;
+		fixture_as_authority(fixture);
+		fixture_add_txt(fixture, "4.4.4", "ocn=5678");
+		fixture_add_txt(fixture, "4.4.4", "since=2020-09-14");
+		if (now_ms < midnight_ms)
+			fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+		else
+			fixture_done(fixture);
+	}
 }
+
+TEST_MAIN(NULL, NULL)

@@ -31,6 +31,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static bool
 has_gateway(struct fixture *fixture, const char *name)
 {
@@ -40,11 +42,8 @@ has_gateway(struct fixture *fixture, const char *name)
 
 /* Rule: a number with a caller's name keeps the route of its block, and follows
  * it when it changes. */
-static void
-inherit__other_category__block_answers(void **state)
+TEST(inherit__other_category__block_answers, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "cnam=BOB");
 	fixture_done(fixture);
 	assert_true(has_gateway(fixture, number));
@@ -61,11 +60,8 @@ inherit__other_category__block_answers(void **state)
 /* Rule: own records take the place of the block's in the same category only,
  * and the block's are back when they go. Deleting inherited ones does
  * nothing. */
-static void
-inherit__own_route__replaces_calls_only(void **state)
+TEST(inherit__own_route__replaces_calls_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sms:tel", SMS));
 	fixture_done(fixture);
 	assert_true(has_gateway(fixture, number));
@@ -84,11 +80,8 @@ inherit__own_route__replaces_calls_only(void **state)
 
 /* Rule: a block of longer numbers keeps its route when the number that is its
  * prefix is assigned, and gets none of that number's values. */
-static void
-inherit__longer_block_below_number__keeps_route(void **state)
+TEST(inherit__longer_block_below_number__keeps_route, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, behind, "digits=12");
 	fixture_done(fixture);
@@ -100,11 +93,8 @@ inherit__longer_block_below_number__keeps_route(void **state)
 }
 
 /* Rule: route=none is no route from the block. */
-static void
-inherit__route_none__no_route(void **state)
+TEST(inherit__route_none__no_route, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "route=none");
 	fixture_done(fixture);
 	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 0);
@@ -113,10 +103,8 @@ inherit__route_none__no_route(void **state)
 
 /* Rule: a record of another service hides no route, even with its order and preference. That
  * holds at a number and in an entry, whichever record comes first. */
-static void
-inherit__same_preference__hides_nothing(void **state)
+TEST(inherit__same_preference__hides_nothing, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const names[] = { number, "*.7.6.5.5.1.0.2.1" };
 
 	for (size_t i = 0; i < 2; i++) {
@@ -146,10 +134,8 @@ desk_with_capital_flag(struct fixture *fixture)
 }
 
 /* Rule: the flag U is stored as u, and means u in prerequisites and deletions. */
-static void
-naptr__capital_flag__means_the_small_one(void **state)
+TEST(naptr__capital_flag__means_the_small_one, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const names[] = { number, "*.7.6.5.5.1.0.2.1",
 		"1510._route.8.6.5.5.1.0.2.1" };
 
@@ -169,11 +155,8 @@ naptr__capital_flag__means_the_small_one(void **state)
 
 /* Rule: DNS has one TTL for own and inherited records of a type, the lower one;
  * the own ones get theirs back. */
-static void
-inherit__block_has_lower_ttl__served_with_it(void **state)
+TEST(inherit__block_has_lower_ttl__served_with_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "cnam=BOB");
 	fixture_done(fixture);
 	fixture_delete_type(fixture, block, TYPE_TXT);
@@ -190,11 +173,8 @@ inherit__block_has_lower_ttl__served_with_it(void **state)
 
 /* Rule: longer numbers than those of the block do not exist. Behind a number
  * without extensions, the block's longer numbers answer as the block does. */
-static void
-inherit__behind_a_number__by_length(void **state)
+TEST(inherit__behind_a_number__by_length, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "cnam=BOB");
 	fixture_done(fixture);
 	assert_true(fixture_is_empty(fixture, behind));
@@ -209,11 +189,8 @@ inherit__behind_a_number__by_length(void **state)
 }
 
 /* Rule: extensions follow a carrier's number. */
-static void
-inherit__extensions__follow_the_number(void **state)
+TEST(inherit__extensions__follow_the_number, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, block, "digits=11-13");
 	fixture_done(fixture);
@@ -226,11 +203,8 @@ inherit__extensions__follow_the_number(void **state)
 
 /* Rule: a smaller block with only a caller's name keeps the larger one's route.
  */
-static void
-inherit__smaller_block__keeps_route(void **state)
+TEST(inherit__smaller_block__keeps_route, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "*.7.6.5.5.1.0.2.1", "cnam=WEST");
 	fixture_add_txt(fixture, "1.0.0.7.6.5.5.1.0.2.1", "x-desk=1");
 	fixture_done(fixture);
@@ -239,12 +213,34 @@ inherit__smaller_block__keeps_route(void **state)
 	assert_true(fixture_has_txt(fixture, "1.0.0.7.6.5.5.1.0.2.1", "cnam=WEST"));
 }
 
-/* Rule: a client may test what it has read. */
-static void
-prereq__inherited_records__are_there(void **state)
+/* R4: the names between a block and a ported number serve the block's records,
+ * and go with the number. Only the number is written. A prefix that is too
+ * short for a number has none. */
+TEST(derived__number_in_block__levels_between, FIXTURE)
 {
-	struct fixture *fixture = *state;
+	const char *prefix = number + 2;
 
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, number, "ocn=7777");
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_false(has_gateway(fixture, number));
+	assert_true(has_gateway(fixture, "*.4.0.0.6.5.5.1.0.2.1"));
+	assert_true(has_gateway(fixture, "*.0.6.5.5.1.0.2.1"));
+	assert_true(fixture_is_empty(fixture, prefix));
+	fixture_add_txt(fixture, block, "digits=10-11");
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, prefix));
+	assert_true(fixture_is_empty(fixture, prefix + 2));
+	fixture_delete_name(fixture, prefix);
+	fixture_delete_type(fixture, "*.0.6.5.5.1.0.2.1", TYPE_NAPTR);
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+}
+
+/* Rule: a client may test what it has read. */
+TEST(prereq__inherited_records__are_there, FIXTURE)
+{
 	fixture_prereq(fixture, number, CLASS_ANY, TYPE_NAPTR, none);
 	fixture_prereq(fixture, number, CLASS_NONE, TYPE_ANY, none);
 	fixture_add_txt(fixture, number, "cnam=BOB");
@@ -256,11 +252,9 @@ prereq__inherited_records__are_there(void **state)
 }
 
 /* M12: a block changes at one name, and its numbers are not even read. */
-static void
-inherit__block_changes__one_name(void **state)
+TEST(inherit__block_changes__one_name, FIXTURE)
 {
 	enum { NUMBERS = 1000 };
-	struct fixture *fixture = *state;
 	char name[64];
 
 	for (unsigned n = 0; n < NUMBERS; n++) {
@@ -293,11 +287,8 @@ add_attributes(struct fixture *fixture, const char *name, char letter, unsigned 
 
 /* Rule: own and inherited records of a type are 100 at most. With one more,
  * BIND as a secondary refuses the whole zone (max-records-per-type). */
-static void
-inherit__too_many_together__type_not_inherited(void **state)
+TEST(inherit__too_many_together__type_not_inherited, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add_attributes(fixture, block, 'a', 48);
 	add_attributes(fixture, number, 'b', 50);
 	fixture_done(fixture);
@@ -308,53 +299,4 @@ inherit__too_many_together__type_not_inherited(void **state)
 	assert_true(has_gateway(fixture, number));
 }
 
-/* R4: the names between a block and a ported number serve the block's records,
- * and go with the number. Only the number is written. A prefix that is too
- * short for a number has none. */
-static void
-derived__number_in_block__levels_between(void **state)
-{
-	struct fixture *fixture = *state;
-	const char *prefix = number + 2;
-
-	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, number, "ocn=7777");
-	fixture_done(fixture);
-	assert_int_equal(fixture->out.transaction.n_changes, 1);
-	assert_false(has_gateway(fixture, number));
-	assert_true(has_gateway(fixture, "*.4.0.0.6.5.5.1.0.2.1"));
-	assert_true(has_gateway(fixture, "*.0.6.5.5.1.0.2.1"));
-	assert_true(fixture_is_empty(fixture, prefix));
-	fixture_add_txt(fixture, block, "digits=10-11");
-	fixture_done(fixture);
-	assert_true(has_gateway(fixture, prefix));
-	assert_true(fixture_is_empty(fixture, prefix + 2));
-	fixture_delete_name(fixture, prefix);
-	fixture_delete_type(fixture, "*.0.6.5.5.1.0.2.1", TYPE_NAPTR);
-	fixture_done(fixture);
-	assert_int_equal(fixture->out.transaction.n_changes, 0);
-}
-
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(inherit__other_category__block_answers),
-		TEST(inherit__own_route__replaces_calls_only),
-		TEST(inherit__longer_block_below_number__keeps_route),
-		TEST(inherit__route_none__no_route),
-		TEST(inherit__same_preference__hides_nothing),
-		TEST(naptr__capital_flag__means_the_small_one),
-		TEST(inherit__block_has_lower_ttl__served_with_it),
-		TEST(inherit__behind_a_number__by_length),
-		TEST(inherit__extensions__follow_the_number),
-		TEST(inherit__smaller_block__keeps_route),
-		TEST(derived__number_in_block__levels_between),
-		TEST(prereq__inherited_records__are_there),
-		TEST(inherit__block_changes__one_name),
-		TEST(inherit__too_many_together__type_not_inherited),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

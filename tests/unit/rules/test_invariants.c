@@ -65,10 +65,10 @@ setup(void **state)
 	return 0;
 }
 
-static void
-write_set_check_invariants__broken__detected(void **state)
+#define FIXTURE setup, fixture_teardown
+
+TEST(write_set_check_invariants__broken__detected, FIXTURE)
 {
-	(void)state;
 #define CHECK write_set_check_invariants(&validation.write_set)
 	ASSERT_DETECTS(CHECK, validation.write_set.n_buckets, 3);
 	ASSERT_DETECTS(CHECK, validation.write_set.n_names, 2);
@@ -78,12 +78,10 @@ write_set_check_invariants__broken__detected(void **state)
 #undef CHECK
 }
 
-static void
-validation_check_invariants__broken__detected(void **state)
+TEST(validation_check_invariants__broken__detected, FIXTURE)
 {
 	static struct kept_attempts public;
 
-	(void)state;
 #define CHECK validation_check_invariants(&validation)
 	ASSERT_DETECTS(CHECK, validation.write_set.n_names, 0);
 	ASSERT_DETECTS(CHECK, validation.work, WORK_MAX + 1);
@@ -99,10 +97,8 @@ validation_check_invariants__broken__detected(void **state)
 #undef CHECK
 }
 
-static void
-outcome_check_invariants__broken__detected(void **state)
+TEST(outcome_check_invariants__broken__detected, FIXTURE)
 {
-	(void)state;
 	fixture_add_txt(fixture, "3.2.1", "cnam=OTHER");
 	assert_int_equal(rules_validate(&fixture->arena, &env, &fixture->request, &out), OK);
 	assert_int_equal(out.transaction.n_changes, 1);
@@ -116,15 +112,4 @@ outcome_check_invariants__broken__detected(void **state)
 #undef CHECK
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(write_set_check_invariants__broken__detected),
-		TEST(validation_check_invariants__broken__detected),
-		TEST(outcome_check_invariants__broken__detected),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -24,6 +24,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static struct dname
 name(const char *text)
 {
@@ -87,14 +89,12 @@ add_key(struct fixture *fixture, const struct dname *key_name, struct key_record
 
 /* A key record that was written can be read; shorter, longer and odd ones
  * cannot. */
-static void
-key_decode__round_trip_and_corruption__checked(void **state)
+TEST(key_decode__round_trip_and_corruption__checked)
 {
 	uint8_t rdata[KEY_RDATA_MAX];
 	struct key_record key = carrier();
 	struct key_record out;
 
-	(void)state;
 	key.version = 3;
 	key.state = KEY_ACTIVE;
 	size_t len = key_encode(rdata, &key);
@@ -132,8 +132,7 @@ key_decode__round_trip_and_corruption__checked(void **state)
 }
 
 /* Names and owners, both ways; case does not matter. */
-static void
-key_owner__name__both_ways(void **state)
+TEST(key_owner__name__both_ways)
 {
 	struct dname upper = name("Admin.1510.Example.");
 	struct dname lower = name("admin.1510.example.");
@@ -141,7 +140,6 @@ key_owner__name__both_ways(void **state)
 	struct owner a;
 	struct owner b;
 
-	(void)state;
 	assert_int_equal(key_owner(&a, &upper), OK);
 	assert_int_equal(key_owner(&b, &lower), OK);
 	assert_int_equal(owner_compare(owner_blob(&a), owner_blob(&b)), 0);
@@ -155,10 +153,8 @@ key_owner__name__both_ways(void **state)
 }
 
 /* R5: Active, revoked, active again with the next version. */
-static void
-key__life__versions_only_go_up(void **state)
+TEST(key__life__versions_only_go_up, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct dname key_name = name("admin.1510.");
 	struct key_record key = carrier();
 	struct request lines;
@@ -182,10 +178,8 @@ key__life__versions_only_go_up(void **state)
 }
 
 /* Two adds of one name: the second does not win, nor without prerequisites. */
-static void
-key__two_adds__one_wins(void **state)
+TEST(key__two_adds__one_wins, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct dname key_name = name("admin.1510.");
 	struct blob before = records_of(fixture, &key_name);
 	struct key_record key = carrier();
@@ -205,92 +199,6 @@ key__two_adds__one_wins(void **state)
 	assert_int_equal(key.sealed.len, 13);
 }
 
-/* A version is the old one + 1, whoever made the lines. */
-static void
-key__version_skipped__refused(void **state)
-{
-	struct fixture *fixture = *state;
-	struct dname key_name = name("admin.");
-	struct key_record key = carrier();
-	uint8_t rdata[KEY_RDATA_MAX];
-	struct blob written = { rdata, 0 };
-
-	add_key(fixture, &key_name, &key);
-	assert_int_equal(revoke_key(fixture, "admin", "1510"), NOERROR);
-	static const uint32_t versions[] = { 1, 3, 2 };
-	for (size_t i = 0; i < 3; i++) {
-		key.version = versions[i];
-		key.state = KEY_ACTIVE;
-		written.len = key_encode(rdata, &key);
-		fixture_delete_type(fixture, "admin._key._registry", TYPE_KEY_RECORD);
-		fixture_change(
-		    fixture, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD, 0, written);
-		assert_int_equal(fixture_send(fixture), versions[i] == 2 ? NOERROR : REFUSED);
-	}
-}
-
-/* A tombstone stays, and a key's name holds nothing else. */
-static void
-key__deleted_or_mixed__refused(void **state)
-{
-	struct fixture *fixture = *state;
-	struct dname key_name = name("admin.");
-	struct key_record key = carrier();
-
-	add_key(fixture, &key_name, &key);
-	fixture_delete_name(fixture, "admin._key._registry");
-	assert_int_equal(fixture_send(fixture), REFUSED);
-	assert_int_equal(fixture->out.error_code, ERROR_CODE_INVALID_VALUE);
-	fixture_add_txt(fixture, "other._key._registry", "no key");
-	assert_int_equal(fixture_send(fixture), REFUSED);
-}
-
-/* An active key never changes its role or OCN. */
-static void
-key__other_owner_while_active__refused(void **state)
-{
-	struct fixture *fixture = *state;
-	struct dname key_name = name("admin.");
-	struct key_record key = carrier();
-	uint8_t rdata[KEY_RDATA_MAX];
-	struct blob written = { rdata, 0 };
-
-	add_key(fixture, &key_name, &key);
-	key.version = 2;
-	key.state = KEY_ACTIVE;
-	memcpy(key.ocn, "5678", 5);
-	written.len = key_encode(rdata, &key);
-	fixture_delete_type(fixture, "admin._key._registry", TYPE_KEY_RECORD);
-	fixture_change(fixture, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD, 0, written);
-	assert_int_equal(fixture_send(fixture), REFUSED);
-	assert_int_equal(fixture->out.error_code, ERROR_CODE_KEY_EXISTS);
-}
-
-/* Values that are no key. */
-static void
-key_add_request__invalid__bad_value(void **state)
-{
-	struct fixture *fixture = *state;
-	struct dname key_name = name("admin.");
-	const struct blob nothing = { .data = NULL };
-	struct request lines;
-	struct key_record key = carrier();
-
-	key.ocn[0] = '\0';
-	assert_int_equal(
-	    key_add_request(&fixture->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
-	key = carrier();
-	key.role = ROLE_REGISTRAR;
-	assert_int_equal(
-	    key_add_request(&fixture->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
-	key = carrier();
-	key.sealed.len = 0;
-	assert_int_equal(
-	    key_add_request(&fixture->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
-}
-
-/* --- keys that make keys; all of the OCN 1510 */
-
 static struct key_record
 key_of(struct fixture *fixture, const char *text)
 {
@@ -305,6 +213,55 @@ static bool
 is_active(struct fixture *fixture, const char *text)
 {
 	return key_of(fixture, text).state == KEY_ACTIVE;
+}
+
+/* Add a key without an OCN. @param role after an underscore. */
+static void
+add_role_key(struct fixture *fixture, const char *key, const char *role)
+{
+	uint8_t *rdata = arena_alloc(&fixture->arena, KEY_RDATA_MAX);
+	struct key_record record = carrier();
+	char owner[128];
+
+	record.version = 1;
+	record.state = KEY_ACTIVE;
+	snprintf(owner, sizeof owner, "%s._key._%s._ocn", key, role);
+	fixture_add(
+	    fixture, owner, TYPE_KEY_RECORD, (struct blob){ rdata, key_encode(rdata, &record) });
+}
+
+/* The authority's keys descend from each other as those of a carrier do. */
+TEST(role_key__made_by_the_authority__ends_with_its_creator, FIXTURE)
+{
+	const struct actor operator= fixture->request.actor;
+
+	add_role_key(fixture, "boss", "authority");
+	fixture_add_txt(fixture, "boss._key._authority._ocn", "until=1970-01-11");
+	fixture_done(fixture);
+	fixture->request.actor.key = name("boss.");
+	fixture->request.actor.key_version = 1;
+	add_role_key(fixture, "audit", "reader");
+	fixture_add_txt(fixture, "audit._key._reader._ocn", "scope=all");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	add_role_key(fixture, "audit", "reader");
+	fixture_add_txt(fixture, "audit._key._reader._ocn", "until=1970-01-12");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	add_role_key(fixture, "audit", "carrier");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	add_role_key(fixture, "audit", "reader");
+	add_role_key(fixture, "deputy", "authority");
+	fixture_done(fixture);
+	assert_int_equal(key_of(fixture, "audit").scope, KEY_SCOPE_READ);
+	assert_int_equal(key_of(fixture, "audit").until_ms, 11 * DAY_MS - 1000);
+	fixture->request.actor.key = name("deputy.");
+	assert_int_equal(revoke_key(fixture, "boss", "_authority"), REFUSED);
+	fixture_use_key(fixture, "admin.1510", ROLE_CARRIER, "1510");
+	add_role_key(fixture, "spy.1510", "reader");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	assert_int_equal(revoke_key(fixture, "audit", "_reader"), REFUSED);
+	fixture->request.actor = operator;
+	assert_int_equal(revoke_key(fixture, "boss", "_authority"), NOERROR);
+	assert_false(is_active(fixture, "audit"));
 }
 
 static void
@@ -363,260 +320,12 @@ setup_family(void **state)
 	return 0;
 }
 
-static void
-limits__of_a_new_key__within_its_creators(void **state)
-{
-	static const char *const bad[] = { "scope=", "scope=most", "until=soon",
-		"until=1970-01-01T00:00Z" };
-	struct fixture *fixture = *state;
-
-	assert_int_equal(key_of(fixture, "robot.1510").scope, KEY_SCOPE_CHANGE);
-	assert_int_equal(key_of(fixture, "robot.1510").until_ms, 11 * DAY_MS - 1000);
-	sign_with(fixture, "intern.1510");
-	fixture_add_key(fixture, "new.1510", "1510");
-	line(fixture, "new.1510", "until=1970-01-12");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
-		fixture_add_key(fixture, "new.1510", "1510");
-		line(fixture, "new.1510", bad[i]);
-		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	}
-	line(fixture, "robot.1510", "scope=all"); /* without a secret */
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	fixture->now_ms = 2 * DAY_MS;
-	fixture_add_key(fixture, "new.1510", "1510");
-	line(fixture, "new.1510", "until=1970-01-02");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	sign_with(fixture, "robot.1510");
-	fixture_add_key(fixture, "new.1510", "1510");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-}
-
-static void
-revoke__a_key__its_descendants_too(void **state)
-{
-	struct fixture *fixture = *state;
-
-	line(fixture, "intern.1510", NULL);
-	fixture_done(fixture);
-	assert_string_equal(fixture->out.reason.text, "also revoked: billing.1510, robot.1510");
-	assert_false(is_active(fixture, "billing.1510"));
-	assert_false(is_active(fixture, "robot.1510"));
-	assert_true(is_active(fixture, "other.1510"));
-}
-
-/* The longest chain, against the order of the list. */
-static void
-revoke__a_long_chain__all_of_it(void **state)
-{
-	struct fixture *fixture = *state;
-	char creator[16] = "other.1510";
-	char key[16];
-
-	for (unsigned i = 96; i > 0; i--) {
-		snprintf(key, sizeof key, "k%02u.1510", i);
-		make(fixture, creator, key, NULL);
-		memcpy(creator, key, sizeof creator);
-	}
-	line(fixture, "admin.1510", NULL);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	sign_with(fixture, "admin.1510");
-	line(fixture, "other.1510", NULL);
-	fixture_done(fixture);
-	assert_false(is_active(fixture, key));
-	assert_non_null(strstr(fixture->out.reason.text, ".1510, ..."));
-}
-
-static void
-revoke__an_ancestor__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	sign_with(fixture, "billing.1510");
-	line(fixture, "intern.1510", NULL);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	line(fixture, "admin.1510", NULL);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	rotate(fixture, "admin.1510");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	/* nor does it escape by a key that it makes as it goes */
-	fixture_force(fixture);
-	fixture_add_key(fixture, "heir.1510", "1510");
-	line(fixture, "billing.1510", NULL);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	/* or by the secret of a key that would outlive it */
-	rotate(fixture, "other.1510");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	line(fixture, "other.1510", NULL);
-	fixture_done(fixture);
-}
-
-/* An administrator who retires the first key would lose all the others. */
-static void
-revoke__itself_with_descendants__only_if_forced(void **state)
-{
-	struct fixture *fixture = *state;
-
-	sign_with(fixture, "other.1510");
-	line(fixture, "other.1510", NULL);
-	fixture_done(fixture);
-	sign_with(fixture, "admin.1510");
-	line(fixture, "admin.1510", NULL);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	fixture_force(fixture);
-	line(fixture, "admin.1510", NULL);
-	fixture_done(fixture);
-	assert_false(is_active(fixture, "robot.1510"));
-}
-
-static void
-rotate__a_key__keeps_creator_limits_and_descendants(void **state)
-{
-	struct fixture *fixture = *state;
-
-	rotate(fixture, "intern.1510");
-	rotate(fixture, "robot.1510");
-	fixture_done(fixture);
-	assert_true(is_active(fixture, "billing.1510"));
-	assert_int_equal(key_of(fixture, "intern.1510").until_ms, 11 * DAY_MS - 1000);
-	assert_int_equal(key_of(fixture, "robot.1510").scope, KEY_SCOPE_CHANGE);
-	sign_with(fixture, "billing.1510");
-	rotate(fixture, "billing.1510");
-	fixture_done(fixture);
-	sign_with(fixture, "admin.1510");
-	line(fixture, "intern.1510", NULL);
-	fixture_done(fixture);
-	assert_false(is_active(fixture, "robot.1510"));
-}
-
-static void
-rotate__other_limits__between_creator_and_descendants(void **state)
-{
-	struct fixture *fixture = *state;
-
-	rotate(fixture, "billing.1510");
-	line(fixture, "billing.1510", "until=1970-01-12");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	rotate(fixture, "billing.1510");
-	line(fixture, "billing.1510", "scope=read");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	sign_with(fixture, "intern.1510");
-	rotate(fixture, "intern.1510");
-	line(fixture, "intern.1510", "until=1970-01-12");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	sign_with(fixture, "admin.1510");
-	rotate(fixture, "intern.1510");
-	line(fixture, "intern.1510", "until=1970-01-12");
-	fixture_done(fixture);
-	assert_int_equal(key_of(fixture, "intern.1510").until_ms, 12 * DAY_MS - 1000);
-}
-
-/* A name that is used again is another key, with other relatives. */
-static void
-revoke__a_reused_name__only_its_new_descendants(void **state)
-{
-	struct fixture *fixture = *state;
-
-	line(fixture, "intern.1510", NULL);
-	fixture_done(fixture);
-	make(fixture, "other.1510", "robot.1510", NULL);
-	make(fixture, "robot.1510", "intern.1510", NULL);
-	assert_int_equal(key_of(fixture, "intern.1510").until_ms, 0);
-	assert_false(is_active(fixture, "billing.1510"));
-	line(fixture, "intern.1510", NULL);
-	fixture_done(fixture);
-	assert_true(is_active(fixture, "robot.1510"));
-	/* also a name that the authority used first */
-	fixture_use_key(fixture, "first.1510", ROLE_CARRIER, "1510");
-	line(fixture, "first.1510", NULL);
-	fixture_done(fixture);
-	make(fixture, "robot.1510", "first.1510", NULL);
-	fixture_force(fixture);
-	line(fixture, "robot.1510", NULL);
-	fixture_done(fixture);
-	assert_false(is_active(fixture, "first.1510"));
-}
-
-static void
-carrier_key__made_by_the_authority__outlives_its_key(void **state)
-{
-	struct fixture *fixture = *state;
-	const struct actor control = fixture->request.actor;
-	struct dname key_name = name("clerk.");
-	struct key_record key = carrier();
-
-	key.role = ROLE_AUTHORITY;
-	key.ocn[0] = '\0';
-	key.until_ms = DAY_MS;
-	add_key(fixture, &key_name, &key);
-	fixture->request.actor.key = key_name;
-	fixture->request.actor.key_version = 1;
-	fixture_add_key(fixture, "admin.1510", "1510");
-	fixture_done(fixture);
-	fixture->request.actor = control;
-	assert_int_equal(revoke_key(fixture, "clerk", "_authority"), NOERROR);
-	assert_true(is_active(fixture, "admin.1510"));
-	assert_int_equal(key_of(fixture, "admin.1510").until_ms, 0);
-}
-
-/* Add a key without an OCN. @param role after an underscore. */
-static void
-add_role_key(struct fixture *fixture, const char *key, const char *role)
-{
-	uint8_t *rdata = arena_alloc(&fixture->arena, KEY_RDATA_MAX);
-	struct key_record record = carrier();
-	char owner[128];
-
-	record.version = 1;
-	record.state = KEY_ACTIVE;
-	snprintf(owner, sizeof owner, "%s._key._%s._ocn", key, role);
-	fixture_add(
-	    fixture, owner, TYPE_KEY_RECORD, (struct blob){ rdata, key_encode(rdata, &record) });
-}
-
-/* The authority's keys descend from each other as those of a carrier do. */
-static void
-role_key__made_by_the_authority__ends_with_its_creator(void **state)
-{
-	struct fixture *fixture = *state;
-	const struct actor operator= fixture->request.actor;
-
-	add_role_key(fixture, "boss", "authority");
-	fixture_add_txt(fixture, "boss._key._authority._ocn", "until=1970-01-11");
-	fixture_done(fixture);
-	fixture->request.actor.key = name("boss.");
-	fixture->request.actor.key_version = 1;
-	add_role_key(fixture, "audit", "reader");
-	fixture_add_txt(fixture, "audit._key._reader._ocn", "scope=all");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	add_role_key(fixture, "audit", "reader");
-	fixture_add_txt(fixture, "audit._key._reader._ocn", "until=1970-01-12");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	add_role_key(fixture, "audit", "carrier");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	add_role_key(fixture, "audit", "reader");
-	add_role_key(fixture, "deputy", "authority");
-	fixture_done(fixture);
-	assert_int_equal(key_of(fixture, "audit").scope, KEY_SCOPE_READ);
-	assert_int_equal(key_of(fixture, "audit").until_ms, 11 * DAY_MS - 1000);
-	fixture->request.actor.key = name("deputy.");
-	assert_int_equal(revoke_key(fixture, "boss", "_authority"), REFUSED);
-	fixture_use_key(fixture, "admin.1510", ROLE_CARRIER, "1510");
-	add_role_key(fixture, "spy.1510", "reader");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	assert_int_equal(revoke_key(fixture, "audit", "_reader"), REFUSED);
-	fixture->request.actor = operator;
-	assert_int_equal(revoke_key(fixture, "boss", "_authority"), NOERROR);
-	assert_false(is_active(fixture, "audit"));
-}
+#define FAMILY setup_family, fixture_teardown, struct fixture *fixture
 
 /* A user stays with its key through a rotation, is not inherited, and becomes
  * available when the key ends. */
-static void
-user__of_an_active_key__refused_for_another(void **state)
+TEST(user__of_an_active_key__refused_for_another, FAMILY)
 {
-	struct fixture *fixture = *state;
-
 	fixture->request.actor = (struct actor){ .role = ROLE_AUTHORITY };
 	fixture->request.channel = CHANNEL_CONTROL;
 	rotate(fixture, "admin.1510");
@@ -640,6 +349,256 @@ user__of_an_active_key__refused_for_another(void **state)
 	assert_true(blob_is(key_of(fixture, "twin.1510").user, "jo@example.org"));
 }
 
+/* A version is the old one + 1, whoever made the lines. */
+TEST(key__version_skipped__refused, FIXTURE)
+{
+	struct dname key_name = name("admin.");
+	struct key_record key = carrier();
+	uint8_t rdata[KEY_RDATA_MAX];
+	struct blob written = { rdata, 0 };
+
+	add_key(fixture, &key_name, &key);
+	assert_int_equal(revoke_key(fixture, "admin", "1510"), NOERROR);
+	static const uint32_t versions[] = { 1, 3, 2 };
+	for (size_t i = 0; i < 3; i++) {
+		key.version = versions[i];
+		key.state = KEY_ACTIVE;
+		written.len = key_encode(rdata, &key);
+		fixture_delete_type(fixture, "admin._key._registry", TYPE_KEY_RECORD);
+		fixture_change(
+		    fixture, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD, 0, written);
+		assert_int_equal(fixture_send(fixture), versions[i] == 2 ? NOERROR : REFUSED);
+	}
+}
+
+/* A tombstone stays, and a key's name holds nothing else. */
+TEST(key__deleted_or_mixed__refused, FIXTURE)
+{
+	struct dname key_name = name("admin.");
+	struct key_record key = carrier();
+
+	add_key(fixture, &key_name, &key);
+	fixture_delete_name(fixture, "admin._key._registry");
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_INVALID_VALUE);
+	fixture_add_txt(fixture, "other._key._registry", "no key");
+	assert_int_equal(fixture_send(fixture), REFUSED);
+}
+
+/* An active key never changes its role or OCN. */
+TEST(key__other_owner_while_active__refused, FIXTURE)
+{
+	struct dname key_name = name("admin.");
+	struct key_record key = carrier();
+	uint8_t rdata[KEY_RDATA_MAX];
+	struct blob written = { rdata, 0 };
+
+	add_key(fixture, &key_name, &key);
+	key.version = 2;
+	key.state = KEY_ACTIVE;
+	memcpy(key.ocn, "5678", 5);
+	written.len = key_encode(rdata, &key);
+	fixture_delete_type(fixture, "admin._key._registry", TYPE_KEY_RECORD);
+	fixture_change(fixture, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD, 0, written);
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_KEY_EXISTS);
+}
+
+/* Values that are no key. */
+TEST(key_add_request__invalid__bad_value, FIXTURE)
+{
+	struct dname key_name = name("admin.");
+	const struct blob nothing = { .data = NULL };
+	struct request lines;
+	struct key_record key = carrier();
+
+	key.ocn[0] = '\0';
+	assert_int_equal(
+	    key_add_request(&fixture->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
+	key = carrier();
+	key.role = ROLE_REGISTRAR;
+	assert_int_equal(
+	    key_add_request(&fixture->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
+	key = carrier();
+	key.sealed.len = 0;
+	assert_int_equal(
+	    key_add_request(&fixture->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
+}
+
+/* --- keys that make keys; all of the OCN 1510 */
+
+TEST(limits__of_a_new_key__within_its_creators, FAMILY)
+{
+	static const char *const bad[] = { "scope=", "scope=most", "until=soon",
+		"until=1970-01-01T00:00Z" };
+
+	assert_int_equal(key_of(fixture, "robot.1510").scope, KEY_SCOPE_CHANGE);
+	assert_int_equal(key_of(fixture, "robot.1510").until_ms, 11 * DAY_MS - 1000);
+	sign_with(fixture, "intern.1510");
+	fixture_add_key(fixture, "new.1510", "1510");
+	line(fixture, "new.1510", "until=1970-01-12");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+		fixture_add_key(fixture, "new.1510", "1510");
+		line(fixture, "new.1510", bad[i]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	}
+	line(fixture, "robot.1510", "scope=all"); /* without a secret */
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture->now_ms = 2 * DAY_MS;
+	fixture_add_key(fixture, "new.1510", "1510");
+	line(fixture, "new.1510", "until=1970-01-02");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	sign_with(fixture, "robot.1510");
+	fixture_add_key(fixture, "new.1510", "1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+}
+
+TEST(revoke__a_key__its_descendants_too, FAMILY)
+{
+	line(fixture, "intern.1510", NULL);
+	fixture_done(fixture);
+	assert_string_equal(fixture->out.reason.text, "also revoked: billing.1510, robot.1510");
+	assert_false(is_active(fixture, "billing.1510"));
+	assert_false(is_active(fixture, "robot.1510"));
+	assert_true(is_active(fixture, "other.1510"));
+}
+
+/* The longest chain, against the order of the list. */
+TEST(revoke__a_long_chain__all_of_it, FAMILY)
+{
+	char creator[16] = "other.1510";
+	char key[16];
+
+	for (unsigned i = 96; i > 0; i--) {
+		snprintf(key, sizeof key, "k%02u.1510", i);
+		make(fixture, creator, key, NULL);
+		memcpy(creator, key, sizeof creator);
+	}
+	line(fixture, "admin.1510", NULL);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	sign_with(fixture, "admin.1510");
+	line(fixture, "other.1510", NULL);
+	fixture_done(fixture);
+	assert_false(is_active(fixture, key));
+	assert_non_null(strstr(fixture->out.reason.text, ".1510, ..."));
+}
+
+TEST(revoke__an_ancestor__refused, FAMILY)
+{
+	sign_with(fixture, "billing.1510");
+	line(fixture, "intern.1510", NULL);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	line(fixture, "admin.1510", NULL);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	rotate(fixture, "admin.1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	/* nor does it escape by a key that it makes as it goes */
+	fixture_force(fixture);
+	fixture_add_key(fixture, "heir.1510", "1510");
+	line(fixture, "billing.1510", NULL);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	/* or by the secret of a key that would outlive it */
+	rotate(fixture, "other.1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	line(fixture, "other.1510", NULL);
+	fixture_done(fixture);
+}
+
+/* An administrator who retires the first key would lose all the others. */
+TEST(revoke__itself_with_descendants__only_if_forced, FAMILY)
+{
+	sign_with(fixture, "other.1510");
+	line(fixture, "other.1510", NULL);
+	fixture_done(fixture);
+	sign_with(fixture, "admin.1510");
+	line(fixture, "admin.1510", NULL);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	fixture_force(fixture);
+	line(fixture, "admin.1510", NULL);
+	fixture_done(fixture);
+	assert_false(is_active(fixture, "robot.1510"));
+}
+
+TEST(rotate__a_key__keeps_creator_limits_and_descendants, FAMILY)
+{
+	rotate(fixture, "intern.1510");
+	rotate(fixture, "robot.1510");
+	fixture_done(fixture);
+	assert_true(is_active(fixture, "billing.1510"));
+	assert_int_equal(key_of(fixture, "intern.1510").until_ms, 11 * DAY_MS - 1000);
+	assert_int_equal(key_of(fixture, "robot.1510").scope, KEY_SCOPE_CHANGE);
+	sign_with(fixture, "billing.1510");
+	rotate(fixture, "billing.1510");
+	fixture_done(fixture);
+	sign_with(fixture, "admin.1510");
+	line(fixture, "intern.1510", NULL);
+	fixture_done(fixture);
+	assert_false(is_active(fixture, "robot.1510"));
+}
+
+TEST(rotate__other_limits__between_creator_and_descendants, FAMILY)
+{
+	rotate(fixture, "billing.1510");
+	line(fixture, "billing.1510", "until=1970-01-12");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	rotate(fixture, "billing.1510");
+	line(fixture, "billing.1510", "scope=read");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	sign_with(fixture, "intern.1510");
+	rotate(fixture, "intern.1510");
+	line(fixture, "intern.1510", "until=1970-01-12");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	sign_with(fixture, "admin.1510");
+	rotate(fixture, "intern.1510");
+	line(fixture, "intern.1510", "until=1970-01-12");
+	fixture_done(fixture);
+	assert_int_equal(key_of(fixture, "intern.1510").until_ms, 12 * DAY_MS - 1000);
+}
+
+/* A name that is used again is another key, with other relatives. */
+TEST(revoke__a_reused_name__only_its_new_descendants, FAMILY)
+{
+	line(fixture, "intern.1510", NULL);
+	fixture_done(fixture);
+	make(fixture, "other.1510", "robot.1510", NULL);
+	make(fixture, "robot.1510", "intern.1510", NULL);
+	assert_int_equal(key_of(fixture, "intern.1510").until_ms, 0);
+	assert_false(is_active(fixture, "billing.1510"));
+	line(fixture, "intern.1510", NULL);
+	fixture_done(fixture);
+	assert_true(is_active(fixture, "robot.1510"));
+	/* also a name that the authority used first */
+	fixture_use_key(fixture, "first.1510", ROLE_CARRIER, "1510");
+	line(fixture, "first.1510", NULL);
+	fixture_done(fixture);
+	make(fixture, "robot.1510", "first.1510", NULL);
+	fixture_force(fixture);
+	line(fixture, "robot.1510", NULL);
+	fixture_done(fixture);
+	assert_false(is_active(fixture, "first.1510"));
+}
+
+TEST(carrier_key__made_by_the_authority__outlives_its_key, FIXTURE)
+{
+	const struct actor control = fixture->request.actor;
+	struct dname key_name = name("clerk.");
+	struct key_record key = carrier();
+
+	key.role = ROLE_AUTHORITY;
+	key.ocn[0] = '\0';
+	key.until_ms = DAY_MS;
+	add_key(fixture, &key_name, &key);
+	fixture->request.actor.key = key_name;
+	fixture->request.actor.key_version = 1;
+	fixture_add_key(fixture, "admin.1510", "1510");
+	fixture_done(fixture);
+	fixture->request.actor = control;
+	assert_int_equal(revoke_key(fixture, "clerk", "_authority"), NOERROR);
+	assert_true(is_active(fixture, "admin.1510"));
+	assert_int_equal(key_of(fixture, "admin.1510").until_ms, 0);
+}
+
 static struct bootstrap_server
 server(const char *text, const char *address, uint8_t len)
 {
@@ -650,10 +609,8 @@ server(const char *text, const char *address, uint8_t len)
 }
 
 /* init makes SOA, NS, addresses, update.Z, the cut at w, and the key. */
-static void
-bootstrap_request__two_servers__whole_zone(void **state)
+TEST(bootstrap_request__two_servers__whole_zone, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct dname key_name = name("authority.");
 	const struct bootstrap_server servers[] = {
 		server("ns1.e164.example.", "\177\0\0\1", 4),
@@ -692,13 +649,11 @@ bootstrap_request__two_servers__whole_zone(void **state)
 }
 
 /* Options that make no zone. */
-static void
-bootstrap_request__bad_options__bad_value(void **state)
+TEST(bootstrap_request__bad_options__bad_value, FIXTURE)
 {
 	static const char *const names[] = { "w.e164.example.", "x.w.e164.example.",
 		"_registry.e164.example.", "1.2.e164.example.", "_pin.e164.example.",
 		"1510._ocn.e164.example." };
-	struct fixture *fixture = *state;
 	struct dname key_name = name("authority.");
 	struct bootstrap_server one = server("ns1.e164.example.", "abcd", 4);
 	struct bootstrap bootstrap = { .apex = &fixture->apex,
@@ -735,11 +690,8 @@ bootstrap_request__bad_options__bad_value(void **state)
 }
 
 /* The leader checks this too, because a faulty registrar can forward anything. */
-static void
-scope__read__changes_nothing(void **state)
+TEST(scope__read__changes_nothing, FAMILY)
 {
-	struct fixture *fixture = *state;
-
 	make(fixture, "admin.1510", "viewer.1510", "scope=read");
 	sign_with(fixture, "viewer.1510");
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
@@ -747,11 +699,8 @@ scope__read__changes_nothing(void **state)
 	assert_string_equal(fixture->out.reason.text, "this key may only read");
 }
 
-static void
-actor__impossible_key_name__unknown(void **state)
+TEST(actor__impossible_key_name__unknown, FAMILY)
 {
-	struct fixture *fixture = *state;
-
 	fixture->request.actor.key = name(".");
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
 	assert_int_not_equal(fixture_send(fixture), NOERROR);
@@ -759,10 +708,8 @@ actor__impossible_key_name__unknown(void **state)
 }
 
 /* With a short OCN, the private name of a key is longer than its name in the request. */
-static void
-name__too_long_for_its_record__refused(void **state)
+TEST(name__too_long_for_its_record__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	uint8_t owner[OWNER_MAX] = "\4_ocn\1a\4_key";
 
 	for (size_t at = strlen((char *)owner); at < sizeof owner; at += 2)
@@ -773,10 +720,8 @@ name__too_long_for_its_record__refused(void **state)
 	assert_string_equal(fixture->out.reason.text, "the name of the key is too long");
 }
 
-static void
-scope__change__aging_of_an_unheld_number_is_no_release(void **state)
+TEST(scope__change__aging_of_an_unheld_number_is_no_release, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct dname robot = name("robot.");
 	struct key_record key = { .role = ROLE_AUTHORITY,
 		.scope = KEY_SCOPE_CHANGE,
@@ -793,10 +738,8 @@ scope__change__aging_of_an_unheld_number_is_no_release(void **state)
 }
 
 /* A faulty registrar can store such a list. */
-static void
-list__full_of_malformed_names__new_key_refused(void **state)
+TEST(list__full_of_malformed_names__new_key_refused, FAMILY)
 {
-	struct fixture *fixture = *state;
 	struct record records[RRSET_RECORDS_MAX];
 	uint8_t bytes[RRSET_RECORDS_MAX];
 	struct node node = { 0 };
@@ -814,11 +757,8 @@ list__full_of_malformed_names__new_key_refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
 }
 
-static void
-setting__of_a_revoked_or_foreign_key__refused(void **state)
+TEST(setting__of_a_revoked_or_foreign_key__refused, FAMILY)
 {
-	struct fixture *fixture = *state;
-
 	line(fixture, "other.1510", NULL);
 	line(fixture, "other.1510", "scope=read");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
@@ -832,21 +772,16 @@ setting__of_a_revoked_or_foreign_key__refused(void **state)
 }
 
 /* A faulty registrar can forward such a record. */
-static void
-add__malformed_record__refused(void **state)
+TEST(add__malformed_record__refused, FAMILY)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_key(fixture, "new.1510", "1510");
 	fixture->changes[0].rdata.len--;
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
 /* A faulty registrar can store such a record. The next version would be 0. */
-static void
-add__name_at_its_last_version__refused(void **state)
+TEST(add__name_at_its_last_version__refused, FAMILY)
 {
-	struct fixture *fixture = *state;
 	const struct dname key_name = name("other.1510");
 	uint8_t rdata[KEY_RDATA_MAX];
 	struct node node = { 0 };
@@ -865,11 +800,8 @@ add__name_at_its_last_version__refused(void **state)
 }
 
 /* The users are compared after all changes, but the refusal names the line that is at fault. */
-static void
-user__taken__refusal_names_its_line(void **state)
+TEST(user__taken__refusal_names_its_line, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_key(fixture, "jo.1510", "1510");
 	line(fixture, "jo.1510", "user=jo@example.org");
 	fixture_done(fixture);
@@ -880,44 +812,4 @@ user__taken__refusal_names_its_line(void **state)
 	assert_int_equal(fixture->out.at, 2);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-#define FAMILY(f) cmocka_unit_test_setup_teardown(f, setup_family, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(key_decode__round_trip_and_corruption__checked),
-		cmocka_unit_test(key_owner__name__both_ways),
-		TEST(key__life__versions_only_go_up),
-		TEST(key__two_adds__one_wins),
-		TEST(role_key__made_by_the_authority__ends_with_its_creator),
-		FAMILY(user__of_an_active_key__refused_for_another),
-		TEST(key__version_skipped__refused),
-		TEST(key__deleted_or_mixed__refused),
-		TEST(key__other_owner_while_active__refused),
-		TEST(key_add_request__invalid__bad_value),
-		FAMILY(limits__of_a_new_key__within_its_creators),
-		FAMILY(revoke__a_key__its_descendants_too),
-		FAMILY(revoke__a_long_chain__all_of_it),
-		FAMILY(revoke__an_ancestor__refused),
-		FAMILY(revoke__itself_with_descendants__only_if_forced),
-		FAMILY(rotate__a_key__keeps_creator_limits_and_descendants),
-		FAMILY(rotate__other_limits__between_creator_and_descendants),
-		FAMILY(revoke__a_reused_name__only_its_new_descendants),
-		TEST(carrier_key__made_by_the_authority__outlives_its_key),
-		TEST(bootstrap_request__two_servers__whole_zone),
-		TEST(bootstrap_request__bad_options__bad_value),
-		FAMILY(scope__read__changes_nothing),
-		FAMILY(actor__impossible_key_name__unknown),
-		TEST(name__too_long_for_its_record__refused),
-		TEST(scope__change__aging_of_an_unheld_number_is_no_release),
-		FAMILY(list__full_of_malformed_names__new_key_refused),
-		FAMILY(setting__of_a_revoked_or_foreign_key__refused),
-		FAMILY(add__malformed_record__refused),
-		FAMILY(add__name_at_its_last_version__refused),
-		TEST(user__taken__refusal_names_its_line),
-	};
-#undef FAMILY
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

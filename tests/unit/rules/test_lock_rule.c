@@ -6,6 +6,8 @@
 #include "model/numbering.h"
 #include "unit/rules/fixture.h"
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 enum { CODE = 77, HOUR = 3600 };
 
 /* 1510's number 3.2.1, locked with its PIN. */
@@ -25,11 +27,8 @@ port(struct fixture *fixture, const char *ocn, const char *text)
 }
 
 /* A carrier alone could keep a customer by it. */
-static void
-lock_port__without_pin__refused(void **state)
+TEST(lock_port__without_pin__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "lock=port");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
 	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
@@ -44,11 +43,8 @@ lock_port__without_pin__refused(void **state)
 
 /* A thief who knows the PIN gets nothing. A code of the holder ports it, and
  * the lock stays. */
-static void
-lock_port__port__by_code_only(void **state)
+TEST(lock_port__port__by_code_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	lock_port(fixture);
 	fixture_pin(fixture, "3.2.1", true);
 	port(fixture, "5678", "ocn=5678");
@@ -64,11 +60,8 @@ lock_port__port__by_code_only(void **state)
 }
 
 /* While the number ages, its subscriber ports it with the PIN alone. */
-static void
-lock_port__aging__pin_ports(void **state)
+TEST(lock_port__aging__pin_ports, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "12._pool", "aging=45");
 	fixture_done(fixture);
@@ -83,11 +76,8 @@ lock_port__aging__pin_ports(void **state)
 }
 
 /* Only a delete of its very text removes a lock: clients delete and add. */
-static void
-lock__deletes__only_by_its_text(void **state)
+TEST(lock__deletes__only_by_its_text, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	lock_port(fixture);
 	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_delete_name(fixture, "3.2.1");
@@ -129,11 +119,8 @@ expect_frozen(struct fixture *fixture, const char *number, const char *whois)
 }
 
 /* The authority freezes a number. */
-static void
-frozen__number__only_the_authority(void **state)
+TEST(frozen__number__only_the_authority, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "frozen=yes");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	lock_port(fixture);
@@ -156,11 +143,8 @@ frozen__number__only_the_authority(void **state)
 }
 
 /* At a block it counts for what its holder has inside, not for others. */
-static void
-frozen__block__inherited(void **state)
+TEST(frozen__block__inherited, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1.5.2.1", "cnam=ONE");
 	fixture_done(fixture);
 	fixture_as_authority(fixture);
@@ -178,11 +162,8 @@ frozen__block__inherited(void **state)
 }
 
 /* A frozen carrier changes nothing, and its numbers do not move. */
-static void
-frozen__carrier__keys_and_numbers(void **state)
+TEST(frozen__carrier__keys_and_numbers, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1510._ocn", "frozen=yes");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_as_authority(fixture);
@@ -205,12 +186,10 @@ frozen__carrier__keys_and_numbers(void **state)
 
 /* The authority reads only a warning about most bad values. A lock that nothing
  * obeys would let it believe that the number is safe. */
-static void
-lock__unknown__refused_for_the_authority(void **state)
+TEST(lock__unknown__refused_for_the_authority, FIXTURE)
 {
 	static const char *const texts[] = { "lock=some", "lock=", "lock=\303\274", "LOCK=Port",
 		"frozen=no" };
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -220,12 +199,10 @@ lock__unknown__refused_for_the_authority(void **state)
 }
 
 /* The carrier must know what to ask the authority about. */
-static void
-frozen__refusal__says_what_is_frozen(void **state)
+TEST(frozen__refusal__says_what_is_frozen, FIXTURE)
 {
 	static const char *const rows[][2] = { { "1510._ocn", "has frozen its carrier" },
 		{ "3.2.1", "has frozen it" } };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		fixture_as_authority(fixture);
@@ -239,11 +216,8 @@ frozen__refusal__says_what_is_frozen(void **state)
 }
 
 /* The freeze has outlasted its block, and a new block would give the prefix a holder. */
-static void
-frozen__prefix_in_an_available_block__block_not_allocated(void **state)
+TEST(frozen__prefix_in_an_available_block__block_not_allocated, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "12._pool", "digits=6");
 	fixture_add_txt(fixture, "*.1.5.2.1", "frozen=yes");
@@ -259,10 +233,8 @@ frozen__prefix_in_an_available_block__block_not_allocated(void **state)
 }
 
 /* Success would let the authority believe that the number is no longer frozen. */
-static void
-frozen__lifted_inside_a_frozen_block__refused(void **state)
+TEST(frozen__lifted_inside_a_frozen_block__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct blob frozen = fixture_txt(fixture, "frozen=yes");
 
 	fixture_as_authority(fixture);
@@ -316,11 +288,9 @@ order(struct fixture *fixture, const char *number)
 }
 
 /* The refusal names the range, and blames the change that would move it. */
-static void
-frozen_range__main_number_released_assigned_or_ordered__refused(void **state)
+TEST(frozen_range__main_number_released_assigned_or_ordered__refused, FIXTURE)
 {
 	static const char *const numbers[] = { FIRM, SHORTER };
-	struct fixture *fixture = *state;
 
 	open_germany(fixture, "aging=30");
 	freeze_range(fixture);
@@ -343,11 +313,8 @@ frozen_range__main_number_released_assigned_or_ordered__refused(void **state)
 	fixture_done(fixture);
 }
 
-static void
-frozen_range__order_is_older_than_the_freeze__not_ported(void **state)
+TEST(frozen_range__order_is_older_than_the_freeze__not_ported, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	open_germany(fixture, "aging=30");
 	order(fixture, FIRM);
 	fixture_done(fixture);
@@ -362,11 +329,8 @@ frozen_range__order_is_older_than_the_freeze__not_ported(void **state)
 
 /* A range that has an entry does not become an extension when it is frozen. Without aging, the
  * release would leave it with the same carrier, but take the firm's route from it. */
-static void
-frozen_range__main_number_is_assigned__keeps_it(void **state)
+TEST(frozen_range__main_number_is_assigned__keeps_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	open_germany(fixture, "aging=0");
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "1510._route." FIRM, "cnam=FIRM");
@@ -392,26 +356,4 @@ frozen_range__main_number_is_assigned__keeps_it(void **state)
 	fixture_done(fixture);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(lock_port__without_pin__refused),
-		TEST(lock_port__port__by_code_only),
-		TEST(lock_port__aging__pin_ports),
-		TEST(lock__deletes__only_by_its_text),
-		TEST(frozen__number__only_the_authority),
-		TEST(frozen__block__inherited),
-		TEST(frozen__carrier__keys_and_numbers),
-		TEST(lock__unknown__refused_for_the_authority),
-		TEST(frozen__refusal__says_what_is_frozen),
-		TEST(frozen__prefix_in_an_available_block__block_not_allocated),
-		TEST(frozen__lifted_inside_a_frozen_block__refused),
-		TEST(frozen_range__main_number_released_assigned_or_ordered__refused),
-		TEST(frozen_range__order_is_older_than_the_freeze__not_ported),
-		TEST(frozen_range__main_number_is_assigned__keeps_it),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

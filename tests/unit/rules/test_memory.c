@@ -63,6 +63,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static void
 expect_too_large(struct fixture *fixture)
 {
@@ -71,11 +73,8 @@ expect_too_large(struct fixture *fixture)
 	arena_reset(&fixture->arena);
 }
 
-static void
-rules_validate__carrier_reads_too_much__refused(void **state)
+TEST(rules_validate__carrier_reads_too_much__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	make_heavy(fixture);
 	add_to_each(fixture, TOO_MANY, "cnam=A");
 	expect_too_large(fixture);
@@ -89,32 +88,23 @@ rules_validate__carrier_reads_too_much__refused(void **state)
 }
 
 /* The rules read the numbers below a new block without adding them to the write set. */
-static void
-rules_validate__one_prefix_has_too_much_below__refused(void **state)
+TEST(rules_validate__one_prefix_has_too_much_below__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	make_heavy(fixture);
 	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
 	expect_too_large(fixture);
 }
 
-static void
-rules_validate__carrier_reads_nearly_the_limit__accepted(void **state)
+TEST(rules_validate__carrier_reads_nearly_the_limit__accepted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	make_heavy(fixture);
 	add_to_each(fixture, VALIDATION_MEMORY_MAX / HEAVY - 2, "cnam=A");
 	fixture_done(fixture);
 }
 
 /* A carrier must not be able to block the authority by what it stores. */
-static void
-rules_validate__authority_reads_as_much__accepted(void **state)
+TEST(rules_validate__authority_reads_as_much__accepted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	make_heavy(fixture);
 	fixture_as_authority(fixture);
 	add_to_each(fixture, TOO_MANY, "cnam=A");
@@ -122,11 +112,8 @@ rules_validate__authority_reads_as_much__accepted(void **state)
 }
 
 /* The request and the trial of its port each read all numbers. */
-static void
-order__trial_takes_most_of_the_limit__placed(void **state)
+TEST(order__trial_takes_most_of_the_limit__placed, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	make_heavy(fixture);
 	fixture_as(fixture, "5678");
 	add_to_each(fixture, FITTING, "ocn=5678");
@@ -135,11 +122,8 @@ order__trial_takes_most_of_the_limit__placed(void **state)
 }
 
 /* The losing carrier must not be able to fail a port by what it stores after the order. */
-static void
-order__port_exceeds_the_limit__completed_in_parts(void **state)
+TEST(order__port_exceeds_the_limit__completed_in_parts, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	add_to_each(fixture, TOO_MANY, "ocn=5678");
 	fixture_add_txt(fixture, "_port", "order");
@@ -162,11 +146,8 @@ order__port_exceeds_the_limit__completed_in_parts(void **state)
 }
 
 /* Otherwise the limit would let a carrier try PINs without their being counted. */
-static void
-pin__limit_is_reached_while_counting__counted(void **state)
+TEST(pin__limit_is_reached_while_counting__counted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < TOO_MANY; i++)
 		fixture_set_pin(fixture, number(i), 1);
 	fixture_done(fixture);
@@ -179,20 +160,4 @@ pin__limit_is_reached_while_counting__counted(void **state)
 	assert_int_equal(fixture_attempts(fixture, number(TOO_MANY - 1), "5678"), 1);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, fixture_teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(rules_validate__carrier_reads_too_much__refused),
-		TEST(rules_validate__one_prefix_has_too_much_below__refused),
-		TEST(rules_validate__carrier_reads_nearly_the_limit__accepted),
-		TEST(rules_validate__authority_reads_as_much__accepted),
-		TEST(order__trial_takes_most_of_the_limit__placed),
-		TEST(order__port_exceeds_the_limit__completed_in_parts),
-		TEST(pin__limit_is_reached_while_counting__counted),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -11,6 +11,16 @@
 #include "rules/numbering/holder.h"
 #include "model/scope.h"
 
+static int
+setup(void **state)
+{
+	fixture_setup(state);
+	fixture_no_aging(*state);
+	return 0;
+}
+
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static struct blob
 lrn_at(struct fixture *fixture, const char *lrn)
 {
@@ -29,11 +39,8 @@ sip(struct fixture *fixture, unsigned preference)
 
 /* Adding a single-valued attribute replaces its old value; contact is a list;
  * at other names RFC 2136 alone rules. */
-static void
-attribute__added__replaces_its_old_value(void **state)
+TEST(attribute__added__replaces_its_old_value, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
 	fixture_add_txt(fixture, "3.2.1", "x-mine=1");
 	fixture_add_txt(fixture, "1510._ocn", "contact=a");
@@ -56,11 +63,8 @@ attribute__added__replaces_its_old_value(void **state)
 
 /* The name of an attribute may be written in capitals, but is kept in lower
  * case: readers look for it there. */
-static void
-attribute__in_capitals__kept_in_lower_case(void **state)
+TEST(attribute__in_capitals__kept_in_lower_case, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "OCN=1510");
 	fixture_add_txt(fixture, "3.2.1", "X-Mine=A");
 	fixture_add_txt(fixture, "host", "OCN=1510");
@@ -83,8 +87,7 @@ struct row {
 };
 
 /* The attribute table: place and value. The authority is warned, and obeyed. */
-static void
-attribute__table__authority_warned(void **state)
+TEST(attribute__table__authority_warned, FIXTURE)
 {
 	static const struct row rows[] = {
 		{ "3.2.1", "ocn=1510", 0 },
@@ -123,7 +126,6 @@ attribute__table__authority_warned(void **state)
 		{ "3.2.1", "=", 1 },
 		{ "host", "anything", 0 },
 	};
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		fixture_add_txt(fixture, rows[i].name, rows[i].text);
@@ -139,11 +141,8 @@ attribute__table__authority_warned(void **state)
 }
 
 /* An open pool does not lose the length that an enclosing pool gives it. */
-static void
-pool__outer_length_deleted__violation(void **state)
+TEST(pool__outer_length_deleted__violation, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "13._pool", "digits=7");
 	fixture_add_txt(fixture, "130._pool", "aging=1");
 	fixture_add_txt(fixture, "131._pool", "pool=open");
@@ -165,10 +164,8 @@ pool__outer_length_deleted__violation(void **state)
 
 /* Each warning has a code and a subject. Beyond the limit, they are summarized
  * by code. */
-static void
-attribute__many_warnings__counted(void **state)
+TEST(attribute__many_warnings__counted, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < OUTCOME_WARNINGS_LISTED + 5; i++) {
@@ -190,11 +187,8 @@ attribute__many_warnings__counted(void **state)
 
 /* Types that are not kept at a number: the authority is warned; a wildcard NS
  * nobody may write. */
-static void
-type__at_registry_name__authority_warned(void **state)
+TEST(type__at_registry_name__authority_warned, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "3.2.1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture->out.n_warnings, 1);
@@ -208,11 +202,8 @@ type__at_registry_name__authority_warned(void **state)
 }
 
 /* A NAPTR outside the rules is a warning for the authority, too. */
-static void
-naptr__outside_the_rules__authority_warned(void **state)
+TEST(naptr__outside_the_rules__authority_warned, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "3.2.1", TYPE_NAPTR, sip(fixture, 10));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture->out.n_warnings, 0);
@@ -234,11 +225,8 @@ naptr__outside_the_rules__authority_warned(void **state)
 }
 
 /* R2: No form of delete removes the holder, silently. */
-static void
-holder__every_delete__stays(void **state)
+TEST(holder__every_delete__stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
 	fixture_add_txt(fixture, "*.5", "ocn=1510");
@@ -263,11 +251,9 @@ holder__every_delete__stays(void **state)
 
 /* At other names it holds nothing, so the authority can delete one that it put
  * there by mistake. */
-static void
-ocn__at_no_number__deleted(void **state)
+TEST(ocn__at_no_number__deleted, FIXTURE)
 {
 	static const char *const names[] = { "host", "1510._ocn", "12._pool", "3.2.1.w" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add_txt(fixture, names[i], "ocn=1510");
@@ -281,11 +267,8 @@ ocn__at_no_number__deleted(void **state)
 
 /* Everything at and below N and N.w goes; longer numbers are numbers
  * of their own, held or not; the status itself is not kept. */
-static void
-release__number__all_that_belongs_to_it(void **state)
+TEST(release__number__all_that_belongs_to_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_add(fixture, "3.2.1", TYPE_NAPTR, sip(fixture, 10));
 	fixture_add_txt(fixture, "3.2.1", "lrn=12345");
@@ -316,11 +299,8 @@ release__number__all_that_belongs_to_it(void **state)
 }
 
 /* A block's release keeps the numbers in it. */
-static void
-release__block__numbers_stay(void **state)
+TEST(release__block__numbers_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "*.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "_x.*.2.1", "hello");
 	fixture_add_txt(fixture, "4.3.2.1", "ocn=1511");
@@ -336,11 +316,8 @@ release__block__numbers_stay(void **state)
 
 /* Released and reallocated in one message: only the new records remain. Changes
  * of the holder come first, wherever they are in the message. */
-static void
-release__then_add__only_the_new(void **state)
+TEST(release__then_add__only_the_new, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
 	assert_int_equal(fixture_send(fixture), NOERROR);
@@ -357,10 +334,8 @@ release__then_add__only_the_new(void **state)
 }
 
 /* The losing carrier's NAPTR, CERT, URI go, consumer data stays. */
-static void
-port__ocn_changes__routing_of_the_loser_goes(void **state)
+TEST(port__ocn_changes__routing_of_the_loser_goes, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct blob uri = { (const uint8_t *)"\0\1\0\1sip:a", 9 };
 	const struct blob cert = { (const uint8_t *)"\0\1\0\0\0x", 6 };
 
@@ -393,11 +368,9 @@ port__ocn_changes__routing_of_the_loser_goes(void **state)
 }
 
 /* The NAPTR of lrn= is added, changed, preserved and removed with it. */
-static void
-lrn__comes_changes_goes__naptr_follows(void **state)
+TEST(lrn__comes_changes_goes__naptr_follows, FIXTURE)
 {
 	static const char *const names[] = { "3.2.1", "*.2.1" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 2; i++) {
 		const char *name = names[i];
@@ -421,11 +394,8 @@ lrn__comes_changes_goes__naptr_follows(void **state)
 
 /* The record that comes back by itself is nothing that the number gets: it is
  * not given a holder by a delete. */
-static void
-lrn__naptr_deleted_inside_block__no_ocn(void **state)
+TEST(lrn__naptr_deleted_inside_block__no_ocn, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "lrn=12345");
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	fixture_add_txt(fixture, "*.2.1", "ocn=1510");
@@ -438,11 +408,8 @@ lrn__naptr_deleted_inside_block__no_ocn(void **state)
 }
 
 /* A number inside a block that gets records gets the ocn= too. */
-static void
-block__number_without_ocn__gets_the_blocks(void **state)
+TEST(block__number_without_ocn__gets_the_blocks, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "*.1", "ocn=1510");
 	fixture_add_txt(fixture, "*.2.1", "cnam=NO HOLDER HERE");
 	fixture_add_txt(fixture, "*.3.1", "ocn=1511");
@@ -464,10 +431,8 @@ block__number_without_ocn__gets_the_blocks(void **state)
 }
 
 /* R6: Whois data is written, not public, and moves no serial. */
-static void
-whois__written__not_public(void **state)
+TEST(whois__written__not_public, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	uint32_t serial = fixture->fake.view.serial;
 
 	fixture_add_txt(fixture, "3.2.1.w", "assignee=X");
@@ -481,14 +446,6 @@ whois__written__not_public(void **state)
 	assert_true(fixture->out.is_public);
 }
 
-static int
-setup(void **state)
-{
-	fixture_setup(state);
-	fixture_no_aging(*state);
-	return 0;
-}
-
 static void
 delete_by_name(struct fixture *fixture, const char *name, const char *attribute)
 {
@@ -497,11 +454,8 @@ delete_by_name(struct fixture *fixture, const char *name, const char *attribute)
 }
 
 /* The holder and the locks stay, as with a delete of the type. */
-static void
-attribute__deleted_by_name__goes(void **state)
+TEST(attribute__deleted_by_name__goes, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "7.7.7", "ocn=1510");
 	fixture_add_txt(fixture, "7.7.7", "cnam=A");
 	fixture_add_txt(fixture, "7.7.7", "x-a=1");
@@ -526,11 +480,8 @@ add_three_naptrs(struct fixture *fixture)
 	    fixture_naptr(fixture, 5, "E2U+sms:tel", "!^.*$!tel:+123!"));
 }
 
-static void
-naptr__deleted_by_name__the_others_stay(void **state)
+TEST(naptr__deleted_by_name__the_others_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add_three_naptrs(fixture);
 	delete_by_name(fixture, "7.7.7", "route");
 	assert_int_equal(fixture_count(fixture, "7.7.7", TYPE_NAPTR), 1);
@@ -543,11 +494,8 @@ naptr__deleted_by_name__the_others_stay(void **state)
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@a.test!")));
 }
 
-static void
-contact__several_in_a_request__replace_the_old(void **state)
+TEST(contact__several_in_a_request__replace_the_old, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "7.7.7.w", "contact=a@a.net");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "7.7.7.w", "contact=b@a.net");
@@ -583,10 +531,8 @@ expect_etag(struct fixture *fixture, const char *text, bool is_current)
 }
 
 /* Nobody learns anything about private values from a tag or by testing one. */
-static void
-etag__change__only_for_those_who_see_it(void **state)
+TEST(etag__change__only_for_those_who_see_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char public[8 + ETAG_TEXT];
 	char private[8 + ETAG_TEXT];
 
@@ -609,10 +555,8 @@ etag__change__only_for_those_who_see_it(void **state)
 }
 
 /* A SIP route whose URI has the parameter rn is still a route, and not the routing number. */
-static void
-lrn__deleted_by_name__sip_route_with_rn_stays(void **state)
+TEST(lrn__deleted_by_name__sip_route_with_rn_stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct blob route =
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:+123;rn=+12012000000@example.com!");
 
@@ -625,34 +569,4 @@ lrn__deleted_by_name__sip_route_with_rn_stays(void **state)
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(attribute__added__replaces_its_old_value),
-		TEST(attribute__in_capitals__kept_in_lower_case),
-		TEST(attribute__table__authority_warned),
-		TEST(pool__outer_length_deleted__violation),
-		TEST(attribute__many_warnings__counted),
-		TEST(type__at_registry_name__authority_warned),
-		TEST(naptr__outside_the_rules__authority_warned),
-		TEST(holder__every_delete__stays),
-		TEST(ocn__at_no_number__deleted),
-		TEST(release__number__all_that_belongs_to_it),
-		TEST(release__block__numbers_stay),
-		TEST(release__then_add__only_the_new),
-		TEST(port__ocn_changes__routing_of_the_loser_goes),
-		TEST(lrn__comes_changes_goes__naptr_follows),
-		TEST(lrn__naptr_deleted_inside_block__no_ocn),
-		TEST(block__number_without_ocn__gets_the_blocks),
-		TEST(whois__written__not_public),
-		TEST(attribute__deleted_by_name__goes),
-		TEST(naptr__deleted_by_name__the_others_stay),
-		TEST(contact__several_in_a_request__replace_the_old),
-		TEST(etag__change__only_for_those_who_see_it),
-		TEST(lrn__deleted_by_name__sip_route_with_rn_stays),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

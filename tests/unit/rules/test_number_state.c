@@ -492,27 +492,14 @@ play_all(const struct plan *plan)
 	assert_in_range(n_accepted / last, REQUESTS / 15, REQUESTS);
 }
 
-static void
-number_state__random_requests__consistent(void **state)
+TEST(number_state__random_requests__consistent)
 {
-	(void)state;
 	play_all(&closed_plan);
 }
 
-static void
-number_state__random_requests_in_an_open_plan__consistent(void **state)
+TEST(number_state__random_requests_in_an_open_plan__consistent)
 {
-	(void)state;
 	play_all(&open_plan);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(number_state__random_requests__consistent),
-		cmocka_unit_test(number_state__random_requests_in_an_open_plan__consistent),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -74,13 +74,12 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 /* Any value, whois datum, PIN or port code assigns a number. A delete does
  * not. */
-static void
-kind__first_datum_at_a_number__assignment(void **state)
+TEST(kind__first_datum_at_a_number__assignment, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "1.1.5.2.1", "cnam=A");
 	fixture_add_txt(fixture, "2.1.5.2.1.w", "zip=1");
@@ -96,11 +95,8 @@ kind__first_datum_at_a_number__assignment(void **state)
 
 /* Only the authority's ocn=, digits= or list= makes an allocation inside a
  * block. */
-static void
-kind__block_in_a_block__entry_unless_stated(void **state)
+TEST(kind__block_in_a_block__entry_unless_stated, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, part, "locality=HERE");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_NONE);
 	set(fixture, part, "cnam=A");
@@ -124,11 +120,8 @@ kind__block_in_a_block__entry_unless_stated(void **state)
 
 /* Names below an assignment are its extensions, in whichever order the request
  * has them. They have no PIN and no port of their own. */
-static void
-kind__below_an_assignment__extension(void **state)
+TEST(kind__below_an_assignment__extension, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, extension, "cnam=DESK");
 	fixture_add_txt(fixture, behind, "cnam=ALL");
 	set(fixture, number, "cnam=MAIN");
@@ -142,11 +135,8 @@ kind__below_an_assignment__extension(void **state)
 }
 
 /* A port may add an extension below one that only moves along. */
-static void
-extension__written_during_a_port__gaining_carriers(void **state)
+TEST(extension__written_during_a_port__gaining_carriers, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "cnam=MAIN");
 	set(fixture, behind, "cnam=ALL");
 	fixture_add_txt(fixture, extension, "cnam=DESK");
@@ -156,11 +146,8 @@ extension__written_during_a_port__gaining_carriers(void **state)
 }
 
 /* An export with an aging number and its extensions can be loaded again. */
-static void
-extension__imported_aging__extension(void **state)
+TEST(extension__imported_aging__extension, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "1.1.9.2.1", "aging-until=1970-02-01");
 	set(fixture, "1.1.1.9.2.1", "aging-until=1970-02-01");
 	assert_int_equal(fact(fixture, "1.1.1.9.2.1").kind, NUMBERING_EXTENSION);
@@ -168,11 +155,8 @@ extension__imported_aging__extension(void **state)
 
 /* An allocation takes the lengths of the innermost allocation or pool, and
  * keeps them. */
-static void
-digits__new_allocation__fixed_from_the_innermost(void **state)
+TEST(digits__new_allocation__fixed_from_the_innermost, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "12._pool", "digits=9");
 	move(fixture, block, "ocn=5678");
 	assert_true(has_digits(fixture, block, 5, 7));
@@ -186,11 +170,8 @@ digits__new_allocation__fixed_from_the_innermost(void **state)
 }
 
 /* Outside pools, a carrier's block needs digits=. */
-static void
-digits__unknown__only_reserved(void **state)
+TEST(digits__unknown__only_reserved, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	refused(fixture, "*.9", "ocn=1510", ERROR_CODE_LENGTH);
 	set(fixture, "*.9", "reserved=x");
 	refused(fixture, "*.9", "ocn=1510", ERROR_CODE_LENGTH);
@@ -199,11 +180,8 @@ digits__unknown__only_reserved(void **state)
 }
 
 /* The allocation *.N with the length of N has the number N. */
-static void
-digits__length_of_the_prefix__one_number(void **state)
+TEST(digits__length_of_the_prefix__one_number, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, behind, "digits=5");
 	move(fixture, behind, "ocn=5678");
 	fixture_as(fixture, "1510");
@@ -216,11 +194,8 @@ digits__length_of_the_prefix__one_number(void **state)
 }
 
 /* Otherwise the extension would stay behind at the next port. */
-static void
-digits__too_few_for_an_extension__refused(void **state)
+TEST(digits__too_few_for_an_extension__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "cnam=MAIN");
 	set(fixture, extension, "cnam=DESK");
 	set(fixture, number, "digits=5-6");
@@ -232,10 +207,8 @@ digits__too_few_for_an_extension__refused(void **state)
 
 /* digits=, list= and origin= are the authority's, need a fact, and are not
  * served. */
-static void
-give__attributes__authority_only(void **state)
+TEST(give__attributes__authority_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const texts[] = { "digits=5", "list=plan", "origin=1510" };
 
 	for (size_t i = 0; i < 3; i++) {
@@ -251,11 +224,8 @@ give__attributes__authority_only(void **state)
 }
 
 /* An edit keeps the list; a port leaves it. */
-static void
-list__port__leaves_it(void **state)
+TEST(list__port__leaves_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, number, "list=ports");
 	assert_false(fact(fixture, number).is_edited);
 	fixture_as(fixture, "1510");
@@ -271,10 +241,8 @@ list__port__leaves_it(void **state)
 
 /* An aging number counts as ported only if the request returns it, as the import of a late port
  * does. The correction of an undone assignment is no port, and so does not outrank a list. */
-static void
-list__aging_number_assigned__by_port_only_if_returned(void **state)
+TEST(list__aging_number_assigned__by_port_only_if_returned, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const numbers[] = { "1.1.9.2.1", "2.1.9.2.1" };
 
 	set(fixture, "12._pool", "aging=45");
@@ -292,11 +260,8 @@ list__aging_number_assigned__by_port_only_if_returned(void **state)
 }
 
 /* The next sync could not withdraw a block that had left its list. */
-static void
-list__carrier__cannot_leave_it(void **state)
+TEST(list__carrier__cannot_leave_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, block, "list=plan");
 	fixture_as(fixture, "1510");
 	fixture_delete(fixture, block, TYPE_TXT, fixture_txt(fixture, "list"));
@@ -311,11 +276,8 @@ list__carrier__cannot_leave_it(void **state)
 }
 
 /* Only a number that is taken outside any block has an origin. */
-static void
-origin__outside_blocks__survives_a_port(void **state)
+TEST(origin__outside_blocks__survives_a_port, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "ocn=1510");
 	set(fixture, "1.1.9.2.1", "ocn=1510");
 	move(fixture, "1.1.9.2.1", "ocn=5678");
@@ -324,11 +286,8 @@ origin__outside_blocks__survives_a_port(void **state)
 }
 
 /* One port would take both. */
-static void
-nesting__assignment_above_a_fact__refused(void **state)
+TEST(nesting__assignment_above_a_fact__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, extension, "cnam=A");
 	refused(fixture, number, "cnam=A", ERROR_CODE_OVERLAP);
 	set(fixture, "*.1.2.7.5.2.1", "cnam=A");
@@ -341,11 +300,8 @@ nesting__assignment_above_a_fact__refused(void **state)
 
 /* A carrier cannot turn one ported number into several numbers, or a block,
  * inside another carrier's block. */
-static void
-release__keeping_an_extension__refused(void **state)
+TEST(release__keeping_an_extension__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	move(fixture, number, "ocn=5678");
 	fixture_as(fixture, "5678");
 	fixture_add_txt(fixture, number, "status=released");
@@ -358,11 +314,8 @@ release__keeping_an_extension__refused(void **state)
 }
 
 /* A carrier cannot make another the last holder of what it releases. */
-static void
-release__with_foreign_ocn__refused(void **state)
+TEST(release__with_foreign_ocn__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "12._pool", "aging=9");
 	fixture_as(fixture, "1510");
 	set(fixture, number, "cnam=A");
@@ -373,11 +326,8 @@ release__with_foreign_ocn__refused(void **state)
 }
 
 /* A frozen name does not go along with the number or block around it. */
-static void
-release__frozen_name_inside__refused(void **state)
+TEST(release__frozen_name_inside__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, number, "cnam=MAIN");
 	fixture_add_txt(fixture, behind, "frozen=yes");
 	set(fixture, "*.1.5.2.1", "frozen=yes");
@@ -386,49 +336,35 @@ release__frozen_name_inside__refused(void **state)
 	refused(fixture, block, "status=released", ERROR_CODE_NOT_AUTHORIZED);
 }
 
-static void
-inherit__at_a_block__refused_even_by_force(void **state)
+TEST(inherit__at_a_block__refused_even_by_force, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_force(fixture);
 	refused(fixture, block, "inherit=table", ERROR_CODE_INVALID_VALUE);
 }
 
-static void
-since_or_return__by_a_carrier__refused(void **state)
+TEST(since_or_return__by_a_carrier__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "1510");
 	set(fixture, number, "cnam=A");
 	refused(fixture, number, "since=1970-01-01", ERROR_CODE_NOT_AUTHORIZED);
 	refused(fixture, number, "status=returned", ERROR_CODE_NOT_AUTHORIZED);
 }
 
-static void
-lengths__block_of_15_digits_without_a_pool__refused(void **state)
+TEST(lengths__block_of_15_digits_without_a_pool__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	refused(fixture, "*.5.4.3.2.1.0.9.8.7.6.5.4.3.9.9", "ocn=1510", ERROR_CODE_LENGTH);
 	assert_non_null(strstr(fixture->out.reason.text, "1 to 15 digits"));
 }
 
-static void
-lrn__national_without_a_country_code__refused(void **state)
+TEST(lrn__national_without_a_country_code__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_force(fixture);
 	refused(fixture, "4", "lrn=D123", ERROR_CODE_INVALID_VALUE);
 	assert_non_null(strstr(fixture->out.reason.text, "no complete country code"));
 }
 
-static void
-status__at_an_entry__value_but_no_command(void **state)
+TEST(status__at_an_entry__value_but_no_command, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char entry[] = "1510._route.5.2.1";
 
 	set(fixture, block, "status=assigned");
@@ -438,35 +374,4 @@ status__at_an_entry__value_but_no_command(void **state)
 	refused(fixture, entry, "status=reinstated", ERROR_CODE_INVALID_VALUE);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(kind__first_datum_at_a_number__assignment),
-		TEST(kind__block_in_a_block__entry_unless_stated),
-		TEST(kind__below_an_assignment__extension),
-		TEST(extension__written_during_a_port__gaining_carriers),
-		TEST(extension__imported_aging__extension),
-		TEST(digits__new_allocation__fixed_from_the_innermost),
-		TEST(digits__unknown__only_reserved),
-		TEST(digits__length_of_the_prefix__one_number),
-		TEST(digits__too_few_for_an_extension__refused),
-		TEST(give__attributes__authority_only),
-		TEST(list__port__leaves_it),
-		TEST(list__aging_number_assigned__by_port_only_if_returned),
-		TEST(list__carrier__cannot_leave_it),
-		TEST(origin__outside_blocks__survives_a_port),
-		TEST(nesting__assignment_above_a_fact__refused),
-		TEST(release__keeping_an_extension__refused),
-		TEST(release__with_foreign_ocn__refused),
-		TEST(release__frozen_name_inside__refused),
-		TEST(inherit__at_a_block__refused_even_by_force),
-		TEST(since_or_return__by_a_carrier__refused),
-		TEST(lengths__block_of_15_digits_without_a_pool__refused),
-		TEST(lrn__national_without_a_country_code__refused),
-		TEST(status__at_an_entry__value_but_no_command),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -969,8 +969,7 @@ end_game(void)
 	fixture_destroy(fixture);
 }
 
-static void
-orders__random_steps__as_the_model(void **state)
+TEST(orders__random_steps__as_the_model)
 {
 	static void (*const plays[])(unsigned) = { play_order, play_order, play_order, play_step,
 		play_step, play_step, play_secret, play_secret, play_theft, play_lock, play_freeze,
@@ -979,7 +978,6 @@ orders__random_steps__as_the_model(void **state)
 	const char *last = one != NULL ? one : getenv("GAMES");
 	const uint64_t n = last != NULL ? strtoull(last, NULL, 10) : GAMES;
 
-	(void)state;
 	for (seed = one != NULL ? n : 1; seed <= n; seed++) {
 		begin_game();
 		for (unsigned step = 0; step < STEPS; step++) {
@@ -997,12 +995,4 @@ orders__random_steps__as_the_model(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(orders__random_steps__as_the_model),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -9,6 +9,8 @@
 #include "model/order_details.h"
 #include "unit/rules/fixture.h"
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 /* Add a record as a carrier, or as the authority if ocn is NULL. */
 static void
 set(struct fixture *fixture, const char *ocn, const char *name, const char *text)
@@ -39,10 +41,8 @@ allocate(struct fixture *fixture, const char *digits)
 	set(fixture, NULL, "*.9.2.1", digits);
 }
 
-static void
-decode__encoded__same_but_not_if_cut(void **state)
+TEST(decode__encoded__same_but_not_if_cut, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct port_order in = { .id = { { 1, 2 } },
 		.state = ORDER_CANCELED,
 		.proof = ORDER_BY_CODE,
@@ -71,22 +71,19 @@ decode__encoded__same_but_not_if_cut(void **state)
 		assert_false(order_decode(&out, data));
 }
 
-static void
-timer_owner__later__sorts_behind(void **state)
+TEST(timer_owner__later__sorts_behind, FIXTURE)
 {
 	struct action id = { { 9 } };
 	const struct owner a = order_timer_owner(order_due_subtree, 0xff, &id);
 	const struct owner b = order_timer_owner(order_due_subtree, 0x100, &id);
 	uint64_t time_ms;
 
-	(void)state;
 	assert_true(owner_compare(owner_blob(&a), owner_blob(&b)) < 0);
 	assert_true(order_timer_read(&time_ms, &id, owner_blob(&a)));
 	assert_int_equal(time_ms, 0xff);
 }
 
-static void
-order__malformed_or_more_than_a_port__refused(void **state)
+TEST(order__malformed_or_more_than_a_port__refused, FIXTURE)
 {
 	static const char *const records[][2] = { { "_port", "approve" },
 		{ "_port", "due=1970-01-01T00:00:00Z" }, { "_port", "due=1970-01-05" },
@@ -95,7 +92,6 @@ order__malformed_or_more_than_a_port__refused(void **state)
 		{ "_port", "claimant=a\nb" }, { "_port", "" }, { "_port.3.2.1", "order" },
 		{ "4.2.1", "cnam=OTHER" }, { "3.2.1", "status=released" },
 		{ "5678._ocn", "name=Two" } };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
 		order(fixture, "3.2.1");
@@ -104,10 +100,8 @@ order__malformed_or_more_than_a_port__refused(void **state)
 	}
 }
 
-static void
-command__malformed__reason_given(void **state)
+TEST(command__malformed__reason_given, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const rows[][2] = { { "id=1", "the id of one order" },
 		{ "note=n", "expected one of" }, { "order", "gaining carrier's ocn=" } };
 	char id[64];
@@ -127,11 +121,8 @@ command__malformed__reason_given(void **state)
 }
 
 /* The 90 days count from the order, not from its postponement. */
-static void
-due__after_90_days__refused(void **state)
+TEST(due__after_90_days__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "3.2.1");
 	fixture_add_txt(fixture, "_port", "due=1970-04-01T00:16:41Z");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
@@ -143,10 +134,8 @@ due__after_90_days__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
-static void
-postpone__sixth_time__refused(void **state)
+TEST(postpone__sixth_time__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char text[] = "postpone=1970-02-01T00:00:00Z";
 
 	order(fixture, "3.2.1");
@@ -185,11 +174,8 @@ silence_confirms(struct fixture *fixture)
 	return made.consent_ms != 0;
 }
 
-static void
-refusal__for_exactly_30_days__no_consent_by_silence(void **state)
+TEST(refusal__for_exactly_30_days__no_consent_by_silence, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, NULL, "12._pool", "consent-hours=1");
 	assert_true(silence_confirms(fixture));
 	order_and_decline(fixture);
@@ -200,10 +186,8 @@ refusal__for_exactly_30_days__no_consent_by_silence(void **state)
 	assert_true(silence_confirms(fixture));
 }
 
-static void
-refusals__expired__do_not_pile_up(void **state)
+TEST(refusals__expired__do_not_pile_up, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	size_t n = 0;
 
 	for (int i = 0; i < 6; i++) {
@@ -215,11 +199,8 @@ refusals__expired__do_not_pile_up(void **state)
 	assert_int_equal(n, 2);
 }
 
-static void
-pending__over_the_limit__only_if_the_authority_allows(void **state)
+TEST(pending__over_the_limit__only_if_the_authority_allows, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, NULL, "5678._ocn", "pending-limit=2");
 	order(fixture, "1.5.2.1");
 	order(fixture, "2.5.2.1");
@@ -233,10 +214,8 @@ pending__over_the_limit__only_if_the_authority_allows(void **state)
 	fixture_done(fixture);
 }
 
-static void
-order__1000_numbers__ported_but_no_more(void **state)
+TEST(order__1000_numbers__ported_but_no_more, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	allocate(fixture, "digits=6");
@@ -262,11 +241,8 @@ order__1000_numbers__ported_but_no_more(void **state)
 }
 
 /* A routing number in the order overrides only the default routing number. */
-static void
-port__no_route__defaults_or_warning(void **state)
+TEST(port__no_route__defaults_or_warning, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "3.2.1");
 	fixture_done(fixture);
 	assert_int_equal(fixture->out.n_warnings, 1);
@@ -284,11 +260,8 @@ port__no_route__defaults_or_warning(void **state)
 }
 
 /* This is how the victim stops a thief who has made a code with the PIN. */
-static void
-order__subscribers_code_then_new_pin__canceled(void **state)
+TEST(order__subscribers_code_then_new_pin__canceled, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_set_code(fixture, "3.2.1", 77, 3600);
@@ -304,11 +277,49 @@ order__subscribers_code_then_new_pin__canceled(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NO_ORDER);
 }
 
+/* Begin the request of a cancel link. @param slot that of the order. */
 static void
-order__of_others__not_revealed(void **state)
+by_link(struct fixture *fixture, const char *name, size_t slot)
 {
-	struct fixture *fixture = *state;
+	fixture->request.channel = CHANNEL_LINK;
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_add_id(fixture, name, slot);
+}
 
+TEST(link__any_request__only_takes_numbers_out, FIXTURE)
+{
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "_port.3.2.1", "order");
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
+	fixture_done(fixture);
+	const size_t slot = fixture->n_slots;
+	by_link(fixture, "_port.2.5.2.1", slot);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
+	by_link(fixture, "_port.3.2.1", slot);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	by_link(fixture, "_port.3.2.1", slot);
+	fixture->request.channel = CHANNEL_UPDATE;
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	by_link(fixture, "_port.3.2.1", slot);
+	fixture_done(fixture);
+	fixture->request.channel = CHANNEL_UPDATE;
+	set(fixture, "1510", "_port.1.5.2.1", "approve");
+	assert_true(fixture_has_txt(fixture, "1.5.2.1", "ocn=5678"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1510"));
+}
+
+TEST(link__order_of_the_authority__refused, FIXTURE)
+{
+	fixture_add_txt(fixture, "_port", "activation=manual");
+	set(fixture, NULL, "3.2.1", "ocn=5678");
+	by_link(fixture, "_port.3.2.1", fixture->n_slots);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
+}
+
+TEST(order__of_others__not_revealed, FIXTURE)
+{
 	order(fixture, "3.2.1");
 	fixture_done(fixture);
 	fixture_as(fixture, "9999");
@@ -320,11 +331,8 @@ order__of_others__not_revealed(void **state)
 	assert_null(strstr(fixture->out.reason.text, "5678"));
 }
 
-static void
-order__id_of_an_open_one__refused(void **state)
+TEST(order__id_of_an_open_one__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->import = UINT64_MAX; /* all requests have one action id */
 	order(fixture, "3.2.1");
 	fixture_done(fixture);
@@ -333,11 +341,8 @@ order__id_of_an_open_one__refused(void **state)
 }
 
 /* A second losing carrier must not read the claimant of the first. */
-static void
-order__id_of_a_closed_one_with_a_file__refused(void **state)
+TEST(order__id_of_a_closed_one_with_a_file__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->import = UINT64_MAX;
 	order(fixture, "3.2.1");
 	set(fixture, "5678", "_port", "claimant=Ada");
@@ -347,10 +352,8 @@ order__id_of_a_closed_one_with_a_file__refused(void **state)
 }
 
 /* A faulty registrar can store such an index. */
-static void
-cancel__index_names_an_order_of_other_numbers__refused(void **state)
+TEST(cancel__index_names_an_order_of_other_numbers__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct owner ordered = order_index_owner(tn_of_nibbles(0x1251, 4));
 	const struct owner own = order_index_owner(tn_of_nibbles(0x123, 3));
 
@@ -365,10 +368,8 @@ cancel__index_names_an_order_of_other_numbers__refused(void **state)
 }
 
 /* An order has too few steps to fill its file, but a faulty registrar can. */
-static void
-file__full__second_note_gives_way(void **state)
+TEST(file__full__second_note_gives_way, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct order_source source = { &fixture->fake, fixture->fake.view.get,
 		&fixture->arena };
 	struct order_details file;
@@ -418,11 +419,8 @@ files_after(struct fixture *fixture, const struct action *id, unsigned days)
 	return n;
 }
 
-static void
-file__30_days_after_the_order_closed__erased(void **state)
+TEST(file__30_days_after_the_order_closed__erased, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "3.2.1");
 	set(fixture, "5678", "_port", "claimant=Ada");
 	const struct action id = action_of(&fixture->request.id);
@@ -432,13 +430,20 @@ file__30_days_after_the_order_closed__erased(void **state)
 	assert_int_equal(files_after(fixture, &id, 1), 0);
 }
 
+/* So order_details_rule_apply runs after orders_follow. */
+TEST(file__another_change_closed_its_order__erased, FIXTURE)
+{
+	order(fixture, "3.2.1");
+	set(fixture, "5678", "_port", "claimant=Ada");
+	const struct action id = action_of(&fixture->request.id);
+	set(fixture, NULL, "3.2.1", "ocn=9999");
+	assert_int_equal(files_after(fixture, &id, ORDER_DETAILS_DAYS), 0);
+}
+
 /* An undo must not take an ordered number back to a former holder's aging, or
  * make it available. */
-static void
-undo__by_losing_carrier__order_completes(void **state)
+TEST(undo__by_losing_carrier__order_completes, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, NULL, "123._pool", "aging=45");
 	set(fixture, "1510", "3.2.1", "status=released");
 	fixture_pin(fixture, "3.2.1", true);
@@ -501,10 +506,8 @@ damage(struct fixture *fixture, struct blob owner)
 }
 
 /* A dishonest registrar can store any private record that passes the semantic check. */
-static void
-steps__damaged_records__valid_transactions(void **state)
+TEST(steps__damaged_records__valid_transactions, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct port_order stored;
 	struct node node = { .rrsets.len = 0 };
 
@@ -534,11 +537,8 @@ steps__damaged_records__valid_transactions(void **state)
 	}
 }
 
-static void
-order__block_or_extension__refused(void **state)
+TEST(order__block_or_extension__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	allocate(fixture, "digits=4-6");
 	order(fixture, "*.9.2.1");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
@@ -548,11 +548,8 @@ order__block_or_extension__refused(void **state)
 }
 
 /* It stays with the losing carrier, and keeps its route until the port. */
-static void
-ordered_number__block_leaves__order_completes(void **state)
+TEST(ordered_number__block_leaves__order_completes, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	static const char *const ways[] = { "ocn=9999", "ocn=5678", "status=released",
 		"status=returned" };
 	char name[] = "_port.0.9.2.1";
@@ -572,11 +569,8 @@ ordered_number__block_leaves__order_completes(void **state)
 	}
 }
 
-static void
-pending_order__block_leaves__takes_no_number(void **state)
+TEST(pending_order__block_leaves__takes_no_number, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	static const char *const ways[] = { "ocn=9999", "status=released", "status=returned" };
 	char name[] = "_port.0.9.2.1";
 	const char *number = name + 6;
@@ -593,11 +587,8 @@ pending_order__block_leaves__takes_no_number(void **state)
 }
 
 /* Its holder may still edit it for the present subscriber. */
-static void
-ordered_number__allocated_again__refused(void **state)
+TEST(ordered_number__allocated_again__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "1.5.2.1");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
@@ -608,11 +599,8 @@ ordered_number__allocated_again__refused(void **state)
 }
 
 /* The losing carrier could make the port fail that way. */
-static void
-ordered_number__name_above_or_below__refused(void **state)
+TEST(ordered_number__name_above_or_below__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	static const char *const names[] = { "1.9.2.1", "3.2.1.9.2.1", "*.2.1.9.2.1" };
 
 	allocate(fixture, "digits=4-6");
@@ -627,72 +615,9 @@ ordered_number__name_above_or_below__refused(void **state)
 	}
 }
 
-/* Begin the request of a cancel link. @param slot that of the order. */
-static void
-by_link(struct fixture *fixture, const char *name, size_t slot)
-{
-	fixture->request.channel = CHANNEL_LINK;
-	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
-	fixture_add_id(fixture, name, slot);
-}
-
-static void
-link__any_request__only_takes_numbers_out(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_as(fixture, "5678");
-	fixture_add_txt(fixture, "_port.3.2.1", "order");
-	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
-	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
-	fixture_done(fixture);
-	const size_t slot = fixture->n_slots;
-	by_link(fixture, "_port.2.5.2.1", slot);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
-	by_link(fixture, "_port.3.2.1", slot);
-	fixture_add_txt(fixture, "3.2.1", "lock=port");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	by_link(fixture, "_port.3.2.1", slot);
-	fixture->request.channel = CHANNEL_UPDATE;
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	by_link(fixture, "_port.3.2.1", slot);
-	fixture_done(fixture);
-	fixture->request.channel = CHANNEL_UPDATE;
-	set(fixture, "1510", "_port.1.5.2.1", "approve");
-	assert_true(fixture_has_txt(fixture, "1.5.2.1", "ocn=5678"));
-	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1510"));
-}
-
-static void
-link__order_of_the_authority__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_add_txt(fixture, "_port", "activation=manual");
-	set(fixture, NULL, "3.2.1", "ocn=5678");
-	by_link(fixture, "_port.3.2.1", fixture->n_slots);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
-}
-
-/* So order_details_rule_apply runs after orders_follow. */
-static void
-file__another_change_closed_its_order__erased(void **state)
-{
-	struct fixture *fixture = *state;
-
-	order(fixture, "3.2.1");
-	set(fixture, "5678", "_port", "claimant=Ada");
-	const struct action id = action_of(&fixture->request.id);
-	set(fixture, NULL, "3.2.1", "ocn=9999");
-	assert_int_equal(files_after(fixture, &id, ORDER_DETAILS_DAYS), 0);
-}
-
 /* Its due time has come, but the registry's timer has not run yet. */
-static void
-activate__automatic_order__refused(void **state)
+TEST(activate__automatic_order__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "3.2.1");
 	set(fixture, "5678", "_port", "due=1970-01-02T00:00:00Z");
 	set(fixture, "1510", "_port.3.2.1", "approve");
@@ -735,11 +660,8 @@ store_order(struct fixture *fixture, const struct port_order *changed)
 }
 
 /* Some of its numbers have moved, and not even the authority may leave the rest waiting. */
-static void
-postpone__port_in_parts_has_begun__refused(void **state)
+TEST(postpone__port_in_parts_has_begun__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "3.2.1");
 	set(fixture, "5678", "_port", "activation=manual");
 	set(fixture, "1510", "_port.3.2.1", "approve");
@@ -754,11 +676,8 @@ postpone__port_in_parts_has_begun__refused(void **state)
 }
 
 /* A faulty registrar can store such an order. It would change values without a port. */
-static void
-approve__order_from_a_carrier_to_itself__fails(void **state)
+TEST(approve__order_from_a_carrier_to_itself__fails, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "3.2.1");
 	fixture_done(fixture);
 	struct port_order forged = order_of(fixture, "3.2.1");
@@ -770,11 +689,8 @@ approve__order_from_a_carrier_to_itself__fails(void **state)
 }
 
 /* The prerequisite makes the rules load the other number, which must not pass for an ordered one. */
-static void
-order__changes_a_number_that_it_tests__refused(void **state)
+TEST(order__changes_a_number_that_it_tests__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "3.2.1");
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_prereq(fixture, "_has.4.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=5678"));
@@ -786,11 +702,8 @@ order__changes_a_number_that_it_tests__refused(void **state)
 	fixture_done(fixture);
 }
 
-static void
-order__extension_with_records__refused(void **state)
+TEST(order__extension_with_records__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	allocate(fixture, "digits=4-6");
 	set(fixture, "1510", "1.9.2.1", "cnam=COMPANY");
 	set(fixture, "1510", "0.1.9.2.1", "cnam=DESK");
@@ -800,11 +713,9 @@ order__extension_with_records__refused(void **state)
 }
 
 /* A PIN shows that its number's holder agrees, which says nothing about another's numbers. */
-static void
-order__by_pin_above_an_ordered_number__displaces_only_at_the_same_holder(void **state)
+TEST(order__by_pin_above_an_ordered_number__displaces_only_at_the_same_holder, FIXTURE)
 {
 	static const char *const holders[] = { "ocn=9999", "ocn=1510" };
-	struct fixture *fixture = *state;
 	char longer[] = "2.1.9.2.1";
 	const char *shorter = longer + 2;
 
@@ -833,10 +744,8 @@ order__by_pin_above_an_ordered_number__displaces_only_at_the_same_holder(void **
 }
 
 /* The prerequisite makes the rules load a prefix that only follows the block. */
-static void
-pending_order__block_leaves__one_warning(void **state)
+TEST(pending_order__block_leaves__one_warning, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	unsigned n = 0;
 
 	allocate(fixture, "digits=5");
@@ -849,47 +758,4 @@ pending_order__block_leaves__one_warning(void **state)
 	assert_int_equal(n, 1);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(decode__encoded__same_but_not_if_cut),
-		TEST(timer_owner__later__sorts_behind),
-		TEST(order__malformed_or_more_than_a_port__refused),
-		TEST(command__malformed__reason_given),
-		TEST(due__after_90_days__refused),
-		TEST(postpone__sixth_time__refused),
-		TEST(refusal__for_exactly_30_days__no_consent_by_silence),
-		TEST(refusals__expired__do_not_pile_up),
-		TEST(pending__over_the_limit__only_if_the_authority_allows),
-		TEST(order__1000_numbers__ported_but_no_more),
-		TEST(port__no_route__defaults_or_warning),
-		TEST(order__subscribers_code_then_new_pin__canceled),
-		TEST(link__any_request__only_takes_numbers_out),
-		TEST(link__order_of_the_authority__refused),
-		TEST(order__of_others__not_revealed),
-		TEST(order__id_of_an_open_one__refused),
-		TEST(order__id_of_a_closed_one_with_a_file__refused),
-		TEST(cancel__index_names_an_order_of_other_numbers__refused),
-		TEST(file__full__second_note_gives_way),
-		TEST(file__30_days_after_the_order_closed__erased),
-		TEST(file__another_change_closed_its_order__erased),
-		TEST(undo__by_losing_carrier__order_completes),
-		TEST(steps__damaged_records__valid_transactions),
-		TEST(order__block_or_extension__refused),
-		TEST(ordered_number__block_leaves__order_completes),
-		TEST(pending_order__block_leaves__takes_no_number),
-		TEST(ordered_number__allocated_again__refused),
-		TEST(ordered_number__name_above_or_below__refused),
-		TEST(activate__automatic_order__refused),
-		TEST(postpone__port_in_parts_has_begun__refused),
-		TEST(approve__order_from_a_carrier_to_itself__fails),
-		TEST(order__changes_a_number_that_it_tests__refused),
-		TEST(order__extension_with_records__refused),
-		TEST(order__by_pin_above_an_ordered_number__displaces_only_at_the_same_holder),
-		TEST(pending_order__block_leaves__one_warning),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -3,6 +3,8 @@
 
 #include "unit/rules/fixture.h"
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 static void
 set(struct fixture *fixture, const char *ocn, const char *name, const char *text)
 {
@@ -26,11 +28,8 @@ pad(struct fixture *fixture, const char *name, char letter, int n, int len)
 	}
 }
 
-static void
-port__number_filled_after_the_order__replaced_until_undone(void **state)
+TEST(port__number_filled_after_the_order__replaced_until_undone, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
 	pad(fixture, "1.5.2.1", 'g', 89, 27);
 	pad(fixture, "1.5.2.1.w", 'g', 90, 1);
@@ -48,11 +47,8 @@ port__number_filled_after_the_order__replaced_until_undone(void **state)
 	assert_true(fixture_has_txt(fixture, "1.5.2.1.w", "x-l89=0"));
 }
 
-static void
-order__no_room_for_a_caller_name__refused(void **state)
+TEST(order__no_room_for_a_caller_name__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_add_txt(fixture, "_port", "order");
 	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
@@ -60,11 +56,8 @@ order__no_room_for_a_caller_name__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
 }
 
-static void
-number__filled_by_its_holder__room_for_the_authority(void **state)
+TEST(number__filled_by_its_holder__room_for_the_authority, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "1510");
 	pad(fixture, "1.5.2.1", 'l', 90, 1);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
@@ -75,11 +68,8 @@ number__filled_by_its_holder__room_for_the_authority(void **state)
 }
 
 /* A full RRset would show whether the deleted value was there. */
-static void
-whois__guess_without_an_order__same_refusal(void **state)
+TEST(whois__guess_without_an_order__same_refusal, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "1510", "1.5.2.1.w", "zip=1");
 	fixture_as(fixture, "5678");
 	for (int i = 0; i < 2; i++) {
@@ -90,11 +80,8 @@ whois__guess_without_an_order__same_refusal(void **state)
 	}
 }
 
-static void
-order__values_of_some_numbers_differ__each_gets_its_own(void **state)
+TEST(order__values_of_some_numbers_differ__each_gets_its_own, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
 	fixture_add_txt(fixture, "2.5.2.1", "ocn=5678");
 	fixture_add_txt(fixture, "3.5.2.1", "ocn=5678");
@@ -138,12 +125,10 @@ tick(struct fixture *fixture, const char *name)
 	fixture_done(fixture);
 }
 
-static void
-port__extensions_exceed_a_changeset__closed_then_completed(void **state)
+TEST(port__extensions_exceed_a_changeset__closed_then_completed, FIXTURE)
 {
 	static const char *const tricks[][2] = { { "1.9.2.1", "status=released" },
 		{ "1.9.2.1.w", "zip=1" }, { "9.9.9.9.1.9.2.1", "cnam=MORE" } };
-	struct fixture *fixture = *state;
 	const char *name = "9.9.9.1.1.9.2.1"; /* the last extension */
 
 	add_large_number(fixture);
@@ -166,10 +151,8 @@ port__extensions_exceed_a_changeset__closed_then_completed(void **state)
 	set(fixture, "5678", "1.9.2.1", "cnam=OURS");
 }
 
-static void
-order__values_too_large__refused(void **state)
+TEST(order__values_too_large__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	fixture_as(fixture, "5678");
@@ -183,11 +166,8 @@ order__values_too_large__refused(void **state)
 	assert_non_null(strstr(fixture->out.reason.text, "the values of an order"));
 }
 
-static void
-port__approved_order_exceeds_a_changeset__in_parts(void **state)
+TEST(port__approved_order_exceeds_a_changeset__in_parts, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add_large_number(fixture);
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
 	fixture_add_txt(fixture, "1.9.2.1", "ocn=5678");
@@ -206,10 +186,8 @@ port__approved_order_exceeds_a_changeset__in_parts(void **state)
 }
 
 /* Only extensions can be removed in parts. */
-static void
-port__routes_below_exceed_a_changeset__order_fails(void **state)
+TEST(port__routes_below_exceed_a_changeset__order_fails, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static uint8_t rdata[60000];
 	char name[32];
 
@@ -230,21 +208,4 @@ port__routes_below_exceed_a_changeset__order_fails(void **state)
 	assert_non_null(strstr(fixture->out.warnings[0].reason.text, "too many records below"));
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(port__number_filled_after_the_order__replaced_until_undone),
-		TEST(order__no_room_for_a_caller_name__refused),
-		TEST(number__filled_by_its_holder__room_for_the_authority),
-		TEST(whois__guess_without_an_order__same_refusal),
-		TEST(order__values_of_some_numbers_differ__each_gets_its_own),
-		TEST(port__extensions_exceed_a_changeset__closed_then_completed),
-		TEST(order__values_too_large__refused),
-		TEST(port__approved_order_exceeds_a_changeset__in_parts),
-		TEST(port__routes_below_exceed_a_changeset__order_fails),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -25,6 +25,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static void
 order(struct fixture *fixture, const char *number, const char *ocn)
 {
@@ -33,11 +35,8 @@ order(struct fixture *fixture, const char *number, const char *ocn)
 	fixture_add_txt(fixture, number, LRN);
 }
 
-static void
-port_out__by_the_holder__ends_the_pin(void **state)
+TEST(port_out__by_the_holder__ends_the_pin, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, RIVALS, "ocn=OTHER");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 	order(fixture, OWN, "ocn=OTHER");
@@ -46,11 +45,8 @@ port_out__by_the_holder__ends_the_pin(void **state)
 	assert_false(fixture_has_pin(fixture, OWN));
 }
 
-static void
-port__without_the_right_or_an_order__refused(void **state)
+TEST(port__without_the_right_or_an_order__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, OWN, "ocn=OTHER");
 	fixture_add_txt(fixture, OWN, LRN);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_FOREIGN_OCN);
@@ -65,11 +61,8 @@ port__without_the_right_or_an_order__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 }
 
-static void
-leaver__of_a_rival__stays(void **state)
+TEST(leaver__of_a_rival__stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, OWN, "ocn=OTHER");
 	fixture_done(fixture);
 	grant(fixture, "5678._ocn");
@@ -80,11 +73,8 @@ leaver__of_a_rival__stays(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 }
 
-static void
-leaver__any_other_value__refused(void **state)
+TEST(leaver__any_other_value__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, OWN, "ocn=OTHER");
 	fixture_done(fixture);
 	fixture_delete(fixture, OWN, TYPE_TXT, fixture_txt(fixture, "lrn"));
@@ -104,11 +94,8 @@ leaver__any_other_value__refused(void **state)
 	}
 }
 
-static void
-port_in__undone__does_not_age(void **state)
+TEST(port_in__undone__does_not_age, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, STRANGE, "ocn=1510");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "_undo." STRANGE, fixture_action(fixture, fixture->n_slots));
@@ -117,23 +104,18 @@ port_in__undone__does_not_age(void **state)
 }
 
 /* No pool gives the lengths of such a number, and a short one would cover a whole area. */
-static void
-port_in__fewer_than_seven_digits__refused(void **state)
+TEST(port_in__fewer_than_seven_digits__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, "5.5.2.1.3.3", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LENGTH);
 	order(fixture, "5.5.5.2.1.3.3", "ocn=1510");
 	fixture_done(fixture);
 }
 
-static void
-other__record_block_or_entry__refused_despite_force(void **state)
+TEST(other__record_block_or_entry__refused_despite_force, FIXTURE)
 {
 	static const char *const records[][2] = { { "other._ocn", "name=Other" },
 		{ "*.5.2.1", "ocn=OTHER" }, { "other._route.5.2.1", LRN } };
-	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
@@ -143,11 +125,8 @@ other__record_block_or_entry__refused_despite_force(void **state)
 }
 
 /* Both numbers have a holder, so the refusal must not say that there is nothing to port. */
-static void
-port__without_the_right__names_the_right(void **state)
+TEST(port__without_the_right__names_the_right, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	order(fixture, "1.6.2.1", "ocn=OTHER");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
@@ -164,11 +143,8 @@ port__without_the_right__names_the_right(void **state)
 }
 
 /* A reserved block has no holder, but is not nobody's. */
-static void
-leaver__in_a_reserved_block__stays(void **state)
+TEST(leaver__in_a_reserved_block__stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, STRANGE, "ocn=OTHER");
 	fixture_done(fixture);
@@ -184,11 +160,8 @@ leaver__in_a_reserved_block__stays(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 }
 
-static void
-port_in__over_records_of_the_authority__refused(void **state)
+TEST(port_in__over_records_of_the_authority__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add(fixture, STRANGE, TYPE_NAPTR,
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.example!"));
@@ -200,11 +173,8 @@ port_in__over_records_of_the_authority__refused(void **state)
 }
 
 /* An open order runs with all of its carrier's rights, so it must not be able to release. */
-static void
-order__deletes_its_ocn__number_stays_assigned(void **state)
+TEST(order__deletes_its_ocn__number_stays_assigned, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	order(fixture, OWN, "ocn=OTHER");
 	fixture_done(fixture);
 	order(fixture, OWN, "ocn=1510");
@@ -218,32 +188,4 @@ order__deletes_its_ocn__number_stays_assigned(void **state)
 	assert_true(fixture_has_txt(fixture, OWN, "ocn=1510"));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(
-		    port_out__by_the_holder__ends_the_pin, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    port__without_the_right_or_an_order__refused, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(leaver__of_a_rival__stays, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    leaver__any_other_value__refused, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    port_in__undone__does_not_age, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    port_in__fewer_than_seven_digits__refused, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    other__record_block_or_entry__refused_despite_force, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    port__without_the_right__names_the_right, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    leaver__in_a_reserved_block__stays, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    port_in__over_records_of_the_authority__refused, setup, fixture_teardown),
-		cmocka_unit_test_setup_teardown(
-		    order__deletes_its_ocn__number_stays_assigned, setup, fixture_teardown),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

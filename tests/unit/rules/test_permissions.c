@@ -308,12 +308,10 @@ ends_as_expected(const struct act *act, const struct sender *sender)
 	return is_expected;
 }
 
-static void
-act__by_each_client__allowed_only_as_documented(void **state)
+TEST(act__by_each_client__allowed_only_as_documented)
 {
 	unsigned n_wrong = 0;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++) {
 		assert_int_not_equal(acts[i].allowed, 0);
 		for (size_t k = 0; k < sizeof senders / sizeof senders[0]; k++)
@@ -323,10 +321,8 @@ act__by_each_client__allowed_only_as_documented(void **state)
 }
 
 /* Clients send all values, also "no lock". For a limited key, that must not remove a later one. */
-static void
-order__unlocks_what_is_locked_later__only_with_all_rights(void **state)
+TEST(order__unlocks_what_is_locked_later__only_with_all_rights)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof senders / sizeof senders[0]; i++) {
 		void *made;
 		if (senders[i].client != ALL_KEY && senders[i].client != PORT_KEY)
@@ -345,13 +341,4 @@ order__unlocks_what_is_locked_later__only_with_all_rights(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(act__by_each_client__allowed_only_as_documented),
-		cmocka_unit_test(order__unlocks_what_is_locked_later__only_with_all_rights),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -10,14 +10,14 @@
 #include "model/pin.h"
 #include "model/failed_attempts.h"
 
+#define FIXTURE fixture_setup_lengths, fixture_teardown, struct fixture *fixture
+#define CODES setup_codes, fixture_teardown, struct fixture *fixture
+
 enum { HOUR = 3600, RIGHT = 77, WRONG = 78 };
 
 /* "set PIN: holder". */
-static void
-pin__set__holder_only(void **state)
+TEST(pin__set__holder_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "1.5.2.1", 9); /* by a block */
 	fixture_done(fixture);
 	assert_true(fixture_has_pin(fixture, "1.5.2.1"));
@@ -42,11 +42,8 @@ pin__set__holder_only(void **state)
 
 /* A PIN belongs to a holder: not even the authority leaves one at a number
  * that nobody holds. */
-static void
-pin__authority_at_available_number__refused(void **state)
+TEST(pin__authority_at_available_number__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_set_pin(fixture, "9.2.1", 9);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
@@ -56,11 +53,8 @@ pin__authority_at_available_number__refused(void **state)
 
 /* M7. "port": the PIN shown, ocn= the gaining carrier's. What goes, what
  * stays. */
-static void
-port__pin_shown__number_moves(void **state)
+TEST(port__pin_shown__number_moves, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
@@ -79,11 +73,8 @@ port__pin_shown__number_moves(void **state)
 }
 
 /* Numbers that share a PIN share its backoff, and do not say so. */
-static void
-pin__guessed_at_another_number__right_one_waits(void **state)
+TEST(pin__guessed_at_another_number__right_one_waits, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "1.5.2.1", 9);
 	fixture_set_pin(fixture, "3.2.1", 9);
 	fixture_done(fixture);
@@ -101,11 +92,8 @@ pin__guessed_at_another_number__right_one_waits(void **state)
 }
 
 /* New NAPTR and new PIN in the same message, whatever the order. */
-static void
-port__with_new_naptr_and_pin__kept(void **state)
+TEST(port__with_new_naptr_and_pin__kept, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_set_pin(fixture, "3.2.1", 11);
@@ -120,11 +108,8 @@ port__with_new_naptr_and_pin__kept(void **state)
 }
 
 /* A number without records inside the losing carrier's block. */
-static void
-port__out_of_block__number_moves(void **state)
+TEST(port__out_of_block__number_moves, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "1.5.2.1", 9);
 	fixture_done(fixture);
 	fixture_as(fixture, "5678");
@@ -136,14 +121,12 @@ port__out_of_block__number_moves(void **state)
 }
 
 /* PINs may come in any order, and more than once. Each proves only its own number. */
-static void
-port__pins_in_any_order__each_proves_its_number(void **state)
+TEST(port__pins_in_any_order__each_proves_its_number, FIXTURE)
 {
 	static const char *const shown[] = { "4.5.2.1", "8.5.2.1", "2.5.2.1", "4.5.2.1",
 		"6.5.2.1" };
 	static const char *const others[] = { "1.5.2.1", "5.5.2.1", "9.5.2.1" };
 	const size_t n_shown = sizeof shown / sizeof shown[0];
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < n_shown; i++) {
 		fixture_set_pin(fixture, shown[i], 9);
@@ -166,11 +149,8 @@ port__pins_in_any_order__each_proves_its_number(void **state)
 }
 
 /* "[NXRRSET] wrong PIN", or none set; without any: the holder's. */
-static void
-port__wrong_or_no_pin__refused(void **state)
+TEST(port__wrong_or_no_pin__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", false);
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
@@ -198,10 +178,8 @@ port__wrong_or_no_pin__refused(void **state)
 
 /* Five wrong ones cost nothing; then 1 min, 2, 4 ... up to 24 h; a right one
  * is not honored meanwhile. */
-static void
-attempts__pause__doubles(void **state)
+TEST(attempts__pause__doubles, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	uint64_t pause_s = 60;
 
 	fixture_as(fixture, "5678");
@@ -231,11 +209,8 @@ attempts__pause__doubles(void **state)
 
 /* At the end of the allowance a correct PIN is accepted and resets the
  * counter. */
-static void
-attempts__right_after_five__accepted(void **state)
+TEST(attempts__right_after_five__accepted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE; i++) {
 		fixture_pin(fixture, "3.2.1", false);
@@ -248,10 +223,8 @@ attempts__right_after_five__accepted(void **state)
 
 /* However many wrong PINs other OCNs give, and however many OCNs: this one may
  * try. Otherwise a carrier could keep a number from ever being ported. */
-static void
-attempts__of_others__nobody_waits(void **state)
+TEST(attempts__of_others__nobody_waits, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char ocn[5];
 
 	for (unsigned i = 0; i < 2 * RRSET_RECORDS_MAX; i++) {
@@ -295,11 +268,8 @@ guess_everywhere(struct fixture *fixture, unsigned n)
 
 /* An OCN that tries one PIN at each of many numbers has to wait at all of them,
  * also with the right one. Port codes and other OCNs go on. */
-static void
-guesses__at_many_numbers__pause(void **state)
+TEST(guesses__at_many_numbers__pause, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_code(fixture, "3.2.1", RIGHT, HOUR);
 	fixture_done(fixture);
 	guess_everywhere(fixture, GUESSES_ALLOWANCE + 1);
@@ -329,11 +299,8 @@ guesses__at_many_numbers__pause(void **state)
 }
 
 /* Only the authority raises the limit, and for one carrier. */
-static void
-guesses__limit_of_the_carrier__counts(void **state)
+TEST(guesses__limit_of_the_carrier__counts, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	guess_everywhere(fixture, GUESSES_ALLOWANCE + 1);
 	fixture_add_txt(fixture, "5678._ocn", "pin-attempts-per-day=1000");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
@@ -355,11 +322,8 @@ guesses__limit_of_the_carrier__counts(void **state)
 
 /* A port earns no guesses. It only refunds a wrong PIN at its own number, so
  * corrected typos cause no backoff. */
-static void
-guesses__many_ports__earn_nothing(void **state)
+TEST(guesses__many_ports__earn_nothing, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < 8 * GUESSES_ALLOWANCE; i++) {
 		fixture_as(fixture, i % 2 == 0 ? "1510" : "5678");
 		fixture_set_pin(fixture, "3.2.1", 9);
@@ -387,11 +351,8 @@ guesses__many_ports__earn_nothing(void **state)
 }
 
 /* A new PIN forgets the wrong ones. */
-static void
-attempts__new_pin__forgotten(void **state)
+TEST(attempts__new_pin__forgotten, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		fixture_pin(fixture, "3.2.1", false);
@@ -409,11 +370,8 @@ attempts__new_pin__forgotten(void **state)
 
 /* M8. Every PIN of a message counts, also behind a wrong one, and also when the
  * message fails for another reason, or is a dry run. */
-static void
-attempts__many_in_one_message__all_count(void **state)
+TEST(attempts__many_in_one_message__all_count, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", false);
 	fixture_pin(fixture, "1.5.2.1", false);
@@ -439,11 +397,8 @@ attempts__many_in_one_message__all_count(void **state)
 
 /* A number that nobody holds has no PIN, and whoever guesses leaves nothing in
  * the state: there are 10^15 of them. */
-static void
-attempts__available_number__not_counted(void **state)
+TEST(attempts__available_number__not_counted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 3; i++) {
 		fixture_pin(fixture, "9.2.1", false);
 		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -453,11 +408,8 @@ attempts__available_number__not_counted(void **state)
 
 /* A PIN that was not looked at, as the OCN had to wait, is refused while that
  * is so, and never counted as a wrong one. */
-static void
-pin_result__not_checked__waits_or_again(void **state)
+TEST(pin_result__not_checked__waits_or_again, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		fixture_pin(fixture, "3.2.1", false);
@@ -476,11 +428,8 @@ pin_result__not_checked__waits_or_again(void **state)
 }
 
 /* A PIN result for a verifier that is no more is void, and nothing counts. */
-static void
-pin_result__stale__checked_again(void **state)
+TEST(pin_result__stale__checked_again, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", true);
 	fixture->pin_results[0].verifier++;
@@ -500,11 +449,8 @@ pin_result__stale__checked_again(void **state)
 
 /* A number with a PIN is assigned, so a transfer of its block leaves it
  * alone. */
-static void
-transfer__number_with_pin__stays(void **state)
+TEST(transfer__number_with_pin__stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "2.5.2.1", 9);
 	fixture_add_txt(fixture, "2.5.2.1.w", "assignee=Two");
 	fixture_done(fixture);
@@ -519,11 +465,8 @@ transfer__number_with_pin__stays(void **state)
 }
 
 /* A number gets an ocn= of its own inside its holder's block: same holder. */
-static void
-pin__number_in_block_gets_records__stays(void **state)
+TEST(pin__number_in_block_gets_records__stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "2.5.2.1", 9);
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "2.5.2.1", "cnam=TWO");
@@ -555,11 +498,8 @@ port(struct fixture *fixture, const char *number, uint64_t id)
 }
 
 /* M7. As with a PIN; and once: it goes with the holder who gave it out. */
-static void
-code__shown__number_moves_once(void **state)
+TEST(code__shown__number_moves_once, CODES)
 {
-	struct fixture *fixture = *state;
-
 	port(fixture, "3.2.1", RIGHT);
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));
@@ -575,11 +515,8 @@ code__shown__number_moves_once(void **state)
 }
 
 /* Good for as many seconds of slot time as its TTL said, and not at the end. */
-static void
-code__expired__wrong(void **state)
+TEST(code__expired__wrong, CODES)
 {
-	struct fixture *fixture = *state;
-
 	fixture->now_ms += HOUR * 1000;
 	port(fixture, "3.2.1", RIGHT);
 	fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -591,11 +528,8 @@ code__expired__wrong(void **state)
 /* M8. Wrong codes are counted by themselves, with the pauses of PINs, which the
  * right one has to wait for. A pause is answered as a wrong code is: it would
  * tell that there is one. */
-static void
-code__wrong__counted_with_pauses(void **state)
+TEST(code__wrong__counted_with_pauses, CODES)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		port(fixture, "3.2.1", WRONG);
 		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -612,11 +546,8 @@ code__wrong__counted_with_pauses(void **state)
 }
 
 /* A new code is another one to guess. */
-static void
-code__new_one__wrong_ones_forgotten(void **state)
+TEST(code__new_one__wrong_ones_forgotten, CODES)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 1; i++) {
 		port(fixture, "3.2.1", WRONG);
 		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -632,11 +563,8 @@ code__new_one__wrong_ones_forgotten(void **state)
 
 /* Codes cost no hash: where none is good, whoever guesses leaves nothing in the
  * state, and hears the same. */
-static void
-code__none_given_out__not_counted(void **state)
+TEST(code__none_given_out__not_counted, CODES)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < ATTEMPTS_ALLOWANCE + 3; i++) {
 		port(fixture, "2.5.2.1", WRONG);
 		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -649,11 +577,8 @@ code__none_given_out__not_counted(void **state)
 }
 
 /* One at a time; beside the PIN, which it leaves alone, as a PIN leaves it. */
-static void
-code__replaced_or_deleted__void(void **state)
+TEST(code__replaced_or_deleted__void, CODES)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "1510");
 	fixture_set_pin(fixture, "3.2.1", 7);
 	fixture_set_code(fixture, "3.2.1", RIGHT + 2, HOUR);
@@ -678,11 +603,8 @@ code__replaced_or_deleted__void(void **state)
 }
 
 /* With a release, of the number or of the block that gave it a holder. */
-static void
-code__released__gone(void **state)
+TEST(code__released__gone, CODES)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1", "status=released");
 	fixture_add_txt(fixture, "1.5.2.1", "status=released");
@@ -701,11 +623,8 @@ code__released__gone(void **state)
 }
 
 /* Only the holder gives one out, for a week at most, and never in the clear. */
-static void
-code__given_out__holder_only(void **state)
+TEST(code__given_out__holder_only, CODES)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_code(fixture, "3.2.1", WRONG, HOUR);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 	fixture_delete_type(fixture, "_code.3.2.1", TYPE_TXT);
@@ -733,43 +652,4 @@ code__given_out__holder_only(void **state)
 	fixture_done(fixture);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_lengths, fixture_teardown)
-#define CODE(f) cmocka_unit_test_setup_teardown(f, setup_codes, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(pin__set__holder_only),
-		TEST(pin__authority_at_available_number__refused),
-		TEST(port__pin_shown__number_moves),
-		TEST(pin__guessed_at_another_number__right_one_waits),
-		TEST(port__with_new_naptr_and_pin__kept),
-		TEST(port__out_of_block__number_moves),
-		TEST(port__pins_in_any_order__each_proves_its_number),
-		TEST(port__wrong_or_no_pin__refused),
-		TEST(attempts__pause__doubles),
-		TEST(attempts__right_after_five__accepted),
-		TEST(attempts__of_others__nobody_waits),
-		TEST(guesses__at_many_numbers__pause),
-		TEST(guesses__limit_of_the_carrier__counts),
-		TEST(guesses__many_ports__earn_nothing),
-		TEST(attempts__new_pin__forgotten),
-		TEST(attempts__many_in_one_message__all_count),
-		TEST(attempts__available_number__not_counted),
-		TEST(pin_result__not_checked__waits_or_again),
-		TEST(pin_result__stale__checked_again),
-		TEST(transfer__number_with_pin__stays),
-		TEST(pin__number_in_block_gets_records__stays),
-		CODE(code__shown__number_moves_once),
-		CODE(code__expired__wrong),
-		CODE(code__wrong__counted_with_pauses),
-		CODE(code__new_one__wrong_ones_forgotten),
-		CODE(code__none_given_out__not_counted),
-		CODE(code__replaced_or_deleted__void),
-		CODE(code__released__gone),
-		CODE(code__given_out__holder_only),
-	};
-#undef CODE
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

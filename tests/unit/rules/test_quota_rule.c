@@ -13,6 +13,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 enum { MIB = 1 << 20 };
 
 /* rdata of a certificate with so many bytes in all. */
@@ -40,11 +42,8 @@ fits(struct fixture *fixture, const char *name, size_t len)
 
 /* A number has 4 KiB of a carrier's data: 3 that all can read, and 1 of whois
  * data. */
-static void
-limit__number_and_whois__four_kib(void **state)
+TEST(limit__number_and_whois__four_kib, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "7.2.1", "ocn=1510"); /* 9 bytes */
 	fixture_done(fixture);
 	assert_true(fits(fixture, "7.2.1", NUMBER_DATA_MAX - 9));
@@ -60,10 +59,8 @@ limit__number_and_whois__four_kib(void **state)
 }
 
 /* At every name that it writes, a carrier leaves room for the authority's attributes. */
-static void
-limit__attributes__room_for_the_authority(void **state)
+TEST(limit__attributes__room_for_the_authority, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const names[][2] = { { "3.2.1.w", "x-note=1" },
 		{ "3.2.1", "frozen=yes" }, { "1510._route.5.2.1", "lrn=+120900" },
 		{ "1510._ocn", "frozen=yes" } };
@@ -85,11 +82,8 @@ limit__attributes__room_for_the_authority(void **state)
 }
 
 /* A carrier that is already above the limit can still delete. */
-static void
-limit__too_much_from_before__can_be_deleted(void **state)
+TEST(limit__too_much_from_before__can_be_deleted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add(fixture, "3.2.1.w", TYPE_CERT, cert(fixture, 5000));
 	fixture_done(fixture);
@@ -119,11 +113,8 @@ assert_account(struct fixture *fixture, const char *name, const char *ocn)
 
 /* Whois data are charged to the holder, whoever writes them, and after a port
  * to the new holder. */
-static void
-account__whois__holder_pays(void **state)
+TEST(account__whois__holder_pays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	assert_account(fixture, "3.2.1.w", "1510");
 	fixture_add_txt(fixture, "1.5.2.1.w", "assignee=In Block");
 	fixture_done(fixture);
@@ -147,10 +138,8 @@ account__whois__holder_pays(void **state)
 
 /* An aging number is charged to its last holder. Otherwise a carrier could
  * allocate and release numbers until no space is left. */
-static void
-account__aging__last_holder_pays(void **state)
+TEST(account__aging__last_holder_pays, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	unsigned n = 0;
 
 	fixture_as_authority(fixture);
@@ -173,11 +162,8 @@ account__aging__last_holder_pays(void **state)
 
 /* A carrier over its memory quota cannot add, but can delete, release and
  * replace. Whois data are on disk, and not affected. */
-static void
-quota__memory_used_up__nothing_more(void **state)
+TEST(quota__memory_used_up__nothing_more, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->has_usage = true;
 	fixture->usage = (struct carrier_usage){ .image_bytes = 80 * MIB,
 		.image_free = 20 * MIB,
@@ -205,11 +191,8 @@ quota__memory_used_up__nothing_more(void **state)
 
 /* The same for the disk, which has whois data, public records and aging
  * names. */
-static void
-quota__disk_used_up__no_more_whois_data(void **state)
+TEST(quota__disk_used_up__no_more_whois_data, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->has_usage = true;
 	fixture->usage = (struct carrier_usage){ .image_free = 100 * MIB,
 		.image_max = 100 * MIB,
@@ -224,11 +207,8 @@ quota__disk_used_up__no_more_whois_data(void **state)
 }
 
 /* A carrier that has caused much history adds nothing, and can still delete. */
-static void
-quota__much_history__has_to_wait(void **state)
+TEST(quota__much_history__has_to_wait, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->has_usage = true;
 	fixture->usage =
 	    (struct carrier_usage){ .disk_free = 160 * MIB, .history_bytes = 10 * MIB };
@@ -255,11 +235,8 @@ use_up_history(struct fixture *fixture)
 }
 
 /* These add no data, but each makes an event. */
-static void
-quota__much_history__no_pin_key_or_ttl(void **state)
+TEST(quota__much_history__no_pin_key_or_ttl, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	use_up_history(fixture);
 	fixture_set_pin(fixture, "3.2.1", 9);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
@@ -271,11 +248,8 @@ quota__much_history__no_pin_key_or_ttl(void **state)
 
 /* An order's author pays for its steps, so it cannot use up the holder's quota.
  * Nor can the holder make it pay for refusals. An open order always ends. */
-static void
-quota__steps_of_an_order__author_pays(void **state)
+TEST(quota__steps_of_an_order__author_pays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_add_txt(fixture, "_port", "order");
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
@@ -297,11 +271,8 @@ quota__steps_of_an_order__author_pays(void **state)
 }
 
 /* A guesser does not spend the subscriber's quota. */
-static void
-account__wrong_pin__not_the_subscriber(void **state)
+TEST(account__wrong_pin__not_the_subscriber, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
 	for (int is_right = 0; is_right < 2; is_right++) {
 		fixture_pin(fixture, "3.2.1", is_right);
@@ -311,11 +282,8 @@ account__wrong_pin__not_the_subscriber(void **state)
 }
 
 /* quota-percent= is the authority's word: more, or less, than others have. */
-static void
-quota__given_by_the_authority__counts(void **state)
+TEST(quota__given_by_the_authority__counts, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1510._ocn", "quota-percent=100");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_as_authority(fixture);
@@ -362,11 +330,8 @@ use_up(struct fixture *fixture)
 
 /* A release works although its mark is longer than the records were. It pays
  * for nothing else: the records are kept. */
-static void
-quota__release__works_and_frees_nothing(void **state)
+TEST(quota__release__works_and_frees_nothing, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
 	fixture_done(fixture);
 	use_up(fixture);
@@ -378,11 +343,8 @@ quota__release__works_and_frees_nothing(void **state)
 }
 
 /* Records that an undo brings back count like new ones. */
-static void
-quota__undo_of_a_delete__refused(void **state)
+TEST(quota__undo_of_a_delete__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	use_up(fixture);
 	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
 	fixture_done(fixture);
@@ -392,11 +354,8 @@ quota__undo_of_a_delete__refused(void **state)
 
 /* Equal records share their memory, so a carrier could fill it by replacing
  * them with different ones of the same length. */
-static void
-quota__used_twice__nothing_replaced(void **state)
+TEST(quota__used_twice__nothing_replaced, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	use_up(fixture);
 	fixture->usage.image_free = 10 * MIB;
 	fixture_add_txt(fixture, "3.2.1", "cnam=EMCA");
@@ -408,11 +367,8 @@ quota__used_twice__nothing_replaced(void **state)
 }
 
 /* A name without space for its account ends the request, not the leader. */
-static void
-account__no_space_for_it__refused(void **state)
+TEST(account__no_space_for_it__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	for (unsigned i = 0; i < NODE_TYPES_MAX; i++)
 		fixture_add(fixture, "1.5.2.1.w", (uint16_t)(1000 + i), blob_of_text("x"));
@@ -420,11 +376,8 @@ account__no_space_for_it__refused(void **state)
 }
 
 /* A block has millions of numbers, and each can have a port code. */
-static void
-account__port_code__giver_pays_until_it_is_used(void **state)
+TEST(account__port_code__giver_pays_until_it_is_used, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_code(fixture, "1.5.2.1", 77, 3600);
 	fixture_done(fixture);
 	assert_account(fixture, "1.5.2.1._pin._registry", "1510");
@@ -440,29 +393,4 @@ account__port_code__giver_pays_until_it_is_used(void **state)
 	assert_true(fixture_is_empty(fixture, "1.5.2.1._pin._registry"));
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(limit__number_and_whois__four_kib),
-		TEST(limit__attributes__room_for_the_authority),
-		TEST(limit__too_much_from_before__can_be_deleted),
-		TEST(account__whois__holder_pays),
-		TEST(account__aging__last_holder_pays),
-		TEST(quota__memory_used_up__nothing_more),
-		TEST(quota__disk_used_up__no_more_whois_data),
-		TEST(quota__much_history__has_to_wait),
-		TEST(quota__much_history__no_pin_key_or_ttl),
-		TEST(quota__steps_of_an_order__author_pays),
-		TEST(account__wrong_pin__not_the_subscriber),
-		TEST(quota__given_by_the_authority__counts),
-		TEST(quota__release__works_and_frees_nothing),
-		TEST(quota__undo_of_a_delete__refused),
-		TEST(quota__used_twice__nothing_replaced),
-		TEST(account__no_space_for_it__refused),
-		TEST(account__port_code__giver_pays_until_it_is_used),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -11,6 +11,8 @@
 
 #include <string.h>
 
+#define FIXTURE fixture_setup, fixture_teardown, struct fixture *fixture
+
 static struct registrar_record
 record(uint32_t id, enum registrar_state state)
 {
@@ -26,29 +28,6 @@ record(uint32_t id, enum registrar_state state)
 	name[2] = (char)('0' + id);
 	assert_int_equal(dname_parse(&out.server_name, name, strlen(name), NULL), OK);
 	return out;
-}
-
-/* Rule: host and port make an address; what lies unused in its struct does not.
- * A registrar would go on correcting its own for ever. */
-static void
-registrar_address_equal__unused_bytes_differ__equal(void **state)
-{
-	struct registrar_address a;
-	struct registrar_address b;
-
-	(void)state;
-	memset(&a, 0, sizeof a);
-	memset(&b, 0xff, sizeof b);
-	for (unsigned i = 0; i < 4; i++)
-		a.bytes[i] = b.bytes[i] = (uint8_t)i;
-	a.len = b.len = 4;
-	a.port = b.port = 7300;
-	assert_true(registrar_address_equal(&a, &b));
-	b.port++;
-	assert_false(registrar_address_equal(&a, &b));
-	b.port = a.port;
-	b.bytes[3]++;
-	assert_false(registrar_address_equal(&a, &b));
 }
 
 static struct node
@@ -111,15 +90,13 @@ begin_cluster(struct fixture *fixture)
 }
 
 /* Records read back; corrupt ones do not. */
-static void
-registrar_decode__round_trip_and_corruption__checked(void **state)
+TEST(registrar_decode__round_trip_and_corruption__checked)
 {
 	uint8_t rdata[REGISTRAR_RDATA_MAX + 1] = { 0 };
 	struct registrar_record in = record(2, REGISTRAR_LEARNER);
 	struct registrar_record out;
 	struct owner owner;
 
-	(void)state;
 	in.slot = 77;
 	in.changed_ms = 0x123456789abu;
 	const size_t len = registrar_encode(rdata, &in);
@@ -137,12 +114,30 @@ registrar_decode__round_trip_and_corruption__checked(void **state)
 	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
 }
 
-/* The whole life, and what the zone says meanwhile. */
-static void
-registrar_request__life__zone_follows(void **state)
+/* Rule: host and port make an address; what lies unused in its struct does not.
+ * A registrar would go on correcting its own for ever. */
+TEST(registrar_address_equal__unused_bytes_differ__equal)
 {
-	struct fixture *fixture = *state;
+	struct registrar_address a;
+	struct registrar_address b;
 
+	memset(&a, 0, sizeof a);
+	memset(&b, 0xff, sizeof b);
+	for (unsigned i = 0; i < 4; i++)
+		a.bytes[i] = b.bytes[i] = (uint8_t)i;
+	a.len = b.len = 4;
+	a.port = b.port = 7300;
+	assert_true(registrar_address_equal(&a, &b));
+	b.port++;
+	assert_false(registrar_address_equal(&a, &b));
+	b.port = a.port;
+	b.bytes[3]++;
+	assert_false(registrar_address_equal(&a, &b));
+}
+
+/* The whole life, and what the zone says meanwhile. */
+TEST(registrar_request__life__zone_follows, FIXTURE)
+{
 	begin_cluster(fixture);
 	unsigned before = fixture_count(fixture, "@", TYPE_NS);
 	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
@@ -166,10 +161,8 @@ registrar_request__life__zone_follows(void **state)
 }
 
 /* An address that two share stays when one of them goes. */
-static void
-registrar_request__shared_address__stays(void **state)
+TEST(registrar_request__shared_address__stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct registrar_record two = record(2, REGISTRAR_INVITED);
 
 	begin_cluster(fixture);
@@ -186,12 +179,28 @@ registrar_request__shared_address__stays(void **state)
 	assert_int_equal(fixture_count(fixture, "ns2", TYPE_A), 0);
 }
 
-/* R9: no id is ever used twice. */
-static void
-registrar_rule__id_again__refused(void **state)
+/* Rule: an invitation works for 24 hours. A join that began in time may finish later, and an
+ * expired invitation can be replaced or removed. */
+TEST(registrar_rule__invitation_expired__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
+	begin_cluster(fixture);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r4", record(4, REGISTRAR_INVITED)), 0);
+	fixture->now_ms += 23 * 3600 * 1000;
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
+	fixture->now_ms += 3600 * 1000;
+	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_JOINING)), REFUSED);
+	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_SYNCING)), REFUSED);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 0);
+	assert_int_equal(step(fixture, "r4", record(4, REGISTRAR_REMOVED)), 0);
+	assert_int_equal(step(fixture, "r3", record(5, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r3", record(5, REGISTRAR_JOINING)), 0);
+}
 
+/* R9: no id is ever used twice. */
+TEST(registrar_rule__id_again__refused, FIXTURE)
+{
 	begin_cluster(fixture);
 	assert_int_equal(step(fixture, "r2", record(1, REGISTRAR_INVITED)), 5);
 	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
@@ -203,10 +212,8 @@ registrar_rule__id_again__refused(void **state)
 }
 
 /* An invitation may be made anew, also the last one that there is space for. */
-static void
-registrar_rule__cluster_full__invited_anew(void **state)
+TEST(registrar_rule__cluster_full__invited_anew, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[16];
 
 	begin_cluster(fixture);
@@ -219,12 +226,23 @@ registrar_rule__cluster_full__invited_anew(void **state)
 	assert_int_equal(step(fixture, name, next), 0);
 }
 
+/* R9: steps are taken one after the other, and the last voter stays. */
+TEST(registrar_rule__step_left_out__refused, FIXTURE)
+{
+	begin_cluster(fixture);
+	assert_int_equal(step(fixture, "r1", record(1, REGISTRAR_REMOVED)), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 5);
+	assert_int_equal(step(fixture, "r2", record(3, REGISTRAR_JOINING)), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_LEARNER)), 5);
+}
+
 /* Rule: a 21st voter is refused before it fetches the state. Registrars that
  * are still joining count. */
-static void
-registrar_rule__21st_voter__cannot_join(void **state)
+TEST(registrar_rule__21st_voter__cannot_join, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[16];
 
 	begin_cluster(fixture);
@@ -238,10 +256,8 @@ registrar_rule__21st_voter__cannot_join(void **state)
 }
 
 /* Rule: it gets no vote even if a faulty leader has let it join. */
-static void
-registrar_rule__21st_voter__not_promoted(void **state)
+TEST(registrar_rule__21st_voter__not_promoted, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct registrar_record extra = record(21, REGISTRAR_JOINING);
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
 	const struct record stored = { TYPE_REGISTRAR_RECORD, 0,
@@ -262,28 +278,10 @@ registrar_rule__21st_voter__not_promoted(void **state)
 	assert_non_null(strstr(fixture->out.reason.text, "maximum number of voters"));
 }
 
-/* R9: steps are taken one after the other, and the last voter stays. */
-static void
-registrar_rule__step_left_out__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	begin_cluster(fixture);
-	assert_int_equal(step(fixture, "r1", record(1, REGISTRAR_REMOVED)), 5);
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 5);
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 5);
-	assert_int_equal(step(fixture, "r2", record(3, REGISTRAR_JOINING)), 5);
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_LEARNER)), 5);
-}
-
 /* R9: an invitation is good for one key, also when two come with it at the same
  * moment and the second one's request names the record of the first. */
-static void
-registrar_rule__key_of_newcomer_changed__refused(void **state)
+TEST(registrar_rule__key_of_newcomer_changed__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct registrar_record other = record(2, REGISTRAR_JOINING);
 
 	begin_cluster(fixture);
@@ -302,10 +300,8 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 
 /* Rule: a leader that lies cannot swap a member's wrapping key by giving the
  * name another id, and then the old one again. */
-static void
-semantic_check__id_of_registrar_falls__fault(void **state)
+TEST(semantic_check__id_of_registrar_falls__fault, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct owner owner;
 
 	begin_cluster(fixture);
@@ -318,12 +314,10 @@ semantic_check__id_of_registrar_falls__fault(void **state)
 }
 
 /* A record is never deleted, and nobody changes two in one request. */
-static void
-registrar_rule__deleted_or_two__refused(void **state)
+TEST(registrar_rule__deleted_or_two__refused, FIXTURE)
 {
 	const struct registrar_record two = record(2, REGISTRAR_INVITED);
 	const struct registrar_record three = record(3, REGISTRAR_INVITED);
-	struct fixture *fixture = *state;
 	uint8_t rdata[2][REGISTRAR_RDATA_MAX];
 
 	begin_cluster(fixture);
@@ -338,47 +332,4 @@ registrar_rule__deleted_or_two__refused(void **state)
 	assert_int_equal(fixture_send(fixture), 5);
 }
 
-/* Rule: an invitation works for 24 hours. A join that began in time may finish later, and an
- * expired invitation can be replaced or removed. */
-static void
-registrar_rule__invitation_expired__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	begin_cluster(fixture);
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(fixture, "r4", record(4, REGISTRAR_INVITED)), 0);
-	fixture->now_ms += 23 * 3600 * 1000;
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
-	fixture->now_ms += 3600 * 1000;
-	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_JOINING)), REFUSED);
-	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_SYNCING)), REFUSED);
-	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 0);
-	assert_int_equal(step(fixture, "r4", record(4, REGISTRAR_REMOVED)), 0);
-	assert_int_equal(step(fixture, "r3", record(5, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(fixture, "r3", record(5, REGISTRAR_JOINING)), 0);
-}
-
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(registrar_decode__round_trip_and_corruption__checked),
-		cmocka_unit_test(registrar_address_equal__unused_bytes_differ__equal),
-		TEST(registrar_request__life__zone_follows),
-		TEST(registrar_request__shared_address__stays),
-		TEST(registrar_rule__invitation_expired__refused),
-		TEST(registrar_rule__id_again__refused),
-		TEST(registrar_rule__cluster_full__invited_anew),
-		TEST(registrar_rule__step_left_out__refused),
-		TEST(registrar_rule__21st_voter__cannot_join),
-		TEST(registrar_rule__21st_voter__not_promoted),
-		TEST(registrar_rule__key_of_newcomer_changed__refused),
-		TEST(semantic_check__id_of_registrar_falls__fault),
-		TEST(registrar_rule__deleted_or_two__refused),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

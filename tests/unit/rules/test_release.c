@@ -11,6 +11,9 @@
 #include "model/failed_attempts.h"
 #include "model/last_release.h"
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+#define LENGTHS fixture_setup_lengths, fixture_teardown, struct fixture *fixture
+
 /* Digit i of a number with 4 digits below a name. */
 static const char *
 inside(char *out, size_t cap, unsigned i, const char *subtree)
@@ -36,8 +39,7 @@ fill(struct fixture *fixture, unsigned n)
 
 /* M12. The holder is checked before the work. Lines that can only be refused
  * cost no walk, however many they are and whatever lies below. */
-static void
-foreign_names__many_lines__no_walk(void **state)
+TEST(foreign_names__many_lines__no_walk, FIXTURE)
 {
 	static const struct {
 		const char *name;
@@ -50,7 +52,6 @@ foreign_names__many_lines__no_walk(void **state)
 		{ "1", "status=released" },
 		{ "4.2.1", "status=released" },
 	};
-	struct fixture *fixture = *state;
 
 	fill(fixture, 1000);
 	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
@@ -67,11 +68,8 @@ foreign_names__many_lines__no_walk(void **state)
 
 /* Longer numbers and blocks are independent, with or without ocn=: releasing a
  * short number releases none of them. */
-static void
-release__short_number__longer_ones_stay(void **state)
+TEST(release__short_number__longer_ones_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "2.1", "ocn=1510"); /* it may */
 	fixture_add_txt(fixture, "_sip.2.1", "below");
@@ -97,11 +95,8 @@ release__short_number__longer_ones_stay(void **state)
 
 /* The same for a port: the routing of longer numbers is not the losing
  * carrier's. */
-static void
-port__short_number__longer_ones_keep_routing(void **state)
+TEST(port__short_number__longer_ones_keep_routing, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "2.1", "ocn=1510");
 	fixture_add(fixture, "_sip.2.1", TYPE_URI, fixture_txt(fixture, "aaaaaa"));
@@ -119,10 +114,8 @@ port__short_number__longer_ones_keep_routing(void **state)
 
 /* Records that the authority wrote before there was a block around them are its
  * holder's, too: they do not route a number that has left it. */
-static void
-port__records_older_than_the_block__routing_goes(void **state)
+TEST(port__records_older_than_the_block__routing_goes, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const char *regexp = "!^.*$!sip:a@example.net!";
 
 	fixture_as_authority(fixture);
@@ -144,11 +137,8 @@ port__records_older_than_the_block__routing_goes(void **state)
 
 /* The authority hears that routing goes, whoever wrote it: an ocn= that comes
  * later than the rest of a name may be meant for all of it. */
-static void
-port__part_of_a_block_by_the_authority__warned(void **state)
+TEST(port__part_of_a_block_by_the_authority__warned, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
 	fixture_done(fixture);
@@ -167,11 +157,8 @@ port__part_of_a_block_by_the_authority__warned(void **state)
 }
 
 /* Every kind of name below a released one. */
-static void
-release__written_below__only_its_own_go(void **state)
+TEST(release__written_below__only_its_own_go, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "!.9.2.1", "below");
@@ -189,11 +176,8 @@ release__written_below__only_its_own_go(void **state)
 
 /* Whois data below an entry stay when it is released: the block gives their
  * numbers a holder. */
-static void
-release__entry__whois_data_stay(void **state)
+TEST(release__entry__whois_data_stay, LENGTHS)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "*.1.9.2.1", "cnam=PART");
 	fixture_done(fixture);
@@ -209,10 +193,8 @@ release__entry__whois_data_stay(void **state)
 
 /* M12. A request that releases a block over and over walks through it no more
  * often than one release: once for its entries, and once for its numbers. */
-static void
-release__own_block_again_and_again__no_further_walk(void **state)
+TEST(release__own_block_again_and_again__no_further_walk, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[64];
 
 	fixture_as_authority(fixture);
@@ -265,14 +247,12 @@ walks_of_pair(const char *name, const char *first, const char *second, const cha
 }
 
 /* Other carriers' entries are outside the budget, so no pair of changes may repeat their walk. */
-static void
-changes__repeated_above_foreign_entries__few_walks(void **state)
+TEST(changes__repeated_above_foreign_entries__few_walks)
 {
 	static const char *const texts[] = { NULL, "ocn=1510", "ocn=5678", "status=released",
 		"status=reinstated", "inherit=table", "lock=port", "lrn=D01", "route=none" };
 	const size_t n = sizeof texts / sizeof texts[0];
 
-	(void)state;
 	for (size_t i = 0; i < 4 * n * n; i++) {
 		const size_t n_walked = walks_of_pair(i % 2 == 0 ? "7.2.1" : "*.7.2.1",
 		    texts[i / 4 % n], texts[i / 4 / n], i % 4 < 2 ? "aging=0" : "aging=30");
@@ -283,15 +263,13 @@ changes__repeated_above_foreign_entries__few_walks(void **state)
 
 /* Anybody may be wrong about a PIN at any number of a block. That does not
  * prevent its withdrawal, however often it was. */
-static void
-release__wrong_pins_of_others_inside__done(void **state)
+TEST(release__wrong_pins_of_others_inside__done, FIXTURE)
 {
 	enum { N = WORK_MAX / WORK_PRIVATE_NAME + 1 };
 	const struct attempts_record attempts = { .ocn = "5678", .wrong = 1, .last_ms = 1000000 };
 	uint8_t rdata[ATTEMPTS_RDATA_LEN];
 	const struct record record = { .type = TYPE_ATTEMPTS_RECORD,
 		.rdata = { rdata, sizeof rdata } };
-	struct fixture *fixture = *state;
 	struct node node = { 0 };
 
 	attempts_encode(rdata, &attempts);
@@ -314,11 +292,8 @@ release__wrong_pins_of_others_inside__done(void **state)
 
 /* Derived records: what a smaller block inside answers for does not change
  * with the larger one, and is not looked at. */
-static void
-derived__smaller_block_inside__passed_over(void **state)
+TEST(derived__smaller_block_inside__passed_over, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fill(fixture, 1000);
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.2.1", "locality=NEW JERSEY");
@@ -332,11 +307,8 @@ derived__smaller_block_inside__passed_over(void **state)
 }
 
 /* "release": everything at and below N and N.w, and all private data. */
-static void
-release__number__nothing_left(void **state)
+TEST(release__number__nothing_left, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", false);
 	fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
@@ -358,11 +330,8 @@ release__number__nothing_left(void **state)
 }
 
 /* A PIN is deleted where the number is released, but not set there. */
-static void
-release__with_its_pin__nothing_left(void **state)
+TEST(release__with_its_pin__nothing_left, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_delete_type(fixture, "_pin.3.2.1", TYPE_TXT);
 	fixture_add_txt(fixture, "3.2.1", "status=released");
 	fixture_done(fixture);
@@ -377,11 +346,8 @@ release__with_its_pin__nothing_left(void **state)
 }
 
 /* A number inside a block falls back to the block: its holder's again. */
-static void
-release__inside_block__falls_back(void **state)
+TEST(release__inside_block__falls_back, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "1.5.2.1", 9);
 	fixture_done(fixture);
 	fixture_as(fixture, "5678");
@@ -400,11 +366,8 @@ release__inside_block__falls_back(void **state)
 
 /* Releasing a block keeps its assignments with their private data, ported or
  * not. */
-static void
-release__block__assignments_stay(void **state)
+TEST(release__block__assignments_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, "1.5.2.1", 9);
 	fixture_set_pin(fixture, "2.5.2.1", 9);
 	fixture_add_txt(fixture, "3.5.2.1.w", "assignee=Three");
@@ -429,10 +392,8 @@ release__block__assignments_stay(void **state)
 }
 
 /* Two thousand releases, and what belongs to them, in one request. */
-static void
-release__many__no_quadratic_work(void **state)
+TEST(release__many__no_quadratic_work, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 	enum { N = 2000 };
 
@@ -470,11 +431,8 @@ has_last_release(struct fixture *fixture, const char *name)
 }
 
 /* The numbers of a block stay in service if the block around it has the same holder. */
-static void
-last_release_rule_note__block_inside_its_holders__no_date(void **state)
+TEST(last_release_rule_note__block_inside_its_holders__no_date, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.1.5.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "*.1.5.2.1", "digits=6");
@@ -488,31 +446,4 @@ last_release_rule_note__block_inside_its_holders__no_date(void **state)
 	assert_true(has_last_release(fixture, "*.2.5.2.1"));
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
-#define WITH_LENGTHS(f) cmocka_unit_test_setup_teardown(f, fixture_setup_lengths, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(foreign_names__many_lines__no_walk),
-		TEST(release__short_number__longer_ones_stay),
-		TEST(port__short_number__longer_ones_keep_routing),
-		TEST(port__records_older_than_the_block__routing_goes),
-		TEST(port__part_of_a_block_by_the_authority__warned),
-		TEST(release__written_below__only_its_own_go),
-		WITH_LENGTHS(release__entry__whois_data_stay),
-		TEST(release__own_block_again_and_again__no_further_walk),
-		cmocka_unit_test(changes__repeated_above_foreign_entries__few_walks),
-		TEST(release__wrong_pins_of_others_inside__done),
-		TEST(derived__smaller_block_inside__passed_over),
-		TEST(release__number__nothing_left),
-		TEST(release__with_its_pin__nothing_left),
-		TEST(release__inside_block__falls_back),
-		TEST(release__block__assignments_stay),
-		TEST(release__many__no_quadratic_work),
-		TEST(last_release_rule_note__block_inside_its_holders__no_date),
-	};
-#undef TEST
-#undef WITH_LENGTHS
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

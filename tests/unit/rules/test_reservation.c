@@ -4,6 +4,8 @@
 #include "model/numbering.h"
 #include "unit/rules/fixture.h"
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 static void
 set(struct fixture *fixture, const char *name, const char *text)
 {
@@ -19,11 +21,8 @@ refused(struct fixture *fixture, const char *name, const char *text, enum error_
 }
 
 /* No carrier allocates at, inside or around it, or ends the reservation. */
-static void
-reserved__carrier__refused(void **state)
+TEST(reserved__carrier__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	refused(fixture, "*.1.9.2.1", "reserved=x", ERROR_CODE_NOT_AUTHORIZED);
 	fixture_as_authority(fixture);
 	set(fixture, "*.1.9.2.1", "reserved=x");
@@ -40,10 +39,8 @@ reserved__carrier__refused(void **state)
 }
 
 /* One changeset cannot delete all its entries, so its aging cannot end at once. */
-static void
-reserved__aging_block_with_a_large_table__refused(void **state)
+TEST(reserved__aging_block_with_a_large_table__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 	char text[256];
 
@@ -63,11 +60,8 @@ reserved__aging_block_with_a_large_table__refused(void **state)
 }
 
 /* The authority's assignment ends it, and an undo brings it back. */
-static void
-reserved__assigned__ends(void **state)
+TEST(reserved__assigned__ends, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture->is_unforced = true;
 	set(fixture, "8.2.1", "reserved=x");
@@ -80,13 +74,20 @@ reserved__assigned__ends(void **state)
 	assert_true(fixture_has_txt(fixture, "8.2.1", "reserved=x"));
 }
 
+/* So reservation_imply runs before numbering_rule_apply. */
+TEST(reserved__implied_by_a_lock__is_a_numbering_fact, FIXTURE)
+{
+	fixture_as_authority(fixture);
+	set(fixture, "*.1.9.2.1", "frozen=yes");
+	assert_true(fixture_has_txt(fixture, "*.1.9.2.1", "reserved=by freeze"));
+	const struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "*.1.9.2.1"));
+	assert_true(rrset_find(node.rrsets, TYPE_NUMBERING, &(struct rrset){ 0 }));
+}
+
 /* Inside a carrier's block it needs force, and no transfer takes it along.
  * Assignments in it stay. */
-static void
-reserved__in_held_block__no_holder(void **state)
+TEST(reserved__in_held_block__no_holder, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "1.1.5.2.1.w", "assignee=Jo");
 	fixture_as_authority(fixture);
 	fixture->is_unforced = true;
@@ -105,11 +106,8 @@ reserved__in_held_block__no_holder(void **state)
 
 /* A reservation ends no assignment, so a release there is as reversible as elsewhere. Otherwise it
  * would let the losing carrier escape a port order. */
-static void
-reserved__around_aging__reinstated_or_ported(void **state)
+TEST(reserved__around_aging__reinstated_or_ported, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	set(fixture, "12._pool", "aging=45");
 	fixture_as(fixture, "1510");
@@ -135,11 +133,8 @@ reserved__around_aging__reinstated_or_ported(void **state)
 }
 
 /* A block without a holder is closed for as long as it is frozen. */
-static void
-lock__no_holder__reserves(void **state)
+TEST(lock__no_holder__reserves, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	set(fixture, "*.9.2.1", "frozen=yes");
 	fixture_as(fixture, "1510");
@@ -151,44 +146,12 @@ lock__no_holder__reserves(void **state)
 }
 
 /* Another lock does not hide it. */
-static void
-lock__beside_port_lock__reserves(void **state)
+TEST(lock__beside_port_lock__reserves, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	set(fixture, "9.2.1", "lock=port");
 	set(fixture, "9.2.1", "frozen=yes");
 	assert_true(fixture_has_txt(fixture, "9.2.1", "reserved=by freeze"));
 }
 
-/* So reservation_imply runs before numbering_rule_apply. */
-static void
-reserved__implied_by_a_lock__is_a_numbering_fact(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_as_authority(fixture);
-	set(fixture, "*.1.9.2.1", "frozen=yes");
-	assert_true(fixture_has_txt(fixture, "*.1.9.2.1", "reserved=by freeze"));
-	const struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "*.1.9.2.1"));
-	assert_true(rrset_find(node.rrsets, TYPE_NUMBERING, &(struct rrset){ 0 }));
-}
-
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(reserved__carrier__refused),
-		TEST(reserved__aging_block_with_a_large_table__refused),
-		TEST(reserved__assigned__ends),
-		TEST(reserved__implied_by_a_lock__is_a_numbering_fact),
-		TEST(reserved__in_held_block__no_holder),
-		TEST(reserved__around_aging__reinstated_or_ported),
-		TEST(lock__no_holder__reserves),
-		TEST(lock__beside_port_lock__reserves),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -33,6 +33,8 @@ setup(void **state)
 	return failed;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 /* Encode a restore of the number. @param owner gets the earlier records. */
 static struct blob
 encode(struct fixture *fixture, const char *owner, unsigned flags)
@@ -55,11 +57,8 @@ send_restore(struct fixture *fixture, enum channel channel, struct blob rdata)
 }
 
 /* Rule: a name gets its earlier records and its flags, even if its carrier's quota is full. */
-static void
-restore__full_quota__records_return(void **state)
+TEST(restore__full_quota__records_return, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->has_usage = true;
 	fixture->usage = (struct carrier_usage){ .image_bytes = 1 << 30,
 		.image_max = 1 << 30,
@@ -75,10 +74,8 @@ restore__full_quota__records_return(void **state)
 }
 
 /* Rule: only the authority sends a restore, and only over the control channel. */
-static void
-restore__other_sender__refused(void **state)
+TEST(restore__other_sender__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct blob rdata = encode(fixture, number, 0);
 
 	assert_int_equal(send_restore(fixture, CHANNEL_UPDATE, rdata), REFUSED);
@@ -89,10 +86,8 @@ restore__other_sender__refused(void **state)
 }
 
 /* Rule: a restore overwrites no change that its sender has not seen. */
-static void
-restore__changed_meanwhile__refused(void **state)
+TEST(restore__changed_meanwhile__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct blob rdata = encode(fixture, number, RESTORE_PIN);
 
 	fixture_add_txt(fixture, number, "cnam=LATER");
@@ -102,10 +97,8 @@ restore__changed_meanwhile__refused(void **state)
 }
 
 /* Rule: a request is complete, and writes only what belongs to its names. */
-static void
-restore__malformed__refused(void **state)
+TEST(restore__malformed__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct blob rdata = encode(fixture, number, 0);
 
 	rdata.len--;
@@ -114,16 +107,4 @@ restore__malformed__refused(void **state)
 	    send_restore(fixture, CHANNEL_CONTROL, encode(fixture, "4.2.1", 0)), REFUSED);
 }
 
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(restore__full_quota__records_return),
-		TEST(restore__other_sender__refused),
-		TEST(restore__changed_meanwhile__refused),
-		TEST(restore__malformed__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

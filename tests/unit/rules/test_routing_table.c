@@ -140,11 +140,11 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 /* R10 */
-static void
-transfer__assignment__stays_on_its_entry(void **state)
+TEST(transfer__assignment__stays_on_its_entry, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct blob sms = fixture_naptr(fixture, 20, "E2U+sms:tel", "!^(.*)$!tel:\\1!");
 
 	fixture_add(fixture, name(fixture, "12*"), TYPE_NAPTR, sms);
@@ -167,11 +167,8 @@ transfer__assignment__stays_on_its_entry(void **state)
 	assert_string_equal(served(fixture, "120001"), "A A09");
 }
 
-static void
-transfer__there_and_back__inner_entry_applies_again(void **state)
+TEST(transfer__there_and_back__inner_entry_applies_again, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "1200*", "lrn=A02");
 	put(fixture, "120*", "ocn=B");
 	assert_string_equal(served(fixture, "120001"), "A A02");
@@ -181,11 +178,8 @@ transfer__there_and_back__inner_entry_applies_again(void **state)
 	assert_int_equal(warned(fixture, WARNING_CODE_OLD_ENTRY), 2);
 }
 
-static void
-transfer__to_the_gaining_carrier__only_blocks_lose_its_default(void **state)
+TEST(transfer__to_the_gaining_carrier__only_blocks_lose_its_default, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "120001", "ocn=B");
 	put(fixture, "129*", "ocn=B");
 	put(fixture, "12*", "ocn=B");
@@ -195,11 +189,8 @@ transfer__to_the_gaining_carrier__only_blocks_lose_its_default(void **state)
 	assert_false(state_of(fixture, "120001").is_ported);
 }
 
-static void
-transfer__allocation_of_one_number__assignment_stays(void **state)
+TEST(transfer__allocation_of_one_number__assignment_stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add(fixture, "120001*", "digits=6");
 	put(fixture, "120001*", "ocn=B");
 	assert_string_equal(served(fixture, "120001"), "A A01");
@@ -207,11 +198,8 @@ transfer__allocation_of_one_number__assignment_stays(void **state)
 	assert_string_equal(served(fixture, "120001"), "B B00");
 }
 
-static void
-withdrawal__assignment__outlives_the_block(void **state)
+TEST(withdrawal__assignment__outlives_the_block, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->is_unforced = true;
 	fixture_as_authority(fixture);
 	add(fixture, "12*", "status=released");
@@ -223,11 +211,8 @@ withdrawal__assignment__outlives_the_block(void **state)
 	assert_int_equal(state_of(fixture, "120002").status, NUMBER_AGING);
 }
 
-static void
-split__in_one_request__the_part_keeps_the_route(void **state)
+TEST(split__in_one_request__the_part_keeps_the_route, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add(fixture, "12*", "status=returned");
 	put(fixture, "120*", "ocn=A");
 	assert_string_equal(served(fixture, "120002"), "A A01");
@@ -235,11 +220,8 @@ split__in_one_request__the_part_keeps_the_route(void **state)
 	assert_string_equal(served(fixture, "120001"), "A A02");
 }
 
-static void
-join__part_with_other_values__keeps_its_entry(void **state)
+TEST(join__part_with_other_values__keeps_its_entry, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "13*", "ocn=A");
 	put(fixture, "1*", "ocn=A");
 	add(fixture, "13*", "status=returned");
@@ -254,11 +236,8 @@ join__part_with_other_values__keeps_its_entry(void **state)
 	assert_string_equal(served(fixture, "120002"), "A ");
 }
 
-static void
-lrn__held_by_another_carrier__warns(void **state)
+TEST(lrn__held_by_another_carrier__warns, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "13*", "ocn=B");
 	put(fixture, "120001", "lrn=+120000");
 	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 0);
@@ -270,20 +249,66 @@ lrn__held_by_another_carrier__warns(void **state)
 }
 
 /* It does not help that the routing number itself is assigned, and stays. */
-static void
-default_lrn__its_block_is_lost__warns_once(void **state)
+TEST(default_lrn__its_block_is_lost__warns_once)
 {
 	static const char *const rows[][2] = { { "12*", "ocn=B" }, { "120*", "ocn=B" },
 		{ "12*", "status=released" } };
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct fixture *fixture = *state;
+		void *state;
+
+		assert_int_equal(setup(&state), 0);
+		struct fixture *fixture = state;
 		fixture_add_txt(fixture, "A._ocn", "default-lrn=+120001");
 		put(fixture, "129*", "ocn=B");
 		assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN_DEFAULT), 0);
 		put(fixture, rows[i][0], rows[i][1]);
 		assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN_DEFAULT), 1);
-		assert_int_equal(fixture_teardown(state) + setup(state), 0);
+		assert_int_equal(fixture_teardown(&state), 0);
+	}
+}
+
+/* Set a route as the API does. @param regexp NULL: unset it. */
+static void
+set_route(struct fixture *fixture, const char *digits, const char *regexp)
+{
+	fixture_delete(fixture, name(fixture, digits), TYPE_TXT, blob_of_text("\5route"));
+	if (regexp != NULL)
+		fixture_add(fixture, name(fixture, digits), TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+sip", regexp));
+	fixture_done(fixture);
+}
+
+TEST(route__repeated__keeps_only_its_backup, FIXTURE)
+{
+	const char *number = name(fixture, "120001");
+	const struct blob ahead = fixture_naptr(fixture, 5, "E2U+sip", "!^.*$!sip:x@x!");
+	const struct blob backup = fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!");
+
+	set_route(fixture, "120001", "!^.*$!sip:a@a!");
+	fixture_add(fixture, number, TYPE_NAPTR, ahead);
+	fixture_add(fixture, number, TYPE_NAPTR, backup);
+	fixture_done(fixture);
+	set_route(fixture, "120001", "!^.*$!sip:a@a!");
+	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
+	assert_false(fixture_has(fixture, number, TYPE_NAPTR, ahead));
+	add(fixture, "120001", "cnam=NEW");
+	set_route(fixture, "120001", "!^.*$!sip:a@a!");
+	assert_int_equal(fixture->out.n_warnings, 0);
+	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
+	set_route(fixture, "120001", "!^.*$!sip:b@b!");
+	assert_int_equal(warned(fixture, WARNING_CODE_BACKUP_STAYS), 1);
+	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
+}
+
+TEST(backup__replaces_an_inherited_route__refused, FIXTURE)
+{
+	set_route(fixture, "12*", "!^.*$!sip:a@a!");
+	fixture_as(fixture, "A");
+	for (uint16_t preference = 20; preference <= 30; preference += 10) {
+		fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+		    fixture_naptr(fixture, preference, "E2U+sip", "!^.*$!sip:y@y!"));
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
 }
 
@@ -296,48 +321,6 @@ put_unforced(struct fixture *fixture, const char *digits, const char *text)
 	put(fixture, digits, text);
 }
 
-/* The block 130* contains the number 130 only while its lengths say so. */
-static void
-undo__block_would_lie_inside_its_prefix_number__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	put_unforced(fixture, "130*", "ocn=A");
-	put(fixture, "130*", "digits=3-6");
-	const size_t widened = fixture->n_slots;
-	put(fixture, "130", "cnam=PBX");
-	fixture_add_txt(fixture, "_undo", fixture_action(fixture, widened));
-	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
-
-	/* Force cannot cut the number off from an extension, whether by an undo or not. */
-	put(fixture, "1301", "cnam=DESK");
-	fixture_force(fixture);
-	fixture_add_txt(fixture, "_undo", fixture_action(fixture, widened));
-	fixture_expect(fixture, REFUSED, ERROR_CODE_LENGTH);
-	fixture_force(fixture);
-	refused(fixture, name(fixture, "130*"), "digits=6", ERROR_CODE_LENGTH);
-
-	put(fixture, "130", "status=returned");
-	undo_slot(fixture, widened);
-	assert_int_equal(state_of(fixture, "130*").stored.digits.min, 6);
-}
-
-/* While the number had no extensions, a block could be allocated below it. */
-static void
-undo__number_would_get_a_block_as_its_extension__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	add(fixture, "130001", "digits=6-8");
-	put_unforced(fixture, "130001", "ocn=A");
-	put(fixture, "130001", "digits=6");
-	const size_t narrowed = fixture->n_slots;
-	add(fixture, "1300012*", "digits=8");
-	put(fixture, "1300012*", "ocn=B");
-	fixture_add_txt(fixture, "_undo", fixture_action(fixture, narrowed));
-	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
-}
-
 static void
 add_pstn(struct fixture *fixture, unsigned preference, const char *rn)
 {
@@ -348,11 +331,8 @@ add_pstn(struct fixture *fixture, unsigned preference, const char *rn)
 	    fixture_naptr(fixture, preference, "E2U+pstn:tel", regexp));
 }
 
-static void
-lrn__beside_records_for_pstn__is_the_only_one(void **state)
+TEST(lrn__beside_records_for_pstn__is_the_only_one, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add_pstn(fixture, 10, "\\1");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	fixture->is_unforced = true;
@@ -380,10 +360,8 @@ lrn__beside_records_for_pstn__is_the_only_one(void **state)
 
 /* Rule: where there is a holder, a record for pstn gives every caller a routing number, also for
  * the extensions that a number may get later. */
-static void
-lrn__record_for_pstn_without_one__refused_even_with_force(void **state)
+TEST(lrn__record_for_pstn_without_one__refused_even_with_force, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const struct {
 		const char *services;
 		const char *regexp;
@@ -415,10 +393,8 @@ lrn__record_for_pstn_without_one__refused_even_with_force(void **state)
 }
 
 /* Rule: a name without a holder may have any record for pstn, but cannot take it to a holder. */
-static void
-lrn__record_for_pstn_without_holder__checked_when_it_gets_one(void **state)
+TEST(lrn__record_for_pstn_without_holder__checked_when_it_gets_one, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const names[][2] = { { "170001", "170001" }, { "18*", "18*" },
 		{ "195*", "19*" } };
 
@@ -432,47 +408,10 @@ lrn__record_for_pstn_without_holder__checked_when_it_gets_one(void **state)
 	}
 }
 
-/* Set a route as the API does. @param regexp NULL: unset it. */
-static void
-set_route(struct fixture *fixture, const char *digits, const char *regexp)
-{
-	fixture_delete(fixture, name(fixture, digits), TYPE_TXT, blob_of_text("\5route"));
-	if (regexp != NULL)
-		fixture_add(fixture, name(fixture, digits), TYPE_NAPTR,
-		    fixture_naptr(fixture, 10, "E2U+sip", regexp));
-	fixture_done(fixture);
-}
-
-static void
-route__repeated__keeps_only_its_backup(void **state)
-{
-	struct fixture *fixture = *state;
-	const char *number = name(fixture, "120001");
-	const struct blob ahead = fixture_naptr(fixture, 5, "E2U+sip", "!^.*$!sip:x@x!");
-	const struct blob backup = fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!");
-
-	set_route(fixture, "120001", "!^.*$!sip:a@a!");
-	fixture_add(fixture, number, TYPE_NAPTR, ahead);
-	fixture_add(fixture, number, TYPE_NAPTR, backup);
-	fixture_done(fixture);
-	set_route(fixture, "120001", "!^.*$!sip:a@a!");
-	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
-	assert_false(fixture_has(fixture, number, TYPE_NAPTR, ahead));
-	add(fixture, "120001", "cnam=NEW");
-	set_route(fixture, "120001", "!^.*$!sip:a@a!");
-	assert_int_equal(fixture->out.n_warnings, 0);
-	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
-	set_route(fixture, "120001", "!^.*$!sip:b@b!");
-	assert_int_equal(warned(fixture, WARNING_CODE_BACKUP_STAYS), 1);
-	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
-}
-
 /* Rule: a carrier's records stop neither the authority's route nor its lrn, at a number or in an
  * entry. The carrier's own, and hand-written records, are still checked. */
-static void
-authority__route_and_lrn__no_other_record_stops_them(void **state)
+TEST(authority__route_and_lrn__no_other_record_stops_them, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const names[] = { "120001", "120*" };
 
 	fixture->is_unforced = true;
@@ -495,27 +434,10 @@ authority__route_and_lrn__no_other_record_stops_them(void **state)
 	}
 }
 
-static void
-backup__replaces_an_inherited_route__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set_route(fixture, "12*", "!^.*$!sip:a@a!");
-	fixture_as(fixture, "A");
-	for (uint16_t preference = 20; preference <= 30; preference += 10) {
-		fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
-		    fixture_naptr(fixture, preference, "E2U+sip", "!^.*$!sip:y@y!"));
-		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	}
-}
-
 /* --- who writes which entry */
 
-static void
-entry__carrier__adds_only_in_its_blocks(void **state)
+TEST(entry__carrier__adds_only_in_its_blocks, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "129*", "lrn=A02");
 	put(fixture, "129*", "ocn=B");
 	fixture_as(fixture, "A");
@@ -531,11 +453,8 @@ entry__carrier__adds_only_in_its_blocks(void **state)
 	assert_true(has_entry(fixture, "A", "129"));
 }
 
-static void
-entry__in_a_frozen_block__only_the_holders_is_fixed(void **state)
+TEST(entry__in_a_frozen_block__only_the_holders_is_fixed, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=B01");
 	put(fixture, "12*", "frozen=yes");
 	fixture_as(fixture, "A");
@@ -546,22 +465,16 @@ entry__in_a_frozen_block__only_the_holders_is_fixed(void **state)
 	fixture_done(fixture);
 }
 
-static void
-entry__last_value_deleted__ends(void **state)
+TEST(entry__last_value_deleted__ends, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_delete(fixture, name(fixture, "12*"), TYPE_TXT, fixture_txt(fixture, "lrn"));
 	fixture_done(fixture);
 	assert_false(has_entry(fixture, "A", "12"));
 	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 10000);
 }
 
-static void
-entry__unknown_carrier_or_below_a_number__refused(void **state)
+TEST(entry__unknown_carrier_or_below_a_number__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "121000", "digits=6-8");
 	fixture_as(fixture, "A");
 	put(fixture, "121000*", "lrn=A02");
@@ -573,11 +486,8 @@ entry__unknown_carrier_or_below_a_number__refused(void **state)
 }
 
 /* It would age under a number that is in service. */
-static void
-release__extension_for_another_carrier__refused(void **state)
+TEST(release__extension_for_another_carrier__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1._pool", "digits=4-6");
 	fixture_add_txt(fixture, "1._pool", "aging=30");
 	put(fixture, "1355", "ocn=B");
@@ -589,11 +499,8 @@ release__extension_for_another_carrier__refused(void **state)
 	refused(fixture, name(fixture, "13555"), "status=released", ERROR_CODE_INVALID_VALUE);
 }
 
-static void
-undo__entry_below_a_newer_number__stays_deleted(void **state)
+TEST(undo__entry_below_a_newer_number__stays_deleted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add(fixture, "13*", "digits=4-8");
 	put(fixture, "13*", "ocn=A");
 	fixture_as(fixture, "A");
@@ -607,11 +514,44 @@ undo__entry_below_a_newer_number__stays_deleted(void **state)
 	assert_false(has_entry(fixture, "A", "13555"));
 }
 
-static void
-wildcard__gets_its_first_holder__values_move_to_the_entry(void **state)
+/* The block 130* contains the number 130 only while its lengths say so. */
+TEST(undo__block_would_lie_inside_its_prefix_number__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
+	put_unforced(fixture, "130*", "ocn=A");
+	put(fixture, "130*", "digits=3-6");
+	const size_t widened = fixture->n_slots;
+	put(fixture, "130", "cnam=PBX");
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, widened));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
 
+	/* Force cannot cut the number off from an extension, whether by an undo or not. */
+	put(fixture, "1301", "cnam=DESK");
+	fixture_force(fixture);
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, widened));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LENGTH);
+	fixture_force(fixture);
+	refused(fixture, name(fixture, "130*"), "digits=6", ERROR_CODE_LENGTH);
+
+	put(fixture, "130", "status=returned");
+	undo_slot(fixture, widened);
+	assert_int_equal(state_of(fixture, "130*").stored.digits.min, 6);
+}
+
+/* While the number had no extensions, a block could be allocated below it. */
+TEST(undo__number_would_get_a_block_as_its_extension__refused, FIXTURE)
+{
+	add(fixture, "130001", "digits=6-8");
+	put_unforced(fixture, "130001", "ocn=A");
+	put(fixture, "130001", "digits=6");
+	const size_t narrowed = fixture->n_slots;
+	add(fixture, "1300012*", "digits=8");
+	put(fixture, "1300012*", "ocn=B");
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, narrowed));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
+}
+
+TEST(wildcard__gets_its_first_holder__values_move_to_the_entry, FIXTURE)
+{
 	add(fixture, "13*", "otc=OLD");
 	put(fixture, "141*", "lrn=F02");
 	add(fixture, "13*", "otc=NEW");
@@ -628,10 +568,8 @@ wildcard__gets_its_first_holder__values_move_to_the_entry(void **state)
 }
 
 /* A new block may make an entry of N* only if N has no route, which would take its calls. */
-static void
-wildcard__of_a_pbx_in_a_new_block__refused_if_its_number_has_a_route(void **state)
+TEST(wildcard__of_a_pbx_in_a_new_block__refused_if_its_number_has_a_route, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct blob sip = fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:pbx@a.example!");
 
 	fixture_add(fixture, name(fixture, "4930555*"), TYPE_NAPTR, sip);
@@ -647,10 +585,8 @@ wildcard__of_a_pbx_in_a_new_block__refused_if_its_number_has_a_route(void **stat
 }
 
 /* An undo can bring a wildcard's values back beside an entry that has the same ones. */
-static void
-wildcard__has_the_value_of_its_entry__is_read(void **state)
+TEST(wildcard__has_the_value_of_its_entry__is_read, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct record record = { TYPE_TXT, 300, blob_of_text("\7lrn=A02") };
 	struct node node = { .rrsets.len = 0 };
 
@@ -662,11 +598,8 @@ wildcard__has_the_value_of_its_entry__is_read(void **state)
 
 /* --- inherit */
 
-static void
-inherit__ported_in__skips_the_table_until_its_holder_says_so(void **state)
+TEST(inherit__ported_in__skips_the_table_until_its_holder_says_so, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=B01");
 	put(fixture, "120001", "ocn=B");
 	assert_string_equal(served(fixture, "120001"), "B B00");
@@ -679,11 +612,8 @@ inherit__ported_in__skips_the_table_until_its_holder_says_so(void **state)
 	assert_string_equal(served(fixture, "120001"), "B B01");
 }
 
-static void
-inherit__taken_outside_blocks_under_an_entry__defaults(void **state)
+TEST(inherit__taken_outside_blocks_under_an_entry__defaults, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, entry(fixture, "B", "13"), "lrn=B01");
 	fixture_done(fixture);
 	add(fixture, "140000", "ocn=B");
@@ -694,11 +624,8 @@ inherit__taken_outside_blocks_under_an_entry__defaults(void **state)
 
 /* --- warnings about entries outside their carrier's blocks */
 
-static void
-transfer__entry_above_the_block__is_named(void **state)
+TEST(transfer__entry_above_the_block__is_named, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "12*", "ocn=B");
 	assert_int_equal(warned(fixture, WARNING_CODE_OLD_ENTRY), 0);
 	add(fixture, "128*", "ocn=A");
@@ -707,11 +634,8 @@ transfer__entry_above_the_block__is_named(void **state)
 	assert_non_null(strstr(fixture->out.warnings[0].reason.text, "of A for +12*"));
 }
 
-static void
-entry__deleted_outside_its_carriers_blocks__counts_unrouted_numbers(void **state)
+TEST(entry__deleted_outside_its_carriers_blocks__counts_unrouted_numbers, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add(fixture, "120002", "cnam=B");
 	put(fixture, "120003", "lrn=A03");
 	put(fixture, "12*", "ocn=B");
@@ -721,11 +645,8 @@ entry__deleted_outside_its_carriers_blocks__counts_unrouted_numbers(void **state
 	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 2);
 }
 
-static void
-transfer__takes_the_lrn_of_numbers_that_stay__warns_once(void **state)
+TEST(transfer__takes_the_lrn_of_numbers_that_stay__warns_once, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add(fixture, "120002", "cnam=B");
 	put(fixture, "12*", "lrn=+120000");
 	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 0);
@@ -751,11 +672,8 @@ expire(struct fixture *fixture, const char *digits)
 	fixture_done(fixture);
 }
 
-static void
-aging__ends__only_entries_without_numbers_go(void **state)
+TEST(aging__ends__only_entries_without_numbers_go, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1._pool", "aging=30");
 	fixture_add_txt(fixture, entry(fixture, "B", "121"), "lrn=B01");
 	add(fixture, "125*", "ocn=A");
@@ -779,11 +697,8 @@ aging__ends__only_entries_without_numbers_go(void **state)
 	    has_entry(fixture, "A", "124"));
 }
 
-static void
-aging__ends_inside_a_new_block_of_its_carrier__entries_stay(void **state)
+TEST(aging__ends_inside_a_new_block_of_its_carrier__entries_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1._pool", "aging=30");
 	put(fixture, "135*", "ocn=A");
 	put(fixture, "1355*", "lrn=A02");
@@ -794,11 +709,8 @@ aging__ends_inside_a_new_block_of_its_carrier__entries_stay(void **state)
 	assert_string_equal(served(fixture, "135501"), "A A02");
 }
 
-static void
-release__without_aging__entries_go_unless_by_a_sync_or_undo(void **state)
+TEST(release__without_aging__entries_go_unless_by_a_sync_or_undo, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1._pool", "aging=0");
 	add(fixture, "13*", "ocn=A");
 	put(fixture, "14*", "ocn=A");
@@ -815,11 +727,8 @@ release__without_aging__entries_go_unless_by_a_sync_or_undo(void **state)
 	assert_true(has_entry(fixture, "A", "141") && has_entry(fixture, "A", "151"));
 }
 
-static void
-release__without_aging__ordered_number_keeps_its_entry(void **state)
+TEST(release__without_aging__ordered_number_keeps_its_entry, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "1._pool", "aging=0");
 	put(fixture, "125*", "lrn=A02");
 	fixture_as(fixture, "B");
@@ -836,11 +745,9 @@ release__without_aging__ordered_number_keeps_its_entry(void **state)
 	assert_string_equal(served(fixture, "125000"), "A A02");
 }
 
-static void
-release__table_exceeds_a_changeset__block_ages_until_it_is_deleted(void **state)
+TEST(release__table_exceeds_a_changeset__block_ages_until_it_is_deleted, FIXTURE)
 {
 	enum { COUNT = 2000, VALUES = 12 };
-	struct fixture *fixture = *state;
 	unsigned n_requests = 0;
 	char digits[16];
 	char text[256];
@@ -869,15 +776,17 @@ release__table_exceeds_a_changeset__block_ages_until_it_is_deleted(void **state)
 
 /* --- undo */
 
-static void
-undo__transfer_with_values__entry_goes_unless_it_is_needed(void **state)
+TEST(undo__transfer_with_values__entry_goes_unless_it_is_needed)
 {
 	static const char *const since[][2] = { { "12*", "ocn=B" }, { "12*", "locality=HERE" },
 		{ "129000", "cnam=NEW" } };
 	static const char *const expected[] = { "A A01", "B B01", "B B01" };
 
 	for (size_t i = 0; i < 3; i++) {
-		struct fixture *fixture = *state;
+		void *state;
+
+		assert_int_equal(setup(&state), 0);
+		struct fixture *fixture = state;
 		add(fixture, "12*", "ocn=B");
 		put(fixture, "12*", "lrn=B01");
 		const size_t transfer = fixture->n_slots;
@@ -886,16 +795,13 @@ undo__transfer_with_values__entry_goes_unless_it_is_needed(void **state)
 		undo_slot(fixture, transfer);
 		assert_string_equal(served(fixture, "129000"), expected[i]);
 		assert_int_equal(has_entry(fixture, "B", "12"), i > 0);
-		assert_int_equal(fixture_teardown(state) + setup(state), 0);
+		assert_int_equal(fixture_teardown(&state), 0);
 	}
 }
 
 /* The entry stays for a number that its carrier has kept, although the block has moved on. */
-static void
-undo__transfer_of_a_block_that_moved_on__needed_entry_stays(void **state)
+TEST(undo__transfer_of_a_block_that_moved_on__needed_entry_stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	add(fixture, "12*", "ocn=B");
 	put(fixture, "12*", "lrn=B01");
 	const size_t transfer = fixture->n_slots;
@@ -918,11 +824,8 @@ allocate_varied(struct fixture *fixture)
 }
 
 /* The entry of a company's PBX must not keep its number from being assigned or ported. */
-static void
-number__with_an_entry_of_its_own__is_assigned_and_follows_it(void **state)
+TEST(number__with_an_entry_of_its_own__is_assigned_and_follows_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	allocate_varied(fixture);
 	put(fixture, "1355*", "lrn=A02");
 	put(fixture, "1355", "cnam=COMPANY");
@@ -945,10 +848,8 @@ number__with_an_entry_of_its_own__is_assigned_and_follows_it(void **state)
 	assert_string_equal(served(fixture, "1366"), "B B00");
 }
 
-static void
-entries__of_a_former_holder__exhaust_nobodys_budget(void **state)
+TEST(entries__of_a_former_holder__exhaust_nobodys_budget, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char digits[16];
 
 	SLOW_TEST();
@@ -972,11 +873,8 @@ entries__of_a_former_holder__exhaust_nobodys_budget(void **state)
 	put(fixture, "14*", "status=released");
 }
 
-static void
-inherit__outside_blocks__no_old_entry_applies(void **state)
+TEST(inherit__outside_blocks__no_old_entry_applies, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "14._pool", "digits=4-6");
 	fixture_add_txt(fixture, entry(fixture, "B", "13"), "lrn=B01");
 	fixture_add_txt(fixture, entry(fixture, "B", "14001"), "lrn=B02");
@@ -991,11 +889,8 @@ inherit__outside_blocks__no_old_entry_applies(void **state)
 
 /* --- lists */
 
-static void
-listed_route__another_beside_it__refused(void **state)
+TEST(listed_route__another_beside_it__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
 	fixture_add_txt(fixture, entry(fixture, "A", "12"), "list=plan");
 	set_route(fixture, "12*", "!^.*$!sip:list@a!");
@@ -1014,11 +909,8 @@ as_file(struct fixture *fixture, const char *kind)
 	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, kind));
 }
 
-static void
-sheet__value_of_a_list__refused_and_its_own_not_marked(void **state)
+TEST(sheet__value_of_a_list__refused_and_its_own_not_marked, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	as_file(fixture, "sync");
 	fixture_add_txt(fixture, entry(fixture, "A", "12"), "list=plan");
 	set_route(fixture, "12*", "!^.*$!sip:list@a!");
@@ -1041,11 +933,8 @@ relabel(struct fixture *fixture, const char *digits)
 	add(fixture, digits, "ocn=B");
 }
 
-static void
-relabeling__other_values__refused_until_the_tables_agree(void **state)
+TEST(relabeling__other_values__refused_until_the_tables_agree, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_set_pin(fixture, name(fixture, "120001"), 7);
 	put(fixture, "12*", "otc=X");
 	fixture->is_unforced = true;
@@ -1062,11 +951,8 @@ relabeling__other_values__refused_until_the_tables_agree(void **state)
 	assert_true(fixture_has_pin(fixture, name(fixture, "120001")));
 }
 
-static void
-relabeling__value_only_in_the_new_table__refused(void **state)
+TEST(relabeling__value_only_in_the_new_table__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=A01");
 	fixture_add_txt(fixture, entry(fixture, "B", "12"), "otc=X");
 	fixture_done(fixture);
@@ -1078,11 +964,8 @@ relabeling__value_only_in_the_new_table__refused(void **state)
 	fixture_done(fixture);
 }
 
-static void
-entry__would_reroute_its_carriers_inner_block__refused(void **state)
+TEST(entry__would_reroute_its_carriers_inner_block__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "129*", "ocn=B");
 	fixture->is_unforced = true;
 	refused(fixture, entry(fixture, "B", "12"), "lrn=A01", ERROR_CODE_REROUTES);
@@ -1092,11 +975,8 @@ entry__would_reroute_its_carriers_inner_block__refused(void **state)
 	assert_string_equal(served(fixture, "129000"), "B B00");
 }
 
-static void
-entry__would_reroute_its_carriers_number__refused(void **state)
+TEST(entry__would_reroute_its_carriers_number__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	put(fixture, "129000", "ocn=B");
 	put(fixture, "129001", "ocn=B");
 	put(fixture, "129000", "inherit=table");
@@ -1108,13 +988,9 @@ entry__would_reroute_its_carriers_number__refused(void **state)
 	assert_string_equal(served(fixture, "129000"), "B B00");
 }
 
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-
 /* An UPDATE replaces the route's record without naming the route. It gets the same warning. */
-static void
-route__record_replaced__warns_of_its_backup(void **state)
+TEST(route__record_replaced__warns_of_its_backup, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const char *number = name(fixture, "120001");
 	const struct blob old = fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@a!");
 	const struct blob new = fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:b@b!");
@@ -1130,59 +1006,4 @@ route__record_replaced__warns_of_its_backup(void **state)
 	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(transfer__assignment__stays_on_its_entry),
-		TEST(transfer__there_and_back__inner_entry_applies_again),
-		TEST(transfer__to_the_gaining_carrier__only_blocks_lose_its_default),
-		TEST(transfer__allocation_of_one_number__assignment_stays),
-		TEST(withdrawal__assignment__outlives_the_block),
-		TEST(split__in_one_request__the_part_keeps_the_route),
-		TEST(join__part_with_other_values__keeps_its_entry),
-		TEST(lrn__held_by_another_carrier__warns),
-		TEST(default_lrn__its_block_is_lost__warns_once),
-		TEST(route__repeated__keeps_only_its_backup),
-		TEST(backup__replaces_an_inherited_route__refused),
-		TEST(lrn__beside_records_for_pstn__is_the_only_one),
-		TEST(lrn__record_for_pstn_without_one__refused_even_with_force),
-		TEST(lrn__record_for_pstn_without_holder__checked_when_it_gets_one),
-		TEST(authority__route_and_lrn__no_other_record_stops_them),
-		TEST(entry__carrier__adds_only_in_its_blocks),
-		TEST(entry__in_a_frozen_block__only_the_holders_is_fixed),
-		TEST(entry__last_value_deleted__ends),
-		TEST(entry__unknown_carrier_or_below_a_number__refused),
-		TEST(release__extension_for_another_carrier__refused),
-		TEST(undo__entry_below_a_newer_number__stays_deleted),
-		TEST(undo__block_would_lie_inside_its_prefix_number__refused),
-		TEST(undo__number_would_get_a_block_as_its_extension__refused),
-		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),
-		TEST(wildcard__of_a_pbx_in_a_new_block__refused_if_its_number_has_a_route),
-		TEST(wildcard__has_the_value_of_its_entry__is_read),
-		TEST(inherit__ported_in__skips_the_table_until_its_holder_says_so),
-		TEST(inherit__taken_outside_blocks_under_an_entry__defaults),
-		TEST(transfer__entry_above_the_block__is_named),
-		TEST(entry__deleted_outside_its_carriers_blocks__counts_unrouted_numbers),
-		TEST(transfer__takes_the_lrn_of_numbers_that_stay__warns_once),
-		TEST(aging__ends__only_entries_without_numbers_go),
-		TEST(aging__ends_inside_a_new_block_of_its_carrier__entries_stay),
-		TEST(release__without_aging__entries_go_unless_by_a_sync_or_undo),
-		TEST(release__without_aging__ordered_number_keeps_its_entry),
-		TEST(release__table_exceeds_a_changeset__block_ages_until_it_is_deleted),
-		TEST(undo__transfer_with_values__entry_goes_unless_it_is_needed),
-		TEST(undo__transfer_of_a_block_that_moved_on__needed_entry_stays),
-		TEST(number__with_an_entry_of_its_own__is_assigned_and_follows_it),
-		TEST(entries__of_a_former_holder__exhaust_nobodys_budget),
-		TEST(inherit__outside_blocks__no_old_entry_applies),
-		TEST(listed_route__another_beside_it__refused),
-		TEST(sheet__value_of_a_list__refused_and_its_own_not_marked),
-		TEST(relabeling__other_values__refused_until_the_tables_agree),
-		TEST(relabeling__value_only_in_the_new_table__refused),
-		TEST(entry__would_reroute_its_carriers_inner_block__refused),
-		TEST(entry__would_reroute_its_carriers_number__refused),
-		TEST(route__record_replaced__warns_of_its_backup),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

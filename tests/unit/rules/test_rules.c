@@ -36,12 +36,11 @@ setup(void **state)
 	return 0;
 }
 
-/* init --serial starts the serial. */
-static void
-rules_validate__bootstrap__serial_as_given(void **state)
-{
-	struct fixture *fixture = *state;
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
 
+/* init --serial starts the serial. */
+TEST(rules_validate__bootstrap__serial_as_given, FIXTURE)
+{
 	assert_int_equal(fixture->fake.view.serial, SERIAL);
 	assert_int_equal(fixture_count(fixture, "@", TYPE_SOA), 1);
 }
@@ -54,8 +53,7 @@ struct presence {
 };
 
 /* 3.2.1, 3.2.2, 3.2.4, 3.2.5: the forms without a value. */
-static void
-prereq__without_value__table_of_3_2(void **state)
+TEST(prereq__without_value__table_of_3_2, FIXTURE)
 {
 	static const struct presence rows[] = {
 		{ "ns1", CLASS_ANY, TYPE_A, NOERROR },
@@ -83,7 +81,6 @@ prereq__without_value__table_of_3_2(void **state)
 		{ "_pin.3.2.1", CLASS_NONE, TYPE_TXT, NOERROR },
 		{ "_key._registry", CLASS_ANY, TYPE_ANY, REFUSED },
 	};
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct presence *row = &rows[i];
@@ -100,10 +97,8 @@ prereq__without_value__table_of_3_2(void **state)
 }
 
 /* 3.2.3: an RRset equal to the given one: no record more, none less. */
-static void
-prereq__with_value__whole_rrset(void **state)
+TEST(prereq__with_value__whole_rrset, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct blob four = fixture_a(fixture, "\1\2\3\4");
 	struct blob five = fixture_a(fixture, "\1\2\3\5");
 	struct blob six = fixture_a(fixture, "\1\2\3\6");
@@ -128,10 +123,8 @@ prereq__with_value__whole_rrset(void **state)
 }
 
 /* 5.7: the SOA as prerequisite is a lock on the version of the zone. */
-static void
-prereq__soa__serial_of_the_zone(void **state)
+TEST(prereq__soa__serial_of_the_zone, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	uint32_t serial = fixture->fake.view.serial;
 
 	fixture_prereq(fixture, "@", CLASS_IN, TYPE_SOA, fixture_soa(fixture, "update", serial));
@@ -142,22 +135,16 @@ prereq__soa__serial_of_the_zone(void **state)
 	assert_int_equal(fixture_send(fixture), NXRRSET);
 }
 
-static void
-prereq__two_types_at_a_name__each_compared(void **state)
+TEST(prereq__two_types_at_a_name__each_compared, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "@", CLASS_IN, TYPE_SOA, fixture_soa(fixture, "update", SERIAL));
 	fixture_prereq(fixture, "@", CLASS_IN, TYPE_NS, fixture_name(fixture, "ns1"));
 	fixture_done(fixture);
 }
 
 /* _has.N is true when N has that one string. */
-static void
-prereq__has__one_string_of_the_number(void **state)
+TEST(prereq__has__one_string_of_the_number, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
 	fixture_prereq(
 	    fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "CNAM=ACME"));
@@ -172,10 +159,8 @@ prereq__has__one_string_of_the_number(void **state)
 }
 
 /* Both are only for numbers and blocks, and _force.N takes only "1" or a holder. */
-static void
-prereq__etag_or_force_misused__fails(void **state)
+TEST(prereq__etag_or_force_misused__fails, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const rows[][2] = { { "_has", "etag=*" },
 		{ "_force.3.2.1", "cnam=ACME" }, { "_force._has.3.2.1", "1" } };
 
@@ -187,10 +172,8 @@ prereq__etag_or_force_misused__fails(void **state)
 }
 
 /* The parent of a name such as _force._has.N must not reach the write set, which would abort. */
-static void
-pseudo_name__below_another__refused(void **state)
+TEST(pseudo_name__below_another__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const char *const labels[] = { "_has", "_pin", "_code", "_dryrun", "_force", "_undo",
 		"_port" };
 	static const char *const parents[] = { "", ".3.2.1", ".*.2.1", "._key.1510._ocn" };
@@ -215,11 +198,8 @@ pseudo_name__below_another__refused(void **state)
 }
 
 /* 2.4: TTL must be zero; 2.4.1: no rdata. */
-static void
-prereq__ttl_or_rdata__formerr(void **state)
+TEST(prereq__ttl_or_rdata__formerr, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "ns1", CLASS_ANY, TYPE_A, none);
 	fixture->prereqs[0].ttl = 1;
 	assert_int_equal(fixture_send(fixture), FORMERR);
@@ -238,8 +218,7 @@ struct form {
 };
 
 /* 3.4.1.3: the prescan; and nothing is done when one line fails it. */
-static void
-prescan__forms__table_of_3_4_1(void **state)
+TEST(prescan__forms__table_of_3_4_1, FIXTURE)
 {
 	static const struct form rows[] = {
 		{ CLASS_IN, TYPE_A, 300, true, NOERROR },
@@ -256,7 +235,6 @@ prescan__forms__table_of_3_4_1(void **state)
 		{ CLASS_NONE, TYPE_ANY, 0, true, FORMERR },
 		{ CLASS_CH, TYPE_A, 0, true, FORMERR },
 	};
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct form *row = &rows[i];
@@ -274,11 +252,9 @@ prescan__forms__table_of_3_4_1(void **state)
 }
 
 /* Nobody may add signatures and denial: the signer makes them. */
-static void
-prescan__types_not_allowed__refused_with_reason(void **state)
+TEST(prescan__types_not_allowed__refused_with_reason, FIXTURE)
 {
 	static const uint16_t types[] = { TYPE_RRSIG, TYPE_NSEC, TYPE_NSEC3, TYPE_NSEC3PARAM };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		fixture_add(fixture, "host", types[i], fixture_name(fixture, "x"));
@@ -290,11 +266,9 @@ prescan__types_not_allowed__refused_with_reason(void **state)
 
 /* RFC 5936 2.2: what fits into no message could not be transferred, and with it
  * the whole zone. */
-static void
-prescan__record_longer_than_messages__refused(void **state)
+TEST(prescan__record_longer_than_messages__refused, FIXTURE)
 {
 	static const uint8_t bytes[RDATA_SENT_MAX + 1];
-	struct fixture *fixture = *state;
 
 	fixture_add(fixture, "host", 65280, (struct blob){ bytes, RDATA_SENT_MAX });
 	assert_int_equal(fixture_send(fixture), NOERROR);
@@ -304,15 +278,13 @@ prescan__record_longer_than_messages__refused(void **state)
 }
 
 /* Names that the registry keeps for itself. */
-static void
-prescan__reserved_names__refused(void **state)
+TEST(prescan__reserved_names__refused, FIXTURE)
 {
 	static const char *const names[] = { "x._registry", "_registry", "_has.3.2.1", "_has",
 		"_pin", "_dryrun", "_force", "x.w", "_x.3.2.1.w",
 		/* slips, at which secrets would be public */
 		"_pin.0.9.8.7.6.5.4.3.2.1.0.9.8.7.6.5", "_pin.x.3.2.1", "_code.host",
 		"k._key.15-10._ocn", "k._key.1510" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add_txt(fixture, names[i], "x-a=b");
@@ -329,11 +301,8 @@ prescan__reserved_names__refused(void **state)
 	assert_int_equal(fixture_send(fixture), REFUSED);
 }
 
-static void
-prescan__pool_outside_the_prefix__refused(void **state)
+TEST(prescan__pool_outside_the_prefix__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	assert_int_equal(dname_parse(&fixture->apex, "1.e164.example.", 15, NULL), OK);
 	fixture->apex.n_digits = 1;
 	fixture_add_txt(fixture, "12._pool", "aging=1");
@@ -343,11 +312,8 @@ prescan__pool_outside_the_prefix__refused(void **state)
 	assert_int_equal(fixture->out.error_code, ERROR_CODE_OUTSIDE_ZONE);
 }
 
-static void
-prescan__numbering_record__neither_added_nor_deleted(void **state)
+TEST(prescan__numbering_record__neither_added_nor_deleted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "3.2.1", TYPE_NUMBERING, fixture_txt(fixture, "x"));
 	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	fixture_delete_type(fixture, "3.2.1", TYPE_NUMBERING);
@@ -355,11 +321,8 @@ prescan__numbering_record__neither_added_nor_deleted(void **state)
 }
 
 /* 3.4.2.2: an equal record is replaced, and its TTL is the RRset's. */
-static void
-update__add_equal__ttl_of_the_rrset(void **state)
+TEST(update__add_equal__ttl_of_the_rrset, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_change(fixture, "ns1", CLASS_IN, TYPE_A, 60, fixture_a(fixture, "\1\2\3\4"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture_count(fixture, "ns1", TYPE_A), 2);
@@ -373,10 +336,8 @@ update__add_equal__ttl_of_the_rrset(void **state)
 }
 
 /* R3: Nothing changes: the transaction is empty, and the serial stays. */
-static void
-update__no_effect__serial_stays(void **state)
+TEST(update__no_effect__serial_stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	uint32_t serial = fixture->fake.view.serial;
 
 	fixture_add(fixture, "ns1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
@@ -391,11 +352,8 @@ update__no_effect__serial_stays(void **state)
 }
 
 /* 3.4.2.2: a CNAME and other data exclude each other, silently. */
-static void
-update__cname__alone_or_not_at_all(void **state)
+TEST(update__cname__alone_or_not_at_all, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "ns1", TYPE_CNAME, fixture_name(fixture, "x"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture_count(fixture, "ns1", TYPE_CNAME), 0);
@@ -415,11 +373,9 @@ update__cname__alone_or_not_at_all(void **state)
 }
 
 /* Registrars of other releases send these texts. A request has one kind. */
-static void
-prereq__kinds_of_import__one_at_a_time(void **state)
+TEST(prereq__kinds_of_import__one_at_a_time, FIXTURE)
 {
 	static const char *const kinds[] = { "import", "sync", "sheet", "relabel" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 4; i++) {
 		for (size_t k = 0; k < 4; k++) {
@@ -433,11 +389,8 @@ prereq__kinds_of_import__one_at_a_time(void **state)
 }
 
 /* An import is told: exit 0 means that all of the file is there. */
-static void
-update__beside_cname_in_import__refused(void **state)
+TEST(update__beside_cname_in_import__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "import"));
 	fixture_add(fixture, "alias", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
 	assert_int_equal(fixture_send(fixture), REFUSED);
@@ -452,11 +405,8 @@ update__beside_cname_in_import__refused(void **state)
 
 /* R3: 3.4.2.2: the SOA is replaced only by one with a newer serial, which
  * becomes the zone's. Elsewhere than at the apex an SOA is ignored. */
-static void
-update__soa__newer_serial_only(void **state)
+TEST(update__soa__newer_serial_only, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "other", SERIAL - 1));
 	fixture_add(fixture, "ns1", TYPE_SOA, fixture_soa(fixture, "other", 99));
 	assert_int_equal(fixture_send(fixture), NOERROR);
@@ -496,11 +446,8 @@ soa_with_minimum(struct fixture *fixture, uint32_t serial, uint32_t minimum)
 }
 
 /* Rule: a denial, whose TTL comes from the SOA, is cached for 900 s at most. */
-static void
-update__soa__ttl_and_minimum_lowered(void **state)
+TEST(update__soa__ttl_and_minimum_lowered, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_change(
 	    fixture, "@", CLASS_IN, TYPE_SOA, 86400, soa_with_minimum(fixture, 1000, 86400));
 	fixture_done(fixture);
@@ -510,11 +457,8 @@ update__soa__ttl_and_minimum_lowered(void **state)
 }
 
 /* R2: 3.4.2.3, 3.4.2.4: SOA and last NS of the apex are never deleted. */
-static void
-update__delete_apex__soa_and_ns_stay(void **state)
+TEST(update__delete_apex__soa_and_ns_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "@", TYPE_MX, fixture_name(fixture, "x"));
 	fixture->changes[0].rdata = (struct blob){ (const uint8_t *)"\0\1\0", 3 };
 	assert_int_equal(fixture_send(fixture), NOERROR);
@@ -536,11 +480,8 @@ update__delete_apex__soa_and_ns_stay(void **state)
 }
 
 /* 3.4.2.3, 3.4.2.4 at other names: name, RRset, record. */
-static void
-update__deletes__name_rrset_record(void **state)
+TEST(update__deletes__name_rrset_record, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_delete(fixture, "ns1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture_count(fixture, "ns1", TYPE_A), 1);
@@ -555,11 +496,8 @@ update__deletes__name_rrset_record(void **state)
 }
 
 /* The authority, registrars and carriers may change something; others not. */
-static void
-rules_validate__role__others_refused(void **state)
+TEST(rules_validate__role__others_refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_use_key(fixture, "transfer.", ROLE_TRANSFER, "");
 	fixture_add_txt(fixture, "4.2.1", "ocn=1510");
 	assert_int_equal(fixture_send(fixture), REFUSED);
@@ -572,10 +510,8 @@ rules_validate__role__others_refused(void **state)
 }
 
 /* The key is still active at that version, with that role. */
-static void
-rules_validate__key_not_active__refused(void **state)
+TEST(rules_validate__key_not_active__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct actor *actor = &fixture->request.actor;
 
 	actor->key_version = 2;
@@ -592,10 +528,8 @@ rules_validate__key_not_active__refused(void **state)
 }
 
 /* An error of the view is returned. */
-static void
-rules_validate__view_fails__status_passed_on(void **state)
+TEST(rules_validate__view_fails__status_passed_on, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct rules_env env = { .view = &fixture->fake.view, .apex = &fixture->apex };
 
 	fixture_add_txt(fixture, "4.2.1", "ocn=1510");
@@ -608,10 +542,8 @@ rules_validate__view_fails__status_passed_on(void **state)
 }
 
 /* The import planner validates without a history. */
-static void
-rules_validate__undo_without_history__refused(void **state)
+TEST(rules_validate__undo_without_history__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct rules_env env = { .view = &fixture->fake.view, .apex = &fixture->apex };
 
 	fixture_add_txt(fixture, "_undo.3.2.1", "last");
@@ -621,11 +553,8 @@ rules_validate__undo_without_history__refused(void **state)
 }
 
 /* 100 records an RRset. */
-static void
-rules_validate__101_records__refused(void **state)
+TEST(rules_validate__101_records__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < 101; i++) {
 		char address[5] = { 1, 1, 1, (char)(i + 1) };
 		fixture_add(fixture, "host", TYPE_A, fixture_a(fixture, address));
@@ -642,11 +571,8 @@ rules_validate__101_records__refused(void **state)
 	assert_int_equal(fixture_send(fixture), REFUSED);
 }
 
-static void
-rules_validate__no_room_for_the_naptr_of_lrn__refused(void **state)
+TEST(rules_validate__no_room_for_the_naptr_of_lrn__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++)
 		fixture_add(fixture, "3.2.1", TYPE_NAPTR,
 		    fixture_naptr(fixture, i, "E2U+email:mailto", "!^.*$!mailto:a@example.net!"));
@@ -657,11 +583,8 @@ rules_validate__no_room_for_the_naptr_of_lrn__refused(void **state)
 }
 
 /* 100 types a name. */
-static void
-rules_validate__101_types__refused(void **state)
+TEST(rules_validate__101_types__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (unsigned i = 0; i < 101; i++)
 		fixture_add(fixture, "host", (uint16_t)(1000 + i), fixture_a(fixture, "\1\1\1\1"));
 	assert_int_equal(fixture_send(fixture), REFUSED);
@@ -670,11 +593,9 @@ rules_validate__101_types__refused(void **state)
 
 /* Rule: one change can replace all of a name, and one frame carry it to who
  * joins. */
-static void
-rules_validate__name_too_long__refused(void **state)
+TEST(rules_validate__name_too_long__refused, FIXTURE)
 {
 	static const uint8_t rdata[60000];
-	struct fixture *fixture = *state;
 	uint16_t type = 1000;
 	uint16_t rcode = NOERROR;
 
@@ -691,11 +612,9 @@ rules_validate__name_too_long__refused(void **state)
 
 /* Rule: each RRset fits into an answer. A BIND secondary accepts no change
  * after a larger one. */
-static void
-rules_validate__rrset_too_long__refused(void **state)
+TEST(rules_validate__rrset_too_long__refused, FIXTURE)
 {
 	static uint8_t rdatas[3][30000] = { { 1 }, { 2 }, { 3 } };
-	struct fixture *fixture = *state;
 
 	for (unsigned i = 0; i < 3; i++) {
 		fixture_add(fixture, "host", 1000, (struct blob){ rdatas[i], sizeof rdatas[i] });
@@ -705,11 +624,9 @@ rules_validate__rrset_too_long__refused(void **state)
 }
 
 /* 4 MiB a changeset; nothing is left of the changes. */
-static void
-rules_validate__changes_too_large__refused(void **state)
+TEST(rules_validate__changes_too_large__refused, FIXTURE)
 {
 	static uint8_t rdatas[80][60000];
-	struct fixture *fixture = *state;
 	char name[16];
 
 	for (uint8_t i = 0; i < 80; i++) {
@@ -725,11 +642,8 @@ rules_validate__changes_too_large__refused(void **state)
 
 /* M5: The transaction: owner order, whole RRsets when the TTL changes, cached
  * reply. */
-static void
-rules_validate__transaction__owner_order_and_cached_reply(void **state)
+TEST(rules_validate__transaction__owner_order_and_cached_reply, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->request.id.bytes[3] = 42;
 	fixture->request.time_signed_s = 77;
 	fixture->now_ms = 77999;
@@ -757,8 +671,7 @@ struct time_row {
 
 /* RFC 8945 5.2.3 against slot time, and a fudge counts 300 s at most. What is
  * too late is not recorded. */
-static void
-rules_validate__time_signed__within_fudge(void **state)
+TEST(rules_validate__time_signed__within_fudge, FIXTURE)
 {
 	enum { NOW_S = 10000, NOTAUTH = 9 };
 	static const struct time_row rows[] = {
@@ -774,7 +687,6 @@ rules_validate__time_signed__within_fudge(void **state)
 		{ UINT64_C(0xffffffffffff), 65535, NOTAUTH },
 		{ 1, 65535, NOTAUTH },
 	};
-	struct fixture *fixture = *state;
 
 	fixture->now_ms = NOW_S * 1000 + 999;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -805,11 +717,8 @@ find_refused(void *arg, const struct cached_reply *wanted, struct cached_reply *
 
 /* R7: A repeat gets the first result and changes nothing, also when
  * it is late by now; but not when its key is revoked, and only signed ones. */
-static void
-rules_validate__repeat__first_result(void **state)
+TEST(rules_validate__repeat__first_result, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->reply_cache.find = find_refused;
 	fixture->request.id.bytes[0] = 42;
 	fixture->request.time_signed_s = 1;
@@ -835,10 +744,8 @@ rules_validate__repeat__first_result(void **state)
 }
 
 /* R1: A thousand numbers in one request are one request. */
-static void
-rules_validate__bulk__all_or_nothing(void **state)
+TEST(rules_validate__bulk__all_or_nothing, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < 1000; i++) {
@@ -858,10 +765,8 @@ rules_validate__bulk__all_or_nothing(void **state)
 }
 
 /* A refusal says which name it is about, also after warnings. */
-static void
-rules_validate__refused_after_warnings__names_number(void **state)
+TEST(rules_validate__refused_after_warnings__names_number, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[16];
 
 	for (unsigned i = 0; i < 32; i++) {
@@ -878,10 +783,8 @@ rules_validate__refused_after_warnings__names_number(void **state)
 }
 
 /* RFC 1982 3.2, and 0 is skipped. */
-static void
-serial__arithmetic__rfc1982(void **state)
+TEST(serial__arithmetic__rfc1982)
 {
-	(void)state;
 	assert_int_equal(serial_next(1), 2);
 	assert_int_equal(serial_next(0xffffffffu), 1);
 	assert_true(serial_newer(2, 1));
@@ -894,63 +797,11 @@ serial__arithmetic__rfc1982(void **state)
 }
 
 /* RFC 2136 allows an empty update section, and then there is no first change to read. */
-static void
-rules_validate__no_changes__none_is_read(void **state)
+TEST(rules_validate__no_changes__none_is_read, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture->request.changes = NULL;
 	fixture_done(fixture);
 	assert_int_equal(fixture->out.transaction.n_changes, 0);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(rules_validate__bootstrap__serial_as_given),
-		TEST(prereq__without_value__table_of_3_2),
-		TEST(prereq__with_value__whole_rrset),
-		TEST(prereq__soa__serial_of_the_zone),
-		TEST(prereq__two_types_at_a_name__each_compared),
-		TEST(prereq__has__one_string_of_the_number),
-		TEST(prereq__etag_or_force_misused__fails),
-		TEST(pseudo_name__below_another__refused),
-		TEST(prereq__ttl_or_rdata__formerr),
-		TEST(prescan__forms__table_of_3_4_1),
-		TEST(prescan__types_not_allowed__refused_with_reason),
-		TEST(prescan__record_longer_than_messages__refused),
-		TEST(prescan__reserved_names__refused),
-		TEST(prescan__pool_outside_the_prefix__refused),
-		TEST(prescan__numbering_record__neither_added_nor_deleted),
-		TEST(update__add_equal__ttl_of_the_rrset),
-		TEST(update__no_effect__serial_stays),
-		TEST(update__cname__alone_or_not_at_all),
-		TEST(prereq__kinds_of_import__one_at_a_time),
-		TEST(update__beside_cname_in_import__refused),
-		TEST(update__soa__newer_serial_only),
-		TEST(update__soa__ttl_and_minimum_lowered),
-		TEST(update__delete_apex__soa_and_ns_stay),
-		TEST(update__deletes__name_rrset_record),
-		TEST(rules_validate__role__others_refused),
-		TEST(rules_validate__key_not_active__refused),
-		TEST(rules_validate__view_fails__status_passed_on),
-		TEST(rules_validate__undo_without_history__refused),
-		TEST(rules_validate__101_records__refused),
-		TEST(rules_validate__no_room_for_the_naptr_of_lrn__refused),
-		TEST(rules_validate__101_types__refused),
-		TEST(rules_validate__name_too_long__refused),
-		TEST(rules_validate__rrset_too_long__refused),
-		TEST(rules_validate__changes_too_large__refused),
-		TEST(rules_validate__transaction__owner_order_and_cached_reply),
-		TEST(rules_validate__time_signed__within_fudge),
-		TEST(rules_validate__repeat__first_result),
-		TEST(rules_validate__bulk__all_or_nothing),
-		TEST(rules_validate__refused_after_warnings__names_number),
-		cmocka_unit_test(serial__arithmetic__rfc1982),
-		TEST(rules_validate__no_changes__none_is_read),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

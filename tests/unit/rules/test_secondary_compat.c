@@ -10,8 +10,7 @@
 #define DATA(text) { (const uint8_t *)text, sizeof text - 1 }
 
 /* One row for each rule: accepted, refused. */
-static void
-secondary_compat_error__each_rule__told(void **state)
+TEST(secondary_compat_error__each_rule__told)
 {
 	static const struct {
 		uint16_t type;
@@ -37,7 +36,6 @@ secondary_compat_error__each_rule__told(void **state)
 		{ 1000, DATA("x"), DATA("") },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const char *fault = secondary_compat_error(rows[i].type, rows[i].good);
 		if (fault != NULL)
@@ -50,12 +48,4 @@ secondary_compat_error__each_rule__told(void **state)
 	assert_non_null(secondary_compat_error(19, (struct blob)DATA("\0011")));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(secondary_compat_error__each_rule__told),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -9,6 +9,8 @@
 #include "unit/blob.h"
 #include "unit/rules/fixture.h"
 
+#define FIXTURE fixture_setup, fixture_teardown, struct fixture *fixture
+
 static void
 send_changes(struct fixture *fixture, const struct request *made, enum error_code error_code)
 {
@@ -29,22 +31,18 @@ renew(struct fixture *fixture, uint32_t version, uint64_t members_slot, enum err
 }
 
 /* Rule: a renewal is for the present members, and follows the last one. */
-static void
-renewal__other_members_or_version__refused(void **state)
+TEST(renewal__other_members_or_version__refused, FIXTURE)
 {
-	renew(*state, 1, 7, ERROR_CODE_MEMBERSHIP);
-	renew(*state, 2, 0, ERROR_CODE_INVALID_VALUE);
-	renew(*state, 1, 0, ERROR_CODE_NONE);
-	renew(*state, 2, 0, ERROR_CODE_NONE);
-	renew(*state, 1, 0, ERROR_CODE_INVALID_VALUE);
+	renew(fixture, 1, 7, ERROR_CODE_MEMBERSHIP);
+	renew(fixture, 2, 0, ERROR_CODE_INVALID_VALUE);
+	renew(fixture, 1, 0, ERROR_CODE_NONE);
+	renew(fixture, 2, 0, ERROR_CODE_NONE);
+	renew(fixture, 1, 0, ERROR_CODE_INVALID_VALUE);
 }
 
 /* Rule: a join that was prepared before a renewal is not decided after it. */
-static void
-secrets_require__renewed_meanwhile__refused(void **state)
+TEST(secrets_require__renewed_meanwhile__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	renew(fixture, 1, 0, ERROR_CODE_NONE);
 	secrets_require(&fixture->arena, &fixture->request, none);
 	assert_int_equal(fixture_send(fixture), YXRRSET);
@@ -80,11 +78,8 @@ order(struct fixture *fixture, enum signing_verb verb, uint8_t sealed_with,
 
 /* Rule: no key is sealed with secrets that a thief may have. Keys that are
  * there already stay, until they are sealed again. */
-static void
-key__sealed_with_old_secrets__refused(void **state)
+TEST(key__sealed_with_old_secrets__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add(fixture, "w", TYPE_NS, fixture_name(fixture, "ns"));
 	fixture_done(fixture);
 	renew(fixture, 1, 0, ERROR_CODE_NONE);
@@ -99,15 +94,4 @@ key__sealed_with_old_secrets__refused(void **state)
 	put_key(fixture, 1, 2, ERROR_CODE_NONE);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(renewal__other_members_or_version__refused),
-		TEST(secrets_require__renewed_meanwhile__refused),
-		TEST(key__sealed_with_old_secrets__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -36,12 +36,11 @@ setup(void **state)
 	return 0;
 }
 
-/* Rule: nobody adds DNSKEY, CDS or CDNSKEY, and a delete leaves them. */
-static void
-update__key_records__stay_as_the_keys_say(void **state)
-{
-	struct fixture *fixture = *state;
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
 
+/* Rule: nobody adds DNSKEY, CDS or CDNSKEY, and a delete leaves them. */
+TEST(update__key_records__stay_as_the_keys_say, FIXTURE)
+{
 	assert_int_equal(give(fixture, SIGNING_ENABLE), NOERROR);
 	assert_int_equal(give(fixture, SIGNING_DISABLE), NOERROR);
 	fixture_add(fixture, "e164.example.", TYPE_DNSKEY, KEY);
@@ -58,11 +57,8 @@ update__key_records__stay_as_the_keys_say(void **state)
 
 /* Rule: the state changes only by an order, from the control socket, once all
  * registrars know the rules. */
-static void
-order__wrong_way__refused(void **state)
+TEST(order__wrong_way__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	assert_int_equal(give(fixture, SIGNING_ENABLE), NOERROR);
 	fixture_delete_name(fixture, "_dnssec._registry");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_DNSSEC);
@@ -71,11 +67,8 @@ order__wrong_way__refused(void **state)
 }
 
 /* Rule: a tick changes signatures, so it moves the serial. */
-static void
-tick__time_has_come__serial_moves(void **state)
+TEST(tick__time_has_come__serial_moves, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	assert_int_equal(give(fixture, SIGNING_ENABLE), NOERROR);
 	assert_int_equal(give(fixture, SIGNING_TICK), NOERROR);
 	assert_false(fixture->out.is_public);
@@ -85,11 +78,9 @@ tick__time_has_come__serial_moves(void **state)
 }
 
 /* RFC 4035 2.4: DS stands beside NS, and not at the apex. */
-static void
-ds__without_delegation__refused(void **state)
+TEST(ds__without_delegation__refused, FIXTURE)
 {
 	static const char *const wrong[] = { "e164.example.", "w" };
-	struct fixture *fixture = *state;
 
 	fixture_add(fixture, "sub", TYPE_DS, DS);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
@@ -109,11 +100,8 @@ ds__without_delegation__refused(void **state)
 
 /* Rule: in a signed zone w, which has unsigned answers below it, is a zone
  * cut. Its name servers can be replaced. */
-static void
-own_cut__last_ns_deleted__refused(void **state)
+TEST(own_cut__last_ns_deleted__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_delete_name(fixture, "w");
 	fixture_done(fixture);
 	assert_int_equal(give(fixture, SIGNING_ENABLE), REFUSED);
@@ -129,18 +117,4 @@ own_cut__last_ns_deleted__refused(void **state)
 	fixture_done(fixture);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, fixture_teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(update__key_records__stay_as_the_keys_say),
-		CASE(order__wrong_way__refused),
-		CASE(tick__time_has_come__serial_moves),
-		CASE(ds__without_delegation__refused),
-		CASE(own_cut__last_ns_deleted__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

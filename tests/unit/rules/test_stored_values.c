@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#define FIXTURE fixture_setup_carriers, fixture_teardown, struct fixture *fixture
+
 #define GOOD_ROUTE "!^.*$!sip:a@sbc.example!"
 
 /* Replace a text by another of its length, in everything that is stored. */
@@ -38,8 +40,7 @@ add_route(struct fixture *fixture, const char *name, unsigned preference, const 
 	    fixture, name, TYPE_NAPTR, fixture_naptr(fixture, preference, "E2U+sip", regexp));
 }
 
-static void
-text__stored__may_be_repeated_but_not_copied(void **state)
+TEST(text__stored__may_be_repeated_but_not_copied, FIXTURE)
 {
 	static const struct {
 		const char *name;
@@ -55,7 +56,6 @@ text__stored__may_be_repeated_but_not_copied(void **state)
 		{ "1510._ocn", NULL, "default-route=sip:a@b.example",
 		    "default-route=sip:a@b,example" },
 	};
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		fixture_add_txt(fixture, rows[i].name, rows[i].good);
@@ -71,13 +71,11 @@ text__stored__may_be_repeated_but_not_copied(void **state)
 	}
 }
 
-static void
-naptr__stored__may_be_repeated_but_not_changed(void **state)
+TEST(naptr__stored__may_be_repeated_but_not_changed, FIXTURE)
 {
 	static const char *const names[] = { "3.2.1", "*.5.2.1", "1510._route.7.5.2.1" };
 	static const char *const bad[] = { "!^.*$!sip:a@sbc,example!", "!^.*$!sip:a@sbc example!",
 		"!^.*$!xyz:a@sbc.example!" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_delete_type(fixture, names[i], TYPE_NAPTR);
@@ -92,11 +90,8 @@ naptr__stored__may_be_repeated_but_not_changed(void **state)
 	}
 }
 
-static void
-naptr__stored_pair_of_one_rank__may_be_repeated(void **state)
+TEST(naptr__stored_pair_of_one_rank__may_be_repeated, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	for (int i = 0; i < 2; i++) {
 		if (i == 0)
 			fixture_as_authority(fixture);
@@ -111,11 +106,8 @@ naptr__stored_pair_of_one_rank__may_be_repeated(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
-static void
-order__open__not_checked_again(void **state)
+TEST(order__open__not_checked_again, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_add_txt(fixture, "_port", "order");
 	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
@@ -132,11 +124,9 @@ order__open__not_checked_again(void **state)
 }
 
 /* Otherwise the answer would tell whether a guess is the stored value. */
-static void
-whois__guess_of_another_carrier__same_refusal(void **state)
+TEST(whois__guess_of_another_carrier__same_refusal, FIXTURE)
 {
 	static const char *const guesses[] = { "contact=a,b.example", "contact=a,c.example" };
-	struct fixture *fixture = *state;
 
 	fixture_add_txt(fixture, "3.2.1.w", "contact=a@b.example");
 	fixture_done(fixture);
@@ -158,10 +148,8 @@ whois__guess_of_another_carrier__same_refusal(void **state)
 }
 
 /* A later release may know more countries. */
-static void
-country__unknown__refused_only_by_the_leader(void **state)
+TEST(country__unknown__refused_only_by_the_leader, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	const struct node none_before = { .rrsets.len = 0 };
 
 	fixture_as_authority(fixture);
@@ -174,18 +162,4 @@ country__unknown__refused_only_by_the_leader(void **state)
 	assert_null(semantic_check(country_owner, &none_before, &now));
 }
 
-int
-main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup_carriers, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(text__stored__may_be_repeated_but_not_copied),
-		TEST(naptr__stored__may_be_repeated_but_not_changed),
-		TEST(naptr__stored_pair_of_one_rank__may_be_repeated),
-		TEST(order__open__not_checked_again),
-		TEST(whois__guess_of_another_carrier__same_refusal),
-		TEST(country__unknown__refused_only_by_the_leader),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

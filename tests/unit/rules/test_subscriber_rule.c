@@ -20,12 +20,11 @@ setup(void **state)
 	return 0;
 }
 
-/* All of it in one message. */
-static void
-subscriber__with_pin__may(void **state)
-{
-	struct fixture *fixture = *state;
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
 
+/* All of it in one message. */
+TEST(subscriber__with_pin__may, FIXTURE)
+{
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_add_txt(fixture, "3.2.1.w", "contact=jo@example.org");
 	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
@@ -62,11 +61,8 @@ expect_code(struct fixture *fixture, bool is_valid)
 }
 
 /* A code that was made with the PIN ends with that PIN, or with a lock. */
-static void
-code__new_pin_or_lock__void(void **state)
+TEST(code__new_pin_or_lock__void, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	make_code(fixture);
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_set_pin(fixture, "3.2.1", 9);
@@ -88,11 +84,8 @@ code__new_pin_or_lock__void(void **state)
 }
 
 /* The carrier's code outlives both, but the subscriber can cancel it. */
-static void
-code__of_the_carrier__stays_until_canceled(void **state)
+TEST(code__of_the_carrier__stays_until_canceled, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "1510");
 	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
 	expect_code(fixture, true);
@@ -106,11 +99,8 @@ code__of_the_carrier__stays_until_canceled(void **state)
 }
 
 /* Reinstating voids any code, also if an undo does it. */
-static void
-code__number_reinstated__void(void **state)
+TEST(code__number_reinstated__void, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "12._pool", "aging=45");
 	fixture_done(fixture);
@@ -128,11 +118,8 @@ code__number_reinstated__void(void **state)
 
 /* An extension moves with its number, so a lock of its own would protect
  * nothing. */
-static void
-lock__extension__refused(void **state)
+TEST(lock__extension__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "3.2.1", "digits=3-5");
 	fixture_done(fixture);
@@ -142,11 +129,8 @@ lock__extension__refused(void **state)
 
 /* A forced undo of an earlier change does not revive a PIN that was
  * replaced. */
-static void
-pin__replaced_since__undo_does_not_revive_it(void **state)
+TEST(pin__replaced_since__undo_does_not_revive_it, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1", "cnam=OTHER");
 	fixture_done(fixture);
@@ -163,11 +147,8 @@ pin__replaced_since__undo_does_not_revive_it(void **state)
 }
 
 /* A thief with the PIN cannot get around the lock. */
-static void
-subscriber__locked__no_code_and_no_unlock(void **state)
+TEST(subscriber__locked__no_code_and_no_unlock, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_add_txt(fixture, "3.2.1", "lock=port");
 	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
@@ -185,11 +166,8 @@ subscriber__locked__no_code_and_no_unlock(void **state)
 }
 
 /* Nothing without the right PIN, nothing at other numbers, nothing else. */
-static void
-subscriber__anything_else__refused(void **state)
+TEST(subscriber__anything_else__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "lock=port");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_pin(fixture, "3.2.1", false);
@@ -220,13 +198,44 @@ subscriber__anything_else__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 }
 
+/* Unauthenticated clients cannot lock the subscriber out, and write to the
+ * state only once an hour. */
+TEST(subscriber__after_wrong_pins__does_not_wait, FIXTURE)
+{
+	for (size_t i = 0; i < 20; i++) {
+		fixture_pin(fixture, "3.2.1", false);
+		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
+	}
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_done(fixture);
+	assert_int_equal(fixture_attempts(fixture, "3.2.1", "anon"), 1);
+}
+
+TEST(sign_out__malformed_or_unproven__refused, FIXTURE)
+{
+	static const struct {
+		size_t n_changes;
+		const char *session; /* 8 bytes with its length */
+		size_t n_pins;
+		bool is_right;
+	} rows[] = { { 0, "1234567", 1, true }, { 2, "1234567", 1, true }, { 1, "123456", 1, true },
+		{ 1, "1234567", 0, true }, { 1, "1234567", 1, false } };
+
+	fixture->request.channel = CHANNEL_SIGN_OUT;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		for (size_t k = 0; k < rows[i].n_changes; k++)
+			fixture_add_txt(fixture, "@", rows[i].session);
+		if (rows[i].n_pins > 0)
+			fixture_pin(fixture, "3.2.1", rows[i].is_right);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	}
+}
+
 /* A subscriber whose carrier has released the number gets a code and ports
  * it. */
-static void
-subscriber__aging__gets_a_code(void **state)
+TEST(subscriber__aging__gets_a_code, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "12._pool", "aging=45");
 	fixture_done(fixture);
@@ -247,11 +256,9 @@ subscriber__aging__gets_a_code(void **state)
 /* Whois data are the holder's. Anybody can ask without a key, with a PIN that
  * may be wrong, and gets a refusal: nobody looks for the OCN of such a
  * client. */
-static void
-subscriber__tests_whois_data__refused(void **state)
+TEST(subscriber__tests_whois_data__refused, FIXTURE)
 {
 	static const char *const names[] = { "3.2.1.w", "1.5.2.1.w", "9.2.1.w" };
-	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 6; i++) {
 		fixture_pin(fixture, "3.2.1", i < 3);
@@ -260,50 +267,9 @@ subscriber__tests_whois_data__refused(void **state)
 	}
 }
 
-/* Unauthenticated clients cannot lock the subscriber out, and write to the
- * state only once an hour. */
-static void
-subscriber__after_wrong_pins__does_not_wait(void **state)
-{
-	struct fixture *fixture = *state;
-
-	for (size_t i = 0; i < 20; i++) {
-		fixture_pin(fixture, "3.2.1", false);
-		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
-	}
-	fixture_pin(fixture, "3.2.1", true);
-	fixture_add_txt(fixture, "3.2.1", "lock=port");
-	fixture_done(fixture);
-	assert_int_equal(fixture_attempts(fixture, "3.2.1", "anon"), 1);
-}
-
-static void
-sign_out__malformed_or_unproven__refused(void **state)
-{
-	struct fixture *fixture = *state;
-	static const struct {
-		size_t n_changes;
-		const char *session; /* 8 bytes with its length */
-		size_t n_pins;
-		bool is_right;
-	} rows[] = { { 0, "1234567", 1, true }, { 2, "1234567", 1, true }, { 1, "123456", 1, true },
-		{ 1, "1234567", 0, true }, { 1, "1234567", 1, false } };
-
-	fixture->request.channel = CHANNEL_SIGN_OUT;
-	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		for (size_t k = 0; k < rows[i].n_changes; k++)
-			fixture_add_txt(fixture, "@", rows[i].session);
-		if (rows[i].n_pins > 0)
-			fixture_pin(fixture, "3.2.1", rows[i].is_right);
-		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
-	}
-}
-
 /* Otherwise anybody could fill the history, and flood the subscriber with notices. */
-static void
-wrong_pin__again_within_an_hour__not_recorded(void **state)
+TEST(wrong_pin__again_within_an_hour__not_recorded, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	static const struct {
 		uint64_t wait_ms;
 		bool is_recorded;
@@ -318,25 +284,4 @@ wrong_pin__again_within_an_hour__not_recorded(void **state)
 	}
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(subscriber__with_pin__may),
-		TEST(code__new_pin_or_lock__void),
-		TEST(code__of_the_carrier__stays_until_canceled),
-		TEST(code__number_reinstated__void),
-		TEST(lock__extension__refused),
-		TEST(pin__replaced_since__undo_does_not_revive_it),
-		TEST(subscriber__locked__no_code_and_no_unlock),
-		TEST(subscriber__anything_else__refused),
-		TEST(subscriber__after_wrong_pins__does_not_wait),
-		TEST(sign_out__malformed_or_unproven__refused),
-		TEST(subscriber__aging__gets_a_code),
-		TEST(subscriber__tests_whois_data__refused),
-		TEST(wrong_pin__again_within_an_hour__not_recorded),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -19,6 +19,8 @@ setup(void **state)
 	return failed;
 }
 
+#define FIXTURE setup, fixture_teardown, struct fixture *fixture
+
 static void
 undo(struct fixture *fixture, const char *name, size_t slot)
 {
@@ -41,11 +43,8 @@ refused(struct fixture *fixture, const char *reason)
 }
 
 /* Records that were replaced or deleted are back, with their TTL. */
-static void
-undo__edit__as_before(void **state)
+TEST(undo__edit__as_before, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_delete_name(fixture, "3.2.1");
 	fixture_change(fixture, "3.2.1", CLASS_IN, TYPE_TXT, 60, fixture_txt(fixture, "cnam=NEW"));
 	fixture_done(fixture);
@@ -62,10 +61,8 @@ undo__edit__as_before(void **state)
 }
 
 /* What was stored comes back, even if a request could not add it any more. */
-static void
-undo__value_outside_the_grammar__restored(void **state)
+TEST(undo__value_outside_the_grammar__restored, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	struct record all[8] = {
 		{ TYPE_TXT, 300, fixture_txt(fixture, "cnam=<OLD>") },
 		{ TYPE_NAPTR, 300, fixture_naptr(fixture, 10, "E2U+sip", "!^(1|.*)$!sip:a@b.c!") },
@@ -98,11 +95,8 @@ undo__value_outside_the_grammar__restored(void **state)
 }
 
 /* "last" finds the slot, whatever others did since. */
-static void
-undo__last__found(void **state)
+TEST(undo__last__found, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "3.2.1", "cnam=NEW");
 	fixture_as(fixture, "5678");
 	set(fixture, "4.2.1", "cnam=OTHER");
@@ -113,12 +107,69 @@ undo__last__found(void **state)
 	assert_true(fixture_has_txt(fixture, "4.2.1", "cnam=OTHER"));
 }
 
-/* Later work is not lost by mistake, only if the authority forces the undo. */
-static void
-undo__changed_since__refused_unless_forced(void **state)
+/* Rule: a new TTL of ocn= alone is a change that the index finds. */
+TEST(undo__last__only_ttl_changed, FIXTURE)
 {
-	struct fixture *fixture = *state;
+	set(fixture, "7.5.2.1", "ocn=1510");
+	fixture_change(
+	    fixture, "7.5.2.1", CLASS_IN, TYPE_TXT, 77, fixture_txt(fixture, "ocn=1510"));
+	fixture_done(fixture);
+	set(fixture, "_undo.7.5.2.1", "last");
+	assert_int_equal(fixture_ttl(fixture, "7.5.2.1", TYPE_TXT), 300);
+}
 
+/* Rule: an attribute whose name does not fit in an event still has an event, or
+ * the undo would revert the change before it. */
+TEST(undo__last__odd_attribute_name, FIXTURE)
+{
+	set(fixture, "3.2.1", "cnam=A");
+	set(fixture, "3.2.1", "x-a,b=1");
+	set(fixture, "_undo.3.2.1", "last");
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=A"));
+	assert_false(fixture_has_txt(fixture, "3.2.1", "x-a,b=1"));
+}
+
+/* Rule: a name below a number has no events, but may have the last change. */
+TEST(undo__last__name_below_number, FIXTURE)
+{
+	set(fixture, "3.2.1", "cnam=A");
+	fixture_as_authority(fixture);
+	set(fixture, "host.3.2.1", "text");
+	set(fixture, "_undo.3.2.1", "last");
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=A"));
+	assert_false(fixture_has_txt(fixture, "host.3.2.1", "text"));
+}
+
+/* Rule: an undo reads no slot that changed only other numbers. */
+TEST(undo__many_other_slots__not_read, FIXTURE)
+{
+	set(fixture, "3.2.1", "cnam=A");
+	for (unsigned i = 0; i < 20; i++)
+		set(fixture, "7.5.2.1", i % 2 ? "cnam=B" : "cnam=C");
+	fixture_add_txt(fixture, "_undo.9.9.9.9", "last");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_UNDO);
+	assert_int_equal(fixture->n_slots_read, 0);
+	set(fixture, "_undo.3.2.1", "last");
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
+	assert_in_range(fixture->n_slots_read, 1, 2);
+}
+
+/* Rule: changes of a number without a holder have no events, but count. */
+TEST(undo__number_without_holder__later_change_seen, FIXTURE)
+{
+	fixture_as_authority(fixture);
+	set(fixture, "9.9.9.9", "cnam=A");
+	size_t slot = fixture->n_slots;
+	set(fixture, "9.9.9.9", "x-note=later");
+	undo(fixture, "_undo.9.9.9.9", slot);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_UNDO);
+	set(fixture, "_undo.9.9.9.9", "last");
+	assert_false(fixture_has_txt(fixture, "9.9.9.9", "x-note=later"));
+}
+
+/* Later work is not lost by mistake, only if the authority forces the undo. */
+TEST(undo__changed_since__refused_unless_forced, FIXTURE)
+{
 	set(fixture, "3.2.1", "cnam=NEW");
 	size_t slot = fixture->n_slots;
 	set(fixture, "3.2.1", "x-note=later");
@@ -135,11 +186,8 @@ undo__changed_since__refused_unless_forced(void **state)
 }
 
 /* Nobody undoes another's change, or supplies a history of its own. */
-static void
-undo__anothers__refused(void **state)
+TEST(undo__anothers__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "3.2.1", "cnam=NEW");
 	size_t slot = fixture->n_slots;
 	fixture_as(fixture, "5678");
@@ -156,11 +204,8 @@ undo__anothers__refused(void **state)
 
 /* The authority undoes a port: the earlier route and data return, but not the
  * PIN, which the thief knows. */
-static void
-undo__port__holder_and_route_as_before(void **state)
+TEST(undo__port__holder_and_route_as_before, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", true);
 	set(fixture, "3.2.1", "ocn=5678");
@@ -174,11 +219,8 @@ undo__port__holder_and_route_as_before(void **state)
 }
 
 /* No PIN comes back, not even one that the authority had voided. */
-static void
-undo__port_by_the_authority__pin_stays_void(void **state)
+TEST(undo__port_by_the_authority__pin_stays_void, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "1"));
 	set(fixture, "3.2.1", "ocn=5678");
@@ -188,12 +230,174 @@ undo__port_by_the_authority__pin_stays_void(void **state)
 	assert_false(fixture_has_pin(fixture, "3.2.1"));
 }
 
-/* A block with what is inside it. */
+/* Send a request as part of the fixture's import. */
 static void
-undo__block__numbers_inside_too(void **state)
+import(struct fixture *fixture, const char *name, const char *text)
 {
-	struct fixture *fixture = *state;
+	fixture->import |= UINT64_C(1) << (fixture->n_slots + 1);
+	set(fixture, name, text);
+}
 
+TEST(undo__huge_block__done_without_its_index, FIXTURE)
+{
+	fixture->has_huge_blocks = true;
+	set(fixture, "*.5.2.1", "cnam=BLOCK");
+	set(fixture, "3.2.1", "cnam=OUTSIDE");
+	set(fixture, "_undo.*.5.2.1", "last");
+	assert_false(fixture_has_txt(fixture, "*.5.2.1", "cnam=BLOCK"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=OUTSIDE"));
+
+	/* an action of twenty slots */
+	fixture->import = UINT64_C(0xfffff) << (fixture->n_slots + 1);
+	set(fixture, "*.5.2.1", "cnam=BLOCK");
+	for (int i = 1; i < 20; i++)
+		set(fixture, "3.2.1", i % 2 ? "cnam=ODD" : "cnam=EVEN");
+	undo(fixture, "_undo.*.5.2.1", fixture->n_slots);
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, "*.5.2.1", "cnam=BLOCK"));
+}
+
+TEST(undo__future_slot__refused, FIXTURE)
+{
+	char text[64];
+
+	snprintf(text, sizeof text, "%s %zu", fixture_action(fixture, 1), fixture->n_slots + 1);
+	fixture_add_txt(fixture, "_undo", text);
+	refused(fixture, "no such change");
+}
+
+TEST(undo__mixed_message__refused, FIXTURE)
+{
+	static const struct {
+		const char *first;
+		const char *second;
+		size_t slot;
+	} rows[] = { { "_undo", "_undo.3.2.1", 1 }, { "_undo.3.2.1", "_undo", 1 },
+		{ "_undo.3.2.1", "host", 1 }, { "_undo.3.2.1", "_undo.4.2.1", 2 } };
+
+	fixture_as_authority(fixture);
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		undo(fixture, rows[i].first, 1);
+		undo(fixture, rows[i].second, rows[i].slot);
+		refused(fixture, "for one action");
+	}
+}
+
+TEST(undo__slot_expired__refused, FIXTURE)
+{
+	set(fixture, "3.2.1", "cnam=A");
+	fixture->n_slots_expired = fixture->n_slots;
+	undo(fixture, "_undo.3.2.1", fixture->n_slots);
+	refused(fixture, "older than the retention period");
+}
+
+TEST(undo__index_search_too_long__refused, FIXTURE)
+{
+	set(fixture, "3.2.1", "cnam=A");
+	fixture->has_huge_history = true;
+	undo(fixture, "_undo.3.2.1", fixture->n_slots);
+	refused(fixture, "too much has changed since");
+}
+
+TEST(undo__large_slots_since__only_by_the_authority, FIXTURE)
+{
+	static uint8_t rdatas[50][60000];
+	char name[16];
+
+	set(fixture, "3.2.1", "cnam=A");
+	const size_t slot = fixture->n_slots;
+	fixture_as_authority(fixture);
+	for (unsigned round = 0; round < 12; round++) { /* 3 MB each */
+		for (uint8_t i = 0; i < 50; i++) {
+			snprintf(name, sizeof name, "host%u", i);
+			rdatas[i][0] = i;
+			fixture_change(fixture, name, round % 2 ? CLASS_NONE : CLASS_IN, 65400, 0,
+			    (struct blob){ rdatas[i], sizeof rdatas[i] });
+		}
+		set(fixture, "3.2.1", round % 2 ? "cnam=A" : "cnam=B");
+	}
+	fixture_as(fixture, "1510");
+	undo(fixture, "_undo.3.2.1", slot);
+	refused(fixture, "too much has changed since");
+	fixture_as_authority(fixture);
+	set(fixture, "_undo.3.2.1", fixture_action(fixture, slot));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
+}
+
+/* Force a change as the authority. @return its slot. */
+static size_t
+force(struct fixture *fixture, const char *name, const char *text)
+{
+	fixture_as_authority(fixture);
+	fixture_force(fixture);
+	set(fixture, name, text);
+	return fixture->n_slots;
+}
+
+/* Allocate the block 129* to 1510. Its numbers can have extensions. */
+static void
+allocate(struct fixture *fixture)
+{
+	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.9.2.1", "lrn=+1290");
+	(void)force(fixture, "*.9.2.1", "digits=4-5");
+}
+
+TEST(undo__forced_after_block_is_gone__assignment_ends, FIXTURE)
+{
+	allocate(fixture);
+	const size_t slot = force(fixture, "1.9.2.1", "cnam=A");
+	(void)force(fixture, "*.9.2.1", "status=returned");
+	assert_true(fixture_has_txt(fixture, "1.9.2.1", "ocn=1510"));
+	(void)force(fixture, "_undo", fixture_action(fixture, slot));
+	assert_true(fixture_is_empty(fixture, "1.9.2.1"));
+}
+
+TEST(undo__entry_forced_twice__counted_as_unchanged, FIXTURE)
+{
+	const size_t slot = force(fixture, "*.5.2.1", "cnam=A");
+
+	(void)force(fixture, "_undo", fixture_action(fixture, slot));
+	(void)force(fixture, "_undo", fixture_action(fixture, slot));
+	assert_int_equal(fixture->out.undone[UNDO_CHANGED], 0);
+	assert_int_equal(fixture->out.undone[UNDO_UNCHANGED], 1);
+}
+
+TEST(undo__allocated_and_released_in_one_action__refused, FIXTURE)
+{
+	import(fixture, "1.4.4", "ocn=1510");
+	import(fixture, "1.4.4", "status=released");
+	undo(fixture, "_undo.1.4.4", fixture->n_slots);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+}
+
+/* The authority need not wait until the mistaken number has aged. */
+TEST(undo__extension_became_a_number_until_undone__restored, FIXTURE)
+{
+	fixture_add_txt(fixture, "1.9.2.1", "digits=4-5");
+	(void)force(fixture, "1.9.2.1", "ocn=1510");
+	set(fixture, "0.1.9.2.1", "cnam=DESK");
+	const size_t slot = force(fixture, "1.9.2.1", "status=returned");
+	set(fixture, "0.1.9.2.1", "ocn=1510");
+	set(fixture, "_undo", fixture_action(fixture, fixture->n_slots));
+	set(fixture, "_undo", fixture_action(fixture, slot));
+	assert_true(fixture_has_txt(fixture, "0.1.9.2.1", "cnam=DESK"));
+}
+
+/* Only the authority ends or revives an allocation, but its holder may undo other changes of it. */
+TEST(undo__locality_of_an_allocation__by_its_holder, FIXTURE)
+{
+	allocate(fixture);
+	fixture_as(fixture, "1510");
+	set(fixture, "*.9.2.1", "locality=HERE");
+	undo(fixture, "_undo.9.2.1", fixture->n_slots);
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, "*.9.2.1", "locality=HERE"));
+}
+
+/* A block with what is inside it. */
+TEST(undo__block__numbers_inside_too, FIXTURE)
+{
 	fixture_add_txt(fixture, "*.5.2.1", "cnam=BLOCK");
 	fixture_add_txt(fixture, "7.5.2.1", "cnam=INSIDE");
 	fixture_add_txt(fixture, "3.2.1", "cnam=OUTSIDE");
@@ -206,11 +410,8 @@ undo__block__numbers_inside_too(void **state)
 }
 
 /* All that an action changed; what has changed since stays. */
-static void
-undo__whole_action__own_changes_that_stand(void **state)
+TEST(undo__whole_action__own_changes_that_stand, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
 	fixture_add_txt(fixture, "3.2.1.w", "zip=10027");
 	fixture_add_txt(fixture, "7.5.2.1", "cnam=B");
@@ -237,20 +438,9 @@ undo__whole_action__own_changes_that_stand(void **state)
 	assert_int_equal(fixture->out.transaction.n_changes, 0);
 }
 
-/* Send a request as part of the fixture's import. */
-static void
-import(struct fixture *fixture, const char *name, const char *text)
-{
-	fixture->import |= UINT64_C(1) << (fixture->n_slots + 1);
-	set(fixture, name, text);
-}
-
 /* An action of several requests is undone, and nothing that came between. */
-static void
-undo__import__only_its_requests(void **state)
+TEST(undo__import__only_its_requests, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	import(fixture, "3.2.1", "cnam=A");
 	set(fixture, "8.5.2.1", "cnam=BEFORE");
 	import(fixture, "7.5.2.1", "cnam=A");
@@ -270,10 +460,8 @@ undo__import__only_its_requests(void **state)
 
 /* Rule: the part of an action is found by the index, also if it is forced or
  * undone already. Otherwise a large undo takes quadratic time. */
-static void
-undo__part_of_import__later_slots_not_read(void **state)
+TEST(undo__part_of_import__later_slots_not_read, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char text[64];
 
 	import(fixture, "9.2.1", "ocn=1510");
@@ -293,11 +481,8 @@ undo__part_of_import__later_slots_not_read(void **state)
 }
 
 /* Rule: the authority's undo reads no slots of other numbers either. */
-static void
-undo__last_of_authority__other_slots_not_read(void **state)
+TEST(undo__last_of_authority__other_slots_not_read, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	set(fixture, "9.9.9.9", "cnam=A");
 	for (unsigned i = 0; i < 20; i++)
@@ -309,10 +494,8 @@ undo__last_of_authority__other_slots_not_read(void **state)
 }
 
 /* For one number of a large action, only its own slot is read. */
-static void
-undo__number_of_large_import__one_slot_read(void **state)
+TEST(undo__number_of_large_import__one_slot_read, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < 30; i++) {
@@ -328,11 +511,8 @@ undo__number_of_large_import__one_slot_read(void **state)
 
 /* The number goes back to its block, after an edit and after a port. It does
  * not age. */
-static void
-undo__number_in_block__stays_reachable(void **state)
+TEST(undo__number_in_block__stays_reachable, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "7.5.2.1", "cnam=BOB");
 	undo(fixture, "_undo.7.5.2.1", fixture->n_slots);
 	fixture_done(fixture);
@@ -347,11 +527,8 @@ undo__number_in_block__stays_reachable(void **state)
 }
 
 /* The number is aging again, with its records. */
-static void
-undo__reinstate__can_be_reinstated_again(void **state)
+TEST(undo__reinstate__can_be_reinstated_again, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "3.2.1", "status=released");
 	set(fixture, "3.2.1", "status=reinstated");
 	undo(fixture, "_undo.3.2.1", fixture->n_slots);
@@ -361,11 +538,8 @@ undo__reinstate__can_be_reinstated_again(void **state)
 }
 
 /* A later change that was undone is no obstacle. */
-static void
-undo__two_slots__both_reverted(void **state)
+TEST(undo__two_slots__both_reverted, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "3.2.1", "cnam=A");
 	set(fixture, "3.2.1", "cnam=B");
 	size_t slot = fixture->n_slots;
@@ -377,11 +551,8 @@ undo__two_slots__both_reverted(void **state)
 }
 
 /* An undo is no way around frozen=yes. */
-static void
-undo__in_frozen_block__refused(void **state)
+TEST(undo__in_frozen_block__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "7.5.2.1", "cnam=A");
 	set(fixture, "7.5.2.1", "cnam=B");
 	size_t slot = fixture->n_slots;
@@ -393,11 +564,8 @@ undo__in_frozen_block__refused(void **state)
 }
 
 /* A change of the block is not the number's last change. */
-static void
-undo__last__passes_over_inherited_changes(void **state)
+TEST(undo__last__passes_over_inherited_changes, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "7.5.2.1", "cnam=A");
 	set(fixture, "7.5.2.1", "cnam=B");
 	set(fixture, "*.5.2.1", "x-site=1");
@@ -407,10 +575,8 @@ undo__last__passes_over_inherited_changes(void **state)
 
 /* If each line searched the whole slot, a long message could keep the leader busy for many
  * seconds. */
-static void
-undo__many_lines_for_a_large_slot__one_search(void **state)
+TEST(undo__many_lines_for_a_large_slot__one_search, FIXTURE)
 {
-	struct fixture *fixture = *state;
 	char name[32];
 
 	SLOW_TEST();
@@ -427,11 +593,8 @@ undo__many_lines_for_a_large_slot__one_search(void **state)
 }
 
 /* Rule: a corrupt journal stops an undo, not the leader. */
-static void
-undo__slot_is_corrupt__refused(void **state)
+TEST(undo__slot_is_corrupt__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "3.2.1", "cnam=A");
 	fixture->slots[fixture->n_slots - 1].len--;
 	undo(fixture, "_undo.3.2.1", fixture->n_slots);
@@ -439,11 +602,8 @@ undo__slot_is_corrupt__refused(void **state)
 }
 
 /* Rule: so do changes that do not lead to the present records. */
-static void
-undo__slots_do_not_fit__refused(void **state)
+TEST(undo__slots_do_not_fit__refused, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "3.2.1", "cnam=A");
 	set(fixture, "3.2.1", "cnam=B");
 	fixture->slots[fixture->n_slots - 1] = fixture->slots[fixture->n_slots - 2];
@@ -453,106 +613,9 @@ undo__slots_do_not_fit__refused(void **state)
 	refused(fixture, "do not lead to the present records");
 }
 
-/* Rule: an undo reads no slot that changed only other numbers. */
-static void
-undo__many_other_slots__not_read(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set(fixture, "3.2.1", "cnam=A");
-	for (unsigned i = 0; i < 20; i++)
-		set(fixture, "7.5.2.1", i % 2 ? "cnam=B" : "cnam=C");
-	fixture_add_txt(fixture, "_undo.9.9.9.9", "last");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_UNDO);
-	assert_int_equal(fixture->n_slots_read, 0);
-	set(fixture, "_undo.3.2.1", "last");
-	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
-	assert_in_range(fixture->n_slots_read, 1, 2);
-}
-
-/* Rule: changes of a number without a holder have no events, but count. */
-static void
-undo__number_without_holder__later_change_seen(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_as_authority(fixture);
-	set(fixture, "9.9.9.9", "cnam=A");
-	size_t slot = fixture->n_slots;
-	set(fixture, "9.9.9.9", "x-note=later");
-	undo(fixture, "_undo.9.9.9.9", slot);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_UNDO);
-	set(fixture, "_undo.9.9.9.9", "last");
-	assert_false(fixture_has_txt(fixture, "9.9.9.9", "x-note=later"));
-}
-
-/* Rule: a new TTL of ocn= alone is a change that the index finds. */
-static void
-undo__last__only_ttl_changed(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set(fixture, "7.5.2.1", "ocn=1510");
-	fixture_change(
-	    fixture, "7.5.2.1", CLASS_IN, TYPE_TXT, 77, fixture_txt(fixture, "ocn=1510"));
-	fixture_done(fixture);
-	set(fixture, "_undo.7.5.2.1", "last");
-	assert_int_equal(fixture_ttl(fixture, "7.5.2.1", TYPE_TXT), 300);
-}
-
-/* Rule: an attribute whose name does not fit in an event still has an event, or
- * the undo would revert the change before it. */
-static void
-undo__last__odd_attribute_name(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set(fixture, "3.2.1", "cnam=A");
-	set(fixture, "3.2.1", "x-a,b=1");
-	set(fixture, "_undo.3.2.1", "last");
-	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=A"));
-	assert_false(fixture_has_txt(fixture, "3.2.1", "x-a,b=1"));
-}
-
-/* Rule: a name below a number has no events, but may have the last change. */
-static void
-undo__last__name_below_number(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set(fixture, "3.2.1", "cnam=A");
-	fixture_as_authority(fixture);
-	set(fixture, "host.3.2.1", "text");
-	set(fixture, "_undo.3.2.1", "last");
-	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=A"));
-	assert_false(fixture_has_txt(fixture, "host.3.2.1", "text"));
-}
-
-/* Force a change as the authority. @return its slot. */
-static size_t
-force(struct fixture *fixture, const char *name, const char *text)
-{
-	fixture_as_authority(fixture);
-	fixture_force(fixture);
-	set(fixture, name, text);
-	return fixture->n_slots;
-}
-
-/* Allocate the block 129* to 1510. Its numbers can have extensions. */
-static void
-allocate(struct fixture *fixture)
-{
-	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
-	fixture_add_txt(fixture, "*.9.2.1", "lrn=+1290");
-	(void)force(fixture, "*.9.2.1", "digits=4-5");
-}
-
 /* Also if the number has had to keep its default route since. */
-static void
-undo__port_after_block_moved__earlier_holder(void **state)
+TEST(undo__port_after_block_moved__earlier_holder, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	static const char *const ways[] = { "ocn=9999", "ocn=5678", "status=returned",
 		"status=released" };
 	char name[] = "0.9.2.1";
@@ -567,11 +630,8 @@ undo__port_after_block_moved__earlier_holder(void **state)
 	}
 }
 
-static void
-undo__transfer__later_assignments_stay(void **state)
+TEST(undo__transfer__later_assignments_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	allocate(fixture);
 	set(fixture, "1.9.2.1", "cnam=OLD");
 	fixture_add_txt(fixture, "*.9.2.1", "lrn=+1260");
@@ -588,11 +648,8 @@ undo__transfer__later_assignments_stay(void **state)
 }
 
 /* The gaining carrier's entries are no part of the allocation, so they do not hold it up. */
-static void
-undo__transfer_before_a_new_entry__both_tables_stay(void **state)
+TEST(undo__transfer_before_a_new_entry__both_tables_stay, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	allocate(fixture);
 	set(fixture, "1.9.2.1", "cnam=OLD");
 	set(fixture, "*.2.9.2.1", "lrn=+1291");
@@ -604,11 +661,8 @@ undo__transfer_before_a_new_entry__both_tables_stay(void **state)
 	assert_true(fixture_has_txt(fixture, "5678._route.9.2.1", "lrn=+1260"));
 }
 
-static void
-undo__port__newer_extensions_go_back_too(void **state)
+TEST(undo__port__newer_extensions_go_back_too, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	allocate(fixture);
 	set(fixture, "1.9.2.1", "cnam=COMPANY");
 	fixture_add_txt(fixture, "2.9.2.1", "ocn=5678");
@@ -621,11 +675,8 @@ undo__port__newer_extensions_go_back_too(void **state)
 	assert_true(fixture_is_empty(fixture, "0.2.9.2.1"));
 }
 
-static void
-undo__assignment_with_newer_extension__needs_force(void **state)
+TEST(undo__assignment_with_newer_extension__needs_force, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	allocate(fixture);
 	const size_t slot = force(fixture, "1.9.2.1", "cnam=COMPANY");
 	set(fixture, "0.1.9.2.1", "lrn=+1260");
@@ -639,11 +690,8 @@ undo__assignment_with_newer_extension__needs_force(void **state)
 }
 
 /* The records that are saved during aging include the numbering record. */
-static void
-undo__reinstated_block__keeps_its_lengths(void **state)
+TEST(undo__reinstated_block__keeps_its_lengths, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	const struct blob owner = fixture_owner(fixture, "*.9.2.1");
 
 	allocate(fixture);
@@ -655,179 +703,9 @@ undo__reinstated_block__keeps_its_lengths(void **state)
 	assert_true(blob_equal(fake_view_get(&fixture->fake, owner).rrsets, before.rrsets));
 }
 
-static void
-undo__huge_block__done_without_its_index(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture->has_huge_blocks = true;
-	set(fixture, "*.5.2.1", "cnam=BLOCK");
-	set(fixture, "3.2.1", "cnam=OUTSIDE");
-	set(fixture, "_undo.*.5.2.1", "last");
-	assert_false(fixture_has_txt(fixture, "*.5.2.1", "cnam=BLOCK"));
-	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=OUTSIDE"));
-
-	/* an action of twenty slots */
-	fixture->import = UINT64_C(0xfffff) << (fixture->n_slots + 1);
-	set(fixture, "*.5.2.1", "cnam=BLOCK");
-	for (int i = 1; i < 20; i++)
-		set(fixture, "3.2.1", i % 2 ? "cnam=ODD" : "cnam=EVEN");
-	undo(fixture, "_undo.*.5.2.1", fixture->n_slots);
-	fixture_done(fixture);
-	assert_false(fixture_has_txt(fixture, "*.5.2.1", "cnam=BLOCK"));
-}
-
-static void
-undo__future_slot__refused(void **state)
-{
-	struct fixture *fixture = *state;
-	char text[64];
-
-	snprintf(text, sizeof text, "%s %zu", fixture_action(fixture, 1), fixture->n_slots + 1);
-	fixture_add_txt(fixture, "_undo", text);
-	refused(fixture, "no such change");
-}
-
-static void
-undo__mixed_message__refused(void **state)
-{
-	struct fixture *fixture = *state;
-	static const struct {
-		const char *first;
-		const char *second;
-		size_t slot;
-	} rows[] = { { "_undo", "_undo.3.2.1", 1 }, { "_undo.3.2.1", "_undo", 1 },
-		{ "_undo.3.2.1", "host", 1 }, { "_undo.3.2.1", "_undo.4.2.1", 2 } };
-
-	fixture_as_authority(fixture);
-	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		undo(fixture, rows[i].first, 1);
-		undo(fixture, rows[i].second, rows[i].slot);
-		refused(fixture, "for one action");
-	}
-}
-
-static void
-undo__slot_expired__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set(fixture, "3.2.1", "cnam=A");
-	fixture->n_slots_expired = fixture->n_slots;
-	undo(fixture, "_undo.3.2.1", fixture->n_slots);
-	refused(fixture, "older than the retention period");
-}
-
-static void
-undo__index_search_too_long__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set(fixture, "3.2.1", "cnam=A");
-	fixture->has_huge_history = true;
-	undo(fixture, "_undo.3.2.1", fixture->n_slots);
-	refused(fixture, "too much has changed since");
-}
-
-static void
-undo__large_slots_since__only_by_the_authority(void **state)
-{
-	struct fixture *fixture = *state;
-	static uint8_t rdatas[50][60000];
-	char name[16];
-
-	set(fixture, "3.2.1", "cnam=A");
-	const size_t slot = fixture->n_slots;
-	fixture_as_authority(fixture);
-	for (unsigned round = 0; round < 12; round++) { /* 3 MB each */
-		for (uint8_t i = 0; i < 50; i++) {
-			snprintf(name, sizeof name, "host%u", i);
-			rdatas[i][0] = i;
-			fixture_change(fixture, name, round % 2 ? CLASS_NONE : CLASS_IN, 65400, 0,
-			    (struct blob){ rdatas[i], sizeof rdatas[i] });
-		}
-		set(fixture, "3.2.1", round % 2 ? "cnam=A" : "cnam=B");
-	}
-	fixture_as(fixture, "1510");
-	undo(fixture, "_undo.3.2.1", slot);
-	refused(fixture, "too much has changed since");
-	fixture_as_authority(fixture);
-	set(fixture, "_undo.3.2.1", fixture_action(fixture, slot));
-	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
-}
-
-static void
-undo__forced_after_block_is_gone__assignment_ends(void **state)
-{
-	struct fixture *fixture = *state;
-
-	allocate(fixture);
-	const size_t slot = force(fixture, "1.9.2.1", "cnam=A");
-	(void)force(fixture, "*.9.2.1", "status=returned");
-	assert_true(fixture_has_txt(fixture, "1.9.2.1", "ocn=1510"));
-	(void)force(fixture, "_undo", fixture_action(fixture, slot));
-	assert_true(fixture_is_empty(fixture, "1.9.2.1"));
-}
-
-static void
-undo__entry_forced_twice__counted_as_unchanged(void **state)
-{
-	struct fixture *fixture = *state;
-	const size_t slot = force(fixture, "*.5.2.1", "cnam=A");
-
-	(void)force(fixture, "_undo", fixture_action(fixture, slot));
-	(void)force(fixture, "_undo", fixture_action(fixture, slot));
-	assert_int_equal(fixture->out.undone[UNDO_CHANGED], 0);
-	assert_int_equal(fixture->out.undone[UNDO_UNCHANGED], 1);
-}
-
-static void
-undo__allocated_and_released_in_one_action__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	import(fixture, "1.4.4", "ocn=1510");
-	import(fixture, "1.4.4", "status=released");
-	undo(fixture, "_undo.1.4.4", fixture->n_slots);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-}
-
-/* The authority need not wait until the mistaken number has aged. */
-static void
-undo__extension_became_a_number_until_undone__restored(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_add_txt(fixture, "1.9.2.1", "digits=4-5");
-	(void)force(fixture, "1.9.2.1", "ocn=1510");
-	set(fixture, "0.1.9.2.1", "cnam=DESK");
-	const size_t slot = force(fixture, "1.9.2.1", "status=returned");
-	set(fixture, "0.1.9.2.1", "ocn=1510");
-	set(fixture, "_undo", fixture_action(fixture, fixture->n_slots));
-	set(fixture, "_undo", fixture_action(fixture, slot));
-	assert_true(fixture_has_txt(fixture, "0.1.9.2.1", "cnam=DESK"));
-}
-
-/* Only the authority ends or revives an allocation, but its holder may undo other changes of it. */
-static void
-undo__locality_of_an_allocation__by_its_holder(void **state)
-{
-	struct fixture *fixture = *state;
-
-	allocate(fixture);
-	fixture_as(fixture, "1510");
-	set(fixture, "*.9.2.1", "locality=HERE");
-	undo(fixture, "_undo.9.2.1", fixture->n_slots);
-	fixture_done(fixture);
-	assert_false(fixture_has_txt(fixture, "*.9.2.1", "locality=HERE"));
-}
-
 /* Both leave the number with the holder of its block, but only the release ends a subscription. */
-static void
-events_permit__limited_key_in_its_block__undoes_but_does_not_release(void **state)
+TEST(events_permit__limited_key_in_its_block__undoes_but_does_not_release, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	fixture_force(fixture);
 	set(fixture, "12._pool", "aging=0");
@@ -842,11 +720,8 @@ events_permit__limited_key_in_its_block__undoes_but_does_not_release(void **stat
 }
 
 /* The authority need not wait until a number with a digit too many has aged. A carrier must. */
-static void
-nesting_rule_check__longer_number_undone__gives_way_to_the_authority(void **state)
+TEST(nesting_rule_check__longer_number_undone__gives_way_to_the_authority, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	fixture_as_authority(fixture);
 	set(fixture, "1.9.2.1", "ocn=1510");
 	undo(fixture, "_undo.1.9.2.1", fixture->n_slots);
@@ -859,69 +734,12 @@ nesting_rule_check__longer_number_undone__gives_way_to_the_authority(void **stat
 }
 
 /* The subscriber's PIN outlasts a mistaken release. */
-static void
-undo__release__pin_stays(void **state)
+TEST(undo__release__pin_stays, FIXTURE)
 {
-	struct fixture *fixture = *state;
-
 	set(fixture, "3.2.1", "status=released");
 	undo(fixture, "_undo.3.2.1", fixture->n_slots);
 	fixture_done(fixture);
 	assert_true(fixture_has_pin(fixture, "3.2.1"));
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(undo__edit__as_before),
-		TEST(undo__value_outside_the_grammar__restored),
-		TEST(undo__last__found),
-		TEST(undo__last__only_ttl_changed),
-		TEST(undo__last__odd_attribute_name),
-		TEST(undo__last__name_below_number),
-		TEST(undo__many_other_slots__not_read),
-		TEST(undo__number_without_holder__later_change_seen),
-		TEST(undo__changed_since__refused_unless_forced),
-		TEST(undo__anothers__refused),
-		TEST(undo__port__holder_and_route_as_before),
-		TEST(undo__port_by_the_authority__pin_stays_void),
-		TEST(undo__huge_block__done_without_its_index),
-		TEST(undo__future_slot__refused),
-		TEST(undo__mixed_message__refused),
-		TEST(undo__slot_expired__refused),
-		TEST(undo__index_search_too_long__refused),
-		TEST(undo__large_slots_since__only_by_the_authority),
-		TEST(undo__forced_after_block_is_gone__assignment_ends),
-		TEST(undo__entry_forced_twice__counted_as_unchanged),
-		TEST(undo__allocated_and_released_in_one_action__refused),
-		TEST(undo__extension_became_a_number_until_undone__restored),
-		TEST(undo__locality_of_an_allocation__by_its_holder),
-		TEST(undo__block__numbers_inside_too),
-		TEST(undo__whole_action__own_changes_that_stand),
-		TEST(undo__import__only_its_requests),
-		TEST(undo__part_of_import__later_slots_not_read),
-		TEST(undo__last_of_authority__other_slots_not_read),
-		TEST(undo__number_of_large_import__one_slot_read),
-		TEST(undo__number_in_block__stays_reachable),
-		TEST(undo__reinstate__can_be_reinstated_again),
-		TEST(undo__two_slots__both_reverted),
-		TEST(undo__in_frozen_block__refused),
-		TEST(undo__last__passes_over_inherited_changes),
-		TEST(undo__many_lines_for_a_large_slot__one_search),
-		TEST(undo__slot_is_corrupt__refused),
-		TEST(undo__slots_do_not_fit__refused),
-		TEST(undo__port_after_block_moved__earlier_holder),
-		TEST(undo__transfer__later_assignments_stay),
-		TEST(undo__transfer_before_a_new_entry__both_tables_stay),
-		TEST(undo__port__newer_extensions_go_back_too),
-		TEST(undo__assignment_with_newer_extension__needs_force),
-		TEST(undo__reinstated_block__keeps_its_lengths),
-		TEST(events_permit__limited_key_in_its_block__undoes_but_does_not_release),
-		TEST(nesting_rule_check__longer_number_undone__gives_way_to_the_authority),
-		TEST(undo__release__pin_stays),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

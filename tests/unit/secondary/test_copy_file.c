@@ -108,13 +108,13 @@ teardown(void **state)
 	return temp_dir_leave(state);
 }
 
+#define FIXTURE setup, teardown
+
 /* Rule: a start finds all that was saved. */
-static void
-copy_file_load__saved__same_copy(void **state)
+TEST(copy_file_load__saved__same_copy, FIXTURE)
 {
 	const struct copy found = saved();
 
-	(void)state;
 	assert_int_equal(found.zone.serial, 1);
 	assert_int_equal(found.zone.expire_s, EXPIRE_S);
 	assert_true(found.zone.is_signed);
@@ -123,14 +123,12 @@ copy_file_load__saved__same_copy(void **state)
 }
 
 /* Rule: a file with any damage is ignored as a whole, and never fails the start. */
-static void
-copy_file_load__any_damage__ignored(void **state)
+TEST(copy_file_load__any_damage__ignored, FIXTURE)
 {
 	const off_t len = (off_t)(DUMP_HEAD_LEN + image_memory(copy.image).len);
 	const int fd = open(PATH, O_RDWR);
 	uint8_t byte;
 
-	(void)state;
 	for (off_t at = 0; at < len; at += at < DUMP_HEAD_LEN ? 1 : 61) {
 		assert_int_equal(pread(fd, &byte, 1, at), 1);
 		assert_int_equal(pwrite(fd, &(uint8_t){ byte ^ 1 }, 1, at), 1);
@@ -147,13 +145,11 @@ copy_file_load__any_damage__ignored(void **state)
 }
 
 /* Rule: a setting that does not suit an intact file fails the start, which keeps the file. */
-static void
-copy_file_load__wrong_setting__refused(void **state)
+TEST(copy_file_load__wrong_setting__refused, FIXTURE)
 {
 	const struct dname other = { 6, "\4e165", 0 };
 	struct copy out;
 
-	(void)state;
 	assert_int_equal(load(&out, &other, CAP), ERR_NOT_OURS);
 	assert_non_null(strstr(reason.text, "primary.zone"));
 	assert_int_equal(load(&out, &apex, image_memory(copy.image).len - 1), ERR_FULL);
@@ -162,10 +158,8 @@ copy_file_load__wrong_setting__refused(void **state)
 }
 
 /* Rule: changes are saved after a pause of 2 s for each MB, or at once on request. */
-static void
-copy_file_tick__changes__saved_after_the_pause(void **state)
+TEST(copy_file_tick__changes__saved_after_the_pause, FIXTURE)
 {
-	(void)state;
 	change();
 	pass(pause_ms() - 1);
 	assert_int_equal(saved().zone.serial, 1);
@@ -178,12 +172,10 @@ copy_file_tick__changes__saved_after_the_pause(void **state)
 }
 
 /* Rule: the saved contact lags by at most a hundredth of the expire time. */
-static void
-copy_file_tick__only_contacts__saved_rarely(void **state)
+TEST(copy_file_tick__only_contacts__saved_rarely, FIXTURE)
 {
 	const uint64_t first_ms = copy.contact_ms;
 
-	(void)state;
 	copy.contact_ms += HOUR_MS;
 	pass(HOUR_MS);
 	assert_int_equal(saved().contact_ms, first_ms);
@@ -193,10 +185,8 @@ copy_file_tick__only_contacts__saved_rarely(void **state)
 }
 
 /* Rule: a failed save keeps the old file, and is repeated even without further changes. */
-static void
-copy_file_tick__write_fails__old_file_then_retry(void **state)
+TEST(copy_file_tick__write_fails__old_file_then_retry, FIXTURE)
 {
-	(void)state;
 	assert_int_equal(mkdir(PATH ".new", 0700), 0);
 	change();
 	pass(pause_ms());
@@ -209,10 +199,8 @@ copy_file_tick__write_fails__old_file_then_retry(void **state)
 }
 
 /* Rule: a writer that hangs counts as a failure, and delays neither a tick nor the stop. */
-static void
-copy_file_tick__writer_hangs__unsaved(void **state)
+TEST(copy_file_tick__writer_hangs__unsaved, FIXTURE)
 {
-	(void)state;
 	if ((file.writer = fork()) == 0)
 		_exit(raise(SIGSTOP));
 	change();
@@ -225,10 +213,8 @@ copy_file_tick__writer_hangs__unsaved(void **state)
 }
 
 /* Rule: a stop saves the last contact, but does not rewrite a file that lacks nothing. */
-static void
-copy_file_flush__no_changes__saves_only_a_new_contact(void **state)
+TEST(copy_file_flush__no_changes__saves_only_a_new_contact, FIXTURE)
 {
-	(void)state;
 	copy.contact_ms++;
 	copy_file_flush(&file, &copy);
 	assert_int_equal(saved().contact_ms, copy.contact_ms);
@@ -237,21 +223,4 @@ copy_file_flush__no_changes__saves_only_a_new_contact(void **state)
 	assert_true(file_is_missing(PATH));
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(copy_file_load__saved__same_copy),
-		TEST(copy_file_load__any_damage__ignored),
-		TEST(copy_file_load__wrong_setting__refused),
-		TEST(copy_file_tick__changes__saved_after_the_pause),
-		TEST(copy_file_tick__only_contacts__saved_rarely),
-		TEST(copy_file_tick__write_fails__old_file_then_retry),
-		TEST(copy_file_tick__writer_hangs__unsaved),
-		TEST(copy_file_flush__no_changes__saves_only_a_new_contact),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

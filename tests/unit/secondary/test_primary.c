@@ -28,21 +28,11 @@ event_of_refusal(enum primary_answer answer)
 
 /* Rule: the secondary may itself refuse an authentic transfer, such as one that is older than its
  * copy. That is logged as a failed transfer. A refusal by the primary is logged by its cause. */
-static void
-primary_end_transfer__refused__logs_the_cause(void **state)
+TEST(primary_end_transfer__refused__logs_the_cause)
 {
-	(void)state;
 	assert_int_equal(event_of_refusal(PRIMARY_ANSWERED), LOG_COPY_TRANSFER_FAILED);
 	assert_int_equal(event_of_refusal(PRIMARY_NOT_SERVING), LOG_COPY_TRANSFER_FAILED);
 	assert_int_equal(event_of_refusal(PRIMARY_WRONG_KEY), LOG_PRIMARY_WRONG_KEY);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(primary_end_transfer__refused__logs_the_cause),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

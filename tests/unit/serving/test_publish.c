@@ -128,11 +128,11 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown, struct fixture *f
+
 /* Rule: a reader always sees one whole version while versions are published. */
-static void
-publish_acquire__writer_beside__whole_versions(void **state)
+TEST(publish_acquire__writer_beside__whole_versions, FIXTURE)
 {
-	struct fixture *f = *state;
 	pthread_t threads[READERS];
 
 	put_round(f, 1);
@@ -146,11 +146,8 @@ publish_acquire__writer_beside__whole_versions(void **state)
 }
 
 /* Rule: an acquired version reads the same until it is released. */
-static void
-publish_acquire_shared__many_later_versions__unchanged(void **state)
+TEST(publish_acquire_shared__many_later_versions__unchanged, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	put_round(f, 1);
 	put_round(f, 2);
 	const struct image_version *held = publish_acquire_shared(f->publish);
@@ -167,11 +164,8 @@ publish_acquire_shared__many_later_versions__unchanged(void **state)
 
 /* Rule: a reader keeps its version while it is awake, and none while it sleeps.
  * */
-static void
-publish_oldest__reader_awake_and_asleep__held_and_not(void **state)
+TEST(publish_oldest__reader_awake_and_asleep__held_and_not, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	put_round(f, 1);
 	struct publish_reader *reader = publish_register(f->publish);
 	const struct image_version *version = publish_acquire(reader);
@@ -190,24 +184,9 @@ publish_oldest__reader_awake_and_asleep__held_and_not(void **state)
 }
 
 /* Rule: before the first version is published, nothing can be acquired. */
-static void
-publish_acquire_shared__nothing_published__null(void **state)
+TEST(publish_acquire_shared__nothing_published__null, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	assert_null(publish_acquire_shared(f->publish));
 }
 
-int
-main(void)
-{
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		CASE(publish_acquire__writer_beside__whole_versions),
-		CASE(publish_acquire_shared__many_later_versions__unchanged),
-		CASE(publish_oldest__reader_awake_and_asleep__held_and_not),
-		CASE(publish_acquire_shared__nothing_published__null),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

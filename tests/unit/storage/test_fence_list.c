@@ -13,14 +13,12 @@ static const struct registrar_table members = {
 
 /* Rule: a registrar that is fenced stays so after a restart, until that is
  * undone or it leaves the cluster. */
-static void
-fence_list_save__loaded__same(void **state)
+TEST(fence_list_save__loaded__same)
 {
 	struct fence_list list = { .n = 0 };
 	struct temp_dir temp;
 	struct reason reason;
 
-	(void)state;
 	temp_dir_make(&temp);
 	fence_list_set(&list, 1, true, &members); /* removed since */
 	fence_list_set(&list, 3, true, &members);
@@ -39,8 +37,7 @@ fence_list_save__loaded__same(void **state)
 }
 
 /* Rule: no file means none; a corrupt one is not taken for none. */
-static void
-fence_list_load__corrupt__said(void **state)
+TEST(fence_list_load__corrupt__said)
 {
 	static const char *const texts[] = { "", "3", "long enough for an id and a checksum" };
 	struct fence_list list;
@@ -48,7 +45,6 @@ fence_list_load__corrupt__said(void **state)
 	struct reason reason;
 	char path[TEMP_PATH_MAX * 2];
 
-	(void)state;
 	temp_dir_make(&temp);
 	assert_int_equal(fence_list_load(&list, temp.path, &reason), OK);
 	assert_int_equal(list.n, 0);
@@ -64,13 +60,4 @@ fence_list_load__corrupt__said(void **state)
 	temp_dir_remove(&temp);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(fence_list_save__loaded__same),
-		cmocka_unit_test(fence_list_load__corrupt__said),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -15,15 +15,13 @@ name(char *text, int i)
 }
 
 /* Rule: a name has the node that was put last; others are absent. */
-static void
-overlay_put__many_names_twice__last_counts(void **state)
+TEST(overlay_put__many_names_twice__last_counts)
 {
 	struct overlay overlay = { 0 };
 	struct arena arena;
 	char text[16], data[16];
 	struct node node;
 
-	(void)state;
 	arena_init(&arena);
 	for (int round = 0; round < 2; round++) {
 		for (int i = 0; i < 1000; i++) {
@@ -67,15 +65,13 @@ visit(void *arg, struct blob owner)
 
 /* Rule: a walk gives all changed names, and none that was only read, even
  * during the walk. */
-static void
-overlay_walk__read_meanwhile__changed_ones(void **state)
+TEST(overlay_walk__read_meanwhile__changed_ones)
 {
 	struct overlay overlay = { 0 };
 	struct arena arena;
 	struct visits visits = { .overlay = &overlay, .arena = &arena };
 	const struct node node = { 0 };
 
-	(void)state;
 	arena_init(&arena);
 	for (int i = 0; i < 100; i++) {
 		uint8_t owner[2] = { 1, (uint8_t)i };
@@ -88,25 +84,13 @@ overlay_walk__read_meanwhile__changed_ones(void **state)
 }
 
 /* Rule: an empty overlay has no name. */
-static void
-overlay_get__empty__false(void **state)
+TEST(overlay_get__empty__false)
 {
 	struct overlay overlay = { 0 };
 	struct node node;
 	char text[16];
 
-	(void)state;
 	assert_false(overlay_get(&overlay, name(text, 1), &node));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(overlay_put__many_names_twice__last_counts),
-		cmocka_unit_test(overlay_walk__read_meanwhile__changed_ones),
-		cmocka_unit_test(overlay_get__empty__false),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -9,8 +9,7 @@
 #include <sys/resource.h>
 
 /* Rule: what was saved is loaded; a file with one wrong byte is ignored. */
-static void
-peer_records_load__saved_or_corrupt__all_or_nothing(void **state)
+TEST(peer_records_load__saved_or_corrupt__all_or_nothing)
 {
 	struct peer_records in = { .quorum_ms = 77,
 		.n = 2,
@@ -26,7 +25,6 @@ peer_records_load__saved_or_corrupt__all_or_nothing(void **state)
 	struct rlimit files;
 	struct rlimit none;
 
-	(void)state;
 	temp_dir_make(&temp);
 	snprintf(dir.path, sizeof dir.path, "%s", temp.path);
 	assert_int_equal(peer_records_load(&out, &dir, &reason), OK);
@@ -57,12 +55,4 @@ peer_records_load__saved_or_corrupt__all_or_nothing(void **state)
 	temp_dir_remove(&temp);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(peer_records_load__saved_or_corrupt__all_or_nothing),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

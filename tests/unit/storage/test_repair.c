@@ -8,6 +8,7 @@
 #include "storage/peer_records.h"
 #include "storage/repair.h"
 #include "unit/replica/fixture.h"
+#include "unit/set_up.h"
 
 static bool is_repairing;
 
@@ -43,30 +44,15 @@ expect_cause(const char *registrar, enum status status, const char *cause)
 }
 
 /* Rule: the reason has both the corruption and why the state directory does not open. */
-static void
-repair_from_peers__directory_refused__both_causes(void **state)
+TEST(repair_from_peers__directory_refused__both_causes)
 {
-	(void)state;
 	expect_cause("r2", ERR_NOT_OURS, "not of 'r2'");
 }
 
 /* Rule: the reason has both the corruption and why the list of peers cannot be read. */
-static void
-repair_from_peers__peers_unreadable__both_causes(void **state)
+TEST(repair_from_peers__peers_unreadable__both_causes)
 {
-	(void)state;
 	expect_cause("r1", ERR_BUSY, "too many open files");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(repair_from_peers__directory_refused__both_causes),
-		cmocka_unit_test(repair_from_peers__peers_unreadable__both_causes),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

@@ -28,6 +28,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* Cached reply number i of a second. */
 static struct cached_reply
 make(uint32_t i, uint64_t second)
@@ -68,12 +70,10 @@ add(uint32_t i, uint64_t second, uint64_t slot)
 
 /* Rule: a cached reply is found with its result and slot; nothing else is
  * found. */
-static void
-reply_cache_find__many__each_found(void **state)
+TEST(reply_cache_find__many__each_found, FIXTURE)
 {
 	enum { N = 20000 };
 
-	(void)state;
 	for (uint32_t i = 0; i < N; i++)
 		add(i, NOW_S - i % 7, 500 + i / 100);
 	assert_int_equal(reply_cache.n, N);
@@ -86,10 +86,8 @@ reply_cache_find__many__each_found(void **state)
 
 /* Rule: a cached reply is kept until 360 s of slot time after the time signed,
  * whatever the fudge. */
-static void
-reply_cache_advance__360_s_later__forgotten(void **state)
+TEST(reply_cache_advance__360_s_later__forgotten, FIXTURE)
 {
-	(void)state;
 	add(1, NOW_S - 300, 5);
 	add(2, NOW_S + 300, 5);
 	reply_cache_advance(&reply_cache, (NOW_S + 60) * UINT64_C(1000));
@@ -106,15 +104,13 @@ reply_cache_advance__360_s_later__forgotten(void **state)
 
 /* Rule: an idempotent request is found for an hour by the start of its id, and
  * the original's time and fingerprint are returned. */
-static void
-reply_cache_find__idempotent__for_an_hour(void **state)
+TEST(reply_cache_find__idempotent__for_an_hour, FIXTURE)
 {
 	struct cached_reply first = make(1, NOW_S - FUDGE_MAX_S);
 	struct cached_reply repeat = make(1, NOW_S + 3600);
 	struct cached_reply found;
 	uint64_t slot = 0;
 
-	(void)state;
 	first.is_idempotent = repeat.is_idempotent = true;
 	repeat.id.bytes[REPLY_CACHE_KEY_LEN] ^= 1;
 	reply_cache_add(&reply_cache, &first, NULL, 5);
@@ -131,10 +127,8 @@ reply_cache_find__idempotent__for_an_hour(void **state)
 
 /* Rule: a small step back is ignored; a jump ahead forgets everything; after a
  * jump back, cached replies are kept again, and the gap is known. */
-static void
-reply_cache_advance__jumps__consistent(void **state)
+TEST(reply_cache_advance__jumps__consistent, FIXTURE)
 {
-	(void)state;
 	add(1, NOW_S, 5);
 	reply_cache_advance(&reply_cache, (NOW_S - 60) * UINT64_C(1000));
 	assert_int_equal(reply_cache.now_s, NOW_S);
@@ -151,10 +145,8 @@ reply_cache_advance__jumps__consistent(void **state)
 
 /* Rule: no cached reply is kept of a request that was not signed, or is too old
  * or too far ahead. */
-static void
-reply_cache_add__outside_of_the_window__not_kept(void **state)
+TEST(reply_cache_add__outside_of_the_window__not_kept, FIXTURE)
 {
-	(void)state;
 	add(1, 0, 5);
 	add(1, NOW_S - 361, 5);
 	add(1, NOW_S + 301, 5);
@@ -165,12 +157,10 @@ reply_cache_add__outside_of_the_window__not_kept(void **state)
 }
 
 /* Rule: when a batch is dropped, its cached replies go, and others stay. */
-static void
-reply_cache_remove__half__other_half_stays(void **state)
+TEST(reply_cache_remove__half__other_half_stays, FIXTURE)
 {
 	enum { N = 3000 };
 
-	(void)state;
 	for (uint32_t i = 0; i < N; i++)
 		add(i, NOW_S, i);
 	for (uint32_t i = 0; i < N; i += 2) {
@@ -190,14 +180,12 @@ reply_cache_remove__half__other_half_stays(void **state)
 
 /* Rule: at 20,000 requests a second of one carrier, a cached reply takes at
  * most 24 bytes once its second is over. */
-static void
-reply_cache__20000_a_second__memory_bounded(void **state)
+TEST(reply_cache__20000_a_second__memory_bounded, FIXTURE)
 {
 	enum { SECONDS = 400, RATE = 20000 };
 	const struct actor carrier = { .role = ROLE_CARRIER, .ocn = "1510" };
 	uint32_t i = 0;
 
-	(void)state;
 	for (uint64_t s = 0; s < SECONDS; s++) {
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
@@ -218,8 +206,7 @@ reply_cache__20000_a_second__memory_bounded(void **state)
 /* Rule: a carrier that signs 300 s ahead leaves cached replies for eleven
  * minutes. At 26,000 a second (scaled down by 1,000 here) they would fill the
  * tables; others still have space, and later this carrier has, too. */
-static void
-reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
+TEST(reply_cache_has_space__one_ocn_floods__space_for_others, FIXTURE)
 {
 	enum { SECONDS = 700, RATE = 26 };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
@@ -227,7 +214,6 @@ reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 	const struct actor authority = { .role = ROLE_AUTHORITY };
 	uint32_t i = 0;
 
-	(void)state;
 	reply_cache.max = REPLY_CACHE_MAX / 1000;
 	for (uint64_t s = 0; s < SECONDS; s++) {
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
@@ -256,20 +242,4 @@ reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 		assert_int_equal(reply_cache.n_ocn[k], 0);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(reply_cache_find__many__each_found),
-		TEST(reply_cache_advance__360_s_later__forgotten),
-		TEST(reply_cache_find__idempotent__for_an_hour),
-		TEST(reply_cache_advance__jumps__consistent),
-		TEST(reply_cache_add__outside_of_the_window__not_kept),
-		TEST(reply_cache_remove__half__other_half_stays),
-		TEST(reply_cache__20000_a_second__memory_bounded),
-		TEST(reply_cache_has_space__one_ocn_floods__space_for_others),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -6,6 +6,7 @@
 #include "crypto/crypto.h"
 #include "crypto/sign.h"
 #include "storage/signing_table.h"
+#include "unit/set_up.h"
 
 static struct cluster_secrets secrets;
 static struct signing_table table = { .secrets = &secrets };
@@ -33,10 +34,8 @@ follow(uint64_t slot, uint32_t clock)
 
 /* Rule: a reader of an old version gets the state of that version, for as long
  * as the version is in use. */
-static void
-at__later_slots__state_of_the_version(void **state)
+TEST(at__later_slots__state_of_the_version)
 {
-	(void)state;
 	follow(10, 100);
 	follow(20, 101);
 	follow(30, 102);
@@ -51,14 +50,4 @@ at__later_slots__state_of_the_version(void **state)
 	signing_table_fini(&table);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(at__later_slots__state_of_the_version),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

@@ -40,6 +40,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* A connection that breaks after one frame. */
 struct line {
 	struct snapshot_file *file;
@@ -74,35 +76,6 @@ bring_one_frame(struct store *store, struct pull *rest)
 	}
 	assert_int_equal(snapshot_file_finish(line.file, 0, &reason), OK);
 	return true;
-}
-
-/* Rule: a resumed transfer repeats nothing, and yields a consistent state. */
-static void
-snapshot_send__one_frame_each_time__complete(void **state)
-{
-	static const char *const names[NAMES] = { "b", "d", "f", "h", "j" };
-	static const char *const more[] = { "a", "c", "e", "g", "i", "k" };
-	struct engine_status now;
-	struct snapshot_header header;
-	struct snapshot_sink sink = { .state = NULL };
-	struct pull rest;
-	unsigned n = 0;
-
-	(void)state;
-	for (unsigned i = 0; i < NAMES; i++)
-		fixture_add_long(engine, names[i], RECORDS);
-	while (!bring_one_frame(engine_store(engine), &rest)) {
-		/* a name before those that have come, and one after them */
-		if (rest.names != PULL_ALL_NAMES && n < sizeof more / sizeof more[0])
-			fixture_add_long(engine, more[n], RECORDS);
-		assert_in_range(n++, 0, 40);
-	}
-	assert_true(n > NAMES + 2);
-	engine_status(engine, &now);
-	assert_int_equal(snapshot_file_read_header(&header, path, &reason), OK);
-	assert_int_equal(header.at.slot, now.slot_applied);
-	assert_int_equal(snapshot_file_read(path, &sink, &reason), OK);
-	assert_true(digest_equal(&sink.digest, &now.digest));
 }
 
 /* A slot has more than a third of a frame of them, so a frame fills up in the
@@ -176,43 +149,6 @@ all_events(struct store *store)
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
-/* Rule: the receiver ends up with exactly the sender's events, whether they
- * came in frames of their own or in the changesets that were chosen meanwhile.
- * It also has all the changesets. */
-static void
-snapshot_send__one_frame_each_time__same_events(void **state)
-{
-	struct store *sender = open_store("sender");
-	struct store *receiver = open_store("receiver");
-	struct store_position at = { .slot = 0 };
-	unsigned n_resumed = 0; /* in the middle of the events */
-	struct pull rest;
-
-	(void)state;
-	while (at.slot < EVENT_SLOTS)
-		add_events(sender, &at);
-	for (unsigned n = 0; !bring_one_frame(sender, &rest); n++) {
-		n_resumed += rest.events_slot > 0 && rest.events_slot < EVENT_SLOTS;
-		if (rest.events_slot < EVENT_SLOTS)
-			add_events(sender, &at);
-		assert_in_range(n, 0, 40);
-	}
-	assert_true(n_resumed >= 3);
-	assert_int_equal(rebuild_fill(receiver, path, NULL, &reason), OK);
-	assert_int_equal(store_last_slot(receiver), at.slot);
-	assert_true(blob_equal(all_events(receiver), all_events(sender)));
-	assert_int_equal(store_first_slot(receiver), 1);
-	for (uint64_t slot = 1; slot <= at.slot; slot++) {
-		struct blob sent;
-		struct blob got;
-		assert_int_equal(store_changeset(sender, slot, &arena, &sent), OK);
-		assert_int_equal(store_changeset(receiver, slot, &arena, &got), OK);
-		assert_true(blob_equal(got, sent));
-	}
-	store_close(receiver);
-	store_close(sender);
-}
-
 /* Decide a slot in which the authority adds a record to +1, with no event. */
 static void
 add_record(struct store *store, struct store_position *at)
@@ -245,8 +181,7 @@ note_slot(void *out, uint64_t slot)
 
 /* Rule: a change during the transfer is in the history and the index, even if
  * the names already include it. */
-static void
-rebuild_fill__names_include_a_change__history_has_it(void **state)
+TEST(rebuild_fill__names_include_a_change__history_has_it, FIXTURE)
 {
 	struct store *sender = open_store("sender");
 	struct store *receiver = open_store("receiver");
@@ -260,7 +195,6 @@ rebuild_fill__names_include_a_change__history_has_it(void **state)
 		.arg = &found };
 	struct pull rest;
 
-	(void)state;
 	add_events(sender, &at);
 	assert_false(bring_one_frame(sender, &rest));
 	add_record(sender, &at);
@@ -276,8 +210,7 @@ rebuild_fill__names_include_a_change__history_has_it(void **state)
 
 /* Rule: if the next changeset has expired, the sender refuses to resume; it
  * does not leave a hole. */
-static void
-snapshot_send__next_changeset_expired__not_found(void **state)
+TEST(snapshot_send__next_changeset_expired__not_found, FIXTURE)
 {
 	struct store *sender = open_store("sender");
 	struct store_position at = { .slot = 0 };
@@ -291,7 +224,6 @@ snapshot_send__next_changeset_expired__not_found(void **state)
 		    .events_slot = 3,
 		    .changes_slot = 1 } };
 
-	(void)state;
 	while (at.slot < 3)
 		add_events(sender, &at);
 	store_wait(sender, 3);
@@ -300,16 +232,76 @@ snapshot_send__next_changeset_expired__not_found(void **state)
 	store_close(sender);
 }
 
+/* Rule: the receiver ends up with exactly the sender's events, whether they
+ * came in frames of their own or in the changesets that were chosen meanwhile.
+ * It also has all the changesets. */
+TEST(snapshot_send__one_frame_each_time__same_events, FIXTURE)
+{
+	struct store *sender = open_store("sender");
+	struct store *receiver = open_store("receiver");
+	struct store_position at = { .slot = 0 };
+	unsigned n_resumed = 0; /* in the middle of the events */
+	struct pull rest;
+
+	while (at.slot < EVENT_SLOTS)
+		add_events(sender, &at);
+	for (unsigned n = 0; !bring_one_frame(sender, &rest); n++) {
+		n_resumed += rest.events_slot > 0 && rest.events_slot < EVENT_SLOTS;
+		if (rest.events_slot < EVENT_SLOTS)
+			add_events(sender, &at);
+		assert_in_range(n, 0, 40);
+	}
+	assert_true(n_resumed >= 3);
+	assert_int_equal(rebuild_fill(receiver, path, NULL, &reason), OK);
+	assert_int_equal(store_last_slot(receiver), at.slot);
+	assert_true(blob_equal(all_events(receiver), all_events(sender)));
+	assert_int_equal(store_first_slot(receiver), 1);
+	for (uint64_t slot = 1; slot <= at.slot; slot++) {
+		struct blob sent;
+		struct blob got;
+		assert_int_equal(store_changeset(sender, slot, &arena, &sent), OK);
+		assert_int_equal(store_changeset(receiver, slot, &arena, &got), OK);
+		assert_true(blob_equal(got, sent));
+	}
+	store_close(receiver);
+	store_close(sender);
+}
+
+/* Rule: a resumed transfer repeats nothing, and yields a consistent state. */
+TEST(snapshot_send__one_frame_each_time__complete, FIXTURE)
+{
+	static const char *const names[NAMES] = { "b", "d", "f", "h", "j" };
+	static const char *const more[] = { "a", "c", "e", "g", "i", "k" };
+	struct engine_status now;
+	struct snapshot_header header;
+	struct snapshot_sink sink = { .state = NULL };
+	struct pull rest;
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < NAMES; i++)
+		fixture_add_long(engine, names[i], RECORDS);
+	while (!bring_one_frame(engine_store(engine), &rest)) {
+		/* a name before those that have come, and one after them */
+		if (rest.names != PULL_ALL_NAMES && n < sizeof more / sizeof more[0])
+			fixture_add_long(engine, more[n], RECORDS);
+		assert_in_range(n++, 0, 40);
+	}
+	assert_true(n > NAMES + 2);
+	engine_status(engine, &now);
+	assert_int_equal(snapshot_file_read_header(&header, path, &reason), OK);
+	assert_int_equal(header.at.slot, now.slot_applied);
+	assert_int_equal(snapshot_file_read(path, &sink, &reason), OK);
+	assert_true(digest_equal(&sink.digest, &now.digest));
+}
+
 /* Rule: a complete snapshot that only lacks its name is not fetched again. */
-static void
-snapshot_file_resume__all_but_its_name__whole(void **state)
+TEST(snapshot_file_resume__all_but_its_name__whole, FIXTURE)
 {
 	char unfinished[2 * TEMP_PATH_MAX + 4];
 	struct snapshot_file *file = NULL;
 	struct snapshot_header header;
 	struct pull rest;
 
-	(void)state;
 	while (!bring_one_frame(engine_store(engine), &rest))
 		continue;
 	snprintf(unfinished, sizeof unfinished, "%s.new", path);
@@ -323,36 +315,15 @@ snapshot_file_resume__all_but_its_name__whole(void **state)
 
 /* Rule: a registrar that cannot complete an unfinished snapshot says so before
  * it sends any of it. */
-static void
-snapshot_send__other_has_more__busy(void **state)
+TEST(snapshot_send__other_has_more__busy, FIXTURE)
 {
 	struct line line = { .n = 0 };
 	struct snapshot_source source = { .store = engine_store(engine),
 		.slot = 1,
 		.request = { .kind = PULL_STATE, .value = 1, .last_slot = 2 } };
 
-	(void)state;
 	assert_int_equal(snapshot_send(&source, put_one, &line, &reason), ERR_BUSY);
 	assert_int_equal(line.n, 0);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(
-		    rebuild_fill__names_include_a_change__history_has_it, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_send__next_changeset_expired__not_found, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_send__one_frame_each_time__same_events, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_send__one_frame_each_time__complete, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_file_resume__all_but_its_name__whole, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_send__other_has_more__busy, setup, teardown),
-	};
-
-	return cmocka_run_group_tests_name("storage/snapshot", tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -62,6 +62,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static struct identity
 some_identity(void)
 {
@@ -120,14 +122,12 @@ entries(const char *where)
 
 /* Rule: a directory that was made can be opened again, and has the same
  * identity. */
-static void
-state_dir_open__created__same_identity(void **state)
+TEST(state_dir_open__created__same_identity, FIXTURE)
 {
 	struct identity identity = some_identity();
 	struct state_dir opened;
 	struct stat info;
 
-	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 	assert_string_equal(opened.identity.registrar, "r1");
@@ -140,13 +140,11 @@ state_dir_open__created__same_identity(void **state)
 }
 
 /* Rule: one process at a time; another one is told which. */
-static void
-state_dir_open__open_already__locked(void **state)
+TEST(state_dir_open__open_already__locked, FIXTURE)
 {
 	struct state_dir first, second;
 	char pid[32];
 
-	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&first, path, "r1", &reason), OK);
 	assert_int_equal(state_dir_open(&second, path, "r1", &reason), ERR_LOCKED);
@@ -158,12 +156,10 @@ state_dir_open__open_already__locked(void **state)
 }
 
 /* Rule: for a missing or empty directory the reason names init. */
-static void
-state_dir_open__nothing_there__not_found(void **state)
+TEST(state_dir_open__nothing_there__not_found, FIXTURE)
 {
 	struct state_dir opened;
 
-	(void)state;
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_NOT_FOUND);
 	assert_non_null(strstr(reason.text, "init"));
 	assert_int_equal(mkdir(path, 0700), 0);
@@ -172,14 +168,12 @@ state_dir_open__nothing_there__not_found(void **state)
 }
 
 /* E4: a directory of another program is refused, and left alone. */
-static void
-state_dir_open__other_files__foreign_untouched(void **state)
+TEST(state_dir_open__other_files__foreign_untouched, FIXTURE)
 {
 	struct identity identity = some_identity();
 	char file[2 * TEMP_PATH_MAX + 16];
 	struct state_dir opened;
 
-	(void)state;
 	assert_int_equal(mkdir(path, 0755), 0);
 	snprintf(file, sizeof file, "%s/thesis.tex", path);
 	fclose(fopen(file, "w"));
@@ -192,27 +186,23 @@ state_dir_open__other_files__foreign_untouched(void **state)
 }
 
 /* Rule: init does not replace a registrar. */
-static void
-state_dir_create__registrar_there__exists(void **state)
+TEST(state_dir_create__registrar_there__exists, FIXTURE)
 {
 	struct identity identity = some_identity();
 	struct state_dir opened;
 
-	(void)state;
 	make();
 	assert_int_equal(state_dir_create(&opened, path, &identity, &reason), ERR_EXISTS);
 }
 
 /* Rule: a directory whose init broke off cannot be opened, and init can be
  * run again. */
-static void
-state_dir_open__unfinished__refused_until_made_again(void **state)
+TEST(state_dir_open__unfinished__refused_until_made_again, FIXTURE)
 {
 	struct identity identity = some_identity();
 	char file[STATE_FILE_MAX];
 	struct state_dir cut, opened;
 
-	(void)state;
 	assert_int_equal(state_dir_create(&cut, path, &identity, &reason), OK);
 	state_dir_file(file, &cut, "left");
 	fclose(fopen(file, "w"));
@@ -237,8 +227,7 @@ make_file(const char *name)
 
 /* Rule: an unfinished directory can be resumed with the same identity, and
  * keeps only the named files. A finished one cannot. */
-static void
-state_dir_resume__interrupted__named_files_there(void **state)
+TEST(state_dir_resume__interrupted__named_files_there, FIXTURE)
 {
 	static const char *const kept[] = { "key", "part", NULL };
 	struct identity identity = some_identity();
@@ -246,7 +235,6 @@ state_dir_resume__interrupted__named_files_there(void **state)
 	char file[2 * TEMP_PATH_MAX + 16];
 	struct state_dir cut, opened;
 
-	(void)state;
 	assert_int_equal(state_dir_resume(&opened, path, &identity, kept, &reason), ERR_NOT_FOUND);
 	assert_int_equal(state_dir_create(&cut, path, &identity, &reason), OK);
 	make_file("key");
@@ -269,14 +257,12 @@ state_dir_resume__interrupted__named_files_there(void **state)
 
 /* Rule: a command does not empty a directory that another command finishes
  * between its first look and its lock. */
-static void
-state_dir_create__finished_meanwhile__state_stays(void **state)
+TEST(state_dir_create__finished_meanwhile__state_stays, FIXTURE)
 {
 	static const char *const kept[] = { NULL };
 	struct identity identity = some_identity();
 	struct state_dir first, second;
 
-	(void)state;
 	for (int is_join = 0; is_join <= 1; is_join++) {
 		assert_int_equal(state_dir_create(&first, path, &identity, &reason), OK);
 		make_file("store");
@@ -309,26 +295,22 @@ mkdir(const char *name, mode_t mode)
 }
 
 /* Rule: that also holds if the directory was missing at the first look. */
-static void
-state_dir_create__made_meanwhile__state_stays(void **state)
+TEST(state_dir_create__made_meanwhile__state_stays, FIXTURE)
 {
 	const struct identity identity = some_identity();
 	struct state_dir late;
 
-	(void)state;
 	is_overtaken = true;
 	assert_int_equal(state_dir_create(&late, path, &identity, &reason), ERR_EXISTS);
 	assert_int_equal(entries(path), 2); /* identity, store */
 }
 
 /* Rule: discard leaves an empty directory, which can be used again. */
-static void
-state_dir_discard__made__empty(void **state)
+TEST(state_dir_discard__made__empty, FIXTURE)
 {
 	struct identity identity = some_identity();
 	struct state_dir cut;
 
-	(void)state;
 	assert_int_equal(state_dir_create(&cut, path, &identity, &reason), OK);
 	state_dir_discard(&cut);
 	assert_int_equal(entries(path), 0);
@@ -336,25 +318,21 @@ state_dir_discard__made__empty(void **state)
 }
 
 /* Rule: the identity has to be that of the registrar in the configuration. */
-static void
-state_dir_open__other_registrar__foreign(void **state)
+TEST(state_dir_open__other_registrar__foreign, FIXTURE)
 {
 	struct state_dir opened;
 
-	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&opened, path, "r2", &reason), ERR_NOT_OURS);
 	assert_non_null(strstr(reason.text, "'r1'"));
 }
 
 /* E4: a changed byte anywhere in the identity is noticed. */
-static void
-state_dir_open__any_byte_changed__refused(void **state)
+TEST(state_dir_open__any_byte_changed__refused, FIXTURE)
 {
 	struct state_dir opened;
 	char text[2048];
 
-	(void)state;
 	make();
 	size_t len = read_identity(text, sizeof text);
 	for (size_t i = 0; i < len; i++) {
@@ -374,13 +352,11 @@ state_dir_open__any_byte_changed__refused(void **state)
 
 /* Rule: a newer version is named, whatever else the file holds. A flipped bit
  * is not taken for one. */
-static void
-state_dir_open__other_format__refused(void **state)
+TEST(state_dir_open__other_format__refused, FIXTURE)
 {
 	char text[] = "e164d state 99\nwhatever\ncheck 74fd786bb694fa1a\n";
 	struct state_dir opened;
 
-	(void)state;
 	make();
 	write_identity(text, sizeof text - 1);
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_NEWER);
@@ -392,13 +368,11 @@ state_dir_open__other_format__refused(void **state)
 
 /* Rule: the ballast file exists after it was made, and not after it was
  * dropped. */
-static void
-state_dir_make_ballast__asked_and_dropped__there_and_gone(void **state)
+TEST(state_dir_make_ballast__asked_and_dropped__there_and_gone, FIXTURE)
 {
 	struct state_dir opened;
 	char file[STATE_FILE_MAX];
 
-	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 	assert_true(state_dir_make_ballast(&opened, 1 << 20));
@@ -411,8 +385,7 @@ state_dir_make_ballast__asked_and_dropped__there_and_gone(void **state)
 
 /* Rule: the ballast takes its space even where posix_fallocate reserves none, and zeroes would be
  * compressed away. A sparse ballast from an earlier start is replaced. */
-static void
-state_dir_make_ballast__sparse_files__filled(void **state)
+TEST(state_dir_make_ballast__sparse_files__filled, FIXTURE)
 {
 	enum { LEN = (1 << 20) + 3 };
 	static uint8_t data[LEN];
@@ -421,7 +394,6 @@ state_dir_make_ballast__sparse_files__filled(void **state)
 	struct stat info;
 	size_t len = 0;
 
-	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 	state_dir_file(file, &opened, "ballast");
@@ -450,12 +422,10 @@ state_dir_make_ballast__sparse_files__filled(void **state)
 }
 
 /* E8: the note of lost promises is there at each later start. */
-static void
-state_dir_mark_lost__opened_again__noted(void **state)
+TEST(state_dir_mark_lost__opened_again__noted, FIXTURE)
 {
 	struct state_dir opened;
 
-	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 	assert_string_equal(opened.identity.lost_vote_reason, "");
@@ -466,28 +436,4 @@ state_dir_mark_lost__opened_again__noted(void **state)
 	state_dir_close(&opened);
 }
 
-int
-main(void)
-{
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		CASE(state_dir_open__created__same_identity),
-		CASE(state_dir_open__open_already__locked),
-		CASE(state_dir_open__nothing_there__not_found),
-		CASE(state_dir_open__other_files__foreign_untouched),
-		CASE(state_dir_create__registrar_there__exists),
-		CASE(state_dir_open__unfinished__refused_until_made_again),
-		CASE(state_dir_resume__interrupted__named_files_there),
-		CASE(state_dir_create__finished_meanwhile__state_stays),
-		CASE(state_dir_create__made_meanwhile__state_stays),
-		CASE(state_dir_discard__made__empty),
-		CASE(state_dir_open__other_registrar__foreign),
-		CASE(state_dir_open__any_byte_changed__refused),
-		CASE(state_dir_open__other_format__refused),
-		CASE(state_dir_make_ballast__asked_and_dropped__there_and_gone),
-		CASE(state_dir_make_ballast__sparse_files__filled),
-		CASE(state_dir_mark_lost__opened_again__noted),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

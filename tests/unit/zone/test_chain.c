@@ -150,31 +150,18 @@ check_zones(void)
 
 /* Rule: the names before and after any name are those of a sorted list without
  * the names below cuts. */
-static void
-chain__random_zones__as_a_sorted_list(void **state)
+TEST(chain__random_zones__as_a_sorted_list)
 {
-	(void)state;
 	assert_int_equal(dname_parse(&apex, "example.", 8, NULL), OK);
 	check_zones();
 }
 
 /* Rule: the digits that stand in the apex do not count. */
-static void
-chain__zone_with_prefix__as_a_sorted_list(void **state)
+TEST(chain__zone_with_prefix__as_a_sorted_list)
 {
-	(void)state;
 	assert_int_equal(dname_parse(&apex, "1.0.example.", 12, NULL), OK);
 	assert_int_equal(apex_set_digits(&apex, "01"), OK);
 	check_zones();
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(chain__random_zones__as_a_sorted_list),
-		cmocka_unit_test(chain__zone_with_prefix__as_a_sorted_list),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -107,12 +107,10 @@ erase(struct fixture *f, enum group group, unsigned key)
 
 /* Rule: each group holds what was put there while it grows to all its keys
  * and shrinks to none, whatever the others hold. */
-static void
-digit_node_put__all_keys_of_a_group__found(void **state)
+TEST(digit_node_put__all_keys_of_a_group__found)
 {
 	struct fixture f;
 
-	(void)state;
 	start(&f);
 	for (enum group g = 0; g < GROUP_COUNT; g++)
 		put(&f, g, 7, 1000 + g);
@@ -135,12 +133,10 @@ digit_node_put__all_keys_of_a_group__found(void **state)
 }
 
 /* Rule: names exist by what is below them: every single key. */
-static void
-digit_node_exists__one_key__all_above_it(void **state)
+TEST(digit_node_exists__one_key__all_above_it)
 {
 	struct fixture f;
 
-	(void)state;
 	start(&f);
 	for (enum group g = 0; g < GROUP_COUNT; g++) {
 		for (unsigned key = 0; key < n_keys(g); key += 3) {
@@ -154,12 +150,10 @@ digit_node_exists__one_key__all_above_it(void **state)
 }
 
 /* Rule: 1,000 numbers of a prefix take little more than four bytes each. */
-static void
-digit_node_put__thousand_numbers__four_bytes_each(void **state)
+TEST(digit_node_put__thousand_numbers__four_bytes_each)
 {
 	struct fixture f;
 
-	(void)state;
 	start(&f);
 	for (unsigned key = 0; key < KEYS; key++)
 		put(&f, GROUP_FAR, key, 1 + key);
@@ -168,12 +162,10 @@ digit_node_put__thousand_numbers__four_bytes_each(void **state)
 }
 
 /* Rule: classes cover every size, waste at most an eighth, and keep order. */
-static void
-region_class__all_sizes__fit(void **state)
+TEST(region_class__all_sizes__fit)
 {
 	unsigned last = 0;
 
-	(void)state;
 	for (size_t bytes = 1; bytes < 3 * CAP; bytes += 1 + bytes / 97) {
 		unsigned class = region_class(bytes);
 		size_t space = (size_t)region_class_units(class) * REGION_UNIT;
@@ -188,15 +180,4 @@ region_class__all_sizes__fit(void **state)
 	assert_int_equal(region_class((size_t)1 << 34), REGION_CLASSES - 1);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(digit_node_put__all_keys_of_a_group__found),
-		cmocka_unit_test(digit_node_exists__one_key__all_above_it),
-		cmocka_unit_test(digit_node_put__thousand_numbers__four_bytes_each),
-		cmocka_unit_test(region_class__all_sizes__fit),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -48,6 +48,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown, struct fixture *f
+
 static struct tn
 tn_of(const char *digits)
 {
@@ -144,10 +146,8 @@ found(struct fixture *f, struct selection selection)
 
 /* The longest number has an entry, a block and a number at each of its prefixes,
  * and serves a value of every one. */
-static void
-entries__sources_at_every_length__all_served(void **state)
+TEST(entries__sources_at_every_length__all_served, FIXTURE)
 {
-	struct fixture *f = *state;
 	const char *const digits = "123456789012345";
 	struct rrset txt;
 
@@ -172,10 +172,8 @@ entries__sources_at_every_length__all_served(void **state)
 }
 
 /* No name serves more types than a name can have, whatever its entries hold. */
-static void
-entries__too_many_types__not_served(void **state)
+TEST(entries__too_many_types__not_served, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct rrset rrset;
 
 	put_types(f, block("12"), 1000, NODE_TYPES_MAX / 2 - 1);
@@ -188,11 +186,8 @@ entries__too_many_types__not_served(void **state)
 
 /* An entry counts against its carrier's quota, even in another's block. It is
  * no number of anybody. */
-static void
-entries__in_another_block__charged_to_their_carrier(void **state)
+TEST(entries__in_another_block__charged_to_their_carrier, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	put(f, block("12"), "ocn=A", "locality=X");
 	put(f, entry("12", "B"), "ocn=B", "cnam=B");
 	put(f, entry("123", "B"), "ocn=B", "cnam=B");
@@ -206,11 +201,8 @@ entries__in_another_block__charged_to_their_carrier(void **state)
 
 /* A prefix is found once, if it has a block or an entry of the selected carrier.
  * Other names below _route are no entries. */
-static void
-numbers_walk__has_entries__each_prefix_once(void **state)
+TEST(numbers_walk__has_entries__each_prefix_once, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	put(f, block("12"), "ocn=A", "locality=X");
 	put(f, entry("1", "B"), "ocn=B", "cnam=B");
 	put(f, entry("12", "A"), "ocn=A", "cnam=A");
@@ -237,10 +229,8 @@ numbers_walk__has_entries__each_prefix_once(void **state)
 
 /* A node with many children gets a second filter, which must know the carriers
  * of the entries that are there already. */
-static void
-numbers_walk__node_becomes_wide__entry_still_found(void **state)
+TEST(numbers_walk__node_becomes_wide__entry_still_found, FIXTURE)
 {
-	struct fixture *f = *state;
 	char digits[16];
 
 	put(f, entry("1200001", "B"), "ocn=B", "cnam=B");
@@ -254,11 +244,9 @@ numbers_walk__node_becomes_wide__entry_still_found(void **state)
 
 /* The traits of entries are exact: a walk for one reads the path to such an
  * entry, and only the root before it is written and after it has gone. */
-static void
-numbers_walk__trait_of_an_entry__comes_and_goes(void **state)
+TEST(numbers_walk__trait_of_an_entry__comes_and_goes, FIXTURE)
 {
 	const struct selection selection = { .trait = TRAIT_OWN_ATTRIBUTE, .has_entries = true };
-	struct fixture *f = *state;
 	struct image_number name;
 	struct numbers_walk walk;
 
@@ -285,12 +273,10 @@ has_cnam(void *arg, struct blob rrsets, const char *holder)
 }
 
 /* An entry that passes the sieve marks what it may serve, its own prefix too. */
-static void
-numbers_walk__entry_passes_the_sieve__marks_its_numbers(void **state)
+TEST(numbers_walk__entry_passes_the_sieve__marks_its_numbers, FIXTURE)
 {
 	static struct sieve sieve = { .test = has_cnam };
 	static const char *const numbers[] = { "122", "123", "1234567", "124", "1245", "1246" };
-	struct fixture *f = *state;
 
 	for (unsigned i = 0; i < 6; i++)
 		put(f, number(numbers[i]), "ocn=A", "locality=X");
@@ -306,10 +292,8 @@ numbers_walk__entry_passes_the_sieve__marks_its_numbers(void **state)
 
 /* An entry above a whole country changes only its carrier's names, and the diff
  * does not visit those of the others. */
-static void
-rewind__entry_above_other_carriers__skips_their_names(void **state)
+TEST(rewind__entry_above_other_carriers__skips_their_names, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct rewind_name name;
 	unsigned n_names = 0;
 	char digits[16];
@@ -332,21 +316,4 @@ rewind__entry_above_other_carriers__skips_their_names(void **state)
 	rewind_destroy(rewind);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(entries__sources_at_every_length__all_served),
-		CASE(entries__too_many_types__not_served),
-		CASE(entries__in_another_block__charged_to_their_carrier),
-		CASE(numbers_walk__has_entries__each_prefix_once),
-		CASE(numbers_walk__node_becomes_wide__entry_still_found),
-		CASE(numbers_walk__trait_of_an_entry__comes_and_goes),
-		CASE(numbers_walk__entry_passes_the_sieve__marks_its_numbers),
-		CASE(rewind__entry_above_other_carriers__skips_their_names),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -98,15 +98,13 @@ find(struct fixture *f, const char *name, struct image_match *match)
 	} while (0)
 
 /* V5: RFC 4592 2.2.1: the example zone and what it says of each query. */
-static void
-image_find__rfc4592_example__as_written(void **state)
+TEST(image_find__rfc4592_example__as_written)
 {
 	struct fixture f = start();
 	struct record apex[] = { record_soa(&f.arena),
 		record_name(&f.arena, TYPE_NS, "ns.example.com.") };
 	struct record host = record_a(&f.arena, 0xc0000201);
 
-	(void)state;
 	put(&f, "", apex, 2);
 	put_txt(&f, "*");
 	put_txt(&f, "sub.*");
@@ -130,12 +128,10 @@ image_find__rfc4592_example__as_written(void **state)
 }
 
 /* V5: RFC 4592 2.2.1 in numbers: the same names as digits. */
-static void
-image_find__rfc4592_in_numbers__same(void **state)
+TEST(image_find__rfc4592_in_numbers__same)
 {
 	struct fixture f = start();
 
-	(void)state;
 	put_txt(&f, "*.3.2.1");
 	put_txt(&f, "sub.*.3.2.1");
 	put_txt(&f, "5.3.2.1");
@@ -161,13 +157,11 @@ image_find__rfc4592_in_numbers__same(void **state)
 
 /* RFC 4592 3.3.1: an existing name blocks the wildcard beside it, at every
  * depth within a node. Derived names keep a block whole all the same. */
-static void
-image_find__block_beside_names__stays_whole(void **state)
+TEST(image_find__block_beside_names__stays_whole)
 {
 	static const char *const DEEP[] = { "4.3.2.1", "5.4.3.2.1", "6.5.4.3.2.1",
 		"7.6.5.4.3.2.1" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof DEEP / sizeof *DEEP; i++) {
 		struct fixture f = start();
 		put_txt(&f, "*.1");
@@ -188,12 +182,10 @@ image_find__block_beside_names__stays_whole(void **state)
 }
 
 /* RFC 4592 4.8: a '*' without records, but with names below, gives NODATA. */
-static void
-image_find__empty_wildcard__nodata(void **state)
+TEST(image_find__empty_wildcard__nodata)
 {
 	struct fixture f = start();
 
-	(void)state;
 	put_txt(&f, "a.*.2.1");
 	put_txt(&f, "a.*.host");
 	publish(&f);
@@ -206,14 +198,12 @@ image_find__empty_wildcard__nodata(void **state)
 
 /* RFC 1034 4.3.2 3b: the cut nearest to the apex wins, NS at the apex or at a
  * '*' is none, and glue below a cut is still to be had. */
-static void
-image_find__cuts__nearest_to_apex(void **state)
+TEST(image_find__cuts__nearest_to_apex)
 {
 	struct fixture f = start();
 	struct record ns = record_name(&f.arena, TYPE_NS, "ns.1.example.");
 	struct record glue = record_a(&f.arena, 0x7f000001);
 
-	(void)state;
 	put(&f, "", &ns, 1);
 	put_ns(&f, "3.2.1");
 	put_ns(&f, "5.4.3.2.1");
@@ -244,15 +234,13 @@ image_find__cuts__nearest_to_apex(void **state)
 
 /* Numbers to 15 digits, a number that begins others, digits behind the 15th,
  * and labels that only look like digits. */
-static void
-image_find__odd_names__found(void **state)
+TEST(image_find__odd_names__found)
 {
 	static const char *const NAMES[] = { "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1",
 		"4.3.2.1.0.9.8.7.6.5.4.3.2.1", "1", "2.1", "3.2.1",
 		"7.6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1", "*.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1", "12.3",
 		"1.12.3", "_sip._tcp.3.2.1", "1.2.a", "*.3.2.1.b" };
 
-	(void)state;
 	struct fixture f = start();
 	for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++)
 		put_txt(&f, NAMES[i]);
@@ -270,12 +258,10 @@ image_find__odd_names__found(void **state)
 
 /* Rule: each number and each '*' at a prefix has its bit. An entry sets that of
  * its '*'. */
-static void
-image_prefixes__every_set_of_prefixes__as_put(void **state)
+TEST(image_prefixes__every_set_of_prefixes__as_put)
 {
 	struct tn tn;
 
-	(void)state;
 	assert_int_equal(tn_parse(&tn, "123456789012345", 15, NULL), OK);
 	for (uint32_t i = 0; i < 53; i++) {
 		const uint32_t set = (uint32_t)(i * UINT64_C(2654435761)) & ~1u;
@@ -302,12 +288,10 @@ image_prefixes__every_set_of_prefixes__as_put(void **state)
 }
 
 /* Rule: a number is delegated where it, or one that it begins with, has NS. */
-static void
-image_is_delegated__each_length__at_and_below(void **state)
+TEST(image_is_delegated__each_length__at_and_below)
 {
 	struct tn tn;
 
-	(void)state;
 	assert_int_equal(tn_parse(&tn, "123456789012345", 15, NULL), OK);
 	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
 		char name[] = "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
@@ -323,12 +307,10 @@ image_is_delegated__each_length__at_and_below(void **state)
 }
 
 /* Before anything is stored nothing is found. */
-static void
-image_find__empty_zone__none(void **state)
+TEST(image_find__empty_zone__none)
 {
 	struct fixture f = start();
 
-	(void)state;
 	publish(&f);
 	assert_found(&f, "", MATCH_EMPTY, 0);
 	assert_found(&f, "2.1", MATCH_NONE, 0);
@@ -336,10 +318,49 @@ image_find__empty_zone__none(void **state)
 	stop(&f);
 }
 
+static uint32_t
+data_of(const struct image_version *version, const char *name)
+{
+	const struct owner owner = owner_of(name);
+	struct tree_position pos;
+
+	position_of(&pos, owner_blob(&owner));
+	return position_data(version, &pos);
+}
+
+/* Rule: for a number of any length, the prefetch arrives at the data that
+ * image_find gives, or gives up. */
+TEST(image_prefetch__each_length__arrives_at_data)
+{
+	static const char longest[] = "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
+	struct fixture f = start();
+	struct image_prefetch batch[TN_DIGITS_MAX + 1] = { 0 };
+	struct image_match match;
+
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		struct tn *tn = &batch[n - 1].number;
+		*tn = tn_prefix(tn_of_nibbles(0x123456789012345, 15), n);
+		if (n != 8 && n < 14)
+			put_txt(&f, longest + 2 * (TN_DIGITS_MAX - n));
+	}
+	publish(&f);
+	const struct image_version *version = image_current(f.image);
+	image_prefetch(version, batch, TN_DIGITS_MAX + 1);
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		const char *name = longest + 2 * (TN_DIGITS_MAX - n);
+		if (find(&f, name, &match) == MATCH_EXACT)
+			assert_ptr_equal(
+			    batch[n - 1].at, ref_at(version_base(version), data_of(version, name)));
+		else
+			assert_null(batch[n - 1].at);
+	}
+	assert_null(batch[TN_DIGITS_MAX].at); /* the empty number */
+	stop(&f);
+}
+
 /* RFC 1035 3.3.13: the SOA goes out with the version's serial, and is kept
  * with 0. */
-static void
-image_emit__soa__serial_of_version(void **state)
+TEST(image_emit__soa__serial_of_version)
 {
 	struct fixture f = start();
 	struct record soa = record_soa(&f.arena);
@@ -347,7 +368,6 @@ image_emit__soa__serial_of_version(void **state)
 	struct image_rrset rrset;
 	uint8_t out[64];
 
-	(void)state;
 	put(&f, "", &soa, 1);
 	publish(&f);
 	find(&f, "", &match);
@@ -368,8 +388,7 @@ image_emit__soa__serial_of_version(void **state)
 
 /* Records that hold the number anywhere, or parts of it, come out as they
  * went in; what is left out is no more than that. */
-static void
-image_emit__number_in_records__byte_exact(void **state)
+TEST(image_emit__number_in_records__byte_exact)
 {
 	static const char *const TEXTS[] = { "!^.*$!sip:+12015550123@c.example!", "12015550123",
 		"0012015550123", "2015550123", "5550123", "550123", "120155501234",
@@ -380,7 +399,6 @@ image_emit__number_in_records__byte_exact(void **state)
 	struct record records[40];
 	size_t n = 0;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof TEXTS / sizeof *TEXTS; i++) {
 		records[n++] = record_txt(&f.arena, TEXTS[i]);
 		records[n++] = record_naptr(&f.arena, TEXTS[i]);
@@ -406,14 +424,12 @@ image_emit__number_in_records__byte_exact(void **state)
 
 /* The numbers of one carrier share what they have in common: 1,000 of them in
  * one prefix take their values and four bytes in the node. */
-static void
-image_load__numbers_of_one_carrier__small(void **state)
+TEST(image_load__numbers_of_one_carrier__small)
 {
 	enum { NUMBERS = 1000, BYTES_EACH = 28 };
 	struct fixture f = start();
 	size_t before = image_usage(f.image).used;
 
-	(void)state;
 	for (unsigned i = 0; i < NUMBERS; i++) {
 		char name[64];
 		char text[64];
@@ -433,66 +449,4 @@ image_load__numbers_of_one_carrier__small(void **state)
 	stop(&f);
 }
 
-static uint32_t
-data_of(const struct image_version *version, const char *name)
-{
-	const struct owner owner = owner_of(name);
-	struct tree_position pos;
-
-	position_of(&pos, owner_blob(&owner));
-	return position_data(version, &pos);
-}
-
-/* Rule: for a number of any length, the prefetch arrives at the data that
- * image_find gives, or gives up. */
-static void
-image_prefetch__each_length__arrives_at_data(void **state)
-{
-	static const char longest[] = "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
-	struct fixture f = start();
-	struct image_prefetch batch[TN_DIGITS_MAX + 1] = { 0 };
-	struct image_match match;
-
-	(void)state;
-	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
-		struct tn *tn = &batch[n - 1].number;
-		*tn = tn_prefix(tn_of_nibbles(0x123456789012345, 15), n);
-		if (n != 8 && n < 14)
-			put_txt(&f, longest + 2 * (TN_DIGITS_MAX - n));
-	}
-	publish(&f);
-	const struct image_version *version = image_current(f.image);
-	image_prefetch(version, batch, TN_DIGITS_MAX + 1);
-	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
-		const char *name = longest + 2 * (TN_DIGITS_MAX - n);
-		if (find(&f, name, &match) == MATCH_EXACT)
-			assert_ptr_equal(
-			    batch[n - 1].at, ref_at(version_base(version), data_of(version, name)));
-		else
-			assert_null(batch[n - 1].at);
-	}
-	assert_null(batch[TN_DIGITS_MAX].at); /* the empty number */
-	stop(&f);
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(image_find__rfc4592_example__as_written),
-		cmocka_unit_test(image_find__rfc4592_in_numbers__same),
-		cmocka_unit_test(image_find__block_beside_names__stays_whole),
-		cmocka_unit_test(image_find__empty_wildcard__nodata),
-		cmocka_unit_test(image_find__cuts__nearest_to_apex),
-		cmocka_unit_test(image_find__odd_names__found),
-		cmocka_unit_test(image_prefixes__every_set_of_prefixes__as_put),
-		cmocka_unit_test(image_is_delegated__each_length__at_and_below),
-		cmocka_unit_test(image_find__empty_zone__none),
-		cmocka_unit_test(image_prefetch__each_length__arrives_at_data),
-		cmocka_unit_test(image_emit__soa__serial_of_version),
-		cmocka_unit_test(image_emit__number_in_records__byte_exact),
-		cmocka_unit_test(image_load__numbers_of_one_carrier__small),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -171,8 +171,7 @@ random_pins(struct fixture *f, struct held_version *held, unsigned n)
 /* V1, V2, V3: every version shows what the changes up to it made, look-ups
  * agree with the RFCs, older versions stay as they were until released, an
  * aborted candidate leaves no trace, and no unit of memory is lost. */
-static void
-image__random_changes__as_the_model(void **state)
+TEST(image__random_changes__as_the_model)
 {
 	struct fixture f = start(CAP);
 	struct held_version held[HELD];
@@ -180,7 +179,6 @@ image__random_changes__as_the_model(void **state)
 	/* the zone grows, so twice the rounds take four times as long */
 	const unsigned n_rounds = is_thorough() ? 300 : 100;
 
-	(void)state;
 	for (unsigned round = 1; round <= n_rounds; round++) {
 		random_candidate(&f, round);
 		assert_valid(f.image, image_current(f.image));
@@ -203,12 +201,10 @@ image__random_changes__as_the_model(void **state)
 
 /* Rule: the memory of an image, copied elsewhere, is that image: it shows the
  * same, holds nothing for versions that nobody reads any more, and goes on. */
-static void
-image_adopt__copied_memory__goes_on(void **state)
+TEST(image_adopt__copied_memory__goes_on)
 {
 	struct fixture f = start(CAP);
 
-	(void)state;
 	for (unsigned round = 1; round <= 60; round++) {
 		random_candidate(&f, round);
 		if (round % 20 != 0)
@@ -232,14 +228,12 @@ image_adopt__copied_memory__goes_on(void **state)
 }
 
 /* Rule: an image with a wrong header or length is refused. */
-static void
-image_adopt__something_else__malformed(void **state)
+TEST(image_adopt__something_else__malformed)
 {
 	struct fixture f = start(CAP);
 	size_t len = image_memory(f.image).len;
 	struct image *other = NULL;
 
-	(void)state;
 	assert_int_equal(image_adopt(&other, f.region, CAP, len - 8), ERR_MALFORMED);
 	assert_int_equal(image_adopt(&other, f.region, CAP, 64), ERR_MALFORMED);
 	f.image->region.magic++;
@@ -249,12 +243,10 @@ image_adopt__something_else__malformed(void **state)
 }
 
 /* The first names in a subtree, in order; none from outside it. */
-static void
-image_next_below__random_tops__as_the_model(void **state)
+TEST(image_next_below__random_tops__as_the_model)
 {
 	struct fixture f = start(CAP);
 
-	(void)state;
 	image_begin(f.image);
 	for (unsigned i = 0; i < 600; i++)
 		assert_int_equal(random_change(&f), OK);
@@ -285,8 +277,7 @@ image_next_below__random_tops__as_the_model(void **state)
 
 /* Rule: a carrier's memory usage grows with its names, also those that
  * age since it released them, and goes with them. */
-static void
-image_carrier__names_and_aging__counted(void **state)
+TEST(image_carrier__names_and_aging__counted)
 {
 	const struct blob ocn = { (const uint8_t *)"1510", 4 };
 	struct fixture f = start(CAP);
@@ -294,7 +285,6 @@ image_carrier__names_and_aging__counted(void **state)
 	struct node none_ = { 0 };
 	struct owner owner = { 0 };
 
-	(void)state;
 	assert_int_equal(image_largest_carrier(f.image).bytes, 0);
 	assert_int_equal(owner_push(&owner, "1", 1), OK);
 	struct name_change change = change_of(&f.arena, owner_blob(&owner), &none_, &node);
@@ -315,13 +305,11 @@ image_carrier__names_and_aging__counted(void **state)
 }
 
 /* V6: the cost of a change does not depend on how many names there are. */
-static void
-image_apply__small_and_large_zone__same_cost(void **state)
+TEST(image_apply__small_and_large_zone__same_cost)
 {
 	static const unsigned SIZES[] = { 1000, 100000 };
 	size_t cost[2];
 
-	(void)state;
 	for (unsigned k = 0; k < 2; k++) {
 		struct fixture f = start(32 * 1024 * 1024);
 		struct node node = node_txt(&f.arena, "cnam=A");
@@ -352,13 +340,11 @@ image_apply__small_and_large_zone__same_cost(void **state)
 }
 
 /* Rule: when all names are gone nothing is kept but the emptied root. */
-static void
-image_release__all_names_removed__memory_back(void **state)
+TEST(image_release__all_names_removed__memory_back)
 {
 	struct fixture f = start(CAP);
 	size_t used = image_usage(f.image).used;
 
-	(void)state;
 	image_begin(f.image);
 	for (unsigned i = 0; i < 2000; i++)
 		assert_int_equal(random_change(&f), OK);
@@ -384,13 +370,11 @@ image_release__all_names_removed__memory_back(void **state)
 }
 
 /* V4: a candidate over an image that never held anything can be undone. */
-static void
-image_abort__first_candidate__pristine(void **state)
+TEST(image_abort__first_candidate__pristine)
 {
 	struct fixture f = start(CAP);
 	size_t used = image_usage(f.image).used;
 
-	(void)state;
 	for (unsigned round = 0; round < 3; round++) {
 		image_begin(f.image);
 		for (unsigned i = 0; i < 500; i++)
@@ -405,8 +389,7 @@ image_abort__first_candidate__pristine(void **state)
 }
 
 /* Rule: a change whose removed records are not there is refused. */
-static void
-image_apply__removed_not_there__diverged(void **state)
+TEST(image_apply__removed_not_there__diverged)
 {
 	struct fixture f = start(CAP);
 	struct owner owner = owner_of("3.2.1");
@@ -414,7 +397,6 @@ image_apply__removed_not_there__diverged(void **state)
 	struct node one = node_txt(&f.arena, "cnam=A");
 	struct node two = node_txt(&f.arena, "cnam=B");
 
-	(void)state;
 	image_begin(f.image);
 	struct name_change change = change_of(&f.arena, owner_blob(&owner), &one, &two);
 	assert_int_equal(image_apply(f.image, &change), ERR_DIVERGED);
@@ -429,8 +411,7 @@ image_apply__removed_not_there__diverged(void **state)
 
 /* Rule: load puts a node where none is, only well-formed ones, and the counts
  * tell numbers from other names. */
-static void
-image_load__names__counted_once(void **state)
+TEST(image_load__names__counted_once)
 {
 	struct fixture f = start(CAP);
 	struct node node = node_txt(&f.arena, "cnam=A");
@@ -439,7 +420,6 @@ image_load__names__counted_once(void **state)
 	struct owner host = owner_of("ns1");
 	struct owner apex = owner_of("");
 
-	(void)state;
 	cut_short.rrsets.len--;
 	image_begin(f.image);
 	assert_int_equal(image_load(f.image, owner_blob(&number), &cut_short), ERR_MALFORMED);
@@ -459,14 +439,12 @@ image_load__names__counted_once(void **state)
 }
 
 /* V4: a full region refuses, and abort leaves what was before. */
-static void
-image_apply__region_full__as_before(void **state)
+TEST(image_apply__region_full__as_before)
 {
 	struct fixture f = start(96 * 1024);
 	unsigned round = 1;
 	enum status status = OK;
 
-	(void)state;
 	while (status == OK) {
 		struct zone before;
 		zone_copy(&before, &f.zone);
@@ -501,13 +479,11 @@ image_apply__region_full__as_before(void **state)
 }
 
 /* Rule: versions of one slot are all kept until the slot has passed. */
-static void
-image_release__same_slot_twice__kept(void **state)
+TEST(image_release__same_slot_twice__kept)
 {
 	struct fixture f = start(CAP);
 	struct zone first;
 
-	(void)state;
 	f.zone.slot = 5;
 	f.zone.serial = 5;
 	image_begin(f.image);
@@ -528,8 +504,7 @@ image_release__same_slot_twice__kept(void **state)
 
 /* Rule: a release while a candidate is open changes nothing: what the
  * candidate shares with the version it began with may still be aborted. */
-static void
-image_release__candidate_open__later(void **state)
+TEST(image_release__candidate_open__later)
 {
 	struct fixture f = start(CAP);
 	struct owner one = owner_of("3.2.1");
@@ -539,7 +514,6 @@ image_release__candidate_open__later(void **state)
 	struct name_change add = change_of(&f.arena, owner_blob(&one), &none, &node);
 	struct name_change remove = change_of(&f.arena, owner_blob(&one), &node, &none);
 
-	(void)state;
 	image_begin(f.image);
 	assert_int_equal(image_apply(f.image, &add), OK);
 	image_commit(f.image, 1, 1);
@@ -571,12 +545,10 @@ assert_corrupt(struct fixture *f, const char *what)
 }
 
 /* V2: the check of the tests above does see what is wrong. */
-static void
-image_verify__corruption__reported(void **state)
+TEST(image_verify__corruption__reported)
 {
 	struct fixture f = start(CAP);
 
-	(void)state;
 	image_begin(f.image);
 	for (unsigned i = 0; i < 500; i++)
 		assert_int_equal(random_change(&f), OK);
@@ -640,14 +612,12 @@ invariants_hold(const struct image *image, const struct template *template)
 }
 
 /* Rule: the checks notice a wrong field in each of the central structures. */
-static void
-image_check_invariants__corrupt_field__fails(void **state)
+TEST(image_check_invariants__corrupt_field__fails)
 {
 	struct fixture f = start(CAP);
 	const struct owner owner = owner_of("1");
 	const struct node node = node_txt(&f.arena, "ocn=1000");
 
-	(void)state;
 	image_begin(f.image);
 	assert_int_equal(image_load(f.image, owner_blob(&owner), &node), OK);
 	image_commit(f.image, 1, 1);
@@ -672,14 +642,12 @@ image_check_invariants__corrupt_field__fails(void **state)
 
 /* Rule: replacing values of random numbers for a long time does not make the
  * region grow by more than a third. */
-static void
-image_apply__random_replacing__bounded(void **state)
+TEST(image_apply__random_replacing__bounded)
 {
 	enum { NUMBERS = 20000, CHANGES = 60000 };
 	struct fixture f = start(32 * 1024 * 1024);
 	size_t reserved = 0;
 
-	(void)state;
 	image_begin(f.image);
 	for (unsigned i = 0; i < NUMBERS + CHANGES; i++) {
 		char text[80];
@@ -713,27 +681,4 @@ image_apply__random_replacing__bounded(void **state)
 	stop(&f);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(image__random_changes__as_the_model),
-		cmocka_unit_test(image_adopt__copied_memory__goes_on),
-		cmocka_unit_test(image_adopt__something_else__malformed),
-		cmocka_unit_test(image_next_below__random_tops__as_the_model),
-		cmocka_unit_test(image_carrier__names_and_aging__counted),
-		cmocka_unit_test(image_apply__small_and_large_zone__same_cost),
-		cmocka_unit_test(image_release__all_names_removed__memory_back),
-		cmocka_unit_test(image_abort__first_candidate__pristine),
-		cmocka_unit_test(image_apply__removed_not_there__diverged),
-		cmocka_unit_test(image_load__names__counted_once),
-		cmocka_unit_test(image_apply__region_full__as_before),
-		cmocka_unit_test(image_release__same_slot_twice__kept),
-		cmocka_unit_test(image_release__candidate_open__later),
-		cmocka_unit_test(image_verify__corruption__reported),
-		cmocka_unit_test(image_check_invariants__corrupt_field__fails),
-		cmocka_unit_test(image_apply__random_replacing__bounded),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

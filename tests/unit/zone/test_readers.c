@@ -129,8 +129,7 @@ change(struct image *image, struct arena *arena, uint64_t *seed)
 }
 
 /* V1: a version that a reader holds is never written to. */
-static void
-image__readers_beside_writer__no_race(void **state)
+TEST(image__readers_beside_writer__no_race)
 {
 	struct arena arena;
 	struct image *image = NULL;
@@ -140,7 +139,6 @@ image__readers_beside_writer__no_race(void **state)
 	uint64_t seed = 11;
 	void *region = calloc(1, CAP);
 
-	(void)state;
 	arena_init(&arena);
 	assert_non_null(region);
 	assert_int_equal(image_create(&image, region, CAP), OK);
@@ -178,12 +176,4 @@ image__readers_beside_writer__no_race(void **state)
 	arena_fini(&arena);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(image__readers_beside_writer__no_race),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

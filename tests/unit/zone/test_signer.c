@@ -5,6 +5,7 @@
 
 #include "crypto/crypto.h"
 #include "crypto/sign.h"
+#include "unit/set_up.h"
 
 enum { JOBS = 200, SETS = 64, DATA_LEN = SIGNING_PUBLIC_LEN + 4 };
 
@@ -32,6 +33,8 @@ setup(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, NULL
+
 /* Sign the numbers from `first` on. */
 static bool
 sign(unsigned first, unsigned n, bool should_cache)
@@ -58,12 +61,10 @@ sign(unsigned first, unsigned n, bool should_cache)
 
 /* Rule: several threads, one thread, and a cache that is too small all give the
  * same signatures. */
-static void
-sign__threads_or_cache__same_signatures(void **state)
+TEST(sign__threads_or_cache__same_signatures, FIXTURE)
 {
 	static uint8_t first[JOBS][RRSIG_SIGNATURE];
 
-	(void)state;
 	assert_true(sign(0, JOBS, false));
 	memcpy(first, signatures, sizeof first);
 	assert_int_equal(cache.n_entries, 0);
@@ -79,12 +80,10 @@ sign__threads_or_cache__same_signatures(void **state)
 }
 
 /* Rule: an entry that another thread has half written is not believed. */
-static void
-cache__torn_entry__signed_again(void **state)
+TEST(cache__torn_entry__signed_again, FIXTURE)
 {
 	uint8_t first[RRSIG_SIGNATURE];
 
-	(void)state;
 	cache.n_sets = 1;
 	assert_true(sign(7, 1, true));
 	memcpy(first, signatures[0], sizeof first);
@@ -97,10 +96,8 @@ cache__torn_entry__signed_again(void **state)
 }
 
 /* Rule: a key signs only with its cluster's secrets and its own public key. */
-static void
-sign__foreign_key__fails(void **state)
+TEST(sign__foreign_key__fails, FIXTURE)
 {
-	(void)state;
 	key.public[0] ^= 1;
 	assert_false(sign(0, 1, true));
 	key.public[0] ^= 1;
@@ -110,18 +107,4 @@ sign__foreign_key__fails(void **state)
 	assert_int_equal(cache.n_entries, 0);
 }
 
-#define CASE(name) cmocka_unit_test_setup(name, setup)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(sign__threads_or_cache__same_signatures),
-		CASE(cache__torn_entry__signed_again),
-		CASE(sign__foreign_key__fails),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

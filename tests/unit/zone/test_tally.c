@@ -225,33 +225,20 @@ play(unsigned seed, size_t region_len)
 }
 
 /* Rule: a version's tallies are exact, whatever its candidate does. */
-static void
-tally__random_changes__equals_slow_count(void **state)
+TEST(tally__random_changes__equals_slow_count)
 {
-	(void)state;
 	for (unsigned seed = 1; seed <= SEEDS; seed++)
 		assert_int_equal(play(seed, REGION), 0);
 }
 
 /* Rule: a change whose tallies do not fit fails, and leaks nothing. */
-static void
-tally__region_full__change_refused(void **state)
+TEST(tally__region_full__change_refused)
 {
 	unsigned n_full = 0;
 
-	(void)state;
 	for (unsigned seed = 1; seed <= SEEDS; seed++)
 		n_full += play(seed, 12000 + 320 * seed);
 	assert_in_range(n_full, SEEDS, SEEDS * (SLOTS - 5));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tally__random_changes__equals_slow_count),
-		cmocka_unit_test(tally__region_full__change_refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -37,12 +37,10 @@ same_template(struct template_parts a, struct template_parts b)
 
 /* Rule: numbers that differ in the number itself, whole or national, and in
  * values of attributes share a template. */
-static void
-template_split__number_and_value__shared(void **state)
+TEST(template_split__number_and_value__shared)
 {
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
 	struct template_parts a =
 	    split(&arena, 12015550123, "!^.*$!sip:+12015550123;n=2015550123@c!", "cnam=ALICE");
@@ -56,12 +54,10 @@ template_split__number_and_value__shared(void **state)
 
 /* Rule: what is part of the template differs: host, shared attributes, fewer
  * than seven digits of the number, and values of names that are no number. */
-static void
-template_split__other_differences__apart(void **state)
+TEST(template_split__other_differences__apart)
 {
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
 	struct template_parts a =
 	    split(&arena, 12015550123, "!^.*$!sip:+12015550123@c!", "ocn=1510");
@@ -82,13 +78,11 @@ template_split__other_differences__apart(void **state)
 }
 
 /* Rule: a name with an invalid OCN has no holder, rather than that of its block. */
-static void
-template_split__invalid_ocn__held_by_nobody(void **state)
+TEST(template_split__invalid_ocn__held_by_nobody)
 {
 	struct arena arena;
 	struct template head;
 
-	(void)state;
 	arena_init(&arena);
 	const struct template_parts parts = split(&arena, 12015550123, "!^.*$!sip:a@c!", "ocn=?");
 	memcpy((uint8_t *)&head + TEMPLATE_HEAD, parts.body.data, sizeof head - TEMPLATE_HEAD);
@@ -98,13 +92,11 @@ template_split__invalid_ocn__held_by_nobody(void **state)
 
 /* Rule: bytes that are not the encoding of model/rrset.h are refused, cut
  * anywhere. */
-static void
-template_split__cut_short__malformed(void **state)
+TEST(template_split__cut_short__malformed)
 {
 	struct arena arena;
 	struct template_parts parts;
 
-	(void)state;
 	arena_init(&arena);
 	struct node node = node_txt(&arena, "cnam=ALICE");
 	for (size_t len = 1; len < node.rrsets.len; len++) {
@@ -146,13 +138,11 @@ write_back(struct arena *arena, struct record record)
 }
 
 /* Rule: values of any length are read back, and skipped as a whole. */
-static void
-template_write__short_and_long__same(void **state)
+TEST(template_write__short_and_long__same)
 {
 	static const size_t LENS[] = { 0, 1, 122, 123, 124, 249, 250, 251, 256, 60000 };
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
 	for (size_t i = 0; i < sizeof LENS / sizeof *LENS; i++)
 		(void)write_back(&arena, record_cert(&arena, 9, LENS[i]));
@@ -161,13 +151,11 @@ template_write__short_and_long__same(void **state)
 
 /* Rule: text in capitals takes six bits a character, whatever its length, and
  * other text is kept as it is. */
-static void
-template_write__capitals__same_from_less(void **state)
+TEST(template_write__capitals__same_from_less)
 {
 	struct arena arena;
 	char text[256] = "cnam=";
 
-	(void)state;
 	arena_init(&arena);
 	for (size_t n = 1; n <= 200; n++) {
 		text[4 + n] = (char)(' ' + n * 37 % 64);
@@ -185,17 +173,4 @@ template_write__capitals__same_from_less(void **state)
 	arena_fini(&arena);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(template_split__number_and_value__shared),
-		cmocka_unit_test(template_split__other_differences__apart),
-		cmocka_unit_test(template_split__invalid_ocn__held_by_nobody),
-		cmocka_unit_test(template_split__cut_short__malformed),
-		cmocka_unit_test(template_write__short_and_long__same),
-		cmocka_unit_test(template_write__capitals__same_from_less),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -74,14 +74,12 @@ assert_holds(const struct fixture *f, const struct owner *keys, size_t n)
 
 /* Rule: keys come out in owner order, each by its own name, until removed;
  * the first behind any bytes and the existing part of any name are right. */
-static void
-other__random_keys__as_sorted_array(void **state)
+TEST(other__random_keys__as_sorted_array)
 {
 	static struct owner keys[KEYS];
 	struct fixture f = start();
 	size_t n = 0;
 
-	(void)state;
 	for (unsigned i = 0; i < KEYS; i++) {
 		struct owner key = random_key(&f.seed);
 		struct blob bytes = owner_blob(&key);
@@ -148,12 +146,10 @@ depth_of(const struct fixture *f, uint32_t ref)
 }
 
 /* Rule: a walk among many hosts takes about the logarithm of their count. */
-static void
-trie_put__many_hosts__shallow(void **state)
+TEST(trie_put__many_hosts__shallow)
 {
 	struct fixture f = start();
 
-	(void)state;
 	for (unsigned i = 0; i < MANY; i++) {
 		char text[32];
 		struct owner key = { 0 };
@@ -165,13 +161,4 @@ trie_put__many_hosts__shallow(void **state)
 	free(f.region);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(other__random_keys__as_sorted_array),
-		cmocka_unit_test(trie_put__many_hosts__shallow),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

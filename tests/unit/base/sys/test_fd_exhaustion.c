@@ -6,12 +6,10 @@
 #include "base/sys/fd_exhaustion.h"
 
 /* Rule: one line when exhaustion begins, and one with a count when it ends. */
-static void
-fd_exhaustion__many_failures__two_lines(void **state)
+TEST(fd_exhaustion__many_failures__two_lines)
 {
 	struct fd_exhaustion exhaustion = { 0 };
 
-	(void)state;
 	assert_int_equal(fd_exhaustion_end(&exhaustion, 5000), 0);
 	assert_true(fd_exhaustion_count(&exhaustion, 5000));
 	for (uint64_t ms = 5100; ms <= 9000; ms += 100)
@@ -23,12 +21,10 @@ fd_exhaustion__many_failures__two_lines(void **state)
 
 /* Rule: a client that replaces one that left does not end the
  * exhaustion. */
-static void
-fd_exhaustion__successes_between_failures__goes_on(void **state)
+TEST(fd_exhaustion__successes_between_failures__goes_on)
 {
 	struct fd_exhaustion exhaustion = { 0 };
 
-	(void)state;
 	assert_true(fd_exhaustion_count(&exhaustion, 100));
 	for (uint64_t ms = 200; ms < 9000; ms += 900) {
 		assert_int_equal(fd_exhaustion_end(&exhaustion, ms), 0);
@@ -36,13 +32,4 @@ fd_exhaustion__successes_between_failures__goes_on(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(fd_exhaustion__many_failures__two_lines),
-		cmocka_unit_test(fd_exhaustion__successes_between_failures__goes_on),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -113,16 +113,16 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down
+
 /* Rule: all bytes are read and written, also if a call transfers only some. */
-static void
-file_write_at__short_counts__whole(void **state)
+TEST(file_write_at__short_counts__whole, FIXTURE)
 {
 	struct reason reason = { "" };
 	char back[16] = "";
 	size_t got = 0;
 	int fd = open(path, O_RDWR | O_CREAT, 0600);
 
-	(void)state;
 	assert_int_equal(file_write_at(&broken, fd, path, "0123456789", 10, 5, &reason), OK);
 	assert_int_equal(file_read_at(&broken, fd, path, back, 10, 5, &got, &reason), OK);
 	assert_int_equal(got, 10);
@@ -133,15 +133,13 @@ file_write_at__short_counts__whole(void **state)
 }
 
 /* Rule: a call that a signal interrupted is repeated. */
-static void
-file_write_at__interrupted__goes_on(void **state)
+TEST(file_write_at__interrupted__goes_on, FIXTURE)
 {
 	struct reason reason = { "" };
 	char back[8] = "";
 	size_t got = 0;
 	int fd = open(path, O_RDWR | O_CREAT, 0600);
 
-	(void)state;
 	fail_errno = EINTR;
 	fail_at = 2;
 	assert_int_equal(file_write_at(&broken, fd, path, "abcdefg", 7, 0, &reason), OK);
@@ -152,8 +150,7 @@ file_write_at__interrupted__goes_on(void **state)
 }
 
 /* Rule: the status tells what the caller can do, the reason names the path. */
-static void
-file_write_at__failures__status_and_words(void **state)
+TEST(file_write_at__failures__status_and_words, FIXTURE)
 {
 	static const struct {
 		int error;
@@ -162,7 +159,6 @@ file_write_at__failures__status_and_words(void **state)
 		{ ENFILE, ERR_BUSY }, { EIO, ERR_IO }, { EROFS, ERR_IO }, { ENOENT, ERR_IO } };
 	int fd = open(path, O_RDWR | O_CREAT, 0600);
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct reason reason = { "" };
 		fail_errno = rows[i].error;
@@ -176,14 +172,12 @@ file_write_at__failures__status_and_words(void **state)
 }
 
 /* Rule: whichever call fails, the file has the whole old or new content. */
-static void
-file_replace__each_call_fails__old_or_new(void **state)
+TEST(file_replace__each_call_fails__old_or_new, FIXTURE)
 {
 	static const char old[] = "old content";
 	static const char new[] = "the new content";
 	struct reason reason = { "" };
 
-	(void)state;
 	fail_errno = EIO;
 	for (int at = 1;; at++) {
 		char back[64] = "";
@@ -213,14 +207,12 @@ file_replace__each_call_fails__old_or_new(void **state)
 }
 
 /* Rule: the file has the caller's mode, whatever an earlier attempt left. */
-static void
-file_replace__leftover_and_mode__as_asked(void **state)
+TEST(file_replace__leftover_and_mode__as_asked, FIXTURE)
 {
 	struct reason reason = { "" };
 	struct stat st;
 	char temporary[sizeof path + 4];
 
-	(void)state;
 	snprintf(temporary, sizeof temporary, "%s.new", path);
 	assert_int_equal(symlink("/nonexistent", temporary), 0);
 	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason), OK);
@@ -231,14 +223,12 @@ file_replace__leftover_and_mode__as_asked(void **state)
 }
 
 /* Rule: a file of `cap` bytes is read, a longer one is refused. */
-static void
-file_load__sizes__limits(void **state)
+TEST(file_load__sizes__limits, FIXTURE)
 {
 	struct reason reason = { "" };
 	char back[8];
 	size_t len = 99;
 
-	(void)state;
 	assert_int_equal(file_load(path, back, sizeof back, &len, &reason), ERR_NOT_FOUND);
 	assert_int_equal(len, 99);
 	assert_int_equal(file_replace(&file_ops_system, path, "12345678", 8, &reason), OK);
@@ -249,12 +239,10 @@ file_load__sizes__limits(void **state)
 }
 
 /* Rule: a directory that cannot be synced is an error. */
-static void
-file_sync_directory__missing__io(void **state)
+TEST(file_sync_directory__missing__io, FIXTURE)
 {
 	struct reason reason = { "" };
 
-	(void)state;
 	assert_int_equal(file_sync_directory(&file_ops_system, dir.path, &reason), OK);
 	assert_int_equal(file_sync_directory(&file_ops_system, "/nonexistent/x", &reason), ERR_IO);
 	assert_non_null(strstr(reason.text, "/nonexistent/x"));
@@ -262,13 +250,11 @@ file_sync_directory__missing__io(void **state)
 
 /* Rule: closed standard descriptors are opened on /dev/null, so that no file
  * gets their numbers. */
-static void
-file_open_standard__closed__dev_null(void **state)
+TEST(file_open_standard__closed__dev_null, FIXTURE)
 {
 	int exit_code = -1;
 	pid_t child = fork();
 
-	(void)state;
 	if (child == 0) {
 		close(STDIN_FILENO);
 		close(STDERR_FILENO);
@@ -284,12 +270,10 @@ file_open_standard__closed__dev_null(void **state)
 
 /* Rule: a file that other users can write to is refused; one that does not
  * exist is not. */
-static void
-file_check_owner__others_may_write__refused(void **state)
+TEST(file_check_owner__others_may_write__refused, FIXTURE)
 {
 	struct reason reason = { "" };
 
-	(void)state;
 	assert_int_equal(file_check_owner(path, &reason), OK);
 	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason), OK);
 	assert_int_equal(file_check_owner(path, &reason), OK);
@@ -299,12 +283,10 @@ file_check_owner__others_may_write__refused(void **state)
 }
 
 /* Rule: a file of another user is refused, and the reason says who that is. */
-static void
-file_check_owner__of_another_user__refused(void **state)
+TEST(file_check_owner__of_another_user__refused, FIXTURE)
 {
 	struct reason reason = { "" };
 
-	(void)state;
 	if (geteuid() != 0)
 		SKIP_TEST("needs root, to give a file away");
 	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason), OK);
@@ -313,30 +295,4 @@ file_check_owner__of_another_user__refused(void **state)
 	assert_non_null(strstr(reason.text, "belongs to user uid 12345"));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(
-		    file_write_at__short_counts__whole, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_write_at__interrupted__goes_on, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_write_at__failures__status_and_words, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_replace__each_call_fails__old_or_new, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_replace__leftover_and_mode__as_asked, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(file_load__sizes__limits, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_sync_directory__missing__io, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_open_standard__closed__dev_null, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_check_owner__others_may_write__refused, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    file_check_owner__of_another_user__refused, set_up, tear_down),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -40,10 +40,8 @@ line_of(const char *word, const struct log_style *style)
 }
 
 /* Rule: format text has time, level, event and a sentence. */
-static void
-log_line_write__text__sentence(void **state)
+TEST(log_line_write__text__sentence)
 {
-	(void)state;
 	assert_string_equal(
 	    line_of("b c", &text), "1970-01-01T00:00:01.500Z warning test: a b c and 42, {else}\n");
 	assert_string_equal(line_of("b", &color),
@@ -52,10 +50,8 @@ log_line_write__text__sentence(void **state)
 }
 
 /* Rule: in key=value, texts with blanks or quotes stand between quotes. */
-static void
-log_line_write__keyvalue__quoted_where_needed(void **state)
+TEST(log_line_write__keyvalue__quoted_where_needed)
 {
-	(void)state;
 	assert_string_equal(line_of("b", &keyvalue),
 	    "time=1970-01-01T00:00:01.500Z level=warning event=test text=\"a b and 42, {else}\" "
 	    "word=b n=42\n");
@@ -66,10 +62,8 @@ log_line_write__keyvalue__quoted_where_needed(void **state)
 }
 
 /* Rule: each line is one JSON object. */
-static void
-log_line_write__json__one_object(void **state)
+TEST(log_line_write__json__one_object)
 {
-	(void)state;
 	assert_string_equal(line_of("\"\\", &json),
 	    "{\"time\":\"1970-01-01T00:00:01.500Z\",\"level\":\"warning\","
 	    "\"event\":\"test\",\"text\":\"a \\\"\\\\ and 42, {else}\","
@@ -78,21 +72,17 @@ log_line_write__json__one_object(void **state)
 
 /* Rule: for systemd's journal a line begins with syslog's priority (4 is
  * warning) and has no time. */
-static void
-log_line_write__journal__priority_and_no_time(void **state)
+TEST(log_line_write__journal__priority_and_no_time)
 {
-	(void)state;
 	assert_string_equal(line_of("b", &journal),
 	    "<4>level=warning event=test text=\"a b and 42, {else}\" word=b n=42\n");
 }
 
 /* Rule: a value cannot forge a line or move the cursor of a terminal. */
-static void
-log_line_write__control_characters__question_marks(void **state)
+TEST(log_line_write__control_characters__question_marks)
 {
 	static const struct log_style *const looks[] = { &text, &keyvalue, &json };
 
-	(void)state;
 	for (size_t i = 0; i < 3; i++) {
 		const char *out = line_of("1\n2\r3\t4\0335\x7f"
 					  "6\xc2\x9b"
@@ -107,8 +97,7 @@ log_line_write__control_characters__question_marks(void **state)
 }
 
 /* Rule: a field that is the whole text is not repeated. */
-static void
-log_line_write__only_field__said_once(void **state)
+TEST(log_line_write__only_field__said_once)
 {
 	char out[LOG_LINE_CAP];
 	const struct log_field fields[] = { log_text("what", "x") };
@@ -120,7 +109,6 @@ log_line_write__only_field__said_once(void **state)
 	static const char expected[] = "{\"time\":\"1970-01-01T00:00:00.000Z\","
 				       "\"level\":\"info\",\"event\":\"test\",\"text\":\"x\"}\n";
 
-	(void)state;
 	size_t len = log_line_write(out, &line, &json);
 	assert_int_equal(len, sizeof expected - 1);
 	assert_memory_equal(out, expected, len);
@@ -129,14 +117,12 @@ log_line_write__only_field__said_once(void **state)
 }
 
 /* Rule: a long value is truncated, and JSON stays valid. */
-static void
-log_line_write__long_value__truncated(void **state)
+TEST(log_line_write__long_value__truncated)
 {
 	static char quotes[6000];
 	static const struct log_style *const looks[] = { &text, &color, &keyvalue, &json,
 		&journal };
 
-	(void)state;
 	memset(quotes, '"', sizeof quotes - 1);
 	for (size_t i = 0; i < 5; i++) {
 		const char *out = line_of(quotes, looks[i]);
@@ -150,15 +136,13 @@ log_line_write__long_value__truncated(void **state)
 }
 
 /* Rule: a line with many long values is not longer than LOG_LINE_CAP. */
-static void
-log_line_write__many_fields__within_the_cap(void **state)
+TEST(log_line_write__many_fields__within_the_cap)
 {
 	static char value[3000];
 	char out[LOG_LINE_CAP];
 	struct log_field fields[40];
 	static const struct log_style *const looks[] = { &keyvalue, &json };
 
-	(void)state;
 	memset(value, 'x', sizeof value - 1);
 	for (size_t i = 0; i < 40; i++)
 		fields[i] = i < 10 ? log_text("key", value) : log_number("number", UINT64_MAX);
@@ -175,12 +159,10 @@ log_line_write__many_fields__within_the_cap(void **state)
 
 /* Rule: after so many lines in a window the excess is counted, and the count is
  * known when the span ends. */
-static void
-log_limit__many__burst_then_counted(void **state)
+TEST(log_limit__many__burst_then_counted)
 {
 	struct log_limit limit = { 0 };
 
-	(void)state;
 	for (unsigned i = 0; i < 9; i++)
 		assert_true(log_limit_admit(&limit, 9, 5000));
 	for (unsigned i = 0; i < 7; i++)
@@ -192,10 +174,8 @@ log_limit__many__burst_then_counted(void **state)
 }
 
 /* Rule: each format and level has the name used in the configuration. */
-static void
-log_names__every_number__word_or_null(void **state)
+TEST(log_names__every_number__word_or_null)
 {
-	(void)state;
 	assert_string_equal(log_format_name(LOG_FORMAT_KEYVALUE), "keyvalue");
 	assert_string_equal(log_level_name(LOG_LEVEL_DEBUG), "debug");
 	assert_null(log_format_name(LOG_FORMATS));
@@ -225,15 +205,13 @@ read_all(int fd)
  * Rule: a reader that stops reading stops nobody. Lines that find no space are
  * dropped and counted, and lines are whole.
  */
-static void
-log_event__nobody_reads__dropped_and_counted(void **state)
+TEST(log_event__nobody_reads__dropped_and_counted)
 {
 	enum { LINES = 5000 }; /* more than a pipe holds */
 	int own_stderr = dup(STDERR_FILENO);
 	char last[LOG_LINE_CAP];
 	int ends[2];
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	assert_int_equal(dup2(ends[1], STDERR_FILENO), STDERR_FILENO);
 	log_configure(LOG_FORMAT_TEXT, LOG_LEVEL_INFO);
@@ -257,14 +235,12 @@ log_event__nobody_reads__dropped_and_counted(void **state)
 }
 
 /* Rule: the same holds for a terminal. */
-static void
-log_event__terminal_stopped__does_not_wait(void **state)
+TEST(log_event__terminal_stopped__does_not_wait)
 {
 	enum { LINES = 5000 };
 	int terminal = posix_openpt(O_RDWR | O_NOCTTY);
 	int code = 0;
 
-	(void)state;
 	if (terminal < 0 || grantpt(terminal) != 0 || unlockpt(terminal) != 0)
 		SKIP_TEST("needs a pseudoterminal");
 	pid_t child = fork();
@@ -283,23 +259,4 @@ log_event__terminal_stopped__does_not_wait(void **state)
 	close(terminal);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(log_line_write__text__sentence),
-		cmocka_unit_test(log_line_write__keyvalue__quoted_where_needed),
-		cmocka_unit_test(log_line_write__json__one_object),
-		cmocka_unit_test(log_line_write__journal__priority_and_no_time),
-		cmocka_unit_test(log_line_write__control_characters__question_marks),
-		cmocka_unit_test(log_line_write__only_field__said_once),
-		cmocka_unit_test(log_line_write__long_value__truncated),
-		cmocka_unit_test(log_line_write__many_fields__within_the_cap),
-		cmocka_unit_test(log_limit__many__burst_then_counted),
-		cmocka_unit_test(log_names__every_number__word_or_null),
-		cmocka_unit_test(log_event__nobody_reads__dropped_and_counted),
-		cmocka_unit_test(log_event__terminal_stopped__does_not_wait),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -10,14 +10,12 @@
 #include <unistd.h>
 
 /* Rule: an error of either sync is reported, with its errno. */
-static void
-parallel_sync_files__one_fails__reported(void **state)
+TEST(parallel_sync_files__one_fails__reported)
 {
 	char path[] = "/tmp/e164d-sync-XXXXXX";
 	int fd = mkstemp(path);
 	struct parallel_sync *sync = parallel_sync_create();
 
-	(void)state;
 	assert_true(fd >= 0 && unlink(path) == 0);
 	for (int i = 0; i < 3; i++) {
 		assert_int_equal(parallel_sync_files(sync, fd, fd), 0);
@@ -31,12 +29,4 @@ parallel_sync_files__one_fails__reported(void **state)
 	close(fd);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(parallel_sync_files__one_fails__reported),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

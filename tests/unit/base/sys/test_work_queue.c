@@ -100,14 +100,12 @@ finish(struct work_queue *queue, struct gate *gate)
 
 /* Rule: however many jobs an account adds, another waits for one of them only.
  * That includes the job that is running when it arrives. */
-static void
-work_queue__many_of_one__other_next(void **state)
+TEST(work_queue__many_of_one__other_next)
 {
 	static const uint64_t accounts[] = { 0, 0, 0, 0, 1510, 5678, 1510 };
 	struct step steps[7];
 	struct gate gate;
 
-	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
 	for (size_t i = 0; i < 7; i++)
 		work_queue_add(queue, make_step(&steps[i], queue, accounts[i], "abcdXMY"[i]));
@@ -117,13 +115,11 @@ work_queue__many_of_one__other_next(void **state)
 }
 
 /* Rule: accounts share the time, not the number of jobs. */
-static void
-work_queue__slow_jobs__fewer_turns(void **state)
+TEST(work_queue__slow_jobs__fewer_turns)
 {
 	struct step steps[7];
 	struct gate gate;
 
-	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
 	for (size_t i = 0; i < 7; i++) {
 		work_queue_add(queue, make_step(&steps[i], queue, i < 2 ? 1 : 2, "XYabcde"[i]));
@@ -134,14 +130,12 @@ work_queue__slow_jobs__fewer_turns(void **state)
 }
 
 /* Rule: in a wide queue, a slow job holds up only its own account. */
-static void
-work_queue_widen__one_blocks__others_run(void **state)
+TEST(work_queue_widen__one_blocks__others_run)
 {
 	struct work_queue *queue = work_queue_create("wide", WORK_NORMAL);
 	struct gate slow, other;
 	struct step own;
 
-	(void)state;
 	memset(trace, 0, sizeof trace);
 	work_queue_widen(queue, 2, 1);
 	work_queue_add(queue, make_gate(&slow));
@@ -157,13 +151,11 @@ work_queue_widen__one_blocks__others_run(void **state)
 }
 
 /* Rule: a job that yields lets other accounts run, but not its own. */
-static void
-work_queue_yield__others_wait__keeps_its_place(void **state)
+TEST(work_queue_yield__others_wait__keeps_its_place)
 {
 	struct step steps[3];
 	struct gate gate;
 
-	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
 	work_queue_add(queue, make_step(&steps[0], queue, 1, 'a'));
 	work_queue_add(queue, make_step(&steps[1], queue, 1, 'b'));
@@ -175,13 +167,11 @@ work_queue_yield__others_wait__keeps_its_place(void **state)
 }
 
 /* Rule: adding a job that waits does nothing. One that runs will run again. */
-static void
-work_queue_add__twice__runs_once_more(void **state)
+TEST(work_queue_add__twice__runs_once_more)
 {
 	struct step step;
 	struct gate gate;
 
-	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
 	work_queue_add(queue, make_step(&step, queue, 0, 'a'));
 	work_queue_add(queue, &step.item);
@@ -194,13 +184,11 @@ work_queue_add__twice__runs_once_more(void **state)
 
 /* Rule: blocked queues delay no other, even if all get their jobs at once. A
  * worker has the name of its queue. */
-static void
-work_queue__others_block__still_served(void **state)
+TEST(work_queue__others_block__still_served)
 {
 	struct work_queue *queues[N_QUEUES];
 	struct gate gates[N_QUEUES];
 
-	(void)state;
 	for (size_t i = 0; i < N_QUEUES; i++)
 		queues[i] = work_queue_create(i % 2 ? "odd" : "even", WORK_NORMAL);
 	for (size_t i = 0; i < N_QUEUES; i++)
@@ -214,14 +202,12 @@ work_queue__others_block__still_served(void **state)
 }
 
 /* Rule: a scheduled job runs while another queue blocks the only worker. */
-static void
-work_queue_schedule__worker_blocks__still_due(void **state)
+TEST(work_queue_schedule__worker_blocks__still_due)
 {
 	struct work_queue *timer = work_queue_create("timer", WORK_BACKGROUND);
 	struct step step;
 	struct gate gate;
 
-	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_BACKGROUND);
 	work_queue_schedule(timer, make_step(&step, timer, 0, 'a'), 1);
 	work_queue_wait(timer);
@@ -232,14 +218,12 @@ work_queue_schedule__worker_blocks__still_due(void **state)
 
 /* Rule: a delay holds back all jobs of its queue and none of another. It does
  * not hold up the end. */
-static void
-work_queue_schedule__not_due__only_its_queue_waits(void **state)
+TEST(work_queue_schedule__not_due__only_its_queue_waits)
 {
 	struct work_queue *paused = work_queue_create("paused", WORK_NORMAL);
 	struct step steps[2];
 	struct gate gate;
 
-	(void)state;
 	work_queue_schedule(paused, make_step(&steps[0], paused, 1, 'a'), UINT_MAX);
 	work_queue_add(paused, make_step(&steps[1], paused, 2, 'b'));
 	finish(blocked_queue(&gate, WORK_NORMAL), &gate);
@@ -248,14 +232,12 @@ work_queue_schedule__not_due__only_its_queue_waits(void **state)
 }
 
 /* Rule: background jobs have a low priority, and normal jobs never get it. */
-static void
-work_queue_create__background__low_priority(void **state)
+TEST(work_queue_create__background__low_priority)
 {
 	const int nice = getpriority(PRIO_PROCESS, 0);
 	struct work_queue *keeps_pool = work_queue_create("idle", WORK_NORMAL);
 	struct gate gate;
 
-	(void)state;
 	finish(blocked_queue(&gate, WORK_BACKGROUND), &gate);
 	assert_true(gate.nice >= 10);
 	finish(blocked_queue(&gate, WORK_NORMAL), &gate);
@@ -276,13 +258,11 @@ run_until_closed(void *arg)
 
 /* Rule: the end waits for the running job, which can tell that it must give up.
  * No other job starts, not even one that is added then. */
-static void
-work_queue_destroy__job_runs__waits_for_it_alone(void **state)
+TEST(work_queue_destroy__job_runs__waits_for_it_alone)
 {
 	struct step steps[2];
 	struct gate gate;
 
-	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
 	make_step(&steps[0], queue, 0, 'a')->run = run_until_closed;
 	work_queue_add(queue, &steps[0].item);
@@ -295,22 +275,12 @@ work_queue_destroy__job_runs__waits_for_it_alone(void **state)
 	assert_string_equal(trace, "a");
 }
 
-int
-main(void)
+static int
+limit_time(void **state)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(work_queue__many_of_one__other_next),
-		cmocka_unit_test(work_queue__slow_jobs__fewer_turns),
-		cmocka_unit_test(work_queue_widen__one_blocks__others_run),
-		cmocka_unit_test(work_queue_yield__others_wait__keeps_its_place),
-		cmocka_unit_test(work_queue_add__twice__runs_once_more),
-		cmocka_unit_test(work_queue__others_block__still_served),
-		cmocka_unit_test(work_queue_schedule__worker_blocks__still_due),
-		cmocka_unit_test(work_queue_schedule__not_due__only_its_queue_waits),
-		cmocka_unit_test(work_queue_create__background__low_priority),
-		cmocka_unit_test(work_queue_destroy__job_runs__waits_for_it_alone),
-	};
-
+	(void)state;
 	(void)alarm(HANG_S);
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return 0;
 }
+
+TEST_MAIN(limit_time, NULL)

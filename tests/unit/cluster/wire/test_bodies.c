@@ -25,8 +25,7 @@ static uint8_t space[8192];
 	} while (0)
 
 /* Rule: a forwarded request arrives as it was, with its tag. */
-static void
-forward_read__written__same(void **state)
+TEST(forward_read__written__same)
 {
 	static const struct request_rr changes[] = {
 		{ .owner = BYTES("\1"
@@ -47,7 +46,6 @@ forward_read__written__same(void **state)
 	struct blob body = { 0 };
 	uint64_t tag = 0;
 
-	(void)state;
 	arena_init(&arena);
 	assert_int_equal(forward_write(&arena, &body, 77, &in), OK);
 	assert_int_equal(forward_read(&arena, &tag, &out, body, &reason), OK);
@@ -106,66 +104,8 @@ one_event(void)
 	return events_encode(&results, &event, 1);
 }
 
-static enum status
-forward_outcome(struct outcome outcome)
-{
-	struct forward_result result = { .tag = 1, .outcome = outcome };
-
-	return read_result(&result, forward_result_write(&results, &result));
-}
-
-/* Rule: subjects, warnings and events from a peer are checked. */
-static void
-forward_result_read__hostile__malformed(void **state)
-{
-	static struct warning many[OUTCOME_WARNINGS_MAX + 1];
-	struct warning bad[] = {
-		{ .subject.tn = tn_of_nibbles(0x1a, 2) },
-		{ .subject.tn = { tn_of_nibbles(0x12, 2).packed | 1 } },
-		{ .subject.is_block = true },
-		{ .count = UINT64_MAX },
-	};
-	const struct blob events = one_event();
-	const struct outcome outcomes[] = {
-		{ .subject = bad[0].subject },
-		{ .dry_events = events },
-		{ .is_dry = true, .dry_events = { events.data, events.len - 1 } },
-		{ .warnings = many, .n_warnings = OUTCOME_WARNINGS_MAX + 1 },
-	};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
-		struct outcome one = { .warnings = &bad[i], .n_warnings = 1 };
-		assert_int_equal(forward_outcome(one), ERR_MALFORMED);
-	}
-	for (size_t i = 0; i < sizeof outcomes / sizeof outcomes[0]; i++)
-		assert_int_equal(forward_outcome(outcomes[i]), ERR_MALFORMED);
-	arena_reset(&results);
-}
-
-/* Rule: a newer leader's warnings are passed on with their messages, also if it summarizes more
- * codes than this release has. */
-static void
-forward_result_read__unknown_warnings__passed_on(void **state)
-{
-	enum { N = OUTCOME_WARNINGS_LISTED + WARNING_CODE_COUNT + 1 };
-	static struct warning warnings[N] = {
-		[N - 1] = { .code = WARNING_CODE_COUNT, .count = 3, .reason = { "news" } },
-	};
-	struct forward_result in = { .tag = 1,
-		.outcome = { .warnings = warnings, .n_warnings = N } };
-	struct forward_result out;
-
-	(void)state;
-	assert_int_equal(read_result(&out, forward_result_write(&results, &in)), OK);
-	warnings[N - 1].code = WARNING_CODE_OTHER;
-	assert_same_outcome(&in.outcome, &out.outcome);
-	arena_reset(&results);
-}
-
 /* Rule: a result has all that the handler needs for its answer. */
-static void
-forward_result_read__written__same(void **state)
+TEST(forward_result_read__written__same)
 {
 	static struct forward_result in = { .tag = 5,
 		.status = OK,
@@ -184,7 +124,6 @@ forward_result_read__written__same(void **state)
 	static struct warning warnings[OUTCOME_WARNINGS_MAX];
 	static struct forward_result out;
 
-	(void)state;
 	in.outcome.warnings = warnings;
 	in.outcome.event_kinds = UINT64_C(1) << 40 | 2;
 	in.outcome.dry_events = one_event();
@@ -210,15 +149,66 @@ forward_result_read__written__same(void **state)
 	assert_int_equal(read_result(&out, body), ERR_MALFORMED);
 }
 
+static enum status
+forward_outcome(struct outcome outcome)
+{
+	struct forward_result result = { .tag = 1, .outcome = outcome };
+
+	return read_result(&result, forward_result_write(&results, &result));
+}
+
+/* Rule: subjects, warnings and events from a peer are checked. */
+TEST(forward_result_read__hostile__malformed)
+{
+	static struct warning many[OUTCOME_WARNINGS_MAX + 1];
+	struct warning bad[] = {
+		{ .subject.tn = tn_of_nibbles(0x1a, 2) },
+		{ .subject.tn = { tn_of_nibbles(0x12, 2).packed | 1 } },
+		{ .subject.is_block = true },
+		{ .count = UINT64_MAX },
+	};
+	const struct blob events = one_event();
+	const struct outcome outcomes[] = {
+		{ .subject = bad[0].subject },
+		{ .dry_events = events },
+		{ .is_dry = true, .dry_events = { events.data, events.len - 1 } },
+		{ .warnings = many, .n_warnings = OUTCOME_WARNINGS_MAX + 1 },
+	};
+
+	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+		struct outcome one = { .warnings = &bad[i], .n_warnings = 1 };
+		assert_int_equal(forward_outcome(one), ERR_MALFORMED);
+	}
+	for (size_t i = 0; i < sizeof outcomes / sizeof outcomes[0]; i++)
+		assert_int_equal(forward_outcome(outcomes[i]), ERR_MALFORMED);
+	arena_reset(&results);
+}
+
+/* Rule: a newer leader's warnings are passed on with their messages, also if it summarizes more
+ * codes than this release has. */
+TEST(forward_result_read__unknown_warnings__passed_on)
+{
+	enum { N = OUTCOME_WARNINGS_LISTED + WARNING_CODE_COUNT + 1 };
+	static struct warning warnings[N] = {
+		[N - 1] = { .code = WARNING_CODE_COUNT, .count = 3, .reason = { "news" } },
+	};
+	struct forward_result in = { .tag = 1,
+		.outcome = { .warnings = warnings, .n_warnings = N } };
+	struct forward_result out;
+
+	assert_int_equal(read_result(&out, forward_result_write(&results, &in)), OK);
+	warnings[N - 1].code = WARNING_CODE_OTHER;
+	assert_same_outcome(&in.outcome, &out.outcome);
+	arena_reset(&results);
+}
+
 /* Rule: a failure comes as the failure that it was. */
-static void
-forward_result_read__failed__status(void **state)
+TEST(forward_result_read__failed__status)
 {
 	struct forward_result in = { .tag = 5, .status = ERR_NOT_LEADER, .leader = 2 };
 	static struct forward_result out;
 	struct writer w = writer_make(space, sizeof space);
 
-	(void)state;
 	const struct blob written = forward_result_write(&results, &in);
 	write_bytes(&w, written.data, written.len);
 	struct blob body = { space, writer_len(&w) };
@@ -230,14 +220,12 @@ forward_result_read__failed__status(void **state)
 
 /* Rule: three kinds of PULL; a snapshot has no first slot, but when it goes
  * on. */
-static void
-pull_read__foreign__checked(void **state)
+TEST(pull_read__foreign__checked)
 {
 	struct pull in = { .kind = PULL_SINCE_SLOT, .value = 41, .last_slot = 50 };
 	struct pull out = { .value = 0 };
 	struct writer w = writer_make(space, sizeof space);
 
-	(void)state;
 	pull_write(&w, &in);
 	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(body.len, 17);
@@ -252,8 +240,7 @@ pull_read__foreign__checked(void **state)
 
 /* Rule: an interrupted snapshot is resumed by slots and by the last name
  * that is there. */
-static void
-pull_read__resumed_snapshot__checked(void **state)
+TEST(pull_read__resumed_snapshot__checked)
 {
 	static const struct pull cases[] = {
 		{ .kind = PULL_STATE },
@@ -279,7 +266,6 @@ pull_read__resumed_snapshot__checked(void **state)
 	};
 	struct pull out;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		uint8_t again[PULL_MAX];
 		struct writer w = writer_make(space, PULL_MAX);
@@ -299,8 +285,7 @@ pull_read__resumed_snapshot__checked(void **state)
 }
 
 /* Rule: head and end of what is pulled read back. */
-static void
-pull_state_read__written__same(void **state)
+TEST(pull_state_read__written__same)
 {
 	struct pull_state in = { .version = VERSION_FIRST,
 		.slot = 9,
@@ -314,7 +299,6 @@ pull_state_read__written__same(void **state)
 	struct pull_end end_out;
 	struct writer w = writer_make(space, sizeof space);
 
-	(void)state;
 	pull_state_write(&w, &in);
 	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(body.len, PULL_STATE_LEN);
@@ -346,15 +330,13 @@ static const struct invitation invitation = {
 
 /* Rule: an invitation survives being carried as text, of any length of name,
  * with white space around it. */
-static void
-invitation_parse__carried__same(void **state)
+TEST(invitation_parse__carried__same)
 {
 	struct invitation in = invitation;
 	struct invitation out;
 	char text[INVITATION_TEXT + 3] = " ";
 	struct reason reason = { "" };
 
-	(void)state;
 	for (size_t len = 1; len <= REGISTRAR_NAME_MAX; len++) {
 		memset(in.name, 'n', len);
 		invitation_format(text + 1, &in);
@@ -373,15 +355,13 @@ invitation_parse__carried__same(void **state)
 
 /* Rule: the terms travel in the first five bytes of the secret. A secret without their tag, as from
  * release 1.2, demands nothing. */
-static void
-invitation_terms__carried__same(void **state)
+TEST(invitation_terms__carried__same)
 {
 	struct invitation in = invitation;
 	struct invitation out;
 	char text[INVITATION_TEXT];
 	struct reason reason = { "" };
 
-	(void)state;
 	memset(in.secret, 0xff, sizeof in.secret);
 	assert_false(invitation_terms(&in).is_learner || invitation_terms(&in).is_closed);
 	for (uint8_t bits = 0; bits < 4; bits++) {
@@ -396,13 +376,11 @@ invitation_terms__carried__same(void **state)
 }
 
 /* Rule: a text that was cut, or is something else, is refused with words. */
-static void
-invitation_parse__corrupt__refused(void **state)
+TEST(invitation_parse__corrupt__refused)
 {
 	struct invitation out;
 	char text[INVITATION_TEXT];
 
-	(void)state;
 	invitation_format(text, &invitation);
 	for (size_t len = 0; len < strlen(text); len++) {
 		struct reason reason = { "" };
@@ -423,8 +401,7 @@ invitation_parse__corrupt__refused(void **state)
 }
 
 /* Rule: JOIN has the new registrar's record, which cannot make it a voter. */
-static void
-join_read__foreign__checked(void **state)
+TEST(join_read__foreign__checked)
 {
 	struct join in = { .secret = { 1, 2, 3 },
 		.name = "r4",
@@ -432,7 +409,6 @@ join_read__foreign__checked(void **state)
 	struct join out;
 	struct writer w = writer_make(space, sizeof space);
 
-	(void)state;
 	join_write(&w, &in);
 	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(join_read(&out, body), OK);
@@ -448,14 +424,12 @@ join_read__foreign__checked(void **state)
 }
 
 /* Rule: a joiner gets secrets and slot, or nothing. */
-static void
-welcome_read__written__same(void **state)
+TEST(welcome_read__written__same)
 {
 	struct welcome in = { .secrets = { 1, 2, 3 }, .slot = 12 };
 	struct welcome out;
 	struct writer w = writer_make(space, sizeof space);
 
-	(void)state;
 	welcome_write(&w, &in);
 	struct blob body = { space, writer_len(&w) };
 	assert_int_equal(welcome_read(&out, body), OK);
@@ -464,24 +438,4 @@ welcome_read__written__same(void **state)
 	ASSERT_EXACT(welcome_read, &out, body);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(forward_read__written__same),
-		cmocka_unit_test(forward_result_read__written__same),
-		cmocka_unit_test(forward_result_read__hostile__malformed),
-		cmocka_unit_test(forward_result_read__unknown_warnings__passed_on),
-		cmocka_unit_test(forward_result_read__failed__status),
-		cmocka_unit_test(pull_read__foreign__checked),
-		cmocka_unit_test(pull_read__resumed_snapshot__checked),
-		cmocka_unit_test(pull_state_read__written__same),
-		cmocka_unit_test(invitation_parse__carried__same),
-		cmocka_unit_test(invitation_terms__carried__same),
-		cmocka_unit_test(invitation_parse__corrupt__refused),
-		cmocka_unit_test(join_read__foreign__checked),
-		cmocka_unit_test(welcome_read__written__same),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

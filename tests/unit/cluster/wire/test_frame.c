@@ -8,13 +8,11 @@
 #include "unit/blob.h"
 
 /* Rule: a head reads back as what it was written from. */
-static void
-peer_head_read__written__same(void **state)
+TEST(peer_head_read__written__same)
 {
 	uint8_t bytes[PEER_HEAD];
 	struct peer_head head;
 
-	(void)state;
 	peer_head_write(bytes, PEER_PULL, 0x010203);
 	assert_memory_equal(bytes, "\0\1\2\3\1\40\0\0", PEER_HEAD);
 	assert_int_equal(peer_head_read(&head, bytes, PEER_BODY_MAX), OK);
@@ -23,8 +21,7 @@ peer_head_read__written__same(void **state)
 }
 
 /* Rule: a malformed head is refused without waiting for its body. */
-static void
-peer_head_read__foreign__refused(void **state)
+TEST(peer_head_read__foreign__refused)
 {
 	static const struct {
 		const char *bytes;
@@ -42,7 +39,6 @@ peer_head_read__foreign__refused(void **state)
 	};
 	struct peer_head head;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof heads / sizeof heads[0]; i++)
 		assert_int_equal(
 		    peer_head_read(&head, (const uint8_t *)heads[i].bytes, 100), heads[i].status);
@@ -50,8 +46,7 @@ peer_head_read__foreign__refused(void **state)
 
 /* Rule: a greeting is accepted if it is well formed, and its range of cluster
  * versions overlaps ours. */
-static void
-greeting_read__foreign__checked(void **state)
+TEST(greeting_read__foreign__checked)
 {
 	struct greeting in = { .software.range = software_own.range,
 		.cluster = "0123456789abcde",
@@ -61,7 +56,6 @@ greeting_read__foreign__checked(void **state)
 	uint8_t bytes[GREETING_MAX];
 	struct blob body = { bytes, GREETING_LEN };
 
-	(void)state;
 	greeting_write(bytes, &in);
 	assert_int_equal(greeting_read(&out, body), OK);
 	assert_memory_equal(out.cluster, in.cluster, sizeof in.cluster);
@@ -86,8 +80,7 @@ greeting_read__foreign__checked(void **state)
 
 /* Rule: the version of a program is short, and harmless wherever it is shown.
  */
-static void
-greeting_read__hostile_version__refused(void **state)
+TEST(greeting_read__hostile_version__refused)
 {
 	static const char harmful[] = { '\0', '\n', '\033', ' ', '|', '"', '%', '\377' };
 	const struct greeting in = { .software.range = software_own.range,
@@ -97,7 +90,6 @@ greeting_read__hostile_version__refused(void **state)
 	uint8_t bytes[GREETING_MAX + 1];
 	struct blob body = { bytes, greeting_write(bytes, &in) };
 
-	(void)state;
 	assert_int_equal(body.len, GREETING_MAX);
 	assert_int_equal(greeting_read(&out, body), OK);
 	assert_string_equal(out.software.version, in.software.version);
@@ -115,12 +107,10 @@ greeting_read__hostile_version__refused(void **state)
 }
 
 /* Rule: a refused registrar can decode the reason. */
-static void
-refusal_read__each__as_told(void **state)
+TEST(refusal_read__each__as_told)
 {
 	static const enum status told[] = { ERR_NOT_OURS, ERR_REFUSED, ERR_NEWER, ERR_BUSY };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof told / sizeof told[0]; i++) {
 		uint8_t byte = (uint8_t)refusal_of(told[i]);
 		assert_int_equal(refusal_read((struct blob){ &byte, 1 }), told[i]);
@@ -131,16 +121,4 @@ refusal_read__each__as_told(void **state)
 	assert_int_equal(refusal_read(BLOB("\1\1")), ERR_MALFORMED);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(peer_head_read__written__same),
-		cmocka_unit_test(peer_head_read__foreign__refused),
-		cmocka_unit_test(greeting_read__foreign__checked),
-		cmocka_unit_test(greeting_read__hostile_version__refused),
-		cmocka_unit_test(refusal_read__each__as_told),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

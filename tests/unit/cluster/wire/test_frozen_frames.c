@@ -25,8 +25,7 @@ static uint8_t space[4096];
 
 /* Rule: an enumerator that travels keeps its number. tests/gate/stable-names records those of the
  * .def tables. */
-static void
-enums__released__same_numbers(void **state)
+TEST(enums__released__same_numbers)
 {
 	static const uint8_t frames[] = { PEER_GREETING, PEER_REFUSAL, PEER_COMPRESSED, PEER_PAXOS,
 		PEER_REQUEST, PEER_RESULT, PEER_DISK, PEER_HEALTH, PEER_PROGRESS, PEER_PULL,
@@ -46,7 +45,6 @@ enums__released__same_numbers(void **state)
 		VALIDATED_STALE, UNDO_ADDED, UNDO_CHANGED, UNDO_REMOVED, UNDO_UNCHANGED,
 		UNDO_REFUSED };
 
-	(void)state;
 	ASSERT_FROZEN(frames, sizeof frames, 0x2a1bb612);
 	ASSERT_FROZEN(connections, sizeof connections, 0x6f2e74b1);
 	ASSERT_FROZEN(messages, sizeof messages, 0x96e90c87);
@@ -54,21 +52,18 @@ enums__released__same_numbers(void **state)
 	ASSERT_FROZEN(results, sizeof results, 0xdfd1755b);
 }
 
-static void
-greeting_write__released__same_bytes(void **state)
+TEST(greeting_write__released__same_bytes)
 {
 	const struct greeting greeting = { .cluster = "0123456789abcde",
 		.registrar = 3,
 		.purpose = PEER_FOR_RPC,
 		.software = { .version = "1.0.0", .range = { 4, 5 }, .conf = 6 } };
 
-	(void)state;
 	peer_head_write(space, PEER_GREETING, 0x010203);
 	ASSERT_FROZEN(space, PEER_HEAD + greeting_write(space + PEER_HEAD, &greeting), 0x1cc0d2b3);
 }
 
-static void
-consensus_write__released__same_bytes(void **state)
+TEST(consensus_write__released__same_bytes)
 {
 	struct paxos_message message = { .from = 1,
 		.run = { 2, 3, 4, { { 5 } } },
@@ -86,7 +81,6 @@ consensus_write__released__same_bytes(void **state)
 		.remembered = { 18, 19, 20, { { 21 } } } };
 	struct writer w = writer_make(space, sizeof space);
 
-	(void)state;
 	message.kind = PAXOS_REMEMBER;
 	consensus_write(&w, &message);
 	message.kind = PAXOS_ACCEPT;
@@ -105,8 +99,7 @@ consensus_write__released__same_bytes(void **state)
 	ASSERT_FROZEN(space, writer_len(&w), 0xb03200f8);
 }
 
-static void
-forward_write__released__same_bytes(void **state)
+TEST(forward_write__released__same_bytes)
 {
 	static const struct request_rr records[] = {
 		{ BYTES("\0011\0012"), TYPE_TXT, CLASS_ANY, 0, BYTES("") },
@@ -133,15 +126,13 @@ forward_write__released__same_bytes(void **state)
 	struct arena arena;
 	struct blob body = { 0 };
 
-	(void)state;
 	arena_init(&arena);
 	assert_int_equal(forward_write(&arena, &body, 13, &request), OK);
 	ASSERT_FROZEN(body.data, body.len, 0xa3845f02);
 	arena_fini(&arena);
 }
 
-static void
-forward_result_write__released__same_bytes(void **state)
+TEST(forward_result_write__released__same_bytes)
 {
 	struct warning warning = { .code = WARNING_CODE_NO_ROUTE,
 		.change = 20,
@@ -172,15 +163,13 @@ forward_result_write__released__same_bytes(void **state)
 		    .n_warnings = 1 } };
 	struct arena arena;
 
-	(void)state;
 	arena_init(&arena);
 	const struct blob body = forward_result_write(&arena, &result);
 	ASSERT_FROZEN(body.data, body.len, 0xade9f49e);
 	arena_fini(&arena);
 }
 
-static void
-pull_write__released__same_bytes(void **state)
+TEST(pull_write__released__same_bytes)
 {
 	static const struct pull pulls[] = {
 		{ PULL_SINCE_SLOT, .value = 4, .last_slot = 5 },
@@ -198,7 +187,6 @@ pull_write__released__same_bytes(void **state)
 	const struct pull_end end = { ERR_NOT_FOUND, 77, { "why" } };
 	struct writer w = writer_make(space, sizeof space);
 
-	(void)state;
 	for (size_t i = 0; i < sizeof pulls / sizeof pulls[0]; i++)
 		pull_write(&w, &pulls[i]);
 	pull_state_write(&w, &head);
@@ -206,8 +194,7 @@ pull_write__released__same_bytes(void **state)
 	ASSERT_FROZEN(space, writer_len(&w), 0xfd15d94c);
 }
 
-static void
-join_write__released__same_bytes(void **state)
+TEST(join_write__released__same_bytes)
 {
 	const struct invitation invitation = { .version = 1,
 		.cluster = "0123456789abcde",
@@ -230,7 +217,6 @@ join_write__released__same_bytes(void **state)
 	struct writer w = writer_make(space, sizeof space);
 	char text[INVITATION_TEXT];
 
-	(void)state;
 	invitation_format(text, &invitation);
 	write_bytes(&w, text, strlen(text));
 	join_write(&w, &join);
@@ -238,18 +224,4 @@ join_write__released__same_bytes(void **state)
 	ASSERT_FROZEN(space, writer_len(&w), 0x7cff906c);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(enums__released__same_numbers),
-		cmocka_unit_test(greeting_write__released__same_bytes),
-		cmocka_unit_test(consensus_write__released__same_bytes),
-		cmocka_unit_test(forward_write__released__same_bytes),
-		cmocka_unit_test(forward_result_write__released__same_bytes),
-		cmocka_unit_test(pull_write__released__same_bytes),
-		cmocka_unit_test(join_write__released__same_bytes),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

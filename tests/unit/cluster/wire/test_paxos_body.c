@@ -73,10 +73,8 @@ assert_same(const struct paxos_message *a, const struct paxos_message *b)
 
 /* Rule: every field of every kind arrives, and the sender is who the channel
  * says that it is. */
-static void
-consensus_read__each_kind__same(void **state)
+TEST(consensus_read__each_kind__same)
 {
-	(void)state;
 	for (int kind = PAXOS_HELLO; kind <= PAXOS_STEPPED_DOWN; kind++) {
 		struct paxos_message in = full((enum paxos_message_kind)kind);
 		struct paxos_message out;
@@ -101,13 +99,11 @@ consensus_read__each_kind__same(void **state)
 }
 
 /* Rule: exact size; a value belongs to ACCEPT and PROMISE alone. */
-static void
-consensus_read__foreign__refused(void **state)
+TEST(consensus_read__foreign__refused)
 {
 	struct paxos_message in = full(PAXOS_HEARTBEAT);
 	struct paxos_message out;
 
-	(void)state;
 	struct blob body = written(&in);
 	assert_int_equal(body.len, CONSENSUS_HEAD);
 	for (size_t cut = 0; cut < body.len; cut++)
@@ -131,13 +127,4 @@ consensus_read__foreign__refused(void **state)
 	assert_int_equal(consensus_read(&out, 3, written(&in), &ops), ERR_MALFORMED);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(consensus_read__each_kind__same),
-		cmocka_unit_test(consensus_read__foreign__refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

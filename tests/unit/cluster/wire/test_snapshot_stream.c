@@ -173,6 +173,8 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down, struct fixture *f
+
 static enum status
 on_begin(void *arg, const struct pull_state *first)
 {
@@ -220,11 +222,59 @@ receive_all(struct fixture *f, const struct snapshot_stream_sink *sink)
 	return status;
 }
 
-/* One state, though it was read while it changed. */
+/* An empty state at slot 6, with the changesets 1, 2, 5 and 6 as frames 2 to 5.
+ * The slots 3 and 4 were skipped. */
 static void
-snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
+make_retained(struct fixture *f)
 {
-	struct fixture *f = *state;
+	static const char *const no_names[NAMES] = { NULL };
+	static const unsigned slots[] = { 1, 2, 5, 6 };
+	const struct digest none = { { 0 } };
+
+	f->n = 2;
+	for (size_t i = 0; i < 4; i++) {
+		add_slot(f, slots[i], (const unsigned[2]){ 0, 3 }, NULL, "x");
+		f->hashes[4] = f->hashes[2];
+	}
+	add_state(f, 6, &none);
+	f->n = 0;
+	add_state(f, 6, &none);
+	add_names(f, 6, 0, NAMES, no_names);
+	f->n = 7;
+}
+
+/* Rule: the retained changesets may begin anywhere, but must reach the state
+ * without a hole. */
+TEST(snapshot_stream_feed__retained_changeset_missing__refused, FIXTURE)
+{
+	for (size_t i = 2; i <= 5; i++) {
+		make_retained(f);
+		assert_int_equal(receive_all(f, NULL), OK);
+		memmove(f->frames + i, f->frames + i + 1, (--f->n - i) * sizeof f->frames[0]);
+		assert_int_equal(receive_all(f, NULL), i == 2 ? OK : ERR_MALFORMED);
+	}
+}
+
+/* Rule: a peer cannot alter a retained changeset, although no digest covers
+ * it. */
+TEST(snapshot_stream_feed__retained_changeset_altered__refused, FIXTURE)
+{
+	make_retained(f);
+	for (size_t i = 2; i <= 5; i++) {
+		uint8_t *body = (uint8_t *)(uintptr_t)f->frames[i].body.data;
+		for (size_t k = 0; k < f->frames[i].body.len; k++) {
+			body[k] ^= 1;
+			if (receive_all(f, NULL) == OK)
+				fail_msg("frame %zu, byte %zu", i, k);
+			body[k] ^= 1;
+		}
+	}
+	assert_int_equal(receive_all(f, NULL), OK);
+}
+
+/* One state, though it was read while it changed. */
+TEST(snapshot_stream_feed__ranges_of_three_slots__last_one, FIXTURE)
+{
 	const struct snapshot_stream_sink sink = { f, on_begin, on_node, on_slot, NULL, NULL };
 
 	assert_int_equal(receive_all(f, &sink), OK);
@@ -240,10 +290,8 @@ snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
 }
 
 /* Frames left out, doubled or exchanged are never a snapshot. */
-static void
-snapshot_stream_feed__frame_missing_or_moved__refused(void **state)
+TEST(snapshot_stream_feed__frame_missing_or_moved__refused, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct frame all[FRAMES_MAX];
 	size_t n = f->n;
 
@@ -264,11 +312,8 @@ snapshot_stream_feed__frame_missing_or_moved__refused(void **state)
 
 /* Every flipped bit is seen, by the digest at the latest; but for the slot of a
  * range in which nothing changed. */
-static void
-snapshot_stream_feed__each_bit_of_names_flipped__refused(void **state)
+TEST(snapshot_stream_feed__each_bit_of_names_flipped__refused, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	for (size_t i = 1; i <= 3; i++) {
 		uint8_t *body = (uint8_t *)(uintptr_t)f->frames[i].body.data;
 		for (size_t k = 64; k < f->frames[i].body.len * 8; k++) {
@@ -282,11 +327,8 @@ snapshot_stream_feed__each_bit_of_names_flipped__refused(void **state)
 }
 
 /* Rule: a state with another digest than its last STATE is refused. */
-static void
-snapshot_stream_feed__other_digest__diverged(void **state)
+TEST(snapshot_stream_feed__other_digest__diverged, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	f->n--;
 	f->digest.lane[2]++;
 	add_state(f, 3, &f->digest);
@@ -313,11 +355,9 @@ add_events(struct fixture *f, const unsigned (*positions)[2], size_t n)
 }
 
 /* Rule: a snapshot with a gap in its history is refused. */
-static void
-snapshot_stream_feed__event_missing__diverged(void **state)
+TEST(snapshot_stream_feed__event_missing__diverged, FIXTURE)
 {
 	static const unsigned positions[][2] = { { 1, 0 }, { 1, 5 } };
-	struct fixture *f = *state;
 	const struct frame slots[] = { f->frames[4], f->frames[5] };
 
 	f->n = 4; /* all names */
@@ -333,13 +373,11 @@ snapshot_stream_feed__event_missing__diverged(void **state)
 
 /* Rule: events come once, in order, in whole slots, and only those of slots
  * whose changesets do not follow. A broken transfer resumes behind them. */
-static void
-snapshot_stream_feed__events_out_of_order__refused(void **state)
+TEST(snapshot_stream_feed__events_out_of_order__refused, FIXTURE)
 {
 	static const unsigned wrong[][2][2] = { { { 1, 1 }, { 1, 1 } }, { { 1, 1 }, { 1, 0 } },
 		{ { 0, 0 }, { 1, 0 } }, { { 1, 0 }, { 2, 0 } } };
 	static const unsigned right[][2] = { { 1, 0 }, { 1, 5 } };
-	struct fixture *f = *state;
 	struct pull rest;
 
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
@@ -361,8 +399,7 @@ snapshot_stream_feed__events_out_of_order__refused(void **state)
 }
 
 /* Rule: a state that broke off after any frame says what is missing. */
-static void
-snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
+TEST(snapshot_stream_remaining__after_each_frame__what_is_missing, FIXTURE)
 {
 	static const struct {
 		uint64_t value;
@@ -378,7 +415,6 @@ snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
 		{ 2, 3, PULL_ALL_NAMES, 0 },
 		{ 3, 3, PULL_ALL_NAMES, 0 },
 	};
-	struct fixture *f = *state;
 	struct pull out;
 
 	for (f->n = 0; f->n < sizeof rest / sizeof rest[0]; f->n++) {
@@ -393,11 +429,9 @@ snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
 }
 
 /* Rule: a resumed snapshot includes all changes since the interruption. */
-static void
-snapshot_stream_feed__went_on_later__last_slot(void **state)
+TEST(snapshot_stream_feed__went_on_later__last_slot, FIXTURE)
 {
 	static const char *const after[NAMES] = { "x", NULL, "x", "x", "x", NULL };
-	struct fixture *f = *state;
 	struct digest digest = { { 0 } };
 
 	for (unsigned i = 0; i < NAMES; i++) {
@@ -413,88 +447,4 @@ snapshot_stream_feed__went_on_later__last_slot(void **state)
 	assert_int_equal(f->parser.at.slot, 4);
 }
 
-/* An empty state at slot 6, with the changesets 1, 2, 5 and 6 as frames 2 to 5.
- * The slots 3 and 4 were skipped. */
-static void
-make_retained(struct fixture *f)
-{
-	static const char *const no_names[NAMES] = { NULL };
-	static const unsigned slots[] = { 1, 2, 5, 6 };
-	const struct digest none = { { 0 } };
-
-	f->n = 2;
-	for (size_t i = 0; i < 4; i++) {
-		add_slot(f, slots[i], (const unsigned[2]){ 0, 3 }, NULL, "x");
-		f->hashes[4] = f->hashes[2];
-	}
-	add_state(f, 6, &none);
-	f->n = 0;
-	add_state(f, 6, &none);
-	add_names(f, 6, 0, NAMES, no_names);
-	f->n = 7;
-}
-
-/* Rule: the retained changesets may begin anywhere, but must reach the state
- * without a hole. */
-static void
-snapshot_stream_feed__retained_changeset_missing__refused(void **state)
-{
-	struct fixture *f = *state;
-
-	for (size_t i = 2; i <= 5; i++) {
-		make_retained(f);
-		assert_int_equal(receive_all(f, NULL), OK);
-		memmove(f->frames + i, f->frames + i + 1, (--f->n - i) * sizeof f->frames[0]);
-		assert_int_equal(receive_all(f, NULL), i == 2 ? OK : ERR_MALFORMED);
-	}
-}
-
-/* Rule: a peer cannot alter a retained changeset, although no digest covers
- * it. */
-static void
-snapshot_stream_feed__retained_changeset_altered__refused(void **state)
-{
-	struct fixture *f = *state;
-
-	make_retained(f);
-	for (size_t i = 2; i <= 5; i++) {
-		uint8_t *body = (uint8_t *)(uintptr_t)f->frames[i].body.data;
-		for (size_t k = 0; k < f->frames[i].body.len; k++) {
-			body[k] ^= 1;
-			if (receive_all(f, NULL) == OK)
-				fail_msg("frame %zu, byte %zu", i, k);
-			body[k] ^= 1;
-		}
-	}
-	assert_int_equal(receive_all(f, NULL), OK);
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__retained_changeset_missing__refused, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__retained_changeset_altered__refused, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__ranges_of_three_slots__last_one, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__frame_missing_or_moved__refused, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__each_bit_of_names_flipped__refused, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__other_digest__diverged, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__event_missing__diverged, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__events_out_of_order__refused, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_remaining__after_each_frame__what_is_missing, set_up,
-		    tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__went_on_later__last_slot, set_up, tear_down),
-	};
-
-	return cmocka_run_group_tests_name("cluster/snapshot_stream", tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -74,10 +74,8 @@ static const char *const there_and_back[][2] = {
 };
 
 /* Text gives valid wire form, which gives the same text. */
-static void
-rdata_format__all_types__reads_back(void **state)
+TEST(rdata_format__all_types__reads_back)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof there_and_back / sizeof *there_and_back; i++) {
 		struct reason reason;
 		uint16_t type = 0;
@@ -92,13 +90,11 @@ rdata_format__all_types__reads_back(void **state)
 }
 
 /* Unknown types are written as in RFC 3597 5. */
-static void
-rdata_format__unknown_type__generic(void **state)
+TEST(rdata_format__unknown_type__generic)
 {
 	static const uint8_t data[] = { 0xab, 0x01 };
 	char type[TYPE_TEXT_MAX];
 
-	(void)state;
 	assert_int_equal(rdata_format(text_out, 65400, (struct blob){ data, 2 }), 9);
 	assert_string_equal(text_out, "\\# 2 ab01");
 	rdata_format(text_out, 65400, (struct blob){ data, 0 });
@@ -108,10 +104,8 @@ rdata_format__unknown_type__generic(void **state)
 }
 
 /* Every byte survives in a string, also in the longest record. */
-static void
-rdata_format__all_bytes__read_back(void **state)
+TEST(rdata_format__all_bytes__read_back)
 {
-	(void)state;
 	SLOW_TEST();
 	for (size_t i = 0; i < RDATA_MAX; i++)
 		wire[i] = i % 255 == 0 ? 254 : (uint8_t)i;
@@ -128,8 +122,7 @@ rdata_format__all_bytes__read_back(void **state)
 
 /* Bad text is refused with a reason, also where ldns would make another record
  * of it. */
-static void
-rdata_parse__bad_text__malformed(void **state)
+TEST(rdata_parse__bad_text__malformed)
 {
 	static const char *const lines[] = { "A 1.2.3", "A", "A 1.2.3.4 5", "AAAA 1.2.3.4",
 		"MX 65537 a", "MX -1 a", "MX 1", "NS a..b", "NS a\"b\"", "TXT", "TXT \\256",
@@ -142,7 +135,6 @@ rdata_parse__bad_text__malformed(void **state)
 		"TYPE9 \\# 2 ab", "TYPE65400 \\# 1 a", "TYPE65400 \\# 65537 ab", "A \\# 3 aabbcc",
 		"A \\# 5 0102030405", "NAPTR \\# 2 0000" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
 		struct reason reason;
 		uint16_t type = 0;
@@ -154,15 +146,13 @@ rdata_parse__bad_text__malformed(void **state)
 }
 
 /* RFC 1035 3.3: a character-string has at most 255 bytes. */
-static void
-rdata_parse__long_string__refused(void **state)
+TEST(rdata_parse__long_string__refused)
 {
 	char line[300];
 	struct reason reason;
 	uint16_t type = 0;
 	size_t len = 0;
 
-	(void)state;
 	int head = snprintf(line, sizeof line, "TXT ");
 	memset(line + head, 'x', 256);
 	line[head + 255] = '\0';
@@ -174,12 +164,10 @@ rdata_parse__long_string__refused(void **state)
 }
 
 /* Types are read by name and number; other words and numbers are refused. */
-static void
-type_parse__names_and_numbers(void **state)
+TEST(type_parse__names_and_numbers)
 {
 	uint16_t type = 0;
 
-	(void)state;
 	assert_true(type_parse(&type, "naptr"));
 	assert_int_equal(type, 35);
 	assert_true(type_parse(&type, "type35"));
@@ -192,12 +180,10 @@ type_parse__names_and_numbers(void **state)
 }
 
 /* Times have optional units and fit into 32 bits. */
-static void
-ttl_parse__times__seconds(void **state)
+TEST(ttl_parse__times__seconds)
 {
 	uint32_t ttl = 5;
 
-	(void)state;
 	assert_true(ttl_parse(&ttl, "300"));
 	assert_int_equal(ttl, 300);
 	assert_true(ttl_parse(&ttl, "1w2d3h4m5s"));
@@ -211,18 +197,4 @@ ttl_parse__times__seconds(void **state)
 	assert_false(ttl_parse(&ttl, "-1"));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(rdata_format__all_types__reads_back),
-		cmocka_unit_test(rdata_format__unknown_type__generic),
-		cmocka_unit_test(rdata_format__all_bytes__read_back),
-		cmocka_unit_test(rdata_parse__bad_text__malformed),
-		cmocka_unit_test(rdata_parse__long_string__refused),
-		cmocka_unit_test(type_parse__names_and_numbers),
-		cmocka_unit_test(ttl_parse__times__seconds),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -19,10 +19,8 @@ expect(const char *text, const char *want)
 }
 
 /* '@', omitted and relative names; TTL and class in either order. */
-static void
-zone_reader_next__owners_and_ttls(void **state)
+TEST(zone_reader_next__owners_and_ttls)
 {
-	(void)state;
 	expect("$TTL 10m\n"
 	       "@ IN SOA a b 1 2 3 4 5\n"
 	       "   NS ns1\n"
@@ -45,10 +43,8 @@ zone_reader_next__owners_and_ttls(void **state)
 }
 
 /* The same word is another name after a new $ORIGIN. */
-static void
-zone_reader_next__same_word_again__name_by_its_origin(void **state)
+TEST(zone_reader_next__same_word_again__name_by_its_origin)
 {
-	(void)state;
 	expect("$TTL 1\n"
 	       "a TXT 1\n"
 	       "a TXT 2\n"
@@ -73,10 +69,8 @@ zone_reader_next__same_word_again__name_by_its_origin(void **state)
 
 /* Parentheses join lines; in quotes and comments they have no meaning (RFC 1035
  * 5.1). */
-static void
-zone_reader_next__parentheses_and_quotes(void **state)
+TEST(zone_reader_next__parentheses_and_quotes)
 {
-	(void)state;
 	expect("a 1 TXT ( one ; not two\n"
 	       "  \"th;ree (\" ) four\n"
 	       "b 1 TXT\tx;y\r\n"
@@ -90,10 +84,8 @@ zone_reader_next__parentheses_and_quotes(void **state)
 
 /* A missing TTL is that of the record before, or the SOA's minimum, or an
  * error. */
-static void
-zone_reader_next__no_ttl__settled_or_said(void **state)
+TEST(zone_reader_next__no_ttl__settled_or_said)
 {
-	(void)state;
 	expect("a TXT x\nb 5 TXT x\nc TXT x\n",
 	    "1:1! the TTL is missing: add it here, or put a $TTL line before\n"
 	    "2: b. 5 TXT \"x\"\n3: c. 5 TXT \"x\"\nend\n");
@@ -107,10 +99,8 @@ zone_reader_next__no_ttl__settled_or_said(void **state)
 
 /* Files cannot write below the names that the registry uses itself. The control
  * socket, to which their records go, could. */
-static void
-zone_reader_next__private_name__refused(void **state)
+TEST(zone_reader_next__private_name__refused)
 {
-	(void)state;
 	expect("a._KEY._Registry 9 TXT x\n"
 	       " 9 TXT y\n"
 	       "a 9 TXT good\n",
@@ -120,10 +110,8 @@ zone_reader_next__private_name__refused(void **state)
 }
 
 /* Each error has its position, and the next record is read. */
-static void
-zone_reader_next__faults__said_and_passed(void **state)
+TEST(zone_reader_next__faults__said_and_passed)
 {
-	(void)state;
 	expect("$TTL 1\n"
 	       " A 192.0.2.1\n"
 	       "a..b A 192.0.2.1\n"
@@ -160,26 +148,9 @@ zone_reader_next__faults__said_and_passed(void **state)
 	    "17: a. 1 TXT \"good\"\nend\n");
 }
 
-/* The lines after a bad one do not fall to the name before it. */
-static void
-zone_reader_next__bad_owner__not_inherited(void **state)
-{
-	(void)state;
-	expect("a 1 TXT x\nb..c TXT y\n TXT z\na TXT x\nb TXT \"y\n TXT z\n",
-	    "1: a. 1 TXT \"x\"\n"
-	    "2:1! 'b..c' is not a domain name\n"
-	    "3:1! the record needs a name at the beginning of its line\n"
-	    "4: a. 1 TXT \"x\"\n"
-	    "5:1! the closing quote is missing\n"
-	    "6:1! the record needs a name at the beginning of its line\n"
-	    "end\n");
-}
-
 /* An open parenthesis is reported in the first line of its record. */
-static void
-zone_reader_next__open_parenthesis__said_where_it_opens(void **state)
+TEST(zone_reader_next__open_parenthesis__said_where_it_opens)
 {
-	(void)state;
 	expect("a 1 TXT ( b\n c\n", "1:1! unbalanced parentheses\nend\n");
 	expect("a 1 TXT ( b\nc 1 TXT ( d )\ne 1 TXT f\n",
 	    "1:1! unbalanced parentheses\n"
@@ -187,10 +158,8 @@ zone_reader_next__open_parenthesis__said_where_it_opens(void **state)
 }
 
 /* A file of another zone is refused as a whole. */
-static void
-zone_reader_next__other_zone__ends(void **state)
+TEST(zone_reader_next__other_zone__ends)
 {
-	(void)state;
 	expect("$ORIGIN other.example.\n@ 1 SOA a b 1 2 3 4 5\nx 1 TXT y\n",
 	    "2:1! this is a file of the zone other.example., but the registry has the zone "
 	    "e164.example.\n");
@@ -200,8 +169,7 @@ zone_reader_next__other_zone__ends(void **state)
 }
 
 /* DNSSEC records and derived records are skipped and counted. */
-static void
-zone_reader_next__signed_and_derived__left_out(void **state)
+TEST(zone_reader_next__signed_and_derived__left_out)
 {
 	static const char text[] = "a 1 RRSIG A 8 2 1 20300101000000 20200101000000 1 z. AAAA\n"
 				   "a 1 NSEC b A\n"
@@ -213,7 +181,6 @@ zone_reader_next__signed_and_derived__left_out(void **state)
 	struct row_record record;
 	struct row_error error;
 
-	(void)state;
 	fixture_write("in", text, sizeof text - 1);
 	assert_int_equal(zone_reader_open(&reader, "in", &test_apex, NULL), OK);
 	assert_int_equal(zone_reader_next(reader, &record, &error), OK);
@@ -224,14 +191,25 @@ zone_reader_next__signed_and_derived__left_out(void **state)
 	zone_reader_close(reader);
 }
 
+/* After an included file the last name is again that of the including file,
+ * also if both have written the same word. */
+TEST(zone_reader_next__blank_owner_after_include__name_before_it)
+{
+	static const char sub[] = "b 1 TXT y\n$ORIGIN deep\na 1 TXT z\n";
+
+	fixture_write("sub", sub, sizeof sub - 1);
+	expect("a 1 TXT x\n$INCLUDE sub\n 1 TXT after\na 1 TXT again\n",
+	    "1: a. 1 TXT \"x\"\n1: b. 1 TXT \"y\"\n"
+	    "3: a.deep. 1 TXT \"z\"\n"
+	    "3: a. 1 TXT \"after\"\n4: a. 1 TXT \"again\"\nend\n");
+}
+
 /* $INCLUDE reads files of the same directory; their $ORIGIN ends with them. */
-static void
-zone_reader_next__include__beside_and_bounded(void **state)
+TEST(zone_reader_next__include__beside_and_bounded)
 {
 	static const char sub[] = "$ORIGIN deep\na 1 TXT x\n";
 	static const char loop[] = "$INCLUDE loop\n";
 
-	(void)state;
 	fixture_write("sub", sub, sizeof sub - 1);
 	fixture_write("loop", loop, sizeof loop - 1);
 	expect("$INCLUDE sub o\nb 1 TXT y\n$INCLUDE sub\n",
@@ -247,29 +225,12 @@ zone_reader_next__include__beside_and_bounded(void **state)
 	    "5:1! nowhere: No such file or directory\nend\n");
 }
 
-/* After an included file the last name is again that of the including file,
- * also if both have written the same word. */
-static void
-zone_reader_next__blank_owner_after_include__name_before_it(void **state)
-{
-	static const char sub[] = "b 1 TXT y\n$ORIGIN deep\na 1 TXT z\n";
-
-	(void)state;
-	fixture_write("sub", sub, sizeof sub - 1);
-	expect("a 1 TXT x\n$INCLUDE sub\n 1 TXT after\na 1 TXT again\n",
-	    "1: a. 1 TXT \"x\"\n1: b. 1 TXT \"y\"\n"
-	    "3: a.deep. 1 TXT \"z\"\n"
-	    "3: a. 1 TXT \"after\"\n4: a. 1 TXT \"again\"\nend\n");
-}
-
 /* At most 64 files are included, counting the open ones. */
-static void
-zone_reader_next__many_includes__counted_when_opened(void **state)
+TEST(zone_reader_next__many_includes__counted_when_opened)
 {
 	static const char leaf[] = "a 1 TXT x\n";
 	char many[65 * 14 + 1];
 
-	(void)state;
 	for (int i = 0; i < 65; i++)
 		memcpy(many + 14L * i, "$INCLUDE leaf\n", 15);
 	fixture_write("leaf", leaf, sizeof leaf - 1);
@@ -286,13 +247,11 @@ zone_reader_next__many_includes__counted_when_opened(void **state)
 }
 
 /* Records above the limits are faults. */
-static void
-zone_reader_next__huge_record__fault(void **state)
+TEST(zone_reader_next__huge_record__fault)
 {
 	enum { HUGE_LEN = 300 * 1024 };
 	char *text = malloc(HUGE_LEN + 64);
 
-	(void)state;
 	int head = sprintf(text, "a 1 TXT ");
 	memset(text + head, 'x', HUGE_LEN);
 	strcpy(text + head + HUGE_LEN, "\nb 1 TXT y\n");
@@ -305,11 +264,22 @@ zone_reader_next__huge_record__fault(void **state)
 	free(text);
 }
 
-/* A missing file and a directory are errors. */
-static void
-source_open__no_file__said(void **state)
+/* The lines after a bad one do not fall to the name before it. */
+TEST(zone_reader_next__bad_owner__not_inherited)
 {
-	(void)state;
+	expect("a 1 TXT x\nb..c TXT y\n TXT z\na TXT x\nb TXT \"y\n TXT z\n",
+	    "1: a. 1 TXT \"x\"\n"
+	    "2:1! 'b..c' is not a domain name\n"
+	    "3:1! the record needs a name at the beginning of its line\n"
+	    "4: a. 1 TXT \"x\"\n"
+	    "5:1! the closing quote is missing\n"
+	    "6:1! the record needs a name at the beginning of its line\n"
+	    "end\n");
+}
+
+/* A missing file and a directory are errors. */
+TEST(source_open__no_file__said)
+{
 	char *got = fixture_read(IMPORT_ZONE, "nowhere");
 	assert_string_equal(got, "0:0! nowhere: No such file or directory\n");
 	free(got);
@@ -319,26 +289,4 @@ source_open__no_file__said(void **state)
 	free(got);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(zone_reader_next__owners_and_ttls),
-		cmocka_unit_test(zone_reader_next__same_word_again__name_by_its_origin),
-		cmocka_unit_test(zone_reader_next__parentheses_and_quotes),
-		cmocka_unit_test(zone_reader_next__no_ttl__settled_or_said),
-		cmocka_unit_test(zone_reader_next__private_name__refused),
-		cmocka_unit_test(zone_reader_next__faults__said_and_passed),
-		cmocka_unit_test(zone_reader_next__open_parenthesis__said_where_it_opens),
-		cmocka_unit_test(zone_reader_next__other_zone__ends),
-		cmocka_unit_test(zone_reader_next__signed_and_derived__left_out),
-		cmocka_unit_test(zone_reader_next__blank_owner_after_include__name_before_it),
-		cmocka_unit_test(zone_reader_next__include__beside_and_bounded),
-		cmocka_unit_test(zone_reader_next__many_includes__counted_when_opened),
-		cmocka_unit_test(zone_reader_next__huge_record__fault),
-		cmocka_unit_test(zone_reader_next__bad_owner__not_inherited),
-		cmocka_unit_test(source_open__no_file__said),
-	};
-
-	return cmocka_run_group_tests(tests, temp_dir_enter, temp_dir_leave);
-}
+TEST_MAIN(temp_dir_enter, temp_dir_leave)

@@ -31,15 +31,15 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* RFC 1996 3.7: the question is the SOA; the answer section, our SOA. */
-static void
-notify_write__zone__question_and_soa(void **state)
+TEST(notify_write__zone__question_and_soa, FIXTURE)
 {
 	uint8_t out[NOTIFY_MAX];
 	struct message m;
 	struct message_rr rr;
 
-	(void)state;
 	size_t len = notify_write(out, ID, &world.apex, image_current(world.image));
 	assert_int_equal(message_parse(&m, out, len), OK);
 	assert_int_equal(m.id, ID);
@@ -63,13 +63,11 @@ is_answer(unsigned id, unsigned flags, uint16_t *rcode)
 }
 
 /* Only a response to this very message counts. */
-static void
-notify_is_answer__others__no(void **state)
+TEST(notify_is_answer__others__no, FIXTURE)
 {
 	const unsigned notify = OPCODE_NOTIFY << 11;
 	uint16_t rcode = 0;
 
-	(void)state;
 	assert_true(is_answer(ID, FLAG_QR | notify, &rcode));
 	assert_int_equal(rcode, 0);
 	assert_true(is_answer(ID, FLAG_QR | notify | 5, &rcode));
@@ -91,8 +89,7 @@ set_address(struct blob owner, uint16_t type, const char *bytes, size_t len)
 }
 
 /* Only the addresses of name servers count. Those outside the zone have none here. */
-static void
-name_servers_find_loopback__second_server__named(void **state)
+TEST(name_servers_find_loopback__second_server__named, FIXTURE)
 {
 	static const uint8_t ns[] = "\3ns2\4e164\7example";
 	static const uint8_t elsewhere[] = "\3ns3\5other";
@@ -102,7 +99,6 @@ name_servers_find_loopback__second_server__named(void **state)
 	struct node node;
 	struct rrset rrset;
 
-	(void)state;
 	arena_init(&arena);
 	image_get(image_current(world.image), BLOB(""), &arena, &node);
 	assert_true(rrset_find(node.rrsets, TYPE_SOA, &rrset));
@@ -127,16 +123,4 @@ name_servers_find_loopback__second_server__named(void **state)
 	arena_fini(&arena);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(notify_write__zone__question_and_soa),
-		CASE(notify_is_answer__others__no),
-		CASE(name_servers_find_loopback__second_server__named),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

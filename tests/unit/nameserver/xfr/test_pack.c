@@ -27,26 +27,20 @@ try_all_near(size_t edge, size_t limit)
 }
 
 /* Rule: no pointer leads to a label beyond 16 KiB. An IXFR has *.N before N. */
-static void
-pack_record__at_the_reach_of_pointers__reads_back(void **state)
+TEST(pack_record__at_the_reach_of_pointers__reads_back)
 {
-	(void)state;
 	try_all_near(REPLY_POINTER_MAX, MESSAGE_MAX);
 }
 
 /* Rule: a record that does not fit leaves nothing behind that the next could point to. */
-static void
-pack_record__at_the_limit__reads_back(void **state)
+TEST(pack_record__at_the_limit__reads_back)
 {
-	(void)state;
 	try_all_near(512, 512);
 }
 
 /* Rule: beyond 16 KiB only names that need no new label get records. */
-static void
-pack_record__beyond_pointers__only_known_names(void **state)
+TEST(pack_record__beyond_pointers__only_known_names)
 {
-	(void)state;
 	(void)packer_begin("z.", "", MESSAGE_MAX);
 	assert_true(packer_record(blob_of_text("\1a\1b"), REPLY_POINTER_MAX));
 	assert_false(packer_record(blob_of_text("\1a\1c"), 0));
@@ -55,14 +49,4 @@ pack_record__beyond_pointers__only_known_names(void **state)
 	assert_true(packer_reads_back());
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pack_record__at_the_reach_of_pointers__reads_back),
-		cmocka_unit_test(pack_record__at_the_limit__reads_back),
-		cmocka_unit_test(pack_record__beyond_pointers__only_known_names),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

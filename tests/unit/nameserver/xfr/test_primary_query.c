@@ -123,14 +123,37 @@ begin_transfer(size_t n)
 		assert_int_equal(check(&answers[i]), PRIMARY_ANSWERED);
 }
 
+/* Rule: only the answer to our own query counts, and only with an SOA. */
+TEST(soa_answer_read__other_messages__refused)
+{
+	static const uint8_t soa[] = "\xc0\x0c\0\6\0\1\0\0\0\1\0\x16"
+				     "\0\0"
+				     "\1\2\3\4\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
+	struct dname zone;
+	uint8_t bytes[APEX_QUERY_MAX + sizeof soa];
+	uint32_t serial = 0;
+
+	assert_int_equal(dname_parse(&zone, "e164.example", 12, NULL), OK);
+	size_t len = apex_query_write(bytes, 77, &zone, TYPE_SOA);
+	assert_false(soa_answer_read(&serial, bytes, len, 77));
+	bytes[2] = 0x84; /* QR, AA */
+	assert_false(soa_answer_read(&serial, bytes, len, 77));
+	bytes[7] = 1;
+	memcpy(bytes + len, soa, sizeof soa);
+	len += sizeof soa;
+	assert_false(soa_answer_read(&serial, bytes, len, 78));
+	assert_true(soa_answer_read(&serial, bytes, len, 77));
+	assert_int_equal(serial, 0x01020304);
+	bytes[3] = 5; /* REFUSED */
+	assert_false(soa_answer_read(&serial, bytes, len, 77));
+}
+
 /* Rule: each query has the option for stored records, and only an IXFR has the secondary's serial. */
-static void
-primary_query_write__each_type__reads_back(void **state)
+TEST(primary_query_write__each_type__reads_back)
 {
 	static const uint16_t types[] = { TYPE_SOA, TYPE_AXFR, TYPE_IXFR };
 	struct message_rr soa;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		ask(types[i]);
 		assert_int_equal(request.id, ID);
@@ -145,12 +168,10 @@ primary_query_write__each_type__reads_back(void **state)
 }
 
 /* Rule: the longest names of zone and key fit into PRIMARY_QUERY_MAX. */
-static void
-primary_query_write__longest_names__fit(void **state)
+TEST(primary_query_write__longest_names__fit)
 {
 	struct tsig_key long_key = { .name.len = DNAME_MAX, .algorithm = MAC_SHA512 };
 
-	(void)state;
 	memset(long_key.name.bytes, 1, DNAME_MAX - 1);
 	long_key.mac = mac_ops_openssl.prepare(MAC_SHA512, (const uint8_t[64]){ 1 }, 64);
 	query = (struct primary_query){
@@ -161,10 +182,8 @@ primary_query_write__longest_names__fit(void **state)
 }
 
 /* Rule: only the next message is accepted: none may be dropped, repeated or reordered. */
-static void
-primary_query_check__any_order__only_next(void **state)
+TEST(primary_query_check__any_order__only_next)
 {
-	(void)state;
 	for (size_t n = 0; n <= N_MESSAGES; n++) {
 		for (size_t i = 0; i < N_MESSAGES; i++) {
 			begin_transfer(n);
@@ -175,10 +194,8 @@ primary_query_check__any_order__only_next(void **state)
 }
 
 /* Rule: the answer to an earlier query is refused, even if that had the same ID. */
-static void
-primary_query_check__replayed__unverified(void **state)
+TEST(primary_query_check__replayed__unverified)
 {
-	(void)state;
 	begin_transfer(1);
 	send_query(NOW_S + 1);
 	assert_int_equal(check(&answers[0]), PRIMARY_UNVERIFIED);
@@ -190,10 +207,8 @@ primary_query_check__replayed__unverified(void **state)
 
 /* Rule: a message that is cut or changed is not accepted, and does not pass for an authentic error.
  * Only the case of the names in its TSIG is free. */
-static void
-primary_query_check__changed_or_cut__not_authentic(void **state)
+TEST(primary_query_check__changed_or_cut__not_authentic)
 {
-	(void)state;
 	for (size_t n = 0; n < 2; n++) {
 		struct packet *p = &answers[n];
 		struct message m;
@@ -219,12 +234,10 @@ primary_query_check__changed_or_cut__not_authentic(void **state)
 }
 
 /* Rule: each message needs a signature of our key, of this time, and in the form for its place. */
-static void
-primary_query_check__bad_signature__unverified(void **state)
+TEST(primary_query_check__bad_signature__unverified)
 {
 	enum { UNSIGNED, OTHER_KEY, EARLY, LATE, OTHER_FORM, N_FAULTS };
 
-	(void)state;
 	for (unsigned i = 0; i < 2 * N_FAULTS; i++) {
 		const bool is_first = i % 2 == 0;
 		const unsigned fault = i / 2;
@@ -248,13 +261,11 @@ primary_query_check__bad_signature__unverified(void **state)
 }
 
 /* Rule: what anybody can send does not make the secondary miss the real answer. */
-static void
-primary_query_check__forgery_first__real_answer_accepted(void **state)
+TEST(primary_query_check__forgery_first__real_answer_accepted)
 {
 	static const uint16_t errors[] = { RCODE_BADKEY, TSIG_BADSIG, RCODE_BADTIME, 0 };
 	struct packet *p = &answers[1];
 
-	(void)state;
 	begin_transfer(0);
 	for (size_t i = 0; i < sizeof errors / sizeof errors[0]; i++) {
 		write_answer(p, RCODE_NOTAUTH, 0);
@@ -273,8 +284,7 @@ primary_query_check__forgery_first__real_answer_accepted(void **state)
 }
 
 /* Rule: a signed error says what is wrong. */
-static void
-primary_query_check__signed_errors__classified(void **state)
+TEST(primary_query_check__signed_errors__classified)
 {
 	static const struct {
 		uint16_t qtype;
@@ -291,7 +301,6 @@ primary_query_check__signed_errors__classified(void **state)
 		{ TYPE_IXFR, RCODE_FORMERR, PRIMARY_NOT_SERVING },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		ask(cases[i].qtype);
 		write_answer(&answers[0], cases[i].rcode, 0);
@@ -306,57 +315,11 @@ primary_query_check__signed_errors__classified(void **state)
 }
 
 /* Rule: the MAC of a later message does not cover its error, so that is not believed. */
-static void
-primary_query_check__error_in_later_message__unverified(void **state)
+TEST(primary_query_check__error_in_later_message__unverified)
 {
-	(void)state;
 	begin_transfer(1);
 	put_u16(answers[1].bytes + answers[1].len - 4, RCODE_BADTIME);
 	assert_int_equal(check(&answers[1]), PRIMARY_UNVERIFIED);
 }
 
-/* Rule: only the answer to our own query counts, and only with an SOA. */
-static void
-soa_answer_read__other_messages__refused(void **state)
-{
-	static const uint8_t soa[] = "\xc0\x0c\0\6\0\1\0\0\0\1\0\x16"
-				     "\0\0"
-				     "\1\2\3\4\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
-	struct dname zone;
-	uint8_t bytes[APEX_QUERY_MAX + sizeof soa];
-	uint32_t serial = 0;
-
-	(void)state;
-	assert_int_equal(dname_parse(&zone, "e164.example", 12, NULL), OK);
-	size_t len = apex_query_write(bytes, 77, &zone, TYPE_SOA);
-	assert_false(soa_answer_read(&serial, bytes, len, 77));
-	bytes[2] = 0x84; /* QR, AA */
-	assert_false(soa_answer_read(&serial, bytes, len, 77));
-	bytes[7] = 1;
-	memcpy(bytes + len, soa, sizeof soa);
-	len += sizeof soa;
-	assert_false(soa_answer_read(&serial, bytes, len, 78));
-	assert_true(soa_answer_read(&serial, bytes, len, 77));
-	assert_int_equal(serial, 0x01020304);
-	bytes[3] = 5; /* REFUSED */
-	assert_false(soa_answer_read(&serial, bytes, len, 77));
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(soa_answer_read__other_messages__refused),
-		cmocka_unit_test(primary_query_write__each_type__reads_back),
-		cmocka_unit_test(primary_query_write__longest_names__fit),
-		cmocka_unit_test(primary_query_check__any_order__only_next),
-		cmocka_unit_test(primary_query_check__replayed__unverified),
-		cmocka_unit_test(primary_query_check__changed_or_cut__not_authentic),
-		cmocka_unit_test(primary_query_check__bad_signature__unverified),
-		cmocka_unit_test(primary_query_check__forgery_first__real_answer_accepted),
-		cmocka_unit_test(primary_query_check__signed_errors__classified),
-		cmocka_unit_test(primary_query_check__error_in_later_message__unverified),
-	};
-
-	return cmocka_run_group_tests(tests, setup, teardown);
-}
+TEST_MAIN(setup, teardown)

@@ -14,6 +14,7 @@
 #include "unit/random.h"
 #include "unit/nameserver/xfr/secondary.h"
 #include "unit/nameserver/xfr/world.h"
+#include "unit/set_up.h"
 
 enum { NOW = 3000000 /* ticks */, SETS = 16 };
 
@@ -174,6 +175,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* Give a name other records or none; some become cuts, and some are entries. */
 static void
 change_at_random(struct random *random)
@@ -208,15 +211,13 @@ change_at_random(struct random *random)
 
 /* Rule: an IXFR removes only what the secondary has, and leaves it with what an
  * AXFR has: through ticks, rollovers, and cuts that come and go. */
-static void
-ixfr__random_changes__same_as_axfr(void **state)
+TEST(ixfr__random_changes__same_as_axfr, FIXTURE)
 {
 	static const enum signing_verb verbs[] = { SIGNING_ROLL, SIGNING_ROLL_NOW, SIGNING_DS_SEEN,
 		SIGNING_DS_SEEN };
 	struct random random = random_make(1);
 	unsigned n_incremental = 0;
 
-	(void)state;
 	SLOW_TEST();
 	for (unsigned round = 0; round < 300; round++) {
 		for (unsigned n = random_below(&random, 12); n > 0; n--)
@@ -232,14 +233,12 @@ ixfr__random_changes__same_as_axfr(void **state)
 }
 
 /* Rule: a new number costs at most 10 signatures, also in a large zone. */
-static void
-ixfr__one_number__few_signatures(void **state)
+TEST(ixfr__one_number__few_signatures, FIXTURE)
 {
 	const struct record records[] = { { TYPE_TXT, 60, BLOB("\1a") },
 		{ TYPE_NAPTR, 60, BLOB("\0\0\0\0\0\0\0\0") } };
 	uint8_t owner[] = "\0011\0010\0010\0010";
 
-	(void)state;
 	for (unsigned i = 0; i < 200; i++) {
 		owner[3] = (uint8_t)('0' + i / 100);
 		owner[5] = (uint8_t)('0' + i / 10 % 10);
@@ -253,13 +252,11 @@ ixfr__one_number__few_signatures(void **state)
 }
 
 /* Rule: where nearly all differs, the secondary gets the whole zone. */
-static void
-ixfr__all_signatures_differ__whole_zone(void **state)
+TEST(ixfr__all_signatures_differ__whole_zone, FIXTURE)
 {
 	const struct record apex[] = { { TYPE_NS, 60, BLOB("\0") },
 		{ TYPE_SOA, 7, BLOB("\0\0aaaabbbbccccdddd\0\0\1\0") } };
 
-	(void)state;
 	give_order(SIGNING_TICK, SIGNING_ROUND / 2);
 	follow();
 	assert_true(secondary.was_full);
@@ -277,28 +274,11 @@ ixfr__all_signatures_differ__whole_zone(void **state)
 }
 
 /* Rule: no transfer ends well without its signatures. */
-static void
-ixfr__key_cannot_be_opened__fails(void **state)
+TEST(ixfr__key_cannot_be_opened__fails, FIXTURE)
 {
-	(void)state;
 	give_order(SIGNING_TICK, 1);
 	can_sign = false;
 	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_FAILED);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(ixfr__random_changes__same_as_axfr),
-		CASE(ixfr__one_number__few_signatures),
-		CASE(ixfr__all_signatures_differ__whole_zone),
-		CASE(ixfr__key_cannot_be_opened__fails),
-	};
-
-	if (sec_init() != OK)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(start_crypto, NULL)

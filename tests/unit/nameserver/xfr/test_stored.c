@@ -81,6 +81,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* --- the secondary */
 
 static void
@@ -381,31 +383,25 @@ follow_random_changes(struct blob prefix, uint64_t seed)
 /* --- from sender to receiver */
 
 /* Rule: at the same serial, a secondary answers with the registrar's bytes. */
-static void
-transfer__random_changes__same_answers(void **state)
+TEST(transfer__random_changes__same_answers, FIXTURE)
 {
-	(void)state;
 	follow_random_changes(BLOB("\0011\0012"), 1);
 }
 
 /* Rule: so it does in a zone with a prefix, here one with an open numbering plan. */
-static void
-transfer__zone_with_prefix__same_answers(void **state)
+TEST(transfer__zone_with_prefix__same_answers, FIXTURE)
 {
-	(void)state;
 	assert_int_equal(dname_parse(&world.apex, "3.4." APEX, 4 + strlen(APEX), NULL), OK);
 	assert_int_equal(apex_set_digits(&world.apex, "43"), OK);
 	follow_random_changes(BLOB("\0014\0013"), 2);
 }
 
 /* Rule: a name of any valid size arrives whole. */
-static void
-transfer__large_names__come_in_pieces(void **state)
+TEST(transfer__large_names__come_in_pieces, FIXTURE)
 {
 	static const size_t lens[] = { STORED_PIECE_MAX - 1, STORED_PIECE_MAX, STORED_PIECE_MAX + 1,
 		2 * STORED_PIECE_MAX, MESSAGE_MAX + 1, NODE_LEN_MAX };
 
-	(void)state;
 	follow(TYPE_AXFR);
 	for (size_t i = 0; i < sizeof lens / sizeof lens[0]; i++) {
 		set_large(NUMBER, lens[i]);
@@ -419,10 +415,8 @@ transfer__large_names__come_in_pieces(void **state)
 }
 
 /* Rule: a secondary that is current gets only the SOA. */
-static void
-transfer__current__only_soa(void **state)
+TEST(transfer__current__only_soa, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	follow(TYPE_IXFR);
 	assert_int_equal(last.kind, XFR_CURRENT);
@@ -432,10 +426,8 @@ transfer__current__only_soa(void **state)
 }
 
 /* Rule: if a changeset is missing or damaged, a reset follows, even after some changes. */
-static void
-transfer__changeset_lost__reset(void **state)
+TEST(transfer__changeset_lost__reset, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	for (unsigned lost = 0; lost < 6; lost++) {
 		const uint64_t first = world.slot + 1;
@@ -452,10 +444,8 @@ transfer__changeset_lost__reset(void **state)
 }
 
 /* Rule: a serial that the registrar does not know gets a reset. */
-static void
-transfer__unknown_serial__reset(void **state)
+TEST(transfer__unknown_serial__reset, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	set_text(1, "a");
 	world.serials[1] = 0;
@@ -464,10 +454,8 @@ transfer__unknown_serial__reset(void **state)
 }
 
 /* Rule: a journal that is busy delays a transfer, but does not cause a reset. */
-static void
-transfer__busy_journal__waits(void **state)
+TEST(transfer__busy_journal__waits, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	set_text(1, "a");
 	world.busy_reads = 3;
@@ -478,13 +466,11 @@ transfer__busy_journal__waits(void **state)
 
 /* Rule: a step reads a bounded number of changesets, and of their bytes, even if they have nothing
  * to send. */
-static void
-transfer__many_changesets__bounded_steps(void **state)
+TEST(transfer__many_changesets__bounded_steps, FIXTURE)
 {
 	static const uint8_t large[60000];
 	const struct record record = { 1000, 0, { large, sizeof large } };
 
-	(void)state;
 	follow(TYPE_AXFR);
 	for (unsigned i = 0; i < 4 * DIFF_STEP_SLOTS; i++)
 		set(NUMBER, NULL, 0);
@@ -500,10 +486,8 @@ transfer__many_changesets__bounded_steps(void **state)
 }
 
 /* Rule: a name is sent once, however often it has changed. */
-static void
-transfer__repeated_changes__each_name_once(void **state)
+TEST(transfer__repeated_changes__each_name_once, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	for (unsigned i = 0; i < 30; i++)
 		set_text(i % 3, i % 2 == 0 ? "a" : "b");
@@ -512,10 +496,8 @@ transfer__repeated_changes__each_name_once(void **state)
 }
 
 /* Rule: changesets that have nothing new do not keep the connection silent. */
-static void
-transfer__long_run_of_repeats__messages_go_on(void **state)
+TEST(transfer__long_run_of_repeats__messages_go_on, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	for (unsigned i = 0; i < 3 * STORED_PAUSES_MAX * DIFF_STEP_SLOTS + 1; i++)
 		set_text(1, i % 2 == 0 ? "a" : "b");
@@ -525,12 +507,10 @@ transfer__long_run_of_repeats__messages_go_on(void **state)
 }
 
 /* Rule: not even the names of private and whois records are sent. The receiver would refuse them. */
-static void
-transfer__private_names__not_sent(void **state)
+TEST(transfer__private_names__not_sent, FIXTURE)
 {
 	const struct record record = txt("secret");
 
-	(void)state;
 	follow(TYPE_AXFR);
 	world_begin(&world);
 	world_set(&world, BLOB("\1w\0011\0012\0013"), &record, 1);
@@ -542,10 +522,8 @@ transfer__private_names__not_sent(void **state)
 }
 
 /* Rule: a numbering record is sent with its origin, but without its list and its marks. */
-static void
-transfer__numbering_record__only_public_part(void **state)
+TEST(transfer__numbering_record__only_public_part, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	for (unsigned i = 0; i < 8; i++) {
 		const bool is_own = (i & 1) != 0;
@@ -576,12 +554,10 @@ transfer__numbering_record__only_public_part(void **state)
 }
 
 /* Rule: a reset that does not fit changes nothing, wherever its region ends. */
-static void
-transfer__reset_too_large__unchanged(void **state)
+TEST(transfer__reset_too_large__unchanged, FIXTURE)
 {
 	struct random random = random_make(3);
 
-	(void)state;
 	set_text(1, "old");
 	follow(TYPE_AXFR);
 	const struct image_version *old = image_current(world.image);
@@ -599,13 +575,11 @@ transfer__reset_too_large__unchanged(void **state)
 }
 
 /* Rule: so do changes that do not fit. */
-static void
-transfer__changes_too_large__unchanged(void **state)
+TEST(transfer__changes_too_large__unchanged, FIXTURE)
 {
 	struct random random = random_make(4);
 	enum status status = ERR_FULL;
 
-	(void)state;
 	set_text(1, "old");
 	set_text(2, "old");
 	follow(TYPE_AXFR);
@@ -630,10 +604,8 @@ transfer__changes_too_large__unchanged(void **state)
 }
 
 /* Rule: even the SOA alone needs space for a version. */
-static void
-transfer__no_space_for_version__full(void **state)
+TEST(transfer__no_space_for_version__full, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	const size_t len = image_memory(copy.image).len;
 	image_destroy(copy.image);
@@ -738,10 +710,8 @@ static const struct {
 
 /* Rule: a bad record ends the transfer with a reason. The records before it have no effect, with
  * or without a reset. */
-static void
-stored_receive__bad_records__refused(void **state)
+TEST(stored_receive__bad_records__refused, FIXTURE)
 {
-	(void)state;
 	set_text(1, "old");
 	follow(TYPE_AXFR);
 	begin();
@@ -767,15 +737,13 @@ stored_receive__bad_records__refused(void **state)
 }
 
 /* Rule: an RRset that would fit into no answer is refused. */
-static void
-stored_receive__rrset_too_long__refused(void **state)
+TEST(stored_receive__rrset_too_long__refused, FIXTURE)
 {
 	static uint8_t rrsets[RRSET_HEAD_LEN + RDATA_HEAD_LEN + RDATA_SENT_MAX + 1] = {
 		4, [7] = 1
 	};
 	const size_t head = RRSET_HEAD_LEN + RDATA_HEAD_LEN;
 
-	(void)state;
 	follow(TYPE_AXFR);
 	begin();
 	for (size_t len = RDATA_SENT_MAX; len <= RDATA_SENT_MAX + 1; len++) {
@@ -790,10 +758,8 @@ stored_receive__rrset_too_long__refused(void **state)
 }
 
 /* Rule: only messages of this zone, with known serving rules and some record, are applied. */
-static void
-stored_receive__bad_messages__refused(void **state)
+TEST(stored_receive__bad_messages__refused, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	begin();
 	begin_message();
@@ -820,10 +786,8 @@ stored_receive__bad_messages__refused(void **state)
 }
 
 /* Rule: the first transfer must begin with a reset. */
-static void
-stored_receive__no_image_and_no_reset__refused(void **state)
+TEST(stored_receive__no_image_and_no_reset__refused, FIXTURE)
 {
-	(void)state;
 	begin();
 	begin_message();
 	assert_int_equal(receive(), ERR_MALFORMED);
@@ -833,10 +797,8 @@ stored_receive__no_image_and_no_reset__refused(void **state)
 
 /* Rule: readers see nothing of a transfer before it is committed. A second reset forgets the
  * first. */
-static void
-stored_receive__until_commit__invisible(void **state)
+TEST(stored_receive__until_commit__invisible, FIXTURE)
 {
-	(void)state;
 	follow(TYPE_AXFR);
 	begin();
 	begin_message();
@@ -860,33 +822,4 @@ stored_receive__until_commit__invisible(void **state)
 	assert_true(copy.receiver.zone.is_signed);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(transfer__random_changes__same_answers),
-		TEST(transfer__zone_with_prefix__same_answers),
-		TEST(transfer__large_names__come_in_pieces),
-		TEST(transfer__current__only_soa),
-		TEST(transfer__changeset_lost__reset),
-		TEST(transfer__unknown_serial__reset),
-		TEST(transfer__busy_journal__waits),
-		TEST(transfer__many_changesets__bounded_steps),
-		TEST(transfer__repeated_changes__each_name_once),
-		TEST(transfer__long_run_of_repeats__messages_go_on),
-		TEST(transfer__private_names__not_sent),
-		TEST(transfer__numbering_record__only_public_part),
-		TEST(transfer__reset_too_large__unchanged),
-		TEST(transfer__changes_too_large__unchanged),
-		TEST(transfer__no_space_for_version__full),
-		TEST(stored_receive__bad_records__refused),
-		TEST(stored_receive__rrset_too_long__refused),
-		TEST(stored_receive__bad_messages__refused),
-		TEST(stored_receive__no_image_and_no_reset__refused),
-		TEST(stored_receive__until_commit__invisible),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -59,6 +59,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static bool
 has_secret(const uint8_t *bytes, size_t len)
 {
@@ -158,10 +160,8 @@ set_txt(struct blob owner, const char *text)
 /* --- AXFR */
 
 /* RFC 5936 2.2: a zone of nothing but its apex. */
-static void
-axfr__apex_only__two_soas(void **state)
+TEST(axfr__apex_only__two_soas, FIXTURE)
 {
-	(void)state;
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	assert_true(secondary.was_full);
 	assert_int_equal(secondary.serial, 2026);
@@ -197,10 +197,8 @@ put_numbers(unsigned n, size_t len)
 }
 
 /* Many messages, each filled as far as names can be pointed to. */
-static void
-axfr__large_zone__messages_are_filled(void **state)
+TEST(axfr__large_zone__messages_are_filled, FIXTURE)
 {
-	(void)state;
 	SLOW_TEST();
 	put_numbers(5000, 100);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
@@ -211,13 +209,11 @@ axfr__large_zone__messages_are_filled(void **state)
 }
 
 /* An RRset of more than 64 KiB goes in several messages. */
-static void
-axfr__rrset_above_64_kib__record_by_record(void **state)
+TEST(axfr__rrset_above_64_kib__record_by_record, FIXTURE)
 {
 	static uint8_t rdata[RRSET_RECORDS_MAX][2048];
 	struct record records[RRSET_RECORDS_MAX];
 
-	(void)state;
 	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++) {
 		memset(rdata[i], (int)i, sizeof rdata[i]);
 		records[i] = (struct record){ 65280, 300, { rdata[i], sizeof rdata[i] } };
@@ -235,14 +231,12 @@ axfr__rrset_above_64_kib__record_by_record(void **state)
 /* A record that leaves no space for OPT and signature goes in the next message:
  * each length around the end of the first one. Padding fills every message to a
  * block, or to the limit. */
-static void
-axfr__message_just_full__signature_fits(void **state)
+TEST(axfr__message_just_full__signature_fits, FIXTURE)
 {
 	static uint8_t rdata[RDATA_SENT_MAX];
 	char text[251] = "";
 	unsigned one_message = 0;
 
-	(void)state;
 	SLOW_TEST();
 	has_edns = true;
 	memset(text, 'x', sizeof text - 1);
@@ -262,12 +256,10 @@ axfr__message_just_full__signature_fits(void **state)
 }
 
 /* RFC 5936 2.2: a long name and deep ones, whose labels others share. */
-static void
-axfr__long_names__read_back(void **state)
+TEST(axfr__long_names__read_back, FIXTURE)
 {
 	uint8_t owner[240];
 
-	(void)state;
 	for (unsigned i = 0; i < sizeof owner; i += 2) {
 		owner[i] = 1;
 		owner[i + 1] = 'a';
@@ -281,10 +273,8 @@ axfr__long_names__read_back(void **state)
 /* --- IXFR */
 
 /* RFC 1995 2: up to date, or newer than we are: one SOA. */
-static void
-ixfr__current_or_newer__one_soa(void **state)
+TEST(ixfr__current_or_newer__one_soa, FIXTURE)
 {
-	(void)state;
 	secondary.serial = 2026;
 	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 	assert_int_equal(kind, XFR_CURRENT);
@@ -295,10 +285,8 @@ ixfr__current_or_newer__one_soa(void **state)
 }
 
 /* Exactly 2^31 apart, or unknown: the whole zone, never an error. */
-static void
-ixfr__unknown_serial__whole_zone(void **state)
+TEST(ixfr__unknown_serial__whole_zone, FIXTURE)
 {
-	(void)state;
 	secondary.serial = 2026u + (1u << 31);
 	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 	assert_true(secondary.was_full);
@@ -309,10 +297,8 @@ ixfr__unknown_serial__whole_zone(void **state)
 }
 
 /* Private names, and what is below w, are in no transfer. */
-static void
-ixfr__private_names__not_sent(void **state)
+TEST(ixfr__private_names__not_sent, FIXTURE)
 {
-	(void)state;
 	secret = "PLANTED";
 	put_numbers(50, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
@@ -328,10 +314,8 @@ ixfr__private_names__not_sent(void **state)
 
 /* RFC 1995 5: many slots become one difference, without records that were added
  * and removed again. */
-static void
-ixfr__many_slots__condensed(void **state)
+TEST(ixfr__many_slots__condensed, FIXTURE)
 {
-	(void)state;
 	put_numbers(50, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	for (unsigned i = 0; i <= 2 * DIFF_STEP_SLOTS; i++) {
@@ -349,14 +333,12 @@ ixfr__many_slots__condensed(void **state)
 }
 
 /* A step reads only some slots, so that other transfers need not wait. */
-static void
-ixfr__large_slots__a_few_in_a_step(void **state)
+TEST(ixfr__large_slots__a_few_in_a_step, FIXTURE)
 {
 	static uint8_t rdata[RRSET_RECORDS_MAX][2048];
 	struct record records[RRSET_RECORDS_MAX];
 	uint8_t owner[] = { 1, 'a' };
 
-	(void)state;
 	SLOW_TEST();
 	put_numbers(4000, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
@@ -400,56 +382,13 @@ follow(enum xfr_kind expected)
 	check_content();
 }
 
-/* A secondary gets the effects of the numbering record, but never the record.
- * The block has one number, then longer ones too, then only those. */
-static void
-ixfr__only_lengths_change__names_come_and_go(void **state)
-{
-	(void)state;
-	secret = "hidden-list";
-	set_block(300, (struct digits_range){ 1, 1 });
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	assert_int_equal(secondary.zone.n, 3);
-	assert_int_equal(image_records(image_current(world.image)), 3);
-	set_block(300, (struct digits_range){ 1, 2 });
-	follow(XFR_CHANGES);
-	assert_int_equal(secondary.zone.n, 4);
-	set_block(300, (struct digits_range){ 2, 2 });
-	follow(XFR_CHANGES);
-	assert_int_equal(secondary.zone.n, 3);
-}
-
-/* No changeset names the numbers that a default routes. */
-static void
-ixfr__default_changes__has_its_numbers(void **state)
-{
-	const struct blob carrier = BLOB("\4_ocn\0041510");
-
-	(void)state;
-	set_block(300, (struct digits_range){ 5, 5 });
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	set_txt(carrier, "default-route=nonsense");
-	follow(XFR_CHANGES);
-	assert_int_equal(secondary.zone.n, 4);
-	set_txt(carrier, "default-route=sip:{number}@a.example");
-	follow(XFR_CHANGES);
-	assert_int_equal(secondary.zone.n, 5);
-	set_block(60, (struct digits_range){ 5, 5 });
-	follow(XFR_CHANGES);
-	set_txt(carrier, "");
-	follow(XFR_CHANGES);
-	assert_int_equal(secondary.zone.n, 3);
-}
-
 /* One change of a block alters many served names. They are compared
  * in slices, and only for the first secondary that asks. */
-static void
-ixfr__large_block_changes__sliced_and_shared(void **state)
+TEST(ixfr__large_block_changes__sliced_and_shared, FIXTURE)
 {
 	struct secondary other = { .serial = 0 };
 	static const struct digits_range changes[] = { { 4, 5 }, { 5, 5 }, { 5, 6 } };
 
-	(void)state;
 	SLOW_TEST();
 	put_numbers(1000, 5);
 	set_txt(BLOB("\0010\1*"), "ocn=1510");
@@ -471,14 +410,12 @@ ixfr__large_block_changes__sliced_and_shared(void **state)
 }
 
 /* A difference that is being computed survives the transfer that began it. */
-static void
-diff__first_user_leaves__second_goes_on(void **state)
+TEST(diff__first_user_leaves__second_goes_on, FIXTURE)
 {
 	const struct xfr_source source = world_source(&world);
 	struct diffs *all = &world.diffs;
 	enum status status;
 
-	(void)state;
 	for (unsigned i = 0; i < 2 * DIFF_STEP_SLOTS; i++)
 		set_txt(BLOB("\1a"), i % 2 == 0 ? "even" : "odd");
 	const struct diff_range range = { .source = &source,
@@ -502,12 +439,47 @@ diff__first_user_leaves__second_goes_on(void **state)
 	diff_release(all, second);
 }
 
+/* A secondary gets the effects of the numbering record, but never the record.
+ * The block has one number, then longer ones too, then only those. */
+TEST(ixfr__only_lengths_change__names_come_and_go, FIXTURE)
+{
+	secret = "hidden-list";
+	set_block(300, (struct digits_range){ 1, 1 });
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	assert_int_equal(secondary.zone.n, 3);
+	assert_int_equal(image_records(image_current(world.image)), 3);
+	set_block(300, (struct digits_range){ 1, 2 });
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 4);
+	set_block(300, (struct digits_range){ 2, 2 });
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 3);
+}
+
+/* No changeset names the numbers that a default routes. */
+TEST(ixfr__default_changes__has_its_numbers, FIXTURE)
+{
+	const struct blob carrier = BLOB("\4_ocn\0041510");
+
+	set_block(300, (struct digits_range){ 5, 5 });
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	set_txt(carrier, "default-route=nonsense");
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 4);
+	set_txt(carrier, "default-route=sip:{number}@a.example");
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 5);
+	set_block(60, (struct digits_range){ 5, 5 });
+	follow(XFR_CHANGES);
+	set_txt(carrier, "");
+	follow(XFR_CHANGES);
+	assert_int_equal(secondary.zone.n, 3);
+}
+
 /* Without the old changesets the whole zone is sent: NSD does not ask for it
  * after an error. */
-static void
-ixfr__history_trimmed__whole_zone(void **state)
+TEST(ixfr__history_trimmed__whole_zone, FIXTURE)
 {
-	(void)state;
 	put_numbers(50, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	set_txt(BLOB("\1"
@@ -524,10 +496,8 @@ ixfr__history_trimmed__whole_zone(void **state)
 
 /* A slot that cannot be read now is not gone: the secondary gets
  * differences, once there are file descriptors again. */
-static void
-ixfr__history_busy__tried_again(void **state)
+TEST(ixfr__history_busy__tried_again, FIXTURE)
 {
-	(void)state;
 	put_numbers(50, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	set_txt(BLOB("\1"
@@ -540,8 +510,7 @@ ixfr__history_busy__tried_again(void **state)
 }
 
 /* The SOA's other fields change too: before and after are both as they were. */
-static void
-ixfr__soa_changes__both_right(void **state)
+TEST(ixfr__soa_changes__both_right, FIXTURE)
 {
 	struct arena arena;
 	struct node node;
@@ -550,7 +519,6 @@ ixfr__soa_changes__both_right(void **state)
 	struct blob rdata;
 	struct record records[2] = { { .type = TYPE_SOA } };
 
-	(void)state;
 	arena_init(&arena);
 	put_numbers(50, 10);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
@@ -603,33 +571,6 @@ change_at_random(struct random *random)
 	world_set(&world, (struct blob){ owner, len }, records, n);
 }
 
-/* After any changes, a secondary that used IXFR has the same zone as one that
- * begins with AXFR. */
-static void
-ixfr__random_changes__same_content(void **state)
-{
-	struct random random = random_make(7);
-	unsigned n_full = 0;
-
-	(void)state;
-	put_numbers(300, 20);
-	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	for (unsigned i = 0; i < 120; i++) {
-		unsigned n_slots = random_below(&random, i % 10 == 0 ? 250 : 4);
-		while (n_slots-- > 0 && world.slot < WORLD_SLOTS - 1) {
-			unsigned n = random_below(&random, WORLD_TRANSACTIONS);
-			world_begin(&world);
-			while (n-- > 0)
-				change_at_random(&random);
-			world_end(&world);
-		}
-		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
-		n_full += secondary.was_full;
-		check_content();
-	}
-	assert_int_equal(n_full, 0);
-}
-
 /* A number or block of any length goes to one of two carriers, or to none. */
 static void
 port_at_random(struct random *random)
@@ -675,23 +616,6 @@ check_walk(struct tn prefix, struct tn from)
 	assert_int_equal(numbers_next(&walk, &number), NUMBERS_END);
 }
 
-/* The walk over a carrier's numbers finds all, from any position. */
-static void
-numbers_walk__random_ports__as_every_name(void **state)
-{
-	struct random random = random_make(8);
-
-	(void)state;
-	for (unsigned i = 0; i < 160; i++) {
-		const struct tn tn = tn_of_nibbles(0x120999000555123, 15);
-		world_begin(&world);
-		for (unsigned k = 0; k < WORLD_TRANSACTIONS; k++)
-			port_at_random(&random);
-		world_end(&world);
-		check_walk(tn_prefix(tn, i % 8), tn_prefix(tn, random_below(&random, 16)));
-	}
-}
-
 /* Give a name a holder and one more attribute, in a slot of its own. */
 static void
 hold(struct tn tn, bool is_block, const char *ocn, const char *other)
@@ -731,8 +655,7 @@ finds(const struct selection *selection, const struct image_number *wanted)
 
 /* Traits and the sieve miss nothing that a name serves, even if the walk begins
  * after the name from which it inherits. */
-static void
-numbers_walk__traits_and_sieve__miss_nothing(void **state)
+TEST(numbers_walk__traits_and_sieve__miss_nothing, FIXTURE)
 {
 	static const char *const ocns[] = { "ocn=1510", "ocn=1510", "ocn=5678", "x-a=1" };
 	static const char *const others[] = { "frozen=yes", "cnam=ACME", "cnam=OTHER", "x-b=1",
@@ -746,7 +669,6 @@ numbers_walk__traits_and_sieve__miss_nothing(void **state)
 	struct node node;
 	struct blob lock;
 
-	(void)state;
 	for (unsigned i = 0; i < 1000; i++) {
 		const struct tn tn = tn_of_nibbles(digits[i % 3], 7);
 		hold(tn_prefix(tn, 1 + random_below(&random, 7)), random_below(&random, 2) == 0,
@@ -791,8 +713,7 @@ count_reads(struct selection selection, unsigned n_expected)
 
 /* Ten exchanges have a number of each of 100 carriers. A walk reads only the
  * exchange in which it finds something, and a sieve tests templates. */
-static void
-numbers_walk__mixed_carriers__reads_little(void **state)
+TEST(numbers_walk__mixed_carriers__reads_little, FIXTURE)
 {
 	const struct selection locked = { .trait = TRAIT_LOCKED };
 	const struct tn rare = tn_of_nibbles(0x12015099999, 11);
@@ -801,7 +722,6 @@ numbers_walk__mixed_carriers__reads_little(void **state)
 	char text[32];
 	struct tn tn;
 
-	(void)state;
 	for (unsigned i = 0; i < 1000; i++) {
 		snprintf(text, sizeof text, "12015%03u000", i);
 		assert_int_equal(tn_parse(&tn, text, 11, NULL), OK);
@@ -824,34 +744,44 @@ numbers_walk__mixed_carriers__reads_little(void **state)
 	arena_fini(&sieve.arena);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-
-int
-main(void)
+/* The walk over a carrier's numbers finds all, from any position. */
+TEST(numbers_walk__random_ports__as_every_name, FIXTURE)
 {
-	const struct CMUnitTest tests[] = {
-		CASE(axfr__apex_only__two_soas),
-		CASE(axfr__large_zone__messages_are_filled),
-		CASE(axfr__rrset_above_64_kib__record_by_record),
-		CASE(axfr__message_just_full__signature_fits),
-		CASE(axfr__long_names__read_back),
-		CASE(ixfr__current_or_newer__one_soa),
-		CASE(ixfr__unknown_serial__whole_zone),
-		CASE(ixfr__private_names__not_sent),
-		CASE(ixfr__many_slots__condensed),
-		CASE(ixfr__large_slots__a_few_in_a_step),
-		CASE(ixfr__large_block_changes__sliced_and_shared),
-		CASE(diff__first_user_leaves__second_goes_on),
-		CASE(ixfr__only_lengths_change__names_come_and_go),
-		CASE(ixfr__default_changes__has_its_numbers),
-		CASE(ixfr__history_trimmed__whole_zone),
-		CASE(ixfr__history_busy__tried_again),
-		CASE(ixfr__soa_changes__both_right),
-		CASE(numbers_walk__traits_and_sieve__miss_nothing),
-		CASE(numbers_walk__mixed_carriers__reads_little),
-		CASE(numbers_walk__random_ports__as_every_name),
-		CASE(ixfr__random_changes__same_content),
-	};
+	struct random random = random_make(8);
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	for (unsigned i = 0; i < 160; i++) {
+		const struct tn tn = tn_of_nibbles(0x120999000555123, 15);
+		world_begin(&world);
+		for (unsigned k = 0; k < WORLD_TRANSACTIONS; k++)
+			port_at_random(&random);
+		world_end(&world);
+		check_walk(tn_prefix(tn, i % 8), tn_prefix(tn, random_below(&random, 16)));
+	}
 }
+
+/* After any changes, a secondary that used IXFR has the same zone as one that
+ * begins with AXFR. */
+TEST(ixfr__random_changes__same_content, FIXTURE)
+{
+	struct random random = random_make(7);
+	unsigned n_full = 0;
+
+	put_numbers(300, 20);
+	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
+	for (unsigned i = 0; i < 120; i++) {
+		unsigned n_slots = random_below(&random, i % 10 == 0 ? 250 : 4);
+		while (n_slots-- > 0 && world.slot < WORLD_SLOTS - 1) {
+			unsigned n = random_below(&random, WORLD_TRANSACTIONS);
+			world_begin(&world);
+			while (n-- > 0)
+				change_at_random(&random);
+			world_end(&world);
+		}
+		assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
+		n_full += secondary.was_full;
+		check_content();
+	}
+	assert_int_equal(n_full, 0);
+}
+
+TEST_MAIN(NULL, NULL)

@@ -27,15 +27,29 @@ flood(struct account_quotas *quotas, unsigned n, size_t bytes)
 	return acquired;
 }
 
+/* Rule: all the networks of an IPv6 /48 leave space for others. */
+TEST(account_quotas_keep_half__many_networks__others_admitted)
+{
+	struct account_quotas *quotas = account_quotas_create(2000, 0);
+	uint8_t host[16] = { 0 };
+
+	account_quotas_keep_half(quotas);
+	do {
+		const uint64_t account = account_of_network((struct blob){ host, sizeof host });
+		while (account_quotas_acquire(quotas, account, 0))
+			continue;
+	} while (++host[6] != 0);
+	assert_int_equal(flood(quotas, 0, 0), ACCOUNT_QUOTA_FEW);
+	account_quotas_destroy(quotas);
+}
+
 /* Rule: if twenty OCNs exhaust their quotas, another one gets something, and
  * the authority gets all that is left. */
-static void
-account_quotas__many_ocns_flood__others_admitted(void **state)
+TEST(account_quotas__many_ocns_flood__others_admitted)
 {
 	struct account_quotas *quotas = account_quotas_create(4096, 1 << 26);
 	unsigned acquired = 0;
 
-	(void)state;
 	for (unsigned n = 0; n < 20; n++) {
 		unsigned own = flood(quotas, n, 100);
 		assert_true(own > 0);
@@ -48,33 +62,13 @@ account_quotas__many_ocns_flood__others_admitted(void **state)
 	account_quotas_destroy(quotas);
 }
 
-/* Rule: all the networks of an IPv6 /48 leave space for others. */
-static void
-account_quotas_keep_half__many_networks__others_admitted(void **state)
-{
-	struct account_quotas *quotas = account_quotas_create(2000, 0);
-	uint8_t host[16] = { 0 };
-
-	(void)state;
-	account_quotas_keep_half(quotas);
-	do {
-		const uint64_t account = account_of_network((struct blob){ host, sizeof host });
-		while (account_quotas_acquire(quotas, account, 0))
-			continue;
-	} while (++host[6] != 0);
-	assert_int_equal(flood(quotas, 0, 0), ACCOUNT_QUOTA_FEW);
-	account_quotas_destroy(quotas);
-}
-
 /* Rule: long messages count by their bytes, and released space can be acquired
  * again. */
-static void
-account_quotas__long_messages__limited_by_bytes(void **state)
+TEST(account_quotas__long_messages__limited_by_bytes)
 {
 	struct account_quotas *quotas = account_quotas_create(4096, 3000);
 	const uint64_t first = carrier(0);
 
-	(void)state;
 	assert_int_equal(flood(quotas, 0, 100), 10);
 	assert_false(account_quotas_acquire(quotas, first, 100));
 	account_quotas_release(quotas, first, 100);
@@ -82,14 +76,4 @@ account_quotas__long_messages__limited_by_bytes(void **state)
 	account_quotas_destroy(quotas);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(account_quotas_keep_half__many_networks__others_admitted),
-		cmocka_unit_test(account_quotas__many_ocns_flood__others_admitted),
-		cmocka_unit_test(account_quotas__long_messages__limited_by_bytes),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

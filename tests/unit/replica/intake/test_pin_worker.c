@@ -176,16 +176,15 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown, struct story *story
+
 /*
  * Rule: while an OCN is in backoff, its PINs are not hashed. Validation has the
  * last word. If the backoff is over because our clock was behind, the request
  * comes back as stale, and the PIN is checked after all.
  */
-static void
-pin_worker_again__clock_is_behind__checked(void **state)
+TEST(pin_worker_again__clock_is_behind__checked, FIXTURE)
 {
-	struct story *story = *state;
-
 	attempts.wrong = ATTEMPTS_ALLOWANCE + 1;
 	attempts.last_ms = clock_wall_ms() + UINT64_C(3600) * 1000;
 	pin_worker_submit(worker, &story->job);
@@ -199,11 +198,8 @@ pin_worker_again__clock_is_behind__checked(void **state)
 
 /* Rule: a try that is counted as wrong has cost a hash, also if its text cannot
  * be a PIN. Otherwise counts could be caused cheaply at every number. */
-static void
-pin_worker_submit__no_pin_at_all__as_a_wrong_one(void **state)
+TEST(pin_worker_submit__no_pin_at_all__as_a_wrong_one, FIXTURE)
 {
-	struct story *story = *state;
-
 	story->pins.pins[0].pin = (struct blob){ .data = NULL };
 	pin_worker_submit(worker, &story->job);
 	wait_for(1);
@@ -213,11 +209,8 @@ pin_worker_submit__no_pin_at_all__as_a_wrong_one(void **state)
 }
 
 /* Rule: a job that has begun is finished, however long it takes. */
-static void
-pin_worker_submit__slow_hashes__finished(void **state)
+TEST(pin_worker_submit__slow_hashes__finished, FIXTURE)
 {
-	struct story *story = *state;
-
 	slow_ms = PIN_WAIT_MS;
 	story->pins.n = UPDATE_PINS_MAX;
 	pin_worker_submit(worker, &story->job);
@@ -234,10 +227,8 @@ has_left(struct submission *submission)
 
 /* Rule: a job that has waited too long, or whose client has left, costs no
  * hash. The next batch goes on. */
-static void
-pin_worker_submit__late_or_abandoned__not_begun(void **state)
+TEST(pin_worker_submit__late_or_abandoned__not_begun, FIXTURE)
 {
-	(void)state;
 	clock_pass(PIN_WAIT_MS);
 	stories[1].job.since_ms = stories[2].job.since_ms = clock_mono_ms();
 	stories[1].job.is_abandoned = has_left;
@@ -258,10 +249,8 @@ submit_others(void)
 }
 
 /* Rule: batches run one after the other, and a single PIN waits for one hash. */
-static void
-pin_worker_submit__during_a_batch__only_batches_wait(void **state)
+TEST(pin_worker_submit__during_a_batch__only_batches_wait, FIXTURE)
 {
-	(void)state;
 	stories[0].pins.n = stories[1].pins.n = 5;
 	during_hash = submit_others;
 	pin_worker_submit(worker, &stories[0].job);
@@ -270,10 +259,8 @@ pin_worker_submit__during_a_batch__only_batches_wait(void **state)
 }
 
 /* Rule: however many subscribers wait, a carrier waits for one of them. */
-static void
-pin_worker_submit__many_subscribers__one_share(void **state)
+TEST(pin_worker_submit__many_subscribers__one_share, FIXTURE)
 {
-	(void)state;
 	stories[0].job.account = account_of_subscriber((struct tn){ 0 });
 	stories[1].job.account = stories[0].job.account ^ 1;
 	during_hash = submit_others;
@@ -283,11 +270,8 @@ pin_worker_submit__many_subscribers__one_share(void **state)
 }
 
 /* Rule: a right PIN is hashed again only if its verifier has changed. */
-static void
-pin_worker_again__same_verifier__not_hashed(void **state)
+TEST(pin_worker_again__same_verifier__not_hashed, FIXTURE)
 {
-	struct story *story = *state;
-
 	verifier = (struct pin_record){ .memory_kib = 8, .passes = 1, .salt = { 1 } };
 	pin_worker_submit(worker, &story->job);
 	wait_for(1);
@@ -301,20 +285,4 @@ pin_worker_again__same_verifier__not_hashed(void **state)
 	assert_string_equal(hashed, "11");
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CASE(pin_worker_again__clock_is_behind__checked),
-		CASE(pin_worker_submit__no_pin_at_all__as_a_wrong_one),
-		CASE(pin_worker_submit__slow_hashes__finished),
-		CASE(pin_worker_submit__late_or_abandoned__not_begun),
-		CASE(pin_worker_submit__during_a_batch__only_batches_wait),
-		CASE(pin_worker_submit__many_subscribers__one_share),
-		CASE(pin_worker_again__same_verifier__not_hashed),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -28,6 +28,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* The client whose address has a number in the middle. */
 static struct client_key
 client(const char *front, unsigned i, const char *back)
@@ -56,12 +58,10 @@ try_pin(struct client_key key, bool is_right, uint64_t now_ms)
 }
 
 /* The right PIN of an own number buys no guesses, and costs none. */
-static void
-subscriber_queue__wrong_pins__backoff_doubles(void **state)
+TEST(subscriber_queue__wrong_pins__backoff_doubles, FIXTURE)
 {
 	const struct client_key key = client("192.0.2.", 1, "");
 
-	(void)state;
 	for (unsigned i = 0; i < SUBSCRIBER_ATTEMPTS; i++) {
 		assert_true(try_pin(key, true, 0));
 		assert_true(try_pin(key, false, 0));
@@ -77,12 +77,10 @@ subscriber_queue__wrong_pins__backoff_doubles(void **state)
 }
 
 /* More addresses in one network give a bounded number of attempts. */
-static void
-subscriber_queue__one_network__counted_together(void **state)
+TEST(subscriber_queue__one_network__counted_together, FIXTURE)
 {
 	unsigned n[4] = { 0 };
 
-	(void)state;
 	for (unsigned i = 10; i < 100; i++) {
 		n[0] += try_pin(client("192.0.2.", i, ""), false, 0);
 		n[1] += try_pin(client("2001:db8:1:", i, "::1"), false, 0);
@@ -96,12 +94,10 @@ subscriber_queue__one_network__counted_together(void **state)
 }
 
 /* The newest job is next, the oldest makes space, and a client has one. */
-static void
-subscriber_queue__flood__newest_first(void **state)
+TEST(subscriber_queue__flood__newest_first, FIXTURE)
 {
 	struct subscriber_job jobs[SUBSCRIBER_JOBS_MAX + 1];
 
-	(void)state;
 	for (unsigned i = 0; i <= SUBSCRIBER_JOBS_MAX; i++) {
 		jobs[i].client = client("10.0.", i, ".1");
 		assert_ptr_equal(subscriber_queue_add(queue, &jobs[i], i),
@@ -116,13 +112,11 @@ subscriber_queue__flood__newest_first(void **state)
 }
 
 /* A PIN that was dropped unchecked does not count. */
-static void
-subscriber_queue__dropped_unchecked__no_backoff(void **state)
+TEST(subscriber_queue__dropped_unchecked__no_backoff, FIXTURE)
 {
 	struct subscriber_job job = { .client = client("10.0.", 1, ".1") };
 	uint64_t now_ms = 0;
 
-	(void)state;
 	for (unsigned i = 0; i < 2 * SUBSCRIBER_NETWORK_ATTEMPTS; i++) {
 		assert_null(subscriber_queue_add(queue, &job, now_ms));
 		now_ms += SUBSCRIBER_WAIT_MS + 1;
@@ -134,12 +128,10 @@ subscriber_queue__dropped_unchecked__no_backoff(void **state)
 }
 
 /* Guesses that are queued before a backoff begins do not escape it. */
-static void
-subscriber_queue__backoff_begins__waiting_job_not_checked(void **state)
+TEST(subscriber_queue__backoff_begins__waiting_job_not_checked, FIXTURE)
 {
 	struct subscriber_job job = { .client = client("10.0.0.", 200, "") };
 
-	(void)state;
 	assert_null(subscriber_queue_add(queue, &job, 0));
 	for (unsigned i = 0; i < SUBSCRIBER_NETWORK_ATTEMPTS; i++) {
 		const struct client_key other = client("10.0.0.", i, "");
@@ -151,13 +143,11 @@ subscriber_queue__backoff_begins__waiting_job_not_checked(void **state)
 }
 
 /* A client cannot monopolize the queue with the right PIN of its own number. */
-static void
-subscriber_queue__many_right_pins__others_first(void **state)
+TEST(subscriber_queue__many_right_pins__others_first, FIXTURE)
 {
 	struct subscriber_job eager = { .client = client("10.0.", 1, ".1") };
 	struct subscriber_job other = { .client = client("10.0.", 2, ".1") };
 
-	(void)state;
 	for (unsigned i = 0; i < SUBSCRIBER_FLOOD_RATE; i++)
 		assert_true(try_pin(eager.client, true, 0));
 	assert_null(subscriber_queue_add(queue, &other, 1));
@@ -167,29 +157,12 @@ subscriber_queue__many_right_pins__others_first(void **state)
 }
 
 /* The holder hears of the first wrong PIN, and of the others an hour later. */
-static void
-subscriber_queue_wrong__many__once_an_hour(void **state)
+TEST(subscriber_queue_wrong__many__once_an_hour, FIXTURE)
 {
-	(void)state;
 	assert_int_equal(subscriber_queue_wrong(queue, 7, 0), 1);
 	assert_int_equal(subscriber_queue_wrong(queue, 7, HOUR - 1), 0);
 	assert_int_equal(subscriber_queue_wrong(queue, 8, HOUR - 1), 1);
 	assert_int_equal(subscriber_queue_wrong(queue, 7, HOUR), 2);
 }
 
-int
-main(void)
-{
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-	const struct CMUnitTest tests[] = {
-		TEST(subscriber_queue__wrong_pins__backoff_doubles),
-		TEST(subscriber_queue__one_network__counted_together),
-		TEST(subscriber_queue__flood__newest_first),
-		TEST(subscriber_queue__dropped_unchecked__no_backoff),
-		TEST(subscriber_queue__backoff_begins__waiting_job_not_checked),
-		TEST(subscriber_queue__many_right_pins__others_first),
-		TEST(subscriber_queue_wrong__many__once_an_hour),
-	};
-#undef TEST
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

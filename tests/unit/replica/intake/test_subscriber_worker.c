@@ -37,14 +37,12 @@ done(struct subscriber_job *job)
 
 /* Rule: a guess from a new network waits for its turn, even if the queue is
  * empty. */
-static void
-subscriber_worker_submit__many_networks__ten_a_second(void **state)
+TEST(subscriber_worker_submit__many_networks__ten_a_second)
 {
 	static struct service service;
 	struct subscriber_job job;
 	sem_t is_done;
 
-	(void)state;
 	assert_int_equal(sec_init(), OK);
 	assert_int_equal(sem_init(&is_done, 0, 0), 0);
 	struct subscriber_worker *worker = subscriber_worker_start(&service, NULL, NULL);
@@ -63,12 +61,4 @@ subscriber_worker_submit__many_networks__ten_a_second(void **state)
 	assert_true(spent_ms >= 280); /* three turns, less rounding */
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(subscriber_worker_submit__many_networks__ten_a_second),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -4,12 +4,10 @@
 #include "replica/intake/update_report.h"
 
 /* Rule: an account that has half of the lines gets no more, but others do. */
-static void
-update_log_refused__one_floods__others_logged(void **state)
+TEST(update_log_refused__one_floods__others_logged)
 {
 	struct refusal_log log = { .limit.n = 0 };
 
-	(void)state;
 	update_log_refused(&log, 1, NULL, "client", ERROR_CODE_LIMIT, "");
 	assert_int_equal(log.n_of[1], 1);
 	log.limit.n = log.n_of[1] = 2000;
@@ -19,12 +17,4 @@ update_log_refused__one_floods__others_logged(void **state)
 	assert_int_equal(log.n_of[2], 1);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(update_log_refused__one_floods__others_logged),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

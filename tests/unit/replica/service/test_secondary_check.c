@@ -10,12 +10,10 @@
 
 /* Rule: a secondary is behind if it lacks a serial for a minute. One that
  * follows is not, however many changes there are. */
-static void
-secondary_check_update__lacks_a_serial__behind_after_a_minute(void **state)
+TEST(secondary_check_update__lacks_a_serial__behind_after_a_minute)
 {
 	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
 
-	(void)state;
 	assert_true(secondary_check_update(&check, 5, 5, 1));
 	assert_int_equal(check.state, SECONDARY_CURRENT);
 	for (uint32_t i = 1; i < 100; i++) /* always 3 behind */
@@ -31,12 +29,10 @@ secondary_check_update__lacks_a_serial__behind_after_a_minute(void **state)
 
 /* Rule: a serial that stays newer for five seconds is reported, in the
  * arithmetic of RFC 1982. */
-static void
-secondary_check_update__newer_serial__newer(void **state)
+TEST(secondary_check_update__newer_serial__newer)
 {
 	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
 
-	(void)state;
 	assert_false(secondary_check_update(&check, 2, UINT32_MAX, 1));
 	assert_false(secondary_check_update(&check, 2, UINT32_MAX, 5000));
 	assert_true(secondary_check_update(&check, 2, UINT32_MAX, 5001));
@@ -47,12 +43,10 @@ secondary_check_update__newer_serial__newer(void **state)
 
 /* Rule: under steady changes, a secondary that follows a nearer registrar is
  * always ahead. It is reported only if we do not reach a serial that it had. */
-static void
-secondary_check_update__ahead_but_reached__current(void **state)
+TEST(secondary_check_update__ahead_but_reached__current)
 {
 	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
 
-	(void)state;
 	for (uint32_t i = 1; i <= 30; i++) {
 		(void)secondary_check_update(&check, 10 * i + 3, 10 * i, i * 2000);
 		assert_int_not_equal(check.state, SECONDARY_NEWER);
@@ -69,12 +63,10 @@ secondary_check_update__ahead_but_reached__current(void **state)
 
 /* Rule: a secondary that is down, or answers SERVFAIL, does not stay
  * current. */
-static void
-secondary_check_ask__no_serial_for_a_minute__silent(void **state)
+TEST(secondary_check_ask__no_serial_for_a_minute__silent)
 {
 	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
 
-	(void)state;
 	assert_false(secondary_check_ask(&check, 1));
 	assert_true(secondary_check_update(&check, 5, 5, 2));
 	assert_false(secondary_check_ask(&check, 10000));
@@ -107,13 +99,11 @@ reminders(struct secondary_check *check, uint32_t there, unsigned from_s, unsign
 
 /* Rule: NOTIFY is repeated with back-off while a secondary is behind or has no
  * zone, but not when it is current or ahead. */
-static void
-secondary_check_remind__behind__backs_off(void **state)
+TEST(secondary_check_remind__behind__backs_off)
 {
 	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
 	const char *doubling = " 2 4 8 16 32 64 124 184";
 
-	(void)state;
 	assert_string_equal(reminders(&check, 9, 2, 200), "");
 	assert_string_equal(reminders(&check, 8, 200, 400), doubling);
 	assert_string_equal(reminders(&check, 9, 400, 600), "");
@@ -124,16 +114,4 @@ secondary_check_remind__behind__backs_off(void **state)
 	assert_int_equal(check.state, SECONDARY_NEWER);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(secondary_check_update__lacks_a_serial__behind_after_a_minute),
-		cmocka_unit_test(secondary_check_update__newer_serial__newer),
-		cmocka_unit_test(secondary_check_update__ahead_but_reached__current),
-		cmocka_unit_test(secondary_check_ask__no_serial_for_a_minute__silent),
-		cmocka_unit_test(secondary_check_remind__behind__backs_off),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -17,12 +17,10 @@ next_slot(uint64_t slot, uint64_t time_ms, uint64_t now_ms)
 
 /* Rule: of two recoveries, the later one begins 100 slots a second further,
  * whether its state is the same, newer or older. */
-static void
-slot_bump_size__later_recovery__further(void **state)
+TEST(slot_bump_size__later_recovery__further)
 {
 	const uint64_t first = next_slot(1000, NOW_MS - 24 * HOUR_MS, NOW_MS);
 
-	(void)state;
 	for (uint64_t hours = 0; hours <= 48; hours += 24)
 		assert_int_equal(
 		    next_slot(1480 - 20 * hours, NOW_MS - hours * HOUR_MS, NOW_MS + HOUR_MS),
@@ -31,14 +29,12 @@ slot_bump_size__later_recovery__further(void **state)
 
 /* Rule: whatever the clock says, the bump passes the known serials, and
  * leaves both the serial and the low 32 bits of the slot newer (RFC 1982). */
-static void
-slot_bump_size__any_clock__bounded(void **state)
+TEST(slot_bump_size__any_clock__bounded)
 {
 	const struct store_position at = { .slot = 77, .time_ms = NOW_MS, .serial = UINT32_MAX };
 	const struct known_serials known = { { 900000000, UINT32_MAX - 5 }, 2 };
 	const struct known_serials far = { { INT32_MAX - 1 }, 1 };
 
-	(void)state;
 	for (uint64_t ms = 0; ms < 3 * NOW_MS; ms += 97 * HOUR_MS) {
 		assert_in_range(slot_bump_size(&at, &none, ms), SLOT_BUMP_MIN, INT32_MAX);
 		assert_in_range(
@@ -47,13 +43,4 @@ slot_bump_size__any_clock__bounded(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(slot_bump_size__later_recovery__further),
-		cmocka_unit_test(slot_bump_size__any_clock__bounded),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -11,6 +11,8 @@
 #include <fcntl.h>
 #include <stdbool.h>
 
+#define FIXTURE fixture_set_up, fixture_tear_down, struct fixture *f
+
 enum {
 	STEPS = 45, /* appends of one run: more than one segment */
 	/* Calls of one append: two writes, then a sync of each, in any
@@ -62,10 +64,8 @@ last_there(struct fixture *f)
 }
 
 /* J4: every acknowledged record survives a crash. */
-static void
-journal_append__dead_at_each_call__acknowledged_is_there(void **state)
+TEST(journal_append__dead_at_each_call__acknowledged_is_there, FIXTURE)
 {
-	struct fixture *f = *state;
 	uint64_t promised = 0;
 	bool is_over = false;
 	const unsigned step = is_thorough() ? 1 : 5;
@@ -90,10 +90,8 @@ journal_append__dead_at_each_call__acknowledged_is_there(void **state)
 }
 
 /* The same over and over on one journal: crash upon crash, early and late. */
-static void
-journal_append__crash_upon_crash__acknowledged_is_there(void **state)
+TEST(journal_append__crash_upon_crash__acknowledged_is_there, FIXTURE)
 {
-	struct fixture *f = *state;
 	uint64_t acknowledged = 0;
 	uint64_t known = 0; /* as if a store had these slots */
 
@@ -124,11 +122,8 @@ journal_append__crash_upon_crash__acknowledged_is_there(void **state)
 /* J2: a record that a killed run left unsynced must be synced before a mark
  * without it names it; the power goes at each call of the next opening in
  * turn. */
-static void
-journal_open__power_lost_after_kill__mark_not_ahead(void **state)
+TEST(journal_open__power_lost_after_kill__mark_not_ahead, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	for (unsigned at = 1; at < 180; at++) {
 		arena_reset(&f->arena);
 		crashing_begin(1);
@@ -154,11 +149,8 @@ journal_open__power_lost_after_kill__mark_not_ahead(void **state)
 /* J2: a sync that failed may have dropped the record from what will be
  * written; the next opening still reads it, and goes on from it, so it has to
  * write it again before the power goes. */
-static void
-journal_open__power_lost_after_failed_sync__record_is_there(void **state)
+TEST(journal_open__power_lost_after_failed_sync__record_is_there, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	for (unsigned round = 0; round < 60; round++) {
 		arena_reset(&f->arena);
 		crashing_begin(round);
@@ -188,13 +180,11 @@ journal_open__power_lost_after_failed_sync__record_is_there(void **state)
 /* J4: a write that was cut off after the header of a new segment left the
  * header alone, and a sync that failed has it in memory only: the next opening
  * goes on after it, so it has to write it again, too. */
-static void
-journal_open__power_lost_after_header__record_is_there(void **state)
+TEST(journal_open__power_lost_after_header__record_is_there, FIXTURE)
 {
 	const struct file_ops *files = &crashing_files;
 	const uint8_t zeroes[TEST_SEGMENT_LEN - HEADER_LEN] = { 0 };
 	const struct hash hash = { { 1 } };
-	struct fixture *f = *state;
 	char path[JOURNAL_PATH_CAP];
 
 	crashing_begin(1);
@@ -222,11 +212,8 @@ journal_open__power_lost_after_header__record_is_there(void **state)
 
 /* Rule: after a failed sync nothing is acknowledged, though the next sync
  * would say that all is well. */
-static void
-journal_append__failed_sync__final(void **state)
+TEST(journal_append__failed_sync__final, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	crashing_die_at(0);
 	crashing_begin(1);
 	f->config.files = &crashing_files;
@@ -242,18 +229,4 @@ journal_append__failed_sync__final(void **state)
 	f->config.files = &quick_files;
 }
 
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(journal_append__dead_at_each_call__acknowledged_is_there),
-		TEST(journal_append__crash_upon_crash__acknowledged_is_there),
-		TEST(journal_open__power_lost_after_kill__mark_not_ahead),
-		TEST(journal_open__power_lost_after_failed_sync__record_is_there),
-		TEST(journal_open__power_lost_after_header__record_is_there),
-		TEST(journal_append__failed_sync__final),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

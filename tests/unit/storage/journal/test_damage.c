@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#define FIXTURE fixture_set_up, fixture_tear_down, struct fixture *f
+
 enum { SLOTS = 60 }; /* a few segments */
 
 /* Expect that opening returns one of two codes, and changes nothing. */
@@ -122,10 +124,8 @@ expect_snapshot(struct fixture *f)
 }
 
 /* J2, J4: wherever the last record was cut, it is put back from the mark. */
-static void
-journal_open__acknowledged_record_cut_everywhere__put_back(void **state)
+TEST(journal_open__acknowledged_record_cut_everywhere__put_back, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, false);
 
 	SLOW_TEST();
@@ -139,10 +139,8 @@ journal_open__acknowledged_record_cut_everywhere__put_back(void **state)
 
 /* J4: the mark does not hold the first record of a segment: if it is cut, it is
  * lost. */
-static void
-journal_open__acknowledged_first_record_cut__state_lost(void **state)
+TEST(journal_open__acknowledged_first_record_cut__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, true);
 
 	for (uint64_t at = HEADER_LEN; at < r.end; at += 5) {
@@ -176,10 +174,8 @@ accept_long(struct fixture *f, size_t len)
 }
 
 /* J4: the same for a record that is too long for the mark. */
-static void
-journal_open__long_record_cut__state_lost(void **state)
+TEST(journal_open__long_record_cut__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
 	char name[SEGMENT_NAME_CAP];
 	char path[32];
 
@@ -198,10 +194,8 @@ journal_open__long_record_cut__state_lost(void **state)
 
 /* J2: a record that was put back is replayed like any other. journal_check does
  * not put it back. */
-static void
-journal_open__learnt_slot_cut__put_back_and_replayed(void **state)
+TEST(journal_open__learnt_slot_cut__put_back_and_replayed, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct paxos_write write = { .kind = PAXOS_WRITE_CHOSEN, .slot = 6 };
 	static const uint8_t zeroes[64];
 
@@ -252,10 +246,8 @@ cut_everywhere(struct fixture *f, struct last_record *r)
 	}
 }
 
-static void
-journal_open__unacknowledged_record_cut_everywhere__cut(void **state)
+TEST(journal_open__unacknowledged_record_cut_everywhere__cut, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, false);
 
 	SLOW_TEST();
@@ -264,10 +256,8 @@ journal_open__unacknowledged_record_cut_everywhere__cut(void **state)
 }
 
 /* Rule: the same if that record begins a segment, with its header. */
-static void
-journal_open__first_record_of_segment_cut__cut(void **state)
+TEST(journal_open__first_record_of_segment_cut__cut, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, true);
 
 	assert_int_equal(r.begin, 0);
@@ -276,10 +266,8 @@ journal_open__first_record_of_segment_cut__cut(void **state)
 }
 
 /* Rule: the same if one sector of it was not written, but later ones were. */
-static void
-journal_open__hole_in_unacknowledged_record__cut(void **state)
+TEST(journal_open__hole_in_unacknowledged_record__cut, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, false);
 	static const uint8_t zeroes[64];
 
@@ -295,10 +283,8 @@ journal_open__hole_in_unacknowledged_record__cut(void **state)
 }
 
 /* J4: any changed bit in an acknowledged last record is noticed. */
-static void
-journal_open__flip_in_last_record__put_back(void **state)
+TEST(journal_open__flip_in_last_record__put_back, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct last_record r = fill_and_note(f, SLOTS, false);
 
 	SLOW_TEST();
@@ -312,10 +298,8 @@ journal_open__flip_in_last_record__put_back(void **state)
 
 /* J1: a changed bit in any record that is read is noticed; the reason names
  * segment and offset. */
-static void
-journal_open__flip_in_middle__refused(void **state)
+TEST(journal_open__flip_in_middle__refused, FIXTURE)
 {
-	struct fixture *f = *state;
 	static const char *const names[] = { "journal/00000001.seg", "journal/00000002.seg" };
 
 	fixture_fill(f, SLOTS);
@@ -337,11 +321,8 @@ journal_open__flip_in_middle__refused(void **state)
 }
 
 /* Rule: a changed bit in the header of a segment is noticed. */
-static void
-journal_open__flip_in_header__corrupt(void **state)
+TEST(journal_open__flip_in_header__corrupt, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, SLOTS);
 	fixture_close(f);
 	for (uint64_t at = 0; at < HEADER_LEN; at += 127) {
@@ -354,11 +335,8 @@ journal_open__flip_in_header__corrupt(void **state)
 }
 
 /* Rule: corruption in an old segment is found when its slots are read. */
-static void
-journal_open__flip_in_old_segment__corrupt_if_needed(void **state)
+TEST(journal_open__flip_in_old_segment__corrupt_if_needed, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, SLOTS);
 	fixture_close(f);
 	file_flip(f, "journal/00000001.seg", 9000);
@@ -368,11 +346,8 @@ journal_open__flip_in_old_segment__corrupt_if_needed(void **state)
 }
 
 /* Rule: with an old mark, a corrupt record in the middle is not removed. */
-static void
-journal_open__later_records_behind_corruption__corrupt(void **state)
+TEST(journal_open__later_records_behind_corruption__corrupt, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 3);
 	struct image_file mark = image_file_load(f, "journal-end");
 	uint64_t at = f->journal->offset;
@@ -394,10 +369,8 @@ remove_name(struct fixture *f, const char *name)
 }
 
 /* Rule: a missing segment is noticed. */
-static void
-journal_open__segment_deleted__refused(void **state)
+TEST(journal_open__segment_deleted__refused, FIXTURE)
 {
-	struct fixture *f = *state;
 	char name[32];
 	char last[SEGMENT_NAME_CAP];
 
@@ -416,10 +389,8 @@ journal_open__segment_deleted__refused(void **state)
 }
 
 /* Rule: a file that is too short is noticed; the next segment is rebuilt. */
-static void
-journal_open__file_cut_short__refused_or_made_again(void **state)
+TEST(journal_open__file_cut_short__refused_or_made_again, FIXTURE)
 {
-	struct fixture *f = *state;
 	char path[JOURNAL_PATH_CAP];
 
 	fixture_fill(f, SLOTS);
@@ -436,22 +407,16 @@ journal_open__file_cut_short__refused_or_made_again(void **state)
 }
 
 /* Rule: a mark that is missing, corrupt, old, or of another format. */
-static void
-journal_open__mark_missing__state_lost(void **state)
+TEST(journal_open__mark_missing__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 5);
 	fixture_close(f);
 	remove_name(f, "journal-end");
 	expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST, "journal-end is missing");
 }
 
-static void
-journal_open__one_half_bad__the_other_counts(void **state)
+TEST(journal_open__one_half_bad__the_other_counts, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 5);
 	fixture_close(f);
 	struct image_file mark = image_file_load(f, "journal-end");
@@ -470,10 +435,8 @@ journal_open__one_half_bad__the_other_counts(void **state)
 	image_file_free(&mark);
 }
 
-static void
-journal_open__both_halves_bad__state_lost(void **state)
+TEST(journal_open__both_halves_bad__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
 	char path[JOURNAL_PATH_CAP];
 
 	fixture_fill(f, 5);
@@ -486,11 +449,8 @@ journal_open__both_halves_bad__state_lost(void **state)
 }
 
 /* J3: the journal may have one record more than the mark names, not two. */
-static void
-journal_open__mark_older__one_record_only(void **state)
+TEST(journal_open__mark_older__one_record_only, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 5);
 	struct image_file two = image_file_load(f, "journal-end");
 	assert_int_equal(fixture_accept(f), OK);
@@ -508,11 +468,8 @@ journal_open__mark_older__one_record_only(void **state)
 
 /* J2: a journal older than its mark has lost state, unless only the record is
  * missing that the mark holds. */
-static void
-journal_open__journal_older_than_mark__state_lost(void **state)
+TEST(journal_open__journal_older_than_mark__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 5);
 	struct image_file two = image_file_load(f, "journal/00000001.seg");
 	assert_int_equal(fixture_accept(f), OK);
@@ -528,11 +485,8 @@ journal_open__journal_older_than_mark__state_lost(void **state)
 }
 
 /* J1: the record that the mark names must be the same one. */
-static void
-journal_open__another_history__corrupt(void **state)
+TEST(journal_open__another_history__corrupt, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 5);
 	struct image_file old = image_file_load(f, "journal/00000001.seg");
 	struct image_file mark = image_file_load(f, "journal-end");
@@ -550,11 +504,8 @@ journal_open__another_history__corrupt(void **state)
 	image_file_free(&new_mark);
 }
 
-static void
-journal_open__wrong_registrar__foreign(void **state)
+TEST(journal_open__wrong_registrar__foreign, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 2);
 	fixture_close(f);
 	f->config.registrar = TEST_REGISTRAR + 1;
@@ -577,11 +528,8 @@ set_format(struct fixture *f, const char *name, uint32_t format)
 	image_file_free(&file);
 }
 
-static void
-journal_open__other_format__refused(void **state)
+TEST(journal_open__other_format__refused, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 2);
 	fixture_close(f);
 	struct image_file mark = image_file_load(f, "journal-end");
@@ -595,10 +543,8 @@ journal_open__other_format__refused(void **state)
 
 /* Rule: a record with the right checksum that contradicts the ones before it is
  * refused. */
-static void
-journal_open__impossible_records__corrupt(void **state)
+TEST(journal_open__impossible_records__corrupt, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct entry bad[] = {
 		{ .kind = ENTRY_INCARNATION, .incarnation = 1 },
 		{ .kind = ENTRY_PROMISE, .ballot = { 1, TEST_REGISTRAR } },
@@ -635,10 +581,8 @@ put_header(const struct fixture *f, const char *name, struct header *header)
 
 /* Rule: the first segment begins with an empty state; a header that says
  * otherwise is refused. */
-static void
-journal_open__first_segment_begins_late__corrupt(void **state)
+TEST(journal_open__first_segment_begins_late__corrupt, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct header header = { .kind = HEADER_SEGMENT,
 		.registrar = TEST_REGISTRAR,
 		.segment = FIRST_SEGMENT,
@@ -654,10 +598,26 @@ journal_open__first_segment_begins_late__corrupt(void **state)
 	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "does not follow");
 }
 
+/* Rule: a header and the records before it must agree about the accepted value.
+ * Otherwise the result would depend on where reading begins. */
+TEST(journal_open__header_tells_other_value__corrupt, FIXTURE)
+{
+	struct last_record last = fill_and_note(f, SLOTS, true);
+	struct header header;
+
+	assert_int_equal(header_decode(&header, last.segment.data, HEADER_SEGMENT, TEST_REGISTRAR,
+			     f->config.hash),
+	    OK);
+	assert_true(header.state.is_accepted);
+	header.state.accepted_at.offset ^= 8;
+	put_header(f, last.name, &header);
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "corrupt");
+	free_note(&last);
+}
+
 /* Rule: an entry with the largest number is refused: nothing could follow
  * it. */
-static void
-state_apply__largest_number__corrupt(void **state)
+TEST(state_apply__largest_number__corrupt, FIXTURE)
 {
 	struct journal_state at_start = { .applied_slot = UINT64_MAX - 1 };
 	const struct entry incarnation = { .kind = ENTRY_INCARNATION, .incarnation = UINT64_MAX };
@@ -667,17 +627,14 @@ state_apply__largest_number__corrupt(void **state)
 	};
 	struct location at = { 0 };
 
-	(void)state;
 	assert_int_equal(state_apply(&at_start, &incarnation, at, &at), ERR_CORRUPT);
 	assert_int_equal(state_apply(&at_start, &accepted, at, &at), ERR_CORRUPT);
 	assert_int_equal(state_apply(&at_start, &chosen, at, &at), ERR_CORRUPT);
 }
 
 /* Rule: the same in a header. */
-static void
-header_decode__largest_number__corrupt(void **state)
+TEST(header_decode__largest_number__corrupt, FIXTURE)
 {
-	const struct fixture *f = *state;
 	uint8_t data[HEADER_LEN];
 	struct header headers[3] = {
 		{ .kind = HEADER_MARK, .state = { .incarnation = UINT64_MAX } },
@@ -695,58 +652,4 @@ header_decode__largest_number__corrupt(void **state)
 	}
 }
 
-/* Rule: a header and the records before it must agree about the accepted value.
- * Otherwise the result would depend on where reading begins. */
-static void
-journal_open__header_tells_other_value__corrupt(void **state)
-{
-	struct fixture *f = *state;
-	struct last_record last = fill_and_note(f, SLOTS, true);
-	struct header header;
-
-	assert_int_equal(header_decode(&header, last.segment.data, HEADER_SEGMENT, TEST_REGISTRAR,
-			     f->config.hash),
-	    OK);
-	assert_true(header.state.is_accepted);
-	header.state.accepted_at.offset ^= 8;
-	put_header(f, last.name, &header);
-	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "corrupt");
-	free_note(&last);
-}
-
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(journal_open__acknowledged_record_cut_everywhere__put_back),
-		TEST(journal_open__acknowledged_first_record_cut__state_lost),
-		TEST(journal_open__long_record_cut__state_lost),
-		TEST(journal_open__learnt_slot_cut__put_back_and_replayed),
-		TEST(journal_open__unacknowledged_record_cut_everywhere__cut),
-		TEST(journal_open__first_record_of_segment_cut__cut),
-		TEST(journal_open__hole_in_unacknowledged_record__cut),
-		TEST(journal_open__flip_in_last_record__put_back),
-		TEST(journal_open__flip_in_middle__refused),
-		TEST(journal_open__flip_in_header__corrupt),
-		TEST(journal_open__flip_in_old_segment__corrupt_if_needed),
-		TEST(journal_open__later_records_behind_corruption__corrupt),
-		TEST(journal_open__segment_deleted__refused),
-		TEST(journal_open__file_cut_short__refused_or_made_again),
-		TEST(journal_open__mark_missing__state_lost),
-		TEST(journal_open__one_half_bad__the_other_counts),
-		TEST(journal_open__both_halves_bad__state_lost),
-		TEST(journal_open__mark_older__one_record_only),
-		TEST(journal_open__journal_older_than_mark__state_lost),
-		TEST(journal_open__another_history__corrupt),
-		TEST(journal_open__wrong_registrar__foreign),
-		TEST(journal_open__other_format__refused),
-		TEST(journal_open__impossible_records__corrupt),
-		TEST(journal_open__first_segment_begins_late__corrupt),
-		TEST(journal_open__header_tells_other_value__corrupt),
-		TEST(state_apply__largest_number__corrupt),
-		TEST(header_decode__largest_number__corrupt),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -9,12 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Rule: a new journal has nothing but its first incarnation. */
-static void
-journal_open__new__nothing_promised(void **state)
-{
-	struct fixture *f = *state;
+#define FIXTURE fixture_set_up, fixture_tear_down, struct fixture *f
 
+/* Rule: a new journal has nothing but its first incarnation. */
+TEST(journal_open__new__nothing_promised, FIXTURE)
+{
 	assert_int_equal(fixture_open(f, 0), OK);
 	assert_int_equal(f->durable.registrar, TEST_REGISTRAR);
 	assert_int_equal(f->durable.incarnation, 1);
@@ -25,10 +24,8 @@ journal_open__new__nothing_promised(void **state)
 }
 
 /* Rule: an existing journal is not replaced by a new one. */
-static void
-journal_create__again__exists(void **state)
+TEST(journal_create__again__exists, FIXTURE)
 {
-	struct fixture *f = *state;
 	char path[JOURNAL_PATH_CAP];
 	struct hash before = directory_hash(f);
 
@@ -39,11 +36,24 @@ journal_create__again__exists(void **state)
 	assert_int_equal(journal_create(&f->config, &f->reason), ERR_EXISTS);
 }
 
-/* Rule: a journal that never existed is not the same as a lost one. */
-static void
-journal_open__no_journal__not_found(void **state)
+/* Rule: only the owner can read the files. */
+TEST(journal_create__modes__owner_only, FIXTURE)
 {
-	struct fixture *f = *state;
+	char path[JOURNAL_PATH_CAP];
+	struct stat st;
+
+	assert_int_equal(stat(fixture_path(path, f, "journal-end"), &st), 0);
+	assert_int_equal(st.st_mode & 0077, 0);
+	assert_int_equal(stat(fixture_path(path, f, "journal"), &st), 0);
+	assert_int_equal(st.st_mode & 0777, 0700);
+	assert_int_equal(stat(fixture_path(path, f, "journal/00000001.seg"), &st), 0);
+	assert_int_equal(st.st_mode & 0777, 0600);
+	assert_int_equal(st.st_size, TEST_SEGMENT_LEN);
+}
+
+/* Rule: a journal that never existed is not the same as a lost one. */
+TEST(journal_open__no_journal__not_found, FIXTURE)
+{
 	char path[JOURNAL_PATH_CAP];
 
 	f->config.directory = "/nonexistent";
@@ -56,10 +66,8 @@ journal_open__no_journal__not_found(void **state)
 }
 
 /* Rule: promise, accepted value and chosen slots are found as written. */
-static void
-journal_open__after_appends__all_there(void **state)
+TEST(journal_open__after_appends__all_there, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct hash hash;
 
 	fixture_fill(f, 5);
@@ -82,10 +90,8 @@ journal_open__after_appends__all_there(void **state)
 
 /* Rule: only slots above from_slot are replayed, over any number of segments,
  * and every chosen slot can be read. */
-static void
-journal_open__many_segments__from_any_slot(void **state)
+TEST(journal_open__many_segments__from_any_slot, FIXTURE)
 {
-	struct fixture *f = *state;
 	enum { LAST = 300 };
 
 	fixture_fill(f, LAST);
@@ -105,11 +111,8 @@ journal_open__many_segments__from_any_slot(void **state)
 
 /* Rule: many starts, whose incarnations and promises fill segments without a
  * single slot, do not lose the accepted value. */
-static void
-journal_open__many_starts__accepted_kept(void **state)
+TEST(journal_open__many_starts__accepted_kept, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 2);
 	fixture_close(f);
 	for (unsigned i = 0; i < 400; i++) {
@@ -129,11 +132,8 @@ journal_open__many_starts__accepted_kept(void **state)
 
 /* Rule: the store may have one slot more than the journal knows to be chosen,
  * if that one was accepted. */
-static void
-journal_open__store_ahead__by_the_accepted_only(void **state)
+TEST(journal_open__store_ahead__by_the_accepted_only, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 5);
 	fixture_close(f);
 	assert_int_equal(fixture_open(f, 6), ERR_STATE_LOST);
@@ -160,10 +160,8 @@ refuse(void *arg, uint64_t slot, struct hash hash, struct blob value)
 }
 
 /* J5: a replay that fails ends the opening with its status and no change. */
-static void
-journal_open__replay_fails__nothing_changed(void **state)
+TEST(journal_open__replay_fails__nothing_changed, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct journal *journal = NULL;
 
 	fixture_fill(f, 6);
@@ -177,11 +175,8 @@ journal_open__replay_fails__nothing_changed(void **state)
 }
 
 /* Rule: a preview reaches the accepted slot, and no further. */
-static void
-journal_preview__beyond_accepted__not_found(void **state)
+TEST(journal_preview__beyond_accepted__not_found, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 3);
 	fixture_expect_slot(f, 3);
 	assert_int_equal(
@@ -189,10 +184,8 @@ journal_preview__beyond_accepted__not_found(void **state)
 }
 
 /* Rule: a value that was not accepted before is in the CHOSEN record. */
-static void
-journal_append__chosen_with_value__kept(void **state)
+TEST(journal_append__chosen_with_value__kept, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct paxos_write write = { .kind = PAXOS_WRITE_CHOSEN, .slot = 3 };
 
 	fixture_fill(f, 2);
@@ -209,10 +202,8 @@ journal_append__chosen_with_value__kept(void **state)
 }
 
 /* Rule: a record that is longer than a segment is refused, and no more. */
-static void
-journal_append__larger_than_segment__too_long(void **state)
+TEST(journal_append__larger_than_segment__too_long, FIXTURE)
 {
-	struct fixture *f = *state;
 	static uint8_t big[TEST_SEGMENT_LEN];
 	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED,
 		.slot = 1,
@@ -227,10 +218,8 @@ journal_append__larger_than_segment__too_long(void **state)
 
 /* Rule: a long value is stored compressed, and read back as it was. Damage
  * never yields another value. */
-static void
-journal_append__long_value__compressed(void **state)
+TEST(journal_append__long_value__compressed, FIXTURE)
 {
-	struct fixture *f = *state;
 	static const uint8_t big[4 * TEST_SEGMENT_LEN] = "a changeset";
 	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED,
 		.slot = 1,
@@ -273,11 +262,9 @@ write_if_space(int fd, const void *data, size_t len, off_t offset)
  * when there is space. Also after a restart nothing that was appended is
  * missing.
  */
-static void
-journal_append__disk_full__goes_on_when_there_is_space(void **state)
+TEST(journal_append__disk_full__goes_on_when_there_is_space, FIXTURE)
 {
 	enum { ROUNDS = 600 };
-	struct fixture *f = *state;
 	static struct file_ops files; /* used until the fixture is torn down */
 	unsigned n_full = 0;
 
@@ -328,10 +315,8 @@ note_len(void *arg, uint64_t slot, struct hash hash, struct blob value)
 }
 
 /* Rule: a value can have any length up to that of a segment. */
-static void
-journal_append__every_length__read_back(void **state)
+TEST(journal_append__every_length__read_back, FIXTURE)
 {
-	struct fixture *f = *state;
 	static uint8_t bytes[TEST_SEGMENT_LEN];
 	size_t max = TEST_SEGMENT_LEN - HEADER_LEN - 256;
 	struct paxos_durable *durable = &f->durable;
@@ -363,44 +348,4 @@ journal_append__every_length__read_back(void **state)
 	assert_int_equal(durable->applied_slot, slot);
 }
 
-/* Rule: only the owner can read the files. */
-static void
-journal_create__modes__owner_only(void **state)
-{
-	struct fixture *f = *state;
-	char path[JOURNAL_PATH_CAP];
-	struct stat st;
-
-	assert_int_equal(stat(fixture_path(path, f, "journal-end"), &st), 0);
-	assert_int_equal(st.st_mode & 0077, 0);
-	assert_int_equal(stat(fixture_path(path, f, "journal"), &st), 0);
-	assert_int_equal(st.st_mode & 0777, 0700);
-	assert_int_equal(stat(fixture_path(path, f, "journal/00000001.seg"), &st), 0);
-	assert_int_equal(st.st_mode & 0777, 0600);
-	assert_int_equal(st.st_size, TEST_SEGMENT_LEN);
-}
-
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(journal_open__new__nothing_promised),
-		TEST(journal_create__again__exists),
-		TEST(journal_create__modes__owner_only),
-		TEST(journal_open__no_journal__not_found),
-		TEST(journal_open__after_appends__all_there),
-		TEST(journal_open__many_segments__from_any_slot),
-		TEST(journal_open__many_starts__accepted_kept),
-		TEST(journal_open__store_ahead__by_the_accepted_only),
-		TEST(journal_open__replay_fails__nothing_changed),
-		TEST(journal_preview__beyond_accepted__not_found),
-		TEST(journal_append__chosen_with_value__kept),
-		TEST(journal_append__larger_than_segment__too_long),
-		TEST(journal_append__long_value__compressed),
-		TEST(journal_append__disk_full__goes_on_when_there_is_space),
-		TEST(journal_append__every_length__read_back),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

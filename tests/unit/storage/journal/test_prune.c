@@ -14,6 +14,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#define FIXTURE fixture_set_up, fixture_tear_down, struct fixture *f
+
 enum { SLOTS = 300, SKIP_TO = 1 << 30 };
 
 /* @return the number of deleted segments. */
@@ -66,11 +68,8 @@ end_segment(struct fixture *f)
 
 /* J6: wherever the snapshot ends, the next slot stays. A start that needs a
  * deleted slot is refused. */
-static void
-journal_prune__any_snapshot__later_slots_stay(void **state)
+TEST(journal_prune__any_snapshot__later_slots_stay, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, SLOTS);
 	for (uint64_t slot = 0; slot < SLOTS; slot++) {
 		if (prune_all(f, slot) == 0)
@@ -87,11 +86,8 @@ journal_prune__any_snapshot__later_slots_stay(void **state)
 
 /* J6: an accepted value stays until the journal has recorded its slot as
  * chosen, even if the snapshot is ahead. A start notices if it is gone. */
-static void
-journal_prune__undecided_value__stays(void **state)
+TEST(journal_prune__undecided_value__stays, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 3);
 	for (int i = 0; i < 3; i++)
 		assert_int_equal(end_segment(f), OK);
@@ -115,11 +111,8 @@ fail_sync(int fd)
 }
 
 /* J6: nothing is deleted before the snapshot's name is durable. */
-static void
-journal_prune__directory_not_synced__nothing_deleted(void **state)
+TEST(journal_prune__directory_not_synced__nothing_deleted, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, SLOTS);
 	assert_int_equal(
 	    spare_claim(&f->journal->spare, f->journal->current.number + 1, &f->reason), OK);
@@ -129,11 +122,9 @@ journal_prune__directory_not_synced__nothing_deleted(void **state)
 }
 
 /* J6: the process is killed at each call of pruning in turn. */
-static void
-journal_prune__dead_at_each_call__nothing_missing(void **state)
+TEST(journal_prune__dead_at_each_call__nothing_missing, FIXTURE)
 {
 	enum { COVERED = SLOTS - 50 };
-	struct fixture *f = *state;
 	enum status status = ERR_IO;
 
 	fixture_fill(f, SLOTS);
@@ -156,10 +147,8 @@ journal_prune__dead_at_each_call__nothing_missing(void **state)
 
 /* Rule: a segment that ends early loses no promise and no accepted value,
  * wherever the power fails. */
-static void
-journal_end_segment__dead_at_each_call__nothing_lost(void **state)
+TEST(journal_end_segment__dead_at_each_call__nothing_lost, FIXTURE)
 {
-	struct fixture *f = *state;
 	bool is_over = false;
 
 	fixture_fill(f, 10);
@@ -184,10 +173,8 @@ journal_end_segment__dead_at_each_call__nothing_lost(void **state)
 
 /* J7, P1: a journal that begins anew after a fetched snapshot keeps what was
  * promised. */
-static void
-journal_reset__behind__begins_there(void **state)
+TEST(journal_reset__behind__begins_there, FIXTURE)
 {
-	struct fixture *f = *state;
 	const uint64_t slot = 5000;
 	struct hash hash;
 
@@ -217,10 +204,8 @@ journal_reset__behind__begins_there(void **state)
 
 /* J7: the process is killed at each call in turn: the journal is where it
  * was, or after the fetched state. */
-static void
-journal_reset__dead_at_each_call__before_or_after(void **state)
+TEST(journal_reset__dead_at_each_call__before_or_after, FIXTURE)
 {
-	struct fixture *f = *state;
 	uint64_t slot = 1000;
 	bool is_over = false;
 	struct hash hash;
@@ -251,10 +236,8 @@ journal_reset__dead_at_each_call__before_or_after(void **state)
 
 /* J7: a value that is only accepted moves behind the skipped slots, and a
  * power failure at any call leaves it in one of the two places. */
-static void
-journal_reset__accepted_value__renumbered(void **state)
+TEST(journal_reset__accepted_value__renumbered, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct journal_config config = f->config;
 	struct paxos_write write = {
 		.kind = PAXOS_WRITE_ACCEPTED, .slot = 1, .ballot = { .round = 1, .registrar = 1 }
@@ -288,10 +271,8 @@ journal_reset__accepted_value__renumbered(void **state)
 }
 
 /* J7: an accepted value that the snapshot has applied is not decided again. */
-static void
-journal_reset__accepted_value_applied__dropped(void **state)
+TEST(journal_reset__accepted_value_applied__dropped, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct hash hash;
 
 	fixture_fill(f, 3);
@@ -302,21 +283,4 @@ journal_reset__accepted_value_applied__dropped(void **state)
 	assert_false(f->durable.accepted.is_set);
 }
 
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(journal_prune__any_snapshot__later_slots_stay),
-		TEST(journal_prune__undecided_value__stays),
-		TEST(journal_prune__directory_not_synced__nothing_deleted),
-		TEST(journal_prune__dead_at_each_call__nothing_missing),
-		TEST(journal_end_segment__dead_at_each_call__nothing_lost),
-		TEST(journal_reset__behind__begins_there),
-		TEST(journal_reset__dead_at_each_call__before_or_after),
-		TEST(journal_reset__accepted_value__renumbered),
-		TEST(journal_reset__accepted_value_applied__dropped),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -11,6 +11,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#define FIXTURE fixture_set_up, fixture_tear_down, struct fixture *f
+
 enum { SLOTS = 300 };
 
 static void
@@ -37,11 +39,8 @@ scrub(struct fixture *f)
 
 /* Rule: a scrub finds a flipped bit in any header or record, also in the last
  * one. */
-static void
-journal_verify__flipped_bit__found(void **state)
+TEST(journal_verify__flipped_bit__found, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, SLOTS);
 	const uint32_t current = f->journal->current.number;
 	const struct location last = f->journal->state.accepted_at;
@@ -57,11 +56,8 @@ journal_verify__flipped_bit__found(void **state)
 
 /* Rule: a corrupt segment is pruned like any other. The journal then opens, has
  * all later slots, and is clean. */
-static void
-journal_prune__corrupt_segment__rest_stays(void **state)
+TEST(journal_prune__corrupt_segment__rest_stays, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, SLOTS);
 	const uint64_t end = f->journal->segments[3].after_slot;
 	flip_segment(f, 3, 40);
@@ -107,10 +103,8 @@ renew(struct fixture *f, uint64_t slot, bool may_vote)
 
 /* J8: the new journal keeps the promise, and the vote for an undecided slot. It
  * does not begin before a slot that was decided here. */
-static void
-journal_repair__records_corrupt__promise_and_vote_kept(void **state)
+TEST(journal_repair__records_corrupt__promise_and_vote_kept, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct journal_state had = fill_and_damage(f);
 	char path[JOURNAL_PATH_CAP];
 
@@ -131,10 +125,8 @@ journal_repair__records_corrupt__promise_and_vote_kept(void **state)
 
 /* J8: an accepted value that cannot be read costs the vote, unless its slot is
  * decided. */
-static void
-journal_repair__accepted_value_corrupt__state_lost(void **state)
+TEST(journal_repair__accepted_value_corrupt__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct journal_state had = fill_and_damage(f);
 
 	flip_segment(f, had.accepted_at.segment, had.accepted_at.offset);
@@ -149,10 +141,8 @@ journal_repair__accepted_value_corrupt__state_lost(void **state)
 }
 
 /* J8: so does a mark that may not name the last acknowledged record. */
-static void
-journal_repair__mark_corrupt_too__state_lost(void **state)
+TEST(journal_repair__mark_corrupt_too__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct journal_state had = fill_and_damage(f);
 
 	file_flip(f, "journal-end", (had.sequence & 1) * MARK_HALF + 100);
@@ -164,11 +154,8 @@ journal_repair__mark_corrupt_too__state_lost(void **state)
 }
 
 /* J8: and an old mark, also if corruption ends the records before it shows. */
-static void
-journal_repair__old_mark__state_lost(void **state)
+TEST(journal_repair__old_mark__state_lost, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fixture_fill(f, 3);
 	struct image_file mark = image_file_load(f, "journal-end");
 	for (int i = 0; i < 3; i++)
@@ -245,10 +232,8 @@ abandon(struct fixture *f, struct reason *lost)
 }
 
 /* Of two values for a slot, the later one was chosen, and the slots after it follow that one. */
-static void
-journal_abandon__two_values_for_a_slot__the_later_is_kept(void **state)
+TEST(journal_abandon__two_values_for_a_slot__the_later_is_kept, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct paxos_write chosen = proposal(f, 1, (struct hash){ 0 }, 2);
 	const struct paxos_write next = proposal(f, 2, chosen.hash, 3);
 	struct reason lost = { "" };
@@ -289,41 +274,19 @@ expect_replaced_value_dropped(struct fixture *f, uint64_t last_chosen, const cha
 	assert_string_equal(lost.text, lost_text);
 }
 
-static void
-journal_abandon__last_accepted_value_corrupt__its_rival_is_dropped(void **state)
+TEST(journal_abandon__last_accepted_value_corrupt__its_rival_is_dropped, FIXTURE)
 {
-	expect_replaced_value_dropped(*state, 1, "the changes of slot 2 are lost");
+	expect_replaced_value_dropped(f, 1, "the changes of slot 2 are lost");
 }
 
-static void
-journal_abandon__last_chosen_value_corrupt__its_rival_is_dropped(void **state)
+TEST(journal_abandon__last_chosen_value_corrupt__its_rival_is_dropped, FIXTURE)
 {
-	expect_replaced_value_dropped(*state, 2, "the changes of slot 2 are lost");
+	expect_replaced_value_dropped(f, 2, "the changes of slot 2 are lost");
 }
 
-static void
-journal_abandon__earlier_chosen_value_corrupt__its_rival_is_dropped(void **state)
+TEST(journal_abandon__earlier_chosen_value_corrupt__its_rival_is_dropped, FIXTURE)
 {
-	expect_replaced_value_dropped(*state, 3, "the changes of slots 2 to 3 are lost");
+	expect_replaced_value_dropped(f, 3, "the changes of slots 2 to 3 are lost");
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_set_up, fixture_tear_down)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(journal_verify__flipped_bit__found),
-		TEST(journal_prune__corrupt_segment__rest_stays),
-		TEST(journal_repair__records_corrupt__promise_and_vote_kept),
-		TEST(journal_repair__accepted_value_corrupt__state_lost),
-		TEST(journal_repair__mark_corrupt_too__state_lost),
-		TEST(journal_repair__old_mark__state_lost),
-		TEST(journal_abandon__two_values_for_a_slot__the_later_is_kept),
-		TEST(journal_abandon__last_accepted_value_corrupt__its_rival_is_dropped),
-		TEST(journal_abandon__last_chosen_value_corrupt__its_rival_is_dropped),
-		TEST(journal_abandon__earlier_chosen_value_corrupt__its_rival_is_dropped),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -78,8 +78,7 @@ static const struct file_ops files = { .open = fake_open,
 	.close = close };
 
 /* Rule: the number falls with every slice that is written. */
-static void
-spare_remaining__while_it_is_made__less_and_less(void **state)
+TEST(spare_remaining__while_it_is_made__less_and_less)
 {
 	const struct journal_config config = {
 		.directory = "/nowhere", .files = &files, .segment_len = SLICES * SLICE_LEN
@@ -87,7 +86,6 @@ spare_remaining__while_it_is_made__less_and_less(void **state)
 	struct spare spare;
 	struct reason reason;
 
-	(void)state;
 	sem_init(&arrived, 0, 0);
 	sem_init(&goes, 0, 0);
 	spare_start(&spare, &config);
@@ -106,12 +104,4 @@ spare_remaining__while_it_is_made__less_and_less(void **state)
 	spare_stop(&spare);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(spare_remaining__while_it_is_made__less_and_less),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

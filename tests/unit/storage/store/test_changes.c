@@ -75,6 +75,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 /* Submit n slots. Each value begins and ends with its slot. */
 static void
 submit(unsigned n, size_t len)
@@ -151,10 +153,8 @@ damage(uint64_t slot, size_t flip)
 }
 
 /* Rule: a changeset of any size can be read as soon as it is submitted. */
-static void
-store_changeset__pending_or_stored__same(void **state)
+TEST(store_changeset__pending_or_stored__same, FIXTURE)
 {
-	(void)state;
 	submit(3000, SMALL);
 	submit(1, CHANGESET_MAX);
 	submit(3, SMALL);
@@ -168,10 +168,8 @@ store_changeset__pending_or_stored__same(void **state)
 }
 
 /* Rule: small batches share a row, and take no more space than one batch. */
-static void
-store_submit__small_batches__one_row(void **state)
+TEST(store_submit__small_batches__one_row, FIXTURE)
 {
-	(void)state;
 	for (int i = 0; i < 50; i++) {
 		write_slots(1, SMALL);
 		assert_int_equal(read_slot(at.slot), OK);
@@ -185,10 +183,8 @@ store_submit__small_batches__one_row(void **state)
 }
 
 /* Rule: readers pass over a slot bump, whether or not changes follow it. */
-static void
-store_slot_after__bump__passed_over(void **state)
+TEST(store_slot_after__bump__passed_over, FIXTURE)
 {
-	(void)state;
 	submit(2, SMALL);
 	skip_to(100);
 	submit(1, SMALL);
@@ -212,10 +208,8 @@ store_slot_after__bump__passed_over(void **state)
 
 /* Rule: whole rows expire, a row spans only minutes, and expired slots do not
  * look skipped. */
-static void
-store_expire__by_slot_or_size__whole_rows(void **state)
+TEST(store_expire__by_slot_or_size__whole_rows, FIXTURE)
 {
-	(void)state;
 	for (int i = 0; i < 3; i++, at.time_ms += HOUR_MS)
 		write_slots(2, SMALL);
 	assert_int_equal(read_slot(2), OK);
@@ -234,101 +228,7 @@ store_expire__by_slot_or_size__whole_rows(void **state)
 	assert_int_equal(read_slot(7), OK);
 }
 
-/* Rule: a missing row is corruption, and the store is rebuilt. */
-static void
-store_changeset__row_missing__corrupt(void **state)
-{
-	(void)state;
-	for (uint64_t slot = 1; slot <= 3; slot++) {
-		write_slots(3, LARGE);
-		damage(slot, 0);
-		assert_int_equal(store_slot_after(store, slot - 1), slot);
-		assert_int_equal(store_slot_before(store, slot + 1), slot);
-		assert_int_equal(read_slot(slot), ERR_CORRUPT);
-		reopen();
-		assert_int_equal(at.slot, 0);
-	}
-}
-
-/* Rule: a start notices a changes.db from another point in time. */
-static void
-store_open__first_or_last_row_missing__emptied(void **state)
-{
-	(void)state;
-	for (uint64_t slot = 1; slot <= 3; slot += 2) {
-		write_slots(3, LARGE);
-		damage(slot, 0);
-		reopen();
-		assert_int_equal(at.slot, 0);
-	}
-}
-
-/* Rule: slots and lengths from the disk are checked. */
-static void
-store_changeset__key_corrupt__corrupt(void **state)
-{
-	static const size_t bytes[] = { 1, 8, 16, 40, 42, 43 };
-
-	(void)state;
-	for (size_t i = 0; i < sizeof bytes / sizeof bytes[0]; i++) {
-		write_slots(2, SMALL);
-		damage(1, bytes[i]);
-		assert_int_equal(read_slot(2), ERR_CORRUPT);
-		reopen();
-	}
-}
-
-/* Rule: a failed store reports its failure, and deletes nothing. */
-static void
-store_changeset__failed_store__io(void **state)
-{
-	(void)state;
-	write_slots(2, SMALL);
-	store->has_failed = true;
-	assert_int_equal(store_expire(store, 2, 0, &reason), ERR_IO);
-	assert_int_equal(read_slot(1), ERR_IO);
-	store->has_failed = false;
-}
-
 enum { RACE_SLOTS = 2000 };
-
-/* @param arg out: how many reads went wrong. */
-static void *
-read_both_ends(void *arg)
-{
-	unsigned *n_wrong = arg;
-	uint64_t last;
-
-	for (unsigned i = 0; (last = store_last_slot(store)) < RACE_SLOTS; i++) {
-		const uint64_t slot = i % 2 == 0 ? last : store_first_slot(store);
-		const enum status status = read_slot(slot);
-		if (status == ERR_NOT_FOUND)
-			*n_wrong += slot <= last && slot >= store_first_slot(store);
-		else
-			*n_wrong += status != OK;
-		*n_wrong += store_slot_after(store, slot) != slot + 1;
-	}
-	return NULL;
-}
-
-/* Rule: a reader sees no hole while rows are written, extended and deleted. */
-static void
-store_changeset__during_writes_and_expiry__no_hole(void **state)
-{
-	unsigned n_wrong = 0;
-	pthread_t reader;
-
-	(void)state;
-	assert_int_equal(pthread_create(&reader, NULL, read_both_ends, &n_wrong), 0);
-	while (at.slot < RACE_SLOTS) {
-		write_slots(20, 1000);
-		expire(at.slot - 1, 0);
-	}
-	pthread_join(reader, NULL);
-	assert_int_equal(n_wrong, 0);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 enum { TRANSACTIONS = 1000 };
 
@@ -355,15 +255,13 @@ large_changeset(void)
 }
 
 /* Rule: reading one transaction does not unpack its whole slot. */
-static void
-store_transactions__large_slot__only_its_part(void **state)
+TEST(store_transactions__large_slot__only_its_part, FIXTURE)
 {
 	const struct blob value = large_changeset();
 	struct changeset_part part;
 	struct blob read;
 	struct arena own;
 
-	(void)state;
 	writer_pause(store, &at);
 	at.slot++;
 	store_submit(store, &at, value, NULL, 0);
@@ -389,12 +287,10 @@ store_transactions__large_slot__only_its_part(void **state)
 	assert_int_equal(store_transactions(store, 1, 0, &arena, &part), ERR_NOT_FOUND);
 }
 
-static void
-store_is_older__any_row__never_for_a_younger_slot(void **state)
+TEST(store_is_older__any_row__never_for_a_younger_slot, FIXTURE)
 {
 	uint64_t slot = 1;
 
-	(void)state;
 	submit(5, SMALL);
 	at.time_ms = 599999;
 	submit(5, SMALL);
@@ -406,22 +302,86 @@ store_is_older__any_row__never_for_a_younger_slot(void **state)
 	assert_true(store_is_older(store, &slot, at.time_ms + 1));
 }
 
-int
-main(void)
+/* Rule: a missing row is corruption, and the store is rebuilt. */
+TEST(store_changeset__row_missing__corrupt, FIXTURE)
 {
-	const struct CMUnitTest tests[] = {
-		TEST(store_changeset__pending_or_stored__same),
-		TEST(store_submit__small_batches__one_row),
-		TEST(store_slot_after__bump__passed_over),
-		TEST(store_expire__by_slot_or_size__whole_rows),
-		TEST(store_transactions__large_slot__only_its_part),
-		TEST(store_is_older__any_row__never_for_a_younger_slot),
-		TEST(store_changeset__row_missing__corrupt),
-		TEST(store_open__first_or_last_row_missing__emptied),
-		TEST(store_changeset__key_corrupt__corrupt),
-		TEST(store_changeset__failed_store__io),
-		TEST(store_changeset__during_writes_and_expiry__no_hole),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	for (uint64_t slot = 1; slot <= 3; slot++) {
+		write_slots(3, LARGE);
+		damage(slot, 0);
+		assert_int_equal(store_slot_after(store, slot - 1), slot);
+		assert_int_equal(store_slot_before(store, slot + 1), slot);
+		assert_int_equal(read_slot(slot), ERR_CORRUPT);
+		reopen();
+		assert_int_equal(at.slot, 0);
+	}
 }
+
+/* Rule: a start notices a changes.db from another point in time. */
+TEST(store_open__first_or_last_row_missing__emptied, FIXTURE)
+{
+	for (uint64_t slot = 1; slot <= 3; slot += 2) {
+		write_slots(3, LARGE);
+		damage(slot, 0);
+		reopen();
+		assert_int_equal(at.slot, 0);
+	}
+}
+
+/* Rule: slots and lengths from the disk are checked. */
+TEST(store_changeset__key_corrupt__corrupt, FIXTURE)
+{
+	static const size_t bytes[] = { 1, 8, 16, 40, 42, 43 };
+
+	for (size_t i = 0; i < sizeof bytes / sizeof bytes[0]; i++) {
+		write_slots(2, SMALL);
+		damage(1, bytes[i]);
+		assert_int_equal(read_slot(2), ERR_CORRUPT);
+		reopen();
+	}
+}
+
+/* Rule: a failed store reports its failure, and deletes nothing. */
+TEST(store_changeset__failed_store__io, FIXTURE)
+{
+	write_slots(2, SMALL);
+	store->has_failed = true;
+	assert_int_equal(store_expire(store, 2, 0, &reason), ERR_IO);
+	assert_int_equal(read_slot(1), ERR_IO);
+	store->has_failed = false;
+}
+
+/* @param arg out: how many reads went wrong. */
+static void *
+read_both_ends(void *arg)
+{
+	unsigned *n_wrong = arg;
+	uint64_t last;
+
+	for (unsigned i = 0; (last = store_last_slot(store)) < RACE_SLOTS; i++) {
+		const uint64_t slot = i % 2 == 0 ? last : store_first_slot(store);
+		const enum status status = read_slot(slot);
+		if (status == ERR_NOT_FOUND)
+			*n_wrong += slot <= last && slot >= store_first_slot(store);
+		else
+			*n_wrong += status != OK;
+		*n_wrong += store_slot_after(store, slot) != slot + 1;
+	}
+	return NULL;
+}
+
+/* Rule: a reader sees no hole while rows are written, extended and deleted. */
+TEST(store_changeset__during_writes_and_expiry__no_hole, FIXTURE)
+{
+	unsigned n_wrong = 0;
+	pthread_t reader;
+
+	assert_int_equal(pthread_create(&reader, NULL, read_both_ends, &n_wrong), 0);
+	while (at.slot < RACE_SLOTS) {
+		write_slots(20, 1000);
+		expire(at.slot - 1, 0);
+	}
+	pthread_join(reader, NULL);
+	assert_int_equal(n_wrong, 0);
+}
+
+TEST_MAIN(NULL, NULL)

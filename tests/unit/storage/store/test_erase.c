@@ -98,6 +98,8 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down, struct fixture *f
+
 /* A TXT record. @param mark NULL: no record. */
 static struct blob
 txt(struct fixture *f, const char *mark)
@@ -242,11 +244,10 @@ expect_erasure(struct fixture *f)
 
 /* Rule: an erasure takes what was deleted and nothing else, while changes
  * continue. */
-static void
-store_secure_erase__while_it_is_written__no_remains(void **state)
+TEST(store_secure_erase__while_it_is_written__no_remains, FIXTURE)
 {
-	leave_residue(*state, NAMES);
-	expect_erasure(*state);
+	leave_residue(f, NAMES);
+	expect_erasure(f);
 }
 
 static bool
@@ -263,11 +264,8 @@ split_rows_at_step(void *arg)
 }
 
 /* Rule: no node keeps the old key because it has moved to another row. */
-static void
-store_secure_erase__next_row_is_split__nothing_lost(void **state)
+TEST(store_secure_erase__next_row_is_split__nothing_lost, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	leave_residue(f, 2 * NAMES);
 	f->n_steps = 1;
 	assert_int_equal(store_secure_erase(f->store, split_rows_at_step, f, &f->reason), OK);
@@ -286,10 +284,8 @@ die_at_step(void *arg)
 
 /* Rule: a kill at any step loses nothing. The next erasure also takes what was
  * deleted in between. */
-static void
-store_secure_erase__killed__nothing_lost(void **state)
+TEST(store_secure_erase__killed__nothing_lost, FIXTURE)
 {
-	struct fixture *f = *state;
 	int wait_status = -1;
 
 	leave_residue(f, NAMES);
@@ -319,12 +315,10 @@ run_in_store(struct fixture *f, const char *command)
 
 /* Rule: the store opens only with its own keys, and a failed attempt does not
  * replace them. */
-static void
-store_open__wrong_keys__refused(void **state)
+TEST(store_open__wrong_keys__refused, FIXTURE)
 {
 	static const char *const faults[] = { "cp ../stale KEYS", "truncate -s 97 KEYS", "rm KEYS",
 		"cp ../good KEYS && mv meta.db .." };
-	struct fixture *f = *state;
 
 	leave_residue(f, 10);
 	run_in_store(f, "cp KEYS ../stale");
@@ -340,8 +334,7 @@ store_open__wrong_keys__refused(void **state)
 
 /* Rule: a scrub finds damaged keys, a damaged first page, a lost sector and a
  * truncated file, and keeps no file open. */
-static void
-store_verify__damage__found(void **state)
+TEST(store_verify__damage__found, FIXTURE)
 {
 	static const char *const faults[] = {
 		"dd status=none conv=notrunc if=FORMAT of=KEYS",
@@ -350,7 +343,6 @@ store_verify__damage__found(void **state)
 		("dd status=none conv=notrunc if=/dev/zero of=time.db seek=8 count=1"),
 		"truncate --size=4096 time.db",
 	};
-	struct fixture *f = *state;
 
 	leave_residue(f, 10);
 	expect_intact(f);
@@ -367,11 +359,8 @@ store_verify__damage__found(void **state)
 }
 
 /* Rule: a file that shrinks ahead of its cached meta page does not count as truncated. */
-static void
-store_verify__pages_are_freed__intact(void **state)
+TEST(store_verify__pages_are_freed__intact, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	leave_residue(f, NAMES);
 	expect_intact(f);
 	for (unsigned i = NAMES; i >= 100; i -= 100)
@@ -380,18 +369,4 @@ store_verify__pages_are_freed__intact(void **state)
 	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), OK);
 }
 
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(store_secure_erase__while_it_is_written__no_remains),
-		TEST(store_secure_erase__next_row_is_split__nothing_lost),
-		TEST(store_secure_erase__killed__nothing_lost),
-		TEST(store_open__wrong_keys__refused),
-		TEST(store_verify__damage__found),
-		TEST(store_verify__pages_are_freed__intact),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

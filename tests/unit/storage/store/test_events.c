@@ -105,6 +105,8 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down, struct fixture *f
+
 static struct tn
 number(const char *digits)
 {
@@ -216,10 +218,8 @@ expect_some(struct fixture *f)
 
 /* Rule: events can be read as soon as their slot is submitted, wherever they
  * are. The writer is paused, so a reader that waited for it would hang. */
-static void
-read__written_or_waiting__slots_in_order(void **state)
+TEST(read__written_or_waiting__slots_in_order, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct store_position at;
 
 	assert_string_equal(after(f, 0), "");
@@ -277,10 +277,8 @@ visit_nth(void *arg, const struct history_entry *entry)
 }
 
 /* Rows end anywhere, also inside a slot; each entry is read once. */
-static void
-add__many_rows__all_found(void **state)
+TEST(add__many_rows__all_found, FIXTURE)
 {
-	struct fixture *f = *state;
 	unsigned n_read = 0;
 
 	for (unsigned i = 0; i < MANY; i += 3) {
@@ -320,11 +318,8 @@ count(void *arg, const struct history_entry *entry)
 	return true;
 }
 
-static void
-of_number__light_events__skipped_on_request(void **state)
+TEST(of_number__light_events__skipped_on_request, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	for (unsigned slot = 1; slot <= 600; slot++)
 		add(f, slot, slot % 300 == 1 ? "77" : "11", "77");
 	assert_int_equal(count_slots(f, false, "", WEIGHT_MIDDLE), 600);
@@ -376,10 +371,8 @@ slots_of(struct fixture *f, const char *digits, struct history_query query)
 }
 
 /* Rule: the slots of a number come newest first, written or not. */
-static void
-find_slots__written_and_waiting__newest_first(void **state)
+TEST(find_slots__written_and_waiting__newest_first, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct history_query query = { .rows_max = 20 };
 
 	for (uint64_t slot = 10; slot <= 30; slot += 10) {
@@ -398,11 +391,9 @@ find_slots__written_and_waiting__newest_first(void **state)
 
 /* Rule: a lookup reads the rows of its numbers only, however many batches there
  * were and in whatever order the numbers came. */
-static void
-find_slots__scattered_numbers__few_rows(void **state)
+TEST(find_slots__scattered_numbers__few_rows, FIXTURE)
 {
 	enum { NUMBERS = 1009, STEP = 389 };
-	struct fixture *f = *state;
 	const struct history_query query = { .rows_max = 3 };
 	char digits[16];
 	char wanted[64];
@@ -419,239 +410,6 @@ find_slots__scattered_numbers__few_rows(void **state)
 		    wanted, sizeof wanted, "%u %u %u ", slot + 2 * NUMBERS, slot + NUMBERS, slot);
 		assert_string_equal(slots_of(f, digits, query), wanted);
 	}
-}
-
-/* Rule: an undo finds a change without an event, also after a join and after a
- * restart. The history does not. */
-static void
-find_slots__change_without_event__found(void **state)
-{
-	struct fixture *f = *state;
-	const struct history_query query = { .rows_max = 1 };
-	const struct owner owner =
-	    subject_owner((struct subject){ .tn = number("771") }, "below", "");
-	const struct changeset_header header = { .version = VERSION_FIRST, .slot = 1 };
-	const uint8_t txt[] = { 0, 16, 0, 0, 0, 60, 0, 1, 0, 2, 1, 'x' };
-	const struct name_change change = { .owner = owner_blob(&owner),
-		.added = { txt, sizeof txt } };
-	const struct transaction transaction = { .actor.role = ROLE_AUTHORITY,
-		.changes = &change,
-		.n_changes = 1,
-		.events = events_of(f, "772", NULL, false) };
-	struct store_fill *fill = store_fill_begin(f->store);
-	struct blob value;
-
-	assert_int_equal(changeset_encode(&f->arena, &value, &header, &transaction, 1), OK);
-	store_fill_changeset(fill, &header, value);
-	store_fill_end(fill, &(struct store_position){ .slot = 1 });
-	store_fill_finish(f->store);
-	store_submit(f->store, &(struct store_position){ .slot = 2 }, value, &transaction, 1);
-	for (unsigned i = 0; i < 2; i++) {
-		assert_string_equal(slots_of(f, "771", query), "2 1 ");
-		assert_string_equal(of_number(f, "771", false), "");
-		assert_int_equal(store_find_slots(f->store,
-				     &(struct history_query){ .visit = visit_slot, .arg = f }),
-		    OK);
-		assert_string_equal(f->found, "2 1 ");
-		store_close(f->store);
-		open_store(f);
-	}
-}
-
-/* A carrier could time its question, and so count the events of others. */
-static void
-of_number__events_of_others__not_read(void **state)
-{
-	static const struct {
-		struct history_event event;
-		unsigned n;
-	} life[] = {
-		{ { .kind = EVENT_ALLOCATED, .to = "ZZZZ" }, 1 },
-		{ { .kind = EVENT_CHANGED, .to = "ZZZZ" }, 90 },
-		{ { .kind = EVENT_PORTED, .from = "ZZZZ", .to = "0000" }, 1 },
-		{ { .kind = EVENT_CHANGED, .to = "0000" }, 70 },
-		{ { .kind = EVENT_RELEASED, .from = "0000" }, 1 },
-		{ { .kind = EVENT_LOCKED }, 1 },
-	};
-	struct fixture *f = *state;
-	uint64_t slot = 1;
-
-	for (size_t i = 0; i < sizeof life / sizeof life[0]; i++) {
-		struct history_event event = life[i].event;
-		for (unsigned k = 0; k < 2 * life[i].n; k++) {
-			event.is_block = k % 2;
-			add_event(f, slot++, event);
-		}
-	}
-	/* a number and a block; from memory, then from the database */
-	for (unsigned i = 0; i < 4; i++) {
-		if (i == 2)
-			add_others(f, slot);
-		assert_int_equal(count_slots(f, i % 2, "5678", WEIGHT_LOW), 0);
-		assert_int_equal(count_slots(f, i % 2, "ZZZZ", WEIGHT_LOW), 92);
-		assert_int_equal(count_slots(f, i % 2, "0000", WEIGHT_LOW), 72);
-		assert_int_equal(count_slots(f, i % 2, "", WEIGHT_LOW), 164);
-	}
-}
-
-/* Rule: a file of events that is missing, cut, or from an earlier time makes
- * the store invalid as a whole. No history is ever served with a gap. */
-static void
-open__file_lost_or_old__store_emptied(void **state)
-{
-	static const char *const harms[] = { "rm events.db", "rm index.db",
-		"truncate -s 100 events.db", "mv events.old events.db", "mv index.old index.db" };
-	struct fixture *f = *state;
-	char command[sizeof f->path + 128];
-
-	for (unsigned i = 0; i < sizeof harms / sizeof harms[0]; i++) {
-		add_some(f);
-		store_close(f->store);
-		snprintf(command, sizeof command,
-		    "cd %s && cp events.db events.old && cp index.db index.old", f->path);
-		assert_int_equal(system(command), 0);
-		open_store(f);
-		add_others(f, 5);
-		store_close(f->store);
-		snprintf(command, sizeof command, "cd %s && %s", f->path, harms[i]);
-		assert_int_equal(system(command), 0);
-		open_store(f);
-		assert_int_equal(f->n_removals, i + 1);
-		assert_int_equal(store_last_slot(f->store), 0);
-	}
-}
-
-static enum status
-verify(struct fixture *f)
-{
-	struct reason reason;
-
-	return store_verify(f->store, NULL, NULL, &reason);
-}
-
-/* Write several pages of history, and verify it while it grows. */
-static void
-add_pages(struct fixture *f)
-{
-	for (unsigned slot = 1; slot <= 2000; slot++) {
-		const struct blob events = events_of(f, "12015550100", NULL, false);
-		submit(f, slot, &events, 1);
-		if (slot % 500 == 0)
-			store_wait(f->store, slot);
-		if (slot % 700 == 0)
-			assert_int_equal(verify(f), OK);
-	}
-	store_close(f->store);
-	open_store(f);
-	assert_int_equal(verify(f), OK);
-}
-
-/* Rule: a lost row of the events or the index is found, although every page has
- * a valid checksum. */
-static void
-verify__row_lost__corrupt(void **state)
-{
-	struct fixture *f = *state;
-
-	add_pages(f);
-	DB *const databases[] = { f->store->events, f->store->index };
-	for (size_t i = 0; i < 2; i++) {
-		DB *db = databases[i];
-		DBT key = { .flags = DB_DBT_REALLOC };
-		DBT value = { .flags = DB_DBT_REALLOC };
-		DBC *cursor;
-		assert_int_equal(db->cursor(db, NULL, &cursor, 0), 0);
-		for (int row = 0; row < 3; row++)
-			assert_int_equal(cursor->get(cursor, &key, &value, DB_NEXT), 0);
-		assert_int_equal(cursor->close(cursor), 0);
-		assert_int_equal(db->del(db, NULL, &key, 0), 0);
-		assert_int_equal(verify(f), ERR_CORRUPT);
-		assert_int_equal(db->put(db, NULL, &key, &value, 0), 0);
-		f->store->is_invalid = false;
-		assert_int_equal(verify(f), OK);
-		free(key.data);
-		free(value.data);
-	}
-}
-
-/* Rule: a zeroed page is corrupt, and the next opening begins again. */
-static void
-verify__zeroed_page__corrupt(void **state)
-{
-	static const uint8_t zeroes[INDEX_PAGE];
-	struct fixture *f = *state;
-	char path[sizeof f->path + 16];
-
-	add_pages(f);
-	snprintf(path, sizeof path, "%s/events.db", f->path);
-	const int fd = open(path, O_WRONLY);
-	assert_int_equal(pwrite(fd, zeroes, INDEX_PAGE, INDEX_PAGE), INDEX_PAGE);
-	close(fd);
-	assert_int_equal(verify(f), ERR_CORRUPT);
-	store_close(f->store);
-	open_store(f);
-	assert_int_equal(f->n_removals, 1);
-}
-
-/* Rule: a store that is filled from a snapshot has the same events. */
-static void
-fill__many_rows__all_found(void **state)
-{
-	struct fixture *f = *state;
-	struct store_fill *fill = store_fill_begin(f->store);
-	unsigned n_read = 0;
-
-	for (unsigned i = 0; i < MANY; i++) {
-		const struct history_entry entry = nth_entry(&f->arena, i);
-		store_fill_events(fill, &entry);
-		arena_reset(&f->arena);
-	}
-	store_fill_end(fill, &(struct store_position){ .slot = MANY });
-	store_fill_finish(f->store);
-	store_close(f->store);
-	open_store(f);
-	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read), OK);
-	assert_int_equal(n_read, MANY);
-	assert_string_equal(of_number(f, "10300007", false), "11 ");
-}
-
-/* Rule: events behind the position make the store invalid, or a replay would
- * add them twice. */
-static void
-open__events_behind_position__store_emptied(void **state)
-{
-	struct fixture *f = *state;
-	struct store_fill *fill = store_fill_begin(f->store);
-	const struct history_entry entry = nth_entry(&f->arena, 3);
-
-	store_fill_events(fill, &entry);
-	store_fill_end(fill, &(struct store_position){ .slot = entry.slot - 1 });
-	store_fill_finish(f->store);
-	store_close(f->store);
-	open_store(f);
-	assert_int_equal(f->n_removals, 1);
-	assert_string_equal(after(f, 0), "");
-}
-
-/* Rule: each entry that a snapshot may have can be read again. Its time must
- * not be taken for the layout of a row. */
-static void
-fill__long_entry_of_any_time__read_again(void **state)
-{
-	struct fixture *f = *state;
-	struct store_fill *fill = store_fill_begin(f->store);
-	struct history_entry entry = nth_entry(&f->arena, 0);
-	unsigned n = 0;
-
-	for (uint64_t byte = 0; byte < 3; byte++) {
-		entry.slot = 1 + byte;
-		entry.time_ms = byte << 56;
-		store_fill_events(fill, &entry);
-	}
-	store_fill_end(fill, &(struct store_position){ .slot = entry.slot });
-	store_fill_finish(f->store);
-	assert_int_equal(store_events_after(f->store, 0, count, &n), OK);
-	assert_int_equal(n, 3);
 }
 
 enum { TOPIC_TEST_SLOTS = 1500 };
@@ -710,11 +468,9 @@ count_wrong_answers(struct fixture *f, const struct history_event *events)
 
 /* Rule: the index names exactly the slots of a carrier and topic, from either
  * end, whether they are pending or written. */
-static void
-slots_of_topics__random_queries__as_a_scan(void **state)
+TEST(slots_of_topics__random_queries__as_a_scan, FIXTURE)
 {
 	static struct history_event events[TOPIC_TEST_SLOTS];
-	struct fixture *f = *state;
 	struct store_position at;
 	unsigned seed = 1;
 
@@ -749,10 +505,8 @@ count_down(void *next, uint64_t slot)
 	return true;
 }
 
-static void
-find_slots__any_number__all_newest_first(void **state)
+TEST(find_slots__any_number__all_newest_first, FIXTURE)
 {
-	struct fixture *f = *state;
 	uint64_t next = 400;
 
 	for (uint64_t slot = 2; slot <= next; slot += 2)
@@ -762,6 +516,222 @@ find_slots__any_number__all_newest_first(void **state)
 		&(struct history_query){ .after = 10, .visit = count_down, .arg = &next }),
 	    OK);
 	assert_int_equal(next, 10);
+}
+
+/* Rule: an undo finds a change without an event, also after a join and after a
+ * restart. The history does not. */
+TEST(find_slots__change_without_event__found, FIXTURE)
+{
+	const struct history_query query = { .rows_max = 1 };
+	const struct owner owner =
+	    subject_owner((struct subject){ .tn = number("771") }, "below", "");
+	const struct changeset_header header = { .version = VERSION_FIRST, .slot = 1 };
+	const uint8_t txt[] = { 0, 16, 0, 0, 0, 60, 0, 1, 0, 2, 1, 'x' };
+	const struct name_change change = { .owner = owner_blob(&owner),
+		.added = { txt, sizeof txt } };
+	const struct transaction transaction = { .actor.role = ROLE_AUTHORITY,
+		.changes = &change,
+		.n_changes = 1,
+		.events = events_of(f, "772", NULL, false) };
+	struct store_fill *fill = store_fill_begin(f->store);
+	struct blob value;
+
+	assert_int_equal(changeset_encode(&f->arena, &value, &header, &transaction, 1), OK);
+	store_fill_changeset(fill, &header, value);
+	store_fill_end(fill, &(struct store_position){ .slot = 1 });
+	store_fill_finish(f->store);
+	store_submit(f->store, &(struct store_position){ .slot = 2 }, value, &transaction, 1);
+	for (unsigned i = 0; i < 2; i++) {
+		assert_string_equal(slots_of(f, "771", query), "2 1 ");
+		assert_string_equal(of_number(f, "771", false), "");
+		assert_int_equal(store_find_slots(f->store,
+				     &(struct history_query){ .visit = visit_slot, .arg = f }),
+		    OK);
+		assert_string_equal(f->found, "2 1 ");
+		store_close(f->store);
+		open_store(f);
+	}
+}
+
+/* A carrier could time its question, and so count the events of others. */
+TEST(of_number__events_of_others__not_read, FIXTURE)
+{
+	static const struct {
+		struct history_event event;
+		unsigned n;
+	} life[] = {
+		{ { .kind = EVENT_ALLOCATED, .to = "ZZZZ" }, 1 },
+		{ { .kind = EVENT_CHANGED, .to = "ZZZZ" }, 90 },
+		{ { .kind = EVENT_PORTED, .from = "ZZZZ", .to = "0000" }, 1 },
+		{ { .kind = EVENT_CHANGED, .to = "0000" }, 70 },
+		{ { .kind = EVENT_RELEASED, .from = "0000" }, 1 },
+		{ { .kind = EVENT_LOCKED }, 1 },
+	};
+	uint64_t slot = 1;
+
+	for (size_t i = 0; i < sizeof life / sizeof life[0]; i++) {
+		struct history_event event = life[i].event;
+		for (unsigned k = 0; k < 2 * life[i].n; k++) {
+			event.is_block = k % 2;
+			add_event(f, slot++, event);
+		}
+	}
+	/* a number and a block; from memory, then from the database */
+	for (unsigned i = 0; i < 4; i++) {
+		if (i == 2)
+			add_others(f, slot);
+		assert_int_equal(count_slots(f, i % 2, "5678", WEIGHT_LOW), 0);
+		assert_int_equal(count_slots(f, i % 2, "ZZZZ", WEIGHT_LOW), 92);
+		assert_int_equal(count_slots(f, i % 2, "0000", WEIGHT_LOW), 72);
+		assert_int_equal(count_slots(f, i % 2, "", WEIGHT_LOW), 164);
+	}
+}
+
+/* Rule: a file of events that is missing, cut, or from an earlier time makes
+ * the store invalid as a whole. No history is ever served with a gap. */
+TEST(open__file_lost_or_old__store_emptied, FIXTURE)
+{
+	static const char *const harms[] = { "rm events.db", "rm index.db",
+		"truncate -s 100 events.db", "mv events.old events.db", "mv index.old index.db" };
+	char command[sizeof f->path + 128];
+
+	for (unsigned i = 0; i < sizeof harms / sizeof harms[0]; i++) {
+		add_some(f);
+		store_close(f->store);
+		snprintf(command, sizeof command,
+		    "cd %s && cp events.db events.old && cp index.db index.old", f->path);
+		assert_int_equal(system(command), 0);
+		open_store(f);
+		add_others(f, 5);
+		store_close(f->store);
+		snprintf(command, sizeof command, "cd %s && %s", f->path, harms[i]);
+		assert_int_equal(system(command), 0);
+		open_store(f);
+		assert_int_equal(f->n_removals, i + 1);
+		assert_int_equal(store_last_slot(f->store), 0);
+	}
+}
+
+static enum status
+verify(struct fixture *f)
+{
+	struct reason reason;
+
+	return store_verify(f->store, NULL, NULL, &reason);
+}
+
+/* Write several pages of history, and verify it while it grows. */
+static void
+add_pages(struct fixture *f)
+{
+	for (unsigned slot = 1; slot <= 2000; slot++) {
+		const struct blob events = events_of(f, "12015550100", NULL, false);
+		submit(f, slot, &events, 1);
+		if (slot % 500 == 0)
+			store_wait(f->store, slot);
+		if (slot % 700 == 0)
+			assert_int_equal(verify(f), OK);
+	}
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(verify(f), OK);
+}
+
+/* Rule: a lost row of the events or the index is found, although every page has
+ * a valid checksum. */
+TEST(verify__row_lost__corrupt, FIXTURE)
+{
+	add_pages(f);
+	DB *const databases[] = { f->store->events, f->store->index };
+	for (size_t i = 0; i < 2; i++) {
+		DB *db = databases[i];
+		DBT key = { .flags = DB_DBT_REALLOC };
+		DBT value = { .flags = DB_DBT_REALLOC };
+		DBC *cursor;
+		assert_int_equal(db->cursor(db, NULL, &cursor, 0), 0);
+		for (int row = 0; row < 3; row++)
+			assert_int_equal(cursor->get(cursor, &key, &value, DB_NEXT), 0);
+		assert_int_equal(cursor->close(cursor), 0);
+		assert_int_equal(db->del(db, NULL, &key, 0), 0);
+		assert_int_equal(verify(f), ERR_CORRUPT);
+		assert_int_equal(db->put(db, NULL, &key, &value, 0), 0);
+		f->store->is_invalid = false;
+		assert_int_equal(verify(f), OK);
+		free(key.data);
+		free(value.data);
+	}
+}
+
+/* Rule: a zeroed page is corrupt, and the next opening begins again. */
+TEST(verify__zeroed_page__corrupt, FIXTURE)
+{
+	static const uint8_t zeroes[INDEX_PAGE];
+	char path[sizeof f->path + 16];
+
+	add_pages(f);
+	snprintf(path, sizeof path, "%s/events.db", f->path);
+	const int fd = open(path, O_WRONLY);
+	assert_int_equal(pwrite(fd, zeroes, INDEX_PAGE, INDEX_PAGE), INDEX_PAGE);
+	close(fd);
+	assert_int_equal(verify(f), ERR_CORRUPT);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(f->n_removals, 1);
+}
+
+/* Rule: a store that is filled from a snapshot has the same events. */
+TEST(fill__many_rows__all_found, FIXTURE)
+{
+	struct store_fill *fill = store_fill_begin(f->store);
+	unsigned n_read = 0;
+
+	for (unsigned i = 0; i < MANY; i++) {
+		const struct history_entry entry = nth_entry(&f->arena, i);
+		store_fill_events(fill, &entry);
+		arena_reset(&f->arena);
+	}
+	store_fill_end(fill, &(struct store_position){ .slot = MANY });
+	store_fill_finish(f->store);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read), OK);
+	assert_int_equal(n_read, MANY);
+	assert_string_equal(of_number(f, "10300007", false), "11 ");
+}
+
+/* Rule: events behind the position make the store invalid, or a replay would
+ * add them twice. */
+TEST(open__events_behind_position__store_emptied, FIXTURE)
+{
+	struct store_fill *fill = store_fill_begin(f->store);
+	const struct history_entry entry = nth_entry(&f->arena, 3);
+
+	store_fill_events(fill, &entry);
+	store_fill_end(fill, &(struct store_position){ .slot = entry.slot - 1 });
+	store_fill_finish(f->store);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(f->n_removals, 1);
+	assert_string_equal(after(f, 0), "");
+}
+
+/* Rule: each entry that a snapshot may have can be read again. Its time must
+ * not be taken for the layout of a row. */
+TEST(fill__long_entry_of_any_time__read_again, FIXTURE)
+{
+	struct store_fill *fill = store_fill_begin(f->store);
+	struct history_entry entry = nth_entry(&f->arena, 0);
+	unsigned n = 0;
+
+	for (uint64_t byte = 0; byte < 3; byte++) {
+		entry.slot = 1 + byte;
+		entry.time_ms = byte << 56;
+		store_fill_events(fill, &entry);
+	}
+	store_fill_end(fill, &(struct store_position){ .slot = entry.slot });
+	store_fill_finish(f->store);
+	assert_int_equal(store_events_after(f->store, 0, count, &n), OK);
+	assert_int_equal(n, 3);
 }
 
 static bool
@@ -786,12 +756,10 @@ counter(struct fixture *f, enum statistics_table table, unsigned column, const c
 
 /* Rule: a refused number counts once in any period that has a refusal, however
  * the refusals are spread over days, batches and restarts. */
-static void
-statistics__repeated_refusal__number_counts_once(void **state)
+TEST(statistics__repeated_refusal__number_counts_once, FIXTURE)
 {
 	enum { DAYS = 150, DAY_SLOTS = 86400 };
 	static const char *const subjects[] = { "", "L", "G" };
-	struct fixture *f = *state;
 	const struct history_event refusal = { .kind = EVENT_PORT_REFUSED,
 		.number = number("77"),
 		.from = "L",
@@ -835,11 +803,9 @@ count_imported_port(struct fixture *f, const char *to, bool is_bulk_ahead)
 
 /* Rule: the ports of bulk work are all counted once it ends, however long it is, and also if a
  * restart interrupts it. */
-static void
-statistics__long_import__each_port_counts_once(void **state)
+TEST(statistics__long_import__each_port_counts_once, FIXTURE)
 {
 	enum { BATCHES = 300 };
-	struct fixture *f = *state;
 
 	for (unsigned i = 0; i < BATCHES; i++)
 		count_imported_port(f, i % 3 == 0 ? "G" : "T", true);
@@ -855,29 +821,4 @@ statistics__long_import__each_port_counts_once(void **state)
 	}
 }
 
-int
-main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(read__written_or_waiting__slots_in_order),
-		TEST(add__many_rows__all_found),
-		TEST(of_number__light_events__skipped_on_request),
-		TEST(find_slots__written_and_waiting__newest_first),
-		TEST(find_slots__scattered_numbers__few_rows),
-		TEST(slots_of_topics__random_queries__as_a_scan),
-		TEST(find_slots__any_number__all_newest_first),
-		TEST(find_slots__change_without_event__found),
-		TEST(of_number__events_of_others__not_read),
-		TEST(open__file_lost_or_old__store_emptied),
-		TEST(verify__row_lost__corrupt),
-		TEST(verify__zeroed_page__corrupt),
-		TEST(fill__many_rows__all_found),
-		TEST(open__events_behind_position__store_emptied),
-		TEST(fill__long_entry_of_any_time__read_again),
-		TEST(statistics__repeated_refusal__number_counts_once),
-		TEST(statistics__long_import__each_port_counts_once),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

@@ -103,6 +103,8 @@ tear_down(void **state)
 	return 0;
 }
 
+#define FIXTURE set_up, tear_down, struct fixture *f
+
 static enum status
 open_it(struct fixture *f)
 {
@@ -217,14 +219,25 @@ expect_unreadable(struct fixture *f, struct blob owner, uint16_t type)
 	expect(f, owner, nothing);
 }
 
+/* Rule: a new store is empty, at slot 0, and only its owner can read it. */
+TEST(store_open__new__empty, FIXTURE)
+{
+	struct stat st;
+
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+	expect(f, name(f, NULL, 1), nothing);
+	expect(f, nothing, nothing);
+	assert_int_equal(stat(f->path, &st), 0);
+	assert_int_equal(st.st_mode & 0777, 0700);
+}
+
 /* Rule: no registrar accepts a private record that is malformed or of an unknown type. If one is
  * stored anyway, reading it is an error, but the store can still be copied. */
-static void
-store_get__undecodable_record__unreadable(void **state)
+TEST(store_get__undecodable_record__unreadable, FIXTURE)
 {
 	const struct blob subtrees[] = { order_subtree, order_index_subtree, order_details_subtree,
 		order_pending_subtree, order_declined_subtree, contact_log_subtree, aging_subtree };
-	struct fixture *f = *state;
 
 	assert_int_equal(open_it(f), OK);
 	for (uint16_t type = TYPE_PRIVATE_FIRST; type <= TYPE_LAST_RELEASE + 1; type++) {
@@ -240,27 +253,10 @@ store_get__undecodable_record__unreadable(void **state)
 	assert_false(store_is_invalid(f->store));
 }
 
-/* Rule: a new store is empty, at slot 0, and only its owner can read it. */
-static void
-store_open__new__empty(void **state)
-{
-	struct fixture *f = *state;
-	struct stat st;
-
-	assert_int_equal(open_it(f), OK);
-	assert_int_equal(f->at.slot, 0);
-	expect(f, name(f, NULL, 1), nothing);
-	expect(f, nothing, nothing);
-	assert_int_equal(stat(f->path, &st), 0);
-	assert_int_equal(st.st_mode & 0777, 0700);
-}
-
 /* Rule: a node is read as it is after the last submitted slot: at once, when
  * it was written, and after the next start. */
-static void
-store_get__pending_written_reopened__same(void **state)
+TEST(store_get__pending_written_reopened__same, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct blob owner = name(f, "a", 1);
 	struct blob v1 = txt(f, 1, 20);
 	struct blob v2 = txt(f, 2, 200);
@@ -288,10 +284,8 @@ store_get__pending_written_reopened__same(void **state)
 }
 
 /* Rule: the same while the writer is busy. */
-static void
-store_get__while_writing__never_behind(void **state)
+TEST(store_get__while_writing__never_behind, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct blob values[4];
 	struct blob owners[40];
 
@@ -328,11 +322,9 @@ expect_read(struct fixture *f, struct store_reader *reader, struct blob owner, s
 
 /* Rule: a reader returns what store_get returns, in any order, also for long
  * nodes and for missing ones. */
-static void
-store_read__any_order__as_store_get(void **state)
+TEST(store_read__any_order__as_store_get, FIXTURE)
 {
 	enum { MANY = 60 };
-	struct fixture *f = *state;
 	struct store_reader *reader = NULL;
 	struct blob values[3] = { txt(f, 1, 20), txt(f, 2, 250), txt(f, 3, 100) };
 	struct blob owners[MANY];
@@ -356,10 +348,8 @@ store_read__any_order__as_store_get(void **state)
 
 /* Rule: a reader sees slots that are submitted while it makes the writer
  * wait. */
-static void
-store_read__submitted_meanwhile__seen(void **state)
+TEST(store_read__submitted_meanwhile__seen, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct store_reader *reader = NULL;
 	struct blob owner = name(f, NULL, 1);
 	struct blob v1 = txt(f, 1, 20);
@@ -379,10 +369,8 @@ store_read__submitted_meanwhile__seen(void **state)
 }
 
 /* Rule: several changes of one name are applied in order. */
-static void
-store_submit__several_transactions__in_order(void **state)
+TEST(store_submit__several_transactions__in_order, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct blob owner = name(f, NULL, 1);
 	struct blob v1 = txt(f, 1, 20);
 	struct blob v2 = txt(f, 2, 20);
@@ -408,10 +396,8 @@ store_submit__several_transactions__in_order(void **state)
 }
 
 /* Rule: the apex, whose owner is empty, can be stored. */
-static void
-store_get__apex__kept(void **state)
+TEST(store_get__apex__kept, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct blob v1 = txt(f, 1, 20);
 
 	assert_int_equal(open_it(f), OK);
@@ -423,10 +409,8 @@ store_get__apex__kept(void **state)
 }
 
 /* Rule: a node of the greatest length can be stored. */
-static void
-store_get__large_node__whole(void **state)
+TEST(store_get__large_node__whole, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct record records[RRSET_RECORDS_MAX * 20];
 	struct blob owner = name(f, NULL, 1);
 	struct blob large;
@@ -472,10 +456,8 @@ see(void *arg, struct blob owner, const struct node *node)
 
 /* Rule: all nodes at or below a name, in owner order, over many bulk reads,
  * one of them longer than a bulk read. */
-static void
-store_walk__tops__exactly_those_below(void **state)
+TEST(store_walk__tops__exactly_those_below, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct owner subtree = { 0 };
 	struct seen seen = { .f = f };
 
@@ -506,11 +488,9 @@ store_walk__tops__exactly_those_below(void **state)
 
 /* Rule: names with changes that wait can be listed. That list and a later
  * walk have every name. */
-static void
-store_pending_below__written_meanwhile__none_missed(void **state)
+TEST(store_pending_below__written_meanwhile__none_missed, FIXTURE)
 {
 	enum { ROUNDS = 500 };
-	struct fixture *f = *state;
 	struct owner subtree = { 0 };
 
 	f->config.lag_max = 2000; /* so that it writes all the time */
@@ -559,11 +539,8 @@ expect_indices(struct fixture *f, uint64_t last)
 	assert_false(store_slot_of_serial(f->store, 1000, &slot));
 }
 
-static void
-store_slot_at__pending_and_written__found(void **state)
+TEST(store_slot_at__pending_and_written__found, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < 5; i++) {
 		change(f, name(f, NULL, i), nothing, txt(f, i, 20));
@@ -577,10 +554,8 @@ store_slot_at__pending_and_written__found(void **state)
 }
 
 /* Rule: slots from the future count as decided when the time went back. */
-static void
-store_slot_at__time_went_back__slots_in_order(void **state)
+TEST(store_slot_at__time_went_back__slots_in_order, FIXTURE)
 {
-	struct fixture *f = *state;
 	uint64_t slot = 0;
 
 	assert_int_equal(open_it(f), OK);
@@ -596,11 +571,8 @@ store_slot_at__time_went_back__slots_in_order(void **state)
 }
 
 /* Rule: a full queue makes store_submit wait, and nothing is lost. */
-static void
-store_submit__more_than_lag__waits(void **state)
+TEST(store_submit__more_than_lag__waits, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	f->config.lag_max = 2000;
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < 2000; i++)
@@ -612,11 +584,8 @@ store_submit__more_than_lag__waits(void **state)
 
 /* Rule: the writer lets changes gather until somebody waits for a slot; then it
  * writes all of them. */
-static void
-store_submit__few_changes__gather_until_waited_for(void **state)
+TEST(store_submit__few_changes__gather_until_waited_for, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < 100; i++)
 		change(f, name(f, NULL, i), nothing, txt(f, i, 20));
@@ -649,10 +618,8 @@ add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
 
 /* Rule: few neighbors in bulk transactions make a batch, and no more may wait.
  * Scattered names and small transactions gather for longer. */
-static void
-store_has_bulk_pending__dense__after_a_small_batch(void **state)
+TEST(store_has_bulk_pending__dense__after_a_small_batch, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct store_position unused;
 
 	assert_int_equal(open_it(f), OK);
@@ -673,10 +640,8 @@ store_has_bulk_pending__dense__after_a_small_batch(void **state)
 
 /* Rule: a checkpoint follows a batch of dense transactions, so that recovery
  * need not read its log. */
-static void
-store_submit__dense__checkpoint_follows(void **state)
+TEST(store_submit__dense__checkpoint_follows, FIXTURE)
 {
-	struct fixture *f = *state;
 	DB_LOG_STAT *log;
 
 	assert_int_equal(open_it(f), OK);
@@ -692,11 +657,9 @@ store_submit__dense__checkpoint_follows(void **state)
 
 /* Rule: names that were written make space in the queue before their batch is
  * finished. */
-static void
-writer_write__some_names__wait_no_more(void **state)
+TEST(writer_write__some_names__wait_no_more, FIXTURE)
 {
 	enum { MANY = 1000 };
-	struct fixture *f = *state;
 	struct batch *batch = batch_create();
 
 	assert_int_equal(open_it(f), OK);
@@ -740,11 +703,8 @@ count_files(const char *directory)
 }
 
 /* Rule: a directory with files of another program is not changed. */
-static void
-store_open__foreign_directory__untouched(void **state)
+TEST(store_open__foreign_directory__untouched, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	assert_int_equal(mkdir(f->path, 0755), 0);
 	put_file(f->path, "letters.txt", "dear all");
 	assert_int_equal(open_it(f), ERR_NOT_OURS);
@@ -759,11 +719,8 @@ store_open__foreign_directory__untouched(void **state)
 }
 
 /* Rule: a store of another format stays as it is unless it can be rebuilt. */
-static void
-store_open__other_format_and_no_source__untouched(void **state)
+TEST(store_open__other_format_and_no_source__untouched, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	assert_int_equal(mkdir(f->path, 0700), 0);
 	put_file(f->path, "FORMAT", "e164d store 99\n");
 	put_file(f->path, "CLOSED", "");
@@ -776,11 +733,8 @@ store_open__other_format_and_no_source__untouched(void **state)
 	assert_int_equal(count_files(f->path), 2);
 }
 
-static void
-store_open__no_directory__io(void **state)
+TEST(store_open__no_directory__io, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	f->config.directory = "/nonexistent/a/store";
 	assert_int_equal(open_it(f), ERR_IO);
 	assert_non_null(strstr(f->reason.text, "/nonexistent/a/store"));
@@ -788,10 +742,8 @@ store_open__no_directory__io(void **state)
 	assert_int_equal(open_it(f), ERR_IO);
 }
 
-static void
-store_open__in_use__locked(void **state)
+TEST(store_open__in_use__locked, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct store *other = NULL;
 
 	assert_int_equal(open_it(f), OK);
@@ -803,10 +755,8 @@ store_open__in_use__locked(void **state)
 
 /* Rule: a corrupt page is found without ending the process, also if the cache
  * has a good copy, and the next opening begins again. */
-static void
-store_open__corrupt_page__told(void **state)
+TEST(store_open__corrupt_page__told, FIXTURE)
 {
-	struct fixture *f = *state;
 	char path[COMMAND_CAP];
 	struct seen seen = { .f = f };
 
@@ -830,10 +780,8 @@ store_open__corrupt_page__told(void **state)
 
 /* Rule: a log that ends too early is found by the opening, not by a later
  * write. */
-static void
-store_open__short_log__begins_again(void **state)
+TEST(store_open__short_log__begins_again, FIXTURE)
 {
-	struct fixture *f = *state;
 	char command[COMMAND_CAP];
 
 	for (unsigned i = 0; i < 2; i++) {
@@ -852,41 +800,6 @@ store_open__short_log__begins_again(void **state)
 	__lsan_enable();
 #endif
 	assert_int_equal(f->at.slot, 0);
-}
-
-/* Rule: after a failed write the store is emptied, and the journal fills it
- * again. */
-static void
-store_open__write_failed_before__begins_again(void **state)
-{
-	struct fixture *f = *state;
-	const struct rlimit small = { 1 << 20, 1 << 20 };
-	struct seen seen = { .f = f };
-	int wait_status = 0;
-	pid_t pid = fork();
-
-	if (pid == 0) {
-		fclose(stderr);
-		signal(SIGXFSZ, SIG_IGN);
-		if (setrlimit(RLIMIT_FSIZE, &small) != 0 || open_it(f) != OK)
-			_exit(1);
-		for (unsigned i = 0; i < 20000; i++)
-			change(f, name(f, NULL, i), nothing, txt(f, i, 200));
-		store_wait(f->store, 20000);
-		_exit(0);
-	}
-	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
-	assert_true(WIFEXITED(wait_status));
-	assert_int_equal(WEXITSTATUS(wait_status), 9);
-	assert_int_equal(open_it(f), OK);
-	assert_int_equal(f->at.slot, 0);
-	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason), OK);
-	assert_int_equal(seen.count, 0);
-	change(f, name(f, NULL, 1), nothing, txt(f, 1, 20));
-	close_it(f);
-	/* once only */
-	assert_int_equal(open_it(f), OK);
-	assert_int_equal(f->at.slot, 1);
 }
 
 /* Make a store with 200 names, and close it. */
@@ -911,11 +824,9 @@ move_file(const struct fixture *f, const char *from, const char *to)
 }
 
 /* Rule: if one database is missing, the whole store is emptied. */
-static void
-store_open__database_missing__begins_again(void **state)
+TEST(store_open__database_missing__begins_again, FIXTURE)
 {
 	static const char *const names[] = { "records.db", "meta.db", "time.db", "serial.db" };
-	struct fixture *f = *state;
 
 	for (unsigned i = 0; i < sizeof names / sizeof names[0]; i++) {
 		f->at = (struct store_position){ 0 };
@@ -929,11 +840,8 @@ store_open__database_missing__begins_again(void **state)
 }
 
 /* Rule: nothing is removed if the journal does not have it. */
-static void
-store_open__removal_refused__untouched(void **state)
+TEST(store_open__removal_refused__untouched, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fill(f);
 	move_file(f, "records.db", "away");
 	is_removal_refused = true;
@@ -951,11 +859,9 @@ store_open__removal_refused__untouched(void **state)
 }
 
 /* Rule: an intact file from an older backup is not used with the others. */
-static void
-store_load__older_records__corrupt(void **state)
+TEST(store_load__older_records__corrupt, FIXTURE)
 {
 	char command[COMMAND_CAP];
-	struct fixture *f = *state;
 	struct seen seen = { .f = f };
 
 	fill(f);
@@ -979,11 +885,9 @@ store_load__older_records__corrupt(void **state)
 }
 
 /* Rule: neighboring names can be added, changed and removed in one batch. */
-static void
-store_submit__come_and_go_together__what_is_left(void **state)
+TEST(store_submit__come_and_go_together__what_is_left, FIXTURE)
 {
 	enum { MANY = 900, BATCHES = 20, CHANGES = 400 };
-	struct fixture *f = *state;
 	struct seen seen = { .f = f };
 	struct blob now[MANY] = { 0 };
 	uint64_t random = 1;
@@ -1010,15 +914,6 @@ store_submit__come_and_go_together__what_is_left(void **state)
 	assert_int_equal(seen.count, left);
 }
 
-/* Read the whole store, as the engine does before it relies on it. */
-static enum status
-load(struct fixture *f)
-{
-	struct seen seen = { .f = f };
-
-	return store_load(f->store, see, &seen, &f->reason);
-}
-
 /* Open the store, call store_is_complete, and close it. */
 static bool
 is_complete(struct fixture *f)
@@ -1029,13 +924,70 @@ is_complete(struct fixture *f)
 	return result;
 }
 
+enum { MANY = 8000, CHANGING = 16, STRIDE = MANY / CHANGING };
+
+/* Change a store while it is read: before and behind the name that was read
+ * last. */
+struct changing {
+	struct fixture *f;
+	unsigned n; /* names that came */
+};
+
+static enum status
+change_another(void *arg, struct blob owner, const struct node *node)
+{
+	struct changing *changing = arg;
+	struct fixture *f = changing->f;
+	char subtree[16];
+
+	(void)owner;
+	(void)node;
+	snprintf(subtree, sizeof subtree, "n%u", changing->n * 7919 % MANY);
+	if (changing->n++ % CHANGING != 0)
+		return OK;
+	change(f, name(f, subtree, changing->n), nothing, txt(f, 1, 90));
+	store_wait(f->store, f->at.slot);
+	return OK;
+}
+
+/* E11: store_load notices whether a store is complete, also while it is
+ * written. */
+TEST(store_load__while_it_is_written__adds_up, FIXTURE)
+{
+	struct changing changing = { .f = f };
+	char command[COMMAND_CAP];
+
+	assert_int_equal(open_it(f), OK);
+	for (unsigned i = 0; i < MANY; i++)
+		change(f, name(f, NULL, i), nothing, txt(f, i, 250));
+	close_it(f);
+	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path, f->dir.path);
+	assert_int_equal(system(command), 0);
+	assert_int_equal(open_it(f), OK);
+	change(f, name(f, NULL, MANY), nothing, txt(f, 1, 200));
+	assert_int_equal(store_load(f->store, change_another, &changing, &f->reason), OK);
+	close_it(f);
+	assert_true(is_complete(f));
+	snprintf(command, sizeof command, "cp %s/old %s/records.db", f->dir.path, f->path);
+	assert_int_equal(system(command), 0);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(store_load(f->store, change_another, &changing, &f->reason), ERR_CORRUPT);
+}
+
+/* Read the whole store, as the engine does before it relies on it. */
+static enum status
+load(struct fixture *f)
+{
+	struct seen seen = { .f = f };
+
+	return store_load(f->store, see, &seen, &f->reason);
+}
+
 /* E11: a store that was read and closed is known to be complete, until somebody
  * touches a file. */
-static void
-store_is_complete__closed_by_who_knew__until_touched(void **state)
+TEST(store_is_complete__closed_by_who_knew__until_touched, FIXTURE)
 {
 	static const char *const names[] = { "records.db", "meta.db" };
-	struct fixture *f = *state;
 	char command[COMMAND_CAP];
 
 	fill(f);
@@ -1108,11 +1060,8 @@ load_and_write(struct fixture *f)
 
 /* E11: a process that knew the store to be complete leaves it so when it is
  * killed, also after its own writes. Another one does not. */
-static void
-store_is_complete__killed__as_the_process_knew(void **state)
+TEST(store_is_complete__killed__as_the_process_knew, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fill(f);
 	die_with_store(f, do_nothing);
 	assert_false(is_complete(f));
@@ -1123,8 +1072,7 @@ store_is_complete__killed__as_the_process_knew(void **state)
 
 /* E11: that ends with the run of the system, and when somebody else touches a
  * database. */
-static void
-store_is_complete__killed_then_touched_or_booted__not(void **state)
+TEST(store_is_complete__killed_then_touched_or_booted__not, FIXTURE)
 {
 	static const char *const events[] = {
 		"sed -i 's/[-0-9a-f]*$/another-boot/' RUNNING",
@@ -1135,7 +1083,6 @@ store_is_complete__killed_then_touched_or_booted__not(void **state)
 		"until [ meta.db -nt RUNNING ]; do touch meta.db; done", "touch BROKEN",
 		"ln -s . BROKEN", /* cannot be written, like a file that root has created */
 	};
-	struct fixture *f = *state;
 	char command[COMMAND_CAP];
 
 	fill(f);
@@ -1168,11 +1115,8 @@ write_a_part(struct fixture *f)
 }
 
 /* E11: a process that is killed during a write can leave half a page. */
-static void
-store_is_complete__killed_in_a_write__not(void **state)
+TEST(store_is_complete__killed_in_a_write__not, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fill(f);
 	die_with_store(f, stay_in_write);
 	assert_false(is_complete(f));
@@ -1188,21 +1132,49 @@ stay_in_log_write(struct fixture *f)
 }
 
 /* E11: half a write to the log damages no page. */
-static void
-store_is_complete__killed_in_a_write_to_the_log__still(void **state)
+TEST(store_is_complete__killed_in_a_write_to_the_log__still, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	fill(f);
 	die_with_store(f, stay_in_log_write);
 	assert_true(is_complete(f));
 }
 
-/* Rule: a change that does not fit the stored records ends the process. */
-static void
-store_submit__does_not_fit__fatal(void **state)
+/* Rule: after a failed write the store is emptied, and the journal fills it
+ * again. */
+TEST(store_open__write_failed_before__begins_again, FIXTURE)
 {
-	struct fixture *f = *state;
+	const struct rlimit small = { 1 << 20, 1 << 20 };
+	struct seen seen = { .f = f };
+	int wait_status = 0;
+	pid_t pid = fork();
+
+	if (pid == 0) {
+		fclose(stderr);
+		signal(SIGXFSZ, SIG_IGN);
+		if (setrlimit(RLIMIT_FSIZE, &small) != 0 || open_it(f) != OK)
+			_exit(1);
+		for (unsigned i = 0; i < 20000; i++)
+			change(f, name(f, NULL, i), nothing, txt(f, i, 200));
+		store_wait(f->store, 20000);
+		_exit(0);
+	}
+	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
+	assert_true(WIFEXITED(wait_status));
+	assert_int_equal(WEXITSTATUS(wait_status), 9);
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 0);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason), OK);
+	assert_int_equal(seen.count, 0);
+	change(f, name(f, NULL, 1), nothing, txt(f, 1, 20));
+	close_it(f);
+	/* once only */
+	assert_int_equal(open_it(f), OK);
+	assert_int_equal(f->at.slot, 1);
+}
+
+/* Rule: a change that does not fit the stored records ends the process. */
+TEST(store_submit__does_not_fit__fatal, FIXTURE)
+{
 	int wait_status = 0;
 	pid_t pid = fork();
 
@@ -1272,10 +1244,8 @@ check_node(void *arg, struct blob owner, const struct node *node)
 
 /* E2: after kill -9 at any moment, position, records, changesets and indices
  * are of one slot. */
-static void
-store_open__killed_anywhere__consistent(void **state)
+TEST(store_open__killed_anywhere__consistent, FIXTURE)
 {
-	struct fixture *f = *state;
 	uint64_t before = 0;
 	unsigned seed = 99;
 
@@ -1352,11 +1322,8 @@ pwrite(int fd, const void *data, size_t len, off_t offset)
 }
 
 /* Rule: writes wait until there is space, and nothing is lost. */
-static void
-store_submit__disk_full__waits_for_space(void **state)
+TEST(store_submit__disk_full__waits_for_space, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	assert_int_equal(open_it(f), OK);
 	for (int i = 0; i < 2 * NAMES; i++)
 		submit_next(f);
@@ -1370,10 +1337,8 @@ store_submit__disk_full__waits_for_space(void **state)
 
 /* Rule: a process can end although the disk is full. The next one finds a sound
  * store, with some of the slots. */
-static void
-store_close__disk_full__valid_afterwards(void **state)
+TEST(store_close__disk_full__valid_afterwards, FIXTURE)
 {
-	struct fixture *f = *state;
 	int exit_code = -1;
 
 	SLOW_TEST();
@@ -1399,8 +1364,6 @@ store_close__disk_full__valid_afterwards(void **state)
 }
 
 /* --- copies */
-
-enum { MANY = 8000, CHANGING = 16, STRIDE = MANY / CHANGING };
 
 /* Receives a snapshot, and changes some names after each piece. */
 struct dump {
@@ -1463,10 +1426,8 @@ on_dumped(void *arg, struct blob owner, const struct node *node)
 }
 
 /* Rule: all nodes of a piece are of one slot, although changes go on. */
-static void
-store_dump__while_it_is_written__pieces_of_one_slot(void **state)
+TEST(store_dump__while_it_is_written__pieces_of_one_slot, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct dump dump = { .f = f, .is_changing = true };
 
 	assert_int_equal(open_it(f), OK);
@@ -1497,62 +1458,10 @@ store_dump__while_it_is_written__pieces_of_one_slot(void **state)
 	assert_int_equal(dump.n_names, MANY - 1);
 }
 
-/* Change a store while it is read: before and behind the name that was read
- * last. */
-struct changing {
-	struct fixture *f;
-	unsigned n; /* names that came */
-};
-
-static enum status
-change_another(void *arg, struct blob owner, const struct node *node)
-{
-	struct changing *changing = arg;
-	struct fixture *f = changing->f;
-	char subtree[16];
-
-	(void)owner;
-	(void)node;
-	snprintf(subtree, sizeof subtree, "n%u", changing->n * 7919 % MANY);
-	if (changing->n++ % CHANGING != 0)
-		return OK;
-	change(f, name(f, subtree, changing->n), nothing, txt(f, 1, 90));
-	store_wait(f->store, f->at.slot);
-	return OK;
-}
-
-/* E11: store_load notices whether a store is complete, also while it is
- * written. */
-static void
-store_load__while_it_is_written__adds_up(void **state)
-{
-	struct fixture *f = *state;
-	struct changing changing = { .f = f };
-	char command[COMMAND_CAP];
-
-	assert_int_equal(open_it(f), OK);
-	for (unsigned i = 0; i < MANY; i++)
-		change(f, name(f, NULL, i), nothing, txt(f, i, 250));
-	close_it(f);
-	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path, f->dir.path);
-	assert_int_equal(system(command), 0);
-	assert_int_equal(open_it(f), OK);
-	change(f, name(f, NULL, MANY), nothing, txt(f, 1, 200));
-	assert_int_equal(store_load(f->store, change_another, &changing, &f->reason), OK);
-	close_it(f);
-	assert_true(is_complete(f));
-	snprintf(command, sizeof command, "cp %s/old %s/records.db", f->dir.path, f->path);
-	assert_int_equal(system(command), 0);
-	assert_int_equal(open_it(f), OK);
-	assert_int_equal(store_load(f->store, change_another, &changing, &f->reason), ERR_CORRUPT);
-}
-
 /* Rule: a store that was filled from a dump has the same nodes, and takes
  * further slots. */
-static void
-store_fill__dump_of_another__same(void **state)
+TEST(store_fill__dump_of_another__same, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct fixture other = *f;
 	struct dump dump = { .f = f };
 	const struct blob v1 = txt(f, 1, 200);
@@ -1587,10 +1496,8 @@ store_fill__dump_of_another__same(void **state)
 }
 
 /* Rule: a store that was only filled in part is emptied. */
-static void
-store_fill__not_finished__begins_again(void **state)
+TEST(store_fill__not_finished__begins_again, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct blob v1 = txt(f, 1, 200);
 	const struct node node = { .rrsets = v1 };
 
@@ -1627,10 +1534,8 @@ ported(struct fixture *f, const char *lrn, const char *routed, uint32_t ttl)
 
 /* Rule: the store abbreviates a node only if it can compute exactly its
  * records again. */
-static void
-value_make__ported_number__abbreviated(void **state)
+TEST(value_make__ported_number__abbreviated, FIXTURE)
 {
-	struct fixture *f = *state;
 	const char *lrn = "+12012000000";
 	const struct node nodes[] = {
 		{ .rrsets = ported(f, lrn, lrn, 300) },
@@ -1655,12 +1560,10 @@ value_make__ported_number__abbreviated(void **state)
 }
 
 /* Rule: the numbering record of a port list keeps a number in a short form. */
-static void
-value_make__listed_number__abbreviated(void **state)
+TEST(value_make__listed_number__abbreviated, FIXTURE)
 {
 	static const uint8_t rdata[200] = "\3\0\0\0\0\5ports";
 	static const size_t lens[] = { 11, NUMBERING_RDATA_MAX, sizeof rdata, 0 };
-	struct fixture *f = *state;
 	const char *lrn = "+12012000000";
 
 	assert_int_equal(open_it(f), OK);
@@ -1738,11 +1641,9 @@ never_stops(void *arg)
 
 /* Rule: however rows split, shrink and vanish, reads and walks find exactly
  * what was written. The second half of the names is private. */
-static void
-store_submit__random_changes__same_as_a_model(void **state)
+TEST(store_submit__random_changes__same_as_a_model, FIXTURE)
 {
 	static struct model model;
-	struct fixture *f = *state;
 	struct random random = random_make(49);
 
 	assert_int_equal(open_it(f), OK);
@@ -1778,13 +1679,11 @@ store_submit__random_changes__same_as_a_model(void **state)
 }
 
 /* Rule: a damaged row is refused, or still ends with the owner in its key. */
-static void
-node_row_next__damaged__stays_in_bounds(void **state)
+TEST(node_row_next__damaged__stays_in_bounds, FIXTURE)
 {
 	static const uint8_t good[] = "\0\2\1a\0\3\1xy\1\1b\2\1z";
 	const struct blob key = blob_of_text("\1b");
 
-	(void)state;
 	for (size_t i = 0; i < 256 * (sizeof good - 1); i++) {
 		uint8_t data[sizeof good - 1];
 		struct node_row row;
@@ -1800,11 +1699,9 @@ node_row_next__damaged__stays_in_bounds(void **state)
 }
 
 /* Rule: only rows without a signed request are known to have no replies. */
-static void
-store_may_have_replies__row_is_extended__remembered(void **state)
+TEST(store_may_have_replies__row_is_extended__remembered, FIXTURE)
 {
 	const struct transaction signed_one = { .cached_reply.time_signed_s = 1 };
-	struct fixture *f = *state;
 
 	assert_int_equal(open_it(f), OK);
 	submit(f, NULL, 0);
@@ -1831,13 +1728,11 @@ decode_text(struct fixture *f, const char *text)
 }
 
 /* Rule: a value without records, or of an unknown form, is corruption. */
-static void
-value_decode__malformed__refused(void **state)
+TEST(value_decode__malformed__refused, FIXTURE)
 {
 	static const char *const values[] = { "", "\1ttl", "\1ttl.\00415101", "\1ttl.\0041510123x",
 		"\1ttl.\00415101234567890123456", "\2ttl.\0041510123", "\200no data.",
 		"\201an unknown key" };
-	struct fixture *f = *state;
 
 	assert_int_equal(decode_text(f, "\1ttl.\0041510123"), 0);
 	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)
@@ -1859,10 +1754,8 @@ count_page_hits(struct fixture *f)
 /* Rule: after one search in a gap, no private name in that gap costs another, in
  * either direction. The names at the gap's ends are still found, whether they
  * share a row or not. */
-static void
-store_get__in_a_known_gap__no_search(void **state)
+TEST(store_get__in_a_known_gap__no_search, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct blob value = nothing;
 
 	assert_int_equal(open_it(f), OK);
@@ -1888,10 +1781,8 @@ store_get__in_a_known_gap__no_search(void **state)
 
 /* Rule: a name that is added in a known gap is found while it waits, while it
  * is written, and afterwards. There are more gaps than the store caches. */
-static void
-store_get__added_in_a_known_gap__found(void **state)
+TEST(store_get__added_in_a_known_gap__found, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct blob v1 = txt(f, 1, 20);
 	bool is_there[NAMES] = { false };
 
@@ -1911,10 +1802,8 @@ store_get__added_in_a_known_gap__found(void **state)
 }
 
 /* Rule: what was absent from the empty store is found after it was filled. */
-static void
-store_fill__in_a_known_gap__found(void **state)
+TEST(store_fill__in_a_known_gap__found, FIXTURE)
 {
-	struct fixture *f = *state;
 	const struct node node = { .rrsets = txt(f, 1, 20) };
 
 	assert_int_equal(open_it(f), OK);
@@ -1928,10 +1817,8 @@ store_fill__in_a_known_gap__found(void **state)
 }
 
 /* Rule: a store that has failed reports it, also for a name in a known gap. */
-static void
-store_get__failed_store_in_a_known_gap__io(void **state)
+TEST(store_get__failed_store_in_a_known_gap__io, FIXTURE)
 {
-	struct fixture *f = *state;
 	struct node node;
 
 	/* store_close does not free a failed store, because the process ends */
@@ -1959,11 +1846,8 @@ __wrap_write(int fd, const void *data, size_t len)
 }
 
 /* Rule: a short write, as when the disk fills up, is continued and does not fail the store. */
-static void
-store_submit__short_writes__stored(void **state)
+TEST(store_submit__short_writes__stored, FIXTURE)
 {
-	struct fixture *f = *state;
-
 	are_writes_short = true;
 	assert_int_equal(open_it(f), OK);
 	change(f, name(f, "w", 1), nothing, txt(f, 1, 250));
@@ -1973,65 +1857,4 @@ store_submit__short_writes__stored(void **state)
 	assert_int_equal(store_position(f->store).slot, f->at.slot);
 }
 
-int
-main(void)
-{
-#define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
-	const struct CMUnitTest tests[] = {
-		TEST(store_open__new__empty),
-		TEST(store_get__undecodable_record__unreadable),
-		TEST(store_get__pending_written_reopened__same),
-		TEST(store_get__while_writing__never_behind),
-		TEST(store_read__any_order__as_store_get),
-		TEST(store_read__submitted_meanwhile__seen),
-		TEST(store_submit__several_transactions__in_order),
-		TEST(store_get__apex__kept),
-		TEST(store_get__large_node__whole),
-		TEST(store_walk__tops__exactly_those_below),
-		TEST(store_pending_below__written_meanwhile__none_missed),
-		TEST(store_slot_at__pending_and_written__found),
-		TEST(store_slot_at__time_went_back__slots_in_order),
-		TEST(store_submit__more_than_lag__waits),
-		TEST(store_submit__few_changes__gather_until_waited_for),
-		TEST(store_has_bulk_pending__dense__after_a_small_batch),
-		TEST(store_submit__dense__checkpoint_follows),
-		TEST(writer_write__some_names__wait_no_more),
-		TEST(store_open__foreign_directory__untouched),
-		TEST(store_open__other_format_and_no_source__untouched),
-		TEST(store_open__no_directory__io),
-		TEST(store_open__in_use__locked),
-		TEST(store_open__corrupt_page__told),
-		TEST(store_open__short_log__begins_again),
-		TEST(store_open__database_missing__begins_again),
-		TEST(store_open__removal_refused__untouched),
-		TEST(store_load__older_records__corrupt),
-		TEST(store_submit__come_and_go_together__what_is_left),
-		TEST(store_load__while_it_is_written__adds_up),
-		TEST(store_is_complete__closed_by_who_knew__until_touched),
-		TEST(store_is_complete__killed__as_the_process_knew),
-		TEST(store_is_complete__killed_then_touched_or_booted__not),
-		TEST(store_is_complete__killed_in_a_write__not),
-		TEST(store_is_complete__killed_in_a_write_to_the_log__still),
-		TEST(store_open__write_failed_before__begins_again),
-		TEST(store_submit__does_not_fit__fatal),
-		TEST(store_open__killed_anywhere__consistent),
-		TEST(store_submit__disk_full__waits_for_space),
-		TEST(store_close__disk_full__valid_afterwards),
-		TEST(store_dump__while_it_is_written__pieces_of_one_slot),
-		TEST(store_fill__dump_of_another__same),
-		TEST(store_fill__not_finished__begins_again),
-		TEST(value_make__ported_number__abbreviated),
-		TEST(value_make__listed_number__abbreviated),
-		TEST(store_submit__random_changes__same_as_a_model),
-		TEST(node_row_next__damaged__stays_in_bounds),
-		TEST(store_may_have_replies__row_is_extended__remembered),
-		TEST(value_decode__malformed__refused),
-		TEST(store_get__in_a_known_gap__no_search),
-		TEST(store_get__added_in_a_known_gap__found),
-		TEST(store_fill__in_a_known_gap__found),
-		TEST(store_get__failed_store_in_a_known_gap__io),
-		TEST(store_submit__short_writes__stored),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+TEST_MAIN(NULL, NULL)

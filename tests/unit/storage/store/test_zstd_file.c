@@ -40,6 +40,8 @@ teardown(void **state)
 	return 0;
 }
 
+#define FIXTURE setup, teardown
+
 static off_t
 length(void)
 {
@@ -109,59 +111,14 @@ finish(struct zstd_file_writer *file, int n)
 	assert_memory_equal(got, data, sizeof data);
 }
 
-/* Rule: all pieces before a flush are kept, whatever follows it. */
-static void
-zstd_file_resume__truncated__last_flush(void **state)
-{
-	off_t ends[PIECES];
-
-	(void)state;
-	write_pieces(ends);
-	for (off_t len = ends[PIECES - 1]; len >= 0; len -= 97) {
-		struct zstd_file_writer *file = NULL;
-		int wanted = 0;
-		write_pieces(ends);
-		assert_int_equal(truncate(unfinished, len), 0);
-		while (wanted < PIECES && ends[wanted] <= len)
-			wanted++;
-		assert_int_equal(go_on(&file), wanted);
-		if (file != NULL)
-			finish(file, wanted);
-	}
-}
-
-/* Rule: the same if a power failure has corrupt the rest. */
-static void
-zstd_file_resume__zeroes_in_a_piece__piece_before(void **state)
-{
-	off_t ends[PIECES];
-
-	(void)state;
-	for (int i = 0; i < PIECES; i++) {
-		struct zstd_file_writer *file = NULL;
-		write_pieces(ends);
-		FILE *out = fopen(unfinished, "r+");
-		assert_non_null(out);
-		fseek(out, ends[i] - 600, SEEK_SET);
-		for (int k = 0; k < 500; k++)
-			fputc(0, out);
-		fclose(out);
-		assert_int_equal(go_on(&file), i);
-		if (file != NULL)
-			finish(file, i);
-	}
-}
-
 /* Rule: the same bytes are read, whatever their number and the size of
  * reads. */
-static void
-zstd_file_read__any_length__as_written(void **state)
+TEST(zstd_file_read__any_length__as_written, FIXTURE)
 {
 	enum { LEN_MAX = 300000 };
 	uint8_t *bytes = malloc(LEN_MAX);
 	uint8_t *back = malloc(LEN_MAX + 1);
 
-	(void)state;
 	assert_true(bytes != NULL && back != NULL);
 	for (size_t i = 0; i < LEN_MAX; i++)
 		bytes[i] = (uint8_t)(i * i >> 7);
@@ -187,17 +144,43 @@ zstd_file_read__any_length__as_written(void **state)
 	free(back);
 }
 
-int
-main(void)
+/* Rule: all pieces before a flush are kept, whatever follows it. */
+TEST(zstd_file_resume__truncated__last_flush, FIXTURE)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(
-		    zstd_file_read__any_length__as_written, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    zstd_file_resume__truncated__last_flush, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    zstd_file_resume__zeroes_in_a_piece__piece_before, setup, teardown),
-	};
+	off_t ends[PIECES];
 
-	return cmocka_run_group_tests_name("storage/zstd_file", tests, NULL, NULL);
+	write_pieces(ends);
+	for (off_t len = ends[PIECES - 1]; len >= 0; len -= 97) {
+		struct zstd_file_writer *file = NULL;
+		int wanted = 0;
+		write_pieces(ends);
+		assert_int_equal(truncate(unfinished, len), 0);
+		while (wanted < PIECES && ends[wanted] <= len)
+			wanted++;
+		assert_int_equal(go_on(&file), wanted);
+		if (file != NULL)
+			finish(file, wanted);
+	}
 }
+
+/* Rule: the same if a power failure has corrupt the rest. */
+TEST(zstd_file_resume__zeroes_in_a_piece__piece_before, FIXTURE)
+{
+	off_t ends[PIECES];
+
+	for (int i = 0; i < PIECES; i++) {
+		struct zstd_file_writer *file = NULL;
+		write_pieces(ends);
+		FILE *out = fopen(unfinished, "r+");
+		assert_non_null(out);
+		fseek(out, ends[i] - 600, SEEK_SET);
+		for (int k = 0; k < 500; k++)
+			fputc(0, out);
+		fclose(out);
+		assert_int_equal(go_on(&file), i);
+		if (file != NULL)
+			finish(file, i);
+	}
+}
+
+TEST_MAIN(NULL, NULL)
