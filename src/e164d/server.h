@@ -6,7 +6,7 @@
  *
  * The engine (replica/engine.h) keeps the registry, and publishes versions of the zone for the
  * query threads. "net" serves DNS, and "control" is the socket that e164ctl uses. In a secondary,
- * secondary/secondary.h takes the place of the engine and its thread. doc/concepts/architecture.md
+ * secondary/secondary.h takes the place of the engine and its thread. doc/internals/source.md
  * lists the threads and the work queues.
  */
 #ifndef E164D_SERVER_H

@@ -46,7 +46,7 @@ bench: all
 	$(srcdir)/tests/bench/run-retention --builddir $(builddir)
 	$(srcdir)/tests/bench/run-secondary --builddir $(builddir)
 	$(MAKE) $(AM_MAKEFLAGS) bench-readme
-# The two tables of README.md.
+# The first two tables of doc/reference/benchmarks.md, which README.md sums up.
 CLEANFILES += ratios-dns.md ratios-etcd.md
 bench-readme: all
 	rm -f ratios-dns.md ratios-etcd.md

@@ -12,7 +12,7 @@ from fixtures import fixture, stock, wire
 
 TICK = os.sysconf("SC_CLK_TCK")
 TURN_MS = 40
-# The columns of the README's two tables, and how each server tells its version.
+# The columns of the two tables of ratios, and how each server tells its version.
 DNS_SERVERS = {"Knot": "knotd -V", "NSD": "nsd -v", "BIND": "named -v"}
 ETCD = {"etcd": "etcd --version"}
 # For wrk: send the requests of a file in turn, and print the statuses.
@@ -212,7 +212,7 @@ def version(command):
 
 
 def add_ratios(path, title, ratios, columns=DNS_SERVERS):
-    """Append a row to one of the README's tables. `ratios` has a value for each server that
+    """Append a row to one of the tables of ratios. `ratios` has a value for each server that
     was measured."""
     with open(path, "a", encoding="utf-8") as out:
         if out.tell() == 0:

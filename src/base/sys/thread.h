@@ -1,6 +1,6 @@
 /*
  * Threads: creation, scheduling priority and wakeups. Every thread has a name,
- * which `top -H` and `ps -L` show. doc/concepts/architecture.md lists them.
+ * which `top -H` and `ps -L` show. doc/internals/source.md lists them.
  */
 #ifndef BASE_SYS_THREAD_H
 #define BASE_SYS_THREAD_H

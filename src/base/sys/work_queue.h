@@ -1,6 +1,6 @@
 /*
  * Work queues, and the pool of worker threads that serves them. Each class of
- * work has a queue; doc/concepts/architecture.md lists them.
+ * work has a queue; doc/internals/source.md lists them.
  *
  * A queue runs one job at a time unless it is widened, so its jobs share data
  * without locks, and a flood of jobs occupies only one worker. The pool starts

@@ -192,7 +192,7 @@ class CleanEnd(unittest.TestCase):
 
 class Threads(unittest.TestCase):
     def test_idle(self):
-        """Each thread of an idle registrar has a name that doc/concepts/architecture.md
+        """Each thread of an idle registrar has a name that doc/internals/source.md
         explains."""
         cluster = cluster_fixture.Cluster(2)
         self.addCleanup(cluster.stop)
@@ -236,7 +236,7 @@ class Threads(unittest.TestCase):
 
         names = fixture.until("an idle registrar", idle_names)
         self.assertEqual([name for name in names if name in loops], loops)
-        text = (pathlib.Path(__file__).parents[3] / "doc/concepts/architecture.md").read_text()
+        text = (pathlib.Path(__file__).parents[3] / "doc/internals/source.md").read_text()
         for name in names:
             self.assertIn(f"`{name}`", text[text.index("## Threads") :])
 
