@@ -1,6 +1,7 @@
 """debian/ and contrib/Containerfile: what the packages have, and their life
 in a clean Debian: without systemd, with it, and in a container."""
 
+import base64
 import os
 import pathlib
 import platform
@@ -9,6 +10,7 @@ import shutil
 import unittest
 
 from fixtures import container_fixture, debian_fixture, fixture, releases
+from imports.test_workbooks import workbook
 
 CONF = "/etc/e164d/e164d.yaml"
 FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
@@ -16,6 +18,7 @@ KEPT = "/var/backups/e164d\n/var/lib/e164d\n"
 INDENTED = r"(?m)(?:^    \S.*\n)+"  # a block of commands in a document
 INSTALL = "apt-get install -y --no-install-recommends"
 PURGE = "apt-get purge -y e164d e164ctl"
+WORKBOOK = workbook(Numbers=[["number", "ocn"], [12015550124, 1510]])
 
 
 def copy_source(target, top=None):
@@ -273,6 +276,7 @@ class CleanRoot(unittest.TestCase):
     def boot(self):
         """It has no network then, so fetch what the packages in /srv depend on."""
         self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 bind9-dnsutils openssl")
+        self.sh(f"{INSTALL} python3-openpyxl")
         self.sh(f"for one in /srv/*; do {INSTALL} --download-only $one/*; done")
         machine = debian_fixture.Booted(self, self.root)
         self.sh = machine.sh
@@ -357,6 +361,7 @@ class CleanRoot(unittest.TestCase):
         self.reload()
         self.watch_as_nagios()
         self.port_with_pin_and_notice()
+        self.load_workbook()
         self.back_up()
         self.serve_https()
         self.come_back_after_a_kill()
@@ -416,6 +421,11 @@ class CleanRoot(unittest.TestCase):
             e164ctl port 12015550123 --from 1510 --to 5678 --pin-file pin"""
         )
         self.soon("grep 'Your number .* moved' /var/mail/all")
+
+    def load_workbook(self):
+        """The server's child reads it, in the sandbox."""
+        pathlib.Path(self.root, "root/n.xlsx").write_bytes(WORKBOOK)
+        self.sh("e164ctl import /root/n.xlsx; e164ctl show 12015550124 | grep 1510")
 
     def back_up(self):
         self.assertRegex(self.unit("e164d-backup.timer", "NextElapseUSecRealtime")[0], " 0[45]:")
@@ -488,6 +498,10 @@ class CleanRoot(unittest.TestCase):
         self.sh(
             "printf 'number,ocn\\n12015550123,1510\\n' | podman exec -i "
             "e164d sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'"
+        )
+        self.sh(
+            f"echo {base64.b64encode(WORKBOOK).decode()} | base64 -d | podman exec -i e164d sh -ec "
+            "'cat >/tmp/n.xlsx; e164ctl import /tmp/n.xlsx; e164ctl show 12015550124 | grep 1510'"
         )
         for end, code in (("stop", "0\n"), ("kill", "137\n")):
             self.sh(f"podman {end} e164d")
