@@ -194,6 +194,7 @@ tests:
       - {series: 'e164_notify_oldest_seconds{instance="good"}', values: 5x20}
       - {series: 'e164_notify_dropped_total{instance="bad"}', values: 0x10 1x10}
       - {series: 'e164_notify_dropped_total{instance="good"}', values: 1x20}
+      - {series: 'e164_notify_held_total{instance="bad"}', values: 0x10 1x10}
     promql_expr_test:
       - expr: *firing
         eval_time: 5m
@@ -204,6 +205,7 @@ tests:
           - {labels: '{alertname="E164NotifyDown", instance="bad"}', value: 1}
           - {labels: '{alertname="E164NoticesLate", instance="bad"}', value: 1}
           - {labels: '{alertname="E164NoticesDropped", instance="bad"}', value: 1}
+          - {labels: '{alertname="E164GatewayOffline", instance="bad"}', value: 1}
   - name: a dead address is no dead channel
     interval: 1m
     input_series:

@@ -157,6 +157,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach a recipient by {{ $labels.channel }}"
           description: The log of e164-notify names the event. Ask the number's carrier to warn its subscriber, and to correct the contact.
+      - alert: E164GatewayOffline
+        expr: increase(e164_notify_held_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The SMS gateway of {{ $labels.instance }} is holding warnings back"
+          description: Kannel has accepted them, but had no connection to an SMS center. See its bearerbox.log.
       - alert: E164NoticesDropped
         expr: increase(e164_notify_dropped_total{reason!="refused"}[1h]) > 0
         labels: {severity: warning}

@@ -28,6 +28,11 @@ class ChannelDown(Failure):
     a wrong password."""
 
 
+class Held(Exception):
+    """The gateway has accepted the notice, but says that it cannot pass it on yet. The notice
+    must not be sent again."""
+
+
 def describe(error: Exception, address: str) -> str:
     """The start of an error's text, as one line for the log. A reply may quote the
     recipient or the link that cancels an order, so addresses, telephone numbers and URLs

@@ -12,7 +12,7 @@ import time
 from .events import Event
 from .options import Options
 from .outbox import Outbox
-from .process import log, start
+from .process import fail, log, start
 from .registry import HistoryLost, Registry
 from .staff import Staff
 from .subscribers import Subscribers
@@ -37,16 +37,25 @@ class Feeds:
     def unread_seconds(self) -> float:
         return time.time() - min(self.read_at.values())
 
+    def first_slot(self) -> int:
+        since, last = (
+            self.options.since,
+            self.registry.get("/v1/events", order="newest", limit=1)[1],
+        )
+        if since is not None and not 0 <= since <= last:
+            fail(f"--since {since}: expected a slot from 0 to {last}, the registrar's last")
+        return (last if since is None else since) + 1
+
     def run(self) -> None:
         """Run each feed in a thread. With --once, exit after the last delivery."""
         with self.outbox.transaction() as queues:
             cursors = queues.cursors(self.queries)
         if cursors:  # a newly enabled feed starts at the other feed's cursor
             first = next(iter(cursors.values()))
-        elif self.options.since is not None:
-            first = f"{self.options.since + 1}-0"
+            if self.options.since is not None:
+                log(f"--since is ignored, because {self.options.state} already has a position")
         else:
-            first = f"{self.registry.get('/v1/events', order='newest', limit=1)[1] + 1}-0"
+            first = f"{self.first_slot()}-0"
         for feed in self.queries:
             self.outbox.add(feed, [], cursors.setdefault(feed, first))
         for thread in [start(self.follow, feed, cursors[feed]) for feed in self.queries]:

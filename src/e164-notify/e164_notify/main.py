@@ -40,6 +40,15 @@ def open_queues(options: Options) -> Queues:
     return Queues(os.path.join(options.state, "notify.db"))
 
 
+def describe(error: BaseException | None, options: Options) -> str:
+    if isinstance(error, sqlite3.Error):
+        return (
+            f"{options.state}/notify.db: {error}; make room on its disk, or if the file is "
+            "damaged, move it away and start with --since"
+        )
+    return str(error) if isinstance(error, OSError) else repr(error)
+
+
 def main() -> None:
     exits: queue.SimpleQueue[SystemExit] = queue.SimpleQueue()  # the first decides the status
 
@@ -47,7 +56,7 @@ def main() -> None:
         """Pass a thread's sys.exit() to the main thread. Any other exception is most
         likely from the database, so exit at once and let systemd restart the program."""
         if not isinstance(failure.exc_value, SystemExit):
-            log(repr(failure.exc_value))
+            log(describe(failure.exc_value, options))
             os._exit(1)
         exits.put(failure.exc_value)
 
@@ -69,4 +78,4 @@ def main() -> None:
         outbox.stop()
         raise reason
     except (OSError, sqlite3.Error) as error:
-        fail(str(error))
+        fail(describe(error, options))

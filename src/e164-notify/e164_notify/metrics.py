@@ -26,6 +26,8 @@ def lines(outbox: Outbox, feeds: Feeds) -> Iterator[str]:
                 f'e164_notify_dropped_total{{channel="{channel}",'
                 f'reason="{reason}"}} {outbox.dropped[channel, reason]}'
             )
+    yield "# TYPE e164_notify_held_total counter"
+    yield f'e164_notify_held_total{{channel="sms"}} {outbox.held["sms"]}'
     yield "# TYPE e164_notify_unread_seconds gauge"
     yield f"e164_notify_unread_seconds {feeds.unread_seconds():.0f}"
 

@@ -42,10 +42,10 @@ class Options(argparse.Namespace):
 
     def problem(self) -> str | None:
         """What is wrong with the combination of options, if anything."""
-        urls = [self.server, self.sms_url, *(url for url, _ in self.webhook)]
+        urls = [self.console, self.server, self.sms_url, *(url for url, _ in self.webhook)]
         if not all(map(is_url, filter(None, urls))):
             return (
-                "--server, --sms-url and --webhook need an http or https URL; "
+                "--console, --server, --sms-url and --webhook need an http or https URL; "
                 "percent-encode a password in it"
             )
         if not self.sms_allow and (self.sms_url or self.sms_gateway != sms.KINDS[0]):

@@ -18,17 +18,20 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from .channels import Channels
 from .events import Event, holder_of, is_about_port
-from .failures import ChannelDown, Deferred, Failure, Refused, describe
+from .failures import ChannelDown, Deferred, Failure, Held, Refused, describe
 from .notice import CHANNELS, Channel, Notice
 from .pace import SENDERS_MAX, WAIT_MAX_S, Pace
 from .process import log, start
 from .queues import Queue, Queues
 
-# A gateway may answer "busy" for one recipient only. So a queue that finds its channel down so
-# often in a row is postponed too, and stops pausing the others at every turn.
-STRIKES_MAX = 8
+# A gateway may fail for one recipient only, and make that look like an outage. So a queue that
+# has collected so many strikes is postponed instead of pausing its channel. A short pause, as at
+# a rate limit, counts as one strike, and a long one as LONG_STRIKES.
+STRIKES_MAX = 20
+LONG_STRIKES = 4
+LONG_S = 2
 JITTER = 0.25  # keeps queues that failed together from retrying together
-OUTAGE_S = 10  # for so long, --once keeps trying a channel that takes nothing
+OUTAGE_S = 10  # a channel that takes nothing for longer is down, not just busy
 REPORT_S = 60  # how often a failure of a channel is logged while its reason stays the same
 ERASE_S = 1  # how often the traces of delivered notices are erased
 STOP_S = 5  # how long to wait for attempts in progress before exiting
@@ -60,7 +63,11 @@ class Outbox:
         self.lines = {channel: Line(queues.lanes(channel)) for channel in CHANNELS}
         self.strikes: collections.Counter[Queue] = collections.Counter()
         self.dropped: collections.Counter[tuple[Channel, str]] = collections.Counter()  # by reason
+        self.held: collections.Counter[Channel] = collections.Counter()
         self.is_stopping = False
+        with self.transaction():  # a restart often follows a repair
+            for channel in CHANNELS:
+                queues.wake(channel, with_turned_down=True)
 
     @contextlib.contextmanager
     def transaction(self) -> Iterator[Queues]:
@@ -104,14 +111,18 @@ class Outbox:
     def start_turn(self, channel: Channel) -> bool:
         """Find the first lane in which a queue is due and its recipient is not busy. Start a
         thread that sends one notice to that recipient. Return whether there was such a lane.
-        Retries go first, but may use only half of the threads."""
+        Retries go first, but may use only half of the threads. Around a pause, chance decides
+        instead, so that neither faulty recipients nor a flood of new ones get every attempt."""
         line, now = self.lines[channel], time.time()
         busy = line.busy
         if len(busy) >= SENDERS_MAX or time.monotonic() < line.pace.ready_at():
             return False
         may_retry = sum(attempt.is_retry for attempt in busy.values()) < SENDERS_MAX // 2
+        order = [True, False]
+        if line.pace.is_limited(time.monotonic()):
+            random.shuffle(order)
         for lane in line.lanes:
-            for is_retry in (True, False) if may_retry else (False,):
+            for is_retry in order if may_retry else [False]:
                 for address in self.queues.recipients(channel, lane, now, is_retry, len(busy) + 1):
                     if address not in busy:
                         busy[address] = Attempt(lane, is_retry)
@@ -129,21 +140,14 @@ class Outbox:
             notice = Notice(channel, address, self.queues.content(row)) if row else None
         error = self.send(notice) if notice else None
         with self.transaction() as queues:
-            must_wait = False
             if row and notice and error:
-                self.report(notice, error)
-                must_wait = self.settle(queue, row, failures, error)
+                self.report(queue, notice, error)
+                self.settle(queue, row, failures, error)
             elif row:
-                queues.delivered(channel, row)
-                line.pace.delivered()
-                del self.strikes[queue]
-                failures = 0
+                self.delivered(queue, row)
             else:
                 line.pace.declined()
-            if must_wait or not queues.head(queue):  # or only refused notices are left
-                self.postpone(queue, failures, error.wait_s if isinstance(error, Failure) else None)
-            else:
-                queues.move_to_back(queue, failures, None)
+                self.go_on(queue, failures)
             if not queues.has_lane(channel, queue.lane):
                 del line.lanes[queue.lane]
             del line.busy[address]
@@ -157,44 +161,69 @@ class Outbox:
 
         try:
             self.channels.send(notice, commit)
+        except Held as held:
+            log(f"{notice.channel} for event {notice.content['event']}: {held}")
+            with self.changed:
+                self.held[notice.channel] += 1
         except Exception as error:  # a gateway may send anything
             return error
         return None
 
-    def report(self, notice: Notice, error: Exception) -> None:
+    def report(self, queue: Queue, notice: Notice, error: Exception) -> None:
         line, text, now = (
-            self.lines[notice.channel],
-            describe(error, notice.address),
+            self.lines[queue.channel],
+            describe(error, queue.address),
             time.monotonic(),
         )
-        if not isinstance(error, ChannelDown):
-            log(f"{notice.channel} for event {notice.content['event']}: {text}; will retry")
+        if not isinstance(error, ChannelDown) or self.strikes[queue] >= STRIKES_MAX:
+            log(f"{queue.channel} for event {notice.content['event']}: {text}; will retry")
         elif text != line.reported[0] or now >= line.reported[1] + REPORT_S:
             line.reported = text, now
-            log(f"{notice.channel} is paused: {text}; will retry")
+            log(f"{queue.channel} is paused: {text}; will retry")
 
-    def settle(self, queue: Queue, row: int, failures: int, error: Exception) -> bool:
-        """Charge a failure to the channel or to the recipient. Return whether the queue must
-        wait. It need not after a refusal, so that a refused notice cannot hold up a warning."""
+    def delivered(self, queue: Queue, row: int) -> None:
+        pace = self.lines[queue.channel].pace
+        if pace.failing_for() > OUTAGE_S:  # the outage has ended, so no queue need wait longer
+            self.queues.wake(queue.channel, with_turned_down=False)
+            for struck in [one for one in self.strikes if one.channel == queue.channel]:
+                del self.strikes[struck]
+        pace.delivered()
+        self.queues.delivered(queue.channel, row)
+        del self.strikes[queue]
+        self.go_on(queue, 0)
+
+    def settle(self, queue: Queue, row: int, failures: int, error: Exception) -> None:
+        """Charge a failure to the channel or to the recipient."""
         line, now = self.lines[queue.channel], time.monotonic()
-        if queue.channel == "webhook":
-            line.pace.declined()
-            return True
+        asked_s = error.wait_s if isinstance(error, Failure) else None
         is_new_deferral = failures == 0 and not isinstance(error, (Refused, ChannelDown))
-        if isinstance(error, ChannelDown) or (is_new_deferral and line.pace.is_to_blame(now)):
+        may_pause = queue.channel != "webhook" and self.strikes[queue] < STRIKES_MAX
+        if may_pause and (
+            isinstance(error, ChannelDown) or (is_new_deferral and line.pace.is_to_blame(now))
+        ):
             # The lane that meets a rate limit keeps its turn. Otherwise the limit could fall
             # on the same lane in every round.
             lane = line.busy[queue.address].lane
             if line.pace.failing_since is None and lane in line.lanes:
                 line.lanes.move_to_end(lane, last=False)
-            line.pace.pause(now, error.wait_s if isinstance(error, Failure) else None)
-            self.strikes[queue] += 1
-            return self.strikes[queue] >= STRIKES_MAX
+            line.pace.pause(now, asked_s)
+            self.strikes[queue] += LONG_STRIKES if line.pace.failing_for() > LONG_S else 1
+            self.queues.keep_place(queue)
+            return
         line.pace.declined()
-        del self.strikes[queue]
-        if isinstance(error, (Refused, Deferred)):
+        if queue.channel != "webhook" and isinstance(error, (Refused, Deferred)):
             self.queues.turned_down(row, set_aside=isinstance(error, Refused))
-        return not isinstance(error, Refused)
+        if isinstance(error, Refused):  # a refused notice must not hold up a warning
+            self.go_on(queue, failures)
+        else:
+            self.postpone(queue, failures, asked_s)
+
+    def go_on(self, queue: Queue, failures: int) -> None:
+        """Let a queue have another turn, unless it has only refused notices left."""
+        if self.queues.head(queue):
+            self.queues.move_to_back(queue, failures, wait_s=None)
+        else:
+            self.postpone(queue, failures, None)
 
     def postpone(self, queue: Queue, failures: int, asked_s: float | None) -> None:
         """Give up a queue's old notices, and let the others wait twice as long as last time."""

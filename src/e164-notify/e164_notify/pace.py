@@ -11,12 +11,12 @@ SENDERS_MAX = 32  # attempts in progress on one channel
 # A pause lasts a quarter of the time for which the channel has been failing. That finds the
 # rate of a busy gateway closely, and spares one that is down.
 PAUSE_MIN_S = 0.25
-PAUSE_MAX_S = 30
+PAUSE_MAX_S = 5
 JITTER = 0.04  # the share by which a pause may be longer; it is lost to a rate limit
 WAIT_MAX_S = 600  # the longest wait that the other side can ask for
 PROBE_S = 1  # an attempt that takes longer does not hold up the next
 DEFERRALS_MAX = 5  # if so many recipients in a row are deferred, the channel is to blame
-LIMITED_S = 5  # for so long after a pause, it is to blame for every deferral
+LIMITED_S = 5  # for so long after a pause, a channel counts as being at its limit
 
 
 class Pace:
@@ -37,6 +37,9 @@ class Pace:
         """How long the channel will have been failing when its pause ends."""
         return 0 if self.failing_since is None else self.paused_until - self.failing_since
 
+    def is_limited(self, now: float) -> bool:
+        return now < self.paused_until + LIMITED_S
+
     def start(self, now: float) -> None:
         self.credit, self.started_at = max(self.credit - 1, 0), now
 
@@ -52,7 +55,7 @@ class Pace:
         """Count the first deferral of a recipient. Return whether every recipient seems to get
         one, as from a relay that limits recipients instead of messages."""
         self.n_deferred += 1
-        return self.n_deferred >= DEFERRALS_MAX or now < self.paused_until + LIMITED_S
+        return self.n_deferred >= DEFERRALS_MAX or self.is_limited(now)
 
     def pause(self, now: float, asked_s: float | None) -> None:
         """Pause after a failure of the channel. `asked_s` is the wait that it has asked for."""

@@ -32,4 +32,6 @@ def read_text(path: str) -> str:
 def read_secret(path: str) -> str:
     """The first line of a file. Callers read it at each use, so that the operator can
     replace a secret without a restart."""
-    return read_text(path).partition("\n")[0].strip()
+    if not (secret := read_text(path).partition("\n")[0].strip()):
+        raise OSError(f"{path}: expected a secret on line 1")
+    return secret

@@ -260,6 +260,20 @@ class Queues:
         else:
             self.has_traces = True
 
+    def keep_place(self, queue: Queue) -> None:
+        """Count a queue among the retries that are due, without losing its place there."""
+        self.db.execute(
+            f"UPDATE queue SET due = ? WHERE {QUEUE} AND due = 0", (time.time(), *queue)
+        )
+
+    def wake(self, channel: Channel, with_turned_down: bool) -> None:
+        """Make the postponed queues of a channel due."""
+        self.db.execute(
+            "UPDATE queue SET due = 1 WHERE channel = :channel AND due > 1 AND (:all OR address "
+            f"NOT IN (SELECT address FROM {REFUSALS} WHERE channel = :channel))",
+            {"channel": channel, "all": with_turned_down},
+        )
+
     # --- metrics
 
     def backlog(self, channel: Channel) -> Backlog:

@@ -12,7 +12,7 @@ import urllib.parse
 from typing import Any, NamedTuple
 
 from . import web
-from .failures import ChannelDown, Deferred, Failure, Refused
+from .failures import ChannelDown, Deferred, Failure, Held, Refused
 from .notice import Content, fingerprint
 from .process import read_secret
 
@@ -49,6 +49,7 @@ VONAGE_FAILURES: dict[str, type[Failure]] = {
 # The start of Kannel's replies that concern one recipient. It also uses their statuses, 403
 # and 400, for a wrong password and a wrong request.
 KANNEL_REFUSALS = ("Not routable", "Number(s) has/have been denied")
+KANNEL_HELD = "3: Queued"
 
 # The default alphabet of SMS (3GPP TS 23.038, 6.2.1). The extended characters count twice.
 GSM_EXTENDED = set("\f^{}\\[~]|€")
@@ -174,6 +175,8 @@ def send_kannel(url: str, login: str, message: Message) -> None:
             raise Refused(f"HTTP {reply.status} {reply.text}")
         if reply.status != 202:
             raise unexpected(reply)
+    if reply.text.startswith(KANNEL_HELD):
+        raise Held("Kannel has queued it, because no SMS center is connected")
 
 
 PROTOCOLS = {

@@ -136,7 +136,7 @@ class Edge(unittest.TestCase):
             f"{fixture.Options.top}/src/e164-notify/e164-notify",
             *("--server", f"https://127.0.0.1:{registrar.https_port}"),
             *("--key", f"{registrar.state}/authority.key"),
-            *("--once", "--dry-run", "--since", "0", "--webhook", "http://hook", "/dev/null"),
+            *("--once", "--dry-run", "--since", "0", "--webhook", "http://hook", registrar.config),
         ]
         self.assertIn("--pin-sha256", fixture.run(command, expect=1).stderr)
         done = fixture.run([*command, "--pin-sha256", registrar.status()["tls_pin"]])

@@ -330,7 +330,7 @@ class Notify(Notifier):
         self.assertIn("/#/cancel/", self.got["jo@example.net"][1].get_content())
         self.assertRegex(
             " ".join(self.got["thief@example.net"][1].get_content().split()),
-            "open https://example.org/#/cancel/.{44} and cancel.* may move on .* 22:00 UTC",
+            "open https://example.org/#/cancel/.{44} and cancel.* may move .* on .* 22:00 UTC",
         )
         self.assertRegex(
             self.got["noc@example.org"][0].get_content(),

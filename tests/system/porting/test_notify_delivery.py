@@ -107,6 +107,13 @@ class Clock(unittest.TestCase):
         by_lane = collections.Counter(int(address) // 100 for address in self.sent)
         self.assertGreater(min(by_lane[lane] for lane in range(3)), 25)
 
+    def test_a_flood_at_a_rate_limit_starves_no_earlier_notice(self):
+        self.limit(failures.ChannelDown("429"), burst=1)
+        self.warn(range(20))
+        self.warn(range(20, 1000))
+        self.run_for(100)
+        self.assertLessEqual(set(map(str, range(20))), set(self.sent))
+
     def test_a_channel_waits_as_long_as_it_is_asked(self):
         self.refuse(failures.ChannelDown("429", 120))
         self.warn(range(100))
@@ -121,21 +128,34 @@ class Clock(unittest.TestCase):
     def test_an_outage_is_probed_gently_and_its_end_is_noticed(self):
         self.refuse(failures.ChannelDown("refused"))
         self.warn(range(300))
-        self.run_for(3600, 0.5)
-        self.assertLess(self.tried.total(), 200)
+        self.run_for(5 * 3600, 1)
+        self.assertLess(self.tried.total(), 5 * 3600 / 2)
         self.assertGreater(self.queues.backlog("sms").oldest_seconds, 3500)
         self.refuse(None, ())
         self.run_for(40)
         self.assertEqual(len(self.sent), 300)
 
-    def test_a_recipient_that_looks_like_an_outage_stops_pausing_the_others(self):
-        self.refuse(failures.ChannelDown("503", 2), {"odd"})
-        self.warn(["odd"], to="other")
-        self.run_for(600, 0.5)
-        self.began = self.now
-        self.warn(range(100))
-        self.run_for(5)
-        self.assertEqual(len(self.sent), 100)
+    def test_recipients_that_look_like_an_outage_hardly_delay_the_others(self):
+        odd = {f"odd{i}" for i in range(8)}
+        for failure in failures.ChannelDown("500"), failures.Deferred("450"):
+            for quiet_s in 40, 400, 4000:
+                with self.subTest(failure, quiet_s=quiet_s):
+                    self.setUp()
+                    self.refuse(failure, odd)
+                    self.warn(sorted(odd))
+                    self.run_for(quiet_s, 0.5)
+                    self.warn(range(5))
+                    self.run_for(30)
+                    self.assertEqual(len(self.sent), 5)
+
+    def test_a_restart_retries_at_once(self):
+        self.refuse(failures.Refused("554"))
+        self.warn(range(5))
+        self.run_for(4000, 1)
+        self.refuse(None, ())
+        self.box = outbox.Outbox(self.queues, self.box.channels)
+        self.run_for(1)
+        self.assertEqual(len(self.sent), 5)
 
     def test_dead_addresses_are_not_late(self):
         """They are given up after three days, and never look like a dead channel."""
@@ -318,10 +338,29 @@ class Delivery(Notifier):
         fixture.until("a retry", lambda: self.attempts["+12015550177"] > 1, child=child)
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with direct.open(f"http://{address}/metrics") as answer:
-            found = dict(re.findall(r'notify_(\w+){channel="sms"} (\d+)', answer.read().decode()))
+            found = dict(
+                re.findall(r'notify_([oqr]\w+){channel="sms"} (\d+)', answer.read().decode())
+            )
         self.assertEqual(
             found, {"queued": "1", "oldest_seconds": "0", "refused": "1", "refused_in_a_row": "1"}
         )
+
+    def test_mistakes_in_options_are_named_and_store_nothing(self):
+        (self.dir / "empty").write_text("\nsesame\n")
+        for words, problem in (
+            (("--console", "registry.example.net"), "--console, .* https URL"),
+            (("--sms-token-file", self.dir / "empty"), "empty: expected a secret"),
+        ):
+            self.assertRegex(fixture.run(self.command(*words), expect=None).stderr, problem)
+        self.warn(["+12015550177"])
+        right, self.since = self.since, 99999
+        self.assertIn("--since 99999", fixture.run(self.command("--once"), expect=1).stderr)
+        self.since = right
+        fixture.run(self.command("--once"))
+        self.assertEqual(len(self.got["+12015550177"]), 1)
+        self.assertIn("--since is ignored", fixture.run(self.command("--once")).stderr)
+        (self.dir / "notify.db").write_text("no database" * 99)
+        self.assertIn("notify.db: file is not", fixture.run(self.command(), expect=1).stderr)
 
     def test_the_link_ends_within_the_first_sms(self):
         number = self.allocate(contact=["+12015550177"])

@@ -205,7 +205,7 @@ class Kannel(GatewayTest):
     def test_a_queued_text_counts_as_sent_and_a_full_queue_pauses_the_channel(self):
         """The queue has room for only some parts. After the retry, the telephone has each."""
         kannel = self.start(core="sms-outgoing-queue-limit = 5")
-        self.send()
+        self.assertRaisesRegex(failures.Held, "no SMS center", self.send)
         text = "0123456789" * 100
         self.fails(ChannelDown, "503 Temporal failure", text)
         kannel.connect()

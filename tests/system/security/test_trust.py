@@ -53,7 +53,7 @@ class Trust(tls.Case):
                 self.isolated(
                     "e164-notify",
                     *("--server", f"https://localhost:{self.port}", "--key", key),
-                    *("--dry-run", "--once", "--webhook", "http://localhost", "/dev/null"),
+                    *("--dry-run", "--once", "--webhook", "http://localhost", key),
                     *options,
                 ),
                 self.files / "log",
