@@ -30,7 +30,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \
 	src/e164ctl/commands/backup.c \
-	src/e164ctl/commands/backup_restore.c \
 	src/e164ctl/commands/daemon.c \
 	src/e164ctl/commands/dnssec.c \
 	src/e164ctl/commands/explain.c \
@@ -39,7 +38,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/commands/history.c \
 	src/e164ctl/commands/history.h \
 	src/e164ctl/commands/import.c \
-	src/e164ctl/commands/init.c \
 	src/e164ctl/commands/key.c \
 	src/e164ctl/commands/lists.c \
 	src/e164ctl/commands/members.c \
@@ -67,8 +65,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/options.c \
 	src/e164ctl/output/answer.c \
 	src/e164ctl/output/answer.h \
-	src/e164ctl/output/ended_ports.c \
-	src/e164ctl/output/ended_ports.h \
 	src/e164ctl/output/error_limit.c \
 	src/e164ctl/output/error_limit.h \
 	src/e164ctl/output/history_table.c \
@@ -94,3 +90,11 @@ src_libe164ctl_a_SOURCES = \
 
 bin_PROGRAMS += e164ctl
 e164ctl_SOURCES = src/e164ctl/main.c
+# The client contains no server: without the rules, Paxos and Berkeley DB, a call
+# of them fails to link. It needs the storage folders only to read backups.
+e164ctl_LDADD = \
+	src/libe164ctl.a src/libzonefile.a src/libstorage.a src/libstore.a src/libcluster.a \
+	src/libwire.a src/libcsv.a src/libconf.a src/libnet.a src/libcrypto.a src/libxfr.a \
+	src/libmodel.a src/libdns.a src/libsys.a src/libbase.a \
+	$(JANSSON_LIBS) $(LDNS_LIBS) $(SODIUM_LIBS) $(SSL_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
+	$(UTF8PROC_LIBS) $(CURL_LIBS) -lpthread

@@ -9,7 +9,8 @@
 
 static const struct command commands[] = {
 #define COMMAND(verb, function, stability, group, way, arguments, summary, details, examples)      \
-	{ verb, function, GROUP_##group, WAY_##way, arguments, summary, details, examples },
+	{ verb, WAY_##way == WAY_SERVER ? NULL : (function), GROUP_##group, WAY_##way, arguments,  \
+		summary, details, examples },
 #include "e164ctl/commands.def"
 #undef COMMAND
 };
@@ -161,6 +162,7 @@ print_usage(const struct command *command)
 	static const char *const before[] = {
 		[WAY_API] = "",
 		[WAY_CONFIG] = "--config FILE ",
+		[WAY_SERVER] = "--config FILE ",
 		[WAY_NOTHING] = "",
 	};
 	const char *rest = command->arguments;

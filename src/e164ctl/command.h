@@ -23,12 +23,13 @@ enum command_group {
 enum command_way {
 	WAY_API,     /* locally (--config) or remotely (--server) */
 	WAY_CONFIG,  /* only on the registrar's machine */
+	WAY_SERVER,  /* the same, but e164d runs it (e164d/commands/commands.h) */
 	WAY_NOTHING, /* not at all; it works even with a broken configuration */
 };
 
 struct command {
-	const char *verb; /* the command's name, such as "show" or "key add" */
-	int (*run)(const struct tool *tool);
+	const char *verb;                    /* the command's name, such as "show" or "key add" */
+	int (*run)(const struct tool *tool); /* NULL with WAY_SERVER */
 	enum command_group group;
 	enum command_way way;
 	const char *arguments;

@@ -5,45 +5,59 @@
 #include "e164ctl/command.h"
 
 #include "base/sys/file.h"
-#include "base/sys/memory.h"
 #include "base/xalloc.h"
-#include "crypto/crypto.h"
 #include "e164ctl/client/rest.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define CONF_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the systemd units */
-
-/* Run a command.
- * @return its exit code, or EXIT_REFUSED if its output could not be written. */
 static int
 run(struct tool *tool, const struct command *command)
 {
-	memory_forbid_dumps();
-	if (sec_init() != OK) {
-		fputs("e164ctl: libsodium cannot be initialized\n", stderr);
-		return EXIT_REFUSED;
-	}
 	tool->rest = rest_create();
-	const int code = command->run(tool);
+	const int code = tool_run(tool, command->run);
 	rest_destroy(tool->rest);
-	if (fflush(stdout) == 0 && ferror(stdout) == 0)
-		return code;
-	fputs("e164ctl: the output could not be written\n", stderr);
+	return code;
+}
+
+/* Replace this process by e164d, which runs the command. Signals, the terminal and the exit code
+ * therefore need no forwarding. The PATH of an ordinary user lacks sbin, so look there too.
+ * @param words the command line without the command's name, followed by NULL.
+ * @return only if e164d cannot be executed. */
+static int
+run_in_server(const struct tool *tool, char **words)
+{
+	char path[PATH_MAX];
+	const char *const places[] = { file_find_program(path, "e164d"), "/usr/local/sbin/e164d",
+		"/usr/sbin/e164d" };
+	const char *const head[] = { "e164d", TOOL_SERVER_OPTION, tool->verb };
+	const size_t n_places = places[0] == path ? 1 : sizeof places / sizeof places[0];
+	size_t n = 0;
+
+	while (words[n] != NULL)
+		n++;
+	char **argv = xcalloc(1, sizeof head + (n + 1) * sizeof *words);
+	memcpy(argv, head, sizeof head);
+	memcpy(argv + sizeof head / sizeof head[0], words, n * sizeof *words);
+	for (size_t i = 0; i < n_places; i++)
+		execvp(places[i], argv);
+	fprintf(stderr,
+	    "e164ctl: '%s' needs the server, but %s cannot be executed: %s\n"
+	    "install the package e164d, or add the directory of that program to PATH\n",
+	    tool->verb, places[0], strerror(errno));
+	free(argv);
 	return EXIT_REFUSED;
 }
 
-/* Whether to refuse a command because the configuration is that of a secondary, whose state the
- * command would mistake for a registrar's. Commands that use the API need no such check, because
- * the secondary refuses them itself. */
+/* Whether a command would mistake a secondary's state for a registrar's. Commands that use the API
+ * need no such check, because the secondary refuses them itself. */
 static bool
-needs_registrar(const struct conf *conf, const struct command *command)
+needs_registrar(const struct command *command)
 {
-	return conf_is_secondary(conf) && command->way == WAY_CONFIG &&
-	    command->run != run_reload && command->run != run_stop;
+	return command->way == WAY_CONFIG && command->run != run_reload && command->run != run_stop;
 }
 
 static bool
@@ -79,51 +93,28 @@ can_run_despite_errors(
 static int
 run_local(struct tool *tool, const struct command *command)
 {
-	struct conf_source source = { .path = tool_value(tool, "config"),
-		.state = tool_value(tool, "state") };
-	bool is_default = source.path == NULL && source.state == NULL;
-	bool has_http = false;
-	const char *setting;
+	struct conf_source source;
 
-	while ((setting = tool_value_at(tool, "set", source.n_settings)) != NULL) {
-		if (source.n_settings == CONF_SETTINGS_MAX)
-			return tool_usage(tool, "--set: at most %d settings", CONF_SETTINGS_MAX);
-		source.settings[source.n_settings++] = setting;
-		/* Treat "--set state=DIR" like --state, and do not read the default file, which
-		 * could lead to another registrar's socket. */
-		if (text_begins_with(setting, "state="))
-			is_default = false;
-		if (text_begins_with(setting, "listen.http="))
-			has_http = true;
-	}
-	if (is_default)
-		source.path = CONF_DEFAULT_PATH;
-	if (is_default && file_is_missing(CONF_DEFAULT_PATH))
-		return tool_usage(tool,
-		    "--state DIR%s is missing, and the default, " CONF_DEFAULT_PATH
-		    ", does not exist%s",
-		    command->way == WAY_API ? ", --server URL or --config FILE" :
-					      " or --config FILE",
-		    command->way == WAY_API ? "; see 'e164ctl help login'" : "");
+	if (!tool_find_conf(tool, &source, command->way == WAY_API))
+		return EXIT_USAGE;
 	struct conf *conf = xcalloc(1, sizeof *conf);
 	int code = EXIT_REFUSED;
 	tool->conf = conf;
-	tool->knows_http = source.path != NULL || has_http;
 	tool->has_conf_errors = conf_load(conf, &source, stderr) != OK;
-	if (!tool->has_conf_errors && needs_registrar(conf, command))
-		fprintf(stderr,
-		    "e164ctl: '%s' needs a registrar, but 'primary' makes this a secondary\n",
-		    command->verb);
-	else if (!tool->has_conf_errors || can_run_despite_errors(conf, &source, command))
+	if (!tool->has_conf_errors) {
+		if (!needs_registrar(command) || tool_expect_registrar(tool))
+			code = run(tool, command);
+	} else if (can_run_despite_errors(conf, &source, command)) {
 		code = run(tool, command);
-	else if (command->run == run_reload)
+	} else if (command->run == run_reload) {
 		fputs("nothing changed: the registrar keeps its configuration\n", stderr);
+	}
 	free(conf);
 	return code;
 }
 
 static int
-dispatch(struct tool *tool, const struct command *command)
+dispatch(struct tool *tool, const struct command *command, char **words)
 {
 	const bool has_config = names_local_registrar(tool);
 
@@ -131,10 +122,12 @@ dispatch(struct tool *tool, const struct command *command)
 		return run(tool, command);
 	if (command->way == WAY_API && !has_config && !tool_add_defaults(tool))
 		return EXIT_USAGE;
-	if (command->way == WAY_CONFIG && (tool_flag(tool, "server") || tool_flag(tool, "key")))
+	if (command->way != WAY_API && (tool_flag(tool, "server") || tool_flag(tool, "key")))
 		return tool_usage(tool,
 		    "works only on the registrar's machine, and needs no key: use --config FILE "
 		    "instead of --server and --key");
+	if (command->way == WAY_SERVER)
+		return run_in_server(tool, words);
 	if (!tool_flag(tool, "server")) {
 		if (tool_flag(tool, "key"))
 			return tool_usage(tool, "--key needs --server URL");
@@ -204,9 +197,9 @@ run_line(const char *program, int argc, char **argv)
 	struct tool tool = {
 		.program = program, .verb = command->verb, .arguments = command->arguments
 	};
-	memmove(argv + at, argv + at + words, (size_t)(argc - at - words) * sizeof *argv);
+	memmove(argv + at, argv + at + words, (size_t)(argc - at - words + 1) * sizeof *argv);
 	const int code =
-	    tool_parse(&tool, argc - words, argv) ? dispatch(&tool, command) : EXIT_USAGE;
+	    tool_parse(&tool, argc - words, argv) ? dispatch(&tool, command, argv) : EXIT_USAGE;
 	free(tool.args);
 	free(tool.options);
 	return code;

@@ -7,6 +7,7 @@
 
 #include "base/rfc3339.h"
 #include "base/sys/clock.h"
+#include "base/sys/file.h"
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "csv/values.h"
@@ -308,6 +309,38 @@ tool_integer(const struct tool *tool, const char *name, uint64_t *out, uint64_t 
 		return true;
 	(void)tool_usage(
 	    tool, "--%s: expected %" PRIu64 " to %" PRIu64 ", found '%.40s'", name, min, max, text);
+	return false;
+}
+
+bool
+tool_find_conf(struct tool *tool, struct conf_source *out, bool may_be_remote)
+{
+	*out = (struct conf_source){ .path = tool_value(tool, "config"),
+		.state = tool_value(tool, "state") };
+	bool is_default = out->path == NULL && out->state == NULL;
+	const char *setting;
+
+	while ((setting = tool_value_at(tool, "set", out->n_settings)) != NULL) {
+		if (out->n_settings == CONF_SETTINGS_MAX) {
+			(void)tool_usage(tool, "--set: at most %d settings", CONF_SETTINGS_MAX);
+			return false;
+		}
+		out->settings[out->n_settings++] = setting;
+		/* Treat "--set state=DIR" like --state, and do not read the default file, which
+		 * could lead to another registrar's socket. */
+		if (text_begins_with(setting, "state="))
+			is_default = false;
+		tool->knows_http |= text_begins_with(setting, "listen.http=");
+	}
+	if (is_default)
+		out->path = CONF_DEFAULT_PATH;
+	tool->knows_http |= out->path != NULL;
+	if (!is_default || !file_is_missing(CONF_DEFAULT_PATH))
+		return true;
+	(void)tool_usage(tool,
+	    "--state DIR%s is missing, and the default, " CONF_DEFAULT_PATH ", does not exist%s",
+	    may_be_remote ? ", --server URL or --config FILE" : " or --config FILE",
+	    may_be_remote ? "; see 'e164ctl help login'" : "");
 	return false;
 }
 

@@ -1,12 +1,17 @@
 /*
- * Prints the error messages of commands, and parses simple arguments.
+ * Runs a command, prints its error messages, and parses simple arguments.
  */
 #include "e164ctl/tool.h"
 
+#include "base/sys/memory.h"
+#include "crypto/crypto.h"
 #include "model/attribute.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
 
 int
 tool_usage(const struct tool *tool, const char *format, ...)
@@ -53,4 +58,42 @@ tool_number(uint64_t *out, const char *text, uint64_t min, uint64_t max)
 		return false;
 	*out = number;
 	return true;
+}
+
+bool
+tool_expect_registrar(const struct tool *tool)
+{
+	if (!conf_is_secondary(tool->conf))
+		return true;
+	fprintf(stderr, "e164ctl: '%s' needs a registrar, but 'primary' makes this a secondary\n",
+	    tool->verb);
+	return false;
+}
+
+int
+tool_connect(const struct tool *tool)
+{
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	snprintf(address.sun_path, sizeof address.sun_path, "%.107s", tool->conf->control);
+	if (fd < 0 || connect(fd, (struct sockaddr *)&address, sizeof address) == 0)
+		return fd;
+	close(fd);
+	return -1;
+}
+
+int
+tool_run(const struct tool *tool, int (*command)(const struct tool *tool))
+{
+	memory_forbid_dumps();
+	if (sec_init() != OK) {
+		fputs("e164ctl: libsodium cannot be initialized\n", stderr);
+		return EXIT_REFUSED;
+	}
+	const int code = command(tool);
+	if (fflush(stdout) == 0 && ferror(stdout) == 0)
+		return code;
+	fputs("e164ctl: the output could not be written\n", stderr);
+	return EXIT_REFUSED;
 }

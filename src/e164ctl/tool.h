@@ -17,6 +17,11 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#define CONF_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the systemd units */
+
+/* As the first argument of e164d, this makes it run a command for e164ctl. */
+#define TOOL_SERVER_OPTION "--for-e164ctl"
+
 enum exit_code {
 	EXIT_DONE = 0,
 	EXIT_REFUSED = 1, /* refused or failed */
@@ -100,6 +105,11 @@ bool tool_expect(const struct tool *tool, size_t min, size_t max, const char *wh
 bool tool_integer(
     const struct tool *tool, const char *name, uint64_t *out, uint64_t min, uint64_t max);
 
+/* Find the configuration that --config, --state and --set name, and set tool->knows_http.
+ * @param may_be_remote whether the error message may suggest --server.
+ * @return false after printing an error. */
+bool tool_find_conf(struct tool *tool, struct conf_source *out, bool may_be_remote);
+
 /* What a time option is for. That decides what a date without a time of day means, and whether a
  * duration such as 1h counts back or forward from now. Dates are in the local time zone, except
  * with TOOL_REPORT. */
@@ -129,6 +139,15 @@ bool tool_time(
 bool tool_add_defaults(struct tool *tool);
 
 /* --- tool.c */
+
+/* Check that tool->conf is not that of a secondary. @return false after printing an error. */
+bool tool_expect_registrar(const struct tool *tool);
+
+/* Connect to the control socket. @return a descriptor that the caller closes, or -1. */
+int tool_connect(const struct tool *tool);
+
+/* Run a command. @return its exit code, or EXIT_REFUSED if its output could not be written. */
+int tool_run(const struct tool *tool, int (*command)(const struct tool *tool));
 
 /* Print "e164ctl: VERB: ..." with printf's arguments, and how to get help.
  * @return EXIT_USAGE. */

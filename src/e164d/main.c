@@ -8,7 +8,9 @@
 #include "base/sys/memory.h"
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
+#include "e164ctl/tool.h"
 #include "e164d/arguments.h"
+#include "e164d/commands/commands.h"
 #include "e164d/first_join.h"
 #include "secondary/secondary.h"
 #include "e164d/server.h"
@@ -200,6 +202,8 @@ main(int argc, char **argv)
 	memory_forbid_dumps();
 	if (!file_open_standard())
 		return EXIT_FAILURE;
+	if (argc > 2 && strcmp(argv[1], TOOL_SERVER_OPTION) == 0)
+		return commands_run(argv[2], argc - 3, argv + 3);
 	arguments_parse(&arguments, argc, argv);
 	return run(&conf, &arguments, argv);
 }

@@ -8,18 +8,12 @@
 #include "e164d/arguments.h"
 #include "model/subject.h"
 
-#include <limits.h>
-
 struct publish;
 struct server;
 
 /* Return the first number or block in the zone. The result has no digits if the zone has
  * neither. */
 struct subject first_served_subject(struct publish *publish);
-
-/* Find the e164ctl that was built or installed with this program.
- * @return out, or just "e164ctl" if it was not found, so that the caller searches PATH. */
-const char *e164ctl_path(char out[PATH_MAX]);
 
 /*
  * Apply --country and --import if the registry has no numbers or blocks yet. The file is imported

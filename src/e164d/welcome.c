@@ -3,6 +3,7 @@
  */
 #include "e164d/welcome.h"
 
+#include "base/sys/file.h"
 #include "e164d/startup_import.h"
 #include "model/subject.h"
 #include "phone/spelling.h"
@@ -75,7 +76,7 @@ welcome_print(struct service *service, const struct conf_source *source)
 		print_path("           sign in with the key file ", text);
 		putchar('\n');
 	}
-	print_path("  Manage   ", e164ctl_path(text));
+	print_path("  Manage   ", file_find_program(text, "e164ctl"));
 	if (source->path != NULL)
 		print_path(" --config ", source->path);
 	if (source->path == NULL || source->state != NULL)

@@ -35,26 +35,6 @@ secrets_table_adopt(struct secrets_table *table, const struct node *secrets, con
 	return false;
 }
 
-enum status
-secrets_table_load(struct secrets_table *table, struct store *store, struct reason *reason)
-{
-	struct node secrets;
-	struct node own;
-	struct arena arena;
-
-	arena_init(&arena);
-	enum status status = store_get(store, secrets_owner, &arena, &secrets);
-	if (status == OK && secrets.rrsets.len > 0) {
-		status = store_get(store, owner_blob(&table->wrapped), &arena, &own);
-		if (status == OK)
-			secrets_table_adopt(table, &secrets, &own);
-	}
-	arena_fini(&arena);
-	if (status != OK)
-		reason_set(reason, "the cluster's secrets cannot be read: %s", status_text(status));
-	return status;
-}
-
 void
 secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
     size_t n_transactions, const struct overlay *overlay)

@@ -5,7 +5,8 @@
  * to the registrar's own wrapping key.
  *
  * The table has all versions up to the last applied slot (position in the cluster's log). Only the
- * engine thread changes the table; any thread may read it.
+ * engine thread changes the table; any thread may read it. These functions must not use the store,
+ * because `e164ctl backup verify` calls them, and the client does not link Berkeley DB.
  */
 #ifndef STORAGE_SECRETS_TABLE_H
 #define STORAGE_SECRETS_TABLE_H
@@ -16,7 +17,6 @@
 #include "model/changeset.h"
 #include "storage/overlay.h"
 #include "storage/state_dir.h"
-#include "storage/store/store.h"
 
 struct secrets_table {
 	struct cluster_secrets first; /* version 0 */
@@ -37,12 +37,6 @@ MUST_CHECK enum status secrets_table_open(
  */
 bool secrets_table_adopt(
     struct secrets_table *table, const struct node *secrets, const struct node *own);
-
-/* Add the versions from the store (the on-disk database) to the table. If they cannot be opened,
- * that is logged.
- * @return OK; ERR_IO, ERR_CORRUPT with reason. */
-MUST_CHECK enum status secrets_table_load(
-    struct secrets_table *table, struct store *store, struct reason *reason);
 
 /* If a slot renews the secrets, add the new version to the table. Call this before using the TSIG
  * keys of that slot.

@@ -146,6 +146,28 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 	return OK;
 }
 
+/* Add the renewed versions of the secrets to the table. If they cannot be opened, that is only
+ * logged. */
+static enum status
+load_secrets(struct secrets_table *table, struct store *store, struct reason *reason)
+{
+	struct node secrets;
+	struct node own;
+	struct arena arena;
+
+	arena_init(&arena);
+	enum status status = store_get(store, secrets_owner, &arena, &secrets);
+	if (status == OK && secrets.rrsets.len > 0) {
+		status = store_get(store, owner_blob(&table->wrapped), &arena, &own);
+		if (status == OK)
+			secrets_table_adopt(table, &secrets, &own);
+	}
+	arena_fini(&arena);
+	if (status != OK)
+		reason_set(reason, "the cluster's secrets cannot be read: %s", status_text(status));
+	return status;
+}
+
 enum status
 state_machine_load_tables(struct state_machine *machine, struct reason *reason)
 {
@@ -153,7 +175,7 @@ state_machine_load_tables(struct state_machine *machine, struct reason *reason)
 	    members_load(&machine->members, machine->store, machine->at.slot, reason);
 
 	if (status == OK)
-		status = secrets_table_load(&machine->secrets, machine->store, reason);
+		status = load_secrets(&machine->secrets, machine->store, reason);
 	if (status == OK)
 		status = key_table_load(&machine->keys, machine->store, machine->at.slot, reason);
 	if (status == OK)

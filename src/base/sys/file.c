@@ -11,6 +11,7 @@
 #include <ftw.h>
 #include <pwd.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -293,4 +294,23 @@ int
 file_remove_tree(const char *path)
 {
 	return nftw(path, remove_each, REMOVE_FDS, FTW_DEPTH | FTW_PHYS);
+}
+
+const char *
+file_find_program(char out[PATH_MAX], const char *name)
+{
+	static const char *const places[] = { ".", "../bin", "../sbin" };
+	char self[PATH_MAX];
+	char path[2 * PATH_MAX];
+	struct stat info;
+
+	if (realpath("/proc/self/exe", self) == NULL)
+		return name;
+	*strrchr(self, '/') = '\0';
+	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+		snprintf(path, sizeof path, "%s/%s/%s", self, places[i], name);
+		if (realpath(path, out) != NULL && stat(out, &info) == 0 && S_ISREG(info.st_mode))
+			return out;
+	}
+	return name;
 }

@@ -9,6 +9,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -129,5 +130,10 @@ int file_remove_tree(const char *path);
  * says what to do.
  */
 MUST_CHECK enum status file_check_owner(const char *path, struct reason *reason);
+
+/* Find a program that was built or installed with the running one: in its directory, or in bin or
+ * sbin beside that.
+ * @return out, or `name` if it was not found, so that the caller searches PATH. */
+const char *file_find_program(char out[PATH_MAX], const char *name);
 
 #endif

@@ -7,7 +7,6 @@
 #define E164CTL_CLIENT_BACKUP_DIR_H
 
 #include "base/arena.h"
-#include "e164ctl/tool.h"
 #include "storage/backup_file.h"
 
 struct backup {
@@ -27,7 +26,7 @@ struct backup_dir {
 	/* The backups, highest slot first. With is_one_file, only the named file is listed. */
 	struct backup *backups;
 	int lock_fd;
-	/* backup_dir_add fetches these two from the registrar: its current time, which ignores
+	/* `backup` fetches these two from the registrar: its current time, which ignores
 	 * jumps of the system clock, and its retention period, after which backups expire. */
 	uint64_t clock_ms;
 	uint64_t retention_s;
@@ -54,17 +53,11 @@ void backup_dir_close(struct backup_dir *dir);
 MUST_CHECK enum status backup_dir_check(
     const struct backup_dir *dir, uint64_t registry, struct reason *reason);
 
-/*
- * Fetch a backup from the running registrar, verify its checksum, and add it to the list. The
- * directory stays locked until backup_dir_close. If the process runs as root, and the directory
- * belongs to the owner of the state directory, the process becomes that user, so that the nightly
- * backup can read the file.
- * @param out the new entry of the list.
- * @return OK once the backup is safely on disk; ERR_LOCKED if another backup is using the
- * directory; or an error of backup_dir_check, rest_try or backup_file_put. All errors set reason.
- */
-MUST_CHECK enum status backup_dir_add(struct backup_dir *dir, const struct tool *tool,
-    const struct backup **out, struct reason *reason);
+/* Make the path of a file in the directory. It is valid until backup_dir_close. */
+char *backup_dir_path(struct backup_dir *dir, const char *name);
+
+/* Add a backup to the list. @return its entry there. */
+const struct backup *backup_dir_insert(struct backup_dir *dir, struct backup backup);
 
 /* Read the header of backup->path, and set backup->status.
  * @return the result of snapshot_file_read_header, or ERR_CORRUPT if the file is a plain snapshot

@@ -15,7 +15,6 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 enum {
@@ -345,20 +344,18 @@ run_reissue(const struct tool *tool)
 	return rest_show(tool, "POST", "/v1/certificate/reissue", print_reissue);
 }
 
-/* Get a pidfd for the process that listens on a Unix socket. @return -1 if there is none. */
+/* Get a pidfd for the process that listens on the control socket. @return -1 if there is none. */
 static int
-open_process(const char *path)
+open_process(const struct tool *tool)
 {
-	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	struct ucred peer = { .pid = 0 };
 	socklen_t len = sizeof peer;
-	const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const int fd = tool_connect(tool);
 
-	snprintf(address.sun_path, sizeof address.sun_path, "%.107s", path);
-	if (fd >= 0 && connect(fd, (struct sockaddr *)&address, sizeof address) == 0)
-		(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len);
-	if (fd >= 0)
-		close(fd);
+	if (fd < 0)
+		return -1;
+	(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len);
+	close(fd);
 	return peer.pid > 0 ? (int)syscall(SYS_pidfd_open, peer.pid, 0) : -1;
 }
 
@@ -367,7 +364,7 @@ run_stop(const struct tool *tool)
 {
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	struct pollfd process = { .fd = open_process(tool->conf->control), .events = POLLIN };
+	struct pollfd process = { .fd = open_process(tool), .events = POLLIN };
 	int code = rest_json(tool, NULL, "POST", NULL, NULL, "/v1/stop");
 	if (code == EXIT_DONE && (process.fd < 0 || poll(&process, 1, STOP_S * 1000) <= 0)) {
 		fputs(process.fd < 0 ? "e164ctl: cannot find the process of e164d\n" :

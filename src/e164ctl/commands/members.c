@@ -1,25 +1,16 @@
 /*
- * The commands that manage the registrars of a cluster: `member ...`, `join`, `ns`,
- * `transfer-leadership`, `upgrade` and `recover`.
+ * The commands that manage the registrars of a cluster: `member ...`, `ns`,
+ * `transfer-leadership` and `upgrade`.
  */
 #include "e164ctl/client/rest.h"
-#include "e164ctl/client/soa_probe.h"
-#include "e164ctl/output/ended_ports.h"
-#include "e164ctl/output/progress.h"
 #include "e164ctl/output/secret_output.h"
 #include "e164ctl/output/table.h"
 
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
-#include "crypto/crypto.h"
+#include "model/registrar.h"
 #include "net/resolver.h"
-#include "replica/setup/init.h"
-#include "replica/setup/join.h"
-#include "replica/setup/recover.h"
-#include "storage/state_dir.h"
-#include "storage/state_owner.h"
 
-#include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -260,172 +251,4 @@ run_upgrade(const struct tool *tool)
 		print_upgrade(reply, is_finalizing);
 	json_decref(reply);
 	return code;
-}
-
-/* --- recover */
-
-/* Check that there is a state directory, and that no process uses it. */
-static enum status
-check_state(const struct conf *conf, struct reason *reason)
-{
-	struct state_dir dir;
-
-	enum status status = state_owner_claim(conf->state, reason);
-	if (status == OK)
-		status = state_dir_open(&dir, conf->state, conf->registrar, reason);
-	if (status == OK)
-		state_dir_close(&dir);
-	if (status == ERR_LOCKED)
-		reason_set(
-		    reason, "%.300s is in use: stop e164d, then run this again", conf->state);
-	return status;
-}
-
-/* Let the operator type the zone's name, as a sign that they have read the
- * warning. */
-static int
-confirm_zone(const struct tool *tool, struct dname *out)
-{
-	char line[NAME_TEXT_MAX + 2];
-
-	fprintf(stderr,
-	    "%s will leave its cluster and continue alone. All other registrars are removed,\n"
-	    "and changes that only they have are lost. Clients must no longer reach them.\n"
-	    "Type the name of the zone to continue: ",
-	    tool->conf->registrar);
-	if (fgets(line, sizeof line, stdin) == NULL)
-		line[0] = '\0';
-	line[strcspn(line, "\n")] = '\0';
-	if (line[0] != '\0' && dname_parse(out, line, strlen(line), NULL) == OK)
-		return EXIT_DONE;
-	fputs("e164ctl: nothing was changed\n", stderr);
-	return EXIT_REFUSED;
-}
-
-int
-run_recover(const struct tool *tool)
-{
-	struct reason reason = { "" };
-	struct dname zone;
-	struct recovery done;
-
-	if (!tool_expect(tool, 0, 0, ""))
-		return EXIT_USAGE;
-	if (!tool_flag(tool, "as-only-member"))
-		return tool_usage(tool,
-		    "--as-only-member is required: it confirms that this registrar will "
-		    "continue alone");
-	enum status status = check_state(tool->conf, &reason);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	int code = confirm_zone(tool, &zone);
-	if (code != EXIT_DONE)
-		return code;
-	struct known_serials known;
-	soa_probe_secondaries(&known, tool->conf, &zone);
-	status = recover_alone(tool->conf, &zone, &known, &done, &reason);
-	if (done.lost.text[0] != '\0')
-		fprintf(
-		    stderr, "The store has replaced the corrupt journal: %s.\n", done.lost.text);
-	if (status == OK)
-		ended_ports_print(&done.ended);
-	arena_fini(&done.ended.arena);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	fprintf(stderr,
-	    "%s is a cluster of one now; other registrars removed: %u. Retained changes begin at "
-	    "slot %" PRIu64 ".\n"
-	    "A key that a lost change revoked or rotated works again with its old secret.\n"
-	    "Check the keys and PINs before you let e164d serve others.\n"
-	    "Start e164d, then invite new registrars.\n",
-	    tool->conf->registrar, done.n_removed, done.first_slot);
-	return EXIT_DONE;
-}
-
-/* --- join */
-
-/* Progress and messages while a registrar joins. */
-struct join_view {
-	struct progress progress;
-	bool has_begun;
-};
-
-static void
-on_progress(void *arg, uint64_t n, uint64_t of)
-{
-	struct join_view *join_view = arg;
-
-	if (!join_view->has_begun && n > 0)
-		progress_skip(&join_view->progress, n, n, n);
-	join_view->has_begun = true;
-	progress_show(&join_view->progress, n, n, of);
-}
-
-static void
-on_message(void *arg, const char *what)
-{
-	struct join_view *join_view = arg;
-
-	progress_clear(&join_view->progress);
-	fprintf(stderr, "e164ctl: %s\n", what);
-}
-
-static int
-join(const struct tool *tool, struct join_options *options)
-{
-	struct join_view join_view = { .has_begun = false };
-	struct reason reason = { "" };
-	char zone[NAME_TEXT_MAX];
-
-	dname_format(zone, sizeof zone, &options->invitation.zone);
-	progress_start(&join_view.progress, "names");
-	options->progress = on_progress;
-	options->on_step = on_message;
-	options->arg = &join_view;
-	enum status status = state_owner_claim(tool->conf->state, &reason);
-	if (status == OK)
-		status = join_cluster(tool->conf, options, &reason);
-	progress_clear(&join_view.progress);
-	sec_wipe(&options->invitation, sizeof options->invitation);
-	if (status != OK)
-		return tool_fail(status, &reason);
-	fprintf(stderr, "%s is a member of the cluster of %s; start e164d now\n",
-	    tool->conf->registrar, zone);
-	return EXIT_DONE;
-}
-
-int
-run_join(const struct tool *tool)
-{
-	static struct join_options options;
-	const char *invitation = tool_value(tool, "invitation");
-	const char *server = tool_value(tool, "ns");
-	struct reason reason = { "" };
-	char line[INVITATION_TEXT] = "";
-	struct init_ns ns;
-
-	options.is_learner = tool_flag(tool, "learner");
-	if (!tool_expect(tool, 0, 0, ""))
-		return EXIT_USAGE;
-	if (invitation == NULL)
-		return tool_usage(tool,
-		    "--invitation is missing: run 'e164ctl member invite NAME' on a member of "
-		    "the cluster to get one");
-	if (strcmp(invitation, "-") == 0 && fgets(line, sizeof line, stdin) != NULL) {
-		line[strcspn(line, "\r\n")] = '\0';
-		invitation = line;
-	}
-	const enum status parsed = invitation_parse(&options.invitation, invitation, &reason);
-	sec_wipe(line, sizeof line);
-	if (parsed == ERR_NEWER)
-		return tool_fail(parsed, &reason);
-	if (parsed != OK)
-		return tool_usage(tool, "--invitation: %s", reason.text);
-	if (server != NULL) {
-		if (init_ns_parse(&ns, server, &options.invitation.zone, &reason) != OK)
-			return tool_usage(tool, "--ns: %s", reason.text);
-		options.server_name = ns.name;
-		options.server = ns.address;
-	}
-	return join(tool, &options);
 }

@@ -3,8 +3,10 @@ messages, and state directories that are refused and not touched."""
 
 import json
 import os
+import pathlib
 import pty
 import re
+import shutil
 import signal
 import subprocess
 import unittest
@@ -636,6 +638,41 @@ class Life(unittest.TestCase):
         self.assertEqual(second.child.wait(fixture.PATIENCE), FAILED)
         self.assertIn(str(first.port), second.log_text())
         first.stop()
+
+
+class ServerProgram(unittest.TestCase):
+    """The commands that write a state directory execute e164d, wherever it is installed."""
+
+    def setUp(self):
+        self.prefix = pathlib.Path(fixture.scratch())
+        for name in "bin", "sbin", "elsewhere":
+            (self.prefix / name).mkdir()
+        self.client = shutil.copy(fixture.program("e164ctl"), self.prefix / "bin")
+        self.registrar = fixture.Registrar()
+
+    def ctl(self, line, expect=DONE):
+        return fixture.run(
+            [self.client, "--config", self.registrar.config, *line.split()],
+            env={**os.environ, "PATH": str(self.prefix / "elsewhere")},
+            expect=expect,
+        )
+
+    def test_the_one_in_sbin_comes_before_the_one_in_path(self):
+        (self.prefix / "bin/e164d").mkdir()  # such as a source tree
+        (self.prefix / "sbin/e164d").symlink_to(fixture.program("e164d"))
+        (self.prefix / "elsewhere/e164d").symlink_to(shutil.which("false"))
+        self.assertIn("created a registry", self.ctl("init --zone e164.example").stderr)
+
+    def test_it_is_found_in_path(self):
+        (self.prefix / "elsewhere/e164d").symlink_to(fixture.program("e164d"))
+        self.assertIn("created a registry", self.ctl("init --zone e164.example").stderr)
+
+    def test_without_it_they_name_its_package(self):
+        if shutil.which("e164d", path="/usr/local/sbin:/usr/sbin"):
+            self.skipTest("e164d is installed")
+        for verb in "init", "join", "recover", "backup restore":
+            said = self.ctl(verb, expect=FAILED).stderr
+            self.assertRegex(said, f"'{verb}' needs the server.*\ninstall the package e164d")
 
 
 class Conf(unittest.TestCase):

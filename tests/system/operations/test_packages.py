@@ -68,11 +68,37 @@ execute_after_dh_auto_install:
 
 @fixture.slow
 class Contents(unittest.TestCase):
-    def test_each_has_its_program_manual_and_units(self):
-        directory = fixture.scratch()
-        packages = build_packages(
-            directory, 1, skipped=("perl", "strip_nondeterminism", "makeshlibs", "shlibdeps")
+    @classmethod
+    def setUpClass(cls):
+        cls.packages = build_packages(
+            fixture.scratch(), 1, skipped=("perl", "strip_nondeterminism", "makeshlibs")
         )
+
+    def test_the_client_works_alone(self):
+        """It needs neither the server's package nor Berkeley DB, even to decrypt a backup."""
+        root, package = fixture.scratch(), self.packages["e164ctl"]
+        depends = fixture.run(["dpkg-deb", "-f", package, "Depends"]).stdout
+        self.assertIn("libcurl", depends)
+        self.assertNotRegex(depends, "libdb|e164d")
+        fixture.run(["dpkg-deb", "-x", package, root])
+        registrar = fixture.Registrar()
+        registrar.init()
+        registrar.start()
+        self.addCleanup(registrar.stop)
+
+        def client(*words):
+            env = {**os.environ, "PATH": f"{root}/usr/bin"}
+            return fixture.run(["e164ctl", *words], env=env).stdout
+
+        remote = "--server", registrar.url, "--key", f"{registrar.state}/authority.key"
+        client(*remote, "allocate", "+12015550123", "--ocn", "1510", "--force")
+        self.assertIn("1510", client(*remote, "show", "+12015550123"))
+        registrar.ctl("backup", f"{root}/backups")
+        key = "--private-key", registrar.backup_key
+        self.assertIn(": good: ", client("backup", "verify", f"{root}/backups", *key))
+
+    def test_each_has_its_program_manual_and_units(self):
+        directory, packages = fixture.scratch(), self.packages
         wanted = {
             "e164ctl": (
                 "usr/bin/e164ctl",

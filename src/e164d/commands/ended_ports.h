@@ -1,7 +1,7 @@
 /* `backup restore` and `recover` cancel open port orders and void port codes
  * (replica/setup/stale_ports.h). This file reports those orders and codes to the operator. */
-#ifndef E164CTL_OUTPUT_ENDED_PORTS_H
-#define E164CTL_OUTPUT_ENDED_PORTS_H
+#ifndef E164D_COMMANDS_ENDED_PORTS_H
+#define E164D_COMMANDS_ENDED_PORTS_H
 
 #include "replica/setup/stale_ports.h"
 

@@ -1,5 +1,5 @@
 /* Prints one line for each ended order and port code. */
-#include "e164ctl/output/ended_ports.h"
+#include "e164d/commands/ended_ports.h"
 
 #include "base/text.h"
 

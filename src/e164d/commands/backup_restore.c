@@ -10,9 +10,9 @@
 #include "base/text.h"
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
-#include "e164ctl/client/rest.h"
 #include "e164ctl/client/soa_probe.h"
-#include "e164ctl/output/ended_ports.h"
+#include "e164ctl/tool.h"
+#include "e164d/commands/ended_ports.h"
 #include "model/backup_key.h"
 #include "model/key.h"
 #include "replica/setup/restore.h"
@@ -24,6 +24,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum {
 	ALGORITHM_AT = 3, /* the offset in a DNSKEY's rdata, RFC 4034 2.1 */
@@ -150,13 +151,13 @@ on_made(void *arg, const struct restore_result *result, const struct stale_ports
 
 	write_note(job, result->serial);
 	ended_ports_print(ended);
-	fflush(job->to_check);
+	(void)fflush(job->to_check);
 	printf("Keys and PINs are as they were at %s. Check them before you let\ne164d serve "
 	       "others. A key that was revoked or rotated since works again with\nits old secret. "
 	       "Resolvers will fail if the parent zone has only a different DS.\n"
 	       "\n%s\n",
 	    time_format(time, 1000 * job->dir.backups->header.made_s), job->to_check_text);
-	fflush(stdout);
+	(void)fflush(stdout);
 }
 
 /* Refuse to pick a backup if the newest one is damaged, or if the directory has backups of several
@@ -204,7 +205,7 @@ restore_newest(struct restore_job *job)
 	if (job->to_check == NULL)
 		check_fail("memory", "restore", __FILE__, __LINE__);
 	status = restore_alone(conf, &options, &result, &job->reason);
-	fclose(job->to_check);
+	(void)fclose(job->to_check);
 	if (status == OK)
 		printf("%s is a cluster of one now, with the state of %s\n"
 		       "it continues with slot %" PRIu64 " and serial %" PRIu32 "\n",
@@ -221,9 +222,11 @@ restore_newest(struct restore_job *job)
 static enum status
 check_state_is_lost(const struct tool *tool, struct reason *reason)
 {
-	struct reason unused;
+	const int fd = tool_connect(tool);
+	const bool is_running = fd >= 0;
 
-	const bool is_running = rest_try(tool, NULL, "GET", NULL, "/v1/status", &unused) == OK;
+	if (is_running)
+		close(fd);
 	if (state_dir_is_finished(tool->conf->state)) {
 		reason_set(reason,
 		    "%.200s holds a registry, and a restore needs an empty state directory. To "
