@@ -32,8 +32,8 @@ AC_ARG_ENABLE([coverage],
 AC_ARG_ENABLE([fuzz],
   [AS_HELP_STRING([--enable-fuzz], [libFuzzer programs (clang only)])])
 
-# --- the language: C17, or C11 where that is missing
-E164D_C_STANDARD
+# --- the language
+E164D_CFLAGS([-std=c17])
 AS_IF([test "x$enable_fuzz" = xyes], [enable_asan=yes enable_ubsan=yes])
 AS_IF([test "x$enable_debug" = xyes || test "x$enable_asan" = xyes],
   [AC_DEFINE([ENABLE_DEBUG], [1], [debug_check() runs its argument.])])

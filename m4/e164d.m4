@@ -28,10 +28,6 @@ for flag in $1; do
 done
 ])
 
-# E164D_C_STANDARD: -std=gnu17 or gnu11 (GNU names hidden behind base/).
-AC_DEFUN([E164D_C_STANDARD], [E164D_CFLAGS([-std=c17])
-AS_CASE(["$AM_CFLAGS"], [*-std=c17*], [], [E164D_CFLAGS([-std=c11])])])
-
 # E164D_CONSOLE_LIB(PACKAGE, NAME, OTHER_NAMES): find a file of a JavaScript
 # package, link it as javascript/PACKAGE/NAME, and add that to CONSOLE_LIBS.
 AC_DEFUN([E164D_CONSOLE_LIB], [

@@ -1,10 +1,9 @@
 /*
- * Compiler extensions beyond C17. Compilers without them ignore these macros.
+ * Extensions of GCC and Clang beyond C17.
  */
 #ifndef BASE_COMPILER_H
 #define BASE_COMPILER_H
 
-#if defined(__has_attribute)
 #if __has_attribute(uninitialized)
 /*
  * Exempts a local variable from automatic zeroing (-ftrivial-auto-var-init).
@@ -12,17 +11,11 @@
  * read.
  */
 #define UNINITIALIZED __attribute__((uninitialized))
-#endif
-#endif
-#ifndef UNINITIALIZED
+#else
 #define UNINITIALIZED
 #endif
 
 /* Inlines all calls in a function. Use it only where a profile shows a gain. */
-#ifdef __GNUC__
 #define FLATTEN __attribute__((flatten))
-#else
-#define FLATTEN
-#endif
 
 #endif

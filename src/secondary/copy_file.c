@@ -97,7 +97,7 @@ decode_head(struct head *out, const uint8_t bytes[DUMP_HEAD_LEN], struct reason 
 
 	write_format(&w);
 	if (memcmp(bytes, format, FORMAT_LEN) != 0) {
-		reason_set(reason, "it has another format, such as that of e164d 1.1");
+		reason_set(reason, "it has another format");
 		return ERR_CORRUPT;
 	}
 	hash_ops_sodium.blake2b(&sum, bytes, HEAD_SUM_AT);

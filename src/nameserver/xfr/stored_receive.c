@@ -181,7 +181,7 @@ check_message(const struct dname *apex, const struct message *message, struct re
 	}
 	if (option == NULL) {
 		reason_set(
-		    reason, "it sends only ordinary zone transfers: upgrade it to e164d 1.1");
+		    reason, "it sends only ordinary zone transfers: upgrade it to e164d 1.2");
 		return ERR_UNSUPPORTED;
 	}
 	if (get_u16(option + 2) == 0 || option[EDNS_OPTION_HEAD] != SERVING_RULES) {

@@ -145,7 +145,7 @@ class Proxy:
 
 
 class KnotPrimary(stock.Knot):
-    """Like a registrar of 1.0, it ignores the request for stored records."""
+    """It ignores the request for stored records."""
 
     def __init__(self, zone_file, key):
         self.key = key

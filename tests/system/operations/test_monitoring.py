@@ -584,7 +584,7 @@ class CutOffSecondaries(unittest.TestCase):
         alerts_fire(self.local.ctl("metrics").stdout, "E164dSecondaryCutOff")
         alerts_fire(self.central.ctl("metrics").stdout)
 
-        # Resolvers, stock secondaries and those of release 1.1 must not see a difference.
+        # Resolvers and stock secondaries must not see a difference.
         self.assertTrue(self.has_aa(False, []))
         self.assertTrue(self.has_aa(True, []))
         self.assertTrue(self.has_aa(False, [secondary_fixture.STORED]))
