@@ -1,3 +1,5 @@
+EXTRA_DIST += src/e164-plan/README.md
+
 dist_bin_SCRIPTS += src/e164-plan/e164-plan
 
 plandir = $(workbookdir)
