@@ -78,7 +78,6 @@ http_change_destroy(struct http_change *change)
 		free(change->sections[s].rrs);
 	}
 	arena_fini(&change->submission.arena);
-	json_decref(change->result);
 	free(change);
 }
 

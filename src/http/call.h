@@ -6,7 +6,7 @@
  *
  *  - it sets the answer (http_reply*, http_refuse, http_fail);
  *  - it begins a stream (http_stream_begin), which ends when it returns;
- *  - it passes the call on (http_change_submit, http_continue, http_wait).
+ *  - it passes the call on (http_submit_then, http_continue, http_wait).
  *
  * A call belongs to one thread at a time; enum http_mode says which. Where a comment says "the call
  * is refused", the function has already set an error as the answer, and the route should return.
@@ -29,6 +29,7 @@
 
 #include <jansson.h>
 
+#include <semaphore.h>
 #include <stdio.h>
 
 enum {
@@ -76,17 +77,18 @@ enum http_right {
 	HTTP_OPERATOR = 0, /* only the operator, who uses the Unix socket */
 };
 
-/* If a route's right includes one of these grants, the core creates an empty call->change before
- * the route runs. */
+/* If a route's right includes one of these grants, or the route has HTTP_CURRENT, the core creates
+ * an empty call->change before the route runs. */
 enum { GRANTS_TO_WRITE = GRANT_CHANGE | GRANT_PORT | GRANT_ALL };
 
 /* On which thread a route runs. Every mode except HTTP_INLINE has its own work queue, whose time is
  * shared among the accounts. */
 enum http_mode {
-	HTTP_INLINE, /* on the HTTP thread, so the route may do only constant work */
-	HTTP_READ,   /* the route may read the disk, but must not wait for anybody */
-	HTTP_CHANGE, /* like HTTP_READ, but never queued behind a read */
-	HTTP_LONG,   /* the route may block, and may stream its answer */
+	HTTP_INLINE,  /* on the HTTP thread, so the route may do only constant work */
+	HTTP_READ,    /* the route may read the disk, but must not wait for anybody */
+	HTTP_CHANGE,  /* like HTTP_READ, but never queued behind a read; see http_submit_then */
+	HTTP_SETTING, /* the route changes a setting, such as a key, and may wait in http_submit */
+	HTTP_LONG,    /* the route may block, and may stream its answer */
 };
 
 /* Which state of the registry a route may read. A registrar that is cut off keeps serving its own
@@ -129,25 +131,41 @@ struct http_records {
 	size_t cap;
 };
 
-struct http_change {
-	struct submission submission;
-	struct update_reading reading;
-	struct http_records sections[2]; /* indexed by enum request_section */
+enum http_change_kind {
+	CHANGE_ORDINARY, /* what the caller could also send as a DNS UPDATE */
 	/* The request is authorized by the link with which a subscriber can cancel a port order,
 	 * and not by the caller's credentials. */
-	bool is_by_link;
-	bool is_sign_out;
+	CHANGE_BY_LINK,
+	CHANGE_SIGN_OUT,
+	CHANGE_BARRIER, /* the empty request of http_barrier (internal.h) */
+	CHANGE_IMPORT,  /* rows that the importer has checked; it reports their refusal itself */
+	/* The request has the rights of the control socket, and so may change internal records,
+	 * such as members or DNSSEC keys. This is only for the authority and the operator. The
+	 * request ignores a dry run and an Idempotency-Key, and is not counted in the metrics. It
+	 * is an action of its own, unless the route calls http_request_init. */
+	CHANGE_INTERNAL,
+};
+
+struct http_change {
+	enum http_change_kind kind;
+	struct submission submission;
+	/* The request is part of bulk work, so it is retried until an outage of the cluster is
+	 * over. It must have no PINs, and be harmless if carried out twice. Only in HTTP_LONG. */
+	bool is_bulk;
+	/* This is optional, and is called before each retry. It returns false to give up. */
+	bool (*on_outage)(const struct http_change *change, unsigned n_retries);
 	/* The result, once the request is decided or refused: */
 	struct update_answer answer;
+	uint64_t decided_ms; /* on the monotonic clock */
+	struct http_call *call;
 	/* The remaining members are private to the HTTP core. */
-	size_t len; /* total bytes of the records' owner names and rdata */
+	struct http_records sections[2]; /* indexed by enum request_section */
+	size_t len;                      /* total bytes of the records' owner names and rdata */
 	bool is_too_large;
-	bool is_barrier; /* this is the empty request of http_barrier (internal.h) */
-	/* The engine has returned the request, but http_change_collect has not yet processed the
-	 * result. */
-	bool is_submitted;
-	http_route_fn *then;
-	json_t *result;
+	struct update_reading reading;
+	const struct update_refusal *refusal; /* why the request was not sent, or NULL */
+	http_route_fn *then;                  /* NULL if the worker waits for `decided` */
+	sem_t decided;
 };
 
 struct http_call {
@@ -495,8 +513,9 @@ void http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms);
 /* --- changes (submit.c) */
 
 /* Start a new, empty request in call->change, and discard any earlier one. In a dry run, the
- * request gets the prerequisite "_dryrun". */
-void http_change_create(struct http_call *call);
+ * request gets the prerequisite "_dryrun".
+ * @return its submission, for a route that fills in the request without http_change_add. */
+struct submission *http_change_create(struct http_call *call, enum http_change_kind kind);
 
 /* Add a copy of a record to a section of the call's request. */
 void http_change_add(struct http_call *call, enum request_section section, struct request_rr rr);
@@ -509,18 +528,26 @@ void http_change_add_txt(struct http_call *call, enum request_section section, s
 /* Add the prerequisite "_dryrun" or "_force". */
 void http_change_add_flag(struct http_call *call, const char *label);
 
-/* Submit call->change on behalf of the caller, and answer when it has been accepted or refused.
- * This works in any mode.
- * @param result the body of the answer if the request is accepted; it is consumed. */
-void http_change_submit(struct http_call *call, json_t *result);
+/* Submit call->change, and wait until call->change->answer has the result. The call's answer is not
+ * set. Only in HTTP_SETTING and HTTP_LONG; release any version first.
+ * @return whether the request was accepted. */
+bool http_submit(struct http_call *call);
 
-/* Submit call->change. Once it has been accepted or refused, `then` runs in the current mode, and
- * finds the result in call->change->answer. `then` may submit another change. */
-void http_change_submit_then(struct http_call *call, http_route_fn *then);
+/*
+ * Like http_submit, but for HTTP_CHANGE. The route returns, and `then` runs once there is a result.
+ * It may submit another change. This is for the routes that clients call many times at once, or
+ * without a key. A sleeping worker for each call would make them slower
+ * (doc/internals/decisions.md).
+ */
+void http_submit_then(struct http_call *call, http_route_fn *then);
 
-/* Submit the request and wait for call->change->answer. Only in HTTP_LONG.
- * @return whether it was accepted. The call's answer is not set. */
-bool http_change_decide(struct http_call *call);
+/* The two halves of http_submit, for a route that has several changes of its own in flight. The
+ * route must not touch a change between the two. */
+void http_submit_begin(struct http_call *call, struct http_change *change);
+bool http_submit_end(struct http_call *call, struct http_change *change);
+
+/* Refuse the call with the reason why its request was not accepted. @return false. */
+bool http_change_refuse(struct http_call *call);
 
 /* Answer a call whose request has been decided. If call->change->answer is a refusal, send that.
  * Otherwise send `status` and `result`. In both cases `result` is consumed. */
@@ -530,26 +557,8 @@ void http_change_reply(struct http_call *call, unsigned status, json_t *result);
  * produced warnings with the same code, this one replaces them. */
 void http_warn(struct http_call *call, const struct warning *warning);
 
-/* Mark a request as coming from the caller: set its channel, actor, id, action and time. This is
- * for routes that submit requests to the engine themselves. Call http_action_begin first. */
+/* Mark a request as part of the call's action: set its channel, actor, id and time. */
 void http_request_init(struct http_call *call, struct request *request);
-
-/* Count in the metrics the result of a request that the route has submitted to the engine
- * itself. */
-void http_count_result(struct http_call *call, const struct submission *submission);
-
-/*
- * Submit a request that changes the registry's internal records, such as its members or DNSSEC
- * keys, and wait for the result. The request has the same rights as one from the control socket, so
- * only routes of the authority or the operator may call this. Only in HTTP_LONG.
- * @param submission from submission_create; the route still owns it afterwards.
- * @return false if the call is refused.
- */
-bool http_decide(struct http_call *call, struct submission *submission);
-
-/* Like http_decide, but never set the answer, so a route that streams can use it.
- * @return whether the request was accepted. */
-bool http_await(struct http_call *call, struct submission *submission);
 
 /*
  * Call this before the first request if the call will submit several. A client that repeats the

@@ -234,8 +234,8 @@ admit(struct http_call *call)
 
 /* --- the route */
 
-/* Prepare to run the route, on the route's thread: parse the body, read the Idempotency-Key, and
- * check a subscriber's session. */
+/* Prepare to run the route, on the route's thread: parse the body, read the Idempotency-Key,
+ * check a subscriber's session, and bring this registrar up to date if the route needs that. */
 static void
 begin_route(struct http_call *call)
 {
@@ -256,11 +256,13 @@ begin_route(struct http_call *call)
 	if (strcmp(route->method, "GET") != 0 && !http_is_secondary(call) &&
 	    !idempotency_begin(call))
 		return;
-	if (route->right & GRANTS_TO_WRITE)
-		http_change_create(call);
-	if (call->caller != CALLER_SUBSCRIBER || http_subscriber_check(call))
-		http_continue(
-		    call, route->mode, route->copy == HTTP_CURRENT ? http_barrier : route->run);
+	if (call->caller == CALLER_SUBSCRIBER && !http_subscriber_check(call))
+		return;
+	if (route->copy == HTTP_CURRENT && !http_barrier(call))
+		return;
+	if ((route->right & GRANTS_TO_WRITE) || route->copy == HTTP_CURRENT)
+		http_change_create(call, CHANGE_ORDINARY);
+	http_continue(call, route->mode, route->run);
 }
 
 /* Choose the mode in which begin_route runs. For a subscriber this is never HTTP_INLINE, because
@@ -270,9 +272,9 @@ first_mode(const struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
-	if (route->mode != HTTP_INLINE || call->caller != CALLER_SUBSCRIBER)
-		return route->mode;
-	return strcmp(route->method, "GET") == 0 ? HTTP_READ : HTTP_CHANGE;
+	if (route->mode == HTTP_INLINE && call->caller == CALLER_SUBSCRIBER)
+		return HTTP_READ;
+	return route->mode;
 }
 
 /* --- the library's callbacks */
@@ -330,8 +332,6 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path, const cha
 	if (exchange->response == NULL && !exchange->has_run && http_revocation_check(exchange))
 		http_continue(call, first_mode(call), begin_route);
 	exchange->has_run = true;
-	if (exchange->response == NULL)
-		http_change_collect(call);
 	if (!http_advance(exchange))
 		return MHD_YES;
 	ensure(exchange->response != NULL); /* the route has answered */
@@ -357,8 +357,6 @@ http_dispatch_end(
 	(void)mhd;
 	if (exchange == NULL)
 		return;
-	if (exchange->response == NULL) /* the client has gone */
-		http_change_collect(&exchange->call);
 	if (exchange->status >= 400 && !exchange->is_counted && exchange->route != NULL &&
 	    (exchange->route->right & GRANTS_TO_WRITE) && exchange->call.caller != CALLER_OPERATOR)
 		http_count_refusal(exchange);

@@ -84,10 +84,8 @@ set_seed(struct idempotency *idempotency, const struct cluster_secrets *secrets,
 	mix_number(&idempotency->seed, time_s);
 }
 
-/* Return the time for the call's requests, in seconds. For the operator, who must be able to work
- * while this machine's clock is wrong, use the cluster's time instead of the system clock. */
-static uint64_t
-time_of(struct http_call *call)
+uint64_t
+idempotency_time(struct http_call *call)
 {
 	uint64_t now_ms = clock_wall_ms();
 	struct engine_status status;
@@ -102,8 +100,8 @@ time_of(struct http_call *call)
 static void
 set_fresh_seed(struct http_call *call)
 {
-	set_seed(
-	    &call->exchange->idempotency, secrets_newest(call->serving->secrets), time_of(call));
+	set_seed(&call->exchange->idempotency, secrets_newest(call->serving->secrets),
+	    idempotency_time(call));
 }
 
 void
@@ -201,7 +199,7 @@ idempotency_adopt(struct http_call *call, struct submission *submission)
 	const struct outcome *outcome = &submission->outcome;
 	struct request *request = &submission->request;
 
-	if (!request->is_idempotent || submission->status != OK)
+	if (!idempotency->has_key || !request->is_idempotent || submission->status != OK)
 		return true;
 	idempotency->has_key = outcome->rcode != RCODE_NOERROR;
 	if (outcome->validated != VALIDATED_REPEAT)

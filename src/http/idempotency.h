@@ -43,6 +43,10 @@ struct idempotency {
  * @return false if the call is refused. */
 bool idempotency_begin(struct http_call *call);
 
+/* Return the time for the call's requests, in seconds. The operator must be able to work while this
+ * machine's clock is wrong, and so gets the cluster's time instead of the system clock's. */
+uint64_t idempotency_time(struct http_call *call);
+
 /* Add the call's upload to the digest. Only in HTTP_LONG. */
 void idempotency_add_upload(struct http_call *call);
 

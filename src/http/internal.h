@@ -44,7 +44,7 @@ enum {
 /* The work queues of a server. Reads by unauthenticated clients have their own queue, QUEUE_PUBLIC.
  * Each IPv4 address and each IPv6 /56 is an account, so these clients could otherwise take most of
  * a shared queue. */
-enum http_queue { QUEUE_PUBLIC, QUEUE_READ, QUEUE_CHANGE, QUEUE_LONG, HTTP_QUEUES };
+enum http_queue { QUEUE_PUBLIC, QUEUE_READ, QUEUE_CHANGE, QUEUE_SETTING, QUEUE_LONG, HTTP_QUEUES };
 
 struct http_server {
 	struct http_env env;
@@ -190,8 +190,8 @@ struct http_exchange {
 	http_route_fn *running;
 	enum http_mode mode;
 	bool is_away;
-	/* If this is set, http_advance calls it instead of queuing the call for a worker. It passes
-	 * the call to another party, such as the engine, which later calls http_resume. */
+	/* If this is set, it passes the call to another party before the next step. In HTTP_CHANGE,
+	 * that party is the engine, and calls http_requeue. Any other calls http_resume. */
 	void (*hand_over)(struct http_exchange *exchange);
 	struct work_item job;
 	uint64_t probe_ms; /* when http_client_has_left may poll again */
@@ -208,7 +208,6 @@ struct http_exchange {
 	pthread_mutex_t mutex;         /* protects the members below */
 	pthread_cond_t changed;
 	struct http_stream stream;
-	bool is_decided; /* the engine has returned the request */
 };
 
 /* --- connection.c, on the HTTP thread */
@@ -450,6 +449,9 @@ void http_refuse_stopping(struct http_call *call);
  * this, but must not use the call afterwards, because it may have been freed. */
 void http_resume(struct http_exchange *exchange);
 
+/* Like http_resume, but return the call to a worker of the queue that it has left. */
+void http_requeue(struct http_exchange *exchange);
+
 /* Resume a suspended connection. Any thread may call this, but only while the call is still counted
  * in server->n_away, which keeps the server from stopping. */
 void http_connection_resume(struct http_server *server, struct MHD_Connection *mhd);
@@ -475,18 +477,15 @@ void http_unread_charge(struct http_exchange *exchange);
 
 /* --- submit.c */
 
-/* Count and log the result of a request that the engine has returned, if there
- * is one. On the HTTP thread. */
-void http_change_collect(struct http_call *call);
-
 /* Count a change that was refused before it became a request. On the HTTP thread. */
 void http_count_refusal(struct http_exchange *exchange);
 
 /* Bring this registrar up to date before a route with HTTP_CURRENT runs, by passing an empty
  * request through the replicated log. Once the registrar has applied that request, it has every
- * earlier change, and the route runs. The request takes a slot, but is not counted in the metrics,
- * and leaves the call's Idempotency-Key unused. */
-void http_barrier(struct http_call *call);
+ * earlier change. The request takes a slot, but is not counted in the metrics, and leaves the
+ * call's Idempotency-Key unused.
+ * @return false if the call is refused. */
+bool http_barrier(struct http_call *call);
 
 /* --- control_socket.c */
 

@@ -2,6 +2,7 @@
  * Moves a call between threads. Each step of a call is a function, which may
  * name the next step and its mode. Between two steps of different modes, the
  * call returns to the HTTP thread, so only that thread suspends connections.
+ * A change in HTTP_CHANGE goes from its worker straight to the engine and back.
  */
 #include "http/internal.h"
 
@@ -61,6 +62,12 @@ run_on_worker(void *arg)
 		    "the connection was closed while the call waited: keep it open until the "
 		    "answer arrives");
 	run_steps(exchange, mode);
+	if (mode == HTTP_CHANGE && exchange->hand_over != NULL) {
+		void (*hand_over)(struct http_exchange *) = exchange->hand_over;
+		exchange->hand_over = NULL;
+		hand_over(exchange); /* the call keeps this worker's reference, and stays away */
+		return;
+	}
 	/* After a subscriber's read, check again that the PIN is still that of the sign-in. If the
 	 * PIN has changed meanwhile, the data may belong to the number's next subscriber. */
 	if (exchange->call.caller == CALLER_SUBSCRIBER && exchange->call.change == NULL &&
@@ -88,7 +95,15 @@ queue_of(const struct http_exchange *exchange)
 		return QUEUE_LONG;
 	if (exchange->mode == HTTP_CHANGE)
 		return QUEUE_CHANGE;
+	if (exchange->mode == HTTP_SETTING)
+		return QUEUE_SETTING;
 	return exchange->call.caller == CALLER_ANONYMOUS ? QUEUE_PUBLIC : QUEUE_READ;
+}
+
+void
+http_requeue(struct http_exchange *exchange)
+{
+	work_queue_add(exchange->server->queues[queue_of(exchange)], &exchange->job);
 }
 
 static void
@@ -103,7 +118,7 @@ hand_to_worker(struct http_exchange *exchange)
 	 * long calls is queued as if it had an account of its own. */
 	if (exchange->mode == HTTP_LONG && exchange->call.account == ACCOUNT_AUTHORITY)
 		exchange->job.account = (uintptr_t)exchange;
-	work_queue_add(exchange->server->queues[queue_of(exchange)], &exchange->job);
+	http_requeue(exchange);
 }
 
 bool

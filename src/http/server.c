@@ -50,6 +50,7 @@ static const struct {
 	[QUEUE_PUBLIC] = { "api-public", 2, 1 },
 	[QUEUE_READ] = { "api-read", 4, 1 },
 	[QUEUE_CHANGE] = { "api-change", 4, 1 },
+	[QUEUE_SETTING] = { "api-setting", 64, 8 }, /* these calls mostly wait for the cluster */
 	/* An account may run one import or other bulk call (http_bulk_claim), and one more call. */
 	[QUEUE_LONG] = { "call", 200, 2 },
 };

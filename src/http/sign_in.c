@@ -237,12 +237,11 @@ http_sign_out(struct http_call *call)
 		return;
 	}
 	put_u64(session, call->exchange->token.session);
-	http_change_create(call);
-	call->change->is_sign_out = true;
+	http_change_create(call, CHANGE_SIGN_OUT);
 	http_change_add(call, SECTION_UPDATE,
 	    (struct request_rr){ .owner = key_sign_outs_subtree,
 		.type = TYPE_SIGN_OUTS,
 		.rclass = CLASS_IN,
 		.rdata = { session, sizeof session } });
-	http_change_submit_then(call, reply_signed_out);
+	http_submit_then(call, reply_signed_out);
 }

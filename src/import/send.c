@@ -6,7 +6,7 @@
  *
  * A batch is normally one request. The leader refuses one only if the registry has changed since
  * the plan, or a quota is exhausted. The request is then halved until the refused step is found.
- * Submitting a step twice is harmless, so a request with an unknown result is simply repeated.
+ * Submitting a step twice is harmless, so the requests can be retried as bulk work (http/call.h).
  *
  * A carrier can cause such a refusal at will, by changing its own number. That must not stop a
  * sync, the import of a complete list that another system maintains. So a sync goes on, and leaves
@@ -16,13 +16,10 @@
 
 #include "base/check.h"
 #include "base/sys/clock.h"
-#include "base/sys/duration.h"
 #include "base/xalloc.h"
 #include "import/pace.h"
-#include "replica/service/service.h"
 #include "rules/numbering/import_check.h"
 
-#include <semaphore.h>
 #include <stdlib.h>
 
 enum {
@@ -34,19 +31,6 @@ enum {
 	RECORD_HEAD_LEN = 11, /* a record's bytes in a request, besides owner and rdata */
 };
 
-/* The errors after which a request is retried, because they end by themselves or once an operator
- * has acted. */
-static const struct retry {
-	enum status status;
-	unsigned attempts;
-	unsigned pause_ms;
-	const char *warning;
-} retries[] = {
-	{ ERR_FULL, 3600, 1000, "the import waits until there is space" },
-	{ ERR_NO_QUORUM, 60, 1000, "the import waits for a quorum" },
-	{ ERR_BUSY, 600, 50, NULL },
-};
-
 struct batch {
 	struct arena arena; /* holds the steps */
 	struct row steps[IMPORT_BATCH_ROWS];
@@ -54,12 +38,11 @@ struct batch {
 	size_t n;
 	size_t next; /* the first step that is not done */
 	size_t span; /* steps in flight, beginning at `next`; may be 0 */
-	struct submission submission;
-	sem_t decided;
+	struct http_change change;
+	bool is_too_large; /* the steps do not fit into one request, so nothing was sent */
 	size_t len;        /* how many bytes the steps take in a request */
 	size_t in_flight;  /* bytes of this batch and those ahead of it */
-	uint64_t begun_ms; /* on the monotonic clock, as is decided_ms */
-	uint64_t decided_ms;
+	uint64_t begun_ms; /* on the monotonic clock */
 };
 
 /* A ring of the batches in flight. */
@@ -112,22 +95,38 @@ import_request(struct request *request, const struct import *import, struct aren
 	return cap <= REQUEST_RRS_MAX && request_len(request) <= REQUEST_BYTES_MAX;
 }
 
-/* Runs on the engine thread. */
-static void
-on_decided(struct submission *submission)
+/* Return why a request was not decided. The engine's reason may contain a file path, which a
+ * carrier should not see. */
+static const char *
+describe_outage(const struct import *import, const struct submission *submission)
 {
-	struct batch *batch = submission->arg;
+	const char *text = submission->outcome.reason.text;
 
-	batch->decided_ms = clock_mono_ms();
-	sem_post(&batch->decided);
+	if (import_is_by_carrier(import) || text[0] == '\0')
+		return status_text(submission->status);
+	return text;
+}
+
+/* Tell the client what the import is waiting for. @return whether to go on waiting. */
+static bool
+on_outage(const struct http_change *change, unsigned n_retries)
+{
+	struct import *import = change->call->state;
+	const enum status status = change->submission.status;
+
+	if (n_retries == 1 && status != ERR_BUSY && import_is_running(import))
+		import_warn(import, NULL, WARNING_CODE_IMPORT_WAITS, "%s; the import waits %s",
+		    describe_outage(import, &change->submission),
+		    status == ERR_FULL ? "until there is space" : "for a quorum");
+	import_flush(import, n_retries > 0 && status != ERR_BUSY);
+	return import_is_running(import);
 }
 
 /* Submit up to `span` of the steps that are not done. */
 static void
 submit(struct import *import, struct batch *batch, size_t span)
 {
-	struct submission *submission = &batch->submission;
-	struct request *request = &submission->request;
+	struct submission *submission = &batch->change.submission;
 	const size_t left = batch->n - batch->next;
 
 	batch->span = span < left ? span : left;
@@ -136,17 +135,19 @@ submit(struct import *import, struct batch *batch, size_t span)
 	if (batch->span == 0)
 		return;
 	arena_reset(&submission->arena);
-	*submission =
-	    (struct submission){ .arena = submission->arena, .done = on_decided, .arg = batch };
-	http_request_init(import->call, request);
-	if (!import_request(
-		request, import, &submission->arena, batch->steps + batch->next, batch->span)) {
-		submission->status = ERR_TOO_LONG;
-		on_decided(submission);
+	batch->change = (struct http_change){ .kind = CHANGE_IMPORT,
+		.submission.arena = submission->arena,
+		.is_bulk = true,
+		.on_outage = on_outage };
+	http_request_init(import->call, &submission->request);
+	batch->is_too_large = !import_request(&submission->request, import, &submission->arena,
+	    batch->steps + batch->next, batch->span);
+	if (batch->is_too_large) {
+		submission->outcome.error_code = ERROR_CODE_TOO_LARGE;
 		return;
 	}
-	debug_check(request_check_invariants(request));
-	engine_thread_submit(import->call->service->engine_thread, submission);
+	debug_check(request_check_invariants(&submission->request));
+	http_submit_begin(import->call, &batch->change);
 }
 
 /* --- the steps of a sync that rely on a failed one */
@@ -226,31 +227,6 @@ on_refused(struct import *import, const struct row *step, const struct outcome *
 		    !import->options.keeps_going || import_kind_is_complete(import->options.kind);
 }
 
-/* Pause before an undecided request is repeated, or give up. */
-static void
-on_undecided(struct import *import, const struct submission *submission, unsigned n_attempts)
-{
-	/* The reason may contain a file path, which a carrier should not see. */
-	const char *text = import_is_by_carrier(import) ? "" : submission->outcome.reason.text;
-	const struct retry *retry = NULL;
-
-	for (size_t i = 0; i < sizeof retries / sizeof retries[0]; i++) {
-		if (retries[i].status == submission->status)
-			retry = &retries[i];
-	}
-	if (retry == NULL || n_attempts >= retry->attempts)
-		import_interrupt(import, submission->status, text);
-	/* Repeat at once after the first failure. It may date from the same outage as the previous
-	 * batch's failure, and that outage may be over. */
-	if (!import_is_running(import) || n_attempts == 0)
-		return;
-	if (n_attempts == 1 && retry->warning != NULL)
-		import_warn(import, NULL, WARNING_CODE_IMPORT_WAITS, "%s; %s",
-		    text[0] != '\0' ? text : status_text(submission->status), retry->warning);
-	import_flush(import, retry->warning != NULL);
-	duration_sleep(retry->pause_ms);
-}
-
 /* The step of the request in flight that a warning is about, or NULL. */
 static const struct row *
 step_of(const struct batch *batch, const struct warning *warning)
@@ -270,7 +246,7 @@ step_of(const struct batch *batch, const struct warning *warning)
 static void
 on_accepted(struct import *import, struct batch *batch)
 {
-	const struct submission *submission = &batch->submission;
+	const struct submission *submission = &batch->change.submission;
 
 	for (size_t i = 0; i < submission->outcome.n_warnings; i++) {
 		struct warning warning = submission->outcome.warnings[i];
@@ -291,24 +267,17 @@ on_accepted(struct import *import, struct batch *batch)
 static void
 finish_batch(struct import *import, struct batch *batch)
 {
-	struct submission *submission = &batch->submission;
-	unsigned n_attempts = 0;
+	struct submission *submission = &batch->change.submission;
 
 	while (batch->span > 0) {
 		size_t span = batch->span;
-		while (sem_wait(&batch->decided) != 0)
-			continue;
-		const enum status status = submission->status;
-		if (status == ERR_TOO_LONG)
-			submission->outcome.error_code = ERROR_CODE_TOO_LARGE;
-		else
-			http_count_result(import->call, submission);
-		if (status != OK && status != ERR_TOO_LONG) {
-			on_undecided(import, submission, n_attempts++);
-		} else if (status == OK && submission->outcome.rcode == RCODE_NOERROR) {
-			n_attempts = 0;
+		if (!batch->is_too_large && http_submit_end(import->call, &batch->change)) {
 			on_accepted(import, batch);
 			span *= 2;
+		} else if (submission->status != OK && submission->status != ERR_TOO_LONG) {
+			if (import_is_running(import))
+				import_interrupt(import, submission->status,
+				    describe_outage(import, submission));
 		} else if (span > 1) {
 			span = (span + 1) / 2;
 		} else {
@@ -364,7 +333,7 @@ finish_oldest(struct import *import, struct flight *flight)
 	finish_batch(import, batch);
 	if (import_is_running(import) && batch->len > 0)
 		pace_on_commit(
-		    &flight->pace, batch->in_flight, batch->decided_ms - batch->begun_ms);
+		    &flight->pace, batch->in_flight, batch->change.decided_ms - batch->begun_ms);
 	flight->oldest = (flight->oldest + 1) % flight->cap;
 	flight->n--;
 	flight->len -= batch->len;
@@ -402,18 +371,17 @@ import_send(struct import *import)
 	struct flight flight = { .batches = batches, .cap = window, .pace = pace_make() };
 
 	require(!import->call->is_dry_run && import_is_running(import));
+	import->call->state = import;
 	import->failures = json_object();
 	for (size_t i = 0; i < window; i++) {
 		arena_init(&batches[i].arena);
-		arena_init(&batches[i].submission.arena);
-		sem_init(&batches[i].decided, 0, 0);
+		arena_init(&batches[i].change.submission.arena);
 	}
 	while (offset < import->steps.len && import_is_running(import))
 		send_phase(import, &flight, &offset);
 	for (size_t i = 0; i < window; i++) {
 		arena_fini(&batches[i].arena);
-		arena_fini(&batches[i].submission.arena);
-		sem_destroy(&batches[i].decided);
+		arena_fini(&batches[i].change.submission.arena);
 	}
 	free(batches);
 	json_decref(import->failures);

@@ -87,13 +87,6 @@ MUST_CHECK enum status history_contacts_add(
 
 /* --- undo.c, restore.c */
 
-enum {
-	/* If the cluster cannot decide a request of an undo, the request is retried for this
-	 * long. */
-	UNDO_OUTAGE_MS = 60 * 1000,
-	UNDO_RETRY_MS = 100,
-};
-
 /* Undo all changes of stolen keys (restore.h). This answers a POST /v1/undo whose body has the
  * member `key`. */
 void http_restore(struct http_call *call);

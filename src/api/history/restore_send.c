@@ -6,8 +6,6 @@
 #include "api/history/restore.h"
 
 #include "api/registry/carrier_removal.h"
-#include "base/sys/clock.h"
-#include "base/sys/duration.h"
 #include "dns/rdata.h"
 #include "http/warning.h"
 #include "replica/engine.h"
@@ -127,29 +125,26 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 static enum status
 submit(struct restore *job, struct blob bytes, struct reason *why)
 {
-	const struct request_rr force = { blob_of_text("\6_force"), TYPE_TXT, CLASS_IN, 0,
-		blob_of_text("\0011") };
-	struct request_rr chunks[BATCH_CHUNKS];
-	struct submission *submission = submission_create();
-	struct request *request = &submission->request;
-	enum status status = OK;
+	struct http_call *call = job->call;
+	struct submission *submission = http_change_create(call, CHANGE_INTERNAL);
 
 	for (size_t at = 0; at < bytes.len; at += CHUNK_BYTES) {
 		const size_t len = bytes.len - at < CHUNK_BYTES ? bytes.len - at : CHUNK_BYTES;
-		chunks[request->n_changes++] = (struct request_rr){ blob_of_text("\5_undo"),
-			TYPE_RESTORE, CLASS_IN, 0, { bytes.data + at, len } };
+		http_change_add(call, SECTION_UPDATE,
+		    (struct request_rr){ blob_of_text("\5_undo"), TYPE_RESTORE, CLASS_IN, 0,
+			{ bytes.data + at, len } });
 	}
-	request->changes = chunks;
-	request->prereqs = &force;
-	request->n_prereqs = job->is_forced;
-	http_request_init(job->call, request);
-	if (!http_await(job->call, submission))
-		status = submission->status != OK ? submission->status : ERR_REFUSED;
-	for (size_t i = 0; status == OK && i < submission->outcome.n_warnings; i++)
-		http_stream_json(job->call, http_warning_line(&submission->outcome.warnings[i]));
-	*why = submission->outcome.reason;
-	submission_destroy(submission);
-	return status;
+	if (job->is_forced)
+		http_change_add_flag(call, "_force");
+	http_request_init(call, &submission->request);
+	call->change->is_bulk = true;
+	if (!http_submit(call)) {
+		*why = submission->outcome.reason;
+		return submission->status != OK ? submission->status : ERR_REFUSED;
+	}
+	for (size_t i = 0; i < submission->outcome.n_warnings; i++)
+		http_stream_json(call, http_warning_line(&submission->outcome.warnings[i]));
+	return OK;
 }
 
 static size_t
@@ -162,9 +157,9 @@ count_reverted(const struct restore *job, const struct task *tasks, size_t n)
 	return count;
 }
 
-/* Encode a batch, and send it once. @return the same as `submit`. */
+/* Encode a batch, and send it. @return the same as `submit`. */
 static enum status
-try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
+send_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
 {
 	struct restore *job = sender->job;
 	enum status written;
@@ -197,22 +192,6 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 		return ERR_REFUSED;
 	}
 	return submit(job, (struct blob){ sender->batch, writer_len(&w) }, why);
-}
-
-/* Repeat try_batch until the request is decided or UNDO_OUTAGE_MS have passed. A retry is harmless,
- * because names that have already been reverted are skipped. */
-static enum status
-send_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
-{
-	const uint64_t end_ms = clock_mono_ms() + UNDO_OUTAGE_MS;
-
-	for (;;) {
-		const enum status status = try_batch(sender, tasks, n, why);
-		if ((status != ERR_NO_QUORUM && status != ERR_BUSY) || clock_mono_ms() >= end_ms ||
-		    http_is_canceled(sender->job->call))
-			return status;
-		duration_sleep(UNDO_RETRY_MS);
-	}
 }
 
 /* Count the names of an accepted request, except those that have changed since the plan. */

@@ -78,18 +78,12 @@ set_ended(struct http_call *call, bool is_ended)
 
 	if (!check_list(call, list))
 		return;
-	const struct owner owner = ended_list_owner(list);
-	const struct request_rr change = { .owner = owner_blob(&owner),
-		.type = TYPE_TXT,
-		.rclass = is_ended ? CLASS_IN : CLASS_NONE,
-		.rdata = blob_of_text("\5ended") };
-	struct submission *submission = submission_create();
-	submission->request.changes = &change;
-	submission->request.n_changes = 1;
-	if (http_decide(call, submission))
-		http_reply(
-		    call, 200, json_pack("{ss,sb}", "name", call->args[0], "ended", is_ended));
-	submission_destroy(submission);
+	http_change_create(call, CHANGE_INTERNAL);
+	http_change_add_txt(call, SECTION_UPDATE, ended_list_owner(list),
+	    is_ended ? CLASS_IN : CLASS_NONE, 0, "ended");
+	http_submit(call);
+	http_change_reply(
+	    call, 200, json_pack("{ss,sb}", "name", call->args[0], "ended", is_ended));
 }
 
 void

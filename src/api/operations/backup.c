@@ -83,14 +83,11 @@ http_set_backup_key(struct http_call *call)
 		    "expected %zu hexadecimal digits", 2 * sizeof key);
 		return;
 	}
-	const struct request_rr changes[] = {
-		{ .owner = backup_key_owner, .type = TYPE_BACKUP_KEY, .rclass = CLASS_ANY },
-		backup_key_change(key),
-	};
-	struct submission *submission = submission_create();
-	submission->request.changes = changes;
-	submission->request.n_changes = 2;
-	if (http_decide(call, submission))
-		http_reply(call, 204, NULL);
-	submission_destroy(submission);
+	http_change_create(call, CHANGE_INTERNAL);
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){
+		.owner = backup_key_owner, .type = TYPE_BACKUP_KEY, .rclass = CLASS_ANY });
+	http_change_add(call, SECTION_UPDATE, backup_key_change(key));
+	http_submit(call);
+	http_change_reply(call, 204, NULL);
 }

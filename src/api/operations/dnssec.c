@@ -255,14 +255,12 @@ http_command_dnssec(struct http_call *call)
 		return;
 	}
 	struct signing_command command = { .verb = commands[i].verb };
-	struct submission *submission = submission_create();
+	struct submission *submission = http_change_create(call, CHANGE_INTERNAL);
 	if (command.verb == SIGNING_ENABLE || command.verb == SIGNING_ROLL ||
 	    command.verb == SIGNING_ROLL_NOW)
 		sign_key_generate(
 		    &command.key, &engine_identity(engine)->zone, engine_secrets(engine));
 	signing_request(&submission->arena, &submission->request, &command);
-	sec_random(&submission->request.id, HASH_LEN);
-	if (http_decide(call, submission))
+	if (http_submit(call) || http_change_refuse(call))
 		http_get_dnssec(call);
-	submission_destroy(submission);
 }

@@ -184,13 +184,12 @@ http_transfer_leadership(struct http_call *call)
  * Build the request that changes the record of a registrar.
  * @param step describes the change. The caller sets its members `name`, `now` and `table`, and this
  * function adds `apex` and `before`.
- * @return a submission that the caller frees with submission_destroy, or NULL if the call has been
- * refused.
+ * @return false if the call has been refused.
  */
-static struct submission *
+static bool
 prepare_step(struct http_call *call, struct registrar_step step)
 {
-	struct submission *submission = submission_create();
+	struct submission *submission = http_change_create(call, CHANGE_INTERNAL);
 	struct engine_status now;
 	struct owner owner;
 	struct node before;
@@ -206,11 +205,7 @@ prepare_step(struct http_call *call, struct registrar_step step)
 		status = registrar_request(&submission->arena, &submission->request, &step);
 	}
 	sec_random(&submission->request.id, HASH_LEN);
-	if (status == OK)
-		return submission;
-	submission_destroy(submission);
-	http_fail(call, status, NULL);
-	return NULL;
+	return status == OK || http_fail(call, status, NULL);
 }
 
 /* Build and submit the request of prepare_step, and wait for the decision.
@@ -218,13 +213,7 @@ prepare_step(struct http_call *call, struct registrar_step step)
 static bool
 take_step(struct http_call *call, struct registrar_step step)
 {
-	struct submission *submission = prepare_step(call, step);
-
-	if (submission == NULL)
-		return false;
-	const bool is_done = http_decide(call, submission);
-	submission_destroy(submission);
-	return is_done;
+	return prepare_step(call, step) && (http_submit(call) || http_change_refuse(call));
 }
 
 /*
@@ -382,17 +371,14 @@ http_remove_member(struct http_call *call)
 	struct registrar_record now = row->record;
 	now.state = REGISTRAR_REMOVED;
 	struct registrar_step step = { .table = &cluster->members, .name = row->name, .now = &now };
-	struct submission *first = prepare_step(call, step);
-	if (first == NULL)
+	if (!prepare_step(call, step))
 		return;
-	(void)http_await(call, first);
-	step.is_record_only = first->status == OK && first->outcome.rcode != RCODE_NOERROR;
-	const char *why = first->outcome.reason.text;
-	if (first->status != OK)
-		http_fail(call, first->status, &first->outcome.reason);
+	step.is_record_only = !http_submit(call);
+	const struct reason why = call->change->submission.outcome.reason;
+	if (call->change->submission.status != OK)
+		http_change_refuse(call);
 	else if (!step.is_record_only || take_step(call, step))
-		reply_removed(call, step.is_record_only ? why : NULL);
-	submission_destroy(first);
+		reply_removed(call, step.is_record_only ? why.text : NULL);
 }
 
 /* --- upgrades */
@@ -420,16 +406,12 @@ http_finalize_upgrade(struct http_call *call)
 		return;
 	}
 	const uint8_t version = (uint8_t)(cluster->version + 1);
-	const struct request_rr changes[] = {
-		{ .owner = version_owner, .type = TYPE_CLUSTER_VERSION, .rclass = CLASS_ANY },
-		version_change(&call->arena, version),
-	};
-	struct submission *submission = submission_create();
-	submission->request.changes = changes;
-	submission->request.n_changes = 2;
-	sec_random(&submission->request.id, HASH_LEN);
-	if (http_decide(call, submission))
-		http_reply(
-		    call, 200, json_pack("{si,sb}", "cluster_version", version, "changed", true));
-	submission_destroy(submission);
+	http_change_create(call, CHANGE_INTERNAL);
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){
+		.owner = version_owner, .type = TYPE_CLUSTER_VERSION, .rclass = CLASS_ANY });
+	http_change_add(call, SECTION_UPDATE, version_change(&call->arena, version));
+	http_submit(call);
+	http_change_reply(
+	    call, 200, json_pack("{si,sb}", "cluster_version", version, "changed", true));
 }

@@ -10,14 +10,12 @@
  * Each function here that returns bool returns false if it has refused the call.
  */
 #include "api/routes.h"
-#include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/renewal.h"
 #include "model/key.h"
 #include "model/signing.h"
 #include "replica/service/service.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 enum { KEYS_PER_REQUEST = 1000 }; /* the most keys that one request seals again */
@@ -27,22 +25,16 @@ struct renewal {
 	struct service *service;
 	const struct cluster_secrets *known;
 	uint32_t version;
-	json_t *registrars;            /* the names of the members that get the new secrets */
-	struct submission *submission; /* the next request */
-	struct request_rr prereqs[KEYS_PER_REQUEST];
-	struct request_rr changes[2 * KEYS_PER_REQUEST];
-	uint64_t n_keys; /* how many keys have been sealed again */
+	json_t *registrars; /* the names of the members that get the new secrets */
+	uint64_t n_keys;    /* how many keys have been sealed again */
 };
 
-/* Submit the current request, wait for the decision, and begin an empty request. */
+/* Submit the call's request, and wait for the decision. */
 static bool
-decide(struct renewal *renewal)
+decide(struct http_call *call)
 {
-	const bool is_done = http_decide(renewal->call, renewal->submission);
-
-	submission_destroy(renewal->submission);
-	renewal->submission = submission_create();
-	return is_done;
+	call->change->is_bulk = true;
+	return http_submit(call) || http_change_refuse(call);
 }
 
 /* Add one copy of the new seal key to the request for each member, encrypted to that member's
@@ -52,7 +44,7 @@ static bool
 put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
     const struct cluster_secrets *fresh)
 {
-	struct submission *submission = renewal->submission;
+	struct submission *submission = &renewal->call->change->submission;
 	uint8_t wrapped[WRAPPED_KEY_LEN];
 
 	for (unsigned i = 0; i < members->n; i++) {
@@ -91,7 +83,7 @@ check_own_key(struct renewal *renewal, const struct registrar_table *members)
 static bool
 distribute_secrets(struct renewal *renewal)
 {
-	struct submission *submission = renewal->submission;
+	struct submission *submission = http_change_create(renewal->call, CHANGE_INTERNAL);
 	struct arena *arena = &submission->arena;
 	struct engine_cluster *cluster = arena_alloc(arena, sizeof *cluster);
 	struct secrets_record record;
@@ -114,7 +106,7 @@ distribute_secrets(struct renewal *renewal)
 	bool is_made = put_wrapped_keys(renewal, &cluster->members, &fresh);
 	sec_wipe(&fresh, sizeof fresh);
 	renewal->version = record.version;
-	if (!is_made || !decide(renewal))
+	if (!is_made || !decide(renewal->call))
 		return false;
 	return secrets_find(renewal->known, record.version) != NULL ||
 	    http_refuse(renewal->call, 500, ERROR_CODE_FAILED, NULL,
@@ -129,8 +121,7 @@ static enum status
 on_key(void *arg, struct blob owner, const struct node *node)
 {
 	struct renewal *renewal = arg;
-	struct submission *submission = renewal->submission;
-	struct request *request = &submission->request;
+	struct submission *submission = &renewal->call->change->submission;
 	uint8_t sealed[KEY_SEALED_MAX];
 	struct key_record key;
 	struct request replacement;
@@ -144,10 +135,10 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	    key_replace_request(&submission->arena, &replacement, &name, &key, node->rrsets);
 	if (status != OK)
 		return status;
-	renewal->prereqs[request->n_prereqs++] = replacement.prereqs[0];
-	renewal->changes[request->n_changes++] = replacement.changes[0];
-	renewal->changes[request->n_changes++] = replacement.changes[1];
-	return request->n_prereqs < KEYS_PER_REQUEST ? OK : ERR_CLOSED;
+	http_change_add(renewal->call, SECTION_PREREQ, replacement.prereqs[0]);
+	http_change_add(renewal->call, SECTION_UPDATE, replacement.changes[0]);
+	http_change_add(renewal->call, SECTION_UPDATE, replacement.changes[1]);
+	return submission->request.n_prereqs < KEYS_PER_REQUEST ? OK : ERR_CLOSED;
 }
 
 static bool
@@ -157,16 +148,15 @@ reseal_tsig_keys(struct renewal *renewal)
 	struct reason reason = { "" };
 
 	while (status == ERR_CLOSED) {
-		struct request *request = &renewal->submission->request;
+		struct request *request =
+		    &http_change_create(renewal->call, CHANGE_INTERNAL)->request;
 		status = service_walk(renewal->service, key_subtree(), on_key, renewal, &reason);
 		if (status != OK && request->n_prereqs < KEYS_PER_REQUEST)
 			return http_fail(renewal->call, status, NULL);
 		if (request->n_prereqs == 0)
 			break;
-		request->prereqs = renewal->prereqs;
-		request->changes = renewal->changes;
 		renewal->n_keys += request->n_prereqs;
-		if (!decide(renewal))
+		if (!decide(renewal->call))
 			return false;
 	}
 	return true;
@@ -179,15 +169,15 @@ reseal_dnssec_keys(struct renewal *renewal)
 
 	service_dnssec(renewal->service, &now);
 	for (unsigned i = 0; i < now.signing.n_keys; i++) {
-		struct submission *submission = renewal->submission;
 		const struct signing_key *key = &now.signing.keys[i];
 		struct signing_command command = { .verb = SIGNING_RESEAL, .key = *key };
 		if (!secret_reseal(command.key.sealed,
 			(struct blob){ key->sealed, sizeof key->sealed }, renewal->known))
 			continue;
+		struct submission *submission = http_change_create(renewal->call, CHANGE_INTERNAL);
 		signing_request(&submission->arena, &submission->request, &command);
 		renewal->n_keys++;
-		if (!decide(renewal))
+		if (!decide(renewal->call))
 			return false;
 	}
 	return true;
@@ -196,18 +186,15 @@ reseal_dnssec_keys(struct renewal *renewal)
 void
 http_renew_secrets(struct http_call *call)
 {
-	struct renewal *renewal = xcalloc(1, sizeof *renewal);
+	struct renewal renewal = { .call = call,
+		.service = call->service,
+		.known = call->serving->secrets,
+		.registrars = json_array() };
 
-	renewal->call = call;
-	renewal->service = call->service;
-	renewal->known = call->serving->secrets;
-	renewal->registrars = json_array();
-	renewal->submission = submission_create();
-	if (distribute_secrets(renewal) && reseal_tsig_keys(renewal) && reseal_dnssec_keys(renewal))
+	if (distribute_secrets(&renewal) && reseal_tsig_keys(&renewal) &&
+	    reseal_dnssec_keys(&renewal))
 		http_reply(call, 200,
-		    json_pack("{sI,sO,sI}", "version", (json_int_t)renewal->version, "registrars",
-			renewal->registrars, "keys", (json_int_t)renewal->n_keys));
-	submission_destroy(renewal->submission);
-	json_decref(renewal->registrars);
-	free(renewal);
+		    json_pack("{sI,sO,sI}", "version", (json_int_t)renewal.version, "registrars",
+			renewal.registrars, "keys", (json_int_t)renewal.n_keys));
+	json_decref(renewal.registrars);
 }

@@ -155,21 +155,22 @@ find(struct http_call *call, struct pin_walk *walk, uint64_t since, struct reaso
 	return service_walk(call->service, owner_blob(&subtree), visit_number, walk, reason);
 }
 
-/* Send a request, and destroy its submission.
+/* Submit the call's request.
  * @return false if that failed; the error has then been written to the stream. */
 static bool
-send_request(struct http_call *call, struct submission *submission)
+send_request(struct http_call *call)
 {
-	const struct outcome *outcome = &submission->outcome;
+	const struct submission *submission = &call->change->submission;
+	const char *why = submission->outcome.reason.text;
 
-	const bool is_done = http_await(call, submission);
-	const char *why = outcome->reason.text[0] != '\0' ? outcome->reason.text :
-							    status_text(submission->status);
-	if (!is_done)
-		(void)http_stream_json(call,
-		    json_pack("{ss,so}", "type", "error", "detail", http_string(why, strlen(why))));
-	submission_destroy(submission);
-	return is_done;
+	call->change->is_bulk = true;
+	if (http_submit(call))
+		return true;
+	if (why[0] == '\0')
+		why = status_text(submission->status);
+	(void)http_stream_json(
+	    call, json_pack("{ss,so}", "type", "error", "detail", http_string(why, strlen(why))));
+	return false;
 }
 
 /* Keep the undo of an earlier import from bringing back a PIN that would have been voided.
@@ -177,38 +178,31 @@ send_request(struct http_call *call, struct submission *submission)
 static bool
 mark_voiding(struct http_call *call)
 {
-	struct submission *submission = submission_create();
-	struct request_rr *changes = arena_alloc(&submission->arena, 2 * sizeof *changes);
-	uint8_t *rdata = arena_alloc(&submission->arena, 1 + sizeof(uint64_t));
+	uint8_t rdata[1 + sizeof(uint64_t)] = { sizeof(uint64_t) };
 
-	rdata[0] = sizeof(uint64_t);
 	put_u64(rdata + 1, service_history_last(call->service));
-	changes[0] = (struct request_rr){ pins_voided_owner, TYPE_TXT, CLASS_ANY, 0, { .len = 0 } };
-	changes[1] = (struct request_rr){ pins_voided_owner, TYPE_TXT, CLASS_IN, 0,
-		{ rdata, 1 + sizeof(uint64_t) } };
-	submission->request.changes = changes;
-	submission->request.n_changes = 2;
-	return send_request(call, submission);
+	http_change_create(call, CHANGE_INTERNAL);
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){ pins_voided_owner, TYPE_TXT, CLASS_ANY, 0, { .len = 0 } });
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){
+		pins_voided_owner, TYPE_TXT, CLASS_IN, 0, { rdata, sizeof rdata } });
+	return send_request(call);
 }
 
 /* Delete some secrets in one request. @return as send_request. */
 static bool
 void_batch(struct http_call *call, const struct secret *secrets, size_t n)
 {
-	struct submission *submission = submission_create();
-	struct request_rr *changes = arena_alloc(&submission->arena, n * sizeof *changes);
-
+	http_change_create(call, CHANGE_INTERNAL);
 	for (size_t i = 0; i < n; i++) {
 		const struct owner owner =
 		    subject_owner(secrets[i].subject, secrets[i].is_code ? "_code" : "_pin", "");
-		changes[i] = (struct request_rr){ .owner = arena_copy_blob(
-						      &submission->arena, owner_blob(&owner)),
-			.type = TYPE_TXT,
-			.rclass = CLASS_ANY };
+		http_change_add(call, SECTION_UPDATE,
+		    (struct request_rr){
+			owner_blob(&owner), TYPE_TXT, CLASS_ANY, 0, { .len = 0 } });
 	}
-	submission->request.changes = changes;
-	submission->request.n_changes = n;
-	return send_request(call, submission);
+	return send_request(call);
 }
 
 static void

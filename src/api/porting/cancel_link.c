@@ -170,6 +170,12 @@ http_read_link(struct http_call *call)
 		http_reply(call, 200, describe(link, call));
 }
 
+static void
+reply_canceled(struct http_call *call)
+{
+	http_change_reply(call, 200, describe(call->state, call));
+}
+
 void
 http_confirm_link(struct http_call *call)
 {
@@ -190,12 +196,12 @@ http_confirm_link(struct http_call *call)
 		    "it is too late to cancel the port: tell your carrier");
 		return;
 	}
-	http_change_create(call);
-	call->change->is_by_link = true;
+	http_change_create(call, CHANGE_BY_LINK);
 	snprintf(text, sizeof text, "id=%s", action_format(id, &link->token.order));
 	for (size_t i = 0; i < link->n_numbers; i++)
 		http_change_add_txt(call, SECTION_UPDATE,
 		    subject_owner(link->numbers[i], "_port", ""), CLASS_IN, 0, text);
 	link->has_ended = true;
-	http_change_submit(call, describe(link, call));
+	call->state = link;
+	http_submit_then(call, reply_canceled);
 }

@@ -360,7 +360,7 @@ http_port(struct http_call *call)
 	if (!add_claimant(call) || !add_note(call))
 		return;
 	edit->state = arena_copy(&call->arena, &view, sizeof view);
-	http_change_submit_then(call, reply_port);
+	http_submit_then(call, reply_port);
 }
 
 /* --- steps: approving, rejecting, canceling, postponing and activating an order */
@@ -386,7 +386,7 @@ refuse_step(struct http_call *call)
 	struct port_view view;
 
 	if (http_status_of(answer->error_code) == 503 || answer->advice != ADVICE_NONE)
-		http_change_reply(call, 0, NULL);
+		http_change_refuse(call);
 	else if (!port_view_of_path(&view, call))
 		return;
 	else if (answer->error_code == ERROR_CODE_NO_ORDER)
@@ -459,5 +459,5 @@ http_act_on_port(struct http_call *call)
 	if (is_forced && step.verb == VERB_APPROVE)
 		http_change_add_flag(call, "_force");
 	call->state = arena_copy(&call->arena, &step, sizeof step);
-	http_change_submit_then(call, reply_step);
+	http_submit_then(call, reply_step);
 }

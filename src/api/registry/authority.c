@@ -153,7 +153,6 @@ http_update_authority(struct http_call *call)
 {
 	char field[32];
 
-	http_change_create(call);
 	for (const struct member *at = members; at->name != NULL; at++) {
 		const json_t *value = json_object_get(call->body, at->name);
 		if (value == NULL)
@@ -167,6 +166,8 @@ http_update_authority(struct http_call *call)
 		change_member(call, at, json_string_value(value));
 	}
 	json_t *result = describe(call);
-	if (result != NULL)
-		http_change_submit(call, result);
+	if (result == NULL)
+		return;
+	http_submit(call);
+	http_change_reply(call, 200, result);
 }

@@ -273,16 +273,10 @@ add_setting(
 		KEY_SETTINGS_TEXT);
 }
 
-static void
-reply_created(struct http_call *call)
-{
-	http_change_reply(call, 201, describe_with_secret(call, call->state));
-}
-
 void
 http_create_key(struct http_call *call)
 {
-	struct key *key = call->state = arena_alloc(&call->arena, sizeof *key);
+	struct key *key = arena_alloc(&call->arena, sizeof *key);
 	const char *name = NULL;
 	const char *role = NULL;
 	const char *ocn = NULL;
@@ -317,22 +311,11 @@ http_create_key(struct http_call *call)
 		return;
 	if (key->record.role == ROLE_CARRIER)
 		carrier_create_if_unknown(call, key->record.ocn);
-	http_change_submit_then(call, reply_created);
+	http_submit(call);
+	http_change_reply(call, 201, describe_with_secret(call, key));
 }
 
 /* --- rotating */
-
-static void
-reply_rotated(struct http_call *call)
-{
-	const size_t n = json_array_size(json_object_get(call->body, "names"));
-	const struct key *keys = call->state;
-	json_t *items = json_array();
-
-	for (size_t i = 0; i < n; i++)
-		json_array_append_new(items, describe_with_secret(call, &keys[i]));
-	http_change_reply(call, 200, json_pack("{so}", "items", items));
-}
 
 void
 http_rotate_keys(struct http_call *call)
@@ -350,7 +333,7 @@ http_rotate_keys(struct http_call *call)
 		    "expected the names of 1 to %d keys", UPDATE_PINS_MAX);
 		return;
 	}
-	struct key *keys = call->state = arena_alloc(&call->arena, n * sizeof *keys);
+	struct key *keys = arena_alloc(&call->arena, n * sizeof *keys);
 	for (size_t i = 0; i < n; i++) {
 		if (!find(call, &keys[i], json_string_value(json_array_get(names, i))) ||
 		    !read_algorithm(call, &keys[i], algorithm))
@@ -368,7 +351,11 @@ http_rotate_keys(struct http_call *call)
 		if (!add_setting(call, &keys[i], "until", expires, "/expires"))
 			return;
 	}
-	http_change_submit_then(call, reply_rotated);
+	http_submit(call);
+	json_t *items = json_array();
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(items, describe_with_secret(call, &keys[i]));
+	http_change_reply(call, 200, json_pack("{so}", "items", items));
 }
 
 /* --- revoking */
@@ -410,9 +397,8 @@ add_revoked(json_t *names, struct blob events)
  * changeset, so it is complete even if the call is a retry. A dry run has no changeset, so its list
  * comes from its events. */
 static void
-reply_revoked(struct http_call *call)
+reply_revoked(struct http_call *call, const struct key *key)
 {
-	const struct key *key = call->state;
 	json_t *names = json_pack("[o]", http_dname(&key->name));
 	const struct transaction *transactions = NULL;
 	struct changeset_header header;
@@ -421,9 +407,8 @@ reply_revoked(struct http_call *call)
 
 	if (call->is_dry_run) {
 		add_revoked(names, call->change->submission.outcome.dry_events);
-	} else if (call->change->answer.rcode != RCODE_NOERROR ||
-	    service_changeset(call->service, call->change->submission.slot, &call->arena, &value) !=
-		OK ||
+	} else if (service_changeset(
+		       call->service, call->change->submission.slot, &call->arena, &value) != OK ||
 	    changeset_decode(&call->arena, &header, &transactions, &n, value) != OK) {
 		n = 0;
 	}
@@ -437,7 +422,7 @@ reply_revoked(struct http_call *call)
 void
 http_revoke_key(struct http_call *call)
 {
-	struct key *key = call->state = arena_alloc(&call->arena, sizeof *key);
+	struct key *key = arena_alloc(&call->arena, sizeof *key);
 	bool is_forced = false;
 
 	if (!http_parameter_flag(call, "force", &is_forced) || !find(call, key, call->args[0]))
@@ -445,5 +430,6 @@ http_revoke_key(struct http_call *call)
 	if (is_forced)
 		http_change_add_flag(call, "_force");
 	add_change(call, key, NULL);
-	http_change_submit_then(call, reply_revoked);
+	if (http_submit(call) || http_change_refuse(call))
+		reply_revoked(call, key);
 }

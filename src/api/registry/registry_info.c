@@ -123,10 +123,10 @@ http_update_registry(struct http_call *call)
 		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/country", COUNTRY_EXPECTED);
 		return;
 	}
-	http_change_create(call);
 	http_change_add(call, SECTION_UPDATE,
 	    (struct request_rr){ .owner = country_owner, .type = TYPE_ANY, .rclass = CLASS_ANY });
 	if (is_set)
 		http_change_add(call, SECTION_UPDATE, country_change(&call->arena, country));
-	http_change_submit(call, json_pack("{ss*}", "country", is_set ? country : NULL));
+	http_submit(call);
+	http_change_reply(call, 200, json_pack("{ss*}", "country", is_set ? country : NULL));
 }

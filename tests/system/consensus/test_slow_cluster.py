@@ -2,7 +2,6 @@
 the time; on a busy machine, which can keep it silent for longer, in one of some
 tries."""
 
-import os
 import unittest
 
 from fixtures import cluster_fixture, fixture, hosts
@@ -46,34 +45,13 @@ class SlowLines(unittest.TestCase):
 class SlowDisks(unittest.TestCase):
     """All disks take half a second a sync: a change waits for two."""
 
-    @staticmethod
-    def slow_down(registrar):
-        fixture.spawn(
-            [
-                fixture.tool("strace"),
-                "-f",
-                "-qq",
-                "-e",
-                "trace=fdatasync,fsync",
-                "-e",
-                "inject=fdatasync,fsync:delay_exit=500000",
-                "-p",
-                str(registrar.child.pid),
-            ],
-            os.devnull,
-        )
-        fixture.until(
-            "a tracer",
-            lambda: "TracerPid:\t0\n" not in open(f"/proc/{registrar.child.pid}/status").read(),
-        )
-
     def test_members_change(self):
         """One joins, votes, and is removed."""
         cluster = cluster_fixture.Cluster(3)
         self.addCleanup(lambda: [one.kill() for one in cluster.members])
         first = cluster.members[0]
         for one in cluster.members:
-            self.slow_down(one)
+            cluster_fixture.slow_down(one)
 
         def keeps_leader(name):
             leader = cluster.leader()
@@ -81,7 +59,7 @@ class SlowDisks(unittest.TestCase):
             new = cluster_fixture.registrar(name)
             new.ctl("join", "--invitation", invitation)
             new.launch()
-            self.slow_down(new)
+            cluster_fixture.slow_down(new)
             new.ctl("wait", "--timeout", 60)
             fixture.until("a voter", lambda: new.status()["role"] == "voter")
             first.ctl("member", "remove", name)

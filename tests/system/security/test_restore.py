@@ -1,7 +1,6 @@
 """The plan of a restore, its confirmation, and its requests. test_stolen_key.py has what it reverts."""
 
 import concurrent.futures
-import json
 import re
 import shutil
 import struct
@@ -531,44 +530,3 @@ class Outages(unittest.TestCase):
         )
         self.other.ctl(*self.words)
         self.assertEqual(self.other.ctl("export").stdout.count("JO"), 19999)
-
-
-@unittest.skipUnless(fixture.Options.is_long, "only with --long")
-class LostQuorum(unittest.TestCase):
-    """The quorum is lost halfway, for longer than a request waits."""
-
-    def setUp(self):
-        cluster = cluster_fixture.Cluster(2)
-        self.addCleanup(cluster.stop)
-        self.one, self.other = cluster.members
-        self.operator = api.operator(self.one)
-        thief = api.Client(
-            self.one, self.one.ctl("key", "add", "lost", "--role", "authority").stdout
-        )
-        for client, name in (self.operator, "JO"), (thief, "THIEF"):
-            text = f"number,ocn,cnam\n+12015540000..+12015544999,1510,{name}\n"
-            self.action = client.load("assignments=true", text)[-1]["action_id"]
-
-    def assert_finishes(self, body):
-        connection = self.operator.connect()
-        self.addCleanup(connection.close)
-        connection.request(
-            "POST", "/v1/undo", json.dumps(body), {"Content-Type": "application/json"}
-        )
-        lines = map(json.loads, connection.getresponse())
-        self.assertEqual(next(lines)["type"], "progress")
-        self.other.kill()
-        for _ in range(2):  # the second one is younger than the request that is under way
-            got = self.operator.call_once("PATCH", "/v1/numbers/+12015530000", {"cnam": "X"})
-            self.assertEqual(got.status, 503)
-        self.other.start()
-        self.assertTrue(list(lines)[-1]["ok"])
-        self.assertEqual(self.one.ctl("export").stdout.count("JO"), 5000)
-
-    def test_a_restore_waits_for_its_return(self):
-        body = {"key": "lost", "since": "2020-01-01"}
-        plan_id = self.operator.ok("POST", "/v1/undo", body)[-1]["plan_id"]
-        self.assert_finishes({**body, "confirm": plan_id})
-
-    def test_an_undo_waits_for_its_return(self):
-        self.assert_finishes({"action_id": self.action})
