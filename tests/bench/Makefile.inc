@@ -18,6 +18,7 @@ dist_check_SCRIPTS += \
 	tests/bench/run \
 	tests/bench/run-block \
 	tests/bench/run-builds \
+	tests/bench/run-changes \
 	tests/bench/run-cluster \
 	tests/bench/run-console \
 	tests/bench/run-country \
