@@ -163,7 +163,7 @@ class PlainHttp(unittest.TestCase):
         one = fixture.Registrar()
         one.init()
         source = f"{fixture.Options.top}/tests/system/fixtures/large_pages.c"
-        library = fixture.compile_c(source, one.directory, "-shared", "-fPIC")
+        library = fixture.compile_c(source, one.directory, "-D_GNU_SOURCE", "-shared", "-fPIC")
         one.launch({"LD_PRELOAD": f"{library} {os.environ.get('LD_PRELOAD', '')}"})
         self.addCleanup(one.stop)
         one.ctl("wait")

@@ -107,7 +107,9 @@ class Containers(unittest.TestCase):
         self.assertEqual(notifier.stop(), 0)
 
     def test_compose(self):
-        compose = yaml.safe_load((SAMPLES / "compose.yaml").read_text())
+        # Compose replaces a variable that is not set with its default.
+        text = re.sub(r"\$\{\w+:-([^}]*)\}", r"\1", (SAMPLES / "compose.yaml").read_text())
+        compose = yaml.safe_load(text)
         (network,) = compose["networks"]["default"]["ipam"]["config"]
         engine = Engine(self, network["gateway"], ipaddress.ip_network(network["ip_range"]).hosts())
         fixture.tool("caddy")
