@@ -75,15 +75,15 @@ on_done(struct submission *submission)
 	submission->arg = submission; /* answered */
 }
 
-enum { LONG_RDATA = 60000, LONG_MAX = 15 }; /* bytes; records */
+enum { LONG_RDATA = 60000, LONG_RECORDS_MAX = 15 }; /* bytes; records */
 
 /* Have n records of len bytes added at a name, each of another type. */
 static inline void
 fixture_add(struct engine *engine, const char *name, size_t n, size_t len)
 {
-	static uint8_t rdata[LONG_MAX][LONG_RDATA];
+	static uint8_t rdata[LONG_RECORDS_MAX][LONG_RDATA];
 	struct submission submission = { .done = on_done };
-	struct request_rr rrs[LONG_MAX];
+	struct request_rr rrs[LONG_RECORDS_MAX];
 	struct owner owner = { 0 };
 
 	assert_int_equal(owner_push(&owner, name, strlen(name)), OK);

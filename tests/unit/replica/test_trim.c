@@ -139,7 +139,7 @@ add_much(struct engine *engine, unsigned number)
 	char name[16];
 
 	snprintf(name, sizeof name, "n%u", number);
-	fixture_add_long(engine, name, LONG_MAX);
+	fixture_add_long(engine, name, LONG_RECORDS_MAX);
 }
 
 /* Add a slot after some time. */
