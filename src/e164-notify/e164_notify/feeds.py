@@ -38,10 +38,8 @@ class Feeds:
         return time.time() - min(self.read_at.values())
 
     def first_slot(self) -> int:
-        since, last = (
-            self.options.since,
-            self.registry.get("/v1/events", order="newest", limit=1)[1],
-        )
+        since = self.options.since
+        _, last = self.registry.get("/v1/events", order="newest", limit=1)
         if since is not None and not 0 <= since <= last:
             fail(f"--since {since}: expected a slot from 0 to {last}, the registrar's last")
         return (last if since is None else since) + 1

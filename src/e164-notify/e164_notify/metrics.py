@@ -27,7 +27,7 @@ def lines(outbox: Outbox, feeds: Feeds) -> Iterator[str]:
                 f'reason="{reason}"}} {outbox.dropped[channel, reason]}'
             )
     yield "# TYPE e164_notify_held_total counter"
-    yield f'e164_notify_held_total{{channel="sms"}} {outbox.held["sms"]}'
+    yield f'e164_notify_held_total{{channel="sms"}} {outbox.n_held}'
     yield "# TYPE e164_notify_unread_seconds gauge"
     yield f"e164_notify_unread_seconds {feeds.unread_seconds():.0f}"
 

@@ -63,7 +63,7 @@ class Outbox:
         self.lines = {channel: Line(queues.lanes(channel)) for channel in CHANNELS}
         self.strikes: collections.Counter[Queue] = collections.Counter()
         self.dropped: collections.Counter[tuple[Channel, str]] = collections.Counter()  # by reason
-        self.held: collections.Counter[Channel] = collections.Counter()
+        self.n_held = 0  # only an SMS gateway holds notices
         self.is_stopping = False
         with self.transaction():  # a restart often follows a repair
             for channel in CHANNELS:
@@ -164,17 +164,14 @@ class Outbox:
         except Held as held:
             log(f"{notice.channel} for event {notice.content['event']}: {held}")
             with self.changed:
-                self.held[notice.channel] += 1
+                self.n_held += 1
         except Exception as error:  # a gateway may send anything
             return error
         return None
 
     def report(self, queue: Queue, notice: Notice, error: Exception) -> None:
-        line, text, now = (
-            self.lines[queue.channel],
-            describe(error, queue.address),
-            time.monotonic(),
-        )
+        line, now = self.lines[queue.channel], time.monotonic()
+        text = describe(error, queue.address)
         if not isinstance(error, ChannelDown) or self.strikes[queue] >= STRIKES_MAX:
             log(f"{queue.channel} for event {notice.content['event']}: {text}; will retry")
         elif text != line.reported[0] or now >= line.reported[1] + REPORT_S:
@@ -262,7 +259,7 @@ class Outbox:
 
         def is_done() -> bool:
             return not self.attempts() and all(
-                line.pace.failing_for() > OUTAGE_S or not self.queues.n_due(channel, time.time())
+                line.pace.failing_for() > OUTAGE_S or not self.queues.has_due(channel, time.time())
                 for channel, line in self.lines.items()
             )
 

@@ -175,9 +175,8 @@ class Queues:
         )
         return [address for (address,) in rows]
 
-    def n_due(self, channel: Channel, now: float) -> int:
-        query = "SELECT count(*) FROM queue WHERE channel = ? AND due <= ?"
-        return int(self.value(query, channel, now))
+    def has_due(self, channel: Channel, now: float) -> bool:
+        return bool(self.value("SELECT 1 FROM queue WHERE channel = ? AND due <= ?", channel, now))
 
     def is_empty(self) -> bool:
         return not self.value("SELECT 1 FROM queue")

@@ -68,21 +68,16 @@ def seconds_of(retry_after: str) -> float | None:
         return None
 
 
-def request(
-    method: str, url: str, body: str | None, headers: dict[str, str], timeout_s: float = TIMEOUT_S
-) -> Reply:
-    """Send a request, and return the reply whatever its status. USER:PASSWORD@ in the URL
-    becomes basic authentication. Raise ChannelDown if the request cannot be sent."""
+def post(url: str, body: str, headers: dict[str, str], timeout_s: float = TIMEOUT_S) -> Reply:
+    """Post a body, which is JSON unless the headers say otherwise, and return the reply whatever
+    its status. USER:PASSWORD@ in the URL becomes basic authentication. Raise ChannelDown if the
+    request cannot be sent."""
     parts = urllib.parse.urlsplit(url)
     if parts.username is not None:
         login = urllib.parse.unquote_to_bytes(f"{parts.username}:{parts.password or ''}")
         headers = {**basic_login(login), **headers}
-    question = urllib.request.Request(
-        without_login(url),
-        None if body is None else body.encode(),
-        {"User-Agent": USER_AGENT, **headers},
-        method=method,
-    )
+    headers = {"User-Agent": USER_AGENT, "Content-Type": "application/json", **headers}
+    question = urllib.request.Request(without_login(url), body.encode(), headers)
     try:
         answer = OPENER.open(question, timeout=timeout_s)
     except urllib.error.URLError as error:
@@ -93,11 +88,6 @@ def request(
     with answer, contextlib.suppress(OSError, http.client.HTTPException):  # the status stands
         text = answer.read(REPLY_MAX).decode(errors="replace")
     return Reply(answer.status, text, seconds_of(answer.headers.get("Retry-After", "").strip()))
-
-
-def post(url: str, body: str, headers: dict[str, str], timeout_s: float = TIMEOUT_S) -> Reply:
-    """Post a body, which is JSON unless the headers say otherwise."""
-    return request("POST", url, body, {"Content-Type": "application/json", **headers}, timeout_s)
 
 
 def check(reply: Reply) -> None:
