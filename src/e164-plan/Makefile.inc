@@ -1,6 +1,3 @@
 EXTRA_DIST += src/e164-plan/README.md
 
 dist_bin_SCRIPTS += src/e164-plan/e164-plan
-
-plandir = $(workbookdir)
-dist_plan_DATA = src/workbook/e164_table.py

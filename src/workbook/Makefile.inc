@@ -1,10 +1,10 @@
 EXTRA_DIST += src/workbook/README.md
 
-# e164-plan finds the module relative to itself.
+# e164-plan finds the modules relative to itself.
 workbookdir = $(bindir)/../share/e164ctl
-dist_workbook_DATA = src/workbook/e164_workbook.py
+dist_workbook_DATA = src/workbook/e164_table.py src/workbook/e164_workbook.py
 
-# e164d and e164ctl contain its text.
+# e164d and e164ctl contain the text of e164_workbook.py.
 nodist_src_libcsv_a_SOURCES = src/csv/workbook_program.c
 CLEANFILES += src/csv/workbook_program.c
 src/csv/workbook_program.c: src/workbook/e164_workbook.py

@@ -1,8 +1,7 @@
 """Read a worksheet of an .xlsx workbook as rows of text, with openpyxl.
 
 As a program, this converts the workbook on standard input to CSV on standard output, within
-limits on memory and time. Its only argument, which is optional, names the worksheet. README.md
-describes how it reports a refusal."""
+limits on memory and time. README.md describes its arguments, and how it reports a refusal."""
 
 import contextlib
 import csv
