@@ -67,8 +67,13 @@ export function summarize(warnings, describe, totals = {}) {
 	});
 }
 
-// The warnings in the answer to a change, as sentences
-export const warningsOf = ({ warnings = [] }) => summarize(warnings, one => sentence(one.detail));
+// The warnings in the answers to changes, as sentences. Those with the code `forced` are left out,
+// because they repeat what the person has agreed to (ui/override.js).
+export function warningsOf(...answers) {
+	const warnings = answers.flatMap(answer => answer.warnings ?? []);
+	const news = warnings.filter(({ code }) => code !== 'forced');
+	return summarize(news, one => sentence(one.detail));
+}
 
 const BAD_NUMBER = t('This is not a valid number. Write it with + and country code.');
 export const ORDER_CLOSED = t(

@@ -23,26 +23,21 @@ export function goList(text) {
 // Add the items, or make dry runs. Returns those that are `done` and those that `failed`, and the
 // registrar's `answers`. A refused value is thrown instead, because it would fail every item.
 async function addItems(title, items, body, query) {
-	const answers = [];
 	let wrongValue;
-	async function add(some) {
+	function add(some) {
 		if (wrongValue) throw wrongValue;
 		const numbers = some.map(item => item.number);
-		await api.change('POST', 'numbers', { numbers, ...body }, { query }).then(
-			answer => answers.push(answer),
-			problem => {
-				if (COMMON_FIELDS.includes(problem.field)) wrongValue = problem;
-				throw problem;
-			},
-		);
+		return api.change('POST', 'numbers', { numbers, ...body }, { query }).catch(problem => {
+			if (COMMON_FIELDS.includes(problem.field)) wrongValue = problem;
+			throw problem;
+		});
 	}
 	const outcome = await inBatches(title, items, add, { lanes: 1 });
 	if (wrongValue && !outcome.done.length) throw wrongValue;
-	return { ...outcome, answers };
+	return outcome;
 }
 
-const warningsIn = answers =>
-	paragraphs(api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }));
+const warningsIn = answers => paragraphs(api.warningsOf(...answers));
 
 // Divide the items of a list into those `wanted`, each only once, and those `unread`.
 function splitByValidity(items) {

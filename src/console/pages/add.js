@@ -349,7 +349,7 @@ class AddForm {
 	}
 }
 
-// Returns the parts that are `done`, each with its `answer`, and those that `failed`. A single
+// Returns the parts that are `done`, their `answers`, and the parts that `failed`. A single
 // request gets no dry run: if its answer was lost, a dry run would refuse the retry.
 // Returns nothing if the person declines to force it. A range is never forced, because force for
 // one reserved number would also take those that are aging.
@@ -358,11 +358,11 @@ async function addAll(wanted, body) {
 	if (!isRange(item)) {
 		const title = t('Add {number} anyway?', { number: spell(item) });
 		const answer = await sendOrAsk(query => add(item, body, query), title, t('Add'));
-		return answer && { done: [{ number: item, answer }], failed: [] };
+		return answer && { done: [{ number: item }], answers: [answer], failed: [] };
 	}
 	const parts = wanted.parts.map(number => ({ number, count: numbersOf(number).length }));
-	const send = async ([part]) => (part.answer = await add(part.number, body));
-	if (parts.length === 1) return send(parts).then(() => ({ done: parts, failed: [] }));
+	const send = ([part]) => add(part.number, body);
+	if (parts.length === 1) return { done: parts, answers: [await send(parts)], failed: [] };
 	await dryRun(wanted, body);
 	const outcome = await inBatches(t('Adding numbers'), parts, send, { size: 1, lanes: 1 });
 	if (!outcome.done.length) throw new Problem(outcome.failed[0].why);
@@ -371,12 +371,10 @@ async function addAll(wanted, body) {
 
 // ---- the result
 
-async function showAdded(place, item, { done, failed }) {
+async function showAdded(place, item, { done, answers, failed }) {
 	// The numbers have been added, so a failed read must not hide that.
 	const explain = problem => html`<p>${wrong(problem.message)}</p>`;
 	const calls = await api.getNumber(numbersOf(done[0].number)[0]).then(callFacts, explain);
-	const answers = done.map(part => part.answer);
-	const warnings = answers.flatMap(answer => answer.warnings ?? []);
 	const names = { number: tel(item) };
 	// The next form must propose a new number.
 	history.replaceState(null, '', location.hash.replace(/\b(n|prefix)=[^&]*&?/g, ''));
@@ -385,7 +383,7 @@ async function showAdded(place, item, { done, failed }) {
 		failed.length
 			? t('Only a part of {number} is added', names)
 			: t('{number} is added', names),
-		html`${calls}${paragraphs(api.warningsOf({ warnings }))}${failures(t('Not added'), failed)}
+		html`${calls}${paragraphs(api.warningsOf(...answers))}${failures(t('Not added'), failed)}
 			<p class="buttons">
 				<button class="main" @click=${() => refresh()}>${t('Add another')}</button>
 				${numberLink(item, isRange(item) ? t('Show the numbers') : t('Open the number'), 'button')}

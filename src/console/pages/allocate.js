@@ -159,7 +159,6 @@ async function confirm(requests, what, values, onDone) {
 		);
 	const parts = [];
 	for (const numbers of requests) parts.push({ numbers, ...(await check(numbers, send)) });
-	const warnings = parts.flatMap(part => part.warnings ?? []);
 	const objections = parts.flatMap(part => part.objections ?? []);
 	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
 	const [verb, question, result] = wordsOf(reserved, names);
@@ -168,7 +167,7 @@ async function confirm(requests, what, values, onDone) {
 		extent,
 		effectOf(reserved),
 		requests.length > 1 && splitNote(),
-		...api.warningsOf({ warnings }),
+		...api.warningsOf(...parts),
 	];
 	const button = goAhead(verb, objections);
 	const sendPart = ([part]) => send(part.numbers, { force: !!part.objections });

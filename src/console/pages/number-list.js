@@ -59,7 +59,7 @@ import { renameMany } from '../ui/bulk-rename.js';
 import { addButton, failures, numberLink, state, usageBar } from '../ui/components.js';
 import { filterBar, searchField } from '../ui/filter.js';
 import { Grid } from '../ui/grid.js';
-import { goAhead, objectionList, objectionsIn, withoutForced } from '../ui/override.js';
+import { goAhead, objectionList, objectionsIn } from '../ui/override.js';
 import { grouped } from '../ui/preview.js';
 import { askReinstate } from '../ui/reinstate.js';
 import { askSameSubscriber, isRenamed } from '../ui/subscriber-change.js';
@@ -667,13 +667,12 @@ function conclude(text, { n, ids, notes, failed }) {
 // Send one request for each batch of the rows. `resultOf` says what was done, given its rows.
 async function bulk(rows, title, resultOf, request, options) {
 	const items = rows.map(({ number, kind }) => ({ number, kind }));
-	const answers = [];
-	const act = async some => answers.push(await request(some.map(item => item.number)));
-	const { done, failed } = await inBatches(title, items, act, options);
+	const act = some => request(some.map(item => item.number));
+	const { done, failed, answers } = await inBatches(title, items, act, options);
 	return conclude(resultOf(done), {
 		n: done.length,
 		ids: answers.map(answer => answer.action_id),
-		notes: api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }),
+		notes: api.warningsOf(...answers),
 		failed,
 	});
 }
@@ -758,7 +757,7 @@ export const agingNote = days =>
 			)
 		: t('There is no aging period here: others can allocate at once what you release.');
 
-const release = (numbers, query) =>
+export const release = (numbers, query) =>
 	api.change('POST', 'numbers/release', { numbers }, { query: { ...query, force: true } });
 
 // A function that releases some of the rows. It keeps the entry of a number that it could not
@@ -774,23 +773,20 @@ function releaser(rows) {
 			throw new Problem(t('It still routes a number that was not released.'));
 		const answer = await release(numbers);
 		refused = others;
-		return withoutForced(answer);
+		return answer;
 	};
 }
 
 // What the withdrawal of these blocks would override; nothing if the user stops the check
 async function objectionsTo(blocks) {
-	const objections = [];
-	async function check(some) {
-		const answer = await release(
+	const check = some =>
+		release(
 			some.map(item => item.number),
 			{ dry_run: true },
 		);
-		objections.push(...objectionsIn(answer));
-	}
 	const items = blocks.map(({ number }) => ({ number }));
-	const { isComplete } = await inBatches(t('Checking'), items, check, { lanes: 1 });
-	return isComplete && objections;
+	const { isComplete, answers } = await inBatches(t('Checking'), items, check, { lanes: 1 });
+	return isComplete && answers.flatMap(objectionsIn);
 }
 
 async function releaseMany(rows) {

@@ -71,11 +71,11 @@ import {
 } from '../ui/components.js';
 import { editor } from '../ui/editor.js';
 import { positionMap } from '../ui/map.js';
-import { goAhead, objectionList, objectionsIn, rehearse, withoutForced } from '../ui/override.js';
+import { goAhead, objectionList, objectionsIn, rehearse } from '../ui/override.js';
 import { askReinstate } from '../ui/reinstate.js';
 import { undoButton } from '../ui/undo.js';
 import { blockUse, listLink } from './block-use.js';
-import { agingNote, listAddress, needsAuthority, neighbors } from './number-list.js';
+import { agingNote, listAddress, needsAuthority, neighbors, release } from './number-list.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
 const EXTENSIONS_MAX = 5; // extensions shown in the summary
@@ -488,7 +488,7 @@ function askTransfer({ number, carrier: { ocn: from } }) {
 				async () =>
 					report(
 						t('{block} is transferred to {carrier}.', names),
-						withoutForced(await send({ force: !!objections })),
+						await send({ force: !!objections }),
 					),
 				'danger',
 			);
@@ -516,13 +516,11 @@ async function askRelease(num) {
 	const { number } = num;
 	const [verb, wanted] = [releaseVerb(num), spell(prefixOf(number))];
 	const numbers = [number];
-	const send = query =>
-		api.change('POST', 'numbers/release', { numbers }, { query: { ...query, force: true } });
-	const dryRun = await send({ dry_run: true });
+	const dryRun = await release(numbers, { dry_run: true });
 	const objections = objectionsIn(dryRun);
 	ask(
 		t('{verb} {object}?', { verb, object: spell(number) }),
-		html`${objectionList(objections)}${paragraphs(effectsOfRelease(num, withoutForced(dryRun)))}
+		html`${objectionList(objections)}${paragraphs(effectsOfRelease(num, dryRun))}
 			${mayPortOut(num) && portOutNote(numbers, num.carrier.ocn)}
 			${field({ label: t('Type {number} to confirm', { number: wanted }), name: 'again', type: 'tel', autofocus: true })}`,
 		goAhead(verb, objections),
@@ -535,10 +533,7 @@ async function askRelease(num) {
 					t('This is another number. Type {number}.', { number: wanted }),
 					'again',
 				);
-			report(
-				t('{number} is released.', { number: spell(number) }),
-				withoutForced(await send()),
-			);
+			report(t('{number} is released.', { number: spell(number) }), await release(numbers));
 		},
 		'danger',
 	);

@@ -137,7 +137,7 @@ function placeAll(orders, terms) {
 			});
 			if (proof.pin) wrongPins = 0;
 		} catch (problem) {
-			if (problem.code !== 'pin-wrong') throw (order.problem = problem);
+			if (problem.code !== 'pin-wrong') throw problem;
 			if (proof.pin) wrongPins++;
 			throw new Problem(wrongSecret(order.secret));
 		}

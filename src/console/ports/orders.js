@@ -242,11 +242,7 @@ async function takeAll(name, orders, body) {
 	const items = orders.map(({ id, numbers }) => ({ id, number: numbers[0] }));
 	async function one([item]) {
 		const query = { force: item.isForced };
-		const order = await api
-			.change('POST', `ports/${item.id}/${name}`, body, { query })
-			.catch(problem => {
-				throw (item.problem = problem);
-			});
+		const order = await api.change('POST', `ports/${item.id}/${name}`, body, { query });
 		if (order.state === 'failed')
 			throw new Problem(t('The port failed: {reason}.', { reason: reasonOf(order) }));
 	}

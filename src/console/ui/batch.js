@@ -55,13 +55,15 @@ function progressDialog(title, total, onClose) {
 
 // Call `act` with lists of at most `size` items, `lanes` calls at a time. The registrar refuses a
 // list as a whole, so a refused list is halved until the items at fault are found. Afterwards each
-// item has `why`, which is empty if it was done. The result `isComplete` unless the user stopped.
-// An item that stands for several numbers has their `count`.
+// item has `why`, which is empty if it was done, and a refused one has its `problem`. The result has
+// the `answers` of the calls that succeeded, and `isComplete` unless the user stopped. An item that
+// stands for several numbers has their `count`.
 export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
 	const waiting = []; // a stack: the last list is sent next
 	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
 	waiting.reverse();
 	for (const item of items) item.why = t('You stopped before this one was done.');
+	const answers = [];
 	let isStopped = false;
 	let outage, wake;
 	const progress = progressDialog(title, countOf(items), () => {
@@ -69,8 +71,9 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 		wake?.();
 	});
 
-	function finish(list, why) {
-		for (const item of list) item.why = why;
+	function finish(list, problem) {
+		const why = problem ? reasonFor(problem, list[0].number) : '';
+		for (const item of list) Object.assign(item, { why, problem });
 		progress.advance(countOf(list));
 	}
 
@@ -78,15 +81,15 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 		while (waiting.length && !outage && !isStopped) {
 			const list = waiting.pop();
 			try {
-				await act(list);
-				finish(list, '');
+				answers.push(await act(list));
+				finish(list);
 			} catch (problem) {
 				if (!(problem instanceof Problem)) throw problem;
 				if (problem instanceof Outage || problem.code === 'busy') {
 					outage = problem;
 					for (const item of list) item.why = problem.message;
 					waiting.push(list);
-				} else if (list.length === 1) finish(list, reasonFor(problem, list[0].number));
+				} else if (list.length === 1) finish(list, problem);
 				else waiting.push(list.slice(list.length >> 1), list.slice(0, list.length >> 1));
 			}
 		}
@@ -110,6 +113,7 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 	return {
 		done: items.filter(item => !item.why),
 		failed: items.filter(item => item.why),
+		answers,
 		isComplete: !waiting.length,
 	};
 }

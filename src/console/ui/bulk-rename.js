@@ -59,6 +59,6 @@ export async function renameMany(edits, choice, isDryRun) {
 		lines: done.map(item => lineOf(item, choice)),
 		failed: items.filter(item => item.why).map(({ number, why }) => ({ number, why })),
 		ids: answers.map(answer => answer.action_id),
-		notes: api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }),
+		notes: api.warningsOf(...answers),
 	};
 }

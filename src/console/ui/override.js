@@ -12,23 +12,15 @@ const CONFLICT = 409; // an invalid value can be forced too, but it should be co
 export const mayOverride = ({ status, advice }) =>
 	status === CONFLICT && advice?.parameter === 'force';
 
-const isForced = ({ code }) => code === 'forced';
-
-// The answer to a forced request, without the warnings that repeat what the person has agreed to
-export const withoutForced = answer => ({
-	...answer,
-	warnings: answer.warnings?.filter(warning => !isForced(warning)),
-});
-
 // What the answer to a forced dry run has overridden, as sentences
 export const objectionsIn = ({ warnings = [] }) =>
-	warnings.filter(isForced).map(({ detail }) => sentence(detail));
+	warnings.filter(({ code }) => code === 'forced').map(({ detail }) => sentence(detail));
 
 async function rehearseForced(send, refusal) {
 	if (!mayOverride(refusal)) throw refusal;
 	const answer = await send({ dry_run: true, force: true });
 	const objections = new Set([sentence(refusal.detail), ...objectionsIn(answer)]);
-	return { ...withoutForced(answer), objections: [...objections] };
+	return { ...answer, objections: [...objections] };
 }
 
 // Make a dry run. If the request needs force, the answer has the sentences `objections`, which the
@@ -60,5 +52,5 @@ export const sendOrAsk = (send, title, verb) =>
 			{ force: goAhead(verb, objections) },
 			'danger',
 		);
-		return choice && withoutForced(await send({ force: true }));
+		return choice && send({ force: true });
 	});

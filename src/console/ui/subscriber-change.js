@@ -11,7 +11,6 @@ import { LABELS, isPublic, ownValues, patchOf, readLines } from '../model/fields
 import { tel } from '../model/number-format.js';
 import { keepRanks, routeIn, withRoutes } from '../model/routes.js';
 import { may } from '../model/session.js';
-import { withoutForced } from './override.js';
 
 export const isRenamed = (row, { assignee }) =>
 	!!row.assignee && !!assignee && assignee !== row.assignee;
@@ -130,7 +129,7 @@ async function checkWithoutName(problem, send, { assignee, ...others }, query) {
 const sendForSame = (send, patch, query) =>
 	send(patch, query).catch(async problem => {
 		await checkWithoutName(problem, send, patch, query);
-		return withoutForced(await send(patch, { ...query, force: true }));
+		return send(patch, { ...query, force: true });
 	});
 
 // No patch can cancel a port code, so cancel the codes first, once a dry run has found no other
