@@ -27,6 +27,12 @@ export const atField = (field, member) => problem => {
 	throw problem;
 };
 
+// Make a `catch` handler that returns `value` in place of a refusal with this HTTP status.
+export const ifStatus = (status, value) => problem => {
+	if (problem.status !== status) throw problem;
+	return value;
+};
+
 const TIMEOUT_MS = 30000; // until the response headers arrive
 const READ_PAUSES_MS = [500];
 const CHANGE_PAUSES_MS = [500, 1000, 2000, 4000];
@@ -52,16 +58,18 @@ export function sentence(message, ...shown) {
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
+// How many numbers some warnings, lines or parts stand for. Without a `count`, each stands for one.
+export const totalOf = items => items.reduce((n, { count = 1 }) => n + count, 0);
+
 const WARNINGS_OF_CODE = 3;
 
 // Sentences for the first warnings of each code, and one that counts the rest. `totals` has the
 // count of each code if the registrar has not listed all warnings.
 export function summarize(warnings, describe, totals = {}) {
-	const sum = list => list.reduce((n, { count = 1 }) => n + count, 0);
 	const groups = Object.groupBy(warnings, warning => warning.code);
 	return Object.keys({ ...groups, ...totals }).flatMap(code => {
 		const shown = groups[code]?.slice(0, WARNINGS_OF_CODE) ?? [];
-		const n = (totals[code] ?? sum(groups[code])) - sum(shown);
+		const n = (totals[code] ?? totalOf(groups[code])) - totalOf(shown);
 		const rest = n ? [t('The warning {code} applies to {n} more.', { code, n })] : [];
 		return [...shown.map(describe), ...rest];
 	});

@@ -242,6 +242,13 @@ export function tel(number, block) {
 	return node;
 }
 
+// Several numbers or blocks, with commas between them
+export const telList = numbers => numbers.map((number, i) => [i > 0 && ', ', tel(number)]);
+
+// A `number` that is ready to be shown, and that stands for `n` others too
+export const andMore = (number, n) =>
+	n ? plural(n, '{number} and {n} more', '{number} and {n} more', { number }) : number;
+
 // The address of a number's page, or of the list of a range
 export const numberAddress = number =>
 	isRange(number) ? `#/numbers?q=${number}` : `#/numbers/${number}`;

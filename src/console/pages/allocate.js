@@ -30,6 +30,7 @@ import {
 	spell,
 	splitNote,
 	tel,
+	telList,
 } from '../model/number-format.js';
 import {
 	carrierName,
@@ -222,7 +223,7 @@ const endFields = (firstHint, lastHint) => [
 // Say how many numbers a range has, and which blocks it becomes.
 function extentOf(range, blocks) {
 	const numbers = figure(countIn(range));
-	const list = blocks.map((block, i) => [i > 0 && ', ', tel(block)]);
+	const list = telList(blocks);
 	return plural(
 		blocks.length,
 		'That is {numbers} numbers, in {n} block: {list}.',

@@ -1,8 +1,8 @@
 // The part of the overview that lists what a carrier should act on.
 import * as api from '../base/api.js';
-import { addressOf, day, figure, html, minute } from '../base/dom.js';
+import { addressOf, day, html, minute } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { prefixOf, spell } from '../model/number-format.js';
+import { andMore, prefixOf, spell } from '../model/number-format.js';
 import { carrierName, me, ownOcn } from '../model/session.js';
 import { deadlineOf } from '../ports/orders.js';
 import { subjectOf } from '../ui/certificate.js';
@@ -31,14 +31,8 @@ function readAttention() {
 	const since = new Date(api.now() - RECENT_DAYS * DAY_MS).toISOString().slice(0, 19) + 'Z';
 	return Promise.all([
 		readSome('ports', { direction: me.ocn && 'out', state: 'pending', brief: true }),
-		api.getAll('keys').catch(problem => {
-			if (problem.status !== 403) throw problem;
-			return [me];
-		}),
-		api.get(`carriers/${ownOcn()}`).catch(problem => {
-			if (problem.status !== 404) throw problem;
-			return {};
-		}),
+		api.getAll('keys').catch(api.ifStatus(403, [me])),
+		api.get(`carriers/${ownOcn()}`).catch(api.ifStatus(404, {})),
 		...['foreign-lrn', 'unused'].map(only => readSome('routes', { only })),
 		...['pin-wrong', 'port-failed', 'port-rejected', 'port-expired'].map(type =>
 			readSome('events', { type, since, order: 'newest' }),
@@ -49,11 +43,7 @@ function readAttention() {
 const groups = (items, name) => [...Map.groupBy(items, item => item[name]).values()];
 
 const orderLink = (id, first, count) =>
-	html`<a href=${`#/ports?id=${encodeURIComponent(id)}`}>${
-		count > 1
-			? t('{number} and {n} more', { number: spell(first), n: figure(count - 1) })
-			: spell(first)
-	}</a>`;
+	html`<a href=${`#/ports?id=${encodeURIComponent(id)}`}>${andMore(spell(first), count - 1)}</a>`;
 
 function requestRow(order) {
 	const time = minute(deadlineOf(order));
@@ -169,21 +159,15 @@ function attention([requests, keys, carrier, lostLrns, unused, pins, ...failures
 			t('More routing numbers outside your blocks'),
 		),
 		// The list has the newest first, so a truncated list lacks the nearest deadlines.
-		requests.isCut
-			? some(
-					[],
-					requestRow,
-					true,
-					'#/ports?state=pending&direction=out',
-					t('More than {n} port-out requests need an answer', { n }),
-				)
-			: some(
-					urgent,
-					requestRow,
-					false,
-					'#/ports?state=pending&direction=out',
-					t('All {n} port-out requests', { n }),
-				),
+		some(
+			requests.isCut ? [] : urgent,
+			requestRow,
+			requests.isCut,
+			'#/ports?state=pending&direction=out',
+			requests.isCut
+				? t('More than {n} port-out requests need an answer', { n })
+				: t('All {n} port-out requests', { n }),
+		),
 		some(
 			groups(failed, 'port'),
 			failureRow,

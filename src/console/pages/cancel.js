@@ -7,9 +7,9 @@ import { nameAndOcn } from '../model/session.js';
 import { outlookOf } from './subscriber.js';
 
 export async function cancelLink(_, token) {
-	const order = await api.get('cancellation', null, { 'E164-Link': token }).catch(problem => {
-		if (problem.status !== 404) throw problem;
-	});
+	const order = await api
+		.get('cancellation', null, { 'E164-Link': token })
+		.catch(api.ifStatus(404));
 	if (!order)
 		return html`<div><h1>${t('This link does not work')}</h1>
 			<p>${t('It is incomplete or has expired. To stop a port, tell your carrier at once.')}</p>

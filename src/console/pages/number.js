@@ -61,10 +61,10 @@ import {
 	chosenCarrier,
 	confirmButton,
 	historyList,
+	issueCode,
 	numberLink,
 	paragraphs,
 	report,
-	shownCode,
 	shownSecret,
 	state,
 	who,
@@ -409,12 +409,7 @@ const askCode = ({ number, carrier: holder, locks }) =>
 				${t('A code ports it all the same: ask the subscriber first.')}</p>
 			${carrierField(t('Carrier'), holder?.ocn)}`,
 		t('Create code'),
-		async ({ carrier }) => {
-			const ocn = chosenCarrier(carrier, holder?.ocn);
-			const made = await api.change('POST', 'port-codes', { numbers: [number], for: ocn });
-			refresh();
-			return shownCode(made, ocn);
-		},
+		({ carrier }) => issueCode(number, holder, carrier),
 	);
 
 const askPin = ({ number }) =>
@@ -444,7 +439,7 @@ function consequences({ warnings = [] }) {
 	const { stay = [], other } = Object.groupBy(warnings, ({ code }) =>
 		code === 'numbers-stay' ? 'stay' : 'other',
 	);
-	const n = stay.reduce((sum, { count = 1 }) => sum + count, 0);
+	const n = api.totalOf(stay);
 	const behind = n
 		? plural(
 				n,

@@ -1,7 +1,7 @@
 // The start page: of a carrier, of a registry with only one carrier, and of the authority of
 // several.
 import * as api from '../base/api.js';
-import { figure, html, minute, pageHeading, table } from '../base/dom.js';
+import { figure, html, isoDay, minute, pageHeading, table } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { actorOf } from '../model/events.js';
 import {
@@ -45,10 +45,7 @@ function liveCards(read, show) {
 // ---- reports
 
 // The last days as the reports count them, in UTC
-const lastDays = n =>
-	Array.from({ length: n }, (_, i) =>
-		new Date(api.now() - (n - 1 - i) * DAY_MS).toISOString().slice(0, 10),
-	);
+const lastDays = n => Array.from({ length: n }, (_, i) => isoDay(api.now() - (n - 1 - i) * DAY_MS));
 const shortDay = new Intl.DateTimeFormat(language, {
 	day: 'numeric',
 	month: 'short',

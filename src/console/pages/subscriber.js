@@ -21,10 +21,9 @@ import { carrierName, carriers, me, registry, signOut } from '../model/session.j
 import {
 	askCancelCode,
 	carrierField,
-	chosenCarrier,
 	contactLink,
 	historyList,
-	shownCode,
+	issueCode,
 } from '../ui/components.js';
 
 const WRONG_PIN = t(
@@ -192,15 +191,7 @@ function portTask({ number, carrier: holder, locks, frozen }) {
 			html`<p>${t('Choose your new carrier. You get a code for it. Give the code to that carrier, and it ports your number.')}</p>
 				${carrierField(t('New carrier'), holder?.ocn)}`,
 			t('Get the code'),
-			async ({ carrier }) => {
-				const ocn = chosenCarrier(carrier, holder?.ocn);
-				const made = await api.change('POST', 'port-codes', {
-					numbers: [number],
-					for: ocn,
-				});
-				refresh();
-				return shownCode(made, ocn);
-			},
+			({ carrier }) => issueCode(number, holder, carrier),
 		);
 	return task(
 		t('Port to another carrier'),

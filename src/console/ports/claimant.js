@@ -1,7 +1,8 @@
 // Who claims the numbers of an order, beside the subscribers that their holder has on record.
 import * as api from '../base/api.js';
 import { $, facts, figure, html, table } from '../base/dom.js';
-import { plural, t } from '../base/text.js';
+import { t } from '../base/text.js';
+import { andMore } from '../model/number-format.js';
 import { inBatches } from '../ui/batch.js';
 import { failures, numberLink } from '../ui/components.js';
 
@@ -24,18 +25,12 @@ async function subscribersOf(numbers) {
 		async ([item]) => Object.assign(item, await api.getNumber(item.number)),
 		{ size: 1 },
 	);
-	const groups = {};
-	for (const item of done) (groups[JSON.stringify([item.assignee, item.zip])] ??= []).push(item);
-	function cells([{ assignee, zip, number: first }, ...more]) {
-		const number = numberLink(first);
-		return [
-			shown(assignee, t('Not recorded')),
-			shown(zip, t('Not recorded')),
-			more.length
-				? plural(more.length, '{number} and {n} more', '{number} and {n} more', { number })
-				: number,
-		];
-	}
+	const groups = Object.groupBy(done, item => JSON.stringify([item.assignee, item.zip]));
+	const cells = ([{ assignee, zip, number }, ...more]) => [
+		shown(assignee, t('Not recorded')),
+		shown(zip, t('Not recorded')),
+		andMore(numberLink(number), more.length),
+	];
 	const heads = [t('Subscriber'), t('Postal code'), t('Numbers')];
 	return html`${table(t('Subscribers'), heads, Object.values(groups), cells)}
 		${failures(t('These could not be read'), failed)}`;

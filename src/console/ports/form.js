@@ -31,7 +31,7 @@ import { carrierField, chosenCarrier, formPage, sheetNote, who } from '../ui/com
 import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js';
 import { undoButton } from '../ui/undo.js';
 import { CLAIMANT } from './claimant.js';
-import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './orders.js';
+import { noteField, orderLink, outlookOf, readDue, stateOf, whenFields } from './orders.js';
 import { proofsOf } from './proofs.js';
 import { fillIn, keptValues, otherValuesOf, whatIsLost } from './repeat.js';
 
@@ -202,15 +202,6 @@ function coverage(items) {
 }
 
 function termsFields() {
-	const when = field({
-		label: t('When'),
-		name: 'when',
-		options: [
-			['now', t('As soon as it is confirmed')],
-			['later', t('At a due time')],
-		],
-		'@change': ({ target }) => ($('.due', target.form).hidden = target.value === 'now'),
-	});
 	const fields = [
 		{
 			label: t('Activation'),
@@ -263,7 +254,7 @@ function termsFields() {
 		},
 	];
 	const named = names => names.map(name => field(fields.find(one => one.name === name)));
-	return html`${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
+	return html`${whenFields(t('As soon as it is confirmed'))}
 		${named(['assignee', 'route'])}
 		<div class="claimant">${named(Object.keys(CLAIMANT))}</div>
 		<details><summary>${t('More fields')}</summary>

@@ -2,6 +2,7 @@
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import {
+	$,
 	addressOf,
 	ask,
 	choose,
@@ -16,7 +17,7 @@ import {
 import { language, plural, t } from '../base/text.js';
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
 import { LABELS, TEXT_FIELDS, fieldValue, shownRoute } from '../model/fields.js';
-import { spell, tel } from '../model/number-format.js';
+import { andMore, spell, tel, telList } from '../model/number-format.js';
 import { withRoutes } from '../model/routes.js';
 import {
 	OTHER,
@@ -64,12 +65,7 @@ export function stateOf(order) {
 		: state(...STATES[order.state]);
 }
 
-function titleOf(order) {
-	const [number, more] = [tel(order.numbers[0]), sizeOf(order) - 1];
-	return more
-		? plural(more, '{number} and {n} more', '{number} and {n} more', { number })
-		: number;
-}
+const titleOf = order => andMore(tel(order.numbers[0]), sizeOf(order) - 1);
 
 export const orderLink = order => html`<a href=${`#/ports?id=${order.id}`}>${titleOf(order)}</a>`;
 
@@ -126,7 +122,7 @@ export function outlookOf(order) {
 
 // ---- steps
 
-export const dueField = label =>
+const dueField = label =>
 	field({
 		label,
 		name: 'due',
@@ -136,6 +132,20 @@ export const dueField = label =>
 			zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
 		}),
 	});
+
+// The choice between `soon`, the text for a port without a due time, and a due time
+export function whenFields(soon) {
+	const when = field({
+		label: t('When'),
+		name: 'when',
+		options: [
+			['now', soon],
+			['later', t('At a due time')],
+		],
+		'@change': ({ target }) => ($('.due', target.form).hidden = target.value === 'now'),
+	});
+	return html`${when}<div class="due" hidden>${dueField(t('Due time'))}</div>`;
+}
 
 export const noteField = () =>
 	field({
@@ -211,12 +221,10 @@ const STEPS = {
 	},
 };
 
-const listOf = numbers => numbers.map((number, i) => [i > 0 && ', ', tel(number)]);
-
 // Which numbers of an open order their subscriber has locked; nothing if there are none
 function lockNote({ locked = [] }) {
 	const numbers =
-		locked.length > LOCKED_SHOWN ? titleOf({ numbers: locked }) : html`${listOf(locked)}`;
+		locked.length > LOCKED_SHOWN ? titleOf({ numbers: locked }) : html`${telList(locked)}`;
 	return (
 		locked.length > 0 && t('The subscriber has locked {numbers} against ports.', { numbers })
 	);
@@ -375,9 +383,7 @@ function valuesOf(order) {
 }
 
 export async function orderPage(id) {
-	const order = await api.get(`ports/${encodeURIComponent(id)}`).catch(problem => {
-		if (problem.status !== 404) throw problem;
-	});
+	const order = await api.get(`ports/${encodeURIComponent(id)}`).catch(api.ifStatus(404));
 	if (!order)
 		return html`<h1>${t('No such order')}</h1>
 		<p>${t('The link is incomplete, or the order is between other carriers.')}</p>`;

@@ -1,14 +1,14 @@
 // Numbers that leave for a carrier outside the registry (doc/guides/outside-ports.md).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { $, ask, field, formError, html, minute, submitting } from '../base/dom.js';
+import { ask, field, formError, html, minute, submitting } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { LABELS } from '../model/fields.js';
 import { parseNumber, tel } from '../model/number-format.js';
 import { OTHER, me } from '../model/session.js';
 import { reasonFor } from '../ui/batch.js';
 import { report } from '../ui/components.js';
-import { dueField, readDue } from './orders.js';
+import { readDue, whenFields } from './orders.js';
 
 const lrnField = value =>
 	field({
@@ -26,15 +26,6 @@ function readLrn({ lrn }) {
 // Record the port of some numbers of the carrier `from`, in one order.
 export function askPortOut(numbers, from) {
 	const n = numbers.length;
-	const when = field({
-		label: t('When'),
-		name: 'when',
-		options: [
-			['now', t('Now')],
-			['later', t('At a due time')],
-		],
-		'@change': ({ target }) => ($('.due', target.form).hidden = target.value === 'now'),
-	});
 	const which =
 		n > 1
 			? t('The first is {first}, and the last {last}.', {
@@ -68,7 +59,7 @@ export function askPortOut(numbers, from) {
 		plural(n, 'Port out {n} number', 'Port out {n} numbers'),
 		html`<p>${which}</p>
 			<p>${t('The port removes the route and the subscriber. A ported-out number is not offered to new subscribers.')}</p>
-			${lrnField()}${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
+			${lrnField()}${whenFields(t('Now'))}
 			${field({ label: t('Reference'), name: 'reference', hint: t('Optional') })}`,
 		t('Port out'),
 		send,

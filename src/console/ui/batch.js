@@ -1,6 +1,6 @@
 // Work on many numbers, with a dialog that shows the progress. If the registry fails or is busy
 // meanwhile, the work resumes by itself.
-import { Outage, Problem } from '../base/api.js';
+import { Outage, Problem, totalOf } from '../base/api.js';
 import { $, figure, html, openDialog } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { spell } from '../model/number-format.js';
@@ -11,8 +11,6 @@ const RETRY_MS = 2000;
 // The message of a Problem, with its number unless that is `shown` beside it
 export const reasonFor = ({ message, number }, shown) =>
 	number && number !== shown ? `${spell(number)}: ${message}` : message;
-
-const countOf = items => items.reduce((n, { count = 1 }) => n + count, 0);
 
 // The dialog opens only if the work takes a while, or with a warning.
 function progressDialog(title, total, onClose) {
@@ -66,7 +64,7 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 	const answers = [];
 	let isStopped = false;
 	let outage, wake;
-	const progress = progressDialog(title, countOf(items), () => {
+	const progress = progressDialog(title, totalOf(items), () => {
 		isStopped = true;
 		wake?.();
 	});
@@ -74,7 +72,7 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 	function finish(list, problem) {
 		const why = problem ? reasonFor(problem, list[0].number) : '';
 		for (const item of list) Object.assign(item, { why, problem });
-		progress.advance(countOf(list));
+		progress.advance(totalOf(list));
 	}
 
 	async function lane() {

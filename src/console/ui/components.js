@@ -154,14 +154,19 @@ export const shownSecret = (
 	<p>${note} ${t('It is not shown again.')}</p>
 	<p><button type="button" @click=${() => copy(secret)}>${t('Copy')}</button></p>`;
 
-export const shownCode = ({ code, expires }, ocn) =>
-	shownSecret(
+// Create the port code of a number for the carrier that `text` names (carrierField), and show it.
+export async function issueCode(number, holder, text) {
+	const ocn = chosenCarrier(text, holder?.ocn);
+	const { code, expires } = await change('POST', 'port-codes', { numbers: [number], for: ocn });
+	refresh();
+	return shownSecret(
 		code,
 		t('Give it to {carrier}. It works once, for that carrier only, until {time}.', {
 			carrier: who(ocn),
 			time: minute(expires),
 		}),
 	);
+}
 
 export function shownKey({ name, algorithm, secret }, note) {
 	const file = `${name}.key`;

@@ -74,9 +74,6 @@ export function warnings({ warning_counts: counts, new_carriers: added }, lines)
 		${paragraphs(api.summarize(lines.warning, problemOf, counts))}`;
 }
 
-// Count the numbers and blocks in lines. A line of a sheet's plan may stand for `count` of them.
-export const countNames = lines => lines.reduce((n, { count = 1 }) => n + count, 0);
-
 function describe(line) {
 	if (line.code === 'removed') return t('Release or removal');
 	const edits = editList(line, line.code !== 'added');
@@ -103,14 +100,9 @@ function whereOf({ number, count, line }) {
 
 // Group the lines that make the same change. Small groups come first, so an odd change stands out.
 export function grouped(lines) {
-	const groups = new Map();
-	for (const line of lines) {
-		const key = JSON.stringify([line.detail, line.changes, line.loses, line.objection]);
-		if (!groups.has(key)) groups.set(key, []);
-		groups.get(key).push(line);
-	}
-	return [...groups.values()]
-		.sort((a, b) => countNames(a) - countNames(b))
+	const keyOf = line => JSON.stringify([line.detail, line.changes, line.loses, line.objection]);
+	return [...Map.groupBy(lines, keyOf).values()]
+		.sort((a, b) => api.totalOf(a) - api.totalOf(b))
 		.map(alike => ({ ...alike[0], alike }));
 }
 
@@ -124,7 +116,7 @@ function pagedNumbers(alike) {
 	}
 	return html`<div>${shown}
 		<button type="button" data-more hidden=${alike.length <= GROUP_LINES} @click=${more}>
-			${t('Show more of {total}', { total: figure(countNames(alike)) })}</button></div>`;
+			${t('Show more of {total}', { total: figure(api.totalOf(alike)) })}</button></div>`;
 }
 
 // The lines of a plan, which may be `grouped`

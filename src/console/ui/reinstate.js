@@ -3,7 +3,7 @@
 import * as api from '../base/api.js';
 import { ask, html, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
-import { tel } from '../model/number-format.js';
+import { andMore, tel } from '../model/number-format.js';
 import { withRoutes } from '../model/routes.js';
 import { inBatches } from './batch.js';
 import { destinationOf, failures } from './components.js';
@@ -11,12 +11,9 @@ import { destinationOf, failures } from './components.js';
 function routeTable(routes) {
 	const groups = Map.groupBy(routes, route => JSON.stringify({ ...route, number: null }));
 	function cells([first, ...more]) {
-		const number = tel(first.number);
 		const { backup_route: backup } = withRoutes(first);
 		return [
-			more.length
-				? plural(more.length, '{number} and {n} more', '{number} and {n} more', { number })
-				: number,
+			andMore(tel(first.number), more.length),
 			[
 				destinationOf(first),
 				backup && html`<div>${t('If that fails')}: <bdi>${backup}</bdi></div>`,
