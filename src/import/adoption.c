@@ -15,8 +15,7 @@ next_holderless(struct owner *at, struct planner *planner, struct tn prefix)
 
 	while (view->next_below(view->arg, owner_blob(&top), owner_blob(at), at)) {
 		const struct blob name = owner_blob(at);
-		const enum name_kind kind = name_classify(name).kind;
-		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+		if (!name_is_subject(name_classify(name).kind))
 			continue;
 		if (numbering_is_holderless(planner_records(planner, name)))
 			return true;
@@ -100,8 +99,7 @@ find_target(struct target *out, struct planner *planner, struct subject_entry na
 	if (!planner_next_row(planner))
 		return false;
 	const struct row row = planner_row(planner, name);
-	const enum name_kind kind = name_classify(row.name).kind;
-	if (row.is_delete || (kind != NAME_NUMBER && kind != NAME_BLOCK))
+	if (row.is_delete || !name_is_subject(name_classify(row.name).kind))
 		return false;
 	target_find(out, planner, &row);
 	return true;

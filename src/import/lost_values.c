@@ -91,7 +91,7 @@ add_subtree(struct lost *lost, const struct transaction *taking, struct blob top
 		const struct name_change *change = &taking->changes[i];
 		const enum name_kind kind = name_classify(change->owner).kind;
 		bool is_known;
-		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
+		if (name_is_subject(kind))
 			add_removed(lost, change, numbering_before(&is_known, change).marked);
 		else if (kind != NAME_ENTRY)
 			add_removed(lost, change, 0);

@@ -153,13 +153,12 @@ static void
 plan_row(struct planner *planner, const struct row *row, bool is_last_stage)
 {
 	struct import *import = planner->import;
-	const enum name_kind kind = name_classify(row->name).kind;
 	struct target target;
 
 	require(!row->is_delete);
 	if (!zone_row_check_wildcard(planner, row))
 		return;
-	if (kind != NAME_NUMBER && kind != NAME_BLOCK) {
+	if (!name_is_subject(name_classify(row->name).kind)) {
 		const struct blob stored = planner_records(planner, row->name);
 		const struct row step = step_of_other_row(planner, row);
 		if (zone_row_check_routes(planner, row, stored) &&

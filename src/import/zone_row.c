@@ -126,7 +126,7 @@ needs_route(const struct view *view, struct arena *scratch, struct blob name)
 	const enum name_kind kind = name_classify(name).kind;
 	struct number_state state;
 
-	if (kind != NAME_BLOCK && kind != NAME_NUMBER)
+	if (!name_is_subject(kind))
 		return false;
 	arena_reset(scratch);
 	ensure(

@@ -15,7 +15,7 @@ aging_owner(struct owner *out, struct blob subject, struct blob date)
 	char digits[TN_DIGITS_MAX + 1];
 	size_t n = tn_digits(digits, class.tn);
 
-	require(class.kind == NAME_NUMBER || class.kind == NAME_BLOCK);
+	require(name_is_subject(class.kind));
 	require(date.len == DATE_LEN);
 	if (class.kind == NAME_BLOCK)
 		digits[n++] = '*';

@@ -27,7 +27,7 @@ has_member(const struct image_version *version, struct blob list)
 	image_walk_begin(&walk, version, WALK_STORED, apex, apex);
 	while (!is_found && image_walk_next(&walk)) {
 		const enum name_kind kind = name_classify(owner_blob(&walk.owner)).kind;
-		if (kind != NAME_NUMBER && kind != NAME_BLOCK && kind != NAME_ENTRY)
+		if (!name_has_numbering(kind))
 			continue;
 		arena_reset(&arena);
 		image_get(version, owner_blob(&walk.owner), &arena, &node);

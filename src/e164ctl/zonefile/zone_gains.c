@@ -75,7 +75,7 @@ zone_gains_add(struct zone_gains *gains, const struct row_record *record)
 {
 	const struct name_class name = name_classify(record->rr.owner);
 
-	if (name.kind != NAME_NUMBER && name.kind != NAME_BLOCK)
+	if (!name_is_subject(name.kind))
 		return;
 	const struct subject subject = { name.tn, name.kind == NAME_BLOCK };
 	const struct zone_fact fact = { subject_key(subject), category_of(&record->rr),

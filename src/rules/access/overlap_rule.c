@@ -83,8 +83,7 @@ check_one_below(struct validation *validation, struct write_set_name *subtree, s
 	if (status != OK || !write_set_has_explicit(&name))
 		return status;
 	enum name_kind kind = name_classify(owner).kind;
-	if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
-	    attribute_now(&name, ATTRIBUTE_AGING_UNTIL, &ocn))
+	if (name_is_subject(kind) && attribute_now(&name, ATTRIBUTE_AGING_UNTIL, &ocn))
 		return check_aging_below(validation, subtree, owner);
 	if (attribute_now(&name, ATTRIBUTE_RESERVED, &ocn))
 		return reservation_refuse(validation, subtree->change, subtree->owner, &name);

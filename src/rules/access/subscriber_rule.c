@@ -37,8 +37,7 @@ subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
 	case NAME_NUMBER:
 		return rr->rclass == CLASS_IN && is_attribute(rr, ATTRIBUTE_LOCK);
 	case NAME_WHOIS_NUMBER:
-		number->data += whois_subtree.len;
-		number->len -= whois_subtree.len;
+		*number = whois_subject(*number);
 		return is_attribute(rr, ATTRIBUTE_CONTACT) ||
 		    (rr->type == TYPE_TXT && rr->rclass == CLASS_NONE &&
 			blob_is(rr->rdata, "\7contact"));

@@ -96,8 +96,7 @@ reservation_warn_around(struct validation *validation)
 		struct write_set_name *name = write_set_peek(&validation->write_set, rr->owner);
 		if (name == NULL)
 			continue;
-		const enum name_kind kind = write_set_class(name)->kind;
-		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+		if (!name_is_subject(write_set_class(name)->kind))
 			continue;
 		const enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 		if (status != OK)

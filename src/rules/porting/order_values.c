@@ -22,8 +22,7 @@ orders_number_of(struct blob owner)
 {
 	switch (name_classify(owner).kind) {
 	case NAME_WHOIS_NUMBER:
-		return (
-		    struct blob){ owner.data + whois_subtree.len, owner.len - whois_subtree.len };
+		return whois_subject(owner);
 	case NAME_PIN:
 	case NAME_PORT:
 		return owner_parent(owner);

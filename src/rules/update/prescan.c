@@ -161,8 +161,7 @@ static enum status
 check_whois(struct validation *validation, size_t at)
 {
 	const struct blob owner = validation->request->changes[at].owner;
-	const struct blob public = { owner.data + whois_subtree.len,
-		owner.len - whois_subtree.len };
+	const struct blob public = whois_subject(owner);
 
 	if (name_classify(owner).kind == NAME_WHOIS_NUMBER)
 		return OK;
