@@ -89,18 +89,9 @@ account_is_subscriber(uint64_t account)
 bool
 account_find(struct blob *ocn, struct blob rrsets)
 {
-	struct rrset rrset;
-	struct blob rdata;
-
 	if (rrset_only(rrsets, TYPE_ACCOUNT_RECORD, ocn) == OK)
 		return ocn_is_valid(*ocn);
-	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
-		return false;
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (attribute_is(rdata, ATTRIBUTE_OCN, ocn))
-			return ocn_is_valid(*ocn);
-	}
-	return false;
+	return attribute_in(rrsets, ATTRIBUTE_OCN, ocn) && ocn_is_valid(*ocn);
 }
 
 struct blob

@@ -65,9 +65,7 @@ check_aging_below(struct validation *validation, struct write_set_name *subtree,
 	if (status == OK)
 		status = write_set_get(&name, &validation->write_set, owner);
 	if (status == OK)
-		status = holder_find(&last, &validation->write_set, name, NOW);
-	if (status == OK)
-		status = aging_find_last(&last, validation, name);
+		status = aging_find_holder(&last, validation, name, NOW);
 	if (status != OK || validation_acts_for(validation, last.ocn))
 		return status;
 	return aging_refuse(validation, subtree->change, owner);

@@ -104,8 +104,7 @@ check_whois(struct validation *validation, struct write_set_name *whois)
 	if (!attribute_before(whois, ATTRIBUTE_ASSIGNEE, &old_name) ||
 	    !attribute_now(whois, ATTRIBUTE_ASSIGNEE, &new_name) || blob_equal(old_name, new_name))
 		return OK;
-	owner = subject_owner((struct subject){ .tn = whois->class.tn }, "", "");
-	enum status status = write_set_get(&number, write_set, owner_blob(&owner));
+	enum status status = write_set_get(&number, write_set, whois_subject(whois->owner));
 	/* A port has its own rules for the data that follow the number. */
 	if (status != OK || whois->port.dropped_old_values || number->losing.len > 0 ||
 	    number->ported_with != NULL)

@@ -38,6 +38,11 @@ MUST_CHECK enum status aging_cancel(struct validation *validation, struct write_
 MUST_CHECK enum status aging_find_last(
     struct holder *holder, struct validation *validation, struct write_set_name *name);
 
+/* Like holder_find, but if the name itself is aging, find its last holder.
+ * @return see validation.h. */
+MUST_CHECK enum status aging_find_holder(struct holder *out, struct validation *validation,
+    struct write_set_name *name, enum moment moment);
+
 /*
  * Refuse a change at a number or block that is aging. Call this before the change is applied.
  *

@@ -92,9 +92,7 @@ refused_port_record(const struct validation *refused, const struct request *requ
 	if (status == OK)
 		status = write_set_get(&name, &clean.write_set, number);
 	if (status == OK)
-		status = holder_find(&holder, &clean.write_set, name, BEFORE);
-	if (status == OK)
-		status = aging_find_last(&holder, &clean, name);
+		status = aging_find_holder(&holder, &clean, name, BEFORE);
 	if (status != OK)
 		return status == ERR_REFUSED ? OK : status;
 	if (!ocn_is_valid(holder.ocn) || validation_acts_for(&clean, holder.ocn))
