@@ -130,15 +130,8 @@ check_whois(struct validation *validation, struct write_set_name *whois)
 enum status
 successor_rule_check(struct validation *validation)
 {
-	enum status status = OK;
-
 	if (validation->forces || validation->undo != NULL || validation->order != NULL ||
 	    validation->import == IMPORT_SYNC)
 		return OK;
-	for (struct write_set_name *name = validation->write_set.names;
-	    name != NULL && status == OK; name = name->next) {
-		if (name->is_written && write_set_class(name)->kind == NAME_WHOIS_NUMBER)
-			status = check_whois(validation, name);
-	}
-	return status;
+	return validation_each_of_kinds(validation, 1 << NAME_WHOIS_NUMBER, check_whois);
 }
