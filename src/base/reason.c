@@ -36,3 +36,9 @@ reason_set(struct reason *reason, const char *format, ...)
 	reason_vset(reason, format, args);
 	va_end(args);
 }
+
+const char *
+reason_text(const struct reason *reason, enum status status)
+{
+	return reason != NULL && reason->text[0] != '\0' ? reason->text : status_text(status);
+}

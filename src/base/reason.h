@@ -5,6 +5,8 @@
 #ifndef BASE_REASON_H
 #define BASE_REASON_H
 
+#include "base/status.h"
+
 #include <stdarg.h>
 
 enum { REASON_CAP = 480 }; /* bytes, with the final NUL */
@@ -24,5 +26,8 @@ void reason_set(struct reason *reason, const char *format, ...)
 /* Like reason_set, but takes a va_list. */
 void reason_vset(struct reason *reason, const char *format, va_list args)
     __attribute__((format(printf, 2, 0)));
+
+/* Return the text of a reason, or the status in words if the reason is empty or NULL. */
+const char *reason_text(const struct reason *reason, enum status status);
 
 #endif

@@ -29,8 +29,7 @@ tool_usage(const struct tool *tool, const char *format, ...)
 int
 tool_fail(enum status status, const struct reason *reason)
 {
-	fprintf(stderr, "e164ctl: %s\n",
-	    reason != NULL && reason->text[0] != '\0' ? reason->text : status_text(status));
+	fprintf(stderr, "e164ctl: %s\n", reason_text(reason, status));
 	if (status == ERR_NOT_RUNNING)
 		return EXIT_NOT_RUNNING;
 	return status == ERR_NO_QUORUM ? EXIT_NO_QUORUM : EXIT_REFUSED;

@@ -60,7 +60,7 @@ try_join(const struct conf *conf, const struct join_options *options, struct rea
 	struct reason why = { "" };
 
 	const enum status status = join_cluster(conf, options, &why);
-	const char *text = why.text[0] != '\0' ? why.text : status_text(status);
+	const char *text = reason_text(&why, status);
 	if (status == ERR_NOT_RUNNING || status == ERR_TIMED_OUT || status == ERR_CLOSED ||
 	    status == ERR_BUSY) {
 		log_reason(LOG_JOIN_WAITING, text);

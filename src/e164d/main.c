@@ -182,8 +182,7 @@ run(struct conf *conf, const struct arguments *arguments, char **argv)
 	if (status == OK)
 		status = server_run(conf, arguments, &must_restart, &reason);
 	if (status != OK)
-		log_reason(
-		    LOG_START_FAILED, reason.text[0] != '\0' ? reason.text : status_text(status));
+		log_reason(LOG_START_FAILED, reason_text(&reason, status));
 	if (status == OK && must_restart)
 		return restart(argv);
 	return status == OK ? EXIT_SUCCESS : EXIT_FAILURE;

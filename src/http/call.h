@@ -525,6 +525,9 @@ void http_change_add(struct http_call *call, enum request_section section, struc
 void http_change_add_txt(struct http_call *call, enum request_section section, struct owner owner,
     uint16_t rclass, uint32_t ttl, const char *text);
 
+/* Add a change that deletes an RRset. With TYPE_ANY, it deletes all RRsets of the name. */
+void http_change_delete(struct http_call *call, struct blob owner, uint16_t type);
+
 /* Add the prerequisite "_dryrun" or "_force". */
 void http_change_add_flag(struct http_call *call, const char *label);
 

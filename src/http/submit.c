@@ -103,6 +103,13 @@ http_change_add_txt(struct http_call *call, enum request_section section, struct
 }
 
 void
+http_change_delete(struct http_call *call, struct blob owner, uint16_t type)
+{
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){ .owner = owner, .type = type, .rclass = CLASS_ANY });
+}
+
+void
 http_change_add_flag(struct http_call *call, const char *label)
 {
 	struct owner owner = { .len = 0 };

@@ -100,11 +100,9 @@ import_request(struct request *request, const struct import *import, struct aren
 static const char *
 describe_outage(const struct import *import, const struct submission *submission)
 {
-	const char *text = submission->outcome.reason.text;
-
-	if (import_is_by_carrier(import) || text[0] == '\0')
+	if (import_is_by_carrier(import))
 		return status_text(submission->status);
-	return text;
+	return reason_text(&submission->outcome.reason, submission->status);
 }
 
 /* Tell the client what the import is waiting for. @return whether to go on waiting. */

@@ -281,7 +281,7 @@ remove_carrier(struct sender *sender, const struct task *task)
 	if (status != OK) {
 		restore_fail(sender->job, task->name, error_code_id(ERROR_CODE_FAILED),
 		    "cannot check whether it is still in use (%s): repeat the undo",
-		    use.text[0] != '\0' ? use.text : status_text(status));
+		    reason_text(&use, status));
 		return false;
 	}
 	if (use.text[0] == '\0')

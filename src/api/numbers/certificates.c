@@ -127,8 +127,7 @@ certificates_change(struct http_call *call, struct blob owner)
 	    json_array_size(list) > CARRIER_CERTIFICATES_MAX)
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/certificates",
 		    "expected a list of at most %d certificates", CARRIER_CERTIFICATES_MAX);
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ .owner = owner, .type = TYPE_CERT, .rclass = CLASS_ANY });
+	http_change_delete(call, owner, TYPE_CERT);
 	json_t *described = json_array();
 	for (size_t i = 0; i < json_array_size(list) && error == NULL; i++)
 		error = add_item(call, owner, json_array_get(list, i), described);

@@ -84,9 +84,7 @@ http_set_backup_key(struct http_call *call)
 		return;
 	}
 	http_change_create(call, CHANGE_INTERNAL);
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){
-		.owner = backup_key_owner, .type = TYPE_BACKUP_KEY, .rclass = CLASS_ANY });
+	http_change_delete(call, backup_key_owner, TYPE_BACKUP_KEY);
 	http_change_add(call, SECTION_UPDATE, backup_key_change(key));
 	http_submit(call);
 	http_change_reply(call, 204, NULL);

@@ -407,9 +407,7 @@ http_finalize_upgrade(struct http_call *call)
 	}
 	const uint8_t version = (uint8_t)(cluster->version + 1);
 	http_change_create(call, CHANGE_INTERNAL);
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){
-		.owner = version_owner, .type = TYPE_CLUSTER_VERSION, .rclass = CLASS_ANY });
+	http_change_delete(call, version_owner, TYPE_CLUSTER_VERSION);
 	http_change_add(call, SECTION_UPDATE, version_change(&call->arena, version));
 	http_submit(call);
 	http_change_reply(

@@ -161,13 +161,11 @@ static bool
 send_request(struct http_call *call)
 {
 	const struct submission *submission = &call->change->submission;
-	const char *why = submission->outcome.reason.text;
 
 	call->change->is_bulk = true;
 	if (http_submit(call))
 		return true;
-	if (why[0] == '\0')
-		why = status_text(submission->status);
+	const char *why = reason_text(&submission->outcome.reason, submission->status);
 	(void)http_stream_json(
 	    call, json_pack("{ss,so}", "type", "error", "detail", http_string(why, strlen(why))));
 	return false;
@@ -182,8 +180,7 @@ mark_voiding(struct http_call *call)
 
 	put_u64(rdata + 1, service_history_last(call->service));
 	http_change_create(call, CHANGE_INTERNAL);
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ pins_voided_owner, TYPE_TXT, CLASS_ANY, 0, { .len = 0 } });
+	http_change_delete(call, pins_voided_owner, TYPE_TXT);
 	http_change_add(call, SECTION_UPDATE,
 	    (struct request_rr){
 		pins_voided_owner, TYPE_TXT, CLASS_IN, 0, { rdata, sizeof rdata } });
@@ -198,9 +195,7 @@ void_batch(struct http_call *call, const struct secret *secrets, size_t n)
 	for (size_t i = 0; i < n; i++) {
 		const struct owner owner =
 		    subject_owner(secrets[i].subject, secrets[i].is_code ? "_code" : "_pin", "");
-		http_change_add(call, SECTION_UPDATE,
-		    (struct request_rr){
-			owner_blob(&owner), TYPE_TXT, CLASS_ANY, 0, { .len = 0 } });
+		http_change_delete(call, owner_blob(&owner), TYPE_TXT);
 	}
 	return send_request(call);
 }

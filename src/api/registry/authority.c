@@ -131,9 +131,7 @@ change_member(struct http_call *call, const struct member *member, const char *t
 {
 	const struct owner owner = member_owner(member);
 
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){
-		.owner = owner_blob(&owner), .type = TYPE_TXT, .rclass = CLASS_ANY });
+	http_change_delete(call, owner_blob(&owner), TYPE_TXT);
 	if (text == NULL)
 		return;
 	const size_t cap = strlen(text) + strlen(text) / UINT8_MAX + 1;

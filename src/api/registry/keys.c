@@ -168,9 +168,7 @@ add_change(struct http_call *call, const struct key *key, const char *text)
 	if (text != NULL)
 		http_change_add_txt(call, SECTION_UPDATE, owner, CLASS_IN, 0, text);
 	else
-		http_change_add(call, SECTION_UPDATE,
-		    (struct request_rr){
-			.owner = owner_blob(&owner), .type = TYPE_TXT, .rclass = CLASS_ANY });
+		http_change_delete(call, owner_blob(&owner), TYPE_TXT);
 }
 
 /* Derive a key's new secret from the call, and write it in base64. A retry of the call gets the

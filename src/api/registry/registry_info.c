@@ -123,8 +123,7 @@ http_update_registry(struct http_call *call)
 		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/country", COUNTRY_EXPECTED);
 		return;
 	}
-	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ .owner = country_owner, .type = TYPE_ANY, .rclass = CLASS_ANY });
+	http_change_delete(call, country_owner, TYPE_ANY);
 	if (is_set)
 		http_change_add(call, SECTION_UPDATE, country_change(&call->arena, country));
 	http_submit(call);

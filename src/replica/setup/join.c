@@ -414,7 +414,7 @@ join_cluster(const struct conf *conf, const struct join_options *options, struct
 	if (may_continue) {
 		const struct reason why = *reason;
 		reason_set(reason, "%.350s; run the same command again to continue",
-		    why.text[0] != '\0' ? why.text : status_text(status));
+		    reason_text(&why, status));
 	}
 	leave_directory(&joining);
 	return status;
