@@ -81,13 +81,12 @@ void stream_close(struct stream *stream);
 
 /*
  * Send one frame, blocking while the other end is slow. Small frames are
- * buffered; stream_flush, stream_receive and stream_close flush them.
+ * buffered; stream_receive and stream_close flush them.
  * @param body at most PEER_BODY_MAX bytes; copied.
  * @return OK; ERR_CLOSED (the other end is gone, or `stop` is readable);
  * ERR_TIMED_OUT (no progress for STREAM_STALL_MS).
  */
 MUST_CHECK enum status stream_send(struct stream *stream, enum peer_frame type, struct blob body);
-MUST_CHECK enum status stream_flush(struct stream *stream);
 
 /*
  * Wait for the next frame.

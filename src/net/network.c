@@ -7,7 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct network
+/* Return the network that contains an address and has the prefix length `bits`. */
+static struct network
 network_of(const struct net_address *address, unsigned bits)
 {
 	const struct blob host = net_address_host(address);

@@ -23,9 +23,6 @@ struct network_acl {
 	struct network networks[NETWORK_ACL_MAX];
 };
 
-/* Return the network that contains an address and has the prefix length `bits`. */
-struct network network_of(const struct net_address *address, unsigned bits);
-
 /* Parse "192.0.2.0/24", "2001:db8::/32" or a single address.
  * @return false if the text is invalid. */
 bool network_parse(struct network *out, const char *text);

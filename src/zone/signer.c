@@ -29,7 +29,8 @@ key_of(const struct hash *hash)
 	return key;
 }
 
-bool
+/* Look up a signature. @return false on a miss. */
+static bool
 signature_cache_get(
     const struct signature_cache *cache, const struct hash *hash, uint8_t out[RRSIG_SIGNATURE])
 {
@@ -54,7 +55,8 @@ signature_cache_get(
 	return false;
 }
 
-void
+/* Insert a signature, evicting another one if its set is full. */
+static void
 signature_cache_put(struct signature_cache *cache, const struct hash *hash,
     const uint8_t signature[RRSIG_SIGNATURE])
 {

@@ -49,14 +49,6 @@ struct signature_cache {
 	_Atomic uint64_t n_replaced;
 };
 
-/* Look up a signature. @return false on a miss. */
-bool signature_cache_get(
-    const struct signature_cache *cache, const struct hash *hash, uint8_t out[RRSIG_SIGNATURE]);
-
-/* Insert a signature, evicting another one if its set is full. */
-void signature_cache_put(struct signature_cache *cache, const struct hash *hash,
-    const uint8_t signature[RRSIG_SIGNATURE]);
-
 /* A request for one signature. */
 struct sign_job {
 	const struct signing_key *key;

@@ -42,7 +42,8 @@ find(const struct old_zone *old_zone, struct blob owner)
 	return NULL;
 }
 
-bool
+/* Whether the diff lists a name. */
+static bool
 old_zone_has(const struct old_zone *old_zone, struct blob owner)
 {
 	return find(old_zone, owner) != NULL;
@@ -101,7 +102,9 @@ find_next(const struct old_zone *old_zone, size_t i, bool is_cut, struct owner *
 		owner_set(out, listed->owner);
 }
 
-void
+/* Describe the name diff->sorted[i] as it was in the old zone.
+ * @param next a buffer for the name to which out->next will point. */
+static void
 old_zone_describe(
     const struct old_zone *old_zone, size_t i, struct signed_name *out, struct owner *next)
 {

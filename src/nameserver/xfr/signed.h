@@ -43,14 +43,6 @@ struct old_zone {
 	struct signed_zone zone; /* at the earlier serial */
 };
 
-/* Whether the diff lists a name. */
-bool old_zone_has(const struct old_zone *old_zone, struct blob owner);
-
-/* Describe the name diff->sorted[i] as it was in the old zone.
- * @param next a buffer for the name to which out->next will point. */
-void old_zone_describe(
-    const struct old_zone *old_zone, size_t i, struct signed_name *out, struct owner *next);
-
 /* The next thing to send. */
 enum signed_stage {
 	SIGNED_BEGIN, /* the first SOA */

@@ -14,7 +14,7 @@
 
 /*
  * Start aging a name and its extensions. Their records are moved to private names, where they are
- * saved (see aging_records).
+ * saved (model/aging.h).
  * @param name of kind NAME_NUMBER or NAME_BLOCK, not aging yet.
  * @param date the day on which the aging period ends.
  * @return see validation.h.
@@ -55,14 +55,6 @@ MUST_CHECK enum status aging_find_holder(struct holder *out, struct validation *
  */
 MUST_CHECK enum status aging_permit(
     struct validation *validation, struct write_set_name *name, bool is_ocn);
-
-/*
- * Get the private name that holds the records of an aging name.
- * @param date value of its aging-until=.
- * @return see validation.h.
- */
-MUST_CHECK enum status aging_records(struct write_set_name **out, struct validation *validation,
-    const struct write_set_name *name, struct blob date);
 
 /* Remove the saved records and the aging-until= of an aging name. @return see
  * validation.h. */
