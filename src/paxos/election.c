@@ -162,7 +162,7 @@ static void
 continue_to_lead(struct step *step)
 {
 	struct paxos *px = step->px;
-	bool is_voter = membership_votes(&px->membership, px->registrar);
+	bool is_voter = paxos_is_voter(px);
 
 	require(px->role == PAXOS_LEADER);
 	if (!quorum_answers(px) && !INJECTED(NEVER_STEPS_DOWN)) {

@@ -138,8 +138,7 @@ void
 leader_transfer(struct step *step, uint32_t successor)
 {
 	struct paxos *px = step->px;
-	bool is_alone =
-	    px->membership.n_voters == 1 && membership_votes(&px->membership, px->registrar);
+	bool is_alone = px->membership.n_voters == 1 && paxos_is_voter(px);
 
 	if (px->role != PAXOS_LEADER || is_alone)
 		return;

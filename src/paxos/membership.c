@@ -29,6 +29,12 @@ membership_votes(const struct paxos_membership *membership, uint32_t registrar)
 	return has_id(membership->voters, membership->n_voters, registrar);
 }
 
+bool
+paxos_is_voter(const struct paxos *px)
+{
+	return membership_votes(&px->membership, px->registrar);
+}
+
 static bool
 is_member(const struct paxos_membership *membership, uint32_t registrar)
 {

@@ -333,7 +333,7 @@ proposer_advance(struct step *step)
 		step_send_peers(step);
 		return;
 	}
-	if (!proposer_has_promises(px) || !membership_votes(&px->membership, px->registrar))
+	if (!proposer_has_promises(px) || !paxos_is_voter(px))
 		return;
 	if (px->role == PAXOS_PREPARING) {
 		px->role = PAXOS_LEADER;

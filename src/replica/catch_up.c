@@ -39,7 +39,7 @@ catch_up_due_ms(const struct catch_up *catch_up, const struct consensus *consens
 	if (catch_up->fetched_slot == applied_slot)
 		n_doubled = catch_up->n_empty_fetches < DOUBLED_MAX ? catch_up->n_empty_fetches :
 								      DOUBLED_MAX;
-	else if (is_awaited && !consensus_is_voter(consensus))
+	else if (is_awaited && !paxos_is_voter(&consensus->px))
 		return since_ms + AWAITED_PAUSE_MS;
 	return since_ms + ((uint64_t)PAUSE_MS << n_doubled);
 }

@@ -188,18 +188,6 @@ consensus_leader(const struct consensus *consensus)
 	return consensus_can_write(consensus) ? paxos_leader(&consensus->px) : 0;
 }
 
-bool
-consensus_is_voter(const struct consensus *consensus)
-{
-	const struct paxos *px = &consensus->px;
-
-	for (unsigned i = 0; i < px->membership.n_voters; i++) {
-		if (px->membership.voters[i] == px->registrar)
-			return true;
-	}
-	return false;
-}
-
 uint32_t
 consensus_unheard_leader(const struct consensus *consensus)
 {
@@ -214,7 +202,7 @@ consensus_unheard_leader(const struct consensus *consensus)
 		n_others += membership->voters[i] != leader &&
 		    consensus_is_connected(consensus, membership->voters[i]);
 	}
-	if (consensus_is_voter(consensus))
+	if (paxos_is_voter(px))
 		return px->now_ms < consensus->refused_ms + REFUSED_MS ? leader : 0;
 	/* A non-voting registrar holds no pre-vote, so it gets no refusals to go by. But if it
 	 * reaches a quorum besides the leader, the leader must be up: otherwise those voters would

@@ -86,9 +86,6 @@ bool consensus_can_write(const struct consensus *consensus);
 /* Return the leader's id, or 0 if no leader is known or this registrar cannot write. */
 uint32_t consensus_leader(const struct consensus *consensus);
 
-/* Whether the current membership counts this registrar among its voters. */
-bool consensus_is_voter(const struct consensus *consensus);
-
 /* Return the leader that other voters follow but this registrar cannot reach, or 0 if there is no
  * sign of one. */
 uint32_t consensus_unheard_leader(const struct consensus *consensus);
