@@ -122,7 +122,7 @@ cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *err
 			    error, reader, field, "the cell has a control character: remove it");
 	}
 	const struct cell_problem *problem = &reader->problems[reader->kinds[i]];
-	if (problem->is_set) {
+	if (problem->reason.text[0] != '\0') {
 		(void)cell_fail(error, reader, field, problem->reason.text);
 		error->advice = problem->advice;
 		return ERR_MALFORMED;

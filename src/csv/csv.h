@@ -49,9 +49,8 @@ enum cell_type {
 
 /* Why a column cannot read its cell of the current line. */
 struct cell_problem {
-	bool is_set;
+	struct reason reason; /* empty if it can */
 	enum advice advice;
-	struct reason reason;
 };
 
 #define CSV_NO_CARRIER                                                                             \

@@ -69,8 +69,6 @@ read_carrier(struct csv_reader *reader, struct field *field, struct cell_problem
 		return;
 	if (carrier_codes_read(ocn, reader->options.carriers, field->text, &problem->reason))
 		respell(&reader->table.line, field, ocn);
-	else
-		problem->is_set = true;
 }
 
 static void
@@ -92,7 +90,6 @@ read_date(struct csv_reader *reader, struct field *field, struct cell_problem *p
 		respell(&reader->table.line, field, date);
 		return;
 	}
-	problem->is_set = true;
 	problem->advice = reading == DATE_AMBIGUOUS ? ADVICE_DATES : ADVICE_NONE;
 	reason_set(&problem->reason, "%s", errors[reading]);
 }
@@ -129,7 +126,7 @@ void
 typed_read(struct csv_reader *reader)
 {
 	for (size_t i = 0; i < reader->n_fields; i++) {
-		reader->problems[reader->kinds[i]].is_set = false;
+		reader->problems[reader->kinds[i]].reason.text[0] = '\0';
 		reader->problems[reader->kinds[i]].advice = ADVICE_NONE;
 		if (reader->types[i] != CELL_TEXT && reader->table.line.fields[i].text.len > 0)
 			read_cell(reader, i);

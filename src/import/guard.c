@@ -91,23 +91,17 @@ guard_allows(struct guard *guard, const char *confirmed, struct reason *why)
 	return false;
 }
 
-static bool
-is_hexadecimal(const char *text)
-{
-	return hex_is_lower(blob_of_text(text));
-}
-
 bool
 plan_id_is_valid(const char *text)
 {
-	return strlen(text) == PLAN_HASH_DIGITS && is_hexadecimal(text);
+	return strlen(text) == PLAN_HASH_DIGITS && hex_is_lower(blob_of_text(text));
 }
 
 uint64_t
 plan_id_slot(const char *text)
 {
 	if (strlen(text) <= PLAN_HASH_DIGITS || strlen(text) >= PLAN_ID_TEXT ||
-	    !is_hexadecimal(text))
+	    !hex_is_lower(blob_of_text(text)))
 		return 0;
 	return strtoull(text + PLAN_HASH_DIGITS, NULL, 16);
 }

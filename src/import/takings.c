@@ -6,6 +6,7 @@
 #include "import/takings.h"
 
 #include "base/text.h"
+#include "replica/engine.h"
 #include "replica/service/service.h"
 
 #include <stdlib.h>
@@ -158,7 +159,7 @@ takings_list(struct subject_index *out, struct takings *takings, struct tn prefi
 		.visit = list_slot,
 		.arg = &listing };
 
-	enum status status = service_find_slots(import->call->service, &query);
+	enum status status = store_find_slots(engine_store(import->call->service->engine), &query);
 	if (status == OK)
 		status = listing.status;
 	if (status != OK && status != ERR_NOT_FOUND)

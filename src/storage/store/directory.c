@@ -382,9 +382,8 @@ directory_release(struct store *store)
  */
 
 enum {
-	BOOT_CAP = 64,                  /* bytes of the boot id, with NUL */
-	TEXT_CAP = 256,                 /* bytes of the file, with NUL */
-	PATH_CAP = STORE_PATH_CAP + 16, /* bytes with NUL */
+	BOOT_CAP = 64,  /* bytes of the boot id, with NUL */
+	TEXT_CAP = 256, /* bytes of the file, with NUL */
 };
 
 static const char running_name[] = "RUNNING";
@@ -396,13 +395,6 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const struct store *marked_store;
 static int marker_fd;
 static unsigned n_writes; /* writes of up to STORE_PAGE bytes that are in progress */
-
-static char *
-path_of(char out[PATH_CAP], const struct store *store, const char *name)
-{
-	snprintf(out, PATH_CAP, "%s/%s", store->directory, name);
-	return out;
-}
 
 /* Whether a file has changed after a time. */
 static bool
@@ -420,15 +412,15 @@ is_changed_after(const struct stat *info, const struct timespec *time)
 static bool
 describe_running(char out[TEXT_CAP], const struct store *store, const struct timespec *written)
 {
-	char path[PATH_CAP];
+	char path[FILE_PATH_CAP];
 	char boot[BOOT_CAP] = "";
 	struct stat records;
 	struct stat meta;
 	struct reason unused;
 	size_t len = 0;
 
-	if (stat(path_of(path, store, "records.db"), &records) != 0 ||
-	    stat(path_of(path, store, "meta.db"), &meta) != 0 ||
+	if (stat(file_path(path, store, "records.db"), &records) != 0 ||
+	    stat(file_path(path, store, "meta.db"), &meta) != 0 ||
 	    file_load(boot_path, boot, sizeof boot - 1, &len, &unused) != OK || len == 0)
 		return false;
 	snprintf(out, TEXT_CAP, "%ju %ju %ju %s", (uintmax_t)records.st_dev,
@@ -440,14 +432,14 @@ describe_running(char out[TEXT_CAP], const struct store *store, const struct tim
 bool
 running_marker_is_valid(const struct store *store)
 {
-	char path[PATH_CAP];
+	char path[FILE_PATH_CAP];
 	char text[TEXT_CAP] = "";
 	char expected[TEXT_CAP];
 	struct stat info;
 	struct reason unused;
 	size_t len = 0;
 
-	path_of(path, store, running_name);
+	file_path(path, store, running_name);
 	return stat(path, &info) == 0 &&
 	    file_load(path, text, sizeof text - 1, &len, &unused) == OK &&
 	    describe_running(expected, store, &info.st_mtim) && strcmp(text, expected) == 0;
@@ -466,14 +458,14 @@ set_time(void)
 void
 running_marker_create(const struct store *store)
 {
-	char path[PATH_CAP];
-	char final[PATH_CAP];
+	char path[FILE_PATH_CAP];
+	char final[FILE_PATH_CAP];
 	char text[TEXT_CAP];
 
 	if (!describe_running(text, store, NULL))
 		return;
-	path_of(path, store, "RUNNING.new");
-	path_of(final, store, running_name);
+	file_path(path, store, "RUNNING.new");
+	file_path(final, store, running_name);
 	pthread_mutex_lock(&lock);
 	if (marked_store == NULL) {
 		marker_fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
@@ -489,14 +481,14 @@ running_marker_create(const struct store *store)
 void
 running_marker_remove(const struct store *store)
 {
-	char path[PATH_CAP];
+	char path[FILE_PATH_CAP];
 
 	pthread_mutex_lock(&lock);
 	if (marked_store == store) {
 		(void)close(marker_fd);
 		marked_store = NULL;
 	}
-	(void)unlink(path_of(path, store, running_name));
+	(void)unlink(file_path(path, store, running_name));
 	pthread_mutex_unlock(&lock);
 }
 
