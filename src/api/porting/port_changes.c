@@ -430,7 +430,7 @@ http_act_on_port(struct http_call *call)
 {
 	struct order_command step = { .verb = VERB_APPROVE };
 	const char *due = NULL;
-	bool is_forced;
+	bool is_forced = false;
 
 	while (step.verb <= VERB_ACTIVATE && strcmp(verbs[step.verb].name, call->args[1]) != 0)
 		step.verb++;
