@@ -45,6 +45,8 @@ let clockOffset = 0;
 // The registrar's time. The clock of this computer may be wrong.
 export const now = () => Date.now() + clockOffset;
 
+export const DAY_MS = 24 * 3600 * 1000;
+
 // The Idempotency-Key of each change whose result is unknown, so that the person's own retry uses
 // the same key. Once the page shows the current state, the same request is a new change.
 const unanswered = new Map();

@@ -10,7 +10,6 @@ import { carrierAddress, numberLink, state } from '../ui/components.js';
 import { EXPIRY_DAYS } from '../ui/keys.js';
 import { live } from '../ui/live.js';
 
-const DAY_MS = 24 * 3600 * 1000;
 const REFRESH_MS = 30 * 1000;
 const RECENT_DAYS = 7; // for failed ports and wrong PINs
 const READ_MAX = 200; // items of one kind
@@ -28,7 +27,7 @@ async function readSome(path, query) {
 }
 
 function readAttention() {
-	const since = new Date(api.now() - RECENT_DAYS * DAY_MS).toISOString().slice(0, 19) + 'Z';
+	const since = new Date(api.now() - RECENT_DAYS * api.DAY_MS).toISOString().slice(0, 19) + 'Z';
 	return Promise.all([
 		readSome('ports', { direction: me.ocn && 'out', state: 'pending', brief: true }),
 		api.getAll('keys').catch(api.ifStatus(403, [me])),
@@ -95,7 +94,7 @@ function needsRenewal({ expires }, all) {
 	const end = Date.parse(expires);
 	const takesOver = next =>
 		Date.parse(next.expires) > end && Date.parse(next.not_before) <= Math.max(end, api.now());
-	return end - api.now() < EXPIRY_DAYS * DAY_MS && !all.some(takesOver);
+	return end - api.now() < EXPIRY_DAYS * api.DAY_MS && !all.some(takesOver);
 }
 
 const pinRow = ([{ number, time }]) => [
@@ -145,7 +144,7 @@ function attention([requests, keys, carrier, lostLrns, unused, pins, ...failures
 		.filter(event => event.to === ownOcn())
 		.sort((a, b) => b.slot - a.slot);
 	const expiring = keys
-		.filter(key => Math.abs(Date.parse(key.expires) - api.now()) < EXPIRY_DAYS * DAY_MS)
+		.filter(key => Math.abs(Date.parse(key.expires) - api.now()) < EXPIRY_DAYS * api.DAY_MS)
 		.sort((a, b) => a.expires.localeCompare(b.expires));
 	const guessed = pins.items.filter(event => event.by !== ownOcn());
 	const n = urgent.length;

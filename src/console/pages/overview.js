@@ -22,7 +22,6 @@ import { whatHappened } from './history.js';
 import { heldOf, poolCells, poolHeads } from './pools.js';
 import { SUSPICIONS, readSuspects, suspects } from './port-report.js';
 
-const DAY_MS = 24 * 3600 * 1000;
 const CHANGES_MS = 30 * 1000;
 const REPORT_MS = 5 * 60 * 1000;
 const PERIODS = [7, 30, 90]; // days
@@ -45,7 +44,8 @@ function liveCards(read, show) {
 // ---- reports
 
 // The last days as the reports count them, in UTC
-const lastDays = n => Array.from({ length: n }, (_, i) => isoDay(api.now() - (n - 1 - i) * DAY_MS));
+const lastDays = n =>
+	Array.from({ length: n }, (_, i) => isoDay(api.now() - (n - 1 - i) * api.DAY_MS));
 const shortDay = new Intl.DateTimeFormat(language, {
 	day: 'numeric',
 	month: 'short',

@@ -18,7 +18,7 @@ const month = new Intl.DateTimeFormat(language, {
 	year: 'numeric',
 	timeZone: 'UTC',
 });
-const SOON_MS = 365 * 24 * 3600 * 1000;
+const SOON_MS = 365 * api.DAY_MS;
 
 function exhaustion({ available, exhaust_date: date }) {
 	if (available === 0) return state('wrongly', t('Now'));

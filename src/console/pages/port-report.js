@@ -25,7 +25,6 @@ const SHOWN_MAX = 5;
 // A mistyped account number gets one order rejected, and perhaps its repetition too. That must not
 // make suspects of two carriers, however many numbers the order had.
 const SUSPECT_ORDERS_MIN = 3;
-const DAY_MS = 24 * 3600 * 1000;
 const USUAL_DAYS = 30;
 const OUTCOMES = { ...STATES, refused: ['wrongly', t('Refused')], undone: ['none', t('Undone')] };
 const PARTIES = {
@@ -152,7 +151,7 @@ async function reportTable(values) {
 }
 
 export async function portReport(query) {
-	const since = dayIn(query, 'since') || isoDay(api.now() - (USUAL_DAYS - 1) * DAY_MS);
+	const since = dayIn(query, 'since') || isoDay(api.now() - (USUAL_DAYS - 1) * api.DAY_MS);
 	const holders = [...carriers.values()].map(one => [one.ocn, nameAndOcn(one)]);
 	const fields = [
 		!ownOcn() && {

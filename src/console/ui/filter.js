@@ -1,11 +1,10 @@
 // The filter above a list. All lists have the same kind: labeled fields in a row, and no button,
 // because the list follows what is typed or chosen.
-import { Problem } from '../base/api.js';
+import { DAY_MS, Problem } from '../base/api.js';
 import { announceShown, field, html } from '../base/dom.js';
 import { t } from '../base/text.js';
 
 const TYPING_MS = 200;
-const DAY_MS = 24 * 60 * 60 * 1000;
 
 // The field for a search text, which the shortcut / reaches
 export const searchField = (name, placeholder, value, more) =>

@@ -7,7 +7,6 @@ import { carriers, me, readCarriers, registry } from '../model/session.js';
 import { carrierAddress, confirmButton, paragraphs, shownKey, state } from './components.js';
 import { sortedTable } from './sorted-table.js';
 
-const DAY_MS = 24 * 3600 * 1000;
 export const EXPIRY_DAYS = 30; // days of warning before a key or certificate expires
 const TERM_MIN_DAYS = 90; // the shortest term that a rotation suggests
 
@@ -102,9 +101,9 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 // The last day of a rotated key: the same term again, but not beyond `limit`
 function nextExpiry({ created, expires }, limit) {
 	if (!expires) return;
-	const term = Math.max(Date.parse(expires) - Date.parse(created), TERM_MIN_DAYS * DAY_MS);
+	const term = Math.max(Date.parse(expires) - Date.parse(created), TERM_MIN_DAYS * api.DAY_MS);
 	// The day ends in the browser's time zone, up to two days after it begins in UTC.
-	const end = Math.min(api.now() + term, limit ? Date.parse(limit) - 2 * DAY_MS : Infinity);
+	const end = Math.min(api.now() + term, limit ? Date.parse(limit) - 2 * api.DAY_MS : Infinity);
 	if (end > Math.max(Date.parse(expires), api.now())) return isoDay(end);
 }
 
@@ -166,7 +165,7 @@ const rightsOf = key => RIGHTS[key.scope] ?? ROLES[key.role];
 function expiryOf({ expires }) {
 	if (!expires) return t('Never');
 	const left = Date.parse(expires) - api.now();
-	if (left >= EXPIRY_DAYS * DAY_MS) return day(expires);
+	if (left >= EXPIRY_DAYS * api.DAY_MS) return day(expires);
 	return state(left < 0 ? 'wrongly' : 'aging', day(expires));
 }
 
