@@ -181,10 +181,3 @@ tls_port_start(
 		log_ready(tls, conf);
 	return status;
 }
-
-void
-tls_port_close(struct tls *tls)
-{
-	if (tls->context != NULL)
-		tls_close(tls);
-}

@@ -22,12 +22,11 @@ MUST_CHECK enum status tls_port_certify_secondary(struct serving *serving, struc
 /*
  * Load the server's key, and the operator's certificate chain. Does nothing without listen.tls or
  * listen.https.
- * @param tls initially zeroed; pass it to tls_port_close after net_stop.
+ * @param tls initially zeroed; pass it to tls_close after net_stop.
  * @return OK; as tls_open and tls_chain_load, with reason.
  */
 MUST_CHECK enum status tls_port_open(
     struct tls *tls, const struct conf *conf, struct reason *reason);
-void tls_port_close(struct tls *tls);
 
 /* Start listening. Does nothing without listen.tls.
  * @return as net_start_tls. */

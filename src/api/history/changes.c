@@ -316,7 +316,6 @@ read_listing(struct listing *out, struct http_call *call)
 	struct engine_status now = { .serial = 0 };
 	uint64_t first = 1;
 
-	*out = (struct listing){ .items = NULL };
 	if (!history_paging_read(&out->paging, call) ||
 	    !http_parameter_since(call, &out->since_ms) ||
 	    (number != NULL && !http_read_subject(call, number, NULL)))
@@ -375,12 +374,15 @@ http_list_changes(struct http_call *call)
 			status = add_slot(listing, call->service);
 	}
 	arena_fini(&listing->arena);
-	if (status == OK)
-		history_paging_reply(&listing->paging, call, json_incref(listing->items), *cursor,
-		    cursor->slot <= call->slot);
-	else if (status == ERR_NOT_FOUND)
+	const bool has_more = cursor->slot <= call->slot;
+	if (status == ERR_NOT_FOUND)
 		refuse_expired(call, cursor->slot);
-	else
+	else if (status != OK)
 		http_fail(call, status, NULL);
+	else if (json_array_size(listing->items) > 0 || has_more ||
+	    !history_paging_wait(&listing->paging, call))
+		http_reply(call, 200,
+		    json_pack("{sO,so,sb}", "items", listing->items, "next",
+			history_position(*cursor), "more", has_more));
 	json_decref(listing->items);
 }

@@ -40,12 +40,6 @@ bool history_paging_begin(const struct history_paging *paging, struct http_call 
  * @return false: the client did not ask to wait, or its time is up, so answer now. */
 bool history_paging_wait(const struct history_paging *paging, struct http_call *call);
 
-/* Answer with a page. If there are no items and none follow, wait for some instead, provided that
- * the client has asked for a long poll.
- * @param items is consumed. */
-void history_paging_reply(const struct history_paging *paging, struct http_call *call,
-    json_t *items, struct position next, bool has_more);
-
 /* Make the id or cursor of a position, such as "812-1". Never NULL. */
 json_t *history_position(struct position position);
 

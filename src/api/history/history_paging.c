@@ -102,16 +102,3 @@ history_paging_wait(const struct history_paging *paging, struct http_call *call)
 	http_wait(call, call->slot + 1, (unsigned)paging->wait_s * 1000);
 	return true;
 }
-
-void
-history_paging_reply(const struct history_paging *paging, struct http_call *call, json_t *items,
-    struct position next, bool has_more)
-{
-	if (json_array_size(items) == 0 && !has_more && history_paging_wait(paging, call)) {
-		json_decref(items);
-		return;
-	}
-	http_reply(call, 200,
-	    json_pack(
-		"{so,so,sb}", "items", items, "next", history_position(next), "more", has_more));
-}

@@ -219,12 +219,9 @@ run(struct restore *job, const char *confirmed)
 void
 http_restore(struct http_call *call)
 {
-	struct restore job = { .call = call };
+	struct restore job = { .call = call, .apex = call->serving->apex };
 	const char *confirmed = NULL;
-	struct engine_status now;
 
-	service_status(call->service, &now);
-	job.apex = now.apex;
 	damage_init(&job.damage, call);
 	if (read_call(&job, &confirmed) && http_action_begin(call) && find_damage(&job))
 		run(&job, confirmed);

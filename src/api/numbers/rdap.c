@@ -31,25 +31,6 @@ refuse(struct http_call *call, unsigned status, const char *why)
 	reply(call, status, json_pack("{si,s[s]}", "errorCode", (int)status, "description", why));
 }
 
-/* Return a new JSON array with all values that the TXT records give for an attribute. */
-static json_t *
-values_of(struct blob rrsets, enum attribute_id id)
-{
-	json_t *values = json_array();
-	struct attribute attribute;
-	struct rrset rrset;
-	struct blob rdata;
-
-	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
-		return values;
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (attribute_read(&attribute, rdata) && attribute.id == id)
-			json_array_append_new(
-			    values, http_string(attribute.value.data, attribute.value.len));
-	}
-	return values;
-}
-
 /* List a number's RDAP status values, as defined in RFC 9083 10.2.2 and RFC 8056 2. */
 static json_t *
 describe_status(struct blob rrsets)
@@ -84,17 +65,23 @@ describe_holder(struct http_call *call, const struct image_version *version, str
 {
 	const struct owner owner = ocn_owner(ocn);
 	struct blob name = blob_of_text("");
+	struct rrset texts = { .count = 0 };
+	struct blob contact;
+	struct blob rdata;
 	struct node node;
 
 	image_get(version, owner_blob(&owner), &call->arena, &node);
 	(void)attribute_in(node.rrsets, ATTRIBUTE_NAME, &name);
-	json_t *contacts = values_of(node.rrsets, ATTRIBUTE_CONTACT);
 	json_t *card = json_pack("[[s{}ss][s{}ss][s{}so]]", "version", "text", "4.0", "kind",
 	    "text", "org", "fn", "text", http_string(name.data, name.len));
-	for (size_t i = 0; i < json_array_size(contacts); i++)
-		json_array_append_new(
-		    card, describe_contact(json_string_value(json_array_get(contacts, i))));
-	json_decref(contacts);
+	(void)rrset_find(node.rrsets, TYPE_TXT, &texts);
+	while (rrset_next_rdata(&texts.rdatas, &rdata)) {
+		if (!attribute_is(rdata, ATTRIBUTE_CONTACT, &contact))
+			continue;
+		json_t *text = http_string(contact.data, contact.len);
+		json_array_append_new(card, describe_contact(json_string_value(text)));
+		json_decref(text);
+	}
 	return json_pack("{ss,so,s[s],s[so]}", "objectClassName", "entity", "handle",
 	    http_string(ocn.data, ocn.len), "roles", "registrant", "vcardArray", "vcard", card);
 }

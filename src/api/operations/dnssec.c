@@ -202,13 +202,11 @@ static void
 describe(json_t *out, struct service *service)
 {
 	char zone[NAME_TEXT_MAX];
-	struct engine_status status;
 	struct engine_dnssec now;
 	const struct signing *signing = &now.signing;
 
-	service_status(service, &status);
 	service_dnssec(service, &now);
-	set_text(out, "zone", dname_format(zone, sizeof zone, &status.apex));
+	set_text(out, "zone", dname_format(zone, sizeof zone, &service->serving->apex));
 	set_text(out, "state", signing_state_name(signing));
 	json_object_set_new(out, "keys", json_array());
 	json_object_set_new(out, "warnings", json_array());
@@ -221,7 +219,7 @@ describe(json_t *out, struct service *service)
 	const struct image_version *version = publish_acquire_shared(service->serving->publish);
 	if (version == NULL)
 		return;
-	warn_of_zone(out, version, &status.apex);
+	warn_of_zone(out, version, &service->serving->apex);
 	publish_release_shared(service->serving->publish, version);
 }
 

@@ -179,7 +179,7 @@ read_name_servers(struct health_sample *sample, struct publish *publish)
 }
 
 struct health_sample *
-health_sample_gather(struct service *service, const char *state)
+health_sample_gather(struct service *service)
 {
 	struct health_sample *sample = xcalloc(1, sizeof *sample);
 
@@ -210,8 +210,8 @@ health_sample_gather(struct service *service, const char *state)
 	sample->is_purge_overdue = trim_is_overdue(service->engine);
 	if (service->serving->reload.serves_network)
 		read_name_servers(sample, service->serving->publish);
-	read_machine(sample, state);
-	read_backup(sample, state);
+	read_machine(sample, service->serving->conf->state);
+	read_backup(sample, service->serving->conf->state);
 	read_orders(sample, engine_store(service->engine));
 	return sample;
 }

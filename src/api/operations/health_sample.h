@@ -64,9 +64,8 @@ struct health_sample {
 };
 
 /* Take a sample, without waiting for the engine thread.
- * @param state the path of the state directory.
  * @return the sample, which the caller frees. It is never NULL. */
-struct health_sample *health_sample_gather(struct service *service, const char *state);
+struct health_sample *health_sample_gather(struct service *service);
 
 /* Like health_sample_gather, but for a secondary. The sample has only what its metrics need. */
 struct health_sample *health_sample_gather_secondary(struct serving *serving);

@@ -27,7 +27,6 @@ read_cluster(struct http_call *call)
 {
 	struct engine_cluster *cluster = arena_alloc(&call->arena, sizeof *cluster);
 
-	memset(cluster, 0, sizeof *cluster);
 	engine_thread_cluster(call->service->engine_thread, cluster);
 	return cluster;
 }
@@ -190,12 +189,10 @@ static bool
 prepare_step(struct http_call *call, struct registrar_step step)
 {
 	struct submission *submission = http_change_create(call, CHANGE_INTERNAL);
-	struct engine_status now;
 	struct owner owner;
 	struct node before;
 
-	service_status(call->service, &now);
-	step.apex = &now.apex;
+	step.apex = &call->serving->apex;
 	enum status status = registrar_owner(&owner, step.name);
 	if (status == OK)
 		status =
@@ -295,15 +292,13 @@ static bool
 read_server(struct http_call *call, struct bootstrap_server *out)
 {
 	struct reason reason = { "" };
-	struct engine_status now;
 	struct net_address address;
 	const char *name = NULL;
 	const char *text = NULL;
 
 	if (!http_unpack(call, "{ss,ss}", "name", &name, "address", &text))
 		return false;
-	service_status(call->service, &now);
-	if (dname_parse(&out->name, name, strlen(name), &now.apex) != OK ||
+	if (dname_parse(&out->name, name, strlen(name), &call->serving->apex) != OK ||
 	    (!net_address_parse_host(&address, text, strlen(text)) &&
 		net_address_parse(&address, text, &reason) != OK) ||
 	    !registrar_address_is_specified(&address) ||
@@ -311,7 +306,7 @@ read_server(struct http_call *call, struct bootstrap_server *out)
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, NULL,
 		    "expected a name, and an address that others can reach");
 	out->address.port = 0;
-	return bootstrap_check_server(&now.apex, out, &reason) == OK ||
+	return bootstrap_check_server(&call->serving->apex, out, &reason) == OK ||
 	    http_fail(call, ERR_BAD_VALUE, &reason);
 }
 

@@ -209,8 +209,7 @@ describe_dns_addresses(struct service *service)
 void
 http_get_checks(struct http_call *call)
 {
-	struct health_sample *sample =
-	    health_sample_gather(call->service, call->serving->conf->state);
+	struct health_sample *sample = health_sample_gather(call->service);
 	const struct engine_status *now = &sample->status;
 	json_t *checks = run_checks(sample, HEALTH_OK);
 	char zone[NAME_TEXT_MAX];
@@ -230,7 +229,7 @@ status_share_checks(struct service *service)
 {
 	if (!cluster_health_is_wanted(service->cluster))
 		return;
-	struct health_sample *sample = health_sample_gather(service, service->serving->conf->state);
+	struct health_sample *sample = health_sample_gather(service);
 	json_t *failed = run_checks(sample, HEALTH_WARNING);
 	char report[CLUSTER_HEALTH_MAX];
 	const size_t len = json_dumpb(failed, report, sizeof report, JSON_COMPACT);
@@ -268,8 +267,7 @@ describe_health(struct http_call *call, const struct health_sample *sample, unsi
 void
 http_get_cluster_checks(struct http_call *call)
 {
-	struct health_sample *sample =
-	    health_sample_gather(call->service, call->serving->conf->state);
+	struct health_sample *sample = health_sample_gather(call->service);
 	json_t *items = json_array();
 
 	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
@@ -283,8 +281,7 @@ http_get_cluster_checks(struct http_call *call)
 void
 http_get_metrics(struct http_call *call)
 {
-	status_reply_metrics(call, health_sample_gather(call->service, call->serving->conf->state),
-	    METRICS_OF_REGISTRAR);
+	status_reply_metrics(call, health_sample_gather(call->service), METRICS_OF_REGISTRAR);
 }
 
 /* --- scrubs */

@@ -88,7 +88,6 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 	struct port_reader reader = { .call = call, .sees_all = true };
 	const struct port_order *order = &link->view.order;
 
-	*link = (struct cancel_link){ .numbers = NULL };
 	if (text == NULL || !link_token_parse(&link->token, text))
 		return ERR_NOT_FOUND;
 	/* Verify the token first. A forged one must neither cost a read nor reveal whether its

@@ -22,25 +22,21 @@ enum {
 	CODE_HOURS = 168, /* the default lifetime of a port code */
 };
 
-/* Return the records that DNS serves at a name. The result is empty if there is no current zone. */
-static struct blob
-served_at(struct http_call *call, struct owner owner)
+/* --- port codes */
+
+/* Whether a carrier has this OCN. The result is false if there is no current zone. */
+static bool
+carrier_exists(struct http_call *call, const char *ocn)
 {
 	const struct image_version *version = http_version_acquire(call);
-	struct blob served = { .len = 0 };
-	struct node node;
+	const struct owner owner = ocn_owner(blob_of_text(ocn));
+	struct node node = { 0 };
 
-	if (version != NULL) {
+	if (version != NULL)
 		image_get_answer(version, owner_blob(&owner), &call->arena, &node);
-		served = node_served(&call->arena, &node);
-	}
-	if (served.len > 0)
-		served = arena_copy_blob(&call->arena, served);
 	http_version_release(call);
-	return served;
+	return node.rrsets.len + node.inherited.len > 0;
 }
-
-/* --- port codes */
 
 /* Derive the port code that a call issues. A repeat of the call gets the same code. */
 static void
@@ -97,7 +93,7 @@ http_create_code(struct http_call *call)
 	}
 	/* Refuse a mistyped OCN. The new port code would be useless, and would still void the
 	 * previous code. */
-	if (served_at(call, ocn_owner(blob_of_text(ocn))).len == 0) {
+	if (!carrier_exists(call, ocn)) {
 		http_refuse(call, 422, ERROR_CODE_UNKNOWN_OCN, "/for",
 		    "no carrier has the OCN %s: ask the gaining carrier for its OCN", ocn);
 		return;

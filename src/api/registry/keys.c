@@ -6,6 +6,7 @@
  */
 #include "api/routes.h"
 
+#include "api/numbers/number_lookup.h"
 #include "api/registry/plan.h"
 #include "api/registry/rows.h"
 #include "base/check.h"
@@ -75,13 +76,6 @@ load(struct http_call *call, struct key *key)
 	return status == OK ? key_read(&key->record, node.rrsets) : status;
 }
 
-static bool
-may_see(const struct http_call *call, const struct key_record *key)
-{
-	return call->actor.role == ROLE_AUTHORITY ||
-	    (call->actor.role == ROLE_CARRIER && strcmp(call->actor.ocn, key->ocn) == 0);
-}
-
 struct listing {
 	struct rows rows;
 	struct key cursor;
@@ -99,7 +93,7 @@ list_key(void *arg, struct blob owner, const struct node *node)
 
 	if (owner_compare(owner, owner_blob(&listing->cursor.owner)) > 0 &&
 	    key_name(&name, owner) && key_read(&key, node->rrsets) == OK &&
-	    key.state == KEY_ACTIVE && may_see(call, &key) &&
+	    key.state == KEY_ACTIVE && number_may_read(call, key.ocn) &&
 	    (ocn == NULL || strcmp(ocn, key.ocn) == 0))
 		listing->is_full = !rows_add(&listing->rows, describe(call, &name, &key));
 	return listing->is_full ? ERR_FULL : OK;
@@ -132,7 +126,7 @@ find(struct http_call *call, struct key *out, const char *name)
 {
 	enum status status = parse_name(out, name) ? load(call, out) : ERR_NOT_FOUND;
 
-	if (status == ERR_NOT_FOUND || (status == OK && !may_see(call, &out->record)))
+	if (status == ERR_NOT_FOUND || (status == OK && !number_may_read(call, out->record.ocn)))
 		return http_refuse(call, 404, ERROR_CODE_KEY_UNKNOWN, NULL,
 		    "there is no active key %.100s", name != NULL ? name : "");
 	return status == OK || http_fail(call, status, NULL);
