@@ -44,7 +44,7 @@ public_values(struct blob owner, struct blob rrsets, struct blob others)
 {
 	static const enum attribute_id facts[] = { ATTRIBUTE_OCN, ATTRIBUTE_RESERVED,
 		ATTRIBUTE_AGING_UNTIL, ATTRIBUTE_LOCK, ATTRIBUTE_FROZEN };
-	json_t *values = number_values_json(rrsets, NULL);
+	json_t *values = number_values_json(rrsets);
 	struct blob value;
 
 	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++) {
@@ -88,8 +88,8 @@ restore_subscriber_changes(const struct damaged *name)
 		return json_object();
 	const struct owner whois = owner_join(whois_subtree, name->owner);
 	const struct name_change net = damage_at(name, owner_blob(&whois));
-	json_t *changes = http_changes(
-	    number_values_json(net.added, NULL), number_values_json(net.removed, NULL));
+	json_t *changes =
+	    http_changes(number_values_json(net.added), number_values_json(net.removed));
 	json_t *notes = json_object_get(changes, attribute_name(ATTRIBUTE_NOTE));
 
 	/* Hide the text of a note, as the history does. */

@@ -50,7 +50,7 @@ exporter_add_column(struct exporter *exporter, const char *name, const struct va
 void
 exporter_add_custom_columns(struct exporter *exporter, struct blob rrsets)
 {
-	json_t *values = number_values_json(rrsets, NULL);
+	json_t *values = number_values_json(rrsets);
 	const char *name;
 	json_t *value;
 

@@ -166,25 +166,19 @@ set_member(void *values, struct blob name, struct blob text, bool is_listed)
 }
 
 json_t *
-number_values_json(struct blob rrsets, struct number_locks *locks)
+number_values_json(struct blob rrsets)
 {
 	json_t *values = json_object();
-	struct rrset rrset;
+	struct rrset rrset = { .count = 0 };
 	struct blob rdata;
-	struct blob lock;
 
 	number_each_text(rrsets, &(struct text_visitor){ set_member, values });
-	while (rrset_next(&rrsets, &rrset)) {
-		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (rrset.type == TYPE_LOC && rdata.len == LOC_LEN) {
-				json_object_set_new(values, "coordinates",
-				    json_pack("[ff]", degrees_of(rdata.data + 4),
-					degrees_of(rdata.data + 8)));
-			} else if (locks != NULL && rrset.type == TYPE_TXT) {
-				locks->has_port |= attribute_is(rdata, ATTRIBUTE_LOCK, &lock);
-				locks->is_frozen |= attribute_is(rdata, ATTRIBUTE_FROZEN, &lock);
-			}
-		}
+	(void)rrset_find(rrsets, TYPE_LOC, &rrset);
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (rdata.len == LOC_LEN)
+			json_object_set_new(values, "coordinates",
+			    json_pack(
+				"[ff]", degrees_of(rdata.data + 4), degrees_of(rdata.data + 8)));
 	}
 	return values;
 }
@@ -247,7 +241,7 @@ number_call_routes(const json_t *values, struct blob rrsets)
 json_t *
 number_routed_json(struct blob rrsets)
 {
-	json_t *values = number_public_json(rrsets, NULL);
+	json_t *values = number_public_json(rrsets);
 	json_t *routes = number_call_routes(values, rrsets);
 
 	if (routes != NULL)
@@ -262,9 +256,9 @@ number_routed_json(struct blob rrsets)
  * value for a public one.
  */
 json_t *
-number_public_json(struct blob rrsets, struct number_locks *locks)
+number_public_json(struct blob rrsets)
 {
-	json_t *values = number_values_json(rrsets, locks);
+	json_t *values = number_values_json(rrsets);
 	json_t *label = json_incref(json_object_get(values, "status"));
 
 	values_keep_group(values, GROUP_PUBLIC);
@@ -276,7 +270,7 @@ number_public_json(struct blob rrsets, struct number_locks *locks)
 json_t *
 number_private_json(struct blob whois)
 {
-	json_t *values = number_values_json(whois, NULL);
+	json_t *values = number_values_json(whois);
 	json_t *custom = json_object();
 	const char *name;
 	json_t *value;
