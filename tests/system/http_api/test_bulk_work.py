@@ -14,6 +14,7 @@ def names(name):
     return f"number,ocn,cnam\n{NUMBERS},1510,{name}\n"
 
 
+@fixture.slow
 class ChangeOfLeader(unittest.TestCase):
     def setUp(self):
         self.cluster = cluster_fixture.Cluster(3)
