@@ -15,6 +15,7 @@
 #include <sodium.h>
 #include <stdatomic.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum status
 sec_init(void)
@@ -52,7 +53,21 @@ void
 sec_stream_xor(
     uint8_t *data, size_t len, const uint8_t nonce[SEC_NONCE_LEN], const uint8_t key[SEC_KEY_LEN])
 {
-	ensure(crypto_stream_chacha20_xor(data, data, len, nonce, key) == 0);
+	/* libsodium computes four blocks at once in less time than two single ones, but only if it
+	 * is asked for all four. The bytes of the stream are the same. */
+	enum { BLOCK = 64, WIDE = 4 * BLOCK };
+	const size_t rest = len % WIDE > BLOCK ? len % WIDE : 0;
+	const size_t whole = len - rest;
+
+	if (whole > 0)
+		ensure(crypto_stream_chacha20_xor(data, data, whole, nonce, key) == 0);
+	if (rest == 0)
+		return;
+	uint8_t padded[WIDE] = { 0 };
+	memcpy(padded, data + whole, rest);
+	ensure(crypto_stream_chacha20_xor_ic(padded, padded, WIDE, nonce, whole / BLOCK, key) == 0);
+	memcpy(data + whole, padded, rest);
+	sec_wipe(padded, sizeof padded);
 }
 
 /* --- hashes: BLAKE2b-256 (RFC 7693) and SHA-256 */

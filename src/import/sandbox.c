@@ -6,6 +6,7 @@
 #include "model/version.h"
 #include "replica/service/service.h"
 #include "rules/numbering/holder.h"
+#include "storage/store/window.h"
 #include "zone/walk.h"
 
 #include <sys/mman.h>
@@ -28,7 +29,7 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	if (get_changed(sandbox, owner, arena, out))
 		return OK;
 	if (owner_scope(owner) != SCOPE_PUBLIC)
-		return store_get(engine_store(sandbox->service->engine), owner, arena, out);
+		return store_window_get(sandbox->window, owner, arena, out);
 	image_get(sandbox->base, owner, arena, out);
 	return OK;
 }
@@ -159,6 +160,7 @@ sandbox_init(struct sandbox *out, struct service *service, size_t len)
 		    .is_delegated = is_delegated,
 		    .walk_private = walk_private } };
 	arena_init(&out->arena);
+	out->window = store_window_create(engine_store(service->engine));
 	if (!reserve(out, len) && !reserve(out, (size_t)service->serving->conf->image_bytes))
 		return ERR_NO_SPACE;
 	enum status status = service_get(service, version_owner, &out->arena, &node);
@@ -175,6 +177,7 @@ void
 sandbox_fini(struct sandbox *sandbox)
 {
 	image_destroy(sandbox->image);
+	store_window_destroy(sandbox->window);
 	if (sandbox->region != MAP_FAILED)
 		munmap(sandbox->region, sandbox->region_len);
 	arena_fini(&sandbox->arena);

@@ -23,6 +23,7 @@ struct sandbox {
 	const struct image_version *base; /* the published zone; valid as long as `view` */
 	/* private: */
 	struct service *service;
+	struct store_window *window;
 	struct image *image;
 	void *region;
 	size_t region_len;

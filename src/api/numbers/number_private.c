@@ -61,14 +61,15 @@ number_whois(struct whois *out, struct http_call *call, struct arena *arena, str
 }
 
 enum status
-number_whois_of(struct whois *out, struct http_call *call, struct arena *arena,
+number_whois_of(struct whois *out, const struct whois_source *source, struct arena *arena,
     const struct number_facts *facts)
 {
-	const struct whois_source source = { .arg = call->service, .get = source_get };
 	const struct number_state *state = facts->state;
 
-	if (!facts->subject.is_block)
-		return number_whois(out, call, arena, facts->subject.tn);
+	if (!facts->subject.is_block) {
+		const struct owner whois = subject_owner(facts->subject, "", "w");
+		return whois_find(out, arena, source, owner_blob(&whois));
+	}
 	*out = (struct whois){ .exists = false };
 	if (ocn_is_valid(state->holder))
 		ocn_copy(out->holder, state->holder);
@@ -76,7 +77,7 @@ number_whois_of(struct whois *out, struct http_call *call, struct arena *arena,
 		return OK;
 	const struct owner owner = subject_owner(facts->subject, "", "");
 	return whois_last_holder(
-	    out->holder, arena, &source, owner_blob(&owner), state->aging_until);
+	    out->holder, arena, source, owner_blob(&owner), state->aging_until);
 }
 
 json_t *
@@ -125,7 +126,9 @@ number_add_private(struct json_text *number, struct etag_private *out, struct ht
 	if (status == OK)
 		status = get_records(&out->pin, call, arena, &owner);
 	if (status == OK)
-		status = number_whois_of(&whois, call, arena, facts);
+		status = number_whois_of(&whois,
+		    &(struct whois_source){ .arg = call->service, .get = source_get }, arena,
+		    facts);
 	if (status != OK)
 		return status;
 	if (!is_subscriber && !number_may_read(call, whois.holder))

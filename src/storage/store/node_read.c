@@ -40,10 +40,8 @@ cursor_get(const struct store *store, DBC *cursor, struct blob owner, struct are
 	return row.rest.bad ? DB_VERIFY_BAD : 0;
 }
 
-/* Apply the changes of a name that the database does not have yet, oldest
- * first. Under lock. */
-static enum status
-add_pending(struct store *store, struct blob owner, struct arena *arena, struct node *node)
+enum status
+pending_add(struct store *store, struct blob owner, struct arena *arena, struct node *node)
 {
 	struct pending_name *name = NULL;
 	enum status status = OK;
@@ -51,10 +49,10 @@ add_pending(struct store *store, struct blob owner, struct arena *arena, struct 
 	if (store->writing != NULL)
 		name = batch_find(store->writing, owner, store->seed);
 	if (name != NULL && !name->is_put)
-		status = pending_apply(name, arena, node);
+		status = pending_resume(store->writing, name, arena, node);
 	name = batch_find(store->filling, owner, store->seed);
 	if (name != NULL && status == OK)
-		status = pending_apply(name, arena, node);
+		status = pending_resume(store->filling, name, arena, node);
 	/* Copy the result, because it may point into a batch, which will be emptied. */
 	if (node->rrsets.len > 0)
 		node->rrsets.data = arena_copy(arena, node->rrsets.data, node->rrsets.len);
@@ -100,7 +98,7 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena, 
 	if (status != OK)
 		return status;
 	pthread_mutex_lock(&store->lock);
-	status = add_pending(store, owner, arena, &node);
+	status = pending_add(store, owner, arena, &node);
 	pthread_mutex_unlock(&store->lock);
 	if (status != OK)
 		return ERR_CORRUPT;
@@ -127,6 +125,7 @@ gaps_invalidate(struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
 	store->n_gaps = 0;
+	store->n_private_writes++;
 	pthread_mutex_unlock(&store->lock);
 }
 

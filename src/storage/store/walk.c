@@ -3,10 +3,10 @@
  * verification. The lock `pages` is held for one bulk read at a time, so the writer proceeds in
  * between.
  */
-#include "model/private_records.h"
-#include "storage/store/internal.h"
+#include "storage/store/walk.h"
 
 #include "base/xalloc.h"
+#include "model/private_records.h"
 #include "storage/store/node_row.h"
 
 #include <stdlib.h>
@@ -18,27 +18,6 @@ enum {
 	BULK_FIRST = 16 * 1024,
 	BULK_LEN = 256 * 1024,       /* bytes of a bulk read */
 	BULK_MAX = 64 * 1024 * 1024, /* bytes; no node is that long */
-};
-
-struct found {
-	struct found *next;
-	struct blob owner;
-	struct node node;
-};
-
-/* A walk over all nodes, one bulk read after the other. */
-struct walk {
-	struct store *store;
-	struct blob subtree;
-	struct owner next;  /* where the next bulk read begins */
-	uint8_t next_extra; /* 1 to begin after that name, 0 to begin at it */
-	void *buffer;
-	uint32_t buffer_len;
-	struct arena arena;
-	struct found *found; /* nodes of the last bulk read */
-	bool is_over;
-	store_piece_fn *piece; /* set by store_dump; otherwise NULL */
-	struct load *load;     /* set by store_load; otherwise NULL */
 };
 
 static void
@@ -146,10 +125,8 @@ load_piece(struct walk *walk, int error)
 	walk->store->load = load;
 }
 
-/* Do one bulk read. For a dump, do it between two batches of the writer.
- * @param at out: position of the databases, for a dump. */
-static int
-read_piece(struct walk *walk, struct store_position *at)
+int
+walk_read_piece(struct walk *walk, struct store_position *at)
 {
 	struct store *store = walk->store;
 	DBT value;
@@ -180,7 +157,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg, struct reason *reaso
 	resize_buffer(walk, walk->subtree.len > 0 ? BULK_FIRST : BULK_LEN);
 	while (status == OK && !walk->is_over) {
 		struct store_position at;
-		int error = read_piece(walk, &at);
+		int error = walk_read_piece(walk, &at);
 		if (error == DB_BUFFER_SMALL && walk->buffer_len < BULK_MAX) {
 			resize_buffer(walk, walk->buffer_len * 2);
 			continue;
