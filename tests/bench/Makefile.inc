@@ -18,6 +18,7 @@ dist_check_SCRIPTS += \
 	tests/bench/run \
 	tests/bench/run-block \
 	tests/bench/run-builds \
+	tests/bench/run-carrier \
 	tests/bench/run-changes \
 	tests/bench/run-cluster \
 	tests/bench/run-console \
@@ -42,6 +43,7 @@ bench: all
 	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 	$(srcdir)/tests/bench/run-lists --builddir $(builddir)
+	$(srcdir)/tests/bench/run-carrier --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restore --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-retention --builddir $(builddir)
@@ -57,6 +59,8 @@ bench-readme: all
 	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only allocation,distant \
 	    --ratios ratios-etcd.md
 	@cat ratios-dns.md && echo && cat ratios-etcd.md
+bench-carrier: all
+	$(srcdir)/tests/bench/run-carrier --builddir $(builddir)
 bench-growth: all
 	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 bench-flood: all
@@ -65,4 +69,4 @@ bench-secondary: all
 	$(srcdir)/tests/bench/run-secondary --builddir $(builddir)
 bench-soak: all
 	$(srcdir)/tests/bench/run-soak --builddir $(builddir)
-.PHONY: bench bench-flood bench-growth bench-readme bench-secondary bench-soak
+.PHONY: bench bench-carrier bench-flood bench-growth bench-readme bench-secondary bench-soak
