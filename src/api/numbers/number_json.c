@@ -137,6 +137,8 @@ number_each_text(struct blob rrsets, const struct text_visitor *visitor)
 	struct blob lrn;
 
 	while (rrset_next(&rest, &rrset)) {
+		if (rrset.type == TYPE_NAPTR && visitor->skips_naptrs)
+			continue;
 		if (rrset.type != TYPE_NAPTR || !attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
 			lrn = (struct blob){ .len = 0 };
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
@@ -172,7 +174,7 @@ number_values_json(struct blob rrsets)
 	struct rrset rrset = { .count = 0 };
 	struct blob rdata;
 
-	number_each_text(rrsets, &(struct text_visitor){ set_member, values });
+	number_each_text(rrsets, &(struct text_visitor){ .visit = set_member, .arg = values });
 	(void)rrset_find(rrsets, TYPE_LOC, &rrset);
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (rdata.len == LOC_LEN)

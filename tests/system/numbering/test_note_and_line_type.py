@@ -94,6 +94,14 @@ class Registry(unittest.TestCase):
 
 
 class Note(Registry):
+    def test_a_search_in_a_private_field_skips_public_records(self):
+        forced, noted = self.noted(), self.noted(zip="misplaced")
+        record = f'{owner(forced)} 300 IN TXT "zip=misplaced"\n'
+        self.ctl("import", "-", "--format", "zone", "--force", input=record)
+        for query, numbers in ("", [forced, noted]), ("&field=zip", [noted]):
+            items = self.a.get("/v1/numbers?q=misplaced" + query)["items"]
+            self.assertEqual([item["number"] for item in items], numbers)
+
     def test_only_the_holder_and_the_authority_read_it(self):
         number = self.noted(pin=PIN)
         self.assertEqual(fixture.private(self.a.get(f"/v1/numbers/{number}")), {"note": SECRET})
