@@ -6,6 +6,7 @@
 #include "csv/csv_write.h"
 
 #include "base/check.h"
+#include "base/compiler.h"
 #include "base/text.h"
 
 #include <ctype.h>
@@ -16,6 +17,7 @@
 enum {
 	EXACT_DIGITS_MAX = 11, /* Excel gives a longer integer an exponent */
 	REAL_DIGITS = 10,      /* more precise than the coordinates in a LOC record */
+	PLAIN_LIST_MAX = 512,  /* bytes */
 };
 
 #define FORMULA_SIGNS "=+-@"
@@ -47,7 +49,8 @@ is_month_or_am_pm(struct blob word)
 		"june", "july", "august", "september", "october", "november", "december" };
 
 	for (size_t i = 0; word.len >= 3 && i < sizeof months / sizeof months[0]; i++) {
-		if (strncasecmp((const char *)word.data, months[i], word.len) == 0)
+		if ((word.data[0] | 0x20) == months[i][0] &&
+		    strncasecmp((const char *)word.data, months[i], word.len) == 0)
 			return true;
 	}
 	return is_word(word, "am") || is_word(word, "pm");
@@ -107,13 +110,23 @@ csv_splits_off_formula(struct blob text, size_t at)
 
 /* --- fields */
 
+/* Whether a byte needs neither quotes around its field nor an escape. */
+static bool
+is_plain(uint8_t c)
+{
+	return c >= ' ' && c != 0x7f && c != ',' && c != ';' && c != '"';
+}
+
 static void
 write_field(struct csv_writer *writer, struct blob text, bool has_apostrophe)
 {
 	FILE *out = writer->out;
 	bool is_quoted = false;
+	size_t n_plain = 0; /* the first bytes, which are written as they are */
 
-	for (size_t i = 0; i < text.len; i++) {
+	while (n_plain < text.len && is_plain(text.data[n_plain]))
+		n_plain++;
+	for (size_t i = n_plain; i < text.len; i++) {
 		const uint8_t c = text.data[i];
 		is_quoted |= c == ',' || c == ';' || c == '"';
 	}
@@ -124,7 +137,9 @@ write_field(struct csv_writer *writer, struct blob text, bool has_apostrophe)
 		putc_unlocked('"', out);
 	if (has_apostrophe)
 		putc_unlocked('\'', out);
-	for (size_t i = 0; i < text.len; i++) {
+	if (n_plain > 0)
+		(void)fwrite_unlocked(text.data, 1, n_plain, out);
+	for (size_t i = n_plain; i < text.len; i++) {
 		const uint8_t c = text.data[i];
 		if (c == '"')
 			putc_unlocked('"', out);
@@ -142,7 +157,7 @@ write_field(struct csv_writer *writer, struct blob text, bool has_apostrophe)
 void
 csv_write_text(struct csv_writer *writer, struct blob text)
 {
-	write_field(writer, text, csv_needs_apostrophe(text));
+	write_field(writer, text, text.len > 0 && csv_needs_apostrophe(text));
 }
 
 void
@@ -163,11 +178,41 @@ string_of(const json_t *value)
 	    struct blob){ (const uint8_t *)json_string_value(value), json_string_length(value) };
 }
 
+/* Encode an array of strings, such as a subscriber's contacts, as json_dumps does, but much faster.
+ * @return false if the value is anything else, needs an escape, or does not fit. */
+static bool
+dump_plain_list(struct writer *w, const json_t *value)
+{
+	const size_t n = json_array_size(value);
+
+	for (size_t i = 0; i < n; i++) {
+		const struct blob text = string_of(json_array_get(value, i));
+		if (text.data == NULL)
+			return false;
+		for (size_t at = 0; at < text.len; at++) {
+			if (text.data[at] < ' ' || text.data[at] == '"' || text.data[at] == '\\')
+				return false;
+		}
+		write_bytes(w, i == 0 ? "[\"" : ",\"", 2);
+		write_bytes(w, text.data, text.len);
+		write_u8(w, '"');
+	}
+	write_u8(w, ']');
+	return n > 0 && !w->bad;
+}
+
 void
 csv_write_value(struct csv_writer *writer, const json_t *value)
 {
+	uint8_t list[PLAIN_LIST_MAX] UNINITIALIZED;
+	struct writer w = writer_make(list, sizeof list);
+
 	if (value == NULL || json_is_null(value) || json_is_string(value)) {
 		csv_write_text(writer, string_of(value));
+		return;
+	}
+	if (dump_plain_list(&w, value)) {
+		csv_write_token(writer, (struct blob){ list, writer_len(&w) });
 		return;
 	}
 	char *json =

@@ -71,8 +71,10 @@ decode_row(struct walk *walk, struct node_row *row, struct found ***end)
 			break;
 		struct found *found = arena_alloc(&walk->arena, sizeof *found);
 		*found = (struct found){ .owner = arena_copy_blob(&walk->arena, owner) };
-		int error = value_decode(
-		    &walk->store->cipher, owner, row->value, row->len, &walk->arena, &found->node);
+		int error = 0;
+		if (!walk->skips_values)
+			error = value_decode(&walk->store->cipher, owner, row->value, row->len,
+			    &walk->arena, &found->node);
 		if (error != 0)
 			return error;
 		**end = found;
@@ -189,6 +191,15 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg, struct reason *reaso
 }
 
 enum status
+walk_after(
+    struct walk *walk, struct blob after, store_walk_fn *each, void *arg, struct reason *reason)
+{
+	walk->next_extra = after.len > 0 && owner_compare(after, walk->subtree) >= 0;
+	owner_set(&walk->next, walk->next_extra ? after : walk->subtree);
+	return walk_all(walk, each, arg, reason);
+}
+
+enum status
 store_walk(
     struct store *store, struct blob subtree, store_walk_fn *each, void *arg, struct reason *reason)
 {
@@ -201,9 +212,7 @@ store_walk_after(struct store *store, struct blob subtree, struct blob after, st
 {
 	struct walk walk = { .store = store, .subtree = subtree };
 
-	walk.next_extra = after.len > 0 && owner_compare(after, subtree) >= 0;
-	owner_set(&walk.next, walk.next_extra ? after : subtree);
-	return walk_all(&walk, each, arg, reason);
+	return walk_after(&walk, after, each, arg, reason);
 }
 
 size_t

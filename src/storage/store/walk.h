@@ -22,6 +22,7 @@ struct walk {
 	struct arena arena;
 	struct found *found; /* nodes of the last bulk read */
 	bool is_over;
+	bool skips_values;     /* the nodes in `found` stay empty */
 	store_piece_fn *piece; /* set by store_dump; otherwise NULL */
 	struct load *load;     /* set by store_load; otherwise NULL */
 };
@@ -31,5 +32,9 @@ struct walk {
  * @param at out: position of the databases, for a dump.
  * @return 0; DB_NOTFOUND after the last row; DB_BUFFER_SMALL; or another Berkeley DB error. */
 int walk_read_piece(struct walk *walk, struct store_position *at);
+
+/* Run a walk as store_walk_after does. @param walk has only store, subtree and skips_values set. */
+MUST_CHECK enum status walk_after(
+    struct walk *walk, struct blob after, store_walk_fn *each, void *arg, struct reason *reason);
 
 #endif

@@ -141,3 +141,14 @@ store_window_get(
 		return OK;
 	return store_get(window->walk.store, owner, arena, out);
 }
+
+enum status
+store_window_walk(struct store_window *window, struct blob subtree, struct blob after,
+    store_walk_fn *each, void *arg, struct reason *reason)
+{
+	struct walk walk = {
+		.store = window->walk.store, .subtree = subtree, .skips_values = true
+	};
+
+	return walk_after(&walk, after, each, arg, reason);
+}

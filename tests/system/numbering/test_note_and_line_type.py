@@ -5,6 +5,7 @@ see the note. A look-up adds the holder's network and the block's locality."""
 import csv
 import itertools
 import json
+import subprocess
 import unittest
 
 import dns.message
@@ -94,6 +95,27 @@ class Registry(unittest.TestCase):
 
 
 class Note(Registry):
+    def test_an_export_hides_the_note_of_a_number_that_is_ported_meanwhile(self):
+        """The export is much longer than all buffers, so it waits for us before its last row."""
+        registrar = fixture.Registrar()
+        registrar.init()
+        registrar.start()
+        self.addCleanup(registrar.stop)
+        for ocn in "AB":
+            registrar.ctl("carrier", "add", ocn)
+        numbers = [f"+{12015550000 + i}" for i in range(5000)]
+        rows = "".join(f"{number},A{(',' + 'x' * 200) * 3}\n" for number in numbers)
+        load = "import", "-", "--format", "csv"
+        registrar.ctl(*load, input="number,ocn,assignee,location,note\n" + rows)
+        command = fixture.program("e164ctl"), "--config", registrar.config, "export", "--ocn", "A"
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as export:
+            header = export.stdout.readline()
+            ported = f"number,ocn,note\n{numbers[-1]},B,{SECRET}\n"
+            registrar.ctl(*load, "--take-over", input=ported)
+            *_, kept, lost = csv.DictReader([header, *export.stdout])
+        self.assertEqual(kept["note"], "x" * 200)
+        self.assertEqual((lost["number"], lost["ocn"], lost["note"]), ("'" + numbers[-1], "A", ""))
+
     def test_a_search_in_a_private_field_skips_public_records(self):
         forced, noted = self.noted(), self.noted(zip="misplaced")
         record = f'{owner(forced)} 300 IN TXT "zip=misplaced"\n'

@@ -28,6 +28,7 @@ struct fixture {
 	unsigned versions[NAMES];
 	unsigned n_versions;
 	unsigned long_version; /* its records are very long */
+	unsigned walked;       /* the last name that a walk has passed */
 };
 
 static void
@@ -260,6 +261,27 @@ TEST(store_window_get__store_has_failed__error, FIXTURE)
 	assert_int_not_equal(want, OK);
 	assert_int_equal(store_window_get(f->window, owner_of(f, 100), &f->arena, &node), want);
 	f->store->has_failed = false;
+}
+
+static enum status
+expect_next(void *arg, struct blob owner, const struct node *node)
+{
+	struct fixture *f = arg;
+
+	assert_true(blob_equal(owner, owner_of(f, ++f->walked)));
+	assert_int_equal(node->rrsets.len, 0);
+	expect_name(f, f->walked);
+	return OK;
+}
+
+TEST(store_window_walk__after_a_name__later_names_without_records, FIXTURE)
+{
+	add_all(f);
+	f->walked = 100;
+	assert_int_equal(store_window_walk(f->window, whois_subtree, owner_of(f, f->walked),
+			     expect_next, f, &f->reason),
+	    OK);
+	assert_int_equal(f->walked, NAMES - 11);
 }
 
 /* Rule: a read does not apply all pending changes of a name again. Each one that it applies takes
