@@ -14,24 +14,29 @@ struct offset_slot {
 	uint8_t key[OFFSET_KEY_MAX];
 };
 
-/* Return the slot to which a key maps, or NULL if the cache is unused or the key is empty or too
- * long. */
-static struct offset_slot *
-slot_of(const struct offset_cache *cache, struct blob key)
+/* The tags fit into the CPU's cache, and the slots do not. Most routes and subscribers occur only
+ * once, and their look-ups end at the tag. */
+struct offset_slots {
+	uint16_t tags[SLOTS];
+	struct offset_slot at[SLOTS];
+};
+
+static bool
+is_key(struct blob key)
 {
-	if (cache->slots == NULL || key.len == 0 || key.len > OFFSET_KEY_MAX)
-		return NULL;
-	return &cache->slots[mix_bytes(0, key) % SLOTS];
+	return key.len > 0 && key.len <= OFFSET_KEY_MAX;
 }
 
 void
 offset_cache_put(struct offset_cache *cache, struct blob key, uint64_t offset)
 {
-	if (cache->slots == NULL)
-		cache->slots = xcalloc(SLOTS, sizeof *cache->slots);
-	struct offset_slot *slot = slot_of(cache, key);
-	if (slot == NULL)
+	if (!is_key(key))
 		return;
+	if (cache->slots == NULL)
+		cache->slots = xcalloc(1, sizeof *cache->slots);
+	const uint64_t hash = mix_bytes(0, key);
+	struct offset_slot *slot = &cache->slots->at[hash % SLOTS];
+	cache->slots->tags[hash % SLOTS] = (uint16_t)(hash / SLOTS);
 	slot->offset = offset;
 	slot->len = (uint8_t)key.len;
 	memcpy(slot->key, key.data, key.len);
@@ -40,12 +45,36 @@ offset_cache_put(struct offset_cache *cache, struct blob key, uint64_t offset)
 bool
 offset_cache_get(const struct offset_cache *cache, struct blob key, uint64_t *out)
 {
-	const struct offset_slot *slot = slot_of(cache, key);
-
-	if (slot == NULL || !blob_equal(key, (struct blob){ slot->key, slot->len }))
+	if (cache->slots == NULL || !is_key(key))
+		return false;
+	const uint64_t hash = mix_bytes(0, key);
+	const struct offset_slot *slot = &cache->slots->at[hash % SLOTS];
+	if (cache->slots->tags[hash % SLOTS] != (uint16_t)(hash / SLOTS) ||
+	    !blob_equal(key, (struct blob){ slot->key, slot->len }))
 		return false;
 	*out = slot->offset;
 	return true;
+}
+
+bool
+offset_cache_share(struct offset_cache *cache, struct blob key, uint64_t *offset)
+{
+	if (!is_key(key))
+		return false;
+	if (cache->slots == NULL)
+		cache->slots = xcalloc(1, sizeof *cache->slots);
+	const uint64_t hash = mix_bytes(0, key);
+	const struct offset_slot *slot = &cache->slots->at[hash % SLOTS];
+	uint16_t *tag = &cache->slots->tags[hash % SLOTS];
+	if (*tag != (uint16_t)(hash / SLOTS)) {
+		*tag = (uint16_t)(hash / SLOTS);
+	} else if (blob_equal(key, (struct blob){ slot->key, slot->len })) {
+		*offset = slot->offset;
+		return true;
+	} else {
+		offset_cache_put(cache, key, *offset);
+	}
+	return false;
 }
 
 void

@@ -12,7 +12,7 @@ enum { OFFSET_KEY_MAX = 119 }; /* bytes */
 
 /* A zeroed struct is empty. It grows to 4 MiB. */
 struct offset_cache {
-	struct offset_slot *slots;
+	struct offset_slots *slots;
 };
 
 /* Remember an offset, unless the key is empty or too long. */
@@ -20,6 +20,10 @@ void offset_cache_put(struct offset_cache *cache, struct blob key, uint64_t offs
 
 /* Get the offset of a key. @return false if the cache does not have the key. */
 bool offset_cache_get(const struct offset_cache *cache, struct blob key, uint64_t *out);
+
+/* Replace *offset by that of an earlier copy of the key, or return false. Only a key that has come
+ * twice is remembered, so unique keys cost little. */
+bool offset_cache_share(struct offset_cache *cache, struct blob key, uint64_t *offset);
 
 /* Free the memory. */
 void offset_cache_clear(struct offset_cache *cache);

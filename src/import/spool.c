@@ -11,9 +11,27 @@
  */
 #include "import/spool.h"
 
+#include "model/scope.h"
+
 #include <sys/mman.h>
 
 enum { HEAD_MAX = 80 }; /* the most bytes that the varints of a row or a record take */
+
+/* What a record's owner begins with. The encoding has only the rest of it. */
+enum owner_start { START_NOTHING, START_NAME, START_WHOIS };
+
+static bool
+begins_with(struct blob whole, struct blob start)
+{
+	return start.len > 0 && whole.len >= start.len &&
+	    memcmp(whole.data, start.data, start.len) == 0;
+}
+
+static struct blob
+skip(struct blob blob, size_t len)
+{
+	return (struct blob){ blob.data + len, blob.len - len };
+}
 
 static void
 write_blob(struct writer *w, struct blob blob)
@@ -26,16 +44,18 @@ static void
 write_record(struct writer *w, const struct row *row, const struct row_record *record)
 {
 	const struct request_rr *rr = &record->rr;
-	const bool has_name = row->name.len > 0 && rr->owner.len >= row->name.len &&
-	    memcmp(rr->owner.data, row->name.data, row->name.len) == 0;
-	struct blob rest = rr->owner;
 
-	if (has_name) {
-		rest.data += row->name.len;
-		rest.len -= row->name.len;
+	if (begins_with(rr->owner, row->name)) {
+		write_u8(w, START_NAME);
+		write_blob(w, skip(rr->owner, row->name.len));
+	} else if (begins_with(rr->owner, whois_subtree) &&
+	    blob_equal(skip(rr->owner, whois_subtree.len), row->name)) {
+		write_u8(w, START_WHOIS);
+		write_varint(w, 0);
+	} else {
+		write_u8(w, START_NOTHING);
+		write_blob(w, rr->owner);
 	}
-	write_u8(w, has_name);
-	write_blob(w, rest);
 	write_varint(w, record->at.line - row->at.line); /* may wrap around */
 	write_varint(w, record->at.column);
 	write_varint(w, rr->type);
@@ -55,16 +75,22 @@ concatenate(struct arena *arena, struct blob head, struct blob tail)
 	return (struct blob){ w.start, len };
 }
 
+/* @param whois the row's whois name, or empty until a record needs it. */
 static void
-read_record(struct row_record *out, struct reader *r, struct arena *arena, const struct row *row)
+read_record(struct row_record *out, struct reader *r, struct arena *arena, const struct row *row,
+    struct blob *whois)
 {
 	struct request_rr *rr = &out->rr;
-	const bool has_name = read_u8(r) != 0;
+	const enum owner_start start = read_u8(r);
 
 	rr->owner = read_blob(r, read_varint(r));
-	if (has_name && rr->owner.len == 0)
+	if (start == START_WHOIS && whois->len == 0)
+		*whois = concatenate(arena, whois_subtree, row->name);
+	if (start == START_WHOIS)
+		rr->owner = *whois;
+	else if (start == START_NAME && rr->owner.len == 0)
 		rr->owner = row->name;
-	else if (has_name)
+	else if (start == START_NAME)
 		rr->owner = concatenate(arena, row->name, rr->owner);
 	out->at.line = row->at.line + read_varint(r);
 	out->at.column = (uint32_t)read_varint(r);
@@ -128,13 +154,11 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsig
 		const size_t at = writer_len(&whole);
 		write_record(&whole, row, &row->records[i]);
 		const struct blob record = { w.start + at, writer_len(&whole) - at };
-		uint64_t copy;
-		if (offset_cache_get(&spool->records, record, &copy)) {
+		uint64_t copy = spool->len + at;
+		if (offset_cache_share(&spool->records, record, &copy))
 			write_varint(&w, copy);
-		} else {
-			offset_cache_put(&spool->records, record, spool->len + at);
+		else
 			w = whole;
-		}
 		spool->records_len += record.len;
 	}
 	spool->len += fwrite(w.start, 1, writer_len(&w), spool->file);
@@ -182,6 +206,7 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out, uint6
 {
 	struct reader r = reader_at(spool, *offset);
 	uint8_t digits[E164_NAME_MAX];
+	struct blob whois = { .len = 0 };
 	const struct row_head head = read_head(&r);
 
 	if (head.shared != 0) {
@@ -206,7 +231,7 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out, uint6
 	for (size_t i = 0; i < out->n; i++) {
 		const uint64_t copy = read_varint(&r);
 		struct reader earlier = reader_at(spool, copy);
-		read_record(&out->records[i], copy != 0 ? &earlier : &r, arena, out);
+		read_record(&out->records[i], copy != 0 ? &earlier : &r, arena, out, &whois);
 	}
 	if (head.shared == 0)
 		*offset = spool->len - reader_left(&r);

@@ -120,6 +120,22 @@ TEST(spool_add__port_list__records_are_shared)
 	assert_true(round_trip(port_row) < 25 * N_ROWS);
 }
 
+static struct row
+subscriber_row(struct arena *arena, unsigned i)
+{
+	const struct owner whois = subject_owner(subject_of_row(i), "", "w");
+	struct row row = port_row(arena, i);
+
+	row_add_attribute(
+	    &row, arena, owner_blob(&whois), ROW_TTL, ATTRIBUTE_ASSIGNEE, blob_of_text("Clinic"));
+	return row;
+}
+
+TEST(spool_add__one_subscriber__records_are_shared)
+{
+	assert_true(round_trip(subscriber_row) < 28 * N_ROWS);
+}
+
 TEST(spool_repeat__other_number__same_as_its_own_row)
 {
 	struct spool spool = { .file = tmpfile() };
