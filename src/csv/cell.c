@@ -176,24 +176,33 @@ is_stored(const struct value_check *check, bool is_private, const struct request
 	return options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata);
 }
 
-/* Check one record of a cell, by those of the registry's rules that need only the value itself.
- * Like the rules, accept an invalid value if it is already stored. */
+enum status
+cell_check_change(
+    const struct request_rr *rr, struct subject subject, bool is_private, struct reason *why)
+{
+	const enum name_kind kind = subject.is_block ? NAME_BLOCK : NAME_NUMBER;
+	struct attribute attribute;
+	enum error_code error_code;
+
+	why->text[0] = '\0';
+	if (rr->rclass == CLASS_IN && rr->type == TYPE_TXT && attribute_read(&attribute, rr->rdata))
+		return attribute_check(
+		    &attribute, is_private ? NAME_WHOIS_NUMBER : kind, &error_code, why);
+	if (rr->type == TYPE_NAPTR && kind == NAME_NUMBER && tn_count(subject.tn) > 0)
+		return naptr_check_number(rr->rdata, subject.tn, why);
+	return OK;
+}
+
+/* Check one record of a cell. Like the rules, accept an invalid value if it is already stored. */
 static void
 check_change(struct value_sink *sink, struct request_rr rr)
 {
 	struct value_check *check = sink->arg;
-	const enum name_kind kind = check->subject.is_block ? NAME_BLOCK : NAME_NUMBER;
-	struct reason why = { "" };
-	struct attribute attribute;
-	enum error_code error_code;
-	enum status status = OK;
+	const bool is_private = sink->value->is_private;
+	struct reason why;
 
-	if (rr.rclass == CLASS_IN && rr.type == TYPE_TXT && attribute_read(&attribute, rr.rdata))
-		status = attribute_check(&attribute,
-		    sink->value->is_private ? NAME_WHOIS_NUMBER : kind, &error_code, &why);
-	else if (rr.type == TYPE_NAPTR && kind == NAME_NUMBER && tn_count(check->subject.tn) > 0)
-		status = naptr_check_number(rr.rdata, check->subject.tn, &why);
-	if (status != OK && !is_stored(check, sink->value->is_private, &rr))
+	if (cell_check_change(&rr, check->subject, is_private, &why) != OK &&
+	    !is_stored(check, is_private, &rr))
 		check->error = why;
 }
 

@@ -62,6 +62,12 @@ enum status cell_fail(struct row_error *error, const struct csv_reader *reader,
 MUST_CHECK enum status cell_check_form(
     const struct csv_reader *reader, size_t i, struct row_error *error);
 
+/* Check a change that a cell makes, by those of the registry's rules that need only the value.
+ * @param is_private whether the change is for the subscriber's data.
+ * @return OK, or an error with `why`. */
+MUST_CHECK enum status cell_check_change(
+    const struct request_rr *rr, struct subject subject, bool is_private, struct reason *why);
+
 /* Like cell_check_form, but also check a cell that holds a value, such as `route` or `lrn`. Leaving
  * that to the registry's rules would hide errors: they stop at a row's first invalid value, and
  * never see a row whose number is mistyped. */

@@ -103,6 +103,8 @@ struct csv_reader {
 	/* The OCN of the file's carrier: options.holder, or the one found for a sheet or routing
 	 * table. It is "" while none is known. */
 	char holder[OCN_TEXT];
+	/* The values of the current line are still to be checked, by csv_make_row. */
+	bool is_unchecked;
 	/* The number, block or range of the current line. It has no digits if it was refused. */
 	struct spelling number;
 
@@ -185,7 +187,7 @@ MUST_CHECK enum status csv_make_row(struct csv_reader *reader, struct row *out,
 
 /* Write a cache key for the current line. If two lines have the same key, their rows differ only in
  * the number and the line number. The key has the position and text of each field, except for the
- * number and the ignored columns. */
+ * number and the ignored columns. A line that csv_make_row has yet to check gets no key. */
 void csv_write_key(struct writer *w, const struct csv_reader *reader);
 
 /* After ERR_MALFORMED, call this repeatedly to get the errors in the line's other cells.

@@ -35,9 +35,17 @@ struct builder {
 	struct value values[FIELDS_MAX];
 	const struct field *fields[FIELDS_MAX]; /* the cell that each value comes from */
 	size_t n;
+	struct owner whois; /* the name for private values, or empty before the first of them */
+	bool has_bad_value; /* a change has failed cell_check_change */
 };
 
 /* --- a line */
+
+static bool
+is_deletion(const struct csv_reader *reader)
+{
+	return blob_is(cell_text(reader->columns[CSV_ACTION]), "delete");
+}
 
 /* Whether the ends of a range are too short to be numbers, so that they look like prefixes. A
  * length that the caller vouches for in plan->lengths is never too short. */
@@ -76,8 +84,7 @@ check_numbers(
 	if (has_ends || range.is_block)
 		return NULL;
 	if (options->checks_areas && (plan->lengths >> tn_count(range.first) & 1) == 0 &&
-	    !blob_is(cell_text(reader->columns[CSV_ACTION]), "delete") &&
-	    spelling_lacks_digit(range.first, plan))
+	    !is_deletion(reader) && spelling_lacks_digit(range.first, plan))
 		return "the number has too few digits for its area, according to libphonenumber: "
 		       "correct it, or give its length in the column 'digits'";
 	if (range.first.packed == range.last.packed)
@@ -309,12 +316,42 @@ fit_to_headings(struct csv_reader *reader, struct row_error *error)
 	return OK;
 }
 
+/* Check the cells of a line, in the order of the columns. */
+static enum status
+check_cells(struct csv_reader *reader, bool checks_values, struct row_error *error)
+{
+	enum status status = OK;
+
+	for (size_t i = 0; i < reader->n_fields && status == OK; i++)
+		status = checks_values ? cell_check(reader, i, error) :
+					 cell_check_form(reader, i, error);
+	if (status == OK && is_reserved(reader) && cell_text(reader->columns[CSV_OCN]).len > 0)
+		return csv_fail(error, reader, reader->columns[CSV_RESERVED],
+		    "a row has either 'ocn' or 'reserved', not both");
+	if (status == OK && reader->options.is_sheet)
+		status = read_sheet_holder(reader, error);
+	return status;
+}
+
+/* Checking a value means converting it, which csv_make_row does anyway. So leave the values of a
+ * sheet's line to that function, if it converts them just once, and if the line has no effect
+ * before that: it neither names the sheet's carrier for the first time, nor draws a warning. */
+static bool
+can_defer_check(const struct csv_reader *reader)
+{
+	const struct range range = reader->number.range;
+
+	return reader->options.is_sheet && reader->holder[0] != '\0' && reader->range_digits == 0 &&
+	    range.first.packed == range.last.packed && !reader->number.is_unknown &&
+	    !is_deletion(reader);
+}
+
 static enum status
 read_line(struct csv_reader *reader, struct row_error *error)
 {
-	const struct fields_record *line = &reader->table.line;
 	const bool is_sheet = reader->options.is_sheet;
 
+	reader->is_unchecked = false;
 	reader->number = (struct spelling){ 0 };
 	reader->range_digits = 0;
 	reader->n_checked = reader->n_fields; /* gives csv_next_error nothing to check yet */
@@ -327,14 +364,11 @@ read_line(struct csv_reader *reader, struct row_error *error)
 	typed_read(reader);
 	reader->n_checked = 0;
 	status = read_numbers(reader, error);
-	for (size_t i = 0; i < line->n && status == OK; i++)
-		status =
-		    is_sheet ? cell_check(reader, i, error) : cell_check_form(reader, i, error);
-	if (status == OK && is_reserved(reader) && cell_text(reader->columns[CSV_OCN]).len > 0)
-		return csv_fail(error, reader, reader->columns[CSV_RESERVED],
-		    "a row has either 'ocn' or 'reserved', not both");
-	if (status == OK && is_sheet)
-		status = read_sheet_holder(reader, error);
+	if (status != OK)
+		return status;
+	reader->is_unchecked = can_defer_check(reader) && check_cells(reader, false, error) == OK;
+	if (!reader->is_unchecked)
+		status = check_cells(reader, is_sheet, error);
 	if (status == OK)
 		reader->rest = reader->number.range;
 	return status;
@@ -388,13 +422,15 @@ static void
 add_change(struct value_sink *sink, struct request_rr rr)
 {
 	struct builder *builder = sink->arg;
-	struct owner whois UNINITIALIZED;
+	const bool is_private = sink->value->is_private;
+	struct reason why UNINITIALIZED;
 
-	rr.owner = builder->row->name;
-	if (sink->value->is_private) {
-		whois = subject_owner(builder->subject, "", "w");
-		rr.owner = owner_blob(&whois);
-	}
+	if (builder->reader->is_unchecked &&
+	    cell_check_change(&rr, builder->subject, is_private, &why) != OK)
+		builder->has_bad_value = true;
+	if (is_private && builder->whois.len == 0)
+		builder->whois = subject_owner(builder->subject, "", "w");
+	rr.owner = is_private ? owner_blob(&builder->whois) : builder->row->name;
 	rr.ttl = rr.rclass == CLASS_IN ? ROW_TTL : 0;
 	row_add(builder->row, builder->arena, rr,
 	    cell_position(builder->reader, builder->fields[sink->value - builder->values]));
@@ -472,8 +508,9 @@ csv_read_subject(struct csv_reader *reader, struct subject *out, struct row_erro
 {
 	enum status status = OK;
 
-	while (status == OK && !next_subject(reader, out))
+	while (status == OK && !next_subject(reader, out)) {
 		status = read_line(reader, error);
+	}
 	if (status != OK)
 		return status;
 	if (++reader->n_rows > reader->options.rows_max) {
@@ -514,12 +551,14 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 	builder.reader = reader;
 	builder.row = out;
 	builder.arena = arena;
+	builder.whois.len = 0;
+	builder.has_bad_value = false;
 	if (!csv_row_name(&name, reader, subject))
 		return csv_fail(
 		    error, reader, columns[CSV_OCN], "ocn: name the carrier of this entry");
 	*out = (struct row){ .name = arena_copy_blob(arena, owner_blob(&name)),
 		.at = cell_position(reader, NULL),
-		.is_delete = blob_is(cell_text(columns[CSV_ACTION]), "delete"),
+		.is_delete = is_deletion(reader),
 		.digits = reader->digits,
 		.range_digits = reader->range_digits,
 		.from = copy_text(arena, columns[CSV_FROM]),
@@ -541,6 +580,10 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 	else if (cell_text(columns[CSV_OCN]).len > 0)
 		row_add_attribute(
 		    out, arena, out->name, ROW_TTL, ATTRIBUTE_OCN, cell_text(columns[CSV_OCN]));
+	/* The line's first error may be in an earlier cell, and a stored value is no error. */
+	if (reader->is_unchecked && (status != OK || builder.has_bad_value) &&
+	    check_cells(reader, true, error) != OK)
+		status = ERR_MALFORMED;
 	const struct blob since = cell_text(columns[CSV_SINCE]);
 	if (status == OK && since.len > 0) {
 		row_add_attribute(out, arena, out->name, ROW_TTL, ATTRIBUTE_SINCE, since);
@@ -563,7 +606,7 @@ write_field_key(struct writer *w, const struct csv_reader *reader, const struct 
 void
 csv_write_key(struct writer *w, const struct csv_reader *reader)
 {
-	for (size_t i = 0; i < reader->n_fields; i++) {
+	for (size_t i = 0; i < reader->n_fields && !reader->is_unchecked; i++) {
 		const char *name = reader->column_names[i];
 		if (name != NULL && name[0] != '\0' && reader->kinds[i] != CSV_NUMBER)
 			write_field_key(w, reader, &reader->table.line.fields[i]);

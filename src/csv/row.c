@@ -13,12 +13,26 @@
 void
 row_add(struct row *row, struct arena *arena, struct request_rr rr, struct position at)
 {
-	row->records = arena_grow(arena, row->records, &row->cap, row->n + 1, sizeof *row->records);
-	rr.owner = row->name.len > 0 && blob_equal(rr.owner, row->name) ?
-	    row->name :
-	    arena_copy_blob(arena, rr.owner);
+	if (row->name.len > 0 && blob_equal(rr.owner, row->name))
+		rr.owner = row->name;
+	else if (row->n > 0 && blob_equal(rr.owner, row->records[row->n - 1].rr.owner))
+		rr.owner = row->records[row->n - 1].rr.owner;
+	else
+		rr.owner = arena_copy_blob(arena, rr.owner);
 	rr.rdata = arena_copy_blob(arena, rr.rdata);
-	row->records[row->n++] = (struct row_record){ rr, at };
+	row_share(row, arena, &(struct row_record){ rr, at });
+}
+
+void
+row_share(struct row *row, struct arena *arena, const struct row_record *record)
+{
+	/* Small steps would copy the array several times for each row. */
+	enum { RECORDS_STEP = 6 };
+
+	if (row->n == row->cap)
+		row->records = arena_grow(
+		    arena, row->records, &row->cap, row->n + RECORDS_STEP, sizeof *row->records);
+	row->records[row->n++] = *record;
 }
 
 const struct row_record *

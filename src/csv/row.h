@@ -70,6 +70,9 @@ struct row_error {
 /* Append a record to a row. Its owner and rdata are copied to the arena. */
 void row_add(struct row *row, struct arena *arena, struct request_rr rr, struct position at);
 
+/* Append a record without copying its owner and rdata, which must outlive the row. */
+void row_share(struct row *row, struct arena *arena, const struct row_record *record);
+
 /* Append an attribute, at the row's position. */
 void row_add_attribute(struct row *row, struct arena *arena, struct blob owner, uint32_t ttl,
     enum attribute_id id, struct blob value);
