@@ -57,5 +57,7 @@ src_libimport_a_SOURCES = \
 	src/import/sync.c \
 	src/import/target.c \
 	src/import/target.h \
+	src/import/unchanged.c \
+	src/import/unchanged.h \
 	src/import/zone_row.c \
 	src/import/zone_row.h

@@ -13,7 +13,7 @@
 
 #include "import/marks.h"
 #include "import/target.h"
-#include "model/lrn.h"
+#include "import/unchanged.h"
 #include "rules/numbering/entry_rule.h"
 #include "zone/template.h"
 #include "zone/walk.h"
@@ -72,43 +72,6 @@ struct merge {
 
 /* --- one row */
 
-/* Whether a change that deletes a value would also cover this record. */
-static bool
-may_delete(const struct request_rr *rr, uint16_t type, struct blob rdata)
-{
-	struct attribute attribute;
-
-	if (rr->rclass == CLASS_ANY)
-		return type == rr->type;
-	const struct attribute deleted = { .name = { rr->rdata.data + 1, rr->rdata.len - 1 } };
-	if (type == TYPE_NAPTR)
-		return blob_is(deleted.name, "route") || blob_is(deleted.name, "backup_route") ||
-		    blob_is(deleted.name, "naptr");
-	return type == TYPE_TXT && attribute_read(&attribute, rdata) &&
-	    attribute_same_name(&attribute, &deleted);
-}
-
-/* Whether the deletion `rr` has no net effect on `records`, because the row adds again every record
- * that it would delete. */
-static bool
-deletes_nothing(const struct row *row, const struct request_rr *rr, struct blob records)
-{
-	struct blob lrn = { .len = 0 };
-	struct rrset rrset;
-	struct blob rdata;
-
-	(void)attribute_in(records, ATTRIBUTE_LRN, &lrn);
-	while (rrset_next(&records, &rrset)) {
-		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (may_delete(rr, rrset.type, rdata) &&
-			    !row_adds(row, rrset.type, rdata) &&
-			    (rrset.type != TYPE_NAPTR || !lrn_is_naptr(lrn, rdata)))
-				return false;
-		}
-	}
-	return true;
-}
-
 /* Whether a name already has one of a row's records. A since= record need not match. */
 static bool
 has_record(const struct content *content, const struct request_rr *rr)
@@ -121,17 +84,6 @@ has_record(const struct content *content, const struct request_rr *rr)
 	return rrset_find(records, rr->type, &rrset) &&
 	    (rrset_has_rdata(&rrset, rr->rdata) ||
 		(rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_SINCE, &date)));
-}
-
-/* Whether a change of a row would leave the subscriber data unchanged. */
-static bool
-keeps_whois(struct planner *planner, const struct row *row, const struct request_rr *rr)
-{
-	const struct blob records = planner_records(planner, rr->owner);
-
-	if (rr->rclass == CLASS_IN)
-		return rrsets_have(records, rr->type, rr->rdata);
-	return deletes_nothing(row, rr, records);
 }
 
 /* Whether a name already has all values of a row. False only means that the rules must decide. */
@@ -148,15 +100,15 @@ is_unchanged(struct planner *planner, const struct row *row, const struct conten
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		if (rr->owner.len != row->name.len) {
-			if (!keeps_whois(planner, row, rr))
+			if (!unchanged_by(planner_records(planner, rr->owner), row, rr))
 				return false;
 			continue;
 		}
 		if (rr->rclass == CLASS_IN && !has_record(content, rr))
 			return false;
 		if (rr->rclass != CLASS_IN &&
-		    (!deletes_nothing(row, rr, content->records) ||
-			!deletes_nothing(row, rr, content->entry)))
+		    (!unchanged_by(content->records, row, rr) ||
+			!unchanged_by(content->entry, row, rr)))
 			return false;
 	}
 	return marks_are_current(import, row, content->marked, content->is_listed) &&

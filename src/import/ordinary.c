@@ -22,6 +22,7 @@
 #include "base/check.h"
 #include "import/adoption.h"
 #include "import/inner_blocks.h"
+#include "import/unchanged.h"
 #include "import/zone_row.h"
 #include "nameserver/image_view.h"
 
@@ -191,10 +192,14 @@ plan_row(struct planner *planner, const struct row *row, bool is_last_stage)
 		.digits = adoption_lengths(planner, &target),
 	};
 	const struct row step = step_of_row(planner, &target, intent);
-	if (is_last_stage && target_can_skip_sandbox(planner, &target))
+	if (unchanged_compare(planner, &target, &step) == KEEPS_ALL)
+		import_count(import, EFFECT_NONE);
+	else if (!is_last_stage || !target_stands_alone(planner, &target))
+		planner_try(planner, &step, effect);
+	else if (target_has_plain_values(planner, &target))
 		planner_add(planner, &step, effect);
 	else
-		planner_try(planner, &step, effect);
+		planner_try_alone(planner, &step, effect);
 	zone_row_warn_of_copy(planner, &target);
 }
 

@@ -22,13 +22,33 @@ get_changed(const struct sandbox *sandbox, struct blob owner, struct arena *aren
 }
 
 static enum status
+get_whois(struct sandbox *sandbox, struct blob owner, struct arena *arena, struct node *out)
+{
+	if (!blob_equal(owner, owner_blob(&sandbox->last.owner))) {
+		sandbox->last.owner.len = 0;
+		arena_reset(&sandbox->last.arena);
+		const enum status status = store_window_get(
+		    sandbox->window, owner, &sandbox->last.arena, &sandbox->last.node);
+		if (status != OK)
+			return status;
+		owner_set(&sandbox->last.owner, owner);
+	}
+	*out = sandbox->last.node;
+	out->rrsets = arena_copy_blob(arena, out->rrsets);
+	return OK;
+}
+
+static enum status
 get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
-	const struct sandbox *sandbox = arg;
+	struct sandbox *sandbox = arg;
 
 	if (get_changed(sandbox, owner, arena, out))
 		return OK;
-	if (owner_scope(owner) != SCOPE_PUBLIC)
+	const enum scope scope = owner_scope(owner);
+	if (scope == SCOPE_WHOIS)
+		return get_whois(sandbox, owner, arena, out);
+	if (scope != SCOPE_PUBLIC)
 		return store_window_get(sandbox->window, owner, arena, out);
 	image_get(sandbox->base, owner, arena, out);
 	return OK;
@@ -160,6 +180,7 @@ sandbox_init(struct sandbox *out, struct service *service, size_t len)
 		    .is_delegated = is_delegated,
 		    .walk_private = walk_private } };
 	arena_init(&out->arena);
+	arena_init(&out->last.arena);
 	out->window = store_window_create(engine_store(service->engine));
 	if (!reserve(out, len) && !reserve(out, (size_t)service->serving->conf->image_bytes))
 		return ERR_NO_SPACE;
@@ -181,11 +202,13 @@ sandbox_fini(struct sandbox *sandbox)
 	if (sandbox->region != MAP_FAILED)
 		munmap(sandbox->region, sandbox->region_len);
 	arena_fini(&sandbox->arena);
+	arena_fini(&sandbox->last.arena);
 }
 
 bool
 sandbox_enter(struct sandbox *sandbox)
 {
+	sandbox->last.owner.len = 0;
 	sandbox->base = publish_acquire_shared(sandbox->service->serving->publish);
 	if (sandbox->base != NULL)
 		sandbox->view.serial = image_serial(sandbox->base);

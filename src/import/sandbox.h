@@ -29,6 +29,13 @@ struct sandbox {
 	size_t region_len;
 	struct overlay deleted;
 	struct arena arena; /* holds the contents of `deleted` */
+	/* The last whois name that was read from the store, since sandbox_enter. Planning a row
+	 * asks for its subscriber several times. */
+	struct {
+		struct owner owner; /* empty if there is none */
+		struct node node;
+		struct arena arena;
+	} last;
 };
 
 /*

@@ -11,8 +11,8 @@
 
 #include "import/planner.h"
 
-/* Both indexes are sorted. They may include names that will not change, and names that have a
- * row. */
+/* Both indexes are sorted. They may include names that will not change. Most numbers that have a
+ * row are left out. */
 struct sheet_names {
 	/* The carrier's numbers, extensions and allocations, and the aging names that lie around or
 	 * inside a row. If the carrier is the registry's only one, the names without a holder are

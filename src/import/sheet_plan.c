@@ -7,6 +7,8 @@
 #include "base/check.h"
 #include "http/fields.h"
 #include "import/outside_data.h"
+#include "import/step.h"
+#include "import/unchanged.h"
 #include "model/subscriber_name.h"
 #include "zone/walk.h"
 
@@ -161,6 +163,13 @@ has_frozen_range(struct planner *planner, struct tn number)
 /* Whether somebody has added, rerouted or released a name by hand, and no sheet has
  * agreed with that yet (rules/numbering/sheet_rule.h). */
 static bool
+is_edited(const struct numbering *stored)
+{
+	return stored->is_edited && stored->list.len == 0;
+}
+
+/* Like is_edited, for a name in the published registry. */
+static bool
 was_edited(struct planner *planner, struct subject subject)
 {
 	const struct number_state before = image_states_find(&planner->published, subject);
@@ -168,7 +177,7 @@ was_edited(struct planner *planner, struct subject subject)
 
 	if (subject.is_block && stored.kind != NUMBERING_EXTENSION)
 		stored = numbering_in(before.entry, true);
-	return stored.is_edited && stored.list.len == 0;
+	return is_edited(&stored);
 }
 
 /* Return one side of a change of `assignee`: 0 for the old name, or 1 for the new one. The result
@@ -316,6 +325,25 @@ sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line
 		add_line(plan, step, &line, json_incref(changes));
 	}
 	json_decref(changes);
+	json_decref(line.loses);
+}
+
+void
+sheet_plan_add_row(struct sheet_plan *plan, const struct target *target, const struct row *step,
+    struct plan_line line)
+{
+	struct planner *planner = plan->planner;
+	const enum likeness likeness = unchanged_compare(planner, target, step);
+
+	if (likeness == MAY_DIFFER) {
+		sheet_plan_add(plan, step, line);
+		return;
+	}
+	import_count(planner->import, EFFECT_NONE);
+	if (likeness == CHANGES_FLAGS && is_edited(&target->state.stored)) {
+		const struct row agreement = step_of_agreement(planner, target, true);
+		planner_add(planner, &agreement, EFFECTS);
+	}
 	json_decref(line.loses);
 }
 

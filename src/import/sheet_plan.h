@@ -39,6 +39,11 @@ struct plan_line {
  * plan. */
 void sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line line);
 
+/* Like sheet_plan_add, for the step of a target's row. This is much faster if the row only repeats
+ * the stored values (unchanged.h). */
+void sheet_plan_add_row(struct sheet_plan *plan, const struct target *target,
+    const struct row *step, struct plan_line line);
+
 /* Report a row that is skipped. @param why a complete explanation. */
 void sheet_plan_keep(
     struct sheet_plan *plan, const struct target *target, const char *why, enum advice advice);

@@ -112,6 +112,8 @@ add_status(struct draft *draft, const struct number_state *state, const char *st
 static void
 keep_ttls(struct planner *planner, struct row *step, struct blob records)
 {
+	struct blob owner = step->name; /* the name that `stored` belongs to */
+	struct blob stored = records;
 	struct rrset rrset;
 
 	if (planner->import->options.is_raw || records.len == 0)
@@ -121,8 +123,11 @@ keep_ttls(struct planner *planner, struct row *step, struct blob records)
 		if (rr->ttl == 0)
 			continue;
 		const bool is_own = blob_equal(rr->owner, step->name);
-		if (rrset_find(
-			is_own ? records : planner_records(planner, rr->owner), rr->type, &rrset))
+		if (!is_own && !blob_equal(rr->owner, owner)) {
+			owner = rr->owner;
+			stored = planner_records(planner, owner);
+		}
+		if (rrset_find(is_own ? records : stored, rr->type, &rrset))
 			rr->ttl = rrset.ttl;
 	}
 }
@@ -250,7 +255,7 @@ step_of_row(struct planner *planner, const struct target *target, struct intent 
 	for (size_t i = 0; i < row->n; i++) {
 		const struct row_record *record = &row->records[i];
 		if (!is_omitted(import, target, &intent, &record->rr))
-			row_add(&draft.step, draft.arena, record->rr, record->at);
+			row_share(&draft.step, draft.arena, record);
 	}
 	if ((intent.spared & ROUTING_ROUTE) != 0)
 		keep_backups(&draft, intent.stored);
@@ -270,6 +275,18 @@ step_of_row(struct planner *planner, const struct target *target, struct intent 
 		add_attribute(&draft, ATTRIBUTE_LIST, blob_of_text(import->options.list));
 	if (intent.leaves_list)
 		delete_attribute(&draft, row->name, "\4list");
+	keep_ttls(planner, &draft.step, target->state.records);
+	return draft.step;
+}
+
+struct row
+step_of_agreement(struct planner *planner, const struct target *target, bool expects_holder)
+{
+	struct draft draft = draft_make(planner, &target->row);
+
+	if (expects_holder)
+		add_prereq(&draft, "\4_has", ATTRIBUTE_OCN, target->state.holder);
+	add_attribute(&draft, ATTRIBUTE_OCN, target->state.holder);
 	keep_ttls(planner, &draft.step, target->state.records);
 	return draft.step;
 }

@@ -36,6 +36,12 @@ struct intent {
 /* Make the step of a row. If it moves the name to another carrier, this calls planner_note_move. */
 struct row step_of_row(struct planner *planner, const struct target *target, struct intent intent);
 
+/* Make a step that writes only the present holder of an assigned number. To the rules, that is a
+ * row which repeats all of the number's values.
+ * @param expects_holder whether the step fails if the holder has changed since the plan. */
+struct row step_of_agreement(
+    struct planner *planner, const struct target *target, bool expects_holder);
+
 /* Make the step of a row that is neither a number nor a block, such as an entry. */
 struct row step_of_other_row(struct planner *planner, const struct row *row);
 

@@ -254,18 +254,23 @@ target_check_from(struct planner *planner, const struct target *target)
 }
 
 bool
-target_can_skip_sandbox(struct planner *planner, const struct target *target)
+target_stands_alone(struct planner *planner, const struct target *target)
 {
 	const struct import *import = planner->import;
+
+	return !import_is_by_carrier(import) && !import_rehearses_all(import) &&
+	    import->options.kind != IMPORT_RELABELING && target->ocn.len > 0 &&
+	    !(planner->has_orders && target->state.holder.len == 0) &&
+	    import_can_skip_rules(&planner->sandbox.view, target->subject, &target->state) &&
+	    !subject_index_has_inside(&import->names, target->subject.tn);
+}
+
+bool
+target_has_plain_values(struct planner *planner, const struct target *target)
+{
 	const struct row *row = &target->row;
 	bool has_whois = false;
 
-	if (import_is_by_carrier(import) || import_rehearses_all(import) ||
-	    import->options.kind == IMPORT_RELABELING || target->ocn.len == 0 ||
-	    (planner->has_orders && target->state.holder.len == 0) ||
-	    !import_can_skip_rules(&planner->sandbox.view, target->subject, &target->state) ||
-	    subject_index_has_inside(&import->names, target->subject.tn))
-		return false;
 	const uint64_t local_ms = planner_local_ms(planner, target->subject.tn);
 	for (size_t i = 0; i < row->n; i++) {
 		if (!vacancy_accepts(&row->records[i].rr, local_ms))
@@ -276,6 +281,12 @@ target_can_skip_sandbox(struct planner *planner, const struct target *target)
 		return true;
 	const struct owner whois = owner_join(whois_subtree, row->name);
 	return planner_records(planner, owner_blob(&whois)).len == 0;
+}
+
+bool
+target_can_skip_sandbox(struct planner *planner, const struct target *target)
+{
+	return target_stands_alone(planner, target) && target_has_plain_values(planner, target);
 }
 
 /* --- lengths and sizes */

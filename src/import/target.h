@@ -89,8 +89,14 @@ struct blob released_records(
 struct blob released_holder(
     struct planner *planner, struct subject subject, const struct number_state *state);
 
-/* Whether a row need not be rehearsed, because the rules are certain to accept it
- * (rules/numbering/import_check.h) and no other row lies inside its number. */
+/* Whether the authority adds a vacant number on which no other row of the file depends. */
+bool target_stands_alone(struct planner *planner, const struct target *target);
+
+/* Whether the rules are certain to accept the values of a row that stands alone
+ * (rules/numbering/import_check.h). */
+bool target_has_plain_values(struct planner *planner, const struct target *target);
+
+/* Whether a row need not be rehearsed, because it stands alone and has plain values. */
 bool target_can_skip_sandbox(struct planner *planner, const struct target *target);
 
 /* The numbers of a block that do not belong to a smaller allocation inside it. */
