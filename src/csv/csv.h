@@ -103,6 +103,8 @@ struct csv_reader {
 	/* The OCN of the file's carrier: options.holder, or the one found for a sheet or routing
 	 * table. It is "" while none is known. */
 	char holder[OCN_TEXT];
+	/* The last subject is not the first of its line, so a range has added it. */
+	bool is_expanded;
 	/* The values of the current line are still to be checked, by csv_make_row. */
 	bool is_unchecked;
 	/* The number, block or range of the current line. It has no digits if it was refused. */

@@ -508,7 +508,9 @@ csv_read_subject(struct csv_reader *reader, struct subject *out, struct row_erro
 {
 	enum status status = OK;
 
+	reader->is_expanded = true;
 	while (status == OK && !next_subject(reader, out)) {
+		reader->is_expanded = false;
 		status = read_line(reader, error);
 	}
 	if (status != OK)

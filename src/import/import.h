@@ -122,6 +122,8 @@ struct import {
 	/* Maps the values of a line (csv_write_key) to the offset in `rows` of an earlier row with
 	 * the same values. */
 	struct offset_cache originals;
+	uint64_t n_expanded;   /* the rows that ranges have added to the file's lines */
+	uint64_t expanded_len; /* the bytes that these take in `rows` */
 	/* The file's names. The value of each element is the offset of its row in `rows`. */
 	struct subject_index names;
 	bool has_soa;

@@ -29,6 +29,12 @@ enum { RAW_ROW_BYTES = REQUEST_BYTES_MAX / 2 };
  * carrier could upload without ranges. */
 enum { CARRIER_ROWS_MAX = 5000000, CARRIER_SPOOL_MAX = 6 * HTTP_BULK_MAX };
 
+/* The limits on the rows that ranges add to the lines of any file. Each takes memory and disk
+ * space, although the file may be tiny. */
+enum { EXPANDED_ROWS_MAX = 10000000, EXPANDED_BYTES_MAX = 1 << 30 };
+
+#define TOO_MUCH_DATA "the ranges in this file expand to too much data: split it"
+
 /* The spool tag of a placeholder for a refused line. The placeholder has no values, and only serves
  * to detect other lines with the same name. */
 enum { ROW_REFUSED = 1 };
@@ -334,8 +340,7 @@ add_row(struct import *import, struct arena *arena, const struct row *row)
 	if (!import_is_by_carrier(import)) {
 		note_carrier(import, row, ocn);
 	} else if (import->rows.records_len > CARRIER_SPOOL_MAX) {
-		import_refuse(import, row, row->at, ERROR_CODE_TOO_LARGE,
-		    "the ranges in this file expand to too much data: split it");
+		import_refuse(import, row, row->at, ERROR_CODE_TOO_LARGE, TOO_MUCH_DATA);
 		import->is_stopped = true;
 	}
 }
@@ -453,6 +458,31 @@ add_csv_row(struct import *import, struct arena *arena, struct row_error *error)
 	if (import->rows.len > offset && !has_whois(&row))
 		offset_cache_put(&import->originals, key, offset);
 	return OK;
+}
+
+/* Like add_csv_row, but end the reading if the file's ranges exceed their limits. */
+static enum status
+add_limited_row(struct import *import, struct arena *arena, struct row_error *error)
+{
+	const uint64_t offset = import->rows.len;
+
+	const enum status status = add_csv_row(import, arena, error);
+	if (status != OK || !import->csv.is_expanded)
+		return status;
+	import->expanded_len += import->rows.len - offset;
+	if (++import->n_expanded > EXPANDED_ROWS_MAX)
+		reason_set(&error->reason,
+		    "the ranges in this file expand to more than %d numbers and blocks: check "
+		    "their "
+		    "ends, or import the file in parts",
+		    EXPANDED_ROWS_MAX);
+	else if (import->expanded_len > EXPANDED_BYTES_MAX)
+		reason_set(&error->reason, TOO_MUCH_DATA);
+	else
+		return OK;
+	error->at = (struct position){ import->csv.table.line.line, 1 };
+	subject_index_clear(&import->names); /* so that no later step goes through them */
+	return ERR_IO;
 }
 
 static enum status
@@ -628,7 +658,7 @@ import_read(struct import *import)
 		if (import->options.is_raw)
 			status = add_raw_row(import, &arena, &error);
 		else
-			status = add_csv_row(import, &arena, &error);
+			status = add_limited_row(import, &arena, &error);
 		if (status == ERR_NOT_FOUND)
 			break;
 		if (status == ERR_MALFORMED)
