@@ -137,7 +137,7 @@ number_each_text(struct blob rrsets, const struct text_visitor *visitor)
 	struct blob lrn;
 
 	while (rrset_next(&rest, &rrset)) {
-		if (rrset.type == TYPE_NAPTR && visitor->skips_naptrs)
+		if (visitor->skips != NULL && visitor->skips(visitor->arg, &rrset))
 			continue;
 		if (rrset.type != TYPE_NAPTR || !attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
 			lrn = (struct blob){ .len = 0 };

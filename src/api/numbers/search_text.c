@@ -137,6 +137,12 @@ search_text_is_in(struct blob text, const char *part)
 }
 
 bool
+search_text_may_be_in(struct blob bytes, const char *part)
+{
+	return !is_ascii(bytes) || is_in_ascii(bytes, blob_of_text(part));
+}
+
+bool
 search_text_fold(struct http_call *call, const char **search)
 {
 	if (*search == NULL)

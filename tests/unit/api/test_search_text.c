@@ -19,6 +19,7 @@ expect_as_folded(const char *text, const char *typed)
 
 	if (search_text_is_in(blob_of_text(text), part) != is_in)
 		fail_msg("'%s' is wrongly %s in '%s'", part, is_in ? "missed" : "found", text);
+	assert_true(!is_in || search_text_may_be_in(blob_of_text(text), part));
 	free(part);
 	free(folded);
 	return is_in;
@@ -52,11 +53,13 @@ TEST(search_text_is_in__random_texts__as_folded)
 		const unsigned n_pieces = alphabets[round % 4];
 		char text[600] = "";
 		char typed[16] = "";
+		char *end = text;
 		for (unsigned n = random_below(&random, round % 101 == 0 ? 290 : 40); n > 0; n--)
-			strcat(text, pieces[random_below(&random, n_pieces)]);
+			end = stpcpy(end, pieces[random_below(&random, n_pieces)]);
+		end = typed;
 		for (unsigned n = random_below(&random, 5); n > 0; n--)
-			strcat(typed,
-			    pieces[random_below(&random, n_pieces < ALL ? n_pieces : VALID)]);
+			end = stpcpy(
+			    end, pieces[random_below(&random, n_pieces < ALL ? n_pieces : VALID)]);
 		n_found += expect_as_folded(text, typed);
 	}
 	assert_in_range(n_found, 4000, 16000);
