@@ -17,8 +17,8 @@ bool search_text_fold(struct http_call *call, const char **search);
  * @param part must have been prepared with search_text_fold. */
 bool search_text_is_in(struct blob text, const char *part);
 
-/* A quick test on bytes that contain several texts. If it fails, search_text_is_in fails for each of
- * those texts. */
+/* A quick test on bytes that contain several texts. If it fails, search_text_is_in fails for each
+ * of those texts. */
 bool search_text_may_be_in(struct blob bytes, const char *part);
 
 #endif

@@ -23,8 +23,8 @@ void store_window_destroy(struct store_window *window);
 MUST_CHECK enum status store_window_get(
     struct store_window *window, struct blob owner, struct arena *arena, struct node *out);
 
-/* Like store_walk_after, but pass an empty node for every name. The caller reads those that it needs
- * through the window, so that none is decrypted twice. */
+/* Like store_walk_after, but pass an empty node for every name. The caller reads those that it
+ * needs through the window, so that none is decrypted twice. */
 MUST_CHECK enum status store_window_walk(struct store_window *window, struct blob subtree,
     struct blob after, store_walk_fn *each, void *arg, struct reason *reason);
 
