@@ -15,8 +15,9 @@
 #include <string.h>
 
 enum {
-	JSON_MAX = 64 * 1024,          /* bytes */
-	ANONYMOUS_JSON_MAX = 4 * 1024, /* from a caller without credentials */
+	JSON_MAX = 64 * 1024,             /* bytes */
+	ANONYMOUS_JSON_MAX = 4 * 1024,    /* from a caller without credentials */
+	UNDO_JSON_MAX = 20 * 1024 * 1024, /* enough for an undo by key to name a million numbers */
 	DISCARD_MAX = HTTP_BULK_MAX,
 	/* A chunked body may have CHUNKS_FREE chunks, plus one for every CHUNK_BYTES bytes of its
 	 * length. */
@@ -46,6 +47,9 @@ json_max(const struct http_call *call)
 {
 	if (call->caller == CALLER_ANONYMOUS && !http_is_secondary(call))
 		return ANONYMOUS_JSON_MAX;
+	if (call->actor.role == ROLE_AUTHORITY &&
+	    strcmp(call->exchange->route->path, "/v1/undo") == 0)
+		return UNDO_JSON_MAX;
 	return JSON_MAX;
 }
 

@@ -10,13 +10,16 @@
 #include "crypto/crypto.h"
 #include "http/fields.h"
 #include "http/internal.h"
+#include "model/changeset.h"
 #include "replica/service/service.h"
 #include "storage/reply_cache.h"
 
 #include <string.h>
 
 enum {
-	KEY_MAX = 128,            /* bytes of the header field */
+	KEY_MAX = 128,         /* bytes of the header field */
+	ACTION_TOKEN_MIN = 16, /* bytes of the header field E164-Action */
+	ACTION_TOKEN_MAX = 64,
 	UPLOAD_PIECE = 64 * 1024, /* bytes hashed at once */
 };
 
@@ -134,6 +137,43 @@ hash_request(struct hash *out, struct http_call *call)
 	}
 }
 
+static bool
+may_share_action(const struct http_call *call)
+{
+	const char *path = call->exchange->route->path;
+
+	return (call->caller == CALLER_KEY || call->caller == CALLER_OPERATOR) &&
+	    (text_begins_with(path, "/v1/numbers") || strcmp(path, "/v1/transfers") == 0 ||
+		strcmp(path, "/v1/imports") == 0);
+}
+
+/* @return false if the call is refused. */
+static bool
+read_action_token(struct http_call *call)
+{
+	struct idempotency *idempotency = &call->exchange->idempotency;
+	const char *token = http_header(call, "E164-Action");
+	const struct actor *actor = &call->actor;
+	struct hash hash;
+
+	if (token == NULL || !may_share_action(call))
+		return true;
+	if (strlen(token) < ACTION_TOKEN_MIN || strlen(token) > ACTION_TOKEN_MAX)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "E164-Action: expected %d to %d characters, drawn at random for each command",
+		    ACTION_TOKEN_MIN, ACTION_TOKEN_MAX);
+	/* Use version 0 of the secrets, so that their renewal does not split an action. */
+	begin_chain(&hash, call->serving->secrets, "shared action");
+	mix(&hash, actor->key.bytes, actor->key.len);
+	mix_number(&hash, actor->key_version);
+	mix_text(&hash, actor->ocn);
+	mix_number(&hash, actor->uid);
+	mix_text(&hash, token);
+	memcpy(idempotency->action.bytes, hash.bytes, ACTION_LEN);
+	idempotency->has_action = true;
+	return true;
+}
+
 bool
 idempotency_begin(struct http_call *call)
 {
@@ -141,6 +181,8 @@ idempotency_begin(struct http_call *call)
 	const char *key = http_header(call, "Idempotency-Key");
 	const struct actor *actor = &call->actor;
 
+	if (!read_action_token(call))
+		return false;
 	if (key == NULL || call->is_dry_run)
 		return true;
 	if (key[0] == '\0' || strlen(key) > KEY_MAX)
@@ -192,6 +234,33 @@ idempotency_identify(struct http_call *call, struct request *request)
 	request->is_idempotent = true;
 }
 
+/* Give a repeat the action of the original's transaction. It cannot be derived, because the
+ * original may have had another token, or may have gone to a registrar that ignores tokens. If the
+ * changeset cannot be read, the call keeps its action. */
+static void
+adopt_action(struct http_call *call, const struct submission *submission)
+{
+	struct idempotency *idempotency = &call->exchange->idempotency;
+	const struct transaction *transactions;
+	struct changeset_header header;
+	struct arena arena;
+	struct blob value;
+	size_t n = 0;
+
+	arena_init(&arena);
+	enum status status = service_changeset(call->service, submission->slot, &arena, &value);
+	if (status == OK)
+		status = changeset_decode(&arena, &header, &transactions, &n, value);
+	for (size_t i = 0; status == OK && i < n; i++) {
+		const struct hash *id = &transactions[i].cached_reply.id;
+		if (memcmp(id->bytes, submission->request.id.bytes, REPLY_CACHE_KEY_LEN) != 0)
+			continue;
+		idempotency->action = action_of(id);
+		idempotency->has_action = true;
+	}
+	arena_fini(&arena);
+}
+
 bool
 idempotency_adopt(struct http_call *call, struct submission *submission)
 {
@@ -211,6 +280,8 @@ idempotency_adopt(struct http_call *call, struct submission *submission)
 		return false;
 	set_seed(idempotency, secrets, outcome->original_s);
 	idempotency->is_adopted = true;
+	if (outcome->rcode == RCODE_NOERROR && may_share_action(call))
+		adopt_action(call, submission);
 	const struct action action = http_action(call);
 	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN, outcome->fingerprint);
 	action_assign(&request->id, &action);
@@ -242,6 +313,8 @@ http_action(struct http_call *call)
 {
 	struct action action;
 
+	if (call->exchange->idempotency.has_action)
+		return call->exchange->idempotency.action;
 	http_derive(call, "action id", &action, sizeof action);
 	return action;
 }

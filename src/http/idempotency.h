@@ -19,6 +19,11 @@
  * guesses of a PIN against them. The first field must stay the same when those secrets are renewed,
  * so it uses their version 0. The fingerprint and the seed use the newest version. A repeat finds
  * the original's version by trying each until the fingerprint matches.
+ *
+ * Several calls can share an action, by sending the same token in the header field E164-Action. The
+ * action id is then a keyed hash of the token and the caller's key, so no other key can join the
+ * action. The secrets of each call still come from its own seed. A port order takes the id of its
+ * action, so only routes that place no orders honor the token.
  */
 #ifndef HTTP_IDEMPOTENCY_H
 #define HTTP_IDEMPOTENCY_H
@@ -37,9 +42,11 @@ struct idempotency {
 	struct hash seed;
 	bool has_seed;
 	bool is_adopted; /* the call is a repeat, and has the original's seed */
+	bool has_action; /* the action id is `action`, and is not derived from the seed */
+	struct action action;
 };
 
-/* Read the Idempotency-Key of a call that is not a GET, once its body has arrived.
+/* Read the Idempotency-Key and E164-Action of a call that is not a GET, once its body has arrived.
  * @return false if the call is refused. */
 bool idempotency_begin(struct http_call *call);
 
