@@ -258,16 +258,19 @@ export const post = (path, body, query) =>
 // No retry: even a failed call removes the cookie, so a retry would hide the failure.
 export const signOut = () => call('DELETE', 'login', null, null, null, []);
 
+// An Idempotency-Key, or the token that makes several changes one action
+export const newToken = () => crypto.getRandomValues(new Uint32Array(4)).join('-').padEnd(16, '-');
+
 // `consume` reads the Response. Until it has, the result counts as unknown.
-async function submit(method, path, body, { query, headers }, consume) {
+async function submit(method, path, body, { query, headers, action }, consume) {
 	const data = encode(body);
 	if (query?.dry_run)
 		return consume(await call(method, path, query, data, headers, READ_PAUSES_MS));
 	const id = body instanceof Blob ? body : `${method} ${path} ${data}`;
-	const key = unanswered.get(id) ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+	const key = unanswered.get(id) ?? newToken();
 	unanswered.delete(id);
 	try {
-		headers = { ...headers, 'Idempotency-Key': key };
+		headers = { ...headers, 'Idempotency-Key': key, ...(action && { 'E164-Action': action }) };
 		const response = await call(method, path, query, data, headers, CHANGE_PAUSES_MS);
 		dispatchEvent(new CustomEvent('changed', { detail: body }));
 		return await consume(response);
@@ -277,14 +280,14 @@ async function submit(method, path, body, { query, headers }, consume) {
 	}
 }
 
-// `options` may have `query` and `headers`.
+// `options` may have `query`, `headers`, and the token of an `action`.
 export const change = (method, path, body, options = {}) =>
 	submit(method, path, body, options, jsonOf);
 
 // Start an import or undo. `onLine` gets each line of its progress. Returns the result once
 // the stream has ended, since the registrar refuses a carrier's next import until then.
-export const stream = (path, body, query, onLine) =>
-	submit('POST', path, body, { query }, async response => {
+export const stream = (path, body, query, onLine, action) =>
+	submit('POST', path, body, { query, action }, async response => {
 		const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
 		for (let rest = '', result; ;) {
 			const { value } = await reader.read().catch(() => ({}));

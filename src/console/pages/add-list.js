@@ -24,13 +24,15 @@ export function goList(text) {
 // registrar's `answers`. A refused value is thrown instead, because it would fail every item.
 async function addItems(title, items, body, query) {
 	let wrongValue;
-	function add(some) {
+	function add(some, action) {
 		if (wrongValue) throw wrongValue;
 		const numbers = some.map(item => item.number);
-		return api.change('POST', 'numbers', { numbers, ...body }, { query }).catch(problem => {
-			if (COMMON_FIELDS.includes(problem.field)) wrongValue = problem;
-			throw problem;
-		});
+		return api
+			.change('POST', 'numbers', { numbers, ...body }, { query, action })
+			.catch(problem => {
+				if (COMMON_FIELDS.includes(problem.field)) wrongValue = problem;
+				throw problem;
+			});
 	}
 	const outcome = await inBatches(title, items, add, { lanes: 1 });
 	if (wrongValue && !outcome.done.length) throw wrongValue;

@@ -95,8 +95,8 @@ async function lookUp(form) {
 	return { ...wanted, parts, num: await api.getNumber(numbersOf(parts[0])[0]) };
 }
 
-const add = (part, body, query) =>
-	api.change('POST', 'numbers', { numbers: [part], ...body }, { query });
+const add = (part, body, query, action) =>
+	api.change('POST', 'numbers', { numbers: [part], ...body }, { query, action });
 
 async function dryRun({ parts }, body) {
 	for (const part of parts) await add(part, body, { dry_run: true });
@@ -361,7 +361,7 @@ async function addAll(wanted, body) {
 		return answer && { done: [{ number: item }], answers: [answer], failed: [] };
 	}
 	const parts = wanted.parts.map(number => ({ number, count: numbersOf(number).length }));
-	const send = ([part]) => add(part.number, body);
+	const send = ([part], action) => add(part.number, body, null, action);
 	if (parts.length === 1) return { done: parts, answers: [await send(parts)], failed: [] };
 	await dryRun(wanted, body);
 	const outcome = await inBatches(t('Adding numbers'), parts, send, { size: 1, lanes: 1 });

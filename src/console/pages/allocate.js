@@ -47,9 +47,9 @@ import { carrierField, chosenCarrier, numberLink, paragraphs } from '../ui/compo
 import { goAhead, objectionList, rehearse } from '../ui/override.js';
 import { changeMany } from './number-list.js';
 
-async function allocateBatch(items) {
+async function allocateBatch(items, action) {
 	const numbers = items.map(item => item.number);
-	await api.change('POST', 'numbers', { numbers }).catch(async problem => {
+	await api.change('POST', 'numbers', { numbers }, { action }).catch(async problem => {
 		const { carrier } =
 			problem.status < 500 && items.length === 1 ? await api.getNumber(numbers[0]) : {};
 		if (!carrier) throw problem;
@@ -151,12 +151,12 @@ async function confirm(requests, what, values, onDone) {
 	const { carrier, route, reserved, digits, warning, extent } = values;
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
 	const stored = reserved ? { reserved } : { route: route.trim() || undefined };
-	const send = (numbers, query) =>
+	const send = (numbers, query, action) =>
 		api.change(
 			reserved ? 'PATCH' : 'POST',
 			'numbers',
 			{ numbers, carrier: ocn, digits: digits?.trim() || undefined, ...stored },
-			{ query },
+			{ query, action },
 		);
 	const parts = [];
 	for (const numbers of requests) parts.push({ numbers, ...(await check(numbers, send)) });
@@ -171,7 +171,7 @@ async function confirm(requests, what, values, onDone) {
 		...api.warningsOf(...parts),
 	];
 	const button = goAhead(verb, objections);
-	const sendPart = ([part]) => send(part.numbers, { force: !!part.objections });
+	const sendPart = ([part], action) => send(part.numbers, { force: !!part.objections }, action);
 	ask(question, [objectionList(objections), paragraphs(notes)], button, async () => {
 		const { done, failed } = await inBatches(verb, parts, sendPart, { size: 1, lanes: 1 });
 		if (!done.length) throw new Problem(failed[0].why);

@@ -667,7 +667,11 @@ function conclude(text, { n, ids, notes, failed }) {
 // Send one request for each batch of the rows. `resultOf` says what was done, given its rows.
 async function bulk(rows, title, resultOf, request, options) {
 	const items = rows.map(({ number, kind }) => ({ number, kind }));
-	const act = some => request(some.map(item => item.number));
+	const act = (some, action) =>
+		request(
+			some.map(item => item.number),
+			action,
+		);
 	const { done, failed, answers } = await inBatches(title, items, act, options);
 	return conclude(resultOf(done), {
 		n: done.length,
@@ -685,7 +689,8 @@ const reinstateMany = rows =>
 				rows,
 				t('Reinstating'),
 				done => plural(done.length, '{n} number reinstated.', '{n} numbers reinstated.'),
-				numbers => api.change('POST', 'numbers/reinstate', { numbers }),
+				(numbers, action) =>
+					api.change('POST', 'numbers/reinstate', { numbers }, { action }),
 				{ lanes: 1 },
 			),
 	);
@@ -700,7 +705,8 @@ const unreserveMany = rows =>
 				rows,
 				t('Ending reservations'),
 				done => plural(done.length, '{n} reservation ended.', '{n} reservations ended.'),
-				numbers => api.change('PATCH', 'numbers', { numbers, reserved: null }),
+				(numbers, action) =>
+					api.change('PATCH', 'numbers', { numbers, reserved: null }, { action }),
 			),
 	);
 
@@ -731,12 +737,12 @@ export function changeMany(rows) {
 			leftOut: [...leftOut, ...checked.failed],
 			note: [note, ...checked.notes].join(' ').trim(),
 			more: grouped(checked.lines),
-			rename: () => renameMany(checked.edits, choice, false),
+			rename: action => renameMany(checked.edits, choice, false, action),
 		};
 	}
 	async function finish(outcome, { note, rename }) {
 		if (rename && outcome.isComplete) {
-			const renamed = await rename();
+			const renamed = await rename(outcome.action);
 			outcome.n += renamed.edits.length;
 			outcome.rows.push(...renamed.edits.map(({ row }) => row));
 			for (const name of ['ids', 'failed']) outcome[name].push(...renamed[name]);
@@ -757,21 +763,26 @@ export const agingNote = days =>
 			)
 		: t('There is no aging period here: others can allocate at once what you release.');
 
-export const release = (numbers, query) =>
-	api.change('POST', 'numbers/release', { numbers }, { query: { ...query, force: true } });
+export const release = (numbers, query, action) =>
+	api.change(
+		'POST',
+		'numbers/release',
+		{ numbers },
+		{ query: { ...query, force: true }, action },
+	);
 
 // A function that releases some of the rows. It keeps the entry of a number that it could not
 // release, whose calls would otherwise leave the subscriber's PBX.
 function releaser(rows) {
 	const entries = new Set(rows.filter(isEntry).map(row => row.number));
 	let refused = [];
-	return async numbers => {
+	return async (numbers, action) => {
 		const others = refused.filter(one => !numbers.includes(one));
 		const routesOne = entry => others.some(one => one.startsWith(prefixOf(entry)));
 		refused = [...others, ...numbers.filter(one => !entries.has(one))];
 		if (numbers.some(one => entries.has(one) && routesOne(one)))
 			throw new Problem(t('It still routes a number that was not released.'));
-		const answer = await release(numbers);
+		const answer = await release(numbers, null, action);
 		refused = others;
 		return answer;
 	};

@@ -1,6 +1,6 @@
 // Work on many numbers, with a dialog that shows the progress. If the registry fails or is busy
 // meanwhile, the work resumes by itself.
-import { Outage, Problem, totalOf } from '../base/api.js';
+import { Outage, Problem, newToken, totalOf } from '../base/api.js';
 import { $, figure, html, openDialog } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { spell } from '../model/number-format.js';
@@ -55,8 +55,10 @@ function progressDialog(title, total, onClose) {
 // list as a whole, so a refused list is halved until the items at fault are found. Afterwards each
 // item has `why`, which is empty if it was done, and a refused one has its `problem`. The result has
 // the `answers` of the calls that succeeded, and `isComplete` unless the user stopped. An item that
-// stands for several numbers has their `count`.
+// stands for several numbers has their `count`. `act` also gets the token `action`, with which its
+// changes become one action.
 export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
+	const action = newToken();
 	const waiting = []; // a stack: the last list is sent next
 	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
 	waiting.reverse();
@@ -79,7 +81,7 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 		while (waiting.length && !outage && !isStopped) {
 			const list = waiting.pop();
 			try {
-				answers.push(await act(list));
+				answers.push(await act(list, action));
 				finish(list);
 			} catch (problem) {
 				if (!(problem instanceof Problem)) throw problem;

@@ -60,10 +60,11 @@ function partsOf(edits) {
 
 // Import edits, or make a dry run. Each line of the result has its `edit`.
 async function run(title, edits, isDryRun) {
+	const action = api.newToken();
 	const { done, failed, isComplete } = await inBatches(
 		title,
 		partsOf(edits),
-		async ([part]) => Object.assign(part, await runImport(part, isDryRun)),
+		async ([part]) => Object.assign(part, await runImport({ ...part, action }, isDryRun)),
 		{ size: 1, lanes: 1 },
 	);
 	const linesOf = group =>
@@ -84,6 +85,7 @@ async function run(title, edits, isDryRun) {
 	const countOf = ({ changed, added, unchanged }) => changed + added + unchanged;
 	const results = done.map(part => part.result).filter(countOf);
 	return {
+		action,
 		isComplete,
 		changed: linesOf('changed'),
 		failed: [
@@ -150,8 +152,8 @@ function previewOf({ lines, more, failed, notes, rest }) {
 //   perhaps `more` lines for the preview: { label, changes } each, or `grouped` lines of
 //   numbers, which `finish` must apply. It returns nothing if the user cancels.
 //   Its `rest` is shown below the preview, and so is what it has `leftOut`: { number, why } each.
-// - `finish` gets the outcome { n, rows, ids, notes, failed, isComplete } and what was prepared.
-//   What it returns takes the place of the preview.
+// - `finish` gets the outcome { n, rows, ids, action, notes, failed, isComplete } and what was
+//   prepared. What it returns takes the place of the preview.
 export function askBulkChange(title, fields, prepare, finish) {
 	const close = () => dialog.close();
 	function show(next) {

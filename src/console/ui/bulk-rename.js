@@ -26,7 +26,7 @@ function lineOf({ row, typed }, choice) {
 // Apply `edits` (bulk-change.js), or make a dry run. The outcome has the `edits` that pass and
 // their `lines` for a preview, those that `failed`, the `ids` of the actions, and the warnings as
 // `notes`. A refused value is thrown instead, because it would fail every number.
-export async function renameMany(edits, choice, isDryRun) {
+export async function renameMany(edits, choice, isDryRun, action = api.newToken()) {
 	const items = edits.map(edit => ({
 		...edit,
 		number: edit.row.number,
@@ -38,7 +38,7 @@ export async function renameMany(edits, choice, isDryRun) {
 		if (wrongValue) throw wrongValue;
 		const numbers = some.map(item => item.number);
 		const send = (patch, query) =>
-			api.change('PATCH', 'numbers', { numbers, ...patch }, { query });
+			api.change('PATCH', 'numbers', { numbers, ...patch }, { query, action });
 		const renaming = { rows: some.map(item => item.row), patch: some[0].patch, choice };
 		const answer = await sendRenaming(send, renaming, { dry_run: isDryRun }).catch(problem => {
 			if (problem.code === 'invalid-value' && problem.field in LABELS) wrongValue = problem;

@@ -40,24 +40,23 @@ export const isWhole = ({ sync, sheet }) => !!sync || sheet;
 // lines that were refused because they need the option `assignments`. `unconfirmed` is the
 // registrar's reason why the plan needs a confirmation. If the file `isPart` of the work, the
 // caller shows the progress.
-export async function runImport({ csv, options, isPart }, isDryRun, consent) {
+export async function runImport({ csv, options, isPart, action }, isDryRun, consent) {
 	const lines = Object.fromEntries([...Object.keys(GROUPS), 'warning'].map(group => [group, []]));
 	const ranges = [];
 	let unconfirmed;
 	const query = { ...options, ...consent, keep_going: !isWhole(options), dry_run: isDryRun };
 	const offered = [options.sheet ? 'ocn' : 'force', 'take_over', 'charset', 'dates', 'country'];
-	const result = await api
-		.stream('imports', csv, query, line => {
-			const { type, code, done, total } = line;
-			if (line.advice?.parameter === 'assignments') ranges.push(line);
-			if (!offered.includes(line.advice?.parameter)) delete line.advice;
-			if (type === 'progress' && !isPart)
-				toast(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
-			else if (type === 'error' && code === 'unconfirmed') unconfirmed = line.detail;
-			else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
-			else lines[type === 'difference' ? code : type]?.push(line);
-		})
-		.finally(() => toast(''));
+	function onLine(line) {
+		const { type, code, done, total } = line;
+		if (line.advice?.parameter === 'assignments') ranges.push(line);
+		if (!offered.includes(line.advice?.parameter)) delete line.advice;
+		if (type === 'progress' && !isPart)
+			toast(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
+		else if (type === 'error' && code === 'unconfirmed') unconfirmed = line.detail;
+		else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
+		else lines[type === 'difference' ? code : type]?.push(line);
+	}
+	const result = await api.stream('imports', csv, query, onLine, action).finally(() => toast(''));
 	lines.refused.sort((a, b) => a.line - b.line);
 	return { result, lines, ranges, unconfirmed };
 }

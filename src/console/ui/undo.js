@@ -34,7 +34,7 @@ export async function undo(actions, onDone) {
 export function undoButton(ids, onDone, number) {
 	const act = onClick(async () => {
 		const rest = await undo(
-			ids.toReversed().map(action_id => ({ action_id, number })),
+			[...new Set(ids)].reverse().map(action_id => ({ action_id, number })),
 			onDone,
 		);
 		if (rest) ask(t('Not everything was undone'), rest);

@@ -1,5 +1,7 @@
 """Allocations and assignments in the console (doc/concepts/blocks.md)."""
 
+import json
+
 from fixtures import api, fixture
 from fixtures.console_fixture import PIN, ConsoleTest, name_of
 
@@ -33,6 +35,11 @@ class Numbering(ConsoleTest):
             ["1510", None, "1510", None],
         )
         self.assertEqual(self.show("12015563500")["kind"], "assignment")
+        first, last = (
+            json.loads(self.registrar.ctl("history", one, "--limit", 1, "--json").stdout)
+            for one in ("+12015563999", "+12015565009")
+        )
+        self.assertEqual(first["action_id"], last["action_id"], "the parts are one action")
         page.open("numbers?q=+12015563000..+12015563999")
         self.lists(1000)
         self.assertFalse(page.run("!!window.r1"), "pages of the list are joined")
