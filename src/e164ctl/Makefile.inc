@@ -17,6 +17,8 @@ noinst_LIBRARIES += src/libe164ctl.a
 src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/backup_dir.c \
 	src/e164ctl/client/backup_dir.h \
+	src/e164ctl/client/line_batch.c \
+	src/e164ctl/client/line_batch.h \
 	src/e164ctl/client/number_job.c \
 	src/e164ctl/client/number_job.h \
 	src/e164ctl/client/rest.c \
@@ -73,6 +75,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/output/import_plan.h \
 	src/e164ctl/output/layout.c \
 	src/e164ctl/output/layout.h \
+	src/e164ctl/output/listing.c \
+	src/e164ctl/output/listing.h \
 	src/e164ctl/output/progress.c \
 	src/e164ctl/output/progress.h \
 	src/e164ctl/output/secret_output.c \
@@ -85,6 +89,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/output/warning_limit.h \
 	src/e164ctl/output/wording.c \
 	src/e164ctl/output/wording.h \
+	src/e164ctl/text_spool.c \
+	src/e164ctl/text_spool.h \
 	src/e164ctl/tool.c \
 	src/e164ctl/tool.h
 

@@ -3,11 +3,18 @@
  */
 #include "e164ctl/client/number_job.h"
 
+#include "base/check.h"
+#include "base/encoding.h"
+#include "base/xalloc.h"
+#include "crypto/crypto.h"
+#include "e164ctl/client/line_batch.h"
 #include "e164ctl/client/route_question.h"
+#include "e164ctl/input/confirmation.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/secret_output.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* The API calls into which the numbers of a command line, or of one line of --list, are divided.
@@ -16,6 +23,7 @@ struct parts {
 	json_t *calls; /* an array that has an array of numbers for each call */
 	uint64_t room; /* how many more numbers fit into the last call */
 	uint64_t n_numbers;
+	char *port_code; /* from the line of --list, or "" */
 };
 
 /* --- one call */
@@ -26,7 +34,7 @@ job_print_numbers(const struct job *job, const json_t *answer)
 	const json_t *pins = json_object_get(answer, "pins");
 	/* If there is only one PIN, print it without its number, so that it can be redirected to
 	 * a file. */
-	const bool omits_number = json_array_size(job->numbers) == 1 && !job->is_split &&
+	const bool omits_number = job->n_lines == 1 && !job->is_split &&
 	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
 	char text[RANGE_TEXT];
 	struct reason done;
@@ -50,6 +58,22 @@ job_print_numbers(const struct job *job, const json_t *answer)
 	}
 }
 
+json_t *
+job_look_up(const struct job *job, const json_t *answer)
+{
+	const json_t *numbers = json_object_get(answer, "numbers");
+	const char *text = json_string_value(json_array_get(numbers, 0));
+	json_t *number = NULL;
+
+	if (json_array_size(numbers) != 1 || text == NULL || job->is_dry_run)
+		return NULL;
+	/* An extension may also inherit private values. */
+	if (job->state != NULL && json_object_get(job->state, "extension_of") == NULL)
+		return json_incref(job->state);
+	(void)rest_json(job->tool, &number, "GET", NULL, NULL, "/v1/numbers/%s", text);
+	return number;
+}
+
 /* Send DELETE for a number or range.
  * @return the exit code, as do all functions below that return an int. */
 static int
@@ -58,6 +82,7 @@ delete_at(struct job *job, const char *text)
 	const char *verb = strstr(text, "..") != NULL ? "are" : "is";
 	struct reason done;
 
+	progress_clear(&job->progress);
 	const int code = rest_json(job->tool, NULL, "DELETE",
 	    json_pack("{sb}", "dry_run", job->is_dry_run), NULL, "%s/%s", job->path, text);
 	reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb, job->done);
@@ -70,52 +95,130 @@ delete_at(struct job *job, const char *text)
 static bool
 is_confirmed(struct job *job, const struct rest_call *call)
 {
-	if (!job->asks_for_route)
+	if (!job->asks_for_route || !confirmation_may_ask(job->tool))
 		return true;
+	progress_clear(&job->progress);
 	const enum route_answer answer = route_question_ask(job->tool, call);
 	job->asks_for_route = answer == ROUTE_NOT_ASKED;
 	return answer != ROUTE_DECLINED;
 }
 
-/* Make one call for some numbers, and print its answer.
- * @param port_code the port code on the numbers' line in the file of --list, or "". */
-static int
-call_for(struct job *job, json_t *numbers, const char *port_code)
+static bool
+may_take_several_calls(const struct job *job)
 {
-	if (strcmp(job->method, "DELETE") == 0)
-		return delete_at(job, json_string_value(json_array_get(numbers, 0)));
+	return job->is_split || tool_flag(job->tool, "list");
+}
+
+/* Say how to undo the last action when it has ended. A registrar of 1.2 ignores the token, so a
+ * command may still make several actions.
+ * @param id the action of the next change, or "" at the end of the command. */
+static void
+note_action(struct job *job, const char *id)
+{
+	if (job->action_id[0] != '\0' && strcmp(job->action_id, id) != 0) {
+		fflush(stdout);
+		answer_print_line(stderr, "to undo it: e164ctl undo", job->action_id);
+	}
+	snprintf(job->action_id, sizeof job->action_id, "%s", id);
+}
+
+/* Prepare a call for some numbers.
+ * @param port_code the port code on the numbers' line in the file of --list, or "". */
+static struct rest_call
+make_call(const struct job *job, json_t *numbers, const char *port_code)
+{
 	struct rest_call call = { .method = job->method,
 		.path = job->path,
 		.query = json_copy(job->query),
-		.body = json_copy(job->body) };
+		.body = json_copy(job->body),
+		.action = may_take_several_calls(job) && !job->is_port ? job->token : NULL,
+		.is_quiet = true };
+
 	if (!tool_flag(job->tool, "count"))
 		json_object_set(call.body, "numbers", numbers);
 	if (port_code[0] != '\0')
 		json_object_set_new(call.body, "code", json_string(port_code));
 	if (job->is_dry_run)
 		json_object_set_new(call.query, "dry_run", json_true());
+	return call;
+}
+
+/* Make a call, and print nothing. */
+static int
+send_call(struct job *job, struct rest_call *call)
+{
+	const int code = rest_run(job->tool, call);
+
+	progress_clear(&job->progress);
+	job->has_fatal_error = call->status == 0 || call->status == 401 || call->status >= 500 ||
+	    code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
+	return code;
+}
+
+static void
+print_error(const struct job *job, const struct rest_call *call, int code)
+{
+	if (call->error[0] != '\0')
+		answer_print_line(stderr, "e164ctl:", call->error);
+	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
+		fputs("the change may have been made anyway: check with 'e164ctl show' "
+		      "before you repeat it\n",
+		    stderr);
+}
+
+/* Print the answer to a call, or a line's share of it. @param answer may be NULL. */
+static void
+print_answer(struct job *job, const json_t *answer, int code)
+{
+	if (tool_flag(job->tool, "json")) {
+		if (answer != NULL)
+			rest_print(answer);
+		return;
+	}
+	if (code != EXIT_DONE)
+		return;
+	if (job->tells_undo ||
+	    (may_take_several_calls(job) && !job->is_port && !job->prints_secrets))
+		note_action(job, rest_text(answer, "action_id"));
+	(job->print != NULL ? job->print : job_print_numbers)(job, answer);
+	if (json_object_get(answer, "warnings") != NULL)
+		fflush(stdout);
+	answer_print_warnings(answer);
+}
+
+/* Make one call for some numbers, and print its answer. @param port_code as for make_call. */
+static int
+call_for(struct job *job, json_t *numbers, const char *port_code)
+{
+	if (strcmp(job->method, "DELETE") == 0)
+		return delete_at(job, json_string_value(json_array_get(numbers, 0)));
+	struct rest_call call = make_call(job, numbers, port_code);
 	if (!is_confirmed(job, &call)) {
 		json_decref(call.query);
 		json_decref(call.body);
 		job->has_fatal_error = true;
 		return EXIT_REFUSED;
 	}
-	const int code = rest_run(job->tool, &call);
-	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
-		fputs("the change may have been made anyway: check with 'e164ctl show' "
-		      "before you repeat it\n",
-		    stderr);
-	if (tool_flag(job->tool, "json")) {
-		if (call.answer != NULL)
-			rest_print(call.answer);
-	} else if (code == EXIT_DONE) {
-		(job->print != NULL ? job->print : job_print_numbers)(job, call.answer);
-		fflush(stdout);
-		answer_print_warnings(call.answer);
-	}
+	const int code = send_call(job, &call);
+	print_error(job, &call, code);
+	print_answer(job, call.answer, code);
+	fflush(stdout);
 	json_decref(call.answer);
-	job->has_fatal_error = call.status == 0 || call.status == 401 || call.status >= 500;
 	return code;
+}
+
+/* Show the progress after a call for these numbers, blocks and ranges. */
+static void
+count_sent(struct job *job, const json_t *texts)
+{
+	for (size_t i = 0; i < json_array_size(texts); i++) {
+		const char *text = json_string_value(json_array_get(texts, i));
+		const char *dots = strstr(text, "..");
+		job->n_sent++;
+		if (dots != NULL)
+			job->n_sent += strtoull(dots + 2, NULL, 10) - strtoull(text, NULL, 10);
+	}
+	progress_show(&job->progress, job->n_sent, job->n_sent, job->n_numbers);
 }
 
 /* --- parts */
@@ -133,25 +236,29 @@ add_to_parts(struct parts *parts, const char *text, uint64_t n)
 	parts->n_numbers += n;
 }
 
-static void
-add_item(struct parts *parts, const struct job *job, const json_t *item)
+/* Add the next line of the spool to the parts. @return false after printing an error. */
+static bool
+read_line(struct parts *parts, struct job *job)
 {
-	const json_t *sizes = json_object_get(item, "sizes");
-	const char *number = rest_text(item, "number");
+	const char *text = text_spool_next(&job->lines);
 
-	if (!job->is_port && strchr(number, '*') != NULL) {
-		add_to_parts(parts, number, 1);
-		return;
+	if (text != NULL && parts->port_code == NULL) {
+		parts->port_code = strdup(text);
+		ensure(parts->port_code != NULL);
 	}
-	/* Send a number that may be a range as the user wrote it, because the registrar decides
-	 * which calls accept it. A path could not hold every such text. */
-	if (json_object_get(item, "suggestion") != NULL && strcmp(job->method, "DELETE") != 0) {
-		add_to_parts(parts, rest_text(item, "text"), 1);
-		return;
+	while ((text = text_spool_next(&job->lines)) != NULL && text[0] != '\0') {
+		const uint64_t n = strtoull(text, NULL, 10);
+		if ((text = text_spool_next(&job->lines)) != NULL)
+			add_to_parts(parts, text, n);
 	}
-	for (size_t i = 0; i < json_array_size(sizes); i++)
-		add_to_parts(parts, rest_text_at(item, "parts", i),
-		    (uint64_t)json_integer_value(json_array_get(sizes, i)));
+	return text != NULL;
+}
+
+static void
+free_parts(struct parts *parts)
+{
+	json_decref(parts->calls);
+	free(parts->port_code);
 }
 
 /* Print the numbers of calls[from] to calls[to - 1], so that they can be pasted into another
@@ -189,13 +296,16 @@ check_claimant(const struct job *job)
 }
 
 static int
-call_parts(struct job *job, const struct parts *parts, const char *port_code)
+call_parts(struct job *job, const struct parts *parts)
 {
+	const char *port_code = parts->port_code;
 	const size_t n = json_array_size(parts->calls);
 	int code = EXIT_DONE;
 	size_t n_tried = 0;
 
 	job->is_split = n > 1;
+	if (job->is_split)
+		progress_clear(&job->progress);
 	if (job->is_split && (port_code[0] != '\0' || tool_flag(job->tool, "code")))
 		return tool_usage(job->tool,
 		    "a port code covers at most %d numbers: give the lines that 'port-code' "
@@ -208,10 +318,14 @@ call_parts(struct job *job, const struct parts *parts, const char *port_code)
 		    "note: these %" PRIu64
 		    " numbers are split into %zu parts, each a change of its own\n",
 		    parts->n_numbers, n);
-	while (n_tried < n && code == EXIT_DONE)
-		code = call_for(job, json_array_get(parts->calls, n_tried++), port_code);
+	while (n_tried < n && code == EXIT_DONE) {
+		json_t *numbers = json_array_get(parts->calls, n_tried++);
+		code = call_for(job, numbers, port_code);
+		count_sent(job, numbers);
+	}
 	if (code == EXIT_DONE || !job->is_split)
 		return code;
+	progress_clear(&job->progress);
 	fprintf(stderr, "e164ctl: part %zu of %zu failed\n", n_tried, n);
 	print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0, n_tried - 1);
 	print_parts(code == EXIT_REFUSED && !job->has_fatal_error ? "refused" : "not confirmed",
@@ -220,74 +334,248 @@ call_parts(struct job *job, const struct parts *parts, const char *port_code)
 	return code;
 }
 
-/* --- the job */
+/* --- lines */
 
-/* Make the calls for n items of job->numbers, starting at the index `first`. */
+static void
+count_lines(struct job *job, size_t n, int code)
+{
+	job->n_tried += n;
+	job->has_fatal_error |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
+	if (code == EXIT_DONE)
+		return;
+	job->n_failed += n;
+	job->failure = code;
+}
+
+/* Whether lines may share a call. An order, a port code and a PIN cover all numbers of their call,
+ * and a wrong PIN would count as a failed attempt again in each repeat of a refused call. */
+static bool
+may_share_calls(const struct job *job)
+{
+	return !job->is_port && !json_is_string(json_object_get(job->body, "pin")) &&
+	    json_object_get(job->body, "current_pin") == NULL;
+}
+
+/* Print each line's share of the answer to an accepted call. */
+static void
+print_shares(struct job *job, const struct line_batch *batch, json_t *texts, json_t *answer)
+{
+	json_t *shares = line_batch_divide(batch, json_array_size(texts), answer);
+	json_t *found = NULL;
+	struct reason unused;
+
+	/* If this fails, job_look_up asks for each number. */
+	if (job->looks_up && !job->is_dry_run && !tool_flag(job->tool, "json") &&
+	    rest_try(job->tool, &found, "POST", json_pack("{sO}", "numbers", texts), "/v1/lookups",
+		&unused) != OK)
+		found = NULL;
+	for (size_t i = 0; i < json_array_size(shares); i++) {
+		job->state =
+		    json_object_get(json_array_get(json_object_get(found, "items"), i), "result");
+		print_answer(job, json_array_get(shares, i), EXIT_DONE);
+	}
+	job->state = NULL;
+	json_decref(found);
+	json_decref(shares);
+}
+
+/* Print that a call for these lines has failed. It has several only if none of them is at fault. */
+static void
+print_failure(struct job *job, json_t *texts, const struct rest_call *call, int code)
+{
+	print_error(job, call, code);
+	for (size_t i = 0; i < json_array_size(texts); i++)
+		print_answer(job, call->answer, code);
+	if (json_array_size(texts) == 1)
+		return;
+	json_t *calls = json_pack("[O]", texts);
+	print_parts("not confirmed", calls, 0, 1);
+	json_decref(calls);
+}
+
+/* Send the lines of a batch, which is empty afterwards unless there is a fatal error. */
+static void
+call_batch(struct job *job, struct line_batch *batch)
+{
+	json_t *texts;
+
+	for (; json_array_size(texts = line_batch_next(batch)) > 0 && !job->has_fatal_error;
+	    json_decref(texts)) {
+		const size_t n = json_array_size(texts);
+		job->is_split = false;
+		struct rest_call call = make_call(job, texts, "");
+		const int code = send_call(job, &call);
+		if (n > 1 && call.status / 100 == 4 && !job->has_fatal_error) {
+			line_batch_narrow(batch, n, rest_text(call.answer, "number"));
+			json_decref(call.answer);
+			progress_show(&job->progress, job->n_sent, job->n_sent, job->n_numbers);
+			continue;
+		}
+		if (code == EXIT_DONE)
+			print_shares(job, batch, texts, call.answer);
+		else
+			print_failure(job, texts, &call, code);
+		fflush(stdout);
+		json_decref(call.answer);
+		line_batch_advance(batch, n, code == EXIT_DONE);
+		count_lines(job, n, code);
+		count_sent(job, texts);
+	}
+	json_decref(texts);
+}
+
+/* Add a line to the batch, or else send it alone after the lines that wait there. */
+static void
+call_line(struct job *job, struct line_batch *batch, const struct parts *line)
+{
+	const json_t *texts = json_array_get(line->calls, 0);
+	const char *text = json_string_value(json_array_get(texts, 0));
+	const bool may_share = may_share_calls(job) && json_array_size(line->calls) == 1 &&
+	    json_array_size(texts) == 1;
+
+	if (may_share && line_batch_add(batch, text))
+		return;
+	call_batch(job, batch);
+	if (!job->has_fatal_error && !(may_share && line_batch_add(batch, text)))
+		count_lines(job, 1, call_parts(job, line));
+}
+
+/* Make the calls for lines that each get their own result. */
 static int
-call_together(struct job *job, size_t first, size_t n)
+call_lines(struct job *job)
+{
+	const size_t n = job->n_lines;
+
+	if (n > 1 && !check_claimant(job))
+		return EXIT_USAGE;
+	struct line_batch *batch = xcalloc(1, sizeof *batch);
+	for (size_t i = 0; i < n && !job->has_fatal_error; i++) {
+		struct parts line = { .calls = json_array() };
+		if (read_line(&line, job)) {
+			call_line(job, batch, &line);
+		} else {
+			job->has_fatal_error = true;
+			job->failure = EXIT_REFUSED;
+		}
+		free_parts(&line);
+	}
+	call_batch(job, batch);
+	free(batch);
+	progress_clear(&job->progress);
+	if (job->failure != EXIT_DONE && n > 1)
+		fprintf(stderr, "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
+		    job->n_failed, n, n - job->n_tried);
+	return job->failure;
+}
+
+/* Make the calls for the numbers of a command line. */
+static int
+call_together(struct job *job)
 {
 	struct parts parts = { .calls = json_array() };
-	const char *port_code = "";
+	bool is_read = true;
 
-	if (strcmp(job->path, "/v1/ports") == 0)
-		port_code = rest_text_at(json_array_get(job->numbers, first), "cells", 0);
-	for (size_t i = first; i < first + n; i++)
-		add_item(&parts, job, json_array_get(job->numbers, i));
-	const int code = call_parts(job, &parts, port_code);
-	json_decref(parts.calls);
-	job->has_fatal_error |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
+	for (size_t i = 0; i < job->n_lines && is_read; i++)
+		is_read = read_line(&parts, job);
+	const int code = is_read ? call_parts(job, &parts) : EXIT_REFUSED;
+	free_parts(&parts);
 	return code;
 }
 
-static int
-call_all(struct job *job)
-{
-	const size_t n = json_array_size(job->numbers);
-	size_t n_failed = 0;
-	size_t n_tried = 0;
-	int result = EXIT_DONE;
+/* --- the job */
 
-	if (!tool_flag(job->tool, "list") && strcmp(job->method, "DELETE") != 0)
-		return call_together(job, 0, n);
-	if (n > 1 && !check_claimant(job))
-		return EXIT_USAGE;
-	while (n_tried < n && !job->has_fatal_error) {
-		const int code = call_together(job, n_tried++, 1);
-		n_failed += code != EXIT_DONE;
-		result = code != EXIT_DONE ? code : result;
+static void
+spool_piece(struct job *job, const char *text, uint64_t n)
+{
+	char size[24];
+
+	snprintf(size, sizeof size, "%" PRIu64, n);
+	text_spool_add(&job->lines, size);
+	text_spool_add(&job->lines, text);
+	job->n_numbers += n;
+}
+
+static void
+spool_pieces(struct job *job, const json_t *item)
+{
+	const json_t *sizes = json_object_get(item, "sizes");
+	const char *number = rest_text(item, "number");
+
+	if (!job->is_port && strchr(number, '*') != NULL) {
+		spool_piece(job, number, 1);
+		return;
 	}
-	if (n_failed > 0 && n > 1)
-		fprintf(stderr, "e164ctl: %zu of %zu numbers failed; not tried: %zu\n", n_failed, n,
-		    n - n_tried);
-	return result;
+	/* Send a number that may be a range as the user wrote it, because the registrar decides
+	 * which calls accept it. A path could not hold every such text. */
+	if (json_object_get(item, "suggestion") != NULL && strcmp(job->method, "DELETE") != 0) {
+		spool_piece(job, rest_text(item, "text"), 1);
+		return;
+	}
+	for (size_t i = 0; i < json_array_size(sizes); i++)
+		spool_piece(job, rest_text_at(item, "parts", i),
+		    (uint64_t)json_integer_value(json_array_get(sizes, i)));
+}
+
+/* Check parsed numbers (number_list.h), and keep what the calls need of them. */
+static int
+spool_items(void *arg, const json_t *items)
+{
+	struct job *job = arg;
+	const bool takes_codes = strcmp(job->path, "/v1/ports") == 0;
+
+	for (size_t i = 0; i < json_array_size(items); i++) {
+		const json_t *item = json_array_get(items, i);
+		const char *ambiguity = rest_text(item, "ambiguity");
+		const char *warning = rest_text(item, "warning");
+		if (ambiguity[0] != '\0')
+			return tool_usage(
+			    job->tool, "'%.80s': %s", rest_text(item, "text"), ambiguity);
+		if (warning[0] != '\0')
+			answer_print_line(stderr, "warning:", warning);
+		text_spool_add(&job->lines, takes_codes ? rest_text_at(item, "cells", 0) : "");
+		spool_pieces(job, item);
+		text_spool_add(&job->lines, "");
+		job->n_lines++;
+	}
+	return EXIT_DONE;
+}
+
+static int
+read_numbers(struct job *job)
+{
+	const struct tool *tool = job->tool;
+	json_t *items = json_array();
+	int code = EXIT_DONE;
+
+	if (tool_flag(tool, "list"))
+		code = number_list_of_option(tool, spool_items, job);
+	if (code == EXIT_DONE)
+		code = number_list_of_args(tool, items, (size_t)(job->words - tool->args));
+	/* Show the synopsis, because one of the words may not have been meant as a number. */
+	if (code == EXIT_USAGE && job->words - tool->args > 1)
+		fprintf(stderr, "usage: e164ctl %s %s\n", tool->verb, tool->arguments);
+	if (code == EXIT_DONE)
+		code = spool_items(job, items);
+	json_decref(items);
+	if (code == EXIT_DONE && job->n_lines == 0)
+		code = tool_usage(tool, "the list has no numbers");
+	return code == EXIT_DONE && !text_spool_rewind(&job->lines) ? EXIT_REFUSED : code;
 }
 
 static int
 read_and_call(struct job *job)
 {
-	const struct tool *tool = job->tool;
-	int code = EXIT_DONE;
+	uint8_t random[sizeof job->token / 2];
+	const int code = read_numbers(job);
 
-	job->numbers = json_array();
-	if (tool_flag(tool, "list"))
-		code = number_list_of_option(tool, job->numbers);
-	if (code == EXIT_DONE)
-		code = number_list_of_args(tool, job->numbers, (size_t)(job->words - tool->args));
-	/* Show the synopsis, because one of the words may not have been meant as a number. */
-	if (code == EXIT_USAGE && job->words - tool->args > 1)
-		fprintf(stderr, "usage: e164ctl %s %s\n", tool->verb, tool->arguments);
-	if (code == EXIT_DONE && json_array_size(job->numbers) == 0)
-		code = tool_usage(tool, "the list has no numbers");
-	for (size_t i = 0; code == EXIT_DONE && i < json_array_size(job->numbers); i++) {
-		const json_t *item = json_array_get(job->numbers, i);
-		const char *ambiguity = rest_text(item, "ambiguity");
-		const char *warning = rest_text(item, "warning");
-		if (ambiguity[0] != '\0')
-			code = tool_usage(tool, "'%.80s': %s", rest_text(item, "text"), ambiguity);
-		else if (warning[0] != '\0')
-			answer_print_line(stderr, "warning:", warning);
-	}
-	return code == EXIT_DONE ? call_all(job) : code;
+	if (code != EXIT_DONE)
+		return code;
+	sec_random(random, sizeof random);
+	hex_format(job->token, random, sizeof random);
+	progress_start_bar(&job->progress, "numbers");
+	if (tool_flag(job->tool, "list") || strcmp(job->method, "DELETE") == 0)
+		return call_lines(job);
+	return call_together(job);
 }
 
 int
@@ -300,7 +588,9 @@ job_finish(struct job *job, int code)
 		code = call_for(job, NULL, "");
 	else if (code == EXIT_DONE)
 		code = read_and_call(job);
-	json_decref(job->numbers);
+	progress_clear(&job->progress);
+	note_action(job, "");
+	text_spool_close(&job->lines);
 	json_decref(job->query);
 	json_decref(job->body);
 	return code;

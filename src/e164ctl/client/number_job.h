@@ -2,14 +2,19 @@
  * Makes the API calls of a command that changes telephone numbers. All numbers on the command line
  * go into one call, so either all of them change or none does. If there are too many for one call,
  * they are sent in several parts, and the first part that fails ends the command. With --list FILE,
- * each line of the file is treated like a command line of its own, and a refused line does not stop
- * the others.
+ * each line of the file gets the result that a command line of its own would get, and a refused
+ * line does not stop the others. Lines share calls where they can (line_batch.h).
+ *
+ * The whole list is read and checked before the first change. All calls of a command are one
+ * action, except that each port order is an action of its own.
  */
 #ifndef E164CTL_CLIENT_NUMBER_JOB_H
 #define E164CTL_CLIENT_NUMBER_JOB_H
 
 #include "e164ctl/client/rest.h"
 #include "e164ctl/input/number_list.h"
+#include "e164ctl/text_spool.h"
+#include "model/action.h"
 
 /* One run of a command. */
 struct job {
@@ -21,8 +26,6 @@ struct job {
 	const char *block_done; /* the word for a block, or NULL to use `done` */
 	/* The function that prints a successful answer, or NULL to use job_print_numbers. */
 	void (*print)(const struct job *job, const json_t *answer);
-	/* The parsed numbers, blocks and ranges (number_list.h). job_finish fills this in. */
-	json_t *numbers;
 	char **words; /* the arguments after the numbers, such as NAME=VALUE */
 	json_t *query;
 	/* The body of the request. Each call adds its numbers to a copy of it. */
@@ -34,11 +37,33 @@ struct job {
 	bool prints_secrets; /* the answers have new PINs or port codes */
 	/* The calls place port orders, and the user has not yet accepted one that lacks a route. */
 	bool asks_for_route;
+	bool looks_up;   /* `print` calls job_look_up */
+	bool tells_undo; /* say how to undo the command, even if it makes only one call */
+
+	/* job_finish sets the remaining members. */
 	bool is_split; /* the call is one of several parts */
 	/* The last call failed for a reason that has nothing to do with its numbers, such as a bad
 	 * key or a server that is down, or the user has declined it. No further call is made. */
 	bool has_fatal_error;
+	/* A "line" is a number, block or range from the file or the command line. For each, the
+	 * spool has its port code, the size and text of each of its pieces, and an empty text. */
+	struct text_spool lines;
+	size_t n_lines;
+	size_t n_tried; /* lines that have a result */
+	size_t n_failed;
+	int failure; /* the exit code of the last line that failed */
+	uint64_t n_numbers;
+	uint64_t n_sent; /* numbers that have a result */
+	struct progress progress;
+	char token[33];              /* for the header field E164-Action, in hex */
+	char action_id[ACTION_TEXT]; /* the action of the last change, or "" */
+	json_t *state; /* the public state of the number that is being printed, or NULL */
 };
+
+/* If an answer has exactly one number, get that number's current state.
+ * @return an object that the caller frees; NULL if the answer has more numbers or none, in a dry
+ * run, or after an error. */
+json_t *job_look_up(const struct job *job, const json_t *answer);
 
 /* Print a line for each run of consecutive numbers in an answer, such as
  * "+12015550130..+12015550139 are assigned". If the answer has PINs, print the PIN in place of the

@@ -340,6 +340,8 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 		add_header(&headers, "Content-Type: %s",
 		    call->upload != NULL ? call->upload_type : "application/json");
 	}
+	if (call->action != NULL)
+		add_header(&headers, "E164-Action: %s", call->action);
 	if (rest->socket != NULL && person != NULL)
 		add_header(&headers, "E164-Person: %s", person);
 	if (rest->socket == NULL && rest->slot > 0)
@@ -663,6 +665,8 @@ rest_run(const struct tool *tool, struct rest_call *call)
 	json_decref(call->body);
 	call->query = call->body = NULL;
 	if (call->error[0] != '\0' && !call->is_quiet) {
+		if (call->progress != NULL)
+			progress_clear(call->progress);
 		fputs("e164ctl: ", stderr);
 		terminal_plain(&errors, call->error);
 		putc('\n', stderr);

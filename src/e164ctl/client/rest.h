@@ -10,6 +10,7 @@
 #ifndef E164CTL_CLIENT_REST_H
 #define E164CTL_CLIENT_REST_H
 
+#include "e164ctl/output/progress.h"
 #include "e164ctl/tool.h"
 
 #include <jansson.h>
@@ -33,7 +34,9 @@ struct rest_call {
 	/* With 0, a call over TCP that is not streamed gets a default timeout, and any other call
 	 * has none. */
 	unsigned timeout_ms;
-	bool is_quiet; /* do not print the error */
+	bool is_quiet;             /* do not print the error */
+	struct progress *progress; /* a bar to remove before the error is printed, or NULL */
+	const char *action;        /* the token of the header field E164-Action, or NULL */
 
 	/* To stream a successful answer instead of getting it in `answer`, set one of `out`,
 	 * `data`, `text_line` and `line`. Once a part of the answer has been delivered, a failed

@@ -20,7 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { OUTPUT_BYTES = 1024 * 1024 };
+enum { OUTPUT_BYTES = 1024 * 1024, PROGRESS_LINES = 1000 };
 
 struct converter {
 	uint64_t n_records;
@@ -33,6 +33,8 @@ struct download {
 	bool has_ended;              /* the last line so far is the end line */
 	uint64_t n_skipped;
 	uint64_t n_defaults;
+	uint64_t n_lines;
+	struct progress progress;
 };
 
 /* Print "NAME TTL IN TYPE16 \# 2 0161" as "NAME TTL IN TXT "a"". A line of any
@@ -90,7 +92,15 @@ on_line(void *arg, const char *line)
 		print_line(download->converter, line);
 	else
 		puts(line);
+	if (++download->n_lines % PROGRESS_LINES == 0)
+		progress_show(&download->progress, download->n_lines, 0, 0);
 	return ferror(stdout) == 0;
+}
+
+void
+export_mark_cut(void)
+{
+	fputs("\"e164ctl: the download was cut off here\n", stdout);
 }
 
 static int
@@ -102,7 +112,11 @@ print_list(const struct tool *tool, struct rest_call *call, struct download *dow
 	call->accept = download->converter != NULL ? "text/dns" : "text/csv";
 	call->text_line = on_line;
 	call->arg = download;
+	call->progress = &download->progress;
+	progress_start_download(call->progress, "lines");
 	int code = rest_run(tool, call);
+	progress_clear(call->progress);
+	call->progress = NULL;
 	call->arg = NULL;
 	if (code == EXIT_DONE && !download->has_ended) {
 		fputs("e164ctl: the list was cut off: run the command again\n", stderr);
@@ -110,10 +124,8 @@ print_list(const struct tool *tool, struct rest_call *call, struct download *dow
 	}
 	json_decref(call->answer);
 	call->answer = NULL;
-	/* Make sure that the partial output cannot be imported: an unclosed quote is a syntax
-	 * error both in CSV and in a zone file. */
 	if (code != EXIT_DONE && call->status == 200)
-		fputs("\"e164ctl: the download was cut off here\n", stdout);
+		export_mark_cut();
 	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
 		fputs("e164ctl: the output could not be written\n", stderr);
 		code = EXIT_REFUSED;

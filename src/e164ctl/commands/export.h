@@ -26,4 +26,8 @@ json_t *export_query(const struct tool *tool);
  */
 int export_csv(const struct tool *tool, struct rest_call *call);
 
+/* End an incomplete list so that it cannot be imported. This prints an unclosed quote, which is a
+ * syntax error both in CSV and in a zone file. */
+void export_mark_cut(void);
+
 #endif

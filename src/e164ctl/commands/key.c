@@ -9,7 +9,7 @@
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 #include "e164ctl/output/secret_output.h"
-#include "e164ctl/output/table.h"
+#include "e164ctl/output/listing.h"
 #include "model/attribute.h"
 #include "model/key.h"
 #include "nameserver/update_pins.h"
@@ -104,7 +104,7 @@ run_key_list(const struct tool *tool)
 {
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	return table_list(tool, "/v1/keys", NULL,
+	return listing_print(tool, "/v1/keys", NULL,
 	    "NAME=name,ROLE=role,OCN=ocn,SCOPE=scope,EXPIRES=expires,USER=user,"
 	    "CREATED BY=created_by,LAST USED=last_used");
 }

@@ -4,45 +4,35 @@
 #include "e164ctl/client/rest.h"
 #include "e164ctl/commands/export.h"
 #include "e164ctl/output/answer.h"
-#include "e164ctl/output/table.h"
+#include "e164ctl/output/listing.h"
 #include "e164ctl/output/terminal.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 enum {
-	PAGE_MAX = 1000,
+	LIST_COUNT = 1000,    /* the default of --limit */
 	AVAILABLE_COUNT = 10, /* the default of --count */
 	LIMIT_MAX = 100000,
 };
 
-/*
- * Fetch pages until `limit` items have arrived or the list ends.
- * @param out gets the last page, with the items of all pages in it. The caller frees it with
- * json_decref.
- * @param query consumed.
- * @return the exit code.
- */
-static int
-fetch(const struct tool *tool, json_t **out, const char *path, json_t *query, size_t limit)
-{
-	json_t *items = json_array();
-	int code;
+/* Consecutive numbers whose other cells are equal. The table shows them in one row. */
+struct run {
+	json_t *first;
+	json_t *last;
+};
 
-	*out = NULL;
-	do {
-		const size_t left = limit - json_array_size(items);
-		json_object_set_new(
-		    query, "limit", json_integer(left < PAGE_MAX ? (json_int_t)left : PAGE_MAX));
-		json_object_set(query, "cursor", json_object_get(*out, "next"));
-		json_decref(*out);
-		code = rest_json(tool, out, "GET", json_copy(query), NULL, "%s", path);
-		json_array_extend(items, json_object_get(*out, "items"));
-	} while (json_object_get(*out, "next") != NULL && json_array_size(items) < limit);
-	if (json_array_size(items) > 0)
-		json_object_del(*out, "note");
-	json_object_set_new(*out, "items", items);
-	json_decref(query);
+/* Fetch at most `limit` items. A page's `note` says why it is empty, so it is kept only if all are.
+ * @param query consumed.
+ * @return the exit code. */
+static int
+fetch(struct listing *listing, const char *path, json_t *query, size_t limit)
+{
+	listing->prints_page = true;
+	listing_begin(listing);
+	const int code = listing_fetch(listing, path, query, limit);
+	if (listing->n_items > 0)
+		json_object_del(listing->page, "note");
 	return code;
 }
 
@@ -84,53 +74,57 @@ is_next_number(const json_t *item, const json_t *next)
 	    strtoull(a, NULL, 10) + 1 == strtoull(b, NULL, 10);
 }
 
-/* Print consecutive numbers whose other cells are equal as FIRST..LAST. */
+/* Add the run to the table, as FIRST..LAST if it has several numbers, and empty it. */
 static void
-print_joined(const char *columns, const json_t *items)
+end_run(struct run *run, struct row_table *table)
 {
-	const char *others = strchr(columns, ',') + 1;
-	json_t *rows = json_array();
+	if (run->first != run->last)
+		json_object_set_new(run->first, "number",
+		    json_sprintf(
+			"%s..%s", rest_text(run->first, "number"), rest_text(run->last, "number")));
+	if (run->first != NULL)
+		table_add(table, run->first);
+	json_decref(run->first);
+	json_decref(run->last);
+	*run = (struct run){ NULL, NULL };
+}
 
-	for (size_t i = 0; i < json_array_size(items);) {
-		json_t *first = json_array_get(items, i);
-		const json_t *last = first;
-		const json_t *next;
-		while ((next = json_array_get(items, ++i)) != NULL && is_next_number(last, next) &&
-		    table_rows_equal(others, first, next))
-			last = next;
-		json_t *row = json_copy(first);
-		if (last != first)
-			json_object_set_new(row, "number",
-			    json_sprintf(
-				"%s..%s", rest_text(first, "number"), rest_text(last, "number")));
-		json_array_append_new(rows, row);
+static void
+add_to_run(struct listing *listing, json_t *item)
+{
+	struct run *run = listing->arg;
+
+	if (run->first == NULL || !is_next_number(run->last, item) ||
+	    !table_rows_equal(listing->table, run->first, item)) {
+		end_run(run, listing->table);
+		run->first = json_incref(item);
 	}
-	table_print(columns, rows);
-	json_decref(rows);
+	json_decref(run->last);
+	run->last = json_incref(item);
 }
 
 int
 run_list(const struct tool *tool)
 {
-	const char *status = tool_value(tool, "status");
-	uint64_t limit = PAGE_MAX;
+	const bool is_csv = table_wants_csv(tool);
+	struct run run = { NULL, NULL };
+	struct listing listing = { .tool = tool,
+		.columns = columns_of(tool_value(tool, "status"), is_csv),
+		.add = is_csv ? NULL : add_to_run,
+		.arg = &run };
+	uint64_t limit = LIST_COUNT;
 	json_t *query;
-	json_t *list;
 
 	if (!tool_integer(tool, "limit", &limit, 1, LIMIT_MAX) ||
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	copy_option(tool, query, "status");
-	const int code = fetch(tool, &list, "/v1/numbers", query, limit);
-	if (code == EXIT_DONE && tool_flag(tool, "json"))
-		rest_print(list);
-	else if (code == EXIT_DONE && table_wants_csv(tool))
-		table_print_csv(columns_of(status, true), json_object_get(list, "items"));
-	else if (code == EXIT_DONE)
-		print_joined(columns_of(status, false), json_object_get(list, "items"));
-	if (json_object_get(list, "next") != NULL)
+	int code = fetch(&listing, "/v1/numbers", query, limit);
+	const bool has_more = json_object_get(listing.page, "next") != NULL;
+	end_run(&run, listing.table);
+	code = listing_end(&listing, code);
+	if (has_more)
 		fputs("note: there are more; raise --limit, or use 'export'\n", stderr);
-	json_decref(list);
 	return code;
 }
 
@@ -141,28 +135,23 @@ run_routes(const struct tool *tool)
 
 	if (query == NULL)
 		return EXIT_USAGE;
-	return table_list(tool, "/v1/routes", query,
+	return listing_print(tool, "/v1/routes", query,
 	    "PREFIX=route_prefix,OCN=ocn,ROUTE=call_routes.route|route,LRN=lrn,?CNAM=cnam,"
 	    "HOLDER=holder,UNUSED=unused");
 }
 
-/* Print the numbers. Except in CSV there is no heading, so that the output can be used in a
+/* Print a number. Except in CSV there is no heading, so that the output can be used in a
  * shell's command substitution. */
 static void
-print_available(const struct tool *tool, const json_t *items)
+add_available(struct listing *listing, json_t *item)
 {
-	json_t *rows = json_array();
-
-	for (size_t i = 0; i < json_array_size(items); i++) {
-		json_t *item = json_array_get(items, i);
-		if (table_wants_csv(tool))
-			json_array_append_new(rows, json_pack("{sO}", "number", item));
-		else if (json_is_string(item))
-			answer_print_line(stdout, "", json_string_value(item));
+	if (listing->table != NULL) {
+		json_t *row = json_pack("{sO}", "number", item);
+		table_add(listing->table, row);
+		json_decref(row);
+	} else if (json_is_string(item)) {
+		answer_print_line(stdout, "", json_string_value(item));
 	}
-	if (table_wants_csv(tool))
-		table_print_csv("NUMBER=number", rows);
-	json_decref(rows);
 }
 
 int
@@ -171,7 +160,9 @@ run_available(const struct tool *tool)
 	uint64_t count = AVAILABLE_COUNT;
 	uint64_t checked;
 	json_t *query;
-	json_t *list;
+	struct listing listing = { .tool = tool,
+		.columns = table_wants_csv(tool) ? "NUMBER=number" : NULL,
+		.add = add_available };
 
 	if (!tool_expect(tool, 1, 1, "one prefix") ||
 	    !tool_integer(tool, "count", &count, 1, LIMIT_MAX) ||
@@ -181,13 +172,10 @@ run_available(const struct tool *tool)
 	copy_option(tool, query, "digits");
 	copy_option(tool, query, "pattern");
 	copy_option(tool, query, "size");
-	int code = fetch(tool, &list, "/v1/available", query, count);
-	const json_t *items = json_object_get(list, "items");
-	if (code == EXIT_DONE && tool_flag(tool, "json"))
-		rest_print(list);
-	else if (code == EXIT_DONE)
-		print_available(tool, items);
-	if (code == EXIT_DONE && json_array_size(items) == 0) {
+	int code = fetch(&listing, "/v1/available", query, count);
+	json_t *list = json_incref(listing.page);
+	code = listing_end(&listing, code);
+	if (code == EXIT_DONE && listing.n_items == 0) {
 		const struct terminal error = terminal_of(stderr);
 		fputs("e164ctl: ", stderr);
 		terminal_plain(&error, rest_text(list, "note"));
@@ -213,7 +201,7 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 		json_object_set_new(query, "since", json_string(since));
 	if (until[0] != '\0')
 		json_object_set_new(query, "until", json_string(until));
-	return table_list(tool, path, query, columns);
+	return listing_print(tool, path, query, columns);
 }
 
 int

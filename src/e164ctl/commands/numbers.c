@@ -16,7 +16,7 @@
 #include "e164ctl/input/certificates.h"
 #include "e164ctl/input/pin_file.h"
 #include "e164ctl/output/answer.h"
-#include "e164ctl/output/table.h"
+#include "e164ctl/output/listing.h"
 
 #include "crypto/crypto.h"
 #include "csv/values.h"
@@ -249,22 +249,6 @@ begin_with_values(struct job *job)
 	return EXIT_DONE;
 }
 
-/* --- answers */
-
-/* If an answer has exactly one number, fetch that number's current state.
- * @return NULL if it has more or none, in a dry run, or after an error. */
-static json_t *
-look_up(const struct job *job, const json_t *answer)
-{
-	const json_t *numbers = json_object_get(answer, "numbers");
-	const char *text = json_string_value(json_array_get(numbers, 0));
-	json_t *number = NULL;
-
-	if (json_array_size(numbers) == 1 && text != NULL && !job->is_dry_run)
-		(void)rest_json(job->tool, &number, "GET", NULL, NULL, "/v1/numbers/%s", text);
-	return number;
-}
-
 /* --- allocate, set, unset, lock, unlock, reserve */
 
 /* With --count, the only argument is a prefix, and the registrar chooses the numbers. */
@@ -322,13 +306,15 @@ run_set(const struct tool *tool)
 static void
 print_unset(const struct job *job, const json_t *answer)
 {
-	json_t *number = look_up(job, answer);
+	json_t *number = job_look_up(job, answer);
 
 	job_print_numbers(job, answer);
 	for (char **word = job->words; *word != NULL; word++) {
 		const char *name = value_name_of(*word);
-		if (value_type_find(name) != NULL && json_object_get(number, name) != NULL)
+		if (value_type_find(name) != NULL && json_object_get(number, name) != NULL) {
+			fflush(stdout);
 			fprintf(stderr, "note: an inherited %s applies\n", *word);
+		}
 	}
 	json_decref(number);
 }
@@ -338,7 +324,8 @@ run_unset(const struct tool *tool)
 {
 	struct job job = patch_job(tool, "changed");
 
-	if (!tool_flag(tool, "ocn"))
+	job.looks_up = !tool_flag(tool, "ocn");
+	if (job.looks_up)
 		job.print = print_unset;
 	int code = begin_job(&job, NUMBERS_AND_WORDS);
 	copy_option(&job, "ocn", "carrier");
@@ -406,7 +393,7 @@ run_reserve(const struct tool *tool)
 static void
 print_release(const struct job *job, const json_t *answer)
 {
-	json_t *number = look_up(job, answer);
+	json_t *number = job_look_up(job, answer);
 	const char *status = rest_text(number, "status");
 	struct job result = *job;
 	char done[64];
@@ -420,11 +407,6 @@ print_release(const struct job *job, const json_t *answer)
 		snprintf(done, sizeof done, "released%s",
 		    strcmp(status, "allocated") == 0 ? ", and belongs to its block again" : "");
 	job_print_numbers(&result, answer);
-	/* Say how to undo a forced release, because a block that does not age cannot be
-	 * reinstated. */
-	if (tool_flag(job->tool, "force") && !job->is_dry_run)
-		answer_print_line(
-		    stderr, "to undo it: e164ctl undo", rest_text(answer, "action_id"));
 	json_decref(number);
 }
 
@@ -434,7 +416,10 @@ run_release(const struct tool *tool)
 	struct job job = { .tool = tool,
 		.method = "POST",
 		.path = "/v1/numbers/release",
-		.print = print_release };
+		.print = print_release,
+		.looks_up = true,
+		/* A block that does not age cannot be reinstated. */
+		.tells_undo = tool_flag(tool, "force") };
 
 	return job_finish(&job, begin_job(&job, ONLY_NUMBERS));
 }
@@ -511,7 +496,7 @@ run_port_code_list(const struct tool *tool)
 {
 	if (!tool_expect(tool, 0, 0, "no arguments"))
 		return EXIT_USAGE;
-	return table_list_pages(
+	return listing_print_pages(
 	    tool, "/v1/port-codes", NULL, "NUMBER=number,FOR=for,EXPIRES=expires,ISSUED BY=by");
 }
 

@@ -6,7 +6,7 @@
 
 #include "e164ctl/input/certificates.h"
 #include "e164ctl/output/answer.h"
-#include "e164ctl/output/table.h"
+#include "e164ctl/output/listing.h"
 #include "model/attribute.h"
 
 #include <string.h>
@@ -133,7 +133,7 @@ run_pool_list(const struct tool *tool)
 {
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	return table_list(tool, "/v1/pools", NULL,
+	return listing_print(tool, "/v1/pools", NULL,
 	    "PREFIX=prefix,OPEN=open,DIGITS=digits,BLOCK (digits)=block_digits,AGING "
 	    "(days)=aging_days,CONSENT (hours)=consent_hours,LOCALITY=locality,"
 	    "DAYS OFF=days_off,UTC OFFSET=utc_offset,?HOLIDAYS=holidays");
@@ -146,7 +146,7 @@ run_carrier_list(const struct tool *tool)
 {
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	return table_list(tool, "/v1/carriers", NULL, CARRIER_COLUMNS);
+	return listing_print(tool, "/v1/carriers", NULL, CARRIER_COLUMNS);
 }
 
 /* Call /v1/carriers/OCN for the carrier in the first argument, and print the result.

@@ -9,7 +9,7 @@
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/history_table.h"
 #include "e164ctl/output/layout.h"
-#include "e164ctl/output/table.h"
+#include "e164ctl/output/listing.h"
 #include "e164ctl/output/terminal.h"
 #include "e164ctl/output/wording.h"
 #include "model/order_details.h"
@@ -330,16 +330,13 @@ shorten_numbers(json_t *order, const char *member)
 		    json_sprintf("%s and %zu more", rest_text_at(order, member, 0), n - 1));
 }
 
-/* Print orders as a table. Only the first number of each is shown, so that an order fits on one
- * line. */
+/* Add an order to the table. Only its first number is shown, so that it fits on one line. */
 static void
-print_list(json_t *orders)
+add_shortened(struct listing *listing, json_t *order)
 {
-	for (size_t i = 0; i < json_array_size(orders); i++) {
-		shorten_numbers(json_array_get(orders, i), "numbers");
-		shorten_numbers(json_array_get(orders, i), "locked");
-	}
-	table_print(list_columns, orders);
+	shorten_numbers(order, "numbers");
+	shorten_numbers(order, "locked");
+	table_add(listing->table, order);
 }
 
 int
@@ -353,25 +350,17 @@ run_port_list(const struct tool *tool)
 
 	if (!tool_expect(tool, 0, 1, "at most one number"))
 		return EXIT_USAGE;
-	json_t *orders = json_array();
-	json_t *list = json_pack("{so}", "items", orders);
+	struct listing listing = { .tool = tool,
+		.columns = list_columns,
+		.add = table_wants_csv(tool) ? NULL : add_shortened };
+	listing_begin(&listing);
 	for (int i = 0; i < (is_open ? 2 : 1) && code == EXIT_DONE; i++) {
 		json_t *query = json_pack("{ss*,ss*,ss*}", "state", states[i], "number",
 		    tool->args[0], "direction", tool_value(tool, "direction"));
-		json_t *part = NULL;
 		if (query == NULL)
 			code = tool_usage(tool, "an argument is not UTF-8");
 		else
-			code = rest_list(tool, "/v1/ports", query, &part);
-		json_array_extend(orders, part);
-		json_decref(part);
+			code = listing_fetch(&listing, "/v1/ports", query, SIZE_MAX);
 	}
-	if (code == EXIT_DONE && tool_flag(tool, "json"))
-		rest_print(list);
-	else if (code == EXIT_DONE && table_wants_csv(tool))
-		table_print_csv(list_columns, orders);
-	else if (code == EXIT_DONE)
-		print_list(orders);
-	json_decref(list);
-	return code;
+	return listing_end(&listing, code);
 }

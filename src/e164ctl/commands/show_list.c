@@ -12,7 +12,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 enum {
@@ -119,9 +118,6 @@ send_batch(const struct tool *tool, struct listing *listing, json_t *batch)
 static int
 send_all(const struct tool *tool, struct listing *listing)
 {
-	const int fd = listing->reader->source.fd;
-	struct stat file;
-	const bool has_size = fstat(fd, &file) == 0 && S_ISREG(file.st_mode);
 	int code = EXIT_DONE;
 
 	progress_start(&listing->progress, "numbers");
@@ -132,9 +128,7 @@ send_all(const struct tool *tool, struct listing *listing)
 			break;
 		}
 		code = send_batch(tool, listing, batch);
-		progress_show(&listing->progress, listing->n_rows,
-		    has_size ? (uint64_t)lseek(fd, 0, SEEK_CUR) : 0,
-		    has_size ? (uint64_t)file.st_size : 0);
+		list_file_show_progress(listing->reader, &listing->progress, listing->n_rows);
 	}
 	progress_clear(&listing->progress);
 	return listing->status == ERR_IO ? list_file_fail(tool, &listing->error) : code;

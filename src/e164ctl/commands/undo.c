@@ -14,9 +14,21 @@
 #include "e164ctl/output/import_plan.h"
 #include "model/action.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+/* The body of an undo by key. Its member `numbers` may be long, so that is kept in a file, which
+ * begins with {"numbers":["+12015550100","+12015550107" and gets the rest for each call. */
+struct undo_body {
+	json_t *members; /* all but `numbers` */
+	FILE *file;      /* NULL if there are no numbers */
+	size_t n_numbers;
+	off_t numbers_end;
+};
 
 /* Handle a line of the registrar's answer: print an error or warning, or add a change to the plan.
  * @param plan NULL except in an undo by key. */
@@ -37,17 +49,20 @@ on_line(void *plan, json_t *line)
 /*
  * Call POST /v1/undo.
  * @param result out: the result line, which the caller frees, or NULL if there is none.
- * @param body is consumed.
+ * @param body is consumed; NULL if `file` has the body.
  * @return the exit code.
  */
 static int
-call_undo(json_t **result, const struct tool *tool, json_t *body, struct import_plan *plan)
+call_undo(
+    json_t **result, const struct tool *tool, json_t *body, FILE *file, struct import_plan *plan)
 {
 	struct rest_call call = { .method = "POST",
 		.path = "/v1/undo",
 		.query = json_pack("{sb,sb}", "dry_run", tool_flag(tool, "dry-run"), "force",
 		    tool_flag(tool, "force")),
 		.body = body,
+		.upload = file,
+		.upload_type = "application/json",
 		.line = on_line,
 		.arg = plan };
 
@@ -94,7 +109,7 @@ undo_action(const struct tool *tool)
 	    "{ss*,ss*,sb}", "action_id", action, "number", number, "last", action == NULL);
 	if (body == NULL)
 		return tool_usage(tool, "an argument is not UTF-8");
-	int code = call_undo(&result, tool, body, NULL);
+	int code = call_undo(&result, tool, body, NULL, NULL);
 	if (result != NULL && !tool_flag(tool, "json")) {
 		printf("numbers and blocks %s: %" PRIu64 "; already undone: %" PRIu64
 		       "; left as they are: %" PRIu64 "\n",
@@ -113,36 +128,83 @@ undo_action(const struct tool *tool)
 
 /* --- stolen keys */
 
+static int
+fail_to_write(void)
+{
+	fprintf(stderr, "e164ctl: cannot keep the list in a temporary file: %s\n", strerror(errno));
+	return EXIT_REFUSED;
+}
+
+static int
+write_numbers(void *arg, const json_t *items)
+{
+	struct undo_body *body = arg;
+
+	for (size_t i = 0; i < json_array_size(items); i++) {
+		if (body->n_numbers++ > 0)
+			putc(',', body->file);
+		if (json_dumpf(json_object_get(json_array_get(items, i), "number"), body->file,
+			JSON_ENCODE_ANY) != 0)
+			return fail_to_write();
+	}
+	return EXIT_DONE;
+}
+
+/* Complete the file with the present members. @return the exit code. */
+static int
+write_members(const struct undo_body *body)
+{
+	char *text = json_dumps(body->members, JSON_COMPACT);
+	const bool is_written = text != NULL &&
+	    fseeko(body->file, body->numbers_end, SEEK_SET) == 0 &&
+	    ftruncate(fileno(body->file), body->numbers_end) == 0 &&
+	    fprintf(body->file, "],%s", text + 1) > 0 && fflush(body->file) == 0 &&
+	    ferror(body->file) == 0;
+
+	free(text);
+	return is_written ? EXIT_DONE : fail_to_write();
+}
+
+static int
+add_exceptions(json_t *members, const struct tool *tool)
+{
+	json_t *numbers = json_array();
+
+	json_object_set_new(members, "except", numbers);
+	for (size_t i = 0; tool_value_at(tool, "except", i) != NULL; i++) {
+		if (json_array_append_new(numbers, json_string(tool_value_at(tool, "except", i))) !=
+		    0)
+			return tool_usage(tool, "an argument is not UTF-8");
+	}
+	return EXIT_DONE;
+}
+
 /* Add the numbers to which an undo by key is limited, or those that --except leaves out, to the
  * request body.
  * @return the exit code. */
 static int
-add_numbers(json_t *body, const struct tool *tool)
+add_numbers(struct undo_body *body, const struct tool *tool)
 {
-	const bool has_numbers = tool->n_args > 0 || tool_flag(tool, "list");
-	json_t *numbers = json_array();
-	json_t *items = json_array();
 	int code = EXIT_DONE;
 
+	if (tool->n_args == 0 && !tool_flag(tool, "list"))
+		return tool_flag(tool, "except") ? add_exceptions(body->members, tool) : EXIT_DONE;
 	/* Refuse numbers together with --except. In "--except A B", the user may mean to leave out
 	 * both, but B would be read as the only number to undo. */
-	if (has_numbers && tool_flag(tool, "except"))
-		code = tool_usage(
+	if (tool_flag(tool, "except"))
+		return tool_usage(
 		    tool, "give either numbers or --except, and repeat --except for each");
-	if (code == EXIT_DONE && tool_flag(tool, "list"))
-		code = number_list_of_option(tool, items);
+	if ((body->file = tmpfile()) == NULL)
+		return fail_to_write();
+	fputs("{\"numbers\":[", body->file);
+	json_t *items = json_array();
+	if (tool_flag(tool, "list"))
+		code = number_list_of_option(tool, write_numbers, body);
 	if (code == EXIT_DONE)
 		code = number_list_of_args(tool, items, tool->n_args);
-	for (size_t i = 0; i < json_array_size(items); i++)
-		json_array_append(numbers, json_object_get(json_array_get(items, i), "number"));
-	for (size_t i = 0; code == EXIT_DONE && tool_value_at(tool, "except", i) != NULL; i++) {
-		if (json_array_append_new(numbers, json_string(tool_value_at(tool, "except", i))) !=
-		    0)
-			code = tool_usage(tool, "an argument is not UTF-8");
-	}
-	if (has_numbers || tool_flag(tool, "except"))
-		json_object_set(body, has_numbers ? "numbers" : "except", numbers);
-	json_decref(numbers);
+	if (code == EXIT_DONE)
+		code = write_numbers(body, items);
+	body->numbers_end = ftello(body->file);
 	json_decref(items);
 	return code;
 }
@@ -184,16 +246,19 @@ print_undo_by_key(
  * @param pending out: the id of a plan that needs a confirmation, or "".
  * @return the exit code. */
 static int
-call_undo_by_key(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
+call_undo_by_key(char pending[PLAN_ID_CAP], const struct tool *tool, const struct undo_body *body)
 {
-	const bool is_confirmed = json_object_get(body, "confirm") != NULL;
+	const bool is_confirmed = json_object_get(body->members, "confirm") != NULL;
 	struct import_plan plan;
 	json_t *result = NULL;
 	int code = EXIT_REFUSED;
 
 	pending[0] = '\0';
+	if (body->file != NULL && write_members(body) != EXIT_DONE)
+		return EXIT_REFUSED;
 	if (import_plan_open(&plan))
-		code = call_undo(&result, tool, json_incref(body), &plan);
+		code = call_undo(&result, tool,
+		    body->file == NULL ? json_incref(body->members) : NULL, body->file, &plan);
 	if (result != NULL && !tool_flag(tool, "json") &&
 	    !print_undo_by_key(tool, &plan, result, is_confirmed))
 		/* The plan could not be printed, so do not offer to confirm it. */
@@ -220,22 +285,24 @@ undo_by_key(const struct tool *tool)
 		if (strcmp(tool->options[i].name, "since") == 0)
 			tool->options[i].value = since;
 	}
-	json_t *body = json_pack("{ss,ss,ss*}", "key", tool_value(tool, "by"), "since", since,
-	    "confirm", tool_value(tool, "confirm"));
-	int code =
-	    body != NULL ? add_numbers(body, tool) : tool_usage(tool, "an argument is not UTF-8");
+	struct undo_body body = { .members = json_pack("{ss,ss,ss*}", "key", tool_value(tool, "by"),
+				      "since", since, "confirm", tool_value(tool, "confirm")) };
+	int code = body.members != NULL ? add_numbers(&body, tool) :
+					  tool_usage(tool, "an argument is not UTF-8");
 	if (code == EXIT_DONE)
-		code = call_undo_by_key(pending, tool, body);
+		code = call_undo_by_key(pending, tool, &body);
 	if (pending[0] != '\0' && !is_pipe && confirmation_may_ask(tool) &&
 	    confirmation_ask(false)) {
-		json_object_set_new(body, "confirm", json_string(pending));
-		code = call_undo_by_key(pending, tool, body);
+		json_object_set_new(body.members, "confirm", json_string(pending));
+		code = call_undo_by_key(pending, tool, &body);
 	}
 	if (pending[0] != '\0') {
 		fputs("e164ctl: nothing was changed\n", stderr);
 		confirmation_print(tool, pending, is_pipe);
 	}
-	json_decref(body);
+	if (body.file != NULL)
+		fclose(body.file);
+	json_decref(body.members);
 	return code;
 }
 

@@ -6,6 +6,8 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 struct list_reader *
 list_file_open(const struct tool *tool)
@@ -27,6 +29,19 @@ list_file_close(struct list_reader *reader)
 {
 	source_close(&reader->source);
 	free(reader);
+}
+
+void
+list_file_show_progress(const struct list_reader *reader, struct progress *progress, uint64_t count)
+{
+	const int fd = reader->source.fd;
+	struct stat file;
+
+	if (fstat(fd, &file) == 0 && S_ISREG(file.st_mode))
+		progress_show(
+		    progress, count, (uint64_t)lseek(fd, 0, SEEK_CUR), (uint64_t)file.st_size);
+	else
+		progress_show(progress, count, 0, 0);
 }
 
 int

@@ -20,6 +20,9 @@ struct piece {
 	const char *path;            /* the file, or NULL for the command line */
 	uint64_t lines[PIECE_LINES]; /* for each line of `text`, its line in the file */
 	size_t n_lines;
+	number_list_fn *visit;
+	void *arg;
+	struct progress progress;
 	size_t len;
 	char text[PIECE_LEN + LINE_LEN_MAX];
 };
@@ -52,10 +55,9 @@ check_item(const struct piece *piece, const json_t *item)
 }
 
 static int
-send_piece(struct piece *piece, json_t *list)
+send_piece(struct piece *piece)
 {
 	const struct tool *tool = piece->tool;
-	json_t *answer = NULL;
 
 	if (piece->len == 0)
 		return EXIT_DONE;
@@ -64,23 +66,37 @@ send_piece(struct piece *piece, json_t *list)
 	piece->len = 0;
 	if (body == NULL)
 		return tool_usage(tool, "expected the numbers in UTF-8");
-	int code = rest_json(tool, &answer, "POST",
-	    json_pack("{sb}", "force", tool_flag(tool, "force")), body, "/v1/parse");
-	json_t *items = json_object_get(answer, "items");
+	struct rest_call call = { .method = "POST",
+		.path = "/v1/parse",
+		.query = json_pack("{sb}", "force", tool_flag(tool, "force")),
+		.body = body,
+		.progress = &piece->progress };
+	int code = rest_run(tool, &call);
+	progress_clear(&piece->progress);
+	const json_t *items = json_object_get(call.answer, "items");
 	for (size_t i = 0; i < json_array_size(items); i++) {
 		if (!check_item(piece, json_array_get(items, i)))
 			code = EXIT_USAGE;
 	}
-	json_array_extend(list, items);
-	json_decref(answer);
+	if (code == EXIT_DONE)
+		code = piece->visit(piece->arg, items);
+	json_decref(call.answer);
 	piece->n_lines = 0;
 	return code;
+}
+
+static int
+append_items(void *list, const json_t *items)
+{
+	for (size_t i = 0; i < json_array_size(items); i++)
+		json_array_append(list, json_array_get(items, i));
+	return EXIT_DONE;
 }
 
 int
 number_list_of_args(const struct tool *tool, json_t *list, size_t n)
 {
-	struct piece piece = { .tool = tool };
+	struct piece piece = { .tool = tool, .visit = append_items, .arg = list };
 
 	for (size_t i = 0; i < n; i++) {
 		const char *word = tool->args[i];
@@ -93,7 +109,7 @@ number_list_of_args(const struct tool *tool, json_t *list, size_t n)
 			    tool, "too many numbers for a command line: use ranges, or --list");
 		piece.len += (size_t)len;
 	}
-	return send_piece(&piece, list);
+	return send_piece(&piece);
 }
 
 /* Add a line of a list to the piece. @return false, with an error, if it cannot be sent. */
@@ -123,10 +139,10 @@ add_line(struct piece *piece, const struct list_line *line, struct row_error *er
 }
 
 int
-number_list_of_option(const struct tool *tool, json_t *list)
+number_list_of_option(const struct tool *tool, number_list_fn *visit, void *arg)
 {
 	struct list_reader *reader = list_file_open(tool);
-	struct piece piece = { .tool = tool };
+	struct piece piece = { .tool = tool, .visit = visit, .arg = arg };
 	struct row_error error;
 	struct list_line line;
 	int code = EXIT_DONE;
@@ -135,14 +151,19 @@ number_list_of_option(const struct tool *tool, json_t *list)
 	if (reader == NULL)
 		return EXIT_USAGE;
 	piece.path = reader->source.path;
+	progress_start_bar(&piece.progress, "lines checked");
 	while (code == EXIT_DONE && (status = list_read(&line, reader, &error)) != ERR_NOT_FOUND) {
-		if (status != OK || !add_line(&piece, &line, &error))
+		if (status != OK || !add_line(&piece, &line, &error)) {
+			progress_clear(&piece.progress);
 			code = list_file_fail(tool, &error);
-		else if (piece.len >= PIECE_LEN || piece.n_lines == PIECE_LINES)
-			code = send_piece(&piece, list);
+		} else if (piece.len >= PIECE_LEN || piece.n_lines == PIECE_LINES) {
+			code = send_piece(&piece);
+			list_file_show_progress(reader, &piece.progress, line.line);
+		}
 	}
+	progress_clear(&piece.progress);
 	if (code == EXIT_DONE)
-		code = send_piece(&piece, list);
+		code = send_piece(&piece);
 	list_file_close(reader);
 	return code;
 }

@@ -1,17 +1,22 @@
 /*
  * Reads the numbers, blocks and ranges that a command is given. The registrar parses the text (POST
- * /v1/parse), and returns a JSON object for each, called an item. Both functions append the items
- * to the JSON array `list`, and return an exit code after printing any errors.
+ * /v1/parse), and returns a JSON object for each, called an item. Both functions return an exit
+ * code after printing any errors.
  */
 #ifndef E164CTL_INPUT_NUMBER_LIST_H
 #define E164CTL_INPUT_NUMBER_LIST_H
 
 #include "e164ctl/client/rest.h"
 
-/* Read the first n arguments. */
+/* Read the first n arguments, and append their items to the JSON array `list`. */
 int number_list_of_args(const struct tool *tool, json_t *list, size_t n);
 
-/* Read the file of the option --list. A line may have a port code after its number. */
-int number_list_of_option(const struct tool *tool, json_t *list);
+/* Receives the next items of a list, as an array that it only borrows.
+ * @return an exit code. Any but EXIT_DONE ends the reading. */
+typedef int number_list_fn(void *arg, const json_t *items);
+
+/* Read the file of the option --list, piece by piece. A line may have a port code after its number.
+ * A later line may be damaged, so `visit` must not change the registry. */
+int number_list_of_option(const struct tool *tool, number_list_fn *visit, void *arg);
 
 #endif

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 enum {
@@ -27,6 +28,24 @@ progress_start(struct progress *out, const char *what)
 	};
 	out->base_ms = out->started_ms;
 	out->next_ms = out->started_ms + (out->is_terminal ? BAR_MS : LINE_MS);
+}
+
+void
+progress_start_bar(struct progress *out, const char *what)
+{
+	progress_start(out, what);
+	if (!out->is_terminal)
+		out->next_ms = UINT64_MAX;
+}
+
+void
+progress_start_download(struct progress *out, const char *what)
+{
+	struct stat file;
+
+	progress_start_bar(out, what);
+	if (fstat(STDOUT_FILENO, &file) != 0 || !S_ISREG(file.st_mode))
+		out->next_ms = UINT64_MAX;
 }
 
 void
@@ -89,7 +108,9 @@ progress_show(struct progress *progress, uint64_t count, uint64_t part, uint64_t
 void
 progress_clear(struct progress *progress)
 {
-	if (progress->has_line)
-		fputs("\r\033[K", stderr);
+	if (!progress->has_line)
+		return;
+	fputs("\r\033[K", stderr);
+	progress->next_ms = 0;
 	progress->has_line = false;
 }

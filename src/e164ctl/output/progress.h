@@ -26,6 +26,13 @@ struct progress {
  * @param what the name of the things that are counted, in the plural. It is not copied. */
 void progress_start(struct progress *out, const char *what);
 
+/* Like progress_start, but show nothing without a terminal. */
+void progress_start_bar(struct progress *out, const char *what);
+
+/* Like progress_start_bar, for a command that prints a list as it arrives. The bar is shown only if
+ * standard output is a file, because a pipe may lead to the same terminal. */
+void progress_start_download(struct progress *out, const char *what);
+
 /*
  * Print the progress, if enough time has passed.
  *
@@ -42,7 +49,8 @@ void progress_show(struct progress *progress, uint64_t count, uint64_t part, uin
  */
 void progress_skip(struct progress *progress, uint64_t n, uint64_t count, uint64_t part);
 
-/* Remove the bar: call this before other output and at the end. */
+/* Remove the bar: call this before other output and at the end. The next progress_show
+ * draws it again at once. */
 void progress_clear(struct progress *progress);
 
 #endif

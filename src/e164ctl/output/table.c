@@ -6,12 +6,15 @@
 #include "e164ctl/output/table.h"
 
 #include "base/check.h"
+#include "base/xalloc.h"
 #include "csv/csv_write.h"
 #include "e164ctl/commands/export.h"
 #include "e164ctl/output/terminal.h"
+#include "e164ctl/text_spool.h"
 
 #include <ctype.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 
@@ -32,6 +35,17 @@ struct column {
 	bool is_numeric;
 	bool is_empty;
 	bool is_optional;
+	size_t index; /* the column's place in a row of the spool */
+};
+
+struct row_table {
+	struct column columns[COLUMNS_MAX];
+	size_t n_columns;
+	size_t n_rows;
+	bool is_csv;
+	/* The widths depend on all rows, so the cells wait here until the last row is known. */
+	struct text_spool cells;
+	char row[COLUMNS_MAX][CELL_MAX]; /* the cells that are being printed */
 };
 
 static const json_t *
@@ -71,10 +85,8 @@ append_value(char cell[CELL_MAX], const json_t *value)
 }
 
 static const char *
-format_cell(char cell[CELL_MAX], const json_t *row, const struct column *column)
+cell_or_dash(const char *cell)
 {
-	cell[0] = '\0';
-	append_value(cell, find_member(row, column->member));
 	return cell[0] != '\0' ? cell : "-";
 }
 
@@ -85,8 +97,8 @@ read_columns(struct column columns[COLUMNS_MAX], const char *spec)
 
 	for (int len = 0; *spec != '\0'; spec += len + (spec[len] == ',')) {
 		require(n < COLUMNS_MAX);
-		struct column *column = &columns[n++];
-		*column = (struct column){ .is_optional = *spec == '?' };
+		struct column *column = &columns[n];
+		*column = (struct column){ .is_optional = *spec == '?', .index = n++ };
 		spec += column->is_optional;
 		const int n_read =
 		    sscanf(spec, "%63[^=]=%63[^,]%n", column->head, column->member, &len);
@@ -105,24 +117,28 @@ widen(int *width, int least)
 }
 
 static void
-measure(struct column *column, const json_t *rows, bool is_first)
+measure_head(struct column *column)
 {
-	char cell[CELL_MAX];
-
 	column->width = terminal_width(column->head);
 	column->least_width = (int)strcspn(column->head, " ");
 	widen(&column->least_width, column->width - column->least_width - 1);
-	column->is_empty = json_array_size(rows) > 0;
-	for (size_t i = 0; i < json_array_size(rows); i++) {
-		const json_t *row = json_array_get(rows, i);
-		const int width = terminal_width(format_cell(cell, row, column));
-		const bool may_cut = !is_first && width > CUT_WIDTH_MIN && cell[0] != '+' &&
-		    !isdigit((unsigned char)cell[0]);
-		widen(&column->width, width);
-		widen(&column->least_width, may_cut ? CUT_WIDTH_MIN : width);
-		column->is_empty &= cell[0] == '\0';
-		column->is_numeric |= json_is_number(find_member(row, column->member));
-	}
+}
+
+static void
+add_cell(struct row_table *table, struct column *column, const json_t *value)
+{
+	char cell[CELL_MAX];
+
+	cell[0] = '\0';
+	append_value(cell, value);
+	text_spool_add(&table->cells, cell);
+	const int width = terminal_width(cell_or_dash(cell));
+	const bool may_cut = column->index > 0 && width > CUT_WIDTH_MIN && cell[0] != '+' &&
+	    !isdigit((unsigned char)cell[0]);
+	widen(&column->width, width);
+	widen(&column->least_width, may_cut ? CUT_WIDTH_MIN : width);
+	column->is_empty = (column->is_empty || table->n_rows == 0) && cell[0] == '\0';
+	column->is_numeric |= json_is_number(value);
 }
 
 static int
@@ -191,18 +207,32 @@ format_head(char cell[CELL_MAX], const struct column *column, enum line line)
 	return cell;
 }
 
+/* Read the next row from the spool. @return false after printing an error. */
+static bool
+read_row(struct row_table *table)
+{
+	for (size_t i = 0; i < table->n_columns; i++) {
+		const char *cell = text_spool_next(&table->cells);
+		if (cell == NULL)
+			return false;
+		memcpy(table->row[i], cell, strlen(cell) + 1);
+	}
+	return true;
+}
+
+/* Print the first n columns. */
 static void
-print_line(const struct terminal *out, const struct column *columns, size_t n, enum line line,
-    const json_t *row)
+print_line(const struct terminal *out, const struct row_table *table, size_t n, enum line line)
 {
 	static const char ellipsis[] = "...";
 	char cell[CELL_MAX + sizeof ellipsis];
 	size_t len;
 
 	for (size_t i = 0; i < n; i++) {
-		const struct column *column = &columns[i];
-		const char *text = line == LINE_ROW ? format_cell(cell, row, column) :
-						      format_head(cell, column, line);
+		const struct column *column = &table->columns[i];
+		const char *text = line == LINE_ROW ?
+		    cell_or_dash(strcpy(cell, table->row[column->index])) :
+		    format_head(cell, column, line);
 		if (terminal_width(text) > column->width) {
 			(void)terminal_width_within(
 			    cell, column->width - terminal_width(ellipsis), &len);
@@ -222,10 +252,11 @@ print_line(const struct terminal *out, const struct column *columns, size_t n, e
 	putchar('\n');
 }
 
-static void
-print_fitted(
-    const struct terminal *out, struct column *columns, size_t n_all, const json_t *rows, int room)
+static bool
+print_fitted(const struct terminal *out, struct row_table *table, int room)
 {
+	struct column *columns = table->columns;
+	const size_t n_all = table->n_columns;
 	const size_t n = fit(columns, n_all, room);
 	bool has_long_head = false;
 	size_t n_hidden = 0;
@@ -233,10 +264,13 @@ print_fitted(
 	for (size_t i = 0; i < n; i++)
 		has_long_head |= terminal_width(columns[i].head) > columns[i].width;
 	if (has_long_head)
-		print_line(out, columns, n, LINE_ABOVE_HEADS, NULL);
-	print_line(out, columns, n, LINE_HEADS, NULL);
-	for (size_t i = 0; i < json_array_size(rows); i++)
-		print_line(out, columns, n, LINE_ROW, json_array_get(rows, i));
+		print_line(out, table, n, LINE_ABOVE_HEADS);
+	print_line(out, table, n, LINE_HEADS);
+	for (size_t i = 0; i < table->n_rows; i++) {
+		if (!read_row(table))
+			return false;
+		print_line(out, table, n, LINE_ROW);
+	}
 	for (size_t i = n; i < n_all; i++) {
 		if (!columns[i].is_empty)
 			fprintf(stderr, "%s %s", n_hidden++ == 0 ? "note: no room for" : ",",
@@ -244,68 +278,124 @@ print_fitted(
 	}
 	if (n_hidden > 0)
 		fputs("; '| less -S' shows all\n", stderr);
+	return true;
 }
 
 /* Print a table that has only one row vertically, with a line for each column, so that nothing has
  * to be truncated. */
-static void
-print_vertical(
-    const struct terminal *out, const struct column *columns, size_t n, const json_t *row)
+static bool
+print_vertical(const struct terminal *out, struct row_table *table)
 {
-	char cell[CELL_MAX];
+	const struct column *columns = table->columns;
 	int width = 0;
 
-	for (size_t i = 0; i < n; i++)
+	if (!read_row(table))
+		return false;
+	for (size_t i = 0; i < table->n_columns; i++)
 		widen(&width, terminal_width(columns[i].head));
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < table->n_columns; i++) {
 		terminal_put(out, STYLE_TITLE, columns[i].head);
 		printf("%*s", width + GAP - terminal_width(columns[i].head), "");
-		terminal_plain(out, format_cell(cell, row, &columns[i]));
+		terminal_plain(out, cell_or_dash(table->row[i]));
 		putchar('\n');
 	}
+	return true;
 }
 
-void
-table_print(const char *spec, const json_t *rows)
+static bool
+print_rows(struct row_table *table)
 {
 	const struct terminal out = terminal_of(stdout);
-	struct column columns[COLUMNS_MAX];
-	const size_t n = read_columns(columns, spec);
 	struct winsize size;
 	int room = INT_MAX;
 
+	if (!text_spool_rewind(&table->cells))
+		return false;
 	if (ioctl(fileno(stdout), TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
 		room = size.ws_col;
-	for (size_t i = 0; i < n; i++)
-		measure(&columns[i], rows, i == 0);
-	if (json_array_size(rows) == 1 && table_width(columns, n, false) > room)
-		print_vertical(&out, columns, n, json_array_get(rows, 0));
-	else
-		print_fitted(&out, columns, n, rows, room);
+	if (table->n_rows == 1 && table_width(table->columns, table->n_columns, false) > room)
+		return print_vertical(&out, table);
+	return print_fitted(&out, table, room);
 }
 
-void
-table_print_csv(const char *spec, const json_t *rows)
+static void
+print_csv_heads(const struct row_table *table)
 {
 	struct csv_writer writer = { .out = stdout };
-	struct column columns[COLUMNS_MAX];
-	const size_t n = read_columns(columns, spec);
 
-	for (size_t i = 0; i < n; i++) {
-		char *name = columns[i].member;
-		if (strchr(name, '.') != NULL)
-			name = columns[i].head;
+	for (size_t i = 0; i < table->n_columns; i++) {
+		struct column column = table->columns[i];
+		char *name = strchr(column.member, '.') != NULL ? column.head : column.member;
 		for (char *c = name; *c != '\0'; c++)
 			*c = (char)(*c == ' ' ? '_' : tolower((unsigned char)*c));
 		csv_write_text(&writer, blob_of_text(name));
 	}
 	csv_end_row(&writer);
-	for (size_t k = 0; k < json_array_size(rows); k++) {
-		const json_t *row = json_array_get(rows, k);
-		for (size_t i = 0; i < n; i++)
-			csv_write_cell(&writer, find_member(row, columns[i].member));
-		csv_end_row(&writer);
+}
+
+struct row_table *
+table_create(const char *spec, bool is_csv)
+{
+	struct row_table *table = xcalloc(1, sizeof *table);
+
+	table->is_csv = is_csv;
+	table->n_columns = read_columns(table->columns, spec);
+	for (size_t i = 0; i < table->n_columns; i++)
+		measure_head(&table->columns[i]);
+	return table;
+}
+
+void
+table_add(struct row_table *table, const json_t *row)
+{
+	struct csv_writer writer = { .out = stdout };
+
+	if (table->is_csv && table->n_rows == 0)
+		print_csv_heads(table);
+	for (size_t i = 0; i < table->n_columns; i++) {
+		const json_t *value = find_member(row, table->columns[i].member);
+		if (table->is_csv)
+			csv_write_cell(&writer, value);
+		else
+			add_cell(table, &table->columns[i], value);
 	}
+	if (table->is_csv)
+		csv_end_row(&writer);
+	table->n_rows++;
+}
+
+bool
+table_finish(struct row_table *table, bool is_complete)
+{
+	if (!table->is_csv)
+		is_complete = is_complete && print_rows(table);
+	else if (is_complete && table->n_rows == 0)
+		print_csv_heads(table);
+	else if (!is_complete && table->n_rows > 0)
+		export_mark_cut();
+	text_spool_close(&table->cells);
+	free(table);
+	return is_complete;
+}
+
+static void
+print_array(struct row_table *table, const json_t *rows)
+{
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		table_add(table, json_array_get(rows, i));
+	(void)table_finish(table, true);
+}
+
+void
+table_print(const char *spec, const json_t *rows)
+{
+	print_array(table_create(spec, false), rows);
+}
+
+void
+table_print_csv(const char *spec, const json_t *rows)
+{
+	print_array(table_create(spec, true), rows);
 }
 
 /* --- lists */
@@ -319,12 +409,11 @@ table_wants_csv(const struct tool *tool)
 }
 
 bool
-table_rows_equal(const char *spec, const json_t *a, const json_t *b)
+table_rows_equal(const struct row_table *table, const json_t *a, const json_t *b)
 {
-	struct column columns[COLUMNS_MAX];
-	const size_t n = read_columns(columns, spec);
+	const struct column *columns = table->columns;
 
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 1; i < table->n_columns; i++) {
 		const json_t *left = find_member(a, columns[i].member);
 		const json_t *right = find_member(b, columns[i].member);
 		if (left != right && !json_equal(left, right))
@@ -339,29 +428,4 @@ table_download(const struct tool *tool, const char *path, json_t *query)
 	struct rest_call call = { .path = path, .query = query };
 
 	return export_csv(tool, &call);
-}
-
-int
-table_list(const struct tool *tool, const char *path, json_t *query, const char *columns)
-{
-	if (table_wants_csv(tool))
-		return table_download(tool, path, query);
-	return table_list_pages(tool, path, query, columns);
-}
-
-int
-table_list_pages(const struct tool *tool, const char *path, json_t *query, const char *columns)
-{
-	json_t *items = NULL;
-	const int code = rest_list(tool, path, query, &items);
-	json_t *list = json_pack("{so}", "items", items);
-
-	if (code == EXIT_DONE && tool_flag(tool, "json"))
-		rest_print(list);
-	else if (code == EXIT_DONE && table_wants_csv(tool))
-		table_print_csv(columns, items);
-	else if (code == EXIT_DONE)
-		table_print(columns, items);
-	json_decref(list);
-	return code;
 }

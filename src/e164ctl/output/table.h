@@ -28,15 +28,21 @@ void table_print_csv(const char *columns, const json_t *rows);
 /* Whether the command has --format csv. */
 bool table_wants_csv(const struct tool *tool);
 
-/* Whether two rows have the same values in these columns. */
-bool table_rows_equal(const char *columns, const json_t *a, const json_t *b);
+/* Begin a table or CSV whose rows come one by one. Its memory does not grow with their number.
+ * @param columns as for table_print.
+ * @return a table that the caller frees with table_finish. */
+struct row_table *table_create(const char *columns, bool is_csv);
 
-/* Fetch a list, and print it as a table, as CSV, or as {"items": [...]}.
- * @param query consumed; may be NULL. @return the exit code. */
-int table_list(const struct tool *tool, const char *path, json_t *query, const char *columns);
+/* Add a row, which is an object. A row of CSV is printed at once. */
+void table_add(struct row_table *table, const json_t *row);
 
-/* Like table_list, for a list that the registrar does not offer as CSV. */
-int table_list_pages(const struct tool *tool, const char *path, json_t *query, const char *columns);
+/* Print what is left, and free the table.
+ * @param is_complete false if rows are missing. A table is then dropped, and CSV is made invalid.
+ * @return whether all rows were printed. */
+bool table_finish(struct row_table *table, bool is_complete);
+
+/* Whether two rows have the same values in all columns but the first. */
+bool table_rows_equal(const struct row_table *table, const json_t *a, const json_t *b);
 
 /* Ask the registrar for a list in CSV, and print that.
  * @param query consumed; may be NULL.
