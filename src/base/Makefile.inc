@@ -8,6 +8,8 @@ src_libbase_a_SOURCES = \
 	src/base/check.h \
 	src/base/check_fail.c \
 	src/base/compiler.h \
+	src/base/compress.c \
+	src/base/compress.h \
 	src/base/counter.c \
 	src/base/counter.h \
 	src/base/encoding.c \
@@ -42,8 +44,6 @@ noinst_LIBRARIES += src/libsys.a
 src_libsys_a_SOURCES = \
 	src/base/sys/clock.c \
 	src/base/sys/clock.h \
-	src/base/sys/compress.c \
-	src/base/sys/compress.h \
 	src/base/sys/disk_space.c \
 	src/base/sys/disk_space.h \
 	src/base/sys/dump.c \

@@ -5,7 +5,7 @@
  */
 #include "cluster/link.h"
 
-#include "base/sys/compress.h"
+#include "base/compress.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 

@@ -32,15 +32,20 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 	return r.bad ? ERR_MALFORMED : OK;
 }
 
+uint8_t
+edns_stored_byte(const struct edns *edns)
+{
+	const uint8_t *option = edns->stored;
+
+	return option == NULL || get_u16(option + 2) == 0 ? 0 : option[EDNS_OPTION_HEAD];
+}
+
 enum openness
 edns_openness(const struct edns *answer)
 {
-	const uint8_t *option = answer->stored;
+	const uint8_t byte = edns_stored_byte(answer);
 
-	if (option == NULL || get_u16(option + 2) == 0 ||
-	    option[EDNS_OPTION_HEAD] > OPENNESS_CLOSED)
-		return OPENNESS_UNKNOWN;
-	return (enum openness)option[EDNS_OPTION_HEAD];
+	return byte > OPENNESS_CLOSED ? OPENNESS_UNKNOWN : (enum openness)byte;
 }
 
 void

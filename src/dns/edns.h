@@ -77,6 +77,9 @@ struct edns {
 MUST_CHECK enum status edns_read(
     struct edns *out, uint16_t class_, uint32_t ttl, struct blob options);
 
+/* Return the first byte of EDNS_OPTION_STORED, or 0 if that option is absent or empty. */
+uint8_t edns_stored_byte(const struct edns *edns);
+
 /* Return what the answer to a secondary's poll says about the registrar's allow-query. */
 enum openness edns_openness(const struct edns *answer);
 

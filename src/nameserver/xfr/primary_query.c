@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "nameserver/xfr/apex_query.h"
+#include "nameserver/xfr/stored.h"
 
 /* RFC 1995 3: the authority section of an IXFR has the client's SOA. Only its serial matters. */
 static void
@@ -28,6 +29,7 @@ size_t
 primary_query_write(struct primary_query *query, uint8_t *out, uint64_t now_s)
 {
 	const struct blob empty = blob_of_text("");
+	const uint8_t flags = STORED_TAKES_ZSTD;
 	struct writer w = writer_make(out, PRIMARY_QUERY_MAX);
 
 	require(out != NULL);
@@ -40,7 +42,8 @@ primary_query_write(struct primary_query *query, uint8_t *out, uint64_t now_s)
 	edns_write(&opt, &(struct edns){ .flags = 0 }, RCODE_NOERROR, EDNS_ERROR_NONE, empty);
 	/* In a transfer query, this option asks for e164d's own format (stored.h). In a query for
 	 * the SOA, it asks the primary to clear the AA flag if it may be behind its cluster. */
-	edns_add_option(&opt, EDNS_OPTION_STORED, empty);
+	edns_add_option(&opt, EDNS_OPTION_STORED,
+	    query->qtype == TYPE_SOA ? empty : (struct blob){ &flags, sizeof flags });
 	w.pos = opt.pos;
 	query->has_answer = false;
 	ensure(tsig_sign_request(&w, query->env, query->key, &query->tsig, now_s) == OK);

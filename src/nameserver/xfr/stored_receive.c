@@ -6,10 +6,15 @@
 #include "nameserver/xfr/stored_receive.h"
 
 #include "base/check.h"
+#include "base/compress.h"
 #include "dns/rdata.h"
 #include "model/numbering.h"
 #include "model/soa.h"
 #include "nameserver/xfr/stored.h"
+
+#include <string.h>
+
+enum { COUNT_ANSWER = 6 }; /* offset in the header */
 
 void
 stored_receiver_init(struct stored_receiver *receiver, const struct dname *apex,
@@ -172,24 +177,47 @@ receive_record(struct stored_receiver *receiver, const struct message *message,
 static enum status
 check_message(const struct dname *apex, const struct message *message, struct reason *reason)
 {
-	const uint8_t *option = message->edns.stored;
-
 	if (message->qname_len != apex->len ||
 	    !dns_equal(message_qname(message), apex->bytes, apex->len)) {
 		reason_set(reason, "the transfer is for another zone");
 		return ERR_NOT_OURS;
 	}
-	if (option == NULL) {
+	if (message->edns.stored == NULL) {
 		reason_set(
 		    reason, "it sends only ordinary zone transfers: upgrade it to e164d 1.2");
 		return ERR_UNSUPPORTED;
 	}
-	if (get_u16(option + 2) == 0 || option[EDNS_OPTION_HEAD] != SERVING_RULES) {
+	if (edns_stored_byte(&message->edns) != SERVING_RULES) {
 		reason_set(reason, "it serves the zone by newer rules: upgrade this secondary");
 		return ERR_UNSUPPORTED;
 	}
 	if (message->counts[SECTION_ANSWER] == 0)
 		return refuse(reason, "a message is empty");
+	return OK;
+}
+
+/* If a message's only record is a TYPE_STORED_ZSTD, turn it into the message that was compressed,
+ * but without OPT and TSIG.
+ * @param bytes has room for MESSAGE_MAX bytes, and holds the new message. */
+static enum status
+decompress_records(struct message *message, uint8_t *bytes, struct reason *reason)
+{
+	const size_t at = message_records(message);
+	struct message_rr rr;
+	size_t len;
+
+	(void)message_rr_at(message, at, &rr);
+	if (rr.type != TYPE_STORED_ZSTD || message->counts[SECTION_ANSWER] != 1)
+		return OK;
+	const struct blob frame = { message->bytes + rr.rdata, rr.rdlen };
+	memcpy(bytes, message->bytes, at);
+	struct writer counts = writer_make(bytes + COUNT_ANSWER, MESSAGE_HEADER - COUNT_ANSWER);
+	write_u16(&counts, (uint16_t)rr.ttl);
+	write_u32(&counts, 0); /* the other two sections are empty */
+	if (rr.ttl == 0 || rr.ttl > UINT16_MAX ||
+	    !decompress_blob(bytes + at, MESSAGE_MAX - at, &len, frame) ||
+	    message_parse(message, bytes, at + len) != OK)
+		return refuse(reason, "compressed records are damaged, or too long");
 	return OK;
 }
 
@@ -199,11 +227,15 @@ stored_receive(
 {
 	enum status status = check_message(receiver->apex, message, reason);
 	size_t at = message_records(message);
+	struct message plain = *message;
+	uint8_t bytes[MESSAGE_MAX];
 	struct message_rr rr;
 
-	for (unsigned i = 0; i < message->counts[SECTION_ANSWER] && status == OK; i++) {
-		at = message_rr_at(message, at, &rr);
-		status = receive_record(receiver, message, &rr, i == 0, reason);
+	if (status == OK)
+		status = decompress_records(&plain, bytes, reason);
+	for (unsigned i = 0; status == OK && i < plain.counts[SECTION_ANSWER]; i++) {
+		at = message_rr_at(&plain, at, &rr);
+		status = receive_record(receiver, &plain, &rr, i == 0, reason);
 	}
 	if (status == ERR_FULL)
 		reason_set(reason, "the zone needs more than %zu MiB of memory",

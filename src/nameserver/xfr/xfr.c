@@ -5,7 +5,9 @@
 #include "nameserver/xfr/xfr.h"
 
 #include "base/check.h"
+#include "base/compress.h"
 #include "dns/message.h"
+#include "dns/reply.h"
 #include "model/rrset.h"
 #include "model/soa.h"
 #include "nameserver/xfr/axfr.h"
@@ -40,6 +42,7 @@ struct xfr {
 	struct signed_xfr *signed_xfr; /* replaces axfr and ixfr in a signed zone */
 	/* Replaces axfr and ixfr if the query asks for stored records. */
 	struct stored_sender *stored;
+	bool takes_zstd; /* the query has STORED_TAKES_ZSTD */
 };
 
 static bool
@@ -104,6 +107,7 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 	xfr->pack.n_digits = config->apex->n_digits;
 	axfr_init(&xfr->axfr, xfr->version, &xfr->soa, &xfr->arena);
 	if (config->message->edns.stored != NULL) {
+		xfr->takes_zstd = edns_stored_byte(&config->message->edns) & STORED_TAKES_ZSTD;
 		xfr->stored = arena_alloc(arena, sizeof *xfr->stored);
 		stored_sender_init(xfr->stored, xfr->version, config->source, &xfr->soa);
 	} else if (config->signing != NULL) {
@@ -159,6 +163,26 @@ begin_message(struct xfr *xfr, uint8_t *out)
 		limit -= EDNS_OPTION_HEAD + sizeof serving_rules;
 	pack_begin(&xfr->pack, &xfr->message, flags, out, limit);
 	xfr->is_open = true;
+}
+
+/* Replace the records of the open message by one TYPE_STORED_ZSTD, if that is shorter. */
+static void
+compress_records(struct xfr *xfr)
+{
+	const size_t at = message_records(&xfr->message);
+	const struct blob records = { xfr->pack.bytes + at, xfr->pack.len - at };
+	const struct blob apex = { .data = NULL };
+	const uint32_t n_records = xfr->pack.n_records;
+	uint8_t frame[MESSAGE_MAX];
+	size_t len;
+
+	if (records.len < STORED_ZSTD_MIN ||
+	    !compress_blob(frame, records.len - REPLY_RECORD_FIXED, &len, records))
+		return;
+	begin_message(xfr, xfr->pack.bytes);
+	const bool fits =
+	    pack_record(&xfr->pack, apex, TYPE_STORED_ZSTD, n_records, (struct blob){ frame, len });
+	ensure(fits);
 }
 
 /* Add OPT and TSIG. @return the length of the message, in bytes. */
@@ -243,6 +267,8 @@ xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out, size_t *len)
 		return XFR_WORKING;
 	if (filled == FILL_FAILED)
 		return XFR_FAILED;
+	if (xfr->takes_zstd)
+		compress_records(xfr);
 	*len = finish_message(xfr, now_s);
 	return filled == FILL_DONE ? XFR_LAST : XFR_MESSAGE;
 }

@@ -17,13 +17,15 @@ class Mixed(unittest.TestCase):
         first.builddir, second.builddir = first_build, other_build
         cluster.admit(first)
         cluster.admit(second, "--learner")
+        # The first transfer is long enough to be compressed, if both sides can do that.
+        first.ctl("allocate", "+12015540000..+12015540999", "--ocn", "5678", "--force")
         secondary = secondary_fixture.Secondary(secondary_fixture.transfer_key(first), [first])
         secondary.builddir = other_build
         self.addCleanup(secondary.start().stop)
         secondary.catch_up(first)
         first.ctl("carrier", "add", "1510")
         first.ctl("allocate", "+12015550123", "--ocn", "1510")
-        names = secondary_fixture.names_around(["12015550123"])
+        names = secondary_fixture.names_around(["12015550123", "12015540777"])
         secondary.check_same(first, secondary_fixture.queries_for(names), by_http=False)
         cluster.settle()
 

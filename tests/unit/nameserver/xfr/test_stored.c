@@ -3,6 +3,7 @@
  */
 #include "unit/unit.h"
 
+#include "base/compress.h"
 #include "crypto/crypto.h"
 #include "model/numbering.h"
 #include "nameserver/query.h"
@@ -49,6 +50,7 @@ static struct {
 	enum xfr_kind kind;
 	unsigned n_messages;
 	unsigned n_records;
+	size_t n_bytes;
 	unsigned n_pauses;
 	unsigned reset_at;   /* the message that began with a reset, from 1; or 0 */
 	size_t longest_step; /* bytes of changesets */
@@ -126,6 +128,7 @@ relay(struct xfr *xfr, struct primary_query *query)
 		if (result == XFR_WORKING)
 			continue;
 		last.n_messages++;
+		last.n_bytes += len;
 		assert_int_equal(primary_query_check(query, &m, (struct blob){ out, len }, NOW_S),
 		    PRIMARY_ANSWERED);
 		last.n_records += m.counts[SECTION_ANSWER];
@@ -412,6 +415,21 @@ TEST(transfer__large_names__come_in_pieces, FIXTURE)
 	follow(TYPE_AXFR);
 	assert_true(blob_equal(stored_at(copy.image, NUMBER), stored_at(world.image, NUMBER)));
 	assert_true(last.n_messages > NODE_LEN_MAX / MESSAGE_MAX);
+}
+
+/* Rule: many names arrive compressed, in few records. */
+TEST(transfer__many_names__compressed, FIXTURE)
+{
+	enum { NAMES = 300 };
+	static const char text[] = "route=sip:{number}@switch.of-a-carrier.example;user=phone, "
+				   "which many numbers share";
+
+	for (unsigned i = 0; i < NAMES; i++)
+		set_text(i, text);
+	follow(TYPE_AXFR);
+	assert_true(last.n_messages > 1);
+	assert_true(last.n_records < NAMES / 10);
+	assert_true(last.n_bytes < NAMES * sizeof text / 5);
 }
 
 /* Rule: a secondary that is current gets only the SOA. */
@@ -781,6 +799,43 @@ TEST(stored_receive__bad_messages__refused, FIXTURE)
 	assert_int_equal(receive(), OK);
 	packet_query(&p, APEX, TYPE_AXFR);
 	add(APEX, TYPE_STORED_RESET, 0, BLOB(""));
+	assert_refused(receive(), ERR_MALFORMED, "out of place");
+	stored_receiver_abort(&copy.receiver);
+}
+
+static enum status
+receive_compressed(struct blob records, uint32_t n_records, size_t n_cut)
+{
+	uint8_t frame[1000];
+	size_t len;
+
+	assert_true(compress_blob(frame, sizeof frame, &len, records));
+	packet_query(&p, APEX, TYPE_IXFR);
+	add(APEX, TYPE_STORED_ZSTD, n_records, (struct blob){ frame, len - n_cut });
+	return receive();
+}
+
+/* Rule: compressed records are checked like any others, and cannot exceed a message. */
+TEST(stored_receive__bad_frames__refused, FIXTURE)
+{
+	static const uint8_t zeros[MESSAGE_MAX];
+	const struct blob name = BLOB("\1a\xc0\x0c\xff\x29\0\1\0\0\0\0\0\14" TXT_SET);
+	const struct blob private = BLOB("\0011\1w\xc0\x0c\xff\x29\0\1\0\0\0\0\0\14" TXT_SET);
+	const struct blob nested = BLOB("\xc0\x0c\xff\x2a\0\1\0\0\0\1\0\0");
+	const struct blob large = { zeros, sizeof zeros };
+
+	follow(TYPE_AXFR);
+	begin();
+	assert_int_equal(receive_compressed(name, 1, 0), OK);
+	assert_refused(receive_compressed(name, 1, 1), ERR_MALFORMED, "are damaged");
+	assert_refused(receive_compressed(name, 2, 0), ERR_MALFORMED, "are damaged");
+	assert_refused(receive_compressed(name, 0x10001, 0), ERR_MALFORMED, "are damaged");
+	assert_refused(receive_compressed(BLOB(""), 0, 0), ERR_MALFORMED, "are damaged");
+	assert_refused(receive_compressed(large, 1, 0), ERR_MALFORMED, "too long");
+	assert_refused(receive_compressed(private, 1, 0), ERR_MALFORMED, "not public");
+	assert_refused(receive_compressed(nested, 1, 0), ERR_MALFORMED, "out of place");
+	begin_message();
+	add(APEX, TYPE_STORED_ZSTD, 1, BLOB(""));
 	assert_refused(receive(), ERR_MALFORMED, "out of place");
 	stored_receiver_abort(&copy.receiver);
 }

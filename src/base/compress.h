@@ -1,8 +1,8 @@
 /*
  * Compresses data in memory with zstd (RFC 8878). Thread-safe.
  */
-#ifndef BASE_SYS_COMPRESS_H
-#define BASE_SYS_COMPRESS_H
+#ifndef BASE_COMPRESS_H
+#define BASE_COMPRESS_H
 
 #include "base/bytes.h"
 #include "base/status.h"

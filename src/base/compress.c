@@ -1,7 +1,7 @@
 /*
  * Wraps the one-shot functions of libzstd.
  */
-#include "base/sys/compress.h"
+#include "base/compress.h"
 
 #include <stdint.h>
 #include <zstd.h>
