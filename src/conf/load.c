@@ -25,6 +25,8 @@
 enum {
 	FILE_MAX = 256 * 1024, /* maximum file size */
 	SEEN_MAX = 64,         /* at least the number of options */
+	NESTING_MAX = 16,      /* levels of lists and sections */
+	VALUES_MAX = 5000,     /* names, values, lists and sections in all */
 };
 
 /* The configuration that is used if no file is given. */
@@ -355,6 +357,58 @@ load_root(struct loader *loader)
 		    "expected options such as 'registrar: r1'");
 }
 
+static bool
+begin_parser(struct loader *loader, yaml_parser_t *parser)
+{
+	if (yaml_parser_initialize(parser) == 0) {
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 }, "not enough memory");
+		return false;
+	}
+	yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING);
+	yaml_parser_set_input_string(
+	    parser, (const unsigned char *)loader->diagnostics.text, loader->diagnostics.len);
+	return true;
+}
+
+/* Refuse a text that is nested too deeply, or has too many values, before it is loaded. libyaml's
+ * time grows with the square of the depth, and of the count of anchors. An error of syntax is left
+ * to the loading.
+ * @return false if the text is refused. */
+static bool
+check_size(struct loader *loader)
+{
+	struct location location = { .width = 1 };
+	yaml_event_type_t type = YAML_NO_EVENT;
+	unsigned n_values = 0;
+	unsigned depth = 0;
+	yaml_parser_t parser;
+	yaml_event_t event;
+
+	if (!begin_parser(loader, &parser))
+		return false;
+	while (depth <= NESTING_MAX && n_values <= VALUES_MAX && type != YAML_STREAM_END_EVENT &&
+	    yaml_parser_parse(&parser, &event) != 0) {
+		type = event.type;
+		const bool opens =
+		    type == YAML_SEQUENCE_START_EVENT || type == YAML_MAPPING_START_EVENT;
+		depth += opens;
+		depth -= type == YAML_SEQUENCE_END_EVENT || type == YAML_MAPPING_END_EVENT;
+		n_values += opens || type == YAML_SCALAR_EVENT || type == YAML_ALIAS_EVENT;
+		location.line = event.start_mark.line + 1;
+		location.column = event.start_mark.column + 1;
+		yaml_event_delete(&event);
+	}
+	yaml_parser_delete(&parser);
+	if (depth > NESTING_MAX)
+		diagnostic_print(&loader->diagnostics, location,
+		    "nested more than %d levels deep: check the brackets and the indentation",
+		    NESTING_MAX);
+	else if (n_values > VALUES_MAX)
+		diagnostic_print(&loader->diagnostics, location,
+		    "more than %d values: is this a configuration of e164d?", VALUES_MAX);
+	return depth <= NESTING_MAX && n_values <= VALUES_MAX;
+}
+
 /* Parse loader->diagnostics.text, and set the options in it.
  * @return false if the text has no YAML document that could be read. */
 static bool
@@ -363,13 +417,8 @@ load_text(struct loader *loader)
 	yaml_document_t *document = &loader->document;
 	yaml_parser_t parser;
 
-	if (yaml_parser_initialize(&parser) == 0) {
-		diagnostic_print(&loader->diagnostics, (struct location){ 0 }, "not enough memory");
+	if (!check_size(loader) || !begin_parser(loader, &parser))
 		return false;
-	}
-	yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
-	yaml_parser_set_input_string(
-	    &parser, (const unsigned char *)loader->diagnostics.text, loader->diagnostics.len);
 	const bool has_document = yaml_parser_load(&parser, document) != 0;
 	bool is_parsed = has_document;
 	if (is_parsed) {

@@ -8,6 +8,7 @@
 
 struct entry_scan {
 	size_t len;        /* the length of the entry's text so far */
+	size_t n_read;     /* bytes that the entry has taken from the file */
 	bool is_open;      /* between parentheses */
 	bool is_quoted;    /* between quotes */
 	bool is_escaped;   /* after a backslash */
@@ -19,6 +20,13 @@ scan_fail(struct entry_scan *scan, const char *error)
 {
 	if (scan->error == NULL)
 		scan->error = error;
+}
+
+/* Consume the next byte, like source_getc. Past ENTRY_READ_MAX, act as if the file had ended. */
+static int
+scan_getc(struct entry_scan *scan, struct source *source)
+{
+	return ++scan->n_read > ENTRY_READ_MAX ? SOURCE_END : source_getc(source);
 }
 
 /* Consume input for as long as it matches `text`. @return whether all of `text` matched. */
@@ -33,17 +41,17 @@ skip_text(struct source *source, const char *text)
 /* Skip a comment, whose ";" has been read, and note whether it is "; derived". If an entry begins
  * with ";e164d: ", skip only that marker, because a record follows it. */
 static void
-skip_comment(struct entry *entry, struct source *source, bool begins_entry)
+skip_comment(struct entry_scan *scan, struct entry *entry, struct source *source)
 {
 	int c;
 
-	if (begins_entry && skip_text(source, "e164d: ")) {
+	if (scan->len == 0 && skip_text(source, "e164d: ")) {
 		entry->is_hidden = true;
 		return;
 	}
 	entry->is_derived = skip_text(source, " derived");
-	while ((c = source_peek(source)) >= 0 && c != '\n')
-		entry->is_derived &= source_getc(source) == '\r';
+	while ((c = source_peek(source)) >= 0 && c != '\n' && scan_getc(scan, source) >= 0)
+		entry->is_derived &= c == '\r';
 }
 
 /* Append a line to the entry, up to its newline. */
@@ -52,7 +60,7 @@ scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 {
 	int c;
 
-	while ((c = source_getc(source)) >= 0 && c != '\n') {
+	while ((c = scan_getc(scan, source)) >= 0 && c != '\n') {
 		if (scan->is_escaped) {
 			scan->is_escaped = false;
 		} else if (c == '\\') {
@@ -60,7 +68,7 @@ scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 		} else if (c == '"') {
 			scan->is_quoted = !scan->is_quoted;
 		} else if (!scan->is_quoted && c == ';') {
-			skip_comment(entry, source, scan->len == 0);
+			skip_comment(scan, entry, source);
 			continue;
 		} else if (!scan->is_quoted && (c == '(' || c == ')')) {
 			if (scan->is_open == (c == '('))
@@ -105,11 +113,18 @@ entry_read(struct entry *out, struct source *source, struct row_error *error)
 			next = source_peek(source);
 			/* Continue while a parenthesis is open. After an error, stop at the next
 			 * line that begins with an owner name, so that reading can resume there. */
-		} while (scan.is_open && next >= 0 &&
+		} while (scan.is_open && next >= 0 && scan.n_read <= ENTRY_READ_MAX &&
 		    (scan.error == NULL || next <= ' ' || next == ')'));
 		if (source->error != 0) {
 			reason_set(&error->reason, "%s", strerror(source->error));
 			return ERR_IO;
+		}
+		if (scan.n_read > ENTRY_READ_MAX) {
+			reason_set(&error->reason, "%s",
+			    scan.is_open ?
+				"a parenthesis of this record is not closed within 1 MiB" :
+				"the line is longer than 1 MiB: is this a zone file?");
+			return ERR_TOO_LONG;
 		}
 		if (scan.is_open)
 			scan_fail(&scan, "unbalanced parentheses");

@@ -12,7 +12,11 @@
 
 #include <stdbool.h>
 
-enum { ENTRY_BYTES_MAX = 256 * 1024 };
+enum {
+	ENTRY_BYTES_MAX = 256 * 1024,
+	/* Reading gives up after this many bytes of one entry, with its comments. */
+	ENTRY_READ_MAX = 1024 * 1024,
+};
 
 struct entry {
 	/* The entry ends in the comment "; derived", with which an export marks a record that the
@@ -38,7 +42,7 @@ struct word {
  *
  * @param error out: gets the position of the entry even on success.
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which reading may
- * continue; ERR_IO. The last two set error.
+ * continue; ERR_TOO_LONG past ENTRY_READ_MAX; ERR_IO. The last three set error.
  */
 MUST_CHECK enum status entry_read(
     struct entry *out, struct source *source, struct row_error *error);

@@ -34,8 +34,8 @@ void zone_reader_close(struct zone_reader *reader);
  * @param out is valid until the next call. Its owner name points into *error, so keep that too.
  * @param error error->path is set even on success, and stays valid until the reader is closed.
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which reading may
- * continue; ERR_NOT_OURS (the file belongs to another zone) or ERR_IO, which are fatal. The last
- * three set error.
+ * continue; ERR_NOT_OURS (the file belongs to another zone), ERR_TOO_LONG (a record does not end)
+ * or ERR_IO, which are fatal. The last four set error.
  */
 MUST_CHECK enum status zone_reader_next(
     struct zone_reader *reader, struct row_record *out, struct row_error *error);

@@ -240,6 +240,11 @@ static const struct {
 	    "f:1:8: error: byte 0xc3 is not UTF-8\n"
 	    "    1 | state: ?(\n"
 	    "      |        ^\n" },
+	{ "state: [[[[[[[[[[[[[[[[[[[[\n",
+	    "f:1:23: error: nested more than 16 levels deep: check the brackets and the "
+	    "indentation\n"
+	    "    1 | state: [[[[[[[[[[[[[[[[[[[[\n"
+	    "      |                       ^\n" },
 	/* the caret counts characters, not bytes */
 	{ HEAD "chaos: {id-server: \xc3\xb6\xc3\xb6, idserver: x}\n",
 	    "f:5:24: error: unknown option 'idserver'; did you mean 'id-server'?\n"
@@ -252,6 +257,20 @@ TEST(conf_load__bad_files__exact_words)
 {
 	for (size_t i = 0; i < sizeof bad_files / sizeof bad_files[0]; i++)
 		expect_said(bad_files[i].text, strlen(bad_files[i].text), bad_files[i].said);
+}
+
+/* Rule: a file with more values than any configuration gets one error, at the first of those. */
+TEST(conf_load__too_many_values__one_error)
+{
+	static char text[sizeof "- a\n" * 6000];
+	char *end = text;
+
+	for (unsigned i = 0; i < 6000; i++)
+		end = stpcpy(end, "- a\n");
+	expect_said(text, strlen(text),
+	    "f:5000:3: error: more than 5000 values: is this a configuration of e164d?\n"
+	    " 5000 | - a\n"
+	    "      |   ^\n");
 }
 
 #define LISTEN "state: /s\nlisten:\n  dns: [127.0.0.1@5300]\n"

@@ -264,6 +264,30 @@ TEST(zone_reader_next__huge_record__fault)
 	free(text);
 }
 
+/* A record that does not end stops the reading, so an endless file is refused too. */
+TEST(zone_reader_next__endless_record__ends)
+{
+	enum { LEN = 2 * 1024 * 1024 };
+	static const struct {
+		const char *head;
+		char filler;
+		const char *said;
+	} cases[] = {
+		{ "a 1 TXT ( b", '\n',
+		    "1:1! a parenthesis of this record is not closed within 1 MiB\n" },
+		{ "a 1 TXT ", 'x', "1:1! the line is longer than 1 MiB: is this a zone file?\n" },
+		{ "a 1 TXT b ;", 'x',
+		    "1:1! the line is longer than 1 MiB: is this a zone file?\n" },
+	};
+	static char text[LEN + 1];
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+		memset(text, cases[i].filler, LEN);
+		memcpy(text, cases[i].head, strlen(cases[i].head));
+		expect(text, cases[i].said);
+	}
+}
+
 /* The lines after a bad one do not fall to the name before it. */
 TEST(zone_reader_next__bad_owner__not_inherited)
 {
