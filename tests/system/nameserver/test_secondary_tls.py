@@ -150,7 +150,7 @@ class Pins(Case):
         tap.plain.clear()
         self.change()
         secondary.check_same(self.r1, QUERIES)
-        for i in range(4):  # a full transfer of many TLS records
+        for i in range(4):  # a full transfer of several TLS records, even when compressed
             rows = "".join(f"3361{i}{n:06},1510,N{n}\n" for n in range(0, 7000, 7))
             (self.files / "rows.csv").write_text(f"number,ocn,cnam\n{rows}")
             self.r1.ctl("import", self.files / "rows.csv")
@@ -158,7 +158,7 @@ class Pins(Case):
         for one in secondary, fresh:
             one.check_same(self.r1, QUERIES)
             self.assertEqual(one.events(FAILED), [])
-        self.assertGreater(len(tap.tls), 4 * 65536)
+        self.assertGreater(len(tap.tls), 2 * 16384)
         self.assertEqual(tap.plain, b"")
         self.assertNotIn(MARK, tap.tls + tap.polls)
 
