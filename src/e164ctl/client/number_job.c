@@ -117,7 +117,7 @@ note_action(struct job *job, const char *id)
 {
 	if (job->action_id[0] != '\0' && strcmp(job->action_id, id) != 0) {
 		fflush(stdout);
-		answer_print_line(stderr, "to undo it: e164ctl undo", job->action_id);
+		confirmation_print_undo(job->tool, job->action_id);
 	}
 	snprintf(job->action_id, sizeof job->action_id, "%s", id);
 }

@@ -3,6 +3,7 @@
 
 #include "base/shell.h"
 #include "base/xalloc.h"
+#include "e164ctl/output/answer.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,7 +73,7 @@ confirmation_print_undo(const struct tool *tool, const char *action)
 		if (tool_flag(tool, options[i]))
 			print_option(options[i], tool_value(tool, options[i]));
 	}
-	fprintf(stderr, " undo %s\n", action);
+	answer_print_line(stderr, " undo", action);
 }
 
 /* Print some of the options that the user gave: those that every command takes if are_common is

@@ -22,7 +22,7 @@ def documents(text):
 
 
 def hinted(done):
-    return re.findall(r"(?m)^to undo it: e164ctl undo (\w+)$", done.stderr)
+    return re.findall(r"(?m)^to undo it: e164ctl --server \S+ --key .* undo (\w+)$", done.stderr)
 
 
 class Registry(unittest.TestCase):
