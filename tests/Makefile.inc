@@ -1,9 +1,10 @@
 if CMOCKA
+# The faults take as long as all other test programs together, so they begin first.
+include tests/fault/Makefile.inc
 include tests/unit/Makefile.inc
 include tests/sim/Makefile.inc
 endif
 include tests/gate/Makefile.inc
-include tests/fault/Makefile.inc
 include tests/fuzz/Makefile.inc
 include tests/releases/Makefile.inc
 include tests/system/Makefile.inc
