@@ -1,6 +1,6 @@
-if CMOCKA
 # The faults take as long as all other test programs together, so they begin first.
 include tests/fault/Makefile.inc
+if CMOCKA
 include tests/unit/Makefile.inc
 include tests/sim/Makefile.inc
 endif
