@@ -40,6 +40,8 @@ enum {
 	/* One fault in so many is tried; a prime, so that no row of a table is
 	 * always left out. */
 	QUOTA = 5,
+	/* The same for allocations, unless CHECK_LONG is set: most are inside libraries. */
+	MEMORY_QUOTA = 29,
 	MISSED_FRACTION = 10,   /* of the faults, one may not happen: threads race */
 	TRIED_MAX = 16 * 1024,  /* sites of allocations */
 	FAULTS_MAX = 16 * 1024, /* of a story */
@@ -454,11 +456,12 @@ add_faults(const struct site *site)
 {
 	if (site->place == PLACE_MEMORY && is_tried(site))
 		return;
+	unsigned quota = site->place == PLACE_MEMORY && !is_long_check() ? MEMORY_QUOTA : QUOTA;
 	for (size_t row = 0; row < BREAKS; row++) {
 		if (breaks[row].call != site->call)
 			continue;
 		for (unsigned nth = 1; nth <= site->n_calls; nth *= 2) {
-			if (n_seen++ % QUOTA != 0 && !is_all)
+			if (n_seen++ % quota != 0 && !is_all)
 				continue;
 			if (n_faults == FAULTS_MAX)
 				abort();

@@ -12,7 +12,8 @@
 
 enum {
 	SEEDS = 100,
-	SEEDS_THOROUGH = 2000,
+	SEEDS_THOROUGH = 1000,
+	SEEDS_LONG = 2000,
 	/* after so many seeds no counter may be 0 */
 	COMPLETE_SEEDS = 1000,
 	LAST = 150, /* events of the story */
@@ -185,7 +186,7 @@ main(int argc, char **argv)
 {
 	char directory[DIRECTORY_CAP];
 	struct options options = { .runs = { .first = 1,
-				       .seeds = is_thorough() ? SEEDS_THOROUGH : SEEDS,
+				       .seeds = sample_size(SEEDS, SEEDS_THOROUGH, SEEDS_LONG),
 				       .directory = directory } };
 	struct plan plan;
 	int at = 0;

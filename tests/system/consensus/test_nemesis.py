@@ -182,7 +182,7 @@ class Caller(threading.Thread):
 @fixture.slow
 class Nemesis(unittest.TestCase):
     size = 5
-    seconds = 6  # of each trouble; --long: ten times that
+    seconds = 6 if fixture.Options.is_long else 4  # of each trouble; --long: ten times that
     also = ()  # RCODEs after which another registrar is asked
     gone = ()  # registrars that were removed
     pause = 0  # seconds that a client waits between requests
@@ -587,8 +587,10 @@ class Three(Nemesis):
 
 
 @fixture.slow
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class Seven(Nemesis):
-    """More registrars, the same troubles: those that need a quorum of four."""
+    """More registrars, the same troubles: those that need a quorum of four.
+    Without --long, Nemesis plays them with five."""
 
     size = 7
     test_stopped = test_clocks = test_disk_fails = None

@@ -11,11 +11,22 @@ from fixtures import fixture, numbers_fixture as numbers, wire
 
 NAMES = 4000  # numbers asked
 LOCATIONS = 285014
+STEP = 1 if fixture.Options.is_long else 5  # one location in so many is imported
+SHOWN = "1201200", "1250672", "8613012"  # and those that tests name
 
 
 def texts(answer):
     """The strings of the TXT records of a gist."""
     return {b"".join(wire.txt_strings(rdata)).decode() for _, _, _, rdata in answer[2]}
+
+
+def sample_of_locations():
+    """The text of a CSV file."""
+    header, *rows = numbers.convert("locations").stdout.splitlines(keepends=True)
+    assert len(rows) == LOCATIONS, len(rows)
+    return header + "".join(
+        row for i, row in enumerate(rows) if i % STEP == 0 or row.lstrip("'+").startswith(SHOWN)
+    )
 
 
 @fixture.slow
@@ -26,7 +37,7 @@ class Locations(unittest.TestCase):
         cls.files = {}
         for form, text in (
             ("carriers", numbers.real_blocks_csv()),
-            ("locations", numbers.convert("locations").stdout),
+            ("locations", sample_of_locations()),
         ):
             cls.files[form] = os.path.join(cls.directory, f"{form}.csv")
             with open(cls.files[form], "wb") as out:
@@ -61,7 +72,8 @@ class Locations(unittest.TestCase):
         path = self.registrar.export("csv", os.path.join(self.directory, "out.csv"))
         with open(path, encoding="utf-8") as text:
             count = sum(row["locality"] != "" for row in fixture.csv_rows(text))
-        self.assertEqual(count, LOCATIONS)
+        with open(self.files["locations"], encoding="utf-8") as text:
+            self.assertEqual(count, len(text.readlines()) - 1)
         # what export wrote is what is there: nothing to do for import
         before = self.registrar.status()["slot_applied"]
         self.registrar.ctl("import", path, timeout=600)
@@ -73,7 +85,7 @@ class Locations(unittest.TestCase):
         other.stop()
         self.assertEqual(len(mine), len(theirs))
         self.assertTrue(mine == theirs, "the exports differ")
-        self.assertGreater(sum(line.endswith("; derived\n") for line in mine), 100000)
+        self.assertGreater(sum(line.endswith("; derived\n") for line in mine), 100000 // STEP)
 
     def test_show(self):
         shown = self.registrar.ctl("show", "1201200*").stdout

@@ -270,7 +270,7 @@ class Table(Carriers):
 class Race(Carriers):
     """Two at once: one winner."""
 
-    ROUNDS = 1000 if fixture.Options.is_long else 200
+    ROUNDS = 1000 if fixture.Options.is_long else 100
 
     def run_rounds(self, make):
         """make(i) -> the two scripts; how often each combination came."""
