@@ -142,6 +142,17 @@ store_window_get(
 	return store_get(window->walk.store, owner, arena, out);
 }
 
+uint64_t
+store_window_slot(const struct store_window *window)
+{
+	struct store *store = window->walk.store;
+
+	pthread_mutex_lock(&store->lock);
+	const uint64_t slot = store->submitted.slot;
+	pthread_mutex_unlock(&store->lock);
+	return slot;
+}
+
 enum status
 store_window_walk(struct store_window *window, struct blob subtree, struct blob after,
     store_walk_fn *each, void *arg, struct reason *reason)

@@ -23,6 +23,10 @@ void store_window_destroy(struct store_window *window);
 MUST_CHECK enum status store_window_get(
     struct store_window *window, struct blob owner, struct arena *arena, struct node *out);
 
+/* Return the last slot that the store has been given. No earlier result of store_window_get
+ * includes a later one. */
+uint64_t store_window_slot(const struct store_window *window);
+
 /* Like store_walk_after, but pass an empty node for every name. The caller reads those that it
  * needs through the window, so that none is decrypted twice. */
 MUST_CHECK enum status store_window_walk(struct store_window *window, struct blob subtree,
