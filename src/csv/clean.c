@@ -2,6 +2,7 @@
 #include "csv/clean.h"
 
 #include "base/check.h"
+#include "base/text.h"
 #include "csv/csv_write.h"
 
 #include <utf8proc.h>
@@ -113,6 +114,13 @@ remove_formula(struct blob text)
 	return clean_trim((struct blob){ text.data + 2, text.len - 3 });
 }
 
+/* Whether a text is printable ASCII, which no normalization changes. */
+static bool
+is_plain(struct blob text)
+{
+	return ascii_all_between(text, ' ', '~');
+}
+
 /* Replace the text of a field, if it differs. @param text is freed. */
 static void
 replace(struct fields_record *record, struct field *field, char *text)
@@ -133,7 +141,7 @@ clean_fields(struct fields_record *record, size_t verbatim)
 		if (has_semicolon)
 			remove_inner_apostrophes(record, &field->text);
 		field->text = remove_formula(clean_trim(field->text));
-		if ((!record->has_non_ascii && !record->has_control) || field->text.len == 0)
+		if ((!record->has_non_ascii && !record->has_control) || is_plain(field->text))
 			continue;
 		char *text =
 		    i == verbatim ? normalize(field->text, 0, NULL) : clean_text(field->text);
@@ -161,7 +169,7 @@ ascii_digit(utf8proc_int32_t c, void *arg)
 void
 clean_digits(struct fields_record *record, struct field *field)
 {
-	if (!record->has_non_ascii || field->text.len == 0)
+	if (!record->has_non_ascii || is_plain(field->text))
 		return;
 	/* Compatibility forms include the full-width plus sign and hyphen. */
 	char *text = normalize(field->text, UTF8PROC_COMPAT | UTF8PROC_COMPOSE, ascii_digit);

@@ -243,7 +243,7 @@ read_sheet_holder(struct csv_reader *reader, struct row_error *error)
 {
 	const struct field *field = reader->columns[CSV_OCN];
 	const struct blob ocn = cell_text(field);
-	struct reason why;
+	struct reason why UNINITIALIZED;
 
 	if (blob_is(ocn, OCN_OTHER))
 		return cell_fail(error, reader, field,
@@ -382,6 +382,8 @@ take_value(struct builder *builder, const struct field *field, struct value valu
 {
 	if (field->text.len == 0 || blob_is(field->text, "-"))
 		value.json = json_null();
+	else if (value_is_string(value.form) && field != builder->reader->hosts)
+		value.text = value_copy_text(builder->arena, cell_text(field));
 	else
 		value.json = cell_value(builder->reader, field, value.form);
 	builder->fields[builder->n] = field;

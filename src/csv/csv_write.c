@@ -27,7 +27,7 @@ enum {
 static bool
 is_word(struct blob text, const char *word)
 {
-	return text.len == strlen(word) &&
+	return text.len == strlen(word) && (text.data[0] | 0x20) == word[0] &&
 	    strncasecmp((const char *)text.data, word, text.len) == 0;
 }
 
@@ -50,6 +50,7 @@ is_month_or_am_pm(struct blob word)
 
 	for (size_t i = 0; word.len >= 3 && i < sizeof months / sizeof months[0]; i++) {
 		if ((word.data[0] | 0x20) == months[i][0] &&
+		    (word.data[1] | 0x20) == months[i][1] &&
 		    strncasecmp((const char *)word.data, months[i], word.len) == 0)
 			return true;
 	}
@@ -114,7 +115,19 @@ csv_splits_off_formula(struct blob text, size_t at)
 static bool
 is_plain(uint8_t c)
 {
-	return c >= ' ' && c != 0x7f && c != ',' && c != ';' && c != '"';
+	static const bool is_special[UINT8_MAX + 1] = {
+		[','] = true, [';'] = true, ['"'] = true, [0x7f] = true
+	};
+
+	return c >= ' ' && !is_special[c];
+}
+
+static void
+begin_field(struct csv_writer *writer)
+{
+	if (writer->is_in_row)
+		putc_unlocked(',', writer->out);
+	writer->is_in_row = true;
 }
 
 static void
@@ -130,9 +143,7 @@ write_field(struct csv_writer *writer, struct blob text, bool has_apostrophe)
 		const uint8_t c = text.data[i];
 		is_quoted |= c == ',' || c == ';' || c == '"';
 	}
-	if (writer->is_in_row)
-		putc_unlocked(',', out);
-	writer->is_in_row = true;
+	begin_field(writer);
 	if (is_quoted)
 		putc_unlocked('"', out);
 	if (has_apostrophe)
@@ -157,7 +168,10 @@ write_field(struct csv_writer *writer, struct blob text, bool has_apostrophe)
 void
 csv_write_text(struct csv_writer *writer, struct blob text)
 {
-	write_field(writer, text, text.len > 0 && csv_needs_apostrophe(text));
+	if (text.len > 0)
+		write_field(writer, text, csv_needs_apostrophe(text));
+	else
+		begin_field(writer);
 }
 
 void

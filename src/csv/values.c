@@ -127,7 +127,7 @@ value_from_text(enum value_form form, struct blob text)
 	const char *at = json_string_value(string);
 	json_t *value;
 
-	if (at == NULL || (form != FORM_COORDINATES && !value_is_list(form)))
+	if (at == NULL || value_is_string(form))
 		return string;
 	if (at[strspn(at, " ")] == '[')
 		value = json_loads(at, 0, NULL);
@@ -141,30 +141,52 @@ value_from_text(enum value_form form, struct blob text)
 	return value;
 }
 
-void
-value_compact_lrn(json_t *lrn)
+const char *
+value_copy_text(struct arena *arena, struct blob text)
 {
-	const char *text = json_string_value(lrn);
-	char compact[UINT8_MAX];
+	return memcpy(arena_alloc(arena, text.len + 1), text.data, text.len);
+}
+
+/* @return `out`, or `text` itself if that is to stay as it is. */
+static const char *
+compact_lrn(char out[UINT8_MAX + 1], const char *text)
+{
 	size_t len = 0;
 
-	if (text == NULL || json_string_length(lrn) > sizeof compact)
-		return;
 	/* Remove dots only from a number with '+'. Otherwise a spreadsheet's 1.2E11 would become
 	 * a national routing number. */
 	const char *ignored = text[0] == '+' ? " ()-." : " ()-";
 	/* Leave +44 (0)20 as it is, and so invalid. Compacting it would add a digit. */
-	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL)
-		return;
+	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL ||
+	    strlen(text) > UINT8_MAX)
+		return text;
 	/* Do not repair what a spreadsheet has turned into a float, or the negative number that it
 	 * computes from +1-201-555-0000. These must stay invalid. */
 	if (text[text[0] == '+'] == '-' || text_is_float(blob_of_text(text)))
-		return;
+		return text;
 	for (; *text != '\0'; text++) {
 		if (strchr(ignored, *text) == NULL)
-			compact[len++] = *text;
+			out[len++] = *text;
 	}
-	json_string_setn_nocheck(lrn, compact, len);
+	out[len] = '\0';
+	return out;
+}
+
+void
+value_compact_lrn(json_t *lrn)
+{
+	const char *text = json_string_value(lrn);
+	char compact[UINT8_MAX + 1] UNINITIALIZED;
+
+	if (text != NULL && compact_lrn(compact, text) != text)
+		json_string_set_nocheck(lrn, compact);
+}
+
+/* Return the string of a value, or NULL if it is no string. */
+static const char *
+text_of(const struct value *value)
+{
+	return value->json != NULL ? json_string_value(value->json) : value->text;
 }
 
 static bool
@@ -228,7 +250,7 @@ emit_attribute(struct value_sink *sink, const char *text)
 static size_t
 read_rank(uint32_t *out, const struct value *value)
 {
-	const char *text = json_string_value(value->json);
+	const char *text = text_of(value);
 
 	if (text == NULL || (value->form != FORM_ROUTE && value->form != FORM_BACKUP_ROUTE))
 		return 0;
@@ -279,19 +301,19 @@ advise_route(struct value_sink *sink, const char *text)
 	return sink->advice;
 }
 
-/* Add the record for a value, or for an element of a list. */
+/* Add the record for a value, or for an element of a list.
+ * @param text its string, or NULL if it is no string. */
 static bool
-add_record(struct value_sink *sink, json_t *json)
+add_record(struct value_sink *sink, const char *text)
 {
 	const enum value_form form = sink->value->form;
-	const char *text = json_string_value(json);
 	uint8_t rdata[RDATA_VALUE_MAX] UNINITIALIZED;
 	struct writer w = writer_make(rdata, sizeof rdata);
 	double north;
 	double east;
 
 	if (form == FORM_COORDINATES) {
-		if (json_unpack(json, "[FF!]", &north, &east) != 0)
+		if (json_unpack(sink->value->json, "[FF!]", &north, &east) != 0)
 			return fail_type(sink,
 			    "expected latitude and longitude in degrees, such as [40.6892, "
 			    "-74.0445]");
@@ -322,18 +344,22 @@ static bool
 add_value(struct value_sink *sink)
 {
 	const struct value *value = sink->value;
+	char compact[UINT8_MAX + 1] UNINITIALIZED;
 
-	if (strcmp(value->name, "lrn") == 0)
+	if (strcmp(value->name, "lrn") == 0) {
+		if (value->text != NULL)
+			return add_record(sink, compact_lrn(compact, value->text));
 		value_compact_lrn(value->json);
+	}
 	if (!value_is_list(value->form))
-		return add_record(sink, value->json);
+		return add_record(sink, text_of(value));
 	if (!json_is_array(value->json))
 		return fail_type(sink, "expected a list, as in [\"TEXT\"]");
 	if (json_array_size(value->json) > RRSET_RECORDS_MAX)
 		return fail(sink, "a list has at most 100 elements");
 	for (size_t i = 0; i < json_array_size(value->json); i++) {
 		sink->element = (int)i;
-		if (!add_record(sink, json_array_get(value->json, i)))
+		if (!add_record(sink, json_string_value(json_array_get(value->json, i))))
 			return false;
 	}
 	sink->element = -1;

@@ -7,6 +7,7 @@
 #ifndef CSV_VALUES_H
 #define CSV_VALUES_H
 
+#include "base/arena.h"
 #include "model/request.h"
 
 #include <jansson.h>
@@ -47,6 +48,8 @@ struct value {
 	json_t *json; /* null removes the value */
 	enum value_form form;
 	bool is_private; /* the value is private data about the subscriber */
+	/* A string may be given here, with `json` NULL, which saves allocating it. */
+	const char *text;
 };
 
 /* Receives the changes that values_convert makes, or the error if a value is malformed. */
@@ -81,6 +84,9 @@ const char *value_name_of(const char *heading);
  */
 json_t *value_from_text(enum value_form form, struct blob text);
 
+/* Copy a text to an arena as a string, for the member `text` of a value. */
+const char *value_copy_text(struct arena *arena, struct blob text);
+
 /* Remove the blanks and punctuation from a routing number, in place. Anything
  * but a string, including NULL, is left alone. */
 void value_compact_lrn(json_t *lrn);
@@ -96,6 +102,13 @@ static inline bool
 value_is_list(enum value_form form)
 {
 	return form == FORM_ATTRIBUTES || form == FORM_NAPTRS;
+}
+
+/* Whether values of this form are JSON strings. */
+static inline bool
+value_is_string(enum value_form form)
+{
+	return form != FORM_COORDINATES && !value_is_list(form);
 }
 
 /* Whether a value is private data about the subscriber. */

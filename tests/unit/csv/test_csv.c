@@ -27,6 +27,12 @@ TEST(csv_read__number__public_and_whois)
 	    "\nend\n");
 }
 
+TEST(csv_read__lrn_with_punctuation__compacted)
+{
+	fixture_expect(IMPORT_CSV, "number,lrn\n+12,+1 (201) 555-0000\n",
+	    "2: 2.1. 300 TXT \"lrn=+12015550000\"\nend\n");
+}
+
 /* Without its punctuation, each damaged one would be another routing number. */
 TEST(value_compact_lrn__damaged_by_a_spreadsheet__stays_invalid)
 {
