@@ -28,9 +28,24 @@ exporter_init(struct exporter *exporter, FILE *out)
 	arena_init(&exporter->arena);
 }
 
+static void
+clear_cell(struct exporter_cell *cell)
+{
+	json_decref(cell->json);
+	*cell = (struct exporter_cell){ .json = NULL };
+}
+
+static void
+clear_cells(struct exporter *exporter)
+{
+	for (size_t i = 0; i < exporter->n_columns; i++)
+		clear_cell(&exporter->cells[i]);
+}
+
 void
 exporter_fini(struct exporter *exporter)
 {
+	clear_cells(exporter);
 	arena_fini(&exporter->arena);
 	arena_fini(&exporter->names);
 }
@@ -43,6 +58,7 @@ exporter_add_column(struct exporter *exporter, const char *name, const struct va
 	static const struct value_type plain = { .group = GROUP_PUBLIC };
 
 	require(exporter->n_columns < FIELDS_MAX);
+	exporter->name_lens[exporter->n_columns] = strlen(name);
 	exporter->columns[exporter->n_columns++] =
 	    (struct csv_value_column){ .name = name, .type = type != NULL ? type : &plain };
 }
@@ -85,12 +101,93 @@ exporter_write_header(const struct exporter *exporter, const char *first)
 
 /* --- rows */
 
+/* The public values of a row, or its subscriber data. */
+struct side {
+	struct exporter *exporter;
+	bool is_private;
+	bool has_dropped; /* drop_value has emptied a cell */
+};
+
+/* Find the cell for a value. @return NULL if this side of the file has no such column. */
+static struct exporter_cell *
+find_cell(const struct side *side, struct blob name)
+{
+	struct exporter *exporter = side->exporter;
+
+	for (size_t i = 0; i < exporter->n_columns; i++) {
+		const struct csv_value_column *column = &exporter->columns[i];
+		if (exporter->name_lens[i] == name.len &&
+		    (uint8_t)column->name[0] == name.data[0] &&
+		    memcmp(column->name, name.data, name.len) == 0)
+			return value_is_private(column->type) == side->is_private ?
+			    &exporter->cells[i] :
+			    NULL;
+	}
+	return NULL;
+}
+
+/* Whether a CSV field can hold a string, which must be non-empty UTF-8 without control
+ * characters. */
+static bool
+is_text(struct blob text)
+{
+	return text.len > 0 && utf8_is_text(text.data, text.len);
+}
+
+static void
+set_value(void *arg, struct blob name, struct blob text, bool is_listed)
+{
+	const struct side *side = arg;
+	struct exporter_cell *cell = find_cell(side, name);
+
+	if (cell == NULL)
+		return;
+	if (is_listed) {
+		if (cell->json == NULL && cell->text.len == 0)
+			cell->json = json_array();
+		json_array_append_new(cell->json, http_string(text.data, text.len));
+		return;
+	}
+	clear_cell(cell);
+	if (is_text(text))
+		cell->text =
+		    (struct blob){ (const uint8_t *)value_copy_text(&side->exporter->arena, text),
+			    text.len };
+	else
+		cell->json = http_string(text.data, text.len);
+}
+
+static void
+read_values(struct exporter *exporter, struct blob rrsets, bool is_private)
+{
+	struct side side = { exporter, is_private };
+	json_t *coordinates = number_coordinates_json(rrsets);
+
+	exporter->records[is_private] = rrsets;
+	number_each_text(rrsets, &(struct text_visitor){ .visit = set_value, .arg = &side });
+	if (coordinates == NULL)
+		return;
+	struct exporter_cell *cell = find_cell(&side, blob_of_text("coordinates"));
+	if (cell != NULL) {
+		clear_cell(cell);
+		cell->json = json_incref(coordinates);
+	}
+	json_decref(coordinates);
+}
+
 void
-exporter_begin_row(struct exporter *exporter)
+exporter_begin_row(struct exporter *exporter, struct blob records, struct blob whois)
 {
 	arena_reset(&exporter->arena);
-	for (size_t i = 0; i < exporter->n_columns; i++)
-		exporter->cells[i] = NULL;
+	clear_cells(exporter);
+	read_values(exporter, records, false);
+	read_values(exporter, whois, true);
+}
+
+void
+exporter_set(struct exporter *exporter, const char *name, struct blob text)
+{
+	set_value(&(struct side){ exporter, false }, blob_of_text(name), text, false);
 }
 
 static void
@@ -98,65 +195,74 @@ note_imported(struct value_sink *sink, struct request_rr rr)
 {
 	struct exporter *exporter = sink->arg;
 
-	if (rr.rclass == CLASS_IN)
-		row_add(&exporter->imported, &exporter->arena, rr, (struct position){ 0, 0 });
+	if (rr.rclass != CLASS_IN)
+		return;
+	rr.rdata = arena_copy_blob(&exporter->arena, rr.rdata);
+	row_share(&exporter->imported, &exporter->arena, &(struct row_record){ .rr = rr });
 }
 
-/* Whether a CSV field can hold a string, which must be non-empty UTF-8 without control
- * characters. */
-static bool
-is_text(const json_t *string)
-{
-	return json_string_length(string) > 0 &&
-	    utf8_is_text((const uint8_t *)json_string_value(string), json_string_length(string));
-}
-
-/* Fill the public or the private cells, and collect the records that an import of those cells would
- * add in exporter->imported. */
+/* Choose the cells of a side that an import accepts, and collect the records that it would add in
+ * exporter->imported. */
 static void
-fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
+try_cells(const struct side *side)
 {
+	struct exporter *exporter = side->exporter;
 	struct value_sink sink = { .add = note_imported, .arg = exporter };
 
 	exporter->imported = (struct row){ .n = 0 };
 	for (size_t i = 0; i < exporter->n_columns; i++) {
 		const struct csv_value_column *column = &exporter->columns[i];
-		if (value_is_private(column->type) != is_private)
+		struct exporter_cell *cell = &exporter->cells[i];
+		if ((cell->text.len == 0 && cell->json == NULL) ||
+		    value_is_private(column->type) != side->is_private)
 			continue;
-		const struct value value = { column->name, json_object_get(values, column->name),
-			column->type->form, is_private };
-		const bool fits = value.json != NULL &&
-		    (value.form != FORM_ATTRIBUTE || is_text(value.json)) &&
-		    values_convert(&sink, &value, 1);
-		exporter->cells[i] = fits ? value.json : NULL;
+		const struct value value = { column->name, cell->json, column->type->form,
+			side->is_private, (const char *)cell->text.data };
+		const bool fits = cell->json == NULL || value.form != FORM_ATTRIBUTE ||
+		    is_text((struct blob){ (const uint8_t *)json_string_value(cell->json),
+			json_string_length(cell->json) });
+		cell->is_chosen = fits && values_convert(&sink, &value, 1);
 	}
 }
 
-/* Remove from `values` every value that, if imported, would overwrite this stored record. */
 static void
-protect_record(json_t *values, uint16_t type, struct blob rdata)
+drop_value(struct side *side, struct blob name)
+{
+	struct exporter_cell *cell = find_cell(side, name);
+
+	if (cell == NULL || (cell->text.len == 0 && cell->json == NULL))
+		return;
+	clear_cell(cell);
+	side->has_dropped = true;
+}
+
+/* Drop every value that, if imported, would overwrite this stored record. */
+static void
+protect_record(struct side *side, uint16_t type, struct blob rdata)
 {
 	struct attribute attribute;
 
 	if (type == TYPE_TXT && attribute_read(&attribute, rdata)) {
-		json_object_deln(values, (const char *)attribute.name.data, attribute.name.len);
+		drop_value(side, attribute.name);
 	} else if (type == TYPE_NAPTR) {
-		json_object_del(values, "route");
-		json_object_del(values, "backup_route");
-		json_object_del(values, "naptr");
+		drop_value(side, blob_of_text("route"));
+		drop_value(side, blob_of_text("backup_route"));
+		drop_value(side, blob_of_text("naptr"));
 	} else if (type == TYPE_CERT) {
-		json_object_del(values, "certificate");
+		drop_value(side, blob_of_text("certificate"));
 	} else if (type == TYPE_LOC) {
-		json_object_del(values, "coordinates");
+		drop_value(side, blob_of_text("coordinates"));
 	}
 }
 
-/* Find the stored records that an import of the row would not reproduce. Remove from `values`
- * whatever would overwrite those records, so that the import leaves them alone.
+/* Find the stored records that an import of the row would not reproduce. Drop whatever would
+ * overwrite those records, so that the import leaves them alone.
  * @return how many such records there are. */
 static size_t
-protect_records(const struct exporter *exporter, json_t *values, struct blob rrsets)
+protect_records(struct side *side)
 {
+	const struct exporter *exporter = side->exporter;
+	struct blob rrsets = exporter->records[side->is_private];
 	struct blob lrn = { .len = 0 };
 	struct rrset rrset;
 	struct blob rdata;
@@ -169,33 +275,40 @@ protect_records(const struct exporter *exporter, json_t *values, struct blob rrs
 			    row_adds(&exporter->imported, rrset.type, rdata) ||
 			    (rrset.type == TYPE_NAPTR && lrn_is_naptr(lrn, rdata)))
 				continue;
-			protect_record(values, rrset.type, rdata);
+			protect_record(side, rrset.type, rdata);
 			n++;
 		}
 	}
 	return n;
 }
 
-void
-exporter_choose_cells(
-    struct exporter *exporter, json_t *values, struct blob rrsets, bool is_private)
+static void
+choose_side(struct exporter *exporter, bool is_private)
 {
-	size_t n_values;
+	struct side side = { exporter, is_private };
 	size_t n_skipped;
 
 	do {
-		n_values = json_object_size(values);
-		fill_cells(exporter, values, is_private);
-		n_skipped = protect_records(exporter, values, rrsets);
-	} while (json_object_size(values) < n_values);
+		side.has_dropped = false;
+		try_cells(&side);
+		n_skipped = protect_records(&side);
+	} while (side.has_dropped);
 	exporter->n_skipped += n_skipped;
+}
+
+void
+exporter_choose_cells(struct exporter *exporter)
+{
+	choose_side(exporter, false);
+	if (exporter->records[true].len > 0)
+		choose_side(exporter, true);
 }
 
 bool
 exporter_has_cells(const struct exporter *exporter)
 {
 	for (size_t i = 0; i < exporter->n_columns; i++) {
-		if (exporter->cells[i] != NULL)
+		if (exporter->cells[i].is_chosen)
 			return true;
 	}
 	return false;
@@ -209,7 +322,14 @@ exporter_write_row(const struct exporter *exporter, const char *first)
 	if (!exporter_has_cells(exporter))
 		return;
 	csv_write_text(&writer, blob_of_text(first));
-	for (size_t i = 0; i < exporter->n_columns; i++)
-		csv_write_value(&writer, exporter->cells[i]);
+	for (size_t i = 0; i < exporter->n_columns; i++) {
+		const struct exporter_cell *cell = &exporter->cells[i];
+		if (!cell->is_chosen)
+			csv_write_text(&writer, blob_of_text(""));
+		else if (cell->json == NULL)
+			csv_write_text(&writer, cell->text);
+		else
+			csv_write_value(&writer, cell->json);
+	}
 	csv_end_row(&writer);
 }

@@ -2,7 +2,7 @@
  * Writes the values of numbers, blocks or routing table entries as rows of CSV that an import can
  * read. An exporter belongs to one worker thread. The caller adds the columns and writes the
  * header. Then, for each row, it calls exporter_begin_row, exporter_choose_cells and
- * exporter_write_row.
+ * exporter_write_row, in that order.
  */
 #ifndef API_NUMBERS_EXPORTER_H
 #define API_NUMBERS_EXPORTER_H
@@ -11,21 +11,29 @@
 
 #include <stdio.h>
 
+/* A value of the current row. It is in `text` if it is a string that a CSV field can hold, and in
+ * `json` otherwise. The row lacks the value if both are empty. */
+struct exporter_cell {
+	struct blob text; /* followed by a NUL */
+	json_t *json;
+	bool is_chosen; /* the value is written */
+};
+
 struct exporter {
 	/* How many records were left out, because an import of the file would not reproduce
 	 * them. */
 	uint64_t n_skipped;
-	/* The cells of the current row, by column. The exporter does not own these JSON values.
-	 * NULL stands for an empty cell. */
-	json_t *cells[FIELDS_MAX];
+	struct exporter_cell cells[FIELDS_MAX]; /* by column */
 	/* private: */
 	FILE *out;
 	/* All columns but the first, which has the row's number or prefix. */
 	struct csv_value_column columns[FIELDS_MAX];
+	size_t name_lens[FIELDS_MAX];
 	size_t n_columns;
 	size_t n_custom_columns; /* how many are custom columns (x-...), which come last */
 	struct arena names;      /* holds the names of the custom columns */
 	struct arena arena;      /* for one row */
+	struct blob records[2];  /* those of the row: public ones, and subscriber data */
 	struct row imported;     /* the records that an import of the row would add */
 };
 
@@ -52,19 +60,18 @@ void exporter_add_custom_columns(struct exporter *exporter, struct blob rrsets);
  * @param first the name of the first column, which has the numbers or prefixes. */
 void exporter_write_header(const struct exporter *exporter, const char *first);
 
-/* Begin a row with empty cells. */
-void exporter_begin_row(struct exporter *exporter);
+/* Begin a row with the values of some public records and some subscriber data. Both must live until
+ * the row is written. */
+void exporter_begin_row(struct exporter *exporter, struct blob records, struct blob whois);
 
-/*
- * Fill the row's cells for subscriber data if is_private is set, and otherwise its public cells.
- * @param values the result of number_values_json, or NULL. It must live until the row is written. A
- * value is removed from this object if importing it would not give back the same records.
- * @param rrsets the records from which the values were made.
- */
-void exporter_choose_cells(
-    struct exporter *exporter, json_t *values, struct blob rrsets, bool is_private);
+/* Give the row a public value that number_each_text does not provide. The text is copied. */
+void exporter_set(struct exporter *exporter, const char *name, struct blob text);
 
-/* Whether any cell of the row is filled. */
+/* Choose the values to write. A value is dropped if importing it would not give back the same
+ * records. */
+void exporter_choose_cells(struct exporter *exporter);
+
+/* Whether any cell of the row is chosen. */
 bool exporter_has_cells(const struct exporter *exporter);
 
 /* Write the row, unless all its cells are empty. @param first the text of the first column. */

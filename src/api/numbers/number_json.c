@@ -7,6 +7,7 @@
 
 #include "api/numbers/certificates.h"
 #include "base/check.h"
+#include "base/compiler.h"
 #include "csv/values.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -76,7 +77,7 @@ static const char *
 format_naptr(char text[NAPTR_TEXT_MAX], struct blob rdata, struct blob later)
 {
 	struct naptr naptr;
-	struct dname name;
+	struct dname name UNINITIALIZED;
 	size_t at = 0;
 	bool is_raw = false;
 
@@ -98,7 +99,7 @@ format_naptr(char text[NAPTR_TEXT_MAX], struct blob rdata, struct blob later)
 static void
 add_naptr(const struct text_visitor *visitor, struct blob rdata, struct blob later)
 {
-	char text[NAPTR_TEXT_MAX];
+	char text[NAPTR_TEXT_MAX] UNINITIALIZED;
 	const char *name = format_naptr(text, rdata, later);
 
 	if (name != NULL)
@@ -168,20 +169,29 @@ set_member(void *values, struct blob name, struct blob text, bool is_listed)
 }
 
 json_t *
-number_values_json(struct blob rrsets)
+number_coordinates_json(struct blob rrsets)
 {
-	json_t *values = json_object();
+	const uint8_t *last = NULL;
 	struct rrset rrset = { .count = 0 };
 	struct blob rdata;
 
-	number_each_text(rrsets, &(struct text_visitor){ .visit = set_member, .arg = values });
 	(void)rrset_find(rrsets, TYPE_LOC, &rrset);
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (rdata.len == LOC_LEN)
-			json_object_set_new(values, "coordinates",
-			    json_pack(
-				"[ff]", degrees_of(rdata.data + 4), degrees_of(rdata.data + 8)));
+			last = rdata.data;
 	}
+	return last == NULL ? NULL : json_pack("[ff]", degrees_of(last + 4), degrees_of(last + 8));
+}
+
+json_t *
+number_values_json(struct blob rrsets)
+{
+	json_t *values = json_object();
+	json_t *coordinates = number_coordinates_json(rrsets);
+
+	number_each_text(rrsets, &(struct text_visitor){ .visit = set_member, .arg = values });
+	if (coordinates != NULL)
+		json_object_set_new(values, "coordinates", coordinates);
 	return values;
 }
 
