@@ -2,6 +2,7 @@
  * its rank, that is, its order and preference. */
 #include "model/backup_route.h"
 
+#include "base/compiler.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "model/inherit.h"
@@ -21,7 +22,7 @@ write_with_rank(struct writer *out, uint32_t rank, struct blob rdata)
 const char *
 ranked_route_encode(struct writer *out, uint32_t rank, struct blob text)
 {
-	uint8_t route[ROUTE_RDATA_MAX];
+	uint8_t route[ROUTE_RDATA_MAX] UNINITIALIZED;
 	struct writer w = writer_make(route, sizeof route);
 
 	const char *error = route_template_encode(&w, text);

@@ -6,6 +6,7 @@
 #include "model/rrset.h"
 
 #include "base/check.h"
+#include "base/compiler.h"
 #include "base/list_sort.h"
 #include "dns/rdata.h"
 #include "model/soa.h"
@@ -143,7 +144,7 @@ distinct_add(struct distinct *distinct, const struct record *record)
 static enum status
 build_rrset(struct builder *b, const struct item **items)
 {
-	struct distinct distinct;
+	struct distinct distinct UNINITIALIZED;
 	const struct record *latest = (*items)->record;
 	uint16_t type = latest->type;
 

@@ -5,6 +5,7 @@
 #include "rules/update/prescan.h"
 
 #include "base/check.h"
+#include "base/compiler.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/key.h"
@@ -148,7 +149,7 @@ static enum status
 check_digits(struct validation *validation, size_t at)
 {
 	const struct blob owner = validation->request->changes[at].owner;
-	struct reason why;
+	struct reason why UNINITIALIZED;
 
 	if (zone_admits_owner(validation->env->apex, owner, &why))
 		return OK;
@@ -158,13 +159,13 @@ check_digits(struct validation *validation, size_t at)
 
 /* Only numbers have subscriber data. */
 static enum status
-check_whois(struct validation *validation, size_t at)
+check_whois(struct validation *validation, size_t at, enum name_kind kind)
 {
 	const struct blob owner = validation->request->changes[at].owner;
-	const struct blob public = whois_subject(owner);
 
-	if (name_classify(owner).kind == NAME_WHOIS_NUMBER)
+	if (kind == NAME_WHOIS_NUMBER)
 		return OK;
+	const struct blob public = whois_subject(owner);
 	if (name_classify(public).kind == NAME_BLOCK)
 		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, public,
 		    "a block has no subscriber: set subscriber data at its numbers, or at a range "
@@ -192,7 +193,7 @@ check_name(struct validation *validation, size_t at)
 		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "no PIN or key belongs at such a name: check the number or OCN in it");
 	case SCOPE_WHOIS:
-		return check_whois(validation, at);
+		return check_whois(validation, at, class.kind);
 	case SCOPE_PRIVATE:
 		if (validation_is_internal(validation))
 			return OK;
