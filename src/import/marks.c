@@ -93,7 +93,7 @@ marks_drop_backup(
 bool
 marks_contradict(const struct row *row, unsigned routing, struct blob records)
 {
-	for (size_t i = 0; i < row->n; i++) {
+	for (size_t i = 0; routing != 0 && i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		if (rr->rclass == CLASS_IN && (marks_routing_of(rr) & routing) != 0 &&
 		    !rrsets_have(records, rr->type, rr->rdata))

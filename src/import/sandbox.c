@@ -84,6 +84,17 @@ copy_name(struct sandbox *sandbox, struct owner name, struct arena *arena)
 		copy_name(sandbox, ocn_owner(ocn), arena);
 }
 
+/* Return a bit for each prefix of `digits` that may have records. The bit of a block that the
+ * sandbox has deleted stays set, which only costs the caller a look-up. */
+static uint32_t
+prefixes(void *arg, struct tn digits)
+{
+	const struct sandbox *sandbox = arg;
+
+	return image_prefixes(sandbox->base, digits) |
+	    image_prefixes(image_candidate(sandbox->image), digits);
+}
+
 /* Only an image can compute what a name inherits, so first copy the name's ancestors and their
  * carriers into the sandbox's image. If that image is full, the next sandbox_apply reports it. */
 static void
@@ -91,10 +102,13 @@ get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
 	struct sandbox *sandbox = arg;
 	const struct tn tn = name_classify(owner).tn;
+	const uint32_t stored = prefixes(sandbox, tn);
 
 	for (unsigned n = 1; n <= tn_count(tn); n++) {
-		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), false), arena);
-		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), true), arena);
+		if ((stored >> prefix_position(n, false) & 1) != 0)
+			copy_name(sandbox, numbers_owner(tn_prefix(tn, n), false), arena);
+		if ((stored >> prefix_position(n, true) & 1) != 0)
+			copy_name(sandbox, numbers_owner(tn_prefix(tn, n), true), arena);
 	}
 	image_get_answer(image_candidate(sandbox->image), owner, arena, out);
 }
@@ -118,17 +132,6 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 	if (has_own)
 		*out = own;
 	return has_own;
-}
-
-/* Return a bit for each prefix of `digits` that may have records. The bit of a block that the
- * sandbox has deleted stays set, which only costs the caller a look-up. */
-static uint32_t
-prefixes(void *arg, struct tn digits)
-{
-	const struct sandbox *sandbox = arg;
-
-	return image_prefixes(sandbox->base, digits) |
-	    image_prefixes(image_candidate(sandbox->image), digits);
 }
 
 static bool

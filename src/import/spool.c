@@ -11,11 +11,15 @@
  */
 #include "import/spool.h"
 
+#include "base/xalloc.h"
 #include "model/scope.h"
 
+#include <stdlib.h>
 #include <sys/mman.h>
 
 enum { HEAD_MAX = 80 }; /* the most bytes that the varints of a row or a record take */
+
+enum { BUFFER_LEN = 128 * 1024 }; /* bytes of one write to the file */
 
 /* What a record's owner begins with. The encoding has only the rest of it. */
 enum owner_start { START_NOTHING, START_NAME, START_WHOIS };
@@ -123,6 +127,16 @@ read_head(struct reader *r)
 	return (struct row_head){ number, line, read_varint(r) };
 }
 
+static void
+append(struct spool *spool, const struct writer *w)
+{
+	if (spool->buffer == NULL) {
+		spool->buffer = xmalloc(BUFFER_LEN);
+		(void)setvbuf(spool->file, spool->buffer, _IOFBF, BUFFER_LEN);
+	}
+	spool->len += fwrite_unlocked(w->start, 1, writer_len(w), spool->file);
+}
+
 void
 spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsigned tag)
 {
@@ -161,7 +175,7 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsig
 			w = whole;
 		spool->records_len += record.len;
 	}
-	spool->len += fwrite(w.start, 1, writer_len(&w), spool->file);
+	append(spool, &w);
 }
 
 void
@@ -171,7 +185,7 @@ spool_repeat(struct spool *spool, uint64_t original, struct tn number, uint64_t 
 	struct writer w = writer_make(bytes, sizeof bytes);
 
 	write_head(&w, (struct row_head){ number, line, 1 + original });
-	spool->len += fwrite(bytes, 1, writer_len(&w), spool->file);
+	append(spool, &w);
 }
 
 bool
@@ -245,6 +259,7 @@ spool_close(struct spool *spool)
 		munmap(spool->map, spool->len);
 	if (spool->file != NULL)
 		fclose(spool->file);
+	free(spool->buffer);
 	offset_cache_clear(&spool->records);
 	*spool = (struct spool){ .file = NULL };
 }

@@ -20,6 +20,7 @@ struct spool {
 	void *map;                   /* once it is sealed */
 	uint64_t records_len;        /* bytes of records given to spool_add, shared or not */
 	struct offset_cache records; /* private */
+	char *buffer;                /* private */
 };
 
 /* Append a row. Its member `carrier` is not stored. A write error is reported later, by spool_seal.
