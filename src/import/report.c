@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/sys/clock.h"
 #include "http/warning.h"
+#include "replica/intake/update_report.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -345,7 +346,7 @@ import_interrupt(struct import *import, enum status status, const char *text)
 		return;
 	import->is_interrupted = true;
 	if (text[0] == '\0')
-		text = status_text(status);
+		text = update_failure_text(status);
 	json_array_append_new(import->lines,
 	    json_pack("{ss ss so}", "type", "error", "code",
 		error_code_id(status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED : ERROR_CODE_FAILED),

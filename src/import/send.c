@@ -18,6 +18,7 @@
 #include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "import/pace.h"
+#include "replica/intake/update_report.h"
 #include "rules/numbering/import_check.h"
 
 #include <stdlib.h>
@@ -100,8 +101,8 @@ import_request(struct request *request, const struct import *import, struct aren
 static const char *
 describe_outage(const struct import *import, const struct submission *submission)
 {
-	if (import_is_by_carrier(import))
-		return status_text(submission->status);
+	if (import_is_by_carrier(import) || submission->status == ERR_CLOSED)
+		return update_failure_text(submission->status);
 	return reason_text(&submission->outcome.reason, submission->status);
 }
 

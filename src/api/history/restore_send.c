@@ -9,6 +9,7 @@
 #include "dns/rdata.h"
 #include "http/warning.h"
 #include "replica/engine.h"
+#include "replica/intake/update_report.h"
 #include "replica/service/service.h"
 #include "rules/history/restore_rule.h"
 
@@ -250,7 +251,7 @@ send_tasks(struct sender *sender, const struct task *tasks, size_t n)
 		restore_fail(sender->job, NULL,
 		    error_code_id(
 			status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED : ERROR_CODE_FAILED),
-		    "%s", status_text(status));
+		    "%s", update_failure_text(status));
 	}
 	return status == OK || status == ERR_REFUSED;
 }
@@ -303,7 +304,7 @@ report_late_changes(struct restore *job)
 	const enum status status = damage_update(&job->damage);
 	if (status != OK) {
 		restore_fail(
-		    job, NULL, error_code_id(ERROR_CODE_FAILED), "%s", status_text(status));
+		    job, NULL, error_code_id(ERROR_CODE_FAILED), "%s", update_failure_text(status));
 		return false;
 	}
 	struct damaged **names = damage_list(&job->damage, &n);
