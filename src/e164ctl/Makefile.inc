@@ -21,6 +21,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/line_batch.h \
 	src/e164ctl/client/number_job.c \
 	src/e164ctl/client/number_job.h \
+	src/e164ctl/client/number_set.c \
+	src/e164ctl/client/number_set.h \
 	src/e164ctl/client/rest.c \
 	src/e164ctl/client/rest.h \
 	src/e164ctl/client/rest_progress.c \

@@ -60,7 +60,8 @@ line_batch_add(struct line_batch *batch, const char *text)
 {
 	struct batch_line line;
 
-	if (!read_line(&line, text) || batch->n_numbers + line.n_numbers > RANGE_NUMBERS_MAX)
+	if (!read_line(&line, text) || batch->n_numbers + line.n_numbers > RANGE_NUMBERS_MAX ||
+	    (batch->cap > 0 && batch->n_lines == batch->cap))
 		return false;
 	if (line.span.low <= batch->high &&
 	    find_span(batch->lines, batch->n_lines, line.span) < batch->n_lines)
@@ -121,6 +122,20 @@ divide_array(json_t *answers, const struct batch_line *lines, const char *name, 
 	}
 }
 
+/* Give each line the PINs of its own numbers. */
+static void
+divide_pins(json_t *answers, const struct batch_line *lines, json_t *pins)
+{
+	for (void *at = json_object_iter(pins); at != NULL; at = json_object_iter_next(pins, at)) {
+		const char *number = json_object_iter_key(at);
+		json_t *share =
+		    json_array_get(answers, find_number(lines, json_array_size(answers), number));
+		if (json_object_get(share, "pins") == NULL)
+			json_object_set_new(share, "pins", json_object());
+		json_object_set(json_object_get(share, "pins"), number, json_object_iter_value(at));
+	}
+}
+
 json_t *
 line_batch_divide(const struct line_batch *batch, size_t n, json_t *answer)
 {
@@ -133,6 +148,10 @@ line_batch_divide(const struct line_batch *batch, size_t n, json_t *answer)
 	    at = json_object_iter_next(answer, at)) {
 		const char *name = json_object_iter_key(at);
 		json_t *value = json_object_iter_value(at);
+		if (strcmp(name, "pins") == 0) {
+			divide_pins(answers, &batch->lines[batch->at], value);
+			continue;
+		}
 		if (json_array_size(value) > 0) {
 			divide_array(answers, &batch->lines[batch->at], name, value);
 			continue;

@@ -25,8 +25,9 @@ struct batch_line {
 	struct span span;
 };
 
-/* A zeroed batch is empty. Its members are private. */
+/* A zeroed batch is empty. All members but the first are private. */
 struct line_batch {
+	size_t cap; /* the most lines of a batch, or 0 for as many as fit into a call */
 	struct batch_line lines[RANGE_NUMBERS_MAX];
 	size_t n_lines;
 	size_t n_numbers;

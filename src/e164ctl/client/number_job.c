@@ -12,6 +12,8 @@
 #include "e164ctl/input/confirmation.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/secret_output.h"
+#include "model/warning_code.h"
+#include "nameserver/update_pins.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -109,13 +111,30 @@ may_take_several_calls(const struct job *job)
 	return job->is_split || tool_flag(job->tool, "list");
 }
 
+/* Whether the last action has changed nothing, so that the registrar would refuse to undo it. The
+ * answer to a change does not tell. If the registrar cannot be asked, assume a change. */
+static bool
+is_action_empty(const struct job *job)
+{
+	if (job->has_fatal_error)
+		return false;
+	struct rest_call call = { .path = "/v1/events",
+		.query = json_pack("{ss,si}", "action_id", job->action_id, "limit", 1),
+		.is_quiet = true };
+	const bool is_empty = rest_run(job->tool, &call) == EXIT_DONE &&
+	    json_array_size(json_object_get(call.answer, "items")) == 0 &&
+	    !rest_flag(call.answer, "more");
+	json_decref(call.answer);
+	return is_empty;
+}
+
 /* Say how to undo the last action when it has ended. A registrar of 1.2 ignores the token, so a
  * command may still make several actions.
  * @param id the action of the next change, or "" at the end of the command. */
 static void
 note_action(struct job *job, const char *id)
 {
-	if (job->action_id[0] != '\0' && strcmp(job->action_id, id) != 0) {
+	if (job->action_id[0] != '\0' && strcmp(job->action_id, id) != 0 && !is_action_empty(job)) {
 		fflush(stdout);
 		confirmation_print_undo(job->tool, job->action_id);
 	}
@@ -166,6 +185,35 @@ print_error(const struct job *job, const struct rest_call *call, int code)
 		    stderr);
 }
 
+/* Whether a warning names a foreign routing number that an earlier one has named. The registrar
+ * warns of each such number once in a call, and a command may make many calls. */
+static bool
+is_repeated(struct job *job, const json_t *warning)
+{
+	const char *text = strchr(rest_text(warning, "detail"), ':'); /* what follows the number */
+
+	if (text == NULL ||
+	    strcmp(rest_text(warning, "code"), warning_code_id(WARNING_CODE_FOREIGN_LRN)) != 0)
+		return false;
+	if (json_object_get(job->foreign_lrns, text) != NULL)
+		return true;
+	if (job->foreign_lrns == NULL)
+		job->foreign_lrns = json_object();
+	json_object_set_new(job->foreign_lrns, text, json_true());
+	return false;
+}
+
+static void
+print_warnings(struct job *job, const json_t *warnings)
+{
+	for (size_t i = 0; i < json_array_size(warnings); i++) {
+		if (is_repeated(job, json_array_get(warnings, i)))
+			continue;
+		(void)fflush(stdout);
+		answer_print_warning(json_array_get(warnings, i));
+	}
+}
+
 /* Print the answer to a call, or a line's share of it. @param answer may be NULL. */
 static void
 print_answer(struct job *job, const json_t *answer, int code)
@@ -181,9 +229,44 @@ print_answer(struct job *job, const json_t *answer, int code)
 	    (may_take_several_calls(job) && !job->is_port && !job->prints_secrets))
 		note_action(job, rest_text(answer, "action_id"));
 	(job->print != NULL ? job->print : job_print_numbers)(job, answer);
-	if (json_object_get(answer, "warnings") != NULL)
-		fflush(stdout);
-	answer_print_warnings(answer);
+	print_warnings(job, json_object_get(answer, "warnings"));
+}
+
+/* Remember the numbers of an accepted dry run, unless the command can be repeated for a number, as
+ * `set` and `port-code` can. */
+static void
+note_rehearsed(struct job *job, const json_t *texts)
+{
+	if (!job->is_dry_run || strcmp(job->method, "POST") != 0 ||
+	    strcmp(job->path, "/v1/port-codes") == 0)
+		return;
+	for (size_t i = 0; i < json_array_size(texts); i++)
+		number_set_add(&job->rehearsed, json_string_value(json_array_get(texts, i)));
+}
+
+/* Refuse a call of a dry run that the real run would refuse because of an earlier call.
+ * @return whether the call was refused. */
+static bool
+refuse_duplicate(struct job *job, const json_t *texts)
+{
+	char number[SUBJECT_TEXT];
+	struct reason detail;
+	size_t i = 0;
+
+	while (i < json_array_size(texts) &&
+	    !number_set_find(&job->rehearsed, json_string_value(json_array_get(texts, i)), number))
+		i++;
+	if (i == json_array_size(texts))
+		return false;
+	reason_set(&detail, "%s is named twice: remove the duplicate", number);
+	progress_clear(&job->progress);
+	fprintf(stderr, "e164ctl: refused: %s [invalid-value]\n", detail.text);
+	json_t *problem = json_pack(
+	    "{ss,ss,ss}", "code", "invalid-value", "detail", detail.text, "number", number);
+	print_answer(job, problem, EXIT_REFUSED);
+	(void)fflush(stdout);
+	json_decref(problem);
+	return true;
 }
 
 /* Make one call for some numbers, and print its answer. @param port_code as for make_call. */
@@ -192,6 +275,8 @@ call_for(struct job *job, json_t *numbers, const char *port_code)
 {
 	if (strcmp(job->method, "DELETE") == 0)
 		return delete_at(job, json_string_value(json_array_get(numbers, 0)));
+	if (refuse_duplicate(job, numbers))
+		return EXIT_REFUSED;
 	struct rest_call call = make_call(job, numbers, port_code);
 	if (!is_confirmed(job, &call)) {
 		json_decref(call.query);
@@ -200,6 +285,8 @@ call_for(struct job *job, json_t *numbers, const char *port_code)
 		return EXIT_REFUSED;
 	}
 	const int code = send_call(job, &call);
+	if (code == EXIT_DONE)
+		note_rehearsed(job, numbers);
 	print_error(job, &call, code);
 	print_answer(job, call.answer, code);
 	fflush(stdout);
@@ -347,12 +434,13 @@ count_lines(struct job *job, size_t n, int code)
 	job->failure = code;
 }
 
-/* Whether lines may share a call. An order, a port code and a PIN cover all numbers of their call,
- * and a wrong PIN would count as a failed attempt again in each repeat of a refused call. */
+/* Whether lines may share a call. An order, a port code and a given PIN cover all numbers of their
+ * call, and a wrong PIN would count as a failed attempt again in each repeat of a refused call. A
+ * random PIN is drawn for each number or range. */
 static bool
 may_share_calls(const struct job *job)
 {
-	return !job->is_port && !json_is_string(json_object_get(job->body, "pin")) &&
+	return !job->is_port && !tool_flag(job->tool, "new-pin-file") &&
 	    json_object_get(job->body, "current_pin") == NULL;
 }
 
@@ -411,10 +499,12 @@ call_batch(struct job *job, struct line_batch *batch)
 			progress_show(&job->progress, job->n_sent, job->n_sent, job->n_numbers);
 			continue;
 		}
-		if (code == EXIT_DONE)
+		if (code == EXIT_DONE) {
+			note_rehearsed(job, texts);
 			print_shares(job, batch, texts, call.answer);
-		else
+		} else {
 			print_failure(job, texts, &call, code);
+		}
 		fflush(stdout);
 		json_decref(call.answer);
 		line_batch_advance(batch, n, code == EXIT_DONE);
@@ -422,6 +512,15 @@ call_batch(struct job *job, struct line_batch *batch)
 		count_sent(job, texts);
 	}
 	json_decref(texts);
+}
+
+/* Add a line to the batch, unless it is a duplicate, which call_for refuses. */
+static bool
+add_to_batch(const struct job *job, struct line_batch *batch, const char *text)
+{
+	char unused[SUBJECT_TEXT];
+
+	return !number_set_find(&job->rehearsed, text, unused) && line_batch_add(batch, text);
 }
 
 /* Add a line to the batch, or else send it alone after the lines that wait there. */
@@ -433,10 +532,10 @@ call_line(struct job *job, struct line_batch *batch, const struct parts *line)
 	const bool may_share = may_share_calls(job) && json_array_size(line->calls) == 1 &&
 	    json_array_size(texts) == 1;
 
-	if (may_share && line_batch_add(batch, text))
+	if (may_share && add_to_batch(job, batch, text))
 		return;
 	call_batch(job, batch);
-	if (!job->has_fatal_error && !(may_share && line_batch_add(batch, text)))
+	if (!job->has_fatal_error && !(may_share && add_to_batch(job, batch, text)))
 		count_lines(job, 1, call_parts(job, line));
 }
 
@@ -449,6 +548,7 @@ call_lines(struct job *job)
 	if (n > 1 && !check_claimant(job))
 		return EXIT_USAGE;
 	struct line_batch *batch = xcalloc(1, sizeof *batch);
+	batch->cap = job->prints_secrets ? UPDATE_PINS_MAX : 0;
 	for (size_t i = 0; i < n && !job->has_fatal_error; i++) {
 		struct parts line = { .calls = json_array() };
 		if (read_line(&line, job)) {
@@ -591,6 +691,8 @@ job_finish(struct job *job, int code)
 	progress_clear(&job->progress);
 	note_action(job, "");
 	text_spool_close(&job->lines);
+	number_set_clear(&job->rehearsed);
+	json_decref(job->foreign_lrns);
 	json_decref(job->query);
 	json_decref(job->body);
 	return code;

@@ -11,6 +11,7 @@
 #ifndef E164CTL_CLIENT_NUMBER_JOB_H
 #define E164CTL_CLIENT_NUMBER_JOB_H
 
+#include "e164ctl/client/number_set.h"
 #include "e164ctl/client/rest.h"
 #include "e164ctl/input/number_list.h"
 #include "e164ctl/text_spool.h"
@@ -58,6 +59,8 @@ struct job {
 	char token[33];              /* for the header field E164-Action, in hex */
 	char action_id[ACTION_TEXT]; /* the action of the last change, or "" */
 	json_t *state; /* the public state of the number that is being printed, or NULL */
+	struct number_set rehearsed; /* what a dry run would have changed, and could not again */
+	json_t *foreign_lrns;        /* its keys are the printed warnings of that code, or NULL */
 };
 
 /* If an answer has exactly one number, get that number's current state.

@@ -18,12 +18,12 @@ answer_print_line(FILE *out, const char *front, const char *text)
 	putc('\n', out);
 }
 
-static void
-print_coded(const char *type, const json_t *notice)
+void
+answer_print_warning(const json_t *warning)
 {
 	const struct terminal errors = terminal_of(stderr);
-	const char *const parts[] = { type, ": ", rest_text(notice, "detail"), " [",
-		rest_text(notice, "code"), "]" };
+	const char *const parts[] = { "warning: ", rest_text(warning, "detail"), " [",
+		rest_text(warning, "code"), "]" };
 
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
 		terminal_plain(&errors, parts[i]);
@@ -36,7 +36,7 @@ answer_print_warnings(const json_t *answer)
 	const json_t *warnings = json_object_get(answer, "warnings");
 
 	for (size_t i = 0; i < json_array_size(warnings); i++)
-		print_coded("warning", json_array_get(warnings, i));
+		answer_print_warning(json_array_get(warnings, i));
 }
 
 bool

@@ -12,6 +12,9 @@
  * characters are replaced. If `front` is empty, the space is left out. */
 void answer_print_line(FILE *out, const char *front, const char *text);
 
+/* Print one warning to stderr. */
+void answer_print_warning(const json_t *warning);
+
 /* Print the `warnings` of an answer to stderr. */
 void answer_print_warnings(const json_t *answer);
 

@@ -105,6 +105,10 @@ listing_fetch(struct listing *listing, const char *path, json_t *query, size_t l
 int
 listing_end(struct listing *listing, int code)
 {
+	if (code != EXIT_DONE && listing->n_items > 0)
+		(void)fprintf(stderr,
+		    "e164ctl: the list was cut off after %zu rows: run the command again\n",
+		    listing->n_items);
 	if (code == EXIT_DONE && tool_flag(listing->tool, "json"))
 		end_json(listing);
 	if (listing->table != NULL && !table_finish(listing->table, code == EXIT_DONE) &&

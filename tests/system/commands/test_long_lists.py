@@ -143,13 +143,15 @@ class Changes(Registry):
             ("set", "cnam=LONGER THAN A PHONE SHOWS", "--dry-run"),
             ("release", "--dry-run", "--json"),
         ):
+            if words[0] == "release":  # which refuses a duplicate
+                del lines[4]
             alone = [self.listed([one], *words, expect=int(one in foreign)) for one in lines]
             together = self.listed(lines, *words, expect=1)
             self.assertEqual(together.stdout, "".join(one.stdout for one in alone))
             self.assertEqual(
                 together.stderr,
                 "".join(one.stderr for one in alone)
-                + "e164ctl: 2 of 12 numbers failed; not tried: 0\n",
+                + f"e164ctl: 2 of {len(lines)} numbers failed; not tried: 0\n",
             )
 
     def test_lines_that_overlap_apply_in_their_order(self):
@@ -174,8 +176,38 @@ class Changes(Registry):
 
     def test_each_line_gets_its_own_pin(self):
         self.registrar.hurry_hasher()
-        results = documents(self.listed(self.held(2), "set", "--new-pin", "--json").stdout)
-        self.assertEqual(len({pin for one in results for pin in one["pins"].values()}), 2)
+        numbers = self.held(18)
+        before = self.slot()
+        results = documents(self.listed(numbers, "set", "--new-pin", "--json").stdout)
+        self.assertLess(self.slot() - before, 5)
+        self.assertEqual([list(one["pins"]) for one in results], [[one] for one in numbers])
+        self.assertEqual(len({pin for one in results for pin in one["pins"].values()}), 18)
+
+    def test_only_a_change_gets_a_hint_at_its_undo(self):
+        numbers = self.held(2)
+        self.assertEqual(hinted(self.listed(numbers, "set", "cnam=OLD")), [])
+        self.registrar.ctl("allocate", numbers[0][:-2] + "*", "--ocn", "A")
+        for lines, value in (numbers, "note=x"), ([numbers[0][:-1] + "*"], "cnam=ENTRY"):
+            (action,) = hinted(self.listed(lines, "set", value))
+            self.by("undo", action)
+
+    def test_a_dry_run_refuses_the_duplicates_that_the_real_run_refuses(self):
+        numbers = self.free(1100)
+        span = f"+{int(numbers[-1]) + 1}..+{int(numbers[-1]) + 3}"
+        overlap = f"+{int(numbers[-1]) + 3}..+{int(numbers[-1]) + 4}"
+        lines = [*numbers, span, numbers[0], overlap, f"+{int(numbers[-1]) + 4}"]
+        for words, n_refused in (["allocate"], 2), (["set", "cnam=X"], 0), (["release"], 2):
+            dry, real = (
+                documents(self.listed(lines, *words, "--json", *more, expect=None).stdout)
+                for more in (["--dry-run"], [])
+            )
+            self.assertSame(*([one.get("numbers") for one in run] for run in (dry, real)))
+            self.assertEqual([one.get("numbers") for one in dry].count(None), n_refused)
+
+    def test_a_foreign_routing_number_gets_one_warning(self):
+        (lrn,), numbers = self.held(1, "b"), self.held(2)
+        said = self.listed([*numbers, *self.held(1000)], "set", f"lrn={lrn}").stderr
+        self.assertEqual(said.count("[foreign-lrn]"), 1)
 
     def test_a_damaged_line_after_the_first_part_changes_nothing(self):
         numbers = self.free(1700)
@@ -209,6 +241,35 @@ class Pages(Registry):
         table = self.by(*words).stdout.splitlines()
         self.assertSame([line.split()[0] for line in table[1:]], numbers)
         self.assertEqual(len({len(line) for line in table[1:]}), 1)
+
+    def test_a_failed_later_page_fails_the_command(self):
+        """The command waits for us to read its first page."""
+        self.held(1001, "b")
+        where = "--server", self.registrar.url, "--key", self.keys["b"]
+        command = [fixture.program("e164ctl"), *where, "list", "--json", "--limit", "2000"]
+        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+        with subprocess.Popen(command, bufsize=0, **pipes) as child:
+            first = child.stdout.read(1)
+            self.registrar.ctl("key", "revoke", "b")
+            rest, said = child.communicate(timeout=fixture.PATIENCE)
+        self.assertEqual(child.returncode, 1)
+        self.assertIn(b"the list was cut off after 1000 rows: run the command again", said)
+        self.assertRaises(ValueError, json.loads, first + rest)
+
+
+class Stopping(Registry):
+    def test_an_import_says_that_the_registrar_stops(self):
+        path = pathlib.Path(fixture.scratch(), "range.csv")
+        ranges = (f"+1201{i}000000..+1201{i}999999,A,NAME\n" for i in range(2, 10))
+        path.write_text("number,ocn,cnam\n" + "".join(ranges))
+        words = "--config", self.registrar.config, "import", path, "--assignments"
+        terminal = Terminal(self, [fixture.program("e164ctl"), *words])
+        terminal.sees("0 numbers")
+        self.registrar.ctl("stop")
+        code, said = terminal.end()
+        self.assertEqual(code, 1)
+        self.assertIn("this registrar is stopping: wait until it runs again", said)
+        self.assertIn("the work was interrupted: run the command again", said)
 
 
 class Streaming(Registry):
