@@ -630,7 +630,8 @@ conf_find_socket(struct conf *out, const char *path)
 	FILE *file = fopen(path, "r");
 	if (file == NULL)
 		return false;
-	for (size_t n = 0; n < FILE_MAX && fgets(line, sizeof line, file) != NULL; n++) {
+	for (size_t n = 0;
+	    n < FILE_MAX && ftell(file) < FILE_MAX && fgets(line, sizeof line, file) != NULL; n++) {
 		line[strcspn(line, "#")] = '\0';
 		char *value = strstr(line, "control:");
 		if (value == NULL)

@@ -10,6 +10,8 @@ src_libcrypto_a_SOURCES = \
 	src/crypto/hasher.h \
 	src/crypto/key_file.c \
 	src/crypto/key_file.h \
+	src/crypto/pem_file.c \
+	src/crypto/pem_file.h \
 	src/crypto/link_token.c \
 	src/crypto/link_token.h \
 	src/crypto/pin_hash.c \

@@ -13,6 +13,7 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "crypto/pem_file.h"
 #include "crypto/x509.h"
 
 #include <errno.h>
@@ -280,6 +281,8 @@ read_chain(struct tls_chain *chain, const char *certificate, const char *key, st
 	SSL_CTX *ssl = chain->holder;
 	struct tm expiry;
 
+	if (pem_file_check(certificate, reason) != OK || pem_file_check(key, reason) != OK)
+		return ERR_MALFORMED;
 	ERR_clear_error();
 	if (SSL_CTX_use_certificate_chain_file(ssl, certificate) != 1 ||
 	    ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(ssl)), &expiry) != 1 ||
@@ -621,6 +624,8 @@ tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key)
 enum status
 tls_open_client(struct tls *out, const char *cacert, struct reason *reason)
 {
+	if (pem_file_check(cacert, reason) != OK)
+		return ERR_MALFORMED;
 	struct context *context = open_context(TLS_FOR_DNS);
 	SSL_CTX *ssl = context->ssl;
 

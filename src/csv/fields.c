@@ -238,7 +238,7 @@ fields_read(struct fields_record *out, struct source *source, enum fields_form f
 	if (source->error == EILSEQ)
 		return fields_fail_encoding(error, source, position_of(source));
 	*error = (struct row_error){ .path = source->path, .at = position_of(source) };
-	reason_set(&error->reason, "cannot be read: %s", strerror(source->error));
+	reason_set(&error->reason, "cannot be read: %s", source_error_text(source->error));
 	return ERR_IO;
 }
 

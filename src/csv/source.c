@@ -186,11 +186,26 @@ convert(struct source *source)
 	return SOURCE_BUFFER - room;
 }
 
+const char *
+source_error_text(int error)
+{
+	_Static_assert(SOURCE_PIPE_LINES_MAX == 100000000, "the text names the limit");
+
+	if (error == EFBIG)
+		return "a pipe may have at most 100,000,000 lines: save a longer input as a file";
+	return strerror(error);
+}
+
 int
 source_refill(struct source *source)
 {
+	struct stat info;
+
 	if (source->fd < 0)
 		return SOURCE_END;
+	if (source->line - 1 > SOURCE_PIPE_LINES_MAX && fstat(source->fd, &info) == 0 &&
+	    !S_ISREG(info.st_mode))
+		source->error = EFBIG;
 	if (source->error != 0)
 		return SOURCE_FAILED;
 	source->pos = 0;

@@ -18,6 +18,8 @@ enum {
 	SOURCE_FAILED = -2,         /* reading failed, see `error` */
 	SOURCE_BUFFER = 256 * 1024, /* bytes */
 	SOURCE_ENCODING_MAX = 40,   /* characters of an encoding's name */
+	/* A pipe or device may never end, so it gets a limit that a regular file does not need. */
+	SOURCE_PIPE_LINES_MAX = 100000000,
 };
 
 struct source {
@@ -54,6 +56,9 @@ MUST_CHECK enum status source_adopt(
 
 /* A zeroed or closed source may be closed again. */
 void source_close(struct source *source);
+
+/* Describe source->error. EFBIG stands for SOURCE_PIPE_LINES_MAX. */
+const char *source_error_text(int error);
 
 /* Read binary data. @return false if the file has less than len bytes left. */
 bool source_read(struct source *source, uint8_t *out, size_t len);

@@ -66,6 +66,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/input/number_list.h \
 	src/e164ctl/input/pin_file.c \
 	src/e164ctl/input/pin_file.h \
+	src/e164ctl/input/table_file.c \
+	src/e164ctl/input/table_file.h \
 	src/e164ctl/options.c \
 	src/e164ctl/output/answer.c \
 	src/e164ctl/output/answer.h \

@@ -21,7 +21,7 @@ static const char config_file[] = "e164ctl/config.yaml";
 static const char key_copy[] = "e164ctl/login.key";
 static const char *const names[] = { "server", "key", "cacert", "pin-sha256" };
 
-enum { NAMES = sizeof names / sizeof names[0], VALUE_MAX = 4096 };
+enum { NAMES = sizeof names / sizeof names[0], VALUE_MAX = 4096, LOGIN_FILE_MAX = 16384 };
 
 /* The values from the file, in the order of `names`. A missing value is "". */
 static char values[NAMES][VALUE_MAX];
@@ -87,13 +87,21 @@ read_file(void)
 	char path[PATH_MAX];
 	yaml_parser_t parser;
 	yaml_document_t document;
+	unsigned char text[LOGIN_FILE_MAX];
+	struct reason reason;
+	size_t len;
 
-	FILE *file = fopen(user_path(path, config_file), "re");
-	/* Ignore any error, because under `sudo -u` HOME may be another user's directory. */
-	if (file == NULL)
+	const enum status status =
+	    file_load(user_path(path, config_file), text, sizeof text, &len, &reason);
+	if (status == ERR_TOO_LONG) {
+		fprintf(stderr, "e164ctl: %s: remove it, and log in again\n", reason.text);
+		return false;
+	}
+	/* Ignore other errors, because under `sudo -u` HOME may be another user's directory. */
+	if (status != OK)
 		return true;
 	(void)yaml_parser_initialize(&parser);
-	yaml_parser_set_input_file(&parser, file);
+	yaml_parser_set_input_string(&parser, text, len);
 	size_t line = 0;
 	if (yaml_parser_load(&parser, &document)) {
 		line = read_document(&document, home_directory());
@@ -102,7 +110,6 @@ read_file(void)
 		line = parser.problem_mark.line + 1;
 	}
 	yaml_parser_delete(&parser);
-	(void)fclose(file);
 	if (line > 0)
 		fprintf(stderr,
 		    "e164ctl: %s:%zu: expected server, key, cacert or pin-sha256, a colon, and a "

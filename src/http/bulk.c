@@ -20,6 +20,7 @@
 enum {
 	STREAM_BUFFER = 256 * 1024, /* bytes */
 	STREAM_POLL_MS = 100,       /* how often a blocked writer checks whether e164d stops */
+	AUTHORITY_UPLOAD_GIB = 64,
 };
 
 /* --- temporary files */
@@ -72,7 +73,11 @@ http_temporary_open(struct http_call *call)
 bool
 http_upload_check(struct http_call *call, uint64_t len)
 {
-	return call->actor.role == ROLE_AUTHORITY || len <= HTTP_BULK_MAX ||
+	if (call->actor.role == ROLE_AUTHORITY)
+		return len <= (uint64_t)AUTHORITY_UPLOAD_GIB << 30 ||
+		    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
+			"a file may have at most %d GiB: split it", AUTHORITY_UPLOAD_GIB);
+	return len <= HTTP_BULK_MAX ||
 	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
 		"a carrier may upload at most %d MiB in one file: split it", HTTP_BULK_MAX >> 20);
 }

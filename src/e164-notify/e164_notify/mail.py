@@ -3,6 +3,7 @@
 import contextlib
 import email.message
 import email.utils
+import io
 import smtplib
 from collections.abc import Callable
 from typing import Any
@@ -15,6 +16,20 @@ from .notice import Content, fingerprint
 REPLY_S = 300
 CONFIRMATION_S = 600
 QUIT_S = 1  # the outcome is known by then
+REPLIES_MAX = 1024 * 1024  # bytes of all replies in a session
+
+
+class Replies(io.BufferedReader):
+    """What a relay sends. smtplib limits the length of a line, but not the lines of a reply."""
+
+    n_read = 0
+
+    def readline(self, size: int | None = -1) -> bytes:
+        line = super().readline(size)
+        self.n_read += len(line)
+        if self.n_read > REPLIES_MAX:
+            raise OSError(f"the relay's replies are longer than {REPLIES_MAX >> 20} MiB")
+        return line
 
 
 class Session(smtplib.SMTP):
@@ -25,6 +40,11 @@ class Session(smtplib.SMTP):
         super().__init__(timeout=REPLY_S)
         self.commit = commit
         self.has_named_recipient = False
+
+    def getreply(self) -> tuple[int, bytes]:
+        if self.file is None and self.sock:
+            self.file = Replies(self.sock.makefile("rb", buffering=0))
+        return super().getreply()
 
     def rcpt(self, *arguments: Any, **keywords: Any) -> tuple[int, bytes]:
         self.has_named_recipient = True

@@ -5,6 +5,8 @@ import threading
 from collections.abc import Callable
 from typing import NoReturn
 
+FILE_MAX = 1024 * 1024  # characters of a key, a secret, or the texts
+
 
 def log(text: str) -> None:
     sys.stderr.write(f"e164-notify: {text}\n")
@@ -24,9 +26,12 @@ def start(function: Callable[..., object], *arguments: object) -> threading.Thre
 def read_text(path: str) -> str:
     try:
         with open(path, encoding="utf-8-sig") as file:
-            return file.read()
+            text = file.read(FILE_MAX + 1)
     except UnicodeError:
         raise OSError(f"{path}: expected text in UTF-8") from None
+    if len(text) > FILE_MAX:
+        raise OSError(f"{path}: more than {FILE_MAX:,} characters: check that it is the right file")
+    return text
 
 
 def read_secret(path: str) -> str:

@@ -15,6 +15,7 @@ from .trust import Trust
 from .web import USER_AGENT, basic_login
 
 TIMEOUT_S = 90
+ANSWER_MAX = 256 * 1024 * 1024  # bytes, as in e164ctl
 ONCE_PATIENCE_S = 30  # for so long, --once waits for a registrar that is down
 KEY = re.compile(r'key\s+"?([^"\s]+?)\.?"?\s*\{.*?secret\s+"([^"]+)"', re.S)
 
@@ -49,7 +50,10 @@ class Registry:
                 connection.sock.connect(self.options.socket)
             connection.request("GET", self.url.path.rstrip("/") + target, headers=self.headers)
             answer = connection.getresponse()
-            return answer, json.load(answer)
+            body = answer.read(ANSWER_MAX + 1)
+            if len(body) > ANSWER_MAX:
+                raise ValueError(f"its answer is longer than {ANSWER_MAX >> 20} MiB")
+            return answer, json.loads(body)
 
     def get(self, path: str, **query: object) -> tuple[dict[str, Any], int]:
         """GET a path, and return the answer's JSON body and its header E164-Slot.

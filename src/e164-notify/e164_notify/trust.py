@@ -3,10 +3,13 @@
 import base64
 import hashlib
 import http.client
+import os
 import ssl
+import stat
 
 from .process import fail
 
+PEM_BUNDLE_MAX = 4 * 1024 * 1024  # bytes, as in e164ctl
 EXPLICIT_VERSION = 0xA0  # the tag of the optional first field of a certificate
 
 
@@ -32,12 +35,24 @@ def pin_of(certificate: bytes) -> bytes:
     return hashlib.sha256(fields[6 if fields[0][0] == EXPLICIT_VERSION else 5]).digest()
 
 
+def check_size(cacert: str) -> None:
+    """OpenSSL would search a file of any length for certificates."""
+    info = os.stat(cacert)
+    if not stat.S_ISREG(info.st_mode) or info.st_size > PEM_BUNDLE_MAX:
+        fail(
+            f"--cacert {cacert} must be a regular file of at most {PEM_BUNDLE_MAX >> 20} MiB, in "
+            "PEM format"
+        )
+
+
 class Trust:
     """A file of certificates replaces the system's. With only a pin, the key alone decides."""
 
     def __init__(self, cacert: str | None, pin: bytes | None) -> None:
         self.pin = pin
         try:
+            if cacert:
+                check_size(cacert)
             self.context = ssl.create_default_context(cafile=cacert)
         except OSError as error:
             fail(f"--cacert {cacert}: expected certificates in PEM format: {error.strerror}")

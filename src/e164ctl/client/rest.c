@@ -9,6 +9,7 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "crypto/pem_file.h"
 #include "e164ctl/output/terminal.h"
 
 #include <curl/curl.h>
@@ -66,6 +67,7 @@ struct transfer {
 	size_t len;
 	bool is_delivered; /* a part of the answer has been passed to the caller */
 	bool is_stopped;   /* the caller's callback, or a write to call->out, has failed */
+	bool is_too_long;  /* the answer or line exceeds TEXT_MAX */
 };
 
 #define SET(rest, option, value) (void)curl_easy_setopt((rest)->curl, CURLOPT_##option, value)
@@ -152,6 +154,7 @@ use_servers(const struct tool *tool)
 	const char *pin = tool_value(tool, "pin-sha256");
 	const char *key = tool_value(tool, "key");
 	char text[URL_MAX - sizeof "https://"];
+	struct reason reason;
 
 	for (const char *at = tool_value(tool, "server");; at++) {
 		const size_t len = strcspn(at, ",");
@@ -162,6 +165,8 @@ use_servers(const struct tool *tool)
 		if (*(at += len) == '\0')
 			break;
 	}
+	if (cacert != NULL && pem_file_check(cacert, &reason) != OK)
+		return tool_usage(tool, "--cacert: %s", reason.text);
 	if (cacert != NULL) {
 		SET(rest, CAINFO, cacert);
 		/* libcurl would otherwise still trust its built-in directory of authorities. */
@@ -422,7 +427,8 @@ on_data(char *bytes, size_t size, size_t len, void *arg)
 			    !call->data(call->arg, (struct blob){ (const uint8_t *)bytes, len });
 		return transfer->is_stopped ? 0 : len;
 	}
-	if (transfer->len + len > TEXT_MAX)
+	transfer->is_too_long = transfer->len + len > TEXT_MAX;
+	if (transfer->is_too_long)
 		return 0;
 	transfer->text = xrealloc(transfer->text, transfer->len + len + 1);
 	memcpy(transfer->text + transfer->len, bytes, len);
@@ -558,7 +564,10 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body, bool 
 	call->error[0] = '\0';
 	*may_repeat = !transfer.is_delivered &&
 	    (code != CURLE_OK || (call->status >= 502 && call->status <= 504));
-	if (transfer.is_stopped)
+	if (transfer.is_too_long)
+		SET_ERROR(call, "the answer of %s is longer than %d MiB: is it a registrar?",
+		    rest->urls[rest->current], TEXT_MAX >> 20);
+	if (transfer.is_stopped || transfer.is_too_long)
 		return EXIT_REFUSED;
 	if (code != CURLE_OK && call->answer == NULL)
 		return explain_failure(rest, call, code);

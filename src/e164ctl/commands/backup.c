@@ -82,6 +82,8 @@ struct download {
 	size_t len;
 	enum status status;
 	struct reason *reason;
+	uint64_t n_received; /* bytes */
+	struct progress progress;
 };
 
 /* Return the length of the first piece in `bytes`. Return 0 if more bytes are needed to tell, or
@@ -107,6 +109,8 @@ on_data(void *arg, struct blob bytes)
 	download->rest = xrealloc(download->rest, download->len + bytes.len + 1);
 	memcpy(download->rest + download->len, bytes.data, bytes.len);
 	download->len += bytes.len;
+	download->n_received += bytes.len;
+	progress_show(&download->progress, download->n_received >> 20, 0, 0);
 	while (download->status == OK &&
 	    (len = piece_len(download->rest + at, download->len - at)) > 0 &&
 	    len <= download->len - at) {
@@ -157,7 +161,9 @@ fetch(struct backup_dir *dir, const struct tool *tool, const char *path, struct 
 	if (status != OK)
 		return status;
 	call.query = json_pack("{sI}", "made_s", (json_int_t)(clock_wall_ms() / 1000));
+	progress_start_bar(&download.progress, "MiB");
 	(void)rest_run(tool, &call);
+	progress_clear(&download.progress);
 	if (download.file != NULL)
 		zstd_file_discard(download.file);
 	if (download.file != NULL && download.status == OK) {

@@ -11,6 +11,7 @@
 
 #include "base/sys/clock.h"
 #include "e164ctl/input/confirmation.h"
+#include "e164ctl/input/table_file.h"
 #include "e164ctl/output/error_limit.h"
 #include "e164ctl/output/import_plan.h"
 #include "e164ctl/output/terminal.h"
@@ -19,11 +20,9 @@
 #include "model/action.h"
 #include "model/warning_code.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 enum {
@@ -75,6 +74,7 @@ struct upload {
 	FILE *file;
 	struct reason type;          /* the Content-Type of a table, with its charset */
 	struct zone_conversion zone; /* zeroed for CSV */
+	struct progress progress;    /* of that conversion */
 	bool is_zone;
 	bool may_be_zone; /* only its name, which ends in .txt, makes it a table */
 	bool is_sheet;
@@ -122,7 +122,14 @@ on_zone_message(void *arg, const struct row_error *error, bool is_warning)
 		if (!warning_limit_allows(&upload->warning_limit, code, 1))
 			return;
 	}
+	progress_clear(&upload->progress);
 	print_message(error->path, error->at, is_warning, error->reason.text);
+}
+
+static void
+on_zone_progress(void *arg, uint64_t n_records)
+{
+	progress_show(&((struct upload *)arg)->progress, n_records, 0, 0);
 }
 
 static void
@@ -426,38 +433,6 @@ print_result(struct upload *upload, const json_t *result, uint64_t elapsed_ms)
 
 /* --- the file */
 
-/*
- * Open a table. A pipe is copied to a temporary file, because an upload must state its length. A
- * sheet is also copied if the user may be asked to confirm its plan, because the file could be
- * edited before the second upload.
- * @return NULL after printing an error.
- */
-static FILE *
-open_csv(struct upload *upload, const char *path)
-{
-	FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "rb");
-	char buffer[64 * 1024];
-	struct stat info;
-
-	const bool is_regular =
-	    in != NULL && fstat(fileno(in), &info) == 0 && S_ISREG(info.st_mode);
-	upload->is_pipe = in == stdin || !is_regular;
-	if (is_regular && !upload->may_ask)
-		return in;
-	FILE *copy = in == NULL ? NULL : tmpfile();
-	while (copy != NULL && !feof(in) && !ferror(in))
-		(void)fwrite(buffer, 1, fread(buffer, 1, sizeof buffer, in), copy);
-	if (copy == NULL || ferror(in) || fflush(copy) != 0 || ferror(copy)) {
-		fprintf(stderr, "e164ctl: %s: %s\n", path, strerror(errno));
-		if (copy != NULL)
-			fclose(copy);
-		copy = NULL;
-	}
-	if (in != NULL)
-		fclose(in);
-	return copy;
-}
-
 /* Convert a zone file. @return the exit code. */
 static int
 open_zone(struct upload *upload)
@@ -479,9 +454,12 @@ open_zone(struct upload *upload)
 	if (code != EXIT_DONE)
 		return code;
 	zone->report = on_zone_message;
+	zone->advance = on_zone_progress;
 	zone->arg = upload;
+	progress_start_bar(&upload->progress, "records read");
 	if (result == OK)
 		result = zone_convert(&upload->file, zone, tool->args[0], &apex, &reason);
+	progress_clear(&upload->progress);
 	if (result != OK)
 		return tool_fail(result, &reason);
 	/* Refuse the file if some names would inherit records from a wildcard, unlike in standard
@@ -725,7 +703,8 @@ run_import(const struct tool *tool)
 	if (is_zone) {
 		code = open_zone(&upload);
 	} else {
-		upload.file = open_csv(&upload, path);
+		/* The file could be edited between the plan and the upload that confirms it. */
+		upload.file = table_file_open(path, upload.may_ask, &upload.is_pipe);
 		code = upload.file != NULL ? EXIT_DONE : EXIT_REFUSED;
 	}
 	if (code == EXIT_DONE)

@@ -116,7 +116,7 @@ entry_read(struct entry *out, struct source *source, struct row_error *error)
 		} while (scan.is_open && next >= 0 && scan.n_read <= ENTRY_READ_MAX &&
 		    (scan.error == NULL || next <= ' ' || next == ')'));
 		if (source->error != 0) {
-			reason_set(&error->reason, "%s", strerror(source->error));
+			reason_set(&error->reason, "%s", source_error_text(source->error));
 			return ERR_IO;
 		}
 		if (scan.n_read > ENTRY_READ_MAX) {

@@ -15,6 +15,11 @@
  * the line number from bit PATH_SHIFT upward are an index into zone->paths. */
 enum { PATH_SHIFT = 40 };
 
+enum {
+	FAULTY_MAX = 1000000, /* faulty records after which the reading ends */
+	ADVANCE_RECORDS = 4096,
+};
+
 /* Combine a path and a line into one number. zone_convert_path is the inverse. */
 static uint64_t
 pack_line(struct zone_conversion *zone, const char *path, uint64_t line)
@@ -67,10 +72,20 @@ write_records(FILE *out, struct zone_conversion *zone, struct reason *reason)
 	bool is_faulty = false;           /* one of that owner's records is faulty */
 	struct row_record record;
 	struct row_error where; /* set for good records too */
+	uint64_t n_records = 0;
+	uint64_t n_faulty = 0;
 	enum status status;
 
 	while ((status = zone_reader_next(zone->reader, &record, &where)) == OK ||
 	    status == ERR_MALFORMED) {
+		if (++n_records % ADVANCE_RECORDS == 0 && zone->advance != NULL)
+			zone->advance(zone->arg, n_records);
+		if (status != OK && ++n_faulty > FAULTY_MAX) {
+			reason_set(
+			    &where.reason, "more than %d errors: is this a zone file?", FAULTY_MAX);
+			status = ERR_TOO_LONG;
+			break;
+		}
 		if (status != OK)
 			zone->report(zone->arg, &where, false);
 		if (status != OK && where.owner.len == 0)

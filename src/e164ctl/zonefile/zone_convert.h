@@ -12,9 +12,10 @@
 
 #include <stdio.h>
 
-/* The caller zeroes this struct, and then sets `report` and `arg`. */
+/* The caller zeroes this struct, and then sets `report`, `advance` and `arg`. */
 struct zone_conversion {
 	void (*report)(void *arg, const struct row_error *error, bool is_warning);
+	void (*advance)(void *arg, uint64_t n_records); /* is called now and then; may be NULL */
 	void *arg;
 	struct zone_reader *reader; /* owns the strings in `paths`; the caller closes it */
 	const char *paths[1 + ZONE_INCLUDES_MAX];
@@ -28,8 +29,8 @@ struct zone_conversion {
 /*
  * Convert a file, and report its faulty lines.
  * @param out a temporary file, which the caller closes.
- * @return OK, even if some lines were faulty; ERR_NOT_OURS if the file is of another zone; ERR_IO.
- * Both errors set reason.
+ * @return OK, even if some lines were faulty; ERR_NOT_OURS if the file is of another zone;
+ * ERR_TOO_LONG if it exceeds a limit; ERR_IO. All errors set reason.
  */
 MUST_CHECK enum status zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
     const struct dname *apex, struct reason *reason);

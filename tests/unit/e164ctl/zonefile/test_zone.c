@@ -7,6 +7,7 @@
 
 #include "dns/rdata.h"
 #include "model/rrset.h"
+#include "e164ctl/zonefile/entry.h"
 #include "e164ctl/zonefile/zone_read.h"
 
 #include <stdlib.h>
@@ -286,6 +287,22 @@ TEST(zone_reader_next__endless_record__ends)
 		memcpy(text, cases[i].head, strlen(cases[i].head));
 		expect(text, cases[i].said);
 	}
+}
+
+/* Empty lines, comments and valid records may come without end too. */
+TEST(entry_read__too_many_lines_from_a_device__ends)
+{
+	static struct entry entry;
+	struct row_error error;
+	struct source source;
+
+	assert_int_equal(source_open(&source, "/dev/null", &error.reason), OK);
+	source.line = SOURCE_PIPE_LINES_MAX + 1;
+	assert_int_equal(entry_read(&entry, &source, &error), ERR_NOT_FOUND);
+	source.line++;
+	assert_int_equal(entry_read(&entry, &source, &error), ERR_IO);
+	assert_non_null(strstr(error.reason.text, "at most 100,000,000 lines"));
+	source_close(&source);
 }
 
 /* The lines after a bad one do not fall to the name before it. */
