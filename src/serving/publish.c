@@ -124,7 +124,7 @@ publish_oldest(struct publish *publish)
 }
 
 /* Return the entry of `holds` for a version. If it has none, return a free entry, or NULL if all
- * are taken. */
+ * are taken. That is the first free one, so that later searches for the version end early. */
 static struct hold *
 find_hold(struct publish *publish, const struct image_version *version)
 {
@@ -134,7 +134,7 @@ find_hold(struct publish *publish, const struct image_version *version)
 		struct hold *hold = &publish->holds[i];
 		if (hold->version == version)
 			return hold;
-		if (hold->version == NULL)
+		if (hold->version == NULL && free_hold == NULL)
 			free_hold = hold;
 	}
 	return free_hold;
