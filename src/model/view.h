@@ -75,6 +75,9 @@ struct view {
 	/* Whether all 1,000 numbers that consist of the prefix and three more digits have records.
 	 * This pointer is NULL if the view has no fast way to tell. */
 	bool (*is_full)(void *arg, struct tn prefix);
+	/* Pass over the numbers that follow a stored one and are like it, as image_skip_alike does
+	 * (zone/walk.h). This pointer is NULL if the view has no fast way to do that. */
+	uint64_t (*skip_alike)(void *arg, struct tn *number, unsigned n_shared);
 	uint32_t serial; /* SOA serial of this state */
 	/* The cluster version (model/version.h) before the changes that are being validated. A rule
 	 * may write only data formats that exist in this version. */

@@ -56,6 +56,18 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 	return result;
 }
 
+static uint64_t
+skip_alike(void *arg, struct tn *number, unsigned n_shared)
+{
+	const struct guard *guard = arg;
+	struct check_trap *trap = check_suspend();
+
+	const uint64_t result =
+	    guard->env->view->skip_alike(guard->env->view->arg, number, n_shared);
+	check_resume(trap);
+	return result;
+}
+
 static uint32_t
 prefixes(void *arg, struct tn digits)
 {
@@ -223,6 +235,7 @@ run_attempt(void *arg)
 		.prefixes = prefixes,
 		.is_delegated = is_delegated,
 		.walk_private = walk_private,
+		.skip_alike = env.view->skip_alike != NULL ? skip_alike : NULL,
 		.serial = env.view->serial,
 		.version = env.view->version };
 

@@ -20,6 +20,8 @@ struct prefix_walk {
 	enum status status;
 	struct arena *scratch; /* holds the records of `copy` */
 	struct write_set_name copy;
+	unsigned n_asked;  /* calls of prefix_walk_skip_alike, until it begins to skip */
+	unsigned n_shared; /* from then on, see count_shared */
 };
 
 /* Begin a walk. The caller must end it with prefix_walk_end.
@@ -39,6 +41,15 @@ struct write_set_name *prefix_walk_next(struct prefix_walk *walk);
 /* Skip the remaining names that begin with the digits of the name that was returned last. */
 void prefix_walk_skip(struct prefix_walk *walk);
 
+/*
+ * Skip numbers that follow the number that was returned last, and that are like it. They have its
+ * holder and numbering record, inherit from the same names both before and after the request, have
+ * a call route if it has one, and have no routing number of their own. The walk need not skip all
+ * such numbers, so the caller must get the same result either way.
+ * @return how many were skipped. That is 0 in a carrier's request, which pays for each name.
+ */
+uint64_t prefix_walk_skip_alike(struct prefix_walk *walk);
+
 /* End a walk and free its memory.
  * @param status the caller's result so far.
  * @return `status` if it is an error, or else the walk's own result; see validation.h. */
@@ -50,7 +61,8 @@ MUST_CHECK enum status prefix_walk_end(struct prefix_walk *walk, enum status sta
  * @param out in the unit of numbering_space.
  * @param top the wildcard for the prefix. It is not visited itself.
  * @param digits the lengths of the numbers there. A number of another length takes no space.
- * @param is_chosen is called with `arg` for each number and block.
+ * @param is_chosen is called with `arg` for each number and block, except for those that
+ * prefix_walk_skip_alike skips after a number that was not chosen.
  * @return see validation.h.
  */
 MUST_CHECK enum status prefix_walk_measure(uint64_t *out, struct validation *validation,

@@ -119,6 +119,61 @@ answer(struct fixture *f, const char *digits)
 	return node_served(&f->arena, &node);
 }
 
+/* How many numbers image_skip_alike passes over. `last` must be the last of them. */
+static uint64_t
+skipped(struct fixture *f, const char *first, unsigned n_shared, const char *last)
+{
+	struct tn tn = tn_of(first);
+
+	const uint64_t n = image_skip_alike(image_candidate(f->image), &tn, n_shared);
+	assert_int_equal(tn.packed, tn_of(last).packed);
+	return n;
+}
+
+/* Rule: alike numbers are skipped only while the same names are around them. */
+TEST(image_skip_alike__other_names_around__stops, FIXTURE)
+{
+	static const char *const numbers[] = { "12100", "12101", "12200", "12300", "12301", "12400",
+		"12401", "12402", "12500", "12501", "12502", "13000" };
+
+	for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++)
+		put(f, number(numbers[i]), "ocn=A", i % 2 == 0 ? "locality=X" : "locality=Y");
+	assert_int_equal(skipped(f, "12100", 1, "13000"), 11);
+	assert_int_equal(skipped(f, "12100", 2, "12502"), 10);
+	assert_int_equal(skipped(f, "12100", 5, "12100"), 0);
+	put(f, entry("123", "A"), "ocn=A", "lrn=+1");
+	assert_int_equal(skipped(f, "12100", 1, "12200"), 2);
+	assert_int_equal(skipped(f, "12300", 1, "12301"), 1);
+	put(f, block("12402"), "ocn=A", "lrn=+1");
+	assert_int_equal(skipped(f, "12400", 1, "12401"), 1);
+	assert_int_equal(skipped(f, "12402", 1, "12402"), 0);
+	put(f, number("125011"), "ocn=A", "locality=X");
+	assert_int_equal(skipped(f, "12500", 1, "12501"), 1);
+}
+
+/* Rule: a number with another holder, another origin or its own routing number is not alike. */
+TEST(image_skip_alike__other_number__stops, FIXTURE)
+{
+	static const char *const origins[] = { "B", "B", "C" };
+	static const char *const numbers[] = { "140", "141", "142" };
+
+	put(f, number("120"), "ocn=A", "cnam=X");
+	put(f, number("121"), "ocn=B", "cnam=X");
+	put(f, number("122"), "ocn=B", "lrn=+1201");
+	put(f, number("123"), "ocn=B", "lrn=+1201");
+	assert_int_equal(skipped(f, "120", 1, "120"), 0);
+	assert_int_equal(skipped(f, "121", 1, "121"), 0);
+	assert_int_equal(skipped(f, "122", 1, "122"), 0);
+	for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
+		const struct record records[] = { record_txt(&f->arena, "ocn=A"),
+			record_numbering(&f->arena,
+			    (struct numbering){ .kind = NUMBERING_ASSIGNMENT,
+				.origin = blob_of_text(origins[i]) }) };
+		put_node(f, number(numbers[i]), node_of(&f->arena, records, 2));
+	}
+	assert_int_equal(skipped(f, "140", 1, "141"), 1);
+}
+
 /* What a walk finds, as in "12* 123". With a sieve, only what it marks. */
 static const char *
 found(struct fixture *f, struct selection selection)
