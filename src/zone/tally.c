@@ -244,6 +244,9 @@ struct update {
 	struct tn range;
 	bool is_block;
 	struct tally *tally;
+	/* The same for its carrier, which template.usage identifies. */
+	uint32_t usage;
+	struct tally *carrier;
 };
 
 void
@@ -300,10 +303,13 @@ update_number(void *arg, const struct place *place, unsigned digits, const struc
 		add_to_range(update->tally, place, digits, number, update->sign);
 	if (update->is_pool || number->holder <= TEMPLATE_NOBODY)
 		return;
-	const struct blob ocn = blob_of_text(template_holder(number));
-	struct tally *tally = own_tally(update->image, carrier_key(key, ocn));
-	if (tally != NULL)
-		add_status(tally, place, number, update->sign);
+	if (number->usage != update->usage) {
+		const struct blob ocn = blob_of_text(template_holder(number));
+		update->usage = number->usage;
+		update->carrier = own_tally(update->image, carrier_key(key, ocn));
+	}
+	if (update->carrier != NULL)
+		add_status(update->carrier, place, number, update->sign);
 }
 
 /* Return the digits of a number, block or pool. The result is empty for any other name. */
