@@ -60,6 +60,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/input/certificates.h \
 	src/e164ctl/input/confirmation.c \
 	src/e164ctl/input/confirmation.h \
+	src/e164ctl/input/interrupt.c \
+	src/e164ctl/input/interrupt.h \
 	src/e164ctl/input/list_file.c \
 	src/e164ctl/input/list_file.h \
 	src/e164ctl/input/number_list.c \

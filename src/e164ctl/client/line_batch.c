@@ -56,9 +56,9 @@ find_number(const struct batch_line *lines, size_t n, const char *number)
 }
 
 bool
-line_batch_add(struct line_batch *batch, const char *text)
+line_batch_add(struct line_batch *batch, const char *text, uint64_t place)
 {
-	struct batch_line line;
+	struct batch_line line = { .place = place };
 
 	if (!read_line(&line, text) || batch->n_numbers + line.n_numbers > RANGE_NUMBERS_MAX ||
 	    (batch->cap > 0 && batch->n_lines == batch->cap))
@@ -71,6 +71,13 @@ line_batch_add(struct line_batch *batch, const char *text)
 	if (line.span.high > batch->high)
 		batch->high = line.span.high;
 	return true;
+}
+
+uint64_t
+line_batch_place(const struct line_batch *batch, size_t i)
+{
+	require(batch->at + i < batch->n_lines);
+	return batch->lines[batch->at + i].place;
 }
 
 static size_t

@@ -23,6 +23,7 @@ struct batch_line {
 	char text[RANGE_TEXT];
 	size_t n_numbers; /* a block counts as one */
 	struct span span;
+	uint64_t place; /* as given to line_batch_add */
 };
 
 /* A zeroed batch is empty. All members but the first are private. */
@@ -41,8 +42,12 @@ struct line_batch {
 
 /* Append a line.
  * @param text a number, block or range, as range_format writes it.
+ * @param place where the line stands in its file.
  * @return false if the text has another form, or overlaps a line, or the batch is full. */
-bool line_batch_add(struct line_batch *batch, const char *text);
+bool line_batch_add(struct line_batch *batch, const char *text, uint64_t place);
+
+/* Return the place of line i of the next call. */
+uint64_t line_batch_place(const struct line_batch *batch, size_t i);
 
 /* Return the texts of the lines for the next call, as a new array. The caller then reports the
  * result with line_batch_advance or line_batch_narrow. If the array is empty, so is the batch. */

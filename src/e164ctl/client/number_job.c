@@ -10,6 +10,7 @@
 #include "e164ctl/client/line_batch.h"
 #include "e164ctl/client/route_question.h"
 #include "e164ctl/input/confirmation.h"
+#include "e164ctl/input/interrupt.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/secret_output.h"
 #include "model/warning_code.h"
@@ -100,7 +101,10 @@ is_confirmed(struct job *job, const struct rest_call *call)
 	if (!job->asks_for_route || !confirmation_may_ask(job->tool))
 		return true;
 	progress_clear(&job->progress);
+	const bool was_deferred = interrupt_allow();
 	const enum route_answer answer = route_question_ask(job->tool, call);
+	if (was_deferred)
+		interrupt_defer();
 	job->asks_for_route = answer == ROUTE_NOT_ASKED;
 	return answer != ROUTE_DECLINED;
 }
@@ -218,6 +222,9 @@ print_warnings(struct job *job, const json_t *warnings)
 static void
 print_answer(struct job *job, const json_t *answer, int code)
 {
+	if (code == EXIT_DONE && may_take_several_calls(job) && !job->is_port && !job->is_dry_run)
+		snprintf(
+		    job->untold_id, sizeof job->untold_id, "%s", rest_text(answer, "action_id"));
 	if (tool_flag(job->tool, "json")) {
 		if (answer != NULL)
 			rest_print(answer);
@@ -232,33 +239,36 @@ print_answer(struct job *job, const json_t *answer, int code)
 	print_warnings(job, json_object_get(answer, "warnings"));
 }
 
-/* Remember the numbers of an accepted dry run, unless the command can be repeated for a number, as
- * `set` and `port-code` can. */
+/* Remember accepted numbers if a repeat would void their new secret, or if this is a dry run and
+ * the real run would refuse a repeat. That of `set` would not. */
 static void
-note_rehearsed(struct job *job, const json_t *texts)
+note_spent(struct job *job, const char *text, uint64_t place)
 {
-	if (!job->is_dry_run || strcmp(job->method, "POST") != 0 ||
-	    strcmp(job->path, "/v1/port-codes") == 0)
-		return;
-	for (size_t i = 0; i < json_array_size(texts); i++)
-		number_set_add(&job->rehearsed, json_string_value(json_array_get(texts, i)));
+	if (job->prints_secrets || (job->is_dry_run && strcmp(job->method, "POST") == 0))
+		number_set_add(&job->spent, text, place);
 }
 
-/* Refuse a call of a dry run that the real run would refuse because of an earlier call.
+/* Refuse a call that names a number that note_spent has remembered.
  * @return whether the call was refused. */
 static bool
 refuse_duplicate(struct job *job, const json_t *texts)
 {
 	char number[SUBJECT_TEXT];
 	struct reason detail;
-	size_t i = 0;
+	const struct number_entry *first = number_set_find(&job->spent, job->plain, number);
 
-	while (i < json_array_size(texts) &&
-	    !number_set_find(&job->rehearsed, json_string_value(json_array_get(texts, i)), number))
-		i++;
-	if (i == json_array_size(texts))
+	for (size_t i = 0; first == NULL && i < json_array_size(texts); i++)
+		first = number_set_find(
+		    &job->spent, json_string_value(json_array_get(texts, i)), number);
+	if (first == NULL)
 		return false;
-	reason_set(&detail, "%s is named twice: remove the duplicate", number);
+	if (job->place > 0)
+		reason_set(&detail,
+		    "line %" PRIu64 " repeats %s of line %" PRIu64
+		    ", and is left out: remove the duplicate",
+		    job->place, number, first->line);
+	else
+		reason_set(&detail, "%s is named twice: remove the duplicate", number);
 	progress_clear(&job->progress);
 	fprintf(stderr, "e164ctl: refused: %s [invalid-value]\n", detail.text);
 	json_t *problem = json_pack(
@@ -285,8 +295,11 @@ call_for(struct job *job, json_t *numbers, const char *port_code)
 		return EXIT_REFUSED;
 	}
 	const int code = send_call(job, &call);
-	if (code == EXIT_DONE)
-		note_rehearsed(job, numbers);
+	if (code == EXIT_DONE) {
+		note_spent(job, job->plain, job->place);
+		for (size_t i = 0; i < json_array_size(numbers); i++)
+			note_spent(job, json_string_value(json_array_get(numbers, i)), job->place);
+	}
 	print_error(job, &call, code);
 	print_answer(job, call.answer, code);
 	fflush(stdout);
@@ -333,6 +346,11 @@ read_line(struct parts *parts, struct job *job)
 		parts->port_code = strdup(text);
 		ensure(parts->port_code != NULL);
 	}
+	if ((text = text_spool_next(&job->lines)) != NULL)
+		job->place = strtoull(text, NULL, 10);
+	/* The lines of a command line share their calls, so none of them stands for a call. */
+	if ((text = text_spool_next(&job->lines)) != NULL && tool_flag(job->tool, "list"))
+		snprintf(job->plain, sizeof job->plain, "%s", text);
 	while ((text = text_spool_next(&job->lines)) != NULL && text[0] != '\0') {
 		const uint64_t n = strtoull(text, NULL, 10);
 		if ((text = text_spool_next(&job->lines)) != NULL)
@@ -405,14 +423,22 @@ call_parts(struct job *job, const struct parts *parts)
 		    "note: these %" PRIu64
 		    " numbers are split into %zu parts, each a change of its own\n",
 		    parts->n_numbers, n);
-	while (n_tried < n && code == EXIT_DONE) {
+	if (job->is_split)
+		interrupt_defer();
+	while (n_tried < n && code == EXIT_DONE && (n_tried == 0 || !interrupt_is_pending())) {
 		json_t *numbers = json_array_get(parts->calls, n_tried++);
 		code = call_for(job, numbers, port_code);
 		count_sent(job, numbers);
 	}
-	if (code == EXIT_DONE || !job->is_split)
+	if ((code == EXIT_DONE && n_tried == n) || !job->is_split)
 		return code;
 	progress_clear(&job->progress);
+	if (code == EXIT_DONE) {
+		fprintf(stderr, "e164ctl: interrupted after part %zu of %zu\n", n_tried, n);
+		print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0, n_tried);
+		print_parts("not tried", parts->calls, n_tried, n);
+		return EXIT_REFUSED;
+	}
 	fprintf(stderr, "e164ctl: part %zu of %zu failed\n", n_tried, n);
 	print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0, n_tried - 1);
 	print_parts(code == EXIT_REFUSED && !job->has_fatal_error ? "refused" : "not confirmed",
@@ -423,9 +449,18 @@ call_parts(struct job *job, const struct parts *parts)
 
 /* --- lines */
 
-static void
-count_lines(struct job *job, size_t n, int code)
+static bool
+must_stop(const struct job *job)
 {
+	return job->has_fatal_error || interrupt_is_pending();
+}
+
+/* Count lines that have got their result. @param place that of the last of them. */
+static void
+count_lines(struct job *job, size_t n, uint64_t place, int code)
+{
+	if (place > 0)
+		job->last_place = place;
 	job->n_tried += n;
 	job->has_fatal_error |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
 	if (code == EXIT_DONE)
@@ -481,13 +516,13 @@ print_failure(struct job *job, json_t *texts, const struct rest_call *call, int 
 	json_decref(calls);
 }
 
-/* Send the lines of a batch, which is empty afterwards unless there is a fatal error. */
+/* Send the lines of a batch, which is empty afterwards unless the job must stop. */
 static void
 call_batch(struct job *job, struct line_batch *batch)
 {
 	json_t *texts;
 
-	for (; json_array_size(texts = line_batch_next(batch)) > 0 && !job->has_fatal_error;
+	for (; json_array_size(texts = line_batch_next(batch)) > 0 && !must_stop(job);
 	    json_decref(texts)) {
 		const size_t n = json_array_size(texts);
 		job->is_split = false;
@@ -500,15 +535,17 @@ call_batch(struct job *job, struct line_batch *batch)
 			continue;
 		}
 		if (code == EXIT_DONE) {
-			note_rehearsed(job, texts);
+			for (size_t i = 0; i < n; i++)
+				note_spent(job, json_string_value(json_array_get(texts, i)),
+				    line_batch_place(batch, i));
 			print_shares(job, batch, texts, call.answer);
 		} else {
 			print_failure(job, texts, &call, code);
 		}
 		fflush(stdout);
 		json_decref(call.answer);
+		count_lines(job, n, line_batch_place(batch, n - 1), code);
 		line_batch_advance(batch, n, code == EXIT_DONE);
-		count_lines(job, n, code);
 		count_sent(job, texts);
 	}
 	json_decref(texts);
@@ -520,7 +557,8 @@ add_to_batch(const struct job *job, struct line_batch *batch, const char *text)
 {
 	char unused[SUBJECT_TEXT];
 
-	return !number_set_find(&job->rehearsed, text, unused) && line_batch_add(batch, text);
+	return number_set_find(&job->spent, text, unused) == NULL &&
+	    line_batch_add(batch, text, job->place);
 }
 
 /* Add a line to the batch, or else send it alone after the lines that wait there. */
@@ -535,8 +573,21 @@ call_line(struct job *job, struct line_batch *batch, const struct parts *line)
 	if (may_share && add_to_batch(job, batch, text))
 		return;
 	call_batch(job, batch);
-	if (!job->has_fatal_error && !(may_share && add_to_batch(job, batch, text)))
-		count_lines(job, 1, call_parts(job, line));
+	if (!must_stop(job) && !(may_share && add_to_batch(job, batch, text)))
+		count_lines(job, 1, job->place, call_parts(job, line));
+}
+
+/* Say how far the lines have got. @return the exit code. */
+static int
+report_interruption(const struct job *job)
+{
+	fprintf(
+	    stderr, "e164ctl: interrupted after %zu of %zu numbers", job->n_tried, job->n_lines);
+	if (job->last_place > 0)
+		fprintf(stderr, ", up to line %" PRIu64, job->last_place);
+	fprintf(
+	    stderr, "; failed: %zu; not tried: %zu\n", job->n_failed, job->n_lines - job->n_tried);
+	return job->failure != EXIT_DONE ? job->failure : EXIT_REFUSED;
 }
 
 /* Make the calls for lines that each get their own result. */
@@ -549,7 +600,9 @@ call_lines(struct job *job)
 		return EXIT_USAGE;
 	struct line_batch *batch = xcalloc(1, sizeof *batch);
 	batch->cap = job->prints_secrets ? UPDATE_PINS_MAX : 0;
-	for (size_t i = 0; i < n && !job->has_fatal_error; i++) {
+	if (n > 1)
+		interrupt_defer();
+	for (size_t i = 0; i < n && !must_stop(job); i++) {
 		struct parts line = { .calls = json_array() };
 		if (read_line(&line, job)) {
 			call_line(job, batch, &line);
@@ -562,6 +615,8 @@ call_lines(struct job *job)
 	call_batch(job, batch);
 	free(batch);
 	progress_clear(&job->progress);
+	if (interrupt_is_pending())
+		return report_interruption(job);
 	if (job->failure != EXIT_DONE && n > 1)
 		fprintf(stderr, "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
 		    job->n_failed, n, n - job->n_tried);
@@ -633,6 +688,11 @@ spool_items(void *arg, const json_t *items)
 		if (warning[0] != '\0')
 			answer_print_line(stderr, "warning:", warning);
 		text_spool_add(&job->lines, takes_codes ? rest_text_at(item, "cells", 0) : "");
+		char place[24];
+		snprintf(place, sizeof place, "%" PRIu64, rest_number(item, "place"));
+		text_spool_add(&job->lines, place);
+		text_spool_add(&job->lines,
+		    json_object_get(item, "suggestion") != NULL ? rest_text(item, "number") : "");
 		spool_pieces(job, item);
 		text_spool_add(&job->lines, "");
 		job->n_lines++;
@@ -689,11 +749,18 @@ job_finish(struct job *job, int code)
 	else if (code == EXIT_DONE)
 		code = read_and_call(job);
 	progress_clear(&job->progress);
+	if (job->prints_secrets && !job->is_dry_run && ferror(stdout) != 0)
+		fputs("e164ctl: some new PINs or codes were not printed, and are lost: make new "
+		      "ones for those numbers\n",
+		    stderr);
+	if (interrupt_is_pending() && job->action_id[0] == '\0')
+		note_action(job, job->untold_id);
 	note_action(job, "");
 	text_spool_close(&job->lines);
-	number_set_clear(&job->rehearsed);
+	number_set_clear(&job->spent);
 	json_decref(job->foreign_lrns);
 	json_decref(job->query);
 	json_decref(job->body);
+	(void)interrupt_allow();
 	return code;
 }

@@ -6,7 +6,8 @@
  * line does not stop the others. Lines share calls where they can (line_batch.h).
  *
  * The whole list is read and checked before the first change. All calls of a command are one
- * action, except that each port order is an action of its own.
+ * action, except that each port order is an action of its own. An interruption
+ * (interrupt.h) takes effect after the call in flight.
  */
 #ifndef E164CTL_CLIENT_NUMBER_JOB_H
 #define E164CTL_CLIENT_NUMBER_JOB_H
@@ -47,10 +48,15 @@ struct job {
 	 * key or a server that is down, or the user has declined it. No further call is made. */
 	bool has_fatal_error;
 	/* A "line" is a number, block or range from the file or the command line. For each, the
-	 * spool has its port code, the size and text of each of its pieces, and an empty text. */
+	 * spool has its port code, its place, its `plain` number,
+	 * the size and text of each of its pieces, and an empty text. */
 	struct text_spool lines;
 	size_t n_lines;
-	size_t n_tried; /* lines that have a result */
+	uint64_t place; /* the line of the file that was read last, or 0 for the command line */
+	/* If that line is sent as the user wrote it, this is its number, and otherwise "". */
+	char plain[SUBJECT_TEXT];
+	uint64_t last_place; /* the place of the last line of the file that has a result */
+	size_t n_tried;      /* lines that have a result */
 	size_t n_failed;
 	int failure; /* the exit code of the last line that failed */
 	uint64_t n_numbers;
@@ -58,9 +64,10 @@ struct job {
 	struct progress progress;
 	char token[33];              /* for the header field E164-Action, in hex */
 	char action_id[ACTION_TEXT]; /* the action of the last change, or "" */
-	json_t *state; /* the public state of the number that is being printed, or NULL */
-	struct number_set rehearsed; /* what a dry run would have changed, and could not again */
-	json_t *foreign_lrns;        /* its keys are the printed warnings of that code, or NULL */
+	char untold_id[ACTION_TEXT]; /* the same, if only an interruption prints its undo */
+	json_t *state;           /* the public state of the number that is being printed, or NULL */
+	struct number_set spent; /* the numbers that a later call must not name again */
+	json_t *foreign_lrns;    /* its keys are the printed warnings of that code, or NULL */
 };
 
 /* If an answer has exactly one number, get that number's current state.

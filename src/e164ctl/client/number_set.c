@@ -40,14 +40,15 @@ take_first(struct range *range, struct subject *out)
 }
 
 /* Return the place of a key, or else the free place for it. */
-static uint64_t *
+static struct number_entry *
 place_of(const struct number_set *set, uint64_t key)
 {
 	size_t at = (size_t)mix_bytes(0, (struct blob){ (const uint8_t *)&key, sizeof key });
 
-	while (set->keys[at & (set->cap - 1)] != 0 && set->keys[at & (set->cap - 1)] != key)
+	while (set->entries[at & (set->cap - 1)].key != 0 &&
+	    set->entries[at & (set->cap - 1)].key != key)
 		at++;
-	return &set->keys[at & (set->cap - 1)];
+	return &set->entries[at & (set->cap - 1)];
 }
 
 static void
@@ -56,47 +57,48 @@ grow(struct number_set *set)
 	const struct number_set old = *set;
 
 	set->cap = old.cap == 0 ? CAP_MIN : 2 * old.cap;
-	set->keys = xcalloc(set->cap, sizeof *set->keys);
+	set->entries = xcalloc(set->cap, sizeof *set->entries);
 	for (size_t i = 0; i < old.cap; i++) {
-		if (old.keys[i] != 0)
-			*place_of(set, old.keys[i]) = old.keys[i];
+		if (old.entries[i].key != 0)
+			*place_of(set, old.entries[i].key) = old.entries[i];
 	}
-	free(old.keys);
+	free(old.entries);
 }
 
 void
-number_set_add(struct number_set *set, const char *text)
+number_set_add(struct number_set *set, const char *text, uint64_t line)
 {
 	struct subject subject;
 
 	for (struct range range = range_of(text); take_first(&range, &subject);) {
 		if (set->n >= set->cap / 4 * 3)
 			grow(set);
-		uint64_t *place = place_of(set, subject_key(subject));
-		set->n += *place == 0;
-		*place = subject_key(subject);
+		struct number_entry *place = place_of(set, subject_key(subject));
+		set->n += place->key == 0;
+		*place = (struct number_entry){ subject_key(subject), line };
 	}
 }
 
-bool
+const struct number_entry *
 number_set_find(const struct number_set *set, const char *text, char out[SUBJECT_TEXT])
 {
 	struct subject subject;
 
 	if (set->n == 0)
-		return false;
+		return NULL;
 	for (struct range range = range_of(text); take_first(&range, &subject);) {
-		if (*place_of(set, subject_key(subject)) != 0) {
+		const struct number_entry *entry = place_of(set, subject_key(subject));
+		if (entry->key != 0) {
 			subject_format(out, subject);
-			return true;
+			return entry;
 		}
 	}
-	return false;
+	return NULL;
 }
 
 void
 number_set_clear(struct number_set *set)
 {
-	free(set->keys);
-	*set = (struct number_set){ .keys = NULL };
+	free(set->entries);
+	*set = (struct number_set){ .entries = NULL };
 }

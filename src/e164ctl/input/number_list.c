@@ -77,6 +77,11 @@ send_piece(struct piece *piece)
 	for (size_t i = 0; i < json_array_size(items); i++) {
 		if (!check_item(piece, json_array_get(items, i)))
 			code = EXIT_USAGE;
+		json_t *item = json_array_get(items, i);
+		const uint64_t at = rest_number(item, "line") - 1;
+		if (at < piece->n_lines)
+			json_object_set_new(
+			    item, "place", json_integer((json_int_t)piece->lines[at]));
 	}
 	if (code == EXIT_DONE)
 		code = piece->visit(piece->arg, items);
@@ -158,12 +163,15 @@ number_list_of_option(const struct tool *tool, number_list_fn *visit, void *arg)
 			code = list_file_fail(tool, &error);
 		} else if (piece.len >= PIECE_LEN || piece.n_lines == PIECE_LINES) {
 			code = send_piece(&piece);
-			list_file_show_progress(reader, &piece.progress, line.line);
+			/* Show no percentage, because the real work is still to come. */
+			progress_show(&piece.progress, line.line, 0, 0);
 		}
 	}
 	progress_clear(&piece.progress);
 	if (code == EXIT_DONE)
 		code = send_piece(&piece);
 	list_file_close(reader);
+	if (code != EXIT_DONE)
+		fputs("e164ctl: nothing was changed\n", stderr);
 	return code;
 }

@@ -83,7 +83,10 @@ scan_line(struct entry_scan *scan, struct entry *entry, struct source *source)
 		if (scan->len + 2 < sizeof entry->text)
 			entry->text[scan->len++] = (char)c;
 		else
-			scan_fail(scan, "the record is longer than 256 KiB");
+			scan_fail(scan,
+			    scan->is_open ?
+				"a parenthesis of this record is not closed within 256 KiB" :
+				"the record is longer than 256 KiB");
 	}
 	if (scan->is_escaped)
 		scan_fail(scan, "nothing follows a '\\'");

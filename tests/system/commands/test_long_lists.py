@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import unittest
 
@@ -183,6 +184,25 @@ class Changes(Registry):
         self.assertEqual([list(one["pins"]) for one in results], [[one] for one in numbers])
         self.assertEqual(len({pin for one in results for pin in one["pins"].values()}), 18)
 
+    def test_a_repeated_number_gets_no_second_secret(self):
+        self.registrar.hurry_hasher()
+        one, other = self.held(2)
+        lines = ["# a comment", one, other, f"{one[:2]} {one[2:5]} {one[5:]}"]
+        for words in ("set", "--new-pin"), ("port-code", "--for", "B"):
+            done = self.listed(lines, *words, expect=1)
+            self.assertEqual([line.split()[0] for line in done.stdout.splitlines()], [one, other])
+            self.assertIn(f"line 4 repeats {one} of line 2", done.stderr)
+
+    def test_a_list_narrows_the_undo_of_an_action(self):
+        numbers = self.held(3)
+        (action,) = hinted(self.listed(numbers, "set", "cnam=NEW"))
+        said = self.listed(numbers[::2], "undo", action).stdout
+        self.assertIn("undone: 2;", said)
+        self.assertEqual(self.names(numbers), ["OLD", "NEW", "OLD"])
+        for undo in re.findall(r"this undo is action (\w+)", said):
+            self.by("undo", undo)
+        self.assertEqual(self.names(numbers), ["NEW"] * 3)
+
     def test_only_a_change_gets_a_hint_at_its_undo(self):
         numbers = self.held(2)
         self.assertEqual(hinted(self.listed(numbers, "set", "cnam=OLD")), [])
@@ -213,6 +233,7 @@ class Changes(Registry):
         numbers = self.free(1700)
         done = self.listed([*numbers, "+1201x"], "allocate", "cnam=NEW", expect=2)
         self.assertIn(":1701: ", done.stderr)
+        self.assertIn("nothing was changed", done.stderr)
         self.assertEqual(self.names(numbers[:1]), [None])
 
 
@@ -314,6 +335,36 @@ class Streaming(Registry):
         with terminal.child.stdin:
             fixture.until("a progress bar", is_shown)
             terminal.child.kill()
+
+    def test_the_check_of_a_file_shows_no_percentage(self):
+        path = pathlib.Path(fixture.scratch(), "list")
+        path.write_text("+12015550100\n" * 1000000)
+        terminal = Terminal(self, self.command("allocate", "--list", path, "--dry-run"))
+        self.assertNotIn("%", terminal.sees("lines checked"))
+        terminal.child.kill()
+
+    def test_an_interrupted_list_says_how_far_it_got(self):
+        """The command waits for us to read the results of its first part."""
+        path = pathlib.Path(fixture.scratch(), "list")
+        for sent in signal.SIGINT, signal.SIGTERM, None:
+            path.write_text("\n".join(self.free(1001)))
+            with subprocess.Popen(
+                self.command("allocate", "--list", path, "--json"),
+                bufsize=0,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+            ) as child:
+                first = child.stdout.read(1)
+                if sent:
+                    child.send_signal(sent)
+                    self.assertEqual(len(documents((first + child.stdout.read()).decode())), 1000)
+                child.stdout.close()
+                said = child.stderr.read().decode()
+            self.assertEqual(child.returncode, -sent if sent else 1)
+            self.assertIn("after 1000 of 1001 numbers, up to line 1000; failed: 0;", said)
+            (action,) = re.findall(r"(?m)^to undo it: .* (\w+)$", said)
+        self.assertIn("undone: 1000;", self.by("undo", action).stdout)
 
     def test_a_failure_of_a_whole_part_ends_the_list_and_names_its_lines(self):
         """The command waits for us to read the results of its first part."""

@@ -18,9 +18,9 @@ count_calls(unsigned step, bool names_number)
 
 	for (unsigned i = 0; i < 1000; i++) {
 		(void)snprintf(text, sizeof text, "+12015550%03u", i);
-		assert_true(line_batch_add(batch, text));
+		assert_true(line_batch_add(batch, text, 0));
 	}
-	assert_false(line_batch_add(batch, "+12015551000"));
+	assert_false(line_batch_add(batch, "+12015551000", 0));
 	for (unsigned at = 0; at < 1000; n_calls++) {
 		json_t *texts = line_batch_next(batch);
 		const unsigned n = (unsigned)json_array_size(texts);
@@ -36,7 +36,7 @@ count_calls(unsigned step, bool names_number)
 		}
 		json_decref(texts);
 	}
-	assert_true(line_batch_add(batch, "+12015550000"));
+	assert_true(line_batch_add(batch, "+12015550000", 0));
 	free(batch);
 	return n_calls;
 }
@@ -60,12 +60,12 @@ TEST(line_batch_add__overlap_or_other_form__refused)
 		"+4940555000..+4940555999", "" };
 	struct line_batch *batch = calloc(1, sizeof *batch);
 
-	assert_true(line_batch_add(batch, "+4989555100"));
-	assert_true(line_batch_add(batch, "+4989555200..+4989555209"));
-	assert_true(line_batch_add(batch, "+4930*"));
+	assert_true(line_batch_add(batch, "+4989555100", 0));
+	assert_true(line_batch_add(batch, "+4989555200..+4989555209", 0));
+	assert_true(line_batch_add(batch, "+4930*", 0));
 	for (size_t i = 0; i < sizeof refused / sizeof refused[0]; i++)
-		assert_false(line_batch_add(batch, refused[i]));
-	assert_true(line_batch_add(batch, "+49895551010"));
+		assert_false(line_batch_add(batch, refused[i], 0));
+	assert_true(line_batch_add(batch, "+49895551010", 0));
 	free(batch);
 }
 
@@ -79,8 +79,8 @@ TEST(line_batch_divide__warnings__go_to_their_lines)
 	    "+4912", "action_id", "a", "warnings", "number", "+49127", "numbers", "+4930*",
 	    "action_id", "a", "warnings", "count", 5);
 
-	assert_true(line_batch_add(batch, "+4911..+4912"));
-	assert_true(line_batch_add(batch, "+4930*"));
+	assert_true(line_batch_add(batch, "+4911..+4912", 0));
+	assert_true(line_batch_add(batch, "+4930*", 0));
 	json_t *answers = line_batch_divide(batch, 2, answer);
 	assert_true(json_equal(answers, expected));
 	json_decref(answers);

@@ -265,6 +265,21 @@ TEST(zone_reader_next__huge_record__fault)
 	free(text);
 }
 
+/* The records after an open parenthesis are not blamed for their length. */
+TEST(zone_reader_next__open_parenthesis_in_long_file__named)
+{
+	static const char record[] = "b 1 TXT y\n";
+	static char text[300 * 1024] = "a 1 TXT (\n";
+
+	for (size_t at = strlen(text); at + sizeof record < sizeof text; at += sizeof record - 1)
+		memcpy(text + at, record, sizeof record);
+	fixture_write("in", text, strlen(text));
+	char *got = fixture_read(IMPORT_ZONE, "in");
+	assert_ptr_equal(
+	    strstr(got, "1:1! a parenthesis of this record is not closed within 256 KiB\n"), got);
+	free(got);
+}
+
 /* A record that does not end stops the reading, so an endless file is refused too. */
 TEST(zone_reader_next__endless_record__ends)
 {
