@@ -12,7 +12,6 @@
 #include "e164ctl/input/number_list.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/import_plan.h"
-#include "e164ctl/text_spool.h"
 #include "model/action.h"
 
 #include <errno.h>
@@ -47,21 +46,6 @@ on_line(void *plan, json_t *line)
 	return true;
 }
 
-/* Prepare a call of POST /v1/undo. The parameters are those of call_undo. */
-static struct rest_call
-make_call(const struct tool *tool, json_t *body, FILE *file, struct import_plan *plan)
-{
-	return (struct rest_call){ .method = "POST",
-		.path = "/v1/undo",
-		.query = json_pack("{sb,sb}", "dry_run", tool_flag(tool, "dry-run"), "force",
-		    tool_flag(tool, "force")),
-		.body = body,
-		.upload = file,
-		.upload_type = "application/json",
-		.line = on_line,
-		.arg = plan };
-}
-
 /*
  * Call POST /v1/undo.
  * @param result out: the result line, which the caller frees, or NULL if there is none.
@@ -72,7 +56,15 @@ static int
 call_undo(
     json_t **result, const struct tool *tool, json_t *body, FILE *file, struct import_plan *plan)
 {
-	struct rest_call call = make_call(tool, body, file, plan);
+	struct rest_call call = { .method = "POST",
+		.path = "/v1/undo",
+		.query = json_pack("{sb,sb}", "dry_run", tool_flag(tool, "dry-run"), "force",
+		    tool_flag(tool, "force")),
+		.body = body,
+		.upload = file,
+		.upload_type = "application/json",
+		.line = on_line,
+		.arg = plan };
 
 	const int code = rest_progress(tool, &call);
 	*result = call.answer;
@@ -96,99 +88,6 @@ print_action(const json_t *result)
 
 /* --- one action */
 
-/* Print the result of undoing an action. @param result may be NULL. @return the exit code. */
-static int
-print_result(const struct tool *tool, const json_t *result, int code)
-{
-	if (result != NULL && !tool_flag(tool, "json")) {
-		printf("numbers and blocks %s: %" PRIu64 "; already undone: %" PRIu64
-		       "; left as they are: %" PRIu64 "\n",
-		    tool_flag(tool, "dry-run") ? "to undo" : "undone", count_undone(result),
-		    rest_number(result, "unchanged"), rest_number(result, "refused"));
-		print_action(result);
-	}
-	if (rest_number(result, "refused") > 0 && code == EXIT_DONE) {
-		fputs(
-		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
-		code = EXIT_REFUSED;
-	}
-	return code;
-}
-
-static int
-spool_numbers(void *spool, const json_t *items)
-{
-	for (size_t i = 0; i < json_array_size(items); i++)
-		text_spool_add(spool, rest_text(json_array_get(items, i), "number"));
-	return EXIT_DONE;
-}
-
-/* Add the result of one call to the result of a list. */
-static void
-add_result(json_t *sum, const json_t *result)
-{
-	static const char *const names[] = { "added", "changed", "removed", "unchanged",
-		"refused" };
-
-	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		const uint64_t n = rest_number(sum, names[i]) + rest_number(result, names[i]);
-		json_object_set_new(sum, names[i], json_integer((json_int_t)n));
-	}
-}
-
-/* Undo an action at each number of the spool, which ends with an empty text. The API takes one
- * number in a call, and each call is an action of its own. @return the exit code. */
-static int
-undo_each(const struct tool *tool, const char *action, struct text_spool *numbers)
-{
-	json_t *sum = json_object();
-	int failure = EXIT_DONE;
-	const char *number;
-
-	while ((number = text_spool_next(numbers)) != NULL && number[0] != '\0') {
-		struct rest_call call = make_call(
-		    tool, json_pack("{ss,ss}", "action_id", action, "number", number), NULL, NULL);
-		const int code = rest_progress(tool, &call);
-		add_result(sum, call.answer);
-		if (count_undone(call.answer) > 0 && !tool_flag(tool, "json") &&
-		    !tool_flag(tool, "dry-run")) {
-			printf("%s: ", number);
-			print_action(call.answer);
-		}
-		json_decref(call.answer);
-		if (code == EXIT_DONE)
-			continue;
-		failure = code;
-		const bool is_fatal = call.status == 0 || call.status == 401 || call.status >= 500;
-		fprintf(stderr, "e164ctl: %s was not undone%s\n", number,
-		    is_fatal ? ", and the rest was not tried: run the command again" : "");
-		if (is_fatal)
-			break;
-	}
-	failure = print_result(tool, sum, number == NULL ? EXIT_REFUSED : failure);
-	json_decref(sum);
-	return failure;
-}
-
-static int
-undo_listed(const struct tool *tool)
-{
-	struct text_spool numbers = { 0 };
-	struct action unused;
-
-	if (tool->n_args != 1 || !action_parse(&unused, blob_of_text(tool->args[0])))
-		return tool_usage(tool,
-		    "--list needs an action id and no other argument, or else both --by and "
-		    "--since");
-	int code = number_list_of_option(tool, spool_numbers, &numbers);
-	text_spool_add(&numbers, "");
-	if (code == EXIT_DONE)
-		code = text_spool_rewind(&numbers) ? undo_each(tool, tool->args[0], &numbers) :
-						     EXIT_REFUSED;
-	text_spool_close(&numbers);
-	return code;
-}
-
 static int
 undo_action(const struct tool *tool)
 {
@@ -211,7 +110,18 @@ undo_action(const struct tool *tool)
 	if (body == NULL)
 		return tool_usage(tool, "an argument is not UTF-8");
 	int code = call_undo(&result, tool, body, NULL, NULL);
-	code = print_result(tool, result, code);
+	if (result != NULL && !tool_flag(tool, "json")) {
+		printf("numbers and blocks %s: %" PRIu64 "; already undone: %" PRIu64
+		       "; left as they are: %" PRIu64 "\n",
+		    tool_flag(tool, "dry-run") ? "to undo" : "undone", count_undone(result),
+		    rest_number(result, "unchanged"), rest_number(result, "refused"));
+		print_action(result);
+	}
+	if (rest_number(result, "refused") > 0 && code == EXIT_DONE) {
+		fputs(
+		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
+		code = EXIT_REFUSED;
+	}
 	json_decref(result);
 	return code;
 }
@@ -399,7 +309,7 @@ undo_by_key(const struct tool *tool)
 int
 run_undo(const struct tool *tool)
 {
-	static const char *const options[] = { "by", "since", "except", "confirm" };
+	static const char *const options[] = { "by", "since", "except", "list", "confirm" };
 
 	if (tool_flag(tool, "by") && tool_flag(tool, "since"))
 		return undo_by_key(tool);
@@ -408,5 +318,5 @@ run_undo(const struct tool *tool)
 			return tool_usage(tool,
 			    "--%s is for stolen keys: expected both --by and --since", options[i]);
 	}
-	return tool_flag(tool, "list") ? undo_listed(tool) : undo_action(tool);
+	return undo_action(tool);
 }

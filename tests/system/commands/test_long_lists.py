@@ -193,16 +193,6 @@ class Changes(Registry):
             self.assertEqual([line.split()[0] for line in done.stdout.splitlines()], [one, other])
             self.assertIn(f"line 4 repeats {one} of line 2", done.stderr)
 
-    def test_a_list_narrows_the_undo_of_an_action(self):
-        numbers = self.held(3)
-        (action,) = hinted(self.listed(numbers, "set", "cnam=NEW"))
-        said = self.listed(numbers[::2], "undo", action).stdout
-        self.assertIn("undone: 2;", said)
-        self.assertEqual(self.names(numbers), ["OLD", "NEW", "OLD"])
-        for undo in re.findall(r"this undo is action (\w+)", said):
-            self.by("undo", undo)
-        self.assertEqual(self.names(numbers), ["NEW"] * 3)
-
     def test_only_a_change_gets_a_hint_at_its_undo(self):
         numbers = self.held(2)
         self.assertEqual(hinted(self.listed(numbers, "set", "cnam=OLD")), [])
