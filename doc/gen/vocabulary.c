@@ -14,7 +14,7 @@
 static void
 print_number_values(const char *suffix)
 {
-	for (enum attribute_id id = 0; id < ATTRIBUTE_OWN; id++) {
+	for (enum attribute_id id = 0; id < ATTRIBUTE_LABEL; id++) {
 		if (attribute_has(id, CLIENT_VALUE))
 			printf(" %s%s", attribute_name(id), suffix);
 	}

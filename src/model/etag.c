@@ -10,6 +10,7 @@
 #include "model/attribute.h"
 #include "model/pin.h"
 #include "model/private_type.h"
+#include "model/suspension.h"
 
 #include <string.h>
 
@@ -57,6 +58,7 @@ etag_format(char out[ETAG_TEXT], const struct node *answer, bool skips_table,
 {
 	static const uint16_t types[] = { TYPE_TXT, TYPE_NAPTR, TYPE_CERT };
 	struct blob ocn = { .len = 0 };
+	struct blob parked;
 	struct code_record code;
 	struct pin_record pin;
 	uint64_t sum = FNV_START;
@@ -72,6 +74,8 @@ etag_format(char out[ETAG_TEXT], const struct node *answer, bool skips_table,
 		return out;
 	sum = add_records(FNV_START, private->whois, TYPE_TXT, &ocn);
 	sum = add_records(sum, private->whois, TYPE_LOC, &ocn);
+	if (suspension_parked(private->whois, &parked))
+		sum = add_records(sum, private->whois, TYPE_PARKED_ROUTES, &ocn);
 	sum = add_number(sum, pin_read(&pin, private->pin) == OK);
 	if (code_read(&code, private->pin) == OK)
 		sum = add_number(sum, code.until_ms);

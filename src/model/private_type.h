@@ -2,7 +2,7 @@
  * The record types that the registry defines for itself, from the range for private use
  * (RFC 6895 3.1). Each row names the header that describes its rdata. The numbers are stored on
  * disk and order the records of a name, so they never change. Keep the rows sorted.
- * Each stored type also has a case in model/private_records.c.
+ * Each type that is stored at private names also has a case in model/private_records.c.
  */
 #ifndef MODEL_PRIVATE_TYPE_H
 #define MODEL_PRIVATE_TYPE_H
@@ -32,6 +32,7 @@ enum {
 	TYPE_CLUSTER_VERSION = 65302,  /* model/version.h */
 	TYPE_LAST_RELEASE = 65310,     /* model/last_release.h */
 	TYPE_RESTORE = 65311,          /* rules/history/restore_rule.h; only in requests */
+	TYPE_PARKED_ROUTES = 65312,    /* model/suspension.h */
 };
 
 #endif

@@ -181,6 +181,20 @@ MUST_CHECK enum status rrsets_build(
     struct arena *arena, struct blob *out, const struct record *records, size_t n);
 
 /*
+ * List the records of valid RRsets, as input for rrsets_build.
+ * @param n out: their count. @param n_spare room for this many more is left at the end.
+ * @return in arena.
+ */
+struct record *rrsets_list(struct arena *arena, struct blob rrsets, size_t *n, size_t n_spare);
+
+/*
+ * Leave the records for which `is_omitted` returns true out of valid RRsets.
+ * @return rrsets itself if there are none, or else a copy in arena.
+ */
+struct blob rrsets_omit(struct arena *arena, struct blob rrsets,
+    bool (*is_omitted)(const struct record *record, const void *arg), const void *arg);
+
+/*
  * Get the records of a name as DNS serves them: own and inherited records of a type are one RRset,
  * with the lower TTL (RFC 2181 5.2). If both together would exceed a limit, the inherited records
  * are left out, as they are in the zone.

@@ -497,3 +497,38 @@ node_served(struct arena *arena, const struct node *node)
 	}
 	return b.n_types <= NODE_TYPES_MAX ? builder_blob(&b) : node->rrsets;
 }
+
+struct record *
+rrsets_list(struct arena *arena, struct blob rrsets, size_t *n, size_t n_spare)
+{
+	struct rrset rrset;
+	struct blob rdata;
+	size_t cap = n_spare;
+
+	for (struct blob rest = rrsets; rrset_next(&rest, &rrset);)
+		cap += rrset.count;
+	struct record *records = arena_alloc(arena, cap * sizeof *records);
+	*n = 0;
+	while (rrset_next(&rrsets, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata))
+			records[(*n)++] = (struct record){ rrset.type, rrset.ttl, rdata };
+	}
+	return records;
+}
+
+struct blob
+rrsets_omit(struct arena *arena, struct blob rrsets,
+    bool (*is_omitted)(const struct record *record, const void *arg), const void *arg)
+{
+	size_t n_kept = 0;
+	size_t n;
+
+	struct record *records = rrsets_list(arena, rrsets, &n, 0);
+	for (size_t i = 0; i < n; i++) {
+		if (!is_omitted(&records[i], arg))
+			records[n_kept++] = records[i];
+	}
+	if (n_kept < n)
+		ensure(rrsets_build(arena, &rrsets, records, n_kept) == OK);
+	return rrsets;
+}

@@ -49,7 +49,7 @@ struct subject subject_at(struct blob name);
  * Return the name of the number or block that an owner belongs to. The owner may be that name
  * itself or a name below it. It may also be the name that holds the number's whois data, its PIN,
  * or its records while it is aging (model/aging.h). For an entry of a routing table, the result is
- * the owner itself.
+ * the owner itself, and for the private half of an entry it is that entry.
  * @param space a buffer into which the result may point.
  * @return empty if there is none.
  */

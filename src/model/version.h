@@ -23,10 +23,12 @@
 enum {
 	/* The cluster version of release 1.0. Every build can read backups of this version. */
 	VERSION_FIRST = 1,
+	/* This version adds labels, suspension, carriers' reservations and their aging periods. */
+	VERSION_STOCK = 2,
 
 	/* The cluster versions at which this build can be a member. */
 	VERSION_MIN = 1,
-	VERSION_MAX = 1,
+	VERSION_MAX = 2,
 };
 
 /* The VERSION_MIN and VERSION_MAX of a registrar; both 0 if they are unknown. */
@@ -34,6 +36,9 @@ struct version_range {
 	uint8_t min;
 	uint8_t max;
 };
+
+/* The end of an error text that refuses something because the cluster version is too low. */
+#define VERSION_REMEDY "upgrade all registrars, and then run 'e164ctl upgrade --finalize'"
 
 extern const struct blob version_owner;
 

@@ -136,8 +136,8 @@ number_add_private(struct json_text *number, struct etag_private *out, struct ht
 	/* A subscriber must not see the value `note`. Omit it from the input of the entity tag too,
 	 * or the subscriber could use the tag to test guesses of the note. */
 	if (is_subscriber) {
-		whois.rrsets = attribute_omit(arena, whois.rrsets, ATTRIBUTE_NOTE);
-		out->whois = attribute_omit(arena, out->whois, ATTRIBUTE_NOTE);
+		whois.rrsets = attribute_omit_holder_only(arena, whois.rrsets);
+		out->whois = attribute_omit_holder_only(arena, out->whois);
 	}
 	if (facts->state->status == NUMBER_AGING && whois.holder[0] != '\0')
 		number_add_carrier(number, "last_carrier", version, blob_of_text(whois.holder));

@@ -1,0 +1,66 @@
+/* Reads the parked routes of a suspended number. rules/stock/suspension_rule.c writes them. */
+#include "model/suspension.h"
+
+#include "dns/rdata.h"
+#include "model/inherit.h"
+#include "model/numbering.h"
+#include "model/route_template.h"
+
+bool
+suspension_is_valid(struct blob value)
+{
+	return blob_is(value, "yes") || route_template_fits_all(value);
+}
+
+bool
+suspension_parks(uint16_t type, struct blob rdata)
+{
+	struct blob none;
+
+	if (type == TYPE_TXT)
+		return attribute_is(rdata, ATTRIBUTE_ROUTE, &none);
+	return type == TYPE_NAPTR && inherit_category(type, rdata) == CATEGORY_CALL_ROUTE;
+}
+
+bool
+suspension_parked(struct blob whois, struct blob *routes)
+{
+	return rrset_only(whois, TYPE_PARKED_ROUTES, routes) == OK && rrsets_check(*routes) == OK;
+}
+
+static bool
+is_parking(const struct record *record, const void *unused)
+{
+	(void)unused;
+	return record->type == TYPE_PARKED_ROUTES;
+}
+
+bool
+suspension_unpark(struct arena *arena, struct blob *records, struct blob *whois, bool is_block)
+{
+	struct numbering numbering = numbering_in(*records, is_block);
+	struct blob routes;
+	size_t n_stored;
+	size_t n;
+
+	if (!numbering.is_parked || !suspension_parked(*whois, &routes))
+		return false;
+	const struct record *stored = rrsets_list(arena, *records, &n_stored, 0);
+	struct record *all = rrsets_list(arena, routes, &n, n_stored);
+	for (size_t i = 0; i < n_stored; i++) {
+		if (stored[i].type != TYPE_NUMBERING &&
+		    !suspension_parks(stored[i].type, stored[i].rdata))
+			all[n++] = stored[i];
+	}
+	uint8_t rdata[NUMBERING_RDATA_MAX];
+	numbering.is_parked = false;
+	const size_t len = numbering_write(rdata, &numbering);
+	if (len > 0)
+		all[n++] = (struct record){ TYPE_NUMBERING, 0, { rdata, len } };
+	struct blob unparked;
+	if (rrsets_build(arena, &unparked, all, n) != OK)
+		return false;
+	*records = unparked;
+	*whois = rrsets_omit(arena, *whois, is_parking, NULL);
+	return true;
+}

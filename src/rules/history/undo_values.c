@@ -1,0 +1,2 @@
+/* Reverts single values of a name. */
+#include "rules/history/undo_values.h"

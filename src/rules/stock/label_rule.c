@@ -1,0 +1,2 @@
+/* The rules for labels. */
+#include "rules/stock/label_rule.h"

@@ -1,0 +1,2 @@
+/* A carrier's private table. */
+#include "rules/stock/private_table.h"
