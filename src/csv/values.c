@@ -25,13 +25,21 @@ enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
 #define ATTRIBUTE_GROUP(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : GROUP_AT(at))
 
+#define ATTRIBUTE_SORT(id)                                                                         \
+	((id) == ATTRIBUTE_SUSPENDED    ? SORT_SUSPENSION :                                        \
+		(id) == ATTRIBUTE_LABEL ? SORT_LABELS :                                            \
+		(id) == ATTRIBUTE_OWN   ? SORT_OWN :                                               \
+					  SORT_PLAIN)
+
 /* All values, from attribute.def. Those with the group 0 are not values that clients can set. */
 static const struct value_type types[] = {
-#define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUP_AT(at), false, label },
+#define RECORD_VALUE(name, at, form, label, meaning)                                               \
+	{ name, form, GROUP_AT(at), false, label, SORT_PLAIN },
 #define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, version, label, ...)          \
 	{ name, (enum value_form)FORM_OF_##valued,                                                 \
 		(flags) & CLIENT_VALUE ? ATTRIBUTE_GROUP(ATTRIBUTE_##id, at) : 0,                  \
-		((at) & (AT_NUMBER | AT_BLOCK)) == AT_BLOCK, label },
+		((at) & (AT_NUMBER | AT_BLOCK)) == AT_BLOCK, label,                                \
+		ATTRIBUTE_SORT(ATTRIBUTE_##id) },
 #include "model/attribute.def"
 #undef ATTRIBUTE
 #undef RECORD_VALUE
@@ -54,7 +62,7 @@ value_name_of(const char *heading)
 	const struct blob text = blob_of_text(heading);
 
 	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
-		if (strcmp(t->name, "x-") != 0 &&
+		if (!value_is_pattern(t) &&
 		    (heading_equals(text, blob_of_text(t->name)) ||
 			heading_equals(text, blob_of_text(t->label))))
 			return t->name;
@@ -62,11 +70,27 @@ value_name_of(const char *heading)
 	return heading;
 }
 
+bool
+value_respell_label(char *heading)
+{
+	if (strncasecmp(heading, "my", 2) != 0 || heading[2] == '\0' ||
+	    strchr("-_ ", heading[2]) == NULL)
+		return false;
+	const bool keeps_underscores = heading[2] == '-';
+	for (char *c = heading; *c != '\0'; c++) {
+		const bool is_gap = *c == ' ' || (*c == '_' && !keeps_underscores);
+		*c = (char)(is_gap ? '-' : dns_lower((uint8_t)*c));
+	}
+	return true;
+}
+
 const struct value_type *
 value_type_find(const char *name)
 {
 	if (text_begins_with(name, "x-"))
 		name = "x-";
+	else if (text_begins_with(name, "my-"))
+		name = "my-";
 	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
 		if (strcmp(t->name, name) == 0)
 			return t;

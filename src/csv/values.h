@@ -34,6 +34,14 @@ enum value_group {
 	GROUP_SETTINGS,
 };
 
+/* What sets a few values apart from all others. */
+enum value_sort {
+	SORT_PLAIN,
+	SORT_SUSPENSION, /* `suspended`, which no file has as a column */
+	SORT_LABELS,     /* "my-", which stands for all labels (model/label.h) */
+	SORT_OWN,        /* "x-", which stands for all public values with that prefix */
+};
+
 struct value_type {
 	const char *name;
 	enum value_form form;
@@ -41,6 +49,7 @@ struct value_type {
 	/* A block can have this value, but a number or a routing table entry cannot. */
 	bool is_for_blocks;
 	const char *label; /* the value's name in the web console; may be empty */
+	enum value_sort sort;
 };
 
 struct value {
@@ -67,8 +76,8 @@ struct value_sink {
 };
 
 /*
- * Step through the writable values, in the order of an export's columns. The last one, "x-", stands
- * for all names with that prefix.
+ * Step through the writable values, in the order of an export's columns. The last two, "my-" and
+ * "x-", stand for all names with those prefixes.
  * @param type the previous result, or NULL to get the first.
  * @return NULL after the last.
  */
@@ -77,6 +86,14 @@ const struct value_type *value_type_next(const struct value_type *type);
 /* Find the value that a column heading means. "Caller name", caller_name and CNAM all mean "cnam".
  * @return the name of the value, or `heading` itself if no value matches. */
 const char *value_name_of(const char *heading);
+
+/*
+ * Find the label that a heading means. "My-Account", my_account and "My account" all mean
+ * "my-account". Underscores become hyphens, unless the heading begins with "my-".
+ * @param heading is respelled in place. The result may still be no valid name.
+ * @return false, with the heading unchanged, if it means no label.
+ */
+bool value_respell_label(char *heading);
 
 /*
  * Convert a value as a person types it (doc/reference/attributes.md) to its JSON form.
@@ -118,13 +135,41 @@ value_is_private(const struct value_type *type)
 	return type->group == GROUP_PRIVATE;
 }
 
+/* Whether a type is that of the labels, the only private values that a prefix can have too. */
+static inline bool
+value_is_label(const struct value_type *type)
+{
+	return type->sort == SORT_LABELS;
+}
+
+/* Whether a type stands for all names that begin with its own, as "my-" and "x-" do. */
+static inline bool
+value_is_pattern(const struct value_type *type)
+{
+	return type->sort == SORT_LABELS || type->sort == SORT_OWN;
+}
+
+/* Whether an export always has a column with the name of this type. */
+static inline bool
+value_is_fixed_column(const struct value_type *type)
+{
+	return type->sort == SORT_PLAIN;
+}
+
+/* Whether only a number can have this value, because it is private and no label. */
+static inline bool
+value_needs_subscriber(const struct value_type *type)
+{
+	return value_is_private(type) && !value_is_label(type);
+}
+
 /* Whether it makes sense to remove this value from a block (if is_block) or from a number. It does
  * not for a setting, or for a value that such a name cannot have. */
 static inline bool
 value_is_removable(const struct value_type *type, bool is_block)
 {
 	return type->group != GROUP_SETTINGS &&
-	    !(is_block ? value_is_private(type) : type->is_for_blocks);
+	    !(is_block ? value_needs_subscriber(type) : type->is_for_blocks);
 }
 
 /* Pass the changes for the values of one number or block to a sink.
