@@ -255,6 +255,13 @@ http_parameter(const struct http_call *call, const char *name)
 	return json_string_value(json_object_get(call->exchange->parameters, name));
 }
 
+const char *
+http_parameter_at(const struct http_call *call, const char *name, size_t i)
+{
+	return json_string_value(
+	    json_array_get(json_object_get(call->exchange->parameters, name), i));
+}
+
 /* @return the index of a word in a list, or -1. */
 static int
 list_find(const char *list, const char *word)

@@ -221,6 +221,9 @@ const char *http_header(const struct http_call *call, const char *name);
  * rarely escape the plus sign of a number. */
 const char *http_parameter(const struct http_call *call, const char *name);
 
+/* The i-th value of the query parameter `where`, the only one that may be repeated, or NULL. */
+const char *http_parameter_at(const struct http_call *call, const char *name, size_t i);
+
 /*
  * Read an optional query parameter. The functions differ in what they accept. _flag takes true or
  * false, and _integer a number from min to max. _since and _until take a time or date of RFC 3339,
@@ -496,6 +499,10 @@ void http_list_close(struct http_call *call, enum status status, const struct re
  * @param n_defaults the rows that get their route or routing number from a carrier's default or
  * routing table entry that is not in the list. */
 void http_list_set_skipped(struct http_call *call, uint64_t n_records, uint64_t n_defaults);
+
+/* Add " suspended=N" to the end line of a CSV list. Clients of 1.2 reject such a line, so call this
+ * only if the client has asked for the count. */
+void http_list_set_suspended(struct http_call *call, uint64_t n_rows);
 
 /* --- passing a call on (resume.c) */
 

@@ -133,7 +133,7 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name, const char 
 	if (strcmp(name, "If-Match") == 0)
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "If-Match is a header field, not a parameter");
-	else if (strcmp(name, "format") == 0)
+	else if (strcmp(name, "format") == 0 && !http_list_has(known, name))
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "there is no parameter 'format': for a list as CSV, send the header field "
 		    "'Accept: text/csv'");
@@ -152,7 +152,14 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name, const char 
 		text[0] = '+';
 	if (exchange->parameters == NULL)
 		exchange->parameters = json_object();
-	json_object_set_new(exchange->parameters, name, http_string(text, strlen(text)));
+	json_t *string = http_string(text, strlen(text));
+	json_t *earlier = json_object_get(exchange->parameters, name);
+	if (strcmp(name, "where") != 0)
+		json_object_set_new(exchange->parameters, name, string);
+	else if (earlier == NULL)
+		json_object_set_new(exchange->parameters, name, json_pack("[o]", string));
+	else
+		json_array_append_new(earlier, string);
 	return MHD_YES;
 }
 

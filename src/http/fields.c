@@ -129,6 +129,12 @@ http_accepts(struct http_call *call, const char *type)
 }
 
 bool
+http_prefers(struct http_call *call, const char *preference)
+{
+	return find_preference(http_header_list(call, "Prefer"), preference).specificity == 3;
+}
+
+bool
 http_accepts_gzip(struct http_call *call)
 {
 	const char *list = http_header_list(call, "Accept-Encoding");

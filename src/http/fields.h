@@ -19,6 +19,9 @@ bool http_value_is(const char *value, const char *word);
 /* Whether Accept prefers this media type to JSON. */
 bool http_accepts(struct http_call *call, const char *type);
 
+/* Whether the header field Prefer (RFC 7240) lists this preference. */
+bool http_prefers(struct http_call *call, const char *preference);
+
 /* Whether Accept-Encoding allows gzip. */
 bool http_accepts_gzip(struct http_call *call);
 

@@ -40,6 +40,7 @@ struct http_list {
 	uint64_t flush_ms;
 	uint64_t n_skipped;
 	uint64_t n_defaults;
+	char suspended[sizeof " suspended=" + 20]; /* the last part of the end line, or "" */
 	size_t image_max; /* the list is cut off if the image uses more bytes than this */
 	size_t held_len;
 	uint8_t *held;
@@ -209,8 +210,8 @@ http_list_close(struct http_call *call, enum status status, const struct reason 
 		if (strcmp(list->type, "text/dns") == 0)
 			fputs(";end\n", list->file);
 		else
-			fprintf(list->file, "#end skipped=%" PRIu64 " defaults=%" PRIu64 "\n",
-			    list->n_skipped, list->n_defaults);
+			fprintf(list->file, "#end skipped=%" PRIu64 " defaults=%" PRIu64 "%s\n",
+			    list->n_skipped, list->n_defaults, list->suspended);
 	}
 	(void)fclose(list->file);
 	if (is_streaming(call)) {
@@ -233,4 +234,12 @@ http_list_set_skipped(struct http_call *call, uint64_t n_records, uint64_t n_def
 {
 	call->exchange->list->n_skipped = n_records;
 	call->exchange->list->n_defaults = n_defaults;
+}
+
+void
+http_list_set_suspended(struct http_call *call, uint64_t n_rows)
+{
+	struct http_list *list = call->exchange->list;
+
+	snprintf(list->suspended, sizeof list->suspended, " suspended=%" PRIu64, n_rows);
 }

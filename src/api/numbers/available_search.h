@@ -11,7 +11,7 @@
  * Search for available numbers in `version`, which is the zone as it was at one moment.
  * @param out the result, which is allocated in the call's arena.
  * @param query set its `holder` only if the client may read that carrier's data, because the result
- * reveals which of the carrier's numbers have a port order.
+ * reveals which of the carrier's numbers have a port order or a reservation.
  * @return the same statuses as available_numbers_find.
  */
 MUST_CHECK enum status available_search(struct available_numbers *out, struct http_call *call,

@@ -16,7 +16,7 @@
 
 #include <string.h>
 
-/* The limit on custom columns (x-...). An import must still be able to read the file, so all
+/* The limit on custom columns (x-... and labels). An import must still be able to read the file, so all
  * columns together must stay within FIELDS_MAX. */
 enum { CUSTOM_COLUMNS_MAX = 200 };
 
@@ -63,29 +63,53 @@ exporter_add_column(struct exporter *exporter, const char *name, const struct va
 	    (struct csv_value_column){ .name = name, .type = type != NULL ? type : &plain };
 }
 
-void
-exporter_add_custom_columns(struct exporter *exporter, struct blob rrsets)
-{
-	json_t *values = number_values_json(rrsets);
-	const char *name;
-	json_t *value;
+struct column_search {
+	struct exporter *exporter;
+	const char *prefix; /* of the names that get a column */
+};
 
-	json_object_foreach(values, name, value)
-	{
-		const size_t len = strlen(name);
-		size_t i = exporter->n_columns - exporter->n_custom_columns;
-		if (!text_begins_with(name, "x-") || name[len - 1] == ' ' ||
-		    !utf8_is_text((const uint8_t *)name, len) ||
-		    strchr(name, ';') != NULL) /* an import might take ';' for the separator */
-			continue;
-		while (i < exporter->n_columns && strcmp(exporter->columns[i].name, name) != 0)
-			i++;
-		if (i < exporter->n_columns || exporter->n_custom_columns == CUSTOM_COLUMNS_MAX)
-			continue;
-		exporter_add_column(exporter, arena_copy(&exporter->names, name, len + 1), NULL);
-		exporter->n_custom_columns++;
+static void
+add_custom_column(void *arg, struct blob name, struct blob text, bool is_listed)
+{
+	const struct column_search *search = arg;
+	struct exporter *exporter = search->exporter;
+	const size_t prefix_len = strlen(search->prefix);
+
+	(void)text;
+	(void)is_listed;
+	if (name.len < prefix_len || memcmp(name.data, search->prefix, prefix_len) != 0 ||
+	    exporter->n_custom_columns == CUSTOM_COLUMNS_MAX)
+		return;
+	for (size_t i = exporter->n_columns - exporter->n_custom_columns; i < exporter->n_columns;
+	    i++) {
+		if (blob_is(name, exporter->columns[i].name))
+			return;
 	}
-	json_decref(values);
+	/* An import might take ';' for the separator. */
+	if (name.data[name.len - 1] == ' ' || !utf8_is_text(name.data, name.len) ||
+	    memchr(name.data, ';', name.len) != NULL)
+		return;
+	exporter_add_column(
+	    exporter, value_copy_text(&exporter->names, name), value_type_find(search->prefix));
+	exporter->n_custom_columns++;
+}
+
+static bool
+has_no_attributes(void *arg, const struct rrset *rrset)
+{
+	(void)arg;
+	return rrset->type != TYPE_TXT;
+}
+
+void
+exporter_add_custom_columns(struct exporter *exporter, struct blob records, struct blob whois)
+{
+	struct column_search search = { exporter, attribute_name(ATTRIBUTE_OWN) };
+	const struct text_visitor visitor = { add_custom_column, &search, has_no_attributes };
+
+	number_each_text(records, &visitor);
+	search.prefix = attribute_name(ATTRIBUTE_LABEL);
+	number_each_text(whois, &visitor);
 }
 
 void

@@ -30,7 +30,7 @@ struct exporter {
 	struct csv_value_column columns[FIELDS_MAX];
 	size_t name_lens[FIELDS_MAX];
 	size_t n_columns;
-	size_t n_custom_columns; /* how many are custom columns (x-...), which come last */
+	size_t n_custom_columns; /* how many are x-... or labels, which come last */
 	struct arena names;      /* holds the names of the custom columns */
 	struct arena arena;      /* for one row */
 	struct blob records[2];  /* those of the row: public ones, and subscriber data */
@@ -51,10 +51,10 @@ void exporter_fini(struct exporter *exporter);
 void exporter_add_column(
     struct exporter *exporter, const char *name, const struct value_type *type);
 
-/* Add a column for each custom value (x-...) in the records, unless it has one already, up to
+/* Add a column for each public x-... and each label of a row, unless it has one already, up to
  * CUSTOM_COLUMNS_MAX. A name that an import could misread, such as one with ";", gets no column.
  * Call this only after all other columns have been added. */
-void exporter_add_custom_columns(struct exporter *exporter, struct blob rrsets);
+void exporter_add_custom_columns(struct exporter *exporter, struct blob records, struct blob whois);
 
 /* Write the names of the columns.
  * @param first the name of the first column, which has the numbers or prefixes. */

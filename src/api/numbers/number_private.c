@@ -8,6 +8,7 @@
 
 #include "api/history/history.h"
 #include "api/history/last_port.h"
+#include "api/numbers/holder_view.h"
 #include "api/routes.h"
 #include "base/sys/clock.h"
 #include "model/last_release.h"
@@ -49,6 +50,14 @@ static enum status
 source_get(void *service, struct blob owner, struct arena *arena, struct node *out)
 {
 	return service_get(service, owner, arena, out);
+}
+
+struct holder_source
+holder_source_make(
+    struct http_call *call, const struct image_version *version, const struct private_table *table)
+{
+	return (
+	    struct holder_source){ version, table, { .arg = call->service, .get = source_get } };
 }
 
 enum status
@@ -107,24 +116,21 @@ get_records(
 }
 
 enum status
-number_add_private(struct json_text *number, struct etag_private *out, struct http_call *call,
-    struct arena *arena, const struct image_version *version, const struct number_facts *facts)
+number_read_private(struct number_private *out, struct http_call *call, struct arena *arena,
+    const struct number_facts *facts)
 {
 	const struct subject subject = facts->subject;
 	const bool is_subscriber = call->caller == CALLER_SUBSCRIBER;
 	const struct owner public = subject_owner(subject, "", "");
-	struct owner owner = subject_owner(subject, "", "w");
-	struct pin_record pin;
+	struct owner owner;
 	struct whois whois;
 
 	if (is_subscriber && (subject.is_block || tn_compare(subject.tn, call->subscriber) != 0))
 		return ERR_REFUSED;
 	/* Read the holder last. If the number is ported between the reads, the check below then
 	 * uses the new holder, and the old one cannot see the new data. */
-	enum status status = get_records(&out->whois, call, arena, &owner);
 	pin_owner(&owner, owner_blob(&public));
-	if (status == OK)
-		status = get_records(&out->pin, call, arena, &owner);
+	enum status status = get_records(&out->records.pin, call, arena, &owner);
 	if (status == OK)
 		status = number_whois_of(&whois,
 		    &(struct whois_source){ .arg = call->service, .get = source_get }, arena,
@@ -133,20 +139,33 @@ number_add_private(struct json_text *number, struct etag_private *out, struct ht
 		return status;
 	if (!is_subscriber && !number_may_read(call, whois.holder))
 		return ERR_REFUSED;
-	/* A subscriber must not see the value `note`. Omit it from the input of the entity tag too,
-	 * or the subscriber could use the tag to test guesses of the note. */
-	if (is_subscriber) {
-		whois.rrsets = attribute_omit_holder_only(arena, whois.rrsets);
-		out->whois = attribute_omit_holder_only(arena, out->whois);
-	}
-	if (facts->state->status == NUMBER_AGING && whois.holder[0] != '\0')
-		number_add_carrier(number, "last_carrier", version, blob_of_text(whois.holder));
-	if (subject.is_block || (whois.holder[0] == '\0' && whois.rrsets.len == 0))
+	memcpy(out->holder, whois.holder, OCN_TEXT);
+	/* A subscriber must not see the holder's note and labels. Omit them from the input of the
+	 * entity tag too, or the subscriber could use the tag to test guesses. */
+	out->records.whois =
+	    is_subscriber ? attribute_omit_holder_only(arena, whois.rrsets) : whois.rrsets;
+	if (!subject.is_block || !facts->state->stored.is_parked)
 		return OK;
-	json_text_members(number, number_private_json(whois.rrsets));
-	json_text_bool(number, "has_pin", pin_read(&pin, out->pin) == OK);
-	json_text_value(number, "port_code", number_describe_code(subject, out->pin));
-	return OK;
+	owner = subject_owner(subject, "", "w"); /* only the entity tag reads these parked routes */
+	return get_records(&out->records.whois, call, arena, &owner);
+}
+
+void
+number_add_private(struct json_text *number, const struct number_private *private,
+    const struct image_version *version, const struct number_facts *facts)
+{
+	const struct subject subject = facts->subject;
+	const struct blob whois = facts->view != NULL ? facts->view->whois : private->records.whois;
+	struct pin_record pin;
+
+	if (facts->state->status == NUMBER_AGING && private->holder[0] != '\0')
+		number_add_carrier(number, "last_carrier", version, blob_of_text(private->holder));
+	if (whois.len > 0)
+		json_text_members(number, number_private_json(whois));
+	if (subject.is_block || (private->holder[0] == '\0' && whois.len == 0))
+		return;
+	json_text_bool(number, "has_pin", pin_read(&pin, private->records.pin) == OK);
+	json_text_value(number, "port_code", number_describe_code(subject, private->records.pin));
 }
 
 /* --- the last release */
@@ -226,7 +245,35 @@ add_last_port(struct json_text *out, struct http_call *call, const struct number
 
 /* --- routes */
 
-/* Add the members that need credentials.
+/* Describe a number whose private records the client may read. */
+static enum status
+describe_private(struct json_text *number, const struct number_private *private,
+    struct http_call *call, const struct image_version *version, struct number_facts facts)
+{
+	struct holder_view view = {
+		.subject = facts.subject, .state = *facts.state, .answer = *facts.answer
+	};
+	struct private_table table = { .n = 0 };
+	const struct holder_source source = holder_source_make(call, version, &table);
+	enum status status = OK;
+
+	if (call->caller != CALLER_SUBSCRIBER) {
+		if (private->holder[0] != '\0')
+			status = private_table_load_above(
+			    &table, call, private->holder, view.subject.tn);
+		if (status == OK)
+			status = holder_view_complete(
+			    &view, private->holder, private->records.whois, &source, &call->arena);
+		facts = holder_view_facts(&view);
+	}
+	if (status != OK)
+		return status;
+	number_describe(number, &call->arena, version, &facts);
+	number_add_private(number, private, version, &facts);
+	return OK;
+}
+
+/* Describe a number with the members that need credentials.
  * @param etag is replaced if the client may see the private values. */
 static enum status
 add_restricted(struct json_text *number, char etag[ETAG_TEXT], struct http_call *call,
@@ -234,18 +281,23 @@ add_restricted(struct json_text *number, char etag[ETAG_TEXT], struct http_call 
 {
 	const struct owner owner = subject_owner(call->subject, "", "");
 	char domain[NAME_TEXT_MAX];
-	struct etag_private private;
+	struct number_private private;
 	const struct dname *apex = &call->serving->apex;
 	struct dname name;
 
+	enum status status = number_read_private(&private, call, &call->arena, facts);
+	if (status == OK) {
+		(void)etag_format(
+		    etag, facts->answer, facts->state->stored.skips_table, &private.records);
+		status = describe_private(number, &private, call, version, *facts);
+	} else if (status == ERR_REFUSED) {
+		number_describe(number, &call->arena, version, facts);
+		status = OK;
+	}
+	if (status != OK)
+		return status;
 	if (owner_to_dname(&name, owner_blob(&owner), apex) == OK)
 		json_text_string(number, "domain", dname_format(domain, sizeof domain, &name));
-	enum status status =
-	    number_add_private(number, &private, call, &call->arena, version, facts);
-	if (status == OK)
-		(void)etag_format(etag, facts->answer, facts->state->stored.skips_table, &private);
-	else if (status != ERR_REFUSED)
-		return status;
 	return call->caller == CALLER_SUBSCRIBER ? OK : add_last_release(number, call, facts);
 }
 

@@ -33,9 +33,9 @@ edit_select(struct number_edit *edit, struct range range, const char *field)
 
 	if (!http_authorize_range(call, range))
 		return false;
-	if (edit->is_for_port && !http_block_to_range(call, &range))
+	if (edit->expands_blocks && !http_block_to_range(call, &range))
 		return false;
-	if (edit->is_for_port && range.is_block)
+	if (edit->expands_blocks && range.is_block)
 		return http_refuse(call, 422, ERROR_CODE_LENGTH, field,
 		    "the numbers of %s do not have one known length: name them, or their range "
 		    "FIRST..LAST",

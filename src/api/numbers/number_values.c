@@ -8,6 +8,7 @@
 #include "api/routes.h"
 #include "csv/values.h"
 #include "dns/rdata.h"
+#include "model/attribute.h"
 
 #include <string.h>
 
@@ -54,6 +55,7 @@ add_change(struct value_sink *sink, struct request_rr rr)
 	edit_add(group->edit,
 	    (struct edit_record){ .section = SECTION_UPDATE,
 		.top = sink->value->is_private ? "w" : NULL,
+		.is_label = attribute_find(blob_of_text(sink->value->name)) == ATTRIBUTE_LABEL,
 		.type = rr.type,
 		.rclass = rr.rclass,
 		.ttl = rr.rclass == CLASS_IN ? group->edit->ttl : 0,
@@ -212,7 +214,8 @@ edit_count_values(const struct number_edit *edit)
 	{
 		const struct value_type *type = value_type_find(name);
 		counts.n_all += type != NULL || http_list_has(VALUES_MEMBERS, name);
-		counts.n_public += type != NULL && type->group == GROUP_PUBLIC;
+		counts.n_in_table +=
+		    type != NULL && (type->group == GROUP_PUBLIC || value_is_label(type));
 	}
 	return counts;
 }

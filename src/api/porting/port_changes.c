@@ -80,7 +80,7 @@ http_create_code(struct http_call *call)
 
 	if (edit == NULL)
 		return;
-	edit->is_for_port = true;
+	edit->expands_blocks = true;
 	if (!edit_read_numbers(edit) || !http_unpack(call, "{s?I}", "hours", &hours))
 		return;
 	const char *ocn = edit_read_ocn(edit, "/for", "");
@@ -124,7 +124,7 @@ http_cancel_code(struct http_call *call)
 
 	if (edit == NULL || !http_read_range(call, call->args[0], NULL, &range))
 		return;
-	edit->is_for_port = true;
+	edit->expands_blocks = true;
 	edit_select_none(edit);
 	if (!edit_select(edit, range, NULL))
 		return;
@@ -336,7 +336,7 @@ http_port(struct http_call *call)
 
 	if (edit == NULL)
 		return;
-	edit->is_for_port = true;
+	edit->expands_blocks = true;
 	if (!edit_read_numbers(edit) || (to = edit_add_holder(edit, "/to")) == NULL ||
 	    !read_terms(call, order) || !add_proof(edit) || !add_losing_carrier(edit) ||
 	    !edit_add_set(edit) || !edit_expand(edit))

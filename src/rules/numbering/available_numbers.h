@@ -47,6 +47,10 @@ struct available_numbers_query {
 	 * that block's unused numbers: those that are not assigned, aging or in a port order. It
 	 * also skips the longer prefixes for which the carrier's routing table has an entry. */
 	const char *holder;
+	/* Whether the holder has reserved a number that begins with these digits, in which case they
+	 * are no result. This pointer may be NULL. */
+	bool (*has_reservation)(void *arg, struct tn prefix);
+	void *arg;
 	struct tn after;  /* to continue a search, its `last`; otherwise empty */
 	size_t steps_max; /* limits the search, in steps of about a microsecond; 0 for no limit */
 };

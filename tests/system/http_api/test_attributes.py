@@ -50,7 +50,7 @@ class Attributes(unittest.TestCase):
 
     def test_contract_has_every_value(self):
         fields = self.client.get("/v1/registry")["fields"]
-        del fields["x-"]
+        del fields["x-"], fields["my-"]
         for schema, side in ("PublicValues", "public"), ("PrivateValues", "private"):
             self.assertEqual(writable(schema), {name for name in fields if fields[name][side]})
         for schema, place in ("Pool", "AT_POOL"), ("Carrier", "AT_OCN"):
