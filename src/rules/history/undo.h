@@ -15,8 +15,9 @@
  * numbers.
  *
  * Only the carrier that acted and the authority may undo an action. If a name has changed since the
- * action, _undo.N is refused, whereas _undo.Z skips that name. If the authority forces the undo,
- * the later changes are reverted too. A name that has already been undone is skipped. If somebody
+ * action, _undo.N is refused, whereas _undo.Z skips that name. If the action only changed values,
+ * an edit of other values does not count, and stays (undo_values.h). If the authority forces the
+ * undo, the later changes are reverted too. A name that has already been undone is skipped. If somebody
  * has edited the name after that undo, it counts as changed, even if the edit brought back the
  * action's values.
  *

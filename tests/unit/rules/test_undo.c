@@ -173,6 +173,7 @@ TEST(undo__changed_since__refused_unless_forced, FIXTURE)
 	set(fixture, "3.2.1", "cnam=NEW");
 	size_t slot = fixture->n_slots;
 	set(fixture, "3.2.1", "x-note=later");
+	set(fixture, "3.2.1", "cnam=LATER");
 	undo(fixture, "_undo.3.2.1", slot);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_UNDO);
 	fixture_as_authority(fixture);
@@ -740,6 +741,262 @@ TEST(undo__release__pin_stays, FIXTURE)
 	undo(fixture, "_undo.3.2.1", fixture->n_slots);
 	fixture_done(fixture);
 	assert_true(fixture_has_pin(fixture, "3.2.1"));
+}
+
+/* --- a change of values, and later changes of other values */
+
+static struct blob
+route_to(struct fixture *fixture, unsigned preference, const char *host)
+{
+	char regexp[64];
+
+	snprintf(regexp, sizeof regexp, "!^.*$!sip:123@%s!", host);
+	return fixture_naptr(fixture, preference, "E2U+sip", regexp);
+}
+
+/* Set the value `route`. @return the slot. */
+static size_t
+reroute(struct fixture *fixture, const char *name, const char *host)
+{
+	fixture_delete(fixture, name, TYPE_TXT, fixture_txt(fixture, "route"));
+	fixture_add(fixture, name, TYPE_NAPTR, route_to(fixture, 10, host));
+	fixture_done(fixture);
+	return fixture->n_slots;
+}
+
+static bool
+has_route(struct fixture *fixture, const char *name, const char *host)
+{
+	return fixture_has(fixture, name, TYPE_NAPTR, route_to(fixture, 10, host));
+}
+
+static void
+unset(struct fixture *fixture, const char *name, const char *text)
+{
+	fixture_delete(fixture, name, TYPE_TXT, fixture_txt(fixture, text));
+	fixture_done(fixture);
+}
+
+/* Undo a whole action, which has changed one name. */
+static void
+expect_undo(struct fixture *fixture, size_t slot, enum undo_result result)
+{
+	undo(fixture, "_undo", slot);
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.undone[result], 1);
+	assert_int_equal(fixture->out.transaction.n_changes > 0, result == UNDO_CHANGED);
+}
+
+static struct numbering
+numbering_at(struct fixture *fixture, const char *name)
+{
+	return numbering_in(
+	    fake_view_get(&fixture->fake, fixture_owner(fixture, name)).rrsets, false);
+}
+
+TEST(undo_values__other_values_changed_since__they_stay, FIXTURE)
+{
+	fixture_add_txt(fixture, "3.2.1.w", "zip=10027");
+	const size_t slot = reroute(fixture, "3.2.1", "wrong.test");
+	set(fixture, "3.2.1.w", "note=later");
+	set(fixture, "3.2.1", "lrn=+1250");
+	unset(fixture, "3.2.1", "cnam=ACME");
+	fixture_set_pin(fixture, "3.2.1", 8);
+	fixture_done(fixture);
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 2);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lrn=+1250"));
+	assert_false(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "note=later"));
+	assert_false(fixture_has_txt(fixture, "3.2.1.w", "zip=10027"));
+	assert_true(fixture_has_pin(fixture, "3.2.1"));
+	/* a second run has nothing to do, and the undo can be undone */
+	const size_t undo_slot = fixture->n_slots;
+	expect_undo(fixture, slot, UNDO_UNCHANGED);
+	set(fixture, "3.2.1.w", "note=last");
+	expect_undo(fixture, undo_slot, UNDO_CHANGED);
+	assert_true(has_route(fixture, "3.2.1", "wrong.test"));
+}
+
+/* The backup would otherwise fail over from a route that it was not meant for. */
+TEST(undo_values__backup_added_since__route_stays, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR, route_to(fixture, 20, "backup.test"));
+	fixture_done(fixture);
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+TEST(undo_values__one_of_two_changed_since__both_stay, FIXTURE)
+{
+	fixture_add_txt(fixture, "3.2.1", "cnam=NEW");
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+	set(fixture, "3.2.1", "cnam=ACME");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+TEST(undo_values__new_subscriber_since__refused, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+
+	set(fixture, "3.2.1.w", "assignee=Jo Smith");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+/* The next customer is on the same host, and may even have the same records. */
+TEST(undo_values__released_and_assigned_since__refused, FIXTURE)
+{
+	(void)force(fixture, "12._pool", "aging=0");
+	fixture_as(fixture, "1510");
+	(void)reroute(fixture, "7.5.2.1", "old.test");
+	const size_t slot = reroute(fixture, "7.5.2.1", "new.test");
+	set(fixture, "7.5.2.1", "status=released");
+	(void)reroute(fixture, "7.5.2.1", "new.test");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	set(fixture, "7.5.2.1.w", "note=later");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+TEST(undo_values__release_since__no_obstacle_once_undone, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+
+	set(fixture, "3.2.1.w", "note=later");
+	set(fixture, "3.2.1", "status=released");
+	const size_t release = fixture->n_slots;
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	set(fixture, "_undo", fixture_action(fixture, release));
+	expect_undo(fixture, slot, UNDO_CHANGED);
+}
+
+TEST(undo_values__earlier_subscriber__gets_no_later_pin_or_contact, FIXTURE)
+{
+	fixture_as_authority(fixture);
+	const size_t slot = force(fixture, "3.2.1.w", "assignee=Bob");
+	set(fixture, "3.2.1.w", "note=later");
+	set(fixture, "3.2.1.w", "contact=bob@mail.test");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	unset(fixture, "3.2.1.w", "contact=bob@mail.test");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Jo"));
+
+	const size_t again = force(fixture, "3.2.1.w", "assignee=Bob");
+	fixture_set_pin(fixture, "3.2.1", 8);
+	fixture_done(fixture);
+	expect_undo(fixture, again, UNDO_REFUSED);
+}
+
+TEST(undo_values__pin_of_the_action__voided_unless_replaced, FIXTURE)
+{
+	for (uint8_t i = 8; i < 10; i++) {
+		fixture_set_pin(fixture, "3.2.1", i);
+		fixture_done(fixture);
+	}
+	const size_t slot = fixture->n_slots;
+	set(fixture, "3.2.1.w", "note=later");
+	expect_undo(fixture, slot - 1, UNDO_REFUSED);
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_false(fixture_has_pin(fixture, "3.2.1"));
+}
+
+/* Whoever sets a value again after its undo means it. */
+TEST(undo_values__set_again_after_undo__refused, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+
+	set(fixture, "3.2.1", "cnam=LATER");
+	set(fixture, "_undo.3.2.1", "last");
+	set(fixture, "3.2.1.w", "note=later");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	(void)reroute(fixture, "3.2.1", "new.test");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+/* One frozen number must not fail the undo of all others. */
+TEST(undo_values__frozen_since__skipped_for_its_carrier, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+
+	(void)force(fixture, "3.2.1", "frozen=yes");
+	fixture_as(fixture, "1510");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	fixture_as_authority(fixture);
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "frozen=yes"));
+}
+
+TEST(undo_values__inherit__is_a_value, FIXTURE)
+{
+	set(fixture, "7.5.2.1", "cnam=A");
+	set(fixture, "7.5.2.1", "cnam=B");
+	set(fixture, "7.5.2.1", "inherit=defaults");
+	const size_t slot = fixture->n_slots;
+	expect_undo(fixture, slot - 1, UNDO_CHANGED);
+	assert_true(numbering_at(fixture, "7.5.2.1").skips_table);
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_false(numbering_at(fixture, "7.5.2.1").skips_table);
+	assert_true(fixture_has_txt(fixture, "7.5.2.1", "cnam=A"));
+}
+
+TEST(undo_values__entry__comes_and_goes_with_its_values, FIXTURE)
+{
+	const char *entry = "1510._route.5.2.1";
+	const size_t first = reroute(fixture, "*.5.2.1", "a.test");
+
+	set(fixture, "*.5.2.1", "cnam=LATER");
+	const size_t second = fixture->n_slots;
+	expect_undo(fixture, first, UNDO_CHANGED);
+	assert_int_equal(fixture_count(fixture, entry, TYPE_NAPTR), 0);
+	assert_true(fixture_has_txt(fixture, entry, "cnam=LATER"));
+	const size_t third = fixture->n_slots;
+	expect_undo(fixture, second, UNDO_CHANGED);
+	assert_true(fixture_is_empty(fixture, entry));
+	expect_undo(fixture, third, UNDO_CHANGED);
+	assert_true(has_route(fixture, entry, "a.test"));
+	assert_true(fixture_has_txt(fixture, entry, "ocn=1510"));
+}
+
+TEST(undo_values__assignment__still_stopped_by_any_edit, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "7.5.2.1", "a.test");
+
+	set(fixture, "7.5.2.1.w", "note=later");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+/* The assignment stays, so it must not lose the route that the same import gave it. */
+TEST(undo_values__part_after_the_assignment__stays_too, FIXTURE)
+{
+	char text[64];
+
+	import(fixture, "7.5.2.1", "cnam=A");
+	import(fixture, "7.5.2.1", "lrn=+1250");
+	snprintf(text, sizeof text, "%s %zu", fixture_action(fixture, fixture->n_slots),
+	    fixture->n_slots);
+	set(fixture, "7.5.2.1.w", "note=later");
+	set(fixture, "_undo", text);
+	assert_int_equal(fixture->out.undone[UNDO_REFUSED], 1);
+}
+
+TEST(undo_values__beyond_the_limit_of_a_name__refused, FIXTURE)
+{
+	char text[256];
+	size_t slot = 0;
+
+	for (unsigned round = 0; round < 2; round++) {
+		for (unsigned i = 0; i < 3; i++) {
+			snprintf(text, sizeof text, "x-%u%u=%0240u", round, i, 0u);
+			set(fixture, "3.2.1.w", text);
+		}
+		if (round > 0)
+			break;
+		fixture_delete_name(fixture, "3.2.1.w");
+		set(fixture, "3.2.1.w", "assignee=Jo");
+		slot = fixture->n_slots;
+	}
+	expect_undo(fixture, slot, UNDO_REFUSED);
 }
 
 TEST_MAIN(NULL, NULL)
