@@ -13,7 +13,7 @@
 #include "base/encoding.h"
 #include "base/text.h"
 #include "dns/rdata.h"
-#include "model/account.h"
+#include "model/private_type.h"
 #include "model/failed_attempts.h"
 #include "model/key.h"
 #include "model/pin.h"
@@ -44,7 +44,7 @@ static bool
 belongs_to(struct blob owner, struct blob number)
 {
 	static const size_t w_len = 2; /* the label "w" */
-	struct owner pin;
+	struct owner space;
 
 	if (number.len == 0)
 		return true;
@@ -52,11 +52,13 @@ belongs_to(struct blob owner, struct blob number)
 	case SCOPE_PUBLIC:
 		return owner_is_at_or_below(owner, number);
 	case SCOPE_WHOIS:
+		if (name_classify(owner).kind == NAME_WHOIS_ENTRY)
+			return owner_is_at_or_below(subject_name(&space, owner), number);
 		return owner_is_at_or_below(
 		    (struct blob){ owner.data + w_len, owner.len - w_len }, number);
 	case SCOPE_PRIVATE:
-		pin_owner(&pin, number);
-		return owner_compare(owner, owner_blob(&pin)) == 0;
+		pin_owner(&space, number);
+		return owner_compare(owner, owner_blob(&space)) == 0;
 	case SCOPE_UPDATE_ONLY:
 		break;
 	}
@@ -120,6 +122,21 @@ is_tick(struct arena *arena, const struct transaction *transaction)
 	    signing_is_tick(arena, change->removed, change->added);
 }
 
+static bool
+is_bookkeeping(const struct record *record, const void *unused)
+{
+	(void)unused;
+	return record->type == TYPE_ACCOUNT_RECORD || record->type == TYPE_PARKED_ROUTES;
+}
+
+/* Return whois data without its account, and with any parked routes as ordinary records. */
+static struct blob
+readable_whois(struct arena *arena, struct blob whois)
+{
+	return history_values_with_parked(
+	    arena, rrsets_omit(arena, whois, is_bookkeeping, NULL), whois);
+}
+
 /* Remove from a change what the reader must not see. @return false: nothing is left to show. */
 static bool
 hide_secrets(struct arena *arena, struct name_change *change)
@@ -134,8 +151,10 @@ hide_secrets(struct arena *arena, struct name_change *change)
 		change->added = without_secret(change->added);
 		return true;
 	}
-	change->removed = account_hide(change->removed);
-	change->added = account_hide(change->added);
+	if (owner_scope(change->owner) == SCOPE_WHOIS) {
+		change->removed = readable_whois(arena, change->removed);
+		change->added = readable_whois(arena, change->added);
+	}
 	return change->removed.len + change->added.len > 0;
 }
 

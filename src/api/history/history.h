@@ -61,6 +61,18 @@ struct history_values {
 void history_values_add(
     struct history_values *values, json_t *event, const struct event_item *item);
 
+/* Return `rrsets` together with the routes that are parked in whois data, if there are any. */
+struct blob history_values_with_parked(struct arena *arena, struct blob rrsets, struct blob whois);
+
+/* Turn the changes of a number's public and whois names into those that its holder has made. The
+ * routes that a suspension parks count as public, and its stand-in is left out
+ * (model/suspension.h). */
+void history_values_unpark(struct arena *arena, struct name_change *own, struct name_change whois);
+
+/* Describe records of whois data or of a private table, as number_values_json does, but with
+ * the API's names for a reservation. The result is never NULL. */
+json_t *history_values_private(struct blob rrsets);
+
 /* Find whom to notify of an event, from the list of recipients in the event's transaction.
  * @param out valid until `values` reads another event.
  * @return false if the changeset has been deleted, or had no space for this number's recipients. */

@@ -86,6 +86,37 @@ applies_to(const struct history_event *event, struct subject subject)
 	    tn_compare(event->number, tn_prefix(subject.tn, n)) == 0;
 }
 
+/* Copy the words of an event `changed`, except the names of values that are the holder's own
+ * business, such as its labels. @param out at least words.len + 1 bytes. */
+static void
+copy_shared_words(char *out, struct blob words)
+{
+	size_t len = 0;
+
+	for (size_t first = 0, i = 0; words.len > 0 && i <= words.len; i++) {
+		if (i < words.len && words.data[i] != ',')
+			continue;
+		const struct blob word = { words.data + first, i - first };
+		first = i + 1;
+		if (attribute_has(attribute_find(word), HOLDER_ONLY))
+			continue;
+		if (len > 0)
+			out[len++] = ',';
+		memcpy(out + len, word.data, word.len);
+		len += word.len;
+	}
+	out[len] = '\0';
+}
+
+/* An event `changed` may also go to the holder of the enclosing block, which is its `from`. */
+static bool
+sees_holder_only(const struct event_query *query, const struct history_event *event)
+{
+	if (query->is_authority)
+		return !query->is_for_notices;
+	return query->ocn[0] != '\0' && strcmp(query->ocn, event->to) == 0;
+}
+
 static bool
 is_visible(const struct reading *reading, const struct history_entry *entry,
     const struct history_event *event)
@@ -96,8 +127,12 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 		return query->is_authority || history_event_concerns(event, query->ocn);
 	if (event->is_block || !applies_to(event, query->number))
 		return false;
-	if (event->kind == EVENT_CHANGED && blob_is(event->detail, attribute_name(ATTRIBUTE_NOTE)))
-		return false;
+	if (event->kind == EVENT_CHANGED && event->detail.len > 0) {
+		char words[UINT8_MAX + 1];
+		copy_shared_words(words, event->detail);
+		if (words[0] == '\0')
+			return false;
+	}
 	/* Hide the steps of port orders in the transaction that brought the number to its holder.
 	 * They would show whose order that port has superseded. The new holder must not learn that,
 	 * but could set a PIN and sign in as the subscriber. */
@@ -155,23 +190,6 @@ copy_text(char *out, struct blob text)
 	out[text.len] = '\0';
 }
 
-/* Remove a word from a comma-separated list that also has other words. */
-static void
-remove_word(char *list, const char *word)
-{
-	for (char *at = list; *at != '\0';) {
-		const size_t len = strcspn(at, ",");
-		char *next = at + len + (at[len] == ',');
-		if (blob_is((struct blob){ (const uint8_t *)at, len }, word)) {
-			if (*next == '\0' && at != list)
-				at--; /* the comma before the last word */
-			memmove(at, next, strlen(next) + 1);
-			return;
-		}
-		at = next;
-	}
-}
-
 /* Put an event into the unused part of the page. That part serves as a ring buffer, so that a scan
  * for the newest events keeps the last ones that it finds. */
 static struct event_item *
@@ -187,8 +205,9 @@ store_item(
 	item->event = *event;
 	item->n_more = 0;
 	copy_text(item->detail, event->detail);
-	if (event->kind == EVENT_CHANGED && is_subscriber(reading->query))
-		remove_word(item->detail, attribute_name(ATTRIBUTE_NOTE));
+	item->shows_holder_only = sees_holder_only(reading->query, event);
+	if (event->kind == EVENT_CHANGED && !item->shows_holder_only)
+		copy_shared_words(item->detail, event->detail);
 	copy_text(item->order, event->order);
 	owner_set(&item->owner, event->owner);
 	copy_text(item->proposer, entry->proposer);

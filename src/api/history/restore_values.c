@@ -81,15 +81,29 @@ gains_or_loses_holder(const json_t *changes)
 	    json_object_get(changes, attribute_name(ATTRIBUTE_AGING_UNTIL)) != NULL;
 }
 
-json_t *
-restore_subscriber_changes(const struct damaged *name)
+/* Return the difference at a number's whois name, or at the private half of an entry. */
+static struct name_change
+private_damage(const struct damaged *name)
 {
-	if (name_classify(name->owner).kind != NAME_NUMBER)
-		return json_object();
-	const struct owner whois = owner_join(whois_subtree, name->owner);
-	const struct name_change net = damage_at(name, owner_blob(&whois));
+	const struct name_class class = name_classify(name->owner);
+	struct owner owner;
+
+	if (class.kind == NAME_ENTRY)
+		owner = whois_entry_owner(class.tn, blob_of_text(class.ocn));
+	else if (name_is_subject(class.kind))
+		owner = owner_join(whois_subtree, name->owner);
+	else
+		return (struct name_change){ .owner.len = 0 };
+	struct name_change net = damage_at(name, owner_blob(&owner));
+	net.owner = (struct blob){ .len = 0 }; /* it may point to `owner` */
+	return net;
+}
+
+static json_t *
+private_changes(struct name_change net)
+{
 	json_t *changes =
-	    http_changes(number_values_json(net.added), number_values_json(net.removed));
+	    http_changes(history_values_private(net.added), history_values_private(net.removed));
 	json_t *notes = json_object_get(changes, attribute_name(ATTRIBUTE_NOTE));
 
 	/* Hide the text of a note, as the history does. */
@@ -100,11 +114,34 @@ restore_subscriber_changes(const struct damaged *name)
 }
 
 json_t *
+restore_subscriber_changes(const struct damaged *name)
+{
+	if (name_classify(name->owner).kind != NAME_NUMBER)
+		return json_object();
+	json_t *changes = private_changes(private_damage(name));
+	const char *field;
+	json_t *pair;
+	void *next;
+
+	/* A note may be about the subscriber, but labels and a suspension are not personal. */
+	json_object_foreach_safe(changes, next, field, pair)
+	{
+		const enum attribute_id id = attribute_find(blob_of_text(field));
+		if (id != ATTRIBUTE_NOTE && attribute_has(id, HOLDER_ONLY))
+			json_object_del(changes, field);
+	}
+	return changes;
+}
+
+json_t *
 restore_changes(const struct damaged *name)
 {
-	const struct name_change net = damage_at(name, name->owner);
+	struct name_change net = damage_at(name, name->owner);
+	struct arena arena;
 	json_t *changes;
 
+	arena_init(&arena);
+	history_values_unpark(&arena, &net, private_damage(name));
 	if (damage_kind_of(name->owner) == DAMAGE_SETTING)
 		changes = setting_changes(name->owner, net.added, net.removed);
 	else
@@ -115,8 +152,9 @@ restore_changes(const struct damaged *name)
 	if (damage_kind_of(name->owner) == DAMAGE_ENTRY)
 		/* The OCN of a routing table entry only says whose table it is in. */
 		json_object_del(changes, "ocn");
-	json_object_update_new(changes, restore_subscriber_changes(name));
+	json_object_update_new(changes, private_changes(private_damage(name)));
 	add_ttl(changes, net);
+	arena_fini(&arena);
 	if ((name->since.locks & RESTORE_LOCK) != 0 && !damage_is_newly_held(name))
 		json_object_del(changes, attribute_name(ATTRIBUTE_LOCK));
 	if ((name->since.locks & RESTORE_FREEZE) != 0 && !damage_is_newly_held(name))
