@@ -82,7 +82,8 @@ look_up(void *arg)
 		.exists = source_exists,
 	};
 
-	job->status = whois_find(&job->whois, &job->arena, &source, owner_blob(&job->owner));
+	job->status =
+	    whois_find_queried(&job->whois, &job->arena, &source, owner_blob(&job->owner));
 	net_post(job->ticket);
 }
 

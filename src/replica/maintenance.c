@@ -31,5 +31,10 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	status = aging_expiry_next(&engine->aging_expiry, machine, &own);
 	if (own != NULL)
 		queue_append(out, own);
+	if (status != OK)
+		return status;
+	status = quote_sweep_next(&engine->quote_sweep, machine, now_ms, &own);
+	if (own != NULL)
+		queue_append(out, own);
 	return status;
 }

@@ -3,6 +3,7 @@
 
 #include "dns/rdata.h"
 #include "model/backup_route.h"
+#include "model/label.h"
 #include "model/pin.h"
 #include "model/subscriber_name.h"
 #include "rules/numbering/holder.h"
@@ -39,6 +40,10 @@ name_of_personal(const struct validation *validation, uint16_t type, struct blob
 	if (type == TYPE_LOC ||
 	    (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_LOCATION, &value)))
 		return "location";
+	if (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_SUSPENDED, &value))
+		return "suspension";
+	if (record_is_label(type, rdata))
+		return "labels";
 	return record_is_backup(type, rdata) ? "backup route" : NULL;
 }
 

@@ -3,6 +3,7 @@
 
 #include "rules/numbering/holder.h"
 #include "rules/numbering/prefix_walk.h"
+#include "rules/stock/private_table.h"
 
 /* A customer's entry covers up to 10,000 numbers. This bounds the walk below an entry. */
 enum { RANGE_DIGITS_MAX = 4 };
@@ -55,7 +56,12 @@ expire_entry(struct validation *validation, struct tn prefix, struct blob ocn)
 		return status;
 	entry->scratch.is_range_checked = true;
 	status = is_deserted(&is_over, validation, entry);
-	if (status == OK && is_over)
+	if (status != OK || !is_over)
+		return status;
+	write_set_clear(&validation->write_set, entry);
+	/* The next customer must not inherit this one's labels either. */
+	status = private_table_lookup(&entry, validation, prefix, ocn);
+	if (entry != NULL)
 		write_set_clear(&validation->write_set, entry);
 	return status;
 }

@@ -12,6 +12,7 @@
 #include "rules/numbering/entry_rule.h"
 #include "rules/numbering/lineage.h"
 #include "rules/numbering/prefix_walk.h"
+#include "rules/stock/suspension_rule.h"
 
 /* --- relabeling */
 
@@ -95,7 +96,10 @@ reroutes(bool *out, struct validation *validation, const struct write_set_name *
 	    numbering_of(name, NOW).skips_table || !attribute_before(name, ATTRIBUTE_OCN, &ocn) ||
 	    !blob_is(ocn, entry->class.ocn))
 		return OK;
-	enum status status = lineage_find(&before, &validation->write_set, name, BEFORE);
+	struct write_set_name resumed;
+	enum status status = suspension_rule_peek(&name, &resumed, validation);
+	if (status == OK)
+		status = lineage_find(&before, &validation->write_set, name, BEFORE);
 	if (status == OK)
 		status = lineage_find(&now, &validation->write_set, name, NOW);
 	for (size_t i = 0; i < sizeof categories / sizeof categories[0] && status == OK; i++) {

@@ -5,6 +5,7 @@
 #include "model/inherit.h"
 #include "model/pin.h"
 #include "rules/porting/open_orders.h"
+#include "rules/stock/suspension_rule.h"
 
 #include <string.h>
 
@@ -72,8 +73,9 @@ is_gainers(struct write_set_name *number, struct value value)
 }
 
 static enum status
-is_outdated(bool *out, struct write_set *write_set, const struct request_rr *rr)
+is_outdated(bool *out, struct validation *validation, const struct request_rr *rr)
 {
+	struct write_set *write_set = &validation->write_set;
 	struct write_set_name *number = write_set_peek(write_set, orders_number_of(rr->owner));
 	struct write_set_name *name;
 	struct blob owner = rr->owner;
@@ -87,7 +89,9 @@ is_outdated(bool *out, struct write_set *write_set, const struct request_rr *rr)
 		pin_owner(&pin, number->owner);
 		owner = owner_blob(&pin);
 	}
-	const enum status status = write_set_get(&name, write_set, owner);
+	enum status status = suspension_rule_unpark(validation, number);
+	if (status == OK)
+		status = write_set_get(&name, write_set, owner);
 	*out = status == OK && is_gainers(number, value) && has_value(name, value);
 	return status;
 }
@@ -100,8 +104,7 @@ reported_port_spare_values(struct request *port, struct validation *validation)
 	bool is_spared;
 
 	for (size_t i = 0; i < port->n_changes; i++) {
-		const enum status status =
-		    is_outdated(&is_spared, &validation->write_set, &port->changes[i]);
+		const enum status status = is_outdated(&is_spared, validation, &port->changes[i]);
 		if (status != OK)
 			return status;
 		if (!is_spared)

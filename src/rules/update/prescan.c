@@ -42,9 +42,10 @@ check_type(struct validation *validation, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 
-	if (rr->type == TYPE_NUMBERING)
+	if (rr->type == TYPE_NUMBERING ||
+	    (rr->type == TYPE_PARKED_ROUTES && owner_scope(rr->owner) == SCOPE_WHOIS))
 		return validation_refuse_name(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
-		    rr->owner, "the registry reserves type %d", TYPE_NUMBERING);
+		    rr->owner, "the registry reserves type %d", rr->type);
 	if (rr->rclass != CLASS_IN)
 		return OK;
 	if (rr->rdata.len > RDATA_SENT_MAX)
@@ -157,7 +158,21 @@ check_digits(struct validation *validation, size_t at)
 	    validation, at, ERROR_CODE_OUTSIDE_ZONE, owner, "%s", why.text);
 }
 
-/* Only numbers have subscriber data. */
+/* Whether a change adds or deletes an attribute of a private table, or deletes all of them. */
+static bool
+fits_private_table(const struct request_rr *rr)
+{
+	struct attribute attribute;
+
+	if (rr->type != TYPE_TXT || rr->rclass == CLASS_ANY)
+		return deletes_all(rr);
+	if (!attribute_read(&attribute, rr->rdata))
+		attribute.id =
+		    attribute_find((struct blob){ rr->rdata.data + 1, rr->rdata.data[0] });
+	return attribute_is_allowed_at(attribute.id, AT_WHOIS_ENTRY);
+}
+
+/* Only numbers have subscriber data, and prefixes have only what a private table holds. */
 static enum status
 check_whois(struct validation *validation, size_t at, enum name_kind kind)
 {
@@ -165,13 +180,18 @@ check_whois(struct validation *validation, size_t at, enum name_kind kind)
 
 	if (kind == NAME_WHOIS_NUMBER)
 		return OK;
-	const struct blob public = whois_subject(owner);
-	if (name_classify(public).kind == NAME_BLOCK)
-		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, public,
+	if (kind != NAME_WHOIS_BLOCK && kind != NAME_WHOIS_ENTRY)
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
+		    "only numbers have subscriber data");
+	if (!fits_private_table(&validation->request->changes[at]))
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "a block has no subscriber: set subscriber data at its numbers, or at a range "
 		    "FIRST..LAST");
-	return validation_refuse_name(
-	    validation, at, ERROR_CODE_RESERVED_NAME, owner, "only numbers have subscriber data");
+	if (validation->env->view->version >= VERSION_STOCK)
+		return OK;
+	return validation_refuse_name(validation, at, ERROR_CODE_UNKNOWN_ATTRIBUTE, owner,
+	    "labels and a carrier's reservations need cluster version %d: " VERSION_REMEDY,
+	    VERSION_STOCK);
 }
 
 static enum status
