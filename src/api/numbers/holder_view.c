@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "csv/values.h"
 #include "dns/rdata.h"
+#include "model/account.h"
 #include "model/private_type.h"
 #include "model/suspension.h"
 #include "nameserver/image_view.h"
@@ -239,7 +240,7 @@ holder_view_complete(struct holder_view *view, const char *holder, struct blob w
 	view->version = source->version;
 	ocn_copy(view->holder, blob_of_text(holder));
 	if (!view->subject.is_block)
-		view->whois = rrsets_omit(arena, whois, is_parking, NULL);
+		view->whois = rrsets_omit(arena, account_hide(whois), is_parking, NULL);
 	if (!number_is_held(&view->state) || !blob_is(view->state.holder, holder))
 		return OK;
 	if (view->subject.is_block)

@@ -41,7 +41,7 @@ struct holder_view {
 struct holder_source {
 	const struct image_version *version;
 	const struct private_table *table;
-	struct whois_source whois;
+	struct whois_source whois; /* must not hide the parked routes, as service_get does */
 };
 
 /* Make a source that reads whois data from the call's store. */

@@ -46,9 +46,14 @@ number_read_carrier(struct http_call *call, const struct image_version *version,
 
 /* --- private values */
 
+/* Like service_get, but keep the private records of whois data, such as the parked routes. */
 static enum status
-source_get(void *service, struct blob owner, struct arena *arena, struct node *out)
+source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
+	struct service *service = arg;
+
+	if (owner_scope(owner) == SCOPE_WHOIS)
+		return store_get(engine_store(service->engine), owner, arena, out);
 	return service_get(service, owner, arena, out);
 }
 
@@ -109,7 +114,7 @@ get_records(
     struct blob *out, struct http_call *call, struct arena *arena, const struct owner *owner)
 {
 	struct node node = { 0 };
-	enum status status = service_get(call->service, owner_blob(owner), arena, &node);
+	enum status status = source_get(call->service, owner_blob(owner), arena, &node);
 
 	*out = node.rrsets;
 	return status;
