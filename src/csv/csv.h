@@ -95,6 +95,7 @@ struct csv_reader {
 	bool has_lrn;   /* the file has the column `lrn` */
 	bool has_route; /* the file has a column for the route */
 	bool has_backup_route;
+	bool has_labels; /* the file has a column for a label (model/label.h) */
 	bool
 	    is_table; /* `route_prefix` replaces `number`: the rows are entries of routing tables */
 	struct table table;     /* has the current line, and the file's fingerprint */

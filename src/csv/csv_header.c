@@ -6,13 +6,15 @@
 #include "csv/cell.h"
 #include "csv/heading.h"
 #include "csv/typed.h"
+#include "model/label.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #define COMMON_NAMES                                                                               \
-	"'route', 'lrn', 'cnam' (the public caller name), 'assignee' (the subscriber) or 'ocn'"
-#define COMMON_COLUMNS COMMON_NAMES "; put # before a name to ignore its column"
+	"'route', 'lrn', 'cnam' (the public caller name), 'assignee' (the subscriber), 'ocn', "    \
+	"'my-NAME' (a private label of your own)"
+#define COMMON_COLUMNS COMMON_NAMES "; or put # before a name to ignore its column"
 
 const char *const csv_column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
 	[CSV_BLOCK_FIRST] = "block_first",
@@ -38,7 +40,7 @@ csv_name_of(char *out, struct blob text)
 	for (size_t i = 0; i < text.len; i++)
 		out[i] = cell_is_control(text.data[i]) ? ' ' : (char)dns_lower(text.data[i]);
 	out[text.len] = '\0';
-	if (out[0] == '#' || text_begins_with(out, "x-"))
+	if (out[0] == '#' || text_begins_with(out, "x-") || value_respell_label(out))
 		return out;
 	const struct blob heading = blob_of_text(out);
 	for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
@@ -59,8 +61,9 @@ csv_is_column(const char *name)
 		if (strcmp(csv_column_names[i], name) == 0)
 			return true;
 	}
+	const struct value_type *type = value_type_find(name);
 	return strcmp(name, "route_prefix") == 0 || strcmp(name, "route_host") == 0 ||
-	    value_type_find(name) != NULL;
+	    (type != NULL && type->sort != SORT_SUSPENSION);
 }
 
 /* The columns that the registry does not know. One error names them together. */
@@ -97,7 +100,7 @@ similar_column(struct blob name)
 			return csv_column_names[i];
 	}
 	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
-		if (is_misspelling(name, t->name))
+		if (value_is_fixed_column(t) && is_misspelling(name, t->name))
 			return t->name;
 	}
 	return NULL;
@@ -133,6 +136,24 @@ csv_has_value(const struct csv_reader *reader, const char *name)
 	return false;
 }
 
+/* Check that a value may be a column. */
+static enum status
+check_value_column(const struct csv_reader *reader, const struct field *field, const char *name,
+    const struct value_type *type, struct row_error *error)
+{
+	/* Ignoring this column would leave a customer in service whom the file suspends. Obeying it
+	 * would let yesterday's file lift today's suspension. */
+	if (type->sort == SORT_SUSPENSION)
+		return csv_fail(error, reader, field,
+		    "a file suspends and resumes no numbers: put # before this column, and then "
+		    "use 'e164ctl set NUMBER suspended=yes', or 'e164ctl unset NUMBER suspended'");
+	if (value_is_label(type) && !label_name_is_valid(blob_of_text(name)))
+		return csv_fail(error, reader, field,
+		    "rename the column '%.*s', or put # before it: " LABEL_NAME_ERROR,
+		    cell_quoted_len(field->text), (const char *)field->text.data);
+	return OK;
+}
+
 static enum status
 add_column(struct csv_reader *reader, const struct field *field, const char *name,
     struct unknown_columns *unknown, struct row_error *error)
@@ -145,6 +166,8 @@ add_column(struct csv_reader *reader, const struct field *field, const char *nam
 	bool is_repeated = false;
 	size_t column = 0;
 
+	if (type != NULL && check_value_column(reader, field, name, type, error) != OK)
+		return ERR_MALFORMED;
 	while (column < CSV_COLUMNS && strcmp(csv_column_names[column], name) != 0)
 		column++;
 	if (strcmp(name, "route_prefix") == 0) {
@@ -160,6 +183,7 @@ add_column(struct csv_reader *reader, const struct field *field, const char *nam
 		reader->has_lrn |= strcmp(name, "lrn") == 0;
 		reader->has_route |= strcmp(name, "route") == 0;
 		reader->has_backup_route |= strcmp(name, "backup_route") == 0;
+		reader->has_labels |= value_is_label(type);
 		reader->values[reader->n_values++] = (struct csv_value_column){ name, type, field };
 	} else if (strcmp(name, "first") == 0 || strcmp(name, "last") == 0) {
 		return csv_fail(error, reader, field,
@@ -296,7 +320,7 @@ find_names(const char *names[FIELDS_MAX], struct csv_reader *reader, struct row_
 		names[i] = csv_name_of(mapped[i], blob_of_text(mapped[i]));
 		if (strcmp(names[i], COLUMN_IGNORE) == 0)
 			names[i] = "#";
-		else if (!csv_is_column(names[i]))
+		else if (!csv_is_column(names[i]) && value_type_find(names[i]) == NULL)
 			return csv_fail(error, reader, field,
 			    "a column cannot hold '%.40s': use 'number', " COMMON_NAMES
 			    ", or '" COLUMN_IGNORE "'",

@@ -420,6 +420,16 @@ take_ocn(struct builder *builder)
 		take_column(builder, CSV_OCN);
 }
 
+/* Return the name for a row's private values. */
+static struct owner
+private_owner(const struct builder *builder)
+{
+	if (!builder->reader->is_table)
+		return subject_owner(builder->subject, "", "w");
+	const struct name_class entry = name_classify(builder->row->name);
+	return whois_entry_owner(entry.tn, blob_of_text(entry.ocn));
+}
+
 static void
 add_change(struct value_sink *sink, struct request_rr rr)
 {
@@ -431,7 +441,7 @@ add_change(struct value_sink *sink, struct request_rr rr)
 	    cell_check_change(&rr, builder->subject, is_private, &why) != OK)
 		builder->has_bad_value = true;
 	if (is_private && builder->whois.len == 0)
-		builder->whois = subject_owner(builder->subject, "", "w");
+		builder->whois = private_owner(builder);
 	rr.owner = is_private ? owner_blob(&builder->whois) : builder->row->name;
 	rr.ttl = rr.rclass == CLASS_IN ? ROW_TTL : 0;
 	row_add(builder->row, builder->arena, rr,
@@ -449,7 +459,7 @@ add_changes(struct builder *builder, struct row_error *error)
 
 	for (size_t i = 0; builder->subject.is_block && i < reader->n_values; i++) {
 		const struct csv_value_column *column = &reader->values[i];
-		if (column->field->text.len == 0 || !value_is_private(column->type))
+		if (column->field->text.len == 0 || !value_needs_subscriber(column->type))
 			continue;
 		if (strcmp(column->name, attribute_name(ATTRIBUTE_LOCATION)) == 0)
 			return csv_fail(

@@ -17,6 +17,8 @@ src_libimport_a_SOURCES = \
 	src/import/import.h \
 	src/import/inner_blocks.c \
 	src/import/inner_blocks.h \
+	src/import/label_row.c \
+	src/import/label_row.h \
 	src/import/list_diff.c \
 	src/import/list_diff.h \
 	src/import/lost_values.c \

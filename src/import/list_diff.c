@@ -38,8 +38,9 @@ struct content {
 	const struct template *template;
 	struct blob records;
 	struct numbering stored;
-	struct blob entry; /* the records of the holder's entry, for a block with a row */
-	unsigned marked;   /* the marked routing values; for a block, those of its entry */
+	struct blob entry;  /* the records of the holder's entry, for a block with a row */
+	struct blob labels; /* those of its private half, if the file has labels */
+	unsigned marked;    /* the marked routing values; for a block, those of its entry */
 	bool is_block;
 	bool is_listed;
 	uint64_t equal_row; /* 1 + the offset of a matching row, or 0 */
@@ -100,7 +101,10 @@ is_unchanged(struct planner *planner, const struct row *row, const struct conten
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		if (rr->owner.len != row->name.len) {
-			if (!unchanged_by(planner_records(planner, rr->owner), row, rr))
+			const struct blob whois = content->is_block ?
+			    content->labels :
+			    planner_records(planner, rr->owner);
+			if (!unchanged_by(whois, row, rr))
 				return false;
 			continue;
 		}
@@ -132,7 +136,9 @@ content_of(struct merge *merge, const struct image_number *found)
 	content->is_block = found->is_block;
 	content->marked = content->stored.marked;
 	content->is_listed = blob_is(content->stored.list, planner->import->options.list);
-	if (!found->is_block && found->template->values == 0 &&
+	if (content->stored.is_parked)
+		content->records = planner_unpark(planner, owner_blob(&owner), node.rrsets);
+	else if (!found->is_block && found->template->values == 0 &&
 	    !template_has_digits(found->template))
 		content->template = found->template;
 	return content;
@@ -147,6 +153,7 @@ add_entry(struct content *content, struct planner *planner, const struct image_n
 
 	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena, &node);
 	content->entry = node.rrsets;
+	content->labels = planner_private_entry(planner, block->tn, blob_of_text(block->holder));
 	content->marked = numbering_in(node.rrsets, true).marked;
 }
 

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "model/inherit.h"
 #include "model/lrn.h"
+#include "model/suspension.h"
 
 /* The step that gets the lost values. */
 struct lost {
@@ -81,6 +82,20 @@ add_removed(struct lost *lost, const struct name_change *change, unsigned marked
 	}
 }
 
+/* Return the change of a number or extension, as if it had not been suspended: its parked routes
+ * are among the removed records. The rules park them again when suspended= returns. */
+static struct name_change
+unpark(const struct lost *lost, const struct transaction *taking, struct name_change change)
+{
+	const struct owner owner = owner_join(whois_subtree, change.owner);
+	const struct name_change *whois = transaction_change_of(taking, owner_blob(&owner));
+	struct blob parked = whois != NULL ? whois->removed : (struct blob){ .len = 0 };
+
+	(void)suspension_unpark(
+	    lost->arena, &change.removed, &parked, subject_at(change.owner).is_block);
+	return change;
+}
+
 /* Add what the transaction removed at and below a name. Entries of routing tables lie there too,
  * but do not belong to the number. */
 static void
@@ -91,10 +106,12 @@ add_subtree(struct lost *lost, const struct transaction *taking, struct blob top
 		const struct name_change *change = &taking->changes[i];
 		const enum name_kind kind = name_classify(change->owner).kind;
 		bool is_known;
-		if (name_is_subject(kind))
-			add_removed(lost, change, numbering_before(&is_known, change).marked);
-		else if (kind != NAME_ENTRY)
+		if (name_is_subject(kind)) {
+			const struct name_change own = unpark(lost, taking, *change);
+			add_removed(lost, &own, numbering_before(&is_known, change).marked);
+		} else if (kind != NAME_ENTRY) {
 			add_removed(lost, change, 0);
+		}
 	}
 }
 

@@ -10,6 +10,7 @@
  *    Rows whose stored routes would not survive a new block (adoption.h) belong here too.
  * 2. The other rows that set values, outermost first, because a number needs the holder and lengths
  *    of the enclosing block.
+ *    A zone file's whois names follow, because labels and a suspension need their number.
  * 3. The deletions, innermost first, because a deleted number may return to the enclosing block.
  *
  * Invariants: each row is planned in exactly one stage, and no name changes without a row.
@@ -22,6 +23,7 @@
 #include "base/check.h"
 #include "import/adoption.h"
 #include "import/inner_blocks.h"
+#include "import/label_row.h"
 #include "import/unchanged.h"
 #include "import/zone_row.h"
 #include "nameserver/image_view.h"
@@ -147,6 +149,51 @@ supply_holder(struct planner *planner, struct target *target)
 	target_give_to(planner, target, blob_of_text(import->sole_carrier));
 }
 
+/* Plan a row whose name is no number or block, such as the entry of a routing table. */
+static void
+plan_other_name(struct planner *planner, const struct row *row)
+{
+	const struct name_class class = name_classify(row->name);
+	const struct blob stored = planner_records(planner, row->name);
+	const struct row step = step_of_other_row(planner, row);
+
+	if (!zone_row_check_routes(planner, row, stored) ||
+	    (planner->import->csv.is_table && !check_table(planner, row)))
+		return;
+	const bool is_new = stored.len == 0 &&
+	    (!planner->import->csv.has_labels ||
+		planner_private_entry(planner, class.tn, blob_of_text(class.ocn)).len == 0);
+	planner_try(planner, &step, is_new ? EFFECT_ADD : EFFECT_CHANGE);
+}
+
+/* Plan a row that only labels a prefix, and so must not allocate it.
+ * @return false if the row is of another kind. */
+static bool
+plans_labels(struct planner *planner, const struct target *target)
+{
+	struct import *import = planner->import;
+
+	if (!label_row_is_private_entry(import, target) || label_row_names_carrier(import, target))
+		return false;
+	const struct row step = step_of_labels(planner, target);
+	if (step.n > 0)
+		planner_try(planner, &step, EFFECT_CHANGE);
+	else
+		import_count(import, EFFECT_NONE);
+	return true;
+}
+
+/* Whether a block's row changes only an entry, and must not allocate its prefix. */
+static bool
+is_only_entry(const struct import *import, const struct target *target)
+{
+	if (target->ocn.len == 0)
+		return target_is_number_entry(target);
+	return target->state.stored.kind == NUMBERING_ENTRY &&
+	    label_row_is_bare(import, &target->row) && !label_row_names_carrier(import, target) &&
+	    blob_equal(target->ocn, target->state.holder) && target->row.digits.max == 0;
+}
+
 /* Plan a row that sets values.
  * @param is_last_stage true if no later stage reads the row's result. The row may then skip its
  * trial run in the sandbox (planner.h). */
@@ -160,11 +207,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last_stage)
 	if (!zone_row_check_wildcard(planner, row))
 		return;
 	if (!name_is_subject(name_classify(row->name).kind)) {
-		const struct blob stored = planner_records(planner, row->name);
-		const struct row step = step_of_other_row(planner, row);
-		if (zone_row_check_routes(planner, row, stored) &&
-		    (!import->csv.is_table || check_table(planner, row)))
-			planner_try(planner, &step, stored.len == 0 ? EFFECT_ADD : EFFECT_CHANGE);
+		plan_other_name(planner, row);
 		return;
 	}
 	target_find(&target, planner, row);
@@ -172,6 +215,8 @@ plan_row(struct planner *planner, const struct row *row, bool is_last_stage)
 		target_report_waiting(planner, &target, &target.row);
 		return;
 	}
+	if (plans_labels(planner, &target) || !label_row_check_number(import, &target))
+		return;
 	planner_need_carrier(planner, target.ocn);
 	supply_holder(planner, &target);
 	if (!target_check_from(planner, &target) || !check_edge(import, &target) ||
@@ -188,7 +233,10 @@ plan_row(struct planner *planner, const struct row *row, bool is_last_stage)
 		effect = import->options.kind == IMPORT_RELABELING ? EFFECT_RELABEL : EFFECT_PORT;
 	const struct intent intent = {
 		.erases = target_leaves_last_holder(planner, &target),
-		.spares_allocation = target.ocn.len == 0 && target_is_number_entry(&target),
+		/* Labels must not bring back a number that is released during the import. */
+		.expects_holder = !target.subject.is_block && target_is_stored(&target) &&
+		    target.state.holder.len > 0 && label_row_is_bare(import, row),
+		.spares_allocation = is_only_entry(import, &target),
 		.digits = adoption_lengths(planner, &target),
 	};
 	const struct row step = step_of_row(planner, &target, intent);
@@ -207,10 +255,11 @@ struct plan {
 	struct planner planner;
 	struct subject_index early;   /* the rows of the first stage */
 	struct subject_index waiting; /* block transfers that are not yet due */
+	struct subject_index whois;   /* the rows of a zone file's whois names */
 };
 
 static void
-plan_early(void *arg, struct subject_entry name)
+plan_at_once(void *arg, struct subject_entry name)
 {
 	const struct row row = zone_row_join(arg, name);
 
@@ -246,7 +295,9 @@ plan_other(void *arg, struct subject_entry name)
 	struct plan *plan = arg;
 	const struct row row = zone_row_join(&plan->planner, name);
 
-	if (!row.is_delete && !subject_index_has_entry(&plan->early, name) &&
+	if (plan->planner.import->options.is_raw && owner_scope(row.name) == SCOPE_WHOIS)
+		subject_index_add(&plan->whois, name);
+	else if (!row.is_delete && !subject_index_has_entry(&plan->early, name) &&
 	    !waits_with_block(plan, &row))
 		plan_row(&plan->planner, &row, !plan->planner.import->has_deletes);
 }
@@ -379,8 +430,9 @@ import_plan(struct import *import)
 	planner_begin(planner, import);
 	find_early(&plan);
 	adoption_find_early(&plan.early, planner);
-	planner_visit_rows(planner, &plan.early, INNER_FIRST, plan_early, planner);
+	planner_visit_rows(planner, &plan.early, INNER_FIRST, plan_at_once, planner);
 	planner_visit_rows(planner, &import->names, OUTER_FIRST, plan_other, &plan);
+	planner_visit(planner, &plan.whois, OUTER_FIRST, plan_at_once, planner);
 	if (import->has_deletes)
 		planner_visit_rows(planner, &import->names, INNER_FIRST, plan_delete, planner);
 	if (!import->options.is_raw)
@@ -388,4 +440,5 @@ import_plan(struct import *import)
 	planner_end(planner);
 	subject_index_clear(&plan.early);
 	subject_index_clear(&plan.waiting);
+	subject_index_clear(&plan.whois);
 }

@@ -123,7 +123,7 @@ outside_data_of(struct planner *planner, const struct target *target)
 		return words;
 	const struct blob records = state->status == NUMBER_AGING ?
 	    released_records(planner, target->subject, state) :
-	    planner_records(planner, target->row.name);
+	    planner_unpark(planner, target->row.name, planner_records(planner, target->row.name));
 	const struct numbering stored = numbering_in(records, target->subject.is_block);
 	outside_data_add_records(words, planner->import, records);
 	if (has_attached_names(planner, target->row.name))

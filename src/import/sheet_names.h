@@ -18,7 +18,8 @@ struct sheet_names {
 	 * inside a row. If the carrier is the registry's only one, the names without a holder are
 	 * here too. */
 	struct subject_index stored;
-	/* The prefixes of the entries in the carrier's routing table, with the keys of blocks. */
+	/* The prefixes of the entries in the carrier's routing table, with the keys of blocks. If
+	 * the file has labels, those of its private table are here too. */
 	struct subject_index entries;
 };
 

@@ -247,6 +247,9 @@ find_objection(struct planner *planner, struct subject subject, const struct pla
 		return "it is frozen";
 	if (!subject.is_block && has_frozen_range(planner, subject.tn))
 		return "some of its extensions are frozen";
+	if (line->is_only_tagged)
+		return "its row has only labels, but puts it into service: to label free numbers, "
+		       "write their prefix with *";
 	if (line->is_routed && json_object_get(changes, "assignee") == NULL)
 		return "in a block with a route, only an 'assignee' shows that a customer comes or "
 		       "goes";

@@ -33,6 +33,8 @@ struct plan_line {
 	/* The step releases a number, or ends its aging (the pause after a release), and the number
 	 * lies in a block with a route. It could thus be in service even without a row. */
 	bool is_routed;
+	/* The step assigns a number whose row has only labels, and so may be meant as stock. */
+	bool is_only_tagged;
 };
 
 /* Validate a step (planner_rehearse). If it is accepted and changes anything, add it to the

@@ -10,6 +10,7 @@
 #include "dns/rdata.h"
 #include "import/marks.h"
 #include "model/backup_route.h"
+#include "model/label.h"
 
 #include <string.h>
 
@@ -227,6 +228,33 @@ leaves_subscriber(const struct import *import, const struct target *target)
 	    (kind != IMPORT_PLAIN || !import->options.takes_over);
 }
 
+/* Return the private entry that gets the labels of a block's row. The row has them at *.P.w, which
+ * means the holder at the time of the request. A label must not reach another carrier because the
+ * block has moved since the plan, or because the prefix is a ported number.
+ * @return in the planner's arena; empty if the rules have to decide, or refuse. */
+static struct blob
+find_label_owner(struct planner *planner, const struct target *target)
+{
+	const struct import *import = planner->import;
+	const struct blob ocn =
+	    target->ocn.len > 0 ? target->ocn : planner_label_holder(&target->state);
+
+	if (!import->csv.has_labels || !target->subject.is_block || !ocn_is_valid(ocn) ||
+	    (import_is_by_carrier(import) && !blob_is(ocn, import->call->actor.ocn)))
+		return (struct blob){ .len = 0 };
+	const struct owner owner = whois_entry_owner(target->subject.tn, ocn);
+	return arena_copy_blob(&planner->arena, owner_blob(&owner));
+}
+
+/* Add one of a row's changes. @param label_owner the result of find_label_owner. */
+static void
+add_change(struct draft *draft, const struct row_record *record, struct blob label_owner)
+{
+	row_share(&draft->step, draft->arena, record);
+	if (label_owner.len > 0 && owner_scope(record->rr.owner) == SCOPE_WHOIS)
+		draft->step.records[draft->step.n - 1].rr.owner = label_owner;
+}
+
 struct row
 step_of_row(struct planner *planner, const struct target *target, struct intent intent)
 {
@@ -252,10 +280,11 @@ step_of_row(struct planner *planner, const struct target *target, struct intent 
 	delete_routing(&draft, intent.deleted);
 	if (intent.drops_backup_route)
 		delete_attribute(&draft, row->name, "\14backup_route");
+	const struct blob label_owner = find_label_owner(planner, target);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct row_record *record = &row->records[i];
 		if (!is_omitted(import, target, &intent, &record->rr))
-			row_share(&draft.step, draft.arena, record);
+			add_change(&draft, record, label_owner);
 	}
 	if ((intent.spared & ROUTING_ROUTE) != 0)
 		keep_backups(&draft, intent.stored);
@@ -292,6 +321,20 @@ step_of_agreement(struct planner *planner, const struct target *target, bool exp
 }
 
 struct row
+step_of_labels(struct planner *planner, const struct target *target)
+{
+	const struct row *row = &target->row;
+	const struct blob label_owner = find_label_owner(planner, target);
+	struct draft draft = draft_make(planner, row);
+
+	for (size_t i = 0; i < row->n; i++) {
+		if (owner_scope(row->records[i].rr.owner) == SCOPE_WHOIS)
+			add_change(&draft, &row->records[i], label_owner);
+	}
+	return draft.step;
+}
+
+struct row
 step_of_other_row(struct planner *planner, const struct row *row)
 {
 	struct draft draft = draft_make(planner, row);
@@ -303,6 +346,27 @@ step_of_other_row(struct planner *planner, const struct row *row)
 }
 
 /* --- the steps of names that are removed, or have no row */
+
+/* Delete those labels of a carrier's prefix for which the file has a column. */
+static void
+delete_labels(struct planner *planner, struct draft *draft, struct tn prefix, struct blob ocn)
+{
+	const struct csv_reader *csv = &planner->import->csv;
+	struct blob value;
+
+	if (!csv->has_labels)
+		return;
+	const struct owner owner = whois_entry_owner(prefix, ocn);
+	const struct blob records = planner_private_entry(planner, prefix, ocn);
+	for (size_t i = 0; i < csv->n_values; i++) {
+		const struct blob name = blob_of_text(csv->values[i].name);
+		char counted[1 + LABEL_NAME_MAX + 1];
+		if (!value_is_label(csv->values[i].type) || !label_find(records, name, &value))
+			continue;
+		snprintf(counted, sizeof counted, "%c%s", (int)name.len, csv->values[i].name);
+		delete_attribute(draft, owner_blob(&owner), counted);
+	}
+}
 
 struct row
 step_of_removal(struct planner *planner, const struct target *target, enum departure departure,
@@ -328,6 +392,8 @@ step_of_removal(struct planner *planner, const struct target *target, enum depar
 		const struct owner name = entry_owner(target->subject.tn, state->holder);
 		delete_name(&draft, owner_blob(&name));
 	}
+	if (entry == ENTRY_GOES && state->holder.len > 0)
+		delete_labels(planner, &draft, target->subject.tn, state->holder);
 	return draft.step;
 }
 
@@ -337,8 +403,11 @@ step_of_entry_removal(struct planner *planner, struct blob entry)
 	struct draft draft =
 	    draft_make(planner, &(struct row){ .name = arena_copy_blob(&planner->arena, entry) });
 
-	require(name_classify(entry).kind == NAME_ENTRY);
-	delete_name(&draft, entry);
+	const struct name_class class = name_classify(entry);
+	require(class.kind == NAME_ENTRY);
+	if (planner_records(planner, entry).len > 0)
+		delete_name(&draft, entry);
+	delete_labels(planner, &draft, class.tn, blob_of_text(class.ocn));
 	return draft.step;
 }
 
@@ -357,12 +426,13 @@ struct row
 step_of_emptying(struct planner *planner, struct blob name, struct emptying emptying)
 {
 	const struct csv_reader *csv = &planner->import->csv;
-	const bool is_entry = name_classify(name).kind == NAME_ENTRY;
+	const struct name_class class = name_classify(name);
+	const bool is_entry = class.kind == NAME_ENTRY;
 	struct draft draft =
 	    draft_make(planner, &(struct row){ .name = arena_copy_blob(&planner->arena, name) });
 	struct value_sink sink = { .add = add_deletion, .arg = &draft };
 
-	require(is_entry ? emptying.holder.len == 0 : name_classify(name).kind == NAME_NUMBER);
+	require(is_entry ? emptying.holder.len == 0 : class.kind == NAME_NUMBER);
 	if (emptying.holder.len > 0)
 		add_prereq(&draft, "\4_has", ATTRIBUTE_OCN, emptying.holder);
 	delete_routing(&draft, emptying.routing);
@@ -370,11 +440,13 @@ step_of_emptying(struct planner *planner, struct blob name, struct emptying empt
 		const struct value_type *type = csv->values[i].type;
 		const struct value value = { csv->values[i].name, json_null(), .form = type->form,
 			.is_private = value_is_private(type) };
-		if (value_is_removable(type, is_entry))
+		if (value_is_removable(type, is_entry) && !(is_entry && value_is_label(type)))
 			ensure(values_convert(&sink, &value, 1));
 	}
+	if (is_entry && emptying.other_columns)
+		delete_labels(planner, &draft, class.tn, blob_of_text(class.ocn));
 	if (emptying.keeps_backups)
-		keep_backups(&draft, planner_records(planner, name));
+		keep_backups(&draft, planner_unpark(planner, name, planner_records(planner, name)));
 	if (emptying.leaves_list)
 		delete_attribute(&draft, name, "\4list");
 	return draft.step;

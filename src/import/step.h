@@ -42,6 +42,9 @@ struct row step_of_row(struct planner *planner, const struct target *target, str
 struct row step_of_agreement(
     struct planner *planner, const struct target *target, bool expects_holder);
 
+/* Make the step of a row that only changes a private table (label_row_is_private_entry). */
+struct row step_of_labels(struct planner *planner, const struct target *target);
+
 /* Make the step of a row that is neither a number nor a block, such as an entry. */
 struct row step_of_other_row(struct planner *planner, const struct row *row);
 
@@ -52,7 +55,8 @@ enum departure {
 	DEPART_RETURN,  /* a number returns to its allocation, or ages if it has none */
 };
 
-/* What becomes of the entry that a block's holder has at that prefix. */
+/* What becomes of the entry that a block's holder has at that prefix. If it goes, so do the
+ * labels for which the file has a column. */
 enum entry_result { ENTRY_STAYS, ENTRY_GOES };
 
 /* Make a step that removes a name. The step fails if the name has another holder by the time it is
@@ -60,7 +64,7 @@ enum entry_result { ENTRY_STAYS, ENTRY_GOES };
 struct row step_of_removal(struct planner *planner, const struct target *target,
     enum departure departure, enum entry_result entry);
 
-/* Make a step that deletes an entry. */
+/* Make a step that deletes an entry, and the labels of its prefix that the file has columns for. */
 struct row step_of_entry_removal(struct planner *planner, struct blob entry);
 
 /* The values that a number or entry loses because it has no row. */

@@ -257,12 +257,14 @@ bool
 target_stands_alone(struct planner *planner, const struct target *target)
 {
 	const struct import *import = planner->import;
+	struct quote quote;
 
 	return !import_is_by_carrier(import) && !import_rehearses_all(import) &&
 	    import->options.kind != IMPORT_RELABELING && target->ocn.len > 0 &&
 	    !(planner->has_orders && target->state.holder.len == 0) &&
 	    import_can_skip_rules(&planner->sandbox.view, target->subject, &target->state) &&
-	    !subject_index_has_inside(&import->names, target->subject.tn);
+	    !subject_index_has_inside(&import->names, target->subject.tn) &&
+	    !planner_find_quote(&quote, planner, target->subject, &target->state);
 }
 
 bool

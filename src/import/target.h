@@ -89,7 +89,8 @@ struct blob released_records(
 struct blob released_holder(
     struct planner *planner, struct subject subject, const struct number_state *state);
 
-/* Whether the authority adds a vacant number on which no other row of the file depends. */
+/* Whether the authority adds a vacant number on which no other row of the file depends, and which
+ * is not reserved for a quote. */
 bool target_stands_alone(struct planner *planner, const struct target *target);
 
 /* Whether the rules are certain to accept the values of a row that stands alone
