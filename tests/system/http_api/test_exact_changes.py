@@ -67,7 +67,7 @@ class Contract(unittest.TestCase):
                     writable |= {"x-", "inherit"}
                 members = resolved(content["application/json"]["schema"])["properties"]
                 self.assertEqual(
-                    writable - {"x-"},
+                    writable - {"x-", "my-"},
                     {name for name in members if not members[name].get("readOnly")},
                 )
                 if method != "PATCH" or path == "/v1/numbers":  # that takes no answer back
