@@ -28,6 +28,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/rest_progress.c \
 	src/e164ctl/client/route_question.c \
 	src/e164ctl/client/route_question.h \
+	src/e164ctl/client/selection.c \
+	src/e164ctl/client/selection.h \
 	src/e164ctl/client/soa_probe.c \
 	src/e164ctl/client/soa_probe.h \
 	src/e164ctl/command.c \
@@ -58,6 +60,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/defaults.c \
 	src/e164ctl/input/certificates.c \
 	src/e164ctl/input/certificates.h \
+	src/e164ctl/input/conditions.c \
+	src/e164ctl/input/conditions.h \
 	src/e164ctl/input/confirmation.c \
 	src/e164ctl/input/confirmation.h \
 	src/e164ctl/input/interrupt.c \
@@ -70,6 +74,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/input/pin_file.h \
 	src/e164ctl/input/table_file.c \
 	src/e164ctl/input/table_file.h \
+	src/e164ctl/input/value_name.c \
+	src/e164ctl/input/value_name.h \
 	src/e164ctl/options.c \
 	src/e164ctl/output/answer.c \
 	src/e164ctl/output/answer.h \

@@ -20,6 +20,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum {
+	/* How often a call is sent if one of its selected numbers keeps changing during the call. */
+	GUARD_TRIES = 3,
+	/* If so many selected numbers are refused in a row, the command itself is probably wrong. */
+	REFUSALS_IN_ROW_MAX = 100,
+};
+
 /* The API calls into which the numbers of a command line, or of one line of --list, are divided.
  * Each call is a "part". */
 struct parts {
@@ -502,6 +509,16 @@ print_shares(struct job *job, const struct line_batch *batch, json_t *texts, jso
 	json_decref(shares);
 }
 
+/* Print the numbers of a call whose outcome is unknown. */
+static void
+print_unconfirmed(json_t *texts)
+{
+	json_t *calls = json_pack("[O]", texts);
+
+	print_parts("not confirmed", calls, 0, 1);
+	json_decref(calls);
+}
+
 /* Print that a call for these lines has failed. It has several only if none of them is at fault. */
 static void
 print_failure(struct job *job, json_t *texts, const struct rest_call *call, int code)
@@ -509,11 +526,8 @@ print_failure(struct job *job, json_t *texts, const struct rest_call *call, int 
 	print_error(job, call, code);
 	for (size_t i = 0; i < json_array_size(texts); i++)
 		print_answer(job, call->answer, code);
-	if (json_array_size(texts) == 1)
-		return;
-	json_t *calls = json_pack("[O]", texts);
-	print_parts("not confirmed", calls, 0, 1);
-	json_decref(calls);
+	if (json_array_size(texts) > 1)
+		print_unconfirmed(texts);
 }
 
 /* Send the lines of a batch, which is empty afterwards unless the job must stop. */
@@ -590,6 +604,19 @@ report_interruption(const struct job *job)
 	return job->failure != EXIT_DONE ? job->failure : EXIT_REFUSED;
 }
 
+/* Say how many lines have failed, if any. @return the exit code. */
+static int
+report_lines(struct job *job)
+{
+	progress_clear(&job->progress);
+	if (interrupt_is_pending())
+		return report_interruption(job);
+	if (job->failure != EXIT_DONE && job->n_lines > 1)
+		fprintf(stderr, "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
+		    job->n_failed, job->n_lines, job->n_lines - job->n_tried);
+	return job->failure;
+}
+
 /* Make the calls for lines that each get their own result. */
 static int
 call_lines(struct job *job)
@@ -614,13 +641,7 @@ call_lines(struct job *job)
 	}
 	call_batch(job, batch);
 	free(batch);
-	progress_clear(&job->progress);
-	if (interrupt_is_pending())
-		return report_interruption(job);
-	if (job->failure != EXIT_DONE && n > 1)
-		fprintf(stderr, "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
-		    job->n_failed, n, n - job->n_tried);
-	return job->failure;
+	return report_lines(job);
 }
 
 /* Make the calls for the numbers of a command line. */
@@ -635,6 +656,140 @@ call_together(struct job *job)
 	const int code = is_read ? call_parts(job, &parts) : EXIT_REFUSED;
 	free_parts(&parts);
 	return code;
+}
+
+/* --- selections */
+
+/* Move the numbers that a refusal of the guard names from `texts` to `stale`.
+ * @return whether there were any. */
+static bool
+move_stale(json_t *texts, json_t *stale, const json_t *problem)
+{
+	const size_t n_before = json_array_size(stale);
+
+	for (size_t i = 0; i < json_array_size(texts);) {
+		json_t *text = json_array_get(texts, i);
+		if (rest_has_text(problem, "numbers", json_string_value(text))) {
+			json_array_append(stale, text);
+			json_array_remove(texts, i);
+		} else {
+			i++;
+		}
+	}
+	return json_array_size(stale) > n_before;
+}
+
+/* Make a call for selected numbers, and repeat it without those that no longer match. These move
+ * from `texts` to `stale`.
+ * @param out the last call. It has no answer if no number is left. */
+static int
+send_guarded(struct job *job, struct rest_call *out, json_t *texts, json_t *stale)
+{
+	for (unsigned n_tries = 0; json_array_size(texts) > 0;) {
+		*out = make_call(job, texts, "");
+		const int code = send_call(job, out);
+		if (out->status != 412 ||
+		    (!move_stale(texts, stale, out->answer) && ++n_tries == GUARD_TRIES))
+			return code;
+		json_decref(out->answer);
+	}
+	*out = (struct rest_call){ .answer = NULL };
+	return EXIT_DONE;
+}
+
+/* Report the numbers that were left alone because they no longer match. */
+static void
+report_stale(struct job *job, json_t *stale)
+{
+	char text[RANGE_TEXT];
+	struct range run;
+
+	if (json_array_size(stale) == 0)
+		return;
+	json_t *problem = json_pack("{ss,ss,sO}", "code", "etag-mismatch", "detail",
+	    "these numbers no longer match, and are left alone", "numbers", stale);
+	for (size_t at = 0; answer_next_run(problem, &at, &run);)
+		fprintf(stderr, "e164ctl: %s %s left alone\n", range_format(text, run),
+		    range_size(run) > 1 ? "no longer match, and are" : "no longer matches, and is");
+	print_answer(job, problem, EXIT_REFUSED);
+	json_decref(problem);
+	count_lines(job, json_array_size(stale), 0, EXIT_REFUSED);
+}
+
+/* Whether a call was refused for the state of one number, such as a freeze. Any other refusal, such
+ * as that of a malformed value, would recur in every call. */
+static bool
+is_about_one_number(const struct rest_call *call)
+{
+	return (call->status == 409 || call->status == 412) &&
+	    json_object_get(call->answer, "number") != NULL;
+}
+
+/* Print and count the result of a call for selected numbers. */
+static void
+report_selected(struct job *job, json_t *texts, const struct rest_call *call, int code)
+{
+	print_error(job, call, code);
+	if (call->answer != NULL)
+		print_answer(job, call->answer, code);
+	(void)fflush(stdout);
+	if (job->has_fatal_error)
+		print_unconfirmed(texts);
+	job->n_refused_in_row = code == EXIT_DONE ? 0 : job->n_refused_in_row + 1;
+	if (code != EXIT_DONE &&
+	    (!is_about_one_number(call) || job->n_refused_in_row == REFUSALS_IN_ROW_MAX))
+		job->has_fatal_error = true;
+	count_lines(job, json_array_size(texts), 0, code);
+}
+
+/* Send the selected numbers of a batch, which is empty afterwards unless the job must stop. */
+static void
+call_selected(struct job *job, struct line_batch *batch)
+{
+	json_t *texts;
+
+	for (; json_array_size(texts = line_batch_next(batch)) > 0 && !must_stop(job);
+	    json_decref(texts)) {
+		const size_t n = json_array_size(texts);
+		json_t *stale = json_array();
+		struct rest_call call;
+		const int code = send_guarded(job, &call, texts, stale);
+		if (json_array_size(texts) > 1 && is_about_one_number(&call)) {
+			line_batch_narrow(batch, n, rest_text(call.answer, "number"));
+		} else {
+			report_stale(job, stale);
+			report_selected(job, texts, &call, code);
+			line_batch_advance(batch, n, code == EXIT_DONE);
+		}
+		json_decref(call.answer);
+		json_decref(stale);
+		progress_show(&job->progress, job->n_tried, job->n_tried, job->n_lines);
+	}
+	json_decref(texts);
+}
+
+/* Make the calls for the numbers of a selection. */
+static int
+call_selection(struct job *job)
+{
+	struct line_batch *batch = xcalloc(1, sizeof *batch);
+
+	batch->cap = job->prints_secrets ? UPDATE_PINS_MAX : 0;
+	job->is_split = true;
+	interrupt_defer();
+	for (size_t i = 0; i < job->n_lines && !must_stop(job); i++) {
+		const char *text = text_spool_next(&job->lines);
+		if (text != NULL && line_batch_add(batch, text, 0))
+			continue;
+		call_selected(job, batch);
+		if (!must_stop(job) && (text == NULL || !line_batch_add(batch, text, 0))) {
+			job->has_fatal_error = true;
+			job->failure = EXIT_REFUSED;
+		}
+	}
+	call_selected(job, batch);
+	free(batch);
+	return report_lines(job);
 }
 
 /* --- the job */
@@ -656,7 +811,7 @@ spool_pieces(struct job *job, const json_t *item)
 	const json_t *sizes = json_object_get(item, "sizes");
 	const char *number = rest_text(item, "number");
 
-	if (!job->is_port && strchr(number, '*') != NULL) {
+	if (!job->is_port && !job->is_for_quote && strchr(number, '*') != NULL) {
 		spool_piece(job, number, 1);
 		return;
 	}
@@ -678,6 +833,8 @@ spool_items(void *arg, const json_t *items)
 	struct job *job = arg;
 	const bool takes_codes = strcmp(job->path, "/v1/ports") == 0;
 
+	if (job->prepare != NULL && job->n_lines == 0 && json_array_size(items) > 0)
+		job->prepare(job, items);
 	for (size_t i = 0; i < json_array_size(items); i++) {
 		const json_t *item = json_array_get(items, i);
 		const char *ambiguity = rest_text(item, "ambiguity");
@@ -726,13 +883,18 @@ static int
 read_and_call(struct job *job)
 {
 	uint8_t random[sizeof job->token / 2];
-	const int code = read_numbers(job);
+	const bool selects = job->selection.conditions != NULL;
+	const int code = selects ?
+	    selection_read(job->tool, &job->selection, job->body, &job->lines, &job->n_lines) :
+	    read_numbers(job);
 
 	if (code != EXIT_DONE)
 		return code;
 	sec_random(random, sizeof random);
 	hex_format(job->token, random, sizeof random);
 	progress_start_bar(&job->progress, "numbers");
+	if (selects)
+		return call_selection(job);
 	if (tool_flag(job->tool, "list") || strcmp(job->method, "DELETE") == 0)
 		return call_lines(job);
 	return call_together(job);
@@ -759,6 +921,7 @@ job_finish(struct job *job, int code)
 	text_spool_close(&job->lines);
 	number_set_clear(&job->spent);
 	json_decref(job->foreign_lrns);
+	json_decref(job->selection.conditions);
 	json_decref(job->query);
 	json_decref(job->body);
 	(void)interrupt_allow();

@@ -3,7 +3,8 @@
  * go into one call, so either all of them change or none does. If there are too many for one call,
  * they are sent in several parts, and the first part that fails ends the command. With --list FILE,
  * each line of the file gets the result that a command line of its own would get, and a refused
- * line does not stop the others. Lines share calls where they can (line_batch.h).
+ * line does not stop the others. Lines share calls where they can (line_batch.h). The numbers of
+ * a selection (selection.h) are sent like such lines.
  *
  * The whole list is read and checked before the first change. All calls of a command are one
  * action, except that each port order is an action of its own. An interruption
@@ -14,6 +15,7 @@
 
 #include "e164ctl/client/number_set.h"
 #include "e164ctl/client/rest.h"
+#include "e164ctl/client/selection.h"
 #include "e164ctl/input/number_list.h"
 #include "e164ctl/text_spool.h"
 #include "model/action.h"
@@ -32,9 +34,14 @@ struct job {
 	json_t *query;
 	/* The body of the request. Each call adds its numbers to a copy of it. */
 	json_t *body;
+	struct selection selection; /* job_finish frees its conditions */
+	/* If this is set, it may complete the job once the first numbers are known. It gets them as
+	 * a number_list_fn does. */
+	void (*prepare)(struct job *job, const json_t *items);
 	/* The command is `port` or `port-code`. PREFIX* then stands for the numbers with that
 	 * prefix, and not for one block. */
 	bool is_port;
+	bool is_for_quote; /* The calls concern a carrier's reservation. PREFIX* is as in a port. */
 	bool is_dry_run;
 	bool prints_secrets; /* the answers have new PINs or port codes */
 	/* The calls place port orders, and the user has not yet accepted one that lacks a route. */
@@ -49,7 +56,8 @@ struct job {
 	bool has_fatal_error;
 	/* A "line" is a number, block or range from the file or the command line. For each, the
 	 * spool has its port code, its place, its `plain` number,
-	 * the size and text of each of its pieces, and an empty text. */
+	 * the size and text of each of its pieces, and an empty text. For a selection it has only
+	 * the numbers. */
 	struct text_spool lines;
 	size_t n_lines;
 	uint64_t place; /* the line of the file that was read last, or 0 for the command line */
@@ -58,7 +66,8 @@ struct job {
 	uint64_t last_place; /* the place of the last line of the file that has a result */
 	size_t n_tried;      /* lines that have a result */
 	size_t n_failed;
-	int failure; /* the exit code of the last line that failed */
+	size_t n_refused_in_row; /* numbers of a selection, since the last accepted call */
+	int failure;             /* the exit code of the last line that failed */
 	uint64_t n_numbers;
 	uint64_t n_sent; /* numbers that have a result */
 	struct progress progress;

@@ -280,6 +280,22 @@ put_encoded(FILE *out, const char *text, const char *safe)
 	}
 }
 
+/* Write a parameter of the query, or one for each element of an array. */
+static void
+put_parameter(FILE *out, char *separator, const char *name, const json_t *value)
+{
+	for (size_t i = 0; i < json_array_size(value); i++)
+		put_parameter(out, separator, name, json_array_get(value, i));
+	if (json_is_array(value))
+		return;
+	fprintf(out, "%c%s=", *separator, name);
+	*separator = '&';
+	if (json_is_string(value))
+		put_encoded(out, json_string_value(value), "*-._");
+	else
+		(void)json_dumpf(value, out, JSON_ENCODE_ANY);
+}
+
 static void
 set_url(struct rest *rest, const struct rest_call *call)
 {
@@ -295,12 +311,7 @@ set_url(struct rest *rest, const struct rest_call *call)
 	put_encoded(out, call->path, "/+*-._");
 	json_object_foreach(call->query, name, value)
 	{
-		fprintf(out, "%c%s=", separator, name);
-		separator = '&';
-		if (json_is_string(value))
-			put_encoded(out, json_string_value(value), "*-._");
-		else
-			(void)json_dumpf(value, out, JSON_ENCODE_ANY);
+		put_parameter(out, &separator, name, value);
 	}
 	(void)fclose(out);
 	SET(rest, URL, url);
@@ -347,6 +358,8 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 	}
 	if (call->action != NULL)
 		add_header(&headers, "E164-Action: %s", call->action);
+	if (call->prefer != NULL)
+		add_header(&headers, "Prefer: %s", call->prefer);
 	if (rest->socket != NULL && person != NULL)
 		add_header(&headers, "E164-Person: %s", person);
 	if (rest->socket == NULL && rest->slot > 0)
@@ -737,24 +750,39 @@ rest_show(const struct tool *tool, const char *method, const char *path,
 }
 
 int
-rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items)
+rest_visit_pages(const struct tool *tool, struct rest_call call,
+    void (*visit)(void *arg, json_t *items), void *arg)
 {
+	json_t *query = call.query != NULL ? call.query : json_object();
 	int code = EXIT_DONE;
 
-	*items = json_array();
-	if (query == NULL)
-		query = json_object();
 	if (json_object_get(query, "limit") == NULL)
 		json_object_set_new(query, "limit", json_integer(1000));
 	for (bool has_more = true; has_more && code == EXIT_DONE;) {
-		json_t *page = NULL;
-		code = rest_json(tool, &page, "GET", json_incref(query), NULL, "%s", path);
-		json_array_extend(*items, json_object_get(page, "items"));
-		has_more = json_object_set(query, "cursor", json_object_get(page, "next")) == 0;
-		json_decref(page);
+		call.query = json_incref(query);
+		code = rest_run(tool, &call);
+		if (code == EXIT_DONE)
+			visit(arg, json_object_get(call.answer, "items"));
+		has_more =
+		    json_object_set(query, "cursor", json_object_get(call.answer, "next")) == 0;
+		json_decref(call.answer);
 	}
 	json_decref(query);
 	return code;
+}
+
+static void
+collect_items(void *list, json_t *items)
+{
+	json_array_extend(list, items);
+}
+
+int
+rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items)
+{
+	*items = json_array();
+	return rest_visit_pages(
+	    tool, (struct rest_call){ .path = path, .query = query }, collect_items, *items);
 }
 
 /* --- JSON */
@@ -800,4 +828,14 @@ rest_text_at(const json_t *object, const char *name, size_t index)
 	const char *text = json_string_value(json_array_get(json_object_get(object, name), index));
 
 	return text != NULL ? text : "";
+}
+
+bool
+rest_has_text(const json_t *object, const char *name, const char *text)
+{
+	for (size_t i = 0; i < json_array_size(json_object_get(object, name)); i++) {
+		if (strcmp(rest_text_at(object, name, i), text) == 0)
+			return true;
+	}
+	return false;
 }

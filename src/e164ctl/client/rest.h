@@ -26,9 +26,10 @@ typedef bool rest_item_fn(void *arg, json_t *item);
 struct rest_call {
 	const char *method; /* NULL means GET */
 	const char *path;   /* not yet percent-encoded */
-	json_t *query;      /* an object of strings, integers and booleans; consumed */
-	json_t *body;       /* consumed */
-	FILE *upload;       /* a regular file, in place of the body */
+	/* An object of strings, integers and booleans. An array repeats its parameter. Consumed. */
+	json_t *query;
+	json_t *body; /* consumed */
+	FILE *upload; /* a regular file, in place of the body */
 	const char *upload_type;
 	const char *accept; /* the media type to ask for; NULL means JSON */
 	/* With 0, a call over TCP that is not streamed gets a default timeout, and any other call
@@ -37,6 +38,7 @@ struct rest_call {
 	bool is_quiet;             /* do not print the error */
 	struct progress *progress; /* a bar to remove before the error is printed, or NULL */
 	const char *action;        /* the token of the header field E164-Action, or NULL */
+	const char *prefer;        /* the header field Prefer, or NULL */
 
 	/* To stream a successful answer instead of getting it in `answer`, set one of `out`,
 	 * `data`, `text_line` and `line`. Once a part of the answer has been delivered, a failed
@@ -85,6 +87,14 @@ int rest_show(const struct tool *tool, const char *method, const char *path,
     void (*print)(const json_t *answer));
 
 /*
+ * Pass the items of a list to `visit`, an array for each page, until a page has no `next`.
+ * @param call the call for the first page. Its query is consumed, and may be NULL.
+ * @return the exit code.
+ */
+int rest_visit_pages(const struct tool *tool, struct rest_call call,
+    void (*visit)(void *arg, json_t *items), void *arg);
+
+/*
  * Collect the items of a list, page after page, until a page has no `next`.
  * @param query consumed; may be NULL.
  * @param items out: an array, which the caller frees with json_decref even after an error.
@@ -127,6 +137,9 @@ json_t *rest_parse_flag(const char *text);
 
 /* Get the string object[name][index], or "" if there is none. */
 const char *rest_text_at(const json_t *object, const char *name, size_t index);
+
+/* Whether the array object[name] has a text. */
+bool rest_has_text(const json_t *object, const char *name, const char *text);
 
 /*
  * Rephrase a registrar's error so that it names this command's options instead of the API's

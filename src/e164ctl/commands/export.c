@@ -13,6 +13,7 @@
 #include "base/encoding.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
+#include "e164ctl/input/conditions.h"
 #include "e164ctl/zonefile/rdata_text.h"
 
 #include <ctype.h>
@@ -33,6 +34,7 @@ struct download {
 	bool has_ended;              /* the last line so far is the end line */
 	uint64_t n_skipped;
 	uint64_t n_defaults;
+	uint64_t n_suspended;
 	uint64_t n_lines;
 	struct progress progress;
 };
@@ -74,9 +76,11 @@ read_end_line(struct download *download, const char *line)
 
 	if (download->converter != NULL)
 		return strcmp(line, ";end") == 0;
+	/* The last count comes only on request, and not from a registrar of 1.2. */
 	return line[0] == '#' &&
-	    sscanf(line, "#end skipped=%" SCNu64 " defaults=%" SCNu64 "%n", &download->n_skipped,
-		&download->n_defaults, &len) == 2 &&
+	    sscanf(line, "#end skipped=%" SCNu64 " defaults=%" SCNu64 "%n suspended=%" SCNu64 "%n",
+		&download->n_skipped, &download->n_defaults, &len, &download->n_suspended,
+		&len) >= 2 &&
 	    line[len] == '\0';
 }
 
@@ -135,6 +139,17 @@ print_list(const struct tool *tool, struct rest_call *call, struct download *dow
 	return code;
 }
 
+void
+export_warn_of_suspended(uint64_t n)
+{
+	if (n > 0)
+		fprintf(stderr,
+		    "e164ctl: warning: %" PRIu64
+		    " of these numbers %s suspended; CSV has the routes "
+		    "that apply after resuming, and 'e164ctl list' marks the numbers\n",
+		    n, n == 1 ? "is" : "are");
+}
+
 int
 export_csv(const struct tool *tool, struct rest_call *call)
 {
@@ -154,6 +169,8 @@ export_csv(const struct tool *tool, struct rest_call *call)
 		    "'e164ctl carrier set', and import the output of "
 		    "'e164ctl routes --format csv'\n",
 		    download.n_defaults);
+	if (code == EXIT_DONE)
+		export_warn_of_suspended(download.n_suspended);
 	return code;
 }
 
@@ -169,13 +186,33 @@ export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
 	return code;
 }
 
+/* Check that no argument is a condition, or a word of one. @return false after printing an error. */
+static bool
+check_no_condition(const struct tool *tool)
+{
+	for (size_t i = 0; i < tool->n_args && tool_option_has_value(tool, "where"); i++) {
+		const char *word = tool->args[i];
+		const bool is_condition = word[strcspn(word, ":=")] == '=';
+		if (tool_flag(tool, "where") &&
+		    (is_condition || (isalpha((uint8_t)word[0]) && strchr(word, ':') == NULL))) {
+			(void)conditions_refuse_argument(tool, word);
+			return false;
+		}
+		if (is_condition) {
+			(void)tool_usage(tool, "to select by a value, write --where %.100s", word);
+			return false;
+		}
+	}
+	return true;
+}
+
 json_t *
 export_query(const struct tool *tool)
 {
 	const char *ocn = tool_value(tool, "ocn");
 	char holder[OCN_TEXT];
 
-	if (!tool_expect(tool, 0, 1, "at most one prefix") ||
+	if (!check_no_condition(tool) || !tool_expect(tool, 0, 1, "at most one prefix") ||
 	    (ocn != NULL && !tool_ocn(tool, ocn, holder)))
 		return NULL;
 	if (tool->n_args > 0 && strpbrk(tool->args[0], "+:") == NULL &&
@@ -186,11 +223,17 @@ export_query(const struct tool *tool)
 		    tool->args[0]);
 		return NULL;
 	}
+	json_t *conditions = conditions_read(tool);
+	if (conditions == NULL)
+		return NULL;
 	json_t *query =
 	    json_pack("{ss*,ss*,ss*}", "prefix", tool->n_args > 0 ? tool->args[0] : NULL, "carrier",
 		ocn, "q", tool_value(tool, "search"));
 	if (query == NULL)
 		(void)tool_usage(tool, "--search: expected text in UTF-8");
+	else
+		conditions_add_to_query(query, conditions);
+	json_decref(conditions);
 	return query;
 }
 
@@ -201,7 +244,9 @@ run_export(const struct tool *tool)
 	const bool is_csv = format == NULL || strcmp(format, "csv") == 0;
 	uint64_t n_records;
 
-	struct rest_call call = { .path = "/v1/numbers", .query = export_query(tool) };
+	struct rest_call call = {
+		.path = "/v1/numbers", .query = export_query(tool), .prefer = "count-suspended"
+	};
 	if (call.query == NULL)
 		return EXIT_USAGE;
 	(void)setvbuf(stdout, NULL, _IOFBF, OUTPUT_BYTES);

@@ -14,7 +14,8 @@
  */
 int export_records(const struct tool *tool, json_t *query, uint64_t *n_records);
 
-/* Build the query parameters of an API call from the command's PREFIX argument, --ocn and --search.
+/* Build the query parameters of an API call from the command's PREFIX argument, --ocn, --search
+ * and --where.
  * @return NULL after printing an error. */
 json_t *export_query(const struct tool *tool);
 
@@ -25,6 +26,9 @@ json_t *export_query(const struct tool *tool);
  * @return the exit code.
  */
 int export_csv(const struct tool *tool, struct rest_call *call);
+
+/* Warn that n rows of CSV do not show that their numbers are suspended, unless n is 0. */
+void export_warn_of_suspended(uint64_t n);
 
 /* End an incomplete list so that it cannot be imported. This prints an unclosed quote, which is a
  * syntax error both in CSV and in a zone file. */

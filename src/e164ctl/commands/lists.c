@@ -3,6 +3,7 @@
  */
 #include "e164ctl/client/rest.h"
 #include "e164ctl/commands/export.h"
+#include "e164ctl/input/value_name.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/listing.h"
 #include "e164ctl/output/terminal.h"
@@ -16,10 +17,19 @@ enum {
 	LIMIT_MAX = 100000,
 };
 
+#define QUOTE_COLUMNS "RESERVED FOR=reserved_for,RESERVED UNTIL=reserved_until"
+
 /* Consecutive numbers whose other cells are equal. The table shows them in one row. */
 struct run {
 	json_t *first;
 	json_t *last;
+};
+
+/* What `list` and `routes` remember from one item to the next. */
+struct rows {
+	struct run run;
+	uint64_t n_suspended;
+	bool lacks_labels; /* some labels have got no column */
 };
 
 /* Fetch at most `limit` items. A page's `note` says why it is empty, so it is kept only if all are.
@@ -29,7 +39,6 @@ static int
 fetch(struct listing *listing, const char *path, json_t *query, size_t limit)
 {
 	listing->prints_page = true;
-	listing_begin(listing);
 	const int code = listing_fetch(listing, path, query, limit);
 	if (listing->n_items > 0)
 		json_object_del(listing->page, "note");
@@ -47,20 +56,26 @@ copy_option(const struct tool *tool, json_t *query, const char *name)
 }
 
 static const char *
-columns_of(const char *status, bool is_csv)
+columns_of(const json_t *query, bool is_csv)
 {
+	const char *status = json_string_value(json_object_get(query, "status"));
+
+	for (size_t i = 0; i < json_array_size(json_object_get(query, "where")); i++) {
+		if (text_begins_with(rest_text_at(query, "where", i), "reserved_for="))
+			return "NUMBER=number," QUOTE_COLUMNS;
+	}
 	if (status != NULL && strcmp(status, "aging") == 0)
 		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,AGING UNTIL=aging_until";
 	if (status != NULL && strcmp(status, "reserved") == 0)
-		return "NUMBER=number,REASON=reserved";
+		return "NUMBER=number,REASON=reserved," QUOTE_COLUMNS;
 	/* For a number without a holder, the table falls back to the values that DNS publishes for
 	 * it. CSV does not, because its output may be imported again. */
 	if (is_csv)
 		return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam,ROUTE=route,LRN=lrn,ASSIGNEE="
 		       "assignee";
 	return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam|published.cnam,"
-	       "ROUTE=call_routes.route|route|published.route,LRN=lrn|published.lrn,ASSIGNEE="
-	       "assignee";
+	       "ROUTE=suspension|call_routes.route|route|published.route,LRN=lrn|published.lrn,"
+	       "ASSIGNEE=assignee";
 }
 
 /* Whether the second item is the number after the first. */
@@ -89,11 +104,55 @@ end_run(struct run *run, struct row_table *table)
 	*run = (struct run){ NULL, NULL };
 }
 
+/* Give the table a column for each label of an item. */
+static void
+add_label_columns(struct listing *listing, json_t *item)
+{
+	struct rows *rows = listing->arg;
+
+	for (void *at = json_object_iter(item); at != NULL; at = json_object_iter_next(item, at)) {
+		const char *name = json_object_iter_key(at);
+		if (value_name_is_label(name) && !table_add_column(listing->table, name, true))
+			rows->lacks_labels = true;
+	}
+}
+
+/* Like listing_end, for a table with the columns of add_label_columns. */
+static int
+end_with_labels(struct listing *listing, int code)
+{
+	const struct rows *rows = listing->arg;
+
+	code = listing_end(listing, code);
+	if (code == EXIT_DONE && rows->lacks_labels)
+		fputs("note: there are more labels than columns; --json has all\n", stderr);
+	return code;
+}
+
+/* Give a suspended number the member `suspension`, which the table shows in place of the route. */
+static void
+mark_suspension(json_t *item)
+{
+	const char *route =
+	    rest_text(json_array_get(json_object_get(item, "call_routes"), 0), "route");
+
+	if (json_object_get(item, "suspended") == NULL)
+		return;
+	if (route[0] == '\0')
+		route = rest_text(item, "route");
+	json_object_set_new(item, "suspension",
+	    route[0] == '\0' ? json_string("SUSPENDED") :
+			       json_sprintf("SUSPENDED, parked: %s", route));
+}
+
 static void
 add_to_run(struct listing *listing, json_t *item)
 {
-	struct run *run = listing->arg;
+	struct run *run = &((struct rows *)listing->arg)->run;
 
+	mark_suspension(item);
+	if (!tool_flag(listing->tool, "show"))
+		add_label_columns(listing, item);
 	if (run->first == NULL || !is_next_number(run->last, item) ||
 	    !table_rows_equal(listing->table, run->first, item)) {
 		end_run(run, listing->table);
@@ -103,15 +162,41 @@ add_to_run(struct listing *listing, json_t *item)
 	run->last = json_incref(item);
 }
 
+static void
+add_to_csv(struct listing *listing, json_t *item)
+{
+	struct rows *rows = listing->arg;
+
+	rows->n_suspended += json_object_get(item, "suspended") != NULL;
+	table_add(listing->table, item);
+}
+
+/* Add the columns that --show names. JSON has no table, and all values anyway.
+ * @return the exit code. */
+static int
+add_named_columns(const struct listing *listing)
+{
+	char name[VALUE_NAME_CAP];
+
+	for (const char *at = tool_value(listing->tool, "show"); at != NULL;) {
+		const struct blob typed = { (const uint8_t *)at, strcspn(at, ",") };
+		if (!value_name_read(name, typed))
+			return value_name_refuse(listing->tool, name);
+		if (listing->table != NULL && !table_add_column(listing->table, name, false))
+			return tool_usage(listing->tool, "--show: too many columns; use --json");
+		at = at[typed.len] == ',' ? at + typed.len + 1 : NULL;
+	}
+	return EXIT_DONE;
+}
+
 int
 run_list(const struct tool *tool)
 {
 	const bool is_csv = table_wants_csv(tool);
-	struct run run = { NULL, NULL };
-	struct listing listing = { .tool = tool,
-		.columns = columns_of(tool_value(tool, "status"), is_csv),
-		.add = is_csv ? NULL : add_to_run,
-		.arg = &run };
+	struct rows rows = { .n_suspended = 0 };
+	struct listing listing = {
+		.tool = tool, .add = is_csv ? add_to_csv : add_to_run, .arg = &rows
+	};
 	uint64_t limit = LIST_COUNT;
 	json_t *query;
 
@@ -119,25 +204,47 @@ run_list(const struct tool *tool)
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	copy_option(tool, query, "status");
-	int code = fetch(&listing, "/v1/numbers", query, limit);
+	listing.columns = columns_of(query, is_csv);
+	listing_begin(&listing);
+	int code = add_named_columns(&listing);
+	if (code == EXIT_DONE)
+		code = fetch(&listing, "/v1/numbers", json_incref(query), limit);
+	json_decref(query);
 	const bool has_more = json_object_get(listing.page, "next") != NULL;
-	end_run(&run, listing.table);
-	code = listing_end(&listing, code);
+	end_run(&rows.run, listing.table);
+	code = end_with_labels(&listing, code);
+	if (code == EXIT_DONE)
+		export_warn_of_suspended(rows.n_suspended);
 	if (has_more)
 		fputs("note: there are more; raise --limit, or use 'export'\n", stderr);
 	return code;
 }
 
+static void
+add_entry(struct listing *listing, json_t *item)
+{
+	add_label_columns(listing, item);
+	table_add(listing->table, item);
+}
+
 int
 run_routes(const struct tool *tool)
 {
+	static const char path[] = "/v1/routes";
 	json_t *query = export_query(tool);
+	struct rows rows = { .lacks_labels = false };
+	struct listing listing = { .tool = tool,
+		.columns = "PREFIX=route_prefix,OCN=ocn,ROUTE=call_routes.route|route,LRN=lrn,"
+			   "?CNAM=cnam,HOLDER=holder,UNUSED=unused",
+		.add = add_entry,
+		.arg = &rows };
 
 	if (query == NULL)
 		return EXIT_USAGE;
-	return listing_print(tool, "/v1/routes", query,
-	    "PREFIX=route_prefix,OCN=ocn,ROUTE=call_routes.route|route,LRN=lrn,?CNAM=cnam,"
-	    "HOLDER=holder,UNUSED=unused");
+	if (table_wants_csv(tool))
+		return table_download(tool, path, query);
+	listing_begin(&listing);
+	return end_with_labels(&listing, listing_fetch(&listing, path, query, SIZE_MAX));
 }
 
 /* Print a number. Except in CSV there is no heading, so that the output can be used in a
@@ -172,6 +279,7 @@ run_available(const struct tool *tool)
 	copy_option(tool, query, "digits");
 	copy_option(tool, query, "pattern");
 	copy_option(tool, query, "size");
+	listing_begin(&listing);
 	int code = fetch(&listing, "/v1/available", query, count);
 	json_t *list = json_incref(listing.page);
 	code = listing_end(&listing, code);

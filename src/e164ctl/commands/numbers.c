@@ -14,9 +14,12 @@
 #include "e164ctl/client/number_job.h"
 #include "e164ctl/commands/port_orders.h"
 #include "e164ctl/input/certificates.h"
+#include "e164ctl/input/conditions.h"
 #include "e164ctl/input/pin_file.h"
+#include "e164ctl/input/value_name.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/listing.h"
+#include "e164ctl/output/wording.h"
 
 #include "crypto/crypto.h"
 #include "csv/values.h"
@@ -95,6 +98,74 @@ is_sip_uri(const char *word)
 
 enum arguments { ONLY_NUMBERS, NUMBERS_AND_WORDS };
 
+/* Whether the command takes --where. */
+static bool
+may_select(const struct tool *tool)
+{
+	return tool_option_has_value(tool, "where");
+}
+
+/* Read --where, which stands in place of the numbers. */
+static int
+select_by_values(struct job *job)
+{
+	const struct tool *tool = job->tool;
+
+	if (job->words > tool->args && isalpha((uint8_t)tool->args[0][0]))
+		return conditions_refuse_argument(tool, tool->args[0]);
+	if (job->words > tool->args || tool_flag(tool, "list"))
+		return tool_usage(tool,
+		    "expected either numbers or --where, not both; quote a value that has spaces, "
+		    "as in --where 'assignee=Shop 24'");
+	if ((job->selection.conditions = conditions_read(tool)) == NULL)
+		return EXIT_USAGE;
+	if (json_object_get(job->selection.conditions, "reserved_for") != NULL)
+		return tool_usage(tool,
+		    "reserved numbers are not assigned: use 'e164ctl allocate --for' or "
+		    "'e164ctl reserve --for'");
+	return EXIT_DONE;
+}
+
+/* Check --for. If the command names no numbers, select those of that quote. */
+static int
+read_quote(struct job *job)
+{
+	const struct tool *tool = job->tool;
+	json_t *quote = json_pack("{ss}", "reserved_for", tool_value(tool, "for"));
+
+	if (rest_text(quote, "reserved_for")[0] == '\0') {
+		json_decref(quote);
+		return tool_usage(tool, "--for: expected a text in UTF-8, such as Q-1042");
+	}
+	json_object_update(job->body, quote);
+	if (job->words == tool->args && !tool_flag(tool, "list"))
+		job->selection.conditions = json_incref(quote);
+	json_decref(quote);
+	return EXIT_DONE;
+}
+
+/* Check that the command names its numbers, unless it selects them. */
+static int
+expect_numbers(const struct job *job, enum arguments arguments)
+{
+	const struct tool *tool = job->tool;
+
+	if (job->selection.conditions != NULL)
+		return EXIT_DONE;
+	if (tool_flag(tool, "max-affected"))
+		return tool_usage(tool, "--max-affected confirms only %s",
+		    may_select(tool) ? "--where" : "--for without numbers");
+	if (tool_flag(tool, "list") ||
+	    (job->words > tool->args &&
+		!(may_select(tool) && is_name(tool->args[0]) &&
+		    strchr(tool->args[0], '=') != NULL)))
+		return EXIT_DONE;
+	return tool_usage(tool,
+	    "expected a number such as +12015550123, or a block such as '1201555*'%s%s",
+	    arguments == NUMBERS_AND_WORDS ? "; the numbers come first, before any NAME=VALUE" : "",
+	    may_select(tool) ? "; to select numbers by a value, use --where NAME=VALUE" : "");
+}
+
 /* Initialize the job: find where the numbers end among the arguments, and read the options that all
  * of these commands share. */
 static int
@@ -117,21 +188,22 @@ begin_job(struct job *job, enum arguments arguments)
 		    !is_sip_uri(tool->args[0]))
 			return tool_usage(tool, "for a route, write route=%.200s", *job->words);
 	}
-	if (job->words > tool->args || tool_flag(tool, "list"))
-		return EXIT_DONE;
-	return tool_usage(tool,
-	    "expected a number such as +12015550123, or a block such as '1201555*'%s",
-	    arguments == NUMBERS_AND_WORDS ? "; the numbers come first, before any NAME=VALUE" :
-					     "");
+	if (tool_flag(tool, "where"))
+		return select_by_values(job);
+	if (job->is_for_quote && read_quote(job) != EXIT_DONE)
+		return EXIT_USAGE;
+	return expect_numbers(job, arguments);
 }
 
 /* Return a value as a JSON string. For certificate=@FILE, that is the first certificate in the
- * file.
+ * file. suspended=no gives null, which resumes the number.
  * @return NULL on failure, with `reason` set. */
 static json_t *
 load_value(const char *name, const char *text, struct reason *reason)
 {
 	reason_set(reason, "the value is not UTF-8");
+	if (strcmp(name, "suspended") == 0 && strcmp(text, "no") == 0)
+		return json_null();
 	if (strcmp(name, "certificate") != 0 || text[0] != '@')
 		return json_string(text);
 	return certificates_load_first(text + 1, reason);
@@ -148,30 +220,25 @@ read_frozen(struct job *job, const char *text)
 	return EXIT_DONE;
 }
 
+/* Read the name of a value that the command sets or removes. */
 static int
-refuse_name(const struct tool *tool, const char *name)
+read_name(const struct tool *tool, char out[VALUE_NAME_CAP], const char *typed)
 {
-	struct reason names[2] = { { "" }, { "" } }; /* public and private */
-
-	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
-		const struct reason before = names[value_is_private(t)];
-		reason_set(&names[value_is_private(t)], "%s %s", before.text, t->name);
-	}
-	return tool_usage(tool,
-	    "unknown attribute '%.60s'; expected one of these\n  public: %sNAME\n  private:%s\n"
-	    "Calls go to route=sip:USER@HOST. The caller name is cnam, the subscriber is\n"
-	    "assignee, and --ocn names a carrier. See also 'port', 'release' and 'lock'.",
-	    name, names[0].text, names[1].text);
+	if (!value_name_read(out, blob_of_text(typed)))
+		return value_name_refuse(tool, typed);
+	if (value_type_find(out) == NULL)
+		return tool_usage(tool, "to change %s, use 'e164ctl reserve'", out);
+	return EXIT_DONE;
 }
 
 /* Convert a text to JSON. A malformed text is passed on, for the registrar to refuse.
- * @param text is consumed; may be NULL. */
+ * @param text is consumed; may be NULL or null. */
 static json_t *
 convert_text(enum value_form form, json_t *text)
 {
-	json_t *value =
-	    text == NULL ? NULL : value_from_text(form, blob_of_text(json_string_value(text)));
-
+	if (!json_is_string(text))
+		return text;
+	json_t *value = value_from_text(form, blob_of_text(json_string_value(text)));
 	if (value == NULL)
 		return text;
 	json_decref(text);
@@ -184,13 +251,13 @@ convert_text(enum value_form form, json_t *text)
 static int
 add_value(struct job *job, const char *heading, const char *text)
 {
-	const char *name = value_name_of(heading);
-	const struct value_type *type = value_type_find(name);
-	json_t *earlier = json_object_get(values_of(job), name);
+	char name[VALUE_NAME_CAP];
 	struct reason reason;
 
-	if (type == NULL)
-		return refuse_name(job->tool, heading);
+	if (read_name(job->tool, name, heading) != EXIT_DONE)
+		return EXIT_USAGE;
+	const struct value_type *type = value_type_find(name);
+	json_t *earlier = json_object_get(values_of(job), name);
 	if (text[0] == '\0' && !text_begins_with(name, "x-"))
 		return tool_usage(job->tool,
 		    "%s is empty; to remove it, use 'e164ctl unset NUMBER %s'", name, name);
@@ -249,7 +316,7 @@ begin_with_values(struct job *job)
 	return EXIT_DONE;
 }
 
-/* --- allocate, set, unset, lock, unlock, reserve */
+/* --- allocate, set, unset, lock, unlock */
 
 /* With --count, the only argument is a prefix, and the registrar chooses the numbers. */
 static int
@@ -273,8 +340,12 @@ run_allocate(const struct tool *tool)
 		.method = "POST",
 		.path = "/v1/numbers",
 		.done = "assigned",
-		.block_done = "allocated" };
+		.block_done = "allocated",
+		.selection.verb = "Assign",
+		.is_for_quote = tool_flag(tool, "for") };
 
+	if (job.is_for_quote && (tool_flag(tool, "count") || tool_flag(tool, "size")))
+		return tool_usage(tool, "expected --count or --for, not both");
 	int code = begin_with_values(&job);
 	copy_option(&job, "ocn", "carrier");
 	copy_option(&job, "digits", "digits");
@@ -286,7 +357,29 @@ run_allocate(const struct tool *tool)
 static struct job
 patch_job(const struct tool *tool, const char *done)
 {
-	return (struct job){ .tool = tool, .method = "PATCH", .path = "/v1/numbers", .done = done };
+	return (struct job){ .tool = tool,
+		.method = "PATCH",
+		.path = "/v1/numbers",
+		.done = done,
+		.selection.verb = "Change" };
+}
+
+/* Complete the job of `set` or `unset`, once the body has all values. */
+static int
+finish_changes(struct job *job, int code)
+{
+	const json_t *suspended = json_object_get(job->body, "suspended");
+
+	job->selection.covers_extensions = suspended != NULL;
+	if (suspended != NULL) {
+		const bool resumes = json_is_null(suspended);
+		job->done = resumes ? "resumed" : "suspended";
+		job->selection.verb = resumes ? "Resume" : "Suspend";
+	}
+	/* Beside --where, --ocn says whose numbers are selected, and names no routing table. */
+	if (!tool_flag(job->tool, "where"))
+		copy_option(job, "ocn", "carrier");
+	return job_finish(job, code);
 }
 
 int
@@ -298,8 +391,7 @@ run_set(const struct tool *tool)
 	if (code == EXIT_DONE && json_object_size(values_of(&job)) == 0)
 		code = tool_usage(
 		    tool, "expected NAME=VALUE, such as route=sip:desk@pbx.example or cnam=ACME");
-	copy_option(&job, "ocn", "carrier");
-	return job_finish(&job, code);
+	return finish_changes(&job, code);
 }
 
 /* Print the result of `unset`, with a note for each removed value that the number now inherits. */
@@ -310,8 +402,9 @@ print_unset(const struct job *job, const json_t *answer)
 
 	job_print_numbers(job, answer);
 	for (char **word = job->words; *word != NULL; word++) {
-		const char *name = value_name_of(*word);
-		if (value_type_find(name) != NULL && json_object_get(number, name) != NULL) {
+		char name[VALUE_NAME_CAP];
+		if (value_name_read(name, blob_of_text(*word)) &&
+		    json_object_get(number, name) != NULL) {
 			fflush(stdout);
 			fprintf(stderr, "note: an inherited %s applies\n", *word);
 		}
@@ -328,7 +421,6 @@ run_unset(const struct tool *tool)
 	if (job.looks_up)
 		job.print = print_unset;
 	int code = begin_job(&job, NUMBERS_AND_WORDS);
-	copy_option(&job, "ocn", "carrier");
 	if (code == EXIT_DONE && *job.words == NULL)
 		code = tool_usage(tool, "expected a name, such as cnam");
 	for (char **word = job.words; code == EXIT_DONE && *word != NULL; word++) {
@@ -336,14 +428,14 @@ run_unset(const struct tool *tool)
 			code = read_frozen(&job, "no");
 			continue;
 		}
-		const char *name = strcasecmp(*word, "pin") == 0 ? "pin" : value_name_of(*word);
-		if (strchr(name, '=') != NULL ||
-		    json_object_set_new(values_of(&job), name, json_null()) != 0)
-			code = tool_usage(tool, "'%.100s': expected a name without a value", name);
-		else if (value_type_find(name) == NULL && strcmp(name, "pin") != 0)
-			code = refuse_name(tool, name);
+		char name[VALUE_NAME_CAP] = "pin";
+		if (strchr(*word, '=') != NULL)
+			code = tool_usage(tool, "'%.100s': expected a name without a value", *word);
+		else if (strcasecmp(*word, name) != 0)
+			code = read_name(tool, name, *word);
+		json_object_set_new(values_of(&job), name, json_null());
 	}
-	return job_finish(&job, code);
+	return finish_changes(&job, code);
 }
 
 static int
@@ -370,23 +462,151 @@ run_unlock(const struct tool *tool)
 	return set_lock(tool, false);
 }
 
+/* --- reserve */
+
+/* Make a GET request whose failure does not matter. @param query consumed.
+ * @return the answer, which the caller frees, or NULL. */
+static json_t *
+ask_quietly(const struct tool *tool, const char *path, json_t *query)
+{
+	struct rest_call call = { .path = path, .query = query, .is_quiet = true };
+
+	(void)rest_run(tool, &call);
+	return call.answer;
+}
+
+/* Whether a plain --cancel means a carrier's reservations, and not the authority's public ones. The
+ * authority may have made either kind, so the first reservation among its numbers decides. */
+static bool
+cancels_quotes(const struct tool *tool, const json_t *items)
+{
+	json_t *login = ask_quietly(tool, "/v1/login", NULL);
+	bool is_quote = tool_flag(tool, "ocn") || strcmp(rest_text(login, "role"), "carrier") == 0;
+	bool is_known = is_quote || login == NULL;
+
+	json_decref(login);
+	for (size_t i = 0; i < json_array_size(items) && !is_known; i++) {
+		json_t *page = ask_quietly(tool, "/v1/numbers",
+		    json_pack("{ss,ss,si}", "status", "reserved", "range",
+			rest_text(json_array_get(items, i), "number"), "limit", 1));
+		const json_t *first = json_array_get(json_object_get(page, "items"), 0);
+		is_known = first != NULL;
+		is_quote = json_object_get(first, "reserved_for") != NULL;
+		json_decref(page);
+	}
+	return is_quote;
+}
+
+static void
+prepare_cancel(struct job *job, const json_t *items)
+{
+	job->is_for_quote = cancels_quotes(job->tool, items);
+	if (!job->is_for_quote)
+		job->done = "without a reservation of its own";
+	json_object_set_new(
+	    job->body, job->is_for_quote ? "reserved_for" : "reserved", json_null());
+}
+
+static int
+cancel_reservation(const struct tool *tool)
+{
+	struct job job = patch_job(tool, "without a reservation");
+
+	job.selection.verb = "Cancel the reservation of";
+	job.is_for_quote = tool_flag(tool, "for");
+	const int code = begin_job(&job, ONLY_NUMBERS);
+	copy_option(&job, "ocn", "carrier");
+	if (job.is_for_quote) {
+		/* Cancel no other quote's reservation. */
+		json_object_set_new(
+		    job.body, "where", json_pack("{ss}", "reserved_for", tool_value(tool, "for")));
+		json_object_set_new(job.body, "reserved_for", json_null());
+	} else {
+		job.prepare = prepare_cancel;
+	}
+	return job_finish(&job, code);
+}
+
+static int
+reserve_for_quote(const struct tool *tool)
+{
+	char until[RFC3339_TEXT];
+	char time[RFC3339_TEXT];
+	struct reason done;
+
+	if (!tool_time(tool, "until", TOOL_EXPIRY, until))
+		return EXIT_USAGE;
+	const bool lapses = until[0] != '\0';
+	reason_set(&done, "reserved for %s%s%s%s", tool_value(tool, "for"), lapses ? " until " : "",
+	    wording_time(time, until), lapses ? " UTC" : "");
+	struct job job = patch_job(tool, done.text);
+	job.selection.verb =
+	    lapses ? "Set the end of the reservation of" : "Reserve without an end";
+	job.is_for_quote = true;
+	const int code = begin_job(&job, ONLY_NUMBERS);
+	copy_option(&job, "ocn", "carrier");
+	if (lapses)
+		json_object_set_new(job.body, "reserved_until", json_string(until));
+	return job_finish(&job, code);
+}
+
 int
 run_reserve(const struct tool *tool)
 {
-	const char *reason = tool_value(tool, "reason");
 	const bool cancels = tool_flag(tool, "cancel");
-	json_t *value = cancels ? json_null() : json_string(reason);
 
-	if (value == NULL || (cancels && reason != NULL))
+	if (tool_flag(tool, "until") && (cancels || !tool_flag(tool, "for")))
 		return tool_usage(
-		    tool, "expected either --reason with a text in UTF-8, or --cancel");
-	struct job job = patch_job(tool, cancels ? "without a reservation of its own" : "reserved");
+		    tool, "--until needs --for TEXT, and cannot stand beside --cancel");
+	if (tool_flag(tool, "reason") == (cancels || tool_flag(tool, "for")))
+		return tool_usage(tool,
+		    "expected either --for with the name of a quote, or the authority's public "
+		    "--reason, or --cancel");
+	if (cancels)
+		return cancel_reservation(tool);
+	if (tool_flag(tool, "for"))
+		return reserve_for_quote(tool);
+	if (tool_flag(tool, "ocn"))
+		return tool_usage(
+		    tool, "--reason closes numbers to all carriers, so it takes no --ocn");
+	json_t *reason = json_string(tool_value(tool, "reason"));
+	if (reason == NULL)
+		return tool_usage(tool, "--reason: expected a text in UTF-8");
+	struct job job = patch_job(tool, "reserved");
 	const int code = begin_job(&job, ONLY_NUMBERS);
-	json_object_set_new(values_of(&job), "reserved", value);
+	json_object_set_new(values_of(&job), "reserved", reason);
 	return job_finish(&job, code);
 }
 
 /* --- release, reinstate */
+
+/* Read the command line of `release` or `reinstate`. */
+static int
+begin_status_job(struct job *job)
+{
+	const int code = begin_job(job, ONLY_NUMBERS);
+
+	job->selection.covers_extensions = true;
+	if (code == EXIT_DONE && tool_flag(job->tool, "ocn") && !tool_flag(job->tool, "where"))
+		return tool_usage(job->tool, "--ocn is only for --where: leave it out");
+	return code;
+}
+
+/* Refuse a condition with an empty value. It may come from an unset shell variable, and would
+ * select all numbers that lack the value. */
+static int
+refuse_empty_condition(const struct tool *tool, json_t *conditions)
+{
+	for (void *at = json_object_iter(conditions); at != NULL;
+	    at = json_object_iter_next(conditions, at)) {
+		if (json_string_length(json_object_iter_value(at)) == 0)
+			return tool_usage(tool,
+			    "--where %.100s= is empty, as from an unset shell variable; to release "
+			    "the numbers without that value, give their 'export' to --list",
+			    json_object_iter_key(at));
+	}
+	return EXIT_DONE;
+}
 
 /* Print the result of `release`. For a single number, also say if it is now aging (held back from
  * reuse for a while), or belongs to its block again. */
@@ -419,9 +639,13 @@ run_release(const struct tool *tool)
 		.print = print_release,
 		.looks_up = true,
 		/* A block that does not age cannot be reinstated. */
-		.tells_undo = tool_flag(tool, "force") };
+		.tells_undo = tool_flag(tool, "force"),
+		.selection.verb = "Release" };
 
-	return job_finish(&job, begin_job(&job, ONLY_NUMBERS));
+	int code = begin_status_job(&job);
+	if (code == EXIT_DONE)
+		code = refuse_empty_condition(tool, job.selection.conditions);
+	return job_finish(&job, code);
 }
 
 int
@@ -430,9 +654,10 @@ run_reinstate(const struct tool *tool)
 	struct job job = { .tool = tool,
 		.method = "POST",
 		.path = "/v1/numbers/reinstate",
-		.done = "reinstated" };
+		.done = "reinstated",
+		.selection = { .status = "aging", .verb = "Reinstate" } };
 
-	return job_finish(&job, begin_job(&job, ONLY_NUMBERS));
+	return job_finish(&job, begin_status_job(&job));
 }
 
 /* --- transfer, port-code, port */

@@ -6,6 +6,7 @@
 #include "e164ctl/commands/history.h"
 #include "e164ctl/input/certificates.h"
 #include "e164ctl/input/number_list.h"
+#include "e164ctl/input/value_name.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/layout.h"
 #include "e164ctl/commands/show_list.h"
@@ -76,6 +77,27 @@ print_title(const json_t *number)
 	putchar('\n');
 }
 
+static bool
+is_suspended(const json_t *number)
+{
+	return json_object_get(number, "suspended") != NULL;
+}
+
+static void
+print_reservation(const json_t *number)
+{
+	const char *quote = rest_text(number, "reserved_for");
+	char until[RFC3339_TEXT];
+	struct reason text;
+
+	if (wording_time(until, rest_text(number, "reserved_until"))[0] == '\0')
+		reason_set(&text, "%s, without an end", quote);
+	else
+		reason_set(&text, "%s, until %s UTC", quote, until);
+	if (quote[0] != '\0')
+		layout_field("Reserved for", text.text);
+}
+
 static void
 print_status(const json_t *number)
 {
@@ -84,13 +106,15 @@ print_status(const json_t *number)
 	const char *delegated = rest_text(number, "delegated");
 	struct reason text;
 
-	reason_set(&text, "%s%s%s%s%s%s%s", rest_text(number, "status"),
-	    until[0] != '\0' ? " until " : "", until, rest_flag(number, "ported") ? ", ported" : "",
+	reason_set(&text, "%s%s%s%s%s%s%s%s", rest_text(number, "status"),
+	    until[0] != '\0' ? " until " : "", until, is_suspended(number) ? ", SUSPENDED" : "",
+	    rest_flag(number, "ported") ? ", ported" : "",
 	    strcmp(rest_text(number, "kind"), "entry") == 0 ? ", an entry in its holder's table" :
 							      "",
 	    rest_flag(locks, "port") ? ", locked against ports" : "",
 	    rest_flag(number, "frozen") ? ", frozen" : "");
 	layout_field("Status", text.text);
+	print_reservation(number);
 	layout_field("Reason", rest_text(number, "reserved"));
 	print_carrier("Last holder", json_object_get(number, "last_carrier"));
 	layout_field("Last ported", rest_text(number, "last_ported"));
@@ -100,22 +124,11 @@ print_status(const json_t *number)
 		layout_field("Delegation", text.text);
 }
 
-static bool
-has_name(const json_t *names, const char *name)
-{
-	for (size_t i = 0; json_is_string(json_array_get(names, i)); i++) {
-		if (strcmp(json_string_value(json_array_get(names, i)), name) == 0)
-			return true;
-	}
-	return false;
-}
-
 /* Say where a value comes from. @return "" for the number's own value. */
 static const char *
 source_of(struct reason *text, const json_t *number, const char *name)
 {
-	if (strcmp(name, "backup_route") == 0 &&
-	    has_name(json_object_get(number, "inherited"), name))
+	if (strcmp(name, "backup_route") == 0 && rest_has_text(number, "inherited", name))
 		/* A backup route is always inherited together with the route. */
 		name = "route";
 	const char *entry = rest_text(json_object_get(number, "from_entry"), name);
@@ -123,12 +136,13 @@ source_of(struct reason *text, const json_t *number, const char *name)
 	reason_set(text, "(from the entry %s)", entry);
 	if (entry[0] != '\0')
 		return text->text;
-	if (has_name(json_object_get(number, "from_carrier"), name))
+	if (rest_has_text(number, "from_carrier", name))
 		return "(carrier's default)";
-	if (!has_name(json_object_get(number, "inherited"), name))
+	if (!rest_has_text(number, "inherited", name))
 		return "";
 	if (json_object_get(number, "extension_of") != NULL &&
-	    (strcmp(name, "route") == 0 || strcmp(name, "lrn") == 0))
+	    (strcmp(name, "route") == 0 || strcmp(name, "lrn") == 0 ||
+		strcmp(name, "suspended") == 0 || value_name_is_label(name)))
 		return "(from the number that it follows)";
 	return "(inherited)";
 }
@@ -153,20 +167,24 @@ select_values(const json_t *number, enum value_group group)
 }
 
 static void
-print_value(const char *name, const char *value, const char *source)
+print_value(const json_t *number, const char *name, const char *value)
 {
+	struct reason source;
 	struct layout line = layout_label(label_of(name));
 
 	/* Do not print a PEM certificate, because it has many lines. */
 	layout_put(&line, STYLE_PLAIN, "%s",
 	    text_begins_with(value, "-----") ? "(PEM; --json has it)" : value);
-	layout_put(&line, STYLE_DIM, "%s", source);
+	layout_put(&line, STYLE_DIM, "%s", source_of(&source, number, name));
+	if (is_suspended(number) &&
+	    (strcmp(name, "route") == 0 || strcmp(name, "backup_route") == 0))
+		layout_put(&line, STYLE_DIM, "(parked until it is resumed)");
 	layout_end(&line);
 }
 
 /* Print each member of `values` on a line with its label.
- * @param number for public values, the registrar's description of the number, which says where each
- * value comes from. NULL for private values. */
+ * @param number the registrar's description of the number, which says where each value comes from.
+ * NULL if the values are not its members. */
 static void
 print_values(json_t *values, const json_t *number)
 {
@@ -175,15 +193,13 @@ print_values(json_t *values, const json_t *number)
 		const char *name = json_object_iter_key(at);
 		const json_t *value = json_object_iter_value(at);
 		const json_t *first = json_array_get(value, 0);
-		struct reason text;
-		const char *source = source_of(&text, number, name);
 		char point[64];
 		snprintf(point, sizeof point, "%.6f,%.6f", json_number_value(first),
 		    json_number_value(json_array_get(value, 1)));
 		if (json_is_string(value) || json_is_number(first))
-			print_value(name, first != NULL ? point : json_string_value(value), source);
+			print_value(number, name, first != NULL ? point : json_string_value(value));
 		for (size_t i = 0; json_is_string(json_array_get(value, i)); i++)
-			print_value(name, json_string_value(json_array_get(value, i)), source);
+			print_value(number, name, json_string_value(json_array_get(value, i)));
 	}
 }
 
@@ -208,9 +224,12 @@ print_public(const json_t *number)
 	const json_t *carrier = json_object_get(number, "carrier");
 	json_t *values = select_values(served_values(number), GROUP_PUBLIC);
 
-	if (lacks_route(number))
+	if (is_suspended(number) && json_object_get(number, "uri") == NULL)
+		layout_field("Calls go to", "nowhere: it is suspended");
+	else if (lacks_route(number))
 		layout_field("Calls go to", "nowhere: it has no route");
-	else if (strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
+	else if (is_suspended(number) ||
+	    strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
 		layout_field("Calls go to", rest_text(number, "uri"));
 	print_values(values, number);
 	json_decref(values);
@@ -238,13 +257,14 @@ static void
 print_private(const struct tool *tool, const json_t *number)
 {
 	json_t *values = select_values(number, GROUP_PRIVATE);
+	json_t *own = json_object_get(number, "private_x");
 	const json_t *code = json_object_get(number, "port_code");
 	const bool has_pin = rest_flag(number, "has_pin");
 
-	json_object_update(values, json_object_get(number, "private_x"));
-	if (json_object_size(values) > 0 || code != NULL || has_pin)
+	if (json_object_size(values) + json_object_size(own) > 0 || code != NULL || has_pin)
 		layout_heading("Not public");
-	print_values(values, NULL);
+	print_values(values, number);
+	print_values(own, NULL);
 	json_decref(values);
 	if (has_pin)
 		layout_field("PIN", "set");

@@ -9,6 +9,7 @@
 #include "base/xalloc.h"
 #include "csv/csv_write.h"
 #include "e164ctl/commands/export.h"
+#include "e164ctl/input/value_name.h"
 #include "e164ctl/output/terminal.h"
 #include "e164ctl/text_spool.h"
 
@@ -19,7 +20,7 @@
 #include <sys/ioctl.h>
 
 enum {
-	COLUMNS_MAX = 16,
+	COLUMNS_MAX = 32,
 	CELL_MAX = 1024, /* bytes */
 	GAP = 2,         /* between columns */
 	CUT_WIDTH_MIN = 20,
@@ -27,7 +28,7 @@ enum {
 
 struct column {
 	char head[64];
-	char member[64];
+	char member[VALUE_NAME_CAP];
 	int width;
 	/* The width that the column needs if its heading is split over two lines, and its long
 	 * texts are truncated. */
@@ -35,13 +36,15 @@ struct column {
 	bool is_numeric;
 	bool is_empty;
 	bool is_optional;
-	size_t index; /* the column's place in a row of the spool */
+	bool is_added; /* by table_add_column, so `member` is a plain name */
+	size_t index;  /* the column's place in a row of the spool */
 };
 
 struct row_table {
 	struct column columns[COLUMNS_MAX];
 	size_t n_columns;
 	size_t n_rows;
+	size_t first_rows[COLUMNS_MAX]; /* by index, the first row that has a cell in a column */
 	bool is_csv;
 	/* The widths depend on all rows, so the cells wait here until the last row is known. */
 	struct text_spool cells;
@@ -62,6 +65,14 @@ find_member(const json_t *row, const char *path)
 		if (*path == '|')
 			value = row;
 	}
+}
+
+static const json_t *
+find_cell(const json_t *row, const struct column *column)
+{
+	if (column->is_added)
+		return json_object_get(row, column->member);
+	return find_member(row, column->member);
 }
 
 static void
@@ -207,12 +218,12 @@ format_head(char cell[CELL_MAX], const struct column *column, enum line line)
 	return cell;
 }
 
-/* Read the next row from the spool. @return false after printing an error. */
+/* Read the next row from the spool. @param at its index. @return false after printing an error. */
 static bool
-read_row(struct row_table *table)
+read_row(struct row_table *table, size_t at)
 {
 	for (size_t i = 0; i < table->n_columns; i++) {
-		const char *cell = text_spool_next(&table->cells);
+		const char *cell = at < table->first_rows[i] ? "" : text_spool_next(&table->cells);
 		if (cell == NULL)
 			return false;
 		memcpy(table->row[i], cell, strlen(cell) + 1);
@@ -255,6 +266,7 @@ print_line(const struct terminal *out, const struct row_table *table, size_t n, 
 static bool
 print_fitted(const struct terminal *out, struct row_table *table, int room)
 {
+	const struct terminal errors = terminal_of(stderr);
 	struct column *columns = table->columns;
 	const size_t n_all = table->n_columns;
 	const size_t n = fit(columns, n_all, room);
@@ -267,14 +279,15 @@ print_fitted(const struct terminal *out, struct row_table *table, int room)
 		print_line(out, table, n, LINE_ABOVE_HEADS);
 	print_line(out, table, n, LINE_HEADS);
 	for (size_t i = 0; i < table->n_rows; i++) {
-		if (!read_row(table))
+		if (!read_row(table, i))
 			return false;
 		print_line(out, table, n, LINE_ROW);
 	}
 	for (size_t i = n; i < n_all; i++) {
-		if (!columns[i].is_empty)
-			fprintf(stderr, "%s %s", n_hidden++ == 0 ? "note: no room for" : ",",
-			    columns[i].head);
+		if (columns[i].is_empty)
+			continue;
+		fputs(n_hidden++ == 0 ? "note: no room for " : ", ", stderr);
+		terminal_plain(&errors, columns[i].head);
 	}
 	if (n_hidden > 0)
 		fputs("; '| less -S' shows all\n", stderr);
@@ -289,7 +302,7 @@ print_vertical(const struct terminal *out, struct row_table *table)
 	const struct column *columns = table->columns;
 	int width = 0;
 
-	if (!read_row(table))
+	if (!read_row(table, 0))
 		return false;
 	for (size_t i = 0; i < table->n_columns; i++)
 		widen(&width, terminal_width(columns[i].head));
@@ -325,7 +338,8 @@ print_csv_heads(const struct row_table *table)
 
 	for (size_t i = 0; i < table->n_columns; i++) {
 		struct column column = table->columns[i];
-		char *name = strchr(column.member, '.') != NULL ? column.head : column.member;
+		const bool is_nested = !column.is_added && strchr(column.member, '.') != NULL;
+		char *name = is_nested ? column.head : column.member;
 		for (char *c = name; *c != '\0'; c++)
 			*c = (char)(*c == ' ' ? '_' : tolower((unsigned char)*c));
 		csv_write_text(&writer, blob_of_text(name));
@@ -345,6 +359,32 @@ table_create(const char *spec, bool is_csv)
 	return table;
 }
 
+bool
+table_add_column(struct row_table *table, const char *member, bool is_optional)
+{
+	struct column column = { .is_optional = is_optional,
+		.is_added = true,
+		.is_empty = true,
+		.index = table->n_columns };
+
+	require(!table->is_csv || table->n_rows == 0);
+	(void)snprintf(column.member, sizeof column.member, "%s", member);
+	for (size_t i = 0; member[i] != '\0' && i + 1 < sizeof column.head; i++)
+		column.head[i] = (char)(member[i] == '_' ? ' ' : toupper((unsigned char)member[i]));
+	for (size_t i = 0; i < table->n_columns; i++) {
+		const struct column *other = &table->columns[i];
+		if (other->is_added ? strcmp(other->member, column.member) == 0 :
+				      strcmp(other->head, column.head) == 0)
+			return true;
+	}
+	if (table->n_columns == COLUMNS_MAX)
+		return false;
+	measure_head(&column);
+	table->first_rows[column.index] = table->n_rows;
+	table->columns[table->n_columns++] = column;
+	return true;
+}
+
 void
 table_add(struct row_table *table, const json_t *row)
 {
@@ -353,7 +393,7 @@ table_add(struct row_table *table, const json_t *row)
 	if (table->is_csv && table->n_rows == 0)
 		print_csv_heads(table);
 	for (size_t i = 0; i < table->n_columns; i++) {
-		const json_t *value = find_member(row, table->columns[i].member);
+		const json_t *value = find_cell(row, &table->columns[i]);
 		if (table->is_csv)
 			csv_write_cell(&writer, value);
 		else
@@ -414,8 +454,8 @@ table_rows_equal(const struct row_table *table, const json_t *a, const json_t *b
 	const struct column *columns = table->columns;
 
 	for (size_t i = 1; i < table->n_columns; i++) {
-		const json_t *left = find_member(a, columns[i].member);
-		const json_t *right = find_member(b, columns[i].member);
+		const json_t *left = find_cell(a, &columns[i]);
+		const json_t *right = find_cell(b, &columns[i]);
 		if (left != right && !json_equal(left, right))
 			return false;
 	}

@@ -33,6 +33,12 @@ bool table_wants_csv(const struct tool *tool);
  * @return a table that the caller frees with table_finish. */
 struct row_table *table_create(const char *columns, bool is_csv);
 
+/* Append a column for a member of the rows, unless the table has it. Earlier rows are empty there.
+ * CSV must have no rows yet.
+ * @param is_optional as with a "?" in table_print.
+ * @return false if the table has too many columns. */
+bool table_add_column(struct row_table *table, const char *member, bool is_optional);
+
 /* Add a row, which is an object. A row of CSV is printed at once. */
 void table_add(struct row_table *table, const json_t *row);
 
