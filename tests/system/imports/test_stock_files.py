@@ -1,8 +1,10 @@
 """What imports, sheets and syncs do with labels, suspended numbers and reservations for quotes."""
 
+import json
 import pathlib
+import unittest
 
-from fixtures import lists, sheets
+from fixtures import frozen, lists, sheets
 from fixtures.lists import route
 
 BARRED = "sip:barred@media.example"
@@ -153,6 +155,23 @@ class Syncs(Files):
         self.expect(_1002="B media")
         self.assertEqual(self.label("1002"), "C1")
 
+    def test_a_number_that_only_leaves_the_list_keeps_its_labels_and_suspension(self):
+        self.sync("ports", "1002,A 1003,A 1901,C")
+        self.edit(self.a, "1002", suspended=BARRED)
+        self.edit(self.a, "1003", **{"my-account": "C1"})
+        self.sync("ports", "1901,C")
+        self.expect(_1002="A media")
+        self.assertEqual(self.label("1003"), "C1")
+
+    def test_a_list_s_route_takes_precedence_when_a_suspension_is_given_back(self):
+        self.edit(self.a, "1001", suspended=BARRED)
+        self.sync("ports", "1901,C")
+        self.sync("ports", "1001,B 1902,C")
+        self.assertEqual(self.sync("ports", "1001,A,@list 1903,C")["given_back"], 1)
+        self.expect(_1001="A media")
+        self.edit(self.a, "1001", suspended=None)
+        self.expect(_1001="A list")
+
     def test_labels_and_a_suspension_are_given_back(self):
         self.edit(self.a, "1*", route=route("sbc"))
         self.edit(self.a, "1002", assignee="Bob", suspended="yes")
@@ -262,3 +281,15 @@ class Sheets(sheets.Registry):
         zone.write_text(f'{name}.w 300 TXT "my-account=C3"\n{name} 300 TXT "ocn=A"\n')
         self.ctl("import", str(zone))
         self.assertEqual(self.labels("+12015550300")["my-account"], "C3")
+
+
+class BeforeFinalizing(unittest.TestCase):
+    def test_a_column_of_labels_is_refused_once_with_the_remedy(self):
+        release = pathlib.Path(frozen.RELEASES, "1.2")
+        facts = json.loads((release / "facts.json").read_text())
+        registrar = frozen.Registrar(facts["time"]).unpack(release).start()
+        self.addCleanup(registrar.stop)
+        path = pathlib.Path(registrar.directory, "invoice.csv")
+        path.write_text("number,my-account\n+12015550100,C1\n+12015550101,\n")
+        said = registrar.ctl("import", str(path), "--keep-going", expect=1).stderr
+        self.assertEqual(said.count("e164ctl upgrade --finalize"), 1, said)
