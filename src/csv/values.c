@@ -25,11 +25,11 @@ enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
 #define ATTRIBUTE_GROUP(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : GROUP_AT(at))
 
+/* At most one of the three terms is not SORT_PLAIN, which is 0. */
+#define SORT_IF(id, name, sort) ((id) == ATTRIBUTE_##name ? (sort) : SORT_PLAIN)
 #define ATTRIBUTE_SORT(id)                                                                         \
-	((id) == ATTRIBUTE_SUSPENDED    ? SORT_SUSPENSION :                                        \
-		(id) == ATTRIBUTE_LABEL ? SORT_LABELS :                                            \
-		(id) == ATTRIBUTE_OWN   ? SORT_OWN :                                               \
-					  SORT_PLAIN)
+	(SORT_IF(id, SUSPENDED, SORT_SUSPENSION) + SORT_IF(id, LABEL, SORT_LABELS) +               \
+	    SORT_IF(id, OWN, SORT_OWN))
 
 /* All values, from attribute.def. Those with the group 0 are not values that clients can set. */
 static const struct value_type types[] = {
