@@ -273,8 +273,8 @@ conditions_may_hold(const struct conditions *conditions, struct tn number, struc
 		if (!condition_is_private(condition))
 			continue;
 		struct blob value = find_attribute(condition, whois);
-		/* A number with inherit=defaults skips the table, and only its public records say so.
-		 * The table therefore cannot prove that a label is set. */
+		/* A number with inherit=defaults skips the table, and only its public records say
+		 * so. The table therefore cannot prove that a label is set. */
 		const bool reads_table =
 		    condition->kind == CONDITION_LABEL && condition->value.len > 0;
 		for (const struct private_row *row = NULL; reads_table && value.len == 0 &&

@@ -16,8 +16,8 @@
 
 #include <string.h>
 
-/* The limit on custom columns (x-... and labels). An import must still be able to read the file, so all
- * columns together must stay within FIELDS_MAX. */
+/* The limit on custom columns (x-... and labels). An import must still be able to read the file, so
+ * all columns together must stay within FIELDS_MAX. */
 enum { CUSTOM_COLUMNS_MAX = 200 };
 
 void

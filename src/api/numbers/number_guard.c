@@ -168,9 +168,9 @@ edit_add_guard(struct number_edit *edit, enum number_status required)
 	http_version_release(call);
 	if (version == NULL)
 		return http_refuse_no_zone(call);
-	/* Do not refuse a mismatch here, because the call may be a retry of the one that has changed
-	 * the numbers. Submit a request that cannot succeed. For a retry, the reply cache then
-	 * supplies the original answer. */
+	/* Do not refuse a mismatch here, because the call may be a retry of the one that has
+	 * changed the numbers. Submit a request that cannot succeed. For a retry, the reply cache
+	 * then supplies the original answer. */
 	if (edit->n_mismatches > 0)
 		require_value(&guard, edit->mismatches[0], "etag", blob_of_text("none"));
 	edit->missing = ERROR_CODE_ETAG;

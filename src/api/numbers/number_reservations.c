@@ -136,6 +136,10 @@ edit_take_reservation(struct number_edit *edit, const char *ocn)
 {
 	const json_t *given = json_object_get(edit->call->body, "reserved_for");
 
+	if (json_object_get(edit->call->body, "reserved_until") != NULL)
+		return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, "/reserved_until",
+		    "an allocation ends a reservation: to reserve the numbers, change them "
+		    "instead");
 	if (given == NULL)
 		return true;
 	const char *quote = read_quote(edit, given);

@@ -433,6 +433,8 @@ class Reservations(Stock):
         ):
             body = self.body("+31207110001", values)
             self.assertEqual(self.a.refusal("PATCH", "/v1/numbers", body)[0], status, values)
+        body = self.body("+31207110002", {"reserved_for": "Q-3", "reserved_until": "2099-02-01"})
+        self.assertEqual(self.a.refusal("POST", "/v1/numbers", body)[0], 400)
 
     def test_lapsed_reservation_does_not_count(self):
         soon = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=2)
