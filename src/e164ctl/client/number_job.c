@@ -21,9 +21,9 @@
 #include <string.h>
 
 enum {
-	/* How often a call is sent if one of its selected numbers keeps changing during the call. */
+	/* How often a call is sent if a selected number keeps changing during the call. */
 	GUARD_TRIES = 3,
-	/* If so many selected numbers are refused in a row, the command itself is probably wrong. */
+	/* If so many selected numbers are refused in a row, the command is probably wrong. */
 	REFUSALS_IN_ROW_MAX = 100,
 };
 

@@ -186,7 +186,8 @@ export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
 	return code;
 }
 
-/* Check that no argument is a condition, or a word of one. @return false after printing an error. */
+/* Check that no argument is a condition, or a word of one.
+ * @return false after printing an error. */
 static bool
 check_no_condition(const struct tool *tool)
 {
