@@ -999,4 +999,121 @@ TEST(undo_values__beyond_the_limit_of_a_name__refused, FIXTURE)
 	expect_undo(fixture, slot, UNDO_REFUSED);
 }
 
+/* --- labels, reservations and suspension */
+
+TEST(undo_values__labels__each_is_a_value, FIXTURE)
+{
+	static const char *const names[][2] = { { "3.2.1.w", "3.2.1.w" },
+		{ "*.5.2.1.w", "5.2.1.1510._ocn.w" } };
+
+	for (size_t i = 0; i < 2; i++) {
+		set(fixture, names[i][0], "my-account=C12");
+		set(fixture, names[i][0], "my-account=WRONG");
+		const size_t slot = fixture->n_slots;
+		set(fixture, names[i][0], "my-ticket=T1");
+		expect_undo(fixture, slot, UNDO_CHANGED);
+		assert_true(fixture_has_txt(fixture, names[i][1], "my-account=C12"));
+		expect_undo(fixture, slot + 1, UNDO_CHANGED);
+		assert_false(fixture_has_txt(fixture, names[i][1], "my-ticket=T1"));
+		expect_undo(fixture, slot - 1, UNDO_CHANGED);
+	}
+	assert_true(fixture_is_empty(fixture, names[1][1]));
+}
+
+TEST(undo_values__prefix__route_and_label_are_independent, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "*.5.2.1", "a.test");
+
+	set(fixture, "*.5.2.1.w", "my-supplier=Acme");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(fixture_is_empty(fixture, "1510._route.5.2.1"));
+	assert_true(fixture_has_txt(fixture, "5.2.1.1510._ocn.w", "my-supplier=Acme"));
+	set(fixture, "_undo.*.5.2.1", fixture_action(fixture, slot + 1));
+	assert_true(fixture_is_empty(fixture, "5.2.1.1510._ocn.w"));
+}
+
+TEST(undo__allocation_for_a_quote__reservation_returns, FIXTURE)
+{
+	const char *entry = "7.5.2.1.1510._ocn.w";
+
+	set(fixture, entry, "reserved-for=Q1");
+	const size_t slot = fixture->n_slots;
+	fixture_add_txt(fixture, "7.5.2.1", "cnam=A");
+	unset(fixture, entry, "reserved-for=Q1");
+	set(fixture, "_undo", fixture_action(fixture, fixture->n_slots));
+	assert_true(fixture_is_empty(fixture, "7.5.2.1"));
+	assert_true(fixture_has_txt(fixture, entry, "reserved-for=Q1"));
+	/* an extension belongs to the reservation, and must not be left alone */
+	set(fixture, entry, "reserved-until=2099-01-01T00:00:00Z");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+TEST(undo_values__route_of_a_number_suspended_since__parked_route_changes, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "3.2.1", "wrong.test");
+
+	set(fixture, "3.2.1.w", "suspended=yes");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "route=none"));
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 0);
+	unset(fixture, "3.2.1.w", "suspended");
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+}
+
+TEST(undo_values__suspension__keeps_a_route_edited_meanwhile, FIXTURE)
+{
+	set(fixture, "3.2.1.w", "suspended=sip:barred@media.test");
+	const size_t slot = fixture->n_slots;
+	(void)reroute(fixture, "3.2.1", "new.test");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(has_route(fixture, "3.2.1", "new.test"));
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
+	assert_false(numbering_at(fixture, "3.2.1").is_parked);
+	/* that edit can be undone after the suspension too */
+	expect_undo(fixture, slot + 1, UNDO_CHANGED);
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+}
+
+TEST(undo_values__resumption__parks_a_route_edited_since, FIXTURE)
+{
+	set(fixture, "3.2.1.w", "suspended=yes");
+	unset(fixture, "3.2.1.w", "suspended");
+	const size_t slot = fixture->n_slots;
+	(void)reroute(fixture, "3.2.1", "new.test");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 0);
+	unset(fixture, "3.2.1.w", "suspended");
+	assert_true(has_route(fixture, "3.2.1", "new.test"));
+}
+
+TEST(undo__suspension__newer_extension_resumes_too, FIXTURE)
+{
+	allocate(fixture);
+	(void)reroute(fixture, "1.9.2.1", "pbx.test");
+	const size_t slot = reroute(fixture, "0.1.9.2.1", "old.test") + 1;
+	(void)reroute(fixture, "0.1.9.2.1", "wrong.test");
+	set(fixture, "1.9.2.1.w", "suspended=yes");
+	(void)reroute(fixture, "1.1.9.2.1", "desk.test");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_int_equal(fixture_count(fixture, "0.1.9.2.1", TYPE_NAPTR),
+	    fixture_count(fixture, "1.9.2.1", TYPE_NAPTR));
+	set(fixture, "_undo", fixture_action(fixture, slot + 1));
+	assert_true(has_route(fixture, "1.9.2.1", "pbx.test"));
+	assert_true(has_route(fixture, "0.1.9.2.1", "old.test"));
+	assert_true(has_route(fixture, "1.1.9.2.1", "desk.test"));
+}
+
+TEST(undo__port__labels_and_suspension_return, FIXTURE)
+{
+	set(fixture, "3.2.1.w", "my-account=C12");
+	set(fixture, "3.2.1.w", "suspended=yes");
+	const size_t slot = force(fixture, "3.2.1", "ocn=5678");
+	assert_false(fixture_has_txt(fixture, "3.2.1.w", "my-account=C12"));
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "my-account=C12"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "route=none"));
+	unset(fixture, "3.2.1.w", "suspended");
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+}
+
 TEST_MAIN(NULL, NULL)
