@@ -15,7 +15,7 @@ import unittest
 
 import dns.rdatatype
 
-from fixtures import frozen, secondary_fixture
+from fixtures import frozen, secondary_fixture, stock_forms
 
 # The members that an event has only while its changeset is retained.
 FROM_CHANGESETS = {"changes", "contacts", "cancel_tokens"}
@@ -130,6 +130,19 @@ class Release:
         ):
             self.assert_ports(number, key, step)
             self.assertEqual(self.registrar.show(number)["cnam"], "ORDERED")
+        self.assert_finalizes()
+
+    def assert_finalizes(self):
+        """Finalizing changes no data, and the registry then takes the newest kind of value."""
+        before = self.by("authority", "export").stdout
+        while "is finalized" in self.registrar.ctl("upgrade", "--finalize").stdout:
+            pass  # each run raises the version by one
+        self.registrar.stop()
+        self.start()
+        self.assertEqual(self.by("authority", "export").stdout, before)
+        number = self.facts["pending"]
+        self.by("gaining", "set", number, "my-account=C12")
+        self.assertEqual(self.registrar.show(number)["my-account"], "C12")
 
     def test_the_backup_has_the_same_data(self):
         # A restore leaves a note beside the backup.
@@ -140,6 +153,33 @@ class Release:
         self.start()
         self.assert_same_data(is_restored=True)
         self.assert_secrets_work()
+
+
+class Version2(unittest.TestCase):
+    def test_a_registry_of_1_2_takes_the_new_forms_once_it_is_finalized(self):
+        """Its backup then restores them."""
+        folder = pathlib.Path(frozen.RELEASES, "1.2")
+        registrar = frozen.Registrar(json.loads((folder / "facts.json").read_text())["time"])
+        self.addCleanup(registrar.unpack(folder).start().stop)
+        registrar.ctl("wait")
+        key, numbers = (folder / "losing.key").read_text(), ("+12015550101", "+12015550199")
+        route = registrar.show(numbers[0])["uri"]
+        with registrar.same_time():
+            stock_forms.assert_refused(self, registrar, key, *numbers)
+            self.assertIn("version is 2", registrar.ctl("upgrade", "--finalize").stdout)
+            stock_forms.write(self, registrar, key, *numbers)
+        backups = f"{registrar.directory}/backups"
+        registrar.ctl("backup", backups)
+        registrar.stop()
+
+        restored = frozen.Registrar(registrar.now() + 1)
+        private_key = (folder / "backup.key").read_text()
+        restored.ctl("backup", "restore", backups, "--private-key", "-", input=private_key)
+        self.addCleanup(restored.start().stop)
+        restored.ctl("wait")
+        stock_forms.assert_written(self, restored, *numbers)
+        restored.ctl("unset", numbers[0], "suspended")
+        self.assertEqual(restored.show(numbers[0])["uri"], route)
 
 
 class SavedCopy(unittest.TestCase):

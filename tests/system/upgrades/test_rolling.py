@@ -25,6 +25,7 @@ from fixtures import (
     netns,
     releases,
     secondary_fixture,
+    stock_forms,
     update_fixture,
     wire,
 )
@@ -445,6 +446,72 @@ class RealFixes(FromLastRelease, Case):
             first.ctl("set", "+4930123456", route)
             secondary.check_same(first, queries)
             secondary.stop()
+
+
+@fixture.slow
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
+class RealStock(FromLastRelease, Case):
+    """What cluster version 2 brings, in a cluster of the last release."""
+
+    FORCED, OTHER = "+12015550100", "+12015550101"
+    ROUTE = "sip:{number}@sbc.example"
+
+    def setUp(self):
+        super().setUp()
+        self.all = [self.add_old(name) for name in ("r1", "r2", "r3")]
+        self.first = first = self.all[0]
+        self.key = first.ctl("key", "add", "l", "--role", "carrier", "--ocn", "L").stdout
+        first.ctl("allocate", "+1201555*", "--ocn", "L", "--digits", 11)
+        first.ctl("allocate", self.FORCED, self.OTHER, f"route={self.ROUTE}")
+        # The last release knows neither name, so its authority can force them anywhere.
+        forced = update_fixture.message(update_fixture.authority(first))
+        for name in "0.0.1.0.5.5.5.1.0.2.1", "0.0.1.0.5.5.5.1.0.2.1.w":
+            for text in "suspended=yes", "my-x=old":
+                forced.add(name, 300, "TXT", text)
+        self.assertEqual(update_fixture.send(first.address, forced).rcode, "NOERROR")
+
+    def uri(self, number):
+        return api.Client(self.first).get(f"/v1/numbers/{number}").get("uri")
+
+    def assert_forced_values_do_no_harm(self, cnam):
+        """Neither an edit nor its undo takes them for a suspension."""
+        holder = api.Client(self.first, self.key)
+        path = f"/v1/numbers/{self.FORCED}"
+        action = holder.ok("PATCH", path, {"cnam": cnam})["action_id"]
+        holder.ok("PATCH", path, {"note": cnam})
+        self.assertEqual(self.uri(self.FORCED), self.ROUTE.format(number=self.FORCED))
+        self.assertEqual(holder.ok("POST", "/v1/undo", {"action_id": action})[-1]["changed"], 1)
+        self.assertEqual(self.uri(self.FORCED), self.ROUTE.format(number=self.FORCED))
+        self.assertEqual(holder.get(path)["route"], self.ROUTE)
+        exported = self.first.ctl("export").stdout
+        self.first.ctl("import", "-", "--format", "csv", input=exported)
+        self.assertEqual(self.uri(self.FORCED), self.ROUTE.format(number=self.FORCED))
+
+    def test_new_forms_wait_for_the_finalized_upgrade(self):
+        r1, r2, r3 = self.all
+        secondary = secondary_fixture.Secondary(secondary_fixture.transfer_key(r1), [r1])
+        secondary.builddir = self.old
+        self.addCleanup(secondary.start().stop)
+        install(r1, self.new)
+        self.lead(r1)
+        stock_forms.assert_refused(self, r1, self.key, self.OTHER, "+12015550102")
+        self.assert_forced_values_do_no_harm("MIXED")
+        self.cluster.settle()
+        install(r1, self.old)
+        for one in self.all:
+            install(one, self.new)
+        self.finalize_without(version=THIS)
+
+        self.assert_forced_values_do_no_harm("FINALIZED")
+        stock_forms.write(self, r1, self.key, self.OTHER, "+12015550102")
+        self.assertEqual(self.uri(self.OTHER), stock_forms.ANNOUNCEMENT)
+        names = secondary_fixture.names_around([self.FORCED[1:], self.OTHER[1:]])
+        secondary.check_same(r1, secondary_fixture.queries_for(names), by_http=False)
+        self.assertNotIn(stock_forms.LABEL.encode(), pathlib.Path(secondary.file).read_bytes())
+        self.assert_too_old(self.restore(r1, self.old, expect=1)[1], THIS)
+        self.cluster.settle()
+        for one in self.all:
+            self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
 
 
 @fixture.slow
