@@ -17,9 +17,9 @@
  * Only the carrier that acted and the authority may undo an action. If a name has changed since the
  * action, _undo.N is refused, whereas _undo.Z skips that name. If the action only changed values,
  * an edit of other values does not count, and stays (undo_values.h). If the authority forces the
- * undo, the later changes are reverted too. A name that has already been undone is skipped. If somebody
- * has edited the name after that undo, it counts as changed, even if the edit brought back the
- * action's values.
+ * undo, the later changes are reverted too. A name that has already been undone is skipped. If
+ * somebody has edited the name after that undo, it counts as changed, even if the edit brought back
+ * the action's values.
  *
  * No PIN or port code comes back, since a thief may know the secret. The exception is a PIN that
  * the authority's import has erased (undo_pin.h). Undoing the allocation of an available number

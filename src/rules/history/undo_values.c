@@ -1,8 +1,8 @@
 /*
  * Merges three states of a subject (undo_values.h): the *earlier* one from before the action, the
  * one *after* it, and the *present* one. A subject is a number, block or routing table entry. Its
- * values lie in two *halves*: its public name, and its private name below w. The engine thread calls
- * this.
+ * values lie in two *halves*: its public name, and its private name below w. The engine thread
+ * calls this.
  */
 #include "rules/history/undo_values.h"
 
@@ -19,10 +19,10 @@ enum half { PUBLIC, PRIVATE, HALVES };
 enum {
 	VALUE_OF_ROUTES = CATEGORY_CALL_ROUTE,
 	VALUE_OF_INHERIT = 16,
-	VALUE_OF_SUSPENSION,
-	VALUE_OF_RESERVATION,
+	VALUE_OF_SUSPENSION = 17,
+	VALUE_OF_RESERVATION = 18,
 	/* The holder and the account, which come and go with an entry's values. */
-	VALUE_OF_NOTHING,
+	VALUE_OF_NOTHING = 19,
 };
 
 /* A record, and the value that it is a part of. A parked route counts as public. */
@@ -241,8 +241,8 @@ is_change_of_values(const struct undo *undo, const struct undone *subject)
 
 /* --- what has happened since */
 
-/* Find out whether an undo has changed the action's values, and an ordinary edit has set them again.
- * Whoever made that edit meant those values (note_later_change in undo.c). */
+/* Find out whether an undo has changed the action's values, and an ordinary edit has set them
+ * again. Whoever made that edit meant those values (note_later_change in undo.c). */
 static enum status
 is_set_again(bool *out, const struct merge *merge)
 {
