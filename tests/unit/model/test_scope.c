@@ -56,7 +56,12 @@ static const struct scope_case cases[] = {
 	/* whois: the cut is public, all below it is not */
 	{ "w", SCOPE_PUBLIC, NAME_OTHER, "" },
 	{ "3.2.1.w", SCOPE_WHOIS, NAME_WHOIS_NUMBER, "123" },
-	{ "*.2.1.W", SCOPE_WHOIS, NAME_OTHER, "" },
+	{ "*.2.1.W", SCOPE_WHOIS, NAME_WHOIS_BLOCK, "12" },
+	{ "2.1.x1._ocn.w", SCOPE_WHOIS, NAME_WHOIS_ENTRY, "12" },
+	{ "x1._ocn.w", SCOPE_WHOIS, NAME_OTHER, "" },
+	{ "_ocn.w", SCOPE_WHOIS, NAME_OTHER, "" },
+	{ "*.2.1.x1._ocn.w", SCOPE_WHOIS, NAME_OTHER, "" },
+	{ "2.1._authority._ocn.w", SCOPE_WHOIS, NAME_OTHER, "" },
 	{ DIGITS_15 ".w", SCOPE_WHOIS, NAME_WHOIS_NUMBER, "123456789012345" },
 	{ "6." DIGITS_15 ".w", SCOPE_WHOIS, NAME_OTHER, "" },
 	{ "*.w", SCOPE_WHOIS, NAME_OTHER, "" },
@@ -123,7 +128,7 @@ TEST(name_classify__every_row__as_the_table_says)
 			assert_string_equal(class.ocn, cases[i].text);
 			assert_string_equal(text, "");
 		} else {
-			assert_string_equal(class.ocn, "");
+			assert_string_equal(class.ocn, class.kind == NAME_WHOIS_ENTRY ? "X1" : "");
 			assert_string_equal(text, cases[i].text);
 		}
 	}

@@ -172,7 +172,7 @@ TEST(whois_find__holder__innermost_block)
 {
 	assert_string_equal(find("w 1 9 7 7 7").holder, "2000");
 	assert_string_equal(find("w 1 9 8 1").holder, "9999");
-	assert_string_equal(find("w 1 9 *").holder, "");
+	assert_string_equal(find("w 1 9 *").holder, "2000");
 	assert_string_equal(find("w 1 5").holder, "");
 	assert_string_equal(find("w 1 5 5 5").holder, "");
 	assert_string_equal(find("w x").holder, "");
