@@ -10,6 +10,7 @@
 #include "e164d/deferred.h"
 #include "replica/intake/account_quota.h"
 #include "nameserver/whois.h"
+#include "replica/engine.h"
 #include "replica/service/service.h"
 
 #include <pthread.h>
@@ -58,6 +59,9 @@ source_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
 	struct service *service = arg;
 
+	/* service_get would hide the parked routes, along with the account record. */
+	if (owner_scope(owner) == SCOPE_WHOIS)
+		return store_get(engine_store(service->engine), owner, arena, out);
 	return service_get(service, owner, arena, out);
 }
 

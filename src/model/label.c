@@ -7,23 +7,21 @@
 #include "model/rrset.h"
 
 bool
-label_name_is_valid(struct blob name)
-{
-	for (size_t i = 0; i < name.len; i++) {
-		const uint8_t c = dns_lower(name.data[i]);
-		if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_')
-			return false;
-	}
-	return name.len <= LABEL_NAME_MAX && attribute_find(name) == ATTRIBUTE_LABEL;
-}
-
-bool
 record_is_label(uint16_t type, struct blob rdata)
 {
 	struct attribute attribute;
 
 	return type == TYPE_TXT && attribute_read(&attribute, rdata) &&
 	    attribute.id == ATTRIBUTE_LABEL;
+}
+
+bool
+record_needs_assignment(uint16_t type, struct blob rdata)
+{
+	struct blob value;
+
+	return record_is_label(type, rdata) ||
+	    (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_SUSPENDED, &value));
 }
 
 bool

@@ -17,18 +17,16 @@
 
 #include "base/arena.h"
 #include "base/bytes.h"
+#include "model/stock_syntax.h"
 
 #include <stdbool.h>
 
-enum { LABEL_NAME_MAX = 50 }; /* characters, with my- */
-
-#define LABEL_NAME_ERROR "the name of a label is my- and up to 47 of a-z, 0-9, '-' and '_'"
-
-/* Whether a new label may have this name, in any case. */
-bool label_name_is_valid(struct blob name);
-
 /* Whether a record is a label. */
 bool record_is_label(uint16_t type, struct blob rdata);
+
+/* Whether a record is a label or suspended=. Unlike other whois data, these do not assign a free
+ * number. */
+bool record_needs_assignment(uint16_t type, struct blob rdata);
 
 /* Find a label in encoded records. @return false, with value unchanged, if there is none. */
 bool label_find(struct blob rrsets, struct blob name, struct blob *value);

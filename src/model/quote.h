@@ -13,6 +13,7 @@
 #define MODEL_QUOTE_H
 
 #include "base/bytes.h"
+#include "model/stock_syntax.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -21,10 +22,6 @@ struct quote {
 	struct blob text;
 	uint64_t until_ms; /* since 1970; UINT64_MAX if the reservation never lapses */
 };
-
-/* Parse a value of reserved-until=, which has the form of time_format (base/text.h).
- * @return false if it is invalid. */
-bool quote_time_parse(uint64_t *out_ms, struct blob value);
 
 /* Read the reservation in the records of a private entry, even if it has lapsed.
  * @return false if there is none. */

@@ -4,13 +4,6 @@
 #include "dns/rdata.h"
 #include "model/inherit.h"
 #include "model/numbering.h"
-#include "model/route_template.h"
-
-bool
-suspension_is_valid(struct blob value)
-{
-	return blob_is(value, "yes") || route_template_fits_all(value);
-}
 
 bool
 suspension_parks(uint16_t type, struct blob rdata)

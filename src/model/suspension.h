@@ -19,9 +19,7 @@
 
 #include "base/arena.h"
 #include "model/rrset.h"
-
-/* Whether a value of suspended= is "yes", or a route template (model/route_template.h). */
-bool suspension_is_valid(struct blob value);
+#include "model/stock_syntax.h"
 
 /* Whether a suspension parks a record of this kind: a call route, or route=none. */
 bool suspension_parks(uint16_t type, struct blob rdata);

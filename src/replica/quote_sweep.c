@@ -80,7 +80,7 @@ quote_sweep_next(struct quote_sweep *sweep, const struct state_machine *machine,
 		return OK;
 	struct submission *submission = submission_create_own();
 	struct part part = { .sweep = sweep,
-		.zone = image_candidate(machine->image),
+		.zone = image_current(machine->image),
 		.now_ms = now_ms,
 		.submission = submission,
 		.changes = arena_alloc(&submission->arena, NAMES_MAX * sizeof *part.changes) };

@@ -14,7 +14,8 @@
 enum { ENTRY_EXPIRY_BYTES_MAX = CHANGESET_MAX / 4 };
 
 /*
- * Delete the last holder's unused entries in a block, public and private. Call this before the block is removed.
+ * Delete the last holder's unused entries in a block, public and private. Call this before the
+ * block is removed.
  * @param is_done out: false if some remain. The block must then go on aging, and a later request
  * continues.
  * @param block an allocation that is held or aging.

@@ -9,28 +9,6 @@
 
 /* --- the labels of numbers */
 
-static bool
-needs_assignment(uint16_t type, struct blob rdata)
-{
-	struct blob value;
-
-	return record_is_label(type, rdata) ||
-	    (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_SUSPENDED, &value));
-}
-
-bool
-label_rule_assigns(const struct write_set_name *whois)
-{
-	struct record_cursor at = record_cursor_make(whois, NOW);
-
-	for (struct record record; record_cursor_next(&at, &record);) {
-		if (record.type != TYPE_ACCOUNT_RECORD &&
-		    !needs_assignment(record.type, record.rdata))
-			return true;
-	}
-	return false;
-}
-
 static enum status
 check_number(struct validation *validation, struct write_set_name *whois)
 {
@@ -39,7 +17,8 @@ check_number(struct validation *validation, struct write_set_name *whois)
 	const struct write_set_record *record = texts != NULL ? texts->records : NULL;
 	struct holder holder;
 
-	while (record != NULL && !(record->is_added && needs_assignment(TYPE_TXT, record->rdata)))
+	while (record != NULL &&
+	    !(record->is_added && record_needs_assignment(TYPE_TXT, record->rdata)))
 		record = record->next;
 	if (record == NULL)
 		return OK;

@@ -12,9 +12,6 @@
 
 #include "rules/validation.h"
 
-/* Whether whois data have anything that assigns their number. */
-bool label_rule_assigns(const struct write_set_name *whois);
-
 /* Check the labels that the request changes. Call this after carrier_check. */
 MUST_CHECK enum status label_rule_check(struct validation *validation);
 

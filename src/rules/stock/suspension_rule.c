@@ -5,7 +5,8 @@
 #include "model/route_template.h"
 #include "model/suspension.h"
 #include "rules/access/quota_rule.h"
-#include "rules/numbering/numbering_rule.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/prefix_walk.h"
 
 enum { ROUTES_MAX = 2 * RRSET_RECORDS_MAX }; /* NAPTR and TXT */
 
@@ -285,23 +286,22 @@ settle(struct validation *validation, struct write_set_name *name)
 static enum status
 settle_extensions(struct validation *validation, struct write_set_name *number)
 {
-	const struct blob no_table = { .len = 0 };
-	struct owner at = { .len = 0 };
 	struct write_set_name *below;
-	enum status status;
+	struct prefix_walk walk;
+	enum status status = OK;
 
-	while ((status = numbering_next_below(&below, validation, number, no_table, &at)) == OK &&
-	    below != NULL) {
+	prefix_walk_begin(&walk, validation, number);
+	while (status == OK && (below = prefix_walk_next(&walk)) != NULL) {
 		if (below->scratch.is_parking_settled ||
 		    numbering_of(below, NOW).kind != NUMBERING_EXTENSION)
 			continue;
 		status = validation_charge(validation, number->change, WORK_PRIVATE_NAME);
 		if (status == OK)
+			status = write_set_get(&below, &validation->write_set, below->owner);
+		if (status == OK)
 			status = settle(validation, below);
-		if (status != OK)
-			break;
 	}
-	return status;
+	return prefix_walk_end(&walk, status);
 }
 
 /* Settle a name, and its extensions if its suspension begins or ends. */

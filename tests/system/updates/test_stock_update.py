@@ -77,7 +77,7 @@ class Stock(unittest.TestCase):
     def test_a_new_leader_deletes_dead_reservations(self):
         live, ported = "12015553000", "12015553001"
         self.update(*(f'update add {entry(n)} 0 TXT "reserved-for=Q-1"' for n in (live, ported)))
-        self.registrar.ctl("port", "+" + ported, "--ocn", "B", "--from", "A")
+        self.registrar.ctl("port", "+" + ported, "--to", "B", "--from", "A")
         self.registrar.stop()
         self.registrar.start()
         fixture.until("the sweep", lambda: self.ask(entry(ported)) == [])

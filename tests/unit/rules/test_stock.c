@@ -486,6 +486,7 @@ TEST(reservation__sweep__deletes_only_dead_ones, FIXTURE)
 
 /* --- suspension */
 
+/* R11 */
 TEST(suspension__resumed__the_same_records, FIXTURE)
 {
 	add_route(fixture, N, "sip:a@own.example");
