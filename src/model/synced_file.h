@@ -24,6 +24,9 @@
  */
 struct owner synced_file_owner(struct blob list, struct blob fingerprint);
 
+/* The name _synced._registry. */
+extern const struct blob synced_files_subtree;
+
 /* The name of the mark that a voiding of PINs leaves. */
 extern const struct blob pins_voided_owner;
 

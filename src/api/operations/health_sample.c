@@ -4,11 +4,15 @@
  */
 #include "api/operations/health_sample.h"
 
+#include "base/rfc3339.h"
 #include "base/sys/clock.h"
 #include "base/sys/disk_space.h"
 #include "base/sys/file.h"
 #include "base/xalloc.h"
 #include "crypto/tls.h"
+#include "dns/rdata.h"
+#include "model/ended_list.h"
+#include "model/synced_file.h"
 #include "nameserver/xfr/notify.h"
 #include "replica/service/service.h"
 #include "replica/trim.h"
@@ -17,6 +21,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -132,16 +137,22 @@ search_timers(struct timer_search *search, struct blob subtree, uint64_t now_ms)
 	return status == OK || status == ERR_CLOSED;
 }
 
+/* Whether the disk may be hanging or failing. A read of the database would then delay the health
+ * report that tells the operator about that disk. */
+static bool
+is_disk_suspect(const struct health_sample *sample)
+{
+	return sample->status.problem[0] != '\0' ||
+	    health_sample_since_ms(sample, sample->status.sampled_ms) > SILENT_MS;
+}
+
 static void
 read_orders(struct health_sample *sample, struct store *store)
 {
 	struct timer_search search = { .store = store };
 	struct node node;
 
-	/* Do not read the database if the disk may be hanging or failing. The read would delay the
-	 * health report that tells the operator about that disk. */
-	if (sample->status.problem[0] != '\0' ||
-	    health_sample_since_ms(sample, sample->status.sampled_ms) > SILENT_MS)
+	if (is_disk_suspect(sample))
 		return;
 	arena_init(&search.arena);
 	sample->has_orders = store_get(store, order_book_owner, &search.arena, &node) == OK;
@@ -162,6 +173,79 @@ read_orders(struct health_sample *sample, struct store *store)
 		sample->overdue_ms = search.overdue_ms;
 	}
 	arena_fini(&search.arena);
+}
+
+/* Return the first string of a name's TXT record. It is empty if there is none, or after an
+ * error. */
+static struct blob
+read_text(struct store *store, struct arena *arena, struct owner owner)
+{
+	struct rrset rrset;
+	struct blob rdata;
+	struct node node;
+
+	if (store_get(store, owner_blob(&owner), arena, &node) != OK ||
+	    !rrset_find(node.rrsets, TYPE_TXT, &rrset) || !rrset_next_rdata(&rrset.rdatas, &rdata))
+		return blob_of_text("");
+	return (struct blob){ rdata.data + 1, rdata.data[0] };
+}
+
+static void
+add_list(struct health_sample *sample, struct store *store, struct arena *arena, struct blob name)
+{
+	struct health_list *list = &sample->lists[sample->n_lists];
+	char text[RFC3339_TEXT];
+	uint64_t time_ms;
+
+	if (!list_name_is_valid(name) || read_text(store, arena, ended_list_owner(name)).len > 0)
+		return;
+	const struct blob latest =
+	    read_text(store, arena, synced_file_owner(name, blob_of_text("")));
+	if (latest.len == 0 || latest.len > LIST_NAME_MAX)
+		return;
+	const struct blob time = read_text(store, arena, synced_file_owner(name, latest));
+	snprintf(text, sizeof text, "%.*s", (int)time.len, (const char *)time.data);
+	if (!rfc3339_parse(&time_ms, text))
+		return;
+	memcpy(list->name, name.data, name.len);
+	list->file_s = time_ms / 1000;
+	sample->n_lists++;
+}
+
+static enum status
+stop_at_name(void *out, struct blob owner, const struct node *node)
+{
+	(void)node;
+	owner_set(out, owner);
+	return ERR_EXISTS;
+}
+
+/* A list has a name for each file that it has ever had, so skip from one list to the next. */
+static void
+read_lists(struct health_sample *sample, struct store *store)
+{
+	const struct blob after_fingerprints = blob_of_text("zzzzzzzzzzzzzzzzz");
+	const struct blob subtree = synced_files_subtree;
+	struct reason unused;
+	struct owner after;
+	struct owner found;
+	struct arena arena;
+
+	if (is_disk_suspect(sample))
+		return;
+	arena_init(&arena);
+	owner_set(&after, subtree);
+	while (sample->n_lists < HEALTH_LISTS_MAX &&
+	    store_walk_after(store, subtree, owner_blob(&after), stop_at_name, &found, &unused) ==
+		ERR_EXISTS) {
+		const struct blob name = { found.bytes + subtree.len + 1,
+			found.bytes[subtree.len] };
+		add_list(sample, store, &arena, name);
+		const struct owner list = owner_child(subtree, name.data, name.len);
+		after =
+		    owner_child(owner_blob(&list), after_fingerprints.data, after_fingerprints.len);
+	}
+	arena_fini(&arena);
 }
 
 static void
@@ -213,6 +297,7 @@ health_sample_gather(struct service *service)
 	read_machine(sample, service->serving->conf->state);
 	read_backup(sample, service->serving->conf->state);
 	read_orders(sample, engine_store(service->engine));
+	read_lists(sample, engine_store(service->engine));
 	return sample;
 }
 

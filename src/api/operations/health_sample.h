@@ -6,6 +6,7 @@
 #ifndef API_OPERATIONS_HEALTH_SAMPLE_H
 #define API_OPERATIONS_HEALTH_SAMPLE_H
 
+#include "model/numbering.h"
 #include "model/port_order.h"
 #include "replica/report.h"
 #include "replica/rules_guard.h"
@@ -16,6 +17,14 @@ struct service;
 
 /* State of the file last-backup in the state directory. */
 enum backup_note { BACKUP_NEVER, BACKUP_NOTED, BACKUP_UNREADABLE };
+
+enum { HEALTH_LISTS_MAX = 1000 };
+
+/* A list that is synced (model/synced_file.h), and when it last got a new file, in Unix time. */
+struct health_list {
+	char name[LIST_NAME_MAX + 1];
+	uint64_t file_s;
+};
 
 struct health_sample {
 	uint64_t wall_ms;
@@ -56,6 +65,8 @@ struct health_sample {
 	struct order_book orders;
 	/* How late the registry is with the most overdue timed step of any port order. */
 	uint64_t overdue_ms;
+	struct health_list lists[HEALTH_LISTS_MAX]; /* without those that have been ended */
+	size_t n_lists;
 	/* The remaining members are set only on a secondary server. */
 	uint64_t contact_age_ms;
 	unsigned n_current_primaries;

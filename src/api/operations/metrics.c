@@ -125,6 +125,13 @@ put_orders(const struct page *page, const struct health_sample *sample)
 		put_value(page, "state", order_state_names[i], (double)sample->orders.n_open[i]);
 }
 
+static void
+put_lists(const struct page *page, const struct health_sample *sample)
+{
+	for (size_t i = 0; i < sample->n_lists; i++)
+		put_value(page, "list", sample->lists[i].name, (double)sample->lists[i].file_s);
+}
+
 static size_t
 count_secondaries(const struct health_sample *sample, const char *state)
 {
