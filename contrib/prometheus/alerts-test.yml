@@ -286,3 +286,36 @@ tests:
       - expr: *firing
         eval_time: 8m
         exp_samples: []
+  - name: a list gets no new file
+    interval: 1m
+    input_series:
+      # The test's clock begins at 0, so the file of "bad" turns four days old after two minutes.
+      - {series: 'e164d_list_file_timestamp_seconds{instance="r1", list="bad"}', values: -345480x5}
+      - {series: 'e164d_list_file_timestamp_seconds{instance="r1", list="good"}', values: -345480 60x4}
+      - {series: 'e164d_list_file_timestamp_seconds{instance="r2", list="good"}', values: -345480x5}
+    promql_expr_test:
+      - expr: &lists count by (alertname, list) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: *lists
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="E164dListStale", list="bad"}', value: 1}
+  - name: the stock runs low
+    interval: 15m
+    input_series:
+      - {series: 'e164d_stock_numbers{instance="bad", my_area="a", status="allocated"}', values: 100 99 0 500}
+      - {series: 'e164d_stock_numbers{instance="good", my_area="b", status="allocated"}', values: 100x3}
+      - {series: 'e164d_stock_numbers{instance="good", my_area="b", status="aging"}', values: 0x3}
+      - {series: 'e164d_stock_numbers{instance="good", status="allocated"}', values: 0x3}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 14m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 29m
+        exp_samples:
+          - {labels: '{alertname="E164dStockLow", instance="bad"}', value: 1}
+      - expr: *firing
+        eval_time: 45m
+        exp_samples: []

@@ -103,6 +103,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets many wrong PINs"
           description: Look at e164ctl history --type pin-wrong, and for refusals in the log.
+      # This allows for a weekend and a holiday. Adapt it to how often your lists change.
+      - alert: E164dListStale
+        expr: time() - max by (job, list) (e164d_list_file_timestamp_seconds) > 4 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The list {{ $labels.list }} has got no new file for {{ $value | humanizeDuration }}"
+          description: Calls to numbers that were ported since may fail. Look at the job that fetches and syncs the file.
+      # Put in your own label and threshold. The stock is scraped only every 15 minutes, so
+      # this looks back further than Prometheus does by itself.
+      - alert: E164dStockLow
+        expr: last_over_time(e164d_stock_numbers{status="allocated", my_area!=""}[1h]) < 100
+        labels: {severity: warning}
+        annotations:
+          summary: "Only {{ $value }} numbers are free in {{ $labels.my_area }}"
+          description: Order more numbers. e164ctl report --by my-area shows how many are aging or reserved.
       - alert: E164dSecondaryDown
         expr: up{job="e164d-secondary"} == 0
         for: 30s

@@ -15,6 +15,17 @@ scrape_configs:
   - job_name: e164-notify  # the address of its option --metrics
     static_configs:
       - targets: ["r1.example.net:9164"]
+  # A carrier's stock by the label my-area, with a key that may read its numbers.
+  # Each scrape reads them all, so ask one registrar, and not often.
+  # - job_name: e164d-stock
+  #   scheme: https
+  #   scrape_interval: 15m
+  #   scrape_timeout: 1m
+  #   metrics_path: /v1/reports/utilization
+  #   params: {by: [my-area], format: [prometheus]}
+  #   basic_auth: {username: stock, password: THE-SECRET-OF-THAT-KEY}
+  #   static_configs:
+  #     - targets: [r1.example.net]
   # e164d as a secondary serves its metrics only to its own machine, and to
   # the addresses in its allow-query.
   # - job_name: e164d-secondary  # alerts.yml knows this name

@@ -36,6 +36,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \
 	src/e164ctl/commands/backup.c \
+	src/e164ctl/commands/compare.c \
+	src/e164ctl/commands/compare.h \
 	src/e164ctl/commands/daemon.c \
 	src/e164ctl/commands/dnssec.c \
 	src/e164ctl/commands/explain.c \

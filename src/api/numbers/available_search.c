@@ -4,32 +4,94 @@
  */
 #include "api/numbers/available_search.h"
 
-#include "api/numbers/private_table.h"
+#include "api/numbers/own_prefixes.h"
 #include "api/numbers/service_view.h"
 #include "model/zone_prefix.h"
+#include "nameserver/image_states.h"
 #include "replica/service/service.h"
 
-struct reservations {
+/* What the search asks about the carrier whose blocks it visits. */
+struct stock {
+	struct http_call *call;
+	const char *ocn;
+	struct tn prefix;
+	const struct conditions *conditions;
 	struct private_table table;
-	struct blob ocn;
+	struct holder_source source;
+	struct own_prefixes prefixes;
+	bool has_prefixes; /* most searches do not need them */
+	struct image_states states;
+	struct arena arena; /* for one look-up */
+	enum status status; /* the first error of a look-up */
 };
 
 static bool
 has_reservation(void *arg, struct tn prefix)
 {
-	const struct reservations *reservations = arg;
+	const struct stock *stock = arg;
 
-	return private_table_has_reservation(&reservations->table, reservations->ocn, prefix);
+	return private_table_has_reservation(&stock->table, blob_of_text(stock->ocn), prefix);
+}
+
+static const struct own_prefixes *
+prefixes_of(struct stock *stock)
+{
+	if (!stock->has_prefixes)
+		stock->prefixes = own_prefixes_find(&stock->call->arena, stock->source.version,
+		    &stock->table, stock->ocn, stock->prefix);
+	stock->has_prefixes = true;
+	return &stock->prefixes;
+}
+
+static bool
+may_have_block(void *arg, struct tn prefix)
+{
+	const struct own_prefixes *prefixes = prefixes_of(arg);
+	const size_t i = own_prefixes_after(prefixes, prefix);
+
+	return i < prefixes->n && tn_is_prefix(prefix, prefixes->at[i]);
+}
+
+/* Whether the values that a prefix gives to its free numbers meet the conditions. */
+static bool
+is_wanted(struct stock *stock, struct tn prefix, unsigned digits)
+{
+	struct holder_view view = { .subject = { prefix, tn_count(prefix) < digits } };
+	const struct owner owner = numbers_owner(prefix, view.subject.is_block);
+
+	arena_reset(&stock->arena);
+	view.state = image_states_find(&stock->states, view.subject);
+	if (view.state.status != NUMBER_ALLOCATED || stock->status != OK)
+		return false;
+	image_get_answer(stock->source.version, owner_blob(&owner), &stock->arena, &view.answer);
+	stock->status = holder_view_complete(
+	    &view, stock->ocn, (struct blob){ .len = 0 }, &stock->source, &stock->arena);
+	return conditions_hold(stock->conditions, &view, &stock->arena);
+}
+
+static enum available_share
+find_share(void *arg, struct tn prefix, unsigned digits)
+{
+	struct stock *stock = arg;
+	const struct own_prefixes *prefixes = prefixes_of(stock);
+	const bool is_outer_wanted = is_wanted(stock, prefix, digits);
+
+	for (size_t i = own_prefixes_after(prefixes, prefix);
+	    i < prefixes->n && tn_is_prefix(prefix, prefixes->at[i]); i++) {
+		if (is_wanted(stock, prefixes->at[i], digits) != is_outer_wanted)
+			return SHARE_SOME;
+	}
+	return is_outer_wanted ? SHARE_ALL : SHARE_NONE;
 }
 
 enum status
 available_search(struct available_numbers *out, struct http_call *call,
     const struct image_version *version, struct available_numbers_query query,
-    struct reason *reason)
+    const struct conditions *conditions, struct reason *reason)
 {
 	struct service_view view;
 	const struct tn own = zone_prefix(&call->serving->apex);
-	struct reservations reservations;
+	struct stock stock = { .call = call, .ocn = query.holder, .conditions = conditions };
 	enum status status = OK;
 	struct arena work;
 
@@ -37,17 +99,24 @@ available_search(struct available_numbers *out, struct http_call *call,
 	if (tn_count(query.prefix) > 0 && tn_is_prefix(query.prefix, own))
 		query.prefix = own;
 	if (query.holder != NULL) {
-		reservations.ocn = blob_of_text(query.holder);
-		status = private_table_load(&reservations.table, call, query.holder, query.prefix);
+		status = private_table_load(&stock.table, call, query.holder, query.prefix);
+		stock.prefix = query.prefix;
+		stock.source = holder_source_make(call, version, &stock.table);
 		query.has_reservation = has_reservation;
-		query.arg = &reservations;
+		query.may_have_block = may_have_block;
+		query.find_share = conditions != NULL && conditions->n > 0 ? find_share : NULL;
+		query.arg = &stock;
 	}
 	*out = (struct available_numbers){ .n = 0 };
 	if (status != OK)
 		return status;
 	service_view_init(&view, call->service, version);
+	image_states_init(&stock.states, version);
+	arena_init(&stock.arena);
 	arena_init(&work);
 	status = available_numbers_find(out, &call->arena, &work, &view.image.view, &query, reason);
 	arena_fini(&work);
-	return status;
+	arena_fini(&stock.arena);
+	image_states_fini(&stock.states);
+	return stock.status != OK ? stock.status : status;
 }

@@ -4,6 +4,7 @@
 #ifndef API_NUMBERS_AVAILABLE_SEARCH_H
 #define API_NUMBERS_AVAILABLE_SEARCH_H
 
+#include "api/numbers/conditions.h"
 #include "http/call.h"
 #include "rules/numbering/available_numbers.h"
 
@@ -12,10 +13,11 @@
  * @param out the result, which is allocated in the call's arena.
  * @param query set its `holder` only if the client may read that carrier's data, because the result
  * reveals which of the carrier's numbers have a port order or a reservation.
+ * @param conditions the values that the numbers must have, or NULL. They need a holder.
  * @return the same statuses as available_numbers_find.
  */
 MUST_CHECK enum status available_search(struct available_numbers *out, struct http_call *call,
     const struct image_version *version, struct available_numbers_query query,
-    struct reason *reason);
+    const struct conditions *conditions, struct reason *reason);
 
 #endif

@@ -1,20 +1,24 @@
 /*
  * GET /v1/reports/{report}: utilization, activity and ports. Each call runs on a dedicated thread.
  * Utilization comes from the counts that the in-memory zone keeps (zone/tally.h), and the rest from
- * the store's daily counters (storage/store/statistics.h).
+ * the store's daily counters (storage/store/statistics.h). Utilization by value is left to
+ * stock_report.c.
  */
 #include "api/routes.h"
 
 #include "api/numbers/number_lookup.h"
+#include "api/numbers/private_table.h"
+#include "api/registry/stock_report.h"
+#include "api/registry/utilization_json.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "csv/csv_write.h"
 #include "http/fields.h"
 #include "model/port_order.h"
+#include "nameserver/image_states.h"
 #include "replica/service/service.h"
 #include "replica/service/statistics_read.h"
-#include "replica/service/utilization.h"
 #include "zone/tally.h"
 
 #include <stdlib.h>
@@ -28,9 +32,6 @@ enum {
 	KEY_TEXT = DATE_TEXT + NAME_TEXT,
 };
 
-static const char *const utilization_columns[] = { "kind", "number", "ocn", "size", "assigned",
-	"allocated", "aging", "reserved", "available", "ported", "utilization", "exhaust_date",
-	NULL };
 static const char *const activity_columns[] = { "day", "ocn", "allocated", "released", "ported_in",
 	"ported_out", "by_timer", "rejected", "stopped", NULL };
 static const char *const port_total_columns[] = { "ocn", "ported_out", "stopped", "refused",
@@ -166,12 +167,6 @@ find_growth(double *out, struct report *report, const struct utilization_row *po
 	return status;
 }
 
-static json_t *
-count_of(uint64_t count)
-{
-	return count == UTILIZATION_UNKNOWN ? json_null() : json_integer((json_int_t)count);
-}
-
 /* Forecast the day on which a pool runs out, if it keeps growing at the rate that it had from
  * `since` to `until`. @return JSON null if there is no forecast. */
 static json_t *
@@ -192,33 +187,6 @@ exhaust_date(const struct report *report, const struct utilization_row *row, dou
 	return json_string(date_format(date, now_ms + (uint64_t)left_ms));
 }
 
-/* The percentage of the numbers that is assigned, rounded down. */
-static json_t *
-assigned_percent(const struct utilization_row *row)
-{
-	if (row->size == 0 || row->size == UTILIZATION_UNKNOWN)
-		return json_null();
-	return count_of(row->counts[NUMBER_ASSIGNED] * 100 / row->size);
-}
-
-static json_t *
-describe_utilization(const struct report *report, const struct utilization_row *row, double growth)
-{
-	static const char *const kinds[] = { "pool", "range", "block", "carrier" };
-	const uint64_t *counts = row->counts;
-	const bool is_carrier = row->kind == UTILIZATION_CARRIER;
-	const struct subject subject = { row->prefix, row->kind == UTILIZATION_BLOCK };
-
-	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so,so,so}", "kind", kinds[row->kind],
-	    "number", is_carrier ? NULL : number_string(subject), "ocn",
-	    row->ocn[0] == '\0' ? NULL : row->ocn, "size", count_of(row->size), "assigned",
-	    count_of(counts[NUMBER_ASSIGNED]), "allocated", count_of(counts[NUMBER_ALLOCATED]),
-	    "aging", count_of(counts[NUMBER_AGING]), "reserved", count_of(counts[NUMBER_RESERVED]),
-	    "available", count_of(counts[NUMBER_AVAILABLE]), "ported", count_of(row->n_ported),
-	    "utilization", assigned_percent(row), "exhaust_date",
-	    exhaust_date(report, row, growth));
-}
-
 /* Add the rows of pools, blocks and other prefixes. The key of such a row is its digits, '-' and
  * its enum utilization_kind, such as "1201-0". */
 static enum status
@@ -234,7 +202,8 @@ add_ranges(struct report *report, struct utilization_rows rows)
 			status = find_growth(&growth, report, row);
 		snprintf(key + tn_digits(key, row->prefix), 3, "-%c", '0' + row->kind);
 		if (status == OK)
-			add_row(report, key, describe_utilization(report, row, growth));
+			add_row(
+			    report, key, utilization_json(row, exhaust_date(report, row, growth)));
 	}
 	return status;
 }
@@ -277,9 +246,64 @@ add_carriers(struct sums *sums, struct tn prefix)
 		snprintf(key, sizeof key, "c%s", row->ocn);
 		if (strcmp(key, report->cursor) > 0 &&
 		    (report->carrier[0] == '\0' || strcmp(row->ocn, report->carrier) == 0))
-			add_row(report, key, describe_utilization(report, row, 0));
+			add_row(report, key, utilization_json(row, json_null()));
 	}
 	return status;
+}
+
+/* Move a number of a row from `allocated` to `reserved`. */
+static void
+count_as_reserved(struct utilization_row *row)
+{
+	uint64_t *allocated = &row->counts[NUMBER_ALLOCATED];
+
+	/* Where lengths vary, long reserved numbers may outnumber the free ones of the least
+	 * length. */
+	if (*allocated == 0)
+		return;
+	*allocated -= *allocated != UTILIZATION_UNKNOWN;
+	row->counts[NUMBER_RESERVED] += row->counts[NUMBER_RESERVED] != UTILIZATION_UNKNOWN;
+}
+
+/* The zone does not know the carriers' reservations, so correct its counts by the private tables. */
+static enum status
+count_reservations(struct report *report, const struct image_version *version, struct tn prefix,
+    struct utilization_rows ranges, struct utilization_rows *carriers)
+{
+	struct private_table table;
+	struct image_states states;
+
+	const enum status status =
+	    private_table_load(&table, report->call, report->carrier, prefix);
+	if (status != OK || table.n == 0)
+		return status;
+	/* For each row of the table whose reservation counts, the block of its number. */
+	struct tn *blocks = arena_alloc(&report->call->arena, table.n * sizeof *blocks);
+	image_states_init(&states, version);
+	for (size_t i = 0; i < table.n; i++) {
+		const struct entry_id *id = &table.rows[i].id;
+		if (table.rows[i].reserved_for.len == 0 || !tn_is_prefix(prefix, id->prefix))
+			continue;
+		const struct number_state state =
+		    image_states_find(&states, (struct subject){ .tn = id->prefix });
+		if (state.status != NUMBER_ALLOCATED || !blob_is(state.holder, id->ocn))
+			continue;
+		blocks[i] = state.block.tn;
+		if (carriers != NULL)
+			count_as_reserved(utilization_add(carriers, id->ocn, NUMBER_RESERVED, 0));
+	}
+	image_states_fini(&states);
+	for (size_t r = 0; r < ranges.n; r++) {
+		struct utilization_row *row = &ranges.at[r];
+		for (size_t i = private_table_seek(&table, row->prefix);
+		    i < table.n && tn_is_prefix(row->prefix, table.rows[i].id.prefix); i++) {
+			if (row->kind == UTILIZATION_BLOCK ?
+				blocks[i].packed == row->prefix.packed :
+				tn_count(blocks[i]) > 0)
+				count_as_reserved(row);
+		}
+	}
+	return OK;
 }
 
 static enum status
@@ -310,11 +334,14 @@ report_utilization(struct report *report, unsigned by)
 	    query.kinds != POOLS && query.kinds != BLOCKS && ranges.n < query.limit;
 	if (has_carriers)
 		sums.carriers = utilization_of_carriers(version, prefix);
+	enum status status = count_reservations(
+	    report, version, prefix, ranges, has_carriers ? &sums.carriers : NULL);
 	if (tally_is_whole_zone(version, prefix))
 		prefix = (struct tn){ 0 };
 	http_version_release(report->call);
 	set_columns(report, utilization_columns);
-	enum status status = add_ranges(report, ranges);
+	if (status == OK)
+		status = add_ranges(report, ranges);
 	if (status == OK && has_carriers)
 		status = add_carriers(&sums, prefix);
 	free(ranges.at);
@@ -564,6 +591,15 @@ http_get_report(struct http_call *call)
 	if (kind->name == NULL) {
 		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
 		    "the reports are utilization, activity and ports");
+		return;
+	}
+	if (kind->run == report_utilization && stock_report_is_wanted(call)) {
+		stock_report_reply(call);
+		return;
+	}
+	if (http_parameter(call, "format") != NULL || http_parameter_at(call, "where", 0) != NULL) {
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "only the report utilization takes the parameters where and format");
 		return;
 	}
 	if (!report_begin(&report, &by, kind->by_words))

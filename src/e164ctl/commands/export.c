@@ -30,6 +30,8 @@ struct converter {
 };
 
 struct download {
+	bool (*visit)(void *arg, const char *line); /* gets the lines, unless it is NULL */
+	void *arg;
 	struct converter *converter; /* NULL if the download is CSV */
 	bool has_ended;              /* the last line so far is the end line */
 	uint64_t n_skipped;
@@ -94,8 +96,10 @@ on_line(void *arg, const char *line)
 		return true;
 	if (download->converter != NULL)
 		print_line(download->converter, line);
-	else
+	else if (download->visit == NULL)
 		puts(line);
+	else if (!download->visit(download->arg, line))
+		return false;
 	if (++download->n_lines % PROGRESS_LINES == 0)
 		progress_show(&download->progress, download->n_lines, 0, 0);
 	return ferror(stdout) == 0;
@@ -172,6 +176,13 @@ export_csv(const struct tool *tool, struct rest_call *call)
 	if (code == EXIT_DONE)
 		export_warn_of_suspended(download.n_suspended);
 	return code;
+}
+
+int
+export_visit_csv(const struct tool *tool, struct rest_call *call,
+    bool (*visit)(void *arg, const char *line), void *arg)
+{
+	return print_list(tool, call, &(struct download){ .visit = visit, .arg = arg });
 }
 
 int

@@ -34,4 +34,9 @@ void export_warn_of_suspended(uint64_t n);
  * syntax error both in CSV and in a zone file. */
 void export_mark_cut(void);
 
+/* Like export_csv, but pass each line to `visit`, which returns false to stop after printing the
+ * reason. If the list is cut off, standard output gets the mark of export_mark_cut. */
+int export_visit_csv(const struct tool *tool, struct rest_call *call,
+    bool (*visit)(void *arg, const char *line), void *arg);
+
 #endif

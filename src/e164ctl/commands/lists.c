@@ -2,12 +2,14 @@
  * `list`, `routes`, `available` and `report`: the commands that print pages of a list.
  */
 #include "e164ctl/client/rest.h"
+#include "e164ctl/commands/compare.h"
 #include "e164ctl/commands/export.h"
 #include "e164ctl/input/value_name.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/listing.h"
 #include "e164ctl/output/terminal.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +17,8 @@ enum {
 	LIST_COUNT = 1000,    /* the default of --limit */
 	AVAILABLE_COUNT = 10, /* the default of --count */
 	LIMIT_MAX = 100000,
+	STOCK_NAMES_MAX = 5,     /* of `report --by` */
+	STOCK_PAGE_ROWS = 20000, /* the registrar counts everything again for each page */
 };
 
 #define QUOTE_COLUMNS "RESERVED FOR=reserved_for,RESERVED UNTIL=reserved_until"
@@ -312,9 +316,132 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 	return listing_print(tool, path, query, columns);
 }
 
+/* The names of `report --by`, as the API spells them. */
+struct stock_names {
+	char at[STOCK_NAMES_MAX][VALUE_NAME_CAP];
+	size_t n;
+};
+
+/* Read --by, and add it to the query. The registrar checks the names.
+ * @return false after printing an error. */
+static bool
+read_stock_names(struct stock_names *out, const struct tool *tool, json_t *query)
+{
+	char joined[STOCK_NAMES_MAX * VALUE_NAME_CAP];
+	size_t joined_len = 0;
+
+	out->n = 0;
+	for (const char *at = tool_value(tool, "by"); at != NULL; out->n++) {
+		const size_t len = strcspn(at, ",");
+		if (out->n == STOCK_NAMES_MAX) {
+			(void)tool_usage(tool, "--by: expected at most %d names", STOCK_NAMES_MAX);
+			return false;
+		}
+		(void)value_name_read(out->at[out->n], (struct blob){ (const uint8_t *)at, len });
+		joined_len += (size_t)snprintf(joined + joined_len, sizeof joined - joined_len,
+		    "%s%s", out->n > 0 ? "," : "", out->at[out->n]);
+		at = at[len] == ',' ? at + len + 1 : NULL;
+	}
+	if (out->n == 0 || json_object_set_new(query, "by", json_string(joined)) == 0)
+		return true;
+	(void)tool_usage(tool, "--by: expected text in UTF-8");
+	return false;
+}
+
+/* Add a row of a report by value to the table. The cell for the i-th name is the member "i". */
+static void
+add_stock_row(struct listing *listing, json_t *row)
+{
+	const struct stock_names *names = listing->arg;
+	const json_t *values = json_object_get(row, "values");
+
+	for (size_t i = 0; i < names->n; i++) {
+		const char *name = names->at[i];
+		json_t *cell = json_object_get(values, name);
+		if (strcmp(name, "block") == 0 || strcmp(name, "number") == 0)
+			cell = json_object_get(row, "number");
+		else if (cell == NULL)
+			cell = json_object_get(row, "ocn");
+		(void)json_object_set(row, (const char[]){ (char)('0' + i), '\0' }, cell);
+	}
+	table_add(listing->table, row);
+}
+
+/* Print a report by value as a table, or as JSON. @param query consumed. */
+static int
+print_stock_pages(const struct tool *tool, json_t *query, struct stock_names *names)
+{
+	enum { HEAD_MAX = 60 };
+	static const char counts[] = "SIZE=size,ASSIGNED=assigned,ALLOCATED=allocated,?AGING=aging,"
+				     "?RESERVED=reserved,?PORTED=ported,?USED%=utilization";
+	char columns[STOCK_NAMES_MAX * (HEAD_MAX + sizeof "=0,") + sizeof counts];
+	struct listing listing = { .tool = tool,
+		.columns = columns,
+		.add = add_stock_row,
+		.arg = names,
+		.page_max = STOCK_PAGE_ROWS };
+	char *end = columns;
+
+	for (size_t i = 0; i < names->n; i++) {
+		const char *name = names->at[i];
+		/* A head must not be empty, or have the signs that separate the columns. */
+		for (size_t j = 0;
+		    j == 0 || (j < HEAD_MAX && name[j - 1] != '\0' && name[j] != '\0'); j++)
+			*end++ = (char)(strchr("=?_", name[j]) != NULL ? ' ' :
+									 toupper((uint8_t)name[j]));
+		end += snprintf(end, sizeof "=0,", "=%c,", (char)('0' + i));
+	}
+	memcpy(end, counts, sizeof counts);
+	listing_begin(&listing);
+	return listing_end(
+	    &listing, listing_fetch(&listing, "/v1/reports/utilization", query, SIZE_MAX));
+}
+
+static int
+report_stock(const struct tool *tool)
+{
+	const char *format = tool_value(tool, "format");
+	struct rest_call call = { .path = "/v1/reports/utilization", .out = stdout };
+	struct stock_names names;
+
+	if (tool_flag(tool, "since") || tool_flag(tool, "until"))
+		return tool_usage(tool,
+		    "a report by value counts the numbers as they are now: leave out --since and "
+		    "--until");
+	if (tool_flag(tool, "compare") &&
+	    (tool_flag(tool, "by") || tool_flag(tool, "json") ||
+		(format != NULL && !table_wants_csv(tool))))
+		return tool_usage(tool,
+		    "--compare prints single numbers as CSV: leave out --by, --format and --json");
+	if ((call.query = export_query(tool)) == NULL)
+		return EXIT_USAGE;
+	if (tool_flag(tool, "compare"))
+		return compare_with_report(tool, call.query);
+	if (!read_stock_names(&names, tool, call.query)) {
+		json_decref(call.query);
+		return EXIT_USAGE;
+	}
+	if (table_wants_csv(tool))
+		return table_download(tool, call.path, call.query);
+	if (format == NULL || strcmp(format, "prometheus") != 0)
+		return print_stock_pages(tool, call.query, &names);
+	copy_option(tool, call.query, "format");
+	const int code = rest_run(tool, &call);
+	json_decref(call.answer);
+	return code;
+}
+
 int
 run_report(const struct tool *tool)
 {
+	const char *by = tool_value(tool, "by");
+	const char *format = tool_value(tool, "format");
+
+	if (tool_flag(tool, "where") || tool_flag(tool, "compare") ||
+	    (format != NULL && strcmp(format, "prometheus") == 0) ||
+	    (by != NULL && strcmp(by, "pool") != 0 && strcmp(by, "block") != 0 &&
+		strcmp(by, "carrier") != 0))
+		return report_stock(tool);
 	return print_report(tool, "/v1/reports/utilization",
 	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,?ALLOCATED=allocated,"
 	    "?AGING=aging,?RESERVED=reserved,AVAILABLE=available,?PORTED=ported,USED%=utilization,"

@@ -1,4 +1,4 @@
-/* Opens the file of the option --list (csv/list.h), and prints its errors. */
+/* Opens the file of the option --list or --compare (csv/list.h), and prints its errors. */
 #ifndef E164CTL_INPUT_LIST_FILE_H
 #define E164CTL_INPUT_LIST_FILE_H
 

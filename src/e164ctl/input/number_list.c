@@ -171,7 +171,7 @@ number_list_of_option(const struct tool *tool, number_list_fn *visit, void *arg)
 	if (code == EXIT_DONE)
 		code = send_piece(&piece);
 	list_file_close(reader);
-	if (code != EXIT_DONE)
+	if (code != EXIT_DONE && tool_flag(tool, "list"))
 		fputs("e164ctl: nothing was changed\n", stderr);
 	return code;
 }

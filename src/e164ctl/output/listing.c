@@ -72,6 +72,7 @@ listing_begin(struct listing *listing)
 int
 listing_fetch(struct listing *listing, const char *path, json_t *query, size_t limit)
 {
+	const size_t page_max = listing->page_max != 0 ? listing->page_max : PAGE_MAX;
 	int code = EXIT_DONE;
 
 	if (query == NULL)
@@ -79,7 +80,7 @@ listing_fetch(struct listing *listing, const char *path, json_t *query, size_t l
 	for (bool has_more = true; has_more && listing->n_items < limit;) {
 		const size_t left = limit - listing->n_items;
 		json_object_set_new(
-		    query, "limit", json_integer(left < PAGE_MAX ? (json_int_t)left : PAGE_MAX));
+		    query, "limit", json_integer((json_int_t)(left < page_max ? left : page_max)));
 		struct rest_call call = {
 			.path = path, .query = json_copy(query), .progress = &listing->progress
 		};

@@ -84,6 +84,13 @@ add_count(uint64_t *sum, uint64_t n)
 		*sum += n;
 }
 
+void
+utilization_count(struct utilization_row *row, enum number_status status, uint64_t n)
+{
+	add_count(&row->counts[status], n);
+	add_count(&row->size, n);
+}
+
 struct utilization_row *
 utilization_add(
     struct utilization_rows *carriers, const char *ocn, enum number_status status, uint64_t n)
@@ -101,8 +108,7 @@ utilization_add(
 		ocn_copy(insert_row(carriers, at)->ocn, blob_of_text(ocn));
 	struct utilization_row *row = &carriers->at[at];
 	row->kind = UTILIZATION_CARRIER;
-	add_count(&row->counts[status], n);
-	add_count(&row->size, n);
+	utilization_count(row, status, n);
 	return row;
 }
 

@@ -15,6 +15,7 @@ enum utilization_kind {
 	UTILIZATION_RANGE, /* the requested prefix, inside a pool or block */
 	UTILIZATION_BLOCK, /* without the blocks inside it */
 	UTILIZATION_CARRIER,
+	UTILIZATION_NUMBER, /* only in the reports by value */
 };
 
 enum { UTILIZATION_STATUSES = NUMBER_ASSIGNED + 1 };
@@ -63,6 +64,10 @@ struct utilization_rows utilization_of_ranges(
  */
 struct utilization_rows utilization_of_carriers(
     const struct image_version *version, struct tn prefix);
+
+/* Add numbers to a row's count for their status, and to its size.
+ * @param n may be UTILIZATION_UNKNOWN. */
+void utilization_count(struct utilization_row *row, enum number_status status, uint64_t n);
 
 /* Add numbers to the row of a carrier, creating the row if necessary.
  * @return that row, valid until the next call. */

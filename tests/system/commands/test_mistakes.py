@@ -70,7 +70,7 @@ E164CTL = [
     ("available +1201 --pattern %", "a pattern takes"),
     ("history --type port", "--type: 'port' is invalid"),
     ("history --since yesterday", "found 'yesterday'"),
-    ("report --by day", "--by: 'day' is invalid"),
+    ("report --by day", "--by: expected pool, block, carrier, number, or the name of a value"),
     ("pool open +1202 --days-off weekend", "pool +1202: days-off: expected"),
     ("pool open +999", "--digits: the length of numbers"),
     ("pool close +1303", "there is no pool +1303"),

@@ -235,7 +235,7 @@ class Blocks(unittest.TestCase):
             self.assertEqual(self.free(client, "&carrier=5678"), [])
 
     def test_an_empty_answer_says_what_stands_in_the_way(self):
-        self.assertIn("give its prefix", self.ctl("available", "+1201", expect=1).stderr)
+        self.assertIn("has no block there", self.ctl("available", "+1209", expect=1).stderr)
         self.add_rival()
         self.assertIn("block is held", self.ctl("available", "+1201555", expect=1).stderr)
 

@@ -115,6 +115,32 @@ class Alone(unittest.TestCase):
     def setUpClass(cls):
         cls.registrar = lone("threads: 1\n")
         cls.addClassCleanup(cls.registrar.stop)
+        cls.sync("blocks", "+4480*")
+
+    @classmethod
+    def sync(cls, name, *blocks):
+        path = pathlib.Path(fixture.scratch(), "list.csv")
+        path.write_text("number,ocn,digits\n" + "".join(f"{block},A,12\n" for block in blocks))
+        cls.registrar.ctl("import", "--sync", name, path)
+
+    def test_lists(self):
+        """Each list has the time of its last new file, until it is ended."""
+
+        def times():
+            found = re.findall(r'(?m)^e164d_list_file\w+{list="(.*)"} (\d+)$', self.scrape())
+            return {name: int(value) for name, value in found}
+
+        began = int(time.time())
+        self.sync("blocks-2", "+4481*")
+        first = fixture.until("both lists", lambda: len(times()) == 2 and times())["blocks-2"]
+        self.assertTrue(began <= first <= time.time())
+        fixture.until("the next second", lambda: time.time() >= first + 1)
+        self.sync("blocks-2", "+4481*")
+        self.assertEqual(times()["blocks-2"], first)
+        self.sync("blocks-2", "+4481*", "+4482*")
+        self.assertGreater(times()["blocks-2"], first)
+        self.registrar.ctl("sync", "end", "blocks-2")
+        self.assertEqual(set(times()), {"blocks"})
 
     def scrape(self):
         return self.registrar.ctl("metrics").stdout
@@ -266,8 +292,9 @@ class Alone(unittest.TestCase):
         path = pathlib.Path(fixture.scratch(), "rules.yml")
         path.write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
         promtool("check", "rules", path)
-        both = self.scrape() + self.scrape_secondary("contrib")
-        known = {series.partition("{")[0] for series in samples(both)}
+        stock = self.registrar.ctl("report", "--ocn", "A", "--format", "prometheus").stdout
+        text = self.scrape() + self.scrape_secondary("contrib") + stock
+        known = {series.partition("{")[0] for series in samples(text)}
         self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules))) - known, set())
 
 

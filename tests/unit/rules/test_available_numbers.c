@@ -271,6 +271,87 @@ TEST(available_numbers_find__own_block__unused, FIXTURE)
 	    "+121 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
+/* Equal letters are equal digits, and the search jumps from match to match as with digits. */
+TEST(available_numbers_find__letters__equal_digits, FIXTURE)
+{
+	struct available_numbers_query order = {
+		.prefix = tn("12"), .digits = 15, .count = 2, .steps_max = 1000
+	};
+
+	order.pattern = "*1AAAAAAAAAAAA";
+	(void)expect_of(fixture, order, "121000000000000 121111111111111");
+	order.digits = 6;
+	order.pattern = "*ABAB";
+	order.after = tn("120808");
+	(void)expect_of(fixture, order, "120909 121010");
+	order.pattern = "A*B*AB";
+	order.after = (struct tn){ 0 };
+	(void)expect_of(fixture, order, "120010 120012");
+	order.pattern = "AA*";
+	(void)expect_of(fixture, order, "no such number is available in the open pools at +12");
+}
+
+static bool
+may_have_block(void *arg, struct tn prefix)
+{
+	(void)arg;
+	return tn_count(prefix) < 5;
+}
+
+static void
+put_block(struct fixture *fixture, const char *name, const char *holder)
+{
+	fixture_add_txt(fixture, name, "digits=6");
+	put(fixture, name, holder);
+}
+
+/* Without an open pool, the holder's blocks are searched, even inside another carrier's. A block
+ * may be a result as a whole. */
+TEST(available_numbers_find__no_pool__own_blocks, FIXTURE)
+{
+	struct available_numbers_query query = { .prefix = tn("13"),
+		.count = 3,
+		.size = 100,
+		.holder = "1510",
+		.may_have_block = may_have_block };
+
+	put_block(fixture, "*.1.3.1", "ocn=5678");
+	put_block(fixture, "*.5.1.3.1", "ocn=1510");
+	put_block(fixture, "*.7.3.1", "ocn=1510");
+	put(fixture, "9.9.0.7.3.1", "ocn=1510");
+	(void)expect_of(fixture, query, "1315 1371 1372");
+	query.prefix = tn("1");
+	query.digits = 6;
+	query.size = 1;
+	(void)expect_of(fixture, query, "120000 120001 120002");
+	query.pattern = "13*";
+	(void)expect_of(fixture, query, "no such number is available in the open pools at +1");
+}
+
+/* A run needs only its own numbers, may span two blocks but no gap, and survives any cursor. */
+TEST(available_numbers_find__any_size__runs, FIXTURE)
+{
+	struct available_numbers_query query = { .prefix = tn("13"),
+		.count = 9,
+		.size = 35,
+		.holder = "1510",
+		.may_have_block = may_have_block };
+
+	put_block(fixture, "*.0.1.3.1", "ocn=1510");
+	put_block(fixture, "*.1.1.3.1", "ocn=1510");
+	put_block(fixture, "*.3.1.3.1", "ocn=1510");
+	put(fixture, "4.3.0.1.3.1", "ocn=1510");
+	put(fixture, "5.7.0.1.3.1", "ocn=1510");
+	(void)expect_of(fixture, query, "131040 131080 131120 131160 131300 131340");
+	query.pattern = "*90";
+	(void)expect_of(fixture, query, "131090");
+	query.pattern = NULL;
+	query.steps_max = 1;
+	query.after = tn("131079");
+	assert_int_equal(expect_of(fixture, query, "131080").packed, tn("131114").packed);
+	assert_int_equal(available_numbers_of(tn("131080"), 35).last.packed, tn("131114").packed);
+}
+
 /* Numbers of 15 digits, the most there are. */
 TEST(available_numbers_find__15_digits__found, FIXTURE)
 {
