@@ -139,7 +139,10 @@ async function attempt(method, url, body, headers) {
 
 // Make a call, and repeat it while no registrar answers. Returns the successful Response.
 async function call(method, path, query, body, headers, pauses) {
-	const given = Object.entries(query ?? {}).filter(([, value]) => value);
+	// The parameter `where` is repeated for each condition. Other lists are joined by commas.
+	const given = Object.entries(query ?? {})
+		.filter(([, value]) => value)
+		.flatMap(([name, value]) => (name === 'where' ? value : [value]).map(one => [name, one]));
 	const url = `/v1/${path}${given.length ? '?' : ''}${new URLSearchParams(given)}`;
 	if (body) headers = { 'Content-Type': body.type ?? 'application/json', ...headers };
 	let response;

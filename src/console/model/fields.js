@@ -19,7 +19,15 @@ export const LABELS = {
 	location: t('Location'),
 	coordinates: t('Coordinates'),
 	note: t('Internal note'),
+	suspended: t('Suspended'),
 };
+
+// The values that have a field in every form. A suspension has its own buttons instead.
+export const FORM_FIELDS = Object.keys(LABELS).filter(name => name !== 'suspended');
+
+// A label is a private value whose name the carrier chooses. Its field shows that name.
+export const isLabel = name => name.startsWith('my-');
+export const labelsOf = row => Object.keys(row).filter(isLabel).sort();
 
 // The fields of an ordinary subscriber. Forms fold the other fields away.
 export const COMMON_FIELDS = ['assignee', 'route', 'backup_route', 'cnam', 'note'];
@@ -52,12 +60,12 @@ export const lineTypeOptions = (current, empty) => [
 	]),
 ];
 
-export const isPublic = name => registry.fields[name].public;
+export const isPublic = name => registry.fields[isLabel(name) ? 'my-' : name].public;
 
 // Who can read a value
 export function audienceOf(name) {
 	if (isPublic(name)) return t('Public');
-	if (name === 'note')
+	if (name === 'note' || isLabel(name))
 		return me.ocn
 			? t('Only for you and the authority')
 			: t('Only for its carrier and the authority');
@@ -66,12 +74,12 @@ export function audienceOf(name) {
 		: t('Only for its carrier, the subscriber and the authority');
 }
 
-// Say how to divert or suspend a number. A call to a mobile leaves through the carrier's own
+// Say how to divert a number. A call to a mobile leaves through the carrier's own
 // server, which is probably the host of its default route.
 export function routeAdvice(ocn) {
 	const host = /@([^;?]+)/.exec(carriers.get(ocn)?.default_route)?.[1];
 	return t(
-		'To divert calls to a mobile or another number, write {divert}, where NUMBER begins with the country code. To suspend the number, write none.',
+		'To divert calls to a mobile or another number, write {divert}, where NUMBER begins with the country code.',
 		{ divert: `sip:+NUMBER@${host ?? t('your-gateway')}` },
 	);
 }
@@ -81,7 +89,7 @@ export const isAllowedAt = (name, number) =>
 	isBlock(number) ? isPublic(name) : !registry.fields[name].blocks_only;
 
 // The fields that hold plain text, which lists search and change
-export const TEXT_FIELDS = [...new Set(['route', ...Object.keys(LABELS)])].filter(
+export const TEXT_FIELDS = [...new Set(['route', ...FORM_FIELDS])].filter(
 	name => !['certificate', 'coordinates'].includes(name),
 );
 
@@ -100,7 +108,8 @@ export const shownRoute = row => withRoutes({ ...row.published, ...row }).route;
 export function ownValues(row) {
 	const found = withRoutes(row);
 	const own = name => (found.inherited?.includes(name) ? '' : fieldValue(found[name]));
-	const values = Object.fromEntries(Object.keys(LABELS).map(name => [name, own(name)]));
+	const names = [...FORM_FIELDS, ...labelsOf(found)];
+	const values = Object.fromEntries(names.map(name => [name, own(name)]));
 	if (own('naptr')) values.naptr = found.naptr.join('\n');
 	return found.kind === 'assignment' ? { ...values, inherit: found.inherit } : values;
 }

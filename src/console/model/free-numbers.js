@@ -1,7 +1,7 @@
 // Finds numbers that a carrier can give to a new subscriber.
 import * as api from '../base/api.js';
 import { readPreference, writePreference } from '../base/drafts.js';
-import { digitsOf, prefixOf } from './number-format.js';
+import { digitsOf, isBlock, prefixOf } from './number-format.js';
 import { pools, readPools } from './session.js';
 
 const LISTED_MAX = 200; // blocks and entries that are read
@@ -17,48 +17,27 @@ export function rememberSource({ number, allocation }) {
 	if (prefix) writePreference('last-source', { prefix, digits: digitsOf(number).length });
 }
 
-// The lowest free numbers of a block or pool. Where lengths vary, the numbers are as long as the
-// number that was taken there last, or else as short as possible. With `size`, the result has
-// prefixes that each cover `size` free numbers.
-export async function freeNumbers(prefix, carrier, limit, size) {
+// The lowest free numbers under a prefix, or with `size` the lowest ranges of that many. Where
+// lengths vary, the numbers are as long as the number that was taken there last, or else as short
+// as possible.
+export async function freeNumbers(prefix, carrier, limit, { size, pattern } = {}) {
 	const digits = lastSource().prefix === prefix && lastSource().digits;
+	const query = { prefix, carrier, digits, size, pattern, limit };
 	let page = {};
 	for (let n = 0; n < PAGES_MAX; n++) {
-		page = await api.get('available', {
-			prefix,
-			carrier,
-			digits,
-			size,
-			limit,
-			cursor: page.next,
-		});
+		page = await api.get('available', { ...query, cursor: page.next });
 		if (page.items.length || !page.next) break;
 	}
-	return page.items;
-}
-
-// The lowest free ranges of `count` numbers. A range's first number ends in as many zeros as
-// possible, as a PBX needs and a subscriber likes.
-export async function freeRanges(prefix, carrier, limit, count) {
-	for (let size = 10 ** Math.ceil(Math.log10(count)); size >= 1; size /= 10) {
-		const n = Math.ceil(count / size);
-		const free = await freeNumbers(prefix, carrier, n > 1 ? api.PAGE_MAX : limit, size);
-		const starts = free.map(item => Number(prefixOf(item)) * size);
-		const ranges = [];
-		for (let at = 0; at + n <= starts.length && ranges.length < limit; at++) {
-			if (starts[at + n - 1] !== starts[at] + (n - 1) * size) continue;
-			ranges.push(`+${starts[at]}..+${starts[at] + count - 1}`);
-			at += n - 1;
-		}
-		if (ranges.length) return ranges;
-	}
-	return [];
+	// The registrar writes a range of 10, 100 or 1,000 numbers as their prefix.
+	const end = (block, digit) => prefixOf(block) + digit.repeat(Math.log10(size));
+	return page.items.map(item => (isBlock(item) ? `${end(item, '0')}..${end(item, '9')}` : item));
 }
 
 // Propose a number from the `wanted` prefix, or else from the block or pool that was used last, the
 // carrier's first blocks, or the first open pools. Returns the prefixes to choose from as
-// `sources`, and the `number` and `source` of a free number, if any.
-export async function propose(carrier, wanted) {
+// `sources`, and the `number` and `source` of a free number, if any. With `skipsPools`, only the
+// carrier's blocks count.
+export async function propose(carrier, wanted, skipsPools) {
 	const [listed] = await Promise.all([
 		carrier && api.get('numbers', { carrier, only: 'blocks', limit: LISTED_MAX }),
 		readPools(),
@@ -68,10 +47,15 @@ export async function propose(carrier, wanted) {
 		.filter(item => item.kind === 'allocation' && !item.frozen)
 		.map(item => prefixOf(item.number))
 		.sort((a, b) => a.length - b.length);
-	const open = pools.filter(pool => pool.open).map(pool => pool.prefix);
+	const open = pools.filter(pool => pool.open && !skipsPools).map(pool => pool.prefix);
 	const firstOnes = [blocks, open].flatMap(list => list.slice(0, SEARCHED_MAX));
 	const distinct = (...prefixes) => [...new Set(prefixes.flat().filter(Boolean))];
-	for (const source of distinct(wanted, lastSource().prefix, firstOnes)) {
+	const last = lastSource().prefix;
+	for (const source of distinct(
+		wanted,
+		(!skipsPools || blocks.includes(last)) && last,
+		firstOnes,
+	)) {
 		const [number] = await freeNumbers(source, carrier, 1);
 		if (number) return { number, source, sources: distinct(blocks, open, source) };
 	}

@@ -3,14 +3,13 @@
 import * as api from '../base/api.js';
 import { $, figure, formError, html, onClick, present, submitting, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
-import { COMMON_FIELDS } from '../model/fields.js';
 import { countIn, coverageNote, isBlock, tel } from '../model/number-format.js';
 import { ownOcn } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import { carrierField, chosenCarrier, formPage, paragraphs, sheetNote } from '../ui/components.js';
 import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js';
 import { undoButton } from '../ui/undo.js';
-import { rememberRoute, typedValues, valueField } from '../ui/value-fields.js';
+import { isValueField, rememberRoute, typedValues, valueFields } from '../ui/value-fields.js';
 
 let handed; // the list that was pasted into the form for one number
 
@@ -30,7 +29,7 @@ async function addItems(title, items, body, query) {
 		return api
 			.change('POST', 'numbers', { numbers, ...body }, { query, action })
 			.catch(problem => {
-				if (COMMON_FIELDS.includes(problem.field)) wrongValue = problem;
+				if (isValueField(problem.field)) wrongValue = problem;
 				throw problem;
 			});
 	}
@@ -110,7 +109,7 @@ export function listForm() {
 		t('All numbers of the list get the same values. A check adds nothing.'),
 		html`<form novalidate @submit=${check} @input=${() => place.replaceChildren()}>
 			${linesField(handed)}${!ownOcn() && carrierField(t('Carrier'))}
-			${COMMON_FIELDS.map(valueField)}${formError()}
+			${valueFields()}${formError()}
 			<p class="buttons"><button class="main" data-write>${t('Check numbers')}</button></p>
 		</form>`,
 	);

@@ -1,6 +1,6 @@
 // "Add a number": one form for a new subscriber's number, range or PBX. A dry run tells whether it
 // is free. The registrar refuses a number that is in use, so two clerks who are offered the same
-// number cannot overwrite each other.
+// number cannot overwrite each other. The same form reserves numbers for a quote.
 import * as api from '../base/api.js';
 import { Outage, Problem } from '../base/api.js';
 import {
@@ -20,9 +20,10 @@ import {
 	wrong,
 } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { COMMON_FIELDS, shownRoute } from '../model/fields.js';
+import { labelsOf, shownRoute } from '../model/fields.js';
+import { knownLabels, sampleLabels } from '../model/labels.js';
 import { withRoutes } from '../model/routes.js';
-import { freeNumbers, freeRanges, propose, rememberSource } from '../model/free-numbers.js';
+import { freeNumbers, propose, rememberSource } from '../model/free-numbers.js';
 import {
 	coverageNote,
 	followsNote,
@@ -30,6 +31,7 @@ import {
 	isRange,
 	numbersOf,
 	parseEnds,
+	parsePrefix,
 	partsOf,
 	spell,
 	splitNote,
@@ -55,9 +57,11 @@ import {
 	paragraphs,
 	sheetNote,
 } from '../ui/components.js';
+import { exactLink, labelFields } from '../ui/label-fields.js';
 import { sendOrAsk } from '../ui/override.js';
+import { QUOTE_FIELDS, quoteFields, quoteNote, typedQuote } from '../ui/quotes.js';
 import { undoButton } from '../ui/undo.js';
-import { rememberRoute, typedValues, valueField } from '../ui/value-fields.js';
+import { isValueField, rememberRoute, typedValues, valueFields } from '../ui/value-fields.js';
 import { goList, listForm } from './add-list.js';
 import { modeLinks } from './allocate.js';
 
@@ -67,17 +71,23 @@ const RANGE_OFFERS = 4;
 const RANGE_USUAL = 10; // numbers
 
 // The address may name the `prefix` to propose from, or the number `n`, and for the authority the
-// carrier's `ocn`. With `mode=list`, the page takes a pasted list instead.
+// carrier's `ocn`. With `mode=list`, the page takes a pasted list instead, and with `mode=quote` it
+// reserves.
 export async function addNumber(query) {
 	await Promise.all([readCarriers(), readPools()]);
+	const ocn = ownOcn() ?? query.get('ocn');
+	const isQuote = !!ocn && query.get('mode') === 'quote';
+	if (!isQuote) await sampleLabels(ocn);
 	if (query.get('mode') === 'list')
 		return html`${pageHeading(t('Add a list of numbers'), modeLinks('list'))}${listForm()}`;
-	const ocn = ownOcn() ?? query.get('ocn');
-	const proposal = await propose(ocn, query.get('prefix'));
-	const view = new AddForm(ocn, proposal);
+	const proposal = await propose(ocn, query.get('prefix'), isQuote);
+	const view = new AddForm(ocn, proposal, isQuote);
 	await view.setNumber(query.get('n') ?? proposal.number);
 	whenShown(() => view.focus());
-	return html`${pageHeading(t('Add a number'), modeLinks())}${view.node}`;
+	const heading = isQuote
+		? pageHeading(t('Reserve for a quote'), modeLinks('quote'))
+		: pageHeading(t('Add a number'), modeLinks());
+	return html`${heading}${view.node}`;
 }
 
 // What the fields name, as from `parseEnds`, with its `parts` and its first Number as `num`
@@ -95,8 +105,14 @@ async function lookUp(form) {
 	return { ...wanted, parts, num: await api.getNumber(numbersOf(parts[0])[0]) };
 }
 
-const add = (part, body, query, action) =>
-	api.change('POST', 'numbers', { numbers: [part], ...body }, { query, action });
+// Add numbers, or reserve them if the body has a quote.
+function add(part, body, query, action) {
+	const method = 'reserved_for' in body ? 'PATCH' : 'POST';
+	return api.change(method, 'numbers', { numbers: [part], ...body }, { query, action });
+}
+
+const quoteLink = ({ reserved_for: quote, carrier }, text) =>
+	exactLink([`reserved_for=${quote}`], carrier.ocn, text);
 
 async function dryRun({ parts }, body) {
 	for (const part of parts) await add(part, body, { dry_run: true });
@@ -122,6 +138,7 @@ function nextStepLink({ item, num }, ocn) {
 		);
 	if (isPortedOut(num)) return html`${t('It is ported out.')} ${portLink(item, t('Port it in'))}`;
 	if (carrier && ocn && carrier.ocn !== ocn) return portLink(item, t('Order a port'));
+	if (num.reserved_for) return quoteNote(num, quote => quoteLink(num, quote));
 	if (!['assigned', 'aging', 'reserved'].includes(status)) return null;
 	return html`${assignee && t('{name} has this number.', { name: html`<bdi>${assignee}</bdi>` })}
 		${num.extension_of && followsNote(num, tel)} ${numberLink(number, t('Open the number'))}`;
@@ -170,17 +187,26 @@ function onPaste(event) {
 // `node` shows the form, and afterwards the result.
 class AddForm {
 	#ocn; // none if the authority has yet to name the carrier
+	#isQuote;
+	#labels = labelFields(knownLabels());
 	#form;
 	#fields;
 	#typing; // the timer that looks the number up
 	#shown; // what the form describes, from `lookUp`
 	#warned; // the number whose warning has been shown
 
-	constructor(ocn, { sources, source }) {
+	constructor(ocn, { sources, source }, isQuote) {
 		const options = sources.map(prefix => [prefix, spell(prefix)]);
 		const offer = () => this.#offer();
+		const searchField = more =>
+			field({
+				...more,
+				'@input': offer,
+				'@keydown': event => event.key === 'Enter' && event.preventDefault(),
+			});
 		const rangeButton = html`<button type="button" class="plain" @click=${() => this.#offerRanges()}>${t('Find a free range')}</button>`;
 		this.#ocn = ocn;
+		this.#isQuote = isQuote;
 		this.node = html`<div><form novalidate @submit=${submitting(values => this.#send(values))}>
 			<div class="number">
 				${field({ label: t('Number'), name: 'number', type: 'tel', 'data-find': true, '@input': () => this.#onNumber(), '@paste': onPaste })}
@@ -189,24 +215,33 @@ class AddForm {
 				<details hidden=${!sources.length} @toggle=${({ target }) => target.open && offer()}>
 					<summary>${t('Choose another number')}</summary>
 					${field({ label: t('Begins with'), name: 'source', options, value: source, '@change': offer })}
-					${field({ label: t('How many in a row'), name: 'count', value: 1, inputmode: 'numeric', '@input': offer, '@keydown': event => event.key === 'Enter' && event.preventDefault() })}
+					${searchField({ label: t('Or with these digits'), name: 'area', type: 'tel', hint: t('Such as an area code, with + and country code. All your blocks there are searched.') })}
+					${searchField({ label: t('How many in a row'), name: 'count', value: 1, inputmode: 'numeric' })}
+					${searchField({ label: t('Pattern'), name: 'pattern', hint: t('*00 ends in 00, and *AAA in three equal digits.') })}
 					<p class="buttons" id="free"></p>
 				</details>
 			</div>
 			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: [t('Only for a range. A PBX is the range of its extensions, beginning with -00.'), ' ', sources.length > 0 && rangeButton], '@input': () => this.#onNumber() })}
 			${!ownOcn() && (carriers.size ? carrierField(t('Carrier')) : firstCarrierField())}
-			${COMMON_FIELDS.map(valueField)}${formError()}
-			<p class="buttons"><button class="main" data-write>${t('Add number')}</button></p>
+			${isQuote ? quoteFields() : valueFields(this.#labels)}${formError()}
+			<p class="buttons"><button class="main" data-write>${this.#verb()}</button></p>
 		</form></div>`.firstElementChild;
 		this.#form = $('form', this.node);
 		this.#fields = this.#form.elements;
 		if (this.#fields.carrier) this.#fields.carrier.value = ocn ?? '';
-		this.#fields.route.addEventListener('input', () => this.#drawRoutes());
-		this.#drawRoutes();
+		this.#fields.route?.addEventListener('input', () => this.#drawInherited());
+		this.#drawInherited();
+	}
+
+	#verb() {
+		const isMany = this.#shown && isRange(this.#shown.item);
+		if (this.#isQuote) return isMany ? t('Reserve numbers') : t('Reserve number');
+		return isMany ? t('Add numbers') : t('Add number');
 	}
 
 	focus() {
-		this.#fields[this.#fields.number.value ? 'assignee' : 'number'].focus();
+		const { number, assignee, reserved_for: quote } = this.#fields;
+		(number.value ? (assignee ?? quote) : number).focus();
 	}
 
 	async setNumber(number) {
@@ -242,16 +277,20 @@ class AddForm {
 	}
 
 	async #offer() {
-		const wanted = () => [this.#fields.source.value, this.#fields.count.value.trim()];
-		const [source, text] = wanted();
+		const wanted = () =>
+			['source', 'area', 'count', 'pattern'].map(name => this.#fields[name].value.trim());
+		const asked = wanted();
+		const [source, area, text, pattern] = asked;
 		const { numbers_max: max } = registry.limits;
 		const count = /^\d+$/.test(text) && Number(text);
 		let shown = t('Write a count from 1 to {max}.', { max: figure(max) });
 		if (count > 0 && count <= max) {
-			const search =
-				count > 1
-					? freeRanges(source, this.#ocn, RANGE_OFFERS, count)
-					: freeNumbers(source, this.#ocn, OFFERS);
+			const search = Promise.resolve(area ? parsePrefix(area) : source).then(prefix =>
+				freeNumbers(prefix, this.#ocn, count > 1 ? RANGE_OFFERS : OFFERS, {
+					size: count,
+					pattern,
+				}),
+			);
 			const none =
 				count > 1 ? t('No such range is free here.') : t('No number is free here.');
 			shown = await search.then(
@@ -259,7 +298,7 @@ class AddForm {
 				problem => wrong(problem.message),
 			);
 		}
-		if (wanted().join() === [source, text].join())
+		if (wanted().join() === asked.join())
 			$('#free', this.#form).replaceChildren(html`${shown}`);
 	}
 
@@ -289,14 +328,14 @@ class AddForm {
 		this.#shown = wanted;
 		const text = wanted && [verdictOn(wanted, this.#ocn), ' ', nextStepLink(wanted, this.#ocn)];
 		$('#about-number', this.#form).replaceChildren(html`${text} ${button}`);
-		$('.main', this.#form).textContent =
-			wanted && isRange(wanted.item) ? t('Add numbers') : t('Add number');
-		this.#drawRoutes();
+		$('.main', this.#form).textContent = this.#verb();
+		this.#drawInherited();
 	}
 
 	// The placeholders show what the number inherits. Without a route, the backup field is
 	// disabled, but only if it is empty: the form would silently drop its text.
-	#drawRoutes() {
+	#drawInherited() {
+		if (this.#isQuote) return;
 		const { route, backup_route: backup, cnam } = this.#fields;
 		const { num, refusal } = this.#shown ?? {};
 		const isFree = num && !refusal;
@@ -307,6 +346,11 @@ class AddForm {
 		cnam.placeholder = inherited.cnam ?? '';
 		backup.placeholder = (!hasOwnRoute && withRoutes(inherited).backup_route) || '';
 		backup.disabled = !hasOwnRoute && !backup.value;
+		for (const name of new Set([
+			...labelsOf(inherited),
+			...labelsOf(Object.fromEntries(new FormData(this.#form))),
+		]))
+			this.#labels.ensure(name).placeholder = inherited[name] ?? '';
 	}
 
 	async #send(values) {
@@ -325,27 +369,30 @@ class AddForm {
 			);
 		}
 		this.#ocn ??= await addFirstCarrier(this.#fields.ocn);
-		const body = { carrier: this.#ocn, ...typedValues(values) };
+		const body = { carrier: this.#ocn, ...(this.#isQuote ? typedQuote : typedValues)(values) };
 		const outcome = await addAll(wanted, body).catch(problem => this.#explain(problem, wanted));
 		if (!outcome) return;
 		rememberSource(wanted.num);
 		rememberRoute(body);
-		await showAdded(this.node, wanted.item, outcome);
+		await showAdded(this.node, wanted.item, outcome, this.#isQuote);
 	}
 
 	// Throw a refusal as a Problem of the field concerned, and offer the next free number. The
 	// offer does not replace the typed number, which the subscriber may have been told.
 	async #explain(problem, wanted) {
-		if (COMMON_FIELDS.includes(problem.field)) throw problem;
+		if (isValueField(problem.field) || QUOTE_FIELDS.includes(problem.field)) throw problem;
 		await noteRefusal(wanted, problem);
 		const { number: next } = isRange(wanted.item)
 			? {}
-			: await propose(this.#ocn, this.#fields.source.value);
+			: await propose(this.#ocn, this.#fields.source.value, this.#isQuote);
 		this.#describe(
 			wanted,
 			next && this.#pickButton(next, t('Use {number}', { number: spell(next) })),
 		);
-		throw new Problem(t('This cannot be added.'), 'number');
+		throw new Problem(
+			this.#isQuote ? t('This cannot be reserved.') : t('This cannot be added.'),
+			'number',
+		);
 	}
 }
 
@@ -371,24 +418,36 @@ async function addAll(wanted, body) {
 
 // ---- the result
 
-async function showAdded(place, item, { done, answers, failed }) {
+async function showAdded(place, item, { done, answers, failed }, isQuote) {
 	// The numbers have been added, so a failed read must not hide that.
 	const explain = problem => html`<p>${wrong(problem.message)}</p>`;
-	const calls = await api.getNumber(numbersOf(done[0].number)[0]).then(callFacts, explain);
+	const quoteFacts = num => html`<p>${quoteNote(num, quote => quoteLink(num, quote))}</p>`;
+	const calls = await api
+		.getNumber(numbersOf(done[0].number)[0])
+		.then(isQuote ? quoteFacts : callFacts, explain);
 	const names = { number: tel(item) };
 	// The next form must propose a new number.
 	history.replaceState(null, '', location.hash.replace(/\b(n|prefix)=[^&]*&?/g, ''));
+	const [whole, part, rest] = isQuote
+		? [
+				t('{number} is reserved', names),
+				t('Only a part of {number} is reserved', names),
+				t('Not reserved'),
+			]
+		: [
+				t('{number} is added', names),
+				t('Only a part of {number} is added', names),
+				t('Not added'),
+			];
 	present(
 		place,
-		failed.length
-			? t('Only a part of {number} is added', names)
-			: t('{number} is added', names),
-		html`${calls}${paragraphs(api.warningsOf(...answers))}${failures(t('Not added'), failed)}
+		failed.length ? part : whole,
+		html`${calls}${paragraphs(api.warningsOf(...answers))}${failures(rest, failed)}
 			<p class="buttons">
-				<button class="main" @click=${() => refresh()}>${t('Add another')}</button>
-				${numberLink(item, isRange(item) ? t('Show the numbers') : t('Open the number'), 'button')}
+				<button class="main" @click=${() => refresh()}>${isQuote ? t('Reserve more') : t('Add another')}</button>
+				${!isQuote && numberLink(item, isRange(item) ? t('Show the numbers') : t('Open the number'), 'button')}
 				${undoButton(answers.map(answer => answer.action_id))}
 			</p>
-			${sheetNote()}`,
+			${!isQuote && sheetNote()}`,
 	);
 }

@@ -83,7 +83,8 @@ export function modeLinks(current) {
 	);
 	return html`<div class="kinds" role="group" aria-label=${t('What')}>
 		${tab(undefined, t('A number or range'), '#/add')}
-		${carriers.size > 0 && tab('list', t('A list'), '#/add?mode=list')}${modes}</div>`;
+		${carriers.size > 0 && tab('list', t('A list'), '#/add?mode=list')}
+		${ownOcn() && tab('quote', t('For a quote'), '#/add?mode=quote')}${modes}</div>`;
 }
 
 export async function allocate(query) {

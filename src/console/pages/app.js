@@ -6,32 +6,37 @@ import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base
 import { isBlock, numberAddress, parse, parsePrefix, spell } from '../model/number-format.js';
 import * as session from '../model/session.js';
 import { authority, isStaff, me, registry } from '../model/session.js';
+import '../ui/last-edit.js';
 import { offerRoute } from '../ui/route-offer.js';
-import { addNumber } from './add.js';
-import { allocate } from './allocate.js';
 import { cancelLink } from './cancel.js';
 import { carrier, carriers } from './carriers.js';
 import { cluster } from './cluster.js';
 import { changes, holders } from './history.js';
 import { lookup } from './lookup.js';
-import { numberList } from './number-list.js';
-import { numberPage } from './number.js';
 import { overview } from './overview.js';
 import { pool, pools } from './pools.js';
 import { portReport } from './port-report.js';
 import { ports } from './ports.js';
-import { routing } from './routing.js';
 import { settings } from './settings.js';
 import { signIn } from './sign-in.js';
 import { subscriber } from './subscriber.js';
 
-// The Import page is large and seldom needed, so it is loaded when it is opened. A browser does not
-// fetch a module again that it once failed to get.
-const importPage = isSync => () =>
-	import('./import.js').then(
-		({ filePage }) => filePage(isSync),
-		() => Promise.reject(new Problem(t('Reload the page.'))),
-	);
+// The pages for the work on numbers are large, so each is loaded when it is opened. A browser does
+// not fetch a module again that it once failed to get.
+const lazy =
+	(file, name) =>
+	(...words) =>
+		import(file).then(
+			module => module[name](...words),
+			() => Promise.reject(new Problem(t('Reload the page.'))),
+		);
+const addNumber = lazy('./add.js', 'addNumber');
+const allocate = lazy('./allocate.js', 'allocate');
+const labelCounts = lazy('./label-counts.js', 'labelCounts');
+const numberList = lazy('./number-list.js', 'numberList');
+const numberPage = lazy('./number.js', 'numberPage');
+const routing = lazy('./routing.js', 'routing');
+const importPage = isSync => () => lazy('./import.js', 'filePage')(isSync);
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
 // followed by a number or block.
@@ -45,6 +50,7 @@ const PAGES = new Map(
 		'port-report': [t('Port report'), portReport, 'staff'],
 		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
 		'numbers/': [t('Number'), numberPage, 'staff'],
+		counts: [t('Counts by label'), labelCounts, 'staff'],
 		add: [t('Add a number'), addNumber, 'staff'],
 		import: [t('Import numbers'), importPage(false), 'staff'],
 		sync: [t('Sync a list'), importPage(true), 'authority'],

@@ -18,12 +18,13 @@ import {
 	whenShown,
 	wrong,
 } from '../base/dom.js';
-import { readDraft, writeDraft } from '../base/drafts.js';
 import { comparing, plural, t } from '../base/text.js';
-import { readHistory } from '../model/events.js';
-import { LABELS, TEXT_FIELDS, shownRoute } from '../model/fields.js';
+import { labelOf, readHistory } from '../model/events.js';
+import { LABELS, TEXT_FIELDS, isLabel, shownRoute } from '../model/fields.js';
+import { knownLabels, noteLabels } from '../model/labels.js';
 import {
 	SHORT_RANGE,
+	andMore,
 	digitsOf,
 	follows,
 	isBlock,
@@ -56,14 +57,18 @@ import { inBatches } from '../ui/batch.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
 import { renameMany } from '../ui/bulk-rename.js';
-import { addButton, failures, numberLink, state, usageBar } from '../ui/components.js';
+import { addButton, numberLink, state, usageBar } from '../ui/components.js';
 import { filterBar, searchField } from '../ui/filter.js';
 import { Grid } from '../ui/grid.js';
+import { exactLink } from '../ui/label-fields.js';
+import { bulk, conclude, lastEditBar } from '../ui/last-edit.js';
 import { goAhead, objectionList, objectionsIn } from '../ui/override.js';
 import { grouped } from '../ui/preview.js';
+import { quoteButtons } from '../ui/quotes.js';
 import { askReinstate } from '../ui/reinstate.js';
+import { sendGuarded, subscriberList, withoutFollowers } from '../ui/selection.js';
 import { askSameSubscriber, isRenamed } from '../ui/subscriber-change.js';
-import { undoButton } from '../ui/undo.js';
+import { askResume, askSuspend, hasOwnSuspension } from '../ui/suspension.js';
 import { goPort } from './ports.js';
 
 const FILTERS = {
@@ -85,14 +90,16 @@ const SORTS = {
 	route: [t('By route'), comparing(row => row.uri ?? shownRoute(row))],
 };
 const SORT_MAX = 10000; // numbers and blocks
-const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
+// `where` has one exact condition per line, NAME=VALUE.
+const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '', where: '' };
 const PAGE_ROWS = 80;
+const SOURCES_SHOWN = 5; // prefixes
 const ORDERS_SHOWN = 2; // above the list
 const SETTLE_MS = 300; // a row must stay in sight this long before its details are read
 
 // The list is kept while the user looks at a number. `next` is the cursor after the rows in
-// `found`.
-const list = { ...NO_FILTER, at: 0, top: 0, selected: new Set(), found: [], next: null };
+// `found`. `label` is the one that has a column.
+const list = { ...NO_FILTER, label: '', at: 0, top: 0, selected: new Set(), found: [], next: null };
 
 // The position of a number in what was found last, and the numbers before and after it
 export function neighbors(number) {
@@ -106,11 +113,16 @@ export function neighbors(number) {
 
 const changedFilters = other => Object.keys(NO_FILTER).filter(name => list[name] !== other[name]);
 
+const conditions = () => list.where.split('\n').filter(Boolean);
+const nameAndValue = condition => /^([^=]*)=?(.*)/.exec(condition).slice(1);
+
 // The address of the list with its filter
 export const listAddress = () =>
 	addressOf(
 		'numbers',
-		changedFilters(NO_FILTER).map(name => [name, list[name]]),
+		changedFilters(NO_FILTER).flatMap(name =>
+			list[name].split('\n').map(value => [name, value]),
+		),
 	);
 
 // ---- ranges: a row with `parts` stands for consecutive numbers or blocks with equal values
@@ -120,6 +132,7 @@ const partsOf = row => row.parts ?? [row];
 const countOf = rows => rows.reduce((n, row) => n + partsOf(row).length, 0);
 // An entry of the routing table is listed, but it is no number.
 const isEntry = row => row.kind === 'entry';
+const isPrefix = row => isBlock(row.number) && row.kind !== 'extension';
 const entriesText = n => plural(n, '{n} entry', '{n} entries');
 const withEntries = (text, n) =>
 	n ? t('{numbers}, and {entries}', { numbers: text, entries: entriesText(n) }) : text;
@@ -171,7 +184,7 @@ async function searchedItem() {
 async function parameters() {
 	const { field, carrier, kind } = list;
 	const text = list.q.trim();
-	const query = { field, carrier, ...FILTERS[kind][1] };
+	const query = { field, carrier, where: conditions(), ...FILTERS[kind][1] };
 	const item = await searchedItem();
 	return item && (isRange(item) || isBlock(item))
 		? { ...query, range: item }
@@ -195,11 +208,12 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 		const page = await api.get('numbers', { ...query, limit, cursor });
 		const { items, next = null } = page;
 		// The registrar lists aging numbers only if asked. A search has them last.
-		if (!next && list.kind === 'all' && (query.q || query.range))
+		if (!next && list.kind === 'all' && !list.where && (query.q || query.range))
 			items.push(...(await api.getAll('numbers', { ...query, status: 'aging' })));
 		const isUnlisted = !rows.length && !next && items.every(item => isBlock(item.number));
 		const typed = isUnlisted && query.q && (await searchedItem());
 		if (own !== search) return;
+		noteLabels(items);
 		if (!cursor) list.assigned = page.total_assigned ?? 0;
 		if (list.sort && list.assigned <= SORT_MAX) wanted = Math.max(wanted, SORT_MAX);
 		for (const item of items) append(rows, item, isNew ? null : list.selected);
@@ -211,10 +225,17 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 
 const inherits = (row, name) => row.inherited?.includes(name);
 
+// A link that lists the numbers with the same value as a row. The row itself takes the keyboard.
+function valueLink(row, name, text) {
+	if (!row[name] || !row.carrier) return text;
+	return exactLink([`${name}=${row[name]}`], row.carrier.ocn, text, -1);
+}
+
 function stateOf(row) {
 	const { number, digits, parts, aging_until: until, status, ported, allocation } = row;
 	if (until) return state('aging', t('Aging until {day}', { day: day(until) }));
-	if (status === 'reserved') return state('locked', t('Reserved'));
+	if (status === 'reserved' || row.reserved_for) return state('locked', t('Reserved'));
+	if (row.suspended) return valueLink(row, 'suspended', state('wrongly', t('Suspended')));
 	if (isPortedOut(row)) return t('Ported out');
 	if (row.frozen) return state('locked', t('Frozen'));
 	if (row.locks?.port) return state('locked', t('Locked'));
@@ -277,22 +298,35 @@ function nameOf(row) {
 	return row.reserved ?? (ownOcn() ? ownName : holder && carrierName(holder));
 }
 
+function nameCell(row) {
+	const name = list.label || 'cnam';
+	const text = list.label ? row[name] : nameOf(row);
+	const isGray = (list.label || ownOcn()) && (!row[name] || inherits(row, name));
+	const shown = html`<bdi class=${isGray && 'shared'} title=${text}>${text}</bdi>`;
+	return html`<span role="gridcell">${list.label ? valueLink(row, name, shown) : shown}</span>`;
+}
+
+// A reserved number has its quote in place of a subscriber.
+function subscriberCell(row) {
+	const until = row.reserved_until && t('until {day}', { day: day(row.reserved_until) });
+	const text = [row.reserved_for, until, row.assignee, row.zip].filter(Boolean).join(', ');
+	const name = row.reserved_for ? 'reserved_for' : 'assignee';
+	return html`<span role="gridcell">${valueLink(row, name, html`<bdi title=${text}>${text}</bdi>`)}</span>`;
+}
+
 function cellsOf(row) {
-	const { number, uri, cnam } = row;
+	const { number, suspended } = row;
 	const route = shownRoute(row);
+	const uri = suspended ? null : row.uri;
 	const target =
 		uri ?? route ?? (isPortedOut(row) ? row.lrn : null) ?? (row.carrier ? t('No route') : '');
-	const name = nameOf(row);
-	const subscriber = [row.assignee, row.zip].filter(Boolean).join(', ');
 	const title = row.parts
 		? tel(rangeOf(row.parts))
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
-		<span role="gridcell">
-			<bdi class=${ownOcn() && (!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
-		${isBlockList() ? usageCell(row) : html`<span role="gridcell"><bdi title=${subscriber}>${subscriber}</bdi></span>`}
+		${nameCell(row)}${isBlockList() ? usageCell(row) : subscriberCell(row)}
 		<span role="gridcell" class=${route && !inherits(withRoutes(row), 'route') ? 'route' : 'route shared'}
-			title=${target}>${target}</span>
+			title=${target}>${suspended ? html`<del>${target}</del>` : target}</span>
 		<span role="gridcell">${stateOf(row)}</span>
 		${changedCell(row)}`;
 }
@@ -304,8 +338,15 @@ export async function numberList(query) {
 		kind: Object.hasOwn(FILTERS, query.get('kind')) ? query.get('kind') : 'all',
 		carrier: (!ownOcn() && query.get('carrier')) || '',
 		sort: Object.hasOwn(SORTS, query.get('sort')) ? query.get('sort') : '',
+		where: query.getAll('where').join('\n'),
 	};
-	if (changedFilters(filter).length) reset(filter);
+	if (changedFilters(filter).length) {
+		reset(filter);
+		list.label =
+			conditions()
+				.map(one => nameAndValue(one)[0])
+				.find(isLabel) ?? list.label;
+	}
 	let failure = null;
 	// Read again as far as the current row and the selected ones.
 	const last = list.found.findLastIndex(row => list.selected.has(row.number));
@@ -320,6 +361,7 @@ export async function numberList(query) {
 	return new ListView(failure).page;
 }
 
+const nameHead = () => (ownOcn() ? LABELS.cnam : t('Carrier'));
 const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
 const link = (to, name) => html`<a class="button" data-write href=${`#/${to}`}>${name}</a>`;
 const optionsOf = table => Object.entries(table).map(([value, [name]]) => [value, name]);
@@ -370,6 +412,14 @@ class ListView {
 	#loading = null; // the promise of the latest load
 	#failure; // the Problem of that load
 	#filter;
+	#nameHead = html`<span></span>`.firstElementChild;
+	#labelField = field({
+		label: t('Show label'),
+		name: 'label',
+		options: [],
+		'@input': event => this.#showLabel(event),
+	}).firstElementChild;
+	#exact = html`<p class="tools exact"></p>`.firstElementChild; // the conditions
 	#usageHead = html`<span></span>`.firstElementChild; // says Utilization or Subscriber
 	#grid;
 	#input;
@@ -384,7 +434,7 @@ class ListView {
 			label: title,
 			heads: [
 				t('Number'),
-				ownOcn() ? LABELS.cnam : t('Carrier'),
+				this.#nameHead,
 				this.#usageHead,
 				LABELS.route,
 				t('Status'),
@@ -409,12 +459,21 @@ class ListView {
 			},
 		);
 		this.#filter = filterBar(
-			[search, choice('kind', t('Status'), statusOptions()), foldedControls()],
+			[
+				search,
+				choice('kind', t('Status'), statusOptions()),
+				this.#labelField,
+				foldedControls(),
+			],
 			values => this.#setFilter(values),
 		);
 		const exportButton = html`<button @click=${onClick(() => exportCsv())}>${t('Export')}</button>`;
-		this.page = html`${pageHeading(title, [exportButton, link('import', t('Import')), addButton()])}
-			${this.#filter.form}
+		const counts =
+			carriers.size > 0 &&
+			html`<a class="button" href=${addressOf('counts', list.carrier ? { carrier: list.carrier } : {})}>${t('Counts by label')}</a>`;
+		const reserve = ownOcn() && link('add?mode=quote', t('Reserve for a quote'));
+		this.page = html`${pageHeading(title, [counts, exportButton, link('import', t('Import')), reserve, addButton()])}
+			${this.#filter.form}${this.#exact}
 			${lastEditBar()}<div id="orders"></div>
 			<p class="tools under" id="sum" role="status"></p>
 			${this.#grid.node}`;
@@ -494,8 +553,37 @@ class ListView {
 		if (this.#input.value !== list.q) this.#input.value = list.q;
 		for (const one of this.#choices) one.value = list[one.name];
 		this.#usageHead.textContent = isBlockList() ? t('Utilization') : LABELS.assignee;
+		this.#nameHead.textContent = list.label || nameHead();
+		this.#labelField.hidden = !knownLabels().length && !list.label;
+		$('select', this.#labelField).replaceChildren(
+			...[...new Set(['', ...knownLabels(), list.label])].map(
+				name => new Option(name || t('None'), name, false, name === list.label),
+			),
+		);
+		this.#exact.replaceChildren(...conditions().map(one => this.#conditionButton(one)));
 		this.#drawSummary();
 		this.#grid.show();
+	}
+
+	// The column is no filter, so the list and its selection stay.
+	#showLabel(event) {
+		event.stopPropagation();
+		list.label = event.target.value;
+		this.#draw();
+	}
+
+	#conditionButton(condition) {
+		const [name, value] = nameAndValue(condition);
+		const values = { name: labelOf(name), value: html`<bdi>${value}</bdi>` };
+		const where = conditions()
+			.filter(one => one !== condition)
+			.join('\n');
+		const remove = () => {
+			this.#setFilter({ where });
+			this.#input.focus();
+		};
+		return html`<span>${value ? t('{name}: exactly “{value}”', values) : t('{name}: not set', values)}
+			${plain(t('Remove'), remove)}</span>`;
 	}
 
 	#select(rows) {
@@ -586,102 +674,70 @@ function leaversIn(rows) {
 		return [mains.map(row => row.number), from];
 }
 
+// How the rows were found: by a search for `text`, and by the exact conditions `where`, which then
+// guard each change. A block never matches a guard.
+function origin() {
+	const where = Object.fromEntries(conditions().map(nameAndValue));
+	// The authority could otherwise change a number that has been ported meanwhile.
+	if (!me.ocn) where.ocn = list.carrier || ownOcn();
+	return { text: list.query?.q, where: list.where && !isBlockList() ? where : undefined };
+}
+
+// A prefix routes other subscribers' numbers too, so only the list of blocks changes many at once.
+const withoutPrefixes = rows => (isBlockList() ? rows : rows.filter(row => !isPrefix(row)));
+
+// The buttons for numbers that are in use, or for the rows of the list of blocks
+function changeButtons(selected) {
+	const rows = withoutPrefixes(selected);
+	if (!rows.length)
+		return html`<span>${t('To change several prefixes, choose the status “Blocks”.')}</span>`;
+	const leavers = leaversIn(rows);
+	const areAssigned = rows.every(row => row.status === 'assigned');
+	const numbers = rows.map(row => row.number);
+	return [
+		button(t('Change'), 'change', () => changeMany(selected, origin())),
+		areAssigned && button(t('Suspend'), 'change', () => askSuspend(rows, origin())),
+		rows.some(hasOwnSuspension) &&
+			button(t('Resume'), 'change', () => askResume(rows, origin())),
+		me.ocn &&
+			!registry.sole_carrier &&
+			areAssigned &&
+			button(t('Port codes'), 'port', () => goPort('out', numbers)),
+		leavers && button(t('Port out'), 'port', () => askPortOut(...leavers)),
+		!rows.some(needsAuthority) &&
+			button(
+				t('Release'),
+				'all',
+				onClick(() => releaseMany(selected, origin())),
+			),
+	];
+}
+
+const button = (name, needs, act) =>
+	html`<button data-write=${needs} @click=${act}>${name}</button>`;
+
 function actions() {
 	const selected = selectedRows();
 	// A search also finds aging numbers, which can only be reinstated.
 	const active = selected.filter(row => row.status !== 'aging');
 	const rows = active.length ? active : selected;
-	const leavers = leaversIn(rows);
-	const button = (name, needs, act) =>
-		html`<button data-write=${needs} @click=${() => act(rows)}>${name}</button>`;
-	const all = status => rows.every(row => row.status === status);
-	const isAllowed = !rows.some(needsAuthority);
+	const quoted = rows.filter(row => row.reserved_for);
 	let buttons;
-	if (all('aging')) {
-		const reinstate = onClick(() => reinstateMany(rows));
-		buttons = isAllowed && button(t('Reinstate'), 'change', reinstate);
-	} else if (all('reserved')) {
-		buttons = !me.ocn && button(t('End reservation'), 'all', unreserveMany);
+	if (!active.length) {
+		const reinstate = onClick(() => reinstateMany(withoutFollowers(rows), origin()));
+		buttons = !rows.some(needsAuthority) && button(t('Reinstate'), 'change', reinstate);
+	} else if (quoted.length) {
+		buttons = quoteButtons(quoted);
+	} else if (rows.every(row => row.status === 'reserved')) {
+		buttons = !me.ocn && button(t('End reservation'), 'all', () => unreserveMany(rows));
 	} else {
-		buttons = [
-			button(t('Change'), 'change', changeMany),
-			me.ocn &&
-				!registry.sole_carrier &&
-				all('assigned') &&
-				button(t('Port codes'), 'port', () =>
-					goPort(
-						'out',
-						rows.map(row => row.number),
-					),
-				),
-			leavers && button(t('Port out'), 'port', () => askPortOut(...leavers)),
-			isAllowed &&
-				button(
-					t('Release'),
-					'all',
-					onClick(() => releaseMany(rows)),
-				),
-		];
+		buttons = changeButtons(rows);
 	}
 	return html`<strong>${t('{count} selected', { count: countText(selected) })}</strong>
-		${buttons}<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
+		${buttons}${!quoted.length && html`<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`}`;
 }
 
-// The note of the latest bulk edit survives a reload: what the edit did, its warnings, and the ids
-// of its actions. The next change removes the note, because Undo would seem to refer to that
-// change.
-const LAST_EDIT = 'last-edit';
-addEventListener('changed', ({ detail: body }) => {
-	if (!readDraft(LAST_EDIT)?.ids.includes(body?.action_id)) writeDraft(LAST_EDIT);
-});
-
-// Remove the note of the bulk edit once all its actions are undone, here or under Changes.
-addEventListener('undone', ({ detail: id }) => {
-	const lastEdit = readDraft(LAST_EDIT);
-	const ids = lastEdit?.ids.filter(one => one !== id);
-	writeDraft(LAST_EDIT, ids?.length > 0 && { ...lastEdit, ids });
-});
-
-function lastEditBar() {
-	const lastEdit = readDraft(LAST_EDIT);
-	if (!lastEdit) return null;
-	function dismiss() {
-		writeDraft(LAST_EDIT);
-		bar.remove();
-	}
-	const bar =
-		html`<p class="tools last-edit"><strong>${lastEdit.text}</strong> ${lastEdit.notes.join(' ')}
-		${undoButton(lastEdit.ids)}
-		<button class="plain" @click=${dismiss}>${t('Dismiss')}</button></p>`.firstElementChild;
-	return bar;
-}
-
-// Say what a bulk edit did, and offer to undo it. Returns a table of what has failed, if any.
-function conclude(text, { n, ids, notes, failed }) {
-	if (ids.length) writeDraft(LAST_EDIT, { text, notes, ids });
-	refresh([text, ...notes].join(' '));
-	const counts = { done: figure(n), failed: figure(failed.length) };
-	return failures(t('{done} done, {failed} not', counts), failed);
-}
-
-// Send one request for each batch of the rows. `resultOf` says what was done, given its rows.
-async function bulk(rows, title, resultOf, request, options) {
-	const items = rows.map(({ number, kind }) => ({ number, kind }));
-	const act = (some, action) =>
-		request(
-			some.map(item => item.number),
-			action,
-		);
-	const { done, failed, answers } = await inBatches(title, items, act, options);
-	return conclude(resultOf(done), {
-		n: done.length,
-		ids: answers.map(answer => answer.action_id),
-		notes: api.warningsOf(...answers),
-		failed,
-	});
-}
-
-const reinstateMany = rows =>
+const reinstateMany = (rows, { where }) =>
 	askReinstate(
 		rows.map(row => row.number),
 		() =>
@@ -690,7 +746,7 @@ const reinstateMany = rows =>
 				t('Reinstating'),
 				done => plural(done.length, '{n} number reinstated.', '{n} numbers reinstated.'),
 				(numbers, action) =>
-					api.change('POST', 'numbers/reinstate', { numbers }, { action }),
+					sendGuarded('POST', 'numbers/reinstate', { numbers, where }, { action }),
 				{ lanes: 1 },
 			),
 	);
@@ -710,19 +766,42 @@ const unreserveMany = rows =>
 			),
 	);
 
+// Say that the prefixes among the selected rows are left out.
+function prefixNote(selected) {
+	const n = selected.length - withoutPrefixes(selected).length;
+	return (
+		n > 0 &&
+		html`<p><strong>${plural(n, 'The selected prefix stays as it is.', 'The {n} selected prefixes stay as they are.')}</strong></p>`
+	);
+}
+
+// Say where to change the value that the `heirs` of splitPatch go on inheriting.
+function heirNote(heirs) {
+	const sources = [...new Set(heirs)].map(source => (source ? spell(source) : t('the defaults')));
+	const shown = sources.slice(0, SOURCES_SHOWN).join(', ');
+	return plural(
+		heirs.length,
+		'{n} number only inherits the value, from {sources}. To change it, change that.',
+		'{n} numbers only inherit the value, from {sources}. To change it, change that.',
+		{ sources: andMore(shown, Math.max(0, sources.length - SOURCES_SHOWN)) },
+	);
+}
+
 // Ask for new values, and give them to many numbers.
-export function changeMany(rows) {
+export function changeMany(selected, { where } = {}) {
+	const rows = withoutPrefixes(selected);
 	const title = t('Change {count}', { count: countText(rows) });
 	const choices = new WeakMap(); // by `values`, so that Apply does not ask again
 	async function prepare(values) {
 		const patch = bulkPatch(values);
-		const { edits, leftOut } = splitPatch(rows, patch);
-		const n = rows.length - edits.length - leftOut.length;
-		const note = n
-			? plural(n, '{n} more follows its block.', '{n} more follow their block.')
-			: '';
+		const { edits, leftOut, heirs } = splitPatch(rows, patch, {
+			selected: new Set(selected.map(row => row.number)),
+			where,
+		});
+		// In the list of blocks, the source of a value changes along with its heirs.
+		const note = heirs.length && !isBlockList() ? heirNote(heirs) : '';
 		const named = edits.filter(({ row }) => isRenamed(row, patch));
-		if (!named.length) return { edits, leftOut, note };
+		if (!named.length) return { edits, leftOut, note, where };
 		const choice =
 			choices.get(values) ??
 			(await askSameSubscriber(
@@ -730,14 +809,15 @@ export function changeMany(rows) {
 				patch,
 			));
 		choices.set(values, choice);
-		const checked = choice && (await renameMany(named, choice, true));
+		const checked = choice && (await renameMany(named, choice, where, true));
 		if (!checked?.isComplete) return;
 		return {
 			edits: edits.filter(({ row }) => !isRenamed(row, patch)),
 			leftOut: [...leftOut, ...checked.failed],
 			note: [note, ...checked.notes].join(' ').trim(),
 			more: grouped(checked.lines),
-			rename: action => renameMany(checked.edits, choice, false, action),
+			rename: action => renameMany(checked.edits, choice, where, false, action),
+			where,
 		};
 	}
 	async function finish(outcome, { note, rename }) {
@@ -750,7 +830,7 @@ export function changeMany(rows) {
 		const count = countText(outcome.rows);
 		return conclude(`${t('{count} changed.', { count })} ${note}`.trim(), outcome);
 	}
-	askBulkChange(title, bulkFields(rows), prepare, finish);
+	askBulkChange(title, [prefixNote(selected), bulkFields(rows)], prepare, finish);
 }
 
 // The end of a question before a release
@@ -763,30 +843,13 @@ export const agingNote = days =>
 			)
 		: t('There is no aging period here: others can allocate at once what you release.');
 
-export const release = (numbers, query, action) =>
-	api.change(
+export const release = (numbers, query, action, where) =>
+	sendGuarded(
 		'POST',
 		'numbers/release',
-		{ numbers },
+		{ numbers, where },
 		{ query: { ...query, force: true }, action },
 	);
-
-// A function that releases some of the rows. It keeps the entry of a number that it could not
-// release, whose calls would otherwise leave the subscriber's PBX.
-function releaser(rows) {
-	const entries = new Set(rows.filter(isEntry).map(row => row.number));
-	let refused = [];
-	return async (numbers, action) => {
-		const others = refused.filter(one => !numbers.includes(one));
-		const routesOne = entry => others.some(one => one.startsWith(prefixOf(entry)));
-		refused = [...others, ...numbers.filter(one => !entries.has(one))];
-		if (numbers.some(one => entries.has(one) && routesOne(one)))
-			throw new Problem(t('It still routes a number that was not released.'));
-		const answer = await release(numbers, null, action);
-		refused = others;
-		return answer;
-	};
-}
 
 // What the withdrawal of these blocks would override; nothing if the user stops the check
 async function objectionsTo(blocks) {
@@ -800,14 +863,19 @@ async function objectionsTo(blocks) {
 	return isComplete && answers.flatMap(objectionsIn);
 }
 
-async function releaseMany(rows) {
+async function releaseMany(selected, { text, where }) {
+	const rows = withoutFollowers(withoutPrefixes(selected));
+	const subscribers = !isBlockList() && subscriberList(rows, text);
 	const blocks = rows.filter(row => row.kind === 'allocation');
 	const objections = await objectionsTo(blocks);
 	if (!objections) return;
 	const numbers = rows.filter(row => !isEntry(row));
 	const entries = rows.length - numbers.length;
 	const n = numbers.length || entries;
-	const days = numbers.reduce((min, { number }) => Math.min(min, agingDays(number)), Infinity);
+	const days = numbers.reduce(
+		(min, { number, carrier }) => Math.min(min, agingDays(number, carrier?.ocn)),
+		Infinity,
+	);
 	const leavers = leaversIn(rows);
 	const again = field({
 		label: t('Type {n} to confirm', { n }),
@@ -824,9 +892,10 @@ async function releaseMany(rows) {
 		}
 			${numbers.length > 0 && `${t('Calls to released numbers end.')} ${agingNote(days)}`}</p>
 			${entries > 0 && html`<p>${plural(entries, 'The selected entry is deleted at once.', 'The {n} selected entries are deleted at once.')}</p>`}
-			${leavers && portOutNote(...leavers)}${again}`,
+			${prefixNote(selected)}${leavers && portOutNote(...leavers)}${subscribers.node}${again}`,
 		goAhead(t('Release'), objections),
 		values => {
+			subscribers.check?.(values);
 			if (values.again.replace(/\D/g, '') !== String(n))
 				throw new Problem(
 					t('Type {n}, the count of the selected numbers.', { n }),
@@ -837,7 +906,7 @@ async function releaseMany(rows) {
 				rows.toReversed(),
 				t('Releasing'),
 				done => t('{count} released.', { count: countText(done) }),
-				releaser(rows),
+				(some, action) => release(some, null, action, where),
 				{ lanes: 1 },
 			);
 		},
@@ -872,7 +941,7 @@ async function exportCsv(selected) {
 // Save the report of utilization for the blocks in the list.
 async function exportUtilization() {
 	const query = await parameters();
-	const isSearch = query.q || query.range;
+	const isSearch = query.q || query.range || list.where;
 	const found = isSearch && new Set((await api.getAll('numbers', query)).map(one => one.number));
 	const numberOf = (line, head) => line.split(',')[head.split(',').indexOf('number')];
 	const { pieces, n } = await api.getCsv(

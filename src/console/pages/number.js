@@ -14,10 +14,20 @@ import {
 	refresh,
 } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
-import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
+import {
+	changedNames,
+	editInWords,
+	editsOf,
+	inWords,
+	isMove,
+	isQuoteEvent,
+	labelOf,
+	readHistory,
+} from '../model/events.js';
 import {
 	TEXT_FIELDS,
 	fieldValue,
+	isLabel,
 	isPublic,
 	lineTypeText,
 	ownValues,
@@ -26,6 +36,7 @@ import {
 	textOf,
 	sourceField,
 } from '../model/fields.js';
+import { noteLabels } from '../model/labels.js';
 import {
 	digitsOf,
 	followsNote,
@@ -70,9 +81,12 @@ import {
 	who,
 } from '../ui/components.js';
 import { editor } from '../ui/editor.js';
+import { exactLink } from '../ui/label-fields.js';
 import { positionMap } from '../ui/map.js';
 import { goAhead, objectionList, objectionsIn, rehearse } from '../ui/override.js';
+import { quoteButtons, quoteNote } from '../ui/quotes.js';
 import { askReinstate } from '../ui/reinstate.js';
+import { askResume, askSuspend, hasOwnSuspension } from '../ui/suspension.js';
 import { undoButton } from '../ui/undo.js';
 import { blockUse, listLink } from './block-use.js';
 import { agingNote, listAddress, needsAuthority, neighbors, release } from './number-list.js';
@@ -84,14 +98,14 @@ const STATUS_WORDS = { allocated: t('Allocated'), assigned: t('Assigned') };
 export async function numberPage(query, number) {
 	const [num, history, notes, ...orders] = await Promise.all([
 		readNumber(number),
-		readHistory(number),
+		historyWithQuotes(number),
 		usageNotes(number),
 		...['pending', 'confirmed'].map(state => api.getAll('ports', { number, state })),
 	]);
 	const holder = num.carrier ?? num.last_carrier;
 	const isOurs = !!holder && actsFor(holder) && !isPortedOut(num);
 	const use = isBlock(number) && num.carrier && isOurs && (await blockUse(num));
-	const hasEditor = !!num.carrier && isOurs && !isOnlyDialed(num);
+	const hasEditor = !!num.carrier && isOurs && !isOnlyDialed(num) && !num.reserved_for;
 	const calls = !isBlock(number) && isOurs && (await summary(num, hasEditor));
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
 	const mayRedirect = isPortedOut(num) && isPortable(num) && (!me.ocn || portsOutside(me.ocn));
@@ -107,20 +121,33 @@ export async function numberPage(query, number) {
 	return html`${navigation(number)}
 		<div class="tools">
 			<h1>${tel(number, num.parent)}</h1>
-			${word && state('used', word)}
+			${num.reserved_for ? state('locked', t('Reserved')) : word && state('used', word)}
+			${num.suspended && state('wrongly', t('Suspended'))}
 			${num.locks?.port && state('locked', t('Locked'))}
 			${num.frozen && state('locked', t('Frozen'))}
 			<span class="right">${isOurs ? actions(num) : portInButton(num)}</span>
 		</div>
 		${calls}
 		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)} ${!calls && !form && routeNote(num)}</p>
-		${orders.flat().map(orderNotice)}${use}
+		${num.suspended && suspensionNotice(num)}${orders.flat().map(orderNotice)}${use}
 		<div class=${form && 'two'}>
 			${form}
 			<div class="aside">
 				${map}<h2>${t('History')}</h2>${historyList(number, history, detailOf)}
 			</div>
 		</div>`;
+}
+
+// The history of a number or block. That of a number includes its carrier's reservations.
+async function historyWithQuotes(number) {
+	const prefix = `${number}*`;
+	const [events, atPrefix = []] = await Promise.all(
+		(isBlock(number) ? [number] : [number, prefix]).map(one => readHistory(one)),
+	);
+	const quotes = atPrefix
+		.filter(event => event.number === prefix && isQuoteEvent(event))
+		.map(event => ({ ...event, number }));
+	return [...events, ...quotes].sort((a, b) => b.slot - a.slot);
 }
 
 // The facts above the form. The subscriber and the route are here only if no form shows them.
@@ -170,6 +197,24 @@ function editorWithMap(num, notes) {
 	return { form, set, map: (mayChange() || num.values.coordinates) && element };
 }
 
+function suspensionNotice(num) {
+	if (num.status === 'aging')
+		return html`<p class="open-order">${t('If it is reinstated, it is still suspended.')}</p>`;
+	return html`<p class="open-order"><strong>${
+		num.suspended === 'yes'
+			? t('It is suspended, and calls to it fail.')
+			: t('It is suspended, and calls go to {route}.', {
+					route: html`<bdi>${num.uri ?? num.suspended}</bdi>`,
+				})
+	}</strong>
+		${t('Its route applies again when it is resumed.')}
+		${
+			hasOwnSuspension(num)
+				? html`<button class="plain" data-write="change" @click=${() => askSuspend([num])}>${t('Change the announcement')}</button>`
+				: t('Resume {number} for that.', { number: numberLink(num.extension_of) })
+		}</p>`;
+}
+
 function orderNotice(order) {
 	const { id, state, to, due } = order;
 	const carrier = who(to.ocn);
@@ -187,6 +232,7 @@ function orderNotice(order) {
 async function readNumber(number) {
 	const found = withRoutes(await api.getNumber(number, { last_ported: true }));
 	const { carrier, block } = found;
+	noteLabels([found]);
 	const parent = carrier && block?.carrier?.ocn === carrier.ocn ? block.number : undefined;
 	const values = ownValues(found);
 	const defaults = Object.fromEntries(
@@ -242,6 +288,10 @@ function about(num, isOurs, history) {
 				});
 	if (reserved)
 		return t('Reserved by the authority: {reason}', { reason: html`<bdi>${reserved}</bdi>` });
+	if (num.reserved_for)
+		return quoteNote(num, quote =>
+			exactLink([`reserved_for=${num.reserved_for}`], carrier.ocn, quote),
+		);
 	if (!carrier && isBlock(number))
 		return html`${t('This prefix is in no carrier’s block.')} ${listLink(number)}`;
 	if (!carrier) return t('No carrier holds this number.');
@@ -270,7 +320,9 @@ function about(num, isOurs, history) {
 		num.ported && blockHolder(num),
 		num.extension_of && followsNote(num, numberLink),
 		isUnassigned(num) &&
-			t('It is not assigned, so it moves with its block. Any value or PIN assigns it.'),
+			t(
+				'It is not assigned, so it moves with its block. A PIN or any value but a label assigns it.',
+			),
 		isBlock(number) && lengthNote(num.digits),
 		isBlock(number) &&
 			t(
@@ -289,12 +341,16 @@ function valuesIn(event, num, set) {
 	const shown = value => html`<bdi>${textOf(value) || t('(empty)')}</bdi>`;
 	const old = value => (value || event.type === 'changed') && html`<del>${shown(value)}</del> →`;
 	const words = edits.map(
-		([name, from, to]) => html`${labelOf(name)}: ${old(from)} <ins>${shown(to)}</ins><br>`,
+		([name, from, to]) =>
+			html`${editInWords(name, to) ?? html`${labelOf(name)}: ${old(from)} <ins>${shown(to)}</ins>`}<br>`,
 	);
 	if (event.type !== 'changed') return { words: html`${inWords(event)}<br>${words}` };
 	const others = changedNames(event).filter(name => name !== 'ocn' && !(name in event.changes));
 	if (others.length) words.push(inWords({ ...event, what: others }));
-	const older = edits.filter(([name, from]) => name in num.values && from !== num.values[name]);
+	const older = edits.filter(
+		([name, from]) =>
+			(name in num.values || isLabel(name)) && from !== (num.values[name] ?? ''),
+	);
 	const putBack = () => older.forEach(([name, from]) => set(name, from).focus());
 	if (!set || event.number !== num.number) return { words };
 	// An event has only the records that differ, and not their places among the others. Only the
@@ -333,6 +389,7 @@ const mayPortOut = num => isPortable(num) && portsOutside(num.carrier.ocn);
 
 function actions(num) {
 	if (needsAuthority(num) || isOnlyDialed(num)) return [];
+	if (num.reserved_for) return quoteButtons([num]);
 	const { number, frozen, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(frozen && me.ocn)} @click=${() => act(num)}>${name}</button>`;
@@ -378,6 +435,10 @@ function actions(num) {
 					? t('{number} is unfrozen.', { number: spell(number) })
 					: t('{number} is frozen.', { number: spell(number) }),
 			}),
+		hasOwnSuspension(num) && button(t('Resume'), () => askResume([num]), 'change', 'main'),
+		num.status === 'assigned' &&
+			!num.suspended &&
+			button(t('Suspend'), () => askSuspend([num]), 'change'),
 		mayPortOut(num) &&
 			button(t('Port out'), () => askPortOut([number], num.carrier.ocn), 'port'),
 		button(
@@ -493,7 +554,7 @@ function askTransfer({ number, carrier: { ocn: from } }) {
 
 const releaseVerb = ({ kind }) => (kind === 'allocation' ? t('Withdraw') : t('Release'));
 
-function effectsOfRelease({ number, kind }, dryRun) {
+function effectsOfRelease({ number, kind, carrier }, dryRun) {
 	if (kind === 'allocation')
 		return [
 			t(
@@ -503,7 +564,7 @@ function effectsOfRelease({ number, kind }, dryRun) {
 		];
 	const effect = ['entry', 'extension'].includes(kind)
 		? t('Its own values are removed, and the inherited ones apply.')
-		: `${t('Calls to it end.')} ${agingNote(agingDays(number))}`;
+		: `${t('Calls to it end.')} ${agingNote(agingDays(number, carrier.ocn))}`;
 	return [effect, ...api.warningsOf(dryRun)];
 }
 

@@ -19,17 +19,22 @@ import {
 	LABELS,
 	NAPTR_HINT,
 	fieldValue,
+	isLabel,
+	labelsOf,
 	lineTypeOptions,
 	patchOf,
 	shownRoute,
 	textOf,
 } from '../model/fields.js';
+import { knownLabels, noteLabels } from '../model/labels.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
 import { ROUTE_FIELDS, keepRanks, routeIn, whyReadOnly, withRoutes } from '../model/routes.js';
 import { carriers, ownOcn, readCarriers } from '../model/session.js';
 import { paragraphs, report, routingAddress, state, who } from '../ui/components.js';
 import { filteredList, searchField } from '../ui/filter.js';
+import { exactLink, labelField, labelFields } from '../ui/label-fields.js';
 import { pagedTable } from '../ui/paged-table.js';
+import { reachNote } from '../ui/prefix-reach.js';
 import { replaceHost } from './replace-host.js';
 
 // The form's fields, each with its hint
@@ -83,6 +88,18 @@ const valueFields = entry =>
 		}),
 	);
 
+// `seen` is the Number of the prefix, which also has the labels that the entry inherits.
+function entryLabels(entry, seen = {}) {
+	const source = name => seen.inherited?.includes(name) && seen.from_entry?.[name];
+	const fieldOf = name =>
+		labelField(name, {
+			value: entry[name],
+			placeholder: source(name) && seen[name],
+			hint: source(name) && t('From the entry {prefix}', { prefix: spell(source(name)) }),
+		});
+	return labelFields([...knownLabels(), ...labelsOf(entry), ...labelsOf(seen)], fieldOf).node;
+}
+
 // The field for raw records. It is folded away unless a route can be edited only there.
 const rawField = entry =>
 	entry.naptr &&
@@ -110,6 +127,7 @@ const askAdd = ocn =>
 				hint: t('The first digits of the numbers, with + and country code'),
 			}),
 			valueFields({}),
+			entryLabels({}),
 		],
 		t('Add entry'),
 		async ({ prefix, ...values }) => {
@@ -124,13 +142,16 @@ const askAdd = ocn =>
 		},
 	);
 
-function askChange(stored) {
+async function askChange(stored) {
 	const entry = withRoutes(stored);
+	const seen = await api.getNumber(entry.route_prefix);
 	const names = { prefix: spell(entry.route_prefix) };
 	ask(
 		t('Change the entry {prefix}', names),
-		html`<p>${t('Where a field is empty, an entry with a shorter prefix or the default applies.')}</p>
-			${valueFields(entry)}${rawField(entry)}`,
+		html`${reachNote(entry.route_prefix, entry.ocn)}
+			<p>${t('Where a field is empty, an entry with a shorter prefix or the default applies.')}</p>
+			${valueFields(entry)}${entryLabels(entry, seen.carrier?.ocn === entry.ocn ? seen : {})}
+			${rawField(entry)}`,
 		t('Save'),
 		async values => {
 			const changed = editedValues(values, { ...entry, naptr: entry.naptr?.join('\n') });
@@ -156,7 +177,7 @@ async function askDelete(shown) {
 	];
 	ask(
 		t('Delete the entry {prefix}?', names),
-		paragraphs(effects),
+		[reachNote(entry.route_prefix, entry.ocn), paragraphs(effects)],
 		t('Delete'),
 		async () =>
 			report(t('The entry {prefix} is deleted.', names), await write(entry, removals)),
@@ -174,12 +195,16 @@ function stateOf({ ocn, holder, unused, foreign_lrn: hasForeignLrn }) {
 }
 
 function cellsOf(entry) {
+	noteLabels([entry]);
 	const prefix = spell(entry.route_prefix);
 	const { route, backup_route: backup, ranked = [] } = withRoutes(entry);
 	const values = { ...entry, naptr: entry.naptr?.filter(record => !routeIn(entry, record)) };
 	const line = (name, value) => html`<div>${FORM_LABELS[name] ?? name}:
 		<bdi>${textOf(fieldValue(value))}</bdi></div>`;
-	const other = name => line(name, values[name]);
+	const other = name =>
+		isLabel(name)
+			? html`<div>${name}: ${exactLink([`${name}=${entry[name]}`], entry.ocn, html`<bdi>${entry[name]}</bdi>`)}</div>`
+			: line(name, values[name]);
 	const backups = [backup, ...ranked.slice(2).map(one => one.route)].filter(Boolean);
 	const routes = [
 		route && html`<div>${route}</div>`,
@@ -195,7 +220,7 @@ function cellsOf(entry) {
 		others.length > 0 && html`<div class="entry-value">${others.map(other)}</div>`,
 		stateOf(entry),
 		html`<button type="button" class="plain" data-write aria-label=${t('Change {prefix}', { prefix })}
-				@click=${() => askChange(entry)}>${t('Change')}</button>
+				@click=${onClick(() => askChange(entry))}>${t('Change')}</button>
 			<button type="button" class="plain" data-write aria-label=${t('Delete {prefix}', { prefix })}
 				@click=${onClick(() => askDelete(entry))}>${t('Delete')}</button>`,
 	];

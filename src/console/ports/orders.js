@@ -16,7 +16,7 @@ import {
 } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
-import { LABELS, TEXT_FIELDS, fieldValue, shownRoute } from '../model/fields.js';
+import { LABELS, TEXT_FIELDS, fieldValue, labelsOf, shownRoute } from '../model/fields.js';
 import { andMore, spell, tel, telList } from '../model/number-format.js';
 import { withRoutes } from '../model/routes.js';
 import {
@@ -373,8 +373,10 @@ function valuesOf(order) {
 	const usual = isOpen(order) ? t('After the port') : t('Was to apply after the port');
 	function section(item, index) {
 		const row = withRoutes(item);
-		const names = [...new Set(['assignee', ...TEXT_FIELDS])].filter(name => row[name]);
-		const fact = name => [LABELS[name], html`<bdi>${fieldValue(row[name])}</bdi>`];
+		const names = [...new Set(['assignee', ...TEXT_FIELDS, ...labelsOf(row)])].filter(
+			name => row[name],
+		);
+		const fact = name => [LABELS[name] ?? name, html`<bdi>${fieldValue(row[name])}</bdi>`];
 		const heading = index ? t('Only for {number}', { number: tel(item.number) }) : usual;
 		const inherits = !row.route && !row.lrn && [LABELS.route, t('Inherited')];
 		return html`<section><h2>${heading}</h2>${facts([...names.map(fact), inherits])}</section>`;

@@ -12,6 +12,10 @@ const RETRY_MS = 2000;
 export const reasonFor = ({ message, number }, shown) =>
 	number && number !== shown ? `${spell(number)}: ${message}` : message;
 
+// Before the cluster is finalized, a value may be unknown to it.
+const isWrongValue = ({ field, code }, fields) =>
+	code === 'unknown-attribute' || (code === 'invalid-value' && fields.includes(field));
+
 // The dialog opens only if the work takes a while, or with a warning.
 function progressDialog(title, total, onClose) {
 	let finished = 0;
@@ -57,10 +61,19 @@ function progressDialog(title, total, onClose) {
 // the `answers` of the calls that succeeded, and `isComplete` unless the user stopped. An item that
 // stands for several numbers has their `count`. `act` also gets the token `action`, with which its
 // changes become one action.
-export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
+//
+// The items of a list have the same result of `keyOf`. An invalid value in one of the `fields`
+// would fail every item, so it ends the work, and is thrown if nothing has been done.
+export async function inBatches(
+	title,
+	items,
+	act,
+	{ size = 100, lanes = 4, keyOf = () => '', fields = [] } = {},
+) {
 	const action = newToken();
 	const waiting = []; // a stack: the last list is sent next
-	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
+	for (const alike of Map.groupBy(items, keyOf).values())
+		for (let at = 0; at < alike.length; at += size) waiting.push(alike.slice(at, at + size));
 	waiting.reverse();
 	for (const item of items) item.why = t('You stopped before this one was done.');
 	const answers = [];
@@ -89,6 +102,9 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 					outage = problem;
 					for (const item of list) item.why = problem.message;
 					waiting.push(list);
+				} else if (isWrongValue(problem, fields)) {
+					if (!answers.length) throw problem;
+					finish([list, ...waiting.splice(0)].flat(), problem);
 				} else if (list.length === 1) finish(list, problem);
 				else waiting.push(list.slice(list.length >> 1), list.slice(0, list.length >> 1));
 			}

@@ -1,5 +1,6 @@
 // A change of many numbers is an import that the console writes. Its dry run gives the old and new
 // values, which a dialog shows first. An import has no plan id, so Apply repeats the dry run.
+// An import has no conditions either, so numbers that must match some are changed by patches.
 //
 // An *edit* is { row, values }: a Number or an entry, and the texts of the fields that change. An
 // empty text clears its field. `typed` may have the same texts without their ranks (routes.js).
@@ -12,6 +13,7 @@ import { ROUTE_FIELDS, withRoutes } from '../model/routes.js';
 import { inBatches } from './batch.js';
 import { failures, paragraphs } from './components.js';
 import { grouped, planCells, runImport } from './preview.js';
+import { sendGuarded } from './selection.js';
 
 // The registrar lists every line of a file of this size, even if all have the same error.
 const PART_ROWS = 1000;
@@ -105,6 +107,20 @@ async function run(title, edits, isDryRun) {
 	};
 }
 
+// Apply edits to the numbers that still match `where`. The outcome is like that of `run`.
+async function runGuarded(title, edits, where) {
+	const action = api.newToken();
+	const items = edits.map(({ row, values }) => ({ number: row.number, patch: patchOf(values) }));
+	function send(some) {
+		const body = { numbers: some.map(item => item.number), where, ...some[0].patch };
+		return sendGuarded('PATCH', 'numbers', body, { action });
+	}
+	const keyOf = item => JSON.stringify(item.patch);
+	const { done, answers, ...rest } = await inBatches(title, items, send, { lanes: 1, keyOf });
+	const ids = answers.map(answer => answer.action_id);
+	return { ...rest, action, ids, n: done.length, notes: api.warningsOf(...answers) };
+}
+
 // The registrar names imported routes by their records. Name them as the form does.
 function byRole({ route, backup_route, naptr, ...others }, row, typed) {
 	const texts = { ...(typed.route === '' && { backup_route: '' }), ...typed };
@@ -152,6 +168,7 @@ function previewOf({ lines, more, failed, notes, rest }) {
 //   perhaps `more` lines for the preview: { label, changes } each, or `grouped` lines of
 //   numbers, which `finish` must apply. It returns nothing if the user cancels.
 //   Its `rest` is shown below the preview, and so is what it has `leftOut`: { number, why } each.
+//   With the conditions `where`, only numbers that still match them are changed.
 // - `finish` gets the outcome { n, rows, ids, action, notes, failed, isComplete } and what was
 //   prepared. What it returns takes the place of the preview.
 export function askBulkChange(title, fields, prepare, finish) {
@@ -178,7 +195,9 @@ export function askBulkChange(title, fields, prepare, finish) {
 					'The plan has changed since the preview, and was not applied. This is the new one.',
 				),
 			);
-		const outcome = await run(t('Changing'), plan.edits, false);
+		const outcome = await (prepared.where
+			? runGuarded(t('Changing'), plan.edits, prepared.where)
+			: run(t('Changing'), plan.edits, false));
 		const left = new Set(outcome.failed.map(one => one.number));
 		const rows = plan.edits.filter(edit => !left.has(numberOf(edit))).map(edit => edit.row);
 		const rest = await finish(

@@ -2,8 +2,9 @@
 // nor force only the name, so these numbers are changed by patches instead (subscriber-change.js).
 import * as api from '../base/api.js';
 import { t } from '../base/text.js';
-import { LABELS, ownValues } from '../model/fields.js';
+import { ownValues } from '../model/fields.js';
 import { inBatches } from './batch.js';
+import { sendGuarded } from './selection.js';
 import { lossesOf, renamingOf, sendRenaming } from './subscriber-change.js';
 
 // A line for the preview
@@ -14,7 +15,7 @@ function lineOf({ row, typed }, choice) {
 		[text, null],
 	]);
 	const edited = Object.keys(typed)
-		.filter(name => typed[name] !== own[name])
+		.filter(name => typed[name] !== (own[name] ?? ''))
 		.map(name => [name, [own[name] || null, typed[name] || null]]);
 	return {
 		number: row.number,
@@ -25,8 +26,9 @@ function lineOf({ row, typed }, choice) {
 
 // Apply `edits` (bulk-change.js), or make a dry run. The outcome has the `edits` that pass and
 // their `lines` for a preview, those that `failed`, the `ids` of the actions, and the warnings as
-// `notes`. A refused value is thrown instead, because it would fail every number.
-export async function renameMany(edits, choice, isDryRun, action = api.newToken()) {
+// `notes`. A refused value is thrown instead, because it would fail every number. The numbers must
+// match the conditions `where`, if there are any.
+export async function renameMany(edits, choice, where, isDryRun, action = api.newToken()) {
 	const items = edits.map(edit => ({
 		...edit,
 		number: edit.row.number,
@@ -38,10 +40,11 @@ export async function renameMany(edits, choice, isDryRun, action = api.newToken(
 		if (wrongValue) throw wrongValue;
 		const numbers = some.map(item => item.number);
 		const send = (patch, query) =>
-			api.change('PATCH', 'numbers', { numbers, ...patch }, { query, action });
+			sendGuarded('PATCH', 'numbers', { numbers, where, ...patch }, { query, action });
 		const renaming = { rows: some.map(item => item.row), patch: some[0].patch, choice };
 		const answer = await sendRenaming(send, renaming, { dry_run: isDryRun }).catch(problem => {
-			if (problem.code === 'invalid-value' && problem.field in LABELS) wrongValue = problem;
+			if (problem.code === 'invalid-value' && problem.field in some[0].patch)
+				wrongValue = problem;
 			throw problem;
 		});
 		answers.push(answer);

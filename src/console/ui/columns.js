@@ -3,7 +3,8 @@
 import { Problem } from '../base/api.js';
 import { html, table } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { COMMON_FIELDS, LABELS, TEXT_FIELDS, isPublic } from '../model/fields.js';
+import { COMMON_FIELDS, LABELS, TEXT_FIELDS, isLabel, isPublic } from '../model/fields.js';
+import { knownLabels, labelNamed } from '../model/labels.js';
 import { me } from '../model/session.js';
 
 const CELLS_SHOWN = 3;
@@ -52,7 +53,13 @@ export function columnTable(columns) {
 		const position = columns.indexOf(column) + 1;
 		const heading = column.heading || t('Column {n}', { n: position });
 		const labels = choices();
-		if (column.name) labels[column.name] ??= column.name;
+		for (const name of [
+			...knownLabels(),
+			labelNamed(heading),
+			column.name,
+			column.chosen,
+		].filter(Boolean))
+			labels[name] ??= isLabel(name) ? t('Label {name}', { name }) : name;
 		const option = ([name, label]) => new Option(label, name, false, name === column.chosen);
 		const sample = column.cells.filter(Boolean).slice(0, CELLS_SHOWN);
 		return [

@@ -84,6 +84,9 @@ export function destinationOf(num) {
 	const { status, uri, lrn, naptr } = num;
 	const route = shownRoute(num);
 	if (status === 'aging') return wrong(t('Nowhere: it is released'));
+	if (num.suspended === 'yes') return wrong(t('Nowhere: it is suspended'));
+	if (num.suspended)
+		return t('The announcement {route}', { route: html`<bdi>${uri ?? num.suspended}</bdi>` });
 	if (uri) return html`<bdi>${uri}</bdi>`;
 	if (route && route !== 'none') return html`<bdi>${route}</bdi>`;
 	if (lrn) return t('The routing number {lrn}', { lrn });

@@ -5,15 +5,17 @@ import { Problem } from '../base/api.js';
 import { $, formError, html, refuse, submitting } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
+import { labelOf } from '../model/events.js';
 import {
 	COMMON_FIELDS,
-	FORM_LABELS,
+	FORM_FIELDS,
 	INHERIT_CHOICES,
-	LABELS,
 	LINE_TYPES,
 	NAPTR_HINT,
 	isAllowedAt,
+	isLabel,
 	isPublic,
+	labelsOf,
 	lineTypeOptions,
 	lineTypeText,
 	ownValues,
@@ -22,12 +24,15 @@ import {
 	sourceField,
 	textOf,
 } from '../model/fields.js';
+import { knownLabels } from '../model/labels.js';
 import { isBlock, spell } from '../model/number-format.js';
 import { keepRanks, whyReadOnly, withRoutes } from '../model/routes.js';
 import { mayChange, me } from '../model/session.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
+import { exactLink, labelFields } from './label-fields.js';
 import { sendOrAsk } from './override.js';
+import { reachNote } from './prefix-reach.js';
 import { askSameSubscriber, isRenamed, renamingOf, sendRenaming } from './subscriber-change.js';
 
 const HINTS = {
@@ -87,7 +92,11 @@ async function save(num, { changed, seen, choice }, query) {
 			{ naptr: [], call_routes: undefined, ranked: undefined, port_code: undefined },
 			withRoutes(fresh),
 			{
-				values: ownValues(fresh),
+				// A label that it no longer has keeps its field.
+				values: {
+					...Object.fromEntries(labelsOf(num.values).map(name => [name, ''])),
+					...ownValues(fresh),
+				},
 			},
 		);
 	}
@@ -123,7 +132,7 @@ function isFolded(num, name) {
 	const { values, defaults } = num;
 	if (name === 'naptr') return !['route', 'backup_route'].some(one => whyReadOnly(num, one));
 	if (name === 'inherit') return values.inherit === 'table';
-	return !COMMON_FIELDS.includes(name) && !values[name] && !defaults[name];
+	return !COMMON_FIELDS.includes(name) && !isLabel(name) && !values[name] && !defaults[name];
 }
 
 function toggleFolded({ target }) {
@@ -140,13 +149,14 @@ function placeholderOf({ number, defaults, uri, lrn, naptr }, name) {
 
 // Say who can read the fields.
 function audienceNote(number) {
-	if (isBlock(number)) return t('Anybody can read these values.');
+	if (isBlock(number)) return t('Anybody can read these values, except for the labels.');
 	return t(
-		'Anybody can read the public values. The others are only for the carrier, the authority and, except for the internal note, the subscriber.',
+		'Anybody can read the public values. The others are only for the carrier, the authority and, except for the internal note and the labels, the subscriber.',
 	);
 }
 
-// The fields of the form. `note` gets a typed value, and `set` one from a file.
+// The `fields` of the form, and `ensureLabel`, which makes the field of a label if it is missing.
+// `note` gets a typed value, and `set` one from a file.
 function valueFields(num, { source, note, set }) {
 	const { number } = num;
 
@@ -166,7 +176,7 @@ function valueFields(num, { source, note, set }) {
 		name,
 		control,
 	) => html`<div class=${isFolded(num, name) ? 'value rare' : 'value'}>
-		<label for=${'v' + name}>${FORM_LABELS[name]}
+		<label for=${'v' + name}>${labelOf(name)}
 			${!isBlock(number) && name !== 'inherit' && isPublic(name) && html`<small>${t('public')}</small>`}</label>
 		<div>${control}<p class="wrong" id=${'e' + name}></p></div>
 		<span class="source" id=${'s' + name}>${source(name)}</span>
@@ -207,17 +217,26 @@ function valueFields(num, { source, note, set }) {
 			return choiceRow(name, lineTypeOptions(num.values[name], inheritedType));
 		return name === 'note' ? longRow(name) : row(name);
 	}
-	const names = [...new Set([...COMMON_FIELDS, ...Object.keys(LABELS)])].filter(name =>
+	const labels = labelFields(
+		[...labelsOf(num.values), ...(mayChange() ? knownLabels() : [])],
+		name => {
+			num.values[name] ??= '';
+			return row(name);
+		},
+	);
+	const names = [...new Set([...COMMON_FIELDS, ...FORM_FIELDS])].filter(name =>
 		isAllowedAt(name, number),
 	);
-	return html`${names.map(rowOf)}
+	const fields = html`${names.map(rowOf)}
 		${num.values.naptr && longRow('naptr')}
 		${num.values.inherit && choiceRow('inherit', Object.entries(INHERIT_CHOICES))}
 		<p class="buttons">
 			<button type="button" class="fold" aria-expanded="false" hidden=${!mayChange()}
 				@click=${toggleFolded}>${t('More fields')}</button></p>
+		${labels.node}
 		<p class="hint">${audienceNote(number)}</p>
 		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}`;
+	return { fields, ensureLabel: labels.ensure };
 }
 
 // Enter moves to the Save button, and Ctrl Enter presses it.
@@ -250,7 +269,12 @@ export function editor(num, notes, onPoint) {
 		if (whyReadOnly(num, name)) return whyReadOnly(num, name);
 		if (name === 'backup_route' && losesBackup())
 			return t('With its own route, it inherits no backup');
-		return num.values[name] ? (notes[name] ?? '') : emptyFieldHint(num, name);
+		const value = num.values[name] || num.defaults[name];
+		const link =
+			value &&
+			(isLabel(name) || (name === 'assignee' && num.values[name])) &&
+			html` ${exactLink([`${name}=${value}`], holder, t('List all'))}`;
+		return html`${num.values[name] ? notes[name] : emptyFieldHint(num, name)}${link}`;
 	}
 
 	function note(name, value) {
@@ -272,14 +296,18 @@ export function editor(num, notes, onPoint) {
 	}
 
 	function set(name, value) {
+		if (isLabel(name)) ensureLabel(name);
 		note(name, value);
 		return Object.assign(form.elements[name], { value: textOf(value) });
 	}
 
+	let reach; // made at the first edit, because counting reads many numbers
 	function drawBar() {
 		const bar = $('.bar', form);
 		bar.hidden = !Object.keys(changed).length;
-		bar.replaceChildren(preview(num, changed, $('details', bar)?.open));
+		if (!bar.hidden && isBlock(number) && num.kind !== 'extension')
+			reach ??= reachNote(number, holder);
+		bar.replaceChildren(html`${reach}${preview(num, changed, $('details', bar)?.open)}`);
 	}
 
 	const submit = submitting(async () => {
@@ -287,7 +315,7 @@ export function editor(num, notes, onPoint) {
 		const answer = await askAndSave(num, changed, seen).finally(drawBar);
 		if (!answer) return;
 		writeDraft(number);
-		// Whoever suspends a number needs no warning that it has no route.
+		// Whoever writes none needs no warning that it has no route.
 		if (changed.route === 'none')
 			answer.warnings = answer.warnings?.filter(({ code }) => code !== 'no-route');
 		report(
@@ -303,14 +331,15 @@ export function editor(num, notes, onPoint) {
 		for (const name of Object.keys(changed)) set(name, num.values[name]).focus();
 	}
 
+	const { fields, ensureLabel } = valueFields(num, { source, note, set });
 	const form = html`<form class="values" novalidate data-needs="change"
 		@submit=${submit} @reset=${discard} @keydown=${onKey}>
-		${valueFields(num, { source, note, set })}
+		${fields}
 		${formError()}
 		<div class="bar" hidden></div>
 	</form>`.firstElementChild;
 	for (const [name, value] of Object.entries(changed))
-		if (form.elements[name] && !whyReadOnly(num, name)) set(name, value);
+		if ((form.elements[name] || isLabel(name)) && !whyReadOnly(num, name)) set(name, value);
 		else delete changed[name]; // the records have changed since the draft
 	return { form, set };
 }
@@ -328,11 +357,12 @@ function curl(num, changed) {
 
 function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
-	const fallback = name => (isPublic(name) ? t('the inherited value, if any') : t('(empty)'));
+	const fallback = name =>
+		isPublic(name) || isLabel(name) ? t('the inherited value, if any') : t('(empty)');
 	const choices = { inherit: INHERIT_CHOICES, line_type: LINE_TYPES };
 	const shown = (name, value) => choices[name]?.[value] ?? textOf(value);
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
-	const item = name => html`<li><span>${FORM_LABELS[name]}</span>
+	const item = name => html`<li><span>${labelOf(name)}</span>
 		<del><bdi>${shown(name, num.values[name] || num.defaults[name] || t('(empty)'))}</bdi></del> →
 		<ins><bdi>${changed[name] ? shown(name, changed[name]) : fallback(name)}</bdi></ins></li>`;
 	return html`<ul>${names.map(item)}</ul>

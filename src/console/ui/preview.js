@@ -2,7 +2,7 @@
 import * as api from '../base/api.js';
 import { figure, html, table, toast } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { editsOf, labelOf } from '../model/events.js';
+import { editInWords, editsOf, labelOf } from '../model/events.js';
 import { textOf } from '../model/fields.js';
 import { isBlock, tel } from '../model/number-format.js';
 import { carrierName, nameAndOcn } from '../model/session.js';
@@ -26,6 +26,8 @@ export const GROUPS = {
 // The old and new values in an event, or in a line of an import's preview
 export const editList = (event, showsOld = true) =>
 	editsOf(event).map(([name, from, to]) => {
+		const words = editInWords(name, to);
+		if (words) return html`<div>${words}</div>`;
 		const label = { ocn: t('Carrier'), reserved: t('Reserved') }[name] ?? labelOf(name);
 		const shown = value =>
 			html`<bdi>${(name === 'ocn' ? carrierName(value) : textOf(value)) || t('(empty)')}</bdi>`;

@@ -7,7 +7,7 @@ import * as api from '../base/api.js';
 import { choose, html } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { labelOf } from '../model/events.js';
-import { LABELS, isPublic, ownValues, patchOf, readLines } from '../model/fields.js';
+import { FORM_FIELDS, isPublic, labelsOf, ownValues, patchOf, readLines } from '../model/fields.js';
 import { tel } from '../model/number-format.js';
 import { keepRanks, routeIn, withRoutes } from '../model/routes.js';
 import { may } from '../model/session.js';
@@ -15,8 +15,9 @@ import { may } from '../model/session.js';
 export const isRenamed = (row, { assignee }) =>
 	!!row.assignee && !!assignee && assignee !== row.assignee;
 
-const personalFields = () => [
-	...Object.keys(LABELS).filter(name => !isPublic(name)),
+const personalFields = row => [
+	...FORM_FIELDS.filter(name => !isPublic(name)),
+	...[...labelsOf(row), 'suspended'].filter(name => row[name] && !row.inherited?.includes(name)),
 	'cnam',
 	'backup_route',
 ];
@@ -29,7 +30,7 @@ const hasOldRoute = (row, typed) =>
 // The merge patch that gives a number to a new subscriber
 function handOver(row, typed, { removesRoute }) {
 	const [first, ...backups] = withRoutes(row).ranked ?? [];
-	const emptied = Object.fromEntries(personalFields().map(name => [name, '']));
+	const emptied = Object.fromEntries(personalFields(row).map(name => [name, '']));
 	if (removesRoute && hasOldRoute(row, typed)) emptied.route = '';
 	const keepsRoute = !('route' in { ...emptied, ...typed });
 	// An imported route is a raw record, like its backups and the subscriber's other services.
@@ -52,11 +53,11 @@ export const renamingOf = (row, typed, choice) =>
 // { name: old value }. That of a PIN, port code or lock only says that there is one.
 export function lossesOf(row, typed, choice) {
 	if (choice.isSame) return {};
-	const own = ownValues(row);
+	const own = { ...ownValues(row), suspended: row.suspended };
 	const { route } = handOver(row, typed, choice);
 	const otherRecords = readLines(own.naptr ?? '').filter(record => !routeIn(row, record));
 	own.naptr = otherRecords.length > 0 && otherRecords;
-	const names = [route === null && 'route', ...personalFields(), 'naptr'];
+	const names = [route === null && 'route', ...personalFields(row), 'naptr'];
 	const flags = { pin: row.has_pin, code: row.port_code, lock: row.locks?.port };
 	return Object.fromEntries([
 		...Object.keys(flags).flatMap(name => (flags[name] ? [[name, t('Set')]] : [])),

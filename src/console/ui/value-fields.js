@@ -2,7 +2,9 @@
 import { field } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { t } from '../base/text.js';
-import { COMMON_FIELDS, LABELS, audienceOf, patchOf } from '../model/fields.js';
+import { COMMON_FIELDS, LABELS, audienceOf, isLabel, patchOf } from '../model/fields.js';
+import { knownLabels } from '../model/labels.js';
+import { labelFields } from './label-fields.js';
 
 const HINTS = {
 	route: t('Where calls go, such as {example}', { example: 'sip:{number}@pbx.example' }),
@@ -10,8 +12,9 @@ const HINTS = {
 	cnam: t('Telephones show 15 letters.'),
 };
 
-// The field for one of COMMON_FIELDS
-export const valueField = name =>
+export const isValueField = (name = '') => COMMON_FIELDS.includes(name) || isLabel(name);
+
+const valueField = name =>
 	field({
 		label: LABELS[name],
 		name,
@@ -21,9 +24,17 @@ export const valueField = name =>
 		suggestions: name === 'route' && readDraft('last-route') && [readDraft('last-route')],
 	});
 
+// `labels` is from labelFields.
+export const valueFields = (labels = labelFields(knownLabels())) => [
+	COMMON_FIELDS.map(valueField),
+	labels.node,
+];
+
 // The fields that are filled in, as members of a request
 export function typedValues(values) {
-	const typed = COMMON_FIELDS.map(name => [name, values[name]?.trim()]);
+	const typed = Object.keys(values)
+		.filter(isValueField)
+		.map(name => [name, values[name].trim()]);
 	return patchOf(Object.fromEntries(typed.filter(([, text]) => text)));
 }
 

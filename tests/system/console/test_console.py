@@ -845,21 +845,27 @@ class Screens(ConsoleTest):
 
     def test_size(self):
         """Of the 300 kB of a page (tests/bench/run-console), 95 are left for libraries and
-        answers. A page loads one file of data/ at most: a translation, or the map. The Import page
-        has no map, but loads modules of its own."""
+        answers. A page loads the common modules and its own, and one file of data/ at most: a
+        translation, or the map."""
         top = pathlib.Path(fixture.Options.top, "src/console")
-        sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in top.rglob("[a-z]*.*")}
-        page = self.sign_in("1510")
         modules = "performance.getEntries().map(one => one.name).filter(one => /js$/.test(one))"
-        common = set(page.run(modules))
-        page.open("import")
-        page.sees("CSV file")
-        own = [top / one.split("/console/")[1] for one in set(page.run(modules)) - common]
-        self.assertIn(top / "pages/import.js", own)
-        outline = sizes.pop(top / "data/outline.txt")
-        translation = max(sizes.pop(one) for one in top.glob("data/*.json"))
-        import_page = sum(sizes.pop(one) for one in own) + translation
-        self.assertLess(sum(sizes.values()) + max(outline, import_page), 205000)
+
+        def size(*paths):
+            return sum(len(zlib.compress((top / one).read_bytes(), 9)) for one in paths)
+
+        page = self.sign_in("1510")
+        translation = max(top.glob("data/*.json"), key=size)
+        for address, words, data, limit in (
+            ("overview", "Needs attention", translation, 150000),  # it also loads the charts
+            ("numbers/+12015550123", "History", "data/outline.txt", 205000),
+            ("add", "Last number", translation, 205000),
+            ("routing", "Routing table", translation, 205000),
+            ("import", "CSV file", translation, 205000),
+        ):
+            page.go(f"{self.registrar.url}/#/{address}")
+            page.sees(words)
+            own = [one.split("/console/")[1] for one in page.run(modules) if "/console/" in one]
+            self.assertLess(size("index.html", "console.css", data, *own), limit, address)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""

@@ -375,7 +375,7 @@ class Tasks:
         self.assertNotIn("Extensions", page.text())
         self.assertEqual(
             page.run(f"{browser.USABLE}('.values [name]').map(one => one.name)"),
-            ["assignee", "route", "backup_route", "cnam", "note", "zip"],
+            ["assignee", "route", "backup_route", "cnam", "note", "zip", "new_label"],
         )
         page.press("More fields")
         page.sees("Operating company", "Inherits from")
@@ -415,30 +415,31 @@ class Tasks:
             ["sip:{number}@new.example", "07601", None, "Bob", "pays early"],
         )
 
-    def test_bulk_route_leaves_numbers_following_their_selected_block(self):
+    def test_bulk_edit_changes_no_prefix_and_copies_no_route_from_it(self):
         page = self.sign_in(self.key, "numbers?q=sbc.example")
+        page.press("Select all", "Change")
+        page.sees("The 2 selected prefixes stay")
+        page.fill(route="sip:{number}@new.example", cnam="HOTEL")
+        page.press("Preview")
+        page.sees("10 numbers only inherit the value, from +1 201 554 000*")
+        page.press("Apply 10 changes")
+        page.sees("10 numbers changed")
+        self.assertEqual(
+            self.values("+12015540003", "route", "cnam", "inherited"),
+            ["sip:{number}@sbc.example", "HOTEL", ["route"]],
+        )
+
+    def test_list_of_blocks_changes_prefixes(self):
+        page = self.sign_in(self.key, "numbers?q=sbc.example&kind=block")
         page.press("Select all", "Change")
         page.fill(route="sip:{number}@new.example")
         page.press("Preview")
         page.sees("still fail over to")
         page.press("Apply 2 changes")
-        page.sees("2 numbers changed. 10 more follow their block")
+        page.sees("2 numbers changed")
         self.assertEqual(
             self.values("+12015540003", "route", "inherited"),
             ["sip:{number}@new.example", ["route"]],
-        )
-
-    def test_bulk_edit_of_several_fields_copies_no_inherited_route(self):
-        page = self.sign_in(self.key, "numbers?q=sbc.example")
-        page.press("Select all", "Change")
-        page.fill(route="sip:{number}@new.example", cnam="HOTEL")
-        page.press("Preview")
-        page.sees("still fail over to")
-        page.press("Apply 12 changes")
-        page.sees("12 numbers changed")
-        self.ctl("set", "+1201554000*", "route=sip:{number}@next.example")
-        self.assertEqual(
-            self.values("+12015540003", "route", "cnam"), ["sip:{number}@next.example", "HOTEL"]
         )
 
     def test_next_proposal_is_as_long_as_the_last_number(self):

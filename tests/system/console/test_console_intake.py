@@ -122,10 +122,10 @@ class Typed(IntakeTest):
         page.sees("1 number added")
         self.rings("441614960400", "pbx")
 
-    def test_route_field_says_how_to_divert_and_suspend(self):
+    def test_route_field_says_how_to_divert(self):
         self.assign("+441614960300", assignee="Baker Dental", route=PBX)
         page = self.sign_in("1510", "numbers/+441614960300")
-        self.screen("number-one-form", "write sip:+NUMBER@", "To suspend the number, write none")
+        self.screen("number-one-form", "write sip:+NUMBER@")
         self.assertEqual(page.run("document.querySelectorAll('main form').length"), 1)
         self.assertNotIn("Calls go to", page.text())
         page.fill(route="sip:+447700900123@gateway.example")

@@ -170,11 +170,11 @@ class Tasks:
             page.fill(again="10")
             self.screen(f"release-entry-{self.name}", *words)
             page.press("Release")
-            page.sees(f"{selected} released")
+            page.sees("10 numbers released")
             self.assertEqual(self.routes(IN_RANGE), [])
 
         page = self.sign_in("1510")
-        release("yarra", "10 numbers and 1 entry", "The selected entry is deleted at once")
+        release("yarra", "10 numbers and 1 entry", "The selected prefix stays as it is")
         page.press("Undo")
         page.sees("changes undone")
         self.rings(IN_RANGE, "yarra")
@@ -218,7 +218,7 @@ class Typed(Tasks, test_console_clerk.ClerkTest):
         page.press("Select all", "Release")
         page.fill(again="10")
         page.press("Release")
-        page.sees("9 done, 2 not", "still routes a number")
+        page.sees("9 done, 1 not")
         self.rings(IN_RANGE, "yarra")
 
     def test_open_orders_name_the_customer(self):

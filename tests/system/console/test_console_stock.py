@@ -1,0 +1,151 @@
+"""A provider's stock in the console: labels, exact filters, suspension and quotes."""
+
+from fixtures import api, fixture
+from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest
+
+STOCK = """number,ocn,route,assignee,my-account,my-supplier
++1201555*,1510,sip:{number}@sbc.example,,,Acme
++1201556*,1510,sip:{number}@sbc.example,,,Birch
++12015550100,1510,sip:ann@pbx.example,Ann,C12,
++12015550101,1510,,Ann,C12,
++12015550102,1510,,Ann,C12,
++12015550110,1510,,Annex,C120,
++12015550120,1510,sip:bob@pbx.example,Bob,C7,
++12015550121,1510,,Bobby,C70,
++12015550130,1510,,Cy,C8,
+"""
+
+
+class Solo:
+    """One registrar in place of a cluster"""
+
+    def __init__(self):
+        self.members = [fixture.Registrar()]
+        self.members[0].init()
+        self.stop = self.members[0].start().stop
+
+
+@fixture.slow
+class Stock(ConsoleTest):
+    make_cluster = Solo
+
+    @classmethod
+    def fill_registry(cls):
+        cls.ctl = cls.registrar.ctl
+        for ocn in "1510", "5678":
+            cls.keys[ocn] = cls.add_key(f"admin.{ocn}")
+        cls.ctl("import", cls.file("stock.csv", STOCK))
+
+    def values(self, number, *names):
+        found = api.operator(self.registrar).get(f"/v1/numbers/{number}")
+        return [found.get(name) for name in names]
+
+    def add_label(self, name, value):
+        self.page.fill(new_label=name)
+        self.page.press("Add label")
+        self.page.fill(**{f"my-{name.lower()}": value})
+
+    def test_labels_are_fields_that_the_subscriber_does_not_see(self):
+        number = "+12015550130"
+        self.set_pin(number[1:], "1510")
+        page = self.sign_in("1510", f"numbers/{number}")
+        self.add_label("Ticket", HOSTILE)
+        self.screen("stock-number", "From the entry +1 201 555*", HOSTILE)
+        page.press("Save 1 change")
+        page.sees("is saved", f"my-ticket: (empty) → {HOSTILE}")
+        self.assertEqual(self.values(number, "my-ticket", "my-account"), [HOSTILE, "C8"])
+        page.open("routing")
+        page.press("Change +1 201 555*")
+        self.add_label("Area", "North")
+        page.sees("This prefix routes", "assigned numbers")
+        page.press("Save")
+        page.sees("my-area: North")
+        self.assertEqual(self.values(number, "my-area"), ["North"])
+        self.visit("my-number").fill(number=number, pin=PIN)
+        page.press("Continue")
+        page.sees("What is stored")
+        self.assertNotRegex(page.text(), "my-|C8|North|onerror")
+
+    def test_exact_filter_guards_a_bulk_change(self):
+        page = self.sign_in("authority", "numbers?q=Ann")
+        page.press("Ann")
+        page.sees("Subscriber: exactly “Ann”")
+        self.lists(3)
+        page.open("numbers?where=my-account%3DC12&carrier=1510")
+        page.press("Select all", "Change")
+        page.fill(cnam="ANN", **{"my-supplier": "Cedar"})
+        page.press("Preview")
+        page.sees("Acme → Cedar")
+        self.ctl("set", "+12015550102", "my-account=C99")
+        page.press("Apply 3 changes")
+        page.sees("2 done, 1 not", "changed meanwhile")
+        self.assertIn("cnam=ANN", self.answer("12015550101"))
+        for number in "+12015550102", "+12015550110":
+            self.assertEqual(self.values(number, "cnam", "my-supplier"), [None, "Acme"])
+
+    def test_suspension_after_a_search_needs_each_subscriber(self):
+        page = self.sign_in("1510", "numbers?q=Bob")
+        page.press("Select all", "Suspend")
+        page.fill(suspended="sip:barred@media.example")
+        page.tick("subscriber0")
+        page.press("Suspend")
+        self.screen("stock-suspend", "found 2 subscribers", "Tick each subscriber, or")
+        self.assertIn("bob@pbx", self.answer("12015550120", "NAPTR"))
+        page.tick("subscriber1")
+        page.press("Suspend")
+        page.sees("2 numbers suspended", "Suspended")
+        self.assertIn("barred@media", self.answer("12015550120", "NAPTR"))
+        page.press("+1 201 555 0120")
+        page.sees("It is suspended, and calls go to sip:barred@media.example")
+        page.press("Resume", "Resume")
+        page.sees("1 number resumed", "Resumed")
+        self.assertIn("bob@pbx", self.answer("12015550120", "NAPTR"))
+        self.assertIn("barred@media", self.answer("12015550121", "NAPTR"))
+
+    def test_quote_is_found_reserved_and_taken(self):
+        page = self.sign_in("1510")
+        page.press("Reserve for a quote", "Choose another number")
+        page.fill(area="+1 201 556", count="50")
+        page.press("+1 201 556 0050..+1 201 556 0099")
+        page.fill(reserved_for="Q-1042", reserved_until="2099-01-31")
+        page.press("Reserve numbers")
+        page.sees("is reserved", "until 31 Jan 2099")
+        self.assertEqual(
+            self.values("+12015560099", "status", "reserved_for"), ["allocated", "Q-1042"]
+        )
+        page.open("numbers/+12015560099")
+        page.press("End reservation", "End reservation")
+        page.sees("1 reservation ended", "Reserved for Q-1042")
+        page.open("numbers?kind=reserved")
+        page.press("Select all", "Add for a subscriber")
+        page.fill(route="sip:{number}@inn.example", **{"my-supplier": "Dune"})
+        page.press("Add")
+        page.sees("49 numbers added")
+        self.assertIn("inn.example", self.answer("12015560050", "NAPTR"))
+        self.assertEqual(self.values("+12015560099", "status", "reserved_for"), ["allocated", None])
+
+    def test_counts_lead_to_the_numbers(self):
+        page = self.sign_in("1510")
+        page.press("Counts by label")
+        page.fill(by="my-account")
+        page.sees("C120 1 0 0 0")
+        page.press("C120")
+        page.sees("1 number or block", "Annex")
+
+    def test_column_becomes_a_label(self):
+        page = self.sign_in("1510", "import")
+        page.choose_file(self.file("rooms.csv", "number,Cost center\n+12015550110,K4\n"))
+        page.fill(column2="my-cost-center")
+        page.press("Import 1 number")
+        page.sees("1 number imported")
+        self.assertEqual(self.values("+12015550110", "my-cost-center"), ["K4"])
+
+    def test_authority_sets_an_aging_period(self):
+        page = self.sign_in("authority", "carriers?ocn=1510")
+        page.fill(aging_days="120")
+        page.press("Save")
+        page.sees("Saved.")
+        self.assertEqual(api.operator(self.registrar).get("/v1/carriers/1510")["aging_days"], 120)
+        page.open("numbers/+12015550130")
+        page.press("Release")
+        page.sees("aging period of 120 days")
