@@ -1,7 +1,7 @@
 /*
  * A carrier's reservation ends without any change when it lapses, or when its number is no longer
  * free (model/quote.h). Its text may name a prospect, so the leader deletes such dead reservations
- * once a day, and when it first leads. Runs on the engine thread.
+ * once a day, as soon as it trusts its clock. Runs on the engine thread.
  */
 #ifndef REPLICA_QUOTE_SWEEP_H
 #define REPLICA_QUOTE_SWEEP_H

@@ -74,11 +74,11 @@ class Stock(unittest.TestCase):
         self.update(f'update delete {whois} TXT "suspended"')
         self.assertEqual(self.ask(number, None, "NAPTR"), [route])
 
-    def test_a_new_leader_deletes_dead_reservations(self):
+    def test_the_sweep_deletes_dead_reservations(self):
         live, ported = "12015553000", "12015553001"
         self.update(*(f'update add {entry(n)} 0 TXT "reserved-for=Q-1"' for n in (live, ported)))
         self.registrar.ctl("port", "+" + ported, "--to", "B", "--from", "A")
-        self.registrar.stop()
-        self.registrar.start()
+        self.registrar.ctl("export")  # waits until the store, which the sweep reads, is written
+        self.registrar.ctl("clock", "accept")
         fixture.until("the sweep", lambda: self.ask(entry(ported)) == [])
         self.assertEqual(self.ask(entry(live)), ['"reserved-for=Q-1"'])
