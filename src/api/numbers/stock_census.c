@@ -24,8 +24,8 @@ struct block {
 	bool is_own;
 	bool contains_prefix; /* its prefix, taken as a number, lies inside it */
 	unsigned digits;      /* the least length of its numbers, or 0 */
-	/* Free space that has not made up a whole number yet, as where lengths vary. Keeping it lets
-	 * the parts add up to the block's row in the plain report. */
+	/* Free space that has not made up a whole number yet, as where lengths vary. Keeping it
+	 * lets the parts add up to the block's row in the plain report. */
 	int64_t spare;
 	struct block *outer;
 };

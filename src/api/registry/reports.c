@@ -265,7 +265,8 @@ count_as_reserved(struct utilization_row *row)
 	row->counts[NUMBER_RESERVED] += row->counts[NUMBER_RESERVED] != UTILIZATION_UNKNOWN;
 }
 
-/* The zone does not know the carriers' reservations, so correct its counts by the private tables. */
+/* The zone does not know the carriers' reservations, so correct its counts by the private
+ * tables. */
 static enum status
 count_reservations(struct report *report, const struct image_version *version, struct tn prefix,
     struct utilization_rows ranges, struct utilization_rows *carriers)

@@ -1,7 +1,7 @@
 /*
  * Groups the parts of a carrier's stock (numbers/stock_census.h) by block and by values, in a hash
- * table, and writes a row for each group. A report by number needs no groups, and writes its rows as
- * the census finds them.
+ * table, and writes a row for each group. A report by number needs no groups, and writes its rows
+ * as the census finds them.
  */
 #include "api/registry/stock_report.h"
 
@@ -117,7 +117,8 @@ static void
 grow_table(struct stock_report *report)
 {
 	const size_t n_slots = report->n_slots == 0 ? FIRST_SLOTS : 2 * report->n_slots;
-	struct row_group **slots = xcalloc(n_slots, sizeof(struct row_group *));
+	struct row_group **slots =
+	    (struct row_group **)xcalloc(n_slots, sizeof(struct row_group *));
 
 	for (size_t i = 0; i < report->n_slots; i++) {
 		if (report->slots[i] == NULL)
@@ -127,7 +128,7 @@ grow_table(struct stock_report *report)
 			at = (at + 1) & (n_slots - 1);
 		slots[at] = report->slots[i];
 	}
-	free(report->slots);
+	free((void *)report->slots);
 	report->slots = slots;
 	report->n_slots = n_slots;
 }
@@ -224,7 +225,7 @@ find_groups(struct stock_report *report)
 			report->slots[n++] = report->slots[i];
 	}
 	if (status == OK && n > 0)
-		qsort(report->slots, n, sizeof(struct row_group *), compare_groups);
+		qsort((void *)report->slots, n, sizeof(struct row_group *), compare_groups);
 	return status;
 }
 
@@ -402,7 +403,8 @@ begin_csv(struct stock_report *report)
 {
 	if ((report->csv = http_list_open(report->call, "text/csv")) == NULL)
 		return false;
-	memcpy(report->columns, utilization_columns, sizeof utilization_columns);
+	for (size_t i = 0; i < UTILIZATION_COLUMNS; i++)
+		report->columns[i] = utilization_columns[i];
 	for (size_t i = 0; i < report->query.n_names; i++)
 		report->columns[UTILIZATION_COLUMNS + i] = report->query.names[i].name;
 	csv_write_header(report->csv, report->columns);
@@ -492,5 +494,5 @@ stock_report_reply(struct http_call *call)
 		reply_page(&report, status == ERR_TOO_LONG);
 	else if (status != ERR_REFUSED)
 		http_fail(call, status, &report.scan.reason);
-	free(report.slots);
+	free((void *)report.slots);
 }

@@ -77,8 +77,8 @@ compare_numbers(const void *a, const void *b)
 	return tn_compare(*(const struct tn *)a, *(const struct tn *)b);
 }
 
-/* Sort the file's numbers, and keep each once. An invoice that repeats a number may charge twice for
- * it, so that gets a warning. */
+/* Sort the file's numbers, and keep each once. An invoice that repeats a number may charge twice
+ * for it, so that gets a warning. */
 static void
 sort_numbers(struct comparison *comparison)
 {

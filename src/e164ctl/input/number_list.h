@@ -15,9 +15,9 @@ int number_list_of_args(const struct tool *tool, json_t *list, size_t n);
  * @return an exit code. Any but EXIT_DONE ends the reading. */
 typedef int number_list_fn(void *arg, const json_t *items);
 
-/* Read the file of the option --list or --compare, piece by piece. A line may have a port code after its number.
- * A later line may be damaged, so `visit` must not change the registry. Each item gets the member
- * `place`, which is its line in the file. */
+/* Read the file of the option --list or --compare, piece by piece. A line may have a port code
+ * after its number. A later line may be damaged, so `visit` must not change the registry. Each item
+ * gets the member `place`, which is its line in the file. */
 int number_list_of_option(const struct tool *tool, number_list_fn *visit, void *arg);
 
 #endif

@@ -43,9 +43,10 @@ struct available_numbers_query {
 	unsigned digits;
 	size_t count; /* numbers wanted, 1 to AVAILABLE_NUMBERS_MAX */
 	/* To find blocks, the count of numbers in each: 10, 100, 1000 or 10000. The results are
-	 * then the blocks' prefixes. To find single numbers, 0 or 1. In the holder's blocks, any other
-	 * size up to AVAILABLE_RUN_MAX finds runs of consecutive numbers, and the results are their
-	 * first numbers. A run begins at a multiple of the largest power of ten within its size. */
+	 * then the blocks' prefixes. To find single numbers, 0 or 1. In the holder's blocks, any
+	 * other size up to AVAILABLE_RUN_MAX finds runs of consecutive numbers, and the results are
+	 * their first numbers. A run begins at a multiple of the largest power of ten within its
+	 * size. */
 	unsigned size;
 	/* A pattern that must match all digits of a result, or NULL. '?' stands for one digit, and
 	 * '*' for any sequence of digits. A capital letter is like '?', but equal letters stand for
@@ -55,11 +56,12 @@ struct available_numbers_query {
 	 * that block's unused numbers: those that are not assigned, aging or in a port order. It
 	 * also skips the longer prefixes for which the carrier's routing table has an entry. */
 	const char *holder;
-	/* Whether the holder has reserved a number that begins with these digits, in which case they
-	 * are no result. This pointer may be NULL. */
+	/* Whether the holder has reserved a number that begins with these digits, in which case
+	 * they are no result. This pointer may be NULL. */
 	bool (*has_reservation)(void *arg, struct tn prefix);
 	/* Whether the holder may have a block below a prefix. If this pointer is set, and no
-	 * pool is open at, around or below `prefix`, the search visits the holder's blocks below it. */
+	 * pool is open at, around or below `prefix`, the search visits the holder's blocks below
+	 * it. */
 	bool (*may_have_block)(void *arg, struct tn prefix);
 	/* Which of the holder's free numbers with a prefix and a length have the wanted values. If
 	 * this pointer is set, only the holder's blocks are searched, even if a pool is open. */
