@@ -38,6 +38,7 @@ RECIPES = "doc/guides/recipes.md"
 ROUTING = "doc/guides/routing.md"
 PBX = "doc/guides/pbx.md"
 SHEETS = "doc/guides/spreadsheets.md"
+STOCK = "doc/guides/stock.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090", "5403")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
@@ -53,11 +54,12 @@ ON_TEST_PORTS = (
     'e164d() { exec e164d "$@" --set listen.dns=127.0.0.1:5300 '
     "--set listen.http=127.0.0.1:8164; }\n"
 )
-# The reader sits at a terminal, and answers each question of an import with y.
+# The reader sits at a terminal, and answers each question with y.
 AGREEING = """e164ctl() {
     case $* in
     *--max-affected* | *--confirm*) command e164ctl "$@" ;;
-    *--sheet*) echo y | NO_COLOR=1 script -qec "e164ctl $*" /dev/null ;;
+    *--sheet* | *--where* | *--for*)
+        echo y | NO_COLOR=1 script -qec "e164ctl $(printf "'%s' " "$@")" /dev/null ;;
     *) command e164ctl "$@" ;;
     esac
 }
@@ -121,6 +123,9 @@ class Pages(unittest.TestCase):
 
     def test_sheets(self):
         self.follow([SHEETS], ON_TEST_PORTS + AGREEING)
+
+    def test_stock(self):
+        self.follow([STOCK], ON_TEST_PORTS + AGREEING)
 
     @fixture.slow
     def test_recipes(self):
