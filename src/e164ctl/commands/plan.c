@@ -15,7 +15,7 @@
 	"OCN=ocn,NAME=name,CONTACT=contact,WEBSITE=website,FROZEN=frozen,"                         \
 	"QUOTA (%)=quota_percent,PIN ATTEMPTS=pin_attempts_per_day,"                               \
 	"DEFAULT ROUTE=default_route,DEFAULT LRN=default_lrn,PENDING LIMIT=pending_limit,"         \
-	"LINE TYPE=line_type,MCC=mcc,MNC=mnc,OUTSIDE PORTS=outside_ports"
+	"LINE TYPE=line_type,MCC=mcc,MNC=mnc,OUTSIDE PORTS=outside_ports,AGING (days)=aging_days"
 
 /* --- pools */
 

@@ -110,6 +110,43 @@ TEST(release__pools_say_how_long__innermost_counts, FIXTURE)
 	assert_int_equal(fixture->out.n_warnings > 0 || fixture->out.rcode == REFUSED, 1);
 }
 
+static void
+set_period(struct fixture *fixture, const char *name, const char *text)
+{
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, name, text);
+	fixture_done(fixture);
+}
+
+TEST(release__carrier_and_pool_have_periods__longer_one_counts, FIXTURE)
+{
+	set_period(fixture, "1510._ocn", "aging=90");
+	set_period(fixture, "5678._ocn", "aging=10");
+	release(fixture, "3.2.1");
+	assert_true(fixture_has_txt(fixture, "3.2.1", "aging-until=1970-04-01"));
+	release(fixture, "4.2.1"); /* its pool has the default */
+	assert_true(fixture_has_txt(fixture, "4.2.1", "aging-until=1970-02-15"));
+	set_period(fixture, "12._pool", "aging=0");
+	release(fixture, "1.6.2.1");
+	assert_true(fixture_has_txt(fixture, "1.6.2.1", "aging-until=1970-01-11"));
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "5678._ocn", "aging=0");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+}
+
+TEST(release__outside_all_pools__carriers_period_replaces_the_default, FIXTURE)
+{
+	set_period(fixture, "1510._ocn", "aging=10");
+	fixture_add_txt(fixture, "1.1.3", "ocn=1510");
+	fixture_add_txt(fixture, "2.1.3", "ocn=1510");
+	fixture_done(fixture);
+	release(fixture, "1.1.3");
+	assert_true(fixture_has_txt(fixture, "1.1.3", "aging-until=1970-01-11"));
+	fixture->fake.view.version = VERSION_FIRST;
+	release(fixture, "2.1.3");
+	assert_true(fixture_has_txt(fixture, "2.1.3", "aging-until=1970-02-15"));
+}
+
 /* All is as it was. Refused for others, and for a number that is not aging. */
 TEST(reinstate__by_the_last_holder__as_it_was, FIXTURE)
 {
