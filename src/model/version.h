@@ -2,7 +2,7 @@
  * The cluster version covers everything that the cluster's servers (registrars) must read or
  * compute alike: network frames, changesets, events, private records, the durable files, and the
  * zone that is served for a given state. Installing a release does not change the version.
- * `e164ctl upgrade --finalize` raises it by one, in a changeset that contains nothing else.
+ * `e164ctl upgrade --finalize` raises it by one, in a changeset that has no other request.
  * doc/internals/versions.md says when a change needs a new one.
  *
  * The version is stored as a record at _version._registry, whose data is one byte. Changesets,

@@ -26,6 +26,11 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 		queue_append(out, own);
 	enum status status =
 	    order_timer_scan(&engine->order_timer, machine->store, now_ms, clock->is_trusted);
+	if (status != OK)
+		return status;
+	status = entry_sweep_next(&engine->entry_sweep, machine, now_ms, clock->is_trusted, &own);
+	if (own != NULL)
+		queue_append(out, own);
 	if (status != OK || !clock->is_trusted)
 		return status;
 	status = aging_expiry_next(&engine->aging_expiry, machine, &own);

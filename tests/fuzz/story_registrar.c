@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "fuzz/fuzz.h"
 #include "model/aging.h"
+#include "model/entry_timer.h"
 #include "model/port_order.h"
 #include "model/private_type.h"
 #include "model/secrets.h"
@@ -45,6 +46,12 @@ write_timer(struct story *story, struct blob owner)
 		const char *value = story_text(story, "aging-until=%.*s", DATE_LEN, date.data);
 		fixture_delete(fixture, "@", TYPE_TXT, fixture_txt(fixture, value));
 		fixture->changes[0].owner = arena_copy_blob(&fixture->arena, owner_blob(&subject));
+		return true;
+	}
+	/* The rules ignore a timer that is not due. */
+	if (owner_is_at_or_below(owner, entry_timer_subtree)) {
+		fixture_delete_type(fixture, "@", TYPE_TXT);
+		fixture->changes[0].owner = arena_copy_blob(&fixture->arena, owner);
 		return true;
 	}
 	if (!order_timer_read(&due_ms, &id, owner) || due_ms > fixture->now_ms)

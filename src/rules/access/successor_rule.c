@@ -1,6 +1,7 @@
 /* Refuses to give a number to a new subscriber with the last one's secrets (successor_rule.h). */
 #include "rules/access/successor_rule.h"
 
+#include "base/quick_hash.h"
 #include "dns/rdata.h"
 #include "model/backup_route.h"
 #include "model/label.h"
@@ -95,29 +96,17 @@ refuse(struct validation *validation, const struct write_set_name *whois,
 	return status;
 }
 
+/* Refuse if a number's new subscriber would get anything of the last one's. */
 static enum status
-check_whois(struct validation *validation, struct write_set_name *whois)
+check_inherited(
+    struct validation *validation, struct write_set_name *whois, struct write_set_name *number)
 {
-	struct write_set *write_set = &validation->write_set;
-	struct write_set_name *number;
 	struct write_set_name *pin;
-	struct blob old_name;
-	struct blob new_name;
 	struct owner owner;
 	bool has_extension;
 
-	if (!attribute_before(whois, ATTRIBUTE_ASSIGNEE, &old_name) ||
-	    !attribute_now(whois, ATTRIBUTE_ASSIGNEE, &new_name) || blob_equal(old_name, new_name))
-		return OK;
-	enum status status = write_set_get(&number, write_set, whois_subject(whois->owner));
-	/* A port has its own rules for the data that follow the number. */
-	if (status != OK || whois->port.dropped_old_values || number->losing.len > 0 ||
-	    number->ported_with != NULL)
-		return status;
-	if (!is_rerouted(number) && subscriber_names_match(old_name, new_name))
-		return OK;
 	pin_owner(&owner, number->owner);
-	status = write_set_get(&pin, write_set, owner_blob(&owner));
+	enum status status = write_set_get(&pin, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	const char *what = find_inherited(validation, pin);
@@ -132,11 +121,122 @@ check_whois(struct validation *validation, struct write_set_name *whois)
 					       status;
 }
 
-enum status
-successor_rule_check(struct validation *validation)
+/* --- a PIN that outlives its subscriber's name */
+
+enum { MARK_LEN = 3 }; /* a TXT string of two bytes */
+
+static struct owner
+mark_owner(struct blob number)
 {
-	if (validation->forces || validation->undo != NULL || validation->order != NULL ||
+	return owner_join(blob_of_text("\11_registry\10_unnamed"), number);
+}
+
+/* Return the rdata of the mark for a name. Its 16 bits recognize the same name when that returns,
+ * and are too few to identify a person. */
+static struct blob
+mark_of(struct arena *arena, struct blob assignee)
+{
+	const uint64_t hash = fnv_add(FNV_START, assignee);
+	const uint8_t rdata[MARK_LEN] = { MARK_LEN - 1, (uint8_t)(hash >> 24),
+		(uint8_t)(hash >> 16) };
+
+	return arena_copy_blob(arena, (struct blob){ rdata, MARK_LEN });
+}
+
+/* Mark a number that loses its subscriber's name, if it keeps a PIN. */
+static enum status
+mark_pin(struct validation *validation, const struct write_set_name *number, struct blob assignee)
+{
+	struct write_set *write_set = &validation->write_set;
+	struct write_set_name *name;
+	struct owner owner;
+
+	pin_owner(&owner, number->owner);
+	enum status status = write_set_lookup(&name, write_set, owner_blob(&owner));
+	if (status != OK || name == NULL)
+		return status;
+	const struct write_set_rrset *pin = write_set_find(write_set, name, TYPE_PIN_RECORD);
+	if (pin == NULL || pin->records->is_added)
+		return OK;
+	owner = mark_owner(number->owner);
+	status = write_set_get(&name, write_set, owner_blob(&owner));
+	if (status != OK)
+		return status;
+	write_set_clear(write_set, name);
+	return record_carry(write_set, name, TYPE_TXT, mark_of(validation->arena, assignee));
+}
+
+/* Find out whether a number without a name had the PIN of somebody with another name than this. */
+static enum status
+had_other_name(bool *out, struct validation *validation, const struct write_set_name *number,
+    struct blob assignee)
+{
+	const struct owner owner = mark_owner(number->owner);
+	struct write_set_name *mark;
+	struct blob rdata;
+
+	*out = false;
+	if (!attribute_before(number, ATTRIBUTE_OCN, &rdata))
+		return OK; /* a new assignment has no PIN to inherit, so spare the look-up */
+	const enum status status =
+	    write_set_lookup(&mark, &validation->write_set, owner_blob(&owner));
+	if (status == OK && mark != NULL && rrset_only(mark->before.rrsets, TYPE_TXT, &rdata) == OK)
+		*out = !blob_equal(rdata, mark_of(validation->arena, assignee));
+	return status;
+}
+
+enum status
+successor_rule_forget(struct validation *validation, const struct write_set_name *pin)
+{
+	struct write_set_name *mark;
+	struct blob number;
+
+	if (pin->before.rrsets.len == 0 || !pin_number(&number, pin->owner))
+		return OK;
+	const struct owner owner = mark_owner(number);
+	const enum status status =
+	    write_set_lookup(&mark, &validation->write_set, owner_blob(&owner));
+	if (status == OK && mark != NULL)
+		write_set_clear(&validation->write_set, mark);
+	return status;
+}
+
+/* --- a request */
+
+static enum status
+apply_at(struct validation *validation, struct write_set_name *whois)
+{
+	struct blob old_name = { .len = 0 };
+	struct blob new_name = { .len = 0 };
+	struct write_set_name *number;
+	bool is_other = false;
+
+	(void)attribute_before(whois, ATTRIBUTE_ASSIGNEE, &old_name);
+	(void)attribute_now(whois, ATTRIBUTE_ASSIGNEE, &new_name);
+	if (blob_equal(old_name, new_name) || (validation->forces && new_name.len > 0))
+		return OK;
+	enum status status =
+	    write_set_get(&number, &validation->write_set, whois_subject(whois->owner));
+	/* A port has its own rules for the data that follow the number. */
+	if (status != OK || whois->port.dropped_old_values || number->losing.len > 0 ||
+	    number->ported_with != NULL)
+		return status;
+	if (old_name.len > 0 && new_name.len > 0)
+		is_other = is_rerouted(number) || !subscriber_names_match(old_name, new_name);
+	else if (validation->env->view->version < VERSION_STOCK)
+		return OK;
+	else if (new_name.len == 0)
+		return mark_pin(validation, number, old_name);
+	else
+		status = had_other_name(&is_other, validation, number, new_name);
+	return status == OK && is_other ? check_inherited(validation, whois, number) : status;
+}
+
+enum status
+successor_rule_apply(struct validation *validation)
+{
+	if (validation->undo != NULL || validation->order != NULL ||
 	    validation->import == IMPORT_SYNC)
 		return OK;
-	return validation_each_of_kinds(validation, 1 << NAME_WHOIS_NUMBER, check_whois);
+	return validation_each_of_kinds(validation, 1 << NAME_WHOIS_NUMBER, apply_at);
 }

@@ -8,6 +8,11 @@
  * backup routes, the number's own labels, its suspension and its extensions. The rule does not
  * erase those itself, because a wrong guess would void a real PIN.
  *
+ * Removing the name ends nothing, because a disconnected subscriber needs the PIN to leave. From
+ * cluster version 2, it leaves a mark for as long as that PIN lasts: a TXT record at
+ * N._unnamed._registry, with two bytes of the name's hash. Any other name that follows is then
+ * somebody else's.
+ *
  * The sender can say with _force that the subscriber is the same. Port orders, syncs and undos are
  * exempt. The engine thread calls this.
  */
@@ -18,6 +23,12 @@
 
 /* Refuse a new subscriber who would inherit from the last one. Call this after pin_rule_settle,
  * which voids port codes. @return see validation.h. */
-MUST_CHECK enum status successor_rule_check(struct validation *validation);
+MUST_CHECK enum status successor_rule_apply(struct validation *validation);
+
+/* Remove the mark of a PIN that is replaced or becomes void.
+ * @param pin the private name that stores it.
+ * @return see validation.h. */
+MUST_CHECK enum status successor_rule_forget(
+    struct validation *validation, const struct write_set_name *pin);
 
 #endif

@@ -1,5 +1,8 @@
 """Entries end with their block's aging and with their carrier, however many there are."""
 
+import datetime
+import json
+import time
 import unittest
 
 from fixtures import api, fixture, hosts, update_fixture
@@ -103,6 +106,35 @@ class Expiry(unittest.TestCase):
         self.ctl("carrier remove 1510")
         self.assertEqual(self.prefixes(), ["+1202*"])
         self.assertEqual(self.route("+12025550100"), "sip:new@5678.test")
+
+    @fixture.slow
+    def test_the_entries_of_a_lost_block_end_after_90_days_by_a_trusted_clock(self):
+        """They are too many for one request, and only the entry of a number that stayed is left."""
+        self.add_many()
+        self.ctl("set +120155501* route=sip:stays@pbx.test")
+        self.ctl("set +120155502* route=sip:left@pbx.test")
+        self.ctl("set +12015550100 cnam=CUSTOMER")
+        self.ctl("transfer +1201555* +1202* --from 1510 --to 5678 --force")
+        self.registrar.stop()
+        self.clock.set(91 * DAY)
+        self.registrar.launch(env=self.clock.env)
+        self.ctl("wait")
+        time.sleep(3)  # the leader looks for timers once a second
+        self.assertEqual(len(self.prefixes()), MANY + 2)
+        self.ctl("clock accept")
+        fixture.until("they are gone", lambda: self.prefixes() == ["+120155501*"])
+        self.ctl("transfer +1201555* --from 5678 --to 1510")
+        self.assertEqual(self.route("+12015550100"), "sip:stays@pbx.test")
+        self.assertEqual(self.route("+12015550200"), "sip:default@1510.test")
+
+    def test_a_carriers_own_aging_period_needs_no_pool(self):
+        self.ctl("carrier set 1510 aging_days=10")
+        self.assertEqual(json.loads(self.ctl("carrier show 1510 --json").stdout)["aging_days"], 10)
+        self.ctl("allocate +442079460001 --ocn 1510")
+        self.ctl("release +442079460001")
+        until = datetime.date.fromisoformat(self.registrar.show("+442079460001")["aging_until"])
+        today = datetime.datetime.now(datetime.timezone.utc).date()
+        self.assertIn((until - today).days, (9, 10))  # midnight may have passed
 
     def test_a_carrier_that_is_in_use_keeps_its_table(self):
         self.ctl("set +1202* route=sip:old@1510.test")

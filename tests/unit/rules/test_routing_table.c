@@ -157,7 +157,7 @@ TEST(transfer__assignment__stays_on_its_entry, FIXTURE)
 	assert_string_equal(served(fixture, "120002"), "A A01");
 	assert_string_equal(served(fixture, "120003"), "C ");
 	assert_string_equal(served(fixture, "120004"), "B ");
-	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_int_equal(fixture->out.transaction.n_changes, 2); /* the block, and a timer */
 	assert_true(fixture_has(fixture, entry(fixture, "A", "12"), TYPE_NAPTR, sms));
 	assert_true(fixture_has_pin(fixture, name(fixture, "120002")));
 	assert_true(state_of(fixture, "120001").is_ported);

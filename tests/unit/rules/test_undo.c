@@ -657,7 +657,7 @@ TEST(undo__transfer_before_a_new_entry__both_tables_stay, FIXTURE)
 	const size_t slot = force(fixture, "*.9.2.1", "ocn=5678");
 	set(fixture, "*.9.2.1", "lrn=+1260");
 	set(fixture, "_undo", fixture_action(fixture, slot));
-	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_int_equal(fixture->out.transaction.n_changes, 2); /* the block, and a timer */
 	assert_true(fixture_has_txt(fixture, "1510._route.2.9.2.1", "lrn=+1291"));
 	assert_true(fixture_has_txt(fixture, "5678._route.9.2.1", "lrn=+1260"));
 }
