@@ -132,9 +132,9 @@ class Client:
     """A new registrar with the carriers of the stories. It gets each step
     through the API or by UPDATE, unless only the other can express it."""
 
-    def __init__(self, prefers_update, area=None):
+    def __init__(self, prefers_update, area=None, registrar=None):
         self.area, self.prefers_update = area, prefers_update
-        self.registrar = fixture.Registrar(extra="threads: 1\n")
+        self.registrar = registrar or fixture.Registrar(extra="threads: 1\n")
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start().hurry_hasher()
         self.keys = {AUTHORITY: update_fixture.authority(self.registrar), SUBSCRIBER: None}
