@@ -159,6 +159,8 @@ export function refuse(form, name, text = '', offer) {
 		? '#' + input.getAttribute('aria-describedby').split(' ').pop()
 		: '.form-error';
 	$(place, form).replaceChildren(...(offer ? [text, ' ', offer] : [text].filter(Boolean)));
+	// The form's buttons may float above the text.
+	if (!input && text) $(place, form).scrollIntoView({ block: 'nearest' });
 	if (!input) return;
 	input.setAttribute('aria-invalid', !!text);
 	if (!text) return;
