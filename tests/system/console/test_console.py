@@ -633,7 +633,7 @@ class Screens(ConsoleTest):
         page.sees("2 of 10", "History")
         page.keys("j")
         page.sees("3 of 10", "History")
-        page.keys(*["Tab"] * 11)
+        page.keys(*["Tab"] * 13)
         page.has_focus("[name=cnam]")
         page.keys(*"KEYS")
         page.until("the button is on", "!!document.querySelector('.main:enabled')")
