@@ -310,6 +310,18 @@ class Story(Play):
         elif now != one.new and now != one.old:
             same(self.do(*request)["refused"], 1, f"the names that the undo of {one} leaves")
 
+    def undo_suspension(self):
+        """The undo must also reach an extension that has got its route meanwhile."""
+        for number in self.some("assigned"):
+            ocn, old = self.stock.holder(number), self.stock.shown(number).get("suspended")
+            changes = {"suspended": None if old else "sip:barred@media.example"}
+            said = self.do(ocn, "PATCH", f"/v1/numbers/+{number}", changes)
+            self.write(number, ocn, changes)
+            self.change(number + self.pick(EXTENSIONS), ocn, self.changes("route"))
+            self.check()
+            self.do(ocn, "POST", "/v1/undo", {"action_id": said["action_id"]})
+            self.write(number, ocn, {"suspended": old})
+
     def steal(self):
         ocn, name = self.stock.holder(self.pick(NUMBERS)), f"stolen{next(self.serial)}"
         made = self.registrar.ctl("key", "add", name, "--role", "carrier", "--ocn", ocn)
@@ -603,7 +615,7 @@ class Story(Play):
         is_done, said = self.attempt(AUTHORITY, "POST", path, csv_text(rows, columns))
         kept = [line["number"] for line in said if line.get("code") == "kept"]
         same((is_done, kept), (not reserved, reserved), f"the result of the sheet {said}")
-        self.perhaps_undo(before != stock and said[-1]["action_id"], before)
+        self.perhaps_undo(said[-1]["changed"] and said[-1]["action_id"], before)
 
     def sync(self):
         """A new list names a number's holder or another carrier, perhaps by mistake."""
@@ -697,8 +709,9 @@ EPISODES = {
     Story.reserve: 5,
     Story.assign: 2,
     Story.release: 5,
-    Story.reinstate: 3,
+    Story.reinstate: 5,
     Story.undo_edit: 6,
+    Story.undo_suspension: 3,
     Story.steal: 2,
     Story.port_by_pin: 0.5,
     Story.port_by_order: 3,
