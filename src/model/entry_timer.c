@@ -6,8 +6,6 @@
 #include "model/attribute.h"
 #include "model/rrset.h"
 
-#include <stdio.h>
-
 const struct blob entry_timer_subtree = { (const uint8_t *)"\11_registry\5_lost", 16 };
 
 struct owner
@@ -26,12 +24,14 @@ struct blob
 entry_timer_write(struct arena *arena, uint64_t now_ms, bool is_watching)
 {
 	enum { CAP = 1 + sizeof "expire=" + DATE_LEN };
-	char *rdata = arena_alloc(arena, CAP);
+	const struct blob word = blob_of_text(is_watching ? "watch=" : "expire=");
+	struct writer w = writer_make(arena_alloc(arena, CAP), CAP);
 	char date[DATE_TEXT];
 
-	rdata[0] = (char)snprintf(rdata + 1, CAP - 1, "%s=%s", is_watching ? "watch" : "expire",
-	    date_format(date, now_ms + ENTRY_TIMER_DAYS * DAY_MS));
-	return (struct blob){ (const uint8_t *)rdata, 1 + (size_t)rdata[0] };
+	write_u8(&w, (uint8_t)(word.len + DATE_LEN));
+	write_bytes(&w, word.data, word.len);
+	write_bytes(&w, date_format(date, now_ms + ENTRY_TIMER_DAYS * DAY_MS), DATE_LEN);
+	return (struct blob){ w.start, writer_len(&w) };
 }
 
 static bool
