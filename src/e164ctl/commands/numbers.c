@@ -648,6 +648,24 @@ run_release(const struct tool *tool)
 	return job_finish(&job, code);
 }
 
+/* Copy each --host OLD=NEW into the member `hosts`. */
+static int
+copy_hosts(struct job *job)
+{
+	const char *word;
+
+	for (size_t i = 0; (word = tool_value_at(job->tool, "host", i)) != NULL; i++) {
+		const size_t len = strcspn(word, "=");
+		json_object_update_missing_new(job->body, json_pack("{s{}}", "hosts"));
+		if (word[len] == '\0' ||
+		    json_object_setn_new(json_object_get(job->body, "hosts"), word, len,
+			json_string(word + len + 1)) != 0)
+			return tool_usage(job->tool,
+			    "--host: expected OLD=NEW, such as sbc2.example=sbc3.example");
+	}
+	return EXIT_DONE;
+}
+
 int
 run_reinstate(const struct tool *tool)
 {
@@ -657,7 +675,8 @@ run_reinstate(const struct tool *tool)
 		.done = "reinstated",
 		.selection = { .status = "aging", .verb = "Reinstate" } };
 
-	return job_finish(&job, begin_status_job(&job));
+	const int code = begin_status_job(&job);
+	return job_finish(&job, code == EXIT_DONE ? copy_hosts(&job) : code);
 }
 
 /* --- transfer, port-code, port */
