@@ -1,11 +1,13 @@
 /* Picks the numbers out of a table (list.h). */
 #include "csv/list.h"
 
+#include "base/text.h"
 #include "csv/cell.h"
 #include "csv/clean.h"
 #include "csv/heading.h"
 #include "model/pin.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* People end a range with only the last digits, as in "089 444400, 29". */
@@ -39,6 +41,71 @@ note_columns(struct list_reader *reader)
 		reader->number = 0;
 }
 
+static size_t
+count_digits(struct blob text)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < text.len; i++)
+		n += ascii_is_digit(text.data[i]);
+	return n;
+}
+
+static bool
+is_letter(uint8_t c)
+{
+	return c >= 0x80 || isalpha(c);
+}
+
+/* Whether a line can be a title, because no cell is a number, and the first one cannot be a
+ * mistyped number or a URI either. */
+static bool
+could_be_title(struct fields_record *line)
+{
+	for (size_t i = 0; i < line->n; i++) {
+		clean_digits(line, &line->fields[i]);
+		if (heading_is_number(line->fields[i].text))
+			return false;
+	}
+	const struct blob first = line->fields[0].text;
+	if (first.len == 0 || first.data[0] == '#')
+		return true;
+	const uint8_t *colon = memchr(first.data, ':', first.len);
+	return is_letter(first.data[0]) &&
+	    (colon == NULL || colon == first.data + first.len - 1 || colon[1] == ' ');
+}
+
+/* Skip the titles of a table that has no heading `number`. Lines count as titles only if headings
+ * follow them. These are the last line above the numbers, and their first cell has no digits. */
+static void
+skip_titles(struct table *table)
+{
+	struct fields_record *line = &table->line;
+	struct source next = source_preview(table->source);
+	struct source headings = next;
+	bool has_headings = false;
+	struct row_error unused;
+
+	for (size_t n = 0; n <= HEADING_LINES_MAX;) {
+		const struct source start = next;
+		if (table_split(line, &next, FIELDS_ANY, &unused) != OK)
+			return;
+		if (table_count_filled(line) == 0)
+			continue;
+		n++;
+		if (!could_be_title(line)) {
+			if (has_headings)
+				source_advance(table->source, &headings);
+			return;
+		}
+		const struct blob first = line->fields[0].text;
+		if (first.len == 0 || first.data[0] != '#') {
+			headings = start;
+			has_headings = count_digits(first) == 0;
+		}
+	}
+}
+
 enum status
 list_open(struct list_reader *out, const char *path, struct table_options options,
     struct row_error *error)
@@ -57,8 +124,10 @@ list_open(struct list_reader *out, const char *path, struct table_options option
 	if (status != OK)
 		return ERR_IO;
 	out->is_at_start = !heading.is_found || heading.number_at.line != 0;
-	if (out->is_at_start)
+	if (out->is_at_start) {
+		skip_titles(&out->table);
 		return OK;
+	}
 	heading_use(&out->table, &heading);
 	if (table_read(&out->table, error) != OK)
 		return ERR_IO;
@@ -145,11 +214,34 @@ read_cells(struct list_line *out, struct list_reader *reader)
 	}
 }
 
+/* Whether a line only sums up the others: its first text is a word such as "Total", and it has
+ * nothing else in the place of a number. */
+static bool
+is_total(const struct list_reader *reader)
+{
+	static const char *const words[] = { "total", "totals", "subtotal", "grand total", "sum",
+		"totaal", "subtotaal", "totale", "summe", "gesamt" };
+	const struct fields_record *line = &reader->table.line;
+	size_t at = 0;
+
+	while (at + 1 < line->n && line->fields[at].text.len == 0)
+		at++;
+	const struct blob label = line->fields[at].text;
+	if (label.len == 0 || !is_letter(label.data[0]) ||
+	    (at != reader->number && reader->number < line->n &&
+		line->fields[reader->number].text.len > 0))
+		return false;
+	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+		if (heading_equals(label, blob_of_text(words[i])))
+			return true;
+	}
+	return false;
+}
+
 enum status
 list_read(struct list_line *out, struct list_reader *reader, struct row_error *error)
 {
 	const struct fields_record *line = &reader->table.line;
-	char unused[SHORT_END_MAX + 1];
 
 	for (;;) {
 		const enum status status = table_read(&reader->table, error);
@@ -162,9 +254,9 @@ list_read(struct list_line *out, struct list_reader *reader, struct row_error *e
 		if (status != OK)
 			return status;
 		const bool is_heading =
-		    reader->is_at_start && last_digits(unused, cell_at(reader, 0), 0) == 0;
+		    reader->is_at_start && count_digits(cell_at(reader, 0)) == 0;
 		reader->is_at_start = false;
-		if (is_heading)
+		if (is_heading || is_total(reader))
 			continue;
 		read_cells(out, reader);
 		return OK;

@@ -1,7 +1,8 @@
 /*
  * Reads a list of numbers, as the option --list of e164ctl takes it. A list is a table (table.h).
  * Its numbers are in the column `number`. Without that heading they are in the first column, whose
- * first cell is a heading if it has no digits. A line that begins with # is a comment.
+ * first cell is a heading if it has no digits. A line that begins with # is a comment. Titles above
+ * the headings are skipped, and so is a line that has only a word such as "Total" for a number.
  */
 #ifndef CSV_LIST_H
 #define CSV_LIST_H

@@ -95,6 +95,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/output/progress.h \
 	src/e164ctl/output/secret_output.c \
 	src/e164ctl/output/secret_output.h \
+	src/e164ctl/output/selection_summary.c \
+	src/e164ctl/output/selection_summary.h \
 	src/e164ctl/output/table.c \
 	src/e164ctl/output/table.h \
 	src/e164ctl/output/terminal.c \

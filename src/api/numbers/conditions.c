@@ -2,13 +2,27 @@
 #include "api/numbers/conditions.h"
 
 #include "api/numbers/number_lookup.h"
+#include "base/text.h"
 #include "csv/values.h"
 #include "dns/rdata.h"
 #include "model/label.h"
 
 #include <string.h>
 
+#define ONLY_EQUALITY "only equality exists"
+
 /* --- parsing */
+
+/* Whether a name has a part of an operator such as != or <. */
+static bool
+has_operator(struct blob name)
+{
+	for (size_t i = 0; i < name.len; i++) {
+		if (ascii_is_one_of(name.data[i], "!<>~"))
+			return true;
+	}
+	return false;
+}
 
 bool
 condition_make(struct condition *out, struct arena *arena, struct blob name)
@@ -51,11 +65,18 @@ add(struct conditions *conditions, struct arena *arena, struct blob name, const 
 		reason_set(reason, "expected at most %d conditions", CONDITIONS_MAX);
 		return false;
 	}
+	if (has_operator(name)) {
+		reason_set(reason, ONLY_EQUALITY ": give a value's name without an operator");
+		return false;
+	}
 	if (!condition_make(&condition, arena, name)) {
 		const char *meant = value_name_of(condition.name);
 		if (meant != condition.name && strcmp(meant, condition.name) != 0)
 			reason_set(
 			    reason, "there is no value '%.60s': write %s", condition.name, meant);
+		else if (strcmp(condition.name, "status") == 0)
+			reason_set(reason,
+			    "a status is no value: in a list or report, use the parameter status");
 		else
 			reason_set(reason,
 			    "'%.60s' is not the name of a value that is text; expected one such as "
@@ -81,6 +102,10 @@ conditions_read_parameter(struct conditions *out, struct http_call *call)
 	out->n = 0;
 	while ((text = http_parameter_at(call, "where", out->n)) != NULL) {
 		const struct blob name = { (const uint8_t *)text, strcspn(text, "=") };
+		if (has_operator(name) || text_begins_with(text + name.len, "=="))
+			return http_refuse_parameter(call, "where",
+			    ONLY_EQUALITY
+			    ": write NAME=VALUE, or NAME= for a value that is not set");
 		if (text[name.len] != '=')
 			return http_refuse_parameter(call, "where",
 			    "expected NAME=VALUE, such as my-account=C12, or NAME= for a value "

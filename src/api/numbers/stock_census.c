@@ -183,6 +183,10 @@ describe_free(struct census *census, struct area *area)
 	area->verdict = FREE_SELECTED;
 	area->free = (struct stock_part){ .block = area->block->prefix,
 		.status = view.reserved_for.len > 0 ? NUMBER_RESERVED : NUMBER_ALLOCATED };
+	if (!stock_query_wants(census->query, area->free.status)) {
+		area->verdict = FREE_SKIPPED;
+		return OK;
+	}
 	for (size_t i = 0; i < census->query->n_names; i++)
 		area->free.values[i] = arena_copy_blob(&census->scan->call->arena,
 		    condition_value(&census->query->names[i], &view, &census->arena));
@@ -376,6 +380,7 @@ count_foreign(struct census *census, struct tn number, enum number_status status
 
 	part.is_ported = status == NUMBER_ASSIGNED;
 	if (!census->query->fills_blocks || tn_count(part.block) == 0 ||
+	    !stock_query_wants(census->query, status) ||
 	    !select_privately(&part, census, (struct private_facts){ .tn = number }))
 		return OK;
 	return census->query->visit(census->query->arg, &part);
@@ -422,6 +427,8 @@ pass_aging(struct census *census, const struct image_number *name)
 	if (!is_counted(name) || !is_aging(name) || name->tn.packed == census->after.packed)
 		return OK;
 	enum status status = pass_number(census, name->tn);
+	if (!stock_query_wants(census->query, NUMBER_AGING))
+		return status;
 	arena_reset(&census->arena);
 	if (status == OK)
 		status =
@@ -596,7 +603,8 @@ stock_census_run(struct number_scan *scan, const struct stock_query *query)
 	scan->arg = census;
 	enum status status = begin_sweep(census);
 	/* No assigned number has a reservation. */
-	if (status == OK && scan->status != SCAN_QUOTED) {
+	if (status == OK && scan->status != SCAN_QUOTED &&
+	    stock_query_wants(query, NUMBER_ASSIGNED)) {
 		scan->status = SCAN_ASSIGNED;
 		status = number_scan_run(scan);
 	}

@@ -26,6 +26,8 @@ struct stock_query {
 	struct condition names[STOCK_NAMES_MAX]; /* the wanted values, from condition_make */
 	size_t n_names;
 	bool lists_numbers;
+	bool has_status; /* visit only the numbers that have `status` */
+	enum number_status status;
 	/* Also visit the other numbers in the carrier's blocks: those that other carriers hold or
 	 * have released, and those that the authority has reserved. They have only the labels of
 	 * their prefixes. */
@@ -37,6 +39,13 @@ struct stock_query {
 	enum status (*visit)(void *arg, const struct stock_part *part);
 	void *arg;
 };
+
+/* Whether a query selects the numbers that have a status. */
+static inline bool
+stock_query_wants(const struct stock_query *query, enum number_status status)
+{
+	return !query->has_status || query->status == status;
+}
 
 /*
  * Visit the parts of a carrier's stock.

@@ -598,9 +598,10 @@ http_get_report(struct http_call *call)
 		stock_report_reply(call);
 		return;
 	}
-	if (http_parameter(call, "format") != NULL || http_parameter_at(call, "where", 0) != NULL) {
+	if (http_parameter(call, "format") != NULL || http_parameter(call, "status") != NULL ||
+	    http_parameter_at(call, "where", 0) != NULL) {
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "only the report utilization takes the parameters where and format");
+		    "only the report utilization takes the parameters where, status and format");
 		return;
 	}
 	if (!report_begin(&report, &by, kind->by_words))

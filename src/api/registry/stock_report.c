@@ -29,6 +29,10 @@ enum {
 	FIRST_SLOTS = 64,
 };
 
+/* The statuses that the numbers of a stock can have. */
+static const enum number_status statuses[] = { NUMBER_ASSIGNED, NUMBER_ALLOCATED, NUMBER_AGING,
+	NUMBER_RESERVED };
+
 struct row_group {
 	uint64_t hash;
 	struct blob values[STOCK_NAMES_MAX];
@@ -250,15 +254,13 @@ put_label(FILE *out, const char *name, struct blob text)
 static void
 put_samples(FILE *out, const struct stock_report *report, const struct row_group *group)
 {
-	static const enum number_status statuses[] = { NUMBER_ASSIGNED, NUMBER_ALLOCATED,
-		NUMBER_AGING, NUMBER_RESERVED };
 	char block[SUBJECT_TEXT] = "";
 
 	if (group->row.kind == UTILIZATION_BLOCK)
 		(void)subject_format(block, (struct subject){ group->row.prefix, true });
 	for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++) {
 		const uint64_t count = group->row.counts[statuses[i]];
-		if (count == UTILIZATION_UNKNOWN)
+		if (count == UTILIZATION_UNKNOWN || !stock_query_wants(&report->query, statuses[i]))
 			continue;
 		fputs("e164d_stock_numbers{", out);
 		if (report->query.fills_blocks)
@@ -368,6 +370,19 @@ read_form(struct stock_report *report)
 		"Prometheus gets no series for each number: count by block or by value");
 }
 
+/* Add the parameter `status` to the query. number_scan_init has checked it. */
+static void
+read_status(struct stock_report *report)
+{
+	const char *word = http_parameter(report->call, "status");
+
+	report->query.has_status = word != NULL;
+	for (size_t i = 0; word != NULL && i < sizeof statuses / sizeof statuses[0]; i++) {
+		if (strcmp(word, number_status_name(statuses[i])) == 0)
+			report->query.status = statuses[i];
+	}
+}
+
 /* Read the parameters `limit` and `cursor`. A cursor is the last number of a report by number, and
  * otherwise the count of the rows so far.
  * @return false if the call has been refused. */
@@ -419,6 +434,7 @@ begin_report(struct stock_report *report, const struct image_version *version)
 
 	if (!read_form(report) || !number_scan_init(&report->scan, call, version))
 		return false;
+	read_status(report);
 	if (report->scan.holder[0] == '\0' && http_count_carriers(call, report->scan.holder) > 1)
 		return http_refuse_parameter(call, "carrier",
 		    "the registry has several carriers: name the one whose numbers to count");
@@ -468,7 +484,7 @@ stock_report_is_wanted(const struct http_call *call)
 	const char *by = http_parameter(call, "by");
 
 	return http_parameter_at(call, "where", 0) != NULL ||
-	    http_parameter(call, "format") != NULL ||
+	    http_parameter(call, "status") != NULL || http_parameter(call, "format") != NULL ||
 	    (by != NULL && !http_list_has("pool block carrier", by));
 }
 

@@ -242,7 +242,10 @@ print_answer(struct job *job, const json_t *answer, int code)
 	if (job->tells_undo ||
 	    (may_take_several_calls(job) && !job->is_port && !job->prints_secrets))
 		note_action(job, rest_text(answer, "action_id"));
-	(job->print != NULL ? job->print : job_print_numbers)(job, answer);
+	if (job->summary != NULL && job->n_lines > SUMMARY_RUNS_MAX && !job->prints_secrets)
+		selection_summary_add(job->summary, answer);
+	else
+		(job->print != NULL ? job->print : job_print_numbers)(job, answer);
 	print_warnings(job, json_object_get(answer, "warnings"));
 }
 
@@ -725,11 +728,23 @@ is_about_one_number(const struct rest_call *call)
 	    json_object_get(call->answer, "number") != NULL;
 }
 
+/* Whether a refusal takes the command's `assignee` for a new subscriber, which force overrides. */
+static bool
+refuses_new_name(const struct job *job, const json_t *problem)
+{
+	return json_is_string(json_object_get(job->body, "assignee")) &&
+	    strcmp(job->method, "PATCH") == 0 &&
+	    strcmp(rest_text(problem, "code"), "in-use") == 0 &&
+	    strcmp(rest_text(json_object_get(problem, "advice"), "parameter"), "force") == 0;
+}
+
 /* Print and count the result of a call for selected numbers. */
 static void
 report_selected(struct job *job, json_t *texts, const struct rest_call *call, int code)
 {
-	print_error(job, call, code);
+	if (!is_about_one_number(call) || !selection_summary_fold(job->summary, call->answer))
+		print_error(job, call, code);
+	job->may_be_renaming |= refuses_new_name(job, call->answer);
 	if (call->answer != NULL)
 		print_answer(job, call->answer, code);
 	(void)fflush(stdout);
@@ -773,7 +788,9 @@ static int
 call_selection(struct job *job)
 {
 	struct line_batch *batch = xcalloc(1, sizeof *batch);
+	struct selection_summary summary = { .n_refusals = 0 };
 
+	job->summary = &summary;
 	batch->cap = job->prints_secrets ? UPDATE_PINS_MAX : 0;
 	job->is_split = true;
 	interrupt_defer();
@@ -789,7 +806,15 @@ call_selection(struct job *job)
 	}
 	call_selected(job, batch);
 	free(batch);
-	return report_lines(job);
+	progress_clear(&job->progress);
+	selection_summary_print(&summary, job->done, job->is_dry_run);
+	job->summary = NULL;
+	const int code = report_lines(job);
+	if (job->may_be_renaming)
+		fputs("e164ctl: if you only rename the subscriber, release nothing, and repeat the "
+		      "command with --force\n",
+		    stderr);
+	return code;
 }
 
 /* --- the job */

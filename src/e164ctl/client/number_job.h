@@ -17,6 +17,7 @@
 #include "e164ctl/client/rest.h"
 #include "e164ctl/client/selection.h"
 #include "e164ctl/input/number_list.h"
+#include "e164ctl/output/selection_summary.h"
 #include "e164ctl/text_spool.h"
 #include "model/action.h"
 
@@ -67,7 +68,10 @@ struct job {
 	size_t n_tried;      /* lines that have a result */
 	size_t n_failed;
 	size_t n_refused_in_row; /* numbers of a selection, since the last accepted call */
-	int failure;             /* the exit code of the last line that failed */
+	struct selection_summary
+	    *summary;         /* NULL unless the numbers of a selection are being sent */
+	bool may_be_renaming; /* a selected number was refused a new subscriber without force */
+	int failure;          /* the exit code of the last line that failed */
 	uint64_t n_numbers;
 	uint64_t n_sent; /* numbers that have a result */
 	struct progress progress;

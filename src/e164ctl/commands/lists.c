@@ -406,7 +406,8 @@ report_stock(const struct tool *tool)
 
 	if (tool_flag(tool, "since") || tool_flag(tool, "until"))
 		return tool_usage(tool,
-		    "a report by value counts the numbers as they are now: leave out --since and "
+		    "a report by value or status counts the numbers as they are now: leave out "
+		    "--since and "
 		    "--until");
 	if (tool_flag(tool, "compare") &&
 	    (tool_flag(tool, "by") || tool_flag(tool, "json") ||
@@ -415,6 +416,7 @@ report_stock(const struct tool *tool)
 		    "--compare prints single numbers as CSV: leave out --by, --format and --json");
 	if ((call.query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
+	copy_option(tool, call.query, "status");
 	if (tool_flag(tool, "compare"))
 		return compare_with_report(tool, call.query);
 	if (!read_stock_names(&names, tool, call.query)) {
@@ -437,7 +439,7 @@ run_report(const struct tool *tool)
 	const char *by = tool_value(tool, "by");
 	const char *format = tool_value(tool, "format");
 
-	if (tool_flag(tool, "where") || tool_flag(tool, "compare") ||
+	if (tool_flag(tool, "where") || tool_flag(tool, "status") || tool_flag(tool, "compare") ||
 	    (format != NULL && strcmp(format, "prometheus") == 0) ||
 	    (by != NULL && strcmp(by, "pool") != 0 && strcmp(by, "block") != 0 &&
 		strcmp(by, "carrier") != 0))

@@ -636,6 +636,7 @@ run_release(const struct tool *tool)
 	struct job job = { .tool = tool,
 		.method = "POST",
 		.path = "/v1/numbers/release",
+		.done = "released",
 		.print = print_release,
 		.looks_up = true,
 		/* A block that does not age cannot be reinstated. */

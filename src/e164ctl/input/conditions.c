@@ -1,6 +1,7 @@
 /* Reads the conditions of --where (conditions.h). */
 #include "e164ctl/input/conditions.h"
 
+#include "base/text.h"
 #include "csv/values.h"
 #include "e164ctl/input/value_name.h"
 
@@ -9,12 +10,21 @@
 
 /* @return the exit code. */
 static int
-read_name(const struct tool *tool, char out[VALUE_NAME_CAP], struct blob typed)
+read_name(const struct tool *tool, char out[VALUE_NAME_CAP], struct blob typed, const char *value)
 {
-	if (value_name_read(out, typed))
-		return EXIT_DONE;
+	typed = text_trim(typed);
+	if (value_name_read(out, typed)) {
+		if (value_name_is_label(out) ||
+		    (strlen(out) == typed.len &&
+			strncasecmp(out, (const char *)typed.data, typed.len) == 0))
+			return EXIT_DONE;
+		return tool_usage(tool, "--where: there is no value '%.*s': write %s",
+		    (int)typed.len, (const char *)typed.data, out);
+	}
 	if (strcasecmp(out, "ocn") == 0)
 		return tool_usage(tool, "to select a carrier's numbers, use --ocn");
+	if (strcasecmp(out, "status") == 0 && tool_option_has_value(tool, "status"))
+		return tool_usage(tool, "--where selects by values; write --status %.40s", value);
 	if (strcasecmp(out, "status") == 0)
 		return tool_usage(
 		    tool, "--where selects by values; for a status, use 'e164ctl list --status'");
@@ -31,22 +41,27 @@ add_condition(const struct tool *tool, json_t *conditions, const char *word)
 	const size_t len = strcspn(word, "=");
 	char name[VALUE_NAME_CAP];
 
+	if (strcspn(word, "!<>~") < len || text_begins_with(word + len, "=="))
+		return tool_usage(tool,
+		    "--where '%.100s': only equality exists: write NAME=VALUE, or NAME= for a "
+		    "value that is not set",
+		    word);
 	if (len == 0 || word[len] == '\0')
 		return tool_usage(tool,
 		    "--where '%.100s': expected NAME=VALUE, such as my-account=C12, or NAME= for a "
 		    "value that is not set",
 		    word);
-	if (read_name(tool, name, (struct blob){ (const uint8_t *)word, len }) != EXIT_DONE)
+	const char *text = word + len + 1;
+	/* In "NAME = VALUE", the blanks belong to the sign. */
+	if (word[len - 1] == ' ')
+		text += strspn(text, " ");
+	if (read_name(tool, name, (struct blob){ (const uint8_t *)word, len }, text) != EXIT_DONE)
 		return EXIT_USAGE;
 	if (json_object_get(conditions, name) != NULL)
 		return tool_usage(tool,
 		    "--where names %.100s twice, but all conditions must hold: run a command for "
 		    "each value",
 		    name);
-	const char *text = word + len + 1;
-	/* In "NAME = VALUE", the blanks belong to the sign. */
-	if (word[len - 1] == ' ')
-		text += strspn(text, " ");
 	if (strcmp(name, "suspended") == 0 && strcmp(text, "no") == 0)
 		text = "";
 	json_t *value = json_string(text);

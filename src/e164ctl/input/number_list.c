@@ -5,6 +5,7 @@
 #include "e164ctl/input/list_file.h"
 #include "e164ctl/output/answer.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,6 +28,14 @@ struct piece {
 	char text[PIECE_LEN + LINE_LEN_MAX];
 };
 
+/* Whether a text begins with a word, unlike a number or a URI. */
+static bool
+begins_with_word(const char *text)
+{
+	return (isalpha((uint8_t)text[0]) || (uint8_t)text[0] >= 0x80) &&
+	    strstr(text, ":+") == NULL;
+}
+
 /* Check one parsed number, block or range. @return false after printing an error. */
 static bool
 check_item(const struct piece *piece, const json_t *item)
@@ -47,8 +56,13 @@ check_item(const struct piece *piece, const json_t *item)
 		snprintf(
 		    place, sizeof place, "%.150s:%" PRIu64 ": ", piece->path, piece->lines[at]);
 	char *error = rest_explain(piece->tool, item, "error");
-	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"),
-	    is_refused ? error : "only a port code may follow it on its line");
+	const char *text = rest_text(item, "text");
+	const bool is_prose = is_refused && piece->path != NULL && begins_with_word(text);
+	reason_set(&line, "%s'%.80s': %s%s", place, text,
+	    is_refused ? error : "only a port code may follow it on its line",
+	    is_prose ? "; if the line is a title or a total, delete it; if the numbers are in "
+		       "another column, give that the heading 'number'" :
+		       "");
 	free(error);
 	answer_print_line(stderr, "e164ctl:", line.text);
 	return false;

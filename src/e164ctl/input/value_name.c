@@ -6,6 +6,7 @@
 #include "csv/values.h"
 #include "model/label.h"
 
+#include <ctype.h>
 #include <string.h>
 
 bool
@@ -14,6 +15,18 @@ value_name_is_label(const char *name)
 	const struct value_type *type = value_type_find(name);
 
 	return type != NULL && value_is_label(type);
+}
+
+/* Whether a name has only words, and the signs that join them. A heading's other punctuation is
+ * ignored, but here it may belong to an operator such as != or +=. */
+static bool
+is_only_words(const char *name)
+{
+	for (const char *c = name; *c != '\0'; c++) {
+		if (!isalnum((uint8_t)*c) && (strchr(" -_", *c) == NULL || c[1] == '\0'))
+			return false;
+	}
+	return true;
 }
 
 bool
@@ -27,6 +40,10 @@ value_name_read(char out[VALUE_NAME_CAP], struct blob typed)
 		return false;
 	if (value_respell_label(out))
 		return label_name_is_valid(blob_of_text(out));
+	if (text_begins_with(out, "x-"))
+		return strchr("!<>~+", out[typed.len - 1]) == NULL;
+	if (!is_only_words(out))
+		return false;
 	for (size_t i = 0; i < sizeof reservation / sizeof reservation[0]; i++) {
 		if (heading_equals(typed, blob_of_text(reservation[i]))) {
 			(void)snprintf(out, VALUE_NAME_CAP, "%s", reservation[i]);

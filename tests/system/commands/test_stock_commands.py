@@ -8,6 +8,7 @@ import json
 import pathlib
 import re
 import unittest
+import urllib.parse
 
 from fixtures import api, fixture
 from fixtures.terminal import Terminal
@@ -163,11 +164,47 @@ class Selection(Provider):
     def test_many_parts_are_one_action(self):
         self.by("allocate", "+31207900000..+31207901099", self.account)
         done = self.by("set", *self.where, "note=new", *ANY)
-        self.assertEqual(len(done.stdout.splitlines()), 2)
+        self.assertEqual(done.stdout, "+31207900000..+31207901099 are changed\n")
         [action] = re.findall(r"(?m)^to undo it: .* undo (\w+)$", done.stderr)
         self.assertEqual(len(rows(self.by("export", "--where", "note=new"))), 1100)
         self.by("undo", action)
         self.assertEqual(rows(self.by("export", "--where", "note=new")), [])
+
+    def test_scattered_numbers_are_summarized(self):
+        self.by("allocate", *map(self.number, range(0, 60, 2)), self.account)
+        change = "set", *self.where, "note=scattered", *ANY
+        self.assertEqual(self.by(*change, "--dry-run").stdout, "30 numbers would be changed\n")
+        self.assertEqual(self.by(*change).stdout, "30 numbers are changed\n")
+        [answer] = documents(self.by(*change, "--json"))
+        self.assertEqual(len(answer["numbers"]), 30)
+        self.assertEqual(self.by("release", *self.where, *ANY).stdout, "30 numbers are released\n")
+
+    def test_equal_refusals_are_folded(self):
+        self.by("allocate", self.span(0, 5), self.account, "assignee=Acme")
+        self.registrar.ctl("set", self.number(3), "frozen=yes")
+        rename = "set", *self.where, "assignee=Zenith", *ANY
+        said = self.by(*rename, expect=1).stderr
+        self.assertEqual((said.count("[in-use]"), said.count("[locked]")), (1, 1), said)
+        self.assertIn(f"like {self.number(0)}: {self.span(1, 2)} {self.span(4, 5)}\n", said)
+        self.assertRegex(said, "rename the subscriber.* --force\n$")
+        self.assertEqual(len(documents(self.by(*rename, "--json", expect=1))), 6)
+        self.assertNotIn("rename", self.by(*rename, "--force", expect=1).stderr)
+        self.assertEqual(self.values("assignee", 6).count("Zenith"), 5)
+
+    def test_only_equality_exists(self):
+        self.by("allocate", self.number(0))
+        for word in "assignee!=", "cnam != A", "my-a<1", "my-a>=1", "note~=A", "cnam==A", "x-a!=1":
+            with self.subTest(word):
+                self.assertIn("only equality", self.by("list", "--where", word, expect=2).stderr)
+                answer = self.client.call("GET", "/v1/numbers?where=" + urllib.parse.quote(word))
+                self.assertIn("only equality", answer.body.get("detail", ""))
+        for word in "assignee?=", "as-signee=A", "reserved.for=Q":
+            with self.subTest(word):
+                self.by("list", "--where", word, expect=2)
+        for word in "cnam!=A", "note+=A", "note-=A", "cnam<=A", "x-a!=1", "my-a!=1":
+            with self.subTest(word):
+                self.by("set", self.number(0), word, expect=2)
+        self.by("set", self.number(0), "Caller name=A", "line-type=voip")
 
     def test_mistakes(self):
         self.by("allocate", self.number(0))

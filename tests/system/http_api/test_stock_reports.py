@@ -186,11 +186,11 @@ class Stock(unittest.TestCase):
         (row,) = csv.DictReader(self.ctl(*words, "--format", "csv").stdout.splitlines())
         self.assertEqual((row["my-area"], row["allocated"]), ("Rotterdam", "990"))
 
-    def compare(self, text, expect):
+    def compare(self, text, expect, *more):
         path = pathlib.Path(fixture.scratch(), "invoice.csv")
         path.write_text(text)
         words = "report", "--where", "my-supplier=Beta", "--country", "NL", "--compare", path
-        return self.ctl(*words, expect=expect)
+        return self.ctl(*words, *more, expect=expect)
 
     def test_compare(self):
         self.assertEqual(self.compare("+31201011*\n", 0).stdout, "number,only_in\n")
@@ -209,6 +209,43 @@ class Stock(unittest.TestCase):
             done = self.compare(f"+31201011000\n{bad}\n", 2)
             self.assertEqual(done.stdout, "")
             self.assertIn("invoice.csv:2: ", done.stderr)
+
+    def test_by_status(self):
+        for status, n in dict(assigned=8, allocated=973, aging=2, reserved=5).items():
+            self.assertEqual(
+                self.counts(where="my-area=Amsterdam", status=status), {"": {status: n}}
+            )
+        # The free numbers of this block have no single length.
+        self.assertEqual(len(self.rows(by="number", prefix="+49", status="assigned")), 2)
+        done = self.compare("+31201011989..+31201011998\n", 1, "--status", "assigned")
+        self.assertEqual(done.stdout.split()[1:], ["'+31201011989,file", "'+31201011999,registry"])
+        gauges = self.ctl("report", "--status", "aging", "--format", "prometheus").stdout
+        self.assertEqual(gauges.splitlines()[2:], ['e164d_stock_numbers{status="aging"} 2'])
+        said = self.ctl("report", "--where", "status=assigned", expect=2).stderr
+        self.assertIn("write --status assigned", said)
+        self.assertEqual(self.refused("/v1/reports/utilization?status=free"), "status")
+        self.refused("/v1/reports/activity?status=aging")
+
+    def test_titles_and_totals_of_an_invoice(self):
+        block = "+31201011000..+31201011999"
+        for text in (
+            f"Beta invoice 2026-12\n\nDID,Description,EUR\n{block},DID,0.15\nTotal,,351.00\n",
+            f"Beta\nPage 1\nItem;Number;EUR\nDID;{block};0,15\nTotal:;;351,00\n",
+        ):
+            self.assertEqual(self.compare(text, 0).stdout, "number,only_in\n")
+        for text, line in (f"Beta 2026-12\n{block}\n", 1), (f"{block}\nThank you\n", 2):
+            self.assertRegex(self.compare(text, 2).stderr, f"csv:{line}: .*title.*delete")
+        # No number, not even a mistyped one, is taken for a title or a total.
+        for first in "tel:+31201011000", "+3120x", "0201011000":
+            self.compare(f"{first}\nDID\n{block}\n", 2)
+        self.compare(f"{block}\nTotal 0201011000\n", 2)
+
+    def test_help_says_what_ported_means(self):
+        rows = self.rows(by="block,my-area", prefix="+31")
+        ported = {row.get("number") for row in rows if row["ported"]}
+        self.assertEqual(ported, {"+31201010*", None})
+        said = fixture.run([fixture.program("e164ctl"), "help", "report"]).stdout
+        self.assertRegex(said, r"(?s)ported +in a block's row.*ported out.*ported in")
 
     def free(self, *words):
         return self.ctl("available", "+3120", "--count", 2, *words).stdout.split()
