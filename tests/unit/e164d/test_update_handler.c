@@ -9,6 +9,7 @@
 #include "e164d/deferred.h"
 #include "e164d/update_handler.h"
 #include "replica/intake/update_reader.h"
+#include "replica/intake/update_report.h"
 #include "base/sys/clock.h"
 #include "unit/packet.h"
 
@@ -375,7 +376,7 @@ TEST(update_handler__not_decided__servfail, FIXTURE)
 		writer.status = failures[i];
 		send_update();
 		struct blob in = expect(RCODE_SERVFAIL, 0);
-		assert_true(has_words(in, status_text(failures[i])));
+		assert_true(has_words(in, update_failure_text(failures[i])));
 		assert_false(has_words(in, "/var/lib"));
 	}
 }
