@@ -32,6 +32,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/selection.h \
 	src/e164ctl/client/soa_probe.c \
 	src/e164ctl/client/soa_probe.h \
+	src/e164ctl/client/stale_orders.c \
+	src/e164ctl/client/stale_orders.h \
 	src/e164ctl/command.c \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \

@@ -844,6 +844,26 @@ spelling_parse(
 	return status;
 }
 
+/* Read a prefix that begins with the country's trunk prefix. That is unambiguous only if the trunk
+ * prefix begins with 0, as no country code does, and if the digits cannot begin an exit code.
+ * @return false if the text has another form. */
+static bool
+read_national_prefix(struct tn *out, const char *plain, const struct country *country)
+{
+	const struct blob text = { (const uint8_t *)plain, strcspn(plain, "*") };
+	const size_t n_trunk = strlen(country->trunk);
+	char digits[PHONE_TEXT];
+	struct written written;
+
+	if (country->trunk[0] != '0' || strlen(plain) > text.len + 1 ||
+	    !read_written(&written, text, NULL) || written.has_plus ||
+	    !text_begins_with(written.digits, country->trunk) || written.digits[n_trunk] == '\0' ||
+	    written.digits[n_trunk] == '0' || phone_exit_code_len(country, written.digits) > 0)
+		return false;
+	snprintf(digits, sizeof digits, "%s%s", country->code, written.digits + n_trunk);
+	return tn_parse(out, digits, strlen(digits), NULL) == OK;
+}
+
 enum status
 spelling_parse_prefix(
     struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
@@ -852,6 +872,10 @@ spelling_parse_prefix(
 	char buffer[PLAIN_MAX];
 	const char *plain = make_plain(buffer, text, reason);
 
+	if (plain != NULL && read_national_prefix(out, plain, &plan->country)) {
+		const struct spelling dialed = { .range = { *out, *out, true }, .is_dialed = true };
+		return check_shared_plan(&dialed, reason) ? OK : ERR_MALFORMED;
+	}
 	if (plain == NULL || !read_single(&prefix, blob_of_text(plain), &plan->country, reason))
 		return ERR_MALFORMED;
 	*out = prefix.range.first;

@@ -265,6 +265,14 @@ count_as_reserved(struct utilization_row *row)
 	row->counts[NUMBER_RESERVED] += row->counts[NUMBER_RESERVED] != UTILIZATION_UNKNOWN;
 }
 
+/* Whether a row counts those numbers with its prefix that are in a block, which may be empty. A row
+ * with a holder leaves out the blocks inside it. */
+static bool
+counts_block(const struct utilization_row *row, struct tn block)
+{
+	return tn_count(block) > 0 && (row->ocn[0] == '\0' || tn_is_prefix(block, row->prefix));
+}
+
 /* The zone does not know the carriers' reservations, so correct its counts by the private
  * tables. */
 static enum status
@@ -298,9 +306,7 @@ count_reservations(struct report *report, const struct image_version *version, s
 		struct utilization_row *row = &ranges.at[r];
 		for (size_t i = private_table_seek(&table, row->prefix);
 		    i < table.n && tn_is_prefix(row->prefix, table.rows[i].id.prefix); i++) {
-			if (row->kind == UTILIZATION_BLOCK ?
-				blocks[i].packed == row->prefix.packed :
-				tn_count(blocks[i]) > 0)
+			if (counts_block(row, blocks[i]))
 				count_as_reserved(row);
 		}
 	}
@@ -327,7 +333,8 @@ report_utilization(struct report *report, unsigned by)
 	const struct image_version *version = http_version_acquire(report->call);
 	if (version == NULL)
 		return ERR_BUSY;
-	if (report->call->actor.role == ROLE_AUTHORITY)
+	if (report->call->actor.role == ROLE_AUTHORITY ||
+	    http_prefers(report->call, "count-prefix"))
 		prefix = report->prefix;
 	if (query.kinds != 0 && report->cursor[0] != 'c')
 		ranges = utilization_of_ranges(version, &query);

@@ -943,6 +943,12 @@ job_finish(struct job *job, int code)
 	if (interrupt_is_pending() && job->action_id[0] == '\0')
 		note_action(job, job->untold_id);
 	note_action(job, "");
+	if (job->selection.gap != NULL) {
+		(void)fflush(stdout);
+		fprintf(stderr, "e164ctl: the change %s incomplete: %s\n",
+		    job->n_tried > 0 && job->is_dry_run ? "would be" : "is", job->selection.gap);
+		code = code == EXIT_DONE ? EXIT_REFUSED : code;
+	}
 	text_spool_close(&job->lines);
 	number_set_clear(&job->spent);
 	json_decref(job->foreign_lrns);

@@ -1,6 +1,7 @@
 /* Lists, counts and confirms the numbers that match some conditions (selection.h). */
 #include "e164ctl/client/selection.h"
 
+#include "e164ctl/client/stale_orders.h"
 #include "e164ctl/input/conditions.h"
 #include "e164ctl/input/confirmation.h"
 #include "e164ctl/output/answer.h"
@@ -241,7 +242,7 @@ confirm(const struct tool *tool, const struct survey *survey, uint64_t max)
 }
 
 int
-selection_read(const struct tool *tool, const struct selection *selection, json_t *body,
+selection_read(const struct tool *tool, struct selection *selection, json_t *body,
     struct text_spool *out, size_t *n)
 {
 	uint64_t max = 0;
@@ -255,13 +256,23 @@ selection_read(const struct tool *tool, const struct selection *selection, json_
 		.numbers = out,
 		.subscribers.counts = json_object(),
 		.sources.counts = json_object() };
+	/* Read the orders first, so that one which completes meanwhile is not missed. A failure
+	 * must not stop the change, which may be urgent. */
+	json_t *orders = json_array();
+	const bool has_read_orders = stale_orders_find(tool, selection->conditions, body, orders);
 	int code = list_numbers(tool, &survey);
 	if (code == EXIT_DONE && !text_spool_rewind(out))
 		code = EXIT_REFUSED;
 	if (code == EXIT_DONE) {
 		print_survey(&survey);
+		stale_orders_print(orders);
 		code = survey.n_numbers == 0 ? refuse_empty(&survey) : confirm(tool, &survey, max);
+		if (!has_read_orders)
+			selection->gap = "the open port orders were not checked, so repeat it";
+		else if (json_array_size(orders) > 0)
+			selection->gap = "the port orders above still have the old value";
 	}
+	json_decref(orders);
 	json_decref(survey.subscribers.counts);
 	json_decref(survey.sources.counts);
 	/* The authority could otherwise change a number that has meanwhile been ported. */

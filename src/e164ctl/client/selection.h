@@ -15,6 +15,9 @@ struct selection {
 	const char *verb;   /* begins the question, as in "Release" */
 	/* The change of a number covers its extensions, which therefore are not sent. */
 	bool covers_extensions;
+	/* selection_read sets this if port orders may bring the old value back (stale_orders.h). It
+	 * completes the sentence "the change is incomplete: ". */
+	const char *gap;
 };
 
 /*
@@ -25,7 +28,7 @@ struct selection {
  * @param out gets the text of each number, and is rewound. @param n out: their count.
  * @return the exit code, which is EXIT_REFUSED if nothing is selected or the user declines.
  */
-int selection_read(const struct tool *tool, const struct selection *selection, json_t *body,
+int selection_read(const struct tool *tool, struct selection *selection, json_t *body,
     struct text_spool *out, size_t *n);
 
 #endif

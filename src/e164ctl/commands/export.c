@@ -228,7 +228,7 @@ export_query(const struct tool *tool)
 	    (ocn != NULL && !tool_ocn(tool, ocn, holder)))
 		return NULL;
 	if (tool->n_args > 0 && strpbrk(tool->args[0], "+:") == NULL &&
-	    !isdigit((uint8_t)tool->args[0][0])) {
+	    !isdigit((uint8_t)tool->args[0][tool->args[0][0] == '('])) {
 		(void)tool_usage(tool,
 		    "'%.100s' is not a prefix such as +1201: for all numbers, leave it out; "
 		    "to find a text, use --search; to write a file, use >FILE",

@@ -313,7 +313,12 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 		json_object_set_new(query, "since", json_string(since));
 	if (until[0] != '\0')
 		json_object_set_new(query, "until", json_string(until));
-	return listing_print(tool, path, query, columns);
+	struct listing listing = { .tool = tool, .columns = columns, .prefer = "count-prefix" };
+	if (table_wants_csv(tool))
+		return export_csv(tool,
+		    &(struct rest_call){ .path = path, .query = query, .prefer = listing.prefer });
+	listing_begin(&listing);
+	return listing_end(&listing, listing_fetch(&listing, path, query, SIZE_MAX));
 }
 
 /* The names of `report --by`, as the API spells them. */

@@ -119,7 +119,10 @@ undo_action(const struct tool *tool)
 	}
 	if (rest_number(result, "refused") > 0 && code == EXIT_DONE) {
 		fputs(
-		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
+		    "e164ctl: the undo is incomplete: check the history of what is left; once the "
+		    "later change has been taken back, repeat this undo by its action id to revert "
+		    "that too\n",
+		    stderr);
 		code = EXIT_REFUSED;
 	}
 	json_decref(result);

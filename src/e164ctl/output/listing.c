@@ -81,9 +81,10 @@ listing_fetch(struct listing *listing, const char *path, json_t *query, size_t l
 		const size_t left = limit - listing->n_items;
 		json_object_set_new(
 		    query, "limit", json_integer((json_int_t)(left < page_max ? left : page_max)));
-		struct rest_call call = {
-			.path = path, .query = json_copy(query), .progress = &listing->progress
-		};
+		struct rest_call call = { .path = path,
+			.query = json_copy(query),
+			.progress = &listing->progress,
+			.prefer = listing->prefer };
 		code = rest_run(listing->tool, &call);
 		json_decref(listing->page);
 		listing->page = code == EXIT_DONE ? json_incref(call.answer) : NULL;

@@ -16,8 +16,9 @@ struct listing {
 	/* If this is set, it gets each item in place of table_add, except with --json. */
 	void (*add)(struct listing *listing, json_t *item);
 	void *arg;
-	size_t page_max;  /* how many items to ask for at once; 0 for the limit of most lists */
-	bool prints_page; /* --json also prints the members of `page` */
+	const char *prefer; /* the header field Prefer, or NULL */
+	size_t page_max;    /* how many items to ask for at once; 0 for the limit of most lists */
+	bool prints_page;   /* --json also prints the members of `page` */
 
 	struct row_table *table;
 	json_t *page; /* the last page, without its items */

@@ -61,6 +61,7 @@ struct utilization {
 	struct range stack[DEPTH_MAX];
 	struct range *top;
 	struct utilization_rows rows; /* the result: a row per shown range, or per carrier */
+	bool shows_part;              /* see is_part_of_block */
 	unsigned n_open;              /* shown ranges on the stack */
 };
 
@@ -148,6 +149,12 @@ describe_range(struct range *out, struct utilization *utilization, const struct 
 		out->status = state_at(utilization, found->block).status;
 		ocn_copy(out->holder, blob_of_text(found->holder));
 	}
+	if (utilization->shows_part && tn_compare(found->prefix, utilization->query->prefix) == 0) {
+		out->row.kind = UTILIZATION_RANGE;
+		out->is_shown = out->holder[0] != '\0';
+		memcpy(out->row.ocn, out->holder, OCN_TEXT);
+		return;
+	}
 	out->row.kind = UTILIZATION_POOL;
 	out->is_shown = tn_compare(state.pool, found->prefix) == 0;
 	if (!out->is_shown && tn_compare(found->prefix, utilization->query->prefix) == 0) {
@@ -184,7 +191,8 @@ enter_range(struct utilization *utilization, const struct tally_range *found)
 	 * space only inside an open pool. */
 	if (found->cover == COVER_AUTHORITY)
 		range->is_covered = tn_count(state_at(utilization, found->outer).pool) > 0;
-	range->is_shown = range->is_shown && (query->kinds >> row->kind & 1) != 0 &&
+	const enum utilization_kind kind = row->ocn[0] != '\0' ? UTILIZATION_BLOCK : row->kind;
+	range->is_shown = range->is_shown && (query->kinds >> kind & 1) != 0 &&
 	    utilization->rows.n < query->limit &&
 	    (query->ocn[0] == '\0' || strcmp(row->ocn, query->ocn) == 0);
 	if (range->is_shown) {
@@ -236,7 +244,7 @@ fill_row(struct utilization_row *row, const struct range *range)
 	struct inner_blocks omitted = { .n_ported = 0 };
 
 	*row = range->row;
-	if (row->kind == UTILIZATION_BLOCK)
+	if (row->kind == UTILIZATION_BLOCK || row->ocn[0] != '\0')
 		omitted = range->inner;
 	row->n_ported -= omitted.n_ported;
 	for (size_t i = 0; i < UTILIZATION_STATUSES; i++) {
@@ -281,6 +289,23 @@ leave_range(struct utilization *utilization)
 
 /* --- the walk */
 
+/* Whether the query asks for blocks and not for pools, and its prefix is a part of a block. The
+ * prefix then stands in for that block: its row has the holder, and leaves out inner blocks. */
+static bool
+is_part_of_block(struct utilization *utilization, const struct image_version *version)
+{
+	const struct utilization_query *query = utilization->query;
+	struct tally_range next = { .prefix = query->prefix };
+
+	if (tn_count(query->prefix) == 0 || (query->kinds >> UTILIZATION_BLOCK & 1) == 0 ||
+	    (query->ocn[0] == '\0' && query->kinds != 1 << UTILIZATION_BLOCK) ||
+	    (tally_next(version, &next) && tn_compare(next.prefix, query->prefix) == 0))
+		return false;
+	const struct number_state state = state_at(utilization, query->prefix);
+	return tn_count(state.block.tn) > 0 &&
+	    (query->ocn[0] == '\0' || blob_is(state.holder, query->ocn));
+}
+
 static struct utilization_rows
 walk_ranges(const struct image_version *version, const struct utilization_query *query)
 {
@@ -289,10 +314,12 @@ walk_ranges(const struct image_version *version, const struct utilization_query 
 
 	utilization.top = utilization.stack;
 	image_states_init(&utilization.states, version);
+	utilization.shows_part = is_part_of_block(&utilization, version);
 	if (tn_count(query->after.tn) > 0 && tn_compare(query->after.tn, query->prefix) >= 0) {
 		found.prefix = query->after.tn;
 		found.is_block = query->after.is_block;
-	} else if (tn_count(query->prefix) > 0 && query->ocn[0] == '\0') {
+	} else if (tn_count(query->prefix) > 0 &&
+	    (query->ocn[0] == '\0' || utilization.shows_part)) {
 		tally_of_prefix(&found, version, query->prefix);
 		enter_range(&utilization, &found);
 	}

@@ -56,6 +56,31 @@ quote_rule_find(struct blob *text, struct validation *validation, struct write_s
 
 /* --- changes of reservations */
 
+/* Refuse to reserve a number that is not free in the carrier's blocks, and say what it is. */
+static enum status
+refuse_not_free(
+    struct validation *validation, struct write_set_name *entry, struct write_set_name *number)
+{
+	const char *state = "in no carrier's block";
+	struct blob detail = blob_of_text("");
+	struct holder holder;
+
+	const enum status status = holder_find(&holder, &validation->write_set, number, NOW);
+	if (status != OK)
+		return status;
+	if (holder.ages && attribute_now(holder.by, ATTRIBUTE_AGING_UNTIL, &detail))
+		state = "aging until ";
+	else if (holder.is_reserved)
+		state = "reserved by the authority";
+	else if (holder.ocn.len > 0 && numbering_of(holder.by, NOW).kind == NUMBERING_ALLOCATION)
+		state = "in another carrier's block";
+	else if (holder.ocn.len > 0)
+		state = "assigned";
+	return validation_refuse_name(validation, entry->change, ERROR_CODE_IN_USE, number->owner,
+	    "it is %s%.*s, and only a free number in a block of %s can be reserved", state,
+	    (int)detail.len, (const char *)detail.data, entry->class.ocn);
+}
+
 /* Check a reservation that the request makes or extends. */
 static enum status
 check_new(
@@ -74,9 +99,7 @@ check_new(
 	if (status != OK)
 		return status;
 	if (!blob_is(value, entry->class.ocn))
-		return validation_refuse_name(validation, entry->change, ERROR_CODE_IN_USE,
-		    number->owner, "only a free number in a block of %s can be reserved",
-		    entry->class.ocn);
+		return refuse_not_free(validation, entry, number);
 	if (!numbering_rule_fits(number, digits)) {
 		char text[DIGITS_RANGE_TEXT];
 		return validation_refuse_name(validation, entry->change, ERROR_CODE_LENGTH,
