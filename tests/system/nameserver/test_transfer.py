@@ -2,7 +2,7 @@
 clients that do not take theirs, messages to secondaries."""
 
 import base64
-import contextlib
+import fcntl
 import os
 import pathlib
 import re
@@ -396,26 +396,26 @@ class Notify(unittest.TestCase):
 
     def test_not_before_listening(self):
         """A registrar announces nothing while its start is held up before it
-        listens: here, by a certificate that is a pipe."""
+        listens: here, by a lease on its certificate's file."""
         self.registrar.stop()
         while select.select([self.secondary], [], [], 0)[0]:
             self.secondary.recv(4096)
         secondaries = f"secondaries: [{fixture.LOOPBACK}:{self.port}]\n"
-        pipe = f"{self.registrar.directory}/pipe"
-        os.mkfifo(pipe)
+        path = f"{self.registrar.directory}/empty.pem"
+        leased = os.open(path, os.O_WRONLY | os.O_CREAT)
+        fcntl.fcntl(leased, fcntl.F_SETSIG, signal.SIGURG)  # SIGIO would end this process
+        fcntl.fcntl(leased, fcntl.F_SETLEASE, fcntl.F_WRLCK)
         self.registrar.write_config(
             f"  tls: [{fixture.LOOPBACK}:{fixture.free_port()}]\n"
-            f"tls: {{certificate: {pipe}}}\n{secondaries}"
+            f"tls: {{certificate: {path}}}\n{secondaries}"
         )
         self.registrar.launch()
-
-        def open_pipe():
-            with contextlib.suppress(OSError):  # nobody reads it yet
-                return os.open(pipe, os.O_WRONLY | os.O_NONBLOCK)
-
-        writer = fixture.until("it reads the certificate", open_pipe)
+        fixture.until(
+            "it opens the certificate",
+            lambda: fcntl.fcntl(leased, fcntl.F_GETLEASE) != fcntl.F_WRLCK,
+        )
         heard = select.select([self.secondary], [], [], 0.5)[0]
-        os.close(writer)
+        os.close(leased)
         self.assertEqual(self.registrar.child.wait(fixture.PATIENCE), 1)
         self.assertFalse(heard)
         self.registrar.write_config(secondaries)

@@ -19,7 +19,8 @@ SHOP_KEYS = "shop.1510", "clerk.1510", "till.1510"
 # The registry's bookkeeping, which follows from changes that have events, or affects no call
 WITHOUT_EVENT = re.compile(
     r"(^|\.)_(keys|user|out|pinout|attempts|guesses|defaults|aging|released|contacts|forget|low|"
-    r"order|orders|ordered|values|due|consent|open|file|erase|pending|declined|synced)\._registry\."
+    r"order|orders|ordered|values|due|consent|open|file|erase|pending|declined|synced|"
+    r"lost|unnamed)\._registry\."
     r"|\._secrets\._registry\."
 )
 
