@@ -136,9 +136,8 @@ read_conditions(struct number_scan *scan)
 	return true;
 }
 
-/* @return false if the call has been refused. */
-static bool
-load_table(struct number_scan *scan)
+bool
+number_scan_load_table(struct number_scan *scan)
 {
 	const enum status status =
 	    private_table_load(&scan->table, scan->call, scan->holder, scan->prefix);
@@ -147,7 +146,7 @@ load_table(struct number_scan *scan)
 }
 
 bool
-number_scan_init(
+number_scan_read_parameters(
     struct number_scan *scan, struct http_call *call, const struct image_version *version)
 {
 	*scan = (struct number_scan){ .call = call,
@@ -162,5 +161,12 @@ number_scan_init(
 	    read_status(scan) &&
 	    http_parameter_word(
 		call, "only", &scan->only, "blocks own-route ported locked ported-out") &&
-	    read_conditions(scan) && load_table(scan);
+	    read_conditions(scan);
+}
+
+bool
+number_scan_init(
+    struct number_scan *scan, struct http_call *call, const struct image_version *version)
+{
+	return number_scan_read_parameters(scan, call, version) && number_scan_load_table(scan);
 }

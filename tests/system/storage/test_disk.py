@@ -346,7 +346,8 @@ class Failing(unittest.TestCase):
         backup = one.ctl("backup", fixture.scratch(), expect=None)
         if backup.returncode != 0:
             self.assertIn("export --format zone", backup.stderr)
-        self.assertIn("ocn=1510", one.ctl("export", "--format", "zone").stdout)
+        self.rescued = one.ctl("export", "--format", "zone").stdout
+        self.assertIn("ocn=1510", self.rescued)
         fixture.until(
             "status says why",
             lambda: os.strerror(getattr(errno, error)) in one.status()["problem"],
@@ -373,7 +374,11 @@ class Failing(unittest.TestCase):
         self.play("fdatasync", "EIO", "store/*")
 
     def test_write_of_the_store(self):
+        """The export goes on, although it cannot read a suspended number's parked route."""
+        values = "route=sip:a@b.example", "suspended=yes"
+        self.registrar.ctl("allocate", "+12995550100", "--ocn", "1510", "--force", *values)
         self.play("write,pwrite64", "EROFS", "store/*")
+        self.assertIn("is suspended; the failed disk has its own routes", self.rescued)
 
     def test_read_of_the_store_and_the_journal(self):
         """Nothing is left from which a start could rebuild the store."""
