@@ -93,4 +93,10 @@ class Edits(sheets.Registry):
     def test_a_job_passes_no_pin_on_through_an_emptied_row(self):
         self.ctl("set", "+12015550100", "--new-pin")
         self.unattended(HEAD, BLOCK, FIRM, "+12015550100,,,")
-        self.objected(HEAD, BLOCK, FIRM, "+12015550100,sip:bob@pbx.example,Bob,")
+        done = self.refused(HEAD, BLOCK, FIRM, "+12015550100,sip:bob@pbx.example,Bob,")
+        self.assertEqual(done.errors, ["in-use"])
+
+    def test_a_job_gives_no_first_name_to_a_number_with_a_pin(self):
+        self.apply(*SHEET, "+12015550200,sip:cy@pbx.example,,")
+        self.ctl("set", "+12015550200", "--new-pin")
+        self.objected(*SHEET, "+12015550200,sip:cy@pbx.example,Cy,")
