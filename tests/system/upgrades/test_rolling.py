@@ -108,7 +108,7 @@ class Case(unittest.TestCase):
     def run_old(self, registrar, version=NEXT):
         """The old release exits by itself, and says why. Returns its log."""
         said = fixture.run(
-            [fixture.program("e164d"), "--config", registrar.config], expect=1
+            [fixture.program("e164d", self.old), "--config", registrar.config], expect=1
         ).stderr
         self.assert_too_old(said, version)
         return said
