@@ -62,7 +62,7 @@ TEST(value_set_defaults__nothing_given__as_in_the_table)
 	value_set_defaults(&s);
 	assert_string_equal(s.registrar, "");
 	assert_string_equal(s.control, "/run/e164d/control.sock");
-	assert_int_equal(s.cache_bytes, 48 << 20);
+	assert_int_equal(s.cache_bytes, 192 << 20);
 	assert_true(s.image_bytes == UINT64_C(16) << 30);
 	assert_int_equal(s.ballast_bytes, 64 << 20);
 	assert_int_equal(s.low_disk_bytes, 64 << 20);
