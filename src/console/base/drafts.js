@@ -1,5 +1,6 @@
-// Unsent edits. They are in the session storage of the tab, so they survive a reload and an expired
-// sign-in. Never put a PIN or another secret into a draft.
+// What a tab remembers until the sign-out. It is in the session storage, so it survives a reload and
+// an expired sign-in. A draft also outlasts its page, so it is only for suggestions, and for edits
+// that are tied to their number; a form's values go into visit.js. Never store a PIN or another secret.
 
 const ITEM = 'drafts';
 const otherTabs = new BroadcastChannel(ITEM);

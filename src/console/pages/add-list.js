@@ -3,6 +3,7 @@
 import * as api from '../base/api.js';
 import { $, figure, formError, html, onClick, present, submitting, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
+import { handOver, takeHanded } from '../base/visit.js';
 import { countIn, coverageNote, isBlock, tel } from '../model/number-format.js';
 import { ownOcn } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
@@ -11,13 +12,8 @@ import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js'
 import { undoButton } from '../ui/undo.js';
 import { isValueField, rememberRoute, typedValues, valueFields } from '../ui/value-fields.js';
 
-let handed; // the list that was pasted into the form for one number
-
 // Go to this form with a list.
-export function goList(text) {
-	handed = text;
-	location.hash = '#/add?mode=list';
-}
+export const goList = text => handOver('#/add?mode=list', text);
 
 // Add the items, or make dry runs. Returns those that are `done` and those that `failed`, and the
 // registrar's `answers`. A refused value is thrown instead, because it would fail every item.
@@ -108,12 +104,11 @@ export function listForm() {
 	const { page, place } = formPage(
 		t('All numbers of the list get the same values. A check adds nothing.'),
 		html`<form novalidate @submit=${check} @input=${() => place.replaceChildren()}>
-			${linesField(handed)}${!ownOcn() && carrierField(t('Carrier'))}
+			${linesField(takeHanded())}${!ownOcn() && carrierField(t('Carrier'))}
 			${valueFields()}${formError()}
 			<p class="buttons"><button class="main" data-write>${t('Check numbers')}</button></p>
 		</form>`,
 	);
 	const form = $('form', page);
-	handed = undefined;
 	return page;
 }

@@ -2,6 +2,7 @@
 import * as api from '../base/api.js';
 import { $, field, formError, html, refresh, refuse, submitting } from '../base/dom.js';
 import { t } from '../base/text.js';
+import { keepEdits, readVisit, writeVisit } from '../base/visit.js';
 import { countryNote, readAuthority, readRegistry, registry } from '../model/session.js';
 import { keyList } from '../ui/keys.js';
 
@@ -39,6 +40,7 @@ const FIELDS = [
 function countryForm() {
 	const save = submitting(async ({ country }) => {
 		await api.change('PATCH', 'registry', { country: country.trim().toUpperCase() || null });
+		writeVisit('country');
 		refresh(t('The country is saved.'));
 	});
 	const input = field({
@@ -47,23 +49,28 @@ function countryForm() {
 		value: registry.country,
 		hint: t('Two letters, such as US or DE; empty for none. Stored numbers stay as they are.'),
 	});
-	return html`<form class="country" novalidate @submit=${save}>
+	const form = html`<form class="country" novalidate @submit=${save}>
 		<h2>${t('Country')}</h2>
 		<p class="field">${countryNote()}</p>
 		${input}${formError()}
 		<p class="buttons"><button data-write>${t('Save the country')}</button></p>
-	</form>`;
+	</form>`.firstElementChild;
+	return keepEdits('country', form);
 }
 
 export async function settings(query) {
 	const [saved, keys] = await Promise.all([readAuthority(), api.getAll('keys'), readRegistry()]);
 	let logo;
+	function chooseLogo(url) {
+		writeVisit('logo', { url });
+		showLogo(url);
+	}
 	function showLogo(url) {
 		logo = url;
 		preview.replaceChildren(
 			url
 				? html`<img class="logo" src=${url} alt=${t('Logo')}>
-				<button type="button" @click=${() => showLogo(null)}>${t('Remove the logo')}</button>`
+				<button type="button" @click=${() => chooseLogo(null)}>${t('Remove the logo')}</button>`
 				: '',
 		);
 	}
@@ -80,11 +87,12 @@ export async function settings(query) {
 			'logo',
 			url ? '' : t('This image cannot be used. Choose a PNG, JPEG or SVG file.'),
 		);
-		if (url) showLogo(url);
+		if (url) chooseLogo(url);
 	}
 	const save = submitting(async values => {
 		const texts = FIELDS.map(({ name }) => [name, values[name].trim() || null]);
 		await api.change('PATCH', 'authority', { ...Object.fromEntries(texts), logo });
+		for (const name of ['profile', 'logo']) writeVisit(name);
 		await readAuthority();
 		refresh(t('Saved. Everybody sees it now.'));
 	});
@@ -112,6 +120,7 @@ export async function settings(query) {
 			)}</section>
 		</div>`;
 	const preview = $('#logo', page);
-	showLogo(saved.logo);
+	showLogo((readVisit('logo') ?? { url: saved.logo }).url);
+	keepEdits('profile', $('form', page));
 	return page;
 }

@@ -1,31 +1,31 @@
 // Runs a bulk edit, and keeps the note of the latest one: what the edit did, its warnings, and the
-// ids of its actions. The note survives a reload. The next change on any page removes it, because
-// Undo would seem to refer to that change.
+// ids of its actions. The note lasts for the visit. The next change removes it, because Undo would
+// seem to refer to that change.
 import * as api from '../base/api.js';
 import { figure, html, refresh } from '../base/dom.js';
-import { readDraft, writeDraft } from '../base/drafts.js';
 import { t } from '../base/text.js';
+import { readVisit, writeVisit } from '../base/visit.js';
 import { inBatches } from './batch.js';
 import { failures } from './components.js';
 import { undoButton } from './undo.js';
 
 const LAST_EDIT = 'last-edit';
 addEventListener('changed', ({ detail: body }) => {
-	if (!readDraft(LAST_EDIT)?.ids.includes(body?.action_id)) writeDraft(LAST_EDIT);
+	if (!readVisit(LAST_EDIT)?.ids.includes(body?.action_id)) writeVisit(LAST_EDIT);
 });
 
-// Remove the note of the bulk edit once all its actions are undone, here or under Changes.
+// Remove the note of the bulk edit once all its actions are undone.
 addEventListener('undone', ({ detail: id }) => {
-	const lastEdit = readDraft(LAST_EDIT);
+	const lastEdit = readVisit(LAST_EDIT);
 	const ids = lastEdit?.ids.filter(one => one !== id);
-	writeDraft(LAST_EDIT, ids?.length > 0 && { ...lastEdit, ids });
+	writeVisit(LAST_EDIT, ids?.length > 0 && { ...lastEdit, ids });
 });
 
 export function lastEditBar() {
-	const lastEdit = readDraft(LAST_EDIT);
+	const lastEdit = readVisit(LAST_EDIT);
 	if (!lastEdit) return null;
 	function dismiss() {
-		writeDraft(LAST_EDIT);
+		writeVisit(LAST_EDIT);
 		bar.remove();
 	}
 	const bar =
@@ -37,7 +37,7 @@ export function lastEditBar() {
 
 // Say what a bulk edit did, and offer to undo it. Returns a table of what has failed, if any.
 export function conclude(text, { n, ids, notes, failed }) {
-	if (ids.length) writeDraft(LAST_EDIT, { text, notes, ids });
+	if (ids.length) writeVisit(LAST_EDIT, { text, notes, ids });
 	refresh([text, ...notes].join(' '));
 	const counts = { done: figure(n), failed: figure(failed.length) };
 	return failures(t('{done} done, {failed} not', counts), failed);
