@@ -1,41 +1,48 @@
 // Routes each address to its page, draws the header and the notice, and handles the keyboard
 // shortcuts. README.md lists the modules.
-import { NoSuchPage, Problem } from '../base/api.js';
+import { NoSuchPage, Problem, get } from '../base/api.js';
 import { $, addressOf, announceShown, ask, html, onClick, readQuery, toast } from '../base/dom.js';
 import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base/text.js';
 import { isBlock, numberAddress, parse, parsePrefix, spell } from '../model/number-format.js';
 import * as session from '../model/session.js';
 import { authority, isStaff, me, registry } from '../model/session.js';
-import '../ui/last-edit.js';
 import { offerRoute } from '../ui/route-offer.js';
 import { cancelLink } from './cancel.js';
-import { carrier, carriers } from './carriers.js';
-import { cluster } from './cluster.js';
-import { changes, holders } from './history.js';
 import { lookup } from './lookup.js';
-import { overview } from './overview.js';
-import { pool, pools } from './pools.js';
-import { portReport } from './port-report.js';
-import { ports } from './ports.js';
-import { settings } from './settings.js';
 import { signIn } from './sign-in.js';
 import { subscriber } from './subscriber.js';
 
-// The pages for the work on numbers are large, so each is loaded when it is opened. A browser does
-// not fetch a module again that it once failed to get.
+// A browser does not fetch a module again that it once failed to get, so only a reload helps then.
+let hasLostModule = false;
+
+// The staff's pages are loaded when they are opened.
 const lazy =
 	(file, name) =>
 	(...words) =>
 		import(file).then(
 			module => module[name](...words),
-			() => Promise.reject(new Problem(t('Reload the page.'))),
+			() => {
+				hasLostModule = true;
+				throw new Problem(t('Reload the page.'));
+			},
 		);
 const addNumber = lazy('./add.js', 'addNumber');
 const allocate = lazy('./allocate.js', 'allocate');
+const carrier = lazy('./carriers.js', 'carrier');
+const carriers = lazy('./carriers.js', 'carriers');
+const changes = lazy('./history.js', 'changes');
+const cluster = lazy('./cluster.js', 'cluster');
+const holders = lazy('./history.js', 'holders');
 const labelCounts = lazy('./label-counts.js', 'labelCounts');
 const numberList = lazy('./number-list.js', 'numberList');
 const numberPage = lazy('./number.js', 'numberPage');
+const overview = lazy('./overview.js', 'overview');
+const pool = lazy('./pools.js', 'pool');
+const pools = lazy('./pools.js', 'pools');
+const portReport = lazy('./port-report.js', 'portReport');
+const ports = lazy('./ports.js', 'ports');
 const routing = lazy('./routing.js', 'routing');
+const settings = lazy('./settings.js', 'settings');
 const importPage = isSync => () => lazy('./import.js', 'filePage')(isSync);
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
@@ -111,6 +118,8 @@ async function show({ isNew = true, news } = {}) {
 	main.inert = true;
 	try {
 		await session.renew();
+		// Without a connection, a reload would replace the console with the browser's error page.
+		if (hasLostModule) return await get('registry').then(() => location.reload());
 		if (own !== turn) return;
 		if (isStaff() && page === signIn) return location.replace('#/overview');
 		// Keep the address, so that its page appears after signing in.

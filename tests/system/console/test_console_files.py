@@ -251,3 +251,6 @@ class Files(ConsoleTest):
         self.addCleanup(page.call, "Network.setBlockedURLs", urls=[])
         page.open("import")
         page.sees("This page could not be loaded. Reload the page.")
+        page.call("Network.setBlockedURLs", urls=[])
+        page.press("Try again")
+        page.sees("CSV file")
