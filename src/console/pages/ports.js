@@ -4,22 +4,17 @@ import * as api from '../base/api.js';
 import { NoSuchPage } from '../base/api.js';
 import { addressOf, field, html, pageHeading } from '../base/dom.js';
 import { t } from '../base/text.js';
+import { handOver, takeHanded } from '../base/visit.js';
 import { parse, parseNumberOrBlock, spell } from '../model/number-format.js';
-import { may, me, ownOcn, readCarriers, registry } from '../model/session.js';
+import { may, me, readCarriers, registry } from '../model/session.js';
 import { codeForm, openCodes } from '../ports/codes.js';
 import { orderForm } from '../ports/form.js';
 import { STATES, orderLink, orderList, orderPage } from '../ports/orders.js';
 import { filteredList, searchField } from '../ui/filter.js';
 
-let handed = []; // numbers from another page: there may be too many for an address
-const kept = new Map(); // forms, which keep their lists and results while other pages are shown
-let keptFor; // ownOcn() when the kept forms were made
-
 // Go to the form that ports these numbers 'in', or creates codes to port them 'out'.
-export function goPort(direction, numbers) {
-	handed = [...numbers];
-	location.hash = `#/ports?view=${direction === 'in' ? 'new' : 'new-codes'}`;
-}
+export const goPort = (direction, numbers) =>
+	handOver(`#/ports?view=${direction === 'in' ? 'new' : 'new-codes'}`, [...numbers]);
 
 // A port code is for another carrier in the registry.
 const hasCodes = () => !!me.ocn && !registry.sole_carrier;
@@ -30,14 +25,11 @@ function requirePortRight() {
 	if (!may('port')) throw new NoSuchPage(t('Your key may not do this.'));
 }
 
-function formPage(title, make, numbers = handed.splice(0)) {
+function formPage(title, make, numbers = takeHanded() ?? []) {
 	requirePortRight();
-	if (numbers.length || !kept.has(make)) kept.set(make, make(numbers.map(spell).join('\n')));
-	return html`${back()}<h1>${title}</h1>${kept.get(make)}`;
+	return html`${back()}<h1>${title}</h1>${make(numbers.map(spell).join('\n'))}`;
 }
 
-// This form is made from the address each time, and is not kept. So a reload cannot lose the terms
-// of the earlier order, and they cannot get into the next order for somebody else.
 async function againPage(id) {
 	requirePortRight();
 	const [earlier] = await Promise.all([
@@ -109,8 +101,6 @@ export async function ports(query) {
 	if (query.get('id')) return html`${back()}${await orderPage(query.get('id'))}`;
 	if (query.get('again')) return againPage(query.get('again'));
 	if (view?.startsWith('new')) await readCarriers();
-	if (keptFor !== ownOcn()) kept.clear();
-	keptFor = ownOcn();
 	if (view === 'new') return formPage(orderTitle(), orderForm, numbers);
 	if (view === 'new-codes' && me.ocn) return formPage(t('Create port codes'), codeForm, numbers);
 	if (view === 'codes' && me.ocn) return html`${head(view)}${await openCodes()}`;

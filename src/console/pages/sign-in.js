@@ -7,7 +7,7 @@ import { authority, isStaff, me } from '../model/session.js';
 import { contactLink } from '../ui/components.js';
 
 // The forms do not use `submitting`, which would ignore them while another action is running.
-function forms(done) {
+function forms(done, keyName = me?.name) {
 	async function attempt(form, readKey) {
 		for (const one of form.parentNode.querySelectorAll('form')) refuse(one);
 		try {
@@ -36,7 +36,7 @@ function forms(done) {
 		{
 			label: t('Key name'),
 			name: 'username',
-			value: me?.name,
+			value: keyName,
 			autocomplete: 'username',
 			autocapitalize: 'none',
 			spellcheck: 'false',
@@ -79,6 +79,15 @@ export function signIn() {
 		<p>${t('Ask an administrator of your carrier. The first key of a carrier comes from the numbering authority.')}
 			${contact && contactLink(contact)}</p>`;
 }
+
+// The page needs another key. Signing in with it reloads the page at the same address.
+addEventListener('other-key', () => {
+	const dialog = openDialog(
+		t('Sign in'),
+		html`${forms(() => location.reload(), '')}
+			<p class="buttons"><button @click=${() => dialog.close()}>${t('Close')}</button></p>`,
+	);
+});
 
 // A call was refused because the sign-in has ended. The page stays, with all that was typed.
 addEventListener('signed-out', () => {

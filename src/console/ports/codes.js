@@ -152,7 +152,7 @@ function codes(items) {
 	const text = items.map(({ number, code }) => `${number}\t${code}`).join('\n');
 	const all = () => copy(text);
 	const save = () => saveFile('port-codes.txt', `${text}\n`);
-	return html`<p>${t('Give them to the other carrier. A code works once for each of its numbers, until {day}. Reloading this page clears them.', { day: day(items[0].expires) })}</p>
+	return html`<p>${t('Give them to the other carrier. A code works once for each of its numbers, until {day}. They are not shown again after you leave or reload this page.', { day: day(items[0].expires) })}</p>
 		${table(t('Port codes'), [t('Number'), t('Code')], items, cells)}
 		<p class="buttons">
 			<button @click=${all}>${t('Copy all')}</button>

@@ -13,8 +13,8 @@ import {
 	table,
 	wrong,
 } from '../base/dom.js';
-import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
+import { readVisit, writeVisit } from '../base/visit.js';
 import { LABELS, patchOf } from '../model/fields.js';
 import { coverageNote, numbersOf, splitNote, tel } from '../model/number-format.js';
 import {
@@ -31,9 +31,12 @@ import { carrierField, chosenCarrier, formPage, sheetNote, who } from '../ui/com
 import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js';
 import { undoButton } from '../ui/undo.js';
 import { CLAIMANT } from './claimant.js';
-import { noteField, orderLink, outlookOf, readDue, stateOf, whenFields } from './orders.js';
+import { orderLink, outlookOf, stateOf } from './orders.js';
+import { switchNeeded, switchOffer } from './outside-switch.js';
 import { proofsOf } from './proofs.js';
+import { rangeCell, rangesOf } from './ranges.js';
 import { fillIn, keptValues, otherValuesOf, whatIsLost } from './repeat.js';
+import { noteField, readDue, whenFields } from './terms.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
 const COLUMNS = [2, 3, 4, 5, 6]; // the columns that may hold PINs or codes
@@ -175,11 +178,7 @@ function ordersOf(items) {
 function plan(orders) {
 	const cells = ({ from, numbers, isPending, secret, doubt }) => [
 		from && who(from),
-		numbers.length === 1
-			? tel(numbers[0])
-			: html`<details>
-			<summary>${plural(numbers.length, '{n} number', '{n} numbers')}</summary>
-			${numbers.map(number => html`<div>${tel(number)}</div>`)}</details>`,
+		rangeCell(rangesOf(numbers)),
 		secret
 			? html`<code>${secret}</code>
 			${doubt && html`<div>${wrong(t('Refused without it: {reason}', { reason: doubt }))}</div>`}`
@@ -215,7 +214,6 @@ function termsFields() {
 			label: LABELS.assignee,
 			name: 'assignee',
 			dir: 'auto',
-			hint: t('Optional. It is stored with all of these numbers.'),
 		},
 		{
 			label: LABELS.route,
@@ -240,11 +238,9 @@ function termsFields() {
 			name: 'reference',
 			hint: t('Optional. Both carriers see it.'),
 		},
-		...Object.entries(CLAIMANT).map(([name, label]) => ({
-			label,
-			name,
-			hint: name === 'name' && t('Optional. Your subscriber, for all of these orders.'),
-		})),
+		{ label: CLAIMANT.account, name: 'account' },
+		{ label: CLAIMANT.zip, name: 'zip' },
+		{ label: t('Name at the losing carrier'), name: 'name', dir: 'auto' },
 		{
 			label: LABELS.contact,
 			name: 'contact',
@@ -255,12 +251,18 @@ function termsFields() {
 	];
 	const named = names => names.map(name => field(fields.find(one => one.name === name)));
 	return html`${whenFields(t('As soon as it is confirmed'))}
-		${named(['assignee', 'route'])}
-		<div class="claimant">${named(Object.keys(CLAIMANT))}</div>
-		<details><summary>${t('More fields')}</summary>
+		${named(['assignee'])}
+		<div class="claimant">${named(['account', 'zip'])}
+			<details><summary>${t('The losing carrier has another name on record')}</summary>
+				${named(['name'])}</details></div>
+		${named(['route'])}
+		<details class="rare"><summary>${t('More fields')}</summary>
 			${named(['activation', 'backup_route', 'lrn', 'contact', 'reference'])}${noteField()}
 		</details>`;
 }
+
+// Whether one carrier of this registry loses all the items. Only then is it told who claims them.
+const hasOneLoser = items => items.every(({ from }) => from === items[0].from && from !== OTHER);
 
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
 // function that readies it for checked items and their gaining carrier. `earlier` is the closed
@@ -270,12 +272,11 @@ function termsForm(earlier, onDone) {
 	let lost = earlier && whatIsLost(earlier); // the form asks about this only once
 	const send = submitting(async ({ when, due, activation, reference, note, ...more }) => {
 		const { name, account, zip, ...rest } = more;
-		if ((name || account || zip) && items.some(item => item.from !== items[0].from))
+		const given = Object.keys(CLAIMANT).find(one => more[one]);
+		if (given && !hasOneLoser(items))
 			throw new Problem(
-				t(
-					'Several losing carriers would read this claimant. Order from each one separately.',
-				),
-				'name',
+				t('Several losing carriers would read this. Order from each one separately.'),
+				given,
 			);
 		const values = Object.entries(rest)
 			.map(([name, text]) => [name, text.trim()])
@@ -284,7 +285,9 @@ function termsForm(earlier, onDone) {
 			due: when === 'later' ? readDue(due) : undefined,
 			activation,
 			reference,
-			claimant: { name, account, zip },
+			claimant: hasOneLoser(items)
+				? { name: name || rest.assignee, account, zip }
+				: undefined,
 			note,
 			set: { ...otherValuesOf(earlier), ...patchOf(Object.fromEntries(values)) },
 		};
@@ -327,11 +330,12 @@ function termsForm(earlier, onDone) {
 		const { done, failed } = await placeAll(orders, terms);
 		const atField = failed.find(({ problem }) => form.elements[problem?.field]);
 		if (atField && !done.length) throw atField.problem;
-		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
+		const left = failed.flatMap(({ numbers, why }) =>
+			rangesOf(numbers).map(number => ({ number, why })),
+		);
 		onDone(done, left);
 	});
-	const onReset = () => ($('.due', form).hidden = true);
-	const form = html`<form class="port more" novalidate @submit=${send} @reset=${onReset}>
+	const form = html`<form class="port more" novalidate @submit=${send}>
 		${termsFields()}${keptValues(earlier)}${formError()}
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
@@ -345,7 +349,12 @@ function termsForm(earlier, onDone) {
 		const isOutside = items.every(item => item.from === OTHER);
 		$('.claimant', form).hidden = isOutside;
 		for (const name of Object.keys(CLAIMANT)) form.elements[name].disabled = isOutside;
-		$('details', form).open ||= !isOutside || !!earlier;
+		$('.rare', form).open ||= !isOutside || !!earlier;
+		$('.hint', form.elements.assignee.parentNode).textContent = hasOneLoser(items)
+			? t(
+					'Optional. It is stored with all of these numbers, and the losing carrier compares it with its records.',
+				)
+			: t('Optional. It is stored with all of these numbers.');
 		$('button', form).textContent = plural(
 			ordersOf(items).length,
 			'Place {n} order',
@@ -359,18 +368,15 @@ function placedOrders(done) {
 	const cells = ({ placed }) => [
 		orderLink(placed),
 		who(placed.from.ocn),
-		html`${stateOf(placed)}<div>${outlookOf(placed)}</div>`,
+		html`<div>${stateOf(placed)}${outlookOf(placed)}</div>`,
 	];
 	// Offer an undo, which unlike a release does not make a mistyped number age.
 	const ids = done
 		.filter(order => order.from === OTHER)
 		.map(order => order.placed.action_id)
 		.filter(Boolean);
-	const part = html`<div>
-		${table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells)}
-		${ids.length === done.length && html`<p class="buttons">${undoButton(ids, () => part.parentNode.replaceChildren())}</p>`}
-	</div>`.firstElementChild;
-	return part;
+	return html`${table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells)}
+		${ids.length === done.length && html`<p class="buttons">${undoButton(ids)}</p>`}`;
 }
 
 // Read the list, and give each item its `secret`: the one that was typed, or else that in `column`,
@@ -389,7 +395,7 @@ async function readLines(text, column, typed) {
 }
 
 function listFields(text) {
-	const lines = linesField(text || readDraft('port-order'));
+	const lines = linesField(text || readVisit('port-order'));
 	const secret = field({
 		label: t('PIN or port code'),
 		name: 'secret',
@@ -415,31 +421,45 @@ function showProofField({ elements: { lines, secret, column } }, hasColumns) {
 
 // `text` fills the list. `earlier` is a closed order whose terms are to be repeated.
 export function orderForm(text, earlier) {
+	if (switchNeeded()) return switchNeeded();
 	const own = ownOcn();
 	let refused = []; // the items that the check refused
+	let listed; // the numbers and unreadable lines of the last check
+	let ordered; // those of the last check whose terms were sent
+	let termsFor = termsForm(earlier, onPlaced);
 
-	const termsFor = termsForm(earlier, (done, left) => {
+	// Terms that were sent belong to one subscriber. They stay while the refused lines are corrected,
+	// but not for a list that has nothing in common with that subscriber's.
+	function dropOtherTerms(items) {
+		listed = new Set(items.flatMap(({ number, text }) => (number ? numbersOf(number) : text)));
+		if (!ordered || [...listed].some(one => ordered.has(one))) return;
+		[termsFor, ordered] = [termsForm(undefined, onPlaced)];
+	}
+
+	function onPlaced(done, left) {
 		refused = [...left, ...refused];
+		ordered = refused.length ? listed : new Set();
 		if (!refused.length && earlier) {
 			// The page promises the earlier terms, so it must not offer an empty form next.
 			listForm.remove();
 		} else if (!refused.length) {
-			for (const form of page.querySelectorAll('form')) form.reset();
+			listForm.reset();
 			showProofField(listForm);
-			writeDraft('port-order');
+			writeVisit('port-order');
 		}
 		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
 			done.length > 0 && [placedOrders(done), sheetNote()],
 			refusals(listForm, refused),
 		]);
-	});
+	}
 
 	const send = submitting(async ({ lines, column, secret, carrier }) => {
 		const to = own ?? chosenCarrier(carrier);
 		const { items, hasColumns, isPlain } = await readLines(lines, column, secret.trim());
-		// Save no draft of a repeated order, because a draft has only numbers, not terms.
-		if (isPlain && !earlier) writeDraft('port-order', lines);
+		// A reload keeps a list without secrets. A repeated order is made from its address.
+		if (isPlain && !earlier) writeVisit('port-order', lines);
 		showProofField(listForm, hasColumns);
+		dropOtherTerms(items);
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),
 			items,
@@ -475,7 +495,7 @@ export function orderForm(text, earlier) {
 	function outdate({ target }) {
 		if (target.name === 'lines') showProofField(listForm);
 		$('form', place)?.remove();
-		writeDraft('port-order');
+		writeVisit('port-order');
 	}
 	const approval = me.ocn
 		? t(
@@ -493,6 +513,7 @@ export function orderForm(text, earlier) {
 		</form>`,
 	);
 	const listForm = $('form', page);
+	page.append(html`${switchOffer()}`);
 	showProofField(listForm);
 	return page;
 }

@@ -2,7 +2,6 @@
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import {
-	$,
 	addressOf,
 	ask,
 	choose,
@@ -19,21 +18,13 @@ import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
 import { LABELS, TEXT_FIELDS, fieldValue, labelsOf, shownRoute } from '../model/fields.js';
 import { andMore, spell, tel, telList } from '../model/number-format.js';
 import { withRoutes } from '../model/routes.js';
-import {
-	OTHER,
-	actsFor,
-	carrierName,
-	carriers,
-	may,
-	me,
-	ownOcn,
-	registry,
-} from '../model/session.js';
+import { OTHER, actsFor, carrierName, carriers, may, me, ownOcn } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import { contactLink, failures, numberLink, paragraphs, state, who } from '../ui/components.js';
 import { mayOverride } from '../ui/override.js';
 import { pagedTable } from '../ui/paged-table.js';
 import { claimantOf } from './claimant.js';
+import { dueField, noteField, readDue } from './terms.js';
 
 const HOUR_MS = 3600 * 1000;
 const LOCKED_SHOWN = 3; // numbers in a sentence
@@ -121,45 +112,6 @@ export function outlookOf(order) {
 }
 
 // ---- steps
-
-const dueField = label =>
-	field({
-		label,
-		name: 'due',
-		type: 'datetime-local',
-		hint: t('In your time zone, {zone}. At most {days} days after the order.', {
-			days: registry.limits.due_days_max,
-			zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-		}),
-	});
-
-// The choice between `soon`, the text for a port without a due time, and a due time
-export function whenFields(soon) {
-	const when = field({
-		label: t('When'),
-		name: 'when',
-		options: [
-			['now', soon],
-			['later', t('At a due time')],
-		],
-		'@change': ({ target }) => ($('.due', target.form).hidden = target.value === 'now'),
-	});
-	return html`${when}<div class="due" hidden>${dueField(t('Due time'))}</div>`;
-}
-
-export const noteField = () =>
-	field({
-		label: t('Note'),
-		name: 'note',
-		hint: t('Optional. Both carriers and the authority see it.'),
-	});
-
-// Convert the value of a dueField for the API. A half-filled field has an empty value.
-export function readDue(text) {
-	const time = new Date(text);
-	if (isNaN(time)) throw new Problem(t('Choose a day and a time in the future.'), 'due');
-	return time.toISOString().replace('.000', '');
-}
 
 // When the numbers of an order move if it is approved now
 function effectOfApproval({ due, activation }) {

@@ -5,10 +5,11 @@ import { ask, field, formError, html, minute, submitting } from '../base/dom.js'
 import { plural, t } from '../base/text.js';
 import { LABELS } from '../model/fields.js';
 import { parseNumber, tel } from '../model/number-format.js';
-import { OTHER, me } from '../model/session.js';
+import { OTHER, me, readCarriers } from '../model/session.js';
 import { reasonFor } from '../ui/batch.js';
 import { report } from '../ui/components.js';
-import { readDue, whenFields } from './orders.js';
+import { switchNeeded, switchOffer } from './outside-switch.js';
+import { readDue, whenFields } from './terms.js';
 
 const lrnField = value =>
 	field({
@@ -24,8 +25,12 @@ function readLrn({ lrn }) {
 }
 
 // Record the port of some numbers of the carrier `from`, in one order.
-export function askPortOut(numbers, from) {
+export async function askPortOut(numbers, from) {
 	const n = numbers.length;
+	const title = plural(n, 'Port out {n} number', 'Port out {n} numbers');
+	// The authority may have turned the switch on since the carriers were read.
+	if (switchNeeded()) await readCarriers().catch(() => {});
+	if (switchNeeded()) return ask(title, switchNeeded());
 	const which =
 		n > 1
 			? t('The first is {first}, and the last {last}.', {
@@ -56,11 +61,12 @@ export function askPortOut(numbers, from) {
 		);
 	}
 	ask(
-		plural(n, 'Port out {n} number', 'Port out {n} numbers'),
+		title,
 		html`<p>${which}</p>
 			<p>${t('The port removes the route and the subscriber. A ported-out number is not offered to new subscribers.')}</p>
 			${lrnField()}${whenFields(t('Now'))}
-			${field({ label: t('Reference'), name: 'reference', hint: t('Optional') })}`,
+			${field({ label: t('Reference'), name: 'reference', hint: t('Optional') })}
+			${switchOffer()}`,
 		t('Port out'),
 		send,
 	);

@@ -19,10 +19,12 @@ export function fillIn(form, { due, activation, reference, note, claimant, value
 		reference,
 		note,
 		...claimant,
+		name: claimant?.name !== first?.assignee && claimant?.name,
 		...Object.fromEntries(IN_FORM.map(name => [name, fieldValue(first?.[name])])),
 	};
 	for (const [name, value] of Object.entries(terms)) if (value) form.elements[name].value = value;
 	$('.due', form).hidden = !due;
+	$('.claimant details', form).open = !!terms.name;
 }
 
 // The values of an order that have no field, such as a caller name that was set by the API

@@ -42,12 +42,11 @@ class Ports(ConsoleTest):
             "First Telephone 1510 can port 3 numbers",
             "First Telephone holds this number",
         )
-        page.press("Ports", "Port codes")
+        page.press("Save as a file", "Ports", "Port codes")
         self.tick('[aria-label$="0141"]')
         self.screen("ports-codes", "+1 609 555 0143", "First Telephone")
         page.press("Cancel codes (1)", "Cancel codes")
         page.sees("1 code canceled")
-        page.press("Create port codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.txt")).read_text()
         # the last code comes over the telephone
         codes = f"{codes[:-9]} {codes[-9:]}".lower()
@@ -138,6 +137,7 @@ class Ports(ConsoleTest):
         page.fill(lines=f'16095550400,"Acme, Inc.",,{PIN},Trenton', column="4")
         page.press("Check numbers")
         self.screen("ports-pin-column", "Refused without it")
+        page.fill(route=ROUTE)
         page.press("Place 1 order")
         page.sees("Completed")
 
@@ -152,8 +152,8 @@ class Ports(ConsoleTest):
             "ports?view=new&n=" + ",".join(one[1:] for one in numbers),
         )
         page.press("Check numbers")
-        page.fill(route=ROUTE, name="A. Lovelace", account="A-77", note=HOSTILE)
-        self.screen("ports-claimant-form", "Claimant")
+        page.fill(route=ROUTE, assignee="A. Lovelace", account="A-77", note=HOSTILE)
+        self.screen("ports-claimant-form", "Account at the losing carrier")
         page.press("Place 1 order", "+1 201 555 0300 and 11 more")
         page.sees("Requested by", "A-77")
         self.assertNotIn("on record", page.text())
