@@ -32,6 +32,7 @@ const carrier = lazy('./carriers.js', 'carrier');
 const carriers = lazy('./carriers.js', 'carriers');
 const changes = lazy('./history.js', 'changes');
 const cluster = lazy('./cluster.js', 'cluster');
+const freeBlocks = lazy('./free-blocks.js', 'freeBlocks');
 const holders = lazy('./history.js', 'holders');
 const labelCounts = lazy('./label-counts.js', 'labelCounts');
 const numberList = lazy('./number-list.js', 'numberList');
@@ -43,6 +44,7 @@ const portReport = lazy('./port-report.js', 'portReport');
 const ports = lazy('./ports.js', 'ports');
 const routing = lazy('./routing.js', 'routing');
 const settings = lazy('./settings.js', 'settings');
+const utilization = lazy('./utilization.js', 'utilization');
 const importPage = isSync => () => lazy('./import.js', 'filePage')(isSync);
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
@@ -55,6 +57,8 @@ const PAGES = new Map(
 		'sign-in': [t('Sign in'), signIn],
 		overview: [t('Overview'), overview, 'staff', t('Overview')],
 		'port-report': [t('Port report'), portReport, 'staff'],
+		utilization: [t('Utilization by carrier'), utilization, 'staff'],
+		'free-blocks': [t('Free blocks'), freeBlocks, 'authority'],
 		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
 		'numbers/': [t('Number'), numberPage, 'staff'],
 		counts: [t('Counts by label'), labelCounts, 'staff'],
