@@ -2,11 +2,13 @@
 // import may give each number another subscriber, and the first one must not stand for the rest.
 import * as api from '../base/api.js';
 import { html } from '../base/dom.js';
-import { t } from '../base/text.js';
-import { inWords, isAgreement } from '../model/events.js';
+import { plural, t } from '../base/text.js';
+import { changesOf, inWords, isAgreement } from '../model/events.js';
+import { happening } from './happening.js';
 import { editList } from './preview.js';
 
 const COMPARED_MAX = 100; // numbers; reading a larger action would make the page too heavy
+const SETTINGS_MAX = 5; // events without a number that are shown
 
 const descriptions = new Map(); // by action and count, because a list is drawn again as it grows
 let queue = Promise.resolve(); // a list may have a hundred such actions, so read one at a time
@@ -16,7 +18,7 @@ const isSame = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 // What happened to one number: its events in `words`, and its old and new values as `changes`
 const factsOf = events => ({
 	words: events.filter(event => event.type !== 'changed' || isAgreement(event)).map(inWords),
-	changes: Object.assign({}, ...events.map(event => event.changes)),
+	changes: Object.assign({}, ...events.map(changesOf)),
 	call_routes: events.flatMap(event => event.call_routes ?? []),
 });
 
@@ -37,17 +39,25 @@ function compare(events) {
 	return { words, same, sameNew, differs, nShared, call_routes: first.call_routes };
 }
 
-function show({ words, same, sameNew, differs, nShared, call_routes }) {
+function showNumbers({ words, same, sameNew, differs, nShared, call_routes }) {
 	if (!nShared) return differs ? t('The changes differ from number to number.') : t('Changed');
 	return html`${words.map(text => html`<div>${text}</div>`)}
 		${editList({ changes: same, call_routes })}${editList({ changes: sameNew, call_routes }, false)}
 		${differs && html`<div class="hint">${t('Other changes differ from number to number.')}</div>`}`;
 }
 
+// The changes of settings are few, and unlike each other, so they are listed.
+function show({ numbers, settings }) {
+	const n = settings.length - SETTINGS_MAX;
+	return html`${numbers && html`<div>${showNumbers(numbers)}</div>`}
+		${settings.slice(0, SETTINGS_MAX).map(happening)}
+		${n > 0 && html`<div class="hint">${plural(n, 'And {n} more setting.', 'And {n} more settings.')}</div>`}`;
+}
+
 // A cell for an action with `count` numbers, or more if it `mayGrow`. The cell is filled once the
 // action has been read.
 export function sharedChanges(actionId, count, mayGrow) {
-	const cell = html`<div>${t('Changes to several numbers')}</div>`.firstElementChild;
+	const cell = html`<div>${t('Several changes')}</div>`.firstElementChild;
 	const id = `${actionId} ${count}`;
 	async function fill() {
 		if (!cell.isConnected) return;
@@ -57,7 +67,11 @@ export function sharedChanges(actionId, count, mayGrow) {
 				limit: api.PAGE_MAX,
 			});
 			const events = items.filter(event => event.number);
-			descriptions.set(id, !more && events.length > 0 && compare(events));
+			const settings = items.filter(event => !event.number);
+			descriptions.set(
+				id,
+				!more && { numbers: events.length > 0 && compare(events), settings },
+			);
 		}
 		if (descriptions.get(id)) cell.replaceChildren(show(descriptions.get(id)));
 	}
