@@ -24,6 +24,9 @@ const queryOf = ({ by, label = '', carrier }) => ({
 	carrier: carrier ?? ownOcn(),
 });
 
+const totalOf = (rows, name) =>
+	rows.some(row => row[name] === null) ? '' : figure(rows.reduce((n, row) => n + row[name], 0));
+
 async function countTable(values) {
 	const query = queryOf(values);
 	const { by, carrier } = query;
@@ -46,6 +49,7 @@ async function countTable(values) {
 		heads: [labelOf(by), ...Object.values(COLUMNS)],
 		items: rows,
 		cellsOf: cells,
+		totals: !next && rows.length > 1 && Object.keys(COLUMNS).map(name => totalOf(rows, name)),
 		none: t('There are no numbers yet'),
 		keys: [row => valueOf(row) || null, ...Object.keys(COLUMNS).map(name => row => row[name])],
 		column: 0,

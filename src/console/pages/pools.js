@@ -1,49 +1,27 @@
 // The authority's pools: how full they are, and who holds their numbers.
 import * as api from '../base/api.js';
-import { ask, facts, field, figure, html, pageHeading, readInteger, refresh } from '../base/dom.js';
+import {
+	addressOf,
+	ask,
+	facts,
+	field,
+	figure,
+	html,
+	pageHeading,
+	readInteger,
+	refresh,
+} from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { parsePrefix, sizeOf, spell, tel } from '../model/number-format.js';
 import * as session from '../model/session.js';
-import { state, usageBar, who } from '../ui/components.js';
+import { usageBar, who } from '../ui/components.js';
+import { exhaustion, heldOf, poolCells, poolHeads } from '../ui/pool-table.js';
 import { sortedTable } from '../ui/sorted-table.js';
+
+export { heldOf, poolCells, poolHeads };
 
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
 const utilization = query => api.getAll('reports/utilization', query);
-
-// How many numbers of a report's row have a holder
-export const heldOf = row => row.assigned + row.allocated;
-
-const month = new Intl.DateTimeFormat(language, {
-	month: 'short',
-	year: 'numeric',
-	timeZone: 'UTC',
-});
-const SOON_MS = 365 * api.DAY_MS;
-
-function exhaustion({ available, exhaust_date: date }) {
-	if (available === 0) return state('wrongly', t('Now'));
-	if (!date) return t('Not in sight');
-	const text = t('About {month}', { month: month.format(new Date(date)) });
-	return Date.parse(date) - api.now() < SOON_MS ? state('aging', text) : text;
-}
-
-// The columns for a row of the utilization report
-export const poolHeads = () => [
-	t('Prefix'),
-	t('Locality'),
-	t('Held'),
-	t('Available'),
-	t('Aging'),
-	t('Exhaust date'),
-];
-export const poolCells = ({ open = true, ...row }) => [
-	html`<a href=${'#/pools/' + row.number}>${tel(row.number)}</a>`,
-	html`<bdi>${session.poolRule(row.number, 'locality')}</bdi>`,
-	usageBar(heldOf(row), row.size),
-	open && row.available == null ? t('Not known') : figure(row.available ?? 0),
-	figure(row.aging),
-	open && exhaustion(row),
-];
 
 const settingFields = pool =>
 	[
@@ -115,7 +93,7 @@ const openPool = () =>
 				label: t('Prefix'),
 				name: 'prefix',
 				type: 'tel',
-				hint: t('The first digits of its numbers, with +. Example: +1 201 557'),
+				hint: t('The first digits of its numbers. Example: +1 201 557'),
 			}),
 			field({
 				label: t('Digits of a number'),
@@ -187,6 +165,9 @@ async function utilizationOf(prefix) {
 	};
 }
 
+const freeBlocksLink = values =>
+	html`<a class="button" href=${addressOf('free-blocks', values)}>${t('Free blocks')}</a>`;
+
 export async function pools() {
 	const [all, rows] = await Promise.all([session.readPools(), utilization({ by: 'pool' })]);
 	const byPrefix = new Map(rows.map(row => [row.number, row]));
@@ -210,7 +191,7 @@ export async function pools() {
 		column: 0,
 	});
 	const open = html`<button class="main" data-write @click=${openPool}>${t('Open a pool')}</button>`;
-	return html`${pageHeading(t('Pools'), open)}
+	return html`${pageHeading(t('Pools'), [freeBlocksLink(), open])}
 		${list}
 		<p class="hint more" hidden=${!all.length}>
 			${t('The exhaust date assumes that carriers keep allocating at their recent rate.')}</p>`;
@@ -246,6 +227,7 @@ export async function pool(query, prefix) {
 		caption: t('Holders'),
 		heads: [t('Holder'), t('Numbers'), t('Utilization')],
 		items: holders,
+		totals: false,
 		cellsOf: one => [who(one.ocn), figure(heldOf(one)), usageBar(one.assigned, one.size)],
 		none: t('No carrier holds a number here yet.'),
 		keys: [
@@ -273,6 +255,6 @@ export async function pool(query, prefix) {
 		own &&
 		html`<button class="main" data-write @click=${() => editPool(own)}>${t('Change settings')}</button>`;
 	return html`<p class="back"><a href="#/pools">${t('Pools')}</a></p>
-		${pageHeading(tel(`${prefix}*`), edit)}
+		${pageHeading(tel(`${prefix}*`), [freeBlocksLink({ prefix }), edit])}
 		<div class="beside">${facts(list)}<div>${holderTable}</div></div>`;
 }
