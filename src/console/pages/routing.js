@@ -14,6 +14,7 @@ import {
 	whenShown,
 } from '../base/dom.js';
 import { t } from '../base/text.js';
+import { keepEdits, writeVisit } from '../base/visit.js';
 import {
 	FORM_LABELS,
 	LABELS,
@@ -124,7 +125,7 @@ const askAdd = ocn =>
 				label: t('Prefix'),
 				name: 'prefix',
 				type: 'tel',
-				hint: t('The first digits of the numbers, with + and country code'),
+				hint: t('The first digits of the numbers'),
 			}),
 			valueFields({}),
 			entryLabels({}),
@@ -142,8 +143,28 @@ const askAdd = ocn =>
 		},
 	);
 
+// The texts of an entry's fields
+const textsOf = entry => ({ ...withRoutes(entry), naptr: entry.naptr?.join('\n') });
+
+// Refuse to overwrite a value that a colleague has changed since it was `shown`. The colleague's
+// value then counts as shown, so that saving again replaces it.
+function checkUnchanged(shown, current, changed) {
+	for (const [name, text] of Object.entries(changed)) {
+		const value = current[name] ?? '';
+		if (value === (shown[name] ?? '') || value === text) continue;
+		shown[name] = value;
+		throw new Problem(
+			t('Somebody else has changed this to “{value}” meanwhile. Save again to replace it.', {
+				value,
+			}),
+			name,
+		);
+	}
+}
+
 async function askChange(stored) {
 	const entry = withRoutes(stored);
+	const shown = textsOf(entry);
 	const seen = await api.getNumber(entry.route_prefix);
 	const names = { prefix: spell(entry.route_prefix) };
 	ask(
@@ -154,9 +175,10 @@ async function askChange(stored) {
 			${rawField(entry)}`,
 		t('Save'),
 		async values => {
-			const changed = editedValues(values, { ...entry, naptr: entry.naptr?.join('\n') });
+			const changed = editedValues(values, shown);
 			if (!Object.keys(changed).length) return;
 			const current = (await readEntry(entry)) ?? entry; // the page may be old
+			checkUnchanged(shown, textsOf(current), changed);
 			report(
 				t('The entry {prefix} is saved.', names),
 				await write(current, keepRanks(current, changed)),
@@ -216,7 +238,7 @@ function cellsOf(entry) {
 	return [
 		tel(entry.route_prefix),
 		routes.length > 0 && html`<div class="entry-value">${routes}</div>`,
-		entry.lrn && html`<span class="tel" dir="ltr">${entry.lrn}</span>`,
+		entry.lrn?.startsWith('+') ? tel(entry.lrn) : entry.lrn,
 		others.length > 0 && html`<div class="entry-value">${others.map(other)}</div>`,
 		stateOf(entry),
 		html`<button type="button" class="plain" data-write aria-label=${t('Change {prefix}', { prefix })}
@@ -253,7 +275,7 @@ async function routingTable(ocn, query) {
 	];
 	const list = await filteredList(
 		[
-			searchField('prefix', t('First digits, with + and country code'), query.get('prefix')),
+			searchField('prefix', t('First digits'), query.get('prefix')),
 			field({ label: t('State'), name: 'only', options: states, value: query.get('only') }),
 		],
 		values => routingAddress(ocn, values),
@@ -298,20 +320,23 @@ function defaultsForm(carrier) {
 		// A refusal of a carrier's values names no field, so try each value in a dry run.
 		for (const [name, text] of Object.entries(changed))
 			await send({ [name]: text }, { dry_run: true }).catch(api.atField(name));
+		const answer = await send(changed);
+		writeVisit('defaults');
 		report(
 			t(
 				'The defaults are saved. Numbers with a route of their own or from the table did not move.',
 			),
-			await send(changed),
+			answer,
 		);
 	});
-	return html`<form novalidate @submit=${save}>
+	const form = html`<form novalidate @submit=${save}>
 		<div class="row defaults">
 			${DEFAULTS.map(one => field({ ...one, value: carrier[one.name] }))}
 			<p class="buttons"><button class="main" data-write="all">${t('Save defaults')}</button></p>
 		</div>
 		${formError()}
-	</form>`;
+	</form>`.firstElementChild;
+	return keepEdits('defaults', form);
 }
 
 // If there are several carriers, the authority selects a carrier by `ocn` in the address.
