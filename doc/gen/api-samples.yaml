@@ -39,6 +39,8 @@ createPort: |
       "set": {"route": "sip:{number}@next.example"}}'
 listPorts: curl -u $FIRST "$API/v1/ports?direction=out&state=open"
 getPort: curl -u $FIRST $API/v1/ports/$ORDER
+listPortSubscribers: curl -u $FIRST $API/v1/ports/$ORDER/subscribers
+listAttention: curl -u $FIRST $API/v1/attention
 actOnPort: |
   curl -u $FIRST $API/v1/ports/$ORDER/approve --json '{"note": "Ready on Monday"}'
 readCancelLink: |

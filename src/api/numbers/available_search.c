@@ -120,3 +120,31 @@ available_search(struct available_numbers *out, struct http_call *call,
 	image_states_fini(&stock.states);
 	return stock.status != OK ? stock.status : status;
 }
+
+bool
+available_search_read_closed(struct available_numbers_query *query, struct http_call *call,
+    const struct image_version *version)
+{
+	struct image_states states;
+
+	if (!http_parameter_flag(call, "closed", &query->ignores_pools))
+		return false;
+	if (!query->ignores_pools)
+		return true;
+	if (call->actor.role != ROLE_AUTHORITY)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL,
+		    "only the authority and readers may search beyond the open pools: leave out "
+		    "the parameter closed");
+	if (http_parameter(call, "carrier") != NULL || http_parameter_at(call, "where", 0) != NULL)
+		return http_refuse_parameter(call, "closed",
+		    "this finds what no carrier holds: leave out carrier and where");
+	query->holder = NULL;
+	image_states_init(&states, version);
+	const struct number_state state =
+	    image_states_find(&states, (struct subject){ query->prefix, true });
+	image_states_fini(&states);
+	return state.digits.max != 0 || http_parameter(call, "digits") != NULL ||
+	    http_refuse_parameter(call, "digits",
+		"no pool sets the length of the numbers there: say how many digits they have, "
+		"with the country code");
+}

@@ -2,10 +2,13 @@
 #include "api/porting/cancel_link.h"
 
 #include "api/operations/status.h"
+#include "api/porting/port_outlook.h"
 #include "api/porting/port_view.h"
 #include "api/routes.h"
 #include "crypto/link_token.h"
 #include "dns/rdata.h"
+
+#include <string.h>
 
 /* What a verified token stands for. It lives in the arena of its call. */
 struct cancel_link {
@@ -80,6 +83,26 @@ select_numbers(
 	return status;
 }
 
+/* Make the view show the order as canceled, by the step that took the link's first number out of it.
+ * The order itself may have gone on with its other numbers. */
+static void
+note_removal(struct cancel_link *link)
+{
+	struct port_view *view = &link->view;
+	size_t at = view->n_removed;
+
+	view->order.state = ORDER_CANCELED;
+	for (const struct port_step *step = view->last; step != NULL; step = step->earlier) {
+		at -= step->n_removed;
+		for (size_t i = at; i < at + step->n_removed && link->n_numbers > 0; i++) {
+			if (tn_compare(view->removed[i].tn, link->numbers[0].tn) != 0)
+				continue;
+			memcpy(view->order.reason, step->reason, sizeof step->reason);
+			view->order.ended_by = step->ended_by;
+		}
+	}
+}
+
 /* Verify a token, and find its order and numbers.
  * @return OK; ERR_NOT_FOUND: the token is wrong; an error of the store. */
 static enum status
@@ -113,8 +136,12 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 	status = select_numbers(link, call, order->numbers, order->n_numbers);
 	link->has_ended = link->n_numbers == 0 ||
 	    (order->state >= ORDER_OPEN_STATES && order->state != ORDER_COMPLETED);
-	if (status == OK && link->n_numbers == 0)
+	if (status == OK && link->n_numbers == 0) {
 		status = select_numbers(link, call, link->view.removed, link->view.n_removed);
+		note_removal(link);
+	}
+	if (status == OK)
+		status = port_view_read_details(&link->view, call);
 	return status == OK && link->n_numbers == 0 ? ERR_NOT_FOUND : status;
 }
 
@@ -141,15 +168,20 @@ read_link(struct http_call *call, const char *text)
 static json_t *
 describe(const struct cancel_link *link, struct http_call *call)
 {
-	static const char *const shown[] = { "to", "consent_at", "due", "activation" };
+	static const char *const shown[] = { "to", "consent_at", "due", "activation", "next",
+		"waiting" };
 	json_t *out = http_describe_numbers(link->numbers, link->n_numbers);
-	enum order_state state = link->view.order.state;
+	const enum order_state state = link->view.order.state;
 
-	if (link->has_ended)
-		state = ORDER_CANCELED;
 	json_object_set_new(out, "state", json_string(order_state_names[state]));
-	if (!link->was_current_contact || state >= ORDER_OPEN_STATES)
+	port_describe_allowed(out, call, &link->view.order);
+	if (!link->was_current_contact)
 		return out;
+	if (state >= ORDER_OPEN_STATES) {
+		json_object_update_new(
+		    out, json_pack("{so*}", "cause", port_describe_cause(&link->view.order)));
+		return out;
+	}
 	json_t *order = port_view_describe(&link->view, call);
 	for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
 		json_t *value = json_object_get(order, shown[i]);
@@ -169,10 +201,35 @@ http_read_link(struct http_call *call)
 		http_reply(call, 200, describe(link, call));
 }
 
+/* Answer a cancellation that has nothing to do, or that the order does not allow. */
+static void
+reply_unchanged(struct http_call *call, const struct cancel_link *link)
+{
+	const struct port_order *order = &link->view.order;
+
+	if (link->has_ended)
+		http_reply(call, 200, describe(link, call));
+	else
+		port_refuse_step(call, order, port_obstacle(call, order, VERB_CANCEL),
+		    "it is too late to cancel the port: tell your carrier");
+}
+
 static void
 reply_canceled(struct http_call *call)
 {
-	http_change_reply(call, 200, describe(call->state, call));
+	struct cancel_link *link = call->state;
+	struct port_order *order = &link->view.order;
+
+	if (call->change->answer.error_code != ERROR_CODE_ORDER_STATE) {
+		order->state = ORDER_CANCELED;
+		order->ended_by = PARTY_SUBSCRIBER;
+		http_change_reply(call, 200, describe(link, call));
+		return;
+	}
+	/* The order has changed since it was read. */
+	link = read_link(call, json_string_value(json_object_get(call->body, "token")));
+	if (link != NULL)
+		reply_unchanged(call, link);
 }
 
 void
@@ -185,14 +242,8 @@ http_confirm_link(struct http_call *call)
 
 	if (!http_unpack(call, "{ss}", "token", &token) || (link = read_link(call, token)) == NULL)
 		return;
-	/* If the order has already ended for these numbers, answer without submitting a request. */
-	if (link->has_ended) {
-		http_reply(call, 200, describe(link, call));
-		return;
-	}
-	if (!order_has_links(&link->view.order)) {
-		http_refuse(call, 409, ERROR_CODE_ORDER_STATE, NULL,
-		    "it is too late to cancel the port: tell your carrier");
+	if (link->has_ended || !order_has_links(&link->view.order)) {
+		reply_unchanged(call, link);
 		return;
 	}
 	http_change_create(call, CHANGE_BY_LINK);
@@ -200,7 +251,6 @@ http_confirm_link(struct http_call *call)
 	for (size_t i = 0; i < link->n_numbers; i++)
 		http_change_add_txt(call, SECTION_UPDATE,
 		    subject_owner(link->numbers[i], "_port", ""), CLASS_IN, 0, text);
-	link->has_ended = true;
 	call->state = link;
 	http_submit_then(call, reply_canceled);
 }

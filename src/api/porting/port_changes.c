@@ -5,6 +5,7 @@
 #include "api/routes.h"
 
 #include "api/numbers/number_edit.h"
+#include "api/porting/port_outlook.h"
 #include "api/porting/port_view.h"
 #include "api/route_limits.h"
 #include "base/rfc3339.h"
@@ -361,15 +362,10 @@ http_port(struct http_call *call)
 
 /* --- steps: approving, rejecting, canceling, postponing and activating an order */
 
-static const struct {
-	const char *name;
-	const char *field; /* the member of the body that the verb requires, or NULL */
-} verbs[] = {
-	[VERB_APPROVE] = { "approve", NULL },
-	[VERB_REJECT] = { "reject", "/reason" },
-	[VERB_CANCEL] = { "cancel", NULL },
-	[VERB_POSTPONE] = { "postpone", "/due" },
-	[VERB_ACTIVATE] = { "activate", NULL },
+/* The member of the body that a step requires, or NULL. */
+static const char *const step_fields[VERB_ACTIVATE + 1] = {
+	[VERB_REJECT] = "/reason",
+	[VERB_POSTPONE] = "/due",
 };
 
 /* Answer a step that was refused. The rules know only open orders, so consult the history to tell a
@@ -380,18 +376,26 @@ refuse_step(struct http_call *call)
 	const struct update_answer *answer = &call->change->answer;
 	const struct order_command *step = call->state;
 	struct port_view view;
+	struct reason closed;
 
-	if (http_status_of(answer->error_code) == 503 || answer->advice != ADVICE_NONE)
+	if (http_status_of(answer->error_code) == 503 || answer->advice != ADVICE_NONE) {
 		http_change_refuse(call);
-	else if (!port_view_of_path(&view, call))
 		return;
-	else if (answer->error_code == ERROR_CODE_NO_ORDER)
-		http_refuse(call, 409, ERROR_CODE_ORDER_STATE, NULL,
-		    "the order is closed: its state is %s", order_state_names[view.order.state]);
-	else
+	}
+	if (!port_view_of_path(&view, call))
+		return;
+	if (answer->error_code == ERROR_CODE_NO_ORDER) {
+		reason_set(&closed, "the order is closed: its state is %s",
+		    order_state_names[view.order.state]);
+		port_refuse_step(call, &view.order, OBSTACLE_CLOSED, closed.text);
+	} else if (answer->error_code == ERROR_CODE_ORDER_STATE) {
+		port_refuse_step(
+		    call, &view.order, port_obstacle(call, &view.order, step->verb), answer->text);
+	} else {
 		http_refuse(call, http_status_of(answer->error_code), answer->error_code,
-		    answer->error_code == ERROR_CODE_INVALID_VALUE ? verbs[step->verb].field : NULL,
+		    answer->error_code == ERROR_CODE_INVALID_VALUE ? step_fields[step->verb] : NULL,
 		    "%s", answer->text);
+	}
 }
 
 static void
@@ -428,7 +432,8 @@ http_act_on_port(struct http_call *call)
 	const char *due = NULL;
 	bool is_forced = false;
 
-	while (step.verb <= VERB_ACTIVATE && strcmp(verbs[step.verb].name, call->args[1]) != 0)
+	while (
+	    step.verb <= VERB_ACTIVATE && strcmp(order_step_names[step.verb], call->args[1]) != 0)
 		step.verb++;
 	if (step.verb > VERB_ACTIVATE ||
 	    !action_parse(&step.given.id, blob_of_text(call->args[0]))) {
@@ -437,7 +442,7 @@ http_act_on_port(struct http_call *call)
 		    "activate");
 		return;
 	}
-	const char *field = verbs[step.verb].field;
+	const char *field = step_fields[step.verb];
 	char members[32];
 	snprintf(members, sizeof members, "note %s", field != NULL ? field + 1 : "");
 	if (!http_check_members(call, call->body, "", members) || !add_note(call) ||

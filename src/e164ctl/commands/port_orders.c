@@ -93,7 +93,8 @@ print_order(const struct tool *tool, const json_t *order)
 	layout_field("Ended by", name_party(rest_text(order, "ended_by"), from, to));
 	print_time(
 	    "Answer by", rest_text(order, "consent_at"), ", or it is confirmed automatically");
-	print_time("Due", rest_text(order, "due"), "");
+	print_time("Due", rest_text(order, "due"),
+	    json_is_true(json_object_get(order, "overdue")) ? ", overdue" : "");
 	layout_field("Activation", rest_text(order, "activation"));
 	layout_field("Claimant", rest_text(claimant, "name"));
 	layout_field("Account", rest_text(claimant, "account"));
@@ -334,16 +335,23 @@ shorten_numbers(json_t *order, const char *member)
 static void
 add_shortened(struct listing *listing, json_t *order)
 {
+	static const char *const marks[] = { "overdue", "ready" };
+
 	shorten_numbers(order, "numbers");
 	shorten_numbers(order, "locked");
+	for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+		if (json_is_true(json_object_get(order, marks[i])))
+			json_object_set_new(order, "state",
+			    json_sprintf("%s (%s)", rest_text(order, "state"), marks[i]));
+	}
 	table_add(listing->table, order);
 }
 
 int
 run_port_list(const struct tool *tool)
 {
-	const bool is_open =
-	    tool->n_args == 0 && !tool_flag(tool, "status") && !tool_flag(tool, "all");
+	const bool is_open = tool->n_args == 0 && !tool_flag(tool, "status") &&
+	    !tool_flag(tool, "all") && !tool_flag(tool, "only");
 	const char *const states[] = { is_open ? "pending" : tool_value(tool, "status"),
 		"confirmed" };
 	int code = EXIT_DONE;
@@ -355,8 +363,9 @@ run_port_list(const struct tool *tool)
 		.add = table_wants_csv(tool) ? NULL : add_shortened };
 	listing_begin(&listing);
 	for (int i = 0; i < (is_open ? 2 : 1) && code == EXIT_DONE; i++) {
-		json_t *query = json_pack("{ss*,ss*,ss*}", "state", states[i], "number",
-		    tool->args[0], "direction", tool_value(tool, "direction"));
+		json_t *query = json_pack("{ss*,ss*,ss*,ss*}", "only", tool_value(tool, "only"),
+		    "state", states[i], "number", tool->args[0], "direction",
+		    tool_value(tool, "direction"));
 		if (query == NULL)
 			code = tool_usage(tool, "an argument is not UTF-8");
 		else

@@ -22,6 +22,7 @@ static const struct {
 	{ "reason", "reason:" },
 	{ "activation", "activation:" },
 	{ "aging_until", "aging until" },
+	{ "act", "" },
 	{ "since", "held since" },
 	{ "lock", "lock:" },
 	{ "attempts", "attempts:" },
@@ -113,6 +114,10 @@ put_summary(const struct history_table *table, struct layout *line, const json_t
 	if (to[0] != '\0')
 		layout_put(line, STYLE_PLAIN, "%s %s", from[0] != '\0' ? "->" : "to", to);
 	layout_put(line, STYLE_PLAIN, "%s", wording_proof(rest_text(event, "proof")));
+	if (json_is_true(json_object_get(event, "undo")) && json_object_get(event, "proof") == NULL)
+		layout_put(line, STYLE_PLAIN, "(to undo a change)");
+	if (json_is_true(json_object_get(event, "stayed")))
+		layout_put(line, STYLE_PLAIN, "(this number kept its carrier)");
 	if (wording_time(due, rest_text(event, "due"))[0] != '\0')
 		layout_put(line, STYLE_PLAIN, "(due %s)", due);
 	for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {

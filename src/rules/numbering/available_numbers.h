@@ -67,6 +67,9 @@ struct available_numbers_query {
 	 * this pointer is set, only the holder's blocks are searched, even if a pool is open. */
 	enum available_share (*find_share)(void *arg, struct tn prefix, unsigned digits);
 	void *arg;
+	/* Find whatever nobody holds, as the authority can allocate it: also where no pool is open,
+	 * and in blocks of any size. `holder` must then be NULL. */
+	bool ignores_pools;
 	struct tn after;  /* to continue a search, its `last`; otherwise empty */
 	size_t steps_max; /* limits the search, in steps of about a microsecond; 0 for no limit */
 };

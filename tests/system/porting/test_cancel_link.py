@@ -118,7 +118,7 @@ class Link(unittest.TestCase):
         self.set_contact(before, AL)
         former, present = (self.order(one)[1][JO] for one in (before, after))
         self.set_contact(after, AL)
-        self.assertEqual(set(self.read(former)), {"state", "numbers", "formatted"})
+        self.assertEqual(set(self.read(former)), {"state", "numbers", "formatted", "allowed"})
         self.assertEqual(
             [self.confirm(one)["numbers"] for one in (former, present)], [[before], [after]]
         )

@@ -228,7 +228,7 @@ class Orders(unittest.TestCase):
         )
         self.assertEqual(self.gainer.ok(*call), made)
         del made["values"]  # only for the carrier that has ordered
-        self.assertEqual(self.loser.get(path), made)
+        self.assertEqual(self.loser.get(path), {**made, "allowed": ["approve", "reject"]})
         parse = datetime.datetime.fromisoformat
         self.assertEqual(parse(made["consent_at"]) - parse(made["created"]), datetime.timedelta(1))
         self.assertEqual(

@@ -1,0 +1,347 @@
+"""The server says what needs attention, what will happen to an order, and what the reports add up
+to. Each test has two carriers of its own, so it can compare their whole lists."""
+
+import csv
+import datetime
+import io
+import itertools
+import unittest
+import urllib.parse
+
+from fixtures import api, fixture
+
+PIN = "tulip-49382177"
+JO = "jo@example.net"
+
+
+def stamp(**ahead):
+    time = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(**ahead)
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def attention(client, query=""):
+    return {kind["kind"]: kind for kind in client.get("/v1/attention" + query)["kinds"]}
+
+
+def rows(client):
+    """The kind of each row of an order, by the order's id. No order may have two."""
+    found = [
+        (item["id"], name)
+        for name, kind in attention(client, "?limit=50").items()
+        for item in kind["items"]
+        if name.startswith("port-")
+    ]
+    assert len(found) == len(dict(found)), found
+    return dict(found)
+
+
+def download(client, path):
+    text = client.get(path, {"Accept": "text/csv"})
+    return list(csv.DictReader(io.StringIO(text if isinstance(text, str) else text.decode())))
+
+
+class Attention(unittest.TestCase):
+    serial = itertools.count(200)
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = registrar = fixture.Registrar()
+        registrar.init()
+        registrar.start()
+        cls.addClassCleanup(registrar.stop)
+        registrar.hurry_hasher()
+        cls.operator, cls.anybody = api.operator(registrar), api.Client(registrar)
+        registrar.ctl("country", "US")
+        registrar.ctl("pool", "open", "+1201", "--consent-hours", 24)
+
+    def setUp(self):
+        serial = next(self.serial)
+        self.block, self.L, self.G = f"+1201{serial}", f"L{serial}", f"G{serial}"
+        self.loser, self.gainer = self.key("api", self.L), self.key("api", self.G)
+        self.next = 400
+
+    def key(self, name, ocn, scope="all", *more):
+        words = "key", "add", f"{name}.{ocn}", "--role", "carrier", "--ocn", ocn, "--scope", scope
+        return api.Client(self.registrar, self.registrar.ctl(*words, *more).stdout)
+
+    def numbers(self, n=1, **values):
+        numbers = [f"{self.block}{self.next + i:04}" for i in range(n)]
+        self.next += n
+        self.loser.ok("POST", "/v1/numbers", {"numbers": numbers, **values})
+        return numbers
+
+    def order(self, numbers, **terms):
+        return self.gainer.ok("POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
+
+    def step(self, client, order, step, **body):
+        return client.ok("POST", f"/v1/ports/{order}/{step}", body)
+
+    def reject(self, order):
+        self.step(self.loser, order, "reject", reason="data-mismatch")
+
+    def lock(self, number):
+        body = {"current_pin": PIN, "locks": {"port": True}}
+        self.loser.ok("PATCH", f"/v1/numbers/{number}", body)
+
+    def subscriber(self, number):
+        client = api.Client(self.registrar)
+        token = client.ok("POST", "/v1/login", {"number": number, "pin": PIN})["token"]
+        client.headers["Authorization"] = "Bearer " + token
+        return client
+
+    def token(self, order):
+        events = self.operator.get("/v1/events?order=newest&limit=9&type=port-pending")["items"]
+        return next(
+            one["cancel_tokens"][JO]
+            for one in events
+            if one["port"] == order and "cancel_tokens" in one
+        )
+
+    def found(self, **query):
+        items = self.loser.get("/v1/ports?brief=true&" + urllib.parse.urlencode(query))["items"]
+        return [item["id"] for item in items]
+
+    def test_a_rejection_has_one_row_until_it_is_ordered_again(self):
+        few, many = self.numbers(), self.numbers(300)
+        earlier, large = self.order(few), self.order(many)
+        self.reject(earlier)
+        self.reject(large)
+        failed = attention(self.gainer)["port-failed"]
+        self.assertEqual(
+            [(one["numbers"], one["count"], one["cause"]) for one in failed["items"]],
+            [(many[:1], 300, "data-mismatch"), (few, 1, "data-mismatch")],
+        )
+        self.assertEqual(rows(self.loser), {})
+        again = self.order(many[1:])
+        self.assertEqual(rows(self.gainer), {earlier: "port-failed"})
+        self.reject(again)
+        self.assertEqual(rows(self.gainer), {earlier: "port-failed", again: "port-failed"})
+        self.step(self.loser, self.order(many), "approve")
+        self.step(self.gainer, self.order(few), "cancel")
+        self.assertEqual(rows(self.gainer), {})
+
+    def test_open_orders_are_marked_counted_and_filtered_for_everybody(self):
+        locked_number = self.numbers(pin=PIN)
+        self.lock(locked_number[0])
+        locked, plain = self.order(locked_number), self.order(self.numbers(), due=stamp(days=3))
+        older, newer = (self.order(self.numbers(), due=stamp(minutes=-n)) for n in (3, 1))
+        ready = self.order(self.numbers(), activation="manual")
+        self.step(self.loser, ready, "approve")
+        shared = {
+            older: "port-overdue",
+            newer: "port-overdue",
+            ready: "port-ready",
+            locked: "port-locked",
+        }
+        self.assertEqual(rows(self.gainer), shared)
+        self.assertEqual(rows(self.loser), {**shared, plain: "port-request"})
+        self.assertLessEqual(shared.items(), rows(self.operator).items())
+        self.assertNotIn(plain, rows(self.operator))
+        overdue = attention(self.loser, "?limit=1")["port-overdue"]
+        self.assertEqual((overdue["count"], [one["id"] for one in overdue["items"]]), (2, [older]))
+        self.assertEqual(self.found(only="overdue"), [newer, older])
+        self.assertEqual(self.found(only="ready", state="open"), [ready])
+        self.assertEqual(self.loser.refusal("GET", "/v1/ports?only=ready&state=closed")[0], 400)
+        listed = self.registrar.ctl("port", "list", self.block + "*", "--only", "overdue").stdout
+        self.assertEqual((listed.count("pending (overdue)"), listed.count("\n")), (2, 3))
+        self.assertEqual(rows(self.key("api", "T" + self.L)), {})
+
+    def test_a_port_that_the_subscriber_stopped_shows_on_both_sides(self):
+        warned, guarded = self.numbers(contact=[JO]), self.numbers(2, pin=PIN)
+        by_link, by_lock = self.order(warned, due=stamp(days=3)), self.order(guarded)
+        self.anybody.ok("POST", "/v1/cancellation", {"token": self.token(by_link)})
+        self.step(self.gainer, by_lock, "postpone", due=stamp(days=1))
+        self.step(self.loser, by_lock, "approve")
+        self.lock(guarded[1])
+        for client in self.gainer, self.loser, self.operator:
+            items = attention(client)["port-stopped"]["items"][:2]
+            self.assertEqual(
+                [(one["id"], one["state"], one["cause"], one.get("removed")) for one in items],
+                [
+                    (by_lock, "confirmed", "locked", guarded[1:]),
+                    (by_link, "canceled", "by-subscriber", None),
+                ],
+            )
+
+    def test_an_order_says_what_comes_next(self):
+        number = self.numbers(pin=PIN, contact=[JO])
+        due = stamp(days=3)
+        order = self.order(number, due=due, activation="manual")
+        automatic = self.gainer.get("/v1/ports/" + self.order(self.numbers(), due=due))
+        self.assertEqual(
+            automatic["next"], {"event": "confirm", "at": automatic["consent_at"], "ports_at": due}
+        )
+
+        def outlook():
+            shown = self.gainer.get(f"/v1/ports/{order}")
+            self.assertNotEqual("next" in shown, "waiting" in shown)
+            return shown["next"]["event"] if "next" in shown else shown["waiting"]["for"]
+
+        self.assertEqual(outlook(), "confirm")
+        for path in f"/v1/numbers/{number[0]}", f"/v1/carriers/{self.L}", f"/v1/carriers/{self.G}":
+            self.operator.ok("PATCH", path, {"frozen": True})
+            self.assertEqual(outlook(), "answer", path)
+            self.operator.ok("PATCH", path, {"frozen": False})
+        self.step(self.loser, order, "approve")
+        self.assertEqual(
+            self.gainer.get(f"/v1/ports/{order}")["next"], {"event": "ready", "at": due}
+        )
+        confirmed = self.step(self.loser, automatic["id"], "approve")
+        self.assertEqual(confirmed["next"], {"event": "port", "at": due, "ports_at": due})
+
+    def test_no_reader_is_told_that_silence_moves_a_locked_number(self):
+        free, locked = numbers = self.numbers(2, pin=PIN, contact=[JO])
+        self.lock(locked)
+        order = self.order(numbers)
+        readers = self.gainer, self.loser, self.subscriber(free), self.subscriber(locked)
+        link = self.anybody.get("/v1/cancellation", {"E164-Link": self.token(order)})
+        for shown in link, *(client.get(f"/v1/ports/{order}") for client in readers):
+            self.assertEqual(
+                (shown["waiting"]["for"], {"next", "consent_at"} & set(shown)), ("answer", set())
+            )
+
+    def test_the_allowed_steps_are_those_that_the_rules_accept(self):
+        bodies = {
+            "approve": {},
+            "reject": {"reason": "other"},
+            "cancel": {},
+            "postpone": {"due": stamp(days=9)},
+            "activate": {},
+        }
+        numbers = self.numbers(4, pin=PIN)
+        orders = [self.order([number], activation="manual") for number in numbers[:2]]
+        orders.append(self.order(numbers[2:3], due=stamp(days=1), pin=PIN))
+        imposed = {"numbers": numbers[3:], "from": self.L, "to": self.G, "due": stamp(days=1)}
+        orders.append(self.operator.ok("POST", "/v1/ports", imposed)["id"])
+        self.step(self.loser, orders[1], "approve")
+        staff = self.loser, self.gainer, self.operator, self.key("typist", self.G, "change")
+        for number, order in zip(numbers, orders):
+            for client in *staff, self.subscriber(number):
+                accepted = [
+                    step
+                    for step, body in bodies.items()
+                    if client.call("POST", f"/v1/ports/{order}/{step}?dry_run=true", body).status
+                    == 200
+                ]
+                self.assertEqual(client.get(f"/v1/ports/{order}")["allowed"], accepted)
+
+    def test_a_refused_cancellation_gives_the_real_reason(self):
+        imposed, late = self.numbers(2, pin=PIN)
+        terms = {"numbers": [imposed], "from": self.L, "to": self.G, "due": stamp(days=1)}
+        orders = self.operator.ok("POST", "/v1/ports", terms)["id"], self.order([late])
+        self.loser.ok("PATCH", f"/v1/numbers/{late}", {"pin": PIN})
+        expected = ("by-authority", "confirmed"), ("late-pin", "pending")
+        for number, order, (obstacle, state) in zip((imposed, late), orders, expected):
+            subscriber = self.subscriber(number)
+            problem = subscriber.call("POST", f"/v1/ports/{order}/cancel", {}).body
+            self.assertEqual((problem["obstacle"], problem["state"]), (obstacle, state))
+            self.assertEqual(subscriber.get(f"/v1/ports/{order}")["cancel_obstacle"], obstacle)
+        self.reject(orders[1])
+        problem = self.gainer.call("POST", f"/v1/ports/{orders[1]}/cancel", {}).body
+        self.assertEqual((problem["obstacle"], problem["state"]), ("closed", "rejected"))
+
+    def test_the_cancel_link_gives_the_true_state(self):
+        rejected, ported = (self.order(self.numbers(contact=[JO])) for _ in range(2))
+        tokens = self.token(rejected), self.token(ported)
+        self.assertEqual(
+            self.anybody.get("/v1/cancellation", {"E164-Link": tokens[0]})["allowed"], ["cancel"]
+        )
+        self.reject(rejected)
+        self.step(self.loser, ported, "approve")
+        for shown in (
+            self.anybody.get("/v1/cancellation", {"E164-Link": tokens[0]}),
+            self.anybody.ok("POST", "/v1/cancellation", {"token": tokens[0]}),
+        ):
+            self.assertEqual(
+                (shown["state"], shown["cause"], shown["allowed"]),
+                ("rejected", "data-mismatch", []),
+            )
+        problem = self.anybody.call("POST", "/v1/cancellation", {"token": tokens[1]}).body
+        self.assertEqual((problem["obstacle"], problem["state"]), ("closed", "completed"))
+
+    def test_the_search_takes_digits(self):
+        numbers = self.numbers(30)
+        order, other = self.order(numbers, reference="778899"), self.order(self.numbers())
+        national = f"(201) {self.block[5:]}-0429"
+        for text, state in itertools.product(
+            ("778899", "0429", national, numbers[-1], order), ("open", None)
+        ):
+            self.assertEqual(
+                self.found(q=text, **({"state": state} if state else {})), [order], text
+            )
+        self.assertEqual((self.found(q="0430"), self.found(q="0431")), ([other], []))
+
+    def test_all_orders_are_exported(self):
+        numbers = self.numbers(3)
+        first = self.order(numbers, reference="=1+1")
+        self.reject(first)
+        orders = [self.order(self.numbers()) for _ in range(4)][::-1]
+        listed = download(self.gainer, "/v1/ports?limit=2")
+        self.assertEqual([row["id"] for row in listed], [*orders, first])
+        self.assertEqual(
+            [
+                listed[-1][name].lstrip("'")
+                for name in ("numbers", "count", "from", "state", "cause")
+            ],
+            [f"{numbers[0]}..{numbers[2]}", "3", self.L, "rejected", "data-mismatch"],
+        )
+        self.assertEqual(listed[-1]["reference"], "'=1+1")
+        self.assertEqual(
+            [row["id"] for row in download(self.loser, "/v1/ports?state=open&limit=3")], orders
+        )
+
+    def test_all_numbers_are_compared_with_the_claimant(self):
+        own = self.numbers(29, assignee="Müller & Co.", zip="07030")
+        foreign = self.numbers(assignee="Somebody Else", zip="07030")
+        path = "/v1/ports/" + self.order(
+            foreign + own[::-1], claimant={"name": "muller co", "zip": "07030"}
+        )
+        self.assertEqual(self.loser.get(path)["ranges"], [f"{own[0]}..{foreign[0]}"])
+        groups = self.loser.get(path + "/subscribers")["items"]
+        self.assertCountEqual(
+            [(one["assignee"], one["count"], one["ranges"], one.get("differs")) for one in groups],
+            [
+                ("Somebody Else", 1, foreign, ["name"]),
+                ("Müller & Co.", 29, [f"{own[0]}..{own[-1]}"], None),
+            ],
+        )
+        self.assertEqual(self.gainer.refusal("GET", path + "/subscribers")[0], 403)
+
+    def test_keys_routing_numbers_and_wrong_pins_have_rows(self):
+        soon = self.registrar.ctl(
+            "key", "add", "official", "--role", "authority", "--expires", "2d"
+        ).stdout
+        self.key("soon", self.L, "read", "--expires", "1d")
+        self.key("late", self.L, "read", "--expires", "60d")
+        keys = attention(api.Client(self.registrar, soon))["key"]["items"]
+        self.assertEqual(
+            [key["name"].lower() for key in keys], ["official", f"soon.{self.L}".lower()]
+        )
+        (number,) = self.numbers(pin=PIN)
+        for _ in range(2):
+            self.gainer.refusal("POST", "/v1/ports", {"numbers": [number], "pin": "wrong-12345678"})
+        block = {"numbers": [self.block + "9*"]}
+        self.loser.ok("POST", "/v1/numbers", block)
+        self.loser.ok("PATCH", f"/v1/numbers/{self.block}91*?force=true", {"lrn": "+13055550000"})
+        self.loser.ok("PATCH", f"/v1/carriers/{self.L}", {"default_lrn": "+13055550001"})
+        found = attention(self.loser)
+        self.assertEqual(list(found), ["default-lrn", "entry-lrn", "key", "pin-wrong"])
+        self.assertEqual([kind["count"] for kind in found.values()], [1] * 4)
+        self.assertEqual(found["entry-lrn"]["items"][0]["route_prefix"], self.block + "91*")
+        self.assertEqual(found["pin-wrong"]["items"][0]["number"], number)
+        self.assertEqual(attention(self.gainer), {})
+        self.operator.ok(
+            "POST", "/v1/transfers?force=true", {**block, "from": self.L, "to": self.G}
+        )
+        self.assertIn("entry-unused", attention(self.loser))
+
+    def test_the_authority_finds_free_blocks_without_an_open_pool(self):
+        self.operator.ok("POST", "/v1/numbers", {"numbers": ["+13055551*"], "carrier": self.L})
+        path = "/v1/available?prefix=%2B1305555&size=1000&limit=2"
+        self.assertEqual(self.operator.get(path + "&digits=11")["items"], [])
+        path += "&closed=true"
+        self.assertEqual(self.operator.call("GET", path).body["parameter"], "digits")
+        self.assertEqual(
+            self.operator.get(path + "&digits=11")["items"], ["+13055550*", "+13055552*"]
+        )
+        self.assertEqual(self.gainer.refusal("GET", path + "&digits=11")[0], 403)
