@@ -246,7 +246,11 @@ read_range(
 
 	if (plan == NULL)
 		return false;
-	if (spelling_parse(&spelling, blob_of_text(text), plan, &reason) != OK ||
+	/* /v1/parse only shows how a text is read, so it can take more forms than a change. */
+	const enum status status = strcmp(call->exchange->route->path, "/v1/parse") == 0 ?
+	    spelling_parse_typed(&spelling, blob_of_text(text), plan, &reason) :
+	    spelling_parse(&spelling, blob_of_text(text), plan, &reason);
+	if (status != OK ||
 	    (call->exchange->route->mode == HTTP_CHANGE &&
 		spelling_is_letterhead(&spelling, &reason)) ||
 	    (is_strict && may_be_range(&spelling, text, plan, &reason))) {

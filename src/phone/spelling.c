@@ -844,24 +844,67 @@ spelling_parse(
 	return status;
 }
 
-/* Read a prefix that begins with the country's trunk prefix. That is unambiguous only if the trunk
- * prefix begins with 0, as no country code does, and if the digits cannot begin an exit code.
- * @return false if the text has another form. */
+/*
+ * Find the national part of a prefix that is written without '+'. If the country's trunk prefix
+ * begins with 0, it must be written, as in "020 7946". In other countries, the digits must not
+ * begin like the country code or the trunk prefix: the Italian 393 may or may not include +39.
+ * @return the digits that follow the country code, or NULL if they are not clear.
+ */
+static const char *
+find_national_part(const char *digits, const struct country *country)
+{
+	enum { NANP_AREA_DIGITS = 3 };
+	const char *national = digits;
+
+	if (country->code[0] == '\0' || text_begins_with(digits, "00") ||
+	    phone_exit_code_len(country, digits) > 0)
+		return NULL;
+	if (country->trunk[0] == '0') {
+		if (!text_begins_with(digits, country->trunk))
+			return NULL;
+		national += strlen(country->trunk);
+	} else if (text_begins_with(digits, country->code) ||
+	    (country->trunk[0] != '\0' && text_begins_with(digits, country->trunk))) {
+		return NULL;
+	}
+	/* In +1, digits that are too few for an area code are more probably a country code. */
+	if (strlen(national) < (country->code[0] == '1' ? NANP_AREA_DIGITS : 1))
+		return NULL;
+	return national[0] == '0' && country->trunk[0] != '\0' ? NULL : national;
+}
+
+/* Read a prefix in national form. @return false if the text has another form. */
 static bool
-read_national_prefix(struct tn *out, const char *plain, const struct country *country)
+read_national_prefix(
+    struct tn *out, struct written *written, const char *plain, const struct country *country)
 {
 	const struct blob text = { (const uint8_t *)plain, strcspn(plain, "*") };
-	const size_t n_trunk = strlen(country->trunk);
 	char digits[PHONE_TEXT];
-	struct written written;
 
-	if (country->trunk[0] != '0' || strlen(plain) > text.len + 1 ||
-	    !read_written(&written, text, NULL) || written.has_plus ||
-	    !text_begins_with(written.digits, country->trunk) || written.digits[n_trunk] == '\0' ||
-	    written.digits[n_trunk] == '0' || phone_exit_code_len(country, written.digits) > 0)
+	if (strlen(plain) > text.len + 1 || !read_written(written, text, NULL) || written->has_plus)
 		return false;
-	snprintf(digits, sizeof digits, "%s%s", country->code, written.digits + n_trunk);
+	const char *national = find_national_part(written->digits, country);
+	if (national == NULL)
+		return false;
+	snprintf(digits, sizeof digits, "%s%s", country->code, national);
 	return tn_parse(out, digits, strlen(digits), NULL) == OK;
+}
+
+/* Refuse a national prefix whose written digits also begin foreign numbers of the registry, as
+ * "4420" does in a registry of the US that has London's numbers too. */
+static bool
+check_national_prefix(struct tn prefix, const struct written *written, const struct dial_plan *plan,
+    struct reason *reason)
+{
+	const struct spelling dialed = { .range = { prefix, prefix, true }, .is_dialed = true };
+	char national[TN_TEXT_MAX];
+
+	if (plan->is_unchecked || written->digits[0] == '0' ||
+	    find_entry(plan, written->digits).depth == 0)
+		return check_shared_plan(&dialed, reason);
+	reason_set(reason, "it may or may not include a country code: write +%s or %s",
+	    written->digits, tn_format(national, prefix));
+	return false;
 }
 
 enum status
@@ -869,13 +912,12 @@ spelling_parse_prefix(
     struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
 {
 	struct spelling prefix = { .range.is_block = true };
+	struct written written;
 	char buffer[PLAIN_MAX];
 	const char *plain = make_plain(buffer, text, reason);
 
-	if (plain != NULL && read_national_prefix(out, plain, &plan->country)) {
-		const struct spelling dialed = { .range = { *out, *out, true }, .is_dialed = true };
-		return check_shared_plan(&dialed, reason) ? OK : ERR_MALFORMED;
-	}
+	if (plain != NULL && read_national_prefix(out, &written, plain, &plan->country))
+		return check_national_prefix(*out, &written, plan, reason) ? OK : ERR_MALFORMED;
 	if (plain == NULL || !read_single(&prefix, blob_of_text(plain), &plan->country, reason))
 		return ERR_MALFORMED;
 	*out = prefix.range.first;
@@ -959,6 +1001,44 @@ spelling_suggest_range(struct range *out, struct blob text, const struct dial_pl
 			return true;
 	}
 	return false;
+}
+
+/* Read a text like "020 7946 0000-0999", whose ends are those of one block. Any other short range
+ * remains a guess, because the digits after the dash could be an extension or a PIN. */
+static bool
+read_round_range(struct range *out, const char *plain, const struct dial_plan *plan)
+{
+	enum { ROUND_NUMBERS_MIN = 100 };
+	struct subject block;
+
+	if (plain[strspn(plain, "0123456789 ()+-./")] != '\0' || strchr(plain, '-') == NULL ||
+	    !spelling_suggest_range(out, blob_of_text(plain), plan))
+		return false;
+	struct range rest = *out;
+	return range_size(rest) >= ROUND_NUMBERS_MIN && range_next(&rest, &block) &&
+	    !range_next(&rest, &block);
+}
+
+enum status
+spelling_parse_typed(
+    struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
+{
+	const enum status status = spelling_parse(out, text, plan, reason);
+	char buffer[PLAIN_MAX];
+	const char *plain = status == OK ? NULL : make_plain(buffer, text, NULL);
+	struct range range;
+
+	if (plain == NULL || plain[0] == '\0')
+		return status;
+	if (plain[strlen(plain) - 1] == '*' && strstr(plain, "..") == NULL) {
+		if (spelling_parse_prefix(&range.first, text, plan, reason) != OK)
+			return status;
+		range = (struct range){ range.first, range.first, true };
+	} else if (!read_round_range(&range, plain, plan)) {
+		return status;
+	}
+	*out = (struct spelling){ .range = range };
+	return OK;
 }
 
 /* --- writing */

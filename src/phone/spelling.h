@@ -79,6 +79,15 @@ MUST_CHECK enum status spelling_parse(
     struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
 /*
+ * Like spelling_parse, for a text that a person has typed, and whose reading that person will see.
+ * Such a text may also be a block in national form, such as "020 7946*", or a short range that
+ * covers exactly one block, such as "020 7946 0000-0999".
+ * @return as spelling_read.
+ */
+MUST_CHECK enum status spelling_parse_typed(
+    struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
+
+/*
  * Whether a valid number is followed by '-' or '/' and more digits. This is ambiguous. For example,
  * 0720 880020-29 may be the extension 29, or the range from ...20 to ...29. The suffix 0 is
  * ambiguous too, since it stands either for a switchboard or for the whole PBX.
@@ -115,7 +124,8 @@ bool spelling_fits(struct range range, const struct dial_plan *plan);
 /* Whether a number is one digit too short for its area, and no pool defines its length. */
 bool spelling_lacks_digit(struct tn number, const struct dial_plan *plan);
 
-/* Parse a prefix of numbers, such as "+44 20" or "+44 20*".
+/* Parse a prefix of numbers, such as "+44 20" or "+44 20*". It may be in national form where that
+ * is clear: "020" in GB, or "201 555" in the US.
  * @return the same as spelling_parse. */
 MUST_CHECK enum status spelling_parse_prefix(
     struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason);

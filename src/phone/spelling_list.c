@@ -22,6 +22,9 @@ enum {
 	SHARED_LEN = 3,
 	/* The most words between the ends of a range, as in the Dutch "tot en met". */
 	LINKING_WORDS_MAX = 3,
+	/* A cell with more digits than this, such as a postal code or a PIN, is not taken for the
+	 * abbreviated end of a range. */
+	SHORT_END_MAX = 4,
 };
 
 struct list {
@@ -40,6 +43,14 @@ static struct blob
 skip(struct blob text, size_t n)
 {
 	return (struct blob){ text.data + n, text.len - n };
+}
+
+static struct blob
+skip_all(struct blob text, const char *characters)
+{
+	while (text.len > 0 && ascii_is_one_of(text.data[0], characters))
+		text = skip(text, 1);
+	return text;
 }
 
 /* Remove the text up to the first separator from *rest, along with the separator. Return that
@@ -95,23 +106,47 @@ begins_with_digits(struct blob text)
 	return at < text.len && ascii_is_digit(text.data[at]);
 }
 
-/* Whether a text begins with words that lead to more digits, as "to 0129", "t/m 0129" and "& 0101"
- * do. A word with a capital letter does not count, because it is probably a name: "Suite 200". */
+/* Whether a word can stand between two numbers of a range or a list. That is true of "to" and "and"
+ * in many languages, and of any sign, such as "&". A word in another script counts as a sign. */
 static bool
-leads_to_digits(struct blob text)
+is_linking_word(struct blob word)
 {
-	for (size_t n = 0; n < LINKING_WORDS_MAX; n++) {
-		const struct blob word = take_until(&text, " ");
-		text = text_trim(text);
-		for (size_t i = 0; i < word.len; i++) {
-			if (ascii_is_one_of(word.data[i], "0123456789+") ||
-			    word.data[i] != dns_lower(word.data[i]))
-				return false;
-		}
-		if (begins_with_digits(text))
+	static const char *const words[] = { "a", "al", "and", "ate", "at\u00e9", "au", "az",
+		"a\u017e", "bis", "do", "e", "en", "et", "fino", "hasta", "i", "ile", "iki",
+		"jusqu'au", "jusqu'\u00e0", "jusqu\u2019au", "jusqu\u2019\u00e0", "kuni", "la",
+		"l\u012bdz", "met", "och", "oder", "og", "or", "ou", "p\u00e2n\u0103", "s/d",
+		"sampai", "t/m", "through", "thru", "til", "till", "tm", "to", "tot", "u.", "und",
+		"until", "up", "y" };
+	bool is_sign = word.len > 0;
+
+	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+		if (word.len == strlen(words[i]) &&
+		    dns_equal(word.data, (const uint8_t *)words[i], word.len))
 			return true;
 	}
-	return false;
+	/* '#' begins a remark, as in "# 12". */
+	for (size_t i = 0; i < word.len; i++) {
+		const uint8_t c = dns_lower(word.data[i]);
+		is_sign &= (c < 'a' || c > 'z') && !ascii_is_one_of(c, "0123456789+#");
+	}
+	return is_sign;
+}
+
+/* If a text begins with linking words that lead to more digits, as "to 0129", "t/m 0129" and
+ * "& 0101" do, return the text from those digits on. Otherwise return an empty text: "room 12" is a
+ * remark.
+ * @param separators the characters between the words. */
+static struct blob
+skip_link(struct blob text, const char *separators)
+{
+	for (size_t n = 0; n < LINKING_WORDS_MAX; n++) {
+		if (!is_linking_word(take_until(&text, separators)))
+			break;
+		text = skip_all(text, separators);
+		if (begins_with_digits(text))
+			return text;
+	}
+	return skip(text, text.len);
 }
 
 /* Whether the text after a number is a part of the same item, because it begins with a dash, dots
@@ -122,7 +157,7 @@ continues_item(struct blob rest)
 {
 	static const char *const signs[] = { "-", "..", "\u2013", "\u2014", "\u2026" };
 
-	if (leads_to_digits(rest))
+	if (skip_link(rest, " ").len > 0)
 		return true;
 	const struct blob word = take_until(&rest, " ");
 	for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++) {
@@ -281,6 +316,14 @@ add_cell(struct list *list, struct blob cell)
 		item->cells[item->n_cells++] = cell;
 }
 
+static enum status
+parse_item(struct list_item *item, const struct list *list, struct reason *reason)
+{
+	if (list->layout == LIST_TABLE)
+		return spelling_parse_typed(&item->spelling, item->text, list->plan, reason);
+	return spelling_parse(&item->spelling, item->text, list->plan, reason);
+}
+
 /* Read one item or column from the start of a cell, and return the rest of the cell. */
 static struct blob
 read_piece(struct list *list, struct blob cell)
@@ -303,12 +346,39 @@ read_piece(struct list *list, struct blob cell)
 	}
 	if (!is_found)
 		item.text = cell;
-	if (!is_found || spelling_parse(&item.spelling, item.text, list->plan, &reason) != OK)
+	if (!is_found || parse_item(&item, list, &reason) != OK)
 		item.error = arena_copy(list->arena, reason.text, strlen(reason.text) + 1);
 	*list->end = list->last = arena_copy(list->arena, &item, sizeof item);
 	list->end = &list->last->next;
 	list->n_items++;
 	return text_trim(skip(cell, item.text.len));
+}
+
+/* Refuse the last item of a line if the cells after it make it a range, as the three cells "FIRST",
+ * "to" and "LAST" do. Taking them for columns would use only the first number.
+ * @param line the whole line. */
+static void
+refuse_range_in_cells(struct list *list, struct blob line)
+{
+	static const char separators[] = " \t,;\"";
+	struct list_item *item = list->last;
+	struct range unused;
+
+	if (item == NULL || item->error != NULL || item->n_cells == 0)
+		return;
+	const uint8_t *first = item->text.data;
+	struct blob rest = skip(line, (size_t)(first - line.data) + item->text.len);
+	rest = skip_link(skip_all(rest, separators), separators);
+	const struct blob end = take_until(&rest, "\t,;\"");
+	if (end.len == 0 || !count_reading(list, end))
+		return;
+	const struct blob whole = { first, (size_t)(end.data - first) + end.len };
+	if (!is_another_item(list, end) &&
+	    (end.len > SHORT_END_MAX || !spelling_suggest_range(&unused, whole, list->plan)))
+		return;
+	*item = (struct list_item){ .line = item->line,
+		.text = whole,
+		.error = "a range is written FIRST..LAST, in one column" };
 }
 
 static bool
@@ -331,6 +401,7 @@ spelling_parse_list(struct arena *arena, struct blob text, enum list_layout layo
 		if (layout != LIST_NUMBERS && line.len > 0 && line.data[0] == '#')
 			continue;
 		list.last = NULL;
+		const struct blob whole_line = line;
 		const char *separators = separators_of(line, layout);
 		while (line.len > 0 && !is_too_long(&list)) {
 			struct blob cell = take_cell(&line, separators);
@@ -338,6 +409,7 @@ spelling_parse_list(struct arena *arena, struct blob text, enum list_layout layo
 				cell = read_piece(&list, cell);
 			while (cell.len > 0 && !is_too_long(&list));
 		}
+		refuse_range_in_cells(&list, whole_line);
 		if (is_too_long(&list)) {
 			const struct list_item refusal = { .line = list.line,
 				.text = blob_of_text("..."),

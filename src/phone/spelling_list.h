@@ -17,7 +17,9 @@ enum { LIST_CELLS_MAX = 32 }; /* further columns are ignored */
 enum list_layout {
 	LIST_NUMBERS, /* only items */
 	LIST_MIXED,   /* items, and then columns that do not look like items */
-	LIST_TABLE,   /* one item, and then columns, even if they look like items */
+	/* One item, as spelling_parse_typed reads it, and then columns, even if they look like
+	 * items. */
+	LIST_TABLE,
 };
 
 /* Bounds the work of one list. */

@@ -134,7 +134,8 @@ http_get_spelling(struct http_call *call)
 	if (!range.is_block && range_size(range) > 1)
 		json_object_set_new(answer, "blocks", describe_blocks(range));
 	struct spelling spelling;
-	if (spelling_read(&spelling, blob_of_text(text), &call->dial_plan.country, NULL) == OK)
+	struct reason unused;
+	if (spelling_parse_typed(&spelling, blob_of_text(text), &call->dial_plan, &unused) == OK)
 		add_cautions(answer, &spelling, blob_of_text(text), &call->dial_plan);
 	if (call->warnings != NULL)
 		json_object_set(answer, "warning",

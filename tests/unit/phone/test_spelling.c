@@ -22,14 +22,14 @@ find_entry(void *arg, struct tn number)
 {
 	(void)arg;
 	if (tn_is_prefix(tn_of_nibbles(0x4758, 4), number))
-		return (struct plan_entry){ .digits = { 14, 14 } };
+		return (struct plan_entry){ .digits = { 14, 14 }, .depth = 4 };
 	if (tn_is_prefix(tn_of_nibbles(0x339, 3), number))
 		return (struct plan_entry){ .digits = { 7, 7 } };
 	return (struct plan_entry){ .digits = { 0, 0 } };
 }
 
 static void
-check(const struct row *row)
+check_with(const struct row *row, bool is_typed)
 {
 	for (; row->text != NULL; row++) {
 		struct dial_plan plan = { .find = find_entry };
@@ -39,14 +39,20 @@ check(const struct row *row)
 		struct spelling read;
 		assert_int_equal(
 		    phone_country_named(&plan.country, row->country), row->country[0] != '\0');
-		const enum status status =
-		    spelling_parse(&read, blob_of_text(row->text), &plan, &reason);
+		const enum status status = (is_typed ? spelling_parse_typed : spelling_parse)(
+		    &read, blob_of_text(row->text), &plan, &reason);
 		while (status == OK && range_next(&read.range, &part))
 			subject_format(parts + strlen(parts), part);
 		if (strcmp(parts, row->parts) != 0)
 			fail_msg("%s %s: %s%s", row->country, row->text, parts, reason.text);
 		assert_true(status == OK || reason.text[0] != '\0');
 	}
+}
+
+static void
+check(const struct row *row)
+{
+	check_with(row, false);
 }
 
 /* Rule: an abbreviated range is suggested in full, if its end comes after a valid number. */
@@ -346,6 +352,76 @@ TEST(spelling_parse__block__needs_a_plus)
 	};
 
 	check(rows);
+}
+
+TEST(spelling_parse_typed__national_block__clear_or_refused)
+{
+	static const struct row rows[] = {
+		{ "GB", "020 7946*", "+44207946*" },
+		{ "US", "(201) 555*", "+1201555*" },
+		{ "US", "212*", "+1212*" },
+		{ "US", "1 201*", "+1201*" },
+		{ "IT", "06 12*", "+390612*" },
+		{ "IT", "347*", "+39347*" },
+		{ "ES", "91*", "+3491*" },
+		{ "RU", "495*", "+7495*" },
+		{ "HU", "06 1*", "+361*" },
+		{ "US", "44*", "" },
+		{ "US", "4758*", "" }, /* the registry has +4758 */
+		{ "US", "011 44*", "" },
+		{ "US", "020*", "" },
+		{ "GB", "4420*", "" },
+		{ "GB", "20 7946*", "" },
+		{ "GB", "00 1*", "" },
+		{ "GB", "0*", "" },
+		{ "IT", "393*", "" },
+		{ "IT", "00*", "" },
+		{ "RU", "812*", "" },
+		{ "FR", "0262*", "" },
+		{ "", "020 7946*", "" },
+		{ 0 },
+	};
+
+	check_with(rows, true);
+}
+
+TEST(spelling_parse_typed__short_range__read_only_if_it_is_one_block)
+{
+	static const struct row rows[] = {
+		{ "GB", "020 7946 0000-0999", "+442079460*" },
+		{ "GB", "020 7946 0100 \u2013 199", "+4420794601*" },
+		{ "US", "201-555-0100-0199", "+120155501*" },
+		{ "GB", "020 7946 0100-0129", "" },
+		{ "GB", "020 7946 0100-0299", "" },
+		{ "GB", "020 7946 0100-9", "" },
+		{ "GB", "020 7946 0100 & 0199", "" },
+		{ "GB", "020 7946 01xx", "" },
+		{ "GB", "", "" },
+		{ 0 },
+	};
+
+	check_with(rows, true);
+}
+
+TEST(spelling_parse_list__remark_with_digits__is_a_column)
+{
+	check_list(true, "+12015550100 room 12", "+12015550100[room 12]");
+	check_list(true, "+1 201 555 0100 desk no. 0129", "+12015550100[desk no. 0129]");
+	check_list(true, "+12015550100 # 12", "+12015550100[# 12]");
+	check_list(true, "+12055550100,AL,35203", "+12055550100[AL][35203]");
+	check_list(true, "+12015550100\t-\t918273", "+12015550100[-][918273]");
+}
+
+TEST(spelling_parse_list__range_across_cells__refused_as_a_whole)
+{
+	static const char *const lines[] = { "+12015550100\tto\t+12015550109",
+		"+12015550100\tTo\t12015550109\tAcme", "+12015550100\t\tbis\t0109",
+		"+12015550100 to\t+12015550109", "+12015550100\tto +12015550109",
+		"+12015550100;\u2013;+12015550109", "\"+12015550100\",\"to\",\"+12015550109\"",
+		"+12015550100 TO +12015550109" };
+
+	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++)
+		check_list(true, lines[i], "!");
 }
 
 TEST(spelling_parse__range__fewest_parts)
