@@ -35,8 +35,7 @@ is_sip_address(const char *cell, const struct dial_plan *plan)
 	return text_begins_with(cell, "sip:") || text_begins_with(cell, "sips:");
 }
 
-/* Whether a cell is a SIP address with {number} in it. Any other SIP address may be a login or a
- * contact, so its column must not be suggested as the route. */
+/* Whether a cell is a SIP address with {number} in it, which can only be a route. */
 static bool
 is_route_template(const char *cell, const struct dial_plan *plan)
 {
@@ -67,19 +66,34 @@ has_mostly(const json_t *column, bool (*test)(const char *cell, const struct dia
 	return balance > 0;
 }
 
+/* Whether a heading contains a word of a NULL-terminated list, regardless of case. */
+static bool
+has_word(const char *heading, const char *const *words)
+{
+	while (*words != NULL && strcasestr(heading, *words) == NULL)
+		words++;
+	return *words != NULL;
+}
+
 /* Whether a heading suggests the subscriber's name. That value is private, so a wrong guess
  * publishes nothing. */
 static bool
 names_subscriber(const char *heading)
 {
 	static const char *const words[] = { "subscriber", "customer", "client", "company", "kunde",
-		"abonn", "assinante" };
+		"abonn", "assinante", NULL };
 
-	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-		if (strcasestr(heading, words[i]) != NULL)
-			return true;
-	}
-	return strcasecmp(heading, "name") == 0;
+	return has_word(heading, words) || strcasecmp(heading, "name") == 0;
+}
+
+/* Whether a heading says that its SIP addresses are something other than the route. */
+static bool
+names_other_address(const char *heading)
+{
+	static const char *const words[] = { "login", "user", "auth", "account", "contact",
+		"backup", NULL };
+
+	return has_word(heading, words);
 }
 
 /* Guess the name of a column with an unknown heading, such as "route". @return NULL if unsure. */
@@ -91,8 +105,11 @@ guess_name(const json_t *column, const struct dial_plan *plan)
 	if (heading == NULL || heading[0] == '#')
 		return NULL;
 	/* Test for SIP addresses first, because they can also be read as numbers. */
-	if (has_mostly(column, is_sip_address, plan))
-		return has_mostly(column, is_route_template, plan) ? "route" : NULL;
+	if (has_mostly(column, is_sip_address, plan)) {
+		const bool is_route =
+		    !names_other_address(heading) || has_mostly(column, is_route_template, plan);
+		return is_route ? "route" : NULL;
+	}
 	if (has_mostly(column, is_number, plan))
 		return "number";
 	return names_subscriber(heading) && has_mostly(column, is_name, plan) ? "assignee" : NULL;

@@ -97,4 +97,5 @@ class Columns(unittest.TestCase):
         self.assertEqual(names("From,To\n020 7946 0100,020 7946 0129\n"), [None, None])
         self.assertEqual(names("Client ID,Name\nC-17,Baker\n"), [None, "assignee"])
         self.assertEqual(names("SIP login\nsip:+442079460100@registrar.example\n"), [None])
+        self.assertEqual(names("SIP address\nsip:desk@pbx.example\n"), ["route"])
         self.assertEqual(names("Range\n020 7946 0100-0129\n"), ["number"])
