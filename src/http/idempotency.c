@@ -144,7 +144,7 @@ may_share_action(const struct http_call *call)
 
 	return (call->caller == CALLER_KEY || call->caller == CALLER_OPERATOR) &&
 	    (text_begins_with(path, "/v1/numbers") || strcmp(path, "/v1/transfers") == 0 ||
-		strcmp(path, "/v1/imports") == 0);
+		strcmp(path, "/v1/imports") == 0 || strcmp(path, "/v1/carriers/{ocn}") == 0);
 }
 
 /* @return false if the call is refused. */
