@@ -12,6 +12,7 @@
 #include "model/attribute.h"
 #include "model/secrets.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -39,6 +40,23 @@ struct blob
 key_subtree(void)
 {
 	return (struct blob){ .data = subtree, .len = SUBTREE_LEN };
+}
+
+struct owner
+key_change_owner(struct blob key, const struct key_record *record)
+{
+	const size_t skip = key_subtree().len;
+	struct owner owner = { .len = 0 };
+	char label[1 + OCN_TEXT];
+
+	snprintf(label, sizeof label, "%s%s", record->ocn[0] != '\0' ? "" : "_",
+	    record->ocn[0] != '\0' ? record->ocn : key_role_name(record->role, record->scope));
+	const bool is_pushed = owner_push(&owner, "_ocn", 4) == OK &&
+	    owner_push(&owner, label, strlen(label)) == OK && owner_push(&owner, "_key", 4) == OK;
+	ensure(is_pushed && owner.len + key.len - skip <= OWNER_MAX);
+	memcpy(owner.bytes + owner.len, key.data + skip, key.len - skip);
+	owner.len = (uint8_t)(owner.len + key.len - skip);
+	return owner;
 }
 
 void

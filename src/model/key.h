@@ -137,6 +137,11 @@ struct blob key_subtree(void);
  */
 void key_list_owner(struct owner *out, const char *ocn);
 
+/* Make the name at which a request changes a key: KEY._key.OCN._ocn, or KEY._key._ROLE._ocn for a
+ * key without an OCN (rules/access/key_rule.h).
+ * @param key the owner of the key's record. */
+struct owner key_change_owner(struct blob key, const struct key_record *record);
+
 /* Get the owner <user>._user._registry. It has one record of type TYPE_KEY_NAME_RECORD, which names
  * the active key with this user. The case of `user` is ignored. */
 void key_user_owner(struct owner *out, struct blob user);

@@ -132,32 +132,12 @@ find(struct http_call *call, struct key *out, const char *name)
 	return status == OK || http_fail(call, status, NULL);
 }
 
-/* Make the name at which a request changes a key: KEY._key.OCN._ocn, or KEY._key._ROLE._ocn for a
- * key without an OCN (rules/access/key_rule.h). */
-static struct owner
-change_owner(const struct key *key)
-{
-	const struct key_record *record = &key->record;
-	const size_t skip = key_subtree().len;
-	struct owner owner = { .len = 0 };
-	char label[1 + OCN_TEXT];
-
-	snprintf(label, sizeof label, "%s%s", record->ocn[0] != '\0' ? "" : "_",
-	    record->ocn[0] != '\0' ? record->ocn : key_role_name(record->role, record->scope));
-	const bool is_pushed = owner_push(&owner, "_ocn", 4) == OK &&
-	    owner_push(&owner, label, strlen(label)) == OK && owner_push(&owner, "_key", 4) == OK;
-	ensure(is_pushed && owner.len + key->owner.len - skip <= OWNER_MAX);
-	memcpy(owner.bytes + owner.len, key->owner.bytes + skip, key->owner.len - skip);
-	owner.len = (uint8_t)(owner.len + key->owner.len - skip);
-	return owner;
-}
-
 /* Add a TXT record about a key to the call's request. If `text` is NULL, add the deletion of the
  * key instead. */
 static void
 add_change(struct http_call *call, const struct key *key, const char *text)
 {
-	const struct owner owner = change_owner(key);
+	const struct owner owner = key_change_owner(owner_blob(&key->owner), &key->record);
 
 	if (text != NULL)
 		http_change_add_txt(call, SECTION_UPDATE, owner, CLASS_IN, 0, text);

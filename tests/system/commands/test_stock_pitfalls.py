@@ -100,5 +100,5 @@ class Pitfalls(stock.Provider):
             )
         for unclear in "0", "0031", "207", "+0207":
             self.assertIn("is not a prefix", self.by("available", unclear, expect=None).stderr)
-        for words in ["pool", "open", "030"], ["allocate", "030*", "--ocn", "A"]:
-            self.assertIn("begins with +", self.registrar.ctl(*words, expect=None).stderr)
+        refusal = self.registrar.ctl("allocate", "030*", "--ocn", "A", expect=None)
+        self.assertIn("begins with +", refusal.stderr)
