@@ -8,6 +8,7 @@
 #include "base/rfc3339.h"
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
+#include "base/text.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "csv/values.h"
@@ -627,6 +628,17 @@ http_reply(struct http_call *call, unsigned status, json_t *body)
 	call->exchange->answer_len = len;
 }
 
+/* If the rules' error text names a time, repeat it in the member `time`. */
+static void
+add_named_time(json_t *problem, const struct outcome *outcome)
+{
+	char text[TIME_TEXT];
+
+	if (outcome->validated != VALIDATED_REPEAT && outcome->named_s != 0)
+		json_object_set_new(
+		    problem, "time", json_string(time_format(text, outcome->named_s * 1000)));
+}
+
 bool
 http_refuse_with(
     struct http_call *call, unsigned status, enum error_code error_code, json_t *problem)
@@ -634,6 +646,8 @@ http_refuse_with(
 	json_t *body = json_pack("{si,ss,ss}", "status", (int)status, "code",
 	    error_code_id(error_code), "title", error_code_text(error_code));
 
+	if (call->change != NULL && call->change->answer.error_code == error_code)
+		add_named_time(body, &call->change->submission.outcome);
 	json_object_update_new(body, problem);
 	if (call->exchange->has_bare_errors) {
 		json_decref(body);

@@ -46,7 +46,6 @@ count_change(struct validation *validation, const struct write_set_name *carrier
 	const struct blob ocn = owner_last_label(carrier->owner);
 	struct write_set_name *name;
 	struct owner owner;
-	char text[TIME_TEXT];
 
 	owner_set(&owner, blob_of_text("\11_registry\11_defaults"));
 	ensure(owner_push(&owner, ocn.data, ocn.len) == OK);
@@ -66,7 +65,7 @@ count_change(struct validation *validation, const struct write_set_name *carrier
 		    "the default %s has changed %d times in 24 hours: wait until %s, or ask the "
 		    "authority",
 		    defaults[i].text, DEFAULT_CHANGES_MAX,
-		    time_format(text, oldest_ms + WINDOW_MS));
+		    validation_time(validation, oldest_ms + WINDOW_MS));
 	memmove(times, times + TIME_LEN, TIMES_LEN - TIME_LEN);
 	put_u64(times + TIMES_LEN - TIME_LEN, now_ms);
 	write_set_clear(write_set, name);

@@ -17,8 +17,7 @@ refuse_overlap(struct validation *validation, const struct write_set_name *name,
 		    name->owner, "the authority has records at %s",
 		    validation_name(validation, other));
 	return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP, name->owner,
-	    "%.*s holds %s", (int)ocn.len, (const char *)ocn.data,
-	    validation_name(validation, other));
+	    "%s holds %s", validation_carrier(validation, ocn), validation_name(validation, other));
 }
 
 /* Read the current state of a name without adding it to the write set, because a walk may visit

@@ -21,7 +21,7 @@ reservation_permit(struct validation *validation, struct write_set_name *name)
 	if (!holder.is_own && (validation->forces || validation_is_import(validation)))
 		return OK;
 	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE, name->owner,
-	    "%.*s holds it%s", (int)holder.ocn.len, (const char *)holder.ocn.data,
+	    "%s holds it%s", validation_carrier(validation, holder.ocn),
 	    holder.is_own ? ": release it first" :
 			    " as part of a block: force the reservation if intended");
 }

@@ -125,8 +125,8 @@ class Commands(unittest.TestCase):
         self.by("1510", f"allocate {number} --new-pin-file -", input="493821\n")
         self.assertEqual(
             self.by("5678", f"allocate {number}", expect=1).stderr,
-            f"e164ctl: refused: +{number}: it is already in use; change your own with set "
-            "or PATCH, and port another carrier's [name-in-use]\n",
+            f"e164ctl: refused: +{number}: it is already in use: 1510 holds it; change your own "
+            "with set or PATCH, and port another carrier's [name-in-use]\n",
         )
         port = f"port {number} --pin-file -"
         self.by("1510", f"lock {number} --pin-file -", input="493821\n")
