@@ -480,9 +480,13 @@ http_barrier(struct http_call *call)
 		return true;
 	if (submission->status != ERR_NO_QUORUM)
 		return http_change_refuse(call);
-	return http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+	json_t *problem = http_problem(NULL,
 	    "the cluster has no quorum or is too slow, so this registrar's data may be out of "
 	    "date, and this call has done nothing: try again, or ask another registrar");
+	/* The code's own title says that the result is unknown. */
+	json_object_update_new(problem,
+	    json_pack("{ss,sb}", "title", "nothing was done; try again", "unchanged", true));
+	return http_refuse_with(call, 503, ERROR_CODE_NOT_DECIDED, problem);
 }
 
 bool

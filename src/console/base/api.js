@@ -1,16 +1,17 @@
 // The client of the registrar's HTTP API (doc/openapi.yaml). Everything that goes wrong is thrown
 // as a Problem.
 import { FROM_CONSOLE, language, t } from './text.js';
+import { minute } from './time.js';
 
-// A sentence for the person at the page, and the name of the form field that it is about. `status`,
-// `code`, `detail` and perhaps `number` and `advice` are set if the registrar refused. `suggestion`
-// is the range that a refused text probably means. A form shows the button `offer` after the
-// sentence.
+// A sentence for the person at the page, and the name of the form field that it is about. If the
+// registrar refused, the Problem also has the other members of its answer, such as `status`, `code`,
+// `detail`, `number`, `advice` and `obstacle`. `suggestion` is the range that a refused text
+// probably means. A form shows the button `offer` after the sentence.
 export class Problem extends Error {
 	name = 'Problem';
-	constructor(message, field, { status, code, detail, number, advice, suggestion, offer } = {}) {
+	constructor(message, field, members) {
 		super(message);
-		Object.assign(this, { field, status, code, detail, number, advice, suggestion, offer });
+		Object.assign(this, members, { field });
 	}
 }
 
@@ -37,6 +38,9 @@ const TIMEOUT_MS = 30000; // until the response headers arrive
 const READ_PAUSES_MS = [500];
 const CHANGE_PAUSES_MS = [500, 1000, 2000, 4000];
 const SILENT = t('The registrar does not answer.');
+const UNCHANGED = t(
+	'Changes are not possible right now, so nothing was changed. Try again in a few minutes.',
+);
 const UNKNOWN = t('It is not known whether the change was made. It is safe to try again.');
 
 let minSlot = 0; // the latest slot seen: a proxy may send the next call to another registrar
@@ -89,6 +93,18 @@ const BAD_NUMBER = t('This is not a valid number. Write it with + and country co
 export const ORDER_CLOSED = t(
 	'This order is no longer open. If your number has moved against your will, tell your carrier at once.',
 );
+// Why a subscriber cannot cancel an order, by the API's `obstacle`
+export const OBSTACLES = {
+	closed: ORDER_CLOSED,
+	porting: t(
+		'The port has begun, and can no longer be stopped. If you did not ask for it, tell your carrier at once.',
+	),
+	'by-authority': t('The numbering authority has ordered this port. Ask it to cancel the port.'),
+	recorded: t('To cancel the port, ask your carrier.'),
+	'late-pin': t(
+		'Your PIN was issued after this order, so it cannot stop the port. Use the link in your warning, or ask your carrier.',
+	),
+};
 // The refusals that a subscriber can get, by error code
 const REFUSALS = {
 	aging: t('This is not possible for a number that was released.'),
@@ -97,21 +113,26 @@ const REFUSALS = {
 	locked: t('This is not possible while the number is locked.'),
 	'no-order': ORDER_CLOSED,
 	'not-a-number': BAD_NUMBER,
-	'order-state': ORDER_CLOSED,
+	'order-state': t('This is not possible while a port order is open. Ask your carrier.'),
 	'pin-invalid': t(
 		'Choose a PIN that is harder to guess, without spaces, accents or parts of your number.',
 	),
 	'pin-locked': t('Too many wrong PINs were tried. Try again later, or ask your carrier.'),
-	'unknown-ocn': t('No carrier has this name or OCN.'),
+	'unknown-ocn': t('No carrier has this name. Choose one from the list.'),
 	unprotected: t('This connection is not encrypted. Open the page with https.'),
 };
 
 // The form field for a JSON pointer
 const fieldOf = pointer => pointer?.match(/([a-z][\w-]*)[\d/]*$/)?.[1];
 
-// The registrar speaks English. Other languages have their own sentences.
-function explain({ status, code, number, field, detail }, path) {
-	if (language === 'en') return sentence(detail, number, fieldOf(field));
+let isForSubscriber = true; // until the registrar says that a key has signed in
+
+// The registrar speaks English, and gives times in UTC. Other languages have their own sentences.
+function explain({ status, code, number, field, detail, time, obstacle }, path) {
+	if ((isForSubscriber || path === 'cancellation') && OBSTACLES[obstacle])
+		return OBSTACLES[obstacle];
+	if (language === 'en')
+		return sentence(time ? detail.replace(time, minute(time)) : detail, number, fieldOf(field));
 	if (REFUSALS[code]) return REFUSALS[code];
 	if (status === 429 || status >= 500)
 		return t('This is not possible right now. Try again later.');
@@ -137,29 +158,48 @@ async function attempt(method, url, body, headers) {
 	return response;
 }
 
+// Whether an attempt that got a status of 500 or more, or no answer, has certainly changed nothing
+const isWithoutEffect = problem => problem?.unchanged || problem?.code === 'busy';
+
+// Say what became of a change that no registrar has confirmed. `cause` explains the last attempt's
+// `problem`. It is left out where it speaks of the outcome too, as an earlier attempt may have had
+// another one.
+function outcomeOf(problem, cause, isInDoubt) {
+	if (!isInDoubt) return UNCHANGED;
+	return ['not-decided', 'busy'].includes(problem?.code) ? UNKNOWN : `${cause} ${UNKNOWN}`;
+}
+
 // Make a call, and repeat it while no registrar answers. Returns the successful Response.
-async function call(method, path, query, body, headers, pauses) {
+// `isInDoubt` says that an earlier call may have made the same change. An Outage has that member too.
+async function call(method, path, query, body, headers, pauses, isInDoubt = false) {
 	// The parameter `where` is repeated for each condition. Other lists are joined by commas.
 	const given = Object.entries(query ?? {})
 		.filter(([, value]) => value)
 		.flatMap(([name, value]) => (name === 'where' ? value : [value]).map(one => [name, one]));
 	const url = `/v1/${path}${given.length ? '?' : ''}${new URLSearchParams(given)}`;
 	if (body) headers = { 'Content-Type': body.type ?? 'application/json', ...headers };
-	let response;
+	let response, problem;
 	for (const ms of [0, ...pauses]) {
 		if (ms) await new Promise(resolve => setTimeout(resolve, ms));
 		response = await attempt(method, url, body, headers);
-		if (response && response.status < 502) break;
+		if (response?.ok) return response;
+		problem = await response?.json().catch(() => null);
+		if (!response || response.status >= 500) isInDoubt ||= !isWithoutEffect(problem);
+		if (response?.status < 502) break;
 	}
-	if (response?.ok) return response;
-	const problem = await response?.json().catch(() => null);
 	const message = problem?.detail ? explain(problem, path) : SILENT;
-	if (!problem || response.status >= 500)
-		throw new Outage(headers?.['Idempotency-Key'] ? `${message} ${UNKNOWN}` : message);
+	if (!problem || response.status >= 500) {
+		const isChange = headers?.['Idempotency-Key'];
+		const text = isChange ? outcomeOf(problem, message, isInDoubt) : message;
+		throw new Outage(text, undefined, { isInDoubt });
+	}
 	if (response.status === 401 && path !== 'login') {
 		// Ask for a new sign-in only if a person waits for this call.
 		if (method !== 'GET' || document.body.ariaBusy) dispatchEvent(new Event('signed-out'));
-		throw new Outage(t('Your sign-in has ended. Sign in again.'), undefined, problem);
+		throw new Outage(t('Your sign-in has ended. Sign in again.'), undefined, {
+			...problem,
+			isInDoubt,
+		});
 	}
 	throw new Problem(message, fieldOf(problem.field) ?? problem.parameter, problem);
 }
@@ -201,7 +241,11 @@ const jsonOf = response =>
 
 const read = (path, query, headers) => call('GET', path, query, null, headers, READ_PAUSES_MS);
 
-export const get = (path, query, headers) => read(path, query, headers).then(jsonOf);
+export async function get(path, query, headers) {
+	const answer = await jsonOf(await read(path, query, headers));
+	if (path === 'login') isForSubscriber = answer.role === 'subscriber';
+	return answer;
+}
 
 // Read a whole list as `pieces` of whole lines, because it may be too long for one string. `keep`
 // gets each row and the header, and selects the `n` rows. `skipped` counts the records that have no
@@ -271,21 +315,38 @@ async function submit(method, path, body, { query, headers, action }, consume) {
 		return consume(await call(method, path, query, data, headers, READ_PAUSES_MS));
 	const id = body instanceof Blob ? body : `${method} ${path} ${data}`;
 	const key = unanswered.get(id) ?? newToken();
-	unanswered.delete(id);
+	const isInDoubt = unanswered.delete(id);
 	try {
 		headers = { ...headers, 'Idempotency-Key': key, ...(action && { 'E164-Action': action }) };
-		const response = await call(method, path, query, data, headers, CHANGE_PAUSES_MS);
+		const response = await call(
+			method,
+			path,
+			query,
+			data,
+			headers,
+			CHANGE_PAUSES_MS,
+			isInDoubt,
+		);
 		dispatchEvent(new CustomEvent('changed', { detail: body }));
 		return await consume(response);
 	} catch (problem) {
-		if (problem instanceof Outage) unanswered.set(id, key);
+		if (problem instanceof Outage && problem.isInDoubt !== false) unanswered.set(id, key);
 		throw problem;
 	}
 }
 
 // `options` may have `query`, `headers`, and the token of an `action`.
 export const change = (method, path, body, options = {}) =>
-	submit(method, path, body, options, jsonOf);
+	submit(method, path, body, options, async response => {
+		try {
+			return await jsonOf(response);
+		} catch (problem) {
+			if (options.query?.dry_run) throw problem;
+			throw new Outage(
+				t('The change was made, but its answer broke off. Try again to see it.'),
+			);
+		}
+	});
 
 // Start an import or undo. `onLine` gets each line of its progress. Returns the result once
 // the stream has ended, since the registrar refuses a carrier's next import until then.
