@@ -58,20 +58,7 @@ function attribute(node, name, value) {
 export const $ = (selector, from = document) => from.querySelector(selector);
 export const figure = n => Number(n).toLocaleString(language);
 
-const LOCALE = language === 'en' ? 'en-GB' : language;
-const DAY = { day: 'numeric', month: 'short', year: 'numeric' };
-const localDays = new Intl.DateTimeFormat(LOCALE, DAY);
-const utcDays = new Intl.DateTimeFormat(LOCALE, { ...DAY, timeZone: 'UTC' });
-const clock = new Intl.DateTimeFormat(LOCALE, { timeStyle: 'short' });
-const zones = new Intl.DateTimeFormat(undefined, { timeZoneName: 'short' });
-const zone = date => zones.formatToParts(date).find(part => part.type === 'timeZoneName').value;
-
-// In the browser's time zone: 3 Mar 2024; 3 Mar 2024, 08:00 EST. A date without a time is the same
-// everywhere.
-export const day = time =>
-	(/^\d{4}-\d\d-\d\d$/.test(time) ? utcDays : localDays).format(new Date(time));
-export const minute = time =>
-	`${day(time)}, ${clock.format(new Date(time))} ${zone(new Date(time))}`;
+export { day, minute } from './time.js';
 
 // The first and last moment of a date in the browser's time zone, for the API
 export const dayStart = date => new Date(`${date}T00:00`).toISOString();
@@ -310,6 +297,8 @@ export function openDialog(title, body) {
 	dialog.addEventListener('close', () => {
 		if (dialog.contains(toastBox)) document.body.append(toastBox);
 		dialog.remove();
+		// A refresh may have replaced the button that opened the dialog.
+		if (document.activeElement === document.body) $('#main').focus({ preventScroll: true });
 	});
 	document.body.append(dialog);
 	dialog.showModal();
