@@ -1,10 +1,10 @@
 // Runs a bulk edit, and keeps the note of the latest one: what the edit did, its warnings, and the
 // ids of its actions. The note lasts for the visit. The next change removes it, because Undo would
 // seem to refer to that change.
-import * as api from '../base/api.js';
 import { figure, html, refresh } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { readVisit, writeVisit } from '../base/visit.js';
+import { warningsOf } from '../model/warnings.js';
 import { inBatches } from './batch.js';
 import { failures } from './components.js';
 import { undoButton } from './undo.js';
@@ -58,7 +58,7 @@ export async function bulk(rows, title, resultOf, request, options) {
 	return conclude(resultOf(done), {
 		n: done.length,
 		ids: answers.map(answer => answer.action_id),
-		notes: api.warningsOf(...answers),
+		notes: warningsOf(...answers),
 		failed,
 	});
 }

@@ -6,6 +6,7 @@ import { editInWords, editsOf, labelOf } from '../model/events.js';
 import { textOf } from '../model/fields.js';
 import { isBlock, tel } from '../model/number-format.js';
 import { carrierName, nameAndOcn } from '../model/session.js';
+import { summarize } from '../model/warnings.js';
 import { paragraphs } from './components.js';
 
 const GROUP_LINES = 5; // lines shown before "Show more"
@@ -71,8 +72,11 @@ function problemOf({ line, number, detail, advice }) {
 
 export function warnings({ warning_counts: counts, new_carriers: added }, lines) {
 	const names = added.map(nameAndOcn).join(', ');
+	// The list of the new carriers says what this warning would.
+	const { 'carrier-created': _, ...totals } = counts ?? {};
+	const others = lines.warning.filter(({ code }) => code !== 'carrier-created');
 	return html`${names && html`<p>${t('New carriers: {names}', { names })}</p>`}
-		${paragraphs(api.summarize(lines.warning, problemOf, counts))}`;
+		${paragraphs(summarize(others, totals))}`;
 }
 
 function describe(line) {
