@@ -6,6 +6,7 @@ import { plural, t } from '../base/text.js';
 import { handOver, takeHanded } from '../base/visit.js';
 import { countIn, coverageNote, isBlock, tel } from '../model/number-format.js';
 import { ownOcn } from '../model/session.js';
+import { warningsOf } from '../model/warnings.js';
 import { inBatches } from '../ui/batch.js';
 import { carrierField, chosenCarrier, formPage, paragraphs, sheetNote } from '../ui/components.js';
 import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js';
@@ -14,6 +15,10 @@ import { isValueField, rememberRoute, typedValues, valueFields } from '../ui/val
 
 // Go to this form with a list.
 export const goList = text => handOver('#/add?mode=list', text);
+
+// Whether a range is whole hundreds, and `values` name no subscriber. A regulator writes a block in
+// this way, but as a range all its numbers would be in use.
+export const looksLikeBlock = (item, { assignee }) => !assignee && /00\.\.\+\d+99$/.test(item);
 
 // Add the items, or make dry runs. Returns those that are `done` and those that `failed`, and the
 // registrar's `answers`. A refused value is thrown instead, because it would fail every item.
@@ -34,7 +39,7 @@ async function addItems(title, items, body, query) {
 	return outcome;
 }
 
-const warningsIn = answers => paragraphs(api.warningsOf(...answers));
+const warningsIn = answers => paragraphs(warningsOf(...answers));
 
 // Divide the items of a list into those `wanted`, each only once, and those `unread`.
 function splitByValidity(items) {
@@ -87,9 +92,17 @@ export function listForm() {
 			'The text after the numbers is ignored. To give each number its own subscriber or route, use {link}.',
 			{ link: html`<a href="#/import">${t('Import')}</a>` },
 		);
+		const round = done.find(item => looksLikeBlock(item.number, body));
+		const blockNote =
+			round &&
+			t(
+				'{range} has no subscriber, but all its numbers will be in use. If you mean a block, choose “A block” above.',
+				{ range: tel(round.number) },
+			);
 		const counts = { good: figure(n), bad: figure(countOf(refused)) };
 		present(place, t('{good} can be added, {bad} not', counts), [
 			hasColumns && html`<p><strong>${columnNote}</strong></p>`,
+			blockNote && html`<p><strong>${blockNote}</strong></p>`,
 			refusals(form, refused),
 			n > 0 &&
 				html`<div class="more"><p><strong>${t('To be added')}</strong></p>

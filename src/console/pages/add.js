@@ -6,6 +6,7 @@ import { Outage, Problem } from '../base/api.js';
 import {
 	$,
 	addressOf,
+	choose,
 	field,
 	figure,
 	formError,
@@ -20,11 +21,13 @@ import {
 	wrong,
 } from '../base/dom.js';
 import { t } from '../base/text.js';
+import { handOver } from '../base/visit.js';
 import { labelsOf, shownRoute } from '../model/fields.js';
 import { knownLabels, sampleLabels } from '../model/labels.js';
 import { withRoutes } from '../model/routes.js';
 import { freeNumbers, propose, rememberSource } from '../model/free-numbers.js';
 import {
+	countIn,
 	coverageNote,
 	followsNote,
 	isBlock,
@@ -38,15 +41,16 @@ import {
 	tel,
 } from '../model/number-format.js';
 import {
-	LOCAL,
 	carriers,
 	isPortedOut,
+	me,
 	ownOcn,
 	portsOutside,
 	readCarriers,
 	readPools,
 	registry,
 } from '../model/session.js';
+import { warningsOf } from '../model/warnings.js';
 import { inBatches, reasonFor } from '../ui/batch.js';
 import {
 	callFacts,
@@ -57,12 +61,13 @@ import {
 	paragraphs,
 	sheetNote,
 } from '../ui/components.js';
+import { addFirstCarrier, firstCarrierField } from '../ui/first-carrier.js';
 import { exactLink, labelFields } from '../ui/label-fields.js';
 import { sendOrAsk } from '../ui/override.js';
 import { QUOTE_FIELDS, quoteFields, quoteNote, typedQuote } from '../ui/quotes.js';
 import { undoButton } from '../ui/undo.js';
 import { isValueField, rememberRoute, typedValues, valueFields } from '../ui/value-fields.js';
-import { goList, listForm } from './add-list.js';
+import { goList, listForm, looksLikeBlock } from './add-list.js';
 import { modeLinks } from './allocate.js';
 
 const TYPING_MS = 300;
@@ -158,22 +163,33 @@ function verdictOn({ item, parts, refusal, isOpenPlan, num: { status, block, all
 	return `${t('These {n} numbers are free.', { n })} ${parts.length > 1 ? splitNote() : ''}`;
 }
 
-const firstCarrierField = () =>
-	field({
-		label: t('Your carrier code (OCN)'),
-		name: 'ocn',
-		hint: t('Asked only once. If you have none, leave it empty.'),
-	});
-
-// Create the first carrier of a new registry, because a number needs a holder. Returns the OCN.
-async function addFirstCarrier(input) {
-	const ocn = input.value.trim().toUpperCase() || LOCAL;
-	await api
-		.change('POST', `carriers/${encodeURIComponent(ocn)}`, { name: ocn })
-		.catch(api.atField('ocn'));
-	input.disabled = true;
-	await readCarriers();
-	return ocn;
+// Ask before a round range is assigned to nobody. Returns whether to assign it. If a block was
+// meant, this goes to that form with the `values` that were typed.
+async function isRangeMeant({ item, num }, values) {
+	const [first, last] = item.split('..').map(end => spell(end));
+	const n = figure(countIn(item));
+	const hint = num.allocation
+		? t('They already lie in the block {block}, and need not be added to be given out.', {
+				block: tel(num.allocation.number),
+			})
+		: t('As a block, they stay free until you give them to subscribers.');
+	const choice = await choose(
+		t('Did you mean a block?'),
+		paragraphs([
+			t('{range} has no subscriber. Adding it marks all {n} numbers as in use.', {
+				range: tel(item),
+				n,
+			}),
+			hint,
+		]),
+		{
+			...(!num.allocation && { block: t('Enter it as a block') }),
+			range: t('Mark {n} numbers as in use', { n }),
+		},
+	);
+	if (choice?.answer === 'block')
+		handOver(`#/${me.ocn ? 'allocate' : 'assign'}?mode=block`, { ...values, first, last });
+	return choice?.answer === 'range';
 }
 
 // A field of one line would join the lines of a pasted list into one long number.
@@ -291,8 +307,7 @@ class AddForm {
 					pattern,
 				}),
 			);
-			const none =
-				count > 1 ? t('No such range is free here.') : t('No number is free here.');
+			const none = t('No number is free here.');
 			shown = await search.then(
 				free => (free.length ? free.map(item => this.#pickButton(item)) : none),
 				problem => wrong(problem.message),
@@ -368,6 +383,8 @@ class AddForm {
 				'number',
 			);
 		}
+		const mayBeBlock = !this.#isQuote && looksLikeBlock(wanted.item, typedValues(values));
+		if (mayBeBlock && !(await isRangeMeant(wanted, values))) return;
 		this.#ocn ??= await addFirstCarrier(this.#fields.ocn);
 		const body = { carrier: this.#ocn, ...(this.#isQuote ? typedQuote : typedValues)(values) };
 		const outcome = await addAll(wanted, body).catch(problem => this.#explain(problem, wanted));
@@ -442,7 +459,7 @@ async function showAdded(place, item, { done, answers, failed }, isQuote) {
 	present(
 		place,
 		failed.length ? part : whole,
-		html`${calls}${paragraphs(api.warningsOf(...answers))}${failures(rest, failed)}
+		html`${calls}${paragraphs(warningsOf(...answers))}${failures(rest, failed)}
 			<p class="buttons">
 				<button class="main" @click=${() => refresh()}>${isQuote ? t('Reserve more') : t('Add another')}</button>
 				${!isQuote && numberLink(item, isRange(item) ? t('Show the numbers') : t('Open the number'), 'button')}

@@ -18,7 +18,8 @@ import {
 	wrong,
 } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
-import { LABELS } from '../model/fields.js';
+import { takeHanded } from '../base/visit.js';
+import { LABELS, patchOf } from '../model/fields.js';
 import {
 	countIn,
 	digitsOf,
@@ -42,9 +43,12 @@ import {
 	readPools,
 	registry,
 } from '../model/session.js';
+import { warningsOf } from '../model/warnings.js';
 import { inBatches, reasonFor } from '../ui/batch.js';
 import { carrierField, chosenCarrier, numberLink, paragraphs } from '../ui/components.js';
+import { addFirstCarrier, firstCarrierField } from '../ui/first-carrier.js';
 import { goAhead, objectionList, rehearse } from '../ui/override.js';
+import { undoButton } from '../ui/undo.js';
 import { changeMany } from './number-list.js';
 
 async function allocateBatch(items, action) {
@@ -94,19 +98,24 @@ export async function allocate(query) {
 		? query.get('mode')
 		: Object.keys(modes)[0];
 	const title = me.ocn ? t('Allocate numbers') : t('Allocate or reserve numbers');
-	return html`${pageHeading(title, modeLinks(mode))}${await modes[mode][1]()}`;
+	return html`${pageHeading(title, modeLinks(mode))}${await modes[mode][1](query)}`;
 }
 
 // ---- blocks and reservations
 
 const holderFields = () => [
-	!ownOcn() && carrierField(t('Carrier')),
+	!ownOcn() && (carriers.size ? carrierField(t('Carrier')) : firstCarrierField()),
 	field({
 		label: LABELS.route,
 		name: 'route',
 		hint: t('Optional: it overrides the default route. Example: {example}', {
 			example: 'sip:{number}@sbc.example',
 		}),
+	}),
+	field({
+		label: LABELS.backup_route,
+		name: 'backup_route',
+		hint: t('Tried if the route that you type above fails.'),
 	}),
 ];
 
@@ -149,9 +158,13 @@ async function check(numbers, send) {
 // Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of
 // numbers, ranges or blocks. `what` names them all, and `extent` may say more about them.
 async function confirm(requests, what, values, onDone) {
-	const { carrier, route, reserved, digits, warning, extent } = values;
+	const { carrier, reserved, digits, warning, extent } = values;
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
-	const stored = reserved ? { reserved } : { route: route.trim() || undefined };
+	const routes = ['route', 'backup_route'].map(name => [name, values[name]?.trim()]);
+	const stored = reserved
+		? { reserved }
+		: patchOf(Object.fromEntries(routes.filter(([, text]) => text)));
+	if (values.ocn !== undefined) await addFirstCarrier($('#main [name=ocn]'));
 	const send = (numbers, query, action) =>
 		api.change(
 			reserved ? 'PATCH' : 'POST',
@@ -169,12 +182,15 @@ async function confirm(requests, what, values, onDone) {
 		extent,
 		effectOf(reserved),
 		requests.length > 1 && splitNote(),
-		...api.warningsOf(...parts),
+		...warningsOf(...parts),
 	];
 	const button = goAhead(verb, objections);
 	const sendPart = ([part], action) => send(part.numbers, { force: !!part.objections }, action);
 	ask(question, [objectionList(objections), paragraphs(notes)], button, async () => {
-		const { done, failed } = await inBatches(verb, parts, sendPart, { size: 1, lanes: 1 });
+		const { done, failed, answers } = await inBatches(verb, parts, sendPart, {
+			size: 1,
+			lanes: 1,
+		});
 		if (!done.length) throw new Problem(failed[0].why);
 		const count = some =>
 			figure(some.flatMap(part => part.numbers).reduce((n, one) => n + countIn(one), 0));
@@ -183,14 +199,13 @@ async function confirm(requests, what, values, onDone) {
 			: result;
 		const cells = ({ numbers, why, warnings }) => [
 			numbers.map(one => html`<div>${numberLink(one)}</div>`),
-			why
-				? wrong(why)
-				: html`<div>${t('Done')}${paragraphs(api.warningsOf({ warnings }))}</div>`,
+			why ? wrong(why) : html`<div>${t('Done')}${paragraphs(warningsOf({ warnings }))}</div>`,
 		];
 		present(
 			$('#allocated'),
 			heading,
-			table(heading, [t('Numbers'), t('Result')], parts, cells),
+			html`${table(heading, [t('Numbers'), t('Result')], parts, cells)}
+				<p class="buttons">${undoButton(answers.map(answer => answer.action_id))}</p>`,
 		);
 		$('#allocated').scrollIntoView({ block: 'nearest' });
 		onDone();
@@ -260,8 +275,10 @@ const digitsField = () => html`<details><summary>${t('More fields')}</summary>
 		),
 	})}</details>`;
 
-const blockForm = () =>
-	rangeForm(
+// The address may name the `first` and `last` number, and "Add a number" may hand over what was
+// typed there.
+function blockForm(query) {
+	const page = rangeForm(
 		[
 			me.ocn &&
 				html`<p class="field">${t('Your key takes blocks from an open pool. To enter any other block, sign in with the authority’s key.')}</p>`,
@@ -274,6 +291,13 @@ const blockForm = () =>
 		],
 		allocateBlocks,
 	);
+	const ends = { first: query.get('first') ?? '', last: query.get('last') ?? '' };
+	for (const [name, value] of Object.entries(takeHanded() ?? ends)) {
+		const input = $('form', page).elements[name];
+		if (input) input.value = value;
+	}
+	return page;
+}
 
 async function reserve(values, { item, warning }, onDone) {
 	if (!values.reserved.trim())
