@@ -2,7 +2,7 @@
 // and suggests the obvious answers. The answers go back to it as the import's parameter `column`.
 import { Problem } from '../base/api.js';
 import { html, table } from '../base/dom.js';
-import { t } from '../base/text.js';
+import { plural, t } from '../base/text.js';
 import { COMMON_FIELDS, LABELS, TEXT_FIELDS, isLabel, isPublic } from '../model/fields.js';
 import { knownLabels, labelNamed } from '../model/labels.js';
 import { me } from '../model/session.js';
@@ -47,7 +47,13 @@ export function withAnswers(columns, earlier = []) {
 	}));
 }
 
-// The table with the questions. An answer changes the `chosen` name of its column.
+// A column needs no decision if its heading is the name that it is imported as, as in an export. Nor
+// does one that is empty, including its heading.
+const isSettled = ({ heading, chosen, cells }) =>
+	heading.toLowerCase().replaceAll(' ', '_') === chosen || ![heading, ...cells].some(Boolean);
+
+// The table with the questions, and the settled columns folded away below it. An answer changes the
+// `chosen` name of its column.
 export function columnTable(columns) {
 	function cells(column) {
 		const position = columns.indexOf(column) + 1;
@@ -71,7 +77,11 @@ export function columnTable(columns) {
 		];
 	}
 	const heads = [t('Column'), t('First rows'), t('Import as')];
-	return table(t('Columns'), heads, columns, cells);
+	const { open, settled } = Object.groupBy(columns, one => (isSettled(one) ? 'settled' : 'open'));
+	const title =
+		settled && plural(settled.length, '{n} column is recognized', '{n} columns are recognized');
+	return html`${open && table(t('Columns'), heads, open, cells)}
+		${settled && html`<details><summary>${title}</summary>${table(title, heads, settled, cells)}</details>`}`;
 }
 
 // The answers as the parameter `column`. It throws a Problem if they cannot be right.
