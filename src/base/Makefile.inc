@@ -37,6 +37,8 @@ src_libbase_a_SOURCES = \
 	src/base/status.h \
 	src/base/text.c \
 	src/base/text.h \
+	src/base/time_zone.c \
+	src/base/time_zone.h \
 	src/base/xalloc.c \
 	src/base/xalloc.h
 

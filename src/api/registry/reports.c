@@ -8,9 +8,9 @@
 
 #include "api/numbers/number_lookup.h"
 #include "api/numbers/private_table.h"
+#include "api/registry/report_summary.h"
 #include "api/registry/stock_report.h"
 #include "api/registry/utilization_json.h"
-#include "base/sys/clock.h"
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "csv/csv_write.h"
@@ -25,7 +25,6 @@
 #include <string.h>
 
 enum {
-	WINDOW_DAYS = 30,      /* the length of the period if `since` is not given */
 	FORECAST_DAYS = 36500, /* an exhaust_date further ahead than this is omitted */
 	TOP_CARRIERS = 5,      /* how many carriers by=top picks for each column */
 	NAME_TEXT = 128,       /* bytes for the part of a row's key after the day */
@@ -35,6 +34,8 @@ enum {
 static const char *const activity_columns[] = { "day", "ocn", "allocated", "released", "ported_in",
 	"ported_out", "by_timer", "rejected", "stopped", NULL };
 static const char *const port_total_columns[] = { "ocn", "ported_out", "stopped", "refused",
+	"ported_in", "disputed", "by_timer", "unassigned", NULL };
+static const char *const port_day_columns[] = { "day", "ported_out", "stopped", "refused",
 	"ported_in", "disputed", "by_timer", "unassigned", NULL };
 static const char *const port_columns[] = { "losing", "gaining", "outcome", "ended_by", "reason",
 	"orders", "numbers", "unassigned", NULL };
@@ -46,8 +47,8 @@ struct report {
 	const char *const *columns; /* the last one is NULL */
 	char carrier[OCN_TEXT];
 	struct tn prefix;
-	uint64_t since_ms;
-	uint64_t until_ms; /* the last moment of a day, or UINT64_MAX if there is no end */
+	struct report_period period;
+	struct report_summary *summary; /* NULL unless the caller wants one */
 	const char *cursor;
 	size_t limit;
 	FILE *csv; /* NULL if the answer is JSON */
@@ -61,6 +62,8 @@ struct report {
 static void
 set_columns(struct report *report, const char *const *columns)
 {
+	if (report->summary != NULL)
+		columns = report_summary_set_columns(report->summary, columns);
 	report->columns = columns;
 	if (report->csv != NULL)
 		csv_write_header(report->csv, columns);
@@ -70,14 +73,37 @@ set_columns(struct report *report, const char *const *columns)
 static void
 add_row(struct report *report, const char *key, json_t *row)
 {
-	if (report->csv != NULL)
-		csv_write_object(report->csv, report->columns, row);
 	report->has_more = json_array_size(report->items) == report->limit;
+	if (report->summary != NULL && !report->has_more)
+		report_summary_name(report->summary, row);
+	if (report->csv != NULL && report->summary != NULL)
+		report_summary_write_row(report->summary, report->csv, row);
+	else if (report->csv != NULL)
+		csv_write_object(report->csv, report->columns, row);
 	if (report->csv == NULL && !report->has_more) {
 		json_array_append(report->items, row);
 		snprintf(report->last, sizeof report->last, "%s", key);
 	}
 	json_decref(row);
+}
+
+/* Like add_row, for a row that may belong to an earlier page. The totals need it even then. */
+static void
+offer_row(struct report *report, const char *key, json_t *row)
+{
+	if (report->summary != NULL)
+		report_summary_count(report->summary, row);
+	if (strcmp(key, report->cursor) > 0)
+		add_row(report, key, row);
+	else
+		json_decref(row);
+}
+
+/* Whether further rows can change the answer. */
+static bool
+wants_rows(const struct report *report)
+{
+	return !report->has_more || report->summary != NULL;
 }
 
 /* A query for the store's counters, and the sums of the rows that have been read so far. */
@@ -102,8 +128,8 @@ static struct sums
 sums_make(struct report *report, enum statistics_table table)
 {
 	return (struct sums){ .report = report,
-		.query = { table, report->carrier, (uint32_t)(report->since_ms / DAY_MS) },
-		.last_day = report->until_ms / DAY_MS };
+		.query = { table, report->carrier, (uint32_t)(report->period.since_ms / DAY_MS) },
+		.last_day = report->period.until_ms / DAY_MS };
 }
 
 static bool
@@ -115,20 +141,22 @@ is_canceled(void *sums)
 }
 
 static bool
-visit_until_last_day(void *arg, const struct statistics_row *row)
+visit_in_period(void *arg, const struct statistics_row *row)
 {
 	struct sums *sums = arg;
 
-	return row->key.day > sums->last_day || sums->visit(sums, row);
+	return row->key.day < sums->query.first_day || row->key.day > sums->last_day ||
+	    sums->visit(sums, row);
 }
 
 static enum status
 sums_read(struct sums *sums, struct tn prefix, statistics_visit_fn *visit)
 {
-	const struct statistics_sink sink = { visit_until_last_day, is_canceled, sums };
+	const struct statistics_sink sink = { visit_in_period, is_canceled, sums };
 
 	sums->visit = visit;
-	return statistics_read(sums->report->call->service, &sums->query, prefix, &sink);
+	return statistics_read(
+	    sums->report->call->service, &sums->query, prefix, &sums->report->period.zone, &sink);
 }
 
 /* --- utilization */
@@ -173,15 +201,15 @@ static json_t *
 exhaust_date(const struct report *report, const struct utilization_row *row, double growth)
 {
 	const uint64_t left = row->counts[NUMBER_AVAILABLE];
-	const uint64_t now_ms = clock_wall_ms();
-	const uint64_t end_ms = report->until_ms < now_ms ? report->until_ms : now_ms;
+	const uint64_t now_ms = report->period.now_ms;
+	const uint64_t end_ms = report->period.until_ms < now_ms ? report->period.until_ms : now_ms;
 	char date[DATE_TEXT];
 
 	if (row->kind != UTILIZATION_POOL || left == UTILIZATION_UNKNOWN ||
-	    (left > 0 && (growth <= 0 || report->since_ms >= end_ms)))
+	    (left > 0 && (growth <= 0 || report->period.since_ms >= end_ms)))
 		return json_null();
 	const double left_ms =
-	    left == 0 ? 0 : (double)left / growth * (double)(end_ms - report->since_ms);
+	    left == 0 ? 0 : (double)left / growth * (double)(end_ms - report->period.since_ms);
 	if (left_ms > (double)(FORECAST_DAYS * DAY_MS))
 		return json_null();
 	return json_string(date_format(date, now_ms + (uint64_t)left_ms));
@@ -241,12 +269,11 @@ add_carriers(struct sums *sums, struct tn prefix)
 	sums->query.first_day = 0;
 	sums->last_day = UINT64_MAX;
 	enum status status = sums_read(sums, prefix, add_aging);
-	for (size_t i = 0; i < sums->carriers.n && status == OK && !report->has_more; i++) {
+	for (size_t i = 0; i < sums->carriers.n && status == OK && wants_rows(report); i++) {
 		const struct utilization_row *row = &sums->carriers.at[i];
 		snprintf(key, sizeof key, "c%s", row->ocn);
-		if (strcmp(key, report->cursor) > 0 &&
-		    (report->carrier[0] == '\0' || strcmp(row->ocn, report->carrier) == 0))
-			add_row(report, key, utilization_json(row, json_null()));
+		if (report->carrier[0] == '\0' || strcmp(row->ocn, report->carrier) == 0)
+			offer_row(report, key, utilization_json(row, json_null()));
 	}
 	return status;
 }
@@ -379,8 +406,7 @@ move_rows(struct report *report, const char *day, json_t *rows)
 	qsort(names, n, sizeof *names, compare_names);
 	for (size_t i = 0; i < n; i++) {
 		snprintf(key, sizeof key, "%s-%s", day, names[i]);
-		if (strcmp(key, report->cursor) > 0)
-			add_row(report, key, json_incref(json_object_get(rows, names[i])));
+		offer_row(report, key, json_incref(json_object_get(rows, names[i])));
 	}
 	free(names);
 	json_object_clear(rows);
@@ -419,7 +445,7 @@ add_carrier_day(void *arg, const struct statistics_row *counted)
 		json_object_set_new(sums->rows, ocn, row);
 	}
 	add_counts(row, sums->columns, counted->counts);
-	return !sums->report->has_more;
+	return wants_rows(sums->report);
 }
 
 /* Add one day's counters for the ports that had the same two carriers and the same outcome. */
@@ -483,8 +509,8 @@ report_activity(struct report *report, unsigned by)
 	enum { BY_DAY, BY_CARRIER, BY_TOP, BY_DAY_AND_CARRIER };
 
 	if (strlen(report->cursor) >= DATE_LEN)
-		(void)date_parse(
-		    &report->since_ms, (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
+		(void)date_parse(&report->period.since_ms,
+		    (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
 	struct sums sums = sums_make(report, STATISTICS_ACTIVITY);
 	sums.columns = activity_columns + 2; /* after day and ocn */
 	sums.has_days = by == BY_DAY || by == BY_DAY_AND_CARRIER;
@@ -509,16 +535,17 @@ report_activity(struct report *report, unsigned by)
 static enum status
 report_ports(struct report *report, unsigned by)
 {
-	enum { BY_CARRIER };
+	enum { BY_CARRIER, BY_DAY };
 	struct sums sums = sums_make(report, STATISTICS_PORTS);
 	enum status status;
 
 	sums.rows = json_object();
-	if (by == BY_CARRIER) {
-		set_columns(report, port_total_columns);
+	if (by == BY_CARRIER || by == BY_DAY) {
+		set_columns(report, by == BY_DAY ? port_day_columns : port_total_columns);
 		sums.query.table = STATISTICS_PORT_TOTALS;
 		sums.columns = port_total_columns + 1; /* after ocn */
-		sums.has_carriers = true;
+		sums.has_carriers = by == BY_CARRIER;
+		sums.has_days = by == BY_DAY;
 		status = sums_read(&sums, report->prefix, add_carrier_day);
 	} else {
 		set_columns(report, port_columns);
@@ -526,7 +553,7 @@ report_ports(struct report *report, unsigned by)
 		status = sums_read(&sums, report->prefix, add_outcome);
 	}
 	if (status == OK)
-		move_rows(report, "", sums.rows);
+		move_rows(report, sums.day, sums.rows);
 	json_decref(sums.rows);
 	return status;
 }
@@ -540,30 +567,9 @@ static const struct report_kind {
 } report_kinds[] = {
 	{ "utilization", "pool block carrier", report_utilization },
 	{ "activity", "day carrier top", report_activity },
-	{ "ports", "carrier", report_ports },
+	{ "ports", "carrier day", report_ports },
 	{ NULL, NULL, NULL },
 };
-
-/* Read `since` and `until`. @return false: the call is refused. */
-static bool
-read_period(struct report *report)
-{
-	struct http_call *call = report->call;
-	const uint64_t window_ms = WINDOW_DAYS * DAY_MS;
-	const bool has_until = http_parameter(call, "until") != NULL;
-	uint64_t end_ms = clock_wall_ms();
-
-	if (!http_parameter_until(call, &end_ms))
-		return false;
-	/* Without `until`, the period has no end, because the times of the latest changes may be
-	 * ahead of this registrar's clock. */
-	report->until_ms = has_until ? end_ms - end_ms % DAY_MS + DAY_MS - 1 : UINT64_MAX;
-	report->since_ms = end_ms > window_ms ? end_ms - window_ms : 0;
-	if (!http_parameter_since(call, &report->since_ms))
-		return false;
-	return report->since_ms <= report->until_ms ||
-	    http_refuse_parameter(call, "until", "the period ends before it begins: swap its ends");
-}
 
 /* @return false: the call is refused. */
 static bool
@@ -576,7 +582,8 @@ report_begin(struct report *report, unsigned *by, const char *by_words)
 	http_version_release(call);
 	if (!may_read || !http_parameter_limit(call, &report->limit) ||
 	    !http_parameter_word(call, "by", by, by_words) ||
-	    !http_parameter_prefix(call, "prefix", &report->prefix) || !read_period(report))
+	    !http_parameter_prefix(call, "prefix", &report->prefix) ||
+	    !report_period_read(&report->period, call))
 		return false;
 	if (http_accepts(call, "text/csv")) {
 		if ((report->csv = http_list_open(call, "text/csv")) == NULL)
@@ -587,11 +594,52 @@ report_begin(struct report *report, unsigned *by, const char *by_words)
 	return true;
 }
 
+/* Read the parameter `summary`. Only some reports have rows that add up. For example, a pool's row
+ * includes those of its blocks.
+ * @return false: the call is refused. */
+static bool
+read_summary(bool *out, struct http_call *call, const struct report_kind *kind)
+{
+	const char *by = http_parameter(call, "by");
+
+	if (!http_parameter_flag(call, "summary", out))
+		return false;
+	if (!*out || kind->run == report_ports ||
+	    (kind->run == report_utilization && by != NULL && strcmp(by, "carrier") == 0 &&
+		!stock_report_is_wanted(call)))
+		return true;
+	return http_refuse_parameter(call, "summary",
+	    "only the report of ports and the utilization by carrier have totals: choose one of "
+	    "them");
+}
+
+static void
+report_end(struct report *report, enum status status)
+{
+	if (report->csv != NULL) {
+		if (status == OK && report->summary != NULL)
+			report_summary_write_totals(report->summary, report->csv);
+		http_list_close(report->call, status, &report->reason);
+		return;
+	}
+	if (status != OK) {
+		http_fail(report->call, status, &report->reason);
+		return;
+	}
+	json_t *page = json_pack(
+	    "{sO,ss*}", "items", report->items, "next", report->has_more ? report->last : NULL);
+	if (report->summary != NULL)
+		report_summary_describe(report->summary, page);
+	http_reply(report->call, 200, page);
+}
+
 void
 http_get_report(struct http_call *call)
 {
 	const struct report_kind *kind = report_kinds;
 	struct report report = { .call = call, .cursor = "" };
+	struct report_summary summary;
+	bool has_summary = false;
 	unsigned by = 3; /* not an index of by_words: the default without ?by= */
 
 	while (kind->name != NULL && strcmp(kind->name, call->args[0]) != 0)
@@ -601,6 +649,8 @@ http_get_report(struct http_call *call)
 		    "the reports are utilization, activity and ports");
 		return;
 	}
+	if (!read_summary(&has_summary, call, kind))
+		return;
 	if (kind->run == report_utilization && stock_report_is_wanted(call)) {
 		stock_report_reply(call);
 		return;
@@ -614,16 +664,12 @@ http_get_report(struct http_call *call)
 	if (!report_begin(&report, &by, kind->by_words))
 		return;
 	report.items = json_array();
+	report_summary_init(&summary, call, &report.period, kind->run == report_utilization);
+	report.summary = has_summary ? &summary : NULL;
 	enum status status = service_wait_for_store(call->service, &report.reason);
 	if (status == OK)
 		status = kind->run(&report, by);
-	if (report.csv != NULL)
-		http_list_close(call, status, &report.reason);
-	else if (status != OK)
-		http_fail(call, status, &report.reason);
-	else
-		http_reply(call, 200,
-		    json_pack("{sO,ss*}", "items", report.items, "next",
-			report.has_more ? report.last : NULL));
+	report_end(&report, status);
+	report_summary_fini(&summary);
 	json_decref(report.items);
 }

@@ -1,6 +1,7 @@
 /*
  * `list`, `routes`, `available` and `report`: the commands that print pages of a list.
  */
+#include "base/text.h"
 #include "e164ctl/client/rest.h"
 #include "e164ctl/commands/compare.h"
 #include "e164ctl/commands/export.h"
@@ -298,27 +299,67 @@ run_available(const struct tool *tool)
 	return code;
 }
 
+/* Add --since or --until to a query. A date stays one, because it is a day of the report's time
+ * zone. @return false after printing an error. */
+static bool
+copy_day(const struct tool *tool, json_t *query, const char *name)
+{
+	char time[RFC3339_TEXT];
+
+	if (!tool_time(tool, name, TOOL_REPORT, time))
+		return false;
+	if (time[0] != '\0' && !date_is_valid(blob_of_text(tool_value(tool, name))))
+		json_object_set_new(query, name, json_string(time));
+	else
+		copy_option(tool, query, name);
+	return true;
+}
+
+/* Add the totals to the table of a report, and print its days above it.
+ * @param columns as for table_print. */
+static void
+add_summary(struct listing *listing, const char *columns)
+{
+	const json_t *page = listing->page;
+	json_t *totals = json_object_get(page, "totals");
+	const char *first = strchr(columns, '=') + 1;
+
+	if (totals == NULL || listing->table == NULL)
+		return;
+	if (json_object_get(page, "date") != NULL)
+		printf("On %s (%s)\n", rest_text(page, "date"), rest_text(page, "tz"));
+	else
+		printf("From %s to %s (%s)\n", rest_text(page, "since"), rest_text(page, "until"),
+		    rest_text(page, "tz"));
+	json_object_setn_new(totals, first, strcspn(first, ","), json_string("total"));
+	table_add(listing->table, totals);
+}
+
 static int
 print_report(const struct tool *tool, const char *path, const char *columns)
 {
-	json_t *query;
-	char since[RFC3339_TEXT];
-	char until[RFC3339_TEXT];
+	const bool has_summary = tool_flag(tool, "summary");
+	json_t *query = export_query(tool);
 
-	if (!tool_time(tool, "since", TOOL_REPORT, since) ||
-	    !tool_time(tool, "until", TOOL_REPORT, until) || (query = export_query(tool)) == NULL)
+	if (query == NULL || !copy_day(tool, query, "since") || !copy_day(tool, query, "until")) {
+		json_decref(query);
 		return EXIT_USAGE;
+	}
 	copy_option(tool, query, "by");
-	if (since[0] != '\0')
-		json_object_set_new(query, "since", json_string(since));
-	if (until[0] != '\0')
-		json_object_set_new(query, "until", json_string(until));
-	struct listing listing = { .tool = tool, .columns = columns, .prefer = "count-prefix" };
+	copy_option(tool, query, "tz");
+	if (has_summary)
+		json_object_set_new(query, "summary", json_true());
+	struct listing listing = { .tool = tool,
+		.columns = columns,
+		.prefer = "count-prefix",
+		.prints_page = has_summary };
 	if (table_wants_csv(tool))
 		return export_csv(tool,
 		    &(struct rest_call){ .path = path, .query = query, .prefer = listing.prefer });
 	listing_begin(&listing);
-	return listing_end(&listing, listing_fetch(&listing, path, query, SIZE_MAX));
+	const int code = listing_fetch(&listing, path, query, SIZE_MAX);
+	add_summary(&listing, columns);
+	return listing_end(&listing, code);
 }
 
 /* The names of `report --by`, as the API spells them. */
@@ -414,6 +455,9 @@ report_stock(const struct tool *tool)
 		    "a report by value or status counts the numbers as they are now: leave out "
 		    "--since and "
 		    "--until");
+	if (tool_flag(tool, "summary") || tool_flag(tool, "tz"))
+		return tool_usage(tool,
+		    "a report by value or status has no summary: leave out --summary and --tz");
 	if (tool_flag(tool, "compare") &&
 	    (tool_flag(tool, "by") || tool_flag(tool, "json") ||
 		(format != NULL && !table_wants_csv(tool))))
@@ -449,6 +493,11 @@ run_report(const struct tool *tool)
 	    (by != NULL && strcmp(by, "pool") != 0 && strcmp(by, "block") != 0 &&
 		strcmp(by, "carrier") != 0))
 		return report_stock(tool);
+	if (tool_flag(tool, "summary"))
+		return print_report(tool, "/v1/reports/utilization",
+		    "OCN=ocn,NAME=name,SIZE=size,ASSIGNED=assigned,?ALLOCATED=allocated,?AGING="
+		    "aging,"
+		    "?RESERVED=reserved,?PORTED=ported,USED%=utilization");
 	return print_report(tool, "/v1/reports/utilization",
 	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,?ALLOCATED=allocated,"
 	    "?AGING=aging,?RESERVED=reserved,AVAILABLE=available,?PORTED=ported,USED%=utilization,"
@@ -463,15 +512,29 @@ run_report_activity(const struct tool *tool)
 	    "OUT=ported_out,BY TIMER=by_timer,REJECTED=rejected,STOPPED=stopped");
 }
 
+#define PORT_TOTALS                                                                                \
+	"PORTED OUT=ported_out,STOPPED=stopped,REFUSED=refused,PORTED IN=ported_in,"               \
+	"DISPUTED=disputed,BY TIMER=by_timer,UNASSIGNED=unassigned"
+#define PORT_OUTCOMES                                                                              \
+	"OUTCOME=outcome,ENDED BY=ended_by,REASON=reason,ORDERS=orders,NUMBERS=numbers,"           \
+	"UNASSIGNED=unassigned"
+
+static const char *
+port_columns(const char *by, bool has_names)
+{
+	if (by != NULL && strcmp(by, "day") == 0)
+		return "DAY=day," PORT_TOTALS;
+	if (by != NULL)
+		return has_names ? "OCN=ocn,NAME=name," PORT_TOTALS : "OCN=ocn," PORT_TOTALS;
+	if (has_names)
+		return "LOSING=losing,?NAME=losing_name,GAINING=gaining,?NAME=gaining_"
+		       "name," PORT_OUTCOMES;
+	return "LOSING=losing,GAINING=gaining," PORT_OUTCOMES;
+}
+
 int
 run_report_ports(const struct tool *tool)
 {
-	const char *columns =
-	    "LOSING=losing,GAINING=gaining,OUTCOME=outcome,ENDED BY=ended_by,REASON=reason,"
-	    "ORDERS=orders,NUMBERS=numbers,UNASSIGNED=unassigned";
-
-	if (tool_value(tool, "by") != NULL)
-		columns = "OCN=ocn,PORTED OUT=ported_out,STOPPED=stopped,REFUSED=refused,PORTED "
-			  "IN=ported_in,DISPUTED=disputed,BY TIMER=by_timer,UNASSIGNED=unassigned";
-	return print_report(tool, "/v1/reports/ports", columns);
+	return print_report(tool, "/v1/reports/ports",
+	    port_columns(tool_value(tool, "by"), tool_flag(tool, "summary")));
 }

@@ -1,6 +1,6 @@
 /*
- * The counters of the whole zone are kept in the store. Those of a prefix are recounted from the
- * history's events. The history is ordered by slot (the position in the cluster's log), and its
+ * The counters of the whole zone are kept in the store. Those of a prefix, or of days other than
+ * UTC's, are recounted from the history's events. The history is ordered by slot (the position in the cluster's log), and its
  * index tells which slots have relevant events, so that the others can be skipped.
  */
 #include "replica/service/statistics_read.h"
@@ -24,6 +24,7 @@ enum {
 
 struct recount {
 	const struct statistics_sink *sink;
+	const struct time_zone *zone;
 	struct statistics statistics;
 	bool reads_all;  /* read all slots, not only those in `slots` */
 	uint64_t *slots; /* the slots still to be read, descending */
@@ -55,7 +56,9 @@ count_entry(void *arg, const struct history_entry *entry)
 		recount->has_skipped = true;
 		return false;
 	}
-	statistics_add(&recount->statistics, entry);
+	struct history_entry local = *entry;
+	local.time_ms = time_zone_local_ms(recount->zone, entry->time_ms);
+	statistics_add(&recount->statistics, &local);
 	return !recount->sink->is_canceled(recount->sink->arg);
 }
 
@@ -92,7 +95,9 @@ count_history(struct recount *recount, struct store *store)
 		.rows_max = INDEX_ROWS_MAX,
 		.visit = note_slot,
 		.arg = recount };
-	struct time_search period = { .since_ms = (uint64_t)query->first_day * DAY_MS,
+	/* East of Greenwich, the first day begins on the day before in UTC. */
+	const uint32_t margin = query->first_day > 0 && !time_zone_is_utc(recount->zone);
+	struct time_search period = { .since_ms = (uint64_t)(query->first_day - margin) * DAY_MS,
 		.low = 1,
 		.high = store_last_slot(store) };
 	struct time_run run;
@@ -103,10 +108,12 @@ count_history(struct recount *recount, struct store *store)
 	search.after = run.low - 1;
 	/* For a carrier, find the slots by the carrier and not by the prefix. Otherwise the
 	 * response time would tell the carrier what other carriers did with a number. */
-	if (query->subject[0] == '\0' || query->table == STATISTICS_GROWTH)
+	if (query->subject[0] != '\0' && query->table != STATISTICS_GROWTH)
+		status = find_carrier_slots(recount, store, search.after);
+	else if (tn_count(recount->statistics.prefix) > 0)
 		status = store_find_slots(store, &search);
 	else
-		status = find_carrier_slots(recount, store, search.after);
+		status = ERR_TOO_LONG;
 	recount->reads_all = status == ERR_TOO_LONG;
 	if (recount->reads_all)
 		return store_events_after(store, search.after, count_entry, recount);
@@ -131,15 +138,19 @@ count_name(void *arg, struct blob owner, const struct node *node)
 
 enum status
 statistics_read(struct service *service, const struct statistics_query *query, struct tn prefix,
-    const struct statistics_sink *sink)
+    const struct time_zone *zone, const struct statistics_sink *sink)
 {
 	struct store *store = engine_store(service->engine);
-	struct recount recount = { .sink = sink,
-		.statistics = { .prefix = prefix, .query = query } };
+	struct recount recount = {
+		.sink = sink, .zone = zone, .statistics = { .prefix = prefix, .query = query }
+	};
 	struct reason unused;
 	enum status status;
 
-	if (tn_count(prefix) == 0)
+	/* Aging has no days, and a trend does not depend on when its days begin. */
+	if (tn_count(prefix) == 0 &&
+	    (time_zone_is_utc(zone) || query->table == STATISTICS_AGING ||
+		query->table == STATISTICS_GROWTH))
 		return store_statistics(store, query, sink->visit, sink->arg);
 	if (query->table == STATISTICS_AGING)
 		status = store_walk(store, aging_subtree, count_name, &recount, &unused);

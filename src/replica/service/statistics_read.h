@@ -2,6 +2,7 @@
 #ifndef REPLICA_SERVICE_STATISTICS_READ_H
 #define REPLICA_SERVICE_STATISTICS_READ_H
 
+#include "base/time_zone.h"
 #include "replica/service/service.h"
 #include "storage/store/statistics.h"
 
@@ -17,9 +18,12 @@ struct statistics_sink {
  * @param prefix count only the numbers with this prefix, or all if it is empty. Counters are stored
  * only for the whole zone. For a prefix they are computed from the history's events, or from the
  * released numbers that are still held back ("aging").
+ * @param zone whose days the query and the rows have. Counters are stored only for the days of UTC,
+ * so those of another zone are computed from the events too.
  * @return OK; ERR_CLOSED if sink->is_canceled returned true; ERR_IO, ERR_CORRUPT.
  */
 MUST_CHECK enum status statistics_read(struct service *service,
-    const struct statistics_query *query, struct tn prefix, const struct statistics_sink *sink);
+    const struct statistics_query *query, struct tn prefix, const struct time_zone *zone,
+    const struct statistics_sink *sink);
 
 #endif

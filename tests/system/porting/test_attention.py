@@ -5,8 +5,10 @@ import csv
 import datetime
 import io
 import itertools
+import json
 import unittest
 import urllib.parse
+import zoneinfo
 
 from fixtures import api, fixture
 
@@ -345,3 +347,102 @@ class Attention(unittest.TestCase):
             self.operator.get(path + "&digits=11")["items"], ["+13055550*", "+13055552*"]
         )
         self.assertEqual(self.gainer.refusal("GET", path + "&digits=11")[0], 403)
+
+    def report(self, name, **query):
+        return self.operator.get(f"/v1/reports/{name}?" + urllib.parse.urlencode(query))
+
+    def test_the_totals_of_ports_agree_in_every_form(self):
+        self.operator.ok("PATCH", f"/v1/carriers/{self.G}", {"name": "=Gamma"})
+        self.step(self.loser, self.order(self.numbers(3)), "approve")
+        self.reject(self.order(self.numbers(7)))
+        mistake = self.step(self.loser, self.order(self.numbers(2)), "approve")
+        self.registrar.ctl("undo", mistake["action_id"])
+        query = {"prefix": self.block, "summary": "true"}
+        first = self.report("ports", by="carrier", limit=1, **query)
+        second = self.report("ports", by="carrier", cursor=first["next"], **query)
+        self.assertEqual(
+            [
+                (r["name"], r["ported_in"], r["ported_out"])
+                for r in first["items"] + second["items"]
+            ],
+            [("=Gamma", 3, 0), (self.L, 0, 3)],
+        )
+        totals = first["totals"]
+        self.assertEqual((totals["ported_in"], totals["ported_out"], totals["stopped"]), (3, 3, 7))
+        self.assertEqual(second["totals"], totals)
+        self.assertEqual(self.report("ports", by="day", **query)["totals"], totals)
+        self.assertEqual(self.report("ports", **query)["totals"]["ported"], 3)
+        saved = download(self.gainer, "/v1/reports/ports?by=carrier&summary=true")
+        self.assertEqual(
+            [(row["ocn"], row["name"], row["ported_in"], row["until"]) for row in saved],
+            [(self.G, "'=Gamma", "3", first["until"]), ("total", "", "3", first["until"])],
+        )
+        words = "report", "ports", self.block, "--by", "carrier", "--summary"
+        self.assertEqual(json.loads(self.registrar.ctl(*words, "--json").stdout)["totals"], totals)
+        self.assertRegex(
+            self.registrar.ctl(*words).stdout, r"^From .*UTC.*\n(.*\n){3}total +- +3 +7 +0 +3 "
+        )
+
+    def test_a_port_counts_on_its_day_in_the_readers_time_zone(self):
+        done = self.step(self.loser, self.order(self.numbers(2)), "approve")
+        time = datetime.datetime.fromisoformat(done["closed"].replace("Z", "+00:00"))
+        # The first two zones are 25 hours apart, so they never have the same date.
+        for zone in "Pacific/Kiritimati", "Pacific/Pago_Pago", "Australia/Sydney", "UTC":
+            day = time.astimezone(zoneinfo.ZoneInfo(zone)).date()
+            for who in {}, {"carrier": self.G}, {"prefix": self.block}:
+                items = self.report("ports", by="day", tz=zone, since=day, until=day, **who)[
+                    "items"
+                ]
+                self.assertEqual([row["day"] for row in items], [str(day)], zone)
+            words = "report", "ports", "--ocn", self.G, "--by", "day", "--tz", zone, "--since"
+            self.assertRegex(self.registrar.ctl(*words, day).stdout, rf"\n{day} +0 +0 +0 +2 ")
+            later = self.report("ports", tz=zone, carrier=self.G, since=day + datetime.timedelta(1))
+            self.assertEqual(later["items"], [])
+            self.assertEqual(
+                self.report("ports", tz=zone, by="carrier"), self.report("ports", by="carrier")
+            )
+        for zone in "Europe/Atlantis", "Europe", "Europe/../UTC", "localtime":
+            problem = self.operator.call("GET", "/v1/reports/ports?tz=" + zone).body
+            self.assertEqual((problem["status"], problem["parameter"]), (400, "tz"))
+
+    def test_an_imported_port_counts_on_the_day_that_its_list_gives(self):
+        numbers = self.numbers(4)
+        dates = "2019-03-01", "", "2019-03-01", "2021-07-15"
+        lines = "".join(f"{number},{self.G},{date}\n" for number, date in zip(numbers, dates))
+        self.operator.load(
+            "sync=ported&take_over=true", "number,ocn,since\n" + lines, confirms=True
+        )
+        for how in {}, {"prefix": self.block}, {"tz": "America/Chicago"}:
+            query = {"by": "day", "carrier": self.G, **how}
+            self.assertEqual([r["ported_in"] for r in self.report("ports", **query)["items"]], [1])
+            items = self.report("ports", since="2019-01-01", until="2021-12-31", **query)["items"]
+            self.assertEqual(
+                [(r["day"], r["ported_in"]) for r in items], [(dates[0], 2), (dates[3], 1)]
+            )
+
+    def test_the_utilization_of_carriers_adds_up(self):
+        outer, inner = self.block + "0*", self.block + "09*"
+        self.operator.ok("POST", "/v1/numbers", {"numbers": [outer], "carrier": self.L})
+        self.operator.ok(
+            "POST", "/v1/transfers", {"numbers": [inner], "from": self.L, "to": self.G}
+        )
+        self.step(self.loser, self.order(self.numbers(128)[:7]), "approve")
+        query = {"by": "carrier", "summary": "true", "prefix": self.block, "tz": "Asia/Tokyo"}
+        page = self.report("utilization", **query)
+        self.assertEqual(
+            [(row["name"], row["size"], row["assigned"]) for row in page["items"]],
+            [(self.G, 107, 7), (self.L, 893, 121)],
+        )
+        totals = page["totals"]
+        self.assertEqual(
+            (totals["size"], totals["assigned"], totals["utilization"]), (1000, 128, 12)
+        )
+        self.assertEqual(self.report("utilization", limit=1, **query)["totals"], totals)
+        words = "report", self.block, "--by", "carrier", "--summary", "--tz", "Asia/Tokyo"
+        *_, last = csv.DictReader(io.StringIO(self.registrar.ctl(*words, "--format", "csv").stdout))
+        self.assertEqual(
+            (last["kind"], last["assigned"], last["date"]), ("total", "128", page["date"])
+        )
+        self.assertRegex(self.registrar.ctl(*words).stdout, r"\ntotal +- +1,?000 +128 ")
+        problem = self.operator.call("GET", "/v1/reports/utilization?by=block&summary=true").body
+        self.assertEqual(problem["parameter"], "summary")
