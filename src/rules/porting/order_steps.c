@@ -68,7 +68,6 @@ order_step_refuse(
     struct validation *validation, const struct port_order *order, enum order_obstacle obstacle)
 {
 	const enum error_code code = ERROR_CODE_ORDER_STATE;
-	char text[TIME_TEXT];
 
 	switch (obstacle) {
 	case OBSTACLE_PORTING:
@@ -82,7 +81,7 @@ order_step_refuse(
 		    validation, 0, code, "the order is automatic: the registry activates it");
 	case OBSTACLE_NOT_DUE:
 		return validation_refuse(validation, 0, code, "the order is not due until %s",
-		    time_format(text, order->due_ms));
+		    validation_time(validation, order->due_ms));
 	case OBSTACLE_POSTPONED_TOO_OFTEN:
 		return validation_refuse(validation, 0, code,
 		    "the order was postponed %d times already: keep its due time, or cancel it",
