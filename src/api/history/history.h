@@ -9,6 +9,7 @@
 #define API_HISTORY_HISTORY_H
 
 #include "api/history/history_page.h"
+#include "api/history/past_facts.h"
 #include "http/call.h"
 #include "model/recipients.h"
 
@@ -56,8 +57,15 @@ struct history_values {
 	struct changeset_part part; /* has no transactions if the read failed */
 };
 
-/* Add the member `changes`, with the old and new values, to the JSON object of an event. This adds
- * nothing if the store no longer has the event's changeset. */
+/* Find the transaction with the index `at` in a slot. The result is valid until `values` reads
+ * another transaction.
+ * @return NULL: the store does not have it, or cannot read it. */
+const struct transaction *history_values_transaction(
+    struct history_values *values, uint64_t slot, size_t at);
+
+/* Add the member `changes`, with the old and new values, to the JSON object of an event. If the
+ * event is about a key or carrier, add `act`, which says whether that is new. This adds nothing if
+ * the store no longer has the event's changeset. */
 void history_values_add(
     struct history_values *values, json_t *event, const struct event_item *item);
 
@@ -103,5 +111,14 @@ void http_restore(struct http_call *call);
  * @param vacant the status to report if the number had no holder at that time, and was not aging,
  * reserved or invalid either. */
 void http_reply_number_at(struct http_call *call, const char *vacant);
+
+/*
+ * If an event is the transfer of a block around the number `subject`, and that did
+ * not go with it, add the member `stayed` to the event's JSON object.
+ * @param spans caches the past states of `subject` in the call's arena; zero it at first.
+ * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
+ */
+MUST_CHECK enum status history_add_stayed(struct http_call *call, struct past_spans *spans,
+    struct subject subject, json_t *event, const struct event_item *item);
 
 #endif

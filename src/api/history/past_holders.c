@@ -118,3 +118,25 @@ http_reply_number_at(struct http_call *call, const char *vacant)
 		http_fail(call, status, NULL);
 	}
 }
+
+enum status
+history_add_stayed(struct http_call *call, struct past_spans *spans, struct subject subject,
+    json_t *event, const struct event_item *item)
+{
+	const struct past_span *then = NULL;
+
+	if (item->event.kind != EVENT_TRANSFERRED || tn_count(subject.tn) == 0 || subject.is_block)
+		return OK;
+	if (spans->all == NULL) {
+		const enum status status =
+		    past_facts_read(spans, &call->arena, call->service, subject);
+		/* If the number has too long a history to replay, its events are still listed. */
+		if (status != OK)
+			return status == ERR_TOO_LONG ? OK : status;
+	}
+	for (size_t i = 0; i < spans->n && spans->all[i].since_ms <= item->entry.time_ms; i++)
+		then = &spans->all[i];
+	if (then != NULL && then->holder[0] != '\0' && strcmp(then->holder, item->event.to) != 0)
+		json_object_set_new(event, "stayed", json_true());
+	return OK;
+}
