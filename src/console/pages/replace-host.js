@@ -8,15 +8,11 @@ import { labelOf } from '../model/events.js';
 import { isBlock } from '../model/number-format.js';
 import { ROUTE_FIELDS, replaceUris, routeIn } from '../model/routes.js';
 import { me, ownOcn } from '../model/session.js';
+import { canonical, withHost } from '../model/sip-host.js';
 import { orderLink } from '../ports/orders.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { failures, numberLink, paragraphs, sheetNote } from '../ui/components.js';
 import { undoButton } from '../ui/undo.js';
-
-// What precedes the host of a SIP URI, and the host (RFC 3261 19.1.1)
-const SIP_HOST = /^(sips?:(?:[^@]*@)?)(\[[^\]]*\]|[^:;?]*)/i;
-
-const canonical = host => host.toLowerCase().replace(/\.$/, '');
 
 function readHost(values, name) {
 	const host = values[name].trim();
@@ -27,12 +23,6 @@ function readHost(values, name) {
 		),
 		name,
 	);
-}
-
-// The route with the new host; nothing if the route does not have the old host
-function replaced(route, { from, to }) {
-	const [head, user, host] = SIP_HOST.exec(route) ?? [];
-	if (head && canonical(host) === from) return user + to + route.slice(head.length);
 }
 
 const ownNames = (row, names) => names.filter(name => row[name] && !row.inherited?.includes(name));
@@ -53,8 +43,22 @@ async function readRoutes(ocn, host) {
 	};
 }
 
-const setDefault = (ocn, route, query) =>
-	api.change('PATCH', `carriers/${ocn}`, { default_route: route }, { query });
+const setDefault = (ocn, route, options) =>
+	api.change('PATCH', `carriers/${ocn}`, { default_route: route }, options);
+
+// Change the default route as a part of `action`, and return the ids to undo. The answer has none.
+async function moveDefault(ocn, route, action) {
+	await setDefault(ocn, route, { action });
+	const query = {
+		type: 'carrier-changed',
+		carrier: ocn,
+		key: me.name,
+		order: 'newest',
+		limit: 1,
+	};
+	const { items } = await api.get('events', query).catch(() => ({ items: [] }));
+	return items.filter(one => one.changes?.default_route?.[1] === route).map(one => one.action_id);
+}
 
 async function prepare(ocn, values) {
 	const hosts = { from: canonical(readHost(values, 'from')), to: readHost(values, 'to') };
@@ -63,17 +67,17 @@ async function prepare(ocn, values) {
 	const [edits, leftOut] = [[], []];
 	for (const row of rows)
 		try {
-			const values = replaceUris(row, uri => replaced(uri, hosts));
+			const values = replaceUris(row, uri => withHost(uri, hosts));
 			if (Object.keys(values).length) edits.push({ row, values });
 		} catch (problem) {
 			if (!(problem instanceof Problem)) throw problem;
 			leftOut.push({ number: row.route_prefix ?? row.number, why: problem.message });
 		}
 	const prepared = { edits, leftOut, more: [], host: hosts.from };
-	const next = replaced(usual, hosts);
+	const next = withHost(usual, hosts);
 	if (!next) return { ...prepared, rest: !edits.length && (await remainder(ocn, hosts.from)) };
 	try {
-		await setDefault(ocn, next, { dry_run: true });
+		await setDefault(ocn, next, { query: { dry_run: true } });
 		return {
 			...prepared,
 			more: [{ label: t('Default route'), changes: { route: [usual, next] } }],
@@ -164,24 +168,21 @@ async function remainder(ocn, host) {
 		])}`;
 }
 
-async function finish(ocn, { n, ids, notes, failed, isComplete }, { host, more }) {
-	const [before, after] = (isComplete && more[0]?.changes.route) || [];
-	const isMoved =
-		after &&
-		(await setDefault(ocn, after).catch(problem => {
+// The default route joins the action of the other routes, so that one undo reverts them all.
+async function finish(ocn, { n, ids, action, notes, failed, isComplete }, { host, more }) {
+	const next = isComplete && more[0]?.changes.route[1];
+	const moved =
+		next &&
+		(await moveDefault(ocn, next, action).catch(problem => {
 			notes.push(t('The default route stays. {reason}', { reason: problem.message }));
 		}));
-	// The registrar's undo omits the default route, so set it back here.
-	async function onUndone() {
-		if (isMoved && (await api.get(`carriers/${ocn}`)).default_route === after)
-			await setDefault(ocn, before);
-		$('dialog.wide')?.close();
-	}
+	const undone = [...ids, ...(moved || [])];
+	const onUndone = () => $('dialog.wide')?.close();
 	const rest = await remainder(ocn, host).catch(problem => paragraphs([problem.message]));
-	const total = n + (isMoved ? 1 : 0);
+	const total = n + (moved ? 1 : 0);
 	refresh();
 	return html`<p class="tools"><strong>${plural(total, '{n} change applied.', '{n} changes applied.')}</strong>
-			${total > 0 && undoButton(ids, onUndone)}</p>
+			${undone.length > 0 && undoButton(undone, onUndone)}</p>
 		${paragraphs(notes)}${failures(t('These did not succeed'), failed)}${rest}${sheetNote()}`;
 }
 

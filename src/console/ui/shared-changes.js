@@ -4,6 +4,7 @@ import * as api from '../base/api.js';
 import { html } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { changesOf, inWords, isAgreement } from '../model/events.js';
+import { canonical, hostOf, withHost } from '../model/sip-host.js';
 import { happening } from './happening.js';
 import { editList } from './preview.js';
 
@@ -22,8 +23,18 @@ const factsOf = events => ({
 	call_routes: events.flatMap(event => event.call_routes ?? []),
 });
 
+// The old and the new host, if all that the numbers got is another host in their routes
+function replacedHost(all) {
+	const pairs = all.flatMap(one => Object.values(one.changes));
+	const [old, to] = pairs[0]?.map(hostOf) ?? [];
+	if (!old || !to || all.some(one => one.words.length > 0)) return null;
+	const hosts = { from: canonical(old), to };
+	return pairs.every(pair => pair[1] && withHost(pair[0], hosts) === pair[1]) ? hosts : null;
+}
+
 // Compare the events of an action. The result has what all numbers share: the `words`, the values
-// that changed in the `same` way, and those that only got the same new value, `sameNew`.
+// that changed in the `same` way, and those that only got the same new value, `sameNew`. It has
+// `hosts` if the action replaced a host.
 function compare(events) {
 	const all = [...Map.groupBy(events, event => event.number).values()].map(factsOf);
 	const [first] = all;
@@ -36,10 +47,12 @@ function compare(events) {
 	}
 	const nShared = words.length + Object.keys({ ...same, ...sameNew }).length;
 	const differs = all.some(one => one.words.length + Object.keys(one.changes).length > nShared);
-	return { words, same, sameNew, differs, nShared, call_routes: first.call_routes };
+	const hosts = replacedHost(all);
+	return { words, same, sameNew, differs, nShared, hosts, call_routes: first.call_routes };
 }
 
-function showNumbers({ words, same, sameNew, differs, nShared, call_routes }) {
+function showNumbers({ words, same, sameNew, differs, nShared, hosts, call_routes }) {
+	if (hosts && differs) return t('Host {from} replaced by {to}', hosts);
 	if (!nShared) return differs ? t('The changes differ from number to number.') : t('Changed');
 	return html`${words.map(text => html`<div>${text}</div>`)}
 		${editList({ changes: same, call_routes })}${editList({ changes: sameNew, call_routes }, false)}
