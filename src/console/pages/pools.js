@@ -117,10 +117,9 @@ const openPool = () =>
 	);
 
 function editPool(pool) {
-	const old = { ...pool, aging_days: session.agingDays(pool.prefix) };
 	const title = t('Settings of pool {prefix}', { prefix: spell(pool.prefix) });
-	ask(title, settingFields(old), t('Save settings'), async values => {
-		await patch(pool.prefix, changedSettings(values, old));
+	ask(title, settingFields(pool), t('Save settings'), async values => {
+		await patch(pool.prefix, changedSettings(values, pool));
 		refresh(t('The settings are saved.'));
 	});
 }
@@ -222,6 +221,8 @@ export async function pool(query, prefix) {
 	const { size, available, aging, reserved, holders } = row;
 	holders.sort((a, b) => heldOf(b) - heldOf(a));
 	const locality = session.poolRule(prefix, 'locality');
+	const days =
+		session.poolRule(prefix, 'aging_days') ?? session.registry.limits.default_aging_days;
 	const hours = session.poolRule(prefix, 'consent_hours');
 	const holderTable = sortedTable({
 		caption: t('Holders'),
@@ -244,7 +245,7 @@ export async function pool(query, prefix) {
 		reserved > 0 && [t('Reserved'), figure(reserved)],
 		[t('Aging'), figure(aging)],
 		own?.open && [t('Exhaust date'), exhaustion(row)],
-		[t('Aging period'), plural(session.agingDays(prefix), '{n} day', '{n} days')],
+		[t('Aging period'), plural(days, '{n} day', '{n} days')],
 		[
 			t('Consent period'),
 			hours ? plural(hours, '{n} hour', '{n} hours') : t('None: silence approves no port'),

@@ -1,19 +1,10 @@
-// The report of ports (doc/guides/porting.md): who may obstruct or slam, and the rows of one
-// carrier.
+// The report of ports (doc/guides/porting.md): each carrier's totals, and how the orders ended.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import {
-	addressOf,
-	field,
-	figure,
-	html,
-	isoDay,
-	onClick,
-	pageHeading,
-	saveFile,
-} from '../base/dom.js';
-import { t } from '../base/text.js';
+import { addressOf, day, field, figure, html, isoDay, onClick, pageHeading } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
 import { PROOFS, reasonOf } from '../model/events.js';
+import { readReport, saveReport } from '../model/reports.js';
 import { carrierName, carriers, nameAndOcn, ownOcn } from '../model/session.js';
 import { STATES } from '../ports/orders.js';
 import { state, who } from '../ui/components.js';
@@ -38,48 +29,106 @@ const CAUSES = {
 	unanswered: t('the holder did not answer'),
 	'not-activated': t('it was not activated'),
 };
+const CARRIER_COLUMNS = {
+	ported_in: t('Ported in'),
+	ported_out: t('Ported out'),
+	stopped: t('Stopped'),
+	refused: t('Refused'),
+	disputed: t('Disputed'),
+	by_timer: t('By silence'),
+};
 
-const cellsOf = row => [
-	who(row.losing),
-	who(row.gaining),
-	state(...OUTCOMES[row.outcome]),
-	PARTIES[row.ended_by] ?? '',
-	CAUSES[row.reason] ?? reasonOf(row) ?? '',
-	...[row.orders, row.numbers, row.unassigned].map(n => figure(n)),
-];
-
-// The query of the report for the values of the filter
-function reportQuery({ carrier, since, until }) {
-	if (until && until < since) throw new Problem(t('The period ends before it begins.'), 'until');
-	if (!since) throw new Problem(t('Choose the first day.'), 'since');
-	return { carrier, since, until };
+function carrierTable({ items, totals }) {
+	const names = Object.keys(CARRIER_COLUMNS);
+	const figuresOf = row => names.map(name => figure(row[name]));
+	return sortedTable({
+		caption: t('Ports by carrier'),
+		heads: [t('Carrier'), ...Object.values(CARRIER_COLUMNS)],
+		items,
+		cellsOf: row => [who(row.ocn), ...figuresOf(row)],
+		totals: items.length > 1 && figuresOf(totals),
+		keys: [row => carrierName(row.ocn), ...names.map(name => row => row[name])],
+		column: 0,
+	});
 }
 
-async function reportTable(values) {
-	const rows = await api.getAll('reports/ports', reportQuery(values));
-	const heads = [
-		PARTIES.losing,
-		PARTIES.gaining,
-		t('Outcome'),
-		t('Ended by'),
-		t('Reason'),
-		t('Orders'),
-		t('Numbers'),
-		t('Unassigned'),
-	];
-	const keys = [
-		row => carrierName(row.losing),
-		row => carrierName(row.gaining),
-		row => OUTCOMES[row.outcome][1],
-		row => PARTIES[row.ended_by],
-		null,
-		row => row.orders,
-		row => row.numbers,
-		row => row.unassigned,
-	];
-	rows.sort((a, b) => b.numbers - a.numbers);
-	const [caption, none] = [t('Port report'), t('None in this period.')];
-	return sortedTable({ caption, heads, items: rows, cellsOf, keys, none });
+function outcomeTable({ items, totals }) {
+	const figuresOf = row => [row.orders, row.numbers, row.unassigned].map(n => figure(n));
+	return sortedTable({
+		caption: t('Outcomes'),
+		heads: [
+			PARTIES.losing,
+			PARTIES.gaining,
+			t('Outcome'),
+			t('Ended by'),
+			t('Reason'),
+			t('Orders'),
+			t('Numbers'),
+			t('Unassigned'),
+		],
+		items: items.sort((a, b) => b.numbers - a.numbers),
+		cellsOf: row => [
+			who(row.losing),
+			who(row.gaining),
+			state(...OUTCOMES[row.outcome]),
+			PARTIES[row.ended_by] ?? '',
+			CAUSES[row.reason] ?? reasonOf(row) ?? '',
+			...figuresOf(row),
+		],
+		totals: items.length > 1 && ['', '', '', '', ...figuresOf(totals)],
+		keys: [
+			row => carrierName(row.losing),
+			row => carrierName(row.gaining),
+			row => OUTCOMES[row.outcome][1],
+			row => PARTIES[row.ended_by],
+			null,
+			row => row.orders,
+			row => row.numbers,
+			row => row.unassigned,
+		],
+	});
+}
+
+// The query of the report for the values of the filter
+function reportQuery({ carrier, since, until, tz }) {
+	if (until && until < since) throw new Problem(t('The period ends before it begins.'), 'until');
+	if (!since) throw new Problem(t('Choose the first day.'), 'since');
+	return { carrier, since, until, tz };
+}
+
+async function reportTables(values) {
+	const query = reportQuery(values);
+	const [byCarrier, outcomes] = await Promise.all([
+		readReport('ports', { ...query, by: 'carrier' }),
+		readReport('ports', query),
+	]);
+	const { since, until, tz, totals, items } = outcomes;
+	const period = { since: day(since), until: day(until), tz: zoneName(tz) };
+	const summary = plural(
+		totals.ported,
+		'{n} number ported from {since} to {until}, by days in {tz}.',
+		'{n} numbers ported from {since} to {until}, by days in {tz}.',
+		period,
+	);
+	if (!items.length)
+		return html`<p role="status">${summary}</p><p class="empty">${t('No order ended in this period.')}</p>`;
+	return html`<p role="status"><strong>${summary}</strong></p>
+		<h2 class="more">${t('Numbers by carrier')}</h2>
+		${carrierTable(byCarrier)}
+		<p class="hint">${t('Ported in and out include imported ports, less those that were undone. Stopped and Refused count the carrier’s numbers that others asked for in vain. Disputed and By silence count numbers that it ordered.')}</p>
+		<h2 class="more">${t('How the orders ended')}</h2>
+		${outcomeTable(outcomes)}
+		<p class="hint">${t('This also has the ports that were imported or undone. Unassigned numbers are counted only where silence ported them.')}</p>`;
+}
+
+const zoneName = zone => zone.replaceAll('_', ' ');
+
+// UTC comes first, because the Overview counts in it. The reader's own zone follows.
+function zoneField(chosen) {
+	const own = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+	const zones = new Set(['UTC', own, chosen, ...Intl.supportedValuesOf('timeZone')]);
+	const options = [...zones].map(zone => [zone, zoneName(zone)]);
+	return { label: t('Time zone'), name: 'tz', options, value: chosen };
 }
 
 export async function portReport(query) {
@@ -94,18 +143,19 @@ export async function portReport(query) {
 		},
 		{ label: t('From'), name: 'since', type: 'date', value: since },
 		{ label: t('Until'), name: 'until', type: 'date', value: dayIn(query, 'until') },
+		zoneField(query.get('tz') || 'UTC'),
 	];
 	const [form, list] = await filteredList(
 		fields.filter(Boolean).map(field),
 		values => addressOf('port-report', values),
-		reportTable,
+		reportTables,
 	);
-	const save = onClick(async () => {
-		const filter = reportQuery(Object.fromEntries(new FormData(form)));
-		saveFile('port-report.csv', (await api.getCsv('reports/ports', filter)).pieces);
-	});
-	return html`${pageHeading(t('Port report'), html`<button @click=${save}>${t('Export')}</button>`)}
-		<p class="hint">${t('The orders that ended in this period, and the ports that were imported or undone, by days in UTC.')}
-			${t('Unassigned numbers are counted only where silence ported them.')}</p>
-		${form}${list}`;
+	const save = (file, by) =>
+		onClick(() => {
+			const filter = reportQuery(Object.fromEntries(new FormData(form)));
+			return saveReport('ports', { ...filter, by }, file);
+		});
+	const actions = html`<button @click=${save('port-report.csv')}>${t('Export outcomes')}</button>
+		<button @click=${save('ports-by-carrier.csv', 'carrier')}>${t('Export by carrier')}</button>`;
+	return html`${pageHeading(t('Port report'), actions)}${form}${list}`;
 }
