@@ -122,8 +122,9 @@ change_time_s(const struct clock_change *change, int64_t year)
 {
 	const int64_t first = days_before(year, change->month);
 	/* 1 January 1970 was a Thursday, which is weekday 4. */
-	int64_t day = first + (change->weekday + 7 - (first + 4) % 7) % 7 + 7 * (change->week - 1);
+	int64_t day = first + (change->weekday + 7 - (first + 4) % 7) % 7;
 
+	day += INT64_C(7) * (change->week - 1);
 	if (day >= days_before(year, change->month + 1))
 		day -= 7;
 	return day * DAY_S + change->time_s;

@@ -83,8 +83,8 @@ select_numbers(
 	return status;
 }
 
-/* Make the view show the order as canceled, by the step that took the link's first number out of it.
- * The order itself may have gone on with its other numbers. */
+/* Make the view show the order as canceled, by the step that took the link's first number out of
+ * it. The order itself may have gone on with its other numbers. */
 static void
 note_removal(struct cancel_link *link)
 {

@@ -4,7 +4,7 @@
  */
 #include "api/porting/port_outlook.h"
 
-#include "api/porting/port_view.h"
+#include "api/porting/port_source.h"
 #include "base/sys/clock.h"
 #include "nameserver/image_states.h"
 #include "replica/service/service.h"

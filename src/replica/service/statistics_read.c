@@ -1,7 +1,8 @@
 /*
- * The counters of the whole zone are kept in the store. Those of a prefix, or of days other than
- * UTC's, are recounted from the history's events. The history is ordered by slot (the position in the cluster's log), and its
- * index tells which slots have relevant events, so that the others can be skipped.
+ * The counters of the whole zone are kept in the store. Those of a prefix, or of another time zone
+ * than UTC, are recounted from the history's events. The history is ordered by slot (the position
+ * in the cluster's log), and its index tells which slots have relevant events, so that the others
+ * can be skipped.
  */
 #include "replica/service/statistics_read.h"
 

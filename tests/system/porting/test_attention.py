@@ -10,7 +10,7 @@ import unittest
 import urllib.parse
 import zoneinfo
 
-from fixtures import api, fixture
+from fixtures import api, certificate_fixture, fixture
 
 PIN = "tulip-49382177"
 JO = "jo@example.net"
@@ -336,6 +336,20 @@ class Attention(unittest.TestCase):
             "POST", "/v1/transfers?force=true", {**block, "from": self.L, "to": self.G}
         )
         self.assertIn("entry-unused", attention(self.loser))
+
+    def test_a_certificate_has_a_row_until_another_takes_over(self):
+        day = certificate_fixture.DAY
+
+        def count(*periods):
+            pems = [
+                certificate_fixture.make(self.L, start=a * day, end=b * day) for a, b in periods
+            ]
+            self.operator.ok("PATCH", f"/v1/carriers/{self.L}", {"certificates": pems})
+            return attention(self.loser).get("certificate", {"count": 0})["count"]
+
+        self.assertEqual(count((-1, 5)), 1)
+        self.assertEqual(count((-1, 5), (6, 90)), 1)
+        self.assertEqual(count((-1, 5), (4, 90)), 0)
 
     def test_the_authority_finds_free_blocks_without_an_open_pool(self):
         self.operator.ok("POST", "/v1/numbers", {"numbers": ["+13055551*"], "carrier": self.L})

@@ -72,8 +72,8 @@ TEST(time_zone_local_ms__around_a_change__both_offsets)
 
 TEST(time_zone_read__cut_or_malformed__refused)
 {
-	static const char *const rules[] = { "", "CET", "<+01", "CET-1CEST", "CET-1CEST,J60,J300",
-		"CET-1CEST,M13.5.0,M10.5.0", "CET-1CEST,M3.5.0" };
+	static const char *const rules[] = { "", "CET", "<+01", "CET-1CEST", "CET-1CEST,60,300",
+		"CET-1CEST,M3.6.0,M10.5.0", "CET-1CEST,M3.5.0" };
 	struct blob file = file_of("CET-1CEST,M3.5.0,M10.5.0/3");
 	struct time_zone zone;
 
