@@ -624,7 +624,7 @@ class EmptyRegistry(ClerkTest):
         page = self.sign_in("authority", "sign-in")
         page.press("Import a file")
         page.choose_file(self.file("first.csv", "number,route\n2015550100,sip:a@b.example\n"))
-        page.press("Apply 1 difference")
+        page.press("Import 1 number")
         page.sees("1 number imported")
         page.press("Overview")
         page.sees("not ported 1", "Routing")

@@ -146,7 +146,7 @@ class Daily(ConsoleTest):
         self.screen("assign", "Write the last number of the block")
         page.press("A number or range")
         page.fill(number="201 556 8000", last="201 556 8199", carrier="quick")
-        page.press("Add numbers")
+        page.press("Add numbers", "Mark 200 numbers as in use")
         page.sees("is added")
         page.press("Reservation")
         page.fill(reserved="for films", first="+1 201 556 9*")

@@ -78,7 +78,7 @@ class Files(ConsoleTest):
         page.fill(charset="windows-1250")
         self.screen("import-encoded", "+48221234501;Michał Żak", "Subscriber: Michał Żak")
         page.has_focus("[name=charset]")
-        self.apply("Apply 2 differences")
+        self.apply("Import 2 numbers")
         self.assertEqual(self.stored("+48221234501")["assignee"], "Michał Żak")
         self.choose("next.csv", POLISH)
         page.sees("Preview of next.csv", "2 numbers are unchanged")
@@ -130,7 +130,7 @@ class Files(ConsoleTest):
         self.screen("import-title", "above the headings are skipped", "New 2")
         self.asks("heading_line")
         self.assertEqual(self.page.run("document.querySelector('[name=heading_line]').value"), "4")
-        self.apply("Apply 2 differences")
+        self.apply("Import 2 numbers")
 
     def test_clerk_corrects_the_heading_line(self):
         page = self.page
@@ -139,7 +139,7 @@ class Files(ConsoleTest):
         page.fill(heading_line="3")
         page.sees("2 lines above the headings are skipped", "Subscriber: Ann", "Refused 0")
         page.has_focus("[name=heading_line]")
-        self.apply("Apply 1 difference")
+        self.apply("Import 1 number")
 
     def test_heading_line_cannot_hide_a_number(self):
         self.choose("title.csv", "Our customers\n" + POLISH + "+48221234502;Jan\n")
@@ -174,7 +174,7 @@ class Files(ConsoleTest):
         self.choose_workbook(Numbers=[["Number", "Customer", "#"], *rows])
         self.page.sees("New 400", "Refused 0")
         self.asks()
-        self.apply("Apply 400 differences")
+        self.apply("Import 400 numbers")
         self.assertEqual(self.stored("+12015550399")["assignee"], "Michał")
 
     def test_regulator_chooses_a_worksheet(self):
@@ -207,20 +207,6 @@ class Files(ConsoleTest):
         self.apply("Import 2 numbers")
         self.assertEqual(self.stored("+16095550100")["carrier"]["ocn"], "5678")
 
-    def test_first_file_is_a_sheet_unless_it_names_carriers(self):
-        page, is_sheet = self.page, "document.querySelector('[name=sheet]').checked"
-        plan = "number,ocn,carrier\n+1201555*,1510,First\n+1609555*,5678,Harbour\n"
-        self.choose("plan.csv", plan)
-        page.sees("Import 2 numbers", "Refused 0")
-        self.assertFalse(page.run(is_sheet))
-        self.choose("own.csv", POLISH)
-        page.sees("Apply 2 differences")
-        self.choose("coded.csv", "number,ocn\n+12015550100,1510\n")
-        page.sees("Preview of coded.csv")
-        page.tick("sheet")
-        page.sees("Apply 1 difference")
-        self.assertTrue(page.run(is_sheet))
-
     def test_national_numbers_in_a_registry_without_a_country(self):
         page = self.page
         self.choose("own.csv", "number,assignee\n030 23125100,Ann\n030 23125101,Bo\n")
@@ -229,7 +215,7 @@ class Files(ConsoleTest):
         page.fill(country="xx")
         page.has_focus("[name=country][aria-invalid=true]")
         page.fill(country="de")
-        self.apply("Apply 2 differences")
+        self.apply("Import 2 numbers")
         self.assertEqual(self.stored("+493023125101")["assignee"], "Bo")
 
     def test_carrier_signs_in_and_imports_with_files_from_windows(self):

@@ -254,6 +254,7 @@ class Reports(QuestionTest):
     def test_imported_and_undone_ports(self):
         rows = self.file("port.csv", "number,ocn\n+12015550100,5678\n")
         page = self.sign_in("authority", "import")
+        page.press("More options")
         page.tick("take_over")
         page.choose_file(rows)
         page.press("Import 1 number", "Undo")
