@@ -104,21 +104,29 @@ async function reportTables(values) {
 	]);
 	const { since, until, tz, totals, items } = outcomes;
 	const period = { since: day(since), until: day(until), tz: zoneName(tz) };
-	const summary = plural(
-		totals.ported,
-		'{n} number ported from {since} to {until}, by days in {tz}.',
-		'{n} numbers ported from {since} to {until}, by days in {tz}.',
-		period,
-	);
+	const summary =
+		(values.carrier ?? ownOcn())
+			? plural(
+					totals.ported,
+					'{n} number ported in or out between {since} and {until}, by days in {tz}.',
+					'{n} numbers ported in or out between {since} and {until}, by days in {tz}.',
+					period,
+				)
+			: plural(
+					totals.ported,
+					'{n} number ported between {since} and {until}, by days in {tz}.',
+					'{n} numbers ported between {since} and {until}, by days in {tz}.',
+					period,
+				);
 	if (!items.length)
 		return html`<p role="status">${summary}</p><p class="empty">${t('No order ended in this period.')}</p>`;
 	return html`<p role="status"><strong>${summary}</strong></p>
 		<h2 class="more">${t('Numbers by carrier')}</h2>
+		<p class="hint">${t('Ported in and out include imported ports, less those that were undone. A number that moved twice counts twice. Stopped and Refused count the carrier’s numbers that others asked for in vain. Disputed and By silence count numbers that it ordered.')}</p>
 		${carrierTable(byCarrier)}
-		<p class="hint">${t('Ported in and out include imported ports, less those that were undone. Stopped and Refused count the carrier’s numbers that others asked for in vain. Disputed and By silence count numbers that it ordered.')}</p>
 		<h2 class="more">${t('How the orders ended')}</h2>
-		${outcomeTable(outcomes)}
-		<p class="hint">${t('This also has the ports that were imported or undone. Unassigned numbers are counted only where silence ported them.')}</p>`;
+		<p class="hint">${t('This also has the ports that were imported or undone. Unassigned numbers are counted only where silence ported them.')}</p>
+		${outcomeTable(outcomes)}`;
 }
 
 const zoneName = zone => zone.replaceAll('_', ' ');

@@ -31,6 +31,7 @@ import { knownLabels, noteLabels } from '../model/labels.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
 import { ROUTE_FIELDS, keepRanks, routeIn, whyReadOnly, withRoutes } from '../model/routes.js';
 import { carriers, ownOcn, readCarriers } from '../model/session.js';
+import { warningsOf } from '../model/warnings.js';
 import { paragraphs, report, routingAddress, state, who } from '../ui/components.js';
 import { filteredList, searchField } from '../ui/filter.js';
 import { exactLink, labelField, labelFields } from '../ui/label-fields.js';
@@ -195,7 +196,7 @@ async function askDelete(shown) {
 		entry.unused
 			? t('It serves no number, so no call changes.')
 			: t('Its numbers then follow an entry with a shorter prefix, or the defaults.'),
-		...api.warningsOf(await write(entry, removals, { dry_run: true })),
+		...warningsOf(await write(entry, removals, { dry_run: true })),
 	];
 	ask(
 		t('Delete the entry {prefix}?', names),
