@@ -35,6 +35,8 @@ condition_make(struct condition *out, struct arena *arena, struct blob name)
 	const struct value_type *type = value_type_find(lower);
 	if (strcmp(lower, "ocn") == 0)
 		out->kind = CONDITION_HOLDER;
+	else if (strcmp(lower, "route_entry") == 0)
+		out->kind = CONDITION_ENTRY;
 	else if (strcmp(lower, "reserved_for") == 0)
 		out->kind = CONDITION_RESERVED;
 	else if (type == NULL || type->form == FORM_COORDINATES || type->group == GROUP_SETTINGS ||
@@ -206,6 +208,18 @@ condition_value_in(const struct condition *condition, struct blob rrsets, struct
 	return search.found;
 }
 
+/* Return the entry that supplies a number's route, as PREFIX*, or nothing. */
+static struct blob
+route_entry_of(const struct holder_view *view, struct arena *arena)
+{
+	const struct subject entry = { view->state.route_entry, true };
+	char text[SUBJECT_TEXT];
+
+	if (tn_count(entry.tn) == 0)
+		return (struct blob){ .len = 0 };
+	return arena_copy_blob(arena, blob_of_text(subject_format(text, entry)));
+}
+
 struct blob
 condition_value(
     const struct condition *condition, const struct holder_view *view, struct arena *arena)
@@ -216,6 +230,8 @@ condition_value(
 		return blob_of_text(view->holder);
 	if (condition->kind == CONDITION_RESERVED)
 		return view->reserved_for;
+	if (condition->kind == CONDITION_ENTRY)
+		return route_entry_of(view, arena);
 	if (condition->kind == CONDITION_LINE_TYPE)
 		return number_find_holder(arena, view->version, &facts).line_type;
 	if (!condition_is_private(condition))

@@ -16,6 +16,7 @@ enum condition_kind {
 	CONDITION_PUBLIC,    /* in a public TXT or CERT record */
 	CONDITION_ROUTE,     /* in NAPTR records, which a suspension may have parked */
 	CONDITION_LINE_TYPE, /* public, or else in the carrier's own record */
+	CONDITION_ENTRY,     /* `route_entry`: the prefix whose entry supplies the route */
 	CONDITION_HOLDER,    /* `ocn` */
 	CONDITION_PRIVATE,   /* only in the number's own whois data */
 	CONDITION_SUSPENDED, /* there, or in that of the number that it extends */

@@ -5,32 +5,38 @@ import { figure, html } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { prefixOf } from '../model/number-format.js';
 
-const COUNTED_MAX = 10000; // numbers
+const ROWS_MAX = 20000; // in one page, because each page would count everything again
 
+// The report has a row for each entry that routes numbers here, and one for all other numbers.
 async function describe(entry, carrier) {
-	const query = { prefix: prefixOf(entry), carrier, status: 'assigned', limit: api.PAGE_MAX };
-	let [routed, total, cursor] = [0, 0];
+	const rows = [];
+	const query = { prefix: prefixOf(entry), carrier, by: 'route_entry' };
+	let cursor;
 	do {
-		const { items, next } = await api.get('numbers', { ...query, cursor });
-		routed += items.filter(item => item.from_entry?.route === entry).length;
-		total += items.length;
-		cursor = next;
-	} while (cursor && total < COUNTED_MAX);
-	const values = { routed: figure(routed), n: figure(total) };
-	if (cursor)
-		return t(
-			'This prefix routes {routed} of its first {n} assigned numbers, and it has more.',
-			values,
-		);
-	return plural(
-		total,
-		'This prefix routes {routed} of its {n} assigned number.',
-		'This prefix routes {routed} of its {n} assigned numbers.',
-		values,
-	);
+		const page = await api.get('reports/utilization', { ...query, limit: ROWS_MAX, cursor });
+		rows.push(...page.items);
+		cursor = page.next;
+	} while (cursor);
+	const total = rows.reduce((n, row) => n + row.assigned, 0);
+	const { assigned, allocated, reserved } =
+		rows.find(row => row.values.route_entry === entry) ?? {};
+	const free = allocated && allocated + reserved; // not known if the numbers have no fixed length
+	const sentences = [
+		total
+			? plural(
+					total,
+					'This prefix routes {routed} of its {n} assigned number.',
+					'This prefix routes {routed} of its {n} assigned numbers.',
+					{ routed: figure(assigned ?? 0) },
+				)
+			: t('This prefix has no assigned numbers.'),
+		free &&
+			plural(free, 'It routes {n} unassigned number.', 'It routes {n} unassigned numbers.'),
+	];
+	return sentences.filter(Boolean).join(' ');
 }
 
-// A paragraph that is filled once the numbers of the `entry`, PREFIX*, have been read
+// A paragraph that is filled once the registrar has counted the numbers of the `entry`, PREFIX*
 export function reachNote(entry, carrier) {
 	const note = html`<p class="reach" role="status">${t('Counting its numbers …')}</p>`
 		.firstElementChild;
