@@ -1,5 +1,6 @@
 // The client of the registrar's HTTP API (doc/openapi.yaml). Everything that goes wrong is thrown
 // as a Problem.
+import { groupIn, missingSamples, noteModel } from './grouping.js';
 import { FROM_CONSOLE, language, t } from './text.js';
 import { minute } from './time.js';
 
@@ -61,7 +62,7 @@ addEventListener('stale', () => unanswered.clear());
 export function sentence(message, ...shown) {
 	let text = message.replace(/\.$/, '');
 	for (const name of shown) if (name) text = text.replace(`${name}: `, '');
-	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+	return groupIn(`${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
 }
 
 // How many numbers some warnings, lines or parts stand for. Without a `count`, each stands for one.
@@ -187,6 +188,7 @@ async function call(method, path, query, body, headers, pauses, isInDoubt = fals
 		if (!response || response.status >= 500) isInDoubt ||= !isWithoutEffect(problem);
 		if (response?.status < 502) break;
 	}
+	if (response?.status < 500) await learnGroupings(problem);
 	const message = problem?.detail ? explain(problem, path) : SILENT;
 	if (!problem || response.status >= 500) {
 		const isChange = headers?.['Idempotency-Key'];
@@ -210,32 +212,18 @@ const whole = body =>
 		throw new Outage(BROKE_OFF);
 	});
 
-// The numbers that the registrar has grouped for reading, by their first digits
-const groupings = new Map();
-const GROUPING_DIGITS = 7;
-
-function noteGroupings(answer) {
-	for (const item of [answer, ...(answer.items ?? [])])
-		for (const grouped of [item.formatted ?? item.example ?? []].flat()) {
-			const [text] = grouped.split('..');
-			const digits = text.replace(/\D/g, '');
-			// A number of the wrong length has no groups, and a block may lack its last group.
-			const isModel = text.split(' ').length > 2 && !text.endsWith('*');
-			for (let n = text.indexOf(' ') - 1; n > 0 && n <= GROUPING_DIGITS; n++)
-				if (isModel || !groupingOf(digits.slice(0, n)))
-					groupings.set(digits.slice(0, n), text);
-		}
+// Have the registrar group the numbers in an answer (grouping.js), and return that answer. If this
+// fails, the numbers are only harder to read.
+export async function learnGroupings(answer) {
+	const numbers = missingSamples(answer);
+	if (!numbers.length) return answer;
+	const response = await attempt('GET', `/v1/parse?${new URLSearchParams({ numbers })}`);
+	(await response?.json().catch(() => null))?.formatted?.forEach(noteModel);
 	return answer;
 }
 
-// The grouped number that shares most of these digits, and at least the country code
-export function groupingOf(digits) {
-	for (let n = GROUPING_DIGITS; n > 0; n--)
-		if (groupings.has(digits.slice(0, n))) return groupings.get(digits.slice(0, n));
-}
-
 const jsonOf = response =>
-	response.status === 204 ? null : whole(response.json()).then(noteGroupings);
+	response.status === 204 ? null : whole(response.json()).then(learnGroupings);
 
 // ---- reading
 
@@ -359,7 +347,7 @@ export const stream = (path, body, query, onLine, action) =>
 			if (value === undefined) throw new Outage(t('The work was interrupted. Try again.'));
 			const lines = (rest + value).split('\n');
 			rest = lines.pop();
-			for (const line of lines.map(text => JSON.parse(text))) {
+			for (const line of await learnGroupings(lines.map(text => JSON.parse(text)))) {
 				if (line.type === 'result') result = line;
 				else onLine(line);
 			}

@@ -4,6 +4,7 @@
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { figure, html, refuse } from '../base/dom.js';
+import { SAMPLES_MAX, group, missingSample } from '../base/grouping.js';
 import { plural, t } from '../base/text.js';
 import { registry } from './session.js';
 
@@ -165,44 +166,21 @@ export async function parseNumber(text, field) {
 	return number;
 }
 
-// Countries group a number by its first digits and its length. Only the registrar knows how.
-const shapeOf = number =>
-	`${digitsOf(number).slice(0, 7)}/${digitsOf(number).length}/${isBlock(number)}`;
-const models = new Map(); // by shape: a number as the registrar has grouped it
-const asked = new Map(); // by shape: the promise of the call that asks for its model
-const GROUPED_MAX = 100; // numbers in one call
-let batch; // the call that has not been sent yet
+let batch; // the numbers whose grouping is about to be asked for, and the promise of that
 
-// Learn how a number is grouped. Returns a promise, or nothing if there is no need to ask.
+// An answer brings the groupings of its numbers along. This is for other numbers, such as the end
+// of a range of blocks. Returns a promise, or nothing if there is no need to ask.
 function learnGrouping(number) {
-	const shape = shapeOf(number);
-	const seen = api.groupingOf(digitsOf(number));
-	if (seen && shapeOf(seen) === shape) models.set(shape, seen);
-	if (models.has(shape) || !/^\+\d+\*?$/.test(number)) return;
-	if (asked.has(shape)) return asked.get(shape);
-	if (!batch || batch.numbers.length === GROUPED_MAX) {
-		const numbers = [];
-		const send = async () => {
-			batch = null;
-			const { formatted = [] } = await api.get('parse', { numbers }).catch(() => ({}));
-			for (const text of formatted) if (text.includes(' ')) models.set(shapeOf(text), text);
-		};
-		batch = { numbers, done: Promise.resolve().then(send) };
+	if (!missingSample(number)) return;
+	async function ask() {
+		const { numbers } = batch;
+		batch = null;
+		for (let at = 0; at < numbers.length; at += SAMPLES_MAX)
+			await api.learnGroupings(numbers.slice(at, at + SAMPLES_MAX));
 	}
+	batch ??= { numbers: [], done: Promise.resolve().then(ask) };
 	batch.numbers.push(number);
-	asked.set(shape, batch.done);
 	return batch.done;
-}
-
-// Group digits as the registrar has grouped the most similar number.
-function group(number) {
-	const digits = [...digitsOf(number)];
-	const model = models.get(shapeOf(number)) ?? api.groupingOf(digitsOf(number)) ?? '+';
-	return (
-		prefixOf(model)
-			.replace(/\d/g, () => digits.shift() ?? '')
-			.trim() + digits.join('')
-	);
 }
 
 // The first or last number of an item of the API. A block of unknown size has none.
@@ -218,10 +196,7 @@ export const follows = (next, item) => Number(edge(next, '0')) === Number(edge(i
 export const rangeOf = items => `${edge(items[0], '0')}..${edge(items.at(-1), '9')}`;
 
 // +1 201 555 0123, +1 201 555* or +1 201 555 0130..+1 201 555 0152
-export function spell(number) {
-	if (isBlock(number)) return `${group(number)}*`;
-	return number.split('..').map(group).join('..');
-}
+export const spell = number => number.split('..').map(group).join('..');
 
 // A number, block or range. The digits that a number shares with its block are grey.
 export function tel(number, block) {
@@ -233,7 +208,8 @@ export function tel(number, block) {
 	const node = html`<span class="tel" dir="ltr"></span>`.firstElementChild;
 	function draw() {
 		const text = spell(number);
-		const at = block && !isBlock(number) ? spell(prefixOf(block)).length : 0;
+		const start = block && !isBlock(number) && `^(\\D*\\d){${digitsOf(block).length}}`;
+		const at = (start && text.match(start)?.[0].length) || 0;
 		const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
 		node.replaceChildren(html`${shared}${text.slice(at)}`);
 	}
