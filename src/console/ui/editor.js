@@ -63,7 +63,8 @@ function sendChanges(num, changed, choice, query) {
 
 // Save changes, all or none. `seen` has the value that each changed field had when the person began
 // to edit it. Somebody else's change stops the save only if it touched one of the same fields, and
-// only once: saving again overwrites that change.
+// only once: saving again overwrites that change. Another subscriber stops it too, because the edit
+// was meant for the previous one.
 async function save(num, { changed, seen, choice }, query) {
 	const names = Object.keys(changed);
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
@@ -85,11 +86,20 @@ async function save(num, { changed, seen, choice }, query) {
 			if (problem.status !== 412) throw problem;
 		}
 		const fresh = await api.getNumber(num.number);
+		const isHandedOver = ![num.assignee, changed.assignee ?? num.assignee].includes(
+			fresh.assignee,
+		);
 		if (fresh.carrier?.ocn !== num.carrier.ocn)
 			throw new Problem(t('This number was ported or released meanwhile.'));
 		Object.assign(
 			num,
-			{ naptr: [], call_routes: undefined, ranked: undefined, port_code: undefined },
+			{
+				assignee: undefined,
+				naptr: [],
+				call_routes: undefined,
+				ranked: undefined,
+				port_code: undefined,
+			},
 			withRoutes(fresh),
 			{
 				// A label that it no longer has keeps its field.
@@ -99,6 +109,13 @@ async function save(num, { changed, seen, choice }, query) {
 				},
 			},
 		);
+		if (isHandedOver && !('assignee' in changed))
+			throw new Problem(
+				t(
+					'Somebody else has changed its subscriber to “{value}” meanwhile. Save again if your change still applies.',
+					{ value: fresh.assignee ?? t('(empty)') },
+				),
+			);
 	}
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
@@ -256,7 +273,9 @@ export function editor(num, notes, onPoint) {
 	const { number } = num;
 	const holder = num.carrier.ocn;
 	const draft = readDraft(number);
-	const { changed = {}, seen = {} } = draft?.holder === holder ? draft : {};
+	// An edit that was not saved is not for the number's next carrier or subscriber.
+	const owner = () => JSON.stringify([holder, num.status, num.last_released, num.assignee]);
+	const { changed = {}, seen = {} } = draft?.owner === owner() ? draft : {};
 
 	// An inherited backup ends with the inherited route.
 	const losesBackup = () => changed.route && num.defaults.backup_route;
@@ -282,7 +301,7 @@ export function editor(num, notes, onPoint) {
 		if (!(name in changed)) seen[name] = num.values[name];
 		if (value === num.values[name]) delete changed[name];
 		else changed[name] = value;
-		writeDraft(number, Object.keys(changed).length > 0 && { holder, changed, seen });
+		writeDraft(number, Object.keys(changed).length > 0 && { owner: owner(), changed, seen });
 		const { classList } = form.elements[name].closest('.value');
 		classList.toggle('changed', name in changed);
 		classList.remove('rare');
