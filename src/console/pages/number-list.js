@@ -39,7 +39,6 @@ import {
 	tel,
 } from '../model/number-format.js';
 import {
-	agingDays,
 	carrierName,
 	carriers,
 	isPortedOut,
@@ -53,6 +52,7 @@ import {
 import { withRoutes } from '../model/routes.js';
 import { orderLink, orderSummary } from '../ports/orders.js';
 import { askPortOut, portOutNote } from '../ports/outside.js';
+import { agingNote } from '../ui/aging.js';
 import { inBatches } from '../ui/batch.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
@@ -64,9 +64,19 @@ import { exactLink } from '../ui/label-fields.js';
 import { bulk, conclude, lastEditBar } from '../ui/last-edit.js';
 import { goAhead, objectionList, objectionsIn } from '../ui/override.js';
 import { grouped } from '../ui/preview.js';
+import { reachNote } from '../ui/prefix-reach.js';
 import { quoteButtons } from '../ui/quotes.js';
 import { askReinstate } from '../ui/reinstate.js';
-import { sendGuarded, subscriberList, withoutFollowers } from '../ui/selection.js';
+import {
+	countText,
+	entriesText,
+	guardOf,
+	isEntry,
+	isPrefix,
+	sendGuarded,
+	subscriberList,
+	withoutFollowers,
+} from '../ui/selection.js';
 import { askSameSubscriber, isRenamed } from '../ui/subscriber-change.js';
 import { askResume, askSuspend, hasOwnSuspension } from '../ui/suspension.js';
 import { goPort } from './ports.js';
@@ -95,11 +105,19 @@ const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '', where:
 const PAGE_ROWS = 80;
 const SOURCES_SHOWN = 5; // prefixes
 const ORDERS_SHOWN = 2; // above the list
+const MEASURED_ROWS = 1000; // their texts decide the widths of the columns
+const COLUMN_LETTERS = 45; // a longer text takes a second line, and no more width
 const SETTLE_MS = 300; // a row must stay in sight this long before its details are read
 
 // The list is kept while the user looks at a number. `next` is the cursor after the rows in
 // `found`. `label` is the one that has a column.
 const list = { ...NO_FILTER, label: '', at: 0, top: 0, selected: new Set(), found: [], next: null };
+
+// The selection ends when the user turns to other work. Otherwise rows that were selected long ago,
+// and have scrolled out of sight, would join the next change.
+addEventListener('hashchange', () => {
+	if (!/^#\/numbers\b/.test(location.hash)) list.selected.clear();
+});
 
 // The position of a number in what was found last, and the numbers before and after it
 export function neighbors(number) {
@@ -130,23 +148,8 @@ export const listAddress = () =>
 const opened = new Set(); // numbers and blocks that are shown one by one
 const partsOf = row => row.parts ?? [row];
 const countOf = rows => rows.reduce((n, row) => n + partsOf(row).length, 0);
-// An entry of the routing table is listed, but it is no number.
-const isEntry = row => row.kind === 'entry';
-const isPrefix = row => isBlock(row.number) && row.kind !== 'extension';
-const entriesText = n => plural(n, '{n} entry', '{n} entries');
 const withEntries = (text, n) =>
 	n ? t('{numbers}, and {entries}', { numbers: text, entries: entriesText(n) }) : text;
-
-// "11 numbers and 1 entry"
-function countText(rows) {
-	const n = rows.filter(isEntry).length;
-	const [numbers, entries] = [
-		plural(rows.length - n, '{n} number', '{n} numbers'),
-		entriesText(n),
-	];
-	if (n && n < rows.length) return t('{numbers} and {entries}', { numbers, entries });
-	return n ? entries : numbers;
-}
 const valuesOf = ({ number, formatted, domain, uri, has_pin, latest, allocation, ...values }) =>
 	JSON.stringify([values, allocation?.carrier]);
 
@@ -257,13 +260,15 @@ function stateOf(row) {
 const ownBlock = ({ block, carrier }) =>
 	carrier && block?.carrier?.ocn === carrier.ocn && block.number;
 
-// Lists have no dates. So the latest event is read for each row that stays in sight.
+// Lists have no dates. So the latest event is read for each row that stays in sight. A range has no
+// single date.
 function changedCell(row) {
 	const cell = html`<span role="gridcell" class="when"></span>`.firstElementChild;
 	const show = () =>
 		(row.latest ??= readHistory(row.number, 1).catch(() => [])).then(
 			([event]) => (cell.textContent = event ? day(event.time) : ''),
 		);
+	if (row.parts) return cell;
 	if (row.latest) show();
 	else setTimeout(() => cell.checkVisibility() && show(), SETTLE_MS);
 	return cell;
@@ -298,37 +303,64 @@ function nameOf(row) {
 	return row.reserved ?? (ownOcn() ? ownName : holder && carrierName(holder));
 }
 
+const nameText = row => (list.label ? row[list.label] : nameOf(row));
+
 function nameCell(row) {
 	const name = list.label || 'cnam';
-	const text = list.label ? row[name] : nameOf(row);
+	const text = nameText(row);
 	const isGray = (list.label || ownOcn()) && (!row[name] || inherits(row, name));
 	const shown = html`<bdi class=${isGray && 'shared'} title=${text}>${text}</bdi>`;
-	return html`<span role="gridcell">${list.label ? valueLink(row, name, shown) : shown}</span>`;
+	return html`<span role="gridcell" class="text">${list.label ? valueLink(row, name, shown) : shown}</span>`;
 }
 
 // A reserved number has its quote in place of a subscriber.
-function subscriberCell(row) {
+function subscriberText(row) {
 	const until = row.reserved_until && t('until {day}', { day: day(row.reserved_until) });
-	const text = [row.reserved_for, until, row.assignee, row.zip].filter(Boolean).join(', ');
+	return [row.reserved_for, until, row.assignee, row.zip].filter(Boolean).join(', ');
+}
+
+function subscriberCell(row) {
+	const text = subscriberText(row);
 	const name = row.reserved_for ? 'reserved_for' : 'assignee';
-	return html`<span role="gridcell">${valueLink(row, name, html`<bdi title=${text}>${text}</bdi>`)}</span>`;
+	return html`<span role="gridcell" class="text">${text ? valueLink(row, name, html`<bdi title=${text}>${text}</bdi>`) : null}</span>`;
+}
+
+function routeText(row) {
+	const route = (row.suspended ? null : row.uri) ?? shownRoute(row);
+	if (route && route !== 'none') return route;
+	if (isPortedOut(row) && row.lrn) return spell(row.lrn);
+	if (row.naptr?.length) return t('No SIP route');
+	return row.carrier ? t('No route') : '';
 }
 
 function cellsOf(row) {
 	const { number, suspended } = row;
-	const route = shownRoute(row);
-	const uri = suspended ? null : row.uri;
-	const target =
-		uri ?? route ?? (isPortedOut(row) ? row.lrn : null) ?? (row.carrier ? t('No route') : '');
+	const isOwn = shownRoute(row) && !inherits(withRoutes(row), 'route');
+	const target = routeText(row);
 	const title = row.parts
 		? tel(rangeOf(row.parts))
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
 		${nameCell(row)}${isBlockList() ? usageCell(row) : subscriberCell(row)}
-		<span role="gridcell" class=${route && !inherits(withRoutes(row), 'route') ? 'route' : 'route shared'}
+		<span role="gridcell" class=${isOwn ? 'text route' : 'text route shared'}
 			title=${target}>${suspended ? html`<del>${target}</del>` : target}</span>
-		<span role="gridcell">${stateOf(row)}</span>
+		<span role="gridcell" class="text">${stateOf(row)}</span>
 		${changedCell(row)}`;
+}
+
+// Give each column of text a share of the width by its longest text, so that no name is cut beside
+// an empty column. The widths are in letters.
+function fitColumns(grid) {
+	const rows = list.found.slice(0, MEASURED_ROWS);
+	const longest = textOf =>
+		Math.min(COLUMN_LETTERS, Math.max(1, ...rows.map(row => textOf(row)?.length ?? 0)));
+	const widths = {
+		name: longest(nameText),
+		subscriber: isBlockList() ? 30 : longest(subscriberText),
+		route: longest(routeText),
+		status: longest(row => html`${stateOf(row)}`.textContent),
+	};
+	for (const [name, n] of Object.entries(widths)) grid.style.setProperty(`--${name}`, `${n}fr`);
 }
 
 export async function numberList(query) {
@@ -486,7 +518,8 @@ class ListView {
 			this.#draw();
 			this.#grid.reveal();
 			// A phone's keyboard would cover the list.
-			const startsInList = list.at || matchMedia('(pointer: coarse)').matches;
+			const startsInList =
+				list.at || list.selected.size || matchMedia('(pointer: coarse)').matches;
 			(startsInList ? this.#grid.node : this.#input).focus({ preventScroll: true });
 		});
 	}
@@ -510,12 +543,12 @@ class ListView {
 	#empty() {
 		if (this.#loading) return t('Searching …');
 		if (this.#failure?.suggestion)
-			return html`${SHORT_RANGE} ${rangeOffer(this.#failure.suggestion, q => this.#setFilter({ q }))}`;
+			return html`${SHORT_RANGE} ${rangeOffer(this.#failure.suggestion, q => this.#correctFilter({ q }))}`;
 		if (this.#failure) return this.#failure.message;
 		if (changedFilters(NO_FILTER).length)
 			return html`${t('No number matches.')}
 				${list.query?.range && t('Numbers of a larger block are listed only if they are assigned.')}
-				${plain(t('Show all'), () => this.#setFilter(NO_FILTER))}`;
+				${plain(t('Show all'), () => this.#correctFilter(NO_FILTER))}`;
 		return mayChange()
 			? t('There are no numbers yet. Import a file, or add a number.')
 			: t('There are no numbers yet');
@@ -541,6 +574,12 @@ class ListView {
 		this.#draw();
 	}
 
+	// For a button that disappears with the old filter, and would take the focus with it
+	#correctFilter(filter) {
+		this.#setFilter(filter);
+		this.#input.focus();
+	}
+
 	async #showOrders() {
 		const address = listAddress();
 		this.#orders.replaceChildren();
@@ -562,6 +601,7 @@ class ListView {
 		);
 		this.#exact.replaceChildren(...conditions().map(one => this.#conditionButton(one)));
 		this.#drawSummary();
+		fitColumns(this.#grid.node);
 		this.#grid.show();
 	}
 
@@ -578,12 +618,8 @@ class ListView {
 		const where = conditions()
 			.filter(one => one !== condition)
 			.join('\n');
-		const remove = () => {
-			this.#setFilter({ where });
-			this.#input.focus();
-		};
 		return html`<span>${value ? t('{name}: exactly “{value}”', values) : t('{name}: not set', values)}
-			${plain(t('Remove'), remove)}</span>`;
+			${plain(t('Remove'), () => this.#correctFilter({ where }))}</span>`;
 	}
 
 	#select(rows) {
@@ -683,8 +719,10 @@ function origin() {
 	return { text: list.query?.q, where: list.where && !isBlockList() ? where : undefined };
 }
 
-// A prefix routes other subscribers' numbers too, so only the list of blocks changes many at once.
-const withoutPrefixes = rows => (isBlockList() ? rows : rows.filter(row => !isPrefix(row)));
+// A prefix routes other subscribers' numbers too. So it changes only if it is the one selected row,
+// or in the list of blocks.
+const withoutPrefixes = rows =>
+	isBlockList() || rows.length === 1 ? rows : rows.filter(row => !isPrefix(row));
 
 // The buttons for numbers that are in use, or for the rows of the list of blocks
 function changeButtons(selected) {
@@ -695,7 +733,9 @@ function changeButtons(selected) {
 	const areAssigned = rows.every(row => row.status === 'assigned');
 	const numbers = rows.map(row => row.number);
 	return [
-		button(t('Change'), 'change', () => changeMany(selected, origin())),
+		button(t('Change'), 'change', () =>
+			changeMany(rows, { ...origin(), selected, isBlocks: isBlockList() }),
+		),
 		areAssigned && button(t('Suspend'), 'change', () => askSuspend(rows, origin())),
 		rows.some(hasOwnSuspension) &&
 			button(t('Resume'), 'change', () => askResume(rows, origin())),
@@ -705,6 +745,7 @@ function changeButtons(selected) {
 			button(t('Port codes'), 'port', () => goPort('out', numbers)),
 		leavers && button(t('Port out'), 'port', () => askPortOut(...leavers)),
 		!rows.some(needsAuthority) &&
+			(isBlockList() || !rows.some(isPrefix)) &&
 			button(
 				t('Release'),
 				'all',
@@ -738,17 +779,15 @@ function actions() {
 }
 
 const reinstateMany = (rows, { where }) =>
-	askReinstate(
-		rows.map(row => row.number),
-		() =>
-			bulk(
-				rows,
-				t('Reinstating'),
-				done => plural(done.length, '{n} number reinstated.', '{n} numbers reinstated.'),
-				(numbers, action) =>
-					sendGuarded('POST', 'numbers/reinstate', { numbers, where }, { action }),
-				{ lanes: 1 },
-			),
+	askReinstate(rows, () =>
+		bulk(
+			rows,
+			t('Reinstating'),
+			done => t('{count} reinstated.', { count: countText(done) }),
+			(numbers, action) =>
+				sendGuarded('POST', 'numbers/reinstate', { numbers, where }, { action }),
+			{ lanes: 1 },
+		),
 	);
 
 const unreserveMany = rows =>
@@ -787,19 +826,26 @@ function heirNote(heirs) {
 	);
 }
 
-// Ask for new values, and give them to many numbers.
-export function changeMany(selected, { where } = {}) {
-	const rows = withoutPrefixes(selected);
+// A search for a number that is not assigned finds its block, which is easily taken for the number.
+function blockNote(block) {
+	const { typed } = list;
+	return html`${reachNote(block.number, block.carrier.ocn)}
+		${typed && html`<p>${t('To change only {number}, open that number.', { number: numberLink(typed) })}</p>`}`;
+}
+
+// Ask for new values, and give them to the `rows`. If they are from the list, `selected` also has
+// the prefixes that stay as they are, and `isBlocks` says whether it is the list of blocks.
+export function changeMany(rows, { where, selected, isBlocks } = {}) {
 	const title = t('Change {count}', { count: countText(rows) });
 	const choices = new WeakMap(); // by `values`, so that Apply does not ask again
 	async function prepare(values) {
 		const patch = bulkPatch(values);
 		const { edits, leftOut, heirs } = splitPatch(rows, patch, {
-			selected: new Set(selected.map(row => row.number)),
+			selected: new Set((selected ?? rows).map(row => row.number)),
 			where,
 		});
 		// In the list of blocks, the source of a value changes along with its heirs.
-		const note = heirs.length && !isBlockList() ? heirNote(heirs) : '';
+		const note = heirs.length && !isBlocks ? heirNote(heirs) : '';
 		const named = edits.filter(({ row }) => isRenamed(row, patch));
 		if (!named.length) return { edits, leftOut, note, where };
 		const choice =
@@ -830,18 +876,10 @@ export function changeMany(selected, { where } = {}) {
 		const count = countText(outcome.rows);
 		return conclude(`${t('{count} changed.', { count })} ${note}`.trim(), outcome);
 	}
-	askBulkChange(title, [prefixNote(selected), bulkFields(rows)], prepare, finish);
+	const isOnePrefix = rows.length === 1 && isPrefix(rows[0]);
+	const notes = selected && (isOnePrefix ? blockNote(rows[0]) : prefixNote(selected));
+	askBulkChange(title, [notes, bulkFields(rows)], prepare, finish);
 }
-
-// The end of a question before a release
-export const agingNote = days =>
-	days > 0
-		? plural(
-				days,
-				'An aging period of {n} day follows. Until it ends, you can reinstate what you release.',
-				'An aging period of {n} days follows. Until it ends, you can reinstate what you release.',
-			)
-		: t('There is no aging period here: others can allocate at once what you release.');
 
 export const release = (numbers, query, action, where) =>
 	sendGuarded(
@@ -863,6 +901,16 @@ async function objectionsTo(blocks) {
 	return isComplete && answers.flatMap(objectionsIn);
 }
 
+// What follows the release of some Numbers. If the registrar would refuse one of them, the
+// result of the release says so.
+async function agingOf(rows) {
+	const some = rows.slice(0, registry.limits.numbers_max).map(row => row.number);
+	const dryRun = await release(some, { dry_run: true }).catch(problem => {
+		if (problem instanceof api.Outage) throw problem;
+	});
+	return dryRun && agingNote(dryRun, { isPart: some.length < rows.length });
+}
+
 async function releaseMany(selected, { text, where }) {
 	const rows = withoutFollowers(withoutPrefixes(selected));
 	const subscribers = !isBlockList() && subscriberList(rows, text);
@@ -872,11 +920,9 @@ async function releaseMany(selected, { text, where }) {
 	const numbers = rows.filter(row => !isEntry(row));
 	const entries = rows.length - numbers.length;
 	const n = numbers.length || entries;
-	const days = numbers.reduce(
-		(min, { number, carrier }) => Math.min(min, agingDays(number, carrier?.ocn)),
-		Infinity,
-	);
+	const aging = numbers.length > 0 && (await agingOf(numbers));
 	const leavers = leaversIn(rows);
+	const guard = guardOf(rows, where);
 	const again = field({
 		label: t('Type {n} to confirm', { n }),
 		name: 'again',
@@ -890,24 +936,21 @@ async function releaseMany(selected, { text, where }) {
 			html`<strong>${plural(blocks.length, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>
 			${t('Assigned numbers stay unless you selected them too.')}`
 		}
-			${numbers.length > 0 && `${t('Calls to released numbers end.')} ${agingNote(days)}`}</p>
+			${numbers.length > 0 && [t('Calls to released numbers end.'), ' ', aging]}</p>
 			${entries > 0 && html`<p>${plural(entries, 'The selected entry is deleted at once.', 'The {n} selected entries are deleted at once.')}</p>`}
 			${prefixNote(selected)}${leavers && portOutNote(...leavers)}${subscribers.node}${again}`,
 		goAhead(t('Release'), objections),
 		values => {
 			subscribers.check?.(values);
 			if (values.again.replace(/\D/g, '') !== String(n))
-				throw new Problem(
-					t('Type {n}, the count of the selected numbers.', { n }),
-					'again',
-				);
+				throw new Problem(t('Type {n} to confirm the release.', { n }), 'again');
 			// A block is released after what is in it.
 			return bulk(
 				rows.toReversed(),
 				t('Releasing'),
 				done => t('{count} released.', { count: countText(done) }),
-				(some, action) => release(some, null, action, where),
-				{ lanes: 1 },
+				(some, action, row) => release(some, null, action, guard(row)),
+				{ lanes: 1, keyOf: row => JSON.stringify(guard(row)) },
 			);
 		},
 		'danger',

@@ -34,7 +34,6 @@ import {
 	readPoint,
 	shownRoute,
 	textOf,
-	sourceField,
 } from '../model/fields.js';
 import { noteLabels } from '../model/labels.js';
 import {
@@ -52,7 +51,6 @@ import {
 } from '../model/number-format.js';
 import {
 	actsFor,
-	agingDays,
 	carrierName,
 	isPortedOut,
 	mayChange,
@@ -62,8 +60,10 @@ import {
 	registry,
 } from '../model/session.js';
 import { ROUTE_FIELDS, withRoutes } from '../model/routes.js';
+import { warningsOf } from '../model/warnings.js';
 import { orderSummary } from '../ports/orders.js';
 import { askPortOut, lrnForm, portOutNote } from '../ports/outside.js';
+import { agingNote } from '../ui/aging.js';
 import {
 	askCancelCode,
 	blockHolder,
@@ -86,10 +86,11 @@ import { positionMap } from '../ui/map.js';
 import { goAhead, objectionList, objectionsIn, rehearse } from '../ui/override.js';
 import { quoteButtons, quoteNote } from '../ui/quotes.js';
 import { askReinstate } from '../ui/reinstate.js';
+import { guardOf, isPrefix, sendGuarded } from '../ui/selection.js';
 import { askResume, askSuspend, hasOwnSuspension } from '../ui/suspension.js';
 import { undoButton } from '../ui/undo.js';
 import { blockUse, listLink } from './block-use.js';
-import { agingNote, listAddress, needsAuthority, neighbors, release } from './number-list.js';
+import { listAddress, needsAuthority, neighbors, release } from './number-list.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
 const EXTENSIONS_MAX = 5; // extensions shown in the summary
@@ -243,20 +244,15 @@ async function readNumber(number) {
 	return { ...found, values, parent, defaults };
 }
 
-// For a block of the carrier: how many of its numbers override each value
+// For a block of the carrier: how many of its assigned numbers have a value of their own
 async function usageNotes(block) {
 	if (!isBlock(block) || !ownOcn()) return {};
-	const { items, next } = await api.get('numbers', { prefix: prefixOf(block), limit: USAGE_MAX });
-	const inside = items.filter(one => one.number !== block).map(withRoutes);
+	const query = { prefix: prefixOf(block), status: 'assigned', limit: USAGE_MAX };
+	const { items, next } = await api.get('numbers', query);
+	const inside = items.filter(one => !isBlock(one.number)).map(ownValues);
 	function note(name) {
-		const follows = one =>
-			['route', 'lrn'].includes(sourceField(name))
-				? one.from_entry?.[sourceField(name)] === block
-				: one.inherited?.includes(name);
-		const others = inside.filter(one => !follows(one)).length;
-		return others
-			? plural(others, 'All but {n} number use it', 'All but {n} numbers use it')
-			: t('All its numbers use it');
+		const n = inside.filter(values => values[name]).length;
+		return n > 0 ? plural(n, '{n} number has its own', '{n} numbers have their own') : '';
 	}
 	const names = next ? [] : TEXT_FIELDS.filter(isPublic);
 	return Object.fromEntries(names.map(name => [name, note(name)]));
@@ -303,7 +299,9 @@ function about(num, isOurs, history) {
 	if (!isOurs)
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}
 			${blockHolder(num)}`;
-	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
+	// The history also has the moves of the blocks around a number, which a ported one does not follow.
+	const latest = history.find(one => isMove(one) && (one.number === number || !num.ported));
+	const move = latest?.to === carrier.ocn && latest;
 	// A port without an order was imported, and may be older than its event.
 	const since = (move?.type === 'ported' && !move.port && portDay) || (move && day(move.time));
 	const values = { carrier: who(carrier.ocn), day: since };
@@ -324,7 +322,7 @@ function about(num, isOurs, history) {
 				'It is not assigned, so it moves with its block. A PIN or any value but a label assigns it.',
 			),
 		isBlock(number) && lengthNote(num.digits),
-		isBlock(number) &&
+		isPrefix(num) &&
 			t(
 				'The values below are its carrier’s entry for this prefix. They apply to the numbers that have none of their own.',
 			),
@@ -378,7 +376,13 @@ function navigation(number) {
 
 // ---- the buttons beside the number
 
-const patch = (number, values) => api.change('PATCH', `numbers/${number}`, values);
+// The page may be old, and a PIN or an unlocking is meant for the subscriber whom it shows.
+const patchForSubscriber = (num, values) =>
+	sendGuarded('PATCH', 'numbers', {
+		numbers: [num.number],
+		where: guardOf([num])(num),
+		...values,
+	});
 
 const portInButton = num =>
 	(num.carrier || (num.status === 'unallocated' && portsOutside(ownOcn()))) &&
@@ -396,7 +400,7 @@ function actions(num) {
 	const code =
 		isPortable(num) && !registry.sole_carrier && button(t('Port code'), askCode, 'port');
 	const reinstate = onClick(() =>
-		askReinstate([number], async () =>
+		askReinstate([num], async () =>
 			report(
 				t('{number} is reinstated.', { number: spell(number) }),
 				await api.change('POST', 'numbers/reinstate', { numbers: [number] }),
@@ -414,7 +418,7 @@ function actions(num) {
 				text: t(
 					'Do this only if the subscriber has asked. Then the PIN can port it again.',
 				),
-				act: () => patch(number, { locks: { port: false } }),
+				act: () => patchForSubscriber(num, { locks: { port: false } }),
 				done: t('Unlocked.'),
 			}),
 		code,
@@ -451,7 +455,7 @@ function actions(num) {
 }
 
 async function freeze(number, isOn) {
-	await patch(number, { frozen: isOn });
+	await api.change('PATCH', `numbers/${number}`, { frozen: isOn });
 	if (!isOn && (await api.getNumber(number)).frozen)
 		throw new Problem(t('Its whole block is frozen. Open the block, and unfreeze that.'));
 }
@@ -473,7 +477,7 @@ const askCode = ({ number, carrier: holder, locks }) =>
 		({ carrier }) => issueCode(number, holder, carrier),
 	);
 
-const askPin = ({ number }) =>
+const askPin = num =>
 	ask(
 		t('Set a new PIN'),
 		field({
@@ -486,10 +490,10 @@ const askPin = ({ number }) =>
 		}),
 		t('Set PIN'),
 		async ({ pin }) => {
-			const { pins } = await patch(number, { pin: pin || 'random' });
+			const { pins } = await patchForSubscriber(num, { pin: pin || 'random' });
 			refresh();
 			return shownSecret(
-				pins?.[number] ?? pin,
+				pins?.[num.number] ?? pin,
 				t('The PIN is set, and the old one is void. Give it to the subscriber.'),
 			);
 		},
@@ -513,7 +517,7 @@ function consequences({ warnings = [] }) {
 		t(
 			'If it uses other numbers of the block, it must assign them first. Numbers that were ported out are not affected.',
 		),
-		...api.warningsOf({ warnings: other }),
+		...warningsOf({ warnings: other }),
 	];
 }
 
@@ -554,7 +558,7 @@ function askTransfer({ number, carrier: { ocn: from } }) {
 
 const releaseVerb = ({ kind }) => (kind === 'allocation' ? t('Withdraw') : t('Release'));
 
-function effectsOfRelease({ number, kind, carrier }, dryRun) {
+function effectsOfRelease({ kind }, dryRun) {
 	if (kind === 'allocation')
 		return [
 			t(
@@ -564,8 +568,16 @@ function effectsOfRelease({ number, kind, carrier }, dryRun) {
 		];
 	const effect = ['entry', 'extension'].includes(kind)
 		? t('Its own values are removed, and the inherited ones apply.')
-		: `${t('Calls to it end.')} ${agingNote(agingDays(number, carrier.ocn))}`;
-	return [effect, ...api.warningsOf(dryRun)];
+		: `${t('Calls to it end.')} ${agingNote(dryRun)}`;
+	return [effect, ...warningsOf(dryRun)];
+}
+
+function releaseResult({ number, kind }) {
+	const names = { number: spell(number) };
+	if (kind === 'allocation') return t('{number} is withdrawn.', names);
+	return ['entry', 'extension'].includes(kind)
+		? t('The own values of {number} are removed.', names)
+		: t('{number} is released.', names);
 }
 
 async function askRelease(num) {
@@ -589,7 +601,7 @@ async function askRelease(num) {
 					t('This is another number. Type {number}.', { number: wanted }),
 					'again',
 				);
-			report(t('{number} is released.', { number: spell(number) }), await release(numbers));
+			report(releaseResult(num), await release(numbers, null, null, guardOf([num])(num)));
 		},
 		'danger',
 	);

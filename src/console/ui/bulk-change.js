@@ -10,6 +10,7 @@ import { $, formError, html, openDialog, submitting, table } from '../base/dom.j
 import { plural, t } from '../base/text.js';
 import { patchOf } from '../model/fields.js';
 import { ROUTE_FIELDS, withRoutes } from '../model/routes.js';
+import { warningsOf } from '../model/warnings.js';
 import { inBatches } from './batch.js';
 import { failures, paragraphs } from './components.js';
 import { grouped, planCells, runImport } from './preview.js';
@@ -101,7 +102,7 @@ async function run(title, edits, isDryRun) {
 				edits.map(edit => ({ number: numberOf(edit), why })),
 			),
 		],
-		notes: api.warningsOf({ warnings: linesOf('warning') }),
+		notes: warningsOf({ warnings: linesOf('warning') }),
 		n: results.reduce((n, result) => n + countOf(result), 0),
 		ids: results.map(result => result.action_id),
 	};
@@ -118,7 +119,7 @@ async function runGuarded(title, edits, where) {
 	const keyOf = item => JSON.stringify(item.patch);
 	const { done, answers, ...rest } = await inBatches(title, items, send, { lanes: 1, keyOf });
 	const ids = answers.map(answer => answer.action_id);
-	return { ...rest, action, ids, n: done.length, notes: api.warningsOf(...answers) };
+	return { ...rest, action, ids, n: done.length, notes: warningsOf(...answers) };
 }
 
 // The registrar names imported routes by their records. Name them as the form does.
@@ -232,4 +233,5 @@ export function askBulkChange(title, fields, prepare, finish) {
 			<button type="button" @click=${close}>${t('Cancel')}</button></p>
 	</form>`.firstElementChild;
 	const dialog = openDialog(title, form);
+	$('input', form)?.focus(); // otherwise a link in the text above would get the focus
 }

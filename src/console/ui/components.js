@@ -1,5 +1,5 @@
 // UI components that several pages share: carriers, secrets, confirmations, histories.
-import { Problem, change, warningsOf } from '../base/api.js';
+import { Problem, change } from '../base/api.js';
 import {
 	addressOf,
 	ask,
@@ -22,6 +22,7 @@ import { numberAddress, spell, tel } from '../model/number-format.js';
 import {
 	carrierName,
 	carriers,
+	isStaff,
 	mayChange,
 	me,
 	nameAndOcn,
@@ -29,6 +30,7 @@ import {
 	registry,
 	showsOcn,
 } from '../model/session.js';
+import { warningsOf } from '../model/warnings.js';
 
 export function who(ocn) {
 	if (!ocn) return t('Nobody');
@@ -89,7 +91,7 @@ export function destinationOf(num) {
 		return t('The announcement {route}', { route: html`<bdi>${uri ?? num.suspended}</bdi>` });
 	if (uri) return html`<bdi>${uri}</bdi>`;
 	if (route && route !== 'none') return html`<bdi>${route}</bdi>`;
-	if (lrn) return t('The routing number {lrn}', { lrn });
+	if (lrn) return t('The routing number {lrn}', { lrn: spell(lrn) });
 	return naptr?.length ? t('No SIP route') : wrong(t('Nowhere: it has no route'));
 }
 
@@ -119,7 +121,7 @@ export function carrierField(label, except) {
 	return field({
 		label,
 		name: 'carrier',
-		hint: t('Type a part of its name, or its OCN'),
+		hint: isStaff() ? t('Type a part of its name, or its OCN') : t('Type a part of its name'),
 		suggestions,
 	});
 }
@@ -140,7 +142,7 @@ export function chosenCarrier(text, except) {
 			.find(some => some.length) ?? [];
 	if (found.length === 1 && found[0] !== except) return found[0];
 	let why = t('This carrier has the number now. Choose the new one.');
-	if (!found.length) why = t('No carrier has this name or OCN.');
+	if (!found.length) why = t('No carrier has this name. Choose one from the list.');
 	else if (found.length > 1)
 		why = t('{n} carriers match. Choose one from the list.', { n: figure(found.length) });
 	throw new Problem(why, 'carrier');

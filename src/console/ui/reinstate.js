@@ -2,11 +2,12 @@
 // it may have been deleted or changed. So a dry run first shows where its calls will go.
 import * as api from '../base/api.js';
 import { ask, html, table } from '../base/dom.js';
-import { plural, t } from '../base/text.js';
+import { t } from '../base/text.js';
 import { andMore, tel } from '../model/number-format.js';
 import { withRoutes } from '../model/routes.js';
 import { inBatches } from './batch.js';
 import { destinationOf, failures } from './components.js';
+import { countText } from './selection.js';
 
 function routeTable(routes) {
 	const groups = Map.groupBy(routes, route => JSON.stringify({ ...route, number: null }));
@@ -23,19 +24,19 @@ function routeTable(routes) {
 	return table(t('Routes'), [t('Numbers'), t('Calls will go to')], [...groups.values()], cells);
 }
 
-// `act` reinstates the numbers. What it returns takes the place of the question.
-export async function askReinstate(numbers, act) {
+// `rows` are Numbers, which `act` reinstates. What it returns takes the place of the question.
+export async function askReinstate(rows, act) {
 	const routes = [];
 	async function check(some) {
 		const body = { numbers: some.map(item => item.number) };
 		const query = { dry_run: true };
 		routes.push(...(await api.change('POST', 'numbers/reinstate', body, { query })).routes);
 	}
-	const items = numbers.map(number => ({ number }));
+	const items = rows.map(({ number }) => ({ number }));
 	const { done, failed, isComplete } = await inBatches(t('Checking'), items, check, { lanes: 1 });
 	if (!isComplete) return;
 	ask(
-		plural(numbers.length, 'Reinstate {n} number?', 'Reinstate {n} numbers?'),
+		t('Reinstate {count}?', { count: countText(rows) }),
 		html`${routes.length > 0 && routeTable(routes)}
 			${failures(t('These cannot be reinstated'), failed)}`,
 		t('Reinstate'),

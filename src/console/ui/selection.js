@@ -6,7 +6,58 @@ import { Problem } from '../base/api.js';
 import { figure, html, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { LABELS, labelsOf } from '../model/fields.js';
+import { isBlock, prefixOf, sizeOf } from '../model/number-format.js';
+import { me } from '../model/session.js';
 import { exactLink } from './label-fields.js';
+
+// Each set of conditions takes a request of its own.
+const GUARDS_MAX = 200;
+
+// An entry of the routing table is listed like a block, but it has no numbers of its own.
+export const isEntry = row => row.kind === 'entry';
+export const isPrefix = row => isBlock(row.number) && row.kind !== 'extension';
+export const entriesText = n => plural(n, '{n} entry', '{n} entries');
+
+// "2 blocks (1,100 numbers)". A block inside another one adds no numbers.
+function blocksText(blocks) {
+	const count = plural(blocks.length, '{n} block', '{n} blocks');
+	if (!blocks.every(sizeOf)) return count;
+	let [n, outer] = [0];
+	for (const block of blocks.toSorted((a, b) => (a.number < b.number ? -1 : 1))) {
+		if (outer && block.number.startsWith(outer)) continue;
+		outer = prefixOf(block.number);
+		n += sizeOf(block);
+	}
+	return plural(n, '{count} ({n} number)', '{count} ({n} numbers)', { count });
+}
+
+// Say what some Numbers are: "11 numbers, 1 block (1,000 numbers) and 1 entry"
+export function countText(rows) {
+	const kindOf = row => (isEntry(row) && 'entries') || (isPrefix(row) ? 'blocks' : 'numbers');
+	const { numbers = [], blocks, entries } = Object.groupBy(rows, kindOf);
+	const parts = [
+		(numbers.length || !rows.length) && plural(numbers.length, '{n} number', '{n} numbers'),
+		blocks && blocksText(blocks),
+		entries && entriesText(entries.length),
+	].filter(Boolean);
+	const last = parts.pop();
+	return parts.length ? t('{first} and {last}', { first: parts.join(', '), last }) : last;
+}
+
+// Make the function that gives the conditions for a change of one of the `rows`. They are those of
+// the filter, `where`, and the values `names` as the page shows them. So a clerk does not suspend
+// or release a number that a colleague has given to another subscriber meanwhile. A change for
+// very many subscribers is not about any one of them, and has only the filter's conditions.
+export function guardOf(rows, where, names = ['assignee']) {
+	function conditionsOf(row) {
+		if (row.status !== 'assigned' || isPrefix(row)) return where;
+		const own = names.filter(name => !row.inherited?.includes(name));
+		const shown = Object.fromEntries(own.map(name => [name, row[name] ?? '']));
+		return { ...shown, ...(!me.ocn && { ocn: row.carrier.ocn }), ...where };
+	}
+	const all = new Set(rows.map(row => JSON.stringify(conditionsOf(row))));
+	return all.size <= GUARDS_MAX ? conditionsOf : () => where;
+}
 
 // Send a change of numbers. `body.where` has the conditions by name, if there are any.
 export const sendGuarded = (method, path, body, options) =>

@@ -4,22 +4,24 @@ import { ask, field, html } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
 import { bulk } from './last-edit.js';
-import { sendGuarded, subscriberList, withoutFollowers } from './selection.js';
+import { guardOf, sendGuarded, subscriberList, withoutFollowers } from './selection.js';
 
 const LAST_ANNOUNCEMENT = 'last-announcement';
 
 // An extension may only share the suspension of its number.
 export const hasOwnSuspension = row => !!row.suspended && !row.inherited?.includes('suspended');
 
-const send = (rows, { where }, suspended, title, resultOf) =>
-	bulk(
+function send(rows, { where }, suspended, title, resultOf) {
+	const guard = guardOf(rows, where, ['assignee', 'suspended']);
+	return bulk(
 		rows,
 		title,
 		resultOf,
-		(numbers, action) =>
-			sendGuarded('PATCH', 'numbers', { numbers, where, suspended }, { action }),
-		{ lanes: 1, fields: ['suspended'] },
+		(numbers, action, row) =>
+			sendGuarded('PATCH', 'numbers', { numbers, where: guard(row), suspended }, { action }),
+		{ lanes: 1, fields: ['suspended'], keyOf: row => JSON.stringify(guard(row)) },
 	);
+}
 
 export function askSuspend(selected, filter = {}) {
 	const rows = withoutFollowers(selected);

@@ -1,5 +1,7 @@
 """A provider's stock in the console: labels, exact filters, suspension and quotes."""
 
+import datetime
+
 from fixtures import api, fixture
 from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest
 
@@ -148,4 +150,9 @@ class Stock(ConsoleTest):
         self.assertEqual(api.operator(self.registrar).get("/v1/carriers/1510")["aging_days"], 120)
         page.open("numbers/+12015550130")
         page.press("Release")
-        page.sees("aging period of 120 days")
+        end = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=120)
+        until = page.until(
+            "the end", r"/follows until (\d+ \w{3})\w?( \d+)/.exec(document.body.innerText)"
+        )
+        shown = datetime.datetime.strptime(until[1] + until[2], "%d %b %Y").date()
+        self.assertLessEqual(abs((shown - end.date()).days), 1)  # midnight may have passed
