@@ -12,7 +12,6 @@
 #include "model/attribute.h"
 #include "model/secrets.h"
 
-#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -47,10 +46,12 @@ key_change_owner(struct blob key, const struct key_record *record)
 {
 	const size_t skip = key_subtree().len;
 	struct owner owner = { .len = 0 };
-	char label[1 + OCN_TEXT];
+	const bool has_ocn = record->ocn[0] != '\0';
+	const char *group = has_ocn ? record->ocn : key_role_name(record->role, record->scope);
+	char label[1 + OCN_TEXT] = "_";
 
-	snprintf(label, sizeof label, "%s%s", record->ocn[0] != '\0' ? "" : "_",
-	    record->ocn[0] != '\0' ? record->ocn : key_role_name(record->role, record->scope));
+	ensure(strlen(group) < OCN_TEXT);
+	memcpy(has_ocn ? label : label + 1, group, strlen(group) + 1);
 	const bool is_pushed = owner_push(&owner, "_ocn", 4) == OK &&
 	    owner_push(&owner, label, strlen(label)) == OK && owner_push(&owner, "_key", 4) == OK;
 	ensure(is_pushed && owner.len + key.len - skip <= OWNER_MAX);
