@@ -1003,16 +1003,22 @@ spelling_suggest_range(struct range *out, struct blob text, const struct dial_pl
 	return false;
 }
 
-/* Read a text like "020 7946 0000-0999", whose ends are those of one block. Any other short range
- * remains a guess, because the digits after the dash could be an extension or a PIN. */
+/* Read a text like "020 7946 0000-0999", whose ends are those of one block, and which cannot be one
+ * number of its country. Any other short range remains a guess, because the digits after the dash
+ * could be an extension or a PIN. */
 static bool
-read_round_range(struct range *out, const char *plain, const struct dial_plan *plan)
+read_round_range(struct range *out, const char *plain, const struct country *country)
 {
 	enum { ROUND_NUMBERS_MIN = 100 };
+	const struct dial_plan no_registry = { .country = *country };
+	const struct blob text = blob_of_text(plain);
+	struct spelling whole;
 	struct subject block;
 
 	if (plain[strspn(plain, "0123456789 ()+-./")] != '\0' || strchr(plain, '-') == NULL ||
-	    !spelling_suggest_range(out, blob_of_text(plain), plan))
+	    (spelling_read(&whole, text, country, NULL) == OK &&
+		spelling_fits(whole.range, &no_registry)) ||
+	    !spelling_suggest_range(out, text, &no_registry))
 		return false;
 	struct range rest = *out;
 	return range_size(rest) >= ROUND_NUMBERS_MIN && range_next(&rest, &block) &&
@@ -1023,21 +1029,18 @@ enum status
 spelling_parse_typed(
     struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
 {
-	const enum status status = spelling_parse(out, text, plan, reason);
 	char buffer[PLAIN_MAX];
-	const char *plain = status == OK ? NULL : make_plain(buffer, text, NULL);
+	char in_full[RANGE_TEXT];
+	const char *plain = make_plain(buffer, text, NULL);
 	struct range range;
 
-	if (plain == NULL || plain[0] == '\0')
+	if (plain != NULL && read_round_range(&range, plain, &plan->country))
+		text = blob_of_text(range_format(in_full, range));
+	const enum status status = spelling_parse(out, text, plan, reason);
+	if (status == OK || !out->range.is_block ||
+	    spelling_parse_prefix(&range.first, text, plan, reason) != OK)
 		return status;
-	if (plain[strlen(plain) - 1] == '*' && strstr(plain, "..") == NULL) {
-		if (spelling_parse_prefix(&range.first, text, plan, reason) != OK)
-			return status;
-		range = (struct range){ range.first, range.first, true };
-	} else if (!read_round_range(&range, plain, plan)) {
-		return status;
-	}
-	*out = (struct spelling){ .range = range };
+	*out = (struct spelling){ .range = { range.first, range.first, true } };
 	return OK;
 }
 
