@@ -9,7 +9,6 @@ import zoneinfo
 from fixtures import api, browser, fixture, update_fixture as uf
 from fixtures.console_fixture import ConsoleTest
 
-fixture.until.__defaults__ = (15, None, None)  # TMP
 NAMES = {"1510": "First", "5678": "Harbour", "2207": "=Quick"}
 PNG = b"\x89PNG\r\n\x1a\n"
 CELLS = """[...[...document.querySelectorAll('main table')]
