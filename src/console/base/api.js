@@ -68,28 +68,6 @@ export function sentence(message, ...shown) {
 // How many numbers some warnings, lines or parts stand for. Without a `count`, each stands for one.
 export const totalOf = items => items.reduce((n, { count = 1 }) => n + count, 0);
 
-const WARNINGS_OF_CODE = 3;
-
-// Sentences for the first warnings of each code, and one that counts the rest. `totals` has the
-// count of each code if the registrar has not listed all warnings.
-export function summarize(warnings, describe, totals = {}) {
-	const groups = Object.groupBy(warnings, warning => warning.code);
-	return Object.keys({ ...groups, ...totals }).flatMap(code => {
-		const shown = groups[code]?.slice(0, WARNINGS_OF_CODE) ?? [];
-		const n = (totals[code] ?? totalOf(groups[code])) - totalOf(shown);
-		const rest = n ? [t('The warning {code} applies to {n} more.', { code, n })] : [];
-		return [...shown.map(describe), ...rest];
-	});
-}
-
-// The warnings in the answers to changes, as sentences. Those with the code `forced` are left out,
-// because they repeat what the person has agreed to (ui/override.js).
-export function warningsOf(...answers) {
-	const warnings = answers.flatMap(answer => answer.warnings ?? []);
-	const news = warnings.filter(({ code }) => code !== 'forced');
-	return summarize(news, one => sentence(one.detail));
-}
-
 const BAD_NUMBER = t('This is not a valid number. Write it with + and country code.');
 export const ORDER_CLOSED = t(
 	'This order is no longer open. If your number has moved against your will, tell your carrier at once.',
