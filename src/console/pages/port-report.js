@@ -119,7 +119,7 @@ async function reportTables(values) {
 					period,
 				);
 	if (!items.length)
-		return html`<p role="status">${summary}</p><p class="empty">${t('No order ended in this period.')}</p>`;
+		return html`<p role="status">${summary}</p><p class="empty">${t('None in this period.')}</p>`;
 	return html`<p role="status"><strong>${summary}</strong></p>
 		<h2 class="more">${t('Numbers by carrier')}</h2>
 		<p class="hint">${t('Ported in and out include imported ports, less those that were undone. A number that moved twice counts twice. Stopped and Refused count the carrier’s numbers that others asked for in vain. Disputed and By silence count numbers that it ordered.')}</p>
