@@ -569,9 +569,9 @@ class Leftovers(Theft):
             ],
         )
         self.assertEqual(self.carriers["5678"].get(path)["items"], [])
-        self.assertIn(
-            "settings stay as they are", self.one.ctl("undo", event["action_id"], expect=1).stderr
-        )
+        self.one.ctl("undo", event["action_id"])
+        carrier = self.carriers["1510"].get("/v1/carriers/1510")
+        self.assertEqual(carrier["default_route"], "sip:{number}@1510.example")
 
     def test_only_the_authority_changes_a_name(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"name": "Joe's 1510"})
