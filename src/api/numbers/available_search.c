@@ -143,7 +143,10 @@ available_search_read_closed(struct available_numbers_query *query, struct http_
 	const struct number_state state =
 	    image_states_find(&states, (struct subject){ query->prefix, true });
 	image_states_fini(&states);
-	return state.digits.max != 0 || http_parameter(call, "digits") != NULL ||
+	if (state.digits.max != 0 || http_parameter(call, "digits") != NULL)
+		return true;
+	query->digits = phone_only_length(query->prefix);
+	return query->digits != 0 ||
 	    http_refuse_parameter(call, "digits",
 		"no pool sets the length of the numbers there: say how many digits they have, "
 		"with the country code");

@@ -21,7 +21,8 @@ MUST_CHECK enum status available_search(struct available_numbers *out, struct ht
     const struct conditions *conditions, struct reason *reason);
 
 /* Read the parameter `closed`, with which the authority searches beyond the open pools.
- * @param query must have its prefix. If the parameter is true, it loses its holder.
+ * @param query must have its prefix. If the parameter is true, it loses its holder,
+ * and gets the country's only length if neither a pool nor the caller gives one.
  * @return false if the call is refused. */
 bool available_search_read_closed(struct available_numbers_query *query, struct http_call *call,
     const struct image_version *version);

@@ -356,11 +356,11 @@ class Attention(unittest.TestCase):
         path = "/v1/available?prefix=%2B1305555&size=1000&limit=2"
         self.assertEqual(self.operator.get(path + "&digits=11")["items"], [])
         path += "&closed=true"
-        self.assertEqual(self.operator.call("GET", path).body["parameter"], "digits")
-        self.assertEqual(
-            self.operator.get(path + "&digits=11")["items"], ["+13055550*", "+13055552*"]
-        )
-        self.assertEqual(self.gainer.refusal("GET", path + "&digits=11")[0], 403)
+        self.assertEqual(self.operator.get(path)["items"], ["+13055550*", "+13055552*"])
+        self.assertEqual(self.gainer.refusal("GET", path)[0], 403)
+        varying = "/v1/available?prefix=%2B4930&size=1000&limit=1&closed=true"
+        self.assertEqual(self.operator.call("GET", varying).body["parameter"], "digits")
+        self.assertEqual(self.operator.get(varying + "&digits=10")["items"], ["+4930000*"])
 
     def report(self, name, **query):
         return self.operator.get(f"/v1/reports/{name}?" + urllib.parse.urlencode(query))
