@@ -181,6 +181,7 @@ async function confirm(requests, what, values, onDone) {
 		warning && wrong(api.sentence(warning)),
 		extent,
 		effectOf(reserved),
+		me.ocn && t('Only the authority can take a block back.'),
 		requests.length > 1 && splitNote(),
 		...warningsOf(...parts),
 	];
@@ -205,7 +206,7 @@ async function confirm(requests, what, values, onDone) {
 			$('#allocated'),
 			heading,
 			html`${table(heading, [t('Numbers'), t('Result')], parts, cells)}
-				<p class="buttons">${undoButton(answers.map(answer => answer.action_id))}</p>`,
+				${!me.ocn && html`<p class="buttons">${undoButton(answers.map(answer => answer.action_id))}</p>`}`,
 		);
 		$('#allocated').scrollIntoView({ block: 'nearest' });
 		onDone();
