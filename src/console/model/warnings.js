@@ -52,9 +52,8 @@ function placeOf({ number, line }) {
 	return line ? t('{number} (line {line})', { number: spell(number), line }) : spell(number);
 }
 
-// The registrar's own message, with its number grouped as everywhere else
-function messageOf({ number, line, detail }) {
-	const message = sentence(number ? detail.replace(number, spell(number)) : detail);
+function messageOf({ line, detail }) {
+	const message = sentence(detail);
 	return line ? t('Line {line}: {problem}', { line, problem: message }) : message;
 }
 

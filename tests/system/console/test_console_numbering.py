@@ -135,7 +135,7 @@ class Numbering(ConsoleTest):
         page.press("Select all", "Change")
         page.tick("clear_route")
         page.press("Preview")
-        page.sees("has no route after")
+        page.sees("Calls may fail for lack of a route")
         self.assertIn("pbx", self.answer("12015569004", "NAPTR"))
         page.press("Apply 5 changes")
         page.sees("5 numbers changed", "No route")
