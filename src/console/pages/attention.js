@@ -1,111 +1,107 @@
-// The part of the overview that lists what a carrier should act on.
+// The part of the overview that lists what somebody should act on. The registrar decides what that
+// is, and in which order.
 import * as api from '../base/api.js';
-import { addressOf, day, html, minute } from '../base/dom.js';
+import { addressOf, day, figure, html, minute } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { andMore, prefixOf, spell } from '../model/number-format.js';
-import { carrierName, me, ownOcn } from '../model/session.js';
-import { deadlineOf } from '../ports/orders.js';
+import { prefixOf, tel } from '../model/number-format.js';
+import { carrierName, ownOcn } from '../model/session.js';
+import { MARKS, causeOf, isOpen, nextTimeOf, orderLink } from '../ports/orders.js';
 import { subjectOf } from '../ui/certificate.js';
 import { carrierAddress, numberLink, state } from '../ui/components.js';
-import { EXPIRY_DAYS } from '../ui/keys.js';
 import { live } from '../ui/live.js';
 
 const REFRESH_MS = 30 * 1000;
-const RECENT_DAYS = 7; // for failed ports and wrong PINs
-const READ_MAX = 200; // items of one kind
-const SHOWN_MAX = 5;
+const SHOWN_MAX = 5; // items of one kind
 
-// The first items of a list, and whether it has more
-async function readSome(path, query) {
-	const items = [];
-	for (let cursor; ;) {
-		const page = await api.get(path, { ...query, limit: READ_MAX - items.length, cursor });
-		const isCut = page.more ?? !!page.next;
-		if (items.push(...page.items) >= READ_MAX || !isCut) return { items, isCut };
-		cursor = page.next;
-	}
+// ---- rows: a state, what it is about, when, and perhaps why
+
+// `numbers` are those to name, if not all of the order's.
+function aboutOrder(order, numbers) {
+	const values = {
+		numbers: orderLink(order, numbers),
+		from: carrierName(order.from.ocn),
+		to: carrierName(order.to.ocn),
+	};
+	if (order.to.ocn === ownOcn()) return t('{numbers} from {from}', values);
+	if (order.from.ocn !== ownOcn()) return t('{numbers} from {from} to {to}', values);
+	return order.state === 'pending' && !numbers
+		? t('{to} asks for {numbers}', values)
+		: t('{numbers} to {to}', values);
 }
 
-function readAttention() {
-	const since = new Date(api.now() - RECENT_DAYS * api.DAY_MS).toISOString().slice(0, 19) + 'Z';
-	return Promise.all([
-		readSome('ports', { direction: me.ocn && 'out', state: 'pending', brief: true }),
-		api.getAll('keys').catch(api.ifStatus(403, [me])),
-		api.get(`carriers/${ownOcn()}`).catch(api.ifStatus(404, {})),
-		...['foreign-lrn', 'unused'].map(only => readSome('routes', { only })),
-		...['pin-wrong', 'port-failed', 'port-rejected', 'port-expired'].map(type =>
-			readSome('events', { type, since, order: 'newest' }),
-		),
-	]);
+function nextOf(order) {
+	const time = minute(nextTimeOf(order));
+	return order.next
+		? t('Counts as approved on {time}', { time })
+		: t('Expires on {time}', { time });
 }
 
-const groups = (items, name) => [...Map.groupBy(items, item => item[name]).values()];
+const overdueRow = order => [
+	MARKS.overdue,
+	aboutOrder(order),
+	t('Was due on {time}', { time: minute(order.due) }),
+	order.locked ? t('A number is locked, so it needs an approval.') : nextOf(order),
+];
 
-const orderLink = (id, first, count) =>
-	html`<a href=${`#/ports?id=${encodeURIComponent(id)}`}>${andMore(spell(first), count - 1)}</a>`;
+const readyRow = order => [MARKS.ready, aboutOrder(order), nextOf(order)];
 
-function requestRow(order) {
-	const time = minute(deadlineOf(order));
+const lockedRow = order => [
+	['locked', t('Locked number')],
+	aboutOrder(order),
+	nextOf(order),
+	t('A number is locked, so it needs an approval.'),
+];
+
+const requestRow = order => [['aging', t('Port-out request')], aboutOrder(order), nextOf(order)];
+
+// The subscriber may have stopped only some numbers of an order that goes on.
+function stoppedRow(order) {
+	const isPart = (isOpen(order) || order.state === 'completed') && order.removed;
 	return [
-		state('aging', t('Port-out request')),
-		t('{carrier} asks for {numbers}', {
-			carrier: carrierName(order.to.ocn),
-			numbers: orderLink(order.id, order.numbers[0], order.count),
-		}),
-		order.consent_at
-			? t('Counts as approved on {time}', { time })
-			: t('Expires on {time}', { time }),
+		['wrongly', t('Port stopped')],
+		aboutOrder(order, isPart ? { numbers: order.removed } : undefined),
+		isPart ? t('Only these left the order') : minute(order.closed),
+		causeOf(order),
 	];
 }
 
-function failureRow(events) {
-	const [{ type, port, from, time }] = events;
-	const word = { 'port-rejected': t('Port rejected'), 'port-expired': t('Port expired') }[type];
-	const numbers = orderLink(port, events.map(event => event.number).sort()[0], events.length);
-	return [
-		state('wrongly', word ?? t('Port failed')),
-		t('{numbers} from {carrier}', { numbers, carrier: carrierName(from) }),
-		minute(time),
-	];
-}
+const FAILURES = {
+	rejected: t('Port rejected'),
+	expired: t('Port expired'),
+	canceled: t('Port canceled'),
+	failed: t('Port failed'),
+};
+
+const failedRow = order => [
+	['wrongly', FAILURES[order.state]],
+	aboutOrder(order),
+	minute(order.closed),
+	causeOf(order),
+];
 
 // The authority's own keys have no OCN.
-const keysAddress = (ocn, values) =>
-	ocn ? carrierAddress(ocn, values) : addressOf('settings', values);
+const keyAddress = ({ ocn, name: key }) =>
+	ocn ? carrierAddress(ocn, { key }) : addressOf('settings', { key });
 
-const keyRow = ({ name, ocn, expires }) => [
-	Date.parse(expires) < api.now()
-		? state('wrongly', t('Key expired'))
-		: state('aging', t('Key expires')),
-	html`<a href=${keysAddress(ocn, { key: name })}>${name}</a>`,
-	day(expires),
+const keyRow = key => [
+	key.expired ? ['wrongly', t('Key expired')] : ['aging', t('Key expires')],
+	html`<a href=${keyAddress(key)}>${key.name}</a>`,
+	day(key.expires),
 ];
 
 const certificateRow = certificate => [
-	Date.parse(certificate.expires) < api.now()
-		? state('wrongly', t('Certificate expired'))
-		: state('aging', t('Certificate expires')),
-	html`<a href=${carrierAddress(ownOcn())}><bdi>${subjectOf(certificate)}</bdi></a>`,
+	certificate.expired
+		? ['wrongly', t('Certificate expired')]
+		: ['aging', t('Certificate expires')],
+	html`<a href=${carrierAddress(certificate.ocn)}><bdi>${subjectOf(certificate)}</bdi></a>`,
 	day(certificate.expires),
 ];
 
-// Whether a certificate ends soon, or has ended, and no other takes over in time
-function needsRenewal({ expires }, all) {
-	const end = Date.parse(expires);
-	const takesOver = next =>
-		Date.parse(next.expires) > end && Date.parse(next.not_before) <= Math.max(end, api.now());
-	return end - api.now() < EXPIRY_DAYS * api.DAY_MS && !all.some(takesOver);
-}
+const pinRow = ({ number, time }) => [['aging', t('Wrong PIN')], numberLink(number), minute(time)];
 
-const pinRow = ([{ number, time }]) => [
-	state('aging', t('Wrong PIN')),
-	numberLink(number),
-	minute(time),
-];
-
-const lrnRow = lrn => [
-	state('wrongly', t('Routing number')),
-	html`<a href="#/routing">${t('Your default {lrn} is outside your blocks', { lrn })}</a>`,
+const lrnRow = ({ lrn }) => [
+	['wrongly', t('Routing number')],
+	html`<a href="#/routing">${t('Your default {lrn} is outside your blocks', { lrn: tel(lrn) })}</a>`,
 	t('Calls may not reach you'),
 ];
 
@@ -113,96 +109,73 @@ const entryLink = ({ route_prefix: prefix }, text) =>
 	html`<a href=${addressOf('routing', { prefix: prefixOf(prefix) })}>${text}</a>`;
 
 const entryLrnRow = entry => [
-	state('wrongly', t('Routing number')),
+	['wrongly', t('Routing number')],
 	entryLink(
 		entry,
 		t('{lrn} of the entry {prefix} is outside your blocks', {
-			lrn: entry.lrn,
-			prefix: spell(entry.route_prefix),
+			lrn: tel(entry.lrn),
+			prefix: tel(entry.route_prefix),
 		}),
 	),
 	t('Calls may not reach you'),
 ];
 
 const unusedRow = entry => [
-	state('aging', t('Unused entry')),
-	entryLink(entry, t('{prefix} serves no number', { prefix: spell(entry.route_prefix) })),
+	['aging', t('Unused entry')],
+	entryLink(entry, t('{prefix} serves no number', { prefix: tel(entry.route_prefix) })),
 	t('It applies again if you get a block there'),
 ];
 
-function attention([requests, keys, carrier, lostLrns, unused, pins, ...failures]) {
-	const { certificates = [] } = carrier;
-	const row = ([kind, what, when]) => html`<li>
-		${kind}<span>${what}</span><span class="hint">${when}</span></li>`;
-	const some = (items, rowOf, isCut, to, link) => [
-		items.slice(0, SHOWN_MAX).map(rowOf).map(row),
-		isCut || items.length > SHOWN_MAX ? html`<li><a href=${to}>${link}</a></li>` : [],
-	];
-	const urgent = requests.items.toSorted((a, b) => deadlineOf(a) - deadlineOf(b));
-	const failed = failures
-		.flatMap(list => list.items)
-		.filter(event => event.to === ownOcn())
-		.sort((a, b) => b.slot - a.slot);
-	const expiring = keys
-		.filter(key => Math.abs(Date.parse(key.expires) - api.now()) < EXPIRY_DAYS * api.DAY_MS)
-		.sort((a, b) => a.expires.localeCompare(b.expires));
-	const guessed = pins.items.filter(event => event.by !== ownOcn());
-	const n = urgent.length;
-	const rows = [
-		some(carrier.foreign_lrn ? [carrier.default_lrn] : [], lrnRow),
-		some(
-			lostLrns.items,
-			entryLrnRow,
-			lostLrns.isCut,
-			'#/routing?only=foreign-lrn',
-			t('More routing numbers outside your blocks'),
-		),
-		// The list has the newest first, so a truncated list lacks the nearest deadlines.
-		some(
-			requests.isCut ? [] : urgent,
-			requestRow,
-			requests.isCut,
-			'#/ports?state=pending&direction=out',
-			requests.isCut
-				? t('More than {n} port-out requests need an answer', { n })
-				: t('All {n} port-out requests', { n }),
-		),
-		some(
-			groups(failed, 'port'),
-			failureRow,
-			failures.some(list => list.isCut),
-			'#/ports?state=closed',
-			t('More failed ports'),
-		),
-		some(
-			certificates.filter(one => needsRenewal(one, certificates)),
-			certificateRow,
-		),
-		some(
-			expiring,
-			keyRow,
-			false,
-			keysAddress(expiring[SHOWN_MAX]?.ocn),
-			t('More expiring keys'),
-		),
-		some(
-			groups(guessed, 'number'),
-			pinRow,
-			pins.isCut,
-			'#/changes?type=pin-wrong',
-			t('More wrong PINs'),
-		),
-		some(
-			unused.items,
-			unusedRow,
-			unused.isCut,
-			'#/routing?only=unused',
-			t('More unused entries'),
-		),
-	].flat(2);
-	return rows.length
-		? html`<ul class="lines attention">${rows}</ul>`
-		: html`<p>${state('used', t('Nothing needs your attention.'))}</p>`;
+// ---- the list
+
+// By kind: its row, its name, and the address of its other items, given the first of them
+const KINDS = {
+	'default-lrn': [lrnRow],
+	'entry-lrn': [
+		entryLrnRow,
+		t('Routing numbers outside your blocks'),
+		() => '#/routing?only=foreign-lrn',
+	],
+	'port-overdue': [overdueRow, t('Overdue orders'), () => '#/ports?state=overdue'],
+	'port-ready': [readyRow, t('Orders that are ready to activate'), () => '#/ports?state=ready'],
+	'port-locked': [lockedRow, t('Orders with locked numbers'), () => '#/ports?state=pending'],
+	'port-request': [
+		requestRow,
+		t('Port-out requests'),
+		() => '#/ports?state=pending&direction=out',
+	],
+	'port-stopped': [stoppedRow, t('Stopped ports'), () => '#/ports?state=canceled'],
+	'port-failed': [failedRow, t('Failed ports'), () => '#/ports?state=closed'],
+	certificate: [certificateRow, t('Expiring certificates'), () => carrierAddress(ownOcn())],
+	key: [keyRow, t('Expiring keys'), keyAddress],
+	'pin-wrong': [pinRow, t('Wrong PINs'), () => '#/changes?type=pin-wrong'],
+	'entry-unused': [unusedRow, t('Unused entries'), () => '#/routing?only=unused'],
+};
+
+const line = ([mark, what, when, why]) => html`<li>${state(...mark)}
+	<div>${what}${why && html`<div class="hint">${why}</div>`}</div>
+	<span class="hint">${when}</span></li>`;
+
+function linesOf({ kind, count, more, items }) {
+	// A newer registrar behind the same proxy may know more kinds.
+	if (!KINDS[kind]) return [];
+	const [rowOf, name, addressOfRest] = KINDS[kind];
+	const lines = items.slice(0, SHOWN_MAX).map(item => line(rowOf(item)));
+	const rest = count - lines.length;
+	if (!rest) return lines;
+	const values = { name, n: figure(rest) };
+	const text = more ? t('{name}: at least {n} more', values) : t('{name}: {n} more', values);
+	return [...lines, html`<li><a href=${addressOfRest(items[SHOWN_MAX])}>${text}</a></li>`];
 }
 
-export const attentionList = () => live(REFRESH_MS, readAttention, attention);
+function attention({ kinds, incomplete }) {
+	const isCut = incomplete || kinds.some(({ more }) => more);
+	if (!kinds.length && !isCut)
+		return html`<p>${state('used', t('Nothing needs your attention.'))}</p>`;
+	return html`${kinds.length > 0 && html`<ul class="lines attention">${kinds.map(linesOf)}</ul>`}
+		${isCut && html`<p class="hint">${t('There was too much to search, so this list may lack something.')}</p>`}`;
+}
+
+// One more item than is shown says where the others are.
+export const attentionList = () =>
+	live(REFRESH_MS, () => api.get('attention', { limit: SHOWN_MAX + 1 }), attention);

@@ -18,6 +18,7 @@ import { readHistory } from '../model/events.js';
 import { LABELS, fieldValue, readLines } from '../model/fields.js';
 import { tel } from '../model/number-format.js';
 import { carrierName, carriers, me, registry, signOut } from '../model/session.js';
+import { cancelOffer, outlookFor } from '../ports/warning.js';
 import {
 	askCancelCode,
 	carrierField,
@@ -98,7 +99,7 @@ async function overview(number) {
 	if (num.port_code) tasks.unshift(cancelTask);
 	return html`<div><h1>${tel(number)}</h1>
 		<p>${lead} <button class="plain" @click=${onClick(signOut)}>${t('Sign out')}</button></p>
-		${orders.map(openOrder)}${tasks.map(make => make(num, { history, warning }))}${help}
+		${orders.map(openOrder)}${tasks.map(make => make(num, { history, warning, orders }))}${help}
 		<h2>${t('What is stored')}</h2>${stored}
 		<h2>${t('History')}</h2>${historyList(number, history)}
 	</div>`;
@@ -112,19 +113,6 @@ const task = (title, text, button, act) => html`<section class="task">
 	<p>${text}</p>
 	${button && html`<button data-write data-off=${!act} @click=${act || null}>${button}</button>`}
 </section>`;
-
-export function outlookOf({ state, due, activation, consent_at: consent }) {
-	const start = state === 'pending' ? consent && [consent, due ?? consent].sort()[1] : due;
-	const values = { time: start && minute(start) };
-	if (state === 'pending')
-		return start && activation !== 'manual'
-			? t('Unless you or your carrier object, it moves by {time}.', values)
-			: t('Your carrier has not answered yet.');
-	if (!start) return t('It can move at any moment.');
-	return activation === 'manual'
-		? t('It can move at any moment from {time}.', values)
-		: t('It moves on {time}.', values);
-}
 
 function openOrder(order) {
 	const values = { carrier: carrierName(order.to.ocn) };
@@ -149,12 +137,12 @@ function openOrder(order) {
 		${t('Cancel the port')}</button></p>`;
 	return html`<section class="alarm">
 		<h2>${t('{carrier} has asked to take over your number', values)}</h2>
-		<p>${outlookOf(order)} ${t('If you asked for this, you need not do anything.')}</p>
-		${order.proof === 'recorded' ? html`<p>${t('To cancel the port, ask your carrier.')}</p>` : button}
+		<p>${outlookFor(order)}</p>
+		${cancelOffer(order, button)}
 	</section>`;
 }
 
-function lockTask({ number, locks, frozen }, { warning }) {
+function lockTask({ number, locks, frozen }, { warning, orders }) {
 	if (frozen)
 		return task(
 			t('Frozen'),
@@ -165,14 +153,20 @@ function lockTask({ number, locks, frozen }, { warning }) {
 			t('Locked'),
 			t('Nobody can port this number with the PIN. Your carrier unlocks it when you ask.'),
 		);
+	// A lock would stop the open order, so it is refused for the same reason as a cancellation.
+	function explain(problem) {
+		const why = problem.code === 'order-state' && api.OBSTACLES[orders[0]?.cancel_obstacle];
+		throw why ? new Problem(why) : problem;
+	}
 	const lock = () =>
 		ask(
 			t('Lock this number?'),
 			html`<p>${t('Then the PIN cannot port it. Only your carrier can unlock it.')}</p>${warning}`,
 			t('Lock'),
 			() =>
-				patch(number, { locks: { port: true } }).then(() =>
-					refresh(t('The number is locked.')),
+				patch(number, { locks: { port: true } }).then(
+					() => refresh(t('The number is locked.')),
+					explain,
 				),
 		);
 	return task(

@@ -1,12 +1,8 @@
 // Who claims the numbers of an order, beside the subscribers that their holder has on record.
 import * as api from '../base/api.js';
-import { $, facts, figure, html, table } from '../base/dom.js';
+import { facts, figure, html, table, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { andMore } from '../model/number-format.js';
-import { inBatches } from '../ui/batch.js';
-import { failures, numberLink } from '../ui/components.js';
-
-const READ_AT_ONCE = 10; // numbers: each takes a request
+import { rangeCell, rangeLinks } from './ranges.js';
 
 export const CLAIMANT = {
 	name: t('Claimant'),
@@ -18,45 +14,32 @@ const shown = (text, none) =>
 	text ? html`<bdi>${text}</bdi>` : html`<span class="hint">${none}</span>`;
 
 // One row for each subscriber, so that a number of somebody else stands out
-async function subscribersOf(numbers) {
-	const { done, failed } = await inBatches(
-		t('Reading subscribers'),
-		numbers.map(number => ({ number })),
-		async ([item]) => Object.assign(item, await api.getNumber(item.number)),
-		{ size: 1 },
-	);
-	const groups = Object.groupBy(done, item => JSON.stringify([item.assignee, item.zip]));
-	const cells = ([{ assignee, zip, number }, ...more]) => [
-		shown(assignee, t('Not recorded')),
-		shown(zip, t('Not recorded')),
-		andMore(numberLink(number), more.length),
+async function onRecord({ id }) {
+	// The order may have closed since it was read.
+	const found = await api.get(`ports/${id}/subscribers`).catch(api.ifStatus(409));
+	if (!found) return;
+	const compared = (text, differs) => html`<div>${shown(text, t('Not recorded'))}
+		${differs && html`<div>${wrong(t('Differs from the request'))}</div>`}</div>`;
+	const cells = ({ assignee, zip, ranges, count, differs = [], gone }) => [
+		gone
+			? wrong(t('The losing carrier no longer holds these'))
+			: compared(assignee, differs.includes('name')),
+		gone ? '' : compared(zip, differs.includes('zip')),
+		rangeCell(ranges, rangeLinks),
+		figure(count),
 	];
-	const heads = [t('Subscriber'), t('Postal code'), t('Numbers')];
-	return html`${table(t('Subscribers'), heads, Object.values(groups), cells)}
-		${failures(t('These could not be read'), failed)}`;
-}
-
-async function onRecord(numbers) {
-	async function readAll() {
-		$('div', view).replaceChildren(await subscribersOf(numbers));
-		$('h2', view).focus();
-	}
-	const counts = { some: figure(READ_AT_ONCE), all: figure(numbers.length) };
-	const view = html`<section><h2 tabindex="-1">${t('Subscriber on record')}</h2>
-		<div>${await subscribersOf(numbers.slice(0, READ_AT_ONCE))}
-			<p hidden=${numbers.length <= READ_AT_ONCE}>
-				${t('These are only the first {some} of {all} numbers.', counts)}
-				<button @click=${readAll}>${t('Compare all')}</button></p>
-		</div></section>`.firstElementChild;
-	return view;
+	const heads = [t('Subscriber'), t('Postal code'), t('Numbers'), t('Count')];
+	return html`<section><h2>${t('Subscriber on record')}</h2>
+		${table(t('Subscribers'), heads, found.items, cells)}</section>`;
 }
 
 // `compares`: the order is open, and we may read the subscriber data of its numbers.
-export async function claimantOf({ claimant, numbers, proof }, compares) {
+export async function claimantOf(order, compares) {
+	const { claimant, proof } = order;
 	if (!claimant && !compares) return;
 	const fact = ([name, label]) => [label, shown(claimant?.[name], t('Not given'))];
 	return html`<div class="beside more">
 		${(claimant || proof !== 'recorded') && html`<section><h2>${t('Requested by')}</h2>${facts(Object.entries(CLAIMANT).map(fact))}</section>`}
-		${compares && (await onRecord(numbers))}
+		${compares && (await onRecord(order))}
 	</div>`;
 }

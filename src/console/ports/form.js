@@ -253,7 +253,7 @@ function termsFields() {
 	return html`${whenFields(t('As soon as it is confirmed'))}
 		${named(['assignee'])}
 		<div class="claimant">${named(['account', 'zip'])}
-			<details><summary>${t('The losing carrier has another name on record')}</summary>
+			<details class="field"><summary>${t('The losing carrier has another name on record')}</summary>
 				${named(['name'])}</details></div>
 		${named(['route'])}
 		<details class="rare"><summary>${t('More fields')}</summary>

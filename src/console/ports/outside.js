@@ -98,6 +98,7 @@ async function setLrn(number, values) {
 // number is ported again. The authority gets no field for a range, because its request would also
 // reach numbers that have not left. It uses the list instead.
 export const lrnForm = ({ number, lrn }) =>
+	switchNeeded() ||
 	html`<form novalidate @submit=${submitting(values => setLrn(number, values))}>
 		${lrnField(lrn)}
 		${me.ocn && field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Optional, if a range moves on that begins with this number') })}

@@ -14,7 +14,11 @@ export function live(ms, read, show) {
 	let shown;
 	function put(value, make) {
 		const key = JSON.stringify(value);
-		if (key !== shown) place.replaceChildren(make(value));
+		if (key === shown) return;
+		// Somebody who works by keyboard stays at the same link, if it is still there.
+		const { href } = place.contains(document.activeElement) ? document.activeElement : {};
+		place.replaceChildren(make(value));
+		[...place.querySelectorAll('a')].find(link => link.href === href)?.focus();
 		shown = key;
 	}
 	const warn = text => put(text, () => html`<p class="wrong" role="alert">${text}</p>`);

@@ -73,10 +73,15 @@ export async function pagedTable({
 		return [html`<div class="choice">${box}<div>${first}</div></div>`, ...rest];
 	}
 
+	// The focus goes to the first new row, because its button is replaced.
+	const more = onClick(async () => {
+		const shown = items.length;
+		await load(compare ? Infinity : PAGE);
+		draw({ rows: items.length });
+		$(`tbody tr:nth-child(${shown + 1}) :is(a, input, button)`, view)?.focus();
+	});
+
 	function draw({ isLoading, rows = 0 } = {}) {
-		const more = onClick(() =>
-			load(compare ? Infinity : PAGE).then(() => draw({ rows: items.length })),
-		);
 		const list = cursor
 			? table(caption, heads, items, row, none)
 			: sortedTable({ caption, heads, items, cellsOf: row, none, keys });

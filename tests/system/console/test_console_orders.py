@@ -1,15 +1,22 @@
 """What the console says of port orders is what the registrar does with them, for both carriers,
 the authority and the subscriber."""
 
+import csv
+import time
+
 from fixtures import api, browser, fixture, update_fixture as uf
-from fixtures.console_fixture import ConsoleTest
-from porting.test_cancel_link import JO
+from fixtures.console_fixture import PIN, ConsoleTest
+from porting.test_cancel_link import JO, tokens_of
 
 ROUTE = "sip:{number}@next.example"
 ROWS = """[...document.querySelectorAll('%s')]
     .map(row => row.innerText.replace(/\\s+/g, ' ').trim())"""
 FILLED = """[...document.querySelectorAll('main :is(input, textarea)')]
     .filter(one => one.type != 'checkbox' && one.value).map(one => one.name)"""
+
+
+def after(seconds):
+    return time.strftime("%FT%TZ", time.gmtime(time.time() + seconds))
 
 
 @fixture.slow
@@ -46,11 +53,176 @@ class Orders(ConsoleTest):
             self.step(self.operator, order["id"], "cancel")
         super().tearDown()
 
+    def assign(self, *numbers, **values):
+        self.loser.ok("POST", "/v1/numbers", {"numbers": numbers, **values})
+
+    def lock(self, number):
+        body = {"current_pin": PIN, "locks": {"port": True}}
+        self.loser.ok("PATCH", f"/v1/numbers/{number}", body)
+
+    def order(self, *numbers, **terms):
+        body = {"numbers": numbers, "set": {"route": ROUTE}, **terms}
+        return self.gainer.ok("POST", "/v1/ports", body)["id"]
+
     def step(self, client, order, name, **body):
         client.ok("POST", f"/v1/ports/{order}/{name}", body)
 
     def rows(self, selector="tbody tr"):
         return self.page.run(ROWS % selector)
+
+    def attention(self, key, digits):
+        """The rows of the Overview's list that have these digits."""
+        self.sign_in(key, "overview").until(
+            "the list", "/Nothing needs/.test(main.innerText) || !!main.querySelector('.attention')"
+        )
+        return [row for row in self.rows(".attention li") if digits in row]
+
+    def has_rows(self, rows, *patterns):
+        self.assertEqual(len(rows), len(patterns), rows)
+        for pattern in patterns:
+            self.assertRegex("\n".join(rows), pattern)
+
+    def lists_orders(self, *last_digits):
+        self.page.until(
+            f"the orders {last_digits}",
+            f"""!document.querySelector('[inert]') && {ROWS % 'tbody a .tel'}
+                .map(text => text.slice(-4)).sort().join() == '{",".join(last_digits)}'""",
+        )
+
+    def my_number(self, number):
+        self.visit("my-number").fill(number=number, pin=PIN)
+        self.page.press("Continue")
+        return self.page
+
+    def test_rejection_has_one_row_until_it_is_settled(self):
+        for numbers in "+441134960300", "+441134960400..+441134960699":
+            self.step(self.loser, self.order(numbers), "reject", reason="data-mismatch")
+        both = "Port rejected .* 0300 from First Mobile", "0400 and 299 more .* data do not match"
+        self.has_rows(self.attention("5678", "496 0"), *both)
+        self.step(self.loser, self.order("+441134960300"), "approve")
+        self.assertIn("ocn=5678", self.answer("441134960300"))
+        self.has_rows(self.attention("5678", "496 0"), both[1])
+
+    def test_gainer_learns_what_the_subscriber_has_stopped(self):
+        numbers = [f"+44113496100{i}" for i in range(4)]
+        self.assign(numbers[0], contact=[JO])
+        self.assign(numbers[1], numbers[3], pin=PIN)
+        linked = self.order(numbers[0], due=after(86400))
+        page = self.visit("cancel/" + tokens_of(self.registrar, linked)[JO])
+        page.press("Cancel the port")
+        page.sees("The port is canceled", "The subscriber stopped it")
+        for some in numbers[1:2], numbers[2:]:
+            self.step(self.loser, self.order(*some, due=after(86400)), "approve")
+            self.lock(some[-1])
+        for key in "1510", "5678":
+            self.has_rows(
+                self.attention(key, "496 100"),
+                "Port stopped .* 1000 .* The subscriber stopped it",
+                "Port stopped .* 1001 .* A number was locked",
+                "Port stopped .* 1003 .* A number was locked. Only these left",
+            )
+        page.open("ports?state=closed&q=4961000")
+        page.sees("Canceled The subscriber stopped it")
+
+    def test_overdue_and_ready_orders_are_marked_counted_filtered_and_exported(self):
+        late = self.order("+441134962000", due=after(2), reference="=1+1")
+        self.step(self.loser, self.order("+441134962001", activation="manual"), "approve")
+        self.order("+441134962002", due=after(86400))
+        fixture.until("it is overdue", lambda: self.gainer.get(f"/v1/ports/{late}").get("overdue"))
+        page = self.page
+        for key in "5678", "1510", "authority":
+            rows = [row for row in self.attention(key, "496 200") if "request" not in row]
+            self.has_rows(rows, "Overdue .* 2000 .* Was due on", "Ready to activate .* 2001")
+            if key == "authority":
+                self.screen("attention", "from First Mobile to Next Telecom")
+            page.open("ports")
+            self.lists_orders("2000", "2001", "2002")
+            self.has_rows([row for row in self.rows() if "Overdue" in row], "2000")
+            if key == "1510":
+                self.screen("orders-marked", "Needs your answer Overdue")
+            page.press("1 order is ready to activate")
+            self.lists_orders("2001")
+            page.fill(state="overdue")
+            self.lists_orders("2000")
+        page.press("Export")
+        with open(page.saved("open-orders.csv"), encoding="utf-8-sig") as file:
+            (row,) = csv.DictReader(file)
+        self.assertEqual((row["id"], row["reference"]), (late, "'=1+1"))
+
+    def test_locked_number_has_no_deadline(self):
+        number = "+441134970100"
+        self.assign(number, pin=PIN, contact=[JO])
+        self.lock(number)
+        order = self.order(number)
+        token = tokens_of(self.registrar, order)[JO]
+        self.order("+441134970101")
+        for key in "5678", "1510":
+            self.has_rows(self.attention(key, "497 0100"), "Locked number .* needs an approval")
+        self.page.sees("0101 Counts as approved on")
+        self.page.open(f"ports?id={order}")
+        self.page.sees("silence cannot confirm a locked number")
+        self.visit(f"cancel/{token}").sees("It moves only if your carrier approves")
+        self.my_number(number).sees("It moves only if your carrier approves")
+
+    def test_own_key_of_the_authority_expires(self):
+        body = {"name": "official", "role": "authority", "expires": after(2 * 86400)}
+        key = self.operator.ok("POST", "/v1/keys", body)
+        text = 'key "official." { algorithm %(algorithm)s; secret "%(secret)s"; };' % key
+        self.has_rows(self.attention(self.file("own.key", text), "official"), "Key expires")
+
+    def test_cancel_link_of_a_rejected_order_says_so(self):
+        self.assign("+441134963000", contact=[JO])
+        order = self.order("+441134963000")
+        token = tokens_of(self.registrar, order)[JO]
+        self.step(self.loser, order, "reject", reason="suspected-fraud")
+        page = self.visit(f"cancel/{token}")
+        page.sees("The port was rejected. Fraud is suspected.")
+        page.fill(language="fr")
+        page.sees("La portabilité a été refusée")
+        page.fill(language="de")
+        self.screen("cancel-rejected-de", "Die Portierung wurde abgelehnt. Betrugsverdacht.")
+
+    def test_subscriber_gets_the_real_reason_in_plain_words(self):
+        number = "+441134963100"
+        self.assign(number)
+        order = self.order(number)
+        page = self.page
+        self.loser.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN})
+        api.Client(self.registrar).refusal(
+            "POST", "/v1/login", {"number": number, "pin": PIN[::-1]}
+        )
+        self.my_number(number).sees("Your PIN was issued after this order", "wrong PIN")
+        self.assertNotIn("Cancel the port", page.text())
+        page.press("Get a code")
+        page.fill(carrier="nowhere")
+        page.press("Get the code")
+        page.sees("No carrier has this name")
+        self.assertNotRegex(page.text(), r"\b(keys?|OCN)\b")
+        page.press("Cancel")
+        page.fill(language="de")
+        page.sees("Ihre PIN wurde erst nach diesem Auftrag vergeben")
+        page.fill(language="fr")
+        self.screen("my-number-late-pin-fr", "Votre code PIN a été attribué après cette demande")
+        self.assertEqual(self.gainer.get(f"/v1/ports/{order}")["state"], "pending")
+
+    def test_refusal_of_a_cancellation_is_translated(self):
+        number = "+441134963200"
+        self.assign(number, pin=PIN)
+        order = self.order(number)
+        page = self.my_number(number)
+        page.sees("Next Telecom has asked")
+        page.fill(language="de")
+        page.press("Portierung stornieren")
+        # While the subscriber thinks it over, the carrier issues the PIN anew.
+        self.loser.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN})
+        login = f"{{ number: '{number}', pin: '{PIN}' }}"
+        page.run(f"import('/console/base/api.js').then(api => api.post('login', {login}))")
+        page.press("Portierung stornieren")
+        page.until(
+            "the reason",
+            "/erst nach diesem Auftrag/.test(document.querySelector('dialog').innerText)",
+        )
+        self.assertEqual(self.gainer.get(f"/v1/ports/{order}")["state"], "pending")
 
     def test_next_order_has_nothing_of_the_last_subscriber(self):
         page = self.sign_in("5678", "ports?view=new")
@@ -76,6 +248,42 @@ class Orders(ConsoleTest):
         (order,) = self.operator.get("/v1/ports?state=open&number=441134964000")["items"]
         self.assertEqual(order["claimant"], {"name": "Acme Ltd", "account": "A-1"})
         self.assertEqual(order["values"][0]["assignee"], "Acme Ltd")
+
+    def test_order_shows_ranges_and_compares_all_numbers(self):
+        self.assign("+441134965000..+441134965028", assignee="Acme Ltd")
+        self.assign("+441134965029", assignee="Somebody Else")
+        order = self.order("+441134965000..+441134965029", claimant={"name": "ACME Ltd."})
+        self.sign_in("1510", f"ports?id={order}")
+        self.screen("order-ranges", "Subscriber on record")
+        self.has_rows(
+            self.rows(),
+            r"Acme Ltd Not recorded \+44 113 496 5000\.\.\+44 113 496 5028 29",
+            "Somebody Else Differs from the request .* 5029 1",
+            r"5000\.\.\+44 113 496 5029 30",
+        )
+
+    def test_search_takes_digits_and_postpone_speaks_local_time(self):
+        day, earlier = after(5 * 86400)[:10], after(3 * 86400)[:10]
+        self.order("+441134966000..+441134966029", reference="90817")
+        order = self.order("+441134966100", due=f"{day}T03:00:00Z")
+        page = self.sign_in("5678", "ports")
+        for text, found in (
+            ("90817", "6000"),
+            ("6100", "6100"),
+            ("6017", "6000"),
+            ("0113 496 6100", "6100"),
+            ("0113 496 6020..0113 496 6050", "6000"),
+        ):
+            page.fill(q=text)
+            self.lists_orders(found)
+        page.open(f"ports?id={order}")
+        page.press("Postpone")
+        page.sees("due at present on", "12:00 GMT+9")
+        page.fill(due=f"{earlier}T12:00")
+        page.press("Postpone")
+        page.has_focus("[name=due][aria-invalid=true]")
+        self.screen("postpone-refused")
+        self.assertRegex("".join(self.rows("dialog .wrong")), r"12:00 GMT\+9")
 
     def test_lone_carrier_turns_outside_ports_on_and_gets_no_old_undo(self):
         self.registrar = self.start()
