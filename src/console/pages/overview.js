@@ -1,10 +1,12 @@
 // The start page: of a carrier, of a registry with only one carrier, and of the authority of
 // several.
 import * as api from '../base/api.js';
-import { figure, html, isoDay, minute, pageHeading, table } from '../base/dom.js';
+import { addressOf, figure, html, isoDay, minute, pageHeading, table } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
 import { actorOf } from '../model/events.js';
 import {
+	carriers,
+	countryName,
 	mayChange,
 	me,
 	ownOcn,
@@ -15,12 +17,12 @@ import {
 } from '../model/session.js';
 import { barChart, ringChart } from '../ui/chart.js';
 import { addButton, numberLink, usageBar, who } from '../ui/components.js';
+import { whatHappened } from '../ui/happening.js';
 import { live } from '../ui/live.js';
+import { heldOf, poolCells, poolHeads } from '../ui/pool-table.js';
+import { SUSPICIONS, readSuspects, suspects } from '../ui/suspects.js';
 import { attentionList } from './attention.js';
 import { clusterHealth } from './cluster.js';
-import { whatHappened } from './history.js';
-import { heldOf, poolCells, poolHeads } from './pools.js';
-import { SUSPICIONS, readSuspects, suspects } from './port-report.js';
 
 const CHANGES_MS = 30 * 1000;
 const REPORT_MS = 5 * 60 * 1000;
@@ -52,18 +54,17 @@ const shortDay = new Intl.DateTimeFormat(language, {
 	timeZone: 'UTC',
 });
 
-const activity = (by, period) => () =>
-	api.getAll('reports/activity', { by, since: lastDays(period)[0] });
+// The port figures come from the port report, so that they agree with it.
+const portsByDay = period => () =>
+	api.getAll('reports/ports', { by: 'day', carrier: ownOcn(), since: lastDays(period)[0] });
 const utilization = by => () => api.getAll('reports/utilization', { by });
 
-// Whether the longest period had a port or an order. The ports report counts the orders that have
-// ended. It is read only if nothing was ported, and is short in that case.
+// Whether an order is open, or the port report has a row in the longest period
 async function hasPorts() {
 	const period = PERIODS.at(-1);
 	const hasItems = async (path, query) =>
 		(await api.get(path, { ...query, limit: 1 })).items.length > 0;
 	return (
-		(await activity('day', period)()).some(row => row.ported_in || row.ported_out) ||
 		(await hasItems('ports', { state: 'open', brief: true })) ||
 		hasItems('reports/ports', { since: lastDays(period)[0] })
 	);
@@ -83,9 +84,9 @@ function portsCard(period, names) {
 			? barChart(title, labels, series)
 			: nothing(t('No ports in this period.'));
 	}
-	return card(title, live(REPORT_MS, activity('day', period), show), {
+	return card(title, live(REPORT_MS, portsByDay(period), show), {
 		look: 'wide',
-		to: `#/port-report?since=${lastDays(period)[0]}`,
+		to: addressOf('port-report', { since: lastDays(period)[0] }),
 		link: t('Port report'),
 	});
 }
@@ -131,19 +132,20 @@ function rankings(rows) {
 	const titles = {
 		ported_in: t('Most numbers gained'),
 		ported_out: t('Most numbers lost'),
-		rejected: t('Most ports rejected'),
+		stopped: t('Most numbers stopped'),
 	};
-	return html`<div class="cards">${Object.entries(titles).map(ranking)}</div>`;
+	return html`<div class="full"><div class="cards">${Object.entries(titles).map(ranking)}</div></div>`;
 }
 
-function suspicions(period) {
+// The rankings of the carriers, and those that stand out
+function carrierFigures(period) {
 	function cardOf(suspicion, found) {
 		const body = suspects(suspicion, found);
 		return body && card(suspicion.title, body, { look: 'full' });
 	}
 	return liveCards(
 		() => readSuspects(lastDays(period)[0]),
-		found => SUSPICIONS.map(one => cardOf(one, found)),
+		found => [rankings(found.totals), SUSPICIONS.map(one => cardOf(one, found))],
 	);
 }
 
@@ -185,15 +187,61 @@ function changesCard() {
 
 // ---- the page
 
-const beginCard = () =>
-	card(
-		t('There are no numbers yet'),
-		html`<p class="ways"><a href="#/import">${t('Import a file')}</a>
-				${t('Load your numbers from an Excel workbook or a CSV file.')}</p>
-			<p class="ways"><a href="#/add">${t('Add a number')}</a>
-				${t('Enter one subscriber, and where the calls go.')}</p>`,
-		{ look: 'full' },
+const way = (page, link, text) =>
+	html`<p class="ways"><a href=${`#/${page}`}>${link}</a><span>${text}</span></p>`;
+
+const countryWay = () =>
+	way(
+		'settings',
+		t('Set the country'),
+		registry.country
+			? t('Done: {country}.', { country: countryName() })
+			: t('Then you can type numbers as they are dialed there, without +.'),
 	);
+
+const carrierSteps = () => [
+	!me.ocn && !registry.country && countryWay(),
+	way('import', t('Import a file'), t('Load your numbers from an Excel workbook or a CSV file.')),
+	way('add', t('Add a number'), t('Enter one subscriber, and where the calls go.')),
+	!me.ocn &&
+		way(
+			'assign?mode=block',
+			t('Add a block'),
+			t('Enter a range that your regulator has allocated to you.'),
+		),
+];
+
+function regulatorSteps() {
+	const nOpen = pools.filter(pool => pool.open).length;
+	return [
+		countryWay(),
+		way(
+			'carriers',
+			t('Add the carriers'),
+			carriers.size
+				? plural(carriers.size, 'So far: {n} carrier.', 'So far: {n} carriers.')
+				: t('Each gets a key, with which it signs in.'),
+		),
+		way(
+			'pools',
+			t('Open a pool'),
+			nOpen
+				? plural(nOpen, 'So far: {n} open pool.', 'So far: {n} open pools.')
+				: t('Carriers then take numbers and blocks from it themselves.'),
+		),
+		way(
+			'sync',
+			t('Load your plan'),
+			t('If blocks are allocated already, load their list from a file.'),
+		),
+	];
+}
+
+// The authority's key of an empty registry may belong to a carrier or to a regulator.
+const beginCards = () => [
+	card(t('There are no numbers yet'), carrierSteps(), { look: 'full' }),
+	!me.ocn && card(t('If you are a regulator'), regulatorSteps(), { look: 'full' }),
+];
 
 const statusCard = () =>
 	card(t('Numbers by status'), live(REPORT_MS, utilization('carrier'), statuses), {
@@ -214,7 +262,6 @@ const poolsCard = () =>
 
 // `ifPorts` takes a function that makes cards, and calls that function only if there were ports.
 const carrierCards = (period, ifPorts, isEmpty) => [
-	card(t('Needs attention'), attentionList(), { look: 'full' }),
 	!isEmpty && statusCard(),
 	registry.sole_carrier && liveCards(readBlocks, blocksCard),
 	registry.sole_carrier && changesCard(),
@@ -223,13 +270,10 @@ const carrierCards = (period, ifPorts, isEmpty) => [
 ];
 
 const authorityCards = (period, ifPorts) => [
-	ifPorts(() => portsCard(period, { ported_in: t('Ported'), rejected: t('Rejected') })),
+	ifPorts(() => portsCard(period, { ported_in: t('Ported'), stopped: t('Stopped') })),
 	registrarsCard(),
 	poolsCard(),
-	ifPorts(
-		() => html`<div class="full">${live(REPORT_MS, activity('top', period), rankings)}</div>
-			${suspicions(period)}`,
-	),
+	ifPorts(() => carrierFigures(period)),
 ];
 
 export async function overview(query) {
@@ -252,10 +296,11 @@ export async function overview(query) {
 			return isShown && makeCards();
 		});
 	const utilizationLink =
-		!isEmpty && html`<a class="button" href="#/numbers?kind=block">${t('Utilization')}</a>`;
+		!isEmpty && html`<a class="button" href="#/utilization">${t('Utilization')}</a>`;
 	const cards = ownOcn()
 		? carrierCards(period, ifPorts, isEmpty)
 		: authorityCards(period, ifPorts);
 	return html`${pageHeading(t('Overview'), [periods, utilizationLink, addButton()])}
-		<div class="cards">${isEmpty && mayChange() && beginCard()}${cards}</div>`;
+		<div class="cards">${isEmpty && mayChange() && beginCards()}
+			${card(t('Needs attention'), attentionList(), { look: 'full' })}${cards}</div>`;
 }

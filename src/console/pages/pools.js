@@ -18,8 +18,6 @@ import { usageBar, who } from '../ui/components.js';
 import { exhaustion, heldOf, poolCells, poolHeads } from '../ui/pool-table.js';
 import { sortedTable } from '../ui/sorted-table.js';
 
-export { heldOf, poolCells, poolHeads };
-
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
 const utilization = query => api.getAll('reports/utilization', query);
 

@@ -11,8 +11,6 @@ import { state, who } from '../ui/components.js';
 import { dayIn, filteredList } from '../ui/filter.js';
 import { sortedTable } from '../ui/sorted-table.js';
 
-export { SUSPICIONS, readSuspects, suspects } from '../ui/suspects.js';
-
 const USUAL_DAYS = 30;
 const OUTCOMES = { ...STATES, refused: ['wrongly', t('Refused')], undone: ['none', t('Undone')] };
 const PARTIES = {

@@ -96,7 +96,7 @@ class Overview(ConsoleTest):
             "overview-authority",
             "gained First Telephone 1510 2",
             "lost Harbour Mobile 5678 2",
-            "rejected Harbour Mobile 5678 1",
+            "stopped Harbour Mobile 5678 1",
             "+1 201 556 Hackensack",
         )
         self.assertNotIn("Possible", page.text())  # two orders make no suspect
