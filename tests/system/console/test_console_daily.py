@@ -113,8 +113,8 @@ class Daily(ConsoleTest):
         page.press("All changes")
         page.fill(**{"from": "2020-01-01", "to": "2020-12-31"})
         page.sees("No change in this period")
-        page.go(f"{self.registrar.url}/#/numbers")
-        page.press("Undo")
+        page.open("changes?q=admin.1510&type=changed")
+        page.press("Undo", "Undo")
         page.sees("150 changes undone")
         for number in ("12015550100", "12015550249"):
             self.assertNotIn("OOPS", self.answer(number))
