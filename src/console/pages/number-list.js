@@ -337,13 +337,14 @@ function cellsOf(row) {
 	const { number, suspended } = row;
 	const isOwn = shownRoute(row) && !inherits(withRoutes(row), 'route');
 	const target = routeText(row);
+	const lines = target.split(/(?=@)/).map((part, i) => [i > 0 && html`<wbr>`, part]);
 	const title = row.parts
 		? tel(rangeOf(row.parts))
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
 		${nameCell(row)}${isBlockList() ? usageCell(row) : subscriberCell(row)}
 		<span role="gridcell" class=${isOwn ? 'text route' : 'text route shared'}
-			title=${target}>${suspended ? html`<del>${target}</del>` : target}</span>
+			title=${target}>${suspended ? html`<del>${lines}</del>` : lines}</span>
 		<span role="gridcell" class="text">${stateOf(row)}</span>
 		${changedCell(row)}`;
 }
