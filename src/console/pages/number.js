@@ -376,13 +376,18 @@ function navigation(number) {
 
 // ---- the buttons beside the number
 
-// The page may be old, and a PIN or an unlocking is meant for the subscriber whom it shows.
-const patchForSubscriber = (num, values) =>
-	sendGuarded('PATCH', 'numbers', {
-		numbers: [num.number],
-		where: guardOf([num])(num),
-		...values,
+// The page may be old, and a change is meant for the subscriber whom it shows. `send` gets the
+// conditions for that. If they fail, the page behind the dialog shows what is so now.
+const forSubscriber = (num, send) =>
+	send(guardOf([num])(num)).catch(problem => {
+		if (problem.status === 412) refresh();
+		throw problem;
 	});
+
+const patchForSubscriber = (num, values) =>
+	forSubscriber(num, where =>
+		sendGuarded('PATCH', 'numbers', { numbers: [num.number], where, ...values }),
+	);
 
 const portInButton = num =>
 	(num.carrier || (num.status === 'unallocated' && portsOutside(ownOcn()))) &&
@@ -601,7 +606,10 @@ async function askRelease(num) {
 					t('This is another number. Type {number}.', { number: wanted }),
 					'again',
 				);
-			report(releaseResult(num), await release(numbers, null, null, guardOf([num])(num)));
+			report(
+				releaseResult(num),
+				await forSubscriber(num, where => release(numbers, null, null, where)),
+			);
 		},
 		'danger',
 	);

@@ -102,7 +102,8 @@ async function run(title, edits, isDryRun) {
 				edits.map(edit => ({ number: numberOf(edit), why })),
 			),
 		],
-		notes: warningsOf({ warnings: linesOf('warning') }),
+		// The clerk has never seen the file, so its line numbers would mean nothing.
+		notes: warningsOf({ warnings: linesOf('warning').map(({ line, ...warning }) => warning) }),
 		n: results.reduce((n, result) => n + countOf(result), 0),
 		ids: results.map(result => result.action_id),
 	};

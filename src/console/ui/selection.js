@@ -63,7 +63,8 @@ export function guardOf(rows, where, names = ['assignee']) {
 export const sendGuarded = (method, path, body, options) =>
 	api.change(method, path, body, options).catch(problem => {
 		if (problem.status !== 412) throw problem;
-		throw new Problem(t('It has changed meanwhile. Check whether it still belongs here.'));
+		const why = t('It has changed meanwhile, so it stays as it is. Check it again.');
+		throw new Problem(why, undefined, { status: problem.status });
 	});
 
 // Leave out the extensions that follow one of these numbers anyway.

@@ -386,7 +386,7 @@ class Screens(ConsoleTest):
         page.press("More fields")
         page.fill(otc="1234")
         page.press("Save 1 change")
-        self.screen("number-block", "(empty) → 1234", "All but ")
+        self.screen("number-block", "(empty) → 1234", "numbers have their own")
         page.open("numbers/+16095550001")
         self.screen("number-foreign", "Harbour Mobile 5678 holds it")
 

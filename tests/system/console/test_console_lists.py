@@ -64,6 +64,7 @@ class Lists(ConsoleTest):
 
     def test_a_block_that_a_search_finds_is_called_a_block(self):
         self.ctl("allocate", "+441614960*", "--ocn", "1510", "--digits", "12")
+        self.ctl("set", "+441614960*", "route=sip:a@one.example", "backup_route=sip:a@two.example")
         page = self.sign_in("1510", "numbers?q=0161 496 0700")
         page.press("Select all")
         page.sees("1 block (1,000 numbers) selected")
@@ -74,7 +75,7 @@ class Lists(ConsoleTest):
         )
         page.fill(route="sip:bob@pbx.example")
         page.press("Preview", "Apply 1 change")
-        page.sees("1 block (1,000 numbers) changed.")
+        page.sees("1 block (1,000 numbers) changed. +44 161 496 0*: its calls still fail over")
         self.assertIn("sip:bob@pbx.example", self.route("+441614960999"))
 
     def test_the_registrar_counts_what_a_prefix_routes(self):
@@ -165,13 +166,12 @@ class Lists(ConsoleTest):
     def test_actions_are_for_the_subscriber_on_the_page(self):
         number = "+442079460302"
         page = self.sign_in("1510", f"numbers/{number}")
-        page.sees("Suspend")
-        self.hand_over(number, "Zed")
         for action, values in ("Set PIN", {}), ("Release", {"again": number}), ("Suspend", {}):
             page.press(action)
+            self.hand_over(number, f"Before {action}")
             page.fill(**values)
             page.press(action)
-            page.sees("changed meanwhile")
+            page.sees("changed meanwhile", f"→ Before {action}")
             page.keys("Escape")
         found = [self.value(number, name) for name in ("status", "has_pin", "suspended")]
         self.assertEqual([found[0], any(found[1:])], ["assigned", False])
@@ -231,6 +231,20 @@ class Lists(ConsoleTest):
         page.fill(q="nobody")
         page.press("Show all")
         page.has_focus("[name=q]")
+
+    def test_a_withdrawal_is_not_called_a_release(self):
+        self.ctl("allocate", "+441214960*", "--ocn", "071A", "--digits", "12")
+        page = self.sign_in("authority", "numbers/+441214960*")
+        page.press("Withdraw")
+        page.fill(again="+441214960")
+        page.press("Withdraw")
+        page.sees("+44 121 496 0* is withdrawn.")
+        page.open("numbers?kind=aging&q=0121 496*")
+        page.press("Select all", "Reinstate")
+        page.sees("Reinstate 1 block")
+        page.press("Reinstate")
+        page.sees("reinstated.")
+        self.assertIn("ocn=071A", self.answer("441214960001"))
 
     def test_a_row_says_only_what_holds_for_it(self):
         self.ctl("allocate", "+441174960001..+441174960002", "--ocn", "071A")
