@@ -178,7 +178,8 @@ class Audit(ConsoleTest):
         self.ctl("set", "+18565550000..+18565550299", "assignee=Ann")
         self.ctl("set", "+18565560000..+18565560099", "assignee=Bob")
         self.port("+18565550000..+18565550006", "U1", "U2")
-        page = self.sign_in("authority", "utilization")
+        page = self.sign_in("authority", "overview")
+        page.press("Utilization")
         self.screen("utilization", "Utilization by carrier", "Counted on")
         *rows, total = self.rows("Utilization by carrier")
         self.assertIn(["Upland U1", "9,993", "293", "0", "9,700", "0", "0", "2 %"], rows)
@@ -234,7 +235,9 @@ class Audit(ConsoleTest):
         self.operator.ok("PATCH", "/v1/numbers", {"numbers": ["+18625559*"], "reserved": "tests"})
         page = self.sign_in("authority", "pools")
         page.press("Free blocks")
-        page.fill(prefix="862 555", digits="11")
+        page.fill(prefix="+49 30 555")
+        page.sees("how long the numbers are")
+        page.fill(prefix="862 555")
         self.screen("free-blocks", "7 free blocks in +1 862 555")
         self.assertEqual(
             [row[0] for row in self.rows("Free blocks")], [f"+1 862 555 {n}*" for n in "1245678"]
