@@ -343,7 +343,7 @@ function cellsOf(row) {
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
 		${nameCell(row)}${isBlockList() ? usageCell(row) : subscriberCell(row)}
-		<span role="gridcell" class=${isOwn ? 'text route' : 'text route shared'}
+		<span role="gridcell" class=${isOwn ? 'route' : 'route shared'}
 			title=${target}>${suspended ? html`<del>${lines}</del>` : lines}</span>
 		<span role="gridcell" class="text">${stateOf(row)}</span>
 		${changedCell(row)}`;

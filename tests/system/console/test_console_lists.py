@@ -139,7 +139,9 @@ class Lists(ConsoleTest):
         self.addCleanup(page.resize, 1280)
         for width in 390, 1280:
             page.resize(width)
-            self.assertEqual(page.run(HIDDEN % "#top > *, #top bdi, .rows .text"), [], width)
+            self.assertEqual(
+                page.run(HIDDEN % "#top > *, #top bdi, .rows .text, .route"), [], width
+            )
         self.assertEqual(page.run("document.documentElement.scrollHeight - innerHeight"), 0)
         page.fill(q="")
         self.screen("lists-carriers", "First Telephone", CARRIERS["071A"][0])
