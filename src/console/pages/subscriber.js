@@ -18,6 +18,7 @@ import { readHistory } from '../model/events.js';
 import { LABELS, fieldValue, readLines } from '../model/fields.js';
 import { tel } from '../model/number-format.js';
 import { carrierName, carriers, me, registry, signOut } from '../model/session.js';
+import { allows } from '../ports/orders.js';
 import { cancelOffer, outlookFor } from '../ports/warning.js';
 import {
 	askCancelCode,
@@ -93,7 +94,7 @@ async function overview(number) {
 		carrier?.contact?.[0] &&
 		html`<p class="hint">${t('Is something wrong? Tell {carrier}: {contact}', { carrier: name(), contact: contactLink(carrier.contact[0]) })}</p>`;
 	const warning =
-		(orders.length > 0 || num.port_code) &&
+		(orders.some(order => allows(order, 'cancel')) || num.port_code) &&
 		html`<p>${t('This can also stop a port that you asked for.')}</p>`;
 	const tasks = until ? [portTask] : [lockTask, portTask, pinTask, contactTask];
 	if (num.port_code) tasks.unshift(cancelTask);

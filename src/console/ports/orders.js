@@ -47,7 +47,10 @@ export const titleOf = ({ numbers, count = numbers.length }) => andMore(tel(numb
 export const orderLink = (order, numbers = order) =>
 	html`<a href=${`#/ports?id=${order.id}`}>${titleOf(numbers)}</a>`;
 
-export const dueOf = ({ due }) => (due ? minute(due) : t('Once confirmed'));
+export function dueOf({ due, activation }) {
+	if (due) return minute(due);
+	return activation === 'manual' ? t('Once activated') : t('Once confirmed');
+}
 
 // The gaining carrier sees the subscriber that it has named, and the losing one its own.
 export function subscriberOf({ values: [first] = [], subscriber, claimant }) {

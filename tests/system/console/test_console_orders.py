@@ -13,6 +13,7 @@ ROWS = """[...document.querySelectorAll('%s')]
     .map(row => row.innerText.replace(/\\s+/g, ' ').trim())"""
 FILLED = """[...document.querySelectorAll('main :is(input, textarea)')]
     .filter(one => one.type != 'checkbox' && one.value).map(one => one.name)"""
+IN_DIALOG = "document.querySelector('dialog').innerText.includes('%s')"
 
 
 def after(seconds):
@@ -139,7 +140,7 @@ class Orders(ConsoleTest):
             self.lists_orders("2000", "2001", "2002")
             self.has_rows([row for row in self.rows() if "Overdue" in row], "2000")
             if key == "1510":
-                self.screen("orders-marked", "Needs your answer Overdue")
+                self.screen("orders-marked", "Needs your answer Overdue", "Once activated")
             page.press("1 order is ready to activate")
             self.lists_orders("2001")
             page.fill(state="overdue")
@@ -201,6 +202,10 @@ class Orders(ConsoleTest):
         page.press("Cancel")
         page.fill(language="de")
         page.sees("Ihre PIN wurde erst nach diesem Auftrag vergeben")
+        page.press("Nummer schützen", "Schützen")
+        page.until("the reason", IN_DIALOG % "erst nach diesem Auftrag")
+        self.assertNotIn("auch eine Portierung stoppen", page.text())
+        page.press("Abbrechen")
         page.fill(language="fr")
         self.screen("my-number-late-pin-fr", "Votre code PIN a été attribué après cette demande")
         self.assertEqual(self.gainer.get(f"/v1/ports/{order}")["state"], "pending")
@@ -218,10 +223,7 @@ class Orders(ConsoleTest):
         login = f"{{ number: '{number}', pin: '{PIN}' }}"
         page.run(f"import('/console/base/api.js').then(api => api.post('login', {login}))")
         page.press("Portierung stornieren")
-        page.until(
-            "the reason",
-            "/erst nach diesem Auftrag/.test(document.querySelector('dialog').innerText)",
-        )
+        page.until("the reason", IN_DIALOG % "erst nach diesem Auftrag")
         self.assertEqual(self.gainer.get(f"/v1/ports/{order}")["state"], "pending")
 
     def test_next_order_has_nothing_of_the_last_subscriber(self):

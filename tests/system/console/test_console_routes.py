@@ -106,7 +106,7 @@ class RoutingTable(ConsoleTest):
         self.screen(
             "overview-entries",
             "+1 908 710* serves no number",
-            "+19087110000 of the entry +1 908 711* is outside your blocks",
+            "+1 908 711 0000 of the entry +1 908 711* is outside your blocks",
         )
         page.press("+1 908 710* serves no number")
         page.has_focus("#routing-table")
