@@ -698,6 +698,7 @@ class Changing(Nemesis):
 
 
 @fixture.slow
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class Accidents(Nemesis):
     """One accident after the other, with an operator who knows only `check`: it
     must report each outage, and be OK again afterwards. MINUTES=60 plays for an

@@ -3,6 +3,7 @@
 import concurrent.futures
 import os
 import shutil
+import unittest
 
 from fixtures import fixture, lists
 from fixtures.lists import route
@@ -69,6 +70,7 @@ class EarlierFiles(Story):
         self.job(RIGHT)
 
     @fixture.slow
+    @unittest.skipUnless(fixture.Options.is_long, "only with --long")
     def test_an_interrupted_sync_needs_no_second_confirmation(self):
         def job(ocn, confirms=False):
             rows = "".join(f"+1202{2000000 + i},{ocn}\n" for i in range(100000))

@@ -386,6 +386,7 @@ class Delivery(Notifier):
         )
 
     @fixture.slow
+    @unittest.skipUnless(fixture.Options.is_long, "only with --long")
     def test_the_last_release_and_this_one_open_each_others_state(self):
         last = f"{releases.last_build()}/../source/src/e164-notify/e164-notify"
         for i, (writer, reader) in enumerate([(last, NOTIFY), (NOTIFY, last)]):

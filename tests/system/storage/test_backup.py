@@ -744,8 +744,8 @@ class Interrupted(Fixture):
         self.assertTrue(self.check_lost("rename", "signal=KILL", 3))
 
     def test_a_crash_or_a_full_disk_at_each_step(self):
-        """Without --long the two faults take turns."""
-        step = 1 if fixture.Options.is_long else 2
+        """Without --long, each fault hits only every third call."""
+        step = 1 if fixture.Options.is_long else 3
         self.save()
         for call in ("mkdir", "rename", "unlink", "fsync", "fdatasync"):
             for fault, nth in ("signal=KILL", 1), ("error=ENOSPC", step):

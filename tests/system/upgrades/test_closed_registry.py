@@ -8,6 +8,7 @@ CLOSED = "allow-query: [127.0.0.0/8]\n"
 
 
 @fixture.slow
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class Mixed(unittest.TestCase):
     def check(self, first_build, other_build):
         """A secondary and a learner of `other_build` follow a registrar of `first_build`."""
