@@ -103,6 +103,9 @@ export function summarize(warnings, totals = {}) {
 }
 
 // The warnings in the answers to changes. Those with the code `forced` are left out, because they
-// repeat what the person has agreed to (ui/override.js).
-export const warningsOf = (...answers) =>
-	summarize(answers.flatMap(one => one.warnings ?? []).filter(({ code }) => code !== 'forced'));
+// repeat what the person has agreed to (ui/override.js). A bulk change is sent as a file that
+// nobody sees, so its line numbers are left out too.
+export function warningsOf(...answers) {
+	const news = answers.flatMap(one => one.warnings ?? []).filter(({ code }) => code !== 'forced');
+	return summarize(news.map(one => ({ ...one, line: undefined })));
+}

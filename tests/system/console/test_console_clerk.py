@@ -436,7 +436,8 @@ class Tasks:
         page.press("Preview")
         page.sees("still fail over to")
         page.press("Apply 2 changes")
-        page.sees("2 numbers changed")
+        page.sees("2 blocks (10,010 numbers) changed")
+        self.assertNotIn("Line ", page.text())
         self.assertEqual(
             self.values("+12015540003", "route", "inherited"),
             ["sip:{number}@new.example", ["route"]],

@@ -39,7 +39,7 @@ class Overview(ConsoleTest):
                 ctl("transfer", "+1201777*", "--from", "5678", "--to", "1510", *words).stderr,
             )
         self.sign_in("5678", "overview")
-        self.screen("overview-lrn", "Your default +12017770000 is outside your blocks")
+        self.screen("overview-lrn", "Your default +1 201 777 0000 is outside your blocks")
 
     def test_a_pool_gets_days_off(self):
         year = time.gmtime().tm_year + 2
