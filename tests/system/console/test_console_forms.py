@@ -7,7 +7,7 @@ from fixtures.console_fixture import HOSTILE, ConsoleTest
 
 SBC = "sip:{number}@sbc.example"
 SPARE = "sip:{number}@spare.example"
-LOGO = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><path d="M0 0h9v9z"/></svg>'
+LOGO = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><circle r="9"/></svg>'
 
 
 @fixture.slow

@@ -1,7 +1,7 @@
 """The pages Numbers and Number say what is so, also to two clerks at once."""
 
 from fixtures import api, fixture
-from fixtures.console_fixture import CARRIERS, ConsoleTest
+from fixtures.console_fixture import CARRIERS, ConsoleTest, Solo
 
 REGISTRY = "The Office of Communications, Numbering Registry"
 CLERK = "porting-desk.manchester.071A"
@@ -23,15 +23,6 @@ NUMBERS = """number,ocn,digits,route,assignee,cnam
 HIDDEN = """[...document.querySelectorAll(%r)].filter(one => one.checkVisibility() &&
     (one.scrollWidth > one.clientWidth + 1 || one.scrollHeight > one.clientHeight + 2 ||
         one.getBoundingClientRect().right > innerWidth)).map(one => one.innerText)"""
-
-
-class Solo:
-    """One registrar in place of a cluster"""
-
-    def __init__(self):
-        self.members = [fixture.Registrar()]
-        self.members[0].init()
-        self.stop = self.members[0].start().stop
 
 
 @fixture.slow

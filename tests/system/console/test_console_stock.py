@@ -3,7 +3,7 @@
 import datetime
 
 from fixtures import api, fixture
-from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest
+from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest, Solo
 
 STOCK = """number,ocn,route,assignee,my-account,my-supplier
 +1201555*,1510,sip:{number}@sbc.example,,,Acme
@@ -16,15 +16,6 @@ STOCK = """number,ocn,route,assignee,my-account,my-supplier
 +12015550121,1510,,Bobby,C70,
 +12015550130,1510,,Cy,C8,
 """
-
-
-class Solo:
-    """One registrar in place of a cluster"""
-
-    def __init__(self):
-        self.members = [fixture.Registrar()]
-        self.members[0].init()
-        self.stop = self.members[0].start().stop
 
 
 @fixture.slow
