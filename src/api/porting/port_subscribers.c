@@ -42,18 +42,44 @@ letters_of(struct blob text)
 	return folded;
 }
 
-/* Whether two texts are both given, and differ in more than their spelling. */
-static bool
-differ(struct blob claimed, struct blob recorded)
+/* Add an e after each German umlaut, whether it is one character or has a combining diaeresis.
+ * Folding then turns it into its usual substitute: ae, oe or ue. */
+static struct blob
+expand_umlauts(struct arena *arena, struct blob text)
 {
-	if (claimed.len == 0 || recorded.len == 0)
-		return false;
+	static const char *const umlauts[] = { "\u00e4", "\u00f6", "\u00fc", "\u00c4", "\u00d6",
+		"\u00dc", "a\u0308", "o\u0308", "u\u0308", "A\u0308", "O\u0308", "U\u0308" };
+	uint8_t *out = arena_alloc(arena, 2 * text.len);
+	size_t len = 0;
+
+	for (size_t end = 1; end <= text.len; end++) {
+		out[len++] = text.data[end - 1];
+		for (size_t i = 0; i < sizeof umlauts / sizeof *umlauts; i++) {
+			const size_t n = strlen(umlauts[i]);
+			if (n <= end && memcmp(text.data + end - n, umlauts[i], n) == 0)
+				out[len++] = 'e';
+		}
+	}
+	return (struct blob){ out, len };
+}
+
+static bool
+have_same_letters(struct blob claimed, struct blob recorded)
+{
 	char *a = letters_of(claimed);
 	char *b = letters_of(recorded);
 	const bool is_same = a != NULL && b != NULL && strcmp(a, b) == 0;
 	free(a);
 	free(b);
-	return !is_same;
+	return is_same;
+}
+
+/* Whether two texts are both given, and differ in more than their spelling. */
+static bool
+differ(struct arena *arena, struct blob claimed, struct blob recorded)
+{
+	return claimed.len > 0 && recorded.len > 0 && !have_same_letters(claimed, recorded) &&
+	    !have_same_letters(expand_umlauts(arena, claimed), expand_umlauts(arena, recorded));
 }
 
 static json_t *
@@ -71,7 +97,7 @@ describe(struct http_call *call, const struct subscriber *subscriber, const stru
 	json_t *differs = json_array();
 
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
-		if (differ(claimant[i], recorded[i]))
+		if (differ(&call->arena, claimant[i], recorded[i]))
 			json_array_append_new(differs, json_string(claimant_fields[i].member));
 	}
 	json_t *item =

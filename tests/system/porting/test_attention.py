@@ -309,6 +309,16 @@ class Attention(unittest.TestCase):
         )
         self.assertEqual(self.gainer.refusal("GET", path + "/subscribers")[0], 403)
 
+    def test_umlauts_may_be_spelled_out(self):
+        for recorded, claimed, differs in (
+            ("Bäckerei Groß GmbH", "Baeckerei Gross GmbH", None),
+            ("OEZ MUELLER", "Öz Mu\u0308ller", None),
+            ("Michael Bauer", "Michal Baur", ["name"]),
+        ):
+            order = self.order(self.numbers(assignee=recorded), claimant={"name": claimed})
+            (group,) = self.loser.get(f"/v1/ports/{order}/subscribers")["items"]
+            self.assertEqual(group.get("differs"), differs, claimed)
+
     def test_keys_routing_numbers_and_wrong_pins_have_rows(self):
         soon = self.registrar.ctl(
             "key", "add", "official", "--role", "authority", "--expires", "2d"
