@@ -150,6 +150,7 @@ function outcomeOf(problem, cause, isInDoubt) {
 
 // Make a call, and repeat it while no registrar answers. Returns the successful Response.
 // `isInDoubt` says that an earlier call may have made the same change. An Outage has that member too.
+// The event `no-answer` announces a repetition, with a sentence as its detail.
 async function call(method, path, query, body, headers, pauses, isInDoubt = false) {
 	// The parameter `where` is repeated for each condition. Other lists are joined by commas.
 	const given = Object.entries(query ?? {})
@@ -159,6 +160,7 @@ async function call(method, path, query, body, headers, pauses, isInDoubt = fals
 	if (body) headers = { 'Content-Type': body.type ?? 'application/json', ...headers };
 	let response, problem;
 	for (const ms of [0, ...pauses]) {
+		if (ms && !problem) dispatchEvent(new CustomEvent('no-answer', { detail: SILENT }));
 		if (ms) await new Promise(resolve => setTimeout(resolve, ms));
 		response = await attempt(method, url, body, headers);
 		if (response?.ok) return response;

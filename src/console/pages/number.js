@@ -499,7 +499,9 @@ const askPin = num =>
 			refresh();
 			return shownSecret(
 				pins?.[num.number] ?? pin,
-				t('The PIN is set, and the old one is void. Give it to the subscriber.'),
+				num.has_pin
+					? t('The PIN is set, and the old one is void. Give it to the subscriber.')
+					: t('The PIN is set. Give it to the subscriber.'),
 			);
 		},
 	);

@@ -16,8 +16,8 @@ import {
 import { t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
 import { LABELS, fieldValue, readLines } from '../model/fields.js';
-import { tel } from '../model/number-format.js';
-import { carrierName, carriers, me, registry, signOut } from '../model/session.js';
+import { parse, tel } from '../model/number-format.js';
+import { carrierName, carriers, countryNote, me, registry, signOut } from '../model/session.js';
 import { allows } from '../ports/orders.js';
 import { cancelOffer, outlookFor } from '../ports/warning.js';
 import {
@@ -61,6 +61,7 @@ function signInForm() {
 			${formError()}
 			<p class="buttons"><button class="main">${t('Continue')}</button></p>
 		</form>
+		<p class="hint">${t('A port ends your sign-in. Your new carrier gives you a new PIN.')}</p>
 	</div>`;
 }
 
@@ -248,6 +249,23 @@ function pinTask({ number }, { history, warning }) {
 	);
 }
 
+// Have the registrar read one line of the contact, in which a telephone number may be national.
+// Returns the address to store.
+async function readContact(number, line) {
+	try {
+		const address = /[@\p{L}]/u.test(line) ? line : await parse(line);
+		const query = { dry_run: true };
+		await api.change('PATCH', `numbers/${number}`, { contact: [address] }, { query });
+		return address;
+	} catch (problem) {
+		// Only a refusal of `parse` has no code.
+		const isInvalid = (problem.code ?? 'invalid-value') === 'invalid-value';
+		if (problem instanceof api.Outage || !isInvalid) throw problem;
+		const advice = t('Write an e-mail address, or a telephone number with + and country code.');
+		throw new Problem(`${t('“{line}” was not recognized.', { line })} ${advice}`, 'contact');
+	}
+}
+
 function contactTask({ number, contact = [] }) {
 	const change = () =>
 		ask(
@@ -259,20 +277,14 @@ function contactTask({ number, contact = [] }) {
 				autocapitalize: 'off',
 				spellcheck: 'false',
 				value: contact.join('\n'),
-				hint: t('For notifications when somebody tries to port your number.'),
+				hint: `${t('For notifications when somebody tries to port your number.')} ${countryNote()}`,
 			}),
 			t('Change contact'),
 			async values => {
-				const typed = readLines(values.contact);
-				await patch(number, { contact: typed }).catch(problem => {
-					if (problem.code !== 'invalid-value') throw problem;
-					throw new Problem(
-						t(
-							'Write an e-mail address, or a telephone number with + and country code.',
-						),
-						'contact',
-					);
-				});
+				const addresses = [];
+				for (const line of readLines(values.contact))
+					addresses.push(await readContact(number, line));
+				await patch(number, { contact: addresses });
 				refresh(t('The contact is changed.'));
 			},
 		);

@@ -16,7 +16,7 @@ import {
 import { plural, t } from '../base/text.js';
 import { readVisit, writeVisit } from '../base/visit.js';
 import { LABELS, patchOf } from '../model/fields.js';
-import { coverageNote, numbersOf, splitNote, tel } from '../model/number-format.js';
+import { coverageNote, numbersOf, spell, splitNote, tel } from '../model/number-format.js';
 import {
 	OTHER,
 	carrierName,
@@ -36,19 +36,25 @@ import { switchNeeded, switchOffer } from './outside-switch.js';
 import { proofsOf } from './proofs.js';
 import { rangeCell, rangesOf } from './ranges.js';
 import { fillIn, keptValues, otherValuesOf, whatIsLost } from './repeat.js';
+import { lockNote } from './steps.js';
 import { noteField, readDue, whenFields } from './terms.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
 const COLUMNS = [2, 3, 4, 5, 6]; // the columns that may hold PINs or codes
 
-// Why a secret was refused, for each way to read it
-function wrongSecret(secret) {
-	const reasons = proofsOf(secret).map(({ code }) =>
-		code
-			? t('The code is wrong, used, replaced, expired, or for another carrier.')
+// Why an order's secret was refused, for each way to read it. The text is the same whether a PIN
+// fits some of the numbers or none.
+function wrongSecret({ secret, numbers }) {
+	const wrongPin =
+		numbers.length > 1
+			? t(
+					'At least one of these numbers does not have this PIN. Use a port code for all of them, or order without a PIN. After several wrong ones you have to wait.',
+				)
 			: t(
 					'The PIN is wrong, or the number has none. After several wrong ones you have to wait.',
-				),
+				);
+	const reasons = proofsOf(secret).map(({ code }) =>
+		code ? t('The code is wrong, used, replaced, expired, or for another carrier.') : wrongPin,
 	);
 	return [...new Set(reasons)].join(' ');
 }
@@ -59,6 +65,7 @@ async function dryRun(item, terms) {
 	const order = await api.change('POST', 'ports', body, { query: { dry_run: true } });
 	item.from = order.from.ocn;
 	item.isPending = !item.secret && order.state === 'pending';
+	item.locked = order.locked ?? [];
 	item.losesRoute = order.warnings?.some(({ code }) => code === 'no-route');
 }
 
@@ -76,7 +83,7 @@ async function check(item, to) {
 	if (carrier?.ocn === to)
 		throw new Problem(t('{carrier} already has this number.', { carrier: carrierName(to) }));
 	const [proof] = item.secret ? proofsOf(item.secret) : [{}];
-	Object.assign(item, { from: carrier?.ocn, to, proof, isPending: false });
+	Object.assign(item, { from: carrier?.ocn, to, proof, isPending: false, locked: [] });
 	await dryRun(item).catch(async problem => {
 		if (item.from === OTHER && problem.code === 'invalid-value') {
 			// The order may only lack the route that the next step asks for.
@@ -88,7 +95,16 @@ async function check(item, to) {
 		// The proof may overcome this refusal.
 		item.doubt = problem.message;
 		item.losesRoute = !carriers.get(to)?.default_route;
+		if (found.locks?.port) item.locked = [found.number];
 	});
+	// Locks are public, so this refusal says nothing about the PIN.
+	if (item.locked.length && proof.pin && me.ocn)
+		throw new Problem(
+			t(
+				'A PIN cannot port a locked number, such as {number}. Use a port code from the losing carrier, or order without a PIN.',
+				{ number: spell(item.locked[0]) },
+			),
+		);
 }
 
 // Whether a routing number alone would leave some of these items without a route. Only the
@@ -142,7 +158,7 @@ function placeAll(orders, terms) {
 		} catch (problem) {
 			if (problem.code !== 'pin-wrong') throw problem;
 			if (proof.pin) wrongPins++;
-			throw new Problem(wrongSecret(order.secret));
+			throw new Problem(wrongSecret(order));
 		}
 	}
 	const lanes = orders.some(order => order.proof.pin) ? 1 : 4;
@@ -165,6 +181,7 @@ function ordersOf(items) {
 			order.numbers.push(...numbers);
 			order.losesRoute ||= item.losesRoute;
 			order.doubt ??= item.doubt;
+			order.locked = [...order.locked, ...item.locked];
 		} else {
 			orders.push({ ...item, numbers });
 			latest.set(key, orders.at(-1));
@@ -175,15 +192,23 @@ function ordersOf(items) {
 	);
 }
 
+// The check has not tried the secret, so it cannot promise that the order needs no approval.
+function approvalOf({ isPending, secret }) {
+	if (isPending) return t('The carrier is asked');
+	return secret ? t('Not needed if the PIN or code is accepted') : t('Not needed');
+}
+
 function plan(orders) {
-	const cells = ({ from, numbers, isPending, secret, doubt }) => [
+	const cells = ({ from, numbers, isPending, secret, proof, doubt, locked }) => [
 		from && who(from),
 		rangeCell(rangesOf(numbers)),
 		secret
 			? html`<code>${secret}</code>
+			${proof.pin && numbers.length > 1 && html`<div class="hint">${t('Each of these numbers must have this PIN. Otherwise use a port code.')}</div>`}
 			${doubt && html`<div>${wrong(t('Refused without it: {reason}', { reason: doubt }))}</div>`}`
 			: '',
-		isPending ? t('The carrier is asked') : t('Not needed'),
+		html`<div>${approvalOf({ isPending, secret })}
+			${locked.length > 0 && html`<div>${wrong(lockNote({ locked }))}</div>`}</div>`,
 	];
 	const heads = [t('Losing carrier'), t('Numbers'), t('PIN or code'), t('Approval')];
 	return table(t('Orders'), heads, orders, cells);
@@ -245,7 +270,7 @@ function termsFields() {
 			label: LABELS.contact,
 			name: 'contact',
 			hint: t(
-				'Optional. Gets future warnings for all of these numbers. A port removes the old contact.',
+				'Optional: e-mail, or telephone with +. Gets future warnings for all of these numbers. A port removes the old contact.',
 			),
 		},
 	];

@@ -29,6 +29,13 @@ function partiesOf({ from, to }) {
 	];
 }
 
+// The route is labeled, so that nobody takes it for the subscriber's name.
+function subscriberCell(order) {
+	const [name, route] = [subscriberOf(order), routeOf(order)];
+	return html`<div><bdi>${name ?? (route && t('Not given'))}</bdi></div>
+		<div class="hint">${route && t('After the port: {route}.', { route: html`<bdi>${route}</bdi>` })}</div>`;
+}
+
 const needsUs = order => allows(order, 'approve') || allows(order, 'activate');
 const byUrgency = (a, b) =>
 	needsUs(b) - needsUs(a) || !!b.overdue - !!a.overdue || comparing(nextTimeOf)(a, b);
@@ -50,8 +57,7 @@ export const orderList = (query, areOpen) =>
 		],
 		cellsOf: order => [
 			html`${orderLink(order)}<div class="hint"><bdi>${order.reference}</bdi></div>`,
-			html`<div><bdi>${subscriberOf(order)}</bdi></div>
-				<div class="hint"><bdi>${routeOf(order)}</bdi></div>`,
+			subscriberCell(order),
 			...partiesOf(order),
 			html`<div>${stateOf(order)}</div>`,
 			outlookOf(order),

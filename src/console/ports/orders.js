@@ -91,7 +91,7 @@ export const nextTimeOf = ({ next, waiting }) => next?.at ?? waiting?.until;
 function fromNow(time) {
 	const hours = Math.max(0, Date.parse(time) - api.now()) / HOUR_MS;
 	const format = (n, unit) => new Intl.RelativeTimeFormat(language).format(Math.round(n), unit);
-	if (hours < 2) return format(hours * 60, 'minute');
+	if (hours < 2) return format(Math.max(1, hours * 60), 'minute');
 	if (hours < 48) return format(hours, 'hour');
 	return format(hours / 24, 'day');
 }

@@ -3,12 +3,12 @@ import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { ask, choose, field, html, minute, refresh } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
-import { REJECTIONS, reasonOf } from '../model/events.js';
+import { REJECTIONS, actorOf, reasonOf } from '../model/events.js';
 import { telList } from '../model/number-format.js';
 import { inBatches } from '../ui/batch.js';
 import { failures, paragraphs } from '../ui/components.js';
 import { mayOverride } from '../ui/override.js';
-import { allows, titleOf } from './orders.js';
+import { STATES, allows, titleOf } from './orders.js';
 import { rangesOf } from './ranges.js';
 import { dueField, noteField, readDue } from './terms.js';
 
@@ -95,13 +95,30 @@ async function confirmLocked(items) {
 	);
 }
 
+// If a step was refused because somebody else has answered or canceled the order, say who.
+async function nameEarlierActor(problem, id) {
+	if (!['confirmed', 'closed'].includes(problem.obstacle)) return;
+	const last = (await api.get(`ports/${id}`)).steps?.findLast(
+		({ type, removed }) => /^port-(confirmed|rejected|canceled)$/.test(type) && !removed,
+	);
+	if (!last) return;
+	const state = STATES[last.type.replace('port-', '')][1];
+	const values = { state, who: actorOf(last), time: minute(last.time) };
+	problem.message += ` ${t('{state} by {who} on {time}.', values)}`;
+}
+
 // Take a step for some orders. Returns a table of those for which it failed, if any.
 async function takeAll(name, orders, body) {
 	const step = STEPS[name];
 	const items = orders.map(({ id, numbers }) => ({ id, number: numbers[0] }));
 	async function one([item]) {
 		const query = { force: item.isForced };
-		const order = await api.change('POST', `ports/${item.id}/${name}`, body, { query });
+		const order = await api
+			.change('POST', `ports/${item.id}/${name}`, body, { query })
+			.catch(async problem => {
+				await nameEarlierActor(problem, item.id);
+				throw problem;
+			});
 		if (order.state === 'failed')
 			throw new Problem(t('The port failed: {reason}.', { reason: reasonOf(order) }));
 	}

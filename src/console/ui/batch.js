@@ -37,18 +37,24 @@ function progressDialog(title, total, onClose) {
 		dialog.addEventListener('close', onClose);
 	}
 
+	function warn(cause) {
+		show();
+		$('.wrong', view).textContent = `${cause} ${t('The work resumes by itself.')}`;
+	}
+
 	const timer = setTimeout(show, SHOW_AFTER_MS);
+	// A call is repeated for several seconds before it fails, so do not wait for its Outage.
+	const onNoAnswer = ({ detail }) => warn(detail);
+	addEventListener('no-answer', onNoAnswer);
 	return {
 		advance(n) {
 			$('progress', view).value = finished += n;
 			$('.done', view).textContent = count();
 			$('.wrong', view).textContent = '';
 		},
-		warn(text) {
-			show();
-			$('.wrong', view).textContent = text;
-		},
+		warn,
 		close() {
+			removeEventListener('no-answer', onNoAnswer);
 			clearTimeout(timer);
 			dialog?.close();
 		},
@@ -112,7 +118,7 @@ export async function inBatches(
 	}
 
 	async function pause() {
-		progress.warn(`${outage.message} ${t('The work resumes by itself.')}`);
+		progress.warn(outage.message);
 		await new Promise(resolve => setTimeout((wake = resolve), RETRY_MS));
 		outage = null;
 	}

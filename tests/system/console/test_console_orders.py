@@ -165,6 +165,68 @@ class Orders(ConsoleTest):
         self.visit(f"cancel/{token}").sees("It moves only if your carrier approves")
         self.my_number(number).sees("It moves only if your carrier approves")
 
+    def test_check_promises_no_more_than_a_pin_can_do(self):
+        self.assign("+441134967000", "+441134967100", pin=PIN)
+        self.lock("+441134967100")
+        page = self.sign_in("5678", "ports?view=new")
+        page.fill(lines="0113 496 7100", secret=PIN)
+        page.press("Check numbers")
+        page.sees("0 can be ported, 1 not", "A PIN cannot port a locked number")
+        page.fill(lines="0113 496 7100", secret="")
+        page.press("Check numbers")
+        page.sees("1 can be ported", "The carrier is asked", "The subscriber has locked")
+        # The page says the same of a PIN that fits one number as of one that fits none.
+        for pin in PIN, PIN[::-1]:
+            page.fill(lines="0113 496 7000..0113 496 7009", secret=pin)
+            page.press("Check numbers")
+            page.sees("if the PIN or code is accepted", "Each of these numbers must have this PIN")
+            page.fill(route=ROUTE)
+            page.press("Place 1 order")
+            page.sees("0 orders placed", "At least one of these numbers does not have this PIN")
+
+    def test_subscriber_writes_a_contact_as_it_is_dialed(self):
+        number = "+441134967200"
+        self.assign(number)
+        page = self.sign_in("1510", f"numbers/{number}")
+        page.press("Set PIN")
+        page.fill(pin=PIN)
+        page.press("Set PIN")
+        page.sees("The PIN is set. Give it")
+        self.visit("my-number").sees("A port ends your sign-in")
+        self.my_number(number).press("Change contact")
+        page.fill(contact=f"020 7946 0123\njo at home\n{JO}")
+        page.press("Change contact")
+        page.sees("“jo at home” was not recognized")
+        page.fill(contact=f"020 7946 0123\n+44 7700 900123\n{JO}")
+        page.press("Change contact")
+        page.sees("The contact is changed")
+        stored = self.loser.get(f"/v1/numbers/{number}")["contact"]
+        self.assertCountEqual(stored, ["+442079460123", "+447700900123", JO])
+
+    def test_late_clerk_learns_of_an_outage_and_who_has_answered(self):
+        order = self.order("+441134967300", due=after(86400))
+        page = self.sign_in("1510", f"ports?id={order}")
+        page.press("Reject")
+        page.fill(reason="other")
+        self.step(self.operator, order, "approve")
+        # The first attempt gets no answer, and the second waits until the test lets it go.
+        page.run(
+            """const gate = new Promise(open => (window.openGate = open));
+            let n = 0;
+            window.fetch = (real => (url, options) => {
+                if (!url.includes('/reject')) return real(url, options);
+                return n++ ? gate.then(() => real(url, options)) : Promise.reject();
+            })(fetch)"""
+        )
+        page.press("Reject")
+        page.sees("The registrar does not answer. The work resumes by itself.")
+        page.run("openGate()")
+        page.sees("The order is confirmed already. Confirmed by ")
+        self.sign_in("5678", "ports").sees("Not given After the port: sip:")
+        outlook = """import('/console/ports/orders.js').then(
+            ({ outlookOf }) => outlookOf({ next: { event: 'port', at: '%s' } }).textContent)"""
+        self.assertIn("Ports in 1 minute", page.run(outlook % after(10)))
+
     def test_own_key_of_the_authority_expires(self):
         body = {"name": "official", "role": "authority", "expires": after(2 * 86400)}
         key = self.operator.ok("POST", "/v1/keys", body)
