@@ -378,6 +378,6 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 	if (status == OK && !has_numbers)
 		return csv_fail(error, out, NULL,
 		    "the file needs the column 'number', or both 'block_first' and "
-		    "'block_last'");
+		    "'block_last'; write a prefix in 'number', like +441134960*");
 	return status;
 }

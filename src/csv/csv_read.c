@@ -100,6 +100,24 @@ check_numbers(
 	return NULL;
 }
 
+/* Whether a refused text may be a block's prefix without its '*', as regulators publish them: the
+ * file names carriers, and the text is at least two digits shorter than the country's longest
+ * numbers. With one digit less, a typing error is more likely. */
+static bool
+lacks_star(struct tn *prefix, const struct csv_reader *reader, struct blob text)
+{
+	struct spelling read;
+	struct digits_range lengths;
+	struct reason unused;
+
+	if (reader->columns[CSV_OCN] == NULL ||
+	    spelling_read(&read, text, &reader->options.dial_plan.country, &unused) != OK)
+		return false;
+	*prefix = read.range.first;
+	return !read.range.is_block && prefix->packed == read.range.last.packed &&
+	    phone_lengths(&lengths, *prefix) && tn_count(*prefix) + 2 <= lengths.max;
+}
+
 /* Refuse the numbers of a line. If they look like an attempt to write a block, the message lists
  * all requirements for a block's row, so that the user can meet them in one try. */
 static enum status
@@ -107,6 +125,8 @@ refuse_numbers(struct row_error *error, const struct csv_reader *reader, const s
     struct blob text, const struct spelling *number, const char *problem)
 {
 	struct reason row = { "" };
+	struct subject block = { .is_block = true };
+	char spelled[SUBJECT_TEXT];
 
 	if (text.len == 0)
 		return csv_fail(error, reader, field, "%s", problem);
@@ -117,6 +137,12 @@ refuse_numbers(struct row_error *error, const struct csv_reader *reader, const s
 		reason_set(&row,
 		    ". A block's row is like +441134960*, with 12 in a column "
 		    "'digits', " BLOCK_ROW_ADVICE);
+	else if (field == reader->columns[CSV_NUMBER] && !reader->is_table &&
+	    lacks_star(&block.tn, reader, text))
+		reason_set(&row,
+		    ". If it is the prefix of a block, write %s, and put the length of its "
+		    "numbers, with the country code, in a column 'digits'",
+		    subject_format(spelled, block));
 	(void)csv_fail(error, reader, field, "'%.*s': %s%s", cell_quoted_len(text),
 	    (const char *)text.data, problem, row.text);
 	error->advice = number->advice;

@@ -85,9 +85,10 @@ guard_allows(struct guard *guard, const char *confirmed, struct reason *why)
 		reason_set(&cause, "%.300s%.40s", guard->objection.text, others.text);
 	else
 		reason_set(&cause, "the limit for an unconfirmed plan is %" PRIu64, guard->limit);
-	reason_set(why, "%splan %s affects %" PRIu64 " number%s, and needs a confirmation: %.340s",
-	    confirmed != NULL ? "the plan has changed: " : "", guard->plan_id, n, n == 1 ? "" : "s",
-	    cause.text);
+	reason_set(why, "%s%s%s affects %" PRIu64 " number%s, and needs a confirmation: %.340s",
+	    confirmed != NULL ? "the plan has changed: " : "",
+	    guard->hides_id ? "this plan" : "plan ", guard->hides_id ? "" : guard->plan_id, n,
+	    n == 1 ? "" : "s", cause.text);
 	return false;
 }
 

@@ -30,6 +30,8 @@ struct guard {
 	/* For an undo by key, a position in the cluster's log (a slot), which is appended to the
 	 * plan's id. It is 0 for an import. */
 	uint64_t slot;
+	/* Leave the plan's id out of the message. A person in the console never has to type it. */
+	bool hides_id;
 	uint64_t n_affected;        /* how many numbers the plan affects */
 	struct reason objection;    /* the text of the first objection, or "" */
 	char plan_id[PLAN_ID_TEXT]; /* "" until guard_allows */

@@ -301,6 +301,7 @@ import_check_guard(struct import *import)
 
 	if (options->max_affected != UINT64_MAX)
 		guard->limit = options->max_affected;
+	guard->hides_id = import->call->is_session;
 	if (guard_allows(guard, options->confirm, &why))
 		return;
 	import->is_stopped = true;

@@ -137,6 +137,15 @@ describe_totals(const struct report_summary *summary)
 void
 report_summary_write_row(const struct report_summary *summary, FILE *out, json_t *row)
 {
+	const json_int_t size = json_integer_value(json_object_get(row, "size"));
+	const json_int_t assigned = json_integer_value(json_object_get(row, "assigned"));
+
+	/* A file for an audit has decimals, so that a carrier with few numbers in use does not look
+	 * like one with none. They are rounded down, like the whole percentage. */
+	if (size > 0) {
+		const int64_t millionths = (int64_t)((double)assigned * 1e6 / (double)size);
+		json_object_set_new(row, "utilization", json_real((double)millionths / 1e4));
+	}
 	json_object_update(row, summary->days);
 	csv_write_object(out, summary->columns, row);
 }

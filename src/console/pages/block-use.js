@@ -40,7 +40,7 @@ async function utilization({ number, digits }, query) {
 		size
 			? t('{n} of {total} assigned', { n: figure(assigned), total: figure(size) })
 			: t('{n} assigned', { n: figure(assigned) }),
-		ported > 0 && t('{n} of them ported out', { n: figure(ported) }),
+		ported > 0 && t('{n} of them served by other carriers', { n: figure(ported) }),
 		aging > 0 && t('{n} aging', { n: figure(aging) }),
 		reserved > 0 && t('{n} reserved', { n: figure(reserved) }),
 	];

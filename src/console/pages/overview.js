@@ -96,7 +96,7 @@ function statuses([row]) {
 	return ringChart(t('Numbers by status'), [
 		[t('Assigned, not ported'), row.assigned - row.ported],
 		[t('Aging'), row.aging],
-		[t('Ported in'), row.ported],
+		[t('Ported in or kept'), row.ported],
 		[t('Unassigned in blocks'), row.allocated],
 	]);
 }

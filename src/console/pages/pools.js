@@ -23,7 +23,11 @@ const utilization = query => api.getAll('reports/utilization', query);
 
 const settingFields = pool =>
 	[
-		{ label: t('Locality'), name: 'locality', hint: t('Optional. Example: Newark, NJ') },
+		{
+			label: t('Locality'),
+			name: 'locality',
+			hint: t('Optional. The town or area of its numbers'),
+		},
 		{
 			label: t('Aging period, in days'),
 			name: 'aging_days',
@@ -58,7 +62,9 @@ const settingFields = pool =>
 		{
 			label: t('UTC offset'),
 			name: 'utc_offset',
-			hint: t('When days begin. Example: -05:00. If empty: as in the pool around it'),
+			hint: t(
+				'When days begin. Examples: +01:00 or -05:00. If empty: as in the pool around it',
+			),
 		},
 	].map(one => field({ value: pool[one.name], ...one }));
 
@@ -91,7 +97,7 @@ const openPool = () =>
 				label: t('Prefix'),
 				name: 'prefix',
 				type: 'tel',
-				hint: t('The first digits of its numbers. Example: +1 201 557'),
+				hint: `${t('The first digits of its numbers, such as an area code.')} ${session.countryNote()}`,
 			}),
 			field({
 				label: t('Digits of a number'),

@@ -10,7 +10,7 @@ const QUERY = { by: 'carrier' };
 const COLUMNS = {
 	size: t('Numbers'),
 	assigned: t('Assigned'),
-	ported: t('Ported in'),
+	ported: t('Ported in or kept'),
 	allocated: t('Unassigned'),
 	aging: t('Aging'),
 	reserved: t('Reserved'),
@@ -46,6 +46,7 @@ export async function utilization() {
 	const actions = html`<a class="button" href="#/numbers?kind=block">${t('By block')}</a>
 		<button @click=${save}>${t('Export')}</button>`;
 	return html`${pageHeading(t('Utilization by carrier'), actions)}
-		<p class="hint">${t('Counted on {day} (UTC). Assigned includes the numbers that were ported in: each counts for the carrier that serves it now, so these figures can differ from the sum of a carrier’s blocks.', { day: day(date) })}</p>
+		<p class="hint">${t('Counted on {day} (UTC). Assigned includes the numbers that a carrier ported in, or kept when their block was transferred. Each counts for the carrier that serves it now, so these figures can differ from the sum of a carrier’s blocks.', { day: day(date) })}
+			${t('The exported file calls the unassigned numbers “allocated”.')}</p>
 		${list}`;
 }

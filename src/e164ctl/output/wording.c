@@ -57,7 +57,7 @@ wording_proof(const char *proof)
 		{ "pin", "with the PIN" },
 		{ "code", "with a port code" },
 		{ "recorded", "as agreed outside the registry" },
-		{ "approval", "with the holder's approval" },
+		{ "approval", "by approval" },
 		{ "timer", "after the consent period" },
 		{ "imported", "by an earlier import" },
 		{ "authority", "by the authority" },

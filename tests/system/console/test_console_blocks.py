@@ -134,7 +134,7 @@ class SeveralCarriers(SheetTest):
     def test_holder_and_authority_assign_for_the_holder(self):
         for key, number in ("1510", "0001"), ("authority", "0002"):
             page = self.sign_in(key, "numbers/+1609555*")
-            page.sees("1 of them ported out", f"+1 609 555 {number}")
+            page.sees("1 of them served by other carriers", f"+1 609 555 {number}")
             page.press("Add this number", "Add number")
             page.sees(f"{number} is added")
             self.assertEqual(self.registrar.holder(f"1609555{number}"), "1510")

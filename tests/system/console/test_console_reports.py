@@ -80,6 +80,9 @@ class Audit(ConsoleTest):
             first.ok("PATCH", "/v1/numbers/+16095550001", values)
         self.operator.ok("POST", "/v1/numbers/release", {"numbers": ["+16095550002"]})
         self.ctl("transfer", "+1609555*", "--from", "1510", "--to", "5678", "--force")
+        stale = {"numbers": ["+1609555*"], "from": "1510", "to": "2207"}
+        refusal = self.operator.call("POST", "/v1/transfers", stale).body
+        self.assertIn("it is now with Harbour (5678)", refusal["detail"])
         reserve = {"numbers": ["+16095560000"], "reserved": "for drama"}
         done = self.operator.ok("PATCH", "/v1/numbers", reserve)
         self.operator.ok("POST", "/v1/undo", {"action_id": done["action_id"]})
@@ -180,7 +183,7 @@ class Audit(ConsoleTest):
         self.port("+18565550000..+18565550006", "U1", "U2")
         page = self.sign_in("authority", "overview")
         page.press("Utilization")
-        self.screen("utilization", "Utilization by carrier", "Counted on")
+        self.screen("utilization", "Utilization by carrier", "Counted on", "Ported in or kept")
         *rows, total = self.rows("Utilization by carrier")
         self.assertIn(["Upland U1", "9,993", "293", "0", "9,700", "0", "0", "2 %"], rows)
         self.assertIn(["=Valley U2", "1,007", "107", "7", "900", "0", "0", "10 %"], rows)
@@ -190,8 +193,8 @@ class Audit(ConsoleTest):
         page.press("Export")
         *saved, last = self.saved_rows(f"utilization-{date}.csv")
         self.assertIn(
-            ("'=Valley", "107", date),
-            [(row["name"], row["assigned"], row["date"]) for row in saved],
+            ("'=Valley", "107", "10.6256", date),
+            [(row["name"], row["assigned"], row["utilization"], row["date"]) for row in saved],
         )
         self.assertEqual(last["assigned"], str(assigned))
 

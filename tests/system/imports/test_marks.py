@@ -86,7 +86,7 @@ class Marks(lists.Lists):
             self.assertEqual(self.refusal(client, digits, **values), "listed")
         self.assertRegex(
             self.ctl("release", "2*", "--force", expect=1).stderr,
-            f"the list 'plan{self.prefix}'.* source.* end the list.*listed",
+            f"the list 'plan{self.prefix}'.* source.* end the list.*sync end plan.*listed",
         )
         self.edit(self.b, "1000", lrn="D101", route=route("own"))
         self.edit(self.a, "11*", route=route("inner"))

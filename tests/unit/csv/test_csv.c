@@ -179,7 +179,7 @@ TEST(csv_read_header__bad__no_rows)
 	    "1:1! the file is empty; expected a first line such as number,ocn,route\n");
 	fixture_expect(IMPORT_CSV, "block_first,ocn\n",
 	    "1:1! the file needs the column 'number', or both 'block_first' and "
-	    "'block_last'\n");
+	    "'block_last'; write a prefix in 'number', like +441134960*\n");
 	fixture_expect(IMPORT_CSV, "First,last,ocn\n+99920,+99929,A\n",
 	    "1:1! the column 'first' is ambiguous: to allocate a range, name the columns "
 	    "'block_first' and 'block_last'; to assign its numbers, name them 'number' and "
