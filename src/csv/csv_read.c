@@ -102,7 +102,7 @@ check_numbers(
 
 /* Whether a refused text may be a block's prefix without its '*', as regulators publish them: the
  * file names carriers, and the text is at least two digits shorter than the country's longest
- * numbers. With one digit less, a typing error is more likely. */
+ * numbers. With one digit less, a typing error is more likely, and after a dash, a range. */
 static bool
 lacks_star(struct tn *prefix, const struct csv_reader *reader, struct blob text)
 {
@@ -114,8 +114,9 @@ lacks_star(struct tn *prefix, const struct csv_reader *reader, struct blob text)
 	    spelling_read(&read, text, &reader->options.dial_plan.country, &unused) != OK)
 		return false;
 	*prefix = read.range.first;
-	return !read.range.is_block && prefix->packed == read.range.last.packed &&
-	    phone_lengths(&lengths, *prefix) && tn_count(*prefix) + 2 <= lengths.max;
+	return !read.range.is_block && read.n_suffix == 0 &&
+	    prefix->packed == read.range.last.packed && phone_lengths(&lengths, *prefix) &&
+	    tn_count(*prefix) + 2 <= lengths.max;
 }
 
 /* Refuse the numbers of a line. If they look like an attempt to write a block, the message lists
