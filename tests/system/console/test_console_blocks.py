@@ -106,7 +106,7 @@ class SoleCarrier(SheetTest):
             "number",
             "numbers/abc",
             "numbers/%",
-            "numbers/201555*",
+            "numbers/20*",
             "ports/7",
             "numbers/+12015550123/history",
             "carriers?ocn=NOPE",

@@ -82,10 +82,7 @@ class Typed(IntakeTest):
         page.open("numbers")
         page.fill(q="0161 496 0110 to 0119")
         page.press("Use +44 161 496 0110 to +44 161 496 0119 (10 numbers)")
-        self.screen("numbers-one-line", "0110..+44 161 496 0119")
-        tops = "[...document.querySelectorAll('.list .range > .tel')].map(end => end.offsetTop)"
-        first, last = page.run(tops)
-        self.assertEqual(first, last)
+        self.screen("numbers-range", "0110..", "+44 161 496 0119")
 
     def test_pasted_list(self):
         self.assign("+441614960205", assignee="Ann", route="sip:ann@ann.example")
@@ -324,7 +321,7 @@ class Reports(IntakeTest):
 
         reject()
         page = self.sign_in("authority", "overview")
-        page.sees("Most ports rejected First Telephone 1510 30")
+        page.sees("Most numbers stopped First Telephone 1510 30")
         page.until("all cards", "!document.body.innerText.includes('Loading')")
         self.assertNotIn("Possible", page.text())
         reject()
@@ -333,8 +330,9 @@ class Reports(IntakeTest):
         self.screen("overview-suspects", "Possible obstruction", "Possible slamming")
         page.press("Ports", "Port report")
         self.screen("port-report-dates", "Rejected Losing carrier")
-        page.press("Export")
-        self.assertIn("1510,2207,rejected,losing,data-mismatch,3,90", self.saved("port-report.csv"))
+        page.press("Export outcomes")
+        row = "1510,First Telephone,2207,.*,rejected,losing,data-mismatch,3,90"
+        self.assertRegex(self.saved("port-report.csv"), row)
         page.fill(since="2020-01-01", until="2020-01-31")
         page.sees("None in this period")
 

@@ -8,7 +8,7 @@ import random
 import re
 import unittest
 
-from fixtures import api, fixture, saved_forms
+from fixtures import api, fixture, saved_forms, update_fixture
 
 HEADINGS = ["number", "ocn", "line_type", "route", "zip", "assignee", "x-site_id", "note"]
 NAMES = ["Ann Lee", "Jürgen Roth", 'Hotel "Post" Ltd', "Lee; Ann", "Lee, Bo", "'t Hooft", ""]
@@ -25,8 +25,12 @@ class Files(unittest.TestCase):
         cls.registrar.start()
         cls.addClassCleanup(cls.registrar.stop)
         cls.boss = api.operator(cls.registrar)
-        for ocn, name in ("0822", "Northern Cable"), ("567B", "Twin"), ("568", "Twin"):
+        for ocn, name in ("0822", "Northern Cable"), ("567B", "Twin"), ("568", "Other"):
             cls.registrar.ctl("carrier", "add", ocn, f"name={name}")
+        # The API refuses a name that is taken.
+        twin = update_fixture.message(update_fixture.authority(cls.registrar))
+        twin.add("568._ocn", 300, "TXT", "name=Twin")
+        assert update_fixture.send(cls.registrar.address, twin).rcode == "NOERROR"
 
     def setUp(self):
         self.prefix = f"+{next(self.prefixes)}"
