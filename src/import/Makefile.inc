@@ -42,6 +42,8 @@ src_libimport_a_SOURCES = \
 	src/import/sandbox.h \
 	src/import/send.c \
 	src/import/sheet.c \
+	src/import/sheet_calls.c \
+	src/import/sheet_calls.h \
 	src/import/sheet_names.c \
 	src/import/sheet_names.h \
 	src/import/sheet_plan.c \

@@ -6,6 +6,7 @@
    number ages, with its extensions, if only the wrong file had a row for it.
 4. A search of a block offers no number that is assigned, aging, an extension, or under an entry for
    a part of that block.
+5. Deleting rows ends the calls of no number that keeps its row.
 
 In two of three stories, a second carrier ports numbers, and the authority syncs a numbering plan
 and a list of ports. sheet_stories.py has the files and their edits.
@@ -15,6 +16,7 @@ seeds."""
 
 import collections
 import random
+import re
 
 from fixtures import fixture, sheets
 from fixtures.sheets import NO_LIMIT
@@ -221,8 +223,14 @@ class Laws(sheets.Registry):
         self.rows = self.rows or {SPARE: Row("", "", "")}
 
     def follow(self):
-        """Import the right file. It is never refused."""
-        self.adopt(self.rows, self.attempt(self.rows, confirms=True))
+        """Import the right file. It is refused only if its rows get their calls from an entry that
+        it lacks. Its writer then removes that entry's route by hand."""
+        done = self.attempt(self.rows, confirms=True)
+        if entries := re.findall(r"add a row for (\S+\*),", str(done)):
+            for entry in entries:
+                self.assertTrue(self.by_hand("unset", "unset", entry, "route", "--force"))
+            return self.follow()
+        self.adopt(self.rows, done)
 
     def sync_lists(self):
         if not self.editor.synced:
@@ -247,7 +255,16 @@ class Laws(sheets.Registry):
     def edit(self):
         rows, ways = self.editor.edited(self.rows, Editor.EDITS, self.chance.randint(1, 3))
         before = self.answers() if self.rows and self.chance.random() < 0.2 else None
+        called = [
+            name
+            for name in rows
+            if {*ways} == {"delete"}
+            and "*" not in name
+            and not stories.main_of(self.rows, name)
+            and self.served(name)[1]
+        ]
         done = self.attempt(rows, confirms=True)
+        self.assertEqual([name for name in called if not self.served(name)[1]], [])
         if done.errors:  # by what no row shows, such as the lengths of an aging block
             self.reached["refused"] += 1
             self.assertEqual(done.result["slot"], 0)

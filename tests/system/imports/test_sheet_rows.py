@@ -83,6 +83,40 @@ class RowsThatGo(sheets.Registry):
         self.assertEqual(self.asked(HEAD, BLOCK_ROW).plan, [("+120155501*", "removed")])
         self.assertEqual(self.served(ANN), ("A", "block", ""))
 
+    def test_a_listed_number_keeps_the_route_of_a_forgotten_row(self):
+        entry = "+120155501*,sip:x@pbx"
+        self.apply(HEAD, BLOCK_ROW, f"{ANN},", f"{BOB},")
+        (error,) = self.refused("number,assignee", f"{ANN},Ann", f"{BOB},Bob").of_type("error")
+        self.assertEqual((error["code"], error["line"]), ("in-use", 2))
+        self.assertIn(f"add a row for {BLOCK}", error["detail"])
+        self.apply("number,assignee", f"{BLOCK},", f"{ANN},Ann", f"{BOB},Bob")
+        self.assertEqual(self.served(ANN), ("A", "block", ""))
+        self.refused(HEAD, "+120155501*,")  # a part of the block
+        self.ctl("set", ANN, "suspended=sip:x@barred")
+        self.refused(HEAD, f"{ANN},")  # it would have no route when it is resumed
+        self.apply(HEAD, f"{BLOCK},", entry, f"{BOB},")
+        self.refused(HEAD, f"{BLOCK},", f"{BOB},")
+        self.ctl("carrier", "set", "A", "default_route=sip:x@default")
+        self.refused(HEAD, f"{BOB},")
+        self.apply(HEAD, f"{BLOCK},", f"{BOB},")
+        self.assertEqual(self.served(BOB), ("A", "default", ""))
+
+    def test_a_block_goes_if_its_listed_numbers_do_not_need_it(self):
+        self.apply(HEAD, BLOCK_ROW, f"{ANN},", f"{BOB},")
+        self.asked(HEAD, f"{ANN},sip:x@ann", f"{BOB},none")
+        self.assertEqual((self.served(ANN), self.served(BOB)), (("A", "ann", ""), ("A", "", "")))
+
+    def test_a_listed_number_keeps_its_only_routing_number(self):
+        self.apply("number,lrn", f"{BLOCK},+12015550000", f"{ANN},")
+        self.refused("number,lrn", f"{ANN},")
+
+    def test_a_listed_number_keeps_the_route_of_a_synced_block(self):
+        self.load("number,ocn", f"{BLOCK},A", sync="plan")
+        self.apply(HEAD, BLOCK_ROW, f"{ANN},")
+        self.refused(HEAD, f"{ANN},")
+        self.ctl("unset", BLOCK, "route", "--force")
+        self.apply(HEAD, f"{ANN},")
+
     def test_an_entry_beyond_the_first_batch_is_deleted(self):
         rows = [f"+1201{n:05}*,sip:x@pbx" for n in range(20000, 21001)]
         self.apply(HEAD, "+1201*,sip:x@block", *rows)
@@ -95,8 +129,8 @@ class RowsThatGo(sheets.Registry):
         self.assertEqual(self.apply(HEAD, STAYS).plan, [(ANN, "removed")])
 
     def test_a_number_that_outlives_its_block_is_not_ported(self):
-        for rows in [BLOCK_ROW, f"{ANN},"], [f"{ANN},", f"{BOB},"]:
-            self.apply(HEAD, BLOCK_ROW)
+        for rows in [f"{BLOCK},", f"{ANN},"], [f"{ANN},", f"{BOB},"]:
+            self.apply(HEAD, f"{BLOCK},")
             self.apply(HEAD, *rows)
             self.apply(HEAD, f"{ANN},", f"{BOB},")
             self.assertNotIn("+", self.ctl("ported").stdout)
@@ -649,8 +683,9 @@ class OutsideData(sheets.Registry):
         """Without the block's row, the right file would withdraw the block with its entries."""
         self.apply(HEAD, STAYS, BLOCK_ROW, f"{ANN},")
         self.ctl("release", BLOCK, "--force")
-        for rows in [f"{BLOCK},sip:x@typo"], [BLOCK_ROW], ["+120155*,"], ["+120155*,", BLOCK_ROW]:
+        for rows in [f"{BLOCK},sip:x@typo"], [BLOCK_ROW], ["+120155*,", BLOCK_ROW]:
             self.objected(HEAD, STAYS, f"{ANN},", *rows)
+        self.refused(HEAD, STAYS, f"{ANN},", "+120155*,")
 
     def test_the_plan_shows_the_deletion_of_such_an_entry_without_a_warning(self):
         self.apply(HEAD, STAYS, BLOCK_ROW, "+120155501*,sip:x@old")
