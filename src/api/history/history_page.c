@@ -220,6 +220,16 @@ struct summary {
 	struct history_event event; /* the last event that was selected */
 };
 
+/* Whether an event is about the same name as the one before it. A reservation for a quote is stored
+ * at the prefix with all digits of its number, so its event follows those of that number. */
+static bool
+continues_name(const struct history_event *last, const struct history_event *event)
+{
+	return history_event_same_name(last, event) ||
+	    (event->is_block && tn_compare(last->number, event->number) == 0 &&
+		history_event_names(event, attribute_name(ATTRIBUTE_RESERVED_FOR)));
+}
+
 /* Add a selected event to the page, or only count its name if is_brief leaves it out. */
 static void
 add_selected(struct reading *reading, struct summary *summary, const struct history_entry *entry,
@@ -227,7 +237,7 @@ add_selected(struct reading *reading, struct summary *summary, const struct hist
 {
 	const struct event_query *query = reading->query;
 	struct event_item *kept = summary->kept;
-	const bool is_new_name = kept != NULL && !history_event_same_name(&summary->event, event);
+	const bool is_new_name = kept != NULL && !continues_name(&summary->event, event);
 
 	summary->event = *event;
 	if (kept == NULL || !query->is_brief || !history_sees_action(query, entry) ||

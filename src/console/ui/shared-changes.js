@@ -3,7 +3,8 @@
 import * as api from '../base/api.js';
 import { html } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
-import { changesOf, inWords, isAgreement } from '../model/events.js';
+import { changesOf, inWords, isAgreement, isQuoteEvent } from '../model/events.js';
+import { prefixOf } from '../model/number-format.js';
 import { canonical, hostOf, withHost } from '../model/sip-host.js';
 import { happening } from './happening.js';
 import { editList } from './preview.js';
@@ -13,6 +14,9 @@ const SETTINGS_MAX = 5; // events without a number that are shown
 
 const descriptions = new Map(); // by action and count, because a list is drawn again as it grows
 let queue = Promise.resolve(); // a list may have a hundred such actions, so read one at a time
+
+// The number or block that an event is about
+export const subjectOf = event => (isQuoteEvent(event) ? prefixOf(event.number) : event.number);
 
 const isSame = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
@@ -36,7 +40,7 @@ function replacedHost(all) {
 // that changed in the `same` way, and those that only got the same new value, `sameNew`. It has
 // `hosts` if the action replaced a host.
 function compare(events) {
-	const all = [...Map.groupBy(events, event => event.number).values()].map(factsOf);
+	const all = [...Map.groupBy(events, subjectOf).values()].map(factsOf);
 	const [first] = all;
 	const words = first.words.filter(text => all.every(one => one.words.includes(text)));
 	const [same, sameNew] = [{}, {}];
