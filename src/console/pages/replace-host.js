@@ -1,5 +1,6 @@
 // "Replace a host": the move to a new session border controller. It rewrites the host in the routes
-// and backups that are stored at numbers and entries, and in the default route.
+// and backups that are stored at numbers and entries, in the announcements of suspended numbers,
+// and in the default route.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { $, addressOf, field, figure, html, refresh, table, toast } from '../base/dom.js';
@@ -10,8 +11,12 @@ import { ROUTE_FIELDS, replaceUris, routeIn } from '../model/routes.js';
 import { me, ownOcn } from '../model/session.js';
 import { canonical, withHost } from '../model/sip-host.js';
 import { orderLink } from '../ports/orders.js';
+import { inBatches } from '../ui/batch.js';
 import { askBulkChange } from '../ui/bulk-change.js';
 import { failures, numberLink, paragraphs, sheetNote } from '../ui/components.js';
+import { grouped } from '../ui/preview.js';
+import { sendGuarded } from '../ui/selection.js';
+import { hasOwnSuspension } from '../ui/suspension.js';
 import { undoButton } from '../ui/undo.js';
 
 function readHost(values, name) {
@@ -60,6 +65,25 @@ async function moveDefault(ocn, route, action) {
 	return items.filter(one => one.changes?.default_route?.[1] === route).map(one => one.action_id);
 }
 
+// The lines of the preview for the announcements that have the old host
+const announcementLines = (rows, hosts) =>
+	rows.filter(hasOwnSuspension).flatMap(({ number, suspended }) => {
+		const next = withHost(suspended, hosts);
+		return next ? [{ number, code: 'changed', changes: { suspended: [suspended, next] } }] : [];
+	});
+
+// An import cannot change a suspension. The condition keeps a resumed number in service.
+function moveAnnouncements(lines, action) {
+	function send(some) {
+		const [old, suspended] = some[0].changes.suspended;
+		const numbers = some.map(line => line.number);
+		const body = { numbers, where: { suspended: old }, suspended };
+		return sendGuarded('PATCH', 'numbers', body, { action });
+	}
+	const keyOf = line => line.changes.suspended[0];
+	return inBatches(t('Changing'), lines, send, { lanes: 1, keyOf });
+}
+
 async function prepare(ocn, values) {
 	const hosts = { from: canonical(readHost(values, 'from')), to: readHost(values, 'to') };
 	if (hosts.from === canonical(hosts.to)) throw new Problem(t('This is the old host.'), 'to');
@@ -73,14 +97,18 @@ async function prepare(ocn, values) {
 			if (!(problem instanceof Problem)) throw problem;
 			leftOut.push({ number: row.route_prefix ?? row.number, why: problem.message });
 		}
-	const prepared = { edits, leftOut, more: [], host: hosts.from };
+	const announcements = announcementLines(rows, hosts);
+	const more = grouped(announcements);
+	const prepared = { edits, leftOut, announcements, more, host: hosts.from };
+	const isIdle = !edits.length && !more.length;
 	const next = withHost(usual, hosts);
-	if (!next) return { ...prepared, rest: !edits.length && (await remainder(ocn, hosts.from)) };
+	if (!next) return { ...prepared, rest: isIdle && (await remainder(ocn, hosts.from)) };
 	try {
 		await setDefault(ocn, next, { query: { dry_run: true } });
 		return {
 			...prepared,
-			more: [{ label: t('Default route'), changes: { route: [usual, next] } }],
+			nextDefault: next,
+			more: [{ label: t('Default route'), changes: { route: [usual, next] } }, ...more],
 		};
 	} catch (problem) {
 		if (problem instanceof api.Outage) throw problem;
@@ -102,7 +130,7 @@ function routesWith(host, row) {
 		const route = name === 'naptr' && routeIn(row, text);
 		return route ? { name: 'route', text: route.route } : { name, text };
 	};
-	return ownNames(row, [...ROUTE_FIELDS, 'naptr']).flatMap(name =>
+	return ownNames(row, [...ROUTE_FIELDS, 'naptr', 'suspended']).flatMap(name =>
 		[row[name]]
 			.flat()
 			.filter(hasHost)
@@ -168,9 +196,15 @@ async function remainder(ocn, host) {
 		])}`;
 }
 
-// The default route joins the action of the other routes, so that one undo reverts them all.
-async function finish(ocn, { n, ids, action, notes, failed, isComplete }, { host, more }) {
-	const next = isComplete && more[0]?.changes.route[1];
+// The announcements and the default route join the action of the other routes, so that one undo
+// reverts them all.
+async function finish(ocn, outcome, { host, announcements, nextDefault }) {
+	const { action, notes } = outcome;
+	const played = await moveAnnouncements(outcome.isComplete ? announcements : [], action);
+	const n = outcome.n + played.done.length;
+	const ids = [...outcome.ids, ...played.answers.map(answer => answer.action_id)];
+	const failed = [...outcome.failed, ...played.failed];
+	const next = outcome.isComplete && played.isComplete && nextDefault;
 	const moved =
 		next &&
 		(await moveDefault(ocn, next, action).catch(problem => {
@@ -189,7 +223,7 @@ async function finish(ocn, { n, ids, action, notes, failed, isComplete }, { host
 export const replaceHost = ocn =>
 	askBulkChange(
 		t('Replace a host'),
-		html`<p>${t('This moves the routes and backup routes of all numbers and entries, and the default route. Their users, ports and parameters stay.')}</p>
+		html`<p>${t('This moves the routes and backup routes of all numbers and entries, the announcements of suspended numbers, and the default route. Their users, ports and parameters stay.')}</p>
 			${field({ label: t('Old host'), name: 'from', spellcheck: 'false', hint: t('Example: {host}', { host: 'sbc1.example' }) })}
 			${field({ label: t('New host'), name: 'to', spellcheck: 'false' })}`,
 		values => prepare(ocn, values),
