@@ -15,11 +15,18 @@ export function noteLabels(rows) {
 	if (names.size > knownLabels().length) writeDraft(DRAFT, [...names].sort());
 }
 
-// Look at a carrier's first numbers, unless the session has seen a label already.
+const sampled = new Set(); // OCNs
+
+// Look at a carrier's first numbers, unless that has been done and a label is known.
 export async function sampleLabels(carrier) {
-	if (carrier && !knownLabels().length)
-		noteLabels((await api.get('numbers', { carrier, limit: SAMPLED })).items);
+	if (!carrier || (sampled.has(carrier) && knownLabels().length)) return;
+	noteLabels((await api.get('numbers', { carrier, limit: SAMPLED })).items);
+	sampled.add(carrier);
 }
+
+// Like sampleLabels, but only once: for pages that are opened often, and work without labels.
+export const sampleLabelsOnce = carrier =>
+	sampled.has(carrier) || sampleLabels(carrier).catch(() => {});
 
 // The label that a person means by a text, such as my-cost-center by "Cost center"; empty if the
 // text has no words. The registrar decides whether the name is valid.

@@ -45,6 +45,7 @@ const ports = lazy('./ports.js', 'ports');
 const routing = lazy('./routing.js', 'routing');
 const settings = lazy('./settings.js', 'settings');
 const utilization = lazy('./utilization.js', 'utilization');
+const sampleLabels = lazy('../model/labels.js', 'sampleLabelsOnce');
 const importPage = isSync => () => lazy('./import.js', 'filePage')(isSync);
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
@@ -80,6 +81,7 @@ const PAGES = new Map(
 	}),
 );
 const WRITING_PAGES = ['add', 'import', 'sync', 'assign', 'allocate']; // not for a read-only key
+const LABEL_PAGES = ['numbers', 'routing', 'import']; // they offer the labels that are in use
 const WATCH_MS = 5000;
 
 const main = $('#main');
@@ -145,6 +147,7 @@ async function show({ isNew = true, news } = {}) {
 		if (own !== turn) return;
 		if (proper) return location.replace(proper);
 		setTitle(number ? spell(number) : title);
+		if (LABEL_PAGES.includes(name)) await sampleLabels(session.ownOcn());
 		body = await page(readQuery(query), number ?? token);
 	} catch (error) {
 		if (!(error instanceof Problem)) reportError(error);

@@ -53,6 +53,7 @@ import {
 	actsFor,
 	carrierName,
 	isPortedOut,
+	may,
 	mayChange,
 	me,
 	ownOcn,
@@ -456,6 +457,9 @@ function actions(num) {
 			'all',
 			'danger',
 		),
+		mayChange() &&
+			!may('all') &&
+			html`<span class="hint">${t('Releasing needs a key that may do everything.')}</span>`,
 	];
 }
 

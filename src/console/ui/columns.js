@@ -2,12 +2,15 @@
 // and suggests the obvious answers. The answers go back to it as the import's parameter `column`.
 import { Problem } from '../base/api.js';
 import { html, table } from '../base/dom.js';
+import { readPreference, writePreference } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
 import { COMMON_FIELDS, LABELS, TEXT_FIELDS, isLabel, isPublic } from '../model/fields.js';
 import { knownLabels, labelNamed } from '../model/labels.js';
 import { me } from '../model/session.js';
 
 const CELLS_SHOWN = 3;
+const PREFERENCE = 'column-answers';
+const LAYOUTS_KEPT = 10;
 const IGNORE = 'ignore';
 const NUMBER_COLUMNS = ['number', 'block_first', 'route_prefix'];
 
@@ -36,15 +39,34 @@ function choices() {
 	};
 }
 
+const headingsOf = columns => JSON.stringify(columns.map(column => column.heading));
+
+// A hash of the headings. They are not stored, because a first row may be a subscriber's.
+const layoutOf = columns =>
+	[...headingsOf(columns)].reduce(
+		(hash, one) => (Math.imul(hash, 31) + one.codePointAt()) | 0,
+		0,
+	);
+
+// The answers for the latest imported files, as { layout, names }
+const remembered = () => readPreference(PREFERENCE) ?? [];
+
+// Offer these answers again for the next file with the same headings.
+export function rememberAnswers(columns) {
+	if (!columns.some(column => column.heading)) return;
+	const latest = { layout: layoutOf(columns), names: columns.map(column => column.chosen) };
+	const older = remembered().filter(one => one.layout !== latest.layout);
+	writePreference(PREFERENCE, [latest, ...older].slice(0, LAYOUTS_KEPT));
+}
+
 // Give each column its `chosen` name. If the `earlier` columns have the same headings, as they do
-// when a file was corrected, then the answers for those stay.
+// when a file was corrected, then the answers for those stay. Otherwise remembered ones apply.
 export function withAnswers(columns, earlier = []) {
-	const headings = list => JSON.stringify(list.map(column => column.heading));
-	const isSame = headings(columns) === headings(earlier);
-	return columns.map((column, i) => ({
-		...column,
-		chosen: isSame ? earlier[i].chosen : (column.name ?? IGNORE),
-	}));
+	const names =
+		headingsOf(columns) === headingsOf(earlier)
+			? earlier.map(column => column.chosen)
+			: remembered().find(one => one.layout === layoutOf(columns))?.names;
+	return columns.map((column, i) => ({ ...column, chosen: names?.[i] ?? column.name ?? IGNORE }));
 }
 
 // A column needs no decision if its heading is the name that it is imported as, as in an export. Nor

@@ -24,14 +24,19 @@ export const GROUPS = {
 	unlisted: t('Ported, but in no list'),
 };
 
+// The names of the options that the registrar may advise, by their parameters
+export const OPTION_NAMES = { force: t('Override refusals'), take_over: t('Take over') };
+
+const CARRIER_LABELS = { ocn: t('Carrier'), origin: t('Original carrier') };
+
 // The old and new values in an event, or in a line of an import's preview
 export const editList = (event, showsOld = true) =>
 	editsOf(event).map(([name, from, to]) => {
 		const words = editInWords(name, to);
 		if (words) return html`<div>${words}</div>`;
-		const label = { ocn: t('Carrier'), reserved: t('Reserved') }[name] ?? labelOf(name);
+		const label = { ...CARRIER_LABELS, reserved: t('Reserved') }[name] ?? labelOf(name);
 		const shown = value =>
-			html`<bdi>${(name === 'ocn' ? carrierName(value) : textOf(value)) || t('(empty)')}</bdi>`;
+			html`<bdi>${(name in CARRIER_LABELS ? carrierName(value) : textOf(value)) || t('(empty)')}</bdi>`;
 		return html`<div>${label}: ${showsOld && html`<del>${shown(from)}</del> →`}
 			<ins>${shown(to)}</ins></div>`;
 	});
@@ -65,7 +70,10 @@ export async function runImport({ csv, options, isPart, action }, isDryRun, cons
 }
 
 function problemOf({ line, number, detail, advice }) {
-	const option = advice && t('To {purpose}, use the option above.', advice);
+	const name = OPTION_NAMES[advice?.parameter];
+	const option = name
+		? t('To {purpose}, use the option above: “{name}”.', { ...advice, name })
+		: advice && t('To {purpose}, use the option above.', advice);
 	const problem = [api.sentence(detail, line && number), option].filter(Boolean).join(' ');
 	return line ? t('Line {line}: {problem}', { line, problem }) : problem;
 }
@@ -81,6 +89,11 @@ export function warnings({ warning_counts: counts, new_carriers: added }, lines)
 
 function describe(line) {
 	if (line.code === 'removed') return t('Release or removal');
+	const { 'aging-until': aging, ...changes } = line.changes ?? {};
+	if (aging && !aging[1]) {
+		const note = t('Its aging ends early, so it may get the last subscriber’s calls.');
+		return html`<div class="wrong">${note}</div>${editList({ ...line, changes }, false)}`;
+	}
 	const edits = editList(line, line.code !== 'added');
 	return edits.length ? edits : problemOf(line);
 }

@@ -94,6 +94,21 @@ class Stock(ConsoleTest):
         page.sees("1 number resumed", "Resumed")
         self.assertIn("bob@pbx", self.answer("12015550120", "NAPTR"))
         self.assertIn("barred@media", self.answer("12015550121", "NAPTR"))
+        page.open("routing")
+        page.press("Replace a host")
+        page.fill(**{"from": "media.example", "to": "tapes.example"})
+        page.press("Preview", "Apply 1 change")
+        page.sees("1 change applied", "has media.example now")
+        self.assertIn("barred@tapes", self.answer("12015550121", "NAPTR"))
+        page.press("Undo")
+        fixture.until("the undo", lambda: "barred@media" in self.answer("12015550121", "NAPTR"))
+        self.ctl(
+            *("set", "--where", "suspended=sip:barred@media.example", "--ocn", "1510"),
+            *("suspended=sip:barred@tapes.example", "--max-affected", "1"),
+        )
+        self.assertIn("barred@tapes", self.answer("12015550121", "NAPTR"))
+        found = self.ctl("list", "--ocn", "1510", "--search", "tapes.example").stdout
+        self.assertIn("+12015550121", found)
 
     def test_quote_is_found_reserved_and_taken(self):
         page = self.sign_in("1510")
@@ -109,12 +124,18 @@ class Stock(ConsoleTest):
         page.open("numbers/+12015560099")
         page.press("End reservation", "End reservation")
         page.sees("1 reservation ended", "Reserved for Q-1042")
-        page.open("numbers?kind=reserved")
+        page.press("Sign out")  # which forgets the labels
+        page.sees("Sign in")
+        page = self.sign_in("1510", "numbers?kind=reserved")
         page.press("Select all", "Add for a subscriber")
+        page.sees("my-account")  # which no reserved number has
         page.fill(route="sip:{number}@inn.example", **{"my-supplier": "Dune"})
         page.press("Add")
         page.sees("49 numbers added")
         self.assertIn("inn.example", self.answer("12015560050", "NAPTR"))
+        page.open("changes")
+        page.sees("and 48 more", "sip:{number}@inn.example")
+        self.assertNotIn("97 more", page.text())
         self.assertEqual(self.values("+12015560099", "status", "reserved_for"), ["allocated", None])
 
     def test_counts_lead_to_the_numbers(self):
@@ -132,6 +153,29 @@ class Stock(ConsoleTest):
         page.press("Import 1 number")
         page.sees("1 number imported")
         self.assertEqual(self.values("+12015550110", "my-cost-center"), ["K4"])
+        page.open("overview")
+        page.open("import")
+        page.choose_file(self.file("more.csv", "number,Cost center\n+12015550110,K5\n"))
+        page.sees("K4 → K5")
+
+    def test_refusal_names_the_option_that_ends_an_aging(self):
+        self.ctl("allocate", "+12015550140", "--ocn", "1510")
+        self.ctl("release", "+12015550140")
+        self.ctl("reserve", "+12015550141", "--ocn", "1510", "--for", "Q-7")
+        self.addCleanup(self.ctl, "reserve", "+12015550141", "--ocn", "1510", "--cancel")
+        page = self.sign_in("authority", "import")
+        rows = "number,ocn,cnam\n+12015550140,1510,LATE\n+12015550141,1510,EARLY\n"
+        page.choose_file(self.file("late.csv", rows))
+        page.sees("above: “Override refusals”", "Override refusals. Accept", "and aging numbers")
+        page.tick("force")
+        page.sees("Its aging ends early")
+
+    def test_key_that_cannot_release_is_told_so(self):
+        key = self.ctl(
+            "key", "add", "desk", "--role", "carrier", "--ocn", "1510", "--scope", "port"
+        )
+        page = self.sign_in(self.file("desk.key", key.stdout), "numbers/+12015550100")
+        page.sees("Releasing needs a key")
 
     def test_authority_sets_an_aging_period(self):
         page = self.sign_in("authority", "carriers?ocn=1510")
