@@ -86,7 +86,7 @@ const FILTERS = {
 	block: [t('Blocks'), { only: 'blocks' }],
 	assigned: [t('Assigned'), { status: 'assigned' }],
 	own: [t('Own route'), { only: 'own-route' }],
-	ported: [t('Ported in'), { only: 'ported' }],
+	ported: [t('Ported in or kept'), { only: 'ported' }],
 	left: [t('Ported out'), { only: 'ported-out' }],
 	locked: [t('Locked'), { only: 'locked' }],
 	aging: [t('Aging'), { status: 'aging' }],
@@ -248,7 +248,7 @@ function stateOf(row) {
 	if (isBlock(number)) return size ? t('Block of {n}', { n: figure(size) }) : t('Block');
 	const from =
 		allocation?.carrier &&
-		t('From {carrier}', { carrier: carrierName(allocation.carrier.ocn) });
+		t('In a block of {carrier}', { carrier: carrierName(allocation.carrier.ocn) });
 	return [
 		parts && t('{n} numbers', { n: figure(parts.length) }),
 		ported && (from ?? t('Ported in')),

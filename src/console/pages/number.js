@@ -14,6 +14,7 @@ import {
 	refresh,
 } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
+import { dateOf, inCheckedWords, withCheckedDates } from '../model/backdating.js';
 import {
 	changedNames,
 	editInWords,
@@ -62,7 +63,7 @@ import {
 } from '../model/session.js';
 import { ROUTE_FIELDS, withRoutes } from '../model/routes.js';
 import { warningsOf } from '../model/warnings.js';
-import { orderSummary } from '../ports/orders.js';
+import { orderSummary, titleOf } from '../ports/orders.js';
 import { askPortOut, lrnForm, portOutNote } from '../ports/outside.js';
 import { agingNote } from '../ui/aging.js';
 import {
@@ -100,7 +101,7 @@ const STATUS_WORDS = { allocated: t('Allocated'), assigned: t('Assigned') };
 export async function numberPage(query, number) {
 	const [num, history, notes, ...orders] = await Promise.all([
 		readNumber(number),
-		historyWithQuotes(number),
+		historyWithQuotes(number).then(withCheckedDates),
 		usageNotes(number),
 		...['pending', 'confirmed'].map(state => api.getAll('ports', { number, state })),
 	]);
@@ -131,7 +132,7 @@ export async function numberPage(query, number) {
 		</div>
 		${calls}
 		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)} ${!calls && !form && routeNote(num)}</p>
-		${num.suspended && suspensionNotice(num)}${orders.flat().map(orderNotice)}${use}
+		${num.suspended && suspensionNotice(num)}${orders.flat().map(order => orderNotice(order, isBlock(number)))}${use}
 		<div class=${form && 'two'}>
 			${form}
 			<div class="aside">
@@ -217,14 +218,15 @@ function suspensionNotice(num) {
 		}</p>`;
 }
 
-function orderNotice(order) {
+// On the page of a block, say which of its numbers the order is for.
+function orderNotice(order, namesNumbers) {
 	const { id, state, to, due } = order;
 	const carrier = who(to.ocn);
 	const news =
 		state === 'pending'
 			? t('A port to {carrier} is waiting for approval.', { carrier })
 			: t('A port to {carrier} is confirmed.', { carrier });
-	return html`<p class="open-order">${news} ${orderSummary(order)}
+	return html`<p class="open-order">${namesNumbers && html`<strong>${titleOf(order)}</strong>:`} ${news} ${orderSummary(order)}
 		${due && t('It is due {time}.', { time: minute(due) })}
 		<a href=${`#/ports?id=${encodeURIComponent(id)}`}>${t('Open the port order')}</a></p>`;
 }
@@ -303,14 +305,15 @@ function about(num, isOurs, history) {
 	// The history also has the moves of the blocks around a number, which a ported one does not follow.
 	const latest = history.find(one => isMove(one) && (one.number === number || !num.ported));
 	const move = latest?.to === carrier.ocn && latest;
-	// A port without an order was imported, and may be older than its event.
-	const since = (move?.type === 'ported' && !move.port && portDay) || (move && day(move.time));
+	// An imported change may be older than its event.
+	const date = move && dateOf(move, history);
+	const since = move && day(date && !date.isIgnored ? date.since : move.time);
 	const values = { carrier: who(carrier.ocn), day: since };
 	const yours = move ? t('Yours since {day}.', values) : t('Yours.');
 	const theirs = move
 		? t('Held by {carrier} since {day}.', values)
 		: t('Held by {carrier}.', values);
-	const isPortTold = move?.type === 'ported' && portDay === since;
+	const isPortTold = move?.type === 'ported' && (portDay === since || date?.isIgnored);
 	return [
 		me.ocn === carrier.ocn ? yours : theirs,
 		move?.type === 'ported' && t('Ported in from {carrier}.', { carrier: who(move.from) }),
@@ -335,6 +338,7 @@ function about(num, isOurs, history) {
 // An event with its old and new values, while the registrar retains them. Its button puts the old
 // values into the form, unsaved.
 function valuesIn(event, num, set) {
+	if (event.isIgnored) return { words: inCheckedWords(event) };
 	const edits = editsOf(event);
 	if (!edits.length) return {};
 	const shown = value => html`<bdi>${textOf(value) || t('(empty)')}</bdi>`;

@@ -35,6 +35,7 @@ function choices() {
 			carrier: t('Name of a new carrier'),
 			digits: t('Length of the numbers, with country code'),
 			since: t('Date from which the row applies'),
+			reserved: t('Reason for reserving it'),
 		}),
 	};
 }

@@ -514,7 +514,7 @@ class Screens(ConsoleTest):
         page.sees("Completed", "The code is wrong")
         page.press("Numbers")
         page.fill(kind="ported")
-        page.sees("From Harbour Mobile")
+        page.sees("In a block of Harbour Mobile")
         page.open("holders?n=+16095550144&on=2020-03-03")
         self.screen("holders-carrier", "no record that you held", "with its PIN")
 

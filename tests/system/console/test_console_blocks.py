@@ -1,6 +1,6 @@
 """The page of a block, carriers without a name, and addresses that people type."""
 
-from fixtures import api, browser, fixture
+from fixtures import api, browser, fixture, update_fixture as uf
 from fixtures.console_fixture import ConsoleTest
 
 SHEET = """number,route,assignee
@@ -138,6 +138,17 @@ class SeveralCarriers(SheetTest):
             page.press("Add this number", "Add number")
             page.sees(f"{number} is added")
             self.assertEqual(self.registrar.holder(f"1609555{number}"), "1510")
+
+    def test_block_tells_its_real_date_and_the_numbers_of_its_orders(self):
+        rows = "number,ocn,since\n+1973555*,1510,2019-03-01\n"
+        self.registrar.ctl("import", self.file("dated.csv", rows))
+        self.registrar.ctl("set", "+19735550123", "assignee=Ann")
+        order = {"numbers": ["+19735550123"]}
+        gainer = api.Client(self.registrar, uf.Key.of_file(self.keys["5678"]))
+        gainer.ok("POST", "/v1/ports", order)
+        page = self.sign_in("authority", "numbers/+1973555*")
+        page.sees("+1 973 555 0123: A port to")
+        self.assertRegex(page.text(), r"Held by [^.\n]* since [^.\n]*2019\.")
 
     def test_variable_lengths_count_as_the_least(self):
         self.sign_in("1510", "numbers/+493012345*").sees(

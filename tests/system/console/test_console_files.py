@@ -240,3 +240,21 @@ class Files(ConsoleTest):
         page.call("Network.setBlockedURLs", urls=[])
         page.press("Try again")
         page.sees("CSV file")
+
+    def test_sync_with_a_refused_line_cannot_be_applied(self):
+        page = self.page
+        plan = "number,ocn,carrier,digits,Why\n+441134960*,8001,Albion,12,\n+4411549,,,,drama\n"
+        page.open("sync")
+        page.sees("Name of the list")
+        page.fill(sync="plan")
+        self.choose("plan.csv", plan)
+        page.sees("Preview of plan.csv")
+        page.fill(column5="reserved")
+        page.sees("Refused 1", "Nothing can be applied", "of a block, write +44")
+        self.assertNotIn("are skipped", page.text())
+        self.choose("better.csv", plan.replace("+4411549,,,", "+441154960*,,,12"))
+        page.sees("Preview of better.csv", "Refused 0")
+        page.press("Apply 2 differences")
+        page.sees("2 numbers or blocks imported")
+        self.assertEqual(self.stored("+441134960005")["carrier"]["ocn"], "8001")
+        self.assertEqual(self.stored("+441154960005")["reserved"], "drama")

@@ -25,10 +25,10 @@ class NumberPage(ConsoleTest):
         self.registrar.ctl(
             "import",
             "--take-over",
-            self.file("port.csv", "number,ocn,since\n+12015550177,5678,2019-05-01\n"),
+            self.file("port.csv", "number,ocn,since\n+12015559177,5678,2019-05-01\n"),
         )
         for ocn, words in ("1510", "Last ported on"), ("5678", "Yours since"):
-            page = self.sign_in(ocn, "numbers/+12015550177")
+            page = self.sign_in(ocn, "numbers/+12015559177")
             page.sees("History")
             self.assertRegex(page.text(), f"{words} [^.]*2019")
 

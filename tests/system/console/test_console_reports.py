@@ -174,6 +174,18 @@ class Audit(ConsoleTest):
         for ocn, name in names.items():
             self.operator.ok("POST", f"/v1/carriers/{ocn}", {"name": name})
 
+    def test_who_held_a_number_shows_the_dates_of_an_import(self):
+        rows = "number,ocn,since\n+1973555*,1510,2019-03-01\n"
+        self.ctl("import", self.file("dated.csv", rows))
+        self.ctl("set", "+19735550002", "assignee=Ann")
+        rows = "number,ocn,since\n+19735550001,5678,2021-03-15\n+19735550002,5678,2021-03-15\n"
+        self.ctl("import", "--take-over", self.file("ports.csv", rows))
+        page = self.sign_in("authority", "holders?n=+19735550001&on=2022-06-01")
+        page.sees("Harbour 5678 held")
+        self.assertRegex(page.text(), "(?s)Held by Harbour since .{,8}2021.*First since .{,8}2019")
+        page.open("holders?n=+19735550002&on=2022-06-01")
+        page.sees("2021 was given for Harbour, but does not count")
+
     def test_utilization_counts_each_number_once(self):
         self.add_carriers(U1="Upland", U2="=Valley")
         self.ctl("allocate", "+1856555*", "--ocn", "U1")
