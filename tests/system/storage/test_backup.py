@@ -96,9 +96,10 @@ class Fixture(unittest.TestCase):
         return self.registrar.status()["slot_applied"]
 
     def events(self, *words):
-        """The history without old and new values, which a backup lacks."""
+        """The history without what comes from old and new values, which a backup lacks."""
+        lacking = ("act", "changes", "contacts")
         return "\n".join(
-            str([item for item in event.items() if not item[0].endswith(("changes", "contacts"))])
+            str([item for item in event.items() if not item[0].endswith(lacking)])
             for event in self.registrar.history(*words)
         )
 
