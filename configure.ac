@@ -5,6 +5,8 @@ AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_HEADERS([config.h])
 AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall])
 AM_SILENT_RULES([yes])
+CC=$("$srcdir/contrib/compiler" ${CC:+"$CC"}) ||
+  AC_MSG_ERROR([GCC 16 or Clang 19 is needed, or a later one: run contrib/packages, or name it in CC])
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
 AC_PROG_CXX
@@ -33,7 +35,8 @@ AC_ARG_ENABLE([fuzz],
   [AS_HELP_STRING([--enable-fuzz], [libFuzzer programs (clang only)])])
 
 # --- the language
-E164D_CFLAGS([-std=c17])
+# Without the second flag, GCC lets { 0 } clear only the first member of a union.
+E164D_CFLAGS([-std=c23 -fzero-init-padding-bits=unions])
 AS_IF([test "x$enable_fuzz" = xyes], [enable_asan=yes enable_ubsan=yes])
 AS_IF([test "x$enable_debug" = xyes || test "x$enable_asan" = xyes],
   [AC_DEFINE([ENABLE_DEBUG], [1], [debug_check() runs its argument.])])

@@ -1,5 +1,5 @@
 /*
- * Extensions of GCC and Clang beyond C17.
+ * Extensions of GCC and Clang beyond C23.
  */
 #ifndef BASE_COMPILER_H
 #define BASE_COMPILER_H

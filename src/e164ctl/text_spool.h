@@ -6,7 +6,6 @@
 #ifndef E164CTL_TEXT_SPOOL_H
 #define E164CTL_TEXT_SPOOL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

@@ -19,8 +19,6 @@
 #include "base/bytes.h"
 #include "model/stock_syntax.h"
 
-#include <stdbool.h>
-
 /* Whether a record is a label. */
 bool record_is_label(uint16_t type, struct blob rdata);
 

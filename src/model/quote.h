@@ -15,7 +15,6 @@
 #include "base/bytes.h"
 #include "model/stock_syntax.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct quote {

@@ -5,7 +5,6 @@
 
 #include "base/bytes.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { LABEL_NAME_MAX = 50 }; /* characters, with my- */

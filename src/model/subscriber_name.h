@@ -5,8 +5,6 @@
 
 #include "base/bytes.h"
 
-#include <stdbool.h>
-
 /*
  * Whether two values of `assignee` may name the same subscriber. They may if they share a word,
  * whatever its case and accents or one typing error, as "Ann Smith" and "ANN JONES" do. An initial,

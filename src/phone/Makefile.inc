@@ -12,4 +12,5 @@ src_libphone_a_SOURCES = \
 	src/phone/spelling_list.h
 # phone.cc is built like the library that it calls, without sanitizers.
 # -Wno-cpp: older versions of Abseil include <ciso646>, which warns in C++20.
-AM_CXXFLAGS = -Wall -Wextra -Wno-cpp -fPIE -fstack-protector-strong $(PROTOBUF_CFLAGS)
+AM_CXXFLAGS = -std=c++23 -Wall -Wextra -Wno-cpp -fPIE -fstack-protector-strong \
+	$(PROTOBUF_CFLAGS)

@@ -5,8 +5,6 @@
 #ifndef E164CTL_INPUT_INTERRUPT_H
 #define E164CTL_INPUT_INTERRUPT_H
 
-#include <stdbool.h>
-
 /* From now on, only take note of SIGINT, SIGTERM and a closed standard output. A signal that the
  * process ignores stays ignored. */
 void interrupt_defer(void);

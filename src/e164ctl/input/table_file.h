@@ -2,7 +2,6 @@
 #ifndef E164CTL_INPUT_TABLE_FILE_H
 #define E164CTL_INPUT_TABLE_FILE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /*

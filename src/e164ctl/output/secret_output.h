@@ -5,8 +5,6 @@
 #ifndef E164CTL_OUTPUT_SECRET_OUTPUT_H
 #define E164CTL_OUTPUT_SECRET_OUTPUT_H
 
-#include <stdbool.h>
-
 /*
  * If standard output is a regular file, take all rights from its group and from others. A command
  * that prints a key, an invitation, a PIN or a port code calls this before it asks for the secret.

@@ -368,7 +368,7 @@ is_ttl_changed_again(const struct merge *merge)
 static uint32_t
 merged_ttl(const struct merge *merge, enum half half, const struct record *record)
 {
-	struct rrset earlier;
+	struct rrset earlier = {};
 	struct rrset after;
 	struct rrset present;
 

@@ -80,5 +80,5 @@ class Parts(unittest.TestCase):
         self.assertEqual(done.stdout.splitlines()[-1], "1 passed, 1 failed")
 
     def test_a_failed_build_fails_each_part_that_needs_it(self):
-        self.check("--all", "lint", "unit", "system", broken="*make -C */gcc *", expect=1)
+        self.check("--all", "lint", "unit", "system", broken="*make -C */cc *", expect=1)
         self.assertEqual(self.parts, {"lint": "ok", "unit": "FAILED", "system": "FAILED"})

@@ -131,14 +131,25 @@ class Contents(unittest.TestCase):
             self.assertTrue(os.access(f"{root}/{program}", os.X_OK), program)
 
 
+class Compiler(unittest.TestCase):
+    def test_an_old_compiler_is_passed_over_or_refused(self):
+        script = f"{fixture.Options.top}/contrib/compiler"
+        good = fixture.run([script]).stdout.strip()
+        old = f"{good} -U__clang_major__ -U__GNUC__ -D__GNUC__=15"
+        self.assertEqual(fixture.run([script, old, "no-such-cc", good]).stdout, f"{good}\n")
+        fixture.run([script, old], expect=1)
+
+
 class WithoutApt(unittest.TestCase):
     """contrib/packages, with a PATH that has only what the build needs."""
 
     def test_it_names_only_what_is_missing(self):
         directory = pathlib.Path(fixture.scratch())
-        for name in "autoconf automake awk cat dirname g++ gcc make pkg-config".split():
-            # A wrapper such as ccache would not find its compiler in this PATH.
-            (directory / name).symlink_to(shutil.which(name, path=os.defpath) or shutil.which(name))
+        compiler = fixture.run([f"{fixture.Options.top}/contrib/compiler"]).stdout.strip()
+        # A wrapper such as ccache would not find its compiler in this PATH.
+        path = f"/usr/local/bin:{os.defpath}"
+        for name in {compiler, *"autoconf automake awk cat dirname g++ gcc make pkg-config".split()}:
+            (directory / name).symlink_to(shutil.which(name, path=path) or shutil.which(name))
         if shutil.which("make", path="/usr/sbin"):
             self.skipTest("bin and sbin are one directory")
 
@@ -200,7 +211,7 @@ class Debian13(unittest.TestCase):
         )
         if platform.machine() == "x86_64":
             self.sh(f"{INSTALL} gcc-multilib; autoreconf -fi")
-            self.assertIn("a 64-bit system is needed", self.sh("./configure CC='gcc -m32' 2>&1", 1))
+            self.assertIn("a 64-bit system is needed", self.sh("./configure CC='clang-19 -m32' 2>&1", 1))
 
 
 @fixture.slow
