@@ -521,9 +521,15 @@ add_changes(struct builder *builder, struct row_error *error)
 	if (builder->n == 0 && reader->digits.max == 0 && ocn == NULL && options->fallback != NULL)
 		take_holder(builder, options->fallback);
 	if (builder->n == 0 && reader->digits.max == 0) {
-		(void)csv_fail(error, reader, ocn,
-		    "the row has only a number: add its carrier in a column 'ocn', or a value such "
-		    "as 'route'");
+		if (cell_text(reader->columns[CSV_CARRIER]).len > 0)
+			(void)csv_fail(error, reader, ocn,
+			    "the row has its carrier's name, but not its code: add that in a "
+			    "column "
+			    "'ocn'");
+		else
+			(void)csv_fail(error, reader, ocn,
+			    "the row has only a number: add its carrier in a column 'ocn', or a "
+			    "value such as 'route'");
 		error->advice = ocn == NULL ? ADVICE_OCN : ADVICE_NONE;
 		return ERR_MALFORMED;
 	}

@@ -1,7 +1,7 @@
 // Shows dates and times in the reader's language and time zone.
 import { language } from './text.js';
 
-const LOCALE = language === 'en' ? 'en-GB' : language;
+export const LOCALE = language === 'en' ? 'en-GB' : language;
 const DAY = { day: 'numeric', month: 'short', year: 'numeric' };
 const localDays = new Intl.DateTimeFormat(LOCALE, DAY);
 const utcDays = new Intl.DateTimeFormat(LOCALE, { ...DAY, timeZone: 'UTC' });

@@ -2,7 +2,8 @@
 // several.
 import * as api from '../base/api.js';
 import { addressOf, figure, html, isoDay, minute, pageHeading, table } from '../base/dom.js';
-import { language, plural, t } from '../base/text.js';
+import { plural, t } from '../base/text.js';
+import { LOCALE } from '../base/time.js';
 import { actorOf } from '../model/events.js';
 import {
 	carriers,
@@ -48,7 +49,7 @@ function liveCards(read, show) {
 // The last days as the reports count them, in UTC
 const lastDays = n =>
 	Array.from({ length: n }, (_, i) => isoDay(api.now() - (n - 1 - i) * api.DAY_MS));
-const shortDay = new Intl.DateTimeFormat(language, {
+const shortDay = new Intl.DateTimeFormat(LOCALE, {
 	day: 'numeric',
 	month: 'short',
 	timeZone: 'UTC',

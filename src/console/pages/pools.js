@@ -11,7 +11,8 @@ import {
 	readInteger,
 	refresh,
 } from '../base/dom.js';
-import { language, plural, t } from '../base/text.js';
+import { plural, t } from '../base/text.js';
+import { day } from '../base/time.js';
 import { parsePrefix, sizeOf, spell, tel } from '../model/number-format.js';
 import * as session from '../model/session.js';
 import { usageBar, who } from '../ui/components.js';
@@ -201,7 +202,6 @@ export async function pools() {
 }
 
 const HOLIDAYS_SHOWN = 3;
-const holiday = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeZone: 'UTC' });
 
 // Only the next holidays are shown, so that a list that has run out is noticed.
 function calendarFacts(prefix) {
@@ -211,7 +211,7 @@ function calendarFacts(prefix) {
 		.filter(date => Date.parse(`${date}T23:59:59${offset ?? 'Z'}`) >= api.now())
 		.sort()
 		.slice(0, HOLIDAYS_SHOWN)
-		.map(date => html`<div>${holiday.format(new Date(date))}</div>`);
+		.map(date => html`<div>${day(date)}</div>`);
 	return [
 		[t('Days off'), daysOff === 'none' ? t('None') : daysOff.replaceAll(',', ', ')],
 		[t('Next holidays'), next.length ? html`${next}` : t('None')],

@@ -50,7 +50,7 @@ class Overview(ConsoleTest):
         self.screen("pool-calendar-settings", f"not '{year}-02-30'")
         page.fill(holidays=f"{year}-12-25, 2020-01-01 {year}-07-04")
         page.press("Save settings")
-        self.screen("pool-calendar", "Days off sat, sun", "Next holidays Jul 4", "-05:00")
+        self.screen("pool-calendar", "Days off sat, sun", "Next holidays 4 Jul", "-05:00")
         page.press("Change settings")
         page.fill(days_off="", holidays="none", utc_offset="")
         page.press("Save settings")

@@ -57,6 +57,14 @@ TEST(csv_read__block__locality_is_public)
 	    " | *.0.2.1. 300 TXT \"locality=Jersey\"\nend\n");
 }
 
+/* A carrier's name does not replace its code, and the error says so. */
+TEST(csv_read__name_without_ocn__asks_for_the_code)
+{
+	fixture_expect(IMPORT_CSV, "number,carrier\n120*,Telstra\n",
+	    "2:1! the row has its carrier's name, but not its code: add that in a column 'ocn' "
+	    "(ocn)\nend\n");
+}
+
 /* A row without an OCN leaves the holder, so it needs another value. */
 TEST(csv_read__no_ocn__needs_a_value)
 {
