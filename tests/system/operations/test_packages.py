@@ -148,7 +148,10 @@ class WithoutApt(unittest.TestCase):
         compiler = fixture.run([f"{fixture.Options.top}/contrib/compiler"]).stdout.strip()
         # A wrapper such as ccache would not find its compiler in this PATH.
         path = f"/usr/local/bin:{os.defpath}"
-        for name in {compiler, *"autoconf automake awk cat dirname g++ gcc make pkg-config".split()}:
+        for name in {
+            compiler,
+            *"autoconf automake awk cat dirname g++ gcc make pkg-config".split(),
+        }:
             (directory / name).symlink_to(shutil.which(name, path=path) or shutil.which(name))
         if shutil.which("make", path="/usr/sbin"):
             self.skipTest("bin and sbin are one directory")
@@ -211,7 +214,9 @@ class Debian13(unittest.TestCase):
         )
         if platform.machine() == "x86_64":
             self.sh(f"{INSTALL} gcc-multilib; autoreconf -fi")
-            self.assertIn("a 64-bit system is needed", self.sh("./configure CC='clang-19 -m32' 2>&1", 1))
+            self.assertIn(
+                "a 64-bit system is needed", self.sh("./configure CC='clang-19 -m32' 2>&1", 1)
+            )
 
 
 @fixture.slow

@@ -15,11 +15,10 @@ file_of(const char *rule)
 {
 	struct writer w = writer_make(bytes, sizeof bytes);
 
-	for (unsigned n = 0; n <= 2; n += 2) {
-		write_bytes(&w, (const char[32]){ "TZif2" }, 32);
-		write_u32(&w, n);
-		write_u32(&w, 2);
-		write_u32(&w, 0);
+	for (uint8_t n = 0; n <= 2; n += 2) {
+		/* The header counts n transitions and two offsets. */
+		const uint8_t header[44] = { 'T', 'Z', 'i', 'f', '2', [35] = n, [39] = 2 };
+		write_bytes(&w, header, sizeof header);
 		if (n > 0) {
 			write_u64(&w, 946684800);
 			write_u64(&w, 978307200);
