@@ -43,6 +43,8 @@ name_of_personal(const struct validation *validation, uint16_t type, struct blob
 		return "location";
 	if (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_SUSPENDED, &value))
 		return "suspension";
+	if (type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_CNAM, &value))
+		return "caller name";
 	if (record_is_label(type, rdata))
 		return "labels";
 	return record_is_backup(type, rdata) ? "backup route" : NULL;

@@ -43,6 +43,7 @@ class NewSubscriber(lists.Lists):
             ("PIN", "pin", PIN),
             ("contact", "contact", ["ann@example.org"]),
             ("location", "location", "1 Secret Lane"),
+            ("caller name", "cnam", "ANN SMITH"),
             ("backup route", "backup_route", route("mobile")),
         ):
             self.edit(self.a, "1001", **{name: value})
@@ -74,6 +75,12 @@ class NewSubscriber(lists.Lists):
         self.edit(self.a, "1001", contact=["desk@example.org"])
         self.edit(self.a, "1001", assignee="Bob Miller", contact=["desk@example.org"])
         self.assertEqual(self.show("1001")["assignee"], "Bob Miller")
+
+    def test_a_sheet_may_repeat_a_caller_name_that_all_customers_share(self):
+        rows = "1*,,,,A 1001,Bob,@bob,WIRELESS,A"
+        self.edit(self.a, "1001", cnam="WIRELESS")
+        self.send(rows, "sheet=true", "number,assignee,route,cnam,ocn", confirms=True)
+        self.assertEqual(self.show("1001")["assignee"], "Bob")
 
     def test_a_release_makes_way(self):
         self.edit(self.a, "1001", pin=PIN)
