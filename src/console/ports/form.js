@@ -26,8 +26,16 @@ import {
 	portsOutside,
 	registry,
 } from '../model/session.js';
+import { warningsOf } from '../model/warnings.js';
 import { inBatches } from '../ui/batch.js';
-import { carrierField, chosenCarrier, formPage, sheetNote, who } from '../ui/components.js';
+import {
+	carrierField,
+	chosenCarrier,
+	formPage,
+	paragraphs,
+	sheetNote,
+	who,
+} from '../ui/components.js';
 import { countOf, linesField, readPasted, refusals } from '../ui/pasted-list.js';
 import { undoButton } from '../ui/undo.js';
 import { CLAIMANT } from './claimant.js';
@@ -67,6 +75,7 @@ async function dryRun(item, terms) {
 	item.isPending = !item.secret && order.state === 'pending';
 	item.locked = order.locked ?? [];
 	item.losesRoute = order.warnings?.some(({ code }) => code === 'no-route');
+	item.warnings = order.warnings?.filter(({ code }) => code === 'order-spoiled');
 }
 
 // Give an item its losing carrier and proof, or throw why it cannot be ported.
@@ -91,6 +100,9 @@ async function check(item, to) {
 			item.losesRoute = item.needsRoute = true;
 			return;
 		}
+		// The losing carrier is the holder of the first number, so another number differs.
+		if (problem.code === 'not-holder' && numbersOf(number).length > 1)
+			throw new Problem(t('This range has more than one holder. Write a line for each.'));
 		if (!item.secret || problem instanceof Outage) throw problem;
 		// The proof may overcome this refusal.
 		item.doubt = problem.message;
@@ -508,6 +520,7 @@ export function orderForm(text, earlier) {
 				? [
 						items.some(item => item.isPart) && html`<p>${splitNote()}</p>`,
 						columnNote,
+						paragraphs(warningsOf(...done)),
 						orders.some(order => !order.isNew) && plan(orders),
 						coverage(done.filter(item => item.isNew)),
 						refusals(listForm, refused),

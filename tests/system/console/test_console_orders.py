@@ -184,6 +184,20 @@ class Orders(ConsoleTest):
             page.press("Place 1 order")
             page.sees("0 orders placed", "At least one of these numbers does not have this PIN")
 
+    def test_check_tells_the_authority_of_a_rival_order_and_of_two_holders(self):
+        self.registrar.ctl("carrier", "add", "9000")
+        self.assign("+441134967300", "+441134967301", "+441134967302")
+        rival = self.order("+441134967301")
+        self.step(self.loser, self.order("+441134967302"), "approve")
+        page = self.sign_in("authority", "ports?view=new")
+        page.fill(lines="0113 496 7300..0113 496 7302", carrier="9000")
+        page.press("Check numbers")
+        page.sees("0 can be ported, 3 not", "more than one holder")
+        page.fill(lines="0113 496 7300..0113 496 7301")
+        page.press("Check numbers")
+        page.sees("2 can be ported", "takes it out of an open port order of 5678")
+        self.assertEqual(self.operator.get(f"/v1/ports/{rival}")["state"], "pending")
+
     def test_subscriber_writes_a_contact_as_it_is_dialed(self):
         number = "+441134967200"
         self.assign(number)
