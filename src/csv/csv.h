@@ -158,9 +158,9 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out, struct source *so
  * Read the first lines of a file, and describe its columns. This replaces csv_read_header, and the
  * reader is of no further use.
  * @param out an object that the caller releases. `columns` has an object for each column: its
- * `heading`, some `cells`, and the `name` that it obviously has, if any. `heading_line` is the line
- * that was taken for the headings, and `first_lines` has the lines that a person could choose
- * instead.
+ * `heading`, its first filled `cells`, and the `name` that it obviously has, if any. `heading_line`
+ * is the line that was taken for the headings, and `first_lines` has the lines that a person could
+ * choose instead.
  * @return OK; ERR_MALFORMED if this is not a CSV file, or ERR_IO. Both set error.
  */
 MUST_CHECK enum status csv_read_sample(json_t **out, struct csv_reader *reader,

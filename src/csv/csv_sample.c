@@ -13,7 +13,8 @@
 #include <strings.h>
 
 enum {
-	SAMPLE_ROWS = 5,
+	SAMPLE_ROWS = 1000, /* as many as workbook.c converts for a sample */
+	SAMPLE_CELLS = 5,
 	FIRST_LINES = 10,
 	FIRST_LINE_MAX = 200, /* bytes that are shown */
 };
@@ -50,7 +51,7 @@ is_name(const char *cell, const struct dial_plan *plan)
 	return strpbrk(cell, "0123456789") == NULL;
 }
 
-/* Whether most of a column's cells that are not empty pass a test. */
+/* Whether most of a column's cells pass a test. */
 static bool
 has_mostly(const json_t *column, bool (*test)(const char *cell, const struct dial_plan *plan),
     const struct dial_plan *plan)
@@ -60,7 +61,7 @@ has_mostly(const json_t *column, bool (*test)(const char *cell, const struct dia
 
 	for (size_t i = 0; i < json_array_size(cells); i++) {
 		const char *cell = json_string_value(json_array_get(cells, i));
-		if (cell != NULL && cell[0] != '\0')
+		if (cell != NULL)
 			balance += test(cell, plan) ? 1 : -1;
 	}
 	return balance > 0;
@@ -86,6 +87,16 @@ names_subscriber(const char *heading)
 	return has_word(heading, words) || strcasecmp(heading, "name") == 0;
 }
 
+/* Whether a heading is another term for the caller name. "Caller ID" alone is often a number. */
+static bool
+names_caller_name(const char *heading)
+{
+	static const char *const words[] = { "caller id name", "caller-id name", "callerid name",
+		"caller_id_name", "calling name", NULL };
+
+	return has_word(heading, words);
+}
+
 /* Whether a heading says that its SIP addresses are something other than the route. */
 static bool
 names_other_address(const char *heading)
@@ -104,6 +115,8 @@ guess_name(const json_t *column, const struct dial_plan *plan)
 
 	if (heading == NULL || heading[0] == '#')
 		return NULL;
+	if (names_caller_name(heading))
+		return "cnam";
 	/* Test for SIP addresses first, because they can also be read as numbers. */
 	if (has_mostly(column, is_sip_address, plan)) {
 		const bool is_route =
@@ -156,6 +169,18 @@ describe_cell(const struct field *field)
 	const struct blob text = cell_text(field);
 
 	return json_stringn((const char *)text.data, text.len);
+}
+
+/* Add the filled cells of a row to the columns that have too few. A column may begin far down: only
+ * some customers have a PBX, for example. */
+static void
+add_cells(json_t *columns, const struct fields_record *line)
+{
+	for (size_t i = 0; i < json_array_size(columns) && i < line->n; i++) {
+		json_t *cells = json_object_get(json_array_get(columns, i), "cells");
+		if (json_array_size(cells) < SAMPLE_CELLS && cell_text(&line->fields[i]).len > 0)
+			json_array_append_new(cells, describe_cell(&line->fields[i]));
+	}
 }
 
 /* Join the filled cells of a line, as far as they fit into FIRST_LINE_MAX. */
@@ -221,11 +246,8 @@ csv_read_sample(json_t **out, struct csv_reader *reader, struct source *source,
 			csv_is_column(name) ? name : NULL, "cells"));
 	}
 	for (size_t n = 0; n < SAMPLE_ROWS && (status = table_read(&reader->table, error)) == OK;
-	    n++) {
-		for (size_t i = 0; i < json_array_size(columns); i++)
-			json_array_append_new(json_object_get(json_array_get(columns, i), "cells"),
-			    describe_cell(i < line->n ? &line->fields[i] : NULL));
-	}
+	    n++)
+		add_cells(columns, line);
 	/* The import reports any other error, with those of the later rows. */
 	if (status == ERR_IO && error->advice == ADVICE_ENCODING) {
 		json_decref(*out);

@@ -602,8 +602,8 @@ have_same_name(const struct import *import, struct arena *arena, struct subject_
 	return strcmp(x.ocn, y.ocn) == 0;
 }
 
-/* Reduce equal rows of one name to a single row. If the rows of a name differ, drop them all,
- * because nobody knows which is right. */
+/* Reduce equal rows of one name to a single row. If the rows of a name differ, refuse them
+ * all, because nobody knows which is right. */
 static void
 drop_duplicates(struct import *import, struct arena *arena)
 {
@@ -612,10 +612,16 @@ drop_duplicates(struct import *import, struct arena *arena)
 
 	for (size_t i = 0; i < import->names.n;) {
 		const struct subject_entry first = names[i++];
-		bool agree = true;
-		for (; i < import->names.n && have_same_name(import, arena, first, names[i]); i++)
-			agree &= check_duplicate(import, arena, first.value, names[i].value);
-		if (agree && !(import->has_refused_rows && is_refused(import, arena, first.value)))
+		const struct subject_entry *differing = NULL;
+		for (; i < import->names.n && have_same_name(import, arena, first, names[i]); i++) {
+			if (!check_duplicate(import, arena, first.value, names[i].value))
+				differing = &names[i];
+		}
+		if (import->has_refused_rows && is_refused(import, arena, first.value))
+			continue;
+		if (differing != NULL)
+			(void)check_duplicate(import, arena, differing->value, first.value);
+		else
 			names[n++] = first;
 	}
 	import->names.n = n;

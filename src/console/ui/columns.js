@@ -70,10 +70,12 @@ export function withAnswers(columns, earlier = []) {
 	return columns.map((column, i) => ({ ...column, chosen: names?.[i] ?? column.name ?? IGNORE }));
 }
 
+const isBlank = ({ heading, cells }) => !heading && !cells.length;
+
 // A column needs no decision if its heading is the name that it is imported as, as in an export. Nor
 // does one that is empty, including its heading.
-const isSettled = ({ heading, chosen, cells }) =>
-	heading.toLowerCase().replaceAll(' ', '_') === chosen || ![heading, ...cells].some(Boolean);
+const isSettled = column =>
+	column.heading.toLowerCase().replaceAll(' ', '_') === column.chosen || isBlank(column);
 
 // The table with the questions, and the settled columns folded away below it. An answer changes the
 // `chosen` name of its column.
@@ -90,7 +92,7 @@ export function columnTable(columns) {
 		].filter(Boolean))
 			labels[name] ??= isLabel(name) ? t('Label {name}', { name }) : name;
 		const option = ([name, label]) => new Option(label, name, false, name === column.chosen);
-		const sample = column.cells.filter(Boolean).slice(0, CELLS_SHOWN);
+		const sample = column.cells.slice(0, CELLS_SHOWN);
 		return [
 			html`<strong><bdi>${heading}</bdi></strong>`,
 			html`<div class="sample">${sample.map(cell => html`<bdi>${cell}</bdi>`)}</div>`,
@@ -99,7 +101,7 @@ export function columnTable(columns) {
 				${Object.entries(labels).map(option)}</select>`,
 		];
 	}
-	const heads = [t('Column'), t('First rows'), t('Import as')];
+	const heads = [t('Column'), t('First values'), t('Import as')];
 	const { open, settled } = Object.groupBy(columns, one => (isSettled(one) ? 'settled' : 'open'));
 	const title =
 		settled && plural(settled.length, '{n} column is recognized', '{n} columns are recognized');
@@ -130,10 +132,11 @@ export function columnMap(columns) {
 	return columns.map(({ chosen }, i) => `${i + 1}=${chosen}`).join();
 }
 
-// A sentence that names the ignored columns, unless they are empty or meant as comments
+// A sentence that names the ignored columns, unless they are meant as comments. One that has a
+// heading is named even if it looks empty, because its values may begin after the sample.
 export function ignoredNote(columns) {
 	const names = columns
-		.filter(one => one.chosen === IGNORE && one.heading[0] !== '#' && one.cells.some(Boolean))
+		.filter(one => one.chosen === IGNORE && one.heading[0] !== '#' && !isBlank(one))
 		.map(one => one.heading || t('Column {n}', { n: columns.indexOf(one) + 1 }));
 	return (
 		names.length > 0 && t('These columns are ignored: {names}.', { names: names.join(', ') })

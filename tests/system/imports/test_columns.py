@@ -99,3 +99,16 @@ class Columns(unittest.TestCase):
         self.assertEqual(names("SIP login\nsip:+442079460100@registrar.example\n"), [None])
         self.assertEqual(names("SIP address\nsip:desk@pbx.example\n"), ["route"])
         self.assertEqual(names("Range\n020 7946 0100-0129\n"), ["number"])
+        self.assertEqual(names("Caller ID Name,Caller ID\nBAKER,on\n"), ["cnam", None])
+
+    def test_column_that_starts_empty_is_described_by_its_values(self):
+        rows = "number,SIP URI\n" + "020 7946 0100,\n" * 50 + f"020 7946 0101,{ROUTE}\n" * 9
+        self.assertEqual(
+            self.sample(rows)[1], {"heading": "SIP URI", "cells": [ROUTE] * 5, "name": "route"}
+        )
+
+    def test_both_rows_that_disagree_are_refused(self):
+        rows = "number,cnam\n020 7946 0100,A\n020 7946 0101,B\n020 7946 0100,C\n"
+        said = self.run_import(rows, expect=1).stderr
+        self.assertRegex(said, r":4:.* has different values in line 2")
+        self.assertRegex(said, r":2:.* has different values in line 4")
