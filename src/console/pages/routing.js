@@ -33,6 +33,7 @@ import { ROUTE_FIELDS, keepRanks, routeIn, whyReadOnly, withRoutes } from '../mo
 import { carriers, ownOcn, readCarriers } from '../model/session.js';
 import { warningsOf } from '../model/warnings.js';
 import { paragraphs, report, routingAddress, state, who } from '../ui/components.js';
+import { findConflict } from '../ui/conflict.js';
 import { filteredList, searchField } from '../ui/filter.js';
 import { exactLink, labelField, labelFields } from '../ui/label-fields.js';
 import { pagedTable } from '../ui/paged-table.js';
@@ -147,22 +148,6 @@ const askAdd = ocn =>
 // The texts of an entry's fields
 const textsOf = entry => ({ ...withRoutes(entry), naptr: entry.naptr?.join('\n') });
 
-// Refuse to overwrite a value that a colleague has changed since it was `shown`. The colleague's
-// value then counts as shown, so that saving again replaces it.
-function checkUnchanged(shown, current, changed) {
-	for (const [name, text] of Object.entries(changed)) {
-		const value = current[name] ?? '';
-		if (value === (shown[name] ?? '') || value === text) continue;
-		shown[name] = value;
-		throw new Problem(
-			t('Somebody else has changed this to “{value}” meanwhile. Save again to replace it.', {
-				value,
-			}),
-			name,
-		);
-	}
-}
-
 async function askChange(stored) {
 	const entry = withRoutes(stored);
 	const shown = textsOf(entry);
@@ -179,7 +164,8 @@ async function askChange(stored) {
 			const changed = editedValues(values, shown);
 			if (!Object.keys(changed).length) return;
 			const current = (await readEntry(entry)) ?? entry; // the page may be old
-			checkUnchanged(shown, textsOf(current), changed);
+			const conflict = findConflict(changed, shown, textsOf(current));
+			if (conflict) throw conflict;
 			report(
 				t('The entry {prefix} is saved.', names),
 				await write(current, keepRanks(current, changed)),

@@ -2,7 +2,7 @@
 // that value is then its placeholder. Changes collect in a bar until they are saved.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { $, formError, html, refuse, submitting } from '../base/dom.js';
+import { $, formError, html, refresh, refuse, submitting, whenShown } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
 import { labelOf } from '../model/events.js';
@@ -30,6 +30,7 @@ import { keepRanks, whyReadOnly, withRoutes } from '../model/routes.js';
 import { mayChange, me } from '../model/session.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
+import { findConflict } from './conflict.js';
 import { exactLink, labelFields } from './label-fields.js';
 import { sendOrAsk } from './override.js';
 import { reachNote } from './prefix-reach.js';
@@ -61,34 +62,35 @@ function sendChanges(num, changed, choice, query) {
 	);
 }
 
+// Throw a Problem with `isConflict` if a colleague has changed one of the edited fields, or the
+// subscriber, for whom the edit was meant. `assignee` is the subscriber that the page shows.
+function checkUnchanged(num, { changed, seen }, assignee) {
+	const conflict = findConflict(changed, seen, num.values);
+	const isHandedOver = num.assignee !== assignee && !('assignee' in changed);
+	if (!conflict && !isHandedOver) return;
+	const subscriber = { value: num.assignee ?? t('(empty)') };
+	const sentences = [
+		isHandedOver &&
+			t('Somebody else has changed its subscriber to “{value}” meanwhile.', subscriber),
+		conflict?.message ?? t('Save again if your change still applies.'),
+	];
+	throw new Problem(sentences.filter(Boolean).join(' '), conflict?.field ?? 'assignee', {
+		isConflict: true,
+	});
+}
+
 // Save changes, all or none. `seen` has the value that each changed field had when the person began
-// to edit it. Somebody else's change stops the save only if it touched one of the same fields, and
-// only once: saving again overwrites that change. Another subscriber stops it too, because the edit
-// was meant for the previous one.
+// to edit it. A conflict stops the save only once: saving again overwrites the colleague's change.
 async function save(num, { changed, seen, choice }, query) {
-	const names = Object.keys(changed);
+	const { assignee } = num;
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
-		const lost = names.find(name => ![seen[name], changed[name]].includes(num.values[name]));
-		if (lost) {
-			seen[lost] = num.values[lost];
-			const value = textOf(seen[lost]) || t('(empty)');
-			throw new Problem(
-				t(
-					'Somebody else has changed this to “{value}” meanwhile. Save again to replace it.',
-					{ value },
-				),
-				lost,
-			);
-		}
+		checkUnchanged(num, { changed, seen }, assignee);
 		try {
 			return await sendChanges(num, changed, choice, query);
 		} catch (problem) {
 			if (problem.status !== 412) throw problem;
 		}
 		const fresh = await api.getNumber(num.number);
-		const isHandedOver = ![num.assignee, changed.assignee ?? num.assignee].includes(
-			fresh.assignee,
-		);
 		if (fresh.carrier?.ocn !== num.carrier.ocn)
 			throw new Problem(t('This number was ported or released meanwhile.'));
 		Object.assign(
@@ -109,14 +111,8 @@ async function save(num, { changed, seen, choice }, query) {
 				},
 			},
 		);
-		if (isHandedOver && !('assignee' in changed))
-			throw new Problem(
-				t(
-					'Somebody else has changed its subscriber to “{value}” meanwhile. Save again if your change still applies.',
-					{ value: fresh.assignee ?? t('(empty)') },
-				),
-			);
 	}
+	checkUnchanged(num, { changed, seen }, assignee);
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
 
@@ -275,7 +271,7 @@ export function editor(num, notes, onPoint) {
 	const draft = readDraft(number);
 	// An edit that was not saved is not for the number's next carrier or subscriber.
 	const owner = () => JSON.stringify([holder, num.status, num.last_released, num.assignee]);
-	const { changed = {}, seen = {} } = draft?.owner === owner() ? draft : {};
+	const { changed = {}, seen = {}, conflict } = draft?.owner === owner() ? draft : {};
 
 	// An inherited backup ends with the inherited route.
 	const losesBackup = () => changed.route && num.defaults.backup_route;
@@ -329,9 +325,18 @@ export function editor(num, notes, onPoint) {
 		bar.replaceChildren(html`${reach}${preview(num, changed, $('details', bar)?.open)}`);
 	}
 
+	// Build the page anew, so that its fields and history show the colleague's change. The draft
+	// carries the edits and the message over.
+	function showConflict(problem) {
+		if (!problem.isConflict) throw problem;
+		const { field, message } = problem;
+		writeDraft(number, { owner: owner(), changed, seen, conflict: { field, message } });
+		refresh();
+	}
+
 	const submit = submitting(async () => {
 		if (!Object.keys(changed).length) return;
-		const answer = await askAndSave(num, changed, seen).finally(drawBar);
+		const answer = await askAndSave(num, changed, seen).catch(showConflict).finally(drawBar);
 		if (!answer) return;
 		writeDraft(number);
 		// Whoever writes none needs no warning that it has no route.
@@ -360,6 +365,7 @@ export function editor(num, notes, onPoint) {
 	for (const [name, value] of Object.entries(changed))
 		if ((form.elements[name] || isLabel(name)) && !whyReadOnly(num, name)) set(name, value);
 		else delete changed[name]; // the records have changed since the draft
+	if (conflict) whenShown(() => refuse(form, conflict.field, conflict.message));
 	return { form, set };
 }
 

@@ -140,12 +140,14 @@ class Lists(ConsoleTest):
     def test_an_edit_stops_once_at_another_subscriber(self):
         number = "+442079460300"
         page = self.sign_in("1510", f"numbers/{number}")
-        page.fill(cnam="DEE")
+        page.fill(cnam="DEE", route="sip:dee@pbx.example")
         self.hand_over(number, "Zed")
-        page.press("Save 1 change")
-        page.sees("Somebody else has changed its subscriber to “Zed”")
+        self.ctl("set", number, "cnam=ZED", "route=sip:zed@pbx.example")
+        page.press("Save 2 changes")
+        page.sees("changed its subscriber to “Zed”", "“ZED”", "“sip:zed@pbx.example”", "→ Zed")
+        self.assertEqual(page.run("[vassignee.value, vcnam.value]"), ["Zed", "DEE"])
         self.assertNotIn("DEE", self.answer(number[1:]))
-        page.press("Save 1 change")
+        page.press("Save 2 changes")
         page.sees("is saved")
         self.assertIn("DEE", self.answer(number[1:]))
         # An edit that was never saved does not wait for the next subscriber.
