@@ -7,8 +7,25 @@
 #include "api/numbers/service_view.h"
 #include "base/text.h"
 #include "model/aging.h"
+#include "model/stock_syntax.h"
 #include "replica/service/service.h"
 #include "rules/numbering/lineage.h"
+
+/* Add `suspended` to the description of a number that was released while it was suspended. It will
+ * be suspended again, so its routes apply only once it is resumed. */
+static enum status
+add_suspension(json_t *item, struct write_set *write_set, struct subject number)
+{
+	const struct owner owner = subject_owner(number, "", "w");
+	struct write_set_name *whois;
+	struct blob value;
+
+	const enum status status = write_set_get(&whois, write_set, owner_blob(&owner));
+	if (status == OK && attribute_now(whois, ATTRIBUTE_SUSPENDED, &value) &&
+	    suspension_is_valid(value))
+		json_object_set_new(item, "suspended", http_string(value.data, value.len));
+	return status;
+}
 
 /* Describe the routes of one name.
  * @param out is set to NULL if the name has no aging-until= of its own. For example, an extension
@@ -42,7 +59,7 @@ describe(json_t **out, struct write_set *write_set, struct arena *arena, struct 
 	json_object_update_new(*out,
 	    json_pack("{so,so*}", "number", number_string(subject), "lrn",
 		lrn.len > 0 ? http_string(lrn.data, lrn.len) : NULL));
-	return OK;
+	return subject.is_block ? OK : add_suspension(*out, write_set, subject);
 }
 
 json_t *

@@ -2,7 +2,7 @@
 // as a Problem.
 import { groupIn, missingSamples, noteModel } from './grouping.js';
 import { FROM_CONSOLE, language, t } from './text.js';
-import { minute } from './time.js';
+import { day, minute } from './time.js';
 
 // A sentence for the person at the page, and the name of the form field that it is about. If the
 // registrar refused, the Problem also has the other members of its answer, such as `status`, `code`,
@@ -60,7 +60,7 @@ addEventListener('stale', () => unanswered.clear());
 // Turn a message of the registrar into a sentence. `shown` are the number or field that the page
 // shows beside it, which the sentence need not repeat.
 export function sentence(message, ...shown) {
-	let text = message.replace(/\.$/, '');
+	let text = message.replace(/\.$/, '').replace(/(?<=aging until )\d{4}-\d\d-\d\d/, day);
 	for (const name of shown) if (name) text = text.replace(`${name}: `, '');
 	return groupIn(`${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
 }

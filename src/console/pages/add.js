@@ -128,6 +128,9 @@ async function noteRefusal(wanted, problem) {
 	if (problem instanceof Outage) throw problem;
 	wanted.refusal = reasonFor(problem, wanted.item);
 	wanted.num = await api.getNumber(problem.number ?? wanted.num.number);
+	// The registrar's advice names commands. `nextStepLink` names the buttons.
+	if (problem.code === 'reserved' && wanted.num.reserved_for)
+		wanted.refusal = t('{number} is not free.', { number: spell(wanted.num.number) });
 }
 
 const portLink = (item, text) =>
@@ -143,9 +146,16 @@ function nextStepLink({ item, num }, ocn) {
 		);
 	if (isPortedOut(num)) return html`${t('It is ported out.')} ${portLink(item, t('Port it in'))}`;
 	if (carrier && ocn && carrier.ocn !== ocn) return portLink(item, t('Order a port'));
-	if (num.reserved_for) return quoteNote(num, quote => quoteLink(num, quote));
+	if (num.reserved_for)
+		return html`${quoteNote(num, quote => quoteLink(num, quote))}
+			${t('Open that quote, select the numbers, and choose “Add for a subscriber” or “End reservation”.')}`;
 	if (!['assigned', 'aging', 'reserved'].includes(status)) return null;
-	return html`${assignee && t('{name} has this number.', { name: html`<bdi>${assignee}</bdi>` })}
+	const name = html`<bdi>${assignee}</bdi>`;
+	const whose =
+		status === 'aging'
+			? t('{name} had this number.', { name })
+			: t('{name} has this number.', { name });
+	return html`${assignee && whose}
 		${num.extension_of && followsNote(num, tel)} ${numberLink(number, t('Open the number'))}`;
 }
 

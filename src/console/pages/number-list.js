@@ -199,6 +199,15 @@ function sortRows() {
 	if (list.sort && list.next === null) list.found.sort(SORTS[list.sort][1]);
 }
 
+// The registrar lists a quote's numbers and aging numbers only if asked. The list has them last, and
+// the aging ones only in a search, because they are nobody's. The authority's reservations are in
+// the list already.
+async function readHeldBack(query) {
+	const read = status => api.getAll('numbers', { ...query, status });
+	const quoted = (await read('reserved')).filter(item => item.reserved_for);
+	return query.q || query.range ? [...quoted, ...(await read('aging'))] : quoted;
+}
+
 let search = 0; // only the latest search may fill the list
 
 // Read until the list has `wanted` numbers and blocks. A page of a search may be short or empty.
@@ -210,9 +219,7 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - countOf(rows)));
 		const page = await api.get('numbers', { ...query, limit, cursor });
 		const { items, next = null } = page;
-		// The registrar lists aging numbers only if asked. A search has them last.
-		if (!next && list.kind === 'all' && !list.where && (query.q || query.range))
-			items.push(...(await api.getAll('numbers', { ...query, status: 'aging' })));
+		if (!next && list.kind === 'all' && !list.where) items.push(...(await readHeldBack(query)));
 		const isUnlisted = !rows.length && !next && items.every(item => isBlock(item.number));
 		const typed = isUnlisted && query.q && (await searchedItem());
 		if (own !== search) return;
@@ -762,13 +769,16 @@ function actions() {
 	const selected = selectedRows();
 	// A search also finds aging numbers, which can only be reinstated.
 	const active = selected.filter(row => row.status !== 'aging');
-	const rows = active.length ? active : selected;
-	const quoted = rows.filter(row => row.reserved_for);
+	// A quote's numbers have their own buttons, unless other numbers are selected too.
+	const { quoted = [], rows = [] } = Object.groupBy(active.length ? active : selected, row =>
+		row.reserved_for ? 'quoted' : 'rows',
+	);
+	const isQuote = quoted.length > 0 && rows.every(isPrefix);
 	let buttons;
 	if (!active.length) {
 		const reinstate = onClick(() => reinstateMany(withoutFollowers(rows), origin()));
 		buttons = !rows.some(needsAuthority) && button(t('Reinstate'), 'change', reinstate);
-	} else if (quoted.length) {
+	} else if (isQuote) {
 		buttons = quoteButtons(quoted);
 	} else if (rows.every(row => row.status === 'reserved')) {
 		buttons = !me.ocn && button(t('End reservation'), 'all', () => unreserveMany(rows));
@@ -776,7 +786,7 @@ function actions() {
 		buttons = changeButtons(rows);
 	}
 	return html`<strong>${t('{count} selected', { count: countText(selected) })}</strong>
-		${buttons}${!quoted.length && html`<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`}`;
+		${buttons}${!isQuote && html`<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`}`;
 }
 
 const reinstateMany = (rows, { where }) =>
@@ -973,7 +983,9 @@ async function exportCsv(selected) {
 	const omitted = t(
 		'Default routes and routing numbers are not in the file, nor are entries outside their carrier’s blocks.',
 	);
-	toast(defaults ? `${saved} ${omitted}` : saved);
+	const hasQuotes = list.found.some(row => row.reserved_for);
+	const quotes = t('Numbers that are reserved for a quote are not in the file.');
+	toast([saved, defaults && omitted, hasQuotes && quotes].filter(Boolean).join(' '));
 	if (skipped)
 		ask(
 			t('CSV cannot hold every record'),

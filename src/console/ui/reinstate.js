@@ -10,7 +10,11 @@ import { destinationOf, failures } from './components.js';
 import { countText } from './selection.js';
 
 function routeTable(routes) {
-	const groups = Map.groupBy(routes, route => JSON.stringify({ ...route, number: null }));
+	// The routes of a suspended number get no calls.
+	const served = routes.map(route =>
+		route.suspended ? { number: route.number, suspended: route.suspended } : route,
+	);
+	const groups = Map.groupBy(served, route => JSON.stringify({ ...route, number: null }));
 	function cells([first, ...more]) {
 		const { backup_route: backup } = withRoutes(first);
 		return [

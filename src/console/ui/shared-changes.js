@@ -52,7 +52,10 @@ function compare(events) {
 	const nShared = words.length + Object.keys({ ...same, ...sameNew }).length;
 	const differs = all.some(one => one.words.length + Object.keys(one.changes).length > nShared);
 	const hosts = replacedHost(all);
-	return { words, same, sameNew, differs, nShared, hosts, call_routes: first.call_routes };
+	// The words of an event say by themselves that it is an undo.
+	const isUndoneEdit = !words.length && events.some(event => event.undo);
+	const { call_routes } = first;
+	return { words, same, sameNew, differs, nShared, hosts, call_routes, isUndoneEdit };
 }
 
 function showNumbers({ words, same, sameNew, differs, nShared, hosts, call_routes }) {
@@ -66,7 +69,7 @@ function showNumbers({ words, same, sameNew, differs, nShared, hosts, call_route
 // The changes of settings are few, and unlike each other, so they are listed.
 function show({ numbers, settings }) {
 	const n = settings.length - SETTINGS_MAX;
-	return html`${numbers && html`<div>${showNumbers(numbers)}</div>`}
+	return html`${numbers && html`<div>${numbers.isUndoneEdit && html`<div>${t('To undo a change:')}</div>`}${showNumbers(numbers)}</div>`}
 		${settings.slice(0, SETTINGS_MAX).map(happening)}
 		${n > 0 && html`<div class="hint">${plural(n, 'And {n} more setting.', 'And {n} more settings.')}</div>`}`;
 }

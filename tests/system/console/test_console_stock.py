@@ -126,7 +126,17 @@ class Stock(ConsoleTest):
         page.sees("1 reservation ended", "Reserved for Q-1042")
         page.press("Sign out")  # which forgets the labels
         page.sees("Sign in")
-        page = self.sign_in("1510", "numbers?kind=reserved")
+        page = self.sign_in("1510", "add?n=%2B12015560050")
+        page.sees("Reserved for Q-1042", "“Add for a subscriber”")
+        self.assertNotIn("allocate", page.text())
+        page.open("numbers?q=%2B12015560050..%2B12015560055")
+        self.lists(6)
+        page.open("numbers")
+        page.sees("Q-1042, until")
+        page.press("Select all")
+        page.sees("Suspend")  # the reservations do not hide the buttons of the other numbers
+        page.open("numbers?q=q-104")
+        self.lists(49)
         page.press("Select all", "Add for a subscriber")
         page.sees("my-account")  # which no reserved number has
         page.fill(route="sip:{number}@inn.example", **{"my-supplier": "Dune"})
@@ -137,6 +147,26 @@ class Stock(ConsoleTest):
         page.sees("and 48 more", "sip:{number}@inn.example")
         self.assertNotIn("97 more", page.text())
         self.assertEqual(self.values("+12015560099", "status", "reserved_for"), ["allocated", None])
+
+    def test_suspended_leaver_is_promised_no_route(self):
+        numbers = "+12015550150", "+12015550151"
+        self.ctl("allocate", *numbers, "--ocn", "1510")
+        routes = "route=sip:dee@pbx.example", "backup_route=sip:dee@spare.example"
+        self.ctl("set", *numbers, "assignee=Dee", *routes)
+        self.ctl("set", numbers[0], "suspended=yes")
+        self.ctl("set", numbers[1], "suspended=sip:unpaid@voice.example")
+        self.ctl("release", *numbers)
+        page = self.sign_in("1510", "add?n=%2B12015550150")
+        page.sees("Dee had this number")
+        self.assertRegex(page.text(), r"aging until \d+ \w+ \d{4}")
+        page.open("numbers?q=Dee")
+        page.press("Select all", "Reinstate")
+        page.sees("Nowhere: it is suspended", "The announcement sip:unpaid@voice.example")
+        self.assertNotIn("spare.example", page.text())
+        page.press("Reinstate")
+        page.sees("2 numbers reinstated")
+        self.assertNotIn("sip:", self.answer("12015550150", "NAPTR"))
+        self.assertIn("unpaid@voice", self.answer("12015550151", "NAPTR"))
 
     def test_counts_lead_to_the_numbers(self):
         page = self.sign_in("1510")
@@ -157,6 +187,14 @@ class Stock(ConsoleTest):
         page.open("import")
         page.choose_file(self.file("more.csv", "number,Cost center\n+12015550110,K5\n"))
         page.sees("K4 → K5")
+        # An ignored column is named even if the sample has none of its values.
+        rows = "number,cnam,Desk\n+12015550110,A,\n+12015550130,B,\n"
+        page.choose_file(self.file("desks.csv", rows))
+        page.sees("These columns are ignored: Desk.")
+        page.press("Import 2 numbers", "Undo")
+        page.sees("2 changes undone")
+        page.open("changes")
+        page.sees("To undo a change:")
 
     def test_refusal_names_the_option_that_ends_an_aging(self):
         self.ctl("allocate", "+12015550140", "--ocn", "1510")
