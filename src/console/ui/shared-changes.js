@@ -12,7 +12,7 @@ import { editList } from './preview.js';
 const COMPARED_MAX = 100; // numbers; reading a larger action would make the page too heavy
 const SETTINGS_MAX = 5; // events without a number that are shown
 
-const descriptions = new Map(); // by action and count, because a list is drawn again as it grows
+const descriptions = new Map(); // by action, count and filter: a list is drawn again as it grows
 let queue = Promise.resolve(); // a list may have a hundred such actions, so read one at a time
 
 // The number or block that an event is about
@@ -75,14 +75,16 @@ function show({ numbers, settings }) {
 }
 
 // A cell for an action with `count` numbers, or more if it `mayGrow`. The cell is filled once the
-// action has been read.
-export function sharedChanges(actionId, count, mayGrow) {
+// action has been read. Only the events that match the list's `filter` are described.
+export function sharedChanges(actionId, count, mayGrow, filter) {
 	const cell = html`<div>${t('Several changes')}</div>`.firstElementChild;
-	const id = `${actionId} ${count}`;
+	const id = JSON.stringify([actionId, count, filter]);
 	async function fill() {
 		if (!cell.isConnected) return;
 		if (!descriptions.has(id)) {
 			const { items, more } = await api.get('events', {
+				...filter,
+				order: 'oldest',
 				action_id: actionId,
 				limit: api.PAGE_MAX,
 			});
