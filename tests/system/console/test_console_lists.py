@@ -143,6 +143,7 @@ class Lists(ConsoleTest):
         page.fill(cnam="DEE", route="sip:dee@pbx.example")
         self.hand_over(number, "Zed")
         self.ctl("set", number, "cnam=ZED", "route=sip:zed@pbx.example")
+        self.addCleanup(self.ctl, "unset", number, "route")  # another test counts own routes
         page.press("Save 2 changes")
         page.sees("changed its subscriber to “Zed”", "“ZED”", "“sip:zed@pbx.example”", "→ Zed")
         self.assertEqual(page.run("[vassignee.value, vcnam.value]"), ["Zed", "DEE"])
