@@ -10,6 +10,7 @@
 #include "api/history/history_page.h"
 
 #include "base/xalloc.h"
+#include "csv/subject_index.h"
 #include "model/attribute.h"
 #include "model/pin.h"
 #include "replica/engine.h"
@@ -47,6 +48,10 @@ struct reading {
 	/* How many events this scan has found. If they do not all fit, the page keeps the last
 	 * ones. */
 	size_t n_found;
+	/* For query->is_brief: the numbers and blocks that the current entry has had so far, and
+	 * the last item that was put into the page. */
+	struct subject_index names;
+	struct event_item *kept;
 	/* If the reader is a subscriber, this is the number's last allocation or port. */
 	struct mark holder;
 	/* Where the present subscriber's history begins. That is `holder`, or the last request in
@@ -214,41 +219,47 @@ store_item(
 	return item;
 }
 
-/* What has been taken so far from one history entry. This is needed for query->is_brief. */
-struct summary {
-	struct event_item *kept;    /* the last item that was kept, or NULL */
-	struct history_event event; /* the last event that was selected */
-};
-
-/* Whether an event is about the same name as the one before it. A reservation for a quote is stored
- * at the prefix with all digits of its number, so its event follows those of that number. */
+/* Note the number or block of an event in reading->names. One request can report a number at
+ * several places, as when it confirms an order and then ports its numbers.
+ * @return false if the name has been noted before. */
 static bool
-continues_name(const struct history_event *last, const struct history_event *event)
+note_name(struct reading *reading, const struct history_event *event)
 {
-	return history_event_same_name(last, event) ||
-	    (event->is_block && tn_compare(last->number, event->number) == 0 &&
-		history_event_names(event, attribute_name(ATTRIBUTE_RESERVED_FOR)));
+	struct subject_index *names = &reading->names;
+	/* A reservation for a quote is stored at the prefix with all digits of its number. */
+	const bool is_quote = history_event_names(event, attribute_name(ATTRIBUTE_RESERVED_FOR)) ||
+	    history_event_names(event, attribute_name(ATTRIBUTE_RESERVED_UNTIL));
+	const struct subject subject = { event->number, event->is_block && !is_quote };
+	const struct subject_entry name = { .key = subject_key(subject) };
+	const size_t at = subject_index_seek(names, name.key);
+
+	if (at < names->n && names->entries[at].key == name.key)
+		return false;
+	subject_index_add(names, name);
+	/* Keep the index sorted. Events mostly come in its order, so this rarely moves anything. */
+	memmove(&names->entries[at + 1], &names->entries[at], (names->n - 1 - at) * sizeof name);
+	names->entries[at] = name;
+	return true;
 }
 
 /* Add a selected event to the page, or only count its name if is_brief leaves it out. */
 static void
-add_selected(struct reading *reading, struct summary *summary, const struct history_entry *entry,
-    const struct history_event *event)
+add_selected(
+    struct reading *reading, const struct history_entry *entry, const struct history_event *event)
 {
 	const struct event_query *query = reading->query;
-	struct event_item *kept = summary->kept;
-	const bool is_new_name = kept != NULL && !continues_name(&summary->event, event);
+	const bool is_counted = query->is_brief && history_sees_action(query, entry) &&
+	    tn_count(event->number) > 0 && event->kind != EVENT_POOL_LOW;
+	const bool is_new_name = is_counted && note_name(reading, event);
 
-	summary->event = *event;
-	if (kept == NULL || !query->is_brief || !history_sees_action(query, entry) ||
-	    (!is_new_name && kept->n_more == 0)) {
-		summary->kept = store_item(reading, entry, event);
+	if (!is_counted || reading->names.n == 1) {
+		reading->kept = store_item(reading, entry, event);
 		return;
 	}
-	kept->n_more += is_new_name;
+	reading->kept->n_more += is_new_name;
 	/* The next page must begin after the events that were only counted. */
 	if (!query->is_newest_first)
-		kept->position = reading->at;
+		reading->kept->position = reading->at;
 }
 
 static bool
@@ -258,7 +269,6 @@ on_entry(void *arg, const struct history_entry *entry)
 	const struct event_query *query = reading->query;
 	const bool is_forward = !query->is_newest_first;
 	struct history_page *page = reading->page;
-	struct summary summary = { .kept = NULL };
 	struct event_reader events;
 	struct history_event event;
 
@@ -277,6 +287,7 @@ on_entry(void *arg, const struct history_entry *entry)
 		page->work += entry->events.len / SKIPPED_BYTES;
 		return true;
 	}
+	reading->names.n = 0;
 	events_begin(&events, entry->events);
 	for (; events_next(&events, &event); page->work++) {
 		if (event.kind >= EVENT_KINDS || !is_visible(reading, entry, &event))
@@ -287,7 +298,7 @@ on_entry(void *arg, const struct history_entry *entry)
 		if (is_past_cursor && is_selected(query, entry, &event) &&
 		    !(query->omits_blocks && event.is_block) &&
 		    (query->select == NULL || query->select(query->select_arg, entry, &event)))
-			add_selected(reading, &summary, entry, &event);
+			add_selected(reading, entry, &event);
 		if (is_forward && page->n + reading->n_found == reading->cap)
 			return false;
 	}
@@ -540,6 +551,7 @@ history_page_read(
 		status = read_number(&reading, low, high);
 	else
 		status = read_all(&reading, low, high);
+	subject_index_clear(&reading.names);
 	for (size_t i = 0; i < out->n; i++) {
 		struct event_item *item = &out->items[i];
 		item->event.detail = blob_of_text(item->detail);

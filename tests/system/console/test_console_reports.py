@@ -120,7 +120,8 @@ class Audit(ConsoleTest):
         self.page.fill(**{"from": old, "to": new})
         self.page.press("Preview", f"Apply {n} changes", "Done")
         self.page.open("changes")
-        self.page.sees(f"and {n - 1} more", f"Host {old} replaced by {new}", "Default route:")
+        # One of the changes is the default route, which is no number.
+        self.page.sees(f"and {n - 2} more", f"Host {old} replaced by {new}", "Default route:")
 
     def test_replacing_a_host_is_one_row_with_one_undo(self):
         self.ctl("allocate", "+1732555*", "--ocn", "2207")
@@ -135,7 +136,7 @@ class Audit(ConsoleTest):
         self.assertEqual(moved, [route.replace("old.", "new.") for route in before])
         self.assertEqual([row[3] for row in self.rows("Changes")].count("admin.2207"), 1)
         page.press("Undo")
-        self.screen("undo-host", "action: +1 732 555 0001 and 2 more", "default route goes back")
+        self.screen("undo-host", "action: +1 732 555 0001 and 1 more", "default route goes back")
         page.press("Undo")
         page.sees("3 changes undone")
         self.assertEqual([self.route(number) for number in numbers], before)
@@ -175,15 +176,15 @@ class Audit(ConsoleTest):
             self.operator.ok("POST", f"/v1/carriers/{ocn}", {"name": name})
 
     def test_who_held_a_number_shows_the_dates_of_an_import(self):
-        rows = "number,ocn,since\n+1973555*,1510,2019-03-01\n"
+        rows = "number,ocn,since\n+1862555*,1510,2019-03-01\n"
         self.ctl("import", self.file("dated.csv", rows))
-        self.ctl("set", "+19735550002", "assignee=Ann")
-        rows = "number,ocn,since\n+19735550001,5678,2021-03-15\n+19735550002,5678,2021-03-15\n"
+        self.ctl("set", "+18625550002", "assignee=Ann")
+        rows = "number,ocn,since\n+18625550001,5678,2021-03-15\n+18625550002,5678,2021-03-15\n"
         self.ctl("import", "--take-over", self.file("ports.csv", rows))
-        page = self.sign_in("authority", "holders?n=+19735550001&on=2022-06-01")
+        page = self.sign_in("authority", "holders?n=+18625550001&on=2022-06-01")
         page.sees("Harbour 5678 held")
         self.assertRegex(page.text(), "(?s)Held by Harbour since .{,8}2021.*First since .{,8}2019")
-        page.open("holders?n=+19735550002&on=2022-06-01")
+        page.open("holders?n=+18625550002&on=2022-06-01")
         page.sees("2021 was given for Harbour, but does not count")
 
     def test_utilization_counts_each_number_once(self):

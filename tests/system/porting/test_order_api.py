@@ -371,6 +371,12 @@ class Orders(unittest.TestCase):
             events = client.get(f"/v1/events?action_id={action}")["items"]
             self.assertEqual({event["number"] for event in events}, set(numbers))
 
+    def test_brief_events_count_a_number_with_several_events_once(self):
+        numbers = self.numbers(3)
+        self.loser.ok("POST", self.order(numbers) + "/approve")
+        events = self.loser.get("/v1/events?brief=true&order=newest&limit=1")["items"]
+        self.assertEqual((events[0]["number"], events[0]["others"]), (numbers[0], 2))
+
     def test_strangers_learn_nothing(self):
         numbers = self.numbers()
         path = self.order(numbers)
