@@ -47,6 +47,7 @@ export async function utilization() {
 		<button @click=${save}>${t('Export')}</button>`;
 	return html`${pageHeading(t('Utilization by carrier'), actions)}
 		<p class="hint">${t('Counted on {day} (UTC). Assigned includes the numbers that a carrier ported in, or kept when their block was transferred. Each counts for the carrier that serves it now, so these figures can differ from the sum of a carrier’s blocks.', { day: day(date) })}
+			${t('Numbers includes the aging ones. Ported in or kept leaves out numbers that have returned to the carrier’s own blocks; the port report counts every port.')}
 			${t('The exported file calls the unassigned numbers “allocated”.')}</p>
 		${list}`;
 }
