@@ -154,6 +154,8 @@ struct import {
 	uint64_t n_listed_errors;
 	uint64_t n_omitted_errors; /* unlisted errors that no error_group has counted */
 	bool suits_sheet;          /* a row was refused that a sheet would accept */
+	bool names_numbers;        /* the file has a row for a number */
+	bool names_blocks;         /* the file has a row for a block */
 	uint64_t next_progress_ms;
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t warning_counts[WARNING_CODE_COUNT]; /* including omitted warnings */
@@ -267,6 +269,10 @@ void import_interrupt(struct import *import, enum status status, const char *tex
 /* Write the progress and the queued lines, if that is due or urgent. The import
  * is interrupted if the client has gone. */
 void import_flush(struct import *import, bool is_urgent);
+
+/* Note for the result whether the file names numbers or blocks. Call this before import->names is
+ * freed. */
+void import_note_names(struct import *import);
 
 /* Write the last lines. */
 void import_finish(struct import *import);

@@ -400,6 +400,24 @@ describe_plan(const struct import *import)
 	    guard->plan_id[0] != '\0' ? guard->plan_id : NULL, "planned", totals);
 }
 
+void
+import_note_names(struct import *import)
+{
+	for (size_t i = 0; i < import->names.n; i++) {
+		const bool is_block = subject_key_is_block(import->names.entries[i].key);
+		import->names_blocks |= is_block;
+		import->names_numbers |= !is_block;
+	}
+}
+
+/* Return the result's member `file_has`. The counts do not tell numbers and blocks apart. */
+static json_t *
+describe_names(const struct import *import)
+{
+	return json_pack("[s* s*]", import->names_numbers ? "numbers" : NULL,
+	    import->names_blocks ? "blocks" : NULL);
+}
+
 /* Say how many errors were not listed. */
 static void
 report_omitted(struct import *import)
@@ -454,6 +472,8 @@ import_finish(struct import *import)
 	    http_action_id(import->call));
 	if (import_kind_is_complete(import->options.kind))
 		json_object_update_new(result, describe_plan(import));
+	if (import->call->is_dry_run && !import->options.is_raw)
+		json_object_set_new(result, "file_has", describe_names(import));
 	if (import->csv.n_skipped > 0)
 		json_object_set_new(
 		    result, "skipped_lines", json_integer((json_int_t)import->csv.n_skipped));

@@ -51,17 +51,20 @@ export const isWhole = ({ sync, sheet }) => !!sync || sheet;
 export async function runImport({ csv, options, isPart, action }, isDryRun, consent) {
 	const lines = Object.fromEntries([...Object.keys(GROUPS), 'warning'].map(group => [group, []]));
 	const ranges = [];
+	const heldGroups = new Set(); // the line that sums up a group's unlisted errors has another code
 	let unconfirmed;
 	const query = { ...options, ...consent, keep_going: !isWhole(options), dry_run: isDryRun };
 	const offered = [options.sheet ? 'ocn' : 'force', 'take_over', 'charset', 'dates', 'country'];
 	function onLine(line) {
-		const { type, code, done, total } = line;
+		const { type, code, done, total, group } = line;
+		if (code === 'not-holder' && group !== undefined) heldGroups.add(group);
+		const isHeld = code === 'not-holder' || (line.omitted && heldGroups.has(group));
 		if (line.advice?.parameter === 'assignments') ranges.push(line);
 		if (!offered.includes(line.advice?.parameter)) delete line.advice;
 		if (type === 'progress' && !isPart)
 			toast(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
 		else if (type === 'error' && code === 'unconfirmed') unconfirmed = line.detail;
-		else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
+		else if (type === 'error') lines[isHeld ? 'held' : 'refused'].push(line);
 		else lines[type === 'difference' ? code : type]?.push(line);
 	}
 	const result = await api.stream('imports', csv, query, onLine, action).finally(() => toast(''));
@@ -87,8 +90,18 @@ export function warnings({ warning_counts: counts, new_carriers: added }, lines)
 		${paragraphs(summarize(others, totals))}`;
 }
 
+// Say who loses a number or block, and who gets it. A carrier's own lines name no carrier.
+function describeRemoval({ number, changes }) {
+	const [from, to] = changes?.ocn?.map(ocn => ocn && carrierName(ocn)) ?? [];
+	if (!from) return t('Release or removal');
+	if (to) return t('Goes from {from} to {to}', { from, to });
+	return isBlock(number)
+		? t('Withdrawn from {from}', { from })
+		: t('No longer held by {from}', { from });
+}
+
 function describe(line) {
-	if (line.code === 'removed') return t('Release or removal');
+	if (line.code === 'removed') return describeRemoval(line);
 	const { 'aging-until': aging, ...changes } = line.changes ?? {};
 	if (aging && !aging[1]) {
 		const note = t('Its aging ends early, so it may get the last subscriber’s calls.');

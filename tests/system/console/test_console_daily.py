@@ -166,25 +166,54 @@ class Daily(ConsoleTest):
         self.assertNotIn("films", self.answer("12015569000"))
 
     def test_authority_syncs_after_a_preview(self):
-        page = self.sign_in("authority", "sync")
+        page = self.sign_in("authority", "import")
+        page.press("Sync a list")
+        page.sees("Name of the list")
         page.fill(sync="plan")
         page.choose_file(self.file("monday.csv", "number,ocn\n+1908200*,2207\n+1908201*,2207\n"))
         page.press("Apply 2 differences")
-        page.sees("2 numbers or blocks imported")
+        page.sees("2 blocks imported")
         page.choose_file(self.file("tuesday.csv", "number,ocn\n+1908200*,071A\n+1908202*,2207\n"))
         page.sees("Refused 0")
         self.assertFalse(page.run("!!document.querySelector('[name=force]')"))
         page.press("New holder 1")
         self.screen("sync", "New 1", "Removed 1", "→ The Cooperative")
+        page.sees("This changes 2 existing blocks")
         page.press("Apply 3 differences")
-        self.screen("sync-question", "Apply this plan?", "Release or removal")
+        self.screen("sync-question", "Apply this plan?", "908 201* Withdrawn from")
         self.assertIn("ocn=2207", self.answer("19082000000"))
         page.press("Apply the plan")
-        page.sees("2 numbers or blocks imported, 1 removed")
+        page.sees("2 blocks imported, 1 removed")
         self.assertIn("ocn=071A", self.answer("19082000000"))
         page.press("Undo")
         page.sees("changes undone")
         self.assertIn("ocn=2207", self.answer("19082000000"))
+
+    def test_import_of_blocks_is_counted_and_described_as_blocks(self):
+        heading = "block_first,block_last,ocn,carrier\n"
+        first = heading + "+19083000000,+19083000499,B1,Birch\n"
+        page = self.sign_in("authority", "import")
+        page.choose_file(self.file("first.csv", first))
+        page.press("Import 5 blocks")
+        page.sees("5 blocks imported")
+        page.choose_file(self.file("same.csv", first))
+        page.sees("5 blocks are unchanged")
+        second = first.replace("B1,Birch", "B2,Beech") + "+19083001000,+19083001999,B2,Beech\n"
+        page.choose_file(self.file("second.csv", second))
+        page.sees("Refused 0", "Held by others 1", "is held by B1")
+        self.tick("[name=take_over]")
+        page.press("Import 6 blocks")
+        page.sees("6 blocks imported")
+        page.open("changes")
+        page.sees("and 5 more The changes differ", "00* and 4 more Allocated to Birch")
+        page.fill(type="transferred")
+        page.sees("00* and 4 more Transferred from Birch to Beech")
+        self.registrar.ctl("set", "+19083000001", "cnam=BRIEF")
+        self.registrar.ctl("release", "+19083000001")
+        self.cluster.settle()
+        for address in "utilization", "carriers?q=Beech":
+            page.open(address)
+            page.sees("Beech", "1,500")
 
     def test_numbers_are_grouped_as_their_country_does(self):
         numbers = (

@@ -204,7 +204,7 @@ class Files(ConsoleTest):
             page.fill(**{f"column{position}": name})
             page.sees()
         self.screen("import-plan", "New carriers: First Telephone (1510), Harbour", "Refused 0")
-        self.apply("Import 2 numbers")
+        self.apply("Import 2 blocks")
         self.assertEqual(self.stored("+16095550100")["carrier"]["ocn"], "5678")
 
     def test_national_numbers_in_a_registry_without_a_country(self):
@@ -255,6 +255,6 @@ class Files(ConsoleTest):
         self.choose("better.csv", plan.replace("+4411549,,,", "+441154960*,,,12"))
         page.sees("Preview of better.csv", "Refused 0")
         page.press("Apply 2 differences")
-        page.sees("2 numbers or blocks imported")
+        page.sees("2 blocks imported")
         self.assertEqual(self.stored("+441134960005")["carrier"]["ocn"], "8001")
         self.assertEqual(self.stored("+441154960005")["reserved"], "drama")
