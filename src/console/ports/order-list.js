@@ -10,6 +10,7 @@ import {
 	STATES,
 	allows,
 	dueOf,
+	isOpen,
 	nextTimeOf,
 	orderLink,
 	outlookOf,
@@ -29,10 +30,14 @@ function partiesOf({ from, to }) {
 	];
 }
 
-// The route is labeled, so that nobody takes it for the subscriber's name.
+// The claimant and the route are labeled, so that nobody takes them for the subscriber. A closed
+// order's number may have got another subscriber since.
 function subscriberCell(order) {
 	const [name, route] = [subscriberOf(order), routeOf(order)];
-	return html`<div><bdi>${name ?? (route && t('Not given'))}</bdi></div>
+	const claimed = order.claimant?.name;
+	return html`<div><bdi>${name ?? (route && t('Not given'))}</bdi>
+			${name && !isOpen(order) && html`<span class="hint">${t('(at present)')}</span>`}</div>
+		<div class="hint">${claimed && claimed !== name && t('Claimant: {name}.', { name: html`<bdi>${claimed}</bdi>` })}</div>
 		<div class="hint">${route && t('After the port: {route}.', { route: html`<bdi>${route}</bdi>` })}</div>`;
 }
 
@@ -65,7 +70,7 @@ export const orderList = (query, areOpen) =>
 		],
 		keys: [
 			order => order.numbers[0],
-			order => subscriberOf(order) ?? '',
+			order => subscriberOf(order) ?? order.claimant?.name ?? '',
 			...(ownOcn()
 				? [order => order.to.ocn !== ownOcn()]
 				: [order => carrierName(order.from.ocn), order => carrierName(order.to.ocn)]),

@@ -52,9 +52,9 @@ export function dueOf({ due, activation }) {
 	return activation === 'manual' ? t('Once activated') : t('Once confirmed');
 }
 
-// The gaining carrier sees the subscriber that it has named, and the losing one its own.
-export function subscriberOf({ values: [first] = [], subscriber, claimant }) {
-	return first?.assignee ?? first?.cnam ?? subscriber ?? claimant?.name;
+// The subscriber on record. The gaining carrier cannot read that, and sees the one that it has named.
+export function subscriberOf({ values: [first] = [], subscriber }) {
+	return subscriber ?? first?.assignee ?? first?.cnam;
 }
 
 // Where calls will go, if this key may see that

@@ -165,6 +165,13 @@ class Attention(unittest.TestCase):
                 ],
             )
 
+    def test_a_closed_order_names_the_subscriber_who_has_stayed(self):
+        order = self.order(self.numbers(assignee="Bakery"), claimant={"name": "Impostor"})
+        self.reject(order)
+        self.assertEqual(self.found(state="closed", q="bakery"), [order])
+        self.assertEqual(self.loser.get(f"/v1/ports/{order}")["subscriber"], "Bakery")
+        self.assertNotIn("Bakery", str(self.gainer.get(f"/v1/ports/{order}")))
+
     def test_an_order_says_what_comes_next(self):
         number = self.numbers(pin=PIN, contact=[JO])
         due = stamp(days=3)
