@@ -140,6 +140,7 @@ function openOrder(order) {
 	return html`<section class="alarm">
 		<h2>${t('{carrier} has asked to take over your number', values)}</h2>
 		<p>${outlookFor(order)}</p>
+		${order.locked && order.state === 'confirmed' && html`<p>${t('The lock does not stop this port: your carrier or the authority has allowed it.')}</p>`}
 		${cancelOffer(order, button)}
 	</section>`;
 }
@@ -192,7 +193,7 @@ function portTask({ number, carrier: holder, locks, frozen }) {
 	return task(
 		t('Port to another carrier'),
 		isLocked
-			? t('This is not possible while the number is locked.')
+			? t('You cannot get a code here while the number is locked or frozen.')
 			: t('You keep the number.'),
 		t('Get a code'),
 		!isLocked && port,
