@@ -2,6 +2,7 @@
 import * as api from '../base/api.js';
 import { facts, figure, html, table, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
+import { titleOf } from './orders.js';
 import { rangeCell, rangeLinks } from './ranges.js';
 
 export const CLAIMANT = {
@@ -13,10 +14,27 @@ export const CLAIMANT = {
 const shown = (text, none) =>
 	text ? html`<bdi>${text}</bdi>` : html`<span class="hint">${none}</span>`;
 
+// Returns nothing if the order has closed since it was read.
+const readSubscribers = ({ id }) => api.get(`ports/${id}/subscribers`).catch(api.ifStatus(409));
+
+// A warning for each of these orders whose claimant differs from a subscriber on record
+export async function mismatchesOf(orders) {
+	const notes = [];
+	for (const order of orders.filter(one => one.claimant)) {
+		const found = await readSubscribers(order);
+		const differs = found?.items.flatMap(item => item.differs ?? []) ?? [];
+		const values = { numbers: titleOf(order) };
+		if (differs.includes('name'))
+			notes.push(t('{numbers}: the claimant’s name differs from the record.', values));
+		else if (differs.includes('zip'))
+			notes.push(t('{numbers}: the claimant’s postal code differs from the record.', values));
+	}
+	return notes;
+}
+
 // One row for each subscriber, so that a number of somebody else stands out
-async function onRecord({ id }) {
-	// The order may have closed since it was read.
-	const found = await api.get(`ports/${id}/subscribers`).catch(api.ifStatus(409));
+async function onRecord(order) {
+	const found = await readSubscribers(order);
 	if (!found) return;
 	const compared = (text, differs) => html`<div>${shown(text, t('Not recorded'))}
 		${differs && html`<div>${wrong(t('Differs from the request'))}</div>`}</div>`;

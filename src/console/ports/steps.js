@@ -1,13 +1,14 @@
 // The steps that people take for port orders, each with its dialog.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { ask, choose, field, html, minute, refresh } from '../base/dom.js';
+import { ask, choose, field, html, minute, onClick, refresh } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { REJECTIONS, actorOf, reasonOf } from '../model/events.js';
 import { telList } from '../model/number-format.js';
 import { inBatches } from '../ui/batch.js';
 import { failures, paragraphs } from '../ui/components.js';
 import { mayOverride } from '../ui/override.js';
+import { mismatchesOf } from './claimant.js';
 import { STATES, allows, titleOf } from './orders.js';
 import { rangesOf } from './ranges.js';
 import { dueField, noteField, readDue } from './terms.js';
@@ -28,6 +29,7 @@ const STEPS = {
 		label: t('Approve'),
 		title: n => plural(n, 'Approve {n} order?', 'Approve {n} orders?'),
 		effect: effectOfApproval,
+		objections: mismatchesOf,
 		text: t('You cannot withdraw an approval.'),
 		done: n => plural(n, '{n} order approved.', '{n} orders approved.'),
 	},
@@ -137,8 +139,9 @@ async function takeAll(name, orders, body) {
 	return failures(t('These did not succeed'), left);
 }
 
-function take(name, orders) {
+async function take(name, orders) {
 	const step = STEPS[name];
+	const objections = step.objections ? await step.objections(orders) : [];
 	const act = values =>
 		takeAll(name, orders, { ...step.read?.(values), note: values.note.trim() });
 	// Orders on which the step has the same effect share a line.
@@ -148,7 +151,9 @@ function take(name, orders) {
 		return html`<p>${numbers}${effect && html`: <strong>${effect}</strong>`}</p>`;
 	}
 	const lines = [...Map.groupBy(orders, order => step.effect?.(order))].map(line);
-	const body = html`${lines}<p>${step.text}</p>
+	const body = html`${lines}
+		${objections.length > 0 && html`<div class="objections">${paragraphs(objections)}</div>`}
+		<p>${step.text}</p>
 		${step.input?.()}${noteField()}`;
 	ask(step.title(orders.length), body, step.label, act, 'main', t('Back'));
 }
@@ -157,5 +162,5 @@ function take(name, orders) {
 export const stepActions = Object.entries(STEPS).map(([name, { label }]) => ({
 	label,
 	fits: order => allows(order, name),
-	act: orders => take(name, orders),
+	act: orders => onClick(() => take(name, orders))(),
 }));
