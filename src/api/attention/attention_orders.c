@@ -269,11 +269,17 @@ add_setbacks(struct search *search)
 		const struct port_order *order = &at->order;
 		const enum attention_kind kind =
 		    is_stopped(order) ? ATTENTION_PORT_STOPPED : ATTENTION_PORT_FAILED;
-		bool is_again;
+		/* A new order settles a setback for the carrier that placed it. Those who may approve
+		 * that order must still learn that the subscriber has stopped the last one. */
+		const bool outlasts_orders = kind == ATTENTION_PORT_STOPPED &&
+		    (search->call->actor.role == ROLE_AUTHORITY ||
+			strcmp(order->to, search->attention->ocn) != 0);
+		bool is_again = false;
 		if ((kind == ATTENTION_PORT_FAILED && !has_failed(search->attention, order)) ||
-		    at->is_repeated || has_moved(search->call, order))
+		    (at->is_repeated && !outlasts_orders) || has_moved(search->call, order))
 			continue;
-		status = is_ordered_again(&is_again, search->call, order);
+		if (!outlasts_orders)
+			status = is_ordered_again(&is_again, search->call, order);
 		if (status == OK && !is_again)
 			add_order(search, kind, UINT64_MAX - at->time_ms, &order->id);
 	}

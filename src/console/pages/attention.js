@@ -5,7 +5,7 @@ import { addressOf, day, figure, html, minute } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { prefixOf, tel } from '../model/number-format.js';
 import { carrierName, ownOcn } from '../model/session.js';
-import { MARKS, causeOf, isOpen, nextTimeOf, orderLink } from '../ports/orders.js';
+import { MARKS, causeOf, isOpen, nextTimeOf, orderLink, removalOf } from '../ports/orders.js';
 import { subjectOf } from '../ui/certificate.js';
 import { carrierAddress, numberLink, state } from '../ui/components.js';
 import { live } from '../ui/live.js';
@@ -52,7 +52,12 @@ const lockedRow = order => [
 	t('A number is locked, so it needs an approval.'),
 ];
 
-const requestRow = order => [['aging', t('Port-out request')], aboutOrder(order), nextOf(order)];
+const requestRow = order => [
+	['aging', t('Port-out request')],
+	aboutOrder(order),
+	nextOf(order),
+	removalOf(order),
+];
 
 // The subscriber may have stopped only some numbers of an order that goes on.
 function stoppedRow(order) {

@@ -9,7 +9,17 @@ import { withRoutes } from '../model/routes.js';
 import { OTHER, actsFor, carriers, ownOcn } from '../model/session.js';
 import { contactLink, paragraphs, state, who } from '../ui/components.js';
 import { claimantOf } from './claimant.js';
-import { MARKS, STATES, causeOf, dueOf, isOpen, outlookOf, stateOf, titleOf } from './orders.js';
+import {
+	MARKS,
+	STATES,
+	causeOf,
+	dueOf,
+	isOpen,
+	outlookOf,
+	removalOf,
+	stateOf,
+	titleOf,
+} from './orders.js';
 import { rangeLinks, rangesOf } from './ranges.js';
 import { lockNote, stepActions } from './steps.js';
 
@@ -52,18 +62,11 @@ function valuesOf(order) {
 
 // What a clerk must know before taking a step
 function objections(order) {
-	const { overdue, due, removed } = order;
+	const { overdue, due } = order;
 	const notes = [
 		overdue && t('It was due on {time}, and is not approved yet.', { time: minute(due) }),
 		lockNote(order),
-		removed &&
-			isOpen(order) && [
-				t('No longer in this order: {numbers}.', {
-					numbers: titleOf({ numbers: removed }),
-				}),
-				' ',
-				causeOf(order),
-			],
+		removalOf(order),
 	];
 	return notes.some(Boolean) && html`<div class="objections">${paragraphs(notes)}</div>`;
 }

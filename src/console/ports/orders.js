@@ -85,6 +85,15 @@ const CAUSES = {
 export const causeOf = ({ cause }) =>
 	cause && api.sentence(CAUSES[cause] ?? reasonOf({ reason: cause }));
 
+// Which numbers have left an open order, and why; nothing if none has
+export const removalOf = order =>
+	order.removed &&
+	isOpen(order) && [
+		t('No longer in this order: {numbers}.', { numbers: titleOf({ numbers: order.removed }) }),
+		' ',
+		causeOf(order),
+	];
+
 // When an open order changes if nobody acts
 export const nextTimeOf = ({ next, waiting }) => next?.at ?? waiting?.until;
 

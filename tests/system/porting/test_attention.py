@@ -172,6 +172,17 @@ class Attention(unittest.TestCase):
         self.assertEqual(self.loser.get(f"/v1/ports/{order}")["subscriber"], "Bakery")
         self.assertNotIn("Bakery", str(self.gainer.get(f"/v1/ports/{order}")))
 
+    def test_a_new_order_does_not_hide_a_stop_from_the_losing_carrier(self):
+        number = self.numbers(contact=[JO])
+        stopped = self.order(number)
+        self.anybody.ok("POST", "/v1/cancellation", {"token": self.token(stopped)})
+        self.step(self.gainer, self.order(number), "cancel")
+        again = self.order(number)
+        self.assertEqual(rows(self.loser), {stopped: "port-stopped", again: "port-request"})
+        self.assertEqual(rows(self.gainer), {})
+        self.step(self.loser, again, "approve")
+        self.assertEqual(rows(self.loser), {})
+
     def test_an_order_says_what_comes_next(self):
         number = self.numbers(pin=PIN, contact=[JO])
         due = stamp(days=3)
