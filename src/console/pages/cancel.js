@@ -14,6 +14,10 @@ const ENDS = {
 	failed: t('The port has failed.'),
 };
 
+// A link stands for the numbers that have its contact, and the order goes on for any others.
+const scopeNote = () =>
+	html`<p>${t('This link covers only the numbers shown. If the order has other numbers of yours, ask your carrier to stop it for those too.')}</p>`;
+
 export async function cancelLink(_, token) {
 	const order = await api
 		.get('cancellation', null, { 'E164-Link': token })
@@ -32,6 +36,7 @@ export async function cancelLink(_, token) {
 			${order.cause && html`<p>${causeOf(order)}</p>`}
 			<p>${t('This order will not move your number, but a newer one could: look for a later warning. If you did not ask for it, ask your carrier to lock the number and to replace any PIN.')}</p>
 			${numbers}
+			${order.state === 'canceled' && scopeNote()}
 		</div>`;
 
 	const carrier = order.to ? nameAndOcn(order.to) : t('Another carrier');
