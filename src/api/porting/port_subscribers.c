@@ -23,23 +23,74 @@ struct subscriber {
 	size_t cap_numbers;
 };
 
-/* Fold a text, and drop its blanks and ASCII punctuation.
- * @return a string that the caller frees, or NULL as text_fold. */
-static char *
-letters_of(struct blob text)
+/* The words of a folded text, in the arena. */
+struct words {
+	char **at;
+	size_t n;
+};
+
+/* Fold a text, and split it at blanks, commas and hyphens. Other ASCII punctuation and typographic
+ * apostrophes are dropped, and the ligatures of ae and oe are spelled out. */
+static struct words
+words_of(struct arena *arena, struct blob text)
 {
 	char *folded = text_fold(text);
-	size_t len = 0;
+	struct words words = {};
+	char *rest;
 
 	if (folded == NULL)
-		return NULL;
+		return words;
+	/* A ligature has two bytes, so the text does not grow. */
+	const size_t size = strlen(folded) + 1;
+	char *letters = arena_alloc(arena, size);
+	char *end = letters;
 	for (const char *at = folded; *at != '\0'; at++) {
 		const uint8_t c = (uint8_t)*at;
-		if (c >= 0x80 || ascii_is_digit(c) || (c >= 'a' && c <= 'z'))
-			folded[len++] = *at;
+		if (strncmp(at, "\u00e6", 2) == 0) {
+			end = stpcpy(end, "ae");
+			at++;
+		} else if (strncmp(at, "\u0153", 2) == 0) {
+			end = stpcpy(end, "oe");
+			at++;
+		} else if (strncmp(at, "\u2019", 3) == 0) {
+			at += 2;
+		} else if (c == ' ' || c == ',' || c == '-') {
+			*end++ = ' ';
+		} else if (c >= 0x80 || ascii_is_digit(c) || (c >= 'a' && c <= 'z')) {
+			*end++ = *at;
+		}
 	}
-	folded[len] = '\0';
-	return folded;
+	*end = '\0';
+	free(folded);
+	words.at = arena_alloc(arena, size * sizeof *words.at);
+	for (char *word = strtok_r(letters, " ", &rest); word != NULL;
+	    word = strtok_r(NULL, " ", &rest))
+		words.at[words.n++] = word;
+	return words;
+}
+
+static int
+compare_words(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+/* The letters and digits of a text, with its words in alphabetical order if `sorts`. */
+static struct blob
+letters_of(struct arena *arena, struct blob text, bool sorts)
+{
+	const struct words words = words_of(arena, text);
+	size_t len = 0;
+
+	if (sorts && words.n > 1)
+		qsort(words.at, words.n, sizeof *words.at, compare_words);
+	for (size_t i = 0; i < words.n; i++)
+		len += strlen(words.at[i]);
+	char *letters = arena_alloc(arena, len + 1);
+	char *end = letters;
+	for (size_t i = 0; i < words.n; i++)
+		end = stpcpy(end, words.at[i]);
+	return (struct blob){ (const uint8_t *)letters, len };
 }
 
 /* Add an e after each German umlaut, whether it is one character or has a combining diaeresis.
@@ -63,23 +114,30 @@ expand_umlauts(struct arena *arena, struct blob text)
 	return (struct blob){ out, len };
 }
 
+/* @param is_name its words may come in any order, as many forms put the surname first. */
 static bool
-have_same_letters(struct blob claimed, struct blob recorded)
+have_same_letters(struct arena *arena, struct blob a, struct blob b, bool is_name)
 {
-	char *a = letters_of(claimed);
-	char *b = letters_of(recorded);
-	const bool is_same = a != NULL && b != NULL && strcmp(a, b) == 0;
-	free(a);
-	free(b);
-	return is_same;
+	const struct blob letters = letters_of(arena, a, false);
+
+	return letters.len > 0 &&
+	    (blob_equal(letters, letters_of(arena, b, false)) ||
+		(is_name && blob_equal(letters_of(arena, a, true), letters_of(arena, b, true))));
 }
 
 /* Whether two texts are both given, and differ in more than their spelling. */
 static bool
-differ(struct arena *arena, struct blob claimed, struct blob recorded)
+differ(struct arena *arena, struct blob claimed, struct blob recorded, bool is_name)
 {
-	return claimed.len > 0 && recorded.len > 0 && !have_same_letters(claimed, recorded) &&
-	    !have_same_letters(expand_umlauts(arena, claimed), expand_umlauts(arena, recorded));
+	const struct arena_mark mark = arena_mark(arena);
+	const bool is_different = claimed.len > 0 && recorded.len > 0 &&
+	    !blob_equal(claimed, recorded) &&
+	    !have_same_letters(arena, claimed, recorded, is_name) &&
+	    !have_same_letters(
+		arena, expand_umlauts(arena, claimed), expand_umlauts(arena, recorded), is_name);
+
+	arena_rewind(arena, &mark);
+	return is_different;
 }
 
 static json_t *
@@ -97,8 +155,9 @@ describe(struct http_call *call, const struct subscriber *subscriber, const stru
 	json_t *differs = json_array();
 
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
-		if (differ(&call->arena, claimant[i], recorded[i]))
-			json_array_append_new(differs, json_string(claimant_fields[i].member));
+		const char *member = claimant_fields[i].member;
+		if (differ(&call->arena, claimant[i], recorded[i], strcmp(member, "name") == 0))
+			json_array_append_new(differs, json_string(member));
 	}
 	json_t *item =
 	    json_pack("{so*,so*,sI,so,sO*,so*}", "assignee", optional_text(subscriber->name), "zip",

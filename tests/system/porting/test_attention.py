@@ -165,13 +165,6 @@ class Attention(unittest.TestCase):
                 ],
             )
 
-    def test_a_closed_order_names_the_subscriber_who_has_stayed(self):
-        order = self.order(self.numbers(assignee="Bakery"), claimant={"name": "Impostor"})
-        self.reject(order)
-        self.assertEqual(self.found(state="closed", q="bakery"), [order])
-        self.assertEqual(self.loser.get(f"/v1/ports/{order}")["subscriber"], "Bakery")
-        self.assertNotIn("Bakery", str(self.gainer.get(f"/v1/ports/{order}")))
-
     def test_a_new_order_does_not_hide_a_stop_from_the_losing_carrier(self):
         number = self.numbers(contact=[JO])
         stopped = self.order(number)
@@ -182,6 +175,13 @@ class Attention(unittest.TestCase):
         self.assertEqual(rows(self.gainer), {})
         self.step(self.loser, again, "approve")
         self.assertEqual(rows(self.loser), {})
+
+    def test_a_closed_order_names_the_subscriber_who_has_stayed(self):
+        order = self.order(self.numbers(assignee="Bakery"), claimant={"name": "Impostor"})
+        self.reject(order)
+        self.assertEqual(self.found(state="closed", q="bakery"), [order])
+        self.assertEqual(self.loser.get(f"/v1/ports/{order}")["subscriber"], "Bakery")
+        self.assertNotIn("Bakery", str(self.gainer.get(f"/v1/ports/{order}")))
 
     def test_an_order_says_what_comes_next(self):
         number = self.numbers(pin=PIN, contact=[JO])
@@ -327,11 +327,17 @@ class Attention(unittest.TestCase):
         )
         self.assertEqual(self.gainer.refusal("GET", path + "/subscribers")[0], 403)
 
-    def test_umlauts_may_be_spelled_out(self):
+    def test_usual_spellings_of_a_name_match(self):
         for recorded, claimed, differs in (
             ("Bäckerei Groß GmbH", "Baeckerei Gross GmbH", None),
             ("OEZ MUELLER", "Öz Mu\u0308ller", None),
             ("Michael Bauer", "Michal Baur", ["name"]),
+            ("Jean-François Œuvrard", "JEAN FRANCOIS OEUVRARD", None),
+            ("Lætitia d’Arc", "D'ARC, Laetitia", None),
+            ("Léa Garçon", "Garçon Léa", None),
+            ("Jürgen Groß", "Gross Juergen", None),
+            ("Léa Garçon", "Garçon Léo", ["name"]),
+            ("Léa Garçon", "Garçon", ["name"]),
         ):
             order = self.order(self.numbers(assignee=recorded), claimant={"name": claimed})
             (group,) = self.loser.get(f"/v1/ports/{order}/subscribers")["items"]
