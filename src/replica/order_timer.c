@@ -67,14 +67,14 @@ scan_subtree(struct scan *scan, struct blob subtree, uint64_t now_ms)
 	return status == ERR_CLOSED ? OK : status;
 }
 
-/* Whether the order book shows that time has passed without a long gap for at least
- * CLOCK_PROBATION_MS. If so, the clock is plausible, and port orders need not wait for the
- * probation that follows each restart (clock_guard.h). */
-static bool
-is_steady(const struct order_book *book, uint64_t now_ms)
+uint64_t
+order_timer_hold_end_ms(const struct order_book *book, uint64_t now_ms)
 {
-	return now_ms <= book->time_ms + ORDER_LONG_GAP_MS &&
-	    now_ms - book->resumed_ms >= CLOCK_PROBATION_MS;
+	if (now_ms > book->time_ms + ORDER_LONG_GAP_MS)
+		return now_ms + CLOCK_PROBATION_MS;
+	if (now_ms - book->resumed_ms < CLOCK_PROBATION_MS)
+		return book->resumed_ms + CLOCK_PROBATION_MS;
+	return 0;
 }
 
 enum status
@@ -92,7 +92,7 @@ order_timer_scan(struct order_timer *timer, struct store *store, uint64_t now_ms
 	if (status == OK && node.rrsets.len > 0) {
 		const struct order_book book = order_book_read(node.rrsets);
 		timer->wants_heartbeat = now_ms - book.time_ms >= HEARTBEAT_MS;
-		is_trusted = is_trusted || is_steady(&book, now_ms);
+		is_trusted = is_trusted || order_timer_hold_end_ms(&book, now_ms) == 0;
 		if (is_trusted)
 			status = scan_subtree(&scan, order_due_subtree, now_ms);
 		if (is_trusted && status == OK)

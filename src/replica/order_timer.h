@@ -11,6 +11,7 @@
 #define REPLICA_ORDER_TIMER_H
 
 #include "model/action.h"
+#include "model/port_order.h"
 #include "replica/submission.h"
 #include "storage/store/store.h"
 
@@ -27,6 +28,14 @@ struct order_timer {
 	bool wants_heartbeat;
 	uint64_t scan_ms; /* no scan before this time; monotonic */
 };
+
+/*
+ * Find how long a leader that does not trust its clock (clock_guard.h) holds the timers. The clock
+ * is plausible once the order book shows that CLOCK_PROBATION_MS have passed without a long gap, so
+ * a short restart holds nothing. Any thread.
+ * @return ms since 1970, or 0 if the timers are not held.
+ */
+uint64_t order_timer_hold_end_ms(const struct order_book *book, uint64_t now_ms);
 
 /*
  * Find the orders that are due. Call this about once a second on the leader.

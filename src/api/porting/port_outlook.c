@@ -7,10 +7,16 @@
 #include "api/porting/port_source.h"
 #include "base/sys/clock.h"
 #include "nameserver/image_states.h"
+#include "replica/clock_guard.h"
+#include "replica/engine.h"
+#include "replica/order_timer.h"
 #include "replica/service/service.h"
 #include "rules/numbering/holder.h"
 
 #include <string.h>
+
+/* A timer normally runs within seconds. After this long, its step is late. */
+enum { LATE_MS = 60 * 1000 };
 
 /* --- locks and freezes */
 
@@ -97,6 +103,26 @@ consent_time_ms(struct http_call *call, const struct port_order *order, uint64_t
 	    book.uptime_ms;
 }
 
+/* Find until when an outage may hold a timer that is set for at_ms. The leader runs the timers, and
+ * only it knows whether it trusts its clock. So a step that is late counts as held even if this
+ * registrar trusts its own.
+ * @return ms since 1970, or 0 if the timer is not held. */
+static uint64_t
+held_until_ms(struct http_call *call, uint64_t at_ms, uint64_t now_ms)
+{
+	struct node node;
+
+	if (at_ms + LATE_MS > now_ms &&
+	    clock_guard_state(engine_clock_guard(call->service->engine)).is_trusted)
+		return 0;
+	if (service_get(call->service, order_book_owner, &call->arena, &node) != OK ||
+	    node.rrsets.len == 0)
+		return 0;
+	const struct order_book book = order_book_read(node.rrsets);
+	const uint64_t end_ms = order_timer_hold_end_ms(&book, now_ms);
+	return end_ms > at_ms ? end_ms : 0;
+}
+
 struct port_outlook
 port_outlook_find(struct http_call *call, const struct port_order *order)
 {
@@ -109,7 +135,11 @@ port_outlook_find(struct http_call *call, const struct port_order *order)
 		if (obstacle == OBSTACLE_NOT_DUE)
 			return (struct port_outlook){ .next = NEXT_READY, .at_ms = order->due_ms };
 		out.next = obstacle == OBSTACLE_NONE ? NEXT_ACTIVATION : NEXT_PORT;
-		out.ports_ms = out.next == NEXT_PORT ? out.at_ms : 0;
+		if (out.next == NEXT_PORT) {
+			out.ports_ms = out.at_ms;
+			out.held_ms = held_until_ms(call, out.at_ms, now_ms);
+			out.is_overdue = order->due_ms != 0 && out.at_ms + LATE_MS <= now_ms;
+		}
 		return out;
 	}
 	out.is_overdue = order->due_ms != 0 && order->due_ms <= now_ms;
@@ -120,6 +150,7 @@ port_outlook_find(struct http_call *call, const struct port_order *order)
 		return out;
 	out.next = NEXT_CONFIRM;
 	out.at_ms = consent_ms;
+	out.held_ms = held_until_ms(call, consent_ms, now_ms);
 	if (!order->is_manual)
 		out.ports_ms = order->due_ms > consent_ms ? order->due_ms : consent_ms;
 	return out;
@@ -139,8 +170,9 @@ port_outlook_describe(json_t *out, const struct port_outlook *outlook)
 		    out, "waiting", json_pack("{ss,so}", "for", name, "until", time));
 	else
 		json_object_set_new(out, "next",
-		    json_pack("{ss,so,so*}", "event", name, "at", time, "ports_at",
-			outlook->ports_ms != 0 ? http_time(outlook->ports_ms) : NULL));
+		    json_pack("{ss,so,so*,so*}", "event", name, "at", time, "ports_at",
+			outlook->ports_ms != 0 ? http_time(outlook->ports_ms) : NULL, "held_until",
+			outlook->held_ms != 0 ? http_time(outlook->held_ms) : NULL));
 	if (outlook->is_overdue)
 		json_object_set_new(out, "overdue", json_true());
 	if (outlook->next == NEXT_ACTIVATION)

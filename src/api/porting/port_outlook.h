@@ -24,11 +24,12 @@ struct port_outlook {
 	enum port_next next;
 	uint64_t at_ms;    /* when `next` happens, or when an order that waits expires */
 	uint64_t ports_ms; /* when the numbers move if nobody acts, or 0 if they do not */
-	bool is_overdue;   /* it is still pending, and its due time has passed */
+	uint64_t held_ms;  /* `next` may be held until then because of an outage, or else 0 */
+	bool is_overdue;   /* its due time has passed, and it is pending or its port is late */
 	bool is_locked;    /* it is pending, and one of its numbers is locked against ports */
 };
 
-/* Find the outlook of an open order, assuming that there will be no outage. Release any version
+/* Find the outlook of an open order, assuming that there will be no further outage. Release any version
  * first.
  * @param order as it is stored, with all its numbers. */
 struct port_outlook port_outlook_find(struct http_call *call, const struct port_order *order);

@@ -5,7 +5,15 @@ import { addressOf, day, figure, html, minute } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { prefixOf, tel } from '../model/number-format.js';
 import { carrierName, ownOcn } from '../model/session.js';
-import { MARKS, causeOf, isOpen, nextTimeOf, orderLink, removalOf } from '../ports/orders.js';
+import {
+	MARKS,
+	causeOf,
+	delayOf,
+	isOpen,
+	nextTimeOf,
+	orderLink,
+	removalOf,
+} from '../ports/orders.js';
 import { subjectOf } from '../ui/certificate.js';
 import { carrierAddress, numberLink, state } from '../ui/components.js';
 import { live } from '../ui/live.js';
@@ -31,6 +39,7 @@ function aboutOrder(order, numbers) {
 
 function nextOf(order) {
 	const time = minute(nextTimeOf(order));
+	if (order.next?.held_until) return t('Silence can confirm it from {time}', { time });
 	return order.next
 		? t('Counts as approved on {time}', { time })
 		: t('Expires on {time}', { time });
@@ -40,7 +49,9 @@ const overdueRow = order => [
 	MARKS.overdue,
 	aboutOrder(order),
 	t('Was due on {time}', { time: minute(order.due) }),
-	order.locked ? t('A number is locked, so it needs an approval.') : nextOf(order),
+	order.locked
+		? t('A number is locked, so it needs an approval.')
+		: delayOf(order) || nextOf(order),
 ];
 
 const readyRow = order => [MARKS.ready, aboutOrder(order), nextOf(order)];

@@ -64,7 +64,9 @@ function valuesOf(order) {
 function objections(order) {
 	const { overdue, due } = order;
 	const notes = [
-		overdue && t('It was due on {time}, and is not approved yet.', { time: minute(due) }),
+		overdue &&
+			order.state === 'pending' &&
+			t('It was due on {time}, and is not approved yet.', { time: minute(due) }),
 		lockNote(order),
 		removalOf(order),
 	];

@@ -105,6 +105,16 @@ function fromNow(time) {
 	return format(hours / 24, 'day');
 }
 
+// Why the registry does not take an order's next step on time; nothing if it does
+export function delayOf({ next, overdue }) {
+	if (next?.held_until)
+		return t(
+			'Held after an outage until {time}, or until the registry’s operator accepts its clock.',
+			{ time: minute(next.held_until) },
+		);
+	return overdue && next?.event === 'port' && t('The registry is late with this port.');
+}
+
 function nextInWords({ event, at }) {
 	const values = { when: fromNow(at) };
 	if (event === 'confirm') return t('Confirmed {when} unless rejected', values);
@@ -123,6 +133,10 @@ export function outlookOf(order) {
 	const { next, waiting } = order;
 	if (!next && !waiting) return causeOf(order);
 	const time = minute(nextTimeOf(order));
+	const delay = delayOf(order);
+	if (delay)
+		return html`<div>${delay}
+			${next.event === 'confirm' && html`<div class="hint">${t('Silence can confirm it from {time}', { time })}</div>`}</div>`;
 	return html`<div>${next ? nextInWords(next) : waitInWords(order)}
 		<div class="hint">${next ? time : t('Expires on {time}', { time })}</div></div>`;
 }

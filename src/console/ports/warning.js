@@ -4,10 +4,11 @@ import { html, minute } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { allows } from './orders.js';
 
-function nextInWords({ event, at, ports_at: portsAt }) {
+function nextInWords({ event, at, ports_at: portsAt, held_until: held }) {
 	const values = { time: minute(portsAt ?? at) };
+	// The operator can end a hold at any time, so its end is no deadline to rely on.
+	if (held || event === 'ready') return t('It can move at any moment from {time}.', values);
 	if (event === 'port') return t('It moves on {time}.', values);
-	if (event === 'ready') return t('It can move at any moment from {time}.', values);
 	return portsAt
 		? t('Unless you or your carrier object, it moves by {time}.', values)
 		: t('Unless you or your carrier object, the port is confirmed by {time}.', values);

@@ -54,6 +54,8 @@ print_headline(const json_t *order, const char *from, const char *to)
 	layout_put(&line, STYLE_PLAIN, "%s", reason);
 	if (strcmp(state, "pending") == 0)
 		layout_put(&line, STYLE_PLAIN, "until %s approves or rejects it", from);
+	else if (is_confirmed && rest_text(json_object_get(order, "next"), "held_until")[0] != '\0')
+		layout_put(&line, STYLE_PLAIN, "and held after an outage");
 	else if (is_confirmed && json_array_size(json_object_get(order, "ported")) > 0)
 		layout_put(&line, STYLE_PLAIN, "and being ported in parts");
 	else if (is_confirmed && strcmp(rest_text(order, "activation"), "manual") == 0)
@@ -95,6 +97,8 @@ print_order(const struct tool *tool, const json_t *order)
 	    "Answer by", rest_text(order, "consent_at"), ", or it is confirmed automatically");
 	print_time("Due", rest_text(order, "due"),
 	    json_is_true(json_object_get(order, "overdue")) ? ", overdue" : "");
+	print_time("Held until", rest_text(json_object_get(order, "next"), "held_until"),
+	    ", or until 'e164ctl clock accept'");
 	layout_field("Activation", rest_text(order, "activation"));
 	layout_field("Claimant", rest_text(claimant, "name"));
 	layout_field("Account", rest_text(claimant, "account"));

@@ -129,6 +129,42 @@ class Alone(Base):
             "the erasure", lambda: "Ada" not in registrar.ctl("port", "show", number).stdout
         )
 
+    def test_orders_say_that_they_are_held_after_an_outage(self):
+        hour, now = 3600, time.time()
+        late, soon, distant, silent = range(12015550001, 12015550005)
+        for number, hours in (late, 1), (soon, 26), (distant, 48):
+            self.order([number], now + hours * hour)
+            self.approve(number)
+        self.order([silent])
+        self.restart(24 * hour)
+        registrar = self.cluster.members[0]
+        client = api.operator(registrar)
+
+        def listed(query):
+            return {
+                int(one["numbers"][0]): one for one in client.get("/v1/ports?" + query)["items"]
+            }
+
+        def held():
+            steps = {number: one["next"] for number, one in listed("state=open").items()}
+            return {
+                number: one["held_until"] for number, one in steps.items() if "held_until" in one
+            }
+
+        self.assertCountEqual(held(), [late, soon, silent])
+        until = datetime.datetime.fromisoformat(held()[late]).timestamp()
+        self.assertAlmostEqual(until, now + hosts.AHEAD_S + 30 * hour, delta=300)
+        self.assertEqual(list(listed("only=overdue")), [late])
+        (kind,) = client.get("/v1/attention")["kinds"]
+        self.assertEqual((kind["kind"], kind["count"]), ("port-overdue", 1))
+        self.assertRegex(
+            registrar.ctl("port", "show", late).stdout,
+            r"(?s)confirmed and held after an outage.*, overdue.*Held until .*clock accept",
+        )
+        registrar.ctl("clock", "accept")
+        fixture.until("the port", lambda: self.events("ported"))
+        self.assertEqual((held(), listed("only=overdue")), ({}, {}))
+
     @fixture.slow
     def test_silence_confirms_after_an_hour_of_uptime(self):
         self.send("L", [(name(12015550002), "cnam=In use")])
