@@ -241,6 +241,43 @@ class Orders(ConsoleTest):
             ({ outlookOf }) => outlookOf({ next: { event: 'port', at: '%s' } }).textContent)"""
         self.assertIn("Ports in 1 minute", page.run(outlook % after(10)))
 
+    def test_claimant_is_not_taken_for_the_subscriber(self):
+        self.assign("+441134968000..+441134968002", assignee="Bakery", zip="LS1 4AP")
+        order = self.order("+441134968000", claimant={"name": "Impostor"})
+        self.order("+441134968001", claimant={"name": "Bakery", "zip": "M1 1AA"})
+        self.order("+441134968002", claimant={"name": "BAKERY"})
+        page = self.sign_in("1510", "ports")
+        page.sees("Bakery Claimant: Impostor")
+        page.run("document.querySelectorAll('tbody [type=checkbox]').forEach(one => one.click())")
+        page.press("Approve (3)")
+        page.sees("Approve 3 orders?")
+        self.has_rows(self.rows("dialog .objections p"), "8000: .* name", "8001: .* postal code")
+        self.screen("approve-mismatch")
+        page.press("Back")
+        self.step(self.loser, order, "reject", reason="data-mismatch")
+        page.open("ports?state=closed&q=bakery")
+        page.sees("Bakery (at present) Claimant: Impostor")
+
+    def test_subscriber_learns_that_a_lock_does_not_stop_an_approved_port(self):
+        number = "+441134968100"
+        self.assign(number, pin=PIN)
+        self.lock(number)
+        self.step(self.loser, self.order(number, due=after(86400)), "approve?force=true")
+        page = self.my_number(number)
+        page.sees("It moves on", "The lock does not stop this port", "You cannot get a code here")
+        self.assertNotIn("not possible", page.text())
+
+    def test_both_sides_learn_that_an_order_goes_on_for_other_numbers(self):
+        self.assign("+441134968200", contact=[JO])
+        order = self.order("+441134968200", "+441134968201")
+        page = self.visit("cancel/" + tokens_of(self.registrar, order)[JO])
+        page.press("Cancel the port")
+        page.sees("The port is canceled", "If the order has other numbers of yours")
+        self.has_rows(
+            self.attention("1510", "496 820"),
+            "8201 No longer in this order: .* 8200. The subscriber stopped it",
+        )
+
     def test_own_key_of_the_authority_expires(self):
         body = {"name": "official", "role": "authority", "expires": after(2 * 86400)}
         key = self.operator.ok("POST", "/v1/keys", body)
