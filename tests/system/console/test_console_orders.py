@@ -2,9 +2,10 @@
 the authority and the subscriber."""
 
 import csv
+import os
 import time
 
-from fixtures import api, browser, fixture, update_fixture as uf
+from fixtures import api, browser, fixture, hosts, update_fixture as uf
 from fixtures.console_fixture import PIN, ConsoleTest
 from porting.test_cancel_link import JO, tokens_of
 
@@ -277,6 +278,30 @@ class Orders(ConsoleTest):
             self.attention("1510", "496 820"),
             "8201 No longer in this order: .* 8200. The subscriber stopped it",
         )
+
+    def test_order_that_is_held_after_an_outage_says_so(self):
+        self.registrar = registrar = self.start()
+        self.keys = {"authority": f"{registrar.state}/authority.key"}
+        number = "+441134968300"
+        for ocn in "1510", "5678":
+            registrar.ctl("key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn)
+        registrar.ctl("allocate", number, "--ocn", "1510")
+        operator = api.operator(registrar)
+        operator.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN})
+        terms = {"numbers": [number], "from": "1510", "to": "5678", "due": after(3600)}
+        operator.ok("POST", "/v1/ports", terms)
+        registrar.stop()
+        registrar.child = fixture.spawn(
+            [fixture.program("e164d"), "--config", registrar.config],
+            registrar.log,
+            env={**os.environ, **hosts.Clock(86400).env},
+        )
+        registrar.ctl("wait")
+        held = "Held after an outage until"
+        self.has_rows(self.attention("authority", "8300"), f"Overdue .* {held} .* Was due on")
+        self.page.open("ports")
+        self.page.sees("1 order is overdue", f"Confirmed Overdue {held}")
+        self.my_number(number).sees("It can move at any moment from")
 
     def test_own_key_of_the_authority_expires(self):
         body = {"name": "official", "role": "authority", "expires": after(2 * 86400)}
