@@ -269,8 +269,8 @@ add_setbacks(struct search *search)
 		const struct port_order *order = &at->order;
 		const enum attention_kind kind =
 		    is_stopped(order) ? ATTENTION_PORT_STOPPED : ATTENTION_PORT_FAILED;
-		/* A new order settles a setback for the carrier that placed it. Those who may approve
-		 * that order must still learn that the subscriber has stopped the last one. */
+		/* A new order settles a setback for the carrier that placed it. Those who may
+		 * approve it must still learn that the subscriber has stopped the last one. */
 		const bool outlasts_orders = kind == ATTENTION_PORT_STOPPED &&
 		    (search->call->actor.role == ROLE_AUTHORITY ||
 			strcmp(order->to, search->attention->ocn) != 0);

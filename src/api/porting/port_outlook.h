@@ -29,8 +29,8 @@ struct port_outlook {
 	bool is_locked;    /* it is pending, and one of its numbers is locked against ports */
 };
 
-/* Find the outlook of an open order, assuming that there will be no further outage. Release any version
- * first.
+/* Find the outlook of an open order, assuming that there will be no further outage. Release any
+ * version first.
  * @param order as it is stored, with all its numbers. */
 struct port_outlook port_outlook_find(struct http_call *call, const struct port_order *order);
 

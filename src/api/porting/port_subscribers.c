@@ -62,7 +62,7 @@ words_of(struct arena *arena, struct blob text)
 	}
 	*end = '\0';
 	free(folded);
-	words.at = arena_alloc(arena, size * sizeof *words.at);
+	words.at = (char **)arena_alloc(arena, size * sizeof *words.at);
 	for (char *word = strtok_r(letters, " ", &rest); word != NULL;
 	    word = strtok_r(NULL, " ", &rest))
 		words.at[words.n++] = word;
@@ -83,7 +83,7 @@ letters_of(struct arena *arena, struct blob text, bool sorts)
 	size_t len = 0;
 
 	if (sorts && words.n > 1)
-		qsort(words.at, words.n, sizeof *words.at, compare_words);
+		qsort((void *)words.at, words.n, sizeof *words.at, compare_words);
 	for (size_t i = 0; i < words.n; i++)
 		len += strlen(words.at[i]);
 	char *letters = arena_alloc(arena, len + 1);
