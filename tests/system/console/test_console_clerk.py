@@ -133,7 +133,10 @@ class Tasks:
         page.press("Port out")
         page.sees("The port is due")
         page.press("Ports")
-        self.screen(f"ports-outside-{self.key}", "Hotel The routing number +1 212 555 0000 Out")
+        self.screen(
+            f"ports-outside-{self.key}",
+            "Hotel After the port: The routing number +1 212 555 0000. Out",
+        )
         page.press("+1 201 554 0000 and 9 more", "Cancel order", "Cancel order")
         page.sees("1 order canceled")
 
