@@ -230,6 +230,11 @@ class CleanRoot(unittest.TestCase):
         # The build under test needs the libraries of this machine's release.
         release = platform.freedesktop_os_release().get("VERSION_CODENAME")
         CleanRoot.original = CleanRoot.original or debian_fixture.bootstrap(release)
+        # Unlike that of debian/rules, it may also need its compiler's C++ library.
+        needed = fixture.run(["ldd", fixture.program("e164d")]).stdout
+        library = re.search(r"libstdc\+\+\S* => (\S+)", needed)[1]
+        shutil.copy(library, f"{CleanRoot.original}/usr/local/lib")
+        fixture.run(["ldconfig", "-r", CleanRoot.original])
 
     def copy(self):
         chroot = debian_fixture.Chroot(self.original)
