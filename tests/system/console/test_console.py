@@ -249,7 +249,7 @@ class Screens(ConsoleTest):
         page.choose_file(self.add_key("audit.1510", "--scope", "read"))
         page.sees("Needs attention")
         page.open("numbers/+12015550111")
-        self.screen("number-readonly", "This key is read-only.")
+        self.screen("number-readonly", "This key is read-only.", "Yours since")
         self.assertNotIn("Release", page.text())
         self.assertTrue(page.run("document.querySelector('[name=route]').readOnly"))
         self.assertEqual(

@@ -241,7 +241,9 @@ class Typed(Tasks, test_console_clerk.ClerkTest):
         leaver = "port", "+" + BOB, "--to", "OTHER", "lrn=+61255599999", "--due", "48h"
         self.registrar.remote(self.keys["1510"], *leaver)
         page.press("Ports")
-        self.screen("ports-customers", "Reef Tours sip:{number}@reef.example In", "Bob")
+        self.screen(
+            "ports-customers", "Reef Tours After the port: sip:{number}@reef.example", "Bob"
+        )
         page.fill(find="reef")
         page.keys("Enter")
         self.screen("search-order", "Open port order", "Subscriber: Reef Tours")
