@@ -13,7 +13,7 @@ import dns.message
 from fixtures import api, fixture, update_fixture as uf
 
 PIN = "tulip-49382177"
-SECRET = "overdue"
+SECRET = "arrears"
 OWN = (SECRET, "voip")
 NONE = (None, None)
 

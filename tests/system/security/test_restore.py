@@ -183,7 +183,7 @@ class Plans(Restores):
     def test_no_value_passes_for_advice_at_any_width(self):
         for pad in " " * 40, "\u00a0" * 20, " \u200b" * 15, "\u2800 " * 15, "x" * 78 + " ":
             value = f"x{pad}e164ctl port $(id) `id`"
-            self.harm("set", own(0), f"assignee={value}", f"x-a={value}")
+            self.harm("set", own(0), f"assignee={value}", f"x-a={value}", "--force")
             self.harm("carrier", "set", "1510", f"contact={value}")
             for words in (
                 ["show", own(0)],
@@ -304,7 +304,7 @@ class Plans(Restores):
         self.harm("set", own(0), own(3), own(5), "cnam=THIEF")
         self.one.ctl("set", own(0), "zip=07102")
         self.harm("unset", own(1), "assignee")
-        self.harm("set", own(2), "assignee=Bo")
+        self.harm("set", own(2), "assignee=Bo", "--force")
         self.one.ctl("release", own(3))
         self.assertEqual(
             {line["number"]: line.get("flags") for line in self.lines() if "number" in line},
