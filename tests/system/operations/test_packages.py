@@ -50,6 +50,13 @@ execute_after_dh_auto_install:
 \tsed -Ei 's#/[^ ]*/(s?bin/e164)#/usr/\\1#' debian/tmp/lib/systemd/system/*
 """
         )
+        if top:
+            # Like ours, those rules must overlook the libraries of a GCC from outside Debian.
+            rules.write(
+                "override_dh_shlibdeps:\n"
+                "\tdh_shlibdeps -l/lib/$(DEB_HOST_MULTIARCH):/usr/lib/$(DEB_HOST_MULTIARCH)\n"
+                "include /usr/share/dpkg/architecture.mk\n"
+            )
         rules.writelines(f"override_dh_{step}:\n" for step in skipped)
     fixture.run(
         ["debian/rules", "binary"],
