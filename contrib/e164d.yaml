@@ -18,7 +18,7 @@ listen:
 #   format: auto      # text on a terminal, else keyvalue; or json
 #   level: info       # error, warning, info, debug
 # threads: 2          # query threads; default: one for each core
-# store-cache-size: 192M # memory for the database
+# store-cache-size: 48M  # memory for the database
 # retention: 90d      # of old changes, which hold former subscribers' data
 # ballast-size: 64M   # disk space reserved for recovery
 # low-disk: 64M       # with less free space, changes are refused

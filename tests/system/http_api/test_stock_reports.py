@@ -146,6 +146,7 @@ class Stock(unittest.TestCase):
         self.assertEqual([row["number"] for row in rows], numbers)
         self.assertEqual((rows[9]["aging"], rows[9]["values"]), (1, {"my-account": "C1"}))
 
+    @fixture.slow
     def test_prometheus(self):
         text = self.ctl("report", "+31", "--by", "my_area", "--format", "prometheus").stdout
         for line in (
@@ -245,7 +246,7 @@ class Stock(unittest.TestCase):
         ported = {row.get("number") for row in rows if row["ported"]}
         self.assertEqual(ported, {"+31201010*", None})
         said = fixture.run([fixture.program("e164ctl"), "help", "report"]).stdout
-        self.assertRegex(said, r"(?s)ported +in a block's row.*ported out.*ported in")
+        self.assertRegex(said, r"(?s)ported .*in a block's row.* has lost.*label's, those gained")
 
     def free(self, *words):
         return self.ctl("available", "+3120", "--count", 2, *words).stdout.split()

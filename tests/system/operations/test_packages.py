@@ -2,6 +2,7 @@
 in a clean Debian: without systemd, with it, and in a container."""
 
 import base64
+import hashlib
 import os
 import pathlib
 import platform
@@ -136,6 +137,13 @@ class Contents(unittest.TestCase):
         self.assertGreater(len(programs), 2)
         for program in programs:
             self.assertTrue(os.access(f"{root}/{program}", os.X_OK), program)
+
+
+class Configuration(unittest.TestCase):
+    def test_the_packaged_file_is_that_of_the_last_release(self):
+        """Any change makes dpkg ask which version to keep, which fails an unattended upgrade."""
+        text = pathlib.Path(fixture.Options.top, "contrib/e164d.yaml").read_bytes()
+        self.assertEqual(hashlib.sha256(text).hexdigest()[:16], "fbf327361a93fe9e")
 
 
 class Compiler(unittest.TestCase):
