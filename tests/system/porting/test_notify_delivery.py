@@ -451,7 +451,10 @@ class Delivery(Notifier):
         delay_s = 0
 
         def copies():
-            return collections.Counter(message["Delivered-To"] for message in relay.mail())
+            # If Postfix is stopped while it delivers a message, it delivers that again. Both copies
+            # then have the same queue id in their header Received.
+            accepted = {(one["Delivered-To"], one["Received"]) for one in relay.mail()}
+            return collections.Counter(recipient for recipient, _ in accepted)
 
         relay.await_mail(1000)
         fixture.until("every warning", lambda: len(copies()) == 1000, child=child)
