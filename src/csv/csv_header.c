@@ -280,13 +280,10 @@ csv_read_headings(struct csv_reader *out, struct source *start, struct source *s
 		    "the headings cannot be in line %" PRIu64
 		    ": name one of the first %d lines with text",
 		    options.heading_line, HEADING_LINES_MAX);
-	if (heading.number_at.line != 0)
-		return csv_fail(error, out, &(struct field){ .at = heading.number_at },
-		    "a telephone number stands above the headings in line %" PRIu64
-		    ", where it would be skipped: move its row below them, or delete it",
-		    heading.preview.line);
 	*start = source_preview(source);
-	heading_use(&out->table, &heading);
+	status = heading_use(&out->table, &heading, error);
+	if (status != OK)
+		return status;
 	out->n_skipped = heading.n_skipped;
 	status = table_read(&out->table, error);
 	if (status == ERR_NOT_FOUND)

@@ -6,6 +6,7 @@
 #include "csv/clean.h"
 #include "csv/date_spelling.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -79,6 +80,7 @@ heading_is_number(struct blob cell)
 struct fit {
 	enum fields_form form;
 	bool names_numbers;
+	size_t column;   /* the index of the first cell that names the numbers */
 	bool has_number; /* the line is rather a row, as in a file without headings */
 	size_t n_cells;
 	size_t n_words; /* how many cells have text, but no digit */
@@ -95,7 +97,10 @@ fit_of(const struct fields_record *line, enum fields_form form, const struct hea
 			continue;
 		fit.n_words += count_digits(text) == 0;
 		fit.has_number |= heading_is_number(text);
-		fit.names_numbers |= query->names_numbers(query->arg, text);
+		if (!fit.names_numbers && query->names_numbers(query->arg, text)) {
+			fit.names_numbers = true;
+			fit.column = i;
+		}
 	}
 	return fit;
 }
@@ -140,6 +145,38 @@ find_number(struct fields_record *line)
 	return (struct position){ 0, 0 };
 }
 
+/* Return the position of the first telephone number in one column of the lines above the headings.
+ * Its `line` is 0 if there is none. */
+static struct position
+find_in_column(struct table *table, uint64_t heading_line, enum fields_form form, size_t column)
+{
+	struct source next = source_preview(table->source);
+	struct fields_record *line = &table->line;
+	struct row_error unused;
+
+	while (next.line < heading_line) {
+		const enum status status = table_split(line, &next, form, &unused);
+		if (status != OK && status != ERR_MALFORMED)
+			break;
+		if (column >= line->n)
+			continue;
+		clean_digits(line, &line->fields[column]);
+		if (heading_is_number(line->fields[column].text))
+			return line->fields[column].at;
+	}
+	return (struct position){ 0, 0 };
+}
+
+/* Find a line above the headings that could be one of the rows, because it begins with a number or
+ * has one in the column of the numbers. A title may have one elsewhere, as in "Invoice,20270104". */
+static struct position
+find_row_above(struct table *table, uint64_t heading_line, struct fit fit)
+{
+	const struct position at = find_in_column(table, heading_line, FIELDS_ANY, 0);
+
+	return at.line != 0 ? at : find_in_column(table, heading_line, fit.form, fit.column);
+}
+
 enum status
 heading_find(
     struct heading *out, struct table *table, struct heading_query query, struct row_error *error)
@@ -167,6 +204,8 @@ heading_find(
 		const struct fit fit = find_fit(line, &next.preview, &query);
 		next.form = fit.form;
 		next.is_found = query.line != 0 ? after.line > query.line : fit.names_numbers;
+		if (next.is_found && fit.names_numbers && next.number_at.line != 0)
+			next.number_at = find_row_above(table, next.preview.line, fit);
 		/* Otherwise propose the line with the most words, of those above the first
 		 * number. */
 		if (next.is_found || next.n_skipped == 0 ||
@@ -184,9 +223,19 @@ heading_find(
 	return OK;
 }
 
-void
-heading_use(struct table *table, const struct heading *heading)
+enum status
+heading_use(struct table *table, const struct heading *heading, struct row_error *error)
 {
+	if (heading->number_at.line != 0) {
+		*error =
+		    (struct row_error){ .path = table->source->path, .at = heading->number_at };
+		reason_set(&error->reason,
+		    "a telephone number stands above the headings in line %" PRIu64
+		    ", where it would be skipped: move its row below them, or delete it",
+		    heading->preview.line);
+		return ERR_MALFORMED;
+	}
 	source_advance(table->source, &heading->preview);
 	table->form = heading->form;
+	return OK;
 }

@@ -23,7 +23,8 @@ struct heading {
 	 * headings. */
 	bool is_found;
 	uint64_t n_skipped; /* how many lines above it are not empty */
-	/* The first telephone number above the line. Its `line` is 0 if there is none. */
+	/* A telephone number above the line that could belong to a row. Its `line` is 0 if there is
+	 * none. */
 	struct position number_at;
 	struct source preview; /* a preview (source.h) that begins at the line */
 	enum fields_form form;
@@ -37,8 +38,10 @@ struct heading {
 MUST_CHECK enum status heading_find(
     struct heading *out, struct table *table, struct heading_query query, struct row_error *error);
 
-/* Skip the lines above the headings, so that table_read reads these next. */
-void heading_use(struct table *table, const struct heading *heading);
+/* Skip the lines above the headings, so that table_read reads these next.
+ * @return OK; ERR_MALFORMED with error, if one of those lines could be a row. */
+MUST_CHECK enum status heading_use(
+    struct table *table, const struct heading *heading, struct row_error *error);
 
 /* Whether two headings are the same without their case, blanks and punctuation. */
 bool heading_equals(struct blob a, struct blob b);

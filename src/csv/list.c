@@ -123,13 +123,12 @@ list_open(struct list_reader *out, const char *path, struct table_options option
 		    (struct heading_query){ .names_numbers = names_numbers }, error);
 	if (status != OK)
 		return ERR_IO;
-	out->is_at_start = !heading.is_found || heading.number_at.line != 0;
+	out->is_at_start = !heading.is_found;
 	if (out->is_at_start) {
 		skip_titles(&out->table);
 		return OK;
 	}
-	heading_use(&out->table, &heading);
-	if (table_read(&out->table, error) != OK)
+	if (heading_use(&out->table, &heading, error) != OK || table_read(&out->table, error) != OK)
 		return ERR_IO;
 	note_columns(out);
 	return OK;

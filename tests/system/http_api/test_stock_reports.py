@@ -232,6 +232,7 @@ class Stock(unittest.TestCase):
         for text in (
             f"Beta invoice 2026-12\n\nDID,Description,EUR\n{block},DID,0.15\nTotal,,351.00\n",
             f"Beta\nPage 1\nItem;Number;EUR\nDID;{block};0,15\nTotal:;;351,00\n",
+            f"Invoice,20270104\nTel,+31 10 000 0000\nLine,Item,Number\n1,DID,{block}\n",
         ):
             self.assertEqual(self.compare(text, 0).stdout, "number,only_in\n")
         for text, line in (f"Beta 2026-12\n{block}\n", 1), (f"{block}\nThank you\n", 2):
@@ -240,6 +241,8 @@ class Stock(unittest.TestCase):
         for first in "tel:+31201011000", "+3120x", "0201011000":
             self.compare(f"{first}\nDID\n{block}\n", 2)
         self.compare(f"{block}\nTotal 0201011000\n", 2)
+        said = self.compare(f"DID,0201011000\nItem,Number\nDID,{block}\n", 2).stderr
+        self.assertIn("csv:1: a telephone number stands above the headings in line 2", said)
 
     def test_help_says_what_ported_means(self):
         rows = self.rows(by="block,my-area", prefix="+31")

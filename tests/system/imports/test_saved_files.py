@@ -159,8 +159,11 @@ class Files(unittest.TestCase):
     def test_a_number_above_the_headings_is_not_skipped(self):
         said = self.load("N001,0822\nnumber,ocn\nN002,0822\n", expect=1)
         self.assertIn(":1:1: a telephone number stands above the headings", said)
+        for above in "0822,N001", "N001;0822", "Invoice 7,N001":
+            self.assertIn("above the headings", self.load(f"{above}\nocn,number\n", expect=1))
         self.load("number,ocn\nN002,0822\nTotal,1\n", expect=1)
         self.assertEqual(self.show("002")["status"], "unallocated")
+        self.assertIn("1 added", self.load("Invoice,20270104\nnumber,ocn\nN002,0822\n"))
 
     def test_other_headings_are_found_below_a_title(self):
         text = "Billing, 2027-03-01\nPhone no.;Plan\nN001;Gold\n"
