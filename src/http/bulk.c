@@ -79,7 +79,9 @@ http_upload_check(struct http_call *call, uint64_t len)
 			"a file may have at most %d GiB: split it", AUTHORITY_UPLOAD_GIB);
 	return len <= HTTP_BULK_MAX ||
 	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		"a carrier may upload at most %d MiB in one file: split it", HTTP_BULK_MAX >> 20);
+		"a carrier may upload at most %d MiB in one file: split it, or if it is a sheet, "
+		"let the authority import it",
+		HTTP_BULK_MAX >> 20);
 }
 
 /* --- streams */

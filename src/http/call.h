@@ -33,9 +33,11 @@
 #include <stdio.h>
 
 enum {
-	HTTP_TTL_S = 300,         /* the TTL of the records that a change adds */
-	HTTP_PATH_ARGS_MAX = 2,   /* placeholders, such as {number}, in a route's path */
-	HTTP_BULK_MAX = 64 << 20, /* the largest file that a carrier may upload, in bytes */
+	HTTP_TTL_S = 300,       /* the TTL of the records that a change adds */
+	HTTP_PATH_ARGS_MAX = 2, /* placeholders, such as {number}, in a route's path */
+	/* The largest file that a carrier may upload, in bytes. A sheet cannot be split, and this is
+	 * enough for about 900,000 numbers with their subscribers. */
+	HTTP_BULK_MAX = 128 << 20,
 };
 
 /* What a caller has proved about itself. A caller may have several of these grants. */

@@ -173,13 +173,13 @@ class PlainHttp(unittest.TestCase):
         for client, path, pieces in (
             (self.anybody, "/v1/login", [b" " * 4096, b" "]),
             (self.carrier, "/v1/numbers", [MIB]),
-            (self.carrier, "/v1/imports", [MIB] * 65),
+            (self.carrier, "/v1/imports", [MIB] * 129),
         ):
             self.assertEqual(
                 client.call("POST", path, iter(pieces), {"Content-Type": FORM}).status, 413
             )
         with self.assertRaises(ConnectionError):
-            self.anybody.call_once("POST", "/v1/login", iter([MIB] * 200))
+            self.anybody.call_once("POST", "/v1/login", iter([MIB] * 300))
 
     def test_a_long_body_does_not_lose_its_challenge(self):
         self.assertEqual(self.anybody.call_once("POST", "/v1/imports", MIB * 16).status, 401)
