@@ -37,8 +37,11 @@ function handOver(row, typed, { removesRoute }) {
 	const records = readLines(typed.naptr ?? ((keepsRoute && first?.naptr) || ''));
 	const naptr = records.filter(record => !backups.some(one => one.naptr === record)).join('\n');
 	const texts = keepsRoute || typed.naptr ? keepRanks(row, typed) : typed;
+	// The registrar lets a new subscriber keep a route only if the patch repeats it.
+	const { route } = ownValues(row);
+	const repeated = keepsRoute && route && !first?.naptr && { route };
 	return {
-		...patchOf({ ...emptied, ...texts, naptr }),
+		...patchOf({ ...emptied, ...repeated, ...texts, naptr }),
 		// The row may be old, so remove these unseen if the key has the right to.
 		...((row.has_pin || may('port')) && { pin: null }),
 		...((row.locks?.port || may('all')) && { locks: { port: false } }),
@@ -86,15 +89,16 @@ function whoIsRenamed(rows, { assignee }) {
 	);
 }
 
-function routeOption(rows) {
-	const label = plural(
+// An own route may lead to the last subscriber's PBX, or to an SBC that all subscribers share.
+function routeQuestion(rows) {
+	const fact = plural(
 		rows.length,
-		'For a new subscriber, also remove its own route, {route}',
-		'For a new subscriber, also remove the own routes of {n} numbers, such as {route}',
+		'The number has its own route, {route}.',
+		'{n} numbers have their own routes, such as {route}.',
 		{ route: html`<bdi>${ownValues(rows[0]).route}</bdi>` },
 	);
-	return html`<p class="field"><label>
-		<input type="checkbox" name="removes_route" checked> ${label}</label></p>`;
+	return html`<p>${fact}
+		${t('Keep a route to your own SBC, and remove one to the last subscriber. Calls then follow the block or your default route, and fail if there is none.')}</p>`;
 }
 
 // Ask about the rows that are renamed. Returns the choice, or nothing if the clerk cancels.
@@ -106,6 +110,12 @@ export async function askSameSubscriber(rows, typed) {
 				names: [...lost].map(labelOf).join(', '),
 			})
 		: t('This is somebody else. No PIN or personal data of the last subscriber remains.');
+	const newAnswers = routed.length
+		? {
+				new: t('New subscriber, keep the route'),
+				unrouted: t('New subscriber, remove the route'),
+			}
+		: { new: t('New subscriber') };
 	const chosen = await choose(
 		t('Same subscriber?'),
 		html`<p>${whoIsRenamed(rows, typed)}</p>
@@ -113,10 +123,12 @@ export async function askSameSubscriber(rows, typed) {
 				${t('Only the name is new. The PIN and all other values stay.')}</p>
 			<p><strong>${t('New subscriber:')}</strong> ${removal}
 				${(lost.has('pin') || lost.has('code')) && t('Undo brings back no PIN or port code.')}</p>
-			${routed.length > 0 && routeOption(routed)}`,
-		{ same: t('Same subscriber'), new: t('New subscriber') },
+			${routed.length > 0 && routeQuestion(routed)}`,
+		{ same: t('Same subscriber'), ...newAnswers },
 	);
-	return chosen && { isSame: chosen.answer === 'same', removesRoute: !!chosen.removes_route };
+	return (
+		chosen && { isSame: chosen.answer === 'same', removesRoute: chosen.answer === 'unrouted' }
+	);
 }
 
 // The registrar's refusal of a name that looks like somebody else's hides any later refusal. So

@@ -30,6 +30,7 @@ name_of_personal(const struct validation *validation, uint16_t type, struct blob
 {
 	struct code_record code;
 	struct blob value;
+	uint32_t rank;
 
 	if (type == TYPE_PIN_RECORD)
 		return "PIN";
@@ -47,7 +48,9 @@ name_of_personal(const struct validation *validation, uint16_t type, struct blob
 		return "caller name";
 	if (record_is_label(type, rdata))
 		return "labels";
-	return record_is_backup(type, rdata) ? "backup route" : NULL;
+	if (record_is_backup(type, rdata))
+		return "backup route";
+	return sip_route_rank(&rank, type, rdata) ? "route" : NULL;
 }
 
 /* Find a personal record that a name keeps, and that the request does not repeat.
@@ -90,8 +93,8 @@ refuse(struct validation *validation, const struct write_set_name *whois,
 
 	const enum status status = validation_refuse_name(validation, whois->change,
 	    ERROR_CODE_IN_USE, number->owner,
-	    "a new subscriber would get the last one's %s: release the number first, or replace "
-	    "or remove that value. If the subscriber is the same, %s",
+	    "a new subscriber would get the last one's %s: release the number first, or replace, "
+	    "repeat or remove that value. If the subscriber is the same, %s",
 	    what, is_sheet ? "first change the name by hand, with force" : "force the change");
 	if (!is_sheet)
 		validation->out->advice = ADVICE_FORCE;

@@ -5,7 +5,7 @@
  * A request gives a number to somebody else if it replaces assignee=, and either the two names do
  * not match (model/subscriber_name.h) or it gives the number another route of its own. Such a
  * request must replace, repeat or remove the PIN, the port code, the contacts, the location, the
- * caller name, the backup routes, the number's own labels, its suspension and its extensions. The
+ * caller name, the number's own routes and labels, its suspension and its extensions. The
  * rule does not erase those itself, because a wrong guess would void a real PIN.
  *
  * Removing the name ends nothing, because a disconnected subscriber needs the PIN to leave. From

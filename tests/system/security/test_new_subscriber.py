@@ -1,4 +1,4 @@
-"""The last subscriber's PIN, port code, contacts and backup routes do not pass to the next one."""
+"""The last subscriber's PIN, port code, contacts and routes do not pass to the next one."""
 
 import itertools
 import pathlib
@@ -23,7 +23,7 @@ class NewSubscriber(lists.Lists):
         self.ctl("allocate", "1*", "--ocn", "A", "--digits", "11")
         self.number = f"+{self.prefix}1001"
         self.path = f"/v1/numbers/{self.number}"
-        self.edit(self.a, "1001", assignee="Ann Smith", route=route("ann"))
+        self.edit(self.a, "1001", assignee="Ann Smith")
 
     def refused(self, what, client=None, **values):
         got = (client or self.a).call("PATCH", self.path, values)
@@ -44,13 +44,30 @@ class NewSubscriber(lists.Lists):
             ("contact", "contact", ["ann@example.org"]),
             ("location", "location", "1 Secret Lane"),
             ("caller name", "cnam", "ANN SMITH"),
-            ("backup route", "backup_route", route("mobile")),
+            ("route", "route", route("ann")),
         ):
             self.edit(self.a, "1001", **{name: value})
             for client in self.a, self.boss:
                 self.refused(what, client, assignee="Bob Miller")
             self.edit(self.a, "1001", assignee="Bob Miller", **{name: None})
             self.edit(self.a, "1001", assignee="Ann Smith")
+
+    def test_a_route_may_be_repeated_but_its_backup_counts_by_itself(self):
+        self.edit(self.a, "1001", route=route("sbc"), backup_route=route("mobile"))
+        values = {"assignee": "Bob Miller", "route": route("sbc")}
+        self.refused("backup route", **values)
+        self.edit(self.a, "1001", backup_route=None, **values)
+        self.assertEqual(self.show("1001")["route"], route("sbc"))
+
+    def test_an_import_gives_nobody_the_last_subscribers_route(self):
+        self.edit(self.a, "1001", route=route("ann"))
+        path = pathlib.Path(self.registrar.directory, "next.csv")
+        path.write_text(f"number,assignee\n{self.number},Bob Miller\n")
+        said = self.registrar.ctl("import", path, "--ocn", "A", expect=1).stderr
+        self.assertIn("the last one's route:", said)
+        path.write_text(f"number,assignee,route\n{self.number},Bob Miller,{route('ann')}\n")
+        self.registrar.ctl("import", path, "--ocn", "A")
+        self.assertEqual(self.show("1001")["assignee"], "Bob Miller")
 
     def test_a_port_code_stops_the_change(self):
         self.a.ok("POST", "/v1/port-codes", {"numbers": [self.number], "for": "B"})
@@ -114,7 +131,7 @@ class NewSubscriber(lists.Lists):
             self.assertEqual(got.status, 200 if is_same else 409, (old, new))
 
     def test_a_relative_with_another_route_is_somebody_else(self):
-        self.edit(self.a, "1001", pin=PIN)
+        self.edit(self.a, "1001", pin=PIN, route=route("ann"))
         self.refused("PIN", assignee="Bob Smith", route=route("bob"))
         self.edit(self.a, "1001", assignee="Ann Jones", route=route("ann"))
         self.edit(self.a, "1001", route=route("moved"))
