@@ -4,6 +4,7 @@ import * as api from '../base/api.js';
 import { Outage, Problem } from '../base/api.js';
 import {
 	$,
+	choose,
 	field,
 	figure,
 	formError,
@@ -301,9 +302,9 @@ function termsFields() {
 // Whether one carrier of this registry loses all the items. Only then is it told who claims them.
 const hasOneLoser = items => items.every(({ from }) => from === items[0].from && from !== OTHER);
 
-// Make the form for what all orders share, which keeps its values from check to check. Returns a
-// function that readies it for checked items and their gaining carrier. `earlier` is the closed
-// order that this one repeats, if any.
+// Make the form for what all orders share, which keeps its values from check to check. Its function
+// `ready` returns the form for checked items and their gaining carrier, and `isFilled` tells whether
+// it has any term. `earlier` is the closed order that this one repeats, if any.
 function termsForm(earlier, onDone) {
 	let items, isWarned, areCodesTried;
 	let lost = earlier && whatIsLost(earlier); // the form asks about this only once
@@ -367,8 +368,8 @@ function termsForm(earlier, onDone) {
 		const { done, failed } = await placeAll(orders, terms);
 		const atField = failed.find(({ problem }) => form.elements[problem?.field]);
 		if (atField && !done.length) throw atField.problem;
-		const left = failed.flatMap(({ numbers, why }) =>
-			rangesOf(numbers).map(number => ({ number, why })),
+		const left = failed.flatMap(({ numbers, why, isInDoubt }) =>
+			rangesOf(numbers).map(number => ({ number, why, isInDoubt })),
 		);
 		onDone(done, left);
 	});
@@ -376,8 +377,10 @@ function termsForm(earlier, onDone) {
 		${termsFields()}${keptValues(earlier)}${formError()}
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
+	const contents = () => [...form.elements].map(one => [one.value, one.checked]).join();
+	const blank = contents();
 	if (earlier) fillIn(form, earlier);
-	return (checked, { default_route: route, default_lrn: lrn } = {}) => {
+	function ready(checked, { default_route: route, default_lrn: lrn } = {}) {
 		[items, isWarned, areCodesTried] = [checked, false, false];
 		const none = items.some(item => item.losesRoute) ? t('No route: calls will fail') : '';
 		form.elements.route.placeholder = route ?? none;
@@ -398,8 +401,17 @@ function termsForm(earlier, onDone) {
 			'Place {n} orders',
 		);
 		return form;
-	};
+	}
+	return { ready, isFilled: () => contents() !== blank };
 }
+
+// Only the clerk knows whether other numbers are a correction, or those of the next customer.
+const askSameTerms = () =>
+	choose(
+		t('Same subscriber?'),
+		html`<p>${t('The form still has the details that you entered for other numbers, such as a name, route or date.')}</p>`,
+		{ same: t('Keep the details'), other: t('Empty the form') },
+	);
 
 function placedOrders(done) {
 	const cells = ({ placed }) => [
@@ -461,21 +473,27 @@ export function orderForm(text, earlier) {
 	if (switchNeeded()) return switchNeeded();
 	const own = ownOcn();
 	let refused = []; // the items that the check refused
-	let listed; // the numbers and unreadable lines of the last check
-	let ordered; // those of the last check whose terms were sent
-	let termsFor = termsForm(earlier, onPlaced);
+	let listed = earlier && new Set(earlier.numbers); // the numbers and unreadable lines of the last check
+	let isSent = false; // whether the secret in its field has been used
+	let terms = termsForm(earlier, onPlaced);
 
-	// Terms that were sent belong to one subscriber. They stay while the refused lines are corrected,
-	// but not for a list that has nothing in common with that subscriber's.
-	function dropOtherTerms(items) {
-		listed = new Set(items.flatMap(({ number, text }) => (number ? numbersOf(number) : text)));
-		if (!ordered || [...listed].some(one => ordered.has(one))) return;
-		[termsFor, ordered] = [termsForm(undefined, onPlaced)];
+	// The terms belong to one subscriber. They stay while a list is corrected, but only on request
+	// for one that has nothing in common with the last. Returns false if the clerk cancels.
+	async function settleTerms(items) {
+		const now = items.flatMap(({ number, text }) => (number ? numbersOf(number) : text));
+		if (listed && !now.some(one => listed.has(one)) && terms.isFilled()) {
+			const chosen = await askSameTerms();
+			if (!chosen) return false;
+			if (chosen.answer === 'other') terms = termsForm(undefined, onPlaced);
+		}
+		listed = new Set(now);
+		return true;
 	}
 
 	function onPlaced(done, left) {
 		refused = [...left, ...refused];
-		ordered = refused.length ? listed : new Set();
+		isSent = true;
+		if (!refused.length) terms = termsForm(undefined, onPlaced);
 		if (!refused.length && earlier) {
 			// The page promises the earlier terms, so it must not offer an empty form next.
 			listForm.remove();
@@ -484,7 +502,10 @@ export function orderForm(text, earlier) {
 			showProofField(listForm);
 			writeVisit('port-order');
 		}
-		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
+		const title = left.some(item => item.isInDoubt)
+			? t('Not every order was answered, so look under Ports')
+			: plural(done.length, '{n} order placed', '{n} orders placed');
+		present(place, title, [
 			done.length > 0 && [placedOrders(done), sheetNote()],
 			refusals(listForm, refused),
 		]);
@@ -496,7 +517,7 @@ export function orderForm(text, earlier) {
 		// A reload keeps a list without secrets. A repeated order is made from its address.
 		if (isPlain && !earlier) writeVisit('port-order', lines);
 		showProofField(listForm, hasColumns);
-		dropOtherTerms(items);
+		if (!(await settleTerms(items))) return;
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),
 			items,
@@ -524,13 +545,15 @@ export function orderForm(text, earlier) {
 						orders.some(order => !order.isNew) && plan(orders),
 						coverage(done.filter(item => item.isNew)),
 						refusals(listForm, refused),
-						termsFor(done, carriers.get(to)),
+						terms.ready(done, carriers.get(to)),
 					]
 				: [columnNote, refusals(listForm, refused)],
 		);
 	});
 	// Editing the list removes the order form, so that outdated items cannot be ordered.
 	function outdate({ target }) {
+		if (target.name === 'lines' && isSent) listForm.elements.secret.value = '';
+		isSent = false;
 		if (target.name === 'lines') showProofField(listForm);
 		$('form', place)?.remove();
 		writeVisit('port-order');

@@ -63,7 +63,8 @@ function progressDialog(title, total, onClose) {
 
 // Call `act` with lists of at most `size` items, `lanes` calls at a time. The registrar refuses a
 // list as a whole, so a refused list is halved until the items at fault are found. Afterwards each
-// item has `why`, which is empty if it was done, and a refused one has its `problem`. The result has
+// item has `why`, which is empty if it was done, and a refused one has its `problem`. If the user
+// stops during an outage, an item `isInDoubt` if it may have been done all the same. The result has
 // the `answers` of the calls that succeeded, and `isComplete` unless the user stopped. An item that
 // stands for several numbers has their `count`. `act` also gets the token `action`, with which its
 // changes become one action.
@@ -92,7 +93,7 @@ export async function inBatches(
 
 	function finish(list, problem) {
 		const why = problem ? reasonFor(problem, list[0].number) : '';
-		for (const item of list) Object.assign(item, { why, problem });
+		for (const item of list) Object.assign(item, { why, problem, isInDoubt: false });
 		progress.advance(totalOf(list));
 	}
 
@@ -106,7 +107,8 @@ export async function inBatches(
 				if (!(problem instanceof Problem)) throw problem;
 				if (problem instanceof Outage || problem.code === 'busy') {
 					outage = problem;
-					for (const item of list) item.why = problem.message;
+					for (const item of list)
+						Object.assign(item, { why: problem.message, isInDoubt: problem.isInDoubt });
 					waiting.push(list);
 				} else if (isWrongValue(problem, fields)) {
 					if (!answers.length) throw problem;

@@ -76,7 +76,7 @@ export function refusals(form, refused) {
 	return (
 		refused.length > 0 &&
 		html`<div class="more">
-		<p><strong>${t('These are left out. Correct the list and check it again.')}</strong></p>
+		<p><strong>${refused.some(item => item.isInDoubt) ? t('These may be left out.') : t('These are left out. Correct the list and check it again.')}</strong></p>
 		${table(t('Left out'), [t('Number'), t('Reason')], refused, cells)}</div>`
 	);
 }

@@ -5,6 +5,7 @@ import csv
 import os
 import time
 
+from console.test_console_refusals import LOSE_ANSWERS, NO_PAUSES
 from fixtures import api, browser, fixture, hosts, update_fixture as uf
 from fixtures.console_fixture import PIN, ConsoleTest
 from porting.test_cancel_link import JO, tokens_of
@@ -382,12 +383,37 @@ class Orders(ConsoleTest):
         self.assertIn("account", page.run(FILLED))
         page.fill(lines="0113 496 4010")
         page.press("Check numbers")
-        page.sees("Place 1 order")
+        self.screen("order-same-subscriber", "details that you entered for other numbers")
+        page.press("Keep the details")
+        page.sees("4010", "Place 1 order")
+        self.assertIn("account", page.run(FILLED))
+        # These details were never sent.
+        page.fill(lines="0113 496 4011")
+        page.press("Check numbers", "Empty the form")
+        page.sees("4011", "Place 1 order")
         self.assertEqual(page.run(FILLED), ["lines"])
         # The one field has named the subscriber to both carriers.
         (order,) = self.operator.get("/v1/ports?state=open&number=441134964000")["items"]
         self.assertEqual(order["claimant"], {"name": "Acme Ltd", "account": "A-1"})
         self.assertEqual(order["values"][0]["assignee"], "Acme Ltd")
+
+    def test_an_unanswered_order_is_not_called_unplaced_and_a_pin_is_used_once(self):
+        page = self.sign_in("5678", "ports?view=new")
+        page.fill(lines="0113 496 4100", secret="tulip-49382177")
+        page.press("Check numbers")
+        page.fill(route=ROUTE)
+        page.press("Place 1 order")
+        page.sees("The PIN is wrong")
+        page.fill(lines="0113 496 4101")
+        self.assertNotIn("secret", page.run(FILLED))
+        page.press("Check numbers", "Keep the details")
+        page.sees("4101", "Place 1 order")
+        page.run(LOSE_ANSWERS % 10**6 + ";" + NO_PAUSES)
+        page.press("Place 1 order")
+        page.sees("It is not known whether")
+        page.press("Stop")
+        page.sees("Not every order was answered", "These may be left out")
+        self.assertEqual(len(self.operator.get("/v1/ports?number=441134964101")["items"]), 1)
 
     def test_order_shows_ranges_and_compares_all_numbers(self):
         self.assign("+441134965000..+441134965028", assignee="Acme Ltd")

@@ -135,7 +135,7 @@ class Ports(ConsoleTest):
         page.sees("The PIN is wrong", "Not sent")
         self.assertEqual(alarms(), 3)
         page.fill(lines=f'16095550400,"Acme, Inc.",,{PIN},Trenton', column="4")
-        page.press("Check numbers")
+        page.press("Check numbers", "Empty the form")
         self.screen("ports-pin-column", "Refused without it")
         page.fill(route=ROUTE)
         page.press("Place 1 order")
