@@ -187,7 +187,7 @@ function linesOf({ kind, count, more, items }) {
 function attention({ kinds, incomplete }) {
 	const isCut = incomplete || kinds.some(({ more }) => more);
 	if (!kinds.length && !isCut)
-		return html`<p>${state('used', t('Nothing needs your attention.'))}</p>`;
+		return html`<p>${state('used', t('Nothing needs your attention among numbers, orders and keys.'))}</p>`;
 	return html`${kinds.length > 0 && html`<ul class="lines attention">${kinds.map(linesOf)}</ul>`}
 		${isCut && html`<p class="hint">${t('There was too much to search, so this list may lack something.')}</p>`}`;
 }

@@ -53,8 +53,7 @@ async function blockList(values) {
 	const { items, next, note } = await search(query).catch(explainLength);
 	const names = { prefix: spell(prefix), n: figure(items.length) };
 	if (!items.length && !next)
-		return html`<p class="empty" role="status">${t('No block of this size is free in {prefix}.', names)}
-			${note && api.sentence(note)}</p>`;
+		return html`<p class="empty" role="status">${note ? api.sentence(note) : t('No block of this size is free in {prefix}.', names)}</p>`;
 	const summary = next
 		? t('The search stopped after {n} free blocks. Type more digits to see others.', names)
 		: plural(

@@ -87,7 +87,7 @@ const FILTERS = {
 	assigned: [t('Assigned'), { status: 'assigned' }],
 	own: [t('Own route'), { only: 'own-route' }],
 	ported: [t('Ported in or kept'), { only: 'ported' }],
-	left: [t('Ported out'), { only: 'ported-out' }],
+	left: [t('Ported out of the registry'), { only: 'ported-out' }],
 	locked: [t('Locked'), { only: 'locked' }],
 	aging: [t('Aging'), { status: 'aging' }],
 	reserved: [t('Reserved'), { status: 'reserved' }],
@@ -243,6 +243,8 @@ function valueLink(row, name, text) {
 
 function stateOf(row) {
 	const { number, digits, parts, aging_until: until, status, ported, allocation } = row;
+	if (until && isBlock(number))
+		return state('aging', t('Block withdrawn, aging until {day}', { day: day(until) }));
 	if (until) return state('aging', t('Aging until {day}', { day: day(until) }));
 	if (status === 'reserved' || row.reserved_for) return state('locked', t('Reserved'));
 	if (row.suspended) return valueLink(row, 'suspended', state('wrongly', t('Suspended')));
@@ -258,7 +260,7 @@ function stateOf(row) {
 		t('In a block of {carrier}', { carrier: carrierName(allocation.carrier.ocn) });
 	return [
 		parts && t('{n} numbers', { n: figure(parts.length) }),
-		ported && (from ?? t('Ported in')),
+		ported && (from ?? t('Ported in or kept')),
 	]
 		.filter(Boolean)
 		.join(' · ');
@@ -407,7 +409,6 @@ const link = (to, name) => html`<a class="button" data-write href=${`#/${to}`}>$
 const optionsOf = table => Object.entries(table).map(([value, [name]]) => [value, name]);
 const choice = (name, label, options) => field({ name, label, options });
 
-// "Ported out" means that a number has left the registry.
 const statusOptions = () =>
 	optionsOf(FILTERS).filter(([kind]) => kind !== 'left' || !me.ocn || portsOutside(me.ocn));
 

@@ -119,8 +119,11 @@ export async function numberPage(query, number) {
 	} = hasEditor ? makeEditor(num, notes) : {};
 	const word = isPortedOut(num) ? t('Ported out') : STATUS_WORDS[num.status];
 	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
+	const earlier = new Set(eventsOfOthers(history, number));
 	const detailOf = event =>
-		event === lastCode ? { button: cancelButton(num.port_code) } : valuesIn(event, num, set);
+		event === lastCode
+			? { button: cancelButton(num.port_code) }
+			: valuesIn(event, num, !earlier.has(event) && set);
 	return html`${navigation(number)}
 		<div class="tools">
 			<h1>${tel(number, num.parent)}</h1>
@@ -265,6 +268,9 @@ const isUnassigned = num => !isBlock(num.number) && num.status === 'allocated';
 const isPortable = num => !isBlock(num.number) && !num.extension_of && !hasIrregularLength(num);
 // Whether a number gets calls although nothing can be stored at it
 const isOnlyDialed = num => isShortened(num) || hasIrregularLength(num);
+// Whether a number or prefix was not released itself, so that only its block can be reinstated
+const agesWithBlock = ({ aging_until: until, stored, allocation }) =>
+	!!until && !stored && !!allocation && !allocation.carrier;
 
 function about(num, isOurs, history) {
 	const { number, carrier, reserved, aging_until: until, parent } = num;
@@ -273,10 +279,16 @@ function about(num, isOurs, history) {
 	if (hasIrregularLength(num))
 		return html`${t('Calls go to {carrier}, but it cannot be assigned or ported.', { carrier: who(carrier.ocn) })}
 			${lengthNote(num.digits)}`;
-	if (until && isBlock(number))
-		return t('Withdrawn, and aging until {day}. Until then the authority can reinstate it.', {
+	if (agesWithBlock(num))
+		return t('Its block {block} was withdrawn, and is aging until {day}.', {
+			block: numberLink(num.allocation.number),
 			day: day(until),
 		});
+	if (until && isBlock(number))
+		return t(
+			'Withdrawn, and aging until {day}. Until then the authority can reinstate it. Assigned numbers in it keep their carriers.',
+			{ day: day(until) },
+		);
 	if (until)
 		return isOurs && me.ocn
 			? t('Released, and aging until {day}. Until then you can reinstate it.', {
@@ -333,6 +345,15 @@ function about(num, isOurs, history) {
 		isBlock(number) &&
 			t('In a route, {variable} is the number that is called.', { variable: '{number}' }),
 	].map(sentence => [sentence, ' ']);
+}
+
+// The events whose old values may belong to an earlier subscriber, and so must not be put back
+function eventsOfOthers(history, number) {
+	const at = history.findIndex(
+		event =>
+			event.number === number && (isMove(event) || changedNames(event).includes('assignee')),
+	);
+	return at < 0 ? [] : history.slice(at);
 }
 
 // An event with its old and new values, while the registrar retains them. Its button puts the old
@@ -402,7 +423,7 @@ const portInButton = num =>
 const mayPortOut = num => isPortable(num) && portsOutside(num.carrier.ocn);
 
 function actions(num) {
-	if (needsAuthority(num) || isOnlyDialed(num)) return [];
+	if (needsAuthority(num) || isOnlyDialed(num) || agesWithBlock(num)) return [];
 	if (num.reserved_for) return quoteButtons([num]);
 	const { number, frozen, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
@@ -583,7 +604,7 @@ function effectsOfRelease({ kind }, dryRun) {
 		];
 	const effect = ['entry', 'extension'].includes(kind)
 		? t('Its own values are removed, and the inherited ones apply.')
-		: `${t('Calls to it end.')} ${agingNote(dryRun)}`;
+		: `${dryRun.aging.until ? t('Calls to it end.') : t('Its own routes end.')} ${agingNote(dryRun)}`;
 	return [effect, ...warningsOf(dryRun)];
 }
 

@@ -133,10 +133,10 @@ function toggleButton(pool) {
 	const prefix = spell(pool.prefix);
 	const [verb, title, text, done] = pool.open
 		? [
-				t('Close'),
+				t('Close pool'),
 				t('Close pool {prefix}', { prefix }),
 				t(
-					'Carriers keep their numbers. Nobody can allocate new ones, unless a larger pool is open.',
+					'Carriers keep their numbers. Only the authority can allocate new ones, unless a larger pool is open.',
 				),
 				t('The pool is closed.'),
 			]

@@ -292,7 +292,7 @@ function contactTask({ number, contact = [] }) {
 	return task(
 		t('Contact'),
 		contact.length
-			? t('Notifications about your number go to {contact}.', {
+			? t('Your contact for notifications is {contact}.', {
 					contact: html`<bdi>${contact.join(', ')}</bdi>`,
 				})
 			: t('Nobody is notified when somebody tries to port your number.'),

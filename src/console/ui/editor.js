@@ -254,11 +254,12 @@ function valueFields(num, { source, note, set }) {
 
 // Enter moves to the Save button, and Ctrl Enter presses it.
 function onKey(event) {
-	if (event.key !== 'Enter' || !event.target.matches('input[name], textarea')) return;
-	if (event.target.name === 'naptr' && !event.ctrlKey && !event.metaKey) return;
+	const saves = event.ctrlKey || event.metaKey;
+	const isField = event.target.matches('input[name], textarea:not([name=naptr])');
+	if (event.key !== 'Enter' || !(saves || isField)) return;
 	event.preventDefault();
 	const button = $('.bar .main', event.currentTarget);
-	if (event.ctrlKey || event.metaKey) button?.click();
+	if (saves) button?.click();
 	else button?.focus();
 }
 

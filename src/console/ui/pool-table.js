@@ -18,7 +18,7 @@ const SOON_MS = 365 * api.DAY_MS;
 
 export function exhaustion({ available, exhaust_date: date }) {
 	if (available === 0) return state('wrongly', t('Now'));
-	if (!date) return t('Not in sight');
+	if (!date) return t('No estimate');
 	const text = t('About {month}', { month: month.format(new Date(date)) });
 	return Date.parse(date) - api.now() < SOON_MS ? state('aging', text) : text;
 }

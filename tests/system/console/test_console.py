@@ -693,7 +693,7 @@ class Screens(ConsoleTest):
         self.add(name_of("19735543*"), "ocn=2207", by="2207")
         page.open("pools")
         self.screen("pools", "10 % 9,000 0 About ", "Hackensack")
-        page.press("Close pool +1 973 554", "Close")
+        page.press("Close pool +1 973 554", "Close pool")
         page.sees("10 % 0 0 Closed")
         page.press("+1 201 556")
         self.screen("pool", "Harbour Mobile 5678", "Utilization")

@@ -43,6 +43,21 @@ class Audit(ConsoleTest):
     def route(self, number):
         return self.answer(number, "NAPTR")
 
+    def test_a_number_in_a_withdrawn_block_points_to_the_block(self):
+        self.ctl("allocate", "+1203555*", "--ocn", "1510")
+        self.ctl("allocate", "+12035550001", "--ocn", "1510")
+        self.ctl("release", "+1203555*", "--force")
+        self.addCleanup(self.ctl, "release", "+12035550001")
+        said = self.ctl("reinstate", "+12035550500", expect=1).stderr
+        self.assertIn("it ages as a part of a block", said)
+        page = self.sign_in("authority", "numbers/+12035550500")
+        self.screen("number-in-withdrawn-block", "was withdrawn, and is aging until")
+        self.assertNotIn("Reinstate", page.text())
+        page.open("numbers?q=%2B1203555&kind=aging")
+        self.screen("numbers-withdrawn", "Block withdrawn, aging until")
+        page.open("numbers?q=%2B1203555&kind=ported")
+        page.until("the row", "window.r0?.innerText.includes('Ported in or kept')")
+
     def test_history_names_the_act_of_each_setting(self):
         self.operator.ok("POST", "/v1/carriers/9999", {"name": "Mistake"})
         self.operator.ok("DELETE", "/v1/carriers/9999")

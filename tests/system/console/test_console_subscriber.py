@@ -17,6 +17,7 @@ OWN = {
     "note": "pays late",
 }
 MAIL = '300 10 "u" "E2U+email:mailto" "!^.*$!mailto:ann@mail.example!" .'
+NEW = "New subscriber, remove the route"
 EMPTY = dict.fromkeys([*OWN, "naptr", "port_code", "locked"], None) | {
     "has_pin": False,
     "route": "sip:{number}@sbc.example",
@@ -82,13 +83,27 @@ class OneNumber(SubscriberTest):
         self.assertEqual(self.data(ANN), before)
         page.press("Save 2 changes")
         self.screen("same-subscriber", "from “Ann” to “Ann Other”", "PIN, Port code, Port lock")
-        page.press("New subscriber")
+        page.press(NEW)
         page.sees("is saved")
         self.assertEqual(self.data(ANN), EMPTY | {"assignee": "Ann Other", "zip": "07601"})
 
+    def test_new_subscriber_may_keep_the_route_but_gets_no_older_one_back(self):
+        self.set(NEXT, route="sip:{number}@shared.example")
+        page = self.sign_in("1510", f"numbers/{NEXT}")
+        page.sees("Put back")
+        self.save("New subscriber, keep the route", assignee="Bob")
+        page.sees("is saved", "shared.example")
+        self.assertIn("@shared.example", self.answer(NEXT[1:], "NAPTR"))
+        self.assertNotIn("Put back", page.text())
+        page.fill(cnam="BOB")
+        page.keys("Enter")
+        page.has_focus(".bar .main")
+        page.keys("Ctrl+Enter")
+        page.sees("Put back")
+
     def test_refused_value_costs_no_port_code_and_is_not_forced(self):
         before = self.data(ANN)
-        for answer in "New subscriber", "Same subscriber":
+        for answer in NEW, "Same subscriber":
             page = self.sign_in("authority", f"numbers/{ANN}")
             self.save(answer, assignee="Bob", cnam="<BOB>")
             self.has("cnam", "ariaInvalid", "true")
@@ -115,16 +130,15 @@ class OneNumber(SubscriberTest):
                 page.press("More fields")
                 page.fill(assignee="Bob", **values)
                 page.press("Save 2 changes" if values else "Save 1 change")
-                if keeps_route:
-                    page.tick("removes_route")
-                page.press("New subscriber")
+                choice = "keep" if keeps_route else "remove"
+                page.press("New subscriber" if values else f"New subscriber, {choice} the route")
                 page.sees("is saved")
                 self.assertEqual(hosts(), expected)
 
     def test_key_that_may_not_unlock_changes_nothing(self):
         before = self.data(ANN)
         page = self.sign_in(self.add_key("port.1510", "--scope", "port"), f"numbers/{ANN}")
-        self.save("New subscriber", assignee="Bob")
+        self.save(NEW, assignee="Bob")
         page.sees("needs the scope 'all'")
         self.assertEqual(self.data(ANN), before)
 
@@ -155,8 +169,12 @@ class ManyNumbers(SubscriberTest):
     def test_new_subscriber_gets_nothing(self):
         before = self.data(ANN)
         page = self.change_all("1510", assignee="Bob")
-        self.screen("same-subscriber-many", "The name at 2 numbers changes", "own routes of 2")
-        page.press("New subscriber")
+        self.screen(
+            "same-subscriber-many",
+            "The name at 2 numbers changes",
+            "2 numbers have their own routes",
+        )
+        page.press(NEW)
         self.screen("new-subscriber-preview", "Contact: ann@ann.example → (empty)", "PIN")
         self.assertEqual(self.data(ANN), before)
         page.press("Apply 3 changes")
