@@ -131,7 +131,7 @@ export async function numberPage(query, number) {
 			${num.suspended && state('wrongly', t('Suspended'))}
 			${num.locks?.port && state('locked', t('Locked'))}
 			${num.frozen && state('locked', t('Frozen'))}
-			<span class="right">${isOurs ? actions(num) : portInButton(num)}</span>
+			<span class="right">${isOurs ? actions(num) : [portInButton(num), unreserveButton(num)]}</span>
 		</div>
 		${calls}
 		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)} ${!calls && !form && routeNote(num)}</p>
@@ -419,6 +419,20 @@ const portInButton = num =>
 	(num.carrier || (num.status === 'unallocated' && portsOutside(ownOcn()))) &&
 	isPortable(num) &&
 	html`<a class="button" data-write="port" href=${`#/ports?view=new&n=${num.number}`}>${t('Port it in')}</a>`;
+
+const unreserveButton = ({ number, reserved, stored }) =>
+	!!reserved &&
+	stored &&
+	!me.ocn &&
+	confirmButton({
+		verb: t('End reservation'),
+		object: spell(number),
+		look: '',
+		needs: 'all',
+		text: t('In an open pool, carriers can allocate these numbers at once.'),
+		act: () => api.change('PATCH', 'numbers', { numbers: [number], reserved: null }),
+		done: t('The reservation has ended'),
+	});
 
 const mayPortOut = num => isPortable(num) && portsOutside(num.carrier.ocn);
 

@@ -58,6 +58,14 @@ class Audit(ConsoleTest):
         page.open("numbers?q=%2B1203555&kind=ported")
         page.until("the row", "window.r0?.innerText.includes('Ported in or kept')")
 
+    def test_a_reservation_ends_on_its_page(self):
+        self.ctl("reserve", "+1406555*", "--reason", "for drama")
+        page = self.sign_in("authority", "numbers/+1406555*")
+        self.screen("reserved-block", "Reserved by the authority")
+        page.press("End reservation +1 406 555*", "End reservation")
+        page.sees("This prefix is in no carrier’s block")
+        self.assertNotIn("+1406555", self.ctl("list", "--status", "reserved").stdout)
+
     def test_history_names_the_act_of_each_setting(self):
         self.operator.ok("POST", "/v1/carriers/9999", {"name": "Mistake"})
         self.operator.ok("DELETE", "/v1/carriers/9999")
