@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "csv/cell.h"
 #include "csv/clean.h"
+#include "csv/column_map.h"
 #include "csv/heading.h"
 #include "model/pin.h"
 
@@ -13,15 +14,17 @@
 /* People end a range with only the last digits, as in "089 444400, 29". */
 enum { SHORT_END_MAX = 4 };
 
+/* @param arg the rule of list_open, or NULL. */
 static bool
 names_numbers(const void *arg, struct blob heading)
 {
-	(void)arg;
+	if (arg != NULL)
+		return blob_is(column_map_find(arg, heading), "number");
 	return heading.data[0] != '#' && heading_equals(heading, blob_of_text("number"));
 }
 
 static void
-note_columns(struct list_reader *reader)
+note_columns(struct list_reader *reader, const char *rule)
 {
 	const struct fields_record *line = &reader->table.line;
 	char lowered[FIELDS_BYTES_MAX + 1];
@@ -29,7 +32,9 @@ note_columns(struct list_reader *reader)
 	reader->number = FIELDS_MAX;
 	for (size_t i = 0; i < line->n; i++) {
 		const char *name = csv_name_of(lowered, line->fields[i].text);
-		if (strcmp(name, "number") == 0 && reader->number == FIELDS_MAX)
+		const bool has_numbers = rule != NULL ? names_numbers(rule, line->fields[i].text) :
+							strcmp(name, "number") == 0;
+		if (has_numbers && reader->number == FIELDS_MAX)
 			reader->number = i;
 		else if (strcmp(name, "number_last") == 0)
 			reader->last = i;
@@ -107,7 +112,7 @@ skip_titles(struct table *table)
 }
 
 enum status
-list_open(struct list_reader *out, const char *path, struct table_options options,
+list_open(struct list_reader *out, const char *path, const char *rule, struct table_options options,
     struct row_error *error)
 {
 	struct heading heading;
@@ -120,9 +125,17 @@ list_open(struct list_reader *out, const char *path, struct table_options option
 		status = table_begin(&out->table, &out->source, options, error);
 	if (status == OK)
 		status = heading_find(&heading, &out->table,
-		    (struct heading_query){ .names_numbers = names_numbers }, error);
+		    (struct heading_query){ .names_numbers = names_numbers, .arg = rule }, error);
 	if (status != OK)
 		return ERR_IO;
+	if (rule != NULL && !heading.is_found) {
+		*error = (struct row_error){ .path = out->source.path };
+		reason_set(&error->reason,
+		    "'%.60s' names no heading of the numbers: write one of the file's headings, "
+		    "followed by =number",
+		    rule);
+		return ERR_IO;
+	}
 	out->is_at_start = !heading.is_found;
 	if (out->is_at_start) {
 		skip_titles(&out->table);
@@ -130,7 +143,7 @@ list_open(struct list_reader *out, const char *path, struct table_options option
 	}
 	if (heading_use(&out->table, &heading, error) != OK || table_read(&out->table, error) != OK)
 		return ERR_IO;
-	note_columns(out);
+	note_columns(out, rule);
 	return OK;
 }
 

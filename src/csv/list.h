@@ -30,8 +30,9 @@ struct list_line {
 
 /* Open a list, which the caller must close with source_close(&out->source) in any case.
  * @param path "-" is standard input.
+ * @param rule names the heading of the numbers, as in "DDI=number", or is NULL.
  * @return OK; ERR_IO with error. */
-MUST_CHECK enum status list_open(struct list_reader *out, const char *path,
+MUST_CHECK enum status list_open(struct list_reader *out, const char *path, const char *rule,
     struct table_options options, struct row_error *error);
 
 /* Read the next line. @return as fields_read. After ERR_MALFORMED, *out has the line's first

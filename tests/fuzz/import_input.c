@@ -130,7 +130,7 @@ read_list(struct row_error *error)
 	static struct list_reader reader;
 	struct list_line line;
 
-	enum status status = list_open(&reader, path, (struct table_options){ 0 }, error);
+	enum status status = list_open(&reader, path, NULL, (struct table_options){ 0 }, error);
 	while (status == OK || status == ERR_MALFORMED) {
 		status = list_read(&line, &reader, error);
 		FUZZ_CHECK(status != OK || line.line > 0);

@@ -453,8 +453,7 @@ report_stock(const struct tool *tool)
 	if (tool_flag(tool, "since") || tool_flag(tool, "until"))
 		return tool_usage(tool,
 		    "a report by value or status counts the numbers as they are now: leave out "
-		    "--since and "
-		    "--until");
+		    "--since and --until");
 	if (tool_flag(tool, "summary") || tool_flag(tool, "tz"))
 		return tool_usage(tool,
 		    "a report by value or status has no summary: leave out --summary and --tz");
@@ -488,6 +487,12 @@ run_report(const struct tool *tool)
 	const char *by = tool_value(tool, "by");
 	const char *format = tool_value(tool, "format");
 
+	if (tool_flag(tool, "column") && !tool_flag(tool, "compare"))
+		return tool_usage(tool, "--column describes the file of --compare: add that");
+	if (tool_flag(tool, "until") && (by == NULL || strcmp(by, "pool") != 0))
+		return tool_usage(tool,
+		    "a report counts the numbers as they are now: leave out --until. It only sets "
+		    "the period of the forecast, with --by pool");
 	if (tool_flag(tool, "where") || tool_flag(tool, "status") || tool_flag(tool, "compare") ||
 	    (format != NULL && strcmp(format, "prometheus") == 0) ||
 	    (by != NULL && strcmp(by, "pool") != 0 && strcmp(by, "block") != 0 &&

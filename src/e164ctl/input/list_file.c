@@ -15,10 +15,11 @@ list_file_open(const struct tool *tool)
 	const struct table_options options = { .encoding = tool_value(tool, "encoding"),
 		.worksheet = tool_value(tool, "worksheet") };
 	const char *path = tool_value(tool, tool_flag(tool, "compare") ? "compare" : "list");
+	const char *rule = tool_value(tool, "column");
 	struct list_reader *reader = xmalloc(sizeof *reader);
 	struct row_error error;
 
-	if (list_open(reader, path, options, &error) == OK)
+	if (list_open(reader, path, rule, options, &error) == OK)
 		return reader;
 	(void)list_file_fail(tool, &error);
 	list_file_close(reader);

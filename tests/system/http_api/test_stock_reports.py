@@ -244,6 +244,19 @@ class Stock(unittest.TestCase):
         said = self.compare(f"DID,0201011000\nItem,Number\nDID,{block}\n", 2).stderr
         self.assertIn("csv:1: a telephone number stands above the headings in line 2", said)
 
+    def test_an_invoice_keeps_its_own_headings(self):
+        text = "Beta\nPos;Number;DDI;CHF\n1;77;+31201011000..+31201011999;0,15\n"
+        self.assertEqual(self.compare(text, 0, "--column", "ddi=number").stdout, "number,only_in\n")
+        for rule in "CLI=number", "DDI", "DDI=route":
+            self.assertIn("names no heading", self.compare(text, 2, "--column", rule).stderr)
+        self.assertIn("--compare", self.ctl("report", "--column", "DDI=number", expect=2).stderr)
+
+    def test_todays_counts_do_not_pass_for_those_of_a_past_day(self):
+        for words in (), ("--by", "block"), ("--by", "carrier"), ("--by", "my-area"):
+            done = self.ctl("report", "--until", "2020-03-31", *words, expect=2)
+            self.assertIn("as they are now", done.stderr)
+        self.ctl("report", "--until", "2020-03-31", "--by", "pool")
+
     def test_help_says_what_ported_means(self):
         rows = self.rows(by="block,my-area", prefix="+31")
         ported = {row.get("number") for row in rows if row["ported"]}
