@@ -4,7 +4,7 @@ import * as api from '../base/api.js';
 import { addressOf, day, figure, html, minute } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { prefixOf, tel } from '../model/number-format.js';
-import { carrierName, ownOcn } from '../model/session.js';
+import { carrierName, me, ownOcn } from '../model/session.js';
 import {
 	MARKS,
 	causeOf,
@@ -187,7 +187,8 @@ function linesOf({ kind, count, more, items }) {
 function attention({ kinds, incomplete }) {
 	const isCut = incomplete || kinds.some(({ more }) => more);
 	if (!kinds.length && !isCut)
-		return html`<p>${state('used', t('Nothing needs your attention among numbers, orders and keys.'))}</p>`;
+		return html`<p>${state('used', t('Nothing needs your attention here.'))}</p>
+			${!me.ocn && html`<p class="hint">${t('Warnings about the servers are in the card Servers.')}</p>`}`;
 	return html`${kinds.length > 0 && html`<ul class="lines attention">${kinds.map(linesOf)}</ul>`}
 		${isCut && html`<p class="hint">${t('There was too much to search, so this list may lack something.')}</p>`}`;
 }

@@ -564,6 +564,13 @@ function consequences({ warnings = [] }) {
 		: t('No assigned number stays behind with the old carrier.');
 	return [
 		html`<strong>${behind}</strong>`,
+		...(n
+			? [
+					t(
+						'In a merger, nothing needs to move: rename the old carrier instead. A port would replace the numbers’ routes.',
+					),
+				]
+			: []),
 		t(
 			'If it uses other numbers of the block, it must assign them first. Numbers that were ported out are not affected.',
 		),

@@ -258,7 +258,7 @@ function termsFields() {
 			name: 'route',
 			spellcheck: 'false',
 			hint: t(
-				'If it is empty, your default route applies, if you have one. Example: {route}',
+				'If it is empty, the new carrier’s default route applies, if it has one. Example: {route}',
 				{
 					route: 'sip:{number}@pbx.example',
 				},

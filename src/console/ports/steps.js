@@ -28,6 +28,7 @@ const STEPS = {
 	approve: {
 		label: t('Approve'),
 		title: n => plural(n, 'Approve {n} order?', 'Approve {n} orders?'),
+		ports: true,
 		effect: effectOfApproval,
 		objections: mismatchesOf,
 		text: t('You cannot withdraw an approval.'),
@@ -52,6 +53,7 @@ const STEPS = {
 	activate: {
 		label: t('Activate'),
 		title: n => plural(n, 'Activate {n} order?', 'Activate {n} orders?'),
+		ports: true,
 		text: t('The numbers move now, and calls take the new route.'),
 		done: n => plural(n, '{n} order activated.', '{n} orders activated.'),
 	},
@@ -114,13 +116,27 @@ async function takeAll(name, orders, body) {
 	const step = STEPS[name];
 	const items = orders.map(({ id, numbers }) => ({ id, number: numbers[0] }));
 	async function one([item]) {
-		const query = { force: item.isForced };
-		const order = await api
-			.change('POST', `ports/${item.id}/${name}`, body, { query })
-			.catch(async problem => {
-				await nameEarlierActor(problem, item.id);
-				throw problem;
-			});
+		const send = query =>
+			api
+				.change('POST', `ports/${item.id}/${name}`, body, {
+					query: { force: item.isForced, ...query },
+				})
+				.catch(async problem => {
+					await nameEarlierActor(problem, item.id);
+					throw problem;
+				});
+		// A failed port closes its order for good, even if the cause is a freeze that will end.
+		if (step.ports && !item.isRehearsed) {
+			const rehearsal = await send({ dry_run: true });
+			if (rehearsal.state === 'failed')
+				throw new Problem(
+					t('The order stays open, because its port would fail: {reason}.', {
+						reason: reasonOf(rehearsal),
+					}),
+				);
+			item.isRehearsed = true;
+		}
+		const order = await send();
 		if (order.state === 'failed')
 			throw new Problem(t('The port failed: {reason}.', { reason: reasonOf(order) }));
 	}

@@ -15,7 +15,10 @@ export const SUSPICIONS = [
 	{
 		title: t('Possible obstruction'),
 		columns: { stopped: t('Stopped'), refused: t('Refused'), ported_out: t('Ported out') },
-		blames: row => row.outcome !== 'completed' && row.ended_by !== 'gaining' && row.losing,
+		blames: row =>
+			!['completed', 'undone'].includes(row.outcome) &&
+			!['gaining', 'authority'].includes(row.ended_by) &&
+			row.losing,
 		hint: t(
 			'Numbers that others asked for in vain. Stopped: rejected, unanswered, displaced, or canceled in the subscriber’s name. Refused: a lock, a wrong PIN or the like prevented the order.',
 		),

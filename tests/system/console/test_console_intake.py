@@ -320,6 +320,9 @@ class Reports(IntakeTest):
             self.client("1510").ok("POST", path, {"reason": "data-mismatch"})
 
         reject()
+        for _ in range(2):  # nobody is blamed for an order that the authority cancels
+            self.client("2207").ok("POST", "/v1/ports", {"numbers": ["+441614960800"]})
+            self.registrar.ctl("port", "cancel", "+441614960800")
         page = self.sign_in("authority", "overview")
         page.sees("Most numbers stopped First Telephone 1510 30")
         page.until("all cards", "!document.body.innerText.includes('Loading')")

@@ -415,6 +415,17 @@ class Orders(ConsoleTest):
         page.sees("Not every order was answered", "These may be left out")
         self.assertEqual(len(self.operator.get("/v1/ports?number=441134964101")["items"]), 1)
 
+    def test_an_approval_does_not_spend_the_order_of_a_frozen_number(self):
+        self.assign("+441134964200", assignee="Ann")
+        order = self.order("+441134964200")
+        self.registrar.ctl("set", "+441134964200", "frozen=yes")
+        page = self.sign_in("authority", f"ports?id={order}")
+        page.press("Approve")
+        page.sees("Approve 1 order?")
+        page.press("Approve")
+        page.sees("The order stays open", "locked or frozen")
+        self.assertEqual(self.operator.get(f"/v1/ports/{order}")["state"], "pending")
+
     def test_order_shows_ranges_and_compares_all_numbers(self):
         self.assign("+441134965000..+441134965028", assignee="Acme Ltd")
         self.assign("+441134965029", assignee="Somebody Else")
