@@ -4,7 +4,7 @@ import * as api from '../base/api.js';
 import { addressOf, day, figure, html, minute } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { prefixOf, tel } from '../model/number-format.js';
-import { carrierName, me, ownOcn } from '../model/session.js';
+import { OTHER, carrierName, me, ownOcn } from '../model/session.js';
 import {
 	MARKS,
 	causeOf,
@@ -54,7 +54,14 @@ const overdueRow = order => [
 		: delayOf(order) || nextOf(order),
 ];
 
-const readyRow = order => [MARKS.ready, aboutOrder(order), nextOf(order)];
+const readyRow = order => [
+	MARKS.ready,
+	aboutOrder(order),
+	nextOf(order),
+	order.from.ocn === me.ocn &&
+		order.to.ocn !== OTHER &&
+		t('You need do nothing: {carrier} activates it.', { carrier: carrierName(order.to.ocn) }),
+];
 
 const lockedRow = order => [
 	['locked', t('Locked number')],

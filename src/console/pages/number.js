@@ -325,7 +325,10 @@ function about(num, isOurs, history) {
 	const theirs = move
 		? t('Held by {carrier} since {day}.', values)
 		: t('Held by {carrier}.', values);
-	const isPortTold = move?.type === 'ported' && (portDay === since || date?.isIgnored);
+	// The day of the last port is that of UTC, so the local day of its event may differ.
+	const isPortTold =
+		move?.type === 'ported' &&
+		(portDay === since || move.time.startsWith(num.last_ported) || date?.isIgnored);
 	return [
 		me.ocn === carrier.ocn ? yours : theirs,
 		move?.type === 'ported' && t('Ported in from {carrier}.', { carrier: who(move.from) }),
@@ -516,7 +519,7 @@ function cancelButton({ number }) {
 const askCode = ({ number, carrier: holder, locks }) =>
 	ask(
 		t('Port code for another carrier'),
-		html`<p>${t('With it the other carrier can port {number}, once.', { number: tel(number) })}
+		html`<p>${t('With it the other carrier can port {number}, once, unless a confirmed order is open.', { number: tel(number) })}
 				${t('It replaces an earlier code.')}</p>
 			<p class="wrong" hidden=${!locks?.port}>${t('The subscriber has locked this number.')}
 				${t('A code ports it all the same: ask the subscriber first.')}</p>

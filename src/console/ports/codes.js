@@ -4,7 +4,6 @@ import { Problem } from '../base/api.js';
 import {
 	ask,
 	copy,
-	day,
 	field,
 	formError,
 	html,
@@ -152,7 +151,7 @@ function codes(items) {
 	const text = items.map(({ number, code }) => `${number}\t${code}`).join('\n');
 	const all = () => copy(text);
 	const save = () => saveFile('port-codes.txt', `${text}\n`);
-	return html`<p>${t('Give them to the other carrier. A code works once for each of its numbers, until {day}. They are not shown again after you leave or reload this page.', { day: day(items[0].expires) })}</p>
+	return html`<p>${t('Give them to the other carrier. A code works once for each of its numbers, until {time}. They are not shown again after you leave or reload this page.', { time: minute(items[0].expires) })}</p>
 		${table(t('Port codes'), [t('Number'), t('Code')], items, cells)}
 		<p class="buttons">
 			<button @click=${all}>${t('Copy all')}</button>

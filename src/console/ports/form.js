@@ -258,7 +258,7 @@ function termsFields() {
 			name: 'route',
 			spellcheck: 'false',
 			hint: t(
-				'If it is empty, the new carrier’s default route applies, if it has one. Example: {route}',
+				'If it is empty, the number inherits a route of its new carrier, if one applies. Example: {route}',
 				{
 					route: 'sip:{number}@pbx.example',
 				},
@@ -409,7 +409,7 @@ function termsForm(earlier, onDone) {
 const askSameTerms = () =>
 	choose(
 		t('Same subscriber?'),
-		html`<p>${t('The form still has the details that you entered for other numbers, such as a name, route or date.')}</p>`,
+		html`<p>${t('The form still has the details that you entered for other numbers, such as a name, PIN, route or date.')}</p>`,
 		{ same: t('Keep the details'), other: t('Empty the form') },
 	);
 
@@ -474,26 +474,31 @@ export function orderForm(text, earlier) {
 	const own = ownOcn();
 	let refused = []; // the items that the check refused
 	let listed = earlier && new Set(earlier.numbers); // the numbers and unreadable lines of the last check
-	let isSent = false; // whether the secret in its field has been used
+	let lastSecret; // the PIN or code that was typed for that check
 	let terms = termsForm(earlier, onPlaced);
 
 	// The terms belong to one subscriber. They stay while a list is corrected, but only on request
 	// for one that has nothing in common with the last. Returns false if the clerk cancels.
 	async function settleTerms(items) {
 		const now = items.flatMap(({ number, text }) => (number ? numbersOf(number) : text));
-		if (listed && !now.some(one => listed.has(one)) && terms.isFilled()) {
+		const { secret } = listForm.elements;
+		const hasOldSecret = !!secret.value && secret.value === lastSecret;
+		if (listed && !now.some(one => listed.has(one)) && (terms.isFilled() || hasOldSecret)) {
 			const chosen = await askSameTerms();
 			if (!chosen) return false;
 			if (chosen.answer === 'other') terms = termsForm(undefined, onPlaced);
+			if (chosen.answer === 'other' && hasOldSecret) {
+				secret.value = '';
+				for (const item of items) item.secret = '';
+			}
 		}
-		listed = new Set(now);
+		[listed, lastSecret] = [new Set(now), secret.value];
 		return true;
 	}
 
 	function onPlaced(done, left) {
 		refused = [...left, ...refused];
-		isSent = true;
-		if (!refused.length) terms = termsForm(undefined, onPlaced);
+		if (!refused.length) [terms, lastSecret] = [termsForm(undefined, onPlaced)];
 		if (!refused.length && earlier) {
 			// The page promises the earlier terms, so it must not offer an empty form next.
 			listForm.remove();
@@ -552,8 +557,6 @@ export function orderForm(text, earlier) {
 	});
 	// Editing the list removes the order form, so that outdated items cannot be ordered.
 	function outdate({ target }) {
-		if (target.name === 'lines' && isSent) listForm.elements.secret.value = '';
-		isSent = false;
 		if (target.name === 'lines') showProofField(listForm);
 		$('form', place)?.remove();
 		writeVisit('port-order');

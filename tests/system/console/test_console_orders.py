@@ -122,7 +122,7 @@ class Orders(ConsoleTest):
                 self.attention(key, "496 100"),
                 "Port stopped .* 1000 .* The subscriber stopped it",
                 "Port stopped .* 1001 .* A number was locked",
-                "Port stopped .* 1003 .* A number was locked. Only these left",
+                "Port stopped .* 1003 .* A number was locked or frozen. Only these left",
             )
         page.open("ports?state=closed&q=4961000")
         page.sees("Canceled The subscriber stopped it")
@@ -397,7 +397,7 @@ class Orders(ConsoleTest):
         self.assertEqual(order["claimant"], {"name": "Acme Ltd", "account": "A-1"})
         self.assertEqual(order["values"][0]["assignee"], "Acme Ltd")
 
-    def test_an_unanswered_order_is_not_called_unplaced_and_a_pin_is_used_once(self):
+    def test_an_unanswered_order_is_not_called_unplaced_and_an_old_pin_goes(self):
         page = self.sign_in("5678", "ports?view=new")
         page.fill(lines="0113 496 4100", secret="tulip-49382177")
         page.press("Check numbers")
@@ -405,9 +405,10 @@ class Orders(ConsoleTest):
         page.press("Place 1 order")
         page.sees("The PIN is wrong")
         page.fill(lines="0113 496 4101")
+        page.press("Check numbers", "Empty the form")
+        page.sees("4101", "The carrier is asked", "Place 1 order")
         self.assertNotIn("secret", page.run(FILLED))
-        page.press("Check numbers", "Keep the details")
-        page.sees("4101", "Place 1 order")
+        page.fill(route=ROUTE)
         page.run(LOSE_ANSWERS % 10**6 + ";" + NO_PAUSES)
         page.press("Place 1 order")
         page.sees("It is not known whether")
@@ -425,6 +426,13 @@ class Orders(ConsoleTest):
         page.press("Approve")
         page.sees("The order stays open", "locked or frozen")
         self.assertEqual(self.operator.get(f"/v1/ports/{order}")["state"], "pending")
+
+    def test_the_loser_is_offered_no_undo_of_a_port(self):
+        self.assign("+441134964300", assignee="Ann")
+        self.step(self.loser, self.order("+441134964300"), "approve")
+        self.sign_in("1510", "changes?q=%2B441134964300").sees("Ported from")
+        (row,) = (row for row in self.rows() if "Ported from" in row)
+        self.assertNotIn("Undo", row)
 
     def test_order_shows_ranges_and_compares_all_numbers(self):
         self.assign("+441134965000..+441134965028", assignee="Acme Ltd")
