@@ -81,7 +81,7 @@ export const OBSTACLES = {
 	'by-authority': t('The numbering authority has ordered this port. Ask it to cancel the port.'),
 	recorded: t('To cancel the port, ask your carrier.'),
 	'late-pin': t(
-		'Your PIN was issued after this order, so it cannot stop the port. Use the link in your warning, or ask the carrier that ordered the port.',
+		'Your PIN was issued after this order, so it cannot stop the port. Use the link in your warning, or ask your carrier and the one that ordered the port.',
 	),
 };
 // The refusals that a subscriber can get, by error code

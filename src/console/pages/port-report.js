@@ -120,7 +120,7 @@ async function reportTables(values) {
 		return html`<p role="status">${summary}</p><p class="empty">${t('None in this period.')}</p>`;
 	return html`<p role="status"><strong>${summary}</strong></p>
 		<h2 class="more">${t('Numbers by carrier')}</h2>
-		<p class="hint">${t('Ported in and out include imported ports, less those that were undone. A number that moved twice counts twice.')}</p>
+		<p class="hint">${t('Ported in and out include imported ports, less those that were undone. An undone port-in of a number that was new to the registry still counts. A number that moved twice counts twice.')}</p>
 		<p class="hint">${t('Stopped and Refused count the carrier’s numbers that others asked for in vain. Stopped: the order was rejected, left to expire, canceled by the subscriber, or replaced by a third carrier’s. Refused: no order could be placed, for example because of a lock or a wrong PIN.')}</p>
 		<p class="hint">${t('Disputed and By silence count numbers that the carrier ordered. Disputed: the order was rejected, or canceled by the subscriber. By silence: it went through because the holder did not answer.')}</p>
 		${carrierTable(byCarrier)}

@@ -86,7 +86,8 @@ class Edits(sheets.Registry):
         self.unattended(HEAD, BLOCK, FIRM, max_affected=0)
 
     def test_a_job_spares_a_new_subscriber_on_an_old_number(self):
-        self.edit("+12015550100", assignee="Bob")
+        route = self.registrar.show("+12015550100")["route"]
+        self.edit("+12015550100", assignee="Bob", route=route)
         self.objected(*SHEET)
         self.objected(HEAD, BLOCK, FIRM)
 
