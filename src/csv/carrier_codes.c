@@ -2,17 +2,30 @@
 #include "csv/carrier_codes.h"
 
 #include "base/fold.h"
+#include "base/quick_hash.h"
+#include "base/xalloc.h"
 #include "model/attribute.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { CARRIER_NAME_MAX = 1024 }; /* bytes of a cell that is compared with the carriers' names */
+enum {
+	CARRIER_NAME_MAX = 1024, /* bytes of a cell that is compared with the carriers' names */
+	CACHED_CODES = 4096,
+};
+
+struct cached_code {
+	uint8_t len;
+	uint8_t text[OCN_TEXT];
+};
 
 struct carrier_codes
 carrier_codes_make(void)
 {
-	struct carrier_codes carriers = { json_object(), json_object(), json_object() };
+	struct carrier_codes carriers = { .codes = json_object(),
+		.stems = json_object(),
+		.names = json_object(),
+		.cache = xcalloc(CACHED_CODES, sizeof *carriers.cache) };
 
 	carrier_codes_add(&carriers, OCN_OTHER, blob_of_text(""));
 	return carriers;
@@ -24,6 +37,7 @@ carrier_codes_fini(struct carrier_codes *carriers)
 	json_decref(carriers->codes);
 	json_decref(carriers->stems);
 	json_decref(carriers->names);
+	free(carriers->cache);
 	*carriers = (struct carrier_codes){ .codes = NULL };
 }
 
@@ -34,11 +48,23 @@ stem_of(const char *ocn)
 	return ocn[strspn(ocn, "0123456789")] == '\0' ? ocn + strspn(ocn, "0") : ocn;
 }
 
+static struct cached_code *
+cache_slot(const struct carrier_codes *carriers, struct blob text)
+{
+	return &carriers->cache[mix_bytes(0, text) % CACHED_CODES];
+}
+
 void
 carrier_codes_add(struct carrier_codes *carriers, const char *ocn, struct blob name)
 {
 	char *folded = name.len > 0 ? text_fold(name) : NULL;
 
+	const struct blob code = blob_of_text(ocn);
+	if (code.len < OCN_TEXT) {
+		struct cached_code *slot = cache_slot(carriers, code);
+		slot->len = (uint8_t)code.len;
+		memcpy(slot->text, code.data, code.len);
+	}
 	json_object_set_new(carriers->codes, ocn, json_true());
 	json_object_set_new(carriers->stems, stem_of(ocn), json_string(ocn));
 	if (folded != NULL) {
@@ -52,6 +78,12 @@ carrier_codes_add(struct carrier_codes *carriers, const char *ocn, struct blob n
 bool
 carrier_codes_has(const struct carrier_codes *carriers, struct blob text)
 {
+	const struct cached_code *slot =
+	    carriers->cache != NULL ? cache_slot(carriers, text) : NULL;
+
+	if (slot != NULL && slot->len > 0 &&
+	    blob_equal(text, (struct blob){ slot->text, slot->len }))
+		return true;
 	return json_object_getn(carriers->codes, (const char *)text.data, text.len) != NULL;
 }
 

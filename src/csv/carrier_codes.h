@@ -17,6 +17,8 @@ struct carrier_codes {
 	json_t *codes; /* a set */
 	json_t *stems; /* maps a code without its leading zeros to that code */
 	json_t *names; /* maps a folded name to its carrier's code, or to null if several have it */
+	/* Most of the codes once more, by their hash. A national list looks one up in each row. */
+	struct cached_code *cache;
 };
 
 /* Make an empty set of carriers, which the caller frees with carrier_codes_fini. */

@@ -131,6 +131,17 @@ replace(struct fields_record *record, struct field *field, char *text)
 	free(text);
 }
 
+/* Whether a text has nothing around it that could be removed, as is true of almost every cell. */
+static bool
+is_bare(struct blob text)
+{
+	if (text.len == 0)
+		return true;
+	const uint8_t first = text.data[0];
+	const uint8_t last = text.data[text.len - 1];
+	return first > ' ' && first < 0x80 && first != '=' && last > ' ' && last < 0x80;
+}
+
 const struct field *
 clean_fields(struct fields_record *record, size_t verbatim)
 {
@@ -140,7 +151,8 @@ clean_fields(struct fields_record *record, size_t verbatim)
 		struct field *field = &record->fields[i];
 		if (has_semicolon)
 			remove_inner_apostrophes(record, &field->text);
-		field->text = remove_formula(clean_trim(field->text));
+		if (!is_bare(field->text))
+			field->text = remove_formula(clean_trim(field->text));
 		if ((!record->has_non_ascii && !record->has_control) || is_plain(field->text))
 			continue;
 		char *text =

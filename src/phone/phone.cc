@@ -13,6 +13,7 @@ extern "C" {
 
 #include <phonenumbers/phonenumberutil.h>
 
+#include <atomic>
 #include <cctype>
 #include <cstdio>
 #include <cstdlib>
@@ -75,8 +76,12 @@ static const code_facts &
 facts_of(int code)
 {
 	static std::once_flag once[CODES];
+	static std::atomic<bool> is_known[CODES];
 	static code_facts all[CODES];
 
+	/* An import asks several times for each row, and call_once is slow even when it is done. */
+	if (is_known[code].load(std::memory_order_acquire))
+		return all[code];
 	std::call_once(once[code], [code] {
 		code_facts &facts = all[code];
 		string region;
@@ -86,6 +91,7 @@ facts_of(int code)
 		facts.lengths[0] = find_lengths(&facts.country, false);
 		facts.lengths[1] = find_lengths(&facts.country, true);
 	});
+	is_known[code].store(true, std::memory_order_release);
 	return all[code];
 }
 

@@ -695,6 +695,8 @@ check_shared_plan(const struct spelling *spelling, struct reason *reason)
 		return true;
 	(void)tn_digits(digits, range.first);
 	const bool is_first_foreign = shared_plan_correct(first, digits);
+	if (!is_first_foreign && range.first.packed == range.last.packed)
+		return true;
 	(void)tn_digits(digits, range.last);
 	const bool is_last_foreign = shared_plan_correct(last, digits);
 	if (is_first_foreign != is_last_foreign)
