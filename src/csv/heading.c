@@ -168,7 +168,7 @@ find_in_column(struct table *table, uint64_t heading_line, enum fields_form form
 }
 
 /* Find a line above the headings that could be one of the rows, because it begins with a number or
- * has one in the column of the numbers. A title may have one elsewhere, as in "Invoice,20270104". */
+ * has one in the column of the numbers. A title may have one elsewhere: "Invoice,20270104". */
 static struct position
 find_row_above(struct table *table, uint64_t heading_line, struct fit fit)
 {

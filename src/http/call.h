@@ -35,8 +35,8 @@
 enum {
 	HTTP_TTL_S = 300,       /* the TTL of the records that a change adds */
 	HTTP_PATH_ARGS_MAX = 2, /* placeholders, such as {number}, in a route's path */
-	/* The largest file that a carrier may upload, in bytes. A sheet cannot be split, and this is
-	 * enough for about 900,000 numbers with their subscribers. */
+	/* The largest file that a carrier may upload, in bytes. A sheet cannot be split, and this
+	 * is enough for about 900,000 numbers with their subscribers. */
 	HTTP_BULK_MAX = 128 << 20,
 };
 

@@ -473,7 +473,8 @@ export function orderForm(text, earlier) {
 	if (switchNeeded()) return switchNeeded();
 	const own = ownOcn();
 	let refused = []; // the items that the check refused
-	let listed = earlier && new Set(earlier.numbers); // the numbers and unreadable lines of the last check
+	// The numbers and unreadable lines of the last check
+	let listed = earlier && new Set(earlier.numbers);
 	let lastSecret; // the PIN or code that was typed for that check
 	let terms = termsForm(earlier, onPlaced);
 
