@@ -259,6 +259,7 @@ class Laws(sheets.Registry):
             name
             for name in rows
             if {*ways} == {"delete"}
+            and rows[name] == self.rows.get(name)
             and "*" not in name
             and not stories.main_of(self.rows, name)
             and self.served(name)[1]
