@@ -668,6 +668,11 @@ TEST(new_subscriber__label_or_suspension_unmentioned__refused, FIXTURE)
 	refused(fixture, PBX ".w", "assignee=Bob", ERROR_CODE_IN_USE);
 	fixture_add_txt(fixture, PBX ".w", "my-a=2");
 	drop(fixture, PBX ".w", "suspended");
+	/* The parked route would ring at Ann's PBX. */
+	refused(fixture, PBX ".w", "assignee=Bob", ERROR_CODE_IN_USE);
+	fixture_add_txt(fixture, PBX ".w", "my-a=2");
+	drop(fixture, PBX ".w", "suspended");
+	add_route(fixture, PBX, "sip:bob@pbx.example");
 	set(fixture, PBX ".w", "assignee=Bob");
 }
 
