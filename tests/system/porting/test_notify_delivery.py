@@ -2,6 +2,7 @@
 
 import collections
 import email.utils
+import itertools
 import json
 import re
 import signal
@@ -404,7 +405,8 @@ class Delivery(Notifier):
     @fixture.slow
     def test_a_thousand_warnings_pass_a_troubled_postfix(self):
         """The relay is restarted, throttled and slow in turn. A proxy notes the mail whose
-        confirmation a restart has cut off."""
+        confirmation a restart has cut off. Postfix accepts mail faster than it delivers it, so
+        the proxy also holds most of the mail back until the relay is throttled."""
 
         def proxy(handler):
             recipient, awaited = None, False
@@ -421,6 +423,8 @@ class Delivery(Notifier):
                         line = handler.rfile.readline()
                         if line.startswith(b"rcpt"):
                             recipient = re.search("<(.*)>", line.decode())[1]
+                            if next(n_offered) >= 300:
+                                is_throttled.wait(fixture.PATIENCE)
                         if reply.startswith(b"354"):
                             line += b"".join(iter(handler.rfile.readline, b".\r\n")) + b".\r\n"
                             awaited = True
@@ -429,6 +433,7 @@ class Delivery(Notifier):
                 unconfirmed[recipient] += awaited
 
         relay, unconfirmed, delay_s = Postfix(self).start(), collections.Counter(), 0
+        n_offered, is_throttled = itertools.count(), threading.Event()
         self.smtp = self.serve(
             type("Proxy", (socketserver.StreamRequestHandler,), {"handle": proxy})
         )
@@ -443,8 +448,13 @@ class Delivery(Notifier):
             anvil_rate_time_unit="1s",
             smtpd_error_sleep_time=0,
         )
-        relay.await_mail(len(relay.mail()) + 100)
-        self.assertRegex((self.dir / "log").read_text(), "mail is paused: SMTP 4.. .*too m")
+        is_throttled.set()
+        fixture.until(
+            "a pause at the limit",
+            lambda: re.search("mail is paused: SMTP 4.. .*too m", (self.dir / "log").read_text()),
+            child=child,
+        )
+        relay.await_mail(min(len(relay.mail()) + 100, 1000))
         relay.restart(smtpd_client_event_limit_exceptions=None)
         delay_s = 1
         relay.await_mail(min(len(relay.mail()) + 100, 1000))
