@@ -63,6 +63,16 @@ def install(registrar, build):
     start(registrar, build)
 
 
+def is_answered(server, timeout):
+    """Look NUMBER up. An answer must be right."""
+    query = wire.query(wire.owner_of(NUMBER[1:], fixture.ZONE), "TXT")
+    answer = wire.ask_udp(server.address, query, timeout)
+    if answer is None or wire.gist(answer)[0] == 2:  # SERVFAIL
+        return False
+    assert b"ocn=L" in answer, (server.address, wire.gist(answer))
+    return True
+
+
 class Case(unittest.TestCase):
     def builds(self):
         """The old one, and the new one."""
@@ -134,18 +144,22 @@ class Case(unittest.TestCase):
 
 
 class Load:
-    """Each registrar has a client that changes numbers, and one that queries."""
+    """Each registrar has a client that changes numbers, and one that queries. One resolver knows
+    all registrars, and another all secondaries."""
 
-    def __init__(self, registrars, keys):
+    def __init__(self, registrars, secondaries, keys):
         self.keys = keys
         self.numbers = itertools.count(12012000000)
         self.ported = {}  # number: route, as acknowledged
         self.changes = {one.name: [] for one in registrars}  # times of success
         self.answers = {one.name: [] for one in registrars}
         self.ended = threading.Event()
-        pool = concurrent.futures.ThreadPoolExecutor(2 * len(registrars))
+        self.unanswered = {"registrars": 0, "secondaries": 0}  # look-ups of each resolver
+        pool = concurrent.futures.ThreadPoolExecutor(2 * len(registrars) + 2)
         self.clients = [
-            pool.submit(work, one) for one in registrars for work in (self.write, self.query)
+            *(pool.submit(work, one) for one in registrars for work in (self.write, self.query)),
+            pool.submit(self.resolve, "registrars", registrars),
+            pool.submit(self.resolve, "secondaries", secondaries),
         ]
 
     def change(self, registrar, ocn, *request):
@@ -176,12 +190,14 @@ class Load:
                 self.ported[number] = route
 
     def query(self, registrar):
-        query = wire.query(wire.owner_of(NUMBER[1:], fixture.ZONE), "TXT")
         while not self.ended.wait(0.05):
-            answer = wire.ask_udp(registrar.address, query, 0.1)
-            if answer is not None and wire.gist(answer)[0] != 2:  # SERVFAIL
-                assert b"ocn=L" in answer, (registrar.name, wire.gist(answer))
+            if is_answered(registrar, 0.1):
                 self.answers[registrar.name].append(time.monotonic())
+
+    def resolve(self, name, servers):
+        """Ask each server in turn, and then once more, as a resolver does."""
+        while not self.ended.wait(0.05):
+            self.unanswered[name] += not any(is_answered(one, 5) for one in 2 * servers)
 
     def proceed(self, registrars):
         """Wait until each has taken all four kinds of change."""
@@ -244,12 +260,18 @@ class Rolling(Case):
         self.cluster.settle()
         self.knot = fleet.Server("knot", self.key_file, [one.port for one in self.all]).start()
         self.addCleanup(self.knot.stop)
-        self.load = Load(self.all, keys)
+        self.copy = secondary_fixture.Secondary(self.key_file.read_text(), self.all)
+        self.copy.builddir = self.old
+        self.addCleanup(self.copy.start().stop)
+        secondaries = [self.copy, self.knot]
+        fixture.until("both copies", lambda: all(is_answered(one, 5) for one in secondaries))
+        self.load = Load(self.all, secondaries, keys)
         self.addCleanup(self.load.stop)
         self.load.proceed(self.all)
 
     def roll(self, build):
         """Each restart hits the leader, and each release leads the other."""
+        install(self.copy, build)
         for one in self.all:
             self.lead(one)
             install(one, build)
@@ -265,6 +287,33 @@ class Rolling(Case):
             one.builddir = build
             one.launch()
         self.load.proceed(self.all)
+
+    def finalize_as_the_leader_dies(self, version):
+        """The followers get the slot only when the leader is dead, and choose it without it. If
+        another slot was still in flight, nothing is finalized, and the operator tries again."""
+        leader, *followers = self.all
+        finalize = [fixture.program("e164ctl"), "--config", leader.config, "upgrade", "--finalize"]
+
+        def attempt():
+            self.lead(leader)
+            fixture.until("all are connected", lambda: set(versions(leader)[1]) == {version})
+            for one in followers:
+                one.child.send_signal(signal.SIGSTOP)
+            try:
+                asking = fixture.spawn(finalize, f"{leader.directory}/finalize.log")
+                time.sleep(0.2)
+                leader.kill()
+            finally:
+                for one in followers:
+                    one.child.send_signal(signal.SIGCONT)
+            self.load.proceed(followers)
+            fixture.stop(asking)
+            is_finalized = versions(followers[0])[0] == version
+            if not is_finalized:
+                start(leader, self.new)
+            return is_finalized
+
+        fixture.until("the followers finalize", attempt)
 
     def assert_has(self, registrar, ported):
         client = api.operator(registrar)
@@ -303,9 +352,9 @@ class Rolling(Case):
         return hashlib.sha256("\n".join(sorted(lines)).encode()).hexdigest()
 
     def test_forward_back_and_finalized_under_load(self):
-        """No acknowledged change is lost, no registrar refuses a slot or needs a
-        snapshot, and all serve the same zone."""
-        r1, r2, r3 = self.all
+        """No acknowledged change is lost, every look-up is answered, no registrar refuses a slot
+        or needs a snapshot, and all serve the same zone."""
+        r1, _, r3 = self.all
         version = versions(r1)[0]
         for build in self.new, self.old, self.new:
             self.roll(build)
@@ -314,6 +363,7 @@ class Rolling(Case):
             f"longest pauses with {N_PORTS} ports:",
             ", ".join(f"{what} {seconds:.2f} s" for what, seconds in pauses.items()),
         )
+        self.assertEqual(self.load.unanswered["registrars"], 0)
 
         self.assert_restores(self.old, version)
         self.crash_into(self.old)
@@ -324,17 +374,19 @@ class Rolling(Case):
         if is_pretend:
             self.assertEqual(r1.history("--type", "rerouted"), [])
         if version + 1 in versions(r1)[1]:  # a real release may have no new version
-            self.finalize_without(r3, version=version + 1)
-            self.load.proceed([r1, r2])
-            self.run_old(r3, version + 1)
-            start(r3, self.new)
+            self.finalize_as_the_leader_dies(version + 1)
+            self.run_old(r1, version + 1)
+            start(r1, self.new)
             self.assert_restores(self.new, version + 1)
         if is_pretend:
             self.assertTrue(r3.history("--type", "rerouted"))
 
         self.load.stop()
+        self.assertEqual(self.load.unanswered["secondaries"], 0)
         self.cluster.settle()
         self.assert_has(r3, self.load.ported)
+        names = secondary_fixture.names_around(one[1:] for one in list(self.load.ported)[-20:])
+        self.copy.check_same(r1, secondary_fixture.queries_for(names))
         fixture.until(
             "Knot is current",
             lambda: self.knot.serial() == r1.status()["serial"],
