@@ -13,7 +13,7 @@
 #include <strings.h>
 
 enum {
-	SAMPLE_ROWS = 1000, /* as many as workbook.c converts for a sample */
+	SAMPLE_ROWS = 1000, /* as many as e164_workbook.py converts for a sample */
 	SAMPLE_CELLS = 5,
 	FIRST_LINES = 10,
 	FIRST_LINE_MAX = 200, /* bytes that are shown */
@@ -232,7 +232,7 @@ csv_read_sample(json_t **out, struct csv_reader *reader, struct source *source,
 	const struct fields_record *line = &reader->table.line;
 	struct source start;
 
-	options.table.is_sample = true;
+	options.table.use = WORKBOOK_SAMPLE;
 	enum status status = csv_read_headings(reader, &start, source, options, error);
 	if (status != OK)
 		return status;

@@ -119,6 +119,7 @@ list_open(struct list_reader *out, const char *path, const char *rule, struct ta
 
 	memset(out, 0, sizeof *out);
 	out->last = out->code = FIELDS_MAX;
+	options.use = WORKBOOK_LIST;
 	*error = (struct row_error){ .path = NULL };
 	enum status status = source_open(&out->source, path, &error->reason);
 	if (status == OK)

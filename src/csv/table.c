@@ -2,7 +2,6 @@
 #include "csv/table.h"
 
 #include "csv/clean.h"
-#include "csv/workbook.h"
 
 #include <unistd.h>
 
@@ -18,7 +17,7 @@ open_worksheet(struct source *source, struct table_options options, struct row_e
 		return ERR_IO;
 	}
 	enum status status = workbook_convert(
-	    &fd, source->fd, options.worksheet, options.is_sample, &worksheets, &error->reason);
+	    &fd, source->fd, options.worksheet, options.use, &worksheets, &error->reason);
 	if (worksheets != NULL)
 		error->advice = ADVICE_WORKSHEET;
 	if (options.worksheets != NULL)

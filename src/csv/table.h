@@ -11,6 +11,7 @@
 #define CSV_TABLE_H
 
 #include "csv/fields.h"
+#include "csv/workbook.h"
 
 #include <jansson.h>
 
@@ -18,7 +19,7 @@
 struct table_options {
 	const char *encoding;  /* as for source_decode */
 	const char *worksheet; /* as for workbook_convert */
-	bool is_sample;        /* the caller reads only the first rows */
+	enum workbook_use use; /* likewise */
 	/* If this is not NULL, and the user must name a worksheet, it receives a new JSON array
 	 * with the names to choose from. */
 	json_t **worksheets;

@@ -22,7 +22,6 @@
 #include <unistd.h>
 
 #define PYTHON "/usr/bin/python3"
-#define SAMPLE_ROWS "1000"
 
 enum {
 	CHILDREN_MAX = 2,
@@ -90,12 +89,17 @@ open_files(int fds[N_FDS], int workbook_fd, struct reason *reason)
 /* Start the child. Unlike fork, posix_spawn does not copy a large server's page tables.
  * @return 0 or an errno. */
 static int
-spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, bool is_sample)
+spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, enum workbook_use use)
 {
+	static const char *const uses[] = {
+		[WORKBOOK_ALL] = "all",
+		[WORKBOOK_SAMPLE] = "sample",
+		[WORKBOOK_LIST] = "list",
+	};
 	/* -I ignores the working directory and the user's own modules. 3 is FD_PROGRAM. */
 	const char *const words[] = { PYTHON, "-I", "-B", "-Xutf8", "-c",
-		"exec(compile(open(3).read(), 'e164_workbook.py', 'exec'))",
-		is_sample ? SAMPLE_ROWS : "0", worksheet, NULL };
+		"exec(compile(open(3).read(), 'e164_workbook.py', 'exec'))", uses[use], worksheet,
+		NULL };
 	char *argv[sizeof words / sizeof words[0]];
 	char *environment[] = { NULL };
 	posix_spawn_file_actions_t actions;
@@ -128,15 +132,15 @@ spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, bool is_sample)
 
 /* Run the child to its end, and get its exit code. */
 static enum status
-run_child(
-    int *code, const int fds[N_FDS], const char *worksheet, bool is_sample, struct reason *reason)
+run_child(int *code, const int fds[N_FDS], const char *worksheet, enum workbook_use use,
+    struct reason *reason)
 {
 	const uint64_t deadline_ms = clock_mono_ms() + (uint64_t)CHILD_TIMEOUT_S * 1000;
 	pid_t child = 0;
 	pid_t ended = 0;
 	int how = 0;
 
-	const int error = spawn(&child, fds, worksheet, is_sample);
+	const int error = spawn(&child, fds, worksheet, use);
 	if (error != 0) {
 		reason_set(reason, "cannot run " PYTHON " to read the workbook (%s): %s",
 		    strerror(error),
@@ -189,7 +193,7 @@ read_report(int fd, int code, json_t **worksheets, struct reason *reason)
 }
 
 enum status
-workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet, bool is_sample,
+workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet, enum workbook_use use,
     json_t **worksheets, struct reason *reason)
 {
 	const off_t position = lseek(workbook_fd, 0, SEEK_CUR); /* the child shares it */
@@ -203,7 +207,7 @@ workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet, bool is_sa
 		return status;
 	status = open_files(fds, workbook_fd, reason);
 	if (status == OK)
-		status = run_child(&code, fds, worksheet, is_sample, reason);
+		status = run_child(&code, fds, worksheet, use, reason);
 	(void)atomic_fetch_sub(&n_children, 1);
 	if (status == OK && code != 0)
 		status = read_report(fds[FD_REPORT], code, worksheets, reason);

@@ -12,6 +12,13 @@
 
 #include <jansson.h>
 
+/* What the rows of a worksheet are needed for. */
+enum workbook_use {
+	WORKBOOK_ALL,
+	WORKBOOK_SAMPLE, /* only the first rows are needed, which saves most of the time */
+	WORKBOOK_LIST,   /* the rows choose numbers, so a hidden row makes the choice unclear */
+};
+
 /* Whether a file that begins with these bytes is a workbook, even one of a kind that
  * workbook_convert refuses, such as .xls. */
 bool workbook_begins_with(struct blob start);
@@ -24,13 +31,12 @@ bool workbook_begins_with(struct blob start);
  * @param workbook_fd a regular file, which is read from its beginning. It stays open, and keeps its
  * offset.
  * @param worksheet the name of the worksheet, or NULL for the only one that has data.
- * @param is_sample only the first rows are needed, which saves most of the time.
  * @param worksheets out: if the caller must name another worksheet, a new JSON array with the names
  * of those that have data. Otherwise it is set to NULL.
  * @return OK; ERR_MALFORMED if the workbook is refused; ERR_IO if the fault lies with this machine.
  * The reason says what to do.
  */
 MUST_CHECK enum status workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet,
-    bool is_sample, json_t **worksheets, struct reason *reason);
+    enum workbook_use use, json_t **worksheets, struct reason *reason);
 
 #endif

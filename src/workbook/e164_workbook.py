@@ -28,6 +28,7 @@ UNPACKED_MAX_MIB = 256
 TEXT_MAX_MIB = 128  # many cells can share one stored text, so this needs its own limit
 ROWS_MAX = 1_048_576  # as in Excel
 EMPTY_ROWS_MAX = 100_000
+SAMPLE_ROWS = 1000
 MEMORY_MAX_MIB = 512
 CPU_MAX_S = 60
 
@@ -184,9 +185,9 @@ class Workbook:
         cell = library("cell.read_only").ReadOnlyCell(sheet, 1, 1, None, style_id=style)
         return NumberFormat(cell.number_format)
 
-    def stored_rows(self, name: str) -> Iterator[tuple[int, list[str]]]:
-        """Yield the number and the cells of each row that the file stores. The parser ignores
-        the stated size of the worksheet, which is often wrong."""
+    def stored_rows(self, name: str) -> Iterator[tuple[int, list[str], bool]]:
+        """Yield the number and the cells of each row that the file stores, and whether it is
+        hidden. The parser ignores the stated size of the worksheet, which is often wrong."""
         with self.reader.archive.open(self.paths[name]) as source:
             parser = library("worksheet._reader").WorkSheetParser(
                 source,
@@ -203,7 +204,8 @@ class Workbook:
 
             parser.parse_cell = column_and_text
             for number, cells in parser.parse():
-                parser.row_dimensions.clear()  # it would keep the height of every row
+                # The parser would keep the attributes of every row.
+                attributes = parser.row_dimensions.pop(str(number), {})
                 row: list[str] = []
                 for column, text in cells:
                     if not text:
@@ -212,7 +214,7 @@ class Workbook:
                         raise ValueError("cells out of order")
                     row += [""] * (column - 1 - len(row))
                     row.append(text)
-                yield number, row
+                yield number, row, attributes.get("hidden") in ("1", "true")
 
     def cell_text(self, cell: dict[str, Any], element: Any, worksheet: str) -> str:
         value = cell["value"]
@@ -235,11 +237,11 @@ class Workbook:
             f"cell {place} of the worksheet '{worksheet}' has {fault}, and save it again"
         )
 
-    def rows(self, name: str) -> Iterator[list[str]]:
+    def rows(self, name: str, is_list: bool = False) -> Iterator[list[str]]:
         """Yield every row up to the last one that has data. Rows that the file leaves out count
         as empty only if data follows: LibreOffice often stores an empty row 1,048,576."""
         last_stored = last_yielded = n_empty = text_len = 0
-        for number, row in self.stored_rows(name):
+        for number, row, is_hidden in self.stored_rows(name):
             if number <= last_stored:
                 raise ValueError("rows out of order")
             if number > ROWS_MAX:
@@ -255,6 +257,11 @@ class Workbook:
                 )
             if not row:
                 continue
+            if is_hidden and is_list:
+                raise WorkbookError(
+                    f"row {number} of the worksheet '{name}' is hidden, as by a filter: copy the "
+                    "visible rows into a new workbook, or show all rows if you mean them all"
+                )
             text_len += len(",".join(row).encode())
             if text_len > TEXT_MAX_MIB << 20:
                 raise WorkbookError(
@@ -323,17 +330,17 @@ def check_archive(file: BinaryIO) -> None:
         raise WorkbookError(f"the workbook unpacks to more than {UNPACKED_MAX_MIB} MiB: {SPLIT_IT}")
 
 
-def rows(file: BinaryIO, worksheet: str | None) -> Iterator[list[str]]:
+def rows(file: BinaryIO, worksheet: str | None, is_list: bool = False) -> Iterator[list[str]]:
     """Yield the rows of a worksheet, from row 1 to the last one that has data. A row ends with
     its last filled cell, so an empty row is an empty list. Without a name, this reads the only
-    visible worksheet that has data. The file must be seekable. Any step of the iteration may
-    raise WorkbookError."""
+    visible worksheet that has data. A list chooses numbers by its rows, so it may hide none. The
+    file must be seekable. Any step of the iteration may raise WorkbookError."""
     # openpyxl warns of each feature that it could not write back.
     warnings.filterwarnings("ignore", module="openpyxl")
     try:
         check_archive(file)
         workbook = Workbook(file)
-        yield from workbook.rows(workbook.choose(worksheet))
+        yield from workbook.rows(workbook.choose(worksheet), is_list)
     except (WorkbookError, MemoryError):
         raise
     except Exception as error:  # openpyxl has no exception of its own for bad input
@@ -358,11 +365,12 @@ def one_line(text: str) -> str:
     return text if "-----BEGIN " in text else LINE_BREAK.sub(" ", text)
 
 
-def convert(rows_max: int | None, worksheet: str | None) -> None:
+def convert(use: str, worksheet: str | None) -> None:
+    found = rows(sys.stdin.buffer, worksheet, is_list=use == "list")
     with contextlib.suppress(MemoryError):
         with open(1, "w", encoding="utf-8", newline="", closefd=False) as out:
             writer = csv.writer(out)
-            for row in itertools.islice(rows(sys.stdin.buffer, worksheet), rows_max):
+            for row in itertools.islice(found, SAMPLE_ROWS if use == "sample" else None):
                 writer.writerow(row if "".join(row).isprintable() else map(one_line, row))
         return
     raise WorkbookError(f"the workbook needs more than {MEMORY_MAX_MIB} MiB of memory: {SPLIT_IT}")
@@ -386,7 +394,7 @@ def main() -> None:
     sys.modules.update(unwanted)
     gc.disable()  # rows make no cycles, and the search for them is slow
     try:
-        convert(int(sys.argv[1]) or None, sys.argv[2] if len(sys.argv) > 2 else None)
+        convert(sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None)
     except WorkbookError as error:
         report(error)
 

@@ -87,7 +87,7 @@ class Converting(unittest.TestCase):
         path.write_bytes(data)
         program = f"{fixture.Options.top}/src/workbook/e164_workbook.py"
         with open(path, "rb") as file:
-            command = ["/usr/bin/python3", "-I", *options, program, "0", *words]
+            command = ["/usr/bin/python3", "-I", *options, program, "all", *words]
             return subprocess.run(command, stdin=file, capture_output=True)
 
     def rows(self, data, *words):
@@ -278,6 +278,25 @@ class Import(unittest.TestCase):
         self.load(data, "--worksheet", "Süd")
         number = self.client.get("/v1/numbers/+12015550100")
         self.assertEqual((number["assignee"], number["zip"]), ("Łukasz Żółć", "07307"))
+
+    def test_filtered_worksheet_is_imported_whole_but_is_no_list(self):
+        """Its user may mean only the rows that the filter shows."""
+        book = openpyxl.load_workbook(io.BytesIO(workbook(Numbers=[HEADINGS[:2]])))
+        for row, number in enumerate(("+12015550171", None, "+12015550172"), 2):
+            book.active.append([number, number and 1510])
+            book.active.row_dimensions[row].hidden = row > 2
+        path = f"{fixture.scratch()}/leavers.xlsx"
+        book.save(path)
+        self.registrar.ctl("import", path)
+        said = self.registrar.ctl("release", "--list", path, expect=2).stderr
+        self.assertRegex(said, "row 4 of the worksheet 'Numbers' is hidden.*copy the visible rows")
+        for number in "+12015550171", "+12015550172":
+            self.assertEqual(self.registrar.show(number)["status"], "assigned")
+
+        book.active.row_dimensions[4].hidden = False  # an empty row may stay hidden
+        book.save(path)
+        self.registrar.ctl("release", "--list", path)
+        self.assertEqual(self.registrar.show("+12015550172")["status"], "aging")
 
     def test_error_has_the_number_of_the_row(self):
         rows = [HEADINGS, [*ROW[:3], "Ann\nBaker"], [], ["twelve", *ROW[1:]]]
