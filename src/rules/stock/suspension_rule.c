@@ -262,6 +262,30 @@ park(struct validation *validation, struct write_set_name *name, struct blob val
 	return status == OK ? set_flag(write_set, name, true) : status;
 }
 
+/* Refuse to take a number's stand-in for its new route. A script that writes back what DNS serves
+ * would otherwise send the calls there for good. Exports have the parked routes, so a file means
+ * what it says. */
+static enum status
+check_written_back(struct validation *validation, struct write_set_name *name)
+{
+	if (name->before_parking.len == 0 || !name->is_targeted || name->losing.len > 0 ||
+	    validation->undo != NULL || validation->order != NULL ||
+	    validation->import != IMPORT_NONE)
+		return OK;
+	write_set_decode(&validation->write_set, name);
+	struct record_cursor at = record_cursor_make(name, NOW);
+	for (struct record record; record_cursor_next(&at, &record);) {
+		if (suspension_parks(record.type, record.rdata) &&
+		    rrsets_have(name->before.rrsets, record.type, record.rdata) &&
+		    !rrsets_have(name->before_parking, record.type, record.rdata))
+			return validation_refuse_name(validation, name->change,
+			    ERROR_CODE_INVALID_VALUE, name->owner,
+			    "it is suspended, and this route only stands in for its parked one: "
+			    "leave the route out, or resume it first");
+	}
+	return OK;
+}
+
 /* Give one name the form that its suspension, or that of its number, asks for. */
 static enum status
 settle(struct validation *validation, struct write_set_name *name)
@@ -270,7 +294,9 @@ settle(struct validation *validation, struct write_set_name *name)
 	struct blob value;
 	struct blob ocn;
 
-	enum status status = find_own(&value, validation, name);
+	enum status status = check_written_back(validation, name);
+	if (status == OK)
+		status = find_own(&value, validation, name);
 	if (status == OK && attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		status = is_covered(&is_below_suspended, validation, name);
 	if (status == OK)

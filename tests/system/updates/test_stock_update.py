@@ -6,7 +6,7 @@ import unittest
 import dns.message
 import dns.rcode
 
-from fixtures import fixture, update_fixture as uf
+from fixtures import api, fixture, update_fixture as uf
 
 
 def owner(digits, *labels):
@@ -73,6 +73,25 @@ class Stock(unittest.TestCase):
         self.assertEqual(self.ask(whois, "B", "NAPTR"), "REFUSED")
         self.update(f'update delete {whois} TXT "suspended"')
         self.assertEqual(self.ask(number, None, "NAPTR"), [route])
+
+    def test_writing_back_the_public_answer_keeps_the_parked_route(self):
+        number, whois = owner("12015552001"), owner("12015552001", "w")
+        path, client = "/v1/numbers/+12015552001", api.Client(self.registrar, self.keys["A"])
+        route = '100 10 "u" "E2U+sip" "!^.*$!sip:ann@own.example!" .'
+        self.update(f"update add {number} 300 NAPTR {route}")
+        for value in "yes", "sip:barred@media.example":
+            client.ok("PATCH", path, {"suspended": value})
+            public = api.Client(self.registrar).get(path)
+            got = client.call("PATCH", path, {**public, "cnam": "ANN"})
+            self.assertEqual(got.body.get("code"), "invalid-value")
+            self.assertRegex(got.body["detail"], "it is suspended.*resume it first")
+            client.ok("PATCH", path, {**client.get(path), "cnam": "ANN"})
+        (served,) = self.ask(number, None, "NAPTR")
+        rewriting = f"update delete {number} NAPTR", f"update add {number} 300 NAPTR {served}"
+        self.update(*rewriting, expect="REFUSED")
+        self.update(f'update delete {whois} TXT "suspended"')
+        self.assertEqual(self.ask(number, None, "NAPTR"), [route])
+        self.update(*rewriting)
 
     def test_the_sweep_deletes_dead_reservations(self):
         live, ported = "12015553000", "12015553001"
