@@ -291,6 +291,14 @@ class LabelsAndSuspension(Provider):
         self.by("set", self.number(1), "suspended=no")
         self.assertNotIn("suspended", self.by("export", *self.where).stderr)
 
+    def test_undoing_a_resumption_asks_for_no_route(self):
+        self.by("allocate", self.number(0), f"route={SBC1}")
+        self.by("set", self.number(0), "suspended=yes")
+        self.by("unset", self.number(0), "suspended")
+        done = self.by("undo", self.number(0))
+        self.assertNotIn("no route", done.stderr)
+        self.assertEqual(self.values("suspended", 1), ["yes"])
+
 
 class Reservations(Provider):
     def test_from_quote_to_suspension_at_a_terminal(self):
