@@ -1,0 +1,45 @@
+"""A block stays with its carrier while that carrier's numbers have a routing number in it."""
+
+from fixtures import lists
+
+
+class LrnUsers(lists.Lists):
+    """B's switch is in its block 2*. It serves 1001 and 1002, which B has ported in."""
+
+    def setUp(self):
+        super().setUp()
+        self.lrn = f"+{self.prefix}2000"
+        self.send("1*,A 2*,B 3*,B", "", "number,ocn")
+        self.send("1001..1002,A,B", "assignments=true", "number,from,ocn")
+        self.ctl("set", "1001", f"+{self.prefix}1002", f"lrn={self.lrn}")
+
+    def transfer(self, digits, *words, expect=0):
+        return self.ctl("transfer", digits, "--from", "B", "--to", "C", *words, expect=expect)
+
+    def test_the_advice_of_the_refusal_saves_the_calls(self):
+        for done in (
+            self.transfer("2*", expect=1),
+            self.transfer("20*", "--dry-run", expect=1),
+            self.ctl("release", "2*", expect=1),
+        ):
+            self.assertIn(f"{self.lrn}, the routing number of +{self.prefix}1001", done.stderr)
+            self.assertIn(f"--where lrn={self.lrn} ", done.stderr)
+            self.assertIn("[reroutes]", done.stderr)
+        self.expect(_2000="B")
+        where, other = ("--where", f"lrn={self.lrn}"), f"+{self.prefix}3000"
+        self.registrar.ctl("set", *where, f"lrn={other}", "--ocn", "B", "--max-affected", 2)
+        self.transfer("2*")
+        self.expect(_1002=f"B {other}", _2000="C")
+
+    def test_other_blocks_and_parts_may_go(self):
+        self.transfer("3*")
+        self.transfer("21*")
+
+    def test_an_inner_block_keeps_the_switch(self):
+        self.send("20*,B", "", "number,ocn")
+        self.transfer("2*")
+        self.expect(_2000="B", _2100="C")
+
+    def test_force_lets_the_switch_go_with_its_block(self):
+        self.transfer("2*", "--force")
+        self.expect(_1001=f"B {self.lrn}", _2000="C")
