@@ -34,6 +34,23 @@ give_back_plan(
 	return false;
 }
 
+bool
+give_back_keeps_table(struct takings *takings, const struct target *number)
+{
+	const struct tn tn = number->subject.tn;
+	bool has_entry = false;
+
+	if (number->subject.is_block || number->state.status != NUMBER_ALLOCATED ||
+	    number->ocn.len == 0 || blob_equal(number->ocn, number->state.holder))
+		return false;
+	/* Hardly any carrier has an entry in another's block, so this spares most searches. */
+	for (unsigned n = tn_count(number->state.block.tn); !has_entry && n <= tn_count(tn); n++) {
+		const struct owner entry = entry_owner(tn_prefix(tn, n), number->ocn);
+		has_entry = planner_records(takings->planner, owner_blob(&entry)).len > 0;
+	}
+	return has_entry && takings_has_block(takings, tn, number->ocn);
+}
+
 static void
 plan_if_unassigned(void *arg, struct subject_entry name)
 {

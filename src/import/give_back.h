@@ -27,6 +27,13 @@ bool give_back_plan(
     struct takings *takings, const struct target *number, struct intent intent, enum effect effect);
 
 /*
+ * If a carrier loses a block, its customers there enter the list of ports. The numbering plan is
+ * synced first, so those who had no assignment then seem to be ported in, and would skip the
+ * carrier's routing table. Find out whether a row is such a customer's, and an entry routed it.
+ */
+bool give_back_keeps_table(struct takings *takings, const struct target *number);
+
+/*
  * If a carrier gets a block, its ported numbers there leave the list of ports. That list may say so
  * some days before the numbering plan does, which takes the numbers from the carrier. Plan to give
  * back the values of all such numbers that nobody has assigned since.

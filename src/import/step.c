@@ -295,6 +295,8 @@ step_of_row(struct planner *planner, const struct target *target, struct intent 
 		    blob_of_text(digits_range_format(text, intent.digits)));
 	if (intent.is_origin)
 		add_attribute(&draft, ATTRIBUTE_ORIGIN, target->ocn);
+	if (intent.follows_table && !row_has(&target->row, ATTRIBUTE_INHERIT))
+		add_attribute(&draft, ATTRIBUTE_INHERIT, blob_of_text(number_inherit_name(false)));
 	if (intent.lists_entry) {
 		const struct owner entry = entry_owner(target->subject.tn, target->ocn);
 		row_add_attribute(&draft.step, draft.arena, owner_blob(&entry), ROW_TTL,

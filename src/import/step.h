@@ -26,6 +26,7 @@ struct intent {
 	bool drops_backup_route; /* delete backup_route, although the row does not say so */
 	bool joins_list;         /* the number or block joins the sync's list */
 	bool leaves_list;        /* the number is in no list afterwards */
+	bool follows_table;      /* write inherit=table, unless the row has that value */
 	bool lists_entry;        /* the entry that gets the block's values joins the list */
 	/* Write origin= with the row's carrier, so that the number counts as allocated to that
 	 * carrier, and not as ported, even without a block. */

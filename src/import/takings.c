@@ -114,6 +114,46 @@ takings_find(struct takings *takings, struct tn number, struct blob ocn)
 	return loss != NULL && is_taking(loss, number) ? loss : NULL;
 }
 
+/* Whether the current changeset takes a block around a number from a carrier. */
+static bool
+takes_block(const struct takings *takings, struct tn number, struct blob ocn)
+{
+	struct event_reader reader;
+	struct history_event event;
+
+	for (size_t i = 0; i < takings->n_transactions; i++) {
+		events_begin(&reader, takings->transactions[i].events);
+		while (events_next(&reader, &event)) {
+			if (event.is_block && tn_is_prefix(event.number, number) &&
+			    blob_is(ocn, event.from) && !blob_is(ocn, event.to))
+				return true;
+		}
+	}
+	return false;
+}
+
+bool
+takings_has_block(struct takings *takings, struct tn number, struct blob ocn)
+{
+	struct import *import = takings->planner->import;
+	struct slots slots = { .n = 0 };
+	char carrier[OCN_TEXT];
+	bool is_found = false;
+
+	const struct slots_query query = {
+		.number = number, .ocn = ocn_copy(carrier, ocn), .lightest = WEIGHT_HOLDER
+	};
+	enum status status = service_slots_of_number(import->call->service, &slots, &query);
+	for (size_t i = slots.n; status == OK && !is_found && i > 0; i--) {
+		status = read_recent(takings, slots.at[i - 1]);
+		is_found = status == OK && takes_block(takings, number, ocn);
+	}
+	free(slots.at);
+	if (status != OK && status != ERR_NOT_FOUND)
+		import_interrupt(import, status, "");
+	return is_found;
+}
+
 /* The state of takings_list. */
 struct listing {
 	struct takings *takings;

@@ -35,6 +35,10 @@ void takings_end(struct takings *takings);
  */
 const struct transaction *takings_find(struct takings *takings, struct tn number, struct blob ocn);
 
+/* Whether the carrier `ocn` has lost a block around this number in the last TAKINGS_DAYS. A failure
+ * of the store interrupts the import. */
+bool takings_has_block(struct takings *takings, struct tn number, struct blob ocn);
+
 /* Add to `out` each number with this prefix that the authority has taken from the carrier `ocn` in
  * the last TAKINGS_DAYS. A number may be added twice. A failure of the store interrupts the
  * import. */

@@ -79,6 +79,16 @@ class GivingBack(Nights):
         self.assertEqual(self.night("")["given_back"], 0)
         self.expect(_1001="B pbx", _1003="A", _1004="B")
 
+    def test_a_firm_that_stays_when_its_block_goes_keeps_its_entry(self):
+        """The plan is synced first, so the list seems to port the firm back from B."""
+        self.edit(self.a, "15*", route=route("pbx"))
+        self.sync("plan", "1*,B")
+        self.night("1500..1501,A 1502,C")
+        self.expect(_1500="A pbx", _1501="A pbx", _1502="C", _1503="B")
+        self.edit(self.b, "1503", assignee="Newcomer")
+        self.night("1500..1501,A 1502,A 1503,A")
+        self.expect(_1500="A pbx", _1502="A", _1503="A")
+
     def test_a_number_outside_all_blocks_is_still_ported(self):
         self.night("1001,B 2001,B")
         self.edit(self.b, "2001", route=route("pbx"))
@@ -181,19 +191,31 @@ class AWeekLater(Nights):
     @classmethod
     def setUpClass(cls):
         cls.clock = hosts.Clock()
-        cls.env = cls.clock.env
+        cls.env, cls.days = cls.clock.env, 0
         super().setUpClass()
+
+    def skip(self, days):
+        type(self).days += days
+        self.clock.set(self.days * DAY)
+        self.registrar.ctl("clock", "accept")
 
     def test_a_number_that_returns_after_a_week_has_nothing_of_its_former_subscriber(self):
         self.night("1001,B 1003,B")
         for digits in "1001", "1003":
             self.edit(self.b, digits, route=route("pbx"))
         self.night("")
-        for days, rows in (6, "1001,B"), (8, "1001,B 1003,B"):
-            self.clock.set(days * DAY)
-            self.registrar.ctl("clock", "accept")
+        for days, rows in (6, "1001,B"), (2, "1001,B 1003,B"):
+            self.skip(days)
             self.night(rows)
         self.expect(_1001="B pbx", _1003="B")
+
+    def test_a_port_a_week_after_the_loss_of_its_block_skips_the_table(self):
+        self.edit(self.a, "15*", route=route("pbx"))
+        self.sync("plan", "1*,B")
+        for days, rows in (6, "1500,A"), (2, "1500..1501,A"):
+            self.skip(days)
+            self.night(rows)
+        self.expect(_1500="A pbx", _1501="A")
 
 
 class Pins(Nights):
