@@ -3,6 +3,7 @@ EXTRA_DIST += \
 	tests/releases/1.0 \
 	tests/releases/1.1 \
 	tests/releases/1.2 \
+	tests/releases/1.3 \
 	tests/releases/README.md \
 	tests/releases/build-last \
 	tests/releases/build-next \

@@ -18,7 +18,7 @@ import dns.rdatatype
 from fixtures import frozen, secondary_fixture, stock_forms
 
 # The members that an event has only while its changeset is retained.
-FROM_CHANGESETS = {"changes", "contacts", "cancel_tokens"}
+FROM_CHANGESETS = {"act", "changes", "contacts", "cancel_tokens"}
 
 
 def known_part(new, old):
