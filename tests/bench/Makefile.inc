@@ -34,21 +34,18 @@ dist_check_SCRIPTS += \
 	tests/bench/run-updates \
 	tests/bench/smoke
 
+# The figures of doc/reference/benchmarks.md, in its order and in one run.
 bench: all
-	$(srcdir)/tests/bench/run-country --builddir $(builddir)
-	$(srcdir)/tests/bench/run-cluster --builddir $(builddir) --only idle
-	$(srcdir)/tests/bench/run-block --builddir $(builddir)
-	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
-	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
-	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
-	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
-	$(srcdir)/tests/bench/run-lists --builddir $(builddir)
-	$(srcdir)/tests/bench/run-carrier --builddir $(builddir)
+	$(MAKE) $(AM_MAKEFLAGS) bench-readme
+	$(MAKE) $(AM_MAKEFLAGS) bench-carrier
+	$(srcdir)/tests/bench/run-growth --builddir $(builddir) 1M 10M
 	$(srcdir)/tests/bench/run-restore --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
-	$(srcdir)/tests/bench/run-retention --builddir $(builddir)
-	$(srcdir)/tests/bench/run-secondary --builddir $(builddir)
-	$(MAKE) $(AM_MAKEFLAGS) bench-readme
+	TMPDIR=/dev/shm $(srcdir)/tests/bench/run-retention --builddir $(builddir)
+	$(srcdir)/tests/bench/run-secondary --builddir $(builddir) --ports 10000000 \
+	    --skip knot,look-up,reset,churn
+	$(srcdir)/tests/bench/run-country --builddir $(builddir)
+	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d
 # The first two tables of doc/reference/benchmarks.md, which README.md sums up.
 CLEANFILES += ratios-dns.md ratios-etcd.md
 bench-readme: all
