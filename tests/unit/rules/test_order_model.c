@@ -694,7 +694,8 @@ play_step(unsigned i)
 	const char *at = join("_port.", plan[i].owner);
 	const unsigned verb = roll(VERBS);
 	struct order absent = { .names = 0 };
-	struct order *o = order_of(i) != NULL ? order_of(i) : &absent;
+	struct order *found = order_of(i);
+	struct order *o = found != NULL ? found : &absent;
 	const struct order old = *o;
 	const unsigned party = verb <= REJECT || o->to == OTHER ? o->from : o->to;
 	bool fits = o->proof == ORDER_UNPROVEN;
@@ -858,8 +859,8 @@ play_transfer(unsigned n)
 	model.block_holder = to;
 	EACH_NAME(i, INSIDE) {
 		struct name *name = &model.names[i];
-		if (order_of(i) != NULL && order_of(i)->proof != ORDER_UNPROVEN &&
-		    name->holder != to)
+		const struct order *order = order_of(i);
+		if (order != NULL && order->proof != ORDER_UNPROVEN && name->holder != to)
 			name->is_assigned = true;
 		if (!name->is_assigned)
 			name->holder = to;
