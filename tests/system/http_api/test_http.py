@@ -453,7 +453,7 @@ class Floods(unittest.TestCase):
             )
         made = uf.message(registrar.first)
         made.add(".".join(reversed(str(next(self.numbers)))), 300, "TXT", "ocn=1510")
-        self.assertEqual(uf.send(registrar.address, made).rcode, "NOERROR")
+        self.assertEqual(uf.send(registrar.address, made, is_slow=True).rcode, "NOERROR")
         api.operator(registrar).get(NUMBER)
         registrar.client().get("/v1/status")
         for is_tls in False, True:
