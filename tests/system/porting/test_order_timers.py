@@ -153,7 +153,7 @@ class Alone(Base):
 
         self.assertCountEqual(held(), [late, soon, silent])
         until = datetime.datetime.fromisoformat(held()[late]).timestamp()
-        self.assertAlmostEqual(until, now + hosts.AHEAD_S + 30 * hour, delta=300)
+        self.assertAlmostEqual(until, now + 30 * hour, delta=300)
         self.assertEqual(list(listed("only=overdue")), [late])
         (kind,) = client.get("/v1/attention")["kinds"]
         self.assertEqual((kind["kind"], kind["count"]), ("port-overdue", 1))
