@@ -19,7 +19,7 @@
 struct table_options {
 	const char *encoding;  /* as for source_decode */
 	const char *worksheet; /* as for workbook_convert */
-	enum workbook_use use; /* likewise */
+	enum workbook_use use; /* as for workbook_convert */
 	/* If this is not NULL, and the user must name a worksheet, it receives a new JSON array
 	 * with the names to choose from. */
 	json_t **worksheets;

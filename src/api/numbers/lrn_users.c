@@ -11,7 +11,7 @@
 /* A prefix that leaves its carrier. */
 struct loss {
 	struct tn prefix;
-	struct tn allocation; /* the prefix of its block */
+	struct tn allocation; /* the prefix of the block that contains `prefix` */
 	char ocn[OCN_TEXT];
 };
 

@@ -11,8 +11,8 @@
 
 /* How the prefixes of an edit leave their carrier. */
 enum block_departure {
-	BLOCKS_TRANSFERRED, /* each prefix goes, even if it is only a part of a block */
-	BLOCKS_WITHDRAWN,   /* only a whole block goes */
+	BLOCKS_TRANSFERRED, /* The carrier loses whole blocks and parts of blocks. */
+	BLOCKS_WITHDRAWN,   /* The carrier loses only whole blocks. */
 };
 
 /* Refuse an edit of the authority that takes such a block from its carrier, unless it is forced.
