@@ -258,6 +258,14 @@ class Limits(Converting):
         self.assert_refused(stored(*row), "more than 512 MiB of memory")
 
 
+def inherited_files(process):
+    """Yield the open files of a process, except those that the loader or Python opened itself."""
+    for info in (process / "fdinfo").iterdir():
+        flags = int(info.read_text().split("flags:")[1].split()[0], 8)
+        if not flags & os.O_CLOEXEC:
+            yield os.readlink(process / "fd" / info.name)
+
+
 class Import(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
@@ -322,14 +330,16 @@ class Import(unittest.TestCase):
         with concurrent.futures.ThreadPoolExecutor() as pool:
             loading = pool.submit(self.load, long, expect=1)
             pid = fixture.until("the child runs", self.stopped_child)
+            process = pathlib.Path(f"/proc/{pid}")
             try:
-                environment = pathlib.Path(f"/proc/{pid}/environ").read_bytes()
-                files = [os.readlink(fd) for fd in pathlib.Path(f"/proc/{pid}/fd").iterdir()]
-                status = pathlib.Path(f"/proc/{pid}/status").read_text()
+                fixture.until("it stops", lambda: "(stopped)" in (process / "status").read_text())
+                environment = (process / "environ").read_bytes()
+                files = list(inherited_files(process))
+                status = (process / "status").read_text()
             finally:
                 os.kill(pid, signal.SIGKILL)
         self.assertEqual(environment, b"")
-        others = [name for name in files if not name.startswith(("/memfd:workbook", "/usr/"))]
+        others = [name for name in files if not name.startswith("/memfd:workbook")]
         self.assertEqual(len(others), 1, others)  # the upload
         self.assertRegex(status, r"SigBlk:\s0+\n")
         self.assertIn("was killed", loading.result().stderr)
