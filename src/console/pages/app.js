@@ -147,7 +147,9 @@ async function show({ isNew = true, news } = {}) {
 		if (own !== turn) return;
 		if (proper) return location.replace(proper);
 		setTitle(number ? spell(number) : title);
-		if (LABEL_PAGES.includes(name)) await sampleLabels(session.ownOcn());
+		// The whole list begins with the numbers that the sample would read.
+		const isWholeList = page === numberList && !query;
+		if (LABEL_PAGES.includes(name) && !isWholeList) await sampleLabels(session.ownOcn());
 		body = await page(readQuery(query), number ?? token);
 	} catch (error) {
 		if (!(error instanceof Problem)) reportError(error);
