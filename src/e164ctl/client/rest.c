@@ -65,6 +65,7 @@ struct transfer {
 	CURL *curl;
 	char *text; /* the answer, or the incomplete last line */
 	size_t len;
+	size_t cap;
 	bool is_delivered; /* a part of the answer has been passed to the caller */
 	bool is_stopped;   /* the caller's callback, or a write to call->out, has failed */
 	bool is_too_long;  /* the answer or line exceeds TEXT_MAX */
@@ -443,7 +444,7 @@ on_data(char *bytes, size_t size, size_t len, void *arg)
 	transfer->is_too_long = transfer->len + len > TEXT_MAX;
 	if (transfer->is_too_long)
 		return 0;
-	transfer->text = xrealloc(transfer->text, transfer->len + len + 1);
+	transfer->text = xgrow(transfer->text, &transfer->cap, transfer->len + len + 1, 1);
 	memcpy(transfer->text + transfer->len, bytes, len);
 	transfer->len += len;
 	return !transfer->is_delivered || deliver_lines(transfer) ? len : 0;
