@@ -25,7 +25,7 @@ def fill(registrar, count):
         out.write("number,ocn,cnam\n")
         for i in range(count):
             out.write(f"1201{i:07},1510,C{i * 2654435761 % 2**32:08X}\n")
-    registrar.ctl("import", path)
+    registrar.ctl("import", path, timeout=fixture.BULK_PATIENCE)
 
 
 class Case(unittest.TestCase):
