@@ -324,7 +324,7 @@ class Story:
             if answer := self.do(ACCOMPLICES[0], "POST", "/v1/ports", order):
                 self.orders.add(answer["id"])
                 if answer["state"] == "pending":
-                    self.do("thief", "POST", f"/v1/ports/{answer['id']}/approve", {})
+                    self.do("thief", "POST", f"/v1/ports/{answer['id']}/approve?force=true", {})
                 if "activation" in order and self.chance.random() < 0.5:
                     self.do(ACCOMPLICES[0], "POST", f"/v1/ports/{answer['id']}/activate", {})
 
