@@ -263,8 +263,8 @@ park(struct validation *validation, struct write_set_name *name, struct blob val
 }
 
 /* Refuse to take a number's stand-in for its new route. A script that writes back what DNS serves
- * would otherwise send the calls there for good. Exports have the parked routes, so a file means
- * what it says. */
+ * would otherwise send the calls there for good. Exports have the parked routes, so the
+ * authority's import means what it says. A carrier's import arrives as ordinary changes. */
 static enum status
 check_written_back(struct validation *validation, struct write_set_name *name)
 {

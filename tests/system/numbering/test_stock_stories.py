@@ -351,6 +351,9 @@ class Story(Play):
         """Edit values by the API, an UPDATE or an import."""
         actor, before = self.key(ocn), copy.deepcopy(self.stock)
         old = dict(self.stock.own(name, ocn))
+        around = old, self.stock.own(number_of(name), ocn) if name not in PREFIXES else {}
+        if changes.get("route") == "none" and any(one.get("suspended") == "yes" for one in around):
+            changes = changes | {"route": self.route()}  # the stand-in would be refused
         is_extension = name not in (*NUMBERS, *PREFIXES)
         sent = {"cnam": "DESK"} | changes if is_extension else changes  # this creates it
         way = self.pick(["api", "update"] + ["import"] * ("suspended" not in changes))

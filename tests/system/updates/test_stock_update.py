@@ -93,6 +93,16 @@ class Stock(unittest.TestCase):
         self.assertEqual(self.ask(number, None, "NAPTR"), [route])
         self.update(*rewriting)
 
+    def test_only_the_authoritys_import_parks_the_stand_in(self):
+        path, client = "/v1/numbers/+12015552002", api.Client(self.registrar, self.keys["A"])
+        client.ok("PATCH", path, {"route": "sip:ann@own.example", "suspended": "yes"})
+        rows = "number,route\n+12015552002,none\n"
+        key = f"{self.registrar.directory}/A.key"
+        done = self.registrar.remote(key, "import", "--format=csv", "-", input=rows, expect=1)
+        self.assertIn("only stands in", done.stderr)
+        self.registrar.ctl("import", "--format=csv", "-", input=rows)
+        self.assertEqual(client.get(path)["route"], "none")
+
     def test_the_sweep_deletes_dead_reservations(self):
         live, ported = "12015553000", "12015553001"
         self.update(*(f'update add {entry(n)} 0 TXT "reserved-for=Q-1"' for n in (live, ported)))
