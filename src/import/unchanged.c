@@ -187,12 +187,13 @@ probe(struct planner *planner, const struct row *step)
 	return outcome.transaction.n_changes > 0 ? CHANGES_FLAGS : KEEPS_ALL;
 }
 
+/* The record may also be absent, because a number with the usual values needs none. */
 static bool
 is_only_numbering(struct blob rrsets)
 {
 	struct rrset rrset;
 
-	return rrset_next(&rrsets, &rrset) && rrset.type == TYPE_NUMBERING && rrsets.len == 0;
+	return !rrset_next(&rrsets, &rrset) || (rrset.type == TYPE_NUMBERING && rrsets.len == 0);
 }
 
 /* Assert that the rules come to the same result for the whole step. */
