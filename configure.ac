@@ -1,5 +1,5 @@
 AC_PREREQ([2.71])
-AC_INIT([e164d], [1.3.0], [], [e164d])
+AC_INIT([e164d], [1.4.0-dev], [], [e164d])
 AC_CONFIG_SRCDIR([src/base/status.def])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_HEADERS([config.h])
