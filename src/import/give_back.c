@@ -34,6 +34,31 @@ give_back_plan(
 	return false;
 }
 
+void
+give_back_warn_of_return(struct takings *takings, const struct target *number)
+{
+	struct planner *planner = takings->planner;
+	const struct number_state *state = &number->state;
+	const struct blob home = state->allocated_to;
+	struct row values = { .name = number->row.name };
+	char text[SUBJECT_TEXT];
+	char id[ACTION_TEXT];
+
+	/* If the number's last holder has edited or released it, the port was no mistake. */
+	if (home.len == 0 || blob_equal(home, state->holder) || state->status == NUMBER_AGING ||
+	    state->stored.is_edited)
+		return;
+	const struct transaction *taking = takings_find(takings, number->subject.tn, home);
+	if (taking == NULL || !lost_values_add(&values, &planner->arena, taking))
+		return;
+	const struct action action = action_of(&taking->cached_reply.id);
+	subject_format(text, number->subject);
+	import_warn(planner->import, &number->row, WARNING_CODE_NOT_GIVEN_BACK,
+	    "%s returns to the block of %.*s without its earlier values: if it was ported by "
+	    "mistake, run 'e164ctl undo %s %s --force' after this sync",
+	    text, (int)home.len, (const char *)home.data, action_format(id, &action), text);
+}
+
 bool
 give_back_keeps_table(struct takings *takings, const struct target *number)
 {

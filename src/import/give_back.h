@@ -1,7 +1,8 @@
 /*
  * A wrong file can make a sync take a number from its carrier, which erases the carrier's routes
- * and subscriber data there. If a later sync returns the number within TAKINGS_DAYS, it gives those
- * values back. The history decides only about values: who holds a number depends on the file alone.
+ * and subscriber data there. If a row of a later sync names that carrier again within TAKINGS_DAYS,
+ * the sync gives those values back, because the row says that the number is in service there. The
+ * history decides only about values: who holds a number depends on the file alone.
  *
  * The values arrive in the step that returns the number, so no call goes astray in between. That
  * step keeps the number out of the list, because the rules would otherwise mark the carrier's route
@@ -25,6 +26,13 @@
  */
 bool give_back_plan(
     struct takings *takings, const struct target *number, struct intent intent, enum effect effect);
+
+/*
+ * A number whose row has left the file returns to its block without any values, because its
+ * subscriber may have ported away and then canceled. But the row may also have been a mistake. So
+ * warn if the block's carrier has recently lost values there, and name the undo that restores them.
+ */
+void give_back_warn_of_return(struct takings *takings, const struct target *number);
 
 /*
  * If a carrier loses a block, its customers there enter the list of ports. The numbering plan is

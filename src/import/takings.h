@@ -7,7 +7,7 @@
 
 #include "import/planner.h"
 
-/* A number that returns to a carrier within this many days still has the same subscriber. */
+/* A number that a row returns to a carrier within this many days has the same subscriber. */
 enum { TAKINGS_DAYS = 7 };
 
 /* A search of the recent history. Its members are private. */

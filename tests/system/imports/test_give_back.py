@@ -1,5 +1,7 @@
 """A sync gives a carrier back what a wrong file took, and the undo of an import brings back PINs."""
 
+import re
+
 from fixtures import hosts, lists, update_fixture
 from fixtures.lists import route
 
@@ -46,14 +48,31 @@ class GivingBack(Nights):
             self.assertEqual(self.night("1001,B")["given_back"], 1)
             self.assertEqual(self.values("1001"), OWN)
 
-    def test_the_carrier_of_the_block_gets_its_customer_back_when_the_row_goes(self):
+    def test_a_number_whose_row_goes_has_nothing_of_its_former_subscriber(self):
         self.edit(self.boss, "1005", **OWN)
-        self.night("1001,B 1005,B")
-        self.expect(_1005="B")
-        self.assertEqual(self.night("1001,B")["given_back"], 1)
-        self.assertEqual(self.values("1005"), OWN)
+        self.night("1001,B 1005,B 1006,B")
+        self.edit(self.a, "10*", route=route("sbc"))
         self.assertEqual(self.night("1001,B")["given_back"], 0)
-        self.expect(_1005="A pbx")
+        self.assertEqual(self.said("warning").count(("1005", "not-given-back")), 1)
+        self.assertNotIn(("1006", "not-given-back"), self.said("warning"))
+        self.assertEqual(self.values("1005"), self.values("1006"))
+        self.assertEqual(self.show("1005")["status"], "allocated")
+        self.expect(_1005="A sbc")
+
+    def test_the_undo_that_the_sync_names_repairs_a_mistaken_port(self):
+        for digits in "1005", "1006":
+            self.edit(self.boss, digits, **OWN)
+        self.night("1001,B 1005,B 1006,B 1007,B")
+        self.night("1001,B 1005,B 1006,C 1007,B")
+        rows = f"number,ocn\n+{self.prefix}1001,B\n+{self.prefix}1007,B\n"
+        words = "import", "-", "--format", "csv", "--sync", f"ports{self.prefix}"
+        advice = re.findall(r"run 'e164ctl (.*?)'", self.registrar.ctl(*words, input=rows).stderr)
+        self.assertEqual(len(advice), 2)
+        for command in advice:
+            self.registrar.ctl(*command.split())
+        self.registrar.ctl(*words, input=rows)
+        self.assertEqual([self.values("1005"), self.values("1006")], [OWN, OWN])
+        self.expect(_1005="A pbx", _1006="A pbx", _1007="B")
 
     def test_a_customer_who_really_left_does_not_come_back_when_the_row_goes(self):
         for digits in "1005", "1006":
@@ -62,6 +81,7 @@ class GivingBack(Nights):
         self.edit(self.b, "1005", assignee="Clinic")
         self.ctl("release", "1006")
         self.assertEqual(self.night("")["given_back"], 0)
+        self.assertNotIn("not-given-back", dict(self.said("warning")).values())
         self.assertEqual(
             [self.values(n, ["assignee", "route"]) for n in ("1005", "1006")], [{}, {}]
         )

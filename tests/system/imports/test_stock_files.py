@@ -179,7 +179,7 @@ class Syncs(Files):
         self.sync("ports", "1901,C")
         self.sync("ports", "1001,B 1002,B 1902,C")
         self.assertIsNone(self.label("1001"))
-        self.assertEqual(self.sync("ports", "1903,C")["given_back"], 2)
+        self.assertEqual(self.sync("ports", "1001,A 1002,A 1903,C")["given_back"], 2)
         self.assertEqual(self.label("1001"), "C1")
         self.expect(_1001="A media", _1002="A")
         for digits in "1001", "1002":

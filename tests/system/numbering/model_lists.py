@@ -134,7 +134,7 @@ class Sync(Step):
     def give_back(self, facts, number, loss, row=Row(None)):
         """A number that has returned to its carrier gets that carrier's values, but not its PIN.
         The values of a row take precedence."""
-        facts.met.add("a sync gives values back" + " to a block's carrier" * (not row.carrier))
+        facts.met.add("a sync gives values back")
         given = {value for value in ROUTING if getattr(row, value)} | {row.lrn and "pstn"}
         for name, values in loss.values.items():
             facts.names.setdefault(name, Fact(EXTENSION, facts.holder(number)))
@@ -331,8 +331,6 @@ class SyncPorts(Sync):
     def remove(self, facts, number):
         fact, memory = facts.get(number), facts.memory(number)
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
-        # If its holder has edited or released the number, the port to that holder was real.
-        loss = home != fact.carrier and not memory.is_edited and self.loss(facts, number, home)
         if fact.state == AGING and memory.list == self.list and has_block and home != fact.carrier:
             self.take(facts, number, None)
         if (
@@ -349,14 +347,13 @@ class SyncPorts(Sync):
         is_edited = memory.is_edited or {*with_extensions(facts, number)} != {number}
         if not facts.is_ported(number) and (is_edited or not has_block):
             leave_list(facts, number)
-        elif loss:
-            self.take(facts, number, home)
-            self.give_back(facts, number, loss)
         elif not facts.is_ported(number) or not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
         elif not home:
             age(facts, number, "sync")
         else:
+            if self.loss(facts, number, home):
+                facts.met.add("a number returns to its block without its earlier values")
             self.take(facts, number, None if has_block else home)
 
 
