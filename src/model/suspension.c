@@ -16,6 +16,28 @@ suspension_parks(uint16_t type, struct blob rdata)
 }
 
 bool
+suspension_stops(uint16_t type, struct blob rdata)
+{
+	if (type == TYPE_NAPTR)
+		return inherit_stops_at_route_none(inherit_category(type, rdata));
+	return suspension_parks(type, rdata);
+}
+
+static bool
+is_route(const struct record *record, const void *unused)
+{
+	(void)unused;
+	return suspension_stops(record->type, record->rdata);
+}
+
+struct blob
+suspension_replace_routes(struct arena *arena, struct blob rrsets, struct blob routes)
+{
+	return node_served(
+	    arena, &(struct node){ rrsets_omit(arena, rrsets, is_route, NULL), routes });
+}
+
+bool
 suspension_parked(struct blob whois, struct blob *routes)
 {
 	return rrset_only(whois, TYPE_PARKED_ROUTES, routes) == OK && rrsets_check(*routes) == OK;

@@ -25,16 +25,10 @@ struct unparked_view {
 };
 
 static bool
-is_route(const struct record *record, const void *unused)
-{
-	(void)unused;
-	return suspension_parks(record->type, record->rdata);
-}
-
-static bool
 is_no_route(const struct record *record, const void *unused)
 {
-	return !is_route(record, unused);
+	(void)unused;
+	return !suspension_stops(record->type, record->rdata);
 }
 
 static bool
@@ -96,20 +90,11 @@ get_unparked(void *arg, struct blob owner, struct arena *arena, struct node *out
 	return unpark(&out->rrsets, &view->source->whois, subject, arena);
 }
 
-/* Return some records with other call routes. */
-static struct blob
-replace_routes(struct arena *arena, struct blob rrsets, struct blob routes)
-{
-	return node_served(
-	    arena, &(struct node){ rrsets_omit(arena, rrsets, is_route, NULL), routes });
-}
-
 /* Give a view the state and the answer that it will have once it is resumed. */
 static enum status
 resume(struct holder_view *view, const struct holder_source *source, struct arena *arena)
 {
 	struct unparked_view unparked = { .source = source };
-	struct blob inherited = { .len = 0 };
 	struct write_set_name *name;
 	struct write_set write_set;
 	struct lineage lineage;
@@ -126,13 +111,11 @@ resume(struct holder_view *view, const struct holder_source *source, struct aren
 	if (status != OK)
 		return status;
 	const struct blob own = holder_view_routes(arena, view->state.records);
-	if (own.len == 0)
-		inherited = lineage_records(&lineage, CATEGORY_CALL_ROUTE, arena);
-	if (own.len + inherited.len == 0)
-		inherited = lineage_records(&lineage, CATEGORY_ROUTE_NONE, arena);
+	const struct blob inherited = lineage_routes(&lineage, true, arena);
 	view->served = view->answer;
-	view->answer.rrsets = replace_routes(arena, view->answer.rrsets, own);
-	view->answer.inherited = replace_routes(arena, view->answer.inherited, inherited);
+	view->answer.rrsets = suspension_replace_routes(arena, view->answer.rrsets, own);
+	view->answer.inherited =
+	    suspension_replace_routes(arena, view->answer.inherited, inherited);
 	return OK;
 }
 

@@ -67,7 +67,7 @@ struct blob holder_view_labels(const struct holder_view *view, const struct priv
 const struct private_row *holder_view_reservation(
     const struct holder_view *view, const struct private_table *table);
 
-/* Return those of some records that a suspension parks: the call routes, and route=none. */
+/* Return those of some records that a suspension parks (suspension_stops). */
 struct blob holder_view_routes(struct arena *arena, struct blob rrsets);
 
 /* Whether the name follows an assigned number other than itself. */

@@ -1,4 +1,4 @@
-/* Moves call routes between a name and its whois data. The engine thread calls this. */
+/* Moves routes between a name and its whois data. The engine thread calls this. */
 #include "rules/stock/suspension_rule.h"
 
 #include "dns/rdata.h"
@@ -6,6 +6,7 @@
 #include "model/suspension.h"
 #include "rules/access/quota_rule.h"
 #include "rules/numbering/holder.h"
+#include "rules/numbering/lineage.h"
 #include "rules/numbering/prefix_walk.h"
 
 enum { ROUTES_MAX = 2 * RRSET_RECORDS_MAX }; /* NAPTR and TXT */
@@ -42,17 +43,19 @@ set_flag(struct write_set *write_set, struct write_set_name *name, bool is_parke
 	return numbering_put(write_set, name, &numbering);
 }
 
-/* Remove the records that a suspension parks.
+/* Remove the routes of a name.
+ * @param is_taken suspension_stops for all of them, or suspension_parks for a stand-in.
  * @param out gets them; it has room for ROUTES_MAX. @return their count. */
 static size_t
-take_routes(struct record *out, struct write_set *write_set, struct write_set_name *name)
+take_routes(struct record *out, struct write_set *write_set, struct write_set_name *name,
+    bool (*is_taken)(uint16_t type, struct blob rdata))
 {
 	size_t n = 0;
 
 	write_set_decode(write_set, name);
 	struct record_cursor at = record_cursor_make(name, NOW);
 	for (struct record record; record_cursor_next(&at, &record);) {
-		if (!suspension_parks(record.type, record.rdata))
+		if (!is_taken(record.type, record.rdata))
 			continue;
 		write_set_remove(write_set, name, record.type, record.rdata);
 		out[n++] = record;
@@ -70,7 +73,7 @@ put_back(struct validation *validation, struct write_set_name *name, struct blob
 	enum status status = OK;
 	size_t n;
 
-	(void)take_routes(stand_in, write_set, name);
+	(void)take_routes(stand_in, write_set, name, suspension_parks);
 	const bool has_naptr = write_set_has_type(name, TYPE_NAPTR);
 	const struct record *records = rrsets_list(validation->arena, routes, &n, 0);
 	for (size_t i = 0; i < n && status == OK; i++) {
@@ -153,6 +156,35 @@ suspension_rule_peek(
 	return OK;
 }
 
+enum status
+suspension_rule_reveal(
+    struct blob *served, struct validation *validation, struct write_set_name *name)
+{
+	struct lineage lineage;
+	struct holder holder;
+	bool is_suspended = false;
+
+	enum status status = holder_find(&holder, &validation->write_set, name, BEFORE);
+	if (status != OK || holder.by == NULL ||
+	    !(validation_is_privileged(validation) || validation_acts_for(validation, holder.ocn)))
+		return status;
+	const struct numbering numbering = numbering_of(holder.by, BEFORE);
+	if (!numbering.is_parked && numbering.kind != NUMBERING_EXTENSION)
+		return OK;
+	status = lineage_find(&lineage, &validation->write_set, name, BEFORE);
+	for (size_t i = 0; i < lineage.n && status == OK; i++) {
+		if (!numbering_of(lineage.names[i], BEFORE).is_parked)
+			continue;
+		is_suspended = true;
+		struct write_set_name *copy = arena_alloc(validation->arena, sizeof *copy);
+		status = suspension_rule_peek(&lineage.names[i], copy, validation);
+	}
+	if (status == OK && is_suspended)
+		*served = suspension_replace_routes(
+		    validation->arena, *served, lineage_routes(&lineage, false, validation->arena));
+	return status;
+}
+
 /* --- which names are suspended */
 
 /* Whether the request sets suspended= in these whois data. */
@@ -220,12 +252,38 @@ is_covered(bool *out, struct validation *validation, struct write_set_name *name
 
 /* --- parking */
 
+/* Find out whether a number inherits a NAPTR record that a call route does not override, such as a
+ * forwarding by E2U+tel. */
+static enum status
+inherits_other_service(bool *out, struct validation *validation, struct write_set_name *number)
+{
+	struct lineage lineage;
+	size_t n;
+
+	*out = false;
+	const enum status status = lineage_find(&lineage, &validation->write_set, number, NOW);
+	if (status != OK)
+		return status;
+	const struct record *routes = rrsets_list(
+	    validation->arena, lineage_routes(&lineage, true, validation->arena), &n, 0);
+	for (size_t i = 0; i < n; i++)
+		*out |= !suspension_parks(routes[i].type, routes[i].rdata);
+	return OK;
+}
+
 static enum status
 put_stand_in(struct validation *validation, struct write_set_name *number, struct blob value)
 {
-	if (blob_is(value, "yes"))
-		return attribute_put(
+	const bool has_announcement = !blob_is(value, "yes");
+	bool needs_none = true;
+
+	enum status status =
+	    has_announcement ? inherits_other_service(&needs_none, validation, number) : OK;
+	if (status == OK && needs_none)
+		status = attribute_put(
 		    &validation->write_set, number, ATTRIBUTE_ROUTE, blob_of_text("none"));
+	if (status != OK || !has_announcement)
+		return status;
 	struct writer w =
 	    writer_make(arena_alloc(validation->arena, ROUTE_RDATA_MAX), ROUTE_RDATA_MAX);
 	const char *error = route_template_encode(&w, value);
@@ -243,7 +301,7 @@ park(struct validation *validation, struct write_set_name *name, struct blob val
 	struct record routes[ROUTES_MAX];
 	struct write_set_name *whois;
 
-	const size_t n = take_routes(routes, write_set, name);
+	const size_t n = take_routes(routes, write_set, name, suspension_stops);
 	if (n == 0 && value.len == 0)
 		return OK;
 	/* The record must have data to point to, even if it is empty. */

@@ -33,6 +33,14 @@ MUST_CHECK enum status suspension_rule_prepare(
 MUST_CHECK enum status suspension_rule_peek(
     struct write_set_name **name, struct write_set_name *copy, struct validation *validation);
 
+/*
+ * Show the holder and the authority the routes that a number or block will serve once it is
+ * resumed, both its own and inherited ones. Call this before the request changes anything.
+ * @param served in, out: the records with which DNS answers for the name.
+ */
+MUST_CHECK enum status suspension_rule_reveal(
+    struct blob *served, struct validation *validation, struct write_set_name *name);
+
 /* Whether the request suspends a number that was in service. */
 bool suspension_rule_begins(
     const struct validation *validation, const struct write_set_name *number);

@@ -74,6 +74,29 @@ class Stock(unittest.TestCase):
         self.update(f'update delete {whois} TXT "suspended"')
         self.assertEqual(self.ask(number, None, "NAPTR"), [route])
 
+    def test_other_services_leave_dns_but_stay_in_the_holder_s_view_and_exports(self):
+        number, whois = owner("12015557000"), owner("12015557000", "w")
+        own = '100 5 "u" "E2U+voicemsg:sips" "!^.*$!sips:box@voicemail.example!" .'
+        inherited = '100 6 "u" "E2U+email:mailto" "!^.*$!mailto:desk@a.example!" .'
+        self.update(
+            f"update add *.{owner('12015557')} 300 NAPTR {inherited}",
+            f"update add {number} 300 NAPTR {own}",
+        )
+        holder = api.Client(self.registrar, self.keys["A"])
+        csv = self.registrar.ctl("export", "+12015557*").stdout
+        self.update(f'update add {whois} 0 TXT "suspended=sip:barred@media.example"')
+        self.assertEqual(self.registrar.ctl("export", "+12015557*").stdout, csv)
+        seen = holder.get("/v1/numbers/+12015557000")
+        self.assertEqual((seen["naptr"], seen.get("route")), ([own, inherited], None))
+        zone = self.registrar.ctl("export", "+12015557*", "--format", "zone").stdout
+        self.assertRegex(zone, r";e164d: .*box@voicemail")
+        self.registrar.ctl("import", "-", "--format", "zone", input=zone)
+        self.registrar.ctl("import", "-", "--format", "csv", input=csv)
+        (served,) = self.ask(number, None, "NAPTR")
+        self.assertIn("barred@media.example", served)
+        self.update(f'update delete {whois} TXT "suspended"')
+        self.assertEqual(self.ask(number, None, "NAPTR"), [own, inherited])
+
     def test_writing_back_the_public_answer_keeps_the_parked_route(self):
         number, whois = owner("12015552001"), owner("12015552001", "w")
         path, client = "/v1/numbers/+12015552001", api.Client(self.registrar, self.keys["A"])

@@ -93,16 +93,23 @@ stored(struct fixture *fixture, const char *name)
 	return fake_view_get(&fixture->fake, fixture_owner(fixture, name)).rrsets;
 }
 
+static struct blob
+served(struct fixture *fixture, const char *name)
+{
+	const struct view *view = &fixture->fake.view;
+	struct node answer;
+
+	view->get_answer(view->arg, fixture_owner(fixture, name), &fixture->arena, &answer);
+	return node_served(&fixture->arena, &answer);
+}
+
 /* The URI that DNS gives callers first, or "". */
 static const char *
 dialed(struct fixture *fixture, const char *name)
 {
-	const struct view *view = &fixture->fake.view;
 	char *text = arena_alloc(&fixture->arena, ROUTE_TEXT_MAX);
-	struct node answer;
+	const struct blob first = call_route_first(served(fixture, name));
 
-	view->get_answer(view->arg, fixture_owner(fixture, name), &fixture->arena, &answer);
-	const struct blob first = call_route_first(node_served(&fixture->arena, &answer));
 	assert_true(first.len == 0 || route_template_decode(text, first));
 	return text;
 }
@@ -516,9 +523,139 @@ TEST(suspension__inherited_route__inherited_again, FIXTURE)
 	assert_dials(N, "");
 	route(fixture, BLOCK, "sip:t@new.example");
 	assert_dials(N, "");
-	fixture_delete_name(fixture, N ".w");
-	fixture_done(fixture);
+	unset(fixture, N ".w", "suspended=yes");
 	assert_dials(N, "sip:t@new.example");
+}
+
+TEST(suspension__general_delete__stays, FIXTURE)
+{
+	set(fixture, N ".w", BARRED);
+	fixture_delete_type(fixture, N ".w", TYPE_TXT);
+	fixture_add_txt(fixture, N ".w", "assignee=Ann");
+	set(fixture, N ".w", "note=moved");
+	assert_dials(N, "sip:barred@media.example");
+	set(fixture, PBX ".w", "note=x");
+	set(fixture, PBX ".w", BARRED);
+	fixture_delete_name(fixture, PBX ".w");
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, PBX ".w", "note=x"));
+	assert_dials(PBX, "sip:barred@media.example");
+	unset(fixture, PBX ".w", "suspended");
+	assert_dials(PBX, "sip:p@pbx.example");
+}
+
+static struct blob
+forwarding(struct fixture *fixture)
+{
+	return fixture_naptr(fixture, 5, "E2U+voicemsg:sips", "!^.*$!sips:box@voicemail.example!");
+}
+
+static void
+forward(struct fixture *fixture, const char *name)
+{
+	fixture_add(fixture, name, TYPE_NAPTR, forwarding(fixture));
+	fixture_done(fixture);
+}
+
+static bool
+is_forwarded(struct fixture *fixture, const char *name)
+{
+	return rrsets_have(served(fixture, name), TYPE_NAPTR, forwarding(fixture));
+}
+
+TEST(suspension__other_services__parked_but_not_the_routing_number, FIXTURE)
+{
+	set(fixture, N, "lrn=+12799");
+	forward(fixture, N);
+	const struct blob before = arena_copy_blob(&fixture->history, stored(fixture, N));
+	fixture_add_txt(fixture, N ".w", "suspended=yes");
+	assert_string_equal(events_of_request(fixture), "changed:suspended");
+	assert_false(is_forwarded(fixture, N));
+	assert_int_equal(fixture_count(fixture, N, TYPE_NAPTR), 1);
+	unset(fixture, N ".w", "suspended");
+	assert_true(blob_equal(stored(fixture, N), before));
+
+	set(fixture, PBX ".w", BARRED);
+	forward(fixture, "5." PBX);
+	assert_false(is_forwarded(fixture, "5." PBX));
+	unset(fixture, PBX ".w", "suspended");
+	assert_true(is_forwarded(fixture, "5." PBX));
+}
+
+TEST(suspension__announcement__hides_inherited_services, FIXTURE)
+{
+	set(fixture, N ".w", BARRED);
+	assert_false(fixture_has_txt(fixture, N, "route=none"));
+	unset(fixture, N ".w", "suspended");
+	forward(fixture, BLOCK);
+	set(fixture, N ".w", BARRED);
+	assert_false(is_forwarded(fixture, N));
+	assert_dials(N, "sip:barred@media.example");
+	/* These write the number while its routes stay parked. */
+	as_subscriber(fixture);
+	fixture_pin(fixture, N, true);
+	set(fixture, N, "lock=port");
+	fixture_as(fixture, "1510");
+	unset(fixture, N ".w", "suspended");
+	assert_true(is_forwarded(fixture, N));
+	undo_last(fixture);
+	assert_false(is_forwarded(fixture, N));
+	assert_dials(N, "sip:barred@media.example");
+}
+
+/* Release 1.3 parked only call routes. */
+TEST(suspension__stored_beside_a_forwarding__loses_nothing, FIXTURE)
+{
+	add_route(fixture, N, "sip:a@own.example");
+	set(fixture, N ".w", BARRED);
+	const struct record record = { TYPE_NAPTR, 300, forwarding(fixture) };
+	struct name_change change = { .owner = fixture_owner(fixture, N) };
+	assert_int_equal(rrsets_build(&fixture->arena, &change.added, &record, 1), OK);
+	fake_view_apply(
+	    &fixture->fake, &(struct transaction){ .changes = &change, .n_changes = 1 });
+	assert_true(is_forwarded(fixture, N));
+	set(fixture, N ".w", BARRED);
+	assert_false(is_forwarded(fixture, N));
+	unset(fixture, N ".w", "suspended");
+	assert_true(is_forwarded(fixture, N));
+	assert_dials(N, "sip:a@own.example");
+}
+
+/* Whether a name's NAPTR records are exactly these, by a prerequisite. */
+static bool
+has_routes(struct fixture *fixture, const char *name, const char *uri, bool is_forwarded)
+{
+	fixture_prereq(fixture, name, CLASS_IN, TYPE_NAPTR, naptr(fixture, ROUTE_RANK, uri));
+	if (is_forwarded)
+		fixture_prereq(fixture, name, CLASS_IN, TYPE_NAPTR, forwarding(fixture));
+	const int rcode = fixture_send(fixture);
+	assert_true(rcode == NOERROR || rcode == NXRRSET);
+	return rcode == NOERROR;
+}
+
+TEST(suspension__prerequisites__only_holder_and_authority_test_the_parked_routes, FIXTURE)
+{
+	route(fixture, BLOCK, "sip:t@table.example");
+	forward(fixture, N);
+	route(fixture, "5." PBX, "sip:e@fax.example");
+	forward(fixture, PBX);
+	set(fixture, N ".w", "suspended=yes");
+	set(fixture, PBX ".w", BARRED);
+	for (int i = 0; i < 2; i++) {
+		fixture_prereq(fixture, N, CLASS_NONE, TYPE_NAPTR, (struct blob){ .len = 0 });
+		fixture_expect(fixture, YXRRSET, ERROR_CODE_PREREQ_RRSET_EXISTS);
+		assert_true(has_routes(fixture, N, "sip:t@table.example", true));
+		assert_false(has(fixture, N, "route=none"));
+		assert_false(has_routes(fixture, PBX, "sip:barred@media.example", false));
+		assert_true(has_routes(fixture, PBX, "sip:p@pbx.example", true));
+		assert_true(has_routes(fixture, "4." PBX, "sip:p@pbx.example", true));
+		assert_true(has_routes(fixture, "5." PBX, "sip:e@fax.example", true));
+		as_authority(fixture);
+	}
+	fixture_as(fixture, "5678");
+	assert_true(has(fixture, N, "route=none"));
+	assert_false(has_routes(fixture, PBX, "sip:p@pbx.example", true));
+	assert_true(has_routes(fixture, PBX, "sip:barred@media.example", false));
 }
 
 TEST(suspension__route_none__stays_at_resumption, FIXTURE)
