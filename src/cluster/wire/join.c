@@ -36,8 +36,7 @@ invitation_set_terms(struct invitation *invitation, struct invitation_terms term
 struct invitation_terms
 invitation_terms(const struct invitation *invitation)
 {
-	const bool has_terms = memcmp(invitation->secret, TERMS_TAG, sizeof TERMS_TAG) == 0;
-	const uint8_t terms = has_terms ? invitation->secret[TERMS_AT] : 0;
+	const uint8_t terms = invitation->secret[TERMS_AT];
 
 	return (struct invitation_terms){ .is_learner = (terms & TERM_LEARNER) != 0,
 		.is_closed = (terms & TERM_CLOSED) != 0 };
@@ -97,6 +96,7 @@ read_invitation(struct reader *r, struct invitation *out)
 	read_bytes(r, out->secret, sizeof out->secret);
 	read_bytes(r, &out->key, sizeof out->key);
 	return endpoint_read(r, &out->address) && out->version >= VERSION_FIRST && out->id != 0 &&
+	    memcmp(out->secret, TERMS_TAG, sizeof TERMS_TAG) == 0 &&
 	    endpoint_is_set(&out->address) && read_name(r, out->name) && read_zone(r, &out->zone);
 }
 

@@ -74,8 +74,7 @@ struct invitation_terms {
 /* Write the terms into an invitation's secret, which the caller has filled with random bytes. */
 void invitation_set_terms(struct invitation *invitation, struct invitation_terms terms);
 
-/* Return the terms of an invitation. One from a release before 1.3 has a wholly random secret, and
- * demands nothing. */
+/* Return the terms of an invitation. */
 struct invitation_terms invitation_terms(const struct invitation *invitation);
 
 /* Format an invitation as text. The text contains the secret, so the caller must wipe it after use.

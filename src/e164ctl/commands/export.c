@@ -78,7 +78,7 @@ read_end_line(struct download *download, const char *line)
 
 	if (download->converter != NULL)
 		return strcmp(line, ";end") == 0;
-	/* The last count comes only on request, and not from a registrar of 1.2. */
+	/* The last count comes only on request. */
 	return line[0] == '#' &&
 	    sscanf(line, "#end skipped=%" SCNu64 " defaults=%" SCNu64 "%n suspended=%" SCNu64 "%n",
 		&download->n_skipped, &download->n_defaults, &len, &download->n_suspended,

@@ -97,7 +97,6 @@ class SharedAction(Registry):
             self.assertIn("E164-Action: expected 16 to 64", got.body["detail"])
 
     def test_a_retry_gets_the_first_answer_whatever_its_token(self):
-        """The first attempt may also have gone to a registrar that ignores the token."""
         tokens = {}, {"E164-Action": "a" * 16}, {"E164-Action": "b" * 16}
         for i, pair in enumerate(itertools.permutations(tokens, 2)):
             body = {"prefix": "+1201999", "count": 1}

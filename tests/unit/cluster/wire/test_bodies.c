@@ -321,7 +321,7 @@ static const struct invitation invitation = {
 	.version = VERSION_FIRST,
 	.cluster = "0123456789abcde",
 	.id = 4,
-	.secret = { 0xfb, 0xff },
+	.secret = { 0xe1, 0x64, 0xd1, 0x3f, 0, 0xfb, 0xff },
 	.key = { { 9 } },
 	.address = { "r1.example.net", 7300 },
 	.name = "r4",
@@ -353,8 +353,8 @@ TEST(invitation_parse__carried__same)
 	}
 }
 
-/* Rule: the terms travel in the first five bytes of the secret. A secret without their tag, as from
- * release 1.2, demands nothing. */
+/* Rule: the terms travel in the first five bytes of the secret. A secret without their tag is
+ * refused. */
 TEST(invitation_terms__carried__same)
 {
 	struct invitation in = invitation;
@@ -363,7 +363,8 @@ TEST(invitation_terms__carried__same)
 	struct reason reason = { "" };
 
 	memset(in.secret, 0xff, sizeof in.secret);
-	assert_false(invitation_terms(&in).is_learner || invitation_terms(&in).is_closed);
+	assert_int_equal(
+	    invitation_parse(&out, invitation_format(text, &in), &reason), ERR_MALFORMED);
 	for (uint8_t bits = 0; bits < 4; bits++) {
 		const struct invitation_terms terms = { (bits & 1) != 0, (bits & 2) != 0 };
 		const uint8_t begins[] = { 0xe1, 0x64, 0xd1, 0x3f, bits, 0xff };
