@@ -360,15 +360,13 @@ class CleanRoot(unittest.TestCase):
             self.sh(f"e164ctl allocate 1201555020{i} --ocn 1510")
             held = self.sh("e164ctl export")
             self.sh(f"{INSTALL} --allow-downgrades /srv/{release}/*; e164ctl wait")
-            said = self.sh("e164ctl check", int(release == "this"))
-            self.assertEqual("upgrade --finalize" in said, release == "this")
+            self.sh("e164ctl check")
             (pid,) = self.unit("e164d", "MainPID")
             self.assertEqual(self.sh(f"/proc/{pid}/exe --version") == old, release == "last")
             self.assertEqual(self.sh("e164ctl export"), held)
             self.assertIn("RRSIG", self.sh("dig @127.0.0.1 +dnssec e164.example SOA"))
             self.sh("systemctl is-active e164-notify; systemctl start e164d-backup")
-        self.sh("e164ctl upgrade --finalize; e164ctl set 12015550200 my-account=C1")
-        self.soon("e164ctl check")
+        self.assertIn("nothing to finalize", self.sh("e164ctl upgrade --finalize"))
 
     def test_a_secondary_is_upgraded_and_follows_the_last_release(self):
         """The unit's sandbox must allow the child that saves the copy, and a key for HTTPS."""

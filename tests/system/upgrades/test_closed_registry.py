@@ -15,12 +15,11 @@ class Mixed(unittest.TestCase):
         cluster = cluster_fixture.Cluster(0)
         self.addCleanup(cluster.stop)
         first, second = (cluster_fixture.registrar(name, CLOSED) for name in ("r1", "r2"))
-        first.builddir = releases.last_build()  # this release would begin at a later version
-        first.init("--ns", f"ns1={fixture.LOOPBACK}")
         first.builddir, second.builddir = first_build, other_build
+        first.init("--ns", f"ns1={fixture.LOOPBACK}")
         cluster.members.append(first.start())
         cluster.admit(second, "--learner")
-        # The first transfer is long enough to be compressed, if both sides can do that.
+        # The first transfer is long enough to be compressed.
         first.ctl("allocate", "+12015540000..+12015540999", "--ocn", "5678", "--force")
         secondary = secondary_fixture.Secondary(secondary_fixture.transfer_key(first), [first])
         secondary.builddir = other_build

@@ -17,6 +17,8 @@ import time
 import unittest
 import uuid
 
+import dns.message
+
 from fixtures import (
     api,
     cluster_fixture,
@@ -25,7 +27,6 @@ from fixtures import (
     netns,
     releases,
     secondary_fixture,
-    stock_forms,
     update_fixture,
     wire,
 )
@@ -95,16 +96,16 @@ class Case(unittest.TestCase):
             == 0,
         )
 
-    def finalize_without(self, *absent, version=NEXT):
+    def finalize_without(self, *absent):
         """They are connected, as they must be, but die before they see the slot."""
         first = self.cluster.members[0]
         self.lead(first)
-        fixture.until("all are connected", lambda: set(versions(first)[1]) == {version})
+        fixture.until("all are connected", lambda: set(versions(first)[1]) == {NEXT})
         for one in absent:
             one.child.send_signal(signal.SIGSTOP)
         try:
             self.assertIn(
-                f"finalized: the cluster version is {version}",
+                f"finalized: the cluster version is {NEXT}",
                 first.ctl("upgrade", "--finalize").stdout,
             )
         finally:
@@ -417,70 +418,110 @@ class RealFixes(FromLastRelease, Case):
     """What this release corrects without a cluster version. Each release needs its own examples
     (doc/internals/releasing.md)."""
 
+    ROUTE = '100 10 "u" "E2U+sip" "!^.*$!sip:ann@pbx.example!" .'
+    BARRED = '100 10 "u" "E2U+sip" "!^.*$!sip:barred@media.example!" .'
+    VOICEMAIL = '100 30 "u" "E2U+voicemsg:sips" "!^.*$!sips:ann@voicemail.example!" .'
+    MAIL = '100 40 "u" "E2U+email:mailto" "!^.*$!mailto:desk@l.example!" .'  # of the block
+
     def setUp(self):
         super().setUp()
         self.all = [self.add_old(name) for name in ("r1", "r2", "r3")]
         self.serials = itertools.count(100)
         first = self.all[0]
         first.ctl("pool", "open", "+49", "--digits", "9-13")
-        for ocn in "LM":
-            first.ctl("carrier", "add", ocn)
-        first.ctl("allocate", "+4930555*", "--ocn", "L", "--digits", "9-13")
         self.key = first.ctl("key", "add", "l", "--role", "carrier", "--ocn", "L").stdout
+        first.ctl("allocate", "+4930555*", "--ocn", "L", "--digits", "9-13")
+        self.assertEqual(
+            self.update(first, ("add", "*.5.5.5.0.3.9.4", 300, "NAPTR", self.MAIL)), "NOERROR"
+        )
 
-    def assert_refuses(self, asked, is_fixed):
-        """A stricter rule: a new subscriber does not inherit the last one's contact. Returns the
-        number."""
-        number = f"+4930555{next(self.serials)}"
-        asked.ctl("set", number, "assignee=Ann", "contact=ann@example.org")
-        client = api.Client(asked, self.key)
-        got = client.call("PATCH", f"/v1/numbers/{number}", {"assignee": "Bob"})
-        if is_fixed:
-            self.assertEqual(got.body.get("code"), "in-use", got.body)
-        else:
-            self.assertEqual(got.status, 200, got.body)
-        return number
-
-    def assert_warns(self, asked, leader):
-        """A new warning, which a registrar of the last release passes on without its code."""
-        block = f"+4940{next(self.serials)}"
-        asked.ctl("reserve", f"{block}1*", "--reason", "kept")
-        said = asked.ctl("allocate", f"{block}*", "--ocn", "L", "--digits", "11").stderr
-        code = "numbers-withheld" if asked.builddir == self.new else "other-warning"
-        self.assertEqual(f"[{code}]" in said, leader.builddir == self.new, said)
-
-    def assert_completes_reported_port(self, asked, leader):
-        """An event that the last release would not have made."""
-        number = f"+4930555{next(self.serials)}"
-        operator = api.operator(asked)
-        terms = {"numbers": [number], "from": "L", "to": "M", "activation": "manual"}
-        order = "/v1/ports/" + operator.ok("POST", "/v1/ports", terms)["id"]
-        asked.ctl("import", "-", "--format", "csv", input=f"number,from,ocn\n{number},L,M\n")
-        state = operator.ok("POST", order + "/activate", {})["state"]
-        self.assertEqual(state, "completed" if leader.builddir == self.new else "failed")
+    @contextlib.contextmanager
+    def mixed(self):
+        """Upgrade r1 only. Yields it and a registrar of the last release, and then checks that all
+        have stored the same."""
+        new, old, _ = self.all
+        install(new, self.new)
+        yield new, old
         self.cluster.settle()
-        self.assertEqual({api.operator(one).get(order)["state"] for one in self.all}, {state})
-
-    def assert_leader_decides(self, leader):
-        """Whichever registrar is asked. Each stores the leader's result."""
-        self.lead(leader)
-        for asked in self.all:
-            number = self.assert_refuses(asked, leader.builddir == self.new)
-            self.assert_warns(asked, leader)
-            self.assert_completes_reported_port(asked, leader)
-        self.cluster.settle()
-        for one in self.all:
-            events = [[event["type"] for event in at.history(number)] for at in (one, leader)]
-            self.assertEqual(*events)
+        histories = [[event["type"] for event in one.history()] for one in self.all]
+        for one, history in zip(self.all, histories):
+            self.assertEqual(history, histories[0])
             self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
 
-    def test_a_fix_applies_while_an_upgraded_registrar_leads(self):
-        """Forward and back, one registrar at a time. Each release leads the other."""
-        for build in self.new, self.old:
-            for one, following in itertools.zip_longest(self.all, self.all[1:]):
-                install(one, build)
-                for leader in filter(None, (one, following)):
-                    self.assert_leader_decides(leader)
+    def turns(self):
+        """Let each release lead. Yields a registrar of either release to ask, and whether the
+        leader is upgraded."""
+        with self.mixed() as both:
+            for leader in both:
+                self.lead(leader)
+                for asked in both:
+                    yield asked, leader.builddir == self.new
+
+    def update(self, asked, *lines):
+        """Send the holder's UPDATE, and return its RCODE. A line has the name of one of dnspython's
+        methods, and its arguments."""
+        made = update_fixture.message(update_fixture.Key(self.key))
+        for method, *arguments in lines:
+            getattr(made, method)(*arguments)
+        return update_fixture.send(asked.address, made, "tcp").rcode
+
+    def patch(self, asked, number, query="", **values):
+        return api.Client(asked, self.key).call("PATCH", f"/v1/numbers/{number}{query}", values)
+
+    def assign(self, asked, **values):
+        """Give Ann Smith a new number. Returns it, and its name in the zone."""
+        number = f"+4930555{next(self.serials)}"
+        got = self.patch(asked, number, assignee="Ann Smith", **values)
+        self.assertEqual(got.status, 200, got.body)
+        return number, ".".join(reversed(number[1:]))
+
+    def suspend(self, asked):
+        number, name = self.assign(asked, route="sip:ann@pbx.example", naptr=[self.VOICEMAIL])
+        got = self.patch(asked, number, suspended="sip:barred@media.example")
+        self.assertEqual(got.status, 200, got.body)
+        return number, name
+
+    def assert_serves(self, name, *routes):
+        self.cluster.settle()
+        query = dns.message.make_query(f"{name}.{fixture.ZONE}.", "NAPTR").to_wire()
+        for one in self.all:
+            (served,) = dns.message.from_wire(wire.ask_udp(one.address, query)).answer
+            self.assertCountEqual([record.to_text() for record in served], routes, one.name)
+
+    def assert_in_service(self, name):
+        self.assert_serves(name, self.ROUTE, self.VOICEMAIL, self.MAIL)
+
+    def test_a_suspension_follows_the_rules_of_the_leader(self):
+        for asked, is_fixed in self.turns():
+            _, name = self.suspend(asked)
+            unstopped = () if is_fixed else (self.VOICEMAIL, self.MAIL)
+            self.assert_serves(name, self.BARRED, *unstopped)
+            routes = ("present", name, "NAPTR", self.ROUTE, self.VOICEMAIL, self.MAIL)
+            self.assertEqual(self.update(asked, routes), "NOERROR" if is_fixed else "NXRRSET")
+            rewrite = ("replace", f"{name}.w", 0, "TXT", '"assignee=Ann Smith"')
+            self.assertEqual(self.update(asked, rewrite), "NOERROR")
+            if is_fixed:
+                self.assert_serves(name, self.BARRED)
+            else:
+                self.assert_in_service(name)
+
+    def test_each_release_edits_and_resumes_what_the_other_has_suspended(self):
+        with self.mixed() as (new, old):
+            for first, then in (new, old), (old, new):
+                self.lead(first)
+                resumed, edited = self.suspend(first), self.suspend(first)
+                self.lead(then)
+                self.assertEqual(self.patch(then, edited[0], cnam="ANN").status, 200)
+                unstopped = () if then is new else (self.VOICEMAIL, self.MAIL)
+                self.assert_serves(edited[1], self.BARRED, *unstopped)
+                for number, name in resumed, edited:
+                    for asked in old, new:
+                        seen = api.Client(asked, self.key).get(f"/v1/numbers/{number}")
+                        self.assertEqual(seen["route"], "sip:ann@pbx.example")
+                    # Only this release shows a parked record that is no call route.
+                    self.assertEqual(seen["naptr"], [self.VOICEMAIL, self.MAIL])
+                    self.assertEqual(self.patch(then, number, suspended=None).status, 200)
+                    self.assert_in_service(name)
 
     def test_a_secondary_follows_registrars_of_either_release(self):
         """It is upgraded before them, and goes back after them."""
@@ -498,72 +539,6 @@ class RealFixes(FromLastRelease, Case):
             first.ctl("set", "+4930123456", route)
             secondary.check_same(first, queries)
             secondary.stop()
-
-
-@fixture.slow
-@unittest.skipUnless(fixture.Options.is_long, "only with --long")
-class RealStock(FromLastRelease, Case):
-    """What cluster version 2 brings, in a cluster of the last release."""
-
-    FORCED, OTHER = "+12015550100", "+12015550101"
-    ROUTE = "sip:{number}@sbc.example"
-
-    def setUp(self):
-        super().setUp()
-        self.all = [self.add_old(name) for name in ("r1", "r2", "r3")]
-        self.first = first = self.all[0]
-        self.key = first.ctl("key", "add", "l", "--role", "carrier", "--ocn", "L").stdout
-        first.ctl("allocate", "+1201555*", "--ocn", "L", "--digits", 11)
-        first.ctl("allocate", self.FORCED, self.OTHER, f"route={self.ROUTE}")
-        # The last release knows neither name, so its authority can force them anywhere.
-        forced = update_fixture.message(update_fixture.authority(first))
-        for name in "0.0.1.0.5.5.5.1.0.2.1", "0.0.1.0.5.5.5.1.0.2.1.w":
-            for text in "suspended=yes", "my-x=old":
-                forced.add(name, 300, "TXT", text)
-        self.assertEqual(update_fixture.send(first.address, forced).rcode, "NOERROR")
-
-    def uri(self, number):
-        return api.Client(self.first).get(f"/v1/numbers/{number}").get("uri")
-
-    def assert_forced_values_do_no_harm(self, cnam):
-        """Neither an edit nor its undo takes them for a suspension."""
-        holder = api.Client(self.first, self.key)
-        path = f"/v1/numbers/{self.FORCED}"
-        action = holder.ok("PATCH", path, {"cnam": cnam})["action_id"]
-        holder.ok("PATCH", path, {"note": cnam})
-        self.assertEqual(self.uri(self.FORCED), self.ROUTE.format(number=self.FORCED))
-        self.assertEqual(holder.ok("POST", "/v1/undo", {"action_id": action})[-1]["changed"], 1)
-        self.assertEqual(self.uri(self.FORCED), self.ROUTE.format(number=self.FORCED))
-        self.assertEqual(holder.get(path)["route"], self.ROUTE)
-        exported = self.first.ctl("export").stdout
-        self.first.ctl("import", "-", "--format", "csv", input=exported)
-        self.assertEqual(self.uri(self.FORCED), self.ROUTE.format(number=self.FORCED))
-
-    def test_new_forms_wait_for_the_finalized_upgrade(self):
-        r1, r2, r3 = self.all
-        secondary = secondary_fixture.Secondary(secondary_fixture.transfer_key(r1), [r1])
-        secondary.builddir = self.old
-        self.addCleanup(secondary.start().stop)
-        install(r1, self.new)
-        self.lead(r1)
-        stock_forms.assert_refused(self, r1, self.key, self.OTHER, "+12015550102")
-        self.assert_forced_values_do_no_harm("MIXED")
-        self.cluster.settle()
-        install(r1, self.old)
-        for one in self.all:
-            install(one, self.new)
-        self.finalize_without(version=THIS)
-
-        self.assert_forced_values_do_no_harm("FINALIZED")
-        stock_forms.write(self, r1, self.key, self.OTHER, "+12015550102")
-        self.assertEqual(self.uri(self.OTHER), stock_forms.ANNOUNCEMENT)
-        names = secondary_fixture.names_around([self.FORCED[1:], self.OTHER[1:]])
-        secondary.check_same(r1, secondary_fixture.queries_for(names), by_http=False)
-        self.assertNotIn(stock_forms.LABEL.encode(), pathlib.Path(secondary.file).read_bytes())
-        self.assert_too_old(self.restore(r1, self.old, expect=1)[1], THIS)
-        self.cluster.settle()
-        for one in self.all:
-            self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
 
 
 @fixture.slow
