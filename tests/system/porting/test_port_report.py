@@ -212,6 +212,18 @@ class Report(unittest.TestCase):
         self.undo(redo)
         self.assertEqual(self.totals(), {"L": (1, 0), "G": (0, 1)})
 
+    def test_an_undone_port_is_a_port_back_and_no_release(self):
+        """That holds whether or not the number returns to a block."""
+        self.registrar.ctl("allocate", "+120166*", "--ocn", "L", "--digits", "11")
+        for number in self.numbers[0], "+12016600000":
+            self.loser.ok("POST", self.order(number) + "/approve")
+            self.undo(self.last_action())
+            rows = self.operator.get(f"/v1/reports/activity?by=carrier&prefix={number[1:]}")
+            self.assertEqual(
+                [(row["released"], row["ported_in"], row["ported_out"]) for row in rows["items"]],
+                [(0, 1, 1)] * 2,
+            )
+
     def test_imported_ports_count_until_they_are_undone(self):
         self.sync("G", "G", "G")
         self.assertEqual(self.rows(), ["L G completed imported 0 3 0"])
