@@ -118,10 +118,10 @@ undo_action(const struct tool *tool)
 		print_action(result);
 	}
 	if (rest_number(result, "refused") > 0 && code == EXIT_DONE) {
-		fputs(
-		    "e164ctl: the undo is incomplete: check the history of what is left; once the "
-		    "later change has been taken back, repeat this undo by its action id to revert "
-		    "that too\n",
+		fputs("e164ctl: the undo is incomplete: check the history of what is left; if a "
+		      "later change is in the way, undo that, and then repeat this undo by its "
+		      "action "
+		      "id\n",
 		    stderr);
 		code = EXIT_REFUSED;
 	}

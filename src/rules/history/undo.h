@@ -19,7 +19,13 @@
  * an edit of other values does not count, and stays (undo_values.h). If the authority forces the
  * undo, the later changes are reverted too. A name that has already been undone is skipped. If
  * somebody has edited the name after that undo, it counts as changed, even if the edit brought back
- * the action's values.
+ * the action's values. So does a name that somebody has since assigned, released or moved.
+ *
+ * A sheet that only agrees with a change by hand (rules/numbering/sheet_rule.h) has changed nothing
+ * that people see. So its request is neither an action to undo, nor a later change.
+ *
+ * If an import has ported a number before its order was due (rules/porting/reported_port.h), the
+ * undo of the order cannot return the number, and leaves it as it is.
  *
  * No PIN or port code comes back, since a thief may know the secret. The exception is a PIN that
  * the authority's import has erased (undo_pin.h). Undoing the allocation of an available number

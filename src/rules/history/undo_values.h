@@ -10,7 +10,7 @@
  * The subject still counts as changed since the action in these cases:
  *
  * - The action did more than change values: it assigned, released or moved the subject.
- * - One of its values has changed again.
+ * - One of its values has changed again, even if it was changed back, unless an undo did that.
  * - The subject has been released or moved, or has another subscriber.
  * - The earlier subscriber would get a later one's PIN, route or personal data.
  * - The subject has been frozen, or a list now supplies its routing.
@@ -25,7 +25,8 @@
 
 /*
  * Find the subjects at which only unrelated values have changed since the action. Clear their
- * is_changed_since, and add the later changes to the records that they get back. Call this once the
+ * is_changed_since, and add the later changes to the records that they get back. Set
+ * is_changed_since where somebody has set one of the action's values again. Call this once the
  * earlier records are known, unless the undo is forced.
  * @return see validation.h.
  */

@@ -108,3 +108,24 @@ class ReportedPorts(lists.Lists):
         for report, name in ("ports", "ported_in"), ("activity", "ported_in"):
             rows = self.boss.get(f"/v1/reports/{report}?by=carrier&prefix={self.prefix}")["items"]
             self.assertEqual(sum(row[name] for row in rows if row["ocn"] == "B"), 2, report)
+
+    def test_the_undo_of_the_order_says_that_the_imported_port_stays(self):
+        """An order without values changes nothing at such a number, but must still name it."""
+        for values, digits in ({}, "1001"), (VALUES, "1002"):
+            number, other = f"+{self.prefix}{digits}", f"+{self.prefix}{digits[:-2]}1{digits[-1]}"
+            order = self.order(numbers=[number, other], set=values)
+            self.a.ok("POST", order + "/approve", {})
+            self.send(f"{digits},A,B", "", "number,from,ocn")
+            imported = self.lines[-1]["action_id"]
+            self.b.ok("POST", order + "/activate", {})
+            action, before = order.split("/")[-1], self.show(digits)
+            for args, undone in ([action], 1), ([action, number, "--force"], 0):
+                done = self.registrar.ctl("undo", *args, expect=1)
+                self.assertIn(f"{number}: an import ported it", done.stderr)
+                self.assertIn(
+                    f"undone: {undone}; already undone: 0; left as they are: 1", done.stdout
+                )
+            self.assertEqual(self.show(digits), before)
+            self.registrar.ctl("undo", imported, number, *["--force"] * bool(values))
+            self.assertIn("already undone: 2", self.registrar.ctl("undo", action).stdout)
+        self.expect(_1001="A", _1002="A")

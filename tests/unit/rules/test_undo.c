@@ -315,7 +315,7 @@ TEST(undo__large_slots_since__only_by_the_authority, FIXTURE)
 			fixture_change(fixture, name, round % 2 ? CLASS_NONE : CLASS_IN, 65400, 0,
 			    (struct blob){ rdatas[i], sizeof rdatas[i] });
 		}
-		set(fixture, "3.2.1", round % 2 ? "cnam=A" : "cnam=B");
+		set(fixture, "3.2.1", round % 2 ? "x-note=A" : "x-note=B");
 	}
 	fixture_as(fixture, "1510");
 	undo(fixture, "_undo.3.2.1", slot);
@@ -1114,6 +1114,118 @@ TEST(undo__port__labels_and_suspension_return, FIXTURE)
 	assert_true(fixture_has_txt(fixture, "3.2.1", "route=none"));
 	unset(fixture, "3.2.1.w", "suspended");
 	assert_true(has_route(fixture, "3.2.1", "example.net"));
+}
+
+/* --- later changes that lead to the same records */
+
+TEST(undo_values__changed_and_changed_back__stays_until_both_are_undone, FIXTURE)
+{
+	set(fixture, "3.2.1.w", "suspended=yes");
+	const size_t slot = fixture->n_slots;
+	unset(fixture, "3.2.1.w", "suspended");
+	set(fixture, "3.2.1.w", "suspended=yes");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	/* a resumption by mistake, and its undo, leave the second suspension in force */
+	unset(fixture, "3.2.1.w", "suspended");
+	expect_undo(fixture, fixture->n_slots, UNDO_CHANGED);
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	for (size_t i = 3; i-- > 0;)
+		expect_undo(fixture, slot + i, UNDO_CHANGED);
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+}
+
+TEST(undo_values__one_of_two_changed_back__both_stay, FIXTURE)
+{
+	fixture_add_txt(fixture, "3.2.1", "cnam=NEW");
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+	set(fixture, "3.2.1", "cnam=OTHER");
+	(void)reroute(fixture, "3.2.1", "other.test");
+	(void)reroute(fixture, "3.2.1", "new.test");
+	expect_undo(fixture, slot + 1, UNDO_CHANGED);
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+TEST(undo_values__other_value_changed_back__no_obstacle, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "3.2.1", "new.test");
+
+	set(fixture, "3.2.1.w", "suspended=yes");
+	unset(fixture, "3.2.1.w", "suspended");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+}
+
+TEST(undo__released_again__stays_released, FIXTURE)
+{
+	set(fixture, "3.2.1", "status=released");
+	const size_t slot = fixture->n_slots;
+	set(fixture, "3.2.1", "status=reinstated");
+	set(fixture, "3.2.1", "status=released");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+}
+
+/* --- a sheet that agrees with a change by hand */
+
+/* Let a sheet repeat the holder of a number that was changed by hand. @return the slot. */
+static size_t
+agree(struct fixture *fixture, const char *name)
+{
+	assert_true(numbering_at(fixture, name).is_edited);
+	fixture_as_authority(fixture);
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sheet"));
+	set(fixture, name, "ocn=1510");
+	assert_false(numbering_at(fixture, name).is_edited);
+	return fixture->n_slots;
+}
+
+/* The sheet still has the wrong route, so its next job must leave the number alone. */
+TEST(undo__last__passes_over_an_agreement, FIXTURE)
+{
+	(void)reroute(fixture, "3.2.1", "wrong.test");
+	undo(fixture, "_undo.3.2.1", agree(fixture, "3.2.1"));
+	refused(fixture, "no such change");
+	set(fixture, "_undo.3.2.1", "last");
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+	assert_true(numbering_at(fixture, "3.2.1").is_edited);
+}
+
+TEST(undo__assignment__not_stopped_by_an_agreement, FIXTURE)
+{
+	const size_t slot = reroute(fixture, "7.5.2.1", "a.test");
+
+	(void)agree(fixture, "7.5.2.1");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(fixture_is_empty(fixture, "7.5.2.1"));
+}
+
+/* --- reservations */
+
+TEST(undo__reservation_of_a_number_sold_since__stays_canceled, FIXTURE)
+{
+	const char *entry = "7.5.2.1.1510._ocn.w";
+
+	set(fixture, entry, "reserved-for=Q1");
+	unset(fixture, entry, "reserved-for=Q1");
+	const size_t slot = fixture->n_slots;
+	set(fixture, "7.5.2.1", "cnam=SOLD");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	expect_undo(fixture, slot + 1, UNDO_CHANGED);
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_true(fixture_has_txt(fixture, entry, "reserved-for=Q1"));
+}
+
+TEST(undo__allocation_for_a_quote__stays_or_goes_as_one, FIXTURE)
+{
+	const char *entry = "7.5.2.1.1510._ocn.w";
+
+	set(fixture, entry, "reserved-for=Q1");
+	fixture_add_txt(fixture, "7.5.2.1", "cnam=A");
+	unset(fixture, entry, "reserved-for=Q1");
+	const size_t slot = fixture->n_slots;
+	set(fixture, "7.5.2.1", "cnam=B");
+	expect_undo(fixture, slot, UNDO_REFUSED);
+	expect_undo(fixture, slot + 1, UNDO_CHANGED);
+	expect_undo(fixture, slot, UNDO_CHANGED);
 }
 
 TEST_MAIN(NULL, NULL)
