@@ -4,7 +4,7 @@
  *
  * A *value* is an attribute, a record type or a NAPTR service, as in model/inherit.h. Some records
  * make sense only together, and so count as one value: all call routes, a suspension with its
- * announcement, and a reservation with its time. A call route is the same value whether it is
+ * announcement, and a reservation with its time. A record is the same value whether it is
  * served or parked. Any other name that belongs to the number, such as its PIN, is one value too.
  *
  * The subject still counts as changed since the action in these cases:

@@ -1074,6 +1074,22 @@ TEST(undo_values__suspension__keeps_a_route_edited_meanwhile, FIXTURE)
 	assert_true(has_route(fixture, "3.2.1", "example.net"));
 }
 
+TEST(undo_values__parked_service__stays_a_value_of_its_own, FIXTURE)
+{
+	const struct blob mail =
+	    fixture_naptr(fixture, 30, "E2U+email:mailto", "!^.*$!mailto:jo@a.test!");
+
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR, mail);
+	fixture_done(fixture);
+	const size_t slot = reroute(fixture, "3.2.1", "wrong.test");
+	set(fixture, "3.2.1.w", "suspended=yes");
+	expect_undo(fixture, slot, UNDO_CHANGED);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 0);
+	expect_undo(fixture, slot + 1, UNDO_CHANGED);
+	assert_true(has_route(fixture, "3.2.1", "example.net"));
+	assert_true(fixture_has(fixture, "3.2.1", TYPE_NAPTR, mail));
+}
+
 TEST(undo_values__resumption__parks_a_route_edited_since, FIXTURE)
 {
 	set(fixture, "3.2.1.w", "suspended=yes");
