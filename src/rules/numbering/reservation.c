@@ -22,7 +22,7 @@ reservation_permit(struct validation *validation, struct write_set_name *name)
 		return OK;
 	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE, name->owner,
 	    "%s holds it%s", validation_carrier(validation, holder.ocn),
-	    holder.is_own ? ": release it first" :
+	    holder.is_own ? ": release it first, and then force the reservation" :
 			    " as part of a block: force the reservation if intended");
 }
 
