@@ -289,6 +289,27 @@ class Pages(Events):
         self.assertEqual(new[0]["action_id"], whole[3]["action_id"])
         self.assertEqual(whole[3]["changes"]["assignee"], ["Jo", "Next"])
 
+    def test_the_losing_carrier_learns_whose_number_has_left(self):
+        """It gets its own name and labels, and neither side gets anything of the other's."""
+        ctl = self.registrar.ctl
+        ctl("carrier", "set", "1510", "outside_ports=yes")
+        rows = "number,from,ocn,assignee\n{},1510,5678,Next\n"
+        for way, leave in {
+            "order": lambda one: self.port(one, assignee="Next", **{"my-account": "N1"}),
+            "outside": lambda one: ctl("port", one, "--to", "OTHER", "--from", "1510", "--force"),
+            "import": lambda one: ctl("import", "-", "--format", "csv", input=rows.format(one)),
+            "release without aging": lambda one: ctl("release", one),
+        }.items():
+            with self.subTest(way):
+                own = {"my-account": "C1", "location": "1 Old Road", "note": "late payer"}
+                number = self.allocate(assignee="Jo", **own)
+                leave(number)
+                old, new = (self.events(ocn, f"number={number}") for ocn in ("1510", "5678"))
+                self.assertEqual(old[-1]["changes"]["assignee"], ["Jo", None])
+                self.assertEqual(old[-1]["changes"]["my-account"], ["C1", None])
+                self.assertNotRegex(json.dumps(old[-1]), "Next|N1|Old Road|payer")
+                self.assertNotRegex(json.dumps(new), "Jo|C1|Old Road|payer")
+
     def test_subscriber_sees_nothing_of_the_one_before(self):
         """Only a carrier's port code outlives a new PIN."""
         number = self.allocate(assignee="Jo Before")
