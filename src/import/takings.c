@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "replica/engine.h"
 #include "replica/service/service.h"
+#include "storage/code_reuse.h"
 
 #include <stdlib.h>
 
@@ -93,6 +94,7 @@ takings_find(struct takings *takings, struct tn number, struct blob ocn)
 	struct import *import = takings->planner->import;
 	const struct owner owner = subject_owner((struct subject){ .tn = number }, "", "");
 	const struct transaction *loss = NULL;
+	struct code_reuse reuse = { .slot = 0 };
 	struct slots slots = { .n = 0 };
 	char carrier[OCN_TEXT];
 
@@ -109,9 +111,14 @@ takings_find(struct takings *takings, struct tn number, struct blob ocn)
 			loss = find_loss(takings, owner_blob(&owner), ocn);
 	}
 	free(slots.at);
+	if (loss != NULL && (!is_taking(loss, number) || planner_creates(takings->planner, ocn)))
+		loss = NULL;
+	if (loss != NULL)
+		status = code_reuse_find(
+		    &reuse, engine_store(import->call->service->engine), carrier, takings->slot);
 	if (status != OK && status != ERR_NOT_FOUND)
 		import_interrupt(import, status, "");
-	return loss != NULL && is_taking(loss, number) ? loss : NULL;
+	return status == OK && reuse.slot == 0 ? loss : NULL;
 }
 
 /* Whether the current changeset takes a block around a number from a carrier. */

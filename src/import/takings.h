@@ -30,7 +30,8 @@ void takings_end(struct takings *takings);
 /*
  * Find the transaction in which an import took a number from the carrier `ocn`. It counts only if
  * that carrier had assigned the number, has not had it since, and lost it in the last TAKINGS_DAYS.
- * A failure of the store interrupts the import.
+ * Nor does it count if the carrier has been removed since, because its code may now be another
+ * company's. A failure of the store interrupts the import.
  * @return the transaction, which is valid until the next call; or NULL if there is none.
  */
 const struct transaction *takings_find(struct takings *takings, struct tn number, struct blob ocn);

@@ -115,6 +115,18 @@ find_action(
 	return result;
 }
 
+static enum status
+is_code_reused(void *arg, bool *out, const char *ocn, uint64_t after)
+{
+	const struct guard *guard = arg;
+	struct check_trap *trap = check_suspend();
+
+	const enum status result =
+	    guard->env->history.is_code_reused(guard->env->history.arg, out, ocn, after);
+	check_resume(trap);
+	return result;
+}
+
 static void
 find_usage(void *arg, const char *ocn, struct carrier_usage *out)
 {
@@ -241,7 +253,8 @@ run_attempt(void *arg)
 
 	env.view = &view;
 	if (env.history.changeset != NULL)
-		env.history = (struct history_view){ guard, changeset, find_slots, find_action };
+		env.history = (struct history_view){ guard, changeset, find_slots, find_action,
+			env.history.is_code_reused != NULL ? is_code_reused : NULL };
 	if (env.quotas.find != NULL)
 		env.quotas = (struct quotas_view){ guard, find_usage };
 	attempt->status = rules_validate(attempt->arena, &env, attempt->request, attempt->out);

@@ -15,6 +15,7 @@
 #include "model/pin.h"
 #include "replica/engine.h"
 #include "replica/service/service.h"
+#include "storage/code_reuse.h"
 #include "storage/time_search.h"
 
 #include <stdlib.h>
@@ -546,7 +547,14 @@ history_page_read(
 		low = query->cursor.slot;
 	if (query->is_newest_first && query->cursor.slot <= high)
 		high = query->cursor.slot - (query->cursor.slot > 0 && query->cursor.rank == 0);
-	enum status status;
+	struct code_reuse reuse = { .slot = 0 };
+	enum status status = OK;
+	if (!query->is_authority && query->ocn[0] != '\0')
+		status = code_reuse_find(&reuse, engine_store(service->engine), query->ocn, low);
+	if (status != OK)
+		return status;
+	if (reuse.slot > low)
+		low = reuse.slot;
 	if (tn_count(query->number.tn) > 0 || query->action != NULL)
 		status = read_number(&reading, low, high);
 	else

@@ -8,6 +8,8 @@
 #include "base/rfc3339.h"
 #include "api/numbers/number_lookup.h"
 #include "base/text.h"
+#include "replica/engine.h"
+#include "storage/code_reuse.h"
 
 #include <string.h>
 
@@ -92,6 +94,22 @@ read_at(struct http_call *call, struct period *out)
 	return true;
 }
 
+/* Drop the states that ended before the caller's code was given to it. The code meant another
+ * carrier then. */
+static enum status
+omit_predecessor(struct past_spans *spans, struct http_call *call)
+{
+	struct code_reuse reuse;
+
+	const enum status status =
+	    code_reuse_find(&reuse, engine_store(call->service->engine), call->actor.ocn, 0);
+	while (reuse.slot != 0 && spans->n > 1 && spans->all[1].since_ms <= reuse.time_ms) {
+		spans->all++;
+		spans->n--;
+	}
+	return status;
+}
+
 void
 http_reply_number_at(struct http_call *call, const char *vacant)
 {
@@ -107,6 +125,8 @@ http_reply_number_at(struct http_call *call, const char *vacant)
 	if (!read_at(call, &at))
 		return;
 	enum status status = past_facts_read(&spans, &call->arena, call->service, call->subject);
+	if (status == OK && call->actor.role == ROLE_CARRIER)
+		status = omit_predecessor(&spans, call);
 	if (status == OK) {
 		json_t *holders = list_holders(call, &spans, at.first_ms, at.last_ms, &vacant);
 		reply_holders(call, holders, vacant);

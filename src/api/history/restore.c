@@ -5,9 +5,11 @@
 #include "api/history/restore.h"
 
 #include "base/rfc3339.h"
+#include "model/account.h"
 #include "model/key.h"
 #include "replica/engine.h"
 #include "replica/service/service.h"
+#include "storage/code_reuse.h"
 
 #include <string.h>
 
@@ -106,13 +108,39 @@ read_call(struct restore *job, const char **confirmed)
 	return read_keys(&damage->keys, call, keys);
 }
 
+/* Demand force for a name if it would get back records of a carrier whose code has been given out
+ * again since the theft (rules/history/reused_code_rule.h).
+ * @param reused caches for each code whether that has happened. */
+static enum status
+mark_if_reused(struct restore *job, struct damaged *name, json_t *reused)
+{
+	struct store *store = engine_store(job->call->service->engine);
+	struct code_reuse reuse;
+	enum status status = OK;
+	char text[OCN_TEXT];
+	struct blob ocn;
+
+	for (const struct damage_piece *piece = name->pieces; piece != NULL && status == OK;
+	    piece = piece->next) {
+		if (!account_find(&ocn, damage_piece_net(piece).removed))
+			continue;
+		if (json_object_get(reused, ocn_copy(text, ocn)) == NULL) {
+			status = code_reuse_find(&reuse, store, text, job->damage.first);
+			json_object_set_new(reused, text, json_boolean(reuse.slot != 0));
+		}
+		if (json_is_true(json_object_get(reused, text)))
+			name->needs_force = "its earlier carrier has been removed and added again";
+	}
+	return status;
+}
+
 /* @return false: the call is refused. */
 static bool
 find_damage(struct restore *job)
 {
 	struct http_call *call = job->call;
 
-	const enum status status = damage_find(&job->damage);
+	enum status status = damage_find(&job->damage);
 	if (status == ERR_NOT_FOUND)
 		return http_refuse(call, 409, ERROR_CODE_UNDO, "/since",
 		    "the key's first changes are older than the retention period, or than a "
@@ -127,7 +155,11 @@ find_damage(struct restore *job)
 		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/key",
 		    "found no action of this key since then: check its name and the time");
 	job->names = damage_list(&job->damage, &job->n_names);
-	return true;
+	json_t *reused = json_object();
+	for (size_t i = 0; i < job->n_names && status == OK; i++)
+		status = mark_if_reused(job, job->names[i], reused);
+	json_decref(reused);
+	return status == OK || http_fail(call, status, NULL);
 }
 
 static void
