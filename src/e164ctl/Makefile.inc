@@ -76,6 +76,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/input/number_list.h \
 	src/e164ctl/input/pin_file.c \
 	src/e164ctl/input/pin_file.h \
+	src/e164ctl/input/subscriber_answer.c \
+	src/e164ctl/input/subscriber_answer.h \
 	src/e164ctl/input/table_file.c \
 	src/e164ctl/input/table_file.h \
 	src/e164ctl/input/value_name.c \

@@ -687,10 +687,18 @@ http_problem(const char *field, const char *format, ...)
 json_t *
 http_advise(json_t *problem, enum advice advice)
 {
-	if (problem != NULL && advice != ADVICE_NONE)
-		json_object_set_new(problem, "advice",
-		    json_pack("{ss,ss}", "parameter", advice_parameter(advice), "purpose",
-			advice_purpose(advice)));
+	json_t *values = NULL;
+
+	if (problem == NULL || advice == ADVICE_NONE)
+		return problem;
+	for (const char *const *value = advice_values(advice); *value != NULL; value++) {
+		if (values == NULL)
+			values = json_array();
+		json_array_append_new(values, json_string(*value));
+	}
+	json_object_set_new(problem, "advice",
+	    json_pack("{ss,ss,so*}", "parameter", advice_parameter(advice), "purpose",
+		advice_purpose(advice), "values", values));
 	return problem;
 }
 

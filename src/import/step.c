@@ -376,16 +376,20 @@ step_of_removal(struct planner *planner, const struct target *target, enum depar
 {
 	const struct number_state *state = &target->state;
 	struct draft draft = draft_make(planner, &target->row);
+	char text[DIGITS_RANGE_TEXT];
 
 	require(departure != DEPART_RETURN || state->status == NUMBER_ASSIGNED);
 	if (departure == DEPART_RETURN && state->allocated_to.len == 0)
 		departure = DEPART_RELEASE;
 	if (departure == DEPART_RETURN && !state->allocation.is_block) {
-		/* The allocation is not a block, and would end together with the assignment. So
-		 * move the number to the allocation's carrier instead of removing it. */
-		add_prereq(&draft, "\6_force", ATTRIBUTE_OCN, state->holder);
+		/* The allocation is not a block, and ends together with the assignment. So give the
+		 * emptied number to the allocation's carrier again. */
+		add_status(&draft, state, "returned");
 		add_attribute(&draft, ATTRIBUTE_OCN, state->allocated_to);
-		drop_subscriber(planner, &draft, target);
+		add_attribute(&draft, ATTRIBUTE_ORIGIN, state->allocated_to);
+		if (state->stored.digits.max != 0)
+			add_attribute(&draft, ATTRIBUTE_DIGITS,
+			    blob_of_text(digits_range_format(text, state->stored.digits)));
 		keep_ttls(planner, &draft.step, state->records);
 	} else {
 		add_status(&draft, state, departure == DEPART_RELEASE ? "released" : "returned");

@@ -58,6 +58,8 @@ struct reading {
 	/* Where the present subscriber's history begins. That is `holder`, or the last request in
 	 * which a carrier set the PIN, whichever is later. */
 	struct mark current;
+	struct mark issued; /* the last port code */
+	struct mark voided; /* the last removal of a port code, as by a hand-over */
 };
 
 static bool
@@ -123,6 +125,13 @@ sees_holder_only(const struct event_query *query, const struct history_event *ev
 	return query->ocn[0] != '\0' && strcmp(query->ocn, event->to) == 0;
 }
 
+/* Whether a port code that was issued at this time may still be valid at the mark. */
+static bool
+may_outlast(uint64_t issued_ms, struct mark mark)
+{
+	return mark.time_ms < issued_ms + CODE_TTL_MAX * UINT64_C(1000);
+}
+
 static bool
 is_visible(const struct reading *reading, const struct history_entry *entry,
     const struct history_event *event)
@@ -147,9 +156,9 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 		return false;
 	/* A port code that a carrier has issued stays valid when a new PIN is set. So show the
 	 * issuing of a code even if it precedes the subscriber's PIN, provided that the code may
-	 * not have expired by then. */
+	 * not have expired by then, and has not been removed. */
 	if (event->kind == EVENT_PORT_CODE_ISSUED && entry->role != ROLE_NONE &&
-	    reading->current.time_ms < entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
+	    may_outlast(entry->time_ms, reading->current) && is_since(entry, reading->voided))
 		return is_since(entry, reading->holder);
 	return is_since(entry, reading->current);
 }
@@ -214,6 +223,8 @@ store_item(
 	item->shows_holder_only = sees_holder_only(reading->query, event);
 	if (event->kind == EVENT_CHANGED && !item->shows_holder_only)
 		copy_shared_words(item->detail, event->detail);
+	item->follows_leaver = is_subscriber(reading->query) &&
+	    entry->slot == reading->current.slot && entry->at == reading->current.at;
 	copy_text(item->order, event->order);
 	owner_set(&item->owner, event->owner);
 	copy_text(item->proposer, entry->proposer);
@@ -458,19 +469,24 @@ on_subscriber_entry(void *arg, const struct history_entry *entry)
 			reading->holder = reading->current = mark;
 		if (event.kind == EVENT_PIN_SET && entry->role != ROLE_NONE)
 			reading->current = mark;
+		if (event.kind == EVENT_PORT_CODE_ISSUED)
+			reading->issued = mark;
+		if (event.kind == EVENT_RELEASED ||
+		    (event.kind == EVENT_CHANGED && history_event_names(&event, "code")))
+			reading->voided = mark;
 	}
 	return true;
 }
 
-/* Find where the present subscriber's history begins. */
+/* Set the marks from the number's last events of at least this weight. */
 static enum status
-find_subscriber(struct reading *reading)
+find_marks(struct reading *reading, enum event_weight lightest)
 {
 	struct slots slots = { .n = 0 };
 
 	enum status status = service_slots_of_number(reading->service, &slots,
 	    &(struct slots_query){
-		.number = reading->query->number.tn, .ocn = "", .lightest = WEIGHT_MIDDLE });
+		.number = reading->query->number.tn, .ocn = "", .lightest = lightest });
 	size_t i = 0;
 	if (slots.n > SUBSCRIBER_SLOTS_MAX) {
 		i = slots.n - SUBSCRIBER_SLOTS_MAX;
@@ -482,6 +498,22 @@ find_subscriber(struct reading *reading)
 		    reading->service, slots.at[i] - 1, on_subscriber_entry, reading);
 	}
 	free(slots.at);
+	return status;
+}
+
+/* Find where the present subscriber's history begins. */
+static enum status
+find_subscriber(struct reading *reading)
+{
+	enum status status = find_marks(reading, WEIGHT_MIDDLE);
+
+	/* The removal of a port code is a light event. Look for one only if the code is recent,
+	 * and do not let a flood of light events move the other marks. */
+	if (status != OK || !may_outlast(reading->issued.time_ms, reading->current))
+		return status;
+	struct reading all = *reading;
+	status = find_marks(&all, WEIGHT_LOW);
+	reading->voided = all.voided;
 	return status;
 }
 

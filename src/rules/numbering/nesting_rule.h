@@ -35,4 +35,9 @@ MUST_CHECK enum status nesting_each_extension(struct validation *validation,
     enum status (*visit)(struct validation *validation, struct write_set_name *extension,
 	struct write_set_name *number));
 
+/* Like nesting_each_extension, but return one extension at a time, and NULL at the end.
+ * @param at in, out: the position, which is empty at first. */
+MUST_CHECK enum status nesting_next_extension(struct write_set_name **out,
+    struct validation *validation, struct write_set_name *number, struct owner *at);
+
 #endif

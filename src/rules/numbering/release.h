@@ -37,7 +37,7 @@ MUST_CHECK enum status release_apply(struct validation *validation, struct write
 /*
  * Remove a number or block with its private data, without aging: `status=returned`. Only the
  * authority may do this. The name normally goes back to the carrier's block around it. If there is
- * no such block, the request must be forced, or be part of a sync or a sheet. A name without
+ * no such block, the request must be forced, or be part of an import. A name without
  * records is left alone.
  * @return see validation.h.
  */
@@ -86,6 +86,11 @@ MUST_CHECK enum status release_end_aging(
 MUST_CHECK enum status release_each_below(struct validation *validation,
     struct write_set_name *name,
     void (*visit)(struct validation *validation, struct write_set_name *below));
+
+/* Like release_each_below, but return one name at a time, and NULL at the end.
+ * @param at in, out: the position, which is empty at first. */
+MUST_CHECK enum status release_next_below(struct write_set_name **out,
+    struct validation *validation, struct write_set_name *name, struct owner *at);
 
 /* Remove a name with all its data and extensions, unconditionally.
  * @return see validation.h. */

@@ -455,6 +455,7 @@ class Story:
                 self.mostly(holder, [*CARRIERS, holder if ".." in selector else AUTHORITY]),
                 selector,
                 values,
+                says_same="assignee" in values and "*" not in selector and self.odds(0.5),
             )
 
     def edit_numbers(self):

@@ -1,16 +1,17 @@
-"""The last subscriber's PIN, port code, contacts and routes do not pass to the next one."""
+"""A change of name says whether the subscriber is the same or new. numbering/test_leaver_stories.py
+checks that nothing outlives a hand-over."""
 
-import itertools
 import pathlib
+import re
 
-from fixtures import api, lists, update_fixture
+from fixtures import api, fixture, lists, terminal, update_fixture
 from fixtures.lists import route
 
 PIN = "tulip-49382177"
 OTHER_PIN = "daisy-50493288"
 
 
-class NewSubscriber(lists.Lists):
+class Case(lists.Lists):
     """A holds 1*, and has given 1001 to Ann Smith."""
 
     @classmethod
@@ -25,155 +26,329 @@ class NewSubscriber(lists.Lists):
         self.path = f"/v1/numbers/{self.number}"
         self.edit(self.a, "1001", assignee="Ann Smith")
 
-    def refused(self, what, client=None, **values):
-        got = (client or self.a).call("PATCH", self.path, values)
-        self.assertEqual(
-            (got.status, got.body["code"], got.body["advice"]["parameter"]),
-            (409, "in-use", "force"),
-        )
-        self.assertIn(f"the last one's {what}:", got.body["detail"])
-        self.assertEqual(self.show("1001")["assignee"], "Ann Smith")
-
     def signs_in(self, pin):
         body = {"number": self.number, "pin": pin}
         return api.Client(self.registrar).call("POST", "/v1/login", body).status == 200
 
-    def test_each_personal_value_stops_the_change_until_it_is_removed(self):
-        for what, name, value in (
+    def name(self):
+        return self.show("1001").get("assignee")
+
+    def say(self, answer, client=None, **values):
+        return (client or self.a).call("PATCH", f"{self.path}?subscriber={answer}", values)
+
+    def order(self):
+        return self.b.ok("POST", "/v1/ports", {"numbers": [self.number]})["id"]
+
+
+class Question(Case):
+    def asked(self, client=None, answers=("same", "new"), **values):
+        """Assert that the change needs an answer, and return what the number would keep."""
+        before = self.name()
+        got = (client or self.a).call("PATCH", self.path, values)
+        advice = got.body.get("advice", {})
+        self.assertEqual(
+            (got.status, got.body.get("code"), advice.get("parameter"), advice.get("values")),
+            (409, "in-use", "subscriber", list(answers)),
+        )
+        self.assertEqual(self.name(), before)
+        return got.body["detail"].rpartition("keep its ")[2]
+
+    def test_each_value_raises_it_until_the_request_mentions_it(self):
+        for word, name, value in (
             ("PIN", "pin", PIN),
-            ("contact", "contact", ["ann@example.org"]),
-            ("location", "location", "1 Secret Lane"),
-            ("caller name", "cnam", "ANN SMITH"),
+            ("zip", "zip", "07030"),
+            ("cnam", "cnam", "ANN SMITH"),
             ("route", "route", route("ann")),
+            ("labels", "my-account", "C12"),
+            ("x- values", "x-plan", "gold"),
         ):
             self.edit(self.a, "1001", **{name: value})
             for client in self.a, self.boss:
-                self.refused(what, client, assignee="Bob Miller")
-            self.edit(self.a, "1001", assignee="Bob Miller", **{name: None})
-            self.edit(self.a, "1001", assignee="Ann Smith")
+                self.assertEqual(self.asked(client, assignee="Bob Smith"), word)
+            self.assertEqual(self.asked(assignee=None), word)
+            self.edit(self.a, "1001", assignee="Bob Smith", **{name: value})
+            self.edit(self.a, "1001", assignee="Ann Smith", **{name: None})
 
-    def test_a_route_may_be_repeated_but_its_backup_counts_by_itself(self):
-        self.edit(self.a, "1001", route=route("sbc"), backup_route=route("mobile"))
-        values = {"assignee": "Bob Miller", "route": route("sbc")}
-        self.refused("backup route", **values)
-        self.edit(self.a, "1001", backup_route=None, **values)
-        self.assertEqual(self.show("1001")["route"], route("sbc"))
-
-    def test_an_import_gives_nobody_the_last_subscribers_route(self):
-        self.edit(self.a, "1001", route=route("ann"))
-        path = pathlib.Path(self.registrar.directory, "next.csv")
-        path.write_text(f"number,assignee\n{self.number},Bob Miller\n")
-        said = self.registrar.ctl("import", path, "--ocn", "A", expect=1).stderr
-        self.assertIn("the last one's route:", said)
-        path.write_text(f"number,assignee,route\n{self.number},Bob Miller,{route('ann')}\n")
-        self.registrar.ctl("import", path, "--ocn", "A")
-        self.assertEqual(self.show("1001")["assignee"], "Bob Miller")
-
-    def test_a_port_code_stops_the_change(self):
+    def test_one_refusal_lists_everything_but_the_facts(self):
+        facts = {"lrn": f"+{self.prefix}1000", "otc": "X", "line_type": "voip"}
+        self.edit(self.a, "1001", **facts)
+        self.edit(self.a, "1001", assignee="Cy")
+        self.edit(self.a, "1001", pin=PIN, route=route("sbc"), backup_route=route("mobile"))
         self.a.ok("POST", "/v1/port-codes", {"numbers": [self.number], "for": "B"})
-        self.refused("port code", assignee="Bob Miller")
-
-    def test_an_extension_stops_the_change(self):
-        self.registrar.ctl("allocate", "+4930555*", "--ocn", "A", "--digits", "11-13", "--force")
-        main = "/v1/numbers/+49305550123"
-        self.a.ok("PATCH", main, {"assignee": "Acme"})
-        self.a.ok("PATCH", main + "9", {"route": "sip:fax@acme.example"})
-        got = self.a.call("PATCH", main, {"assignee": "Zenith"})
-        self.assertIn("the last one's extension:", got.body["detail"])
-        self.registrar.ctl("release", "+493055501239")
-        self.a.ok("PATCH", main, {"assignee": "Zenith"})
-
-    def test_a_new_pin_replaces_the_old_one(self):
-        self.edit(self.a, "1001", pin=PIN)
-        self.edit(self.a, "1001", assignee="Bob Miller", pin=OTHER_PIN)
-        self.assertEqual([self.signs_in(PIN), self.signs_in(OTHER_PIN)], [False, True])
-
-    def test_a_repeated_contact_is_the_new_subscribers(self):
-        self.edit(self.a, "1001", contact=["desk@example.org"])
-        self.edit(self.a, "1001", assignee="Bob Miller", contact=["desk@example.org"])
-        self.assertEqual(self.show("1001")["assignee"], "Bob Miller")
-
-    def test_a_sheet_may_repeat_a_caller_name_that_all_customers_share(self):
-        rows = "1*,,,,A 1001,Bob,@bob,WIRELESS,A"
-        self.edit(self.a, "1001", cnam="WIRELESS")
-        self.send(rows, "sheet=true", "number,assignee,route,cnam,ocn", confirms=True)
-        self.assertEqual(self.show("1001")["assignee"], "Bob")
-
-    def test_a_release_makes_way(self):
-        self.edit(self.a, "1001", pin=PIN)
-        self.ctl("release", "1001")
-        self.send(
-            "1*,,,A 1001,Bob,@bob,A", "sheet=true", "number,assignee,route,ocn", confirms=True
+        self.assertEqual(
+            self.asked(assignee="Bob", route=route("sbc")), "PIN, port code, backup_route"
         )
-        self.assertEqual((self.show("1001")["assignee"], self.signs_in(PIN)), ("Bob", False))
 
-    def test_force_says_that_the_subscriber_is_the_same(self):
+    def test_a_replaced_contact_would_still_be_warned(self):
+        self.edit(self.a, "1001", contact=["ann@example.org"])
+        self.assertEqual(self.asked(assignee="Bob", contact=["bob@example.org"]), "former contact")
+
+    def test_only_case_accents_blanks_and_punctuation_make_no_other_name(self):
+        self.edit(self.a, "1001", pin=PIN)
+        for old, new, is_same in (
+            ("Łukasz Żółć", "LUKASZ ZOLC", True),
+            ("Acme, Inc.", "Acme Inc", True),
+            ("Ann-Marie", "Annmarie", True),
+            ("Flat 1-12", "Flat 11-2", False),
+            ("Ann Smith", "Ann Jones", False),
+            ("Meier", "Mayer", False),
+            ("山田 花子", "佐藤 花子", False),
+        ):
+            self.assertEqual(self.say("same", assignee=old).status, 200)
+            got = self.a.call("PATCH", self.path, {"assignee": new})
+            self.assertEqual(got.status, 200 if is_same else 409, (old, new))
+        self.assertTrue(self.signs_in(PIN))
+
+    def test_a_first_name_raises_it_only_beside_a_secret(self):
+        self.edit(self.a, "1001", assignee=None)
+        self.edit(self.a, "1001", route=route("sbc"), cnam="SHOP")
+        self.edit(self.a, "1001", assignee="Ann Smith")
+        self.edit(self.a, "1001", pin=PIN)
+        self.assertEqual(self.say("same", assignee=None).status, 200)
+        self.assertTrue(self.signs_in(PIN))
+        self.assertEqual(self.asked(assignee="Bob"), "PIN, cnam, route")
+
+    def test_force_says_same(self):
         self.edit(self.a, "1001", pin=PIN)
         self.a.ok("PATCH", self.path + "?force=true", {"assignee": "Zenith"})
         self.assertTrue(self.signs_in(PIN))
 
-    def test_names_that_share_a_word_are_one_subscriber(self):
+    def test_an_open_order_allows_only_same(self):
+        order = self.order()
+        self.assertIn("port order", self.asked(answers=["same"], assignee="Bob"))
+        self.assertEqual(self.say("new", assignee="Bob").body["code"], "order-open")
+        self.assertEqual(self.say("same", assignee="Ann Jones").status, 200)
+        self.b.ok("POST", f"/v1/ports/{order}/cancel", {})
+        self.assertEqual(self.say("new", assignee="Bob").status, 200)
+
+    def test_the_command_names_both_options_and_each_works(self):
         self.edit(self.a, "1001", pin=PIN)
-        for old, new, is_same in (
-            ("Ann Smith", "Ann Jones", True),
-            ("Smith, Ann", "ANN SMITH", True),
-            ("Łukasz Żółć", "lukasz zolc", True),
-            ("AB", "ab", True),
-            ("Meier", "Meyer", True),
-            ("Dan", "Jan", False),
-            ("山田 花子", "佐藤 花子", True),
-            ("Acme Ltd", "Zenith Ltd", False),
-            ("Dr. A. van Dijk", "Dr. A. van Loon", False),
-            ("Ann", "Annabel", False),
+        said = self.ctl("set", "1001", "assignee=Ann Jones", expect=1).stderr
+        same, new = re.findall(r"--[\w-]+", said)
+        self.ctl("set", "1001", "assignee=Bob", same, new, expect=2)
+        self.ctl("set", "1001", "assignee=Ann Jones", same)
+        self.assertTrue(self.signs_in(PIN))
+        self.ctl("unset", "1001", "assignee", new)
+        self.assertEqual((self.name(), self.signs_in(PIN)), (None, False))
+
+    def test_a_terminal_asks(self):
+        self.edit(self.a, "1001", pin=PIN)
+        command = [fixture.program("e164ctl"), "--config", self.registrar.config, "set"]
+        for typed, given, name, has_pin in (
+            ("n", "Bob", "Ann Smith", True),
+            ("same", "Ann Jones", "Ann Jones", True),
+            ("new", "Bob", "Bob", False),
         ):
-            self.a.ok("PATCH", self.path + "?force=true", {"assignee": old})
-            got = self.a.call("PATCH", self.path, {"assignee": new, "location": "2 New Road"})
-            self.assertEqual(got.status, 200 if is_same else 409, (old, new))
+            screen = terminal.Terminal(self, [*command, self.number, f"assignee={given}"])
+            self.assertIn("keep its PIN", screen.sees("[same/new]"))
+            screen.type(typed + "\n")
+            self.assertEqual(screen.end()[0], int(name != given))
+            self.assertEqual((self.name(), self.signs_in(PIN)), (name, has_pin))
 
-    def test_a_relative_with_another_route_is_somebody_else(self):
-        self.edit(self.a, "1001", pin=PIN, route=route("ann"))
-        self.refused("PIN", assignee="Bob Smith", route=route("bob"))
-        self.edit(self.a, "1001", assignee="Ann Jones", route=route("ann"))
-        self.edit(self.a, "1001", route=route("moved"))
+    def test_an_update_names_both_prerequisites_and_each_works(self):
+        self.edit(self.a, "1001", pin=PIN)
+        name = ".".join(reversed(self.number[1:]))
+
+        def send(assignee, answer=None, at=name):
+            made = update_fixture.message(update_fixture.authority(self.registrar), fixture.ZONE)
+            if answer:
+                made.present("_force." + at, "TXT", answer)
+            made.add(name + ".w", 0, "TXT", f"assignee={assignee}")
+            return update_fixture.send(self.registrar.address, made, "tcp")
+
+        same, new = re.search(r"_force\S+ TXT (\S+) or (\S+)", send("Jones").reason).groups()
+        self.assertEqual(send("Jones", same, name + ".w").rcode, "NXRRSET")
+        self.assertIn("needs a change", send("Jones", new, "2" + name[1:]).reason)
+        self.assertEqual((send("Jones", same).rcode, self.signs_in(PIN)), ("NOERROR", True))
+        self.assertEqual((send("Bob", new).rcode, self.signs_in(PIN)), ("NOERROR", False))
+
+
+class HandOver(Case):
+    def key(self, scope):
+        words = "key", "add", f"{scope}{self.prefix}", "--role", "carrier", "--ocn", "A"
+        return api.Client(self.registrar, self.registrar.ctl(*words, "--scope", scope).stdout)
+
+    def warned(self):
+        """Order a port, and return the addresses that hear of it."""
+        order = self.order()
+        events = self.boss.get(f"/v1/events?notices=true&number={self.number}")["items"]
+        return {*re.findall(r"\w+@example.org", str([one for one in events if order in str(one)]))}
+
+    def test_it_keeps_what_the_request_sets_and_dates_the_release(self):
+        self.edit(self.a, "1001", pin=PIN, route=route("sbc"), cnam="ANN")
+        self.say("new", assignee="Bob", pin=OTHER_PIN, route=route("sbc"))
+        shown = self.show("1001")
+        self.assertEqual((shown["route"], shown.get("cnam")), (route("sbc"), None))
+        self.assertIn("last_released", shown)
+        self.assertEqual([self.signs_in(PIN), self.signs_in(OTHER_PIN)], [False, True])
+
+    def test_it_warns_if_no_route_remains(self):
+        self.edit(self.a, "1001", route=route("ann"))
+        warnings = self.say("new", assignee="Bob").body["warnings"]
+        self.assertEqual([one["code"] for one in warnings], ["no-route"])
+
+    def test_a_repeat_is_refused_and_a_namesake_takes_two_steps(self):
+        self.say("new", assignee="Bob", pin=PIN)
+        self.assertIn("first remove the name", self.say("new", assignee="BOB").body["detail"])
         self.assertTrue(self.signs_in(PIN))
+        self.say("new", assignee=None)
+        self.edit(self.a, "1001", assignee="Bob")
+        self.assertFalse(self.signs_in(PIN))
 
-    def test_a_leaver_keeps_the_pin(self):
-        self.edit(self.a, "1001", pin=PIN)
-        self.edit(self.a, "1001", assignee=None, route=None)
-        self.assertTrue(self.signs_in(PIN))
+    def test_a_record_that_was_read_cannot_say_new(self):
+        self.edit(self.a, "1001", location="1 Old Road")
+        record = {**self.a.get(self.path), "assignee": "Bob"}
+        self.assertIn("omit 'number'", self.say("new", **record).body["detail"])
+        self.assertEqual(self.say("new", assignee="Bob").status, 200)
+        self.assertEqual(self.say("old", assignee="Cy").status, 400)
 
-    def test_the_command_advises_force(self):
-        self.edit(self.a, "1001", pin=PIN)
-        self.assertIn("--force", self.ctl("set", "1001", "assignee=Bob", expect=1).stderr)
-        self.ctl("set", "1001", "assignee=Bob", "--force")
-        self.assertEqual(self.show("1001")["assignee"], "Bob")
+    def test_it_gives_nobody_a_new_power(self):
+        change, port = self.key("change"), self.key("port")
+        self.assertEqual(self.say("new", self.b, assignee="Bob").body["code"], "not-holder")
+        self.a.ok("POST", "/v1/port-codes", {"numbers": [self.number], "for": "B"})
+        self.assertIn("scope 'port'", self.say("new", change, assignee="Bob").body["detail"])
+        self.assertEqual(self.say("new", port, assignee="Bob", pin=PIN).status, 200)
+        self.assertIn("scope 'port'", self.say("new", change, assignee="Cy").body["detail"])
+        self.edit(self.boss, "1001", locks={"port": True}, contact=["bob@example.org"])
+        self.assertIn("scope 'all'", self.say("new", port, assignee="Cy").body["detail"])
+        self.edit(self.boss, "1001", locks={"port": False}, frozen=True)
+        self.assertEqual(self.say("new", pin=OTHER_PIN).body["code"], "locked")
+        self.edit(self.boss, "1001", frozen=False)
+        self.assertEqual(self.say("new", port, assignee="Cy").status, 200)
+        self.assertEqual(self.warned(), {"bob@example.org"})
 
-    def test_an_update_is_refused_too(self):
-        self.edit(self.a, "1001", pin=PIN)
-        key = pathlib.Path(self.registrar.directory, "update.key")
-        words = "key", "add", f"u{self.prefix}", "--role", "carrier", "--ocn", "A"
-        key.write_text(self.registrar.ctl(*words).stdout)
-        name = ".".join(reversed(self.number[1:])) + ".w.e164.example."
-        lines = [
-            f'update delete {name} TXT "assignee=Ann Smith"',
-            f'update add {name} 300 TXT "assignee=Bob"',
-        ]
-        force = ['prereq yxrrset _force.e164.example. TXT "1"']
-        for script, rcode in (lines, "REFUSED"), (force + lines, "NOERROR"):
-            done = update_fixture.nsupdate(self.registrar, script, str(key))
-            self.assertEqual(update_fixture.rcode_of(done), rcode)
+    def test_an_undo_brings_back_all_but_the_pin_and_forgets_the_successor(self):
+        self.edit(self.a, "1001", pin=PIN, route=route("ann"), contact=["ann@example.org"])
+        self.edit(self.a, "1001", **{"suspended": "yes", "my-account": "C1"})
+        before = self.show("1001")
+        done = self.say("new", assignee="Bob", pin=OTHER_PIN, contact=["bob@example.org"])
+        self.a.ok("POST", "/v1/undo", {"action_id": done.body["action_id"]})
+        after = self.show("1001")
+        del after["last_released"]
+        self.assertEqual(after, {**before, "has_pin": False})
+        self.assertEqual(self.warned(), {"ann@example.org"})
 
-    def test_imports_and_sheets_are_refused_too(self):
-        self.edit(self.a, "1001", pin=PIN)
-        queries = "take_over=true", "sheet=true"
-        for query, dry in itertools.product(queries, ("&dry_run=true", "")):
-            self.send("1*,A 1001,A,Bob", query + dry, "number,ocn,assignee", False, confirms=True)
-            self.assertIn(("1001", "in-use"), self.said("error"), query + dry)
-        self.assertEqual(self.show("1001")["assignee"], "Ann Smith")
+    def test_an_undo_skips_a_successor_with_later_data(self):
+        done = self.say("new", assignee="Bob")
+        self.edit(self.a, "1001", location="2 New Street")
+        said = self.a.ok("POST", "/v1/undo", {"action_id": done.body["action_id"]})
+        self.assertEqual((said[-1]["refused"], self.name()), (1, "Bob"))
 
-    def test_a_sync_and_an_undo_are_not_refused(self):
-        self.edit(self.a, "1001", pin=PIN)
-        done = self.sync("names", "1001,A,Bob", "take_over=true", "assignee")
-        self.assertEqual(self.show("1001")["assignee"], "Bob")
-        self.registrar.ctl("undo", done["action_id"])
-        self.assertEqual(self.show("1001")["assignee"], "Ann Smith")
+    def test_a_reissue_is_an_allocation_and_waits_for_an_order(self):
+        order = self.order()
+        self.ctl("release", "1001")
+        words = "allocate", "1001", "--ocn", "A", "--force"
+        self.assertIn("after that order has closed", self.ctl(*words, expect=1).stderr)
+        self.b.ok("POST", f"/v1/ports/{order}/cancel", {})
+        self.ctl(*words)
+        events = self.boss.get(f"/v1/events?number={self.number}")["items"]
+        self.assertEqual((events[-1]["type"], self.name()), ("allocated", None))
+
+
+class Files(Case):
+    """Ann has a PIN and an account. Each file also gives 1002 a new route."""
+
+    def setUp(self):
+        super().setUp()
+        self.edit(self.a, "1001", pin=PIN, cnam="ANN", **{"my-account": "C1"})
+        self.edit(self.a, "1002", assignee="Cy", pin=OTHER_PIN)
+        self.file = pathlib.Path(self.registrar.directory, "names.csv")
+        self.nights = 0
+        self.run_sheet("Ann Smith", is_confirmed=True)
+
+    def run_import(self, name, *words, account="C1", expect=0):
+        self.nights += 1
+        self.file.write_text(
+            "number,ocn,assignee,my-account,route\n"
+            + f"+{self.prefix}1*,A,,,\n" * ("--sheet" in words)
+            + f"{self.number},A,{name},{account},\n"
+            + f"+{self.prefix}1002,A,Cy,,{route(f'night{self.nights}')}\n"
+        )
+        done = self.registrar.ctl("import", self.file, *words, expect=expect)
+        return done.stdout + done.stderr
+
+    def run_sheet(self, name, *words, is_confirmed=False, **how):
+        if is_confirmed:
+            said = self.run_import(name, "--sheet", *words, **how, expect=1)
+            self.nights -= 1
+            words += "--confirm", re.search(r"--confirm (\w+)", said)[1]
+        return self.run_import(name, "--sheet", "--max-affected", 9, *words, **how)
+
+    def expect_state(self, name, has_pin, has_run=True):
+        self.assertEqual(
+            (self.name(), self.signs_in(PIN), self.answer("1002") == f"A night{self.nights}"),
+            (name, has_pin, has_run),
+        )
+        self.assertTrue(self.show("1002")["has_pin"])
+
+    def test_an_import_stops_until_it_has_an_answer(self):
+        same, new = re.findall(r"--\w+-subscriber", self.run_import("Ann Jones", expect=1))
+        self.expect_state("Ann Smith", True, has_run=False)
+        self.run_import("Ann Jones", same)
+        self.expect_state("Ann Jones", True)
+        for _ in range(2):  # a repeat changes nothing more
+            self.run_import("Bob", new)
+            self.expect_state("Bob", False)
+
+    def test_a_sheet_keeps_the_row_until_it_has_an_answer(self):
+        for name in "", "Ann Jones":
+            said = self.run_sheet(name, expect=1)
+            self.expect_state("Ann Smith", True)
+        self.assertRegex(said, r"! \S+1001 .*keep its PIN, cnam")
+        same, new = re.findall(r"--\w+-subscriber", said)
+        self.run_sheet("Ann Jones", same)
+        self.expect_state("Ann Jones", True)
+        said = self.run_sheet("Bob", new, expect=1)
+        self.assertRegex(said, "(?s)new subscriber.*loses: PIN, cnam\n")
+        self.expect_state("Ann Jones", True, has_run=False)
+        self.run_sheet("Bob", new, is_confirmed=True)
+        self.expect_state("Bob", False)
+
+    def test_a_sync_keeps_the_row_until_it_has_an_answer(self):
+        sync = "--sync", f"names{self.prefix}", "--take-over"
+        same, _ = re.findall(r"--\w+-subscriber", self.run_import("Ann Jones", *sync, expect=1))
+        self.expect_state("Ann Smith", True)
+        self.run_import("Ann Jones", *sync, same)
+        self.expect_state("Ann Jones", True)
+        # A sheet empties a synced number that has no row, which removes its name.
+        self.send("1*,A", "sheet=true", "number,ocn,assignee", ok=None, confirms=True)
+        self.assertEqual(self.said("difference"), [("1001", "kept"), ("1002", "kept")])
+        self.assertEqual(self.name(), "Ann Jones")
+        self.registrar.ctl("sync", "end", sync[1])
+
+    def test_a_label_answers_only_where_the_row_repeats_it(self):
+        option = "--same-subscriber-if", "my-account"
+        self.run_sheet("Ann Jones", *option)
+        for account in "C2", "":
+            self.run_sheet("Bob", *option, account=account, expect=1)
+            self.expect_state("Ann Jones", True)
+        self.run_sheet("Bob", *option, "--new-subscriber", account="C2", is_confirmed=True)
+        self.expect_state("Bob", False)
+        self.assertIn("expected a label", self.run_import("Cy", option[0], "zip", expect=1))
+
+    def test_a_stale_row_does_not_replace_a_successor(self):
+        self.say("new", assignee="Bob Smith", pin=PIN)
+        said = self.run_sheet("Ann Smith", "--same-subscriber", expect=1)
+        self.expect_state("Bob Smith", True)
+        advised = re.search(r"changed by hand.* use (--[\w-]+)", said)[1]
+        self.run_sheet("Ann Smith", advised, "--new-subscriber", is_confirmed=True)
+        self.expect_state("Ann Smith", False)
+
+    def test_a_row_cannot_hand_over_an_ordered_number(self):
+        order = self.order()
+        said = self.run_sheet("Bob", "--new-subscriber", expect=1)
+        self.assertEqual(re.findall(r"use --.*", said), ["use --same-subscriber"])
+        self.expect_state("Ann Smith", True)
+        self.b.ok("POST", f"/v1/ports/{order}/cancel", {})
+
+    def test_a_zone_file_can_only_say_same(self):
+        name = ".".join(reversed(self.number[1:]))
+        zone = self.file.with_suffix(".zone")
+        zone.write_text(f'{name}.w.{fixture.ZONE}. 300 IN TXT "assignee=Ann Jones"\n')
+        said = self.registrar.ctl("import", zone, expect=1).stderr
+        (same,) = re.findall(r"--\w+-subscriber", said)
+        self.registrar.ctl("import", zone, same)
+        self.expect_state("Ann Jones", True)
+        zone.write_text(zone.read_text().replace("Ann Jones", "Bob"))
+        self.say("new", assignee="Bob")
+        self.registrar.ctl("import", zone)
