@@ -418,6 +418,7 @@ class RealFixes(FromLastRelease, Case):
     """What this release corrects without a cluster version. Each release needs its own examples
     (doc/internals/releasing.md)."""
 
+    PIN = "493821"
     ROUTE = '100 10 "u" "E2U+sip" "!^.*$!sip:ann@pbx.example!" .'
     BARRED = '100 10 "u" "E2U+sip" "!^.*$!sip:barred@media.example!" .'
     VOICEMAIL = '100 30 "u" "E2U+voicemsg:sips" "!^.*$!sips:ann@voicemail.example!" .'
@@ -468,6 +469,9 @@ class RealFixes(FromLastRelease, Case):
     def patch(self, asked, number, query="", **values):
         return api.Client(asked, self.key).call("PATCH", f"/v1/numbers/{number}{query}", values)
 
+    def get(self, asked, number):
+        return api.Client(asked, self.key).get(f"/v1/numbers/{number}")
+
     def assign(self, asked, **values):
         """Give Ann Smith a new number. Returns it, and its name in the zone."""
         number = f"+4930555{next(self.serials)}"
@@ -516,12 +520,63 @@ class RealFixes(FromLastRelease, Case):
                 self.assert_serves(edited[1], self.BARRED, *unstopped)
                 for number, name in resumed, edited:
                     for asked in old, new:
-                        seen = api.Client(asked, self.key).get(f"/v1/numbers/{number}")
+                        seen = self.get(asked, number)
                         self.assertEqual(seen["route"], "sip:ann@pbx.example")
                     # Only this release shows a parked record that is no call route.
                     self.assertEqual(seen["naptr"], [self.VOICEMAIL, self.MAIL])
                     self.assertEqual(self.patch(then, number, suspended=None).status, 200)
                     self.assert_in_service(name)
+
+    def assert_subscriber(self, asked, number, assignee, has_pin):
+        seen = self.get(asked, number)
+        self.assertEqual((seen.get("assignee"), seen["has_pin"]), (assignee, has_pin))
+
+    def test_only_an_upgraded_leader_asks_about_a_similar_name(self):
+        """Force says under either leader that the subscriber is the same."""
+        for asked, is_fixed in self.turns():
+            number, _ = self.assign(asked, pin=self.PIN)
+            got = self.patch(asked, number, assignee="Ann Jones")
+            self.assertEqual(got.body.get("code"), "in-use" if is_fixed else None, got.body)
+            if is_fixed and asked.builddir == self.new:
+                self.assertEqual(got.body["advice"]["parameter"], "subscriber")
+            self.assert_subscriber(asked, number, "Ann Smith" if is_fixed else "Ann Jones", True)
+            self.assertEqual(self.patch(asked, number, "?force=true", assignee="Jo").status, 200)
+            self.assert_subscriber(asked, number, "Jo", True)
+
+    def test_an_answer_is_followed_or_changes_nothing(self):
+        """Any registrar passes on the answer in an UPDATE, but only an upgraded one knows the API's
+        parameter."""
+        for asked, is_fixed in self.turns():
+            for answer, by_http in itertools.product(("same", "new"), (False, True)):
+                number, name = self.suspend(asked)
+                self.assertEqual(self.patch(asked, number, pin=self.PIN).status, 200)
+                before = self.get(asked, number)
+                if by_http:
+                    got = self.patch(asked, number, f"?subscriber={answer}", assignee="Ann Jones")
+                    is_done = got.status == 200
+                else:
+                    said = ("present", f"_force.{name}", "TXT", f'"{answer}-subscriber"')
+                    change = ("add", f"{name}.w", 0, "TXT", '"assignee=Ann Jones"')
+                    is_done = self.update(asked, said, change) == "NOERROR"
+                is_known = not by_http or asked.builddir == self.new
+                self.assertEqual(is_done, is_fixed and is_known, (answer, by_http))
+                if not is_done:
+                    self.assertEqual(self.get(asked, number), before)
+                    continue
+                self.assert_subscriber(asked, number, "Ann Jones", answer == "same")
+                self.assert_serves(name, self.BARRED if answer == "same" else self.MAIL)
+
+    def test_a_pin_whose_name_the_last_release_has_removed_stays_protected(self):
+        with self.mixed() as (new, old):
+            self.lead(old)
+            number, _ = self.assign(old, pin=self.PIN)
+            self.assertEqual(self.patch(old, number, assignee=None).status, 200)
+            self.assert_subscriber(old, number, None, True)
+            self.lead(new)
+            for asked in new, old:
+                self.assertEqual(self.patch(asked, number, assignee="Bob").body["code"], "in-use")
+            self.assertEqual(self.patch(new, number, "?subscriber=new", assignee="Bob").status, 200)
+            self.assert_subscriber(old, number, "Bob", False)
 
     def test_a_secondary_follows_registrars_of_either_release(self):
         """It is upgraded before them, and goes back after them."""
