@@ -1042,6 +1042,32 @@ TEST(undo__of_a_suspension__takes_a_later_extension_along, FIXTURE)
 	assert_dials("7." PBX, "sip:e@late.example");
 }
 
+TEST(undo__of_a_service_that_is_parked_since__removes_it, FIXTURE)
+{
+	forward(fixture, N);
+	const size_t slot = fixture->n_slots;
+	set(fixture, N ".w", BARRED);
+	route(fixture, N, "sip:a@new.example");
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, slot));
+	fixture_done(fixture);
+	assert_dials(N, "sip:barred@media.example");
+	unset(fixture, N ".w", "suspended");
+	assert_false(is_forwarded(fixture, N));
+	assert_dials(N, "sip:a@new.example");
+}
+
+TEST(undo__of_a_suspension_with_a_service__keeps_a_later_route, FIXTURE)
+{
+	forward(fixture, N);
+	set(fixture, N ".w", BARRED);
+	const size_t slot = fixture->n_slots;
+	route(fixture, N, "sip:a@new.example");
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, slot));
+	fixture_done(fixture);
+	assert_true(is_forwarded(fixture, N));
+	assert_dials(N, "sip:a@new.example");
+}
+
 TEST(undo__private_entry__returns, STOCKED)
 {
 	set(fixture, BLOCK ".w", "my-b=3");
