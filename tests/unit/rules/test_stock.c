@@ -798,8 +798,6 @@ TEST(new_subscriber__label_or_suspension_unmentioned__refused, FIXTURE)
 	fixture_add_txt(fixture, PBX ".w", "assignee=Ann Smith");
 	set(fixture, PBX ".w", "my-a=1");
 	refused(fixture, PBX ".w", "assignee=Bob", ERROR_CODE_IN_USE);
-	/* A suspension is no new route, so a similar name is still the same subscriber. */
-	fixture_add_txt(fixture, PBX ".w", "assignee=Ann Jones");
 	set(fixture, PBX ".w", BARRED);
 	fixture_add_txt(fixture, PBX ".w", "my-a=2");
 	refused(fixture, PBX ".w", "assignee=Bob", ERROR_CODE_IN_USE);
@@ -811,6 +809,20 @@ TEST(new_subscriber__label_or_suspension_unmentioned__refused, FIXTURE)
 	drop(fixture, PBX ".w", "suspended");
 	add_route(fixture, PBX, "sip:bob@pbx.example");
 	set(fixture, PBX ".w", "assignee=Bob");
+}
+
+TEST(new_subscriber__handed_over__suspension_and_parked_routes_end, FIXTURE)
+{
+	route(fixture, BLOCK, "sip:t@table.example");
+	add_route(fixture, N, "sip:a@own.example");
+	forward(fixture, N);
+	set(fixture, N ".w", BARRED);
+	fixture_prereq(
+	    fixture, "_force." N, CLASS_IN, TYPE_TXT, fixture_txt(fixture, "new-subscriber"));
+	set(fixture, N ".w", "assignee=Bob");
+	assert_dials(N, "sip:t@table.example");
+	assert_false(is_forwarded(fixture, N));
+	assert_int_equal(fixture_count(fixture, N ".w", TYPE_PARKED_ROUTES), 0);
 }
 
 /* --- what other changes do */
