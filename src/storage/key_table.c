@@ -43,9 +43,9 @@ open_secret(const struct key_table *table, const struct dname *name, const struc
 	if (key->sealed.len <= SEAL_EXTRA ||
 	    secret_open(secret, key->sealed.data, key->sealed.len, table->secrets) != OK) {
 		log_unusable(name,
-		    "was not sealed with this cluster's secrets: it is not used; put back the "
-		    "right "
-		    "secrets file, or revoke the key and make another");
+		    "was not sealed with this cluster's secrets: it is not used; stop e164d, put "
+		    "back the right file 'secrets', and start e164d. Only if no registrar can use "
+		    "the key, revoke it and make another");
 		return 0;
 	}
 	return key->sealed.len - SEAL_EXTRA;

@@ -106,8 +106,10 @@ vital_files_are_wrong(
 	arena_fini(&arena);
 	if (are_wrong)
 		reason_set(reason,
-		    "tls.pem does not open the cluster's secrets: take it from a backup made since "
-		    "this registrar last joined, or see 'e164ctl explain secrets-unreadable'");
+		    "tls.pem does not open the cluster's secrets: see 'e164ctl explain "
+		    "secrets-unreadable'. If this is the only registrar, stop e164d, restore a "
+		    "backup made since it last joined into another directory (--state), and copy "
+		    "tls.pem from there");
 	return are_wrong;
 }
 

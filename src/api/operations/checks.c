@@ -505,8 +505,9 @@ check_dnssec(const struct health_sample *sample, struct reason *text)
 		return HEALTH_OK;
 	if (now->lacks_key) {
 		reason_set(text,
-		    "this registrar cannot open the key of the zone: copy the file 'secrets' from "
-		    "another registrar, and restart");
+		    "this registrar cannot open the key of the zone: unless the check 'scrub' "
+		    "blames tls.pem, stop e164d, copy the file 'secrets' from another registrar or "
+		    "a restored backup, and start e164d");
 		return HEALTH_CRITICAL;
 	}
 	bool expires_soon = now->expires_s < now_s + SIGNATURE_SHORT_S;

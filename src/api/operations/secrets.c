@@ -76,8 +76,8 @@ check_own_key(struct renewal *renewal, const struct registrar_table *members)
 	    memcmp(own->record.wrapping_key, engine_wrapping_key(engine), WRAPPING_KEY_LEN) == 0)
 		return true;
 	return http_refuse(renewal->call, 409, ERROR_CODE_FAILED, NULL,
-	    "tls.pem is not the file with which this registrar joined: put that file back, or "
-	    "replace the registrar");
+	    "tls.pem is not the file with which this registrar joined: stop e164d, put that file "
+	    "back, and start e164d; or replace the registrar");
 }
 
 static bool
