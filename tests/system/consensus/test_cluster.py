@@ -356,6 +356,8 @@ class Failures(Case):
             )
 
         fixture.until("the link", is_named)
+        r1.ctl("member", "fence", "r2", "--undo")
+        fixture.until("a change", lambda: self.allocate(r2, next(self.fresh)) == "NOERROR")
 
     def test_2_behind_catches_up(self):
         late = next(one for one in self.cluster.members if one is not self.cluster.leader())
@@ -584,11 +586,16 @@ class Conf(unittest.TestCase):
         cluster = cluster_fixture.Cluster(1)
         self.addCleanup(cluster.stop)
         cluster.add("r2", "--learner", conf="retention-size: 5G\n")
-        cluster.add("r3", "--learner", conf="retention: 1d\n")
-        fixture.until(
-            "the warning",
-            lambda: "settings differ at r3," in cluster.members[0].ctl("check", expect=None).stdout,
-        )
+        r3 = cluster.add("r3", "--learner", conf="retention: 1d\n")
+
+        def warning():
+            return cluster.members[0].ctl("check", expect=None).stdout
+
+        fixture.until("the warning", lambda: "settings differ at r3," in warning())
+        r3.stop()
+        r3.write_config(f"  peer: {fixture.LOOPBACK}@{r3.peer_port}\n")
+        r3.start().ctl("wait")
+        fixture.until("its end", lambda: "settings differ" not in warning())
 
 
 class Latecomer(unittest.TestCase):

@@ -292,8 +292,11 @@ class Mistakes(Registry):
         secondary.zone = "other.example"
         secondary.write_config()
         done = fixture.run([fixture.program("e164d"), "--config", secondary.config], expect=1)
-        self.assertIn("has another zone", done.stderr)
+        self.assertIn("has another zone: correct 'primary.zone'", done.stderr)
         self.assertEqual(os.path.getsize(secondary.file), saved)
+        secondary.zone = fixture.ZONE
+        secondary.write_config()
+        self.assertEqual(host_at(secondary.start()), "old")
 
     def test_a_zone_that_is_too_large_ends_only_the_transfer(self):
         small = "zone-max-size: 16M\n"

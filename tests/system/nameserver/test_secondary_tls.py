@@ -4,6 +4,7 @@ query, and never falls back to plain TCP."""
 import contextlib
 import itertools
 import pathlib
+import re
 import select
 import socket
 import socketserver
@@ -199,6 +200,15 @@ class Pins(Case):
         fixture.run([*check, f"primary.addresses=[{two}]"])
         said = fixture.run([*check, f"primary.addresses=[{two}, 192.0.2.3:53]"], expect=1).stderr
         self.assertRegex(said, "'192.0.2.3:53' differs .* tls-port=853 tls-pin=PIN")
+        pin = re.search(r"(?i)TLS pin:? +(\S+)", self.r1.ctl("status", "--verbose").stdout)[1]
+        three = f"primary.addresses=[{two}, 192.0.2.3:53 tls-port=853 tls-pin={pin}]"
+        fixture.run([*check, three])
+        self.assertEqual(pin, self.r1.status()["tls_pin"])
+
+        check += [f"primary.cacert={self.issue('ca')[0]}", "--set"]
+        said = fixture.run([*check, three], expect=1).stderr
+        advised = re.search("unused without a tls-name: .* as in '(.*)'", said)[1]
+        fixture.run([*check, f"primary.addresses=[{advised}]"])
 
     def test_a_wrong_pin_shows_before_the_registrar_is_needed(self):
         r2 = self.add_registrar("r2", "--learner")

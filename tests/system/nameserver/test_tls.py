@@ -329,6 +329,10 @@ class Certificates(unittest.TestCase):
         registrar.start()  # an expired certificate does not stop the service
         registrar.ctl("reload")
         self.assertIn("certificate has expired", registrar.ctl("check", expect=2).stdout)
+        self.issue("old.example", "middle")
+        registrar.ctl("reload")
+        self.assertNotIn("has expired", registrar.ctl("check", expect=None).stdout)
+        self.assertTrue(self.is_trusted("root.crt", "old.example"))
 
     def test_names_follow_the_configuration(self):
         """The self-signed certificate changes only if an address is replaced, or if the

@@ -590,3 +590,15 @@ class User(unittest.TestCase):
         registrar.launch()
         self.assertEqual(registrar.child.wait(fixture.PATIENCE), 1)
         self.assertRegex(registrar.log_text(), "event=start-failed .*belongs to user nobody")
+
+    @unittest.skipIf(fixture.Options.has_coverage, "another user cannot write gcov's counters")
+    def test_the_user_that_the_refusal_names_can_start_it(self):
+        registrar = fixture.Registrar()
+        registrar.init()
+        command = [shutil.copy(fixture.program("e164d"), registrar.directory)]
+        command += "--config", registrar.config
+        fixture.run(["chown", "-R", "nobody", registrar.directory])
+        user = re.search("'sudo -u (.*?)'", fixture.run(command, expect=1).stderr)[1]
+        registrar.child = fixture.spawn(command, registrar.log, user=user)
+        self.addCleanup(registrar.stop)
+        registrar.ctl("wait")

@@ -214,6 +214,11 @@ class Alone(unittest.TestCase):
             note.write_text(text)
             turns(self.registrar, backup=1)
         alerts_fire(self.scrape(), "E164dCheckWarning backup")
+        for text in note.read_text(), "yesterday\n":
+            note.write_text(text)
+            self.assertRegex(turns(self.registrar, backup=1), "make (one|a new backup)")
+            self.registrar.ctl("backup", fixture.scratch())
+            turns(self.registrar)
 
     @fixture.slow
     def test_format(self):

@@ -72,6 +72,8 @@ class Start(Registry):
         os.remove(secondary.key_file)
         self.assertIn("--role transfer", e164d(secondary.config, "--check"))
         self.assertFalse(os.path.exists(secondary.state))
+        secondary.write_key(self.registrar.ctl("key", "add", "new", "--role", "transfer").stdout)
+        self.start()
 
     def test_it_needs_all_three_settings(self):
         config = pathlib.Path(self.secondary.config)
@@ -91,6 +93,7 @@ class Start(Registry):
         ):
             self.assertRegex(e164d(self.secondary.config, *words), NEEDS_REGISTRAR, words)
         self.assertFalse(os.path.exists(self.secondary.state))
+        self.start()  # without them
 
     def test_neither_accepts_the_directory_of_the_other(self):
         secondary, other = self.start(), fixture.Registrar()
@@ -109,6 +112,8 @@ class Start(Registry):
         ):
             self.assertIn("state of a secondary", said)
         self.assertEqual([fixture.fingerprint(one.state) for one in (secondary, other)], before)
+        other.start().stop()  # in its own directory
+        secondary.start().catch_up(self.registrar)
 
 
 class Control(Registry):
@@ -296,6 +301,8 @@ class Tls(Registry):
         self.secondary.stop()
         self.pem.write_text("no key")
         self.assertIn("tls.pem is corrupt: delete it", e164d(self.secondary.config))
+        self.pem.unlink()
+        self.check_answers("127.0.0.1", self.start_at("127.0.0.1"))
 
 
 class Refusals(Registry):
@@ -344,6 +351,19 @@ class Refusals(Registry):
             answer = api.Client(secondary).call_once("POST", "/v1/stop", {}, headers)
             self.assertIn(answer.status, (400, 401, 403, 421), headers)
         self.check_follows()
+
+    def test_the_advice_of_a_refusal_works(self):
+        secondary = self.start()
+        said = secondary.remote(None, "status", expect=None).stderr
+        self.assertIn(
+            "send it to one. To check a secondary, use 'e164ctl wait' or 'e164ctl m", said
+        )
+        self.registrar.remote(None, "status")
+        for command in "wait", "metrics":
+            secondary.remote(None, command)
+        said = api.Client(secondary).call_once("POST", "/v1/reload", {}).body["detail"]
+        self.assertIn("run e164ctl on the secondary's machine, without --server", said)
+        secondary.ctl("reload")
 
     def test_other_commands_need_a_registrar(self):
         secondary = self.start()

@@ -2,6 +2,7 @@
 them from its own snapshot and journal. It loses nothing, and reports no damage."""
 
 import pathlib
+import shutil
 import unittest
 
 from fixtures import api, fixture
@@ -109,6 +110,7 @@ class OtherVersion(unittest.TestCase):
         self.one.stop()
         self.one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
         (self.state / "snapshot").write_text("damaged")
+        readable = shutil.copytree(self.state / "store", f"{fixture.scratch()}/store")
         self.disguise(99)
         for done in (
             fixture.run([fixture.program("e164d"), "--config", self.one.config], expect=1),
@@ -116,3 +118,11 @@ class OtherVersion(unittest.TestCase):
         ):
             self.assertIn("first go back to the release", done.stderr)
         self.assertTrue((self.state / "store/tables").exists())
+
+        # With its own store back, this build plays the release that last ran here.
+        shutil.rmtree(self.state / "store")
+        shutil.move(readable, self.state)
+        self.assertRegex(self.one.start().ctl("scrub").stdout, "snapshot.*repaired")
+        self.one.stop()
+        self.disguise(99)
+        self.assertIn("k.1510", self.one.start().ctl("key", "list").stdout)
