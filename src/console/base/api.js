@@ -281,7 +281,7 @@ async function submit(method, path, body, { query, headers, action }, consume) {
 	const data = encode(body);
 	if (query?.dry_run)
 		return consume(await call(method, path, query, data, headers, READ_PAUSES_MS));
-	const id = body instanceof Blob ? body : `${method} ${path} ${data}`;
+	const id = body instanceof Blob ? body : `${method} ${path} ${query?.subscriber} ${data}`;
 	const key = unanswered.get(id) ?? newToken();
 	const isInDoubt = unanswered.delete(id);
 	try {

@@ -123,11 +123,14 @@ export function readPoint(text) {
 // Convert a field's text for the API. Malformed text is passed on, for the registrar to refuse.
 function apiValue(name, text) {
 	if (name === 'coordinates') return readPoint(text) ?? text;
-	if (name === 'naptr') return readLines(text);
-	if (name !== 'contact') return text;
-	const contacts = readLines(text.replace(/[,;]/g, '\n'));
-	return contacts.length ? contacts : text;
+	if (name !== 'naptr' && name !== 'contact') return text;
+	const items = readList(name, text);
+	return items.length ? items : text;
 }
+
+// The items in the field `contact` or `naptr`
+export const readList = (name, text) =>
+	readLines(name === 'contact' ? text.replace(/[,;]/g, '\n') : text);
 
 // The merge patch for changed fields. An empty field brings the inherited value back.
 export const patchOf = changed =>

@@ -54,16 +54,14 @@ import { orderLink, orderSummary } from '../ports/orders.js';
 import { askPortOut, portOutNote } from '../ports/outside.js';
 import { agingNote } from '../ui/aging.js';
 import { inBatches } from '../ui/batch.js';
-import { askBulkChange } from '../ui/bulk-change.js';
+import { askBulkChange, withSubscriberAnswers } from '../ui/bulk-change.js';
 import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
-import { renameMany } from '../ui/bulk-rename.js';
 import { addButton, numberLink, state, usageBar } from '../ui/components.js';
 import { filterBar, searchField } from '../ui/filter.js';
 import { Grid } from '../ui/grid.js';
 import { exactLink } from '../ui/label-fields.js';
 import { bulk, conclude, lastEditBar } from '../ui/last-edit.js';
 import { goAhead, objectionList, objectionsIn } from '../ui/override.js';
-import { grouped } from '../ui/preview.js';
 import { reachNote } from '../ui/prefix-reach.js';
 import { quoteButtons } from '../ui/quotes.js';
 import { askReinstate } from '../ui/reinstate.js';
@@ -77,7 +75,6 @@ import {
 	subscriberList,
 	withoutFollowers,
 } from '../ui/selection.js';
-import { askSameSubscriber, isRenamed } from '../ui/subscriber-change.js';
 import { askResume, askSuspend, hasOwnSuspension } from '../ui/suspension.js';
 import { goPort } from './ports.js';
 
@@ -849,7 +846,7 @@ function blockNote(block) {
 // the prefixes that stay as they are, and `isBlocks` says whether it is the list of blocks.
 export function changeMany(rows, { where, selected, isBlocks } = {}) {
 	const title = t('Change {count}', { count: countText(rows) });
-	const choices = new WeakMap(); // by `values`, so that Apply does not ask again
+	const answered = new WeakMap(); // the edits by `values`, so that Apply does not ask again
 	async function prepare(values) {
 		const patch = bulkPatch(values);
 		const { edits, leftOut, heirs } = splitPatch(rows, patch, {
@@ -858,33 +855,12 @@ export function changeMany(rows, { where, selected, isBlocks } = {}) {
 		});
 		// In the list of blocks, the source of a value changes along with its heirs.
 		const note = heirs.length && !isBlocks ? heirNote(heirs) : '';
-		const named = edits.filter(({ row }) => isRenamed(row, patch));
-		if (!named.length) return { edits, leftOut, note, where };
-		const choice =
-			choices.get(values) ??
-			(await askSameSubscriber(
-				named.map(({ row }) => row),
-				patch,
-			));
-		choices.set(values, choice);
-		const checked = choice && (await renameMany(named, choice, where, true));
-		if (!checked?.isComplete) return;
-		return {
-			edits: edits.filter(({ row }) => !isRenamed(row, patch)),
-			leftOut: [...leftOut, ...checked.failed],
-			note: [note, ...checked.notes].join(' ').trim(),
-			more: grouped(checked.lines),
-			rename: action => renameMany(checked.edits, choice, where, false, action),
-			where,
-		};
+		if (!('assignee' in patch)) return { edits, leftOut, note, guard: where && (() => where) };
+		const named = answered.get(values) ?? (await withSubscriberAnswers(edits, patch));
+		answered.set(values, named);
+		return named && { edits: named, leftOut, note, guard: guardOf(rows, where) };
 	}
-	async function finish(outcome, { note, rename }) {
-		if (rename && outcome.isComplete) {
-			const renamed = await rename(outcome.action);
-			outcome.n += renamed.edits.length;
-			outcome.rows.push(...renamed.edits.map(({ row }) => row));
-			for (const name of ['ids', 'failed']) outcome[name].push(...renamed[name]);
-		}
+	function finish(outcome, { note }) {
 		const count = countText(outcome.rows);
 		return conclude(`${t('{count} changed.', { count })} ${note}`.trim(), outcome);
 	}

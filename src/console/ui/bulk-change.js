@@ -3,7 +3,8 @@
 // An import has no conditions either, so numbers that must match some are changed by patches.
 //
 // An *edit* is { row, values }: a Number or an entry, and the texts of the fields that change. An
-// empty text clears its field. `typed` may have the same texts without their ranks (routes.js).
+// empty text clears its field. `typed` may have the same texts without their ranks (routes.js), and
+// `subscriber` the answer to the registrar's question about the name (subscriber-change.js).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { $, formError, html, openDialog, submitting, table } from '../base/dom.js';
@@ -14,7 +15,8 @@ import { warningsOf } from '../model/warnings.js';
 import { inBatches } from './batch.js';
 import { failures, paragraphs } from './components.js';
 import { grouped, planCells, runImport } from './preview.js';
-import { sendGuarded } from './selection.js';
+import { CHANGED_MEANWHILE, sendGuarded } from './selection.js';
+import { askSameSubscriber, isSubscriberQuestion, textsFor } from './subscriber-change.js';
 
 // The registrar lists every line of a file of this size, even if all have the same error.
 const PART_ROWS = 1000;
@@ -44,11 +46,12 @@ function columnAt(cells, { line, column }) {
 	return cells[0][cells[line - 1]?.findIndex(cell => column <= (end += [...cell].length + 1))];
 }
 
-// Entries need a file of their own. A part keeps its Blob, so a repeat has the same
-// Idempotency-Key.
+// Entries need a file of their own, and so does each answer. A part keeps its Blob, so a repeat has
+// the same Idempotency-Key.
 function partsOf(edits) {
 	const parts = [];
-	for (const group of Map.groupBy(edits, edit => 'route_prefix' in edit.row).values())
+	const kindOf = edit => edit.subscriber ?? 'route_prefix' in edit.row;
+	for (const group of Map.groupBy(edits, kindOf).values())
 		for (let at = 0; at < group.length; at += PART_ROWS) {
 			const some = group.slice(at, at + PART_ROWS);
 			const cells = cellsOf(some);
@@ -56,7 +59,8 @@ function partsOf(edits) {
 				cells.map(row => `${row.join()}\n`),
 				{ type: 'text/csv' },
 			);
-			parts.push({ edits: some, count: some.length, cells, csv, options: {}, isPart: true });
+			const options = { subscriber: some[0].subscriber };
+			parts.push({ edits: some, count: some.length, cells, csv, options, isPart: true });
 		}
 	return parts;
 }
@@ -91,6 +95,7 @@ async function run(title, edits, isDryRun) {
 		action,
 		isComplete,
 		changed: linesOf('changed'),
+		questions: linesOf('refused').filter(isSubscriberQuestion),
 		failed: [
 			...['refused', 'held'].flatMap(linesOf).map(refusal),
 			// If the import would add a number, that number was released meanwhile.
@@ -109,15 +114,38 @@ async function run(title, edits, isDryRun) {
 	};
 }
 
-// Apply edits to the numbers that still match `where`. The outcome is like that of `run`.
-async function runGuarded(title, edits, where) {
-	const action = api.newToken();
-	const items = edits.map(({ row, values }) => ({ number: row.number, patch: patchOf(values) }));
-	function send(some) {
-		const body = { numbers: some.map(item => item.number), where, ...some[0].patch };
-		return sendGuarded('PATCH', 'numbers', body, { action });
+// Make a dry run of edits that change names, and put the registrar's questions to the clerk. Returns
+// the edits, with the answer in those that need it; nothing if the clerk cancels.
+export async function withSubscriberAnswers(edits, typed) {
+	const { isComplete, questions } = await run(t('Checking'), edits, true);
+	if (!isComplete) return;
+	if (!questions.length) return edits;
+	const asked = questions.map(line => ({ ...line, row: line.edit.row }));
+	const choice = await askSameSubscriber(asked, typed);
+	if (!choice) return;
+	const questioned = new Set(questions.map(line => line.edit));
+	function answered(edit) {
+		const values = textsFor(edit.row, edit.typed, choice);
+		return { ...edit, values, subscriber: choice.subscriber };
 	}
-	const keyOf = item => JSON.stringify(item.patch);
+	return edits.map(edit => (questioned.has(edit) ? answered(edit) : edit));
+}
+
+// Apply edits to the numbers that still match their conditions, which `guard` gives for a row. The
+// outcome is like that of `run`.
+async function runGuarded(title, edits, guard) {
+	const action = api.newToken();
+	const items = edits.map(({ row, values, subscriber }) => ({
+		number: row.number,
+		body: { where: guard(row), ...patchOf(values) },
+		query: { subscriber },
+	}));
+	function send(some) {
+		const [{ body, query }] = some;
+		const numbers = some.map(item => item.number);
+		return sendGuarded('PATCH', 'numbers', { numbers, ...body }, { query, action });
+	}
+	const keyOf = item => JSON.stringify([item.body, item.query]);
 	const { done, answers, ...rest } = await inBatches(title, items, send, { lanes: 1, keyOf });
 	const ids = answers.map(answer => answer.action_id);
 	return { ...rest, action, ids, n: done.length, notes: warningsOf(...answers) };
@@ -134,7 +162,9 @@ function byRole({ route, backup_route, naptr, ...others }, row, typed) {
 // The registrar reports only stored values, so add the inherited ones as old values.
 function withInherited({ number, changes: stored = {}, edit }) {
 	const row = withRoutes(edit.row);
-	const changes = row.ranked?.length && edit.typed ? byRole(stored, row, edit.typed) : stored;
+	const isHandOver = edit.subscriber === 'new'; // it also ends records that were not edited
+	const hasRoles = row.ranked?.length && edit.typed && !isHandOver;
+	const changes = hasRoles ? byRole(stored, row, edit.typed) : stored;
 	const inherited = name => (row.inherited?.includes(name) ? row[name] : null);
 	const pairs = Object.entries(changes).map(([name, [from, to]]) => [
 		name,
@@ -143,16 +173,26 @@ function withInherited({ number, changes: stored = {}, edit }) {
 	// An inherited backup ends with the inherited route.
 	if (changes.route && !changes.backup_route && inherited('backup_route'))
 		pairs.push(['backup_route', [row.backup_route, null]]);
-	return { number, code: 'changed', stored, changes: Object.fromEntries(pairs) };
+	// The changes do not include secrets.
+	const detail = isHandOver && t('New subscriber, who gets no PIN or port code');
+	return { number, code: 'changed', detail, stored, changes: Object.fromEntries(pairs) };
 }
+
+// Whether a line replaces another name than the page shows, so that the guard would refuse it
+const hasStaleName = ({ changes, edit }) =>
+	!!changes?.assignee && (changes.assignee[0] ?? '') !== (edit.row.assignee ?? '');
 
 // Returns nothing if the user cancels or stops the check.
 async function makePlan(prepared) {
 	if (!prepared) return;
 	const { edits, note, rest, more = [], leftOut = [] } = prepared;
-	const { isComplete, changed, notes, ...checked } = await run(t('Checking'), edits, true);
+	const { isComplete, notes, ...checked } = await run(t('Checking'), edits, true);
 	if (!isComplete) return;
-	const failed = [...checked.failed, ...leftOut];
+	const changed = checked.changed.filter(line => !hasStaleName(line));
+	const stale = checked.changed
+		.filter(hasStaleName)
+		.map(({ number }) => ({ number, why: CHANGED_MEANWHILE }));
+	const failed = [...checked.failed, ...stale, ...leftOut];
 	const shown = { lines: changed.map(withInherited), more, failed, notes: [note, ...notes] };
 	return { ...shown, rest, id: JSON.stringify(shown), edits: changed.map(line => line.edit) };
 }
@@ -170,7 +210,7 @@ function previewOf({ lines, more, failed, notes, rest }) {
 //   perhaps `more` lines for the preview: { label, changes } each, or `grouped` lines of
 //   numbers, which `finish` must apply. It returns nothing if the user cancels.
 //   Its `rest` is shown below the preview, and so is what it has `leftOut`: { number, why } each.
-//   With the conditions `where`, only numbers that still match them are changed.
+//   With a `guard` (selection.js), only numbers that still match its conditions are changed.
 // - `finish` gets the outcome { n, rows, ids, action, notes, failed, isComplete } and what was
 //   prepared. What it returns takes the place of the preview.
 export function askBulkChange(title, fields, prepare, finish) {
@@ -197,8 +237,8 @@ export function askBulkChange(title, fields, prepare, finish) {
 					'The plan has changed since the preview, and was not applied. This is the new one.',
 				),
 			);
-		const outcome = await (prepared.where
-			? runGuarded(t('Changing'), plan.edits, prepared.where)
+		const outcome = await (prepared.guard
+			? runGuarded(t('Changing'), plan.edits, prepared.guard)
 			: run(t('Changing'), plan.edits, false));
 		const left = new Set(outcome.failed.map(one => one.number));
 		const rows = plan.edits.filter(edit => !left.has(numberOf(edit))).map(edit => edit.row);

@@ -32,9 +32,9 @@ import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certific
 import { report } from './components.js';
 import { findConflict } from './conflict.js';
 import { exactLink, labelFields } from './label-fields.js';
-import { sendOrAsk } from './override.js';
+import { mayOverride, sendOrAsk } from './override.js';
 import { reachNote } from './prefix-reach.js';
-import { askSameSubscriber, isRenamed, renamingOf, sendRenaming } from './subscriber-change.js';
+import { askSameSubscriber, isSubscriberQuestion, textsFor } from './subscriber-change.js';
 
 const HINTS = {
 	cnam: t('Telephones show 15 letters'),
@@ -49,17 +49,13 @@ const HINTS = {
 };
 const SAVE_ATTEMPTS = 3;
 
-// `choice` is the answer to "Same subscriber?", if the name changes.
+// `choice` is the answer to "Same subscriber?", if the registrar has asked.
 function sendChanges(num, changed, choice, query) {
-	const headers = { 'If-Match': num.etag };
-	const send = (patch, query) =>
-		api.change('PATCH', `numbers/${num.number}`, patch, { headers, query });
-	if (!choice) return send(patchOf(keepRanks(num, changed)), query);
-	return sendRenaming(
-		send,
-		{ rows: [num], patch: renamingOf(num, changed, choice), choice },
-		query,
-	);
+	const patch = patchOf(textsFor(num, changed, choice, num.values));
+	return api.change('PATCH', `numbers/${num.number}`, patch, {
+		headers: { 'If-Match': num.etag },
+		query: { ...query, subscriber: choice?.subscriber },
+	});
 }
 
 // Throw a Problem with `isConflict` if a colleague has changed one of the edited fields, or the
@@ -81,12 +77,13 @@ function checkUnchanged(num, { changed, seen }, assignee) {
 
 // Save changes, all or none. `seen` has the value that each changed field had when the person began
 // to edit it. A conflict stops the save only once: saving again overwrites the colleague's change.
-async function save(num, { changed, seen, choice }, query) {
+// `send` makes the request for the number as it is then.
+async function save(num, { changed, seen }, send) {
 	const { assignee } = num;
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
 		checkUnchanged(num, { changed, seen }, assignee);
 		try {
-			return await sendChanges(num, changed, choice, query);
+			return await send();
 		} catch (problem) {
 			if (problem.status !== 412) throw problem;
 		}
@@ -116,13 +113,26 @@ async function save(num, { changed, seen, choice }, query) {
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
 
+// Return the registrar's question about a new name, if it has one. The dry run has only the name,
+// because other edits could hide the question: a list may repeat the last subscriber's items, and
+// a value may need force, which counts as "same".
+async function findQuestion(num, changed, seen) {
+	const send = () => sendChanges(num, { assignee: changed.assignee }, null, { dry_run: true });
+	try {
+		await save(num, { changed, seen }, send);
+	} catch (problem) {
+		if (isSubscriberQuestion(problem)) return problem;
+		if (!mayOverride(problem)) throw problem;
+	}
+}
+
 // Save, with the questions that this needs. Returns nothing if the person cancels.
 async function askAndSave(num, changed, seen) {
-	const renames = isRenamed(num, changed);
-	const choice = renames && (await askSameSubscriber([num], changed));
-	if (renames && !choice) return;
+	const question = 'assignee' in changed && (await findQuestion(num, changed, seen));
+	const choice = question && (await askSameSubscriber([{ ...question, row: num }], changed));
+	if (question && !choice) return;
 	return sendOrAsk(
-		query => save(num, { changed, seen, choice }, query),
+		query => save(num, { changed, seen }, () => sendChanges(num, changed, choice, query)),
 		t('Save {number} anyway?', { number: spell(num.number) }),
 		t('Save'),
 	);

@@ -25,7 +25,14 @@ export const GROUPS = {
 };
 
 // The names of the options that the registrar may advise, by their parameters
-export const OPTION_NAMES = { force: t('Override refusals'), take_over: t('Take over') };
+export const OPTION_NAMES = {
+	force: t('Override refusals'),
+	take_over: t('Take over'),
+	subscriber: t('Changed names'),
+};
+
+// The parameters that the page of every import has a field for
+const OFFERED = ['take_over', 'subscriber', 'charset', 'dates', 'country'];
 
 const CARRIER_LABELS = { ocn: t('Carrier'), origin: t('Original carrier') };
 
@@ -54,7 +61,7 @@ export async function runImport({ csv, options, isPart, action }, isDryRun, cons
 	const heldGroups = new Set(); // the line that sums up a group's unlisted errors has another code
 	let unconfirmed;
 	const query = { ...options, ...consent, keep_going: !isWhole(options), dry_run: isDryRun };
-	const offered = [options.sheet ? 'ocn' : 'force', 'take_over', 'charset', 'dates', 'country'];
+	const offered = [options.sheet ? 'ocn' : 'force', ...OFFERED];
 	function onLine(line) {
 		const { type, code, done, total, group } = line;
 		if (code === 'not-holder' && group !== undefined) heldGroups.add(group);
@@ -104,7 +111,9 @@ function describe(line) {
 	if (line.code === 'removed') return describeRemoval(line);
 	const { 'aging-until': aging, ...changes } = line.changes ?? {};
 	if (aging && !aging[1]) {
-		const note = t('Its aging ends early, so it may get the last subscriber’s calls.');
+		const note = t(
+			'Its aging ends early. It starts empty, but may get the last subscriber’s calls.',
+		);
 		return html`<div class="wrong">${note}</div>${editList({ ...line, changes }, false)}`;
 	}
 	const edits = editList(line, line.code !== 'added');

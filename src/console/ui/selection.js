@@ -59,12 +59,15 @@ export function guardOf(rows, where, names = ['assignee']) {
 	return all.size <= GUARDS_MAX ? conditionsOf : () => where;
 }
 
+export const CHANGED_MEANWHILE = t(
+	'It has changed meanwhile, so it stays as it is. Check it again.',
+);
+
 // Send a change of numbers. `body.where` has the conditions by name, if there are any.
 export const sendGuarded = (method, path, body, options) =>
 	api.change(method, path, body, options).catch(problem => {
 		if (problem.status !== 412) throw problem;
-		const why = t('It has changed meanwhile, so it stays as it is. Check it again.');
-		throw new Problem(why, undefined, { status: problem.status });
+		throw new Problem(CHANGED_MEANWHILE, undefined, { status: problem.status });
 	});
 
 // Leave out the extensions that follow one of these numbers anyway.

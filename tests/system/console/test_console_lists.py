@@ -178,7 +178,7 @@ class Lists(ConsoleTest):
         page.press("Select all", "Change")
         self.hand_over(kept, "Zed")
         page.fill(assignee="Fay and Gus")
-        page.press("Preview", "Same subscriber")
+        page.press("Preview")
         page.sees("1 is left out", "changed meanwhile")
         page.keys("Escape")
         page.press("Release")

@@ -143,10 +143,11 @@ class Overrides(QuestionTest):
         self.ctl("allocate", "+493023*", "--ocn", "1510", "--digits", "10-13")
         self.ctl("set", f"{main}*", "route=sip:{number}@pbx.example")
         self.ctl("set", main, "assignee=Firm")
+        self.set_pin(main[1:], "1510")
         for key in "1510", "authority":
             page = self.sign_in(key, f"numbers/{main}")
             page.fill(assignee="Acme", route="sip:desk@desk.example")
-            page.press("Save 2 changes", "Same subscriber")
+            page.press("Save 2 changes", "New subscriber")  # force alone would keep the PIN
             page.sees("extensions")
             self.assertEqual("Save anyway" in page.text(), key == "authority")
             self.assertIn("@pbx", self.answer(f"{main[1:]}12", "NAPTR"))
@@ -154,6 +155,20 @@ class Overrides(QuestionTest):
         page.press("Save anyway")
         page.sees("is saved")
         self.assertIn("@desk", self.answer(f"{main[1:]}12", "NAPTR"))
+        self.assertEqual(self.values(main, "has_pin"), [False])
+
+    def test_aging_number_starts_empty(self):
+        number = "+12015550100"
+        self.ctl("set", number, "assignee=Ann", "cnam=ANN")
+        self.ctl("release", number)
+        page = self.sign_in("authority", "import")
+        page.press("More options")
+        page.tick("force")
+        page.choose_file(self.file("early.csv", f"number,ocn,assignee\n{number},1510,Bob\n"))
+        self.screen("import-aging", "Its aging ends early. It starts empty")
+        page.press("Import 1 number")
+        page.sees("1 number imported")
+        self.assertEqual(self.values(number, "assignee", "cnam"), ["Bob", None])
 
     def test_reserved_number(self):
         number = "+12025550199"

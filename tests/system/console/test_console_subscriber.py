@@ -1,5 +1,5 @@
-"""The console asks "Same subscriber?" whenever a name is replaced. The same subscriber keeps
-everything, and a new one gets nothing of the last one."""
+"""The console asks "Same subscriber?" if the registrar does, and sends the answer with the change.
+The same subscriber keeps everything, and a new one gets nothing of the last one."""
 
 from console import test_console_clerk
 from fixtures import api, fixture, update_fixture as uf
@@ -32,7 +32,7 @@ class SubscriberTest(test_console_clerk.ClerkTest):
     def setUp(self):
         super().setUp()
         self.keys["1510"] = self.add_key("mia.1510")
-        self.add_key("max.5678")
+        self.keys["5678"] = self.add_key("max.5678")
         self.ctl("allocate", "+1201555*", "--ocn", "1510", f"route={EMPTY['route']}")
         self.client = api.Client(self.registrar, uf.Key.of_file(self.keys["1510"]))
         for number in ANN, NEXT:
@@ -48,9 +48,9 @@ class SubscriberTest(test_console_clerk.ClerkTest):
         found["locked"] = found.get("locks", {}).get("port") or None
         return {name: found.get(name) for name in [*EMPTY, "assignee"]}
 
-    def save(self, answer, **values):
+    def save(self, *answers, **values):
         self.page.fill(**values)
-        self.page.press(f"Save {len(values)} change" + "s" * (len(values) > 1), answer)
+        self.page.press(f"Save {len(values)} change" + "s" * (len(values) > 1), *answers)
 
     def change_all(self, key, **values):
         page = self.sign_in(key, f"numbers?q={ANN}..{NAMELESS}&kind=assigned")
@@ -75,20 +75,52 @@ class OneNumber(SubscriberTest):
     def test_new_subscriber_gets_nothing(self):
         before = self.data(ANN)
         page = self.sign_in("1510", f"numbers/{ANN}")
-        page.fill(assignee="Ann Other", zip="07601")  # the registrar alone would let this pass
+        # The field of the contacts begins with Ann's address.
+        page.fill(assignee="Ann Other", contact="ann@ann.example, other@other.example")
         page.press("Save 2 changes")
         page.has_focus("[autofocus]")
         page.keys("Enter")  # at Cancel
         page.until("no dialog", "!document.querySelector('dialog')")
         self.assertEqual(self.data(ANN), before)
         page.press("Save 2 changes")
-        self.screen("same-subscriber", "from “Ann” to “Ann Other”", "PIN, Port code, Port lock")
+        self.screen("same-subscriber", "from “Ann” to “Ann Other”", "PIN, port code")
+        page.run(test_console_clerk.RECORD_CHANGES)
         page.press(NEW)
         page.sees("is saved")
-        self.assertEqual(self.data(ANN), EMPTY | {"assignee": "Ann Other", "zip": "07601"})
+        self.assertEqual(page.run("sent"), [f"PATCH /v1/numbers/{ANN}?subscriber=new"])
+        typed = {"assignee": "Ann Other", "contact": ["other@other.example"]}
+        self.assertEqual(self.data(ANN), EMPTY | typed)
+
+    def test_only_the_registrar_decides_when_to_ask(self):
+        page = self.sign_in("1510", f"numbers/{NEXT}")
+        self.save(assignee="ANN")
+        page.sees("is saved")
+        self.save(assignee="")
+        self.screen("subscriber-left", "from “ANN” to no name")
+        page.press("Same subscriber")
+        page.sees("is saved")
+        self.save(assignee="Ann")
+        page.sees("from no name to “Ann”", "PIN")
+        page.press("Same subscriber")
+        page.sees("is saved")
+        self.assertTrue(self.data(NEXT)["has_pin"])
+        self.save("Subscriber has left, remove the route", assignee="")
+        page.sees("is saved")
+        self.assertEqual(self.data(NEXT), EMPTY | {"assignee": None})
+
+    def test_open_order_allows_only_the_same_subscriber(self):
+        gainer = api.Client(self.registrar, uf.Key.of_file(self.keys["5678"]))
+        gainer.ok("POST", "/v1/ports", {"numbers": [NEXT]})
+        page = self.sign_in("1510", f"numbers/{NEXT}")
+        self.save(assignee="Bob")
+        self.screen("subscriber-ordered", "a port order is open")
+        self.assertNotIn("New subscriber", page.text())
+        page.press("Same subscriber")
+        page.sees("is saved")
 
     def test_new_subscriber_may_keep_the_route_but_gets_no_older_one_back(self):
         self.set(NEXT, route="sip:{number}@shared.example")
+        self.set(NEXT, suspended="yes")
         page = self.sign_in("1510", f"numbers/{NEXT}")
         page.sees("Put back")
         self.save("New subscriber, keep the route", assignee="Bob")
@@ -116,22 +148,23 @@ class OneNumber(SubscriberTest):
             return [record.split("@")[1].split(".")[0] for record in sorted(records)]
 
         raw = [raw_route("10 100", "ann"), raw_route("20 100", "cell"), MAIL]
-        for values, keeps_route, expected in (
-            ({}, False, ["sbc"]),
-            ({}, True, ["ann"]),
-            ({"route": "sip:bob@bob.example"}, False, ["bob"]),
-            ({"backup_route": "sip:bob@bob.example"}, False, ["ann", "bob"]),
-            ({"naptr": "\n".join(raw).replace("@ann", "@bob")}, False, ["bob", "mail"]),
+        fax = MAIL.replace("ann@mail", "bob@fax")
+        keep = "New subscriber, keep the route"
+        for values, answer, expected in (
+            ({}, NEW, ["sbc"]),
+            ({}, keep, ["ann"]),
+            ({"route": "sip:bob@bob.example"}, "New subscriber", ["bob"]),
+            ({"backup_route": "sip:bob@bob.example"}, keep, ["ann", "bob"]),
+            ({"naptr": "\n".join(raw).replace("@ann", "@bob")}, "New subscriber", ["bob"]),
+            ({"naptr": "\n".join([*raw, fax])}, keep, ["ann", "fax"]),
+            ({"naptr": "\n".join([*raw, raw_route("5 5", "bob")])}, NEW, ["bob"]),
         ):
-            with self.subTest(values=values, keeps_route=keeps_route):
-                self.set(NEXT, assignee=None, route=None, backup_route=None, naptr=raw)
-                self.set(NEXT, assignee="Ann")
+            with self.subTest(values=values, answer=answer):
+                body = {"assignee": "Ann", "route": None, "backup_route": None, "naptr": raw}
+                self.client.ok("PATCH", f"/v1/numbers/{NEXT}?subscriber=same", body)
                 page = self.sign_in("1510", f"numbers/{NEXT}")
                 page.press("More fields")
-                page.fill(assignee="Bob", **values)
-                page.press("Save 2 changes" if values else "Save 1 change")
-                choice = "keep" if keeps_route else "remove"
-                page.press("New subscriber" if values else f"New subscriber, {choice} the route")
+                self.save(answer, assignee="Bob", **values)
                 page.sees("is saved")
                 self.assertEqual(hosts(), expected)
 
@@ -171,7 +204,7 @@ class ManyNumbers(SubscriberTest):
         page = self.change_all("1510", assignee="Bob")
         self.screen(
             "same-subscriber-many",
-            "The name at 2 numbers changes",
+            "The name at 3 numbers changes",
             "2 numbers have their own routes",
         )
         page.press(NEW)
@@ -179,15 +212,22 @@ class ManyNumbers(SubscriberTest):
         self.assertEqual(self.data(ANN), before)
         page.press("Apply 3 changes")
         page.sees("3 numbers changed")
-        for number in ANN, NEXT:
+        for number in ANN, NEXT, NAMELESS:
             self.assertEqual(self.data(number), EMPTY | {"assignee": "Bob"})
-        self.assertEqual(self.values(NAMELESS, "assignee", "has_pin"), ["Bob", True])
         page.press("Undo")
         page.sees("undone")
         self.assertEqual(self.values(NEXT, "assignee", "route"), ["Ann", OWN["route"]])
 
+    def test_answer_applies_only_to_the_numbers_that_raise_the_question(self):
+        self.set(NAMELESS, pin=None, cnam="LOBBY")
+        page = self.change_all("1510", assignee="Bob")
+        page.press("New subscriber, keep the route", "Apply 3 changes")
+        page.sees("3 numbers changed")
+        self.assertEqual(self.data(ANN), EMPTY | {"assignee": "Bob", "route": OWN["route"]})
+        self.assertEqual(self.values(NAMELESS, "assignee", "cnam"), ["Bob", "LOBBY"])
+
     def test_refused_value_is_not_forced(self):
-        self.change_all("authority", assignee="Bob", cnam="<BOB>").press("Same subscriber")
+        self.change_all("authority", assignee="Bob", cnam="<BOB>")
         self.has("cnam", "ariaInvalid", "true")
         self.assertEqual(self.values(ANN, "assignee"), ["Ann"])
 
@@ -196,14 +236,42 @@ class ManyNumbers(SubscriberTest):
         rows = self.file("names.csv", f"number,assignee\n{NEXT},Acme\n")
         page = self.sign_in("1510", "import")
         page.choose_file(rows)
-        self.screen("import-new-name", "last one's PIN", "option above", "as the same subscriber")
-        page.tick("force")
+        self.screen("import-new-name", "PIN", "use the option above: “Changed names”")
+        page.fill(subscriber="same")
         page.sees("Import 1 number")
-        page.choose_file(self.file("others.csv", f"number,assignee\n{NEXT},Bob\n"))
-        page.sees("Preview of others.csv", "last one's PIN", "Import 0 numbers")
+        page.choose_file(self.file("others.csv", f"number,assignee\n{ANN},Bob\n"))
+        page.sees("Preview of others.csv", "Import 0 numbers")
+        page.fill(subscriber="new")
+        self.screen("import-new-subscriber", "Contact: ann@ann.example → (empty)")
+        page.press("Import 1 number")
+        page.sees("1 number imported")
+        self.assertEqual(self.data(ANN), EMPTY | {"assignee": "Bob"})
         page.choose_file(rows)
         page.sees("Preview of names.csv")
-        page.tick("force")
+        page.fill(subscriber="same")
         page.press("Import 1 number")
         page.sees("1 number imported")
         self.assertEqual(self.data(NEXT), before | {"assignee": "Acme"})
+
+    def test_sheet_keeps_a_renamed_row_until_it_is_answered(self):
+        married, sold = "+12025550100", "+12025550101"
+
+        def sheet(*cells):
+            rows = [f"{number},5678,{row}\n" for number, row in zip((married, sold), cells)]
+            return self.file("sheet.csv", "number,ocn,assignee,my-account\n" + "".join(rows))
+
+        self.ctl("import", "--sheet", sheet("Ann Smith,C1", "Peter Jones,C2"))
+        for number in married, sold:
+            self.set_pin(number[1:], "5678")
+        page = self.sign_in("authority", "import")
+        page.tick("sheet")
+        page.choose_file(sheet("Ann Jones,C1", "Peter Brown,C3"))
+        self.screen("sheet-new-name", "Kept as they are 2", "“Changed names”")
+        page.fill(same_subscriber_if="my-account")
+        page.sees("Kept as they are 1")
+        page.fill(subscriber="new")
+        self.screen("sheet-new-subscriber", "New subscriber.", "Loses: PIN")
+        page.press("Apply 2 differences", "Apply the plan")
+        page.sees("2 numbers imported")
+        self.assertEqual(self.values(married, "assignee", "has_pin"), ["Ann Jones", True])
+        self.assertEqual(self.values(sold, "assignee", "has_pin"), ["Peter Brown", False])
