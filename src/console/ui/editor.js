@@ -405,6 +405,7 @@ function preview(num, changed, isOpen) {
 		<p hidden=${!cut}>${t('Many telephones show 15 letters: {name}', { name: cut })}</p>
 		<details open=${isOpen}>
 			<summary>${t('Show as curl')}</summary><pre tabindex="0">${curl(num, changed)}</pre>
+			${'assignee' in changed && html`<p class="hint">${t('To say who the subscriber is, add {same} or {other} to the URL.', { same: '?subscriber=same', other: '?subscriber=new' })}</p>`}
 		</details>
 		<p class="buttons">
 			<button class="main" data-write>

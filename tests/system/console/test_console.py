@@ -368,8 +368,9 @@ class Screens(ConsoleTest):
         page.press("More fields")
         page.fill(coordinates="-33.9, 151.2", assignee="O'Neil")
         page.press("Show as curl")
-        self.screen("number-curl", "-X PATCH")
+        self.screen("number-curl", "-X PATCH", "add ?subscriber=same")
         command = page.run("document.querySelector('pre').innerText")
+        command = command.replace("0123'", "0123?subscriber=same'")
         key = uf.Key.of_file(self.keys["1510"])
         fixture.run(
             [
