@@ -6,7 +6,7 @@
 #include "model/numbering.h"
 
 bool
-suspension_parks(uint16_t type, struct blob rdata)
+suspension_is_call_route(uint16_t type, struct blob rdata)
 {
 	struct blob none;
 
@@ -20,7 +20,7 @@ suspension_stops(uint16_t type, struct blob rdata)
 {
 	if (type == TYPE_NAPTR)
 		return inherit_stops_at_route_none(inherit_category(type, rdata));
-	return suspension_parks(type, rdata);
+	return suspension_is_call_route(type, rdata);
 }
 
 static bool
@@ -64,7 +64,7 @@ suspension_unpark(struct arena *arena, struct blob *records, struct blob *whois,
 	struct record *all = rrsets_list(arena, routes, &n, n_stored);
 	for (size_t i = 0; i < n_stored; i++) {
 		if (stored[i].type != TYPE_NUMBERING &&
-		    !suspension_parks(stored[i].type, stored[i].rdata))
+		    !suspension_is_call_route(stored[i].type, stored[i].rdata))
 			all[n++] = stored[i];
 	}
 	uint8_t rdata[NUMBERING_RDATA_MAX];

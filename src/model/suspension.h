@@ -27,7 +27,7 @@
 #include "model/stock_syntax.h"
 
 /* Whether a record is a call route, or route=none. At a parked name, these are the stand-in. */
-bool suspension_parks(uint16_t type, struct blob rdata);
+bool suspension_is_call_route(uint16_t type, struct blob rdata);
 
 /* Whether a suspension takes a record of this kind out of service: route=none, or any NAPTR record
  * but those of the routing number. */

@@ -54,6 +54,12 @@ word_for(uint16_t type, struct blob rdata, unsigned listed)
 	return attribute.id == ATTRIBUTE_LABEL ? "labels" : attribute_name(attribute.id);
 }
 
+bool
+leavings_include(uint16_t type, struct blob rdata)
+{
+	return word_for(type, rdata, 0) != NULL;
+}
+
 /* Visit the subscriber's records at one name.
  * @param found gets a word for each; if this is NULL, the records are removed instead. */
 static void
@@ -184,8 +190,8 @@ leavings_find(struct leavings *out, struct validation *validation, struct write_
 
 /* --- removing */
 
-enum status
-leavings_drop_records(struct validation *validation, struct write_set_name *name)
+static enum status
+drop_records(struct validation *validation, struct write_set_name *name)
 {
 	const enum status status = suspension_rule_unpark(validation, name);
 
@@ -198,14 +204,14 @@ drop_extension(
 {
 	(void)number;
 	if (is_addressed(validation, name))
-		return leavings_drop_records(validation, name);
+		return drop_records(validation, name);
 	return release_remove(validation, name);
 }
 
 enum status
 leavings_drop(struct validation *validation, struct write_set_name *number)
 {
-	enum status status = leavings_drop_records(validation, number);
+	enum status status = drop_records(validation, number);
 
 	if (status == OK)
 		status = nesting_each_extension(validation, number, drop_extension);

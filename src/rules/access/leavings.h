@@ -23,6 +23,9 @@ struct leavings {
 	bool has_secret;                     /* they include a PIN, port code or contact */
 };
 
+/* Whether a record of this kind is the subscriber's. */
+bool leavings_include(uint16_t type, struct blob rdata);
+
 /* Add a word to the list, unless the list has it already. */
 void leavings_add(struct leavings *leavings, const char *word);
 
@@ -33,9 +36,5 @@ MUST_CHECK enum status leavings_find(
 /* Remove the leavings of a number, with its extensions, PIN and port code. The contact log is left
  * to contact_rule.h. */
 MUST_CHECK enum status leavings_drop(struct validation *validation, struct write_set_name *number);
-
-/* Remove the leavings among the records of a number or extension, but keep the name itself. */
-MUST_CHECK enum status leavings_drop_records(
-    struct validation *validation, struct write_set_name *name);
 
 #endif

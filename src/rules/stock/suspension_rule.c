@@ -44,7 +44,7 @@ set_flag(struct write_set *write_set, struct write_set_name *name, bool is_parke
 }
 
 /* Remove the routes of a name.
- * @param is_taken suspension_stops for all of them, or suspension_parks for a stand-in.
+ * @param is_taken suspension_stops for all of them, or suspension_is_call_route for a stand-in.
  * @param out gets them; it has room for ROUTES_MAX. @return their count. */
 static size_t
 take_routes(struct record *out, struct write_set *write_set, struct write_set_name *name,
@@ -73,7 +73,7 @@ put_back(struct validation *validation, struct write_set_name *name, struct blob
 	enum status status = OK;
 	size_t n;
 
-	(void)take_routes(stand_in, write_set, name, suspension_parks);
+	(void)take_routes(stand_in, write_set, name, suspension_is_call_route);
 	const bool has_naptr = write_set_has_type(name, TYPE_NAPTR);
 	const struct record *records = rrsets_list(validation->arena, routes, &n, 0);
 	for (size_t i = 0; i < n && status == OK; i++) {
@@ -267,7 +267,7 @@ inherits_other_service(bool *out, struct validation *validation, struct write_se
 	const struct record *routes = rrsets_list(
 	    validation->arena, lineage_routes(&lineage, true, validation->arena), &n, 0);
 	for (size_t i = 0; i < n; i++)
-		*out |= !suspension_parks(routes[i].type, routes[i].rdata);
+		*out |= !suspension_is_call_route(routes[i].type, routes[i].rdata);
 	return OK;
 }
 
@@ -333,7 +333,7 @@ check_written_back(struct validation *validation, struct write_set_name *name)
 	write_set_decode(&validation->write_set, name);
 	struct record_cursor at = record_cursor_make(name, NOW);
 	for (struct record record; record_cursor_next(&at, &record);) {
-		if (suspension_parks(record.type, record.rdata) &&
+		if (suspension_is_call_route(record.type, record.rdata) &&
 		    rrsets_have(name->before.rrsets, record.type, record.rdata) &&
 		    !rrsets_have(name->before_parking, record.type, record.rdata))
 			return validation_refuse_name(validation, name->change,

@@ -276,16 +276,18 @@ class Story:
         return "\n".join([*self.records(), *map(json.dumps, shown)])
 
     def check(self, ending):
-        """A port keeps the subscriber, so the public values that do not end at a port stay."""
+        """A port keeps the subscriber, so the public values that do not end at a port stay. A
+        number from outside keeps only its lock."""
         is_port = ending.__name__.startswith("port")
         stay = {
             text: one
             for one, text in self.given.items()
-            if is_port and not one.is_private and "ENDS_AT_PORT" not in one.flags
+            if (is_port and not one.is_private and "ENDS_AT_PORT" not in one.flags)
+            or (ending is Story.reissue_from_outside and one.name == "lock")
         }
 
         def assert_clean(text, where):
-            for value in stay:
+            for value in filter(re.compile(MARK).search, stay):
                 text = text.replace(value.partition("=")[2], "")
             found = re.findall(rf"(?i)\S*{MARK}\S*| LOC .*", text)
             assert not found, f"{where} has {found}"

@@ -229,10 +229,11 @@ class HandOver(Case):
         self.assertEqual(self.warned(), {"ann@example.org"})
 
     def test_an_undo_skips_a_successor_with_later_data(self):
-        done = self.say("new", assignee="Bob")
-        self.edit(self.a, "1001", location="2 New Street")
-        said = self.a.ok("POST", "/v1/undo", {"action_id": done.body["action_id"]})
-        self.assertEqual((said[-1]["refused"], self.name()), (1, "Bob"))
+        for name in "location", "cnam", "my-account", "otc":  # the last is a fact of the number
+            done = self.say("new", assignee=f"Bob of the {name}")
+            self.edit(self.a, "1001", **{name: "LATER"})
+            said = self.a.ok("POST", "/v1/undo", {"action_id": done.body["action_id"]})
+            self.assertEqual(said[-1]["refused"], int(name != "otc"), name)
 
     def test_a_reissue_is_an_allocation_and_waits_for_an_order(self):
         order = self.order()

@@ -395,6 +395,15 @@ fixture_prereq(
 }
 
 void
+fixture_same_subscriber(struct fixture *fixture, const char *number)
+{
+	char name[64];
+
+	snprintf(name, sizeof name, "_force.%s", number);
+	fixture_prereq(fixture, name, CLASS_IN, TYPE_TXT, subscriber_answer_rdata(SUBSCRIBER_SAME));
+}
+
+void
 fixture_force(struct fixture *fixture)
 {
 	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "1"));

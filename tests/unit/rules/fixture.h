@@ -111,6 +111,8 @@ struct blob fixture_naptr(
 
 /* Lines of the request. */
 void fixture_force(struct fixture *fixture); /* the prerequisite _force */
+/* Say that a changed name at this number, such as "3.2.1", is the same subscriber's. */
+void fixture_same_subscriber(struct fixture *fixture, const char *number);
 void fixture_prereq(
     struct fixture *fixture, const char *name, uint16_t rclass, uint16_t type, struct blob rdata);
 void fixture_change(struct fixture *fixture, const char *name, uint16_t rclass, uint16_t type,

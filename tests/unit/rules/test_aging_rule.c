@@ -200,12 +200,12 @@ TEST(aging__changes__refused, FIXTURE)
 		fixture_expect(fixture, REFUSED, ERROR_CODE_AGING);
 	}
 	assert_true(fixture_has_txt(fixture, "3.2.1", "aging-until=" UNTIL));
-	/* the authority may force it */
+	/* the authority may force it, and the number starts empty */
 	fixture_force(fixture);
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));
-	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
+	assert_false(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 0);
 	assert_false(fixture_has_pin(fixture, "3.2.1"));
 }

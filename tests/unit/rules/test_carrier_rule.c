@@ -477,6 +477,7 @@ TEST(prereq__whois__own_only, FIXTURE)
 /* "whois data: holder". */
 TEST(whois__holder_only, FIXTURE)
 {
+	fixture_same_subscriber(fixture, "3.2.1");
 	fixture_add_txt(fixture, "3.2.1.w", "assignee=Jo at Example University");
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Jo at Example University"));

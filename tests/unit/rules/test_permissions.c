@@ -69,7 +69,7 @@ static const struct act {
 	{ "edit a locked number", MAY_CHANGE, LOCKED(OWN), "add " OWN " cnam=NEW\n" },
 	{ "edit a frozen number", AUTHORITY, "add " OWN " frozen=yes\nsend operator\n",
 	    "add " OWN " cnam=NEW\n" },
-	{ "edit subscriber data", MAY_CHANGE, "", "add " OWN ".w assignee=Jo-Al\n" },
+	{ "edit subscriber data", MAY_CHANGE, "", "add " OWN ".w zip=07030\n" },
 	{ "set a contact", MAY_CHANGE | SUBSCRIBER, "", "add " OWN ".w contact=jo@example.org\n" },
 	{ "edit the routing table", MAY_CHANGE, "", "add 1510._route.5.2.1" LRN },
 	{ "allocate a number", MAY_CHANGE, "", "add 7.2.1 ocn=1510\n" },

@@ -40,57 +40,19 @@ TEST(pin__set__holder_only, FIXTURE)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_PIN_INVALID);
 }
 
-static void
-remove_assignee(struct fixture *fixture)
+/* Release 1.3 marked a PIN that outlived its subscriber's name. */
+TEST(pin__with_a_stored_mark__mark_goes_with_it, FIXTURE)
 {
-	fixture_delete(fixture, "3.2.1.w", TYPE_TXT, fixture_txt(fixture, "assignee"));
+	fixture_as_authority(fixture);
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_add_txt(fixture, "3.2.1._unnamed._registry", "ab");
 	fixture_done(fixture);
-}
-
-/* The leaver keeps the PIN and may return, but the next subscriber does not get it. */
-TEST(pin__name_removed_and_another_set_later__refused, FIXTURE)
-{
-	remove_assignee(fixture);
-	assert_true(fixture_has_pin(fixture, "3.2.1"));
-	fixture_add_txt(fixture, "3.2.1.w", "assignee=Bob");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_IN_USE);
-	fixture_add_txt(fixture, "3.2.1.w", "assignee=Jo");
-	fixture_done(fixture);
-	remove_assignee(fixture);
-	fixture_force(fixture);
-	fixture_add_txt(fixture, "3.2.1.w", "assignee=Joanna");
-	fixture_done(fixture);
-	assert_true(fixture_has_pin(fixture, "3.2.1"));
-}
-
-TEST(pin__set_while_the_number_has_no_name__stays_for_the_first_name, FIXTURE)
-{
-	remove_assignee(fixture);
-	fixture_set_pin(fixture, "3.2.1", 9);
-	fixture_set_pin(fixture, "1.5.2.1", 9);
-	fixture_done(fixture);
-	fixture_add_txt(fixture, "3.2.1.w", "assignee=Bob");
-	fixture_add_txt(fixture, "1.5.2.1.w", "assignee=Eve");
-	fixture_done(fixture);
-}
-
-TEST(pin__outlives_the_name__still_ports_and_its_mark_goes, FIXTURE)
-{
-	remove_assignee(fixture);
 	assert_false(fixture_is_empty(fixture, "3.2.1._unnamed._registry"));
 	fixture_as(fixture, "5678");
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
-	fixture_add_txt(fixture, "3.2.1.w", "assignee=Jo Smith");
 	fixture_done(fixture);
 	assert_true(fixture_is_empty(fixture, "3.2.1._unnamed._registry"));
-}
-
-TEST(pin__name_removed_at_version_1__nothing_is_marked, FIXTURE)
-{
-	fixture->fake.view.version = VERSION_FIRST;
-	remove_assignee(fixture);
-	assert_int_equal(fixture->out.transaction.n_changes, 1);
 }
 
 /* A PIN belongs to a holder: not even the authority leaves one at a number

@@ -90,6 +90,7 @@ TEST(limit__too_much_from_before__can_be_deleted, FIXTURE)
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
+	fixture_same_subscriber(fixture, "3.2.1");
 	fixture_delete(fixture, "3.2.1.w", TYPE_TXT, fixture_txt(fixture, "assignee=Jo"));
 	fixture_done(fixture);
 	fixture_delete_type(fixture, "3.2.1.w", TYPE_CERT);
@@ -131,6 +132,7 @@ TEST(account__whois__holder_pays, FIXTURE)
 	fixture_add_txt(fixture, "3.2.1.w", "assignee=Ours");
 	fixture_done(fixture);
 	assert_account(fixture, "3.2.1.w", "5678");
+	fixture_same_subscriber(fixture, "3.2.1");
 	fixture_delete_name(fixture, "3.2.1.w");
 	fixture_done(fixture);
 	assert_true(fixture_is_empty(fixture, "3.2.1.w"));
@@ -202,6 +204,7 @@ TEST(quota__disk_used_up__no_more_whois_data, FIXTURE)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_same_subscriber(fixture, "3.2.1");
 	fixture_delete_name(fixture, "3.2.1.w");
 	fixture_done(fixture);
 }
@@ -217,6 +220,7 @@ TEST(quota__much_history__has_to_wait, FIXTURE)
 	fixture->usage.history_bytes++;
 	fixture_add_txt(fixture, "3.2.1", "cnam=B");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_same_subscriber(fixture, "3.2.1");
 	fixture_delete_name(fixture, "3.2.1.w");
 	fixture_done(fixture);
 	fixture_as_authority(fixture);

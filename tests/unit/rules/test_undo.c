@@ -841,6 +841,7 @@ TEST(undo_values__new_subscriber_since__refused, FIXTURE)
 {
 	const size_t slot = reroute(fixture, "3.2.1", "new.test");
 
+	fixture_same_subscriber(fixture, "3.2.1");
 	set(fixture, "3.2.1.w", "assignee=Jo Smith");
 	expect_undo(fixture, slot, UNDO_REFUSED);
 }
@@ -875,7 +876,7 @@ TEST(undo_values__earlier_subscriber__gets_no_later_pin_or_contact, FIXTURE)
 {
 	fixture_as_authority(fixture);
 	const size_t slot = force(fixture, "3.2.1.w", "assignee=Bob");
-	set(fixture, "3.2.1.w", "note=later");
+	set(fixture, "3.2.1", "otc=LATER");
 	set(fixture, "3.2.1.w", "contact=bob@mail.test");
 	expect_undo(fixture, slot, UNDO_REFUSED);
 	unset(fixture, "3.2.1.w", "contact=bob@mail.test");
