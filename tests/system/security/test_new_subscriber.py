@@ -113,6 +113,14 @@ class Question(Case):
         self.a.ok("PATCH", self.path + "?force=true", {"assignee": "Zenith"})
         self.assertTrue(self.signs_in(PIN))
 
+    def test_it_comes_before_any_advice_to_force(self):
+        self.edit(self.a, "1001", pin=PIN)
+        values = {"assignee": "Bob", "route": "sip:{last12}@bob.example"}
+        self.assertEqual(self.asked(self.boss, **values), "PIN")
+        self.assertEqual(self.say("new", self.boss, **values).body["advice"]["parameter"], "force")
+        self.assertEqual(self.say("new&force=true", self.boss, **values).status, 200)
+        self.assertFalse(self.signs_in(PIN))
+
     def test_an_open_order_allows_only_same(self):
         order = self.order()
         self.assertIn("port order", self.asked(answers=["same"], assignee="Bob"))
