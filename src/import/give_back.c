@@ -2,6 +2,27 @@
 #include "import/give_back.h"
 
 #include "import/lost_values.h"
+#include "import/subscriber_row.h"
+
+/* Whether the row, or else the number, has another name than the subscriber who lost the number,
+ * and the import does not say that both are the same. */
+static bool
+has_other_name(struct planner *planner, const struct row *row, const struct transaction *taking)
+{
+	const struct owner whois = owner_join(whois_subtree, row->name);
+	const struct name_change *change = transaction_change_of(taking, owner_blob(&whois));
+	struct blob name = { .len = 0 };
+	struct blob lost;
+
+	if (planner->import->options.subscriber == SUBSCRIBER_SAME || change == NULL ||
+	    !attribute_in(change->removed, ATTRIBUTE_ASSIGNEE, &lost))
+		return false;
+	(void)subscriber_row_name(&name, row);
+	if (name.len == 0)
+		(void)attribute_in(
+		    planner_records(planner, owner_blob(&whois)), ATTRIBUTE_ASSIGNEE, &name);
+	return name.len > 0 && !subscriber_names_equal(name, lost);
+}
 
 bool
 give_back_plan(
@@ -21,11 +42,13 @@ give_back_plan(
 	struct row step = step_of_row(planner, number, intent);
 	if (!lost_values_add(&step, &planner->arena, taking))
 		return false;
-	if (planner_offer(planner, &step, effect, &why)) {
+	if (has_other_name(planner, &number->row, taking)) {
+		reason_set(&why, "they were those of a subscriber with another name");
+	} else if (planner_offer(planner, &step, effect, &why)) {
 		import->n_given_back++;
 		return true;
 	}
-	/* A value may be refused today, such as a certificate that has expired. That must not keep
+	/* A value may also be refused today, such as a certificate that has expired. That must not keep
 	 * the number from its carrier. */
 	import_warn(import, &number->row, WARNING_CODE_NOT_GIVEN_BACK,
 	    "%s returns to %.*s without its earlier values: %s",
@@ -44,9 +67,8 @@ give_back_warn_of_return(struct takings *takings, const struct target *number)
 	char text[SUBJECT_TEXT];
 	char id[ACTION_TEXT];
 
-	/* If the number's last holder has edited or released it, the port was no mistake. */
-	if (home.len == 0 || blob_equal(home, state->holder) || state->status == NUMBER_AGING ||
-	    state->stored.is_edited)
+	/* If the number's last holder has released it, the port was no mistake. */
+	if (home.len == 0 || blob_equal(home, state->holder) || state->status == NUMBER_AGING)
 		return;
 	const struct transaction *taking = takings_find(takings, number->subject.tn, home);
 	if (taking == NULL || !lost_values_add(&values, &planner->arena, taking))
@@ -54,7 +76,7 @@ give_back_warn_of_return(struct takings *takings, const struct target *number)
 	const struct action action = action_of(&taking->cached_reply.id);
 	subject_format(text, number->subject);
 	import_warn(planner->import, &number->row, WARNING_CODE_NOT_GIVEN_BACK,
-	    "%s returns to the block of %.*s without its earlier values: if it was ported by "
+	    "%s returns to %.*s without its earlier values: if it was ported by "
 	    "mistake, run 'e164ctl undo %s %s --force' after this sync",
 	    text, (int)home.len, (const char *)home.data, action_format(id, &action), text);
 }

@@ -2,7 +2,8 @@
  * A wrong file can make a sync take a number from its carrier, which erases the carrier's routes
  * and subscriber data there. If a row of a later sync names that carrier again within TAKINGS_DAYS,
  * the sync gives those values back, because the row says that the number is in service there. The
- * history decides only about values: who holds a number depends on the file alone.
+ * values stay lost if the number has got another name. The history decides only about values:
+ * who holds a number depends on the file alone.
  *
  * The values arrive in the step that returns the number, so no call goes astray in between. That
  * step keeps the number out of the list, because the rules would otherwise mark the carrier's route

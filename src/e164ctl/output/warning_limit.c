@@ -30,8 +30,9 @@ bool
 warning_limit_allows(struct warning_limit *limit, const char *code, uint64_t count)
 {
 	struct warning_tally *tally = tally_of(limit, code);
-	/* Print all warnings of this code, because each one gives a command for the user to run. */
-	const bool is_exempt = strcmp(code, warning_code_id(WARNING_CODE_WILDCARD_COPY)) == 0;
+	/* Print all warnings of these codes, because each gives a command for the user to run. */
+	const bool is_exempt = strcmp(code, warning_code_id(WARNING_CODE_WILDCARD_COPY)) == 0 ||
+	    strcmp(code, warning_code_id(WARNING_CODE_NOT_GIVEN_BACK)) == 0;
 
 	if (tally == NULL || (tally->n_lines == WARNINGS_OF_CODE_MAX && !is_exempt))
 		return false;

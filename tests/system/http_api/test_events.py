@@ -310,11 +310,17 @@ class Pages(Events):
                 self.assertNotRegex(json.dumps(old[-1]), "Next|N1|Old Road|payer")
                 self.assertNotRegex(json.dumps(new), "Jo|C1|Old Road|payer")
 
+    def test_the_losing_carrier_learns_a_name_that_the_port_repeats(self):
+        number = self.allocate(assignee="Jo")
+        self.port(number, assignee="Jo")
+        last = self.events("1510", f"number={number}")[-1]
+        self.assertEqual(last["changes"]["assignee"], ["Jo", None])
+
     def test_subscriber_sees_nothing_of_the_one_before(self):
-        """Only a carrier's port code outlives a new PIN."""
+        """Only a carrier's port code outlives a new PIN, unless the number is handed over."""
         number = self.allocate(assignee="Jo Before")
         self.code(number)
-        self.patch(number, pin="4938217730", assignee="Jo")
+        self.patch(f"{number}?subscriber=same", pin="4938217730", assignee="Jo")
         token = api.Client(self.registrar).ok(
             "POST", "/v1/login", {"number": number, "pin": "4938217730"}
         )["token"]
@@ -357,7 +363,7 @@ class Bounds(Events):
     def test_a_long_history_reveals_nothing_of_the_subscriber_before(self):
         """Only the last 2,000 slots are searched for where a subscriber's history begins."""
         number = self.allocate(assignee="Before")
-        self.patch(number, pin="4938217730", assignee="Jo")
+        self.patch(f"{number}?subscriber=same", pin="4938217730", assignee="Jo")
         slot = self.slot()
         for is_frozen in (True, False) * 1000:
             self.patch(number, None, frozen=is_frozen)

@@ -48,6 +48,34 @@ class GivingBack(Nights):
             self.assertEqual(self.night("1001,B")["given_back"], 1)
             self.assertEqual(self.values("1001"), OWN)
 
+    def test_nothing_comes_back_for_another_name(self):
+        """The row's name counts, or else the one that the number has got meanwhile."""
+        for meanwhile, name, query, returns in (
+            (None, "Nora", "", False),
+            ("Emma", "", "", False),
+            ("Emma", "Clinic", "", True),
+            (None, "Praxis", "subscriber=same", True),
+        ):
+            self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1001?subscriber=same", OWN)
+            self.night("1001,C")
+            self.edit(self.c, "1001", assignee=meanwhile)
+            done = self.night(f"1001,B,{name}", query, "assignee" if name else "lrn")
+            self.assertEqual(done["given_back"], int(returns))
+            self.assertEqual("contact" in self.values("1001"), returns)
+            self.assertEqual(("1001", "not-given-back") in self.said("warning"), not returns)
+
+    def test_the_sync_names_an_undo_for_each_number_of_a_wrong_increment(self):
+        every = [f"10{n}0" for n in range(1, 6)]
+        for digits in every:
+            self.edit(self.boss, digits, **OWN)
+        self.send(" ".join(f"{one},A,B" for one in every), "", "number,from,ocn")
+        self.night("1001,B " + " ".join(f"{one},B" for one in every))
+        words = "import", "-", "--format", "csv", "--sync", f"ports{self.prefix}"
+        said = self.registrar.ctl(*words, input=f"number,ocn\n+{self.prefix}1001,B\n").stderr
+        for command in re.findall(r"run 'e164ctl (.*?)'", said):
+            self.registrar.ctl(*command.split())
+        self.assertEqual([self.values(one) for one in every], [OWN] * len(every))
+
     def test_a_number_whose_row_goes_has_nothing_of_its_former_subscriber(self):
         self.edit(self.boss, "1005", **OWN)
         self.night("1001,B 1005,B 1006,B")
@@ -81,7 +109,7 @@ class GivingBack(Nights):
         self.edit(self.b, "1005", assignee="Clinic")
         self.ctl("release", "1006")
         self.assertEqual(self.night("")["given_back"], 0)
-        self.assertNotIn("not-given-back", dict(self.said("warning")).values())
+        self.assertNotIn(("1006", "not-given-back"), self.said("warning"))
         self.assertEqual(
             [self.values(n, ["assignee", "route"]) for n in ("1005", "1006")], [{}, {}]
         )

@@ -129,6 +129,8 @@ class Sync(Step):
         """What a carrier has lost at a number, if that is anything. A story lasts less than the
         week for which a sync remembers it."""
         loss = self.list in facts.synced and facts.taken.get((number, carrier))
+        if loss and (lost := loss.values[number].get("assignee")):
+            loss = facts.get(number).assignee in (None, lost) and loss
         return loss and (loss.was_own or loss.values != {number: {}}) and loss
 
     def give_back(self, facts, number, loss, row=Row(None)):

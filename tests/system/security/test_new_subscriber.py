@@ -319,10 +319,17 @@ class Files(Case):
         self.expect_state("Ann Smith", True)
         self.run_import("Ann Jones", *sync, same)
         self.expect_state("Ann Jones", True)
+        said = self.run_import("Bob", *sync, "--new-subscriber", expect=1)
+        self.expect_state("Ann Jones", True, has_run=False)
+        self.nights -= 1
+        plan = re.search(r"--confirm (\w+)", said)[1]
+        self.run_import("Bob", *sync, "--new-subscriber", "--confirm", plan)
+        self.expect_state("Bob", False)
+        self.edit(self.a, "1001", pin=PIN)
         # A sheet empties a synced number that has no row, which removes its name.
         self.send("1*,A", "sheet=true", "number,ocn,assignee", ok=None, confirms=True)
         self.assertEqual(self.said("difference"), [("1001", "kept"), ("1002", "kept")])
-        self.assertEqual(self.name(), "Ann Jones")
+        self.assertEqual(self.name(), "Bob")
         self.registrar.ctl("sync", "end", sync[1])
 
     def test_a_label_answers_only_where_the_row_repeats_it(self):
