@@ -186,9 +186,9 @@ class Selection(Provider):
         said = self.by(*rename, expect=1).stderr
         self.assertEqual((said.count("[in-use]"), said.count("[locked]")), (1, 1), said)
         self.assertIn(f"like {self.number(0)}: {self.span(1, 2)} {self.span(4, 5)}\n", said)
-        self.assertRegex(said, "rename the subscriber.* --force\n$")
+        self.assertIn("use --same-subscriber or --new-subscriber", said)
         self.assertEqual(len(documents(self.by(*rename, "--json", expect=1))), 6)
-        self.assertNotIn("rename", self.by(*rename, "--force", expect=1).stderr)
+        self.assertNotIn("[in-use]", self.by(*rename, "--same-subscriber", expect=1).stderr)
         self.assertEqual(self.values("assignee", 6).count("Zenith"), 5)
 
     def test_only_equality_exists(self):

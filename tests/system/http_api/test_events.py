@@ -97,7 +97,7 @@ class Orders(Events):
         self.order([number])
         self.step("1510", number, "reject=data-mismatch")
         self.order([number], f"due={first}")
-        self.patch(number, assignee="Jo")
+        self.patch(f"{number}?subscriber=same", assignee="Jo")
         self.step("1510", number, "approve")
         self.step("5678", number, f"postpone={second}")
         self.step("5678", number, "cancel")

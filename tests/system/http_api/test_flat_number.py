@@ -151,7 +151,7 @@ class Number(sheets.Registry):
 
     def test_a_file_may_have_the_usual_headings_of_private_values(self):
         name = PRIVATE["assignee"] + " and Bob"
-        self.load("Number,Customer,Notes,Postcode", f"{NUMBER},{name},new,10001")
+        self.load("Number,Customer,Notes,Postcode", f"{NUMBER},{name},new,10001", subscriber="same")
         self.assertEqual(
             fixture.private(self.show(NUMBER)),
             {**PRIVATE, "assignee": name, "note": "new", "zip": "10001"},

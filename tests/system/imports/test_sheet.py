@@ -141,7 +141,7 @@ class Cells(sheets.Registry):
 
     def test_an_empty_cell_removes_its_value_and_a_missing_column_leaves_it(self):
         self.apply("number,route,cnam,assignee", f"{ANN},sip:x@a,ANN,Ann", "+1201556*,sip:x@a,X,")
-        self.apply("number,cnam,assignee", f"{ANN}, ,", "+1201556*,,")
+        self.apply("number,cnam,assignee", f"{ANN}, ,", "+1201556*,,", subscriber="same")
         self.assertEqual({self.served(ANN), self.served("+12015560000")}, {("A", "a", "")})
         self.assertEqual(fixture.private(self.show(ANN)), {})
 

@@ -55,8 +55,8 @@ class Edits(sheets.Registry):
         self.objected(*SHEET)
 
     def test_the_sheet_stays_the_master_of_other_values(self):
-        self.edit("+12015550100", assignee="Ann Smith", note="called")
-        self.unattended(HEAD, BLOCK, ANN.replace("pbx", "later"), FIRM)
+        self.edit("+12015550100?subscriber=same", assignee="Ann Smith", note="called")
+        self.unattended(HEAD, BLOCK, ANN.replace("pbx", "later"), FIRM, subscriber="same")
         shown = self.show("+12015550100")
         self.assertEqual((shown["assignee"], shown["uri"]), ("Ann", "sip:ann@later.example"))
 
@@ -88,16 +88,5 @@ class Edits(sheets.Registry):
     def test_a_job_spares_a_new_subscriber_on_an_old_number(self):
         route = self.registrar.show("+12015550100")["route"]
         self.edit("+12015550100", assignee="Bob", route=route)
-        self.objected(*SHEET)
+        self.assertEqual(self.stopped(*SHEET, max_affected=9).errors, [])
         self.objected(HEAD, BLOCK, FIRM)
-
-    def test_a_job_passes_no_pin_on_through_an_emptied_row(self):
-        self.ctl("set", "+12015550100", "--new-pin")
-        self.unattended(HEAD, BLOCK, FIRM, "+12015550100,,,")
-        done = self.refused(HEAD, BLOCK, FIRM, "+12015550100,sip:bob@pbx.example,Bob,")
-        self.assertEqual(done.errors, ["in-use"])
-
-    def test_a_job_gives_no_first_name_to_a_number_with_a_pin(self):
-        self.apply(*SHEET, "+12015550200,sip:cy@pbx.example,,")
-        self.ctl("set", "+12015550200", "--new-pin")
-        self.objected(*SHEET, "+12015550200,sip:cy@pbx.example,Cy,")

@@ -244,8 +244,8 @@ class RowsThatCome(sheets.Registry):
         self.assertFalse(self.show(ANN)["has_pin"])
 
     def test_an_edited_row_is_the_same_subscriber(self):
-        self.apply("number,assignee", STAYS, f"{ANN},Ann")
-        self.unattended("number,assignee", STAYS, f"{ANN},Ann Else")
+        self.apply("number,assignee", STAYS, f"{ANN},Ann", subscriber="same")
+        self.unattended("number,assignee", STAYS, f"{ANN},Ann Else", subscriber="same")
         self.assertTrue(self.show(ANN)["has_pin"])
 
     def test_a_release_before_the_edit_makes_a_new_subscriber(self):

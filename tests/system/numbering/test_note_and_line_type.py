@@ -162,7 +162,7 @@ class Note(Registry):
             "PATCH", path, {"contact": ["jo@mail.example"]}, {"If-Match": before.headers["ETag"]}
         )
         for other in "assignee=Jo", "zip=07024", "assignee=Jo Bo":  # the note is first or last
-            self.ctl("set", number, f"note=with {other}", other)
+            self.ctl("set", number, f"note=with {other}", other, "--same-subscriber")
             self.assertEqual(subscriber.get(events)["items"][-1]["what"], [other.split("=")[0]])
         self.assertNotIn("note", json.dumps(subscriber.get(events)))
 

@@ -114,6 +114,7 @@ class Changes(unittest.TestCase):
         self.assertTrue(self.records(number, "CERT")[0].startswith("PKIX 0 0 MI"))
         for client in (api.Client(self.registrar), self.second):
             self.assertFalse({*subscriber, "has_pin"} & {*client.get(f"/v1/numbers/{number}")})
+        self.first.ok("PATCH", f"/v1/numbers/{number}?subscriber=same", {"assignee": None})
         shown = self.patch(
             number, **dict.fromkeys(properties), **dict.fromkeys(subscriber), pin=None
         )

@@ -303,7 +303,7 @@ class Plans(Restores):
     def test_flagged_lines_come_last(self):
         self.harm("set", own(0), own(3), own(5), "cnam=THIEF")
         self.one.ctl("set", own(0), "zip=07102")
-        self.harm("unset", own(1), "assignee")
+        self.harm("unset", own(1), "assignee", "--same-subscriber")
         self.harm("set", own(2), "assignee=Bo", "--force")
         self.one.ctl("release", own(3))
         self.assertEqual(

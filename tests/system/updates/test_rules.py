@@ -194,6 +194,7 @@ class Table(Carriers):
         self.assertEqual(
             go(
                 "5678",
+                f'prereq yxrrset _force.{n} TXT "same-subscriber"',
                 f"update add {number(base)}.w.{fixture.ZONE}."
                 ' 300 TXT "assignee=Example University"',
             ),
