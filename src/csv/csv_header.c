@@ -186,11 +186,14 @@ add_column(struct csv_reader *reader, const struct field *field, const char *nam
 		reader->has_labels |= value_is_label(type);
 		reader->values[reader->n_values++] = (struct csv_value_column){ name, type, field };
 	} else if (strcmp(name, "first") == 0 || strcmp(name, "last") == 0) {
-		return csv_fail(error, reader, field,
+		(void)csv_fail(error, reader, field,
 		    "the column '%s' is ambiguous: to allocate a range, name the columns "
 		    "'block_first' and 'block_last'; to assign its numbers, name them "
 		    "'number' and 'number_last'",
 		    name);
+		if (!reader->options.assigns)
+			error->advice = ADVICE_ASSIGNMENTS;
+		return ERR_MALFORMED;
 	} else if (strcmp(name, "pin") == 0) {
 		return csv_fail(error, reader, field,
 		    "a file sets no PINs: put # before this column, and then use 'e164ctl set "

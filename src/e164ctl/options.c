@@ -107,8 +107,9 @@ bool
 tool_option_for(const struct tool *tool, struct tool_option *out, const char *parameter)
 {
 	static const char *const synonyms[][2] = { { "carrier", "ocn" }, { "state", "status" },
-		{ "for", "code-for" }, { "pin", "pin-file" }, { "charset", "encoding" },
-		{ "reserved-for", "for" }, { "reserved-until", "until" } };
+		{ "for", "code-for" }, { "pin", "pin-file" }, { "current-pin", "pin-file" },
+		{ "charset", "encoding" }, { "reserved-for", "for" },
+		{ "reserved-until", "until" } };
 	char *name = out->name;
 
 	if (parameter[0] == '\0')

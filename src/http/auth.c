@@ -135,8 +135,8 @@ describe_need(const struct http_call *call, enum http_right right)
 		return "this key changes numbers; ports, orders and port codes need one with "
 		       "scope=port or scope=all";
 	if (needed & GRANT_ALL)
-		return "this key changes numbers; releases and changes of keys need one "
-		       "with scope=all";
+		return "this key changes numbers; releases, keys and the carrier's settings need "
+		       "one with scope=all";
 	return "this needs a key of the authority";
 }
 

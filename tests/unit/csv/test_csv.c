@@ -191,7 +191,7 @@ TEST(csv_read_header__bad__no_rows)
 	fixture_expect(IMPORT_CSV, "First,last,ocn\n+99920,+99929,A\n",
 	    "1:1! the column 'first' is ambiguous: to allocate a range, name the columns "
 	    "'block_first' and 'block_last'; to assign its numbers, name them 'number' and "
-	    "'number_last'\n");
+	    "'number_last' (assignments)\n");
 	fixture_expect(
 	    IMPORT_CSV, "number,cnam,Caller name\n", "1:13! the file has two columns 'cnam'\n");
 	fixture_expect(IMPORT_CSV, "number,ocn,OCN\n", "1:12! the file has two columns 'ocn'\n");
