@@ -74,6 +74,16 @@ class MissingRoute(Carriers):
         self.assertEqual((self.answer("n", number, "--code", code), self.orders(number)), (1, [0]))
         self.assertEqual((self.answer("y", number, "--code", code), self.orders(number)), (0, [1]))
 
+    def test_who_declines_repeats_the_command_with_a_route(self):
+        for value in "route=sip:ann@b.example", "lrn=+49895550000":
+            number = self.working_number()
+            terminal = self.at_terminal(number)
+            terminal.sees(QUESTION)
+            terminal.type("n\n")
+            self.assertIn("repeat the command with route=URI or lrn=NUMBER", terminal.end()[1])
+            code, screen = self.at_terminal(number, value).end()
+            self.assertEqual((code, QUESTION in screen, self.orders(number)), (0, False, [1]))
+
     def test_a_wrong_pin_counts_once(self):
         number = self.working_number()
         self.by("A", "set", number, "--new-pin")

@@ -263,6 +263,7 @@ class Pages(Events):
         got = self.client(None).call("GET", "/v1/events?notices=true", None, {"Accept": "text/csv"})
         self.assertEqual(got.status, 400)
         self.assertIn("ask for JSON", got.body["detail"])
+        self.assertIn("items", self.client(None).get("/v1/events?notices=true"))
 
     def test_values_for_who_could_read_both(self):
         number = self.allocate(assignee="Jo", contact=["a@example.org"])

@@ -181,6 +181,10 @@ class Certificates(unittest.TestCase):
                 ),
             )
             self.assertEqual(self.signers(number), pem + self.pem["1510"])
+            self.operator.ok(
+                "POST", "/v1/ports", {"numbers": [number], "from": "1510", "to": "5678"}
+            )
+            self.assertEqual(self.signers(number), self.pem["5678"])
 
     def test_whois_data_are_checked_but_never_sign(self):
         number, name = "+12015550801", "1.0.8.0.5.5.5.1.0.2.1.w"

@@ -217,6 +217,13 @@ class Access(unittest.TestCase):
         for user in ("", "boss", "eve", "eve.1510"):
             self.assertEqual(self.who({"X-User": user}), 401)
 
+    def test_a_person_without_a_key_gets_one_from_the_administrator(self):
+        person = {"X-User": "new@example.org"}
+        got = self.anybody.call("GET", "/v1/login", None, person)
+        self.assertIn("ask your administrator for one", got.body["detail"])
+        self.add(self.authority, "newcomer.1510", ocn="1510", scope="read", user="new@example.org")
+        self.assertEqual(self.who(person), "newcomer.1510")
+
     def test_no_query_returns_private_records(self):
         for key in (None, self.add(self.authority, "nosy", role="authority")):
             for name in ("boss._key._registry", "r1._registrar._registry"):
