@@ -1,0 +1,32 @@
+/*
+ * An undo (undo.h) reverts a number and each of its extensions separately, but they have one
+ * subscriber. So it leaves an extension alone whose old values were those of another subscriber
+ * than the number will have. And it does not give a number back to an earlier subscriber together
+ * with the present one's extensions.
+ *
+ * These functions return as described in validation.h. The engine thread calls them.
+ */
+#ifndef RULES_HISTORY_UNDO_FAMILY_H
+#define RULES_HISTORY_UNDO_FAMILY_H
+
+#include "rules/history/undo_history.h"
+
+/* The history of an assigned number that can have extensions. */
+struct family {
+	struct write_set_name *number;
+	const struct name_step *earliest; /* the changes of its name, which are private */
+	/* The undo would change its name, and leave some of its extensions as they are. */
+	bool is_in_doubt;
+};
+
+/* If a subject is or extends an assigned number that can have extensions, set its `family`. Call
+ * this before the history is read, which must then include that of the number. */
+MUST_CHECK enum status undo_family_watch(struct undo *undo, struct undone *subject);
+
+/* Note what a transaction did to the watched numbers. Call this for the latest one first. */
+void undo_family_note(struct undo *undo, const struct transaction *transaction, uint64_t position);
+
+/* Set is_changed_since in the subjects that must stay. Call this after undo_values_narrow. */
+MUST_CHECK enum status undo_family_check(struct undo *undo);
+
+#endif
