@@ -10,6 +10,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <strings.h>
 
 #define COMMON_NAMES                                                                               \
 	"'route', 'lrn', 'cnam' (the public caller name), 'assignee' (the subscriber), 'ocn', "    \
@@ -130,7 +131,7 @@ bool
 csv_has_value(const struct csv_reader *reader, const char *name)
 {
 	for (size_t i = 0; i < reader->n_values; i++) {
-		if (strcmp(reader->values[i].name, name) == 0)
+		if (strcasecmp(reader->values[i].name, name) == 0)
 			return true;
 	}
 	return false;

@@ -199,6 +199,15 @@ open_file(struct import *import)
 		read_ahead(import);
 	else if (status == OK)
 		status = csv_read_header(&import->csv, &import->source, options, &error);
+	if (status == OK && import->options.same_if != NULL &&
+	    !csv_has_value(&import->csv, import->options.same_if)) {
+		error.at = (struct position){ import->csv.table.line.line, 1 };
+		reason_set(&error.reason,
+		    "there is no column '%.100s' that could show the same subscriber: check the "
+		    "label's spelling",
+		    import->options.same_if);
+		status = ERR_MALFORMED;
+	}
 	if (status == OK && import->csv.is_table &&
 	    (import_kind_is_complete(import->options.kind) ||
 		import->options.kind == IMPORT_RELABELING)) {

@@ -38,14 +38,21 @@ subscriber_answer_ask(const struct tool *tool, const json_t *problem)
 	if (json_array_size(json_object_get(advice, "values")) == 1)
 		return confirmation_ask_question("Is it the same subscriber?") ? "same" : NULL;
 	/* The whole word is needed, because "n" could mean "new" or "no, stop". */
-	(void)fputs(
-	    "Is it the same subscriber, or a new one who gets none of that? [same/new] ", stdout);
-	(void)fflush(stdout);
-	if (fgets(line, sizeof line, stdin) == NULL) {
-		(void)putchar('\n');
-		return NULL;
+	for (;;) {
+		(void)fputs(
+		    "Is it the same subscriber, or a new one who gets none of that? [same/new] ",
+		    stdout);
+		(void)fflush(stdout);
+		if (fgets(line, sizeof line, stdin) == NULL) {
+			(void)putchar('\n');
+			return NULL;
+		}
+		if (strcasecmp(line, "same\n") == 0)
+			return "same";
+		if (strcasecmp(line, "new\n") == 0)
+			return "new";
+		if (line[0] == '\n')
+			return NULL;
+		(void)puts("Type the whole word, or nothing to stop.");
 	}
-	if (strcasecmp(line, "same\n") == 0)
-		return "same";
-	return strcasecmp(line, "new\n") == 0 ? "new" : NULL;
 }

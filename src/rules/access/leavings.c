@@ -202,9 +202,12 @@ static enum status
 drop_extension(
     struct validation *validation, struct write_set_name *name, struct write_set_name *number)
 {
-	(void)number;
 	if (is_addressed(validation, name))
 		return drop_records(validation, name);
+	if (validation->scope != KEY_SCOPE_ALL)
+		return validation_refuse_name(validation, number->change, ERROR_CODE_NOT_AUTHORIZED,
+		    number->owner,
+		    "a hand-over releases its extensions, which needs the scope 'all'");
 	return release_remove(validation, name);
 }
 

@@ -6,7 +6,6 @@ covered by itself. A failure prints its seed and story. STORIES=17 or STORIES=10
 environment chooses the seeds."""
 
 import collections
-import http.client
 import json
 import pathlib
 import random
@@ -79,7 +78,6 @@ class Story:
             ocn: self.registrar.ctl("key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout
             for ocn in (self.first, self.second)
         }
-        self.address = f"127.{1 + seed % 250}.{seed // 250}.1"
         self.holder = self.first
         self.is_in_block, self.has_new_pin = True, False
         self.given = {}  # the text of each Attribute that Ann has
@@ -115,15 +113,7 @@ class Story:
         assert got.rcode == "NOERROR", got
 
     def sign_in(self, pin):
-        body = {"number": self.number, "pin": pin}
-        # Wrong PINs slow their sender down, so each story has an address of its own.
-        stream = http.client.HTTPConnection(
-            fixture.LOOPBACK, self.registrar.http_port, fixture.PATIENCE, (self.address, 0)
-        )
-        got = api.Client(self.registrar, connect=lambda: stream).call("POST", "/v1/login", body)
-        assert got.status == 200 or got.body["code"] == "pin-wrong", got.body
-        token = got.body.get("token")
-        return token and api.Client(self.registrar, headers={"Authorization": f"Bearer {token}"})
+        return api.subscriber(self.registrar, self.number, pin)
 
     # --- Ann
 

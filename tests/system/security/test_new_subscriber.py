@@ -27,8 +27,7 @@ class Case(lists.Lists):
         self.edit(self.a, "1001", assignee="Ann Smith")
 
     def signs_in(self, pin):
-        body = {"number": self.number, "pin": pin}
-        return api.Client(self.registrar).call("POST", "/v1/login", body).status == 200
+        return api.subscriber(self.registrar, self.number, pin) is not None
 
     def name(self):
         return self.show("1001").get("assignee")
@@ -143,7 +142,7 @@ class Question(Case):
         self.edit(self.a, "1001", pin=PIN)
         command = [fixture.program("e164ctl"), "--config", self.registrar.config, "set"]
         for typed, given, name, has_pin in (
-            ("n", "Bob", "Ann Smith", True),
+            ("n\n", "Bob", "Ann Smith", True),
             ("same", "Ann Jones", "Ann Jones", True),
             ("new", "Bob", "Bob", False),
         ):
@@ -333,7 +332,7 @@ class Files(Case):
         self.registrar.ctl("sync", "end", sync[1])
 
     def test_a_label_answers_only_where_the_row_repeats_it(self):
-        option = "--same-subscriber-if", "my-account"
+        option = "--same-subscriber-if", "My-Account"
         self.run_sheet("Ann Jones", *option)
         for account in "C2", "":
             self.run_sheet("Bob", *option, account=account, expect=1)
@@ -341,6 +340,7 @@ class Files(Case):
         self.run_sheet("Bob", *option, "--new-subscriber", account="C2", is_confirmed=True)
         self.expect_state("Bob", False)
         self.assertIn("expected a label", self.run_import("Cy", option[0], "zip", expect=1))
+        self.assertIn("no column", self.run_import("Cy", option[0], "my-acount", expect=1))
 
     def test_a_stale_row_does_not_replace_a_successor(self):
         self.say("new", assignee="Bob Smith", pin=PIN)
@@ -349,6 +349,20 @@ class Files(Case):
         advised = re.search(r"changed by hand.* use (--[\w-]+)", said)[1]
         self.run_sheet("Ann Smith", advised, "--new-subscriber", is_confirmed=True)
         self.expect_state("Ann Smith", False)
+
+    def test_after_a_hand_over_only_the_present_name_makes_a_row_current(self):
+        option = "--same-subscriber-if", "my-account"
+        self.say("new", assignee="Bob", pin=PIN, **{"my-account": "C1"})
+        self.run_sheet("Ann Smith", *option, expect=1)
+        self.expect_state("Bob", True)
+        self.send("1*,A 1001,A,ANN 1002,A", "sheet=true&max_affected=9", "number,ocn,cnam", False)
+        self.assertEqual(self.said("difference"), [("1001", "kept")])
+        self.say("new", assignee=None)
+        self.run_sheet("Ann Smith", *option, expect=1)
+        self.expect_state(None, False)
+        self.edit(self.a, "1001", assignee="Cy")
+        self.run_sheet("Cy", account="C3")
+        self.assertEqual(self.show("1001")["my-account"], "C3")
 
     def test_a_row_cannot_hand_over_an_ordered_number(self):
         order = self.order()
@@ -368,3 +382,64 @@ class Files(Case):
         zone.write_text(zone.read_text().replace("Ann Jones", "Bob"))
         self.say("new", assignee="Bob")
         self.registrar.ctl("import", zone)
+
+
+class Extensions(lists.Lists):
+    """Ann has a PBX, whose extension 1 is her fax."""
+
+    def setUp(self):
+        super().setUp()
+        self.block = f"+4930{self.prefix[-3:]}"
+        self.number, self.fax = self.block + "1000", self.block + "10001"
+        self.registrar.ctl("allocate", self.block + "*", "--ocn", "A", "--digits", "11-13")
+        self.change(self.number, assignee="Ann", route=route("sbc"))
+        self.change(self.fax, route=route("annfax"))
+
+    def change(self, number, query="", **values):
+        return self.a.ok("PATCH", f"/v1/numbers/{number}{query}", values)["action_id"]
+
+    def hand_over(self):
+        return self.change(self.number, "?subscriber=new", assignee="Bob", route=route("sbc"))
+
+    def undo(self, action):
+        return self.a.ok("POST", "/v1/undo", {"action_id": action})[-1]["refused"]
+
+    def state(self):
+        name, fax = (self.a.get(f"/v1/numbers/{one}") for one in (self.number, self.fax))
+        return name["assignee"], re.search(r"@(\w+)", fax["uri"])[1]
+
+    def test_an_undo_brings_them_back_only_with_their_subscriber(self):
+        self.assertEqual((self.undo(self.hand_over()), self.state()), (0, ("Ann", "annfax")))
+        action = self.hand_over()
+        self.change(self.number, zip="10115")
+        self.assertEqual((self.undo(action), self.state()), (2, ("Bob", "sbc")))
+
+    def test_an_older_removal_is_not_undone_at_a_successor(self):
+        action = self.a.ok("POST", "/v1/numbers/release", {"numbers": [self.fax]})["action_id"]
+        handed = self.hand_over()
+        self.assertEqual((self.undo(action), self.state()), (1, ("Bob", "sbc")))
+        self.assertEqual((self.undo(handed), self.undo(action)), (0, 0))
+        self.assertEqual(self.state(), ("Ann", "annfax"))
+
+    def test_the_number_does_not_go_back_with_a_successors_extension(self):
+        corrected = self.change(self.number, "?subscriber=same", assignee="Anne")
+        self.assertEqual((self.undo(corrected), self.state()), (0, ("Ann", "annfax")))
+        action = self.hand_over()
+        self.change(self.number + "2", route=route("bobfax"))
+        self.assertEqual((self.undo(action), self.state()), (2, ("Bob", "sbc")))
+
+    def test_their_rows_are_skipped_with_that_of_their_number(self):
+        self.change(self.number, zip="10115")
+        rows = f"{self.number},A,Bob,{route('sbc')}\n{self.fax},A,,{route('bobfax')}\n"
+        block = f"{self.block}*,A,,\n"
+        for query, more in ("keep_going=true", ""), ("sync=pbx", ""), ("sheet=true", block):
+            lines = self.boss.load(query, "number,ocn,assignee,route\n" + more + rows, True)
+            self.assertIn("it follows its number", str(lines), query)
+            self.assertEqual(self.state(), ("Ann", "annfax"), query)
+
+    def test_ending_them_needs_the_scope_all(self):
+        words = "key", "add", "lesser", "--role", "carrier", "--ocn", "A", "--scope", "port"
+        lesser = api.Client(self.registrar, self.registrar.ctl(*words).stdout)
+        got = lesser.call("PATCH", f"/v1/numbers/{self.number}?subscriber=new", {"assignee": "Bob"})
+        self.assertIn("extensions, which needs the scope 'all'", got.body["detail"])
+        self.hand_over()
