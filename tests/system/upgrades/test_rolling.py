@@ -578,6 +578,24 @@ class RealFixes(FromLastRelease, Case):
             self.assertEqual(self.patch(new, number, "?subscriber=new", assignee="Bob").status, 200)
             self.assert_subscriber(old, number, "Bob", False)
 
+    def test_the_last_release_follows_a_reused_code_a_port_and_a_reissue(self):
+        """Their changesets have a new flag, repeated records, or another event."""
+        with self.mixed() as (new, old):
+            self.lead(new)
+            for verb in "add", "remove", "add":
+                old.ctl("carrier", verb, "M")
+            ported, reissued = (self.assign(old, pin=self.PIN)[0] for _ in range(2))
+            values = "assignee=Ann Smith", "route=sip:ann@m.example"
+            action = old.ctl("port", ported, "--from", "L", "--to", "M", *values, "--json").stdout
+            events = api.Client(new, self.key).get(f"/v1/events?number={ported}")["items"]
+            self.assertEqual(events[-1]["changes"]["assignee"], ["Ann Smith", None])
+            old.ctl("release", reissued)
+            old.ctl("allocate", reissued, "--ocn", "L", "--force")
+            self.assert_subscriber(old, reissued, None, False)
+            self.lead(old)
+            old.ctl("undo", json.loads(action)["action_id"])
+            self.assert_subscriber(old, ported, "Ann Smith", False)
+
     def test_a_secondary_follows_registrars_of_either_release(self):
         """It is upgraded before them, and goes back after them."""
         first = self.all[0]
