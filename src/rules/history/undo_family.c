@@ -125,7 +125,9 @@ note_later_extensions(struct undo_walk *walk, const struct undo_slot *slot)
 	for (size_t i = 0; i < slot->n_transactions; i++) {
 		const struct transaction *transaction = &slot->transactions[i];
 		const struct action action = action_of(&transaction->cached_reply.id);
-		if (action_equal(&action, &walk->undo->action))
+		/* An action with several slots may be partly undone already. */
+		if (action_equal(&action, &walk->undo->action) ||
+		    events_have_undo(transaction->events))
 			continue;
 		for (size_t k = 0; k < transaction->n_changes; k++) {
 			struct blob name = subject_name(&space, transaction->changes[k].owner);
