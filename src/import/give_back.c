@@ -48,8 +48,8 @@ give_back_plan(
 		import->n_given_back++;
 		return true;
 	}
-	/* A value may also be refused today, such as a certificate that has expired. That must not keep
-	 * the number from its carrier. */
+	/* A value may also be refused today, such as a certificate that has expired. That must not
+	 * keep the number from its carrier. */
 	import_warn(import, &number->row, WARNING_CODE_NOT_GIVEN_BACK,
 	    "%s returns to %.*s without its earlier values: %s",
 	    subject_format(text, number->subject), (int)number->ocn.len,

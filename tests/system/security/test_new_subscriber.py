@@ -437,6 +437,40 @@ class Extensions(lists.Lists):
             self.assertIn("it follows its number", str(lines), query)
             self.assertEqual(self.state(), ("Ann", "annfax"), query)
 
+    def sheet(self, head, *rows, query=""):
+        """Import a sheet that is confirmed only if it has a query. Returns its result."""
+        block = f"{self.block}*,A" + "," * head.count(",") + ","
+        text = "\n".join([f"number,ocn,{head}", block, *rows, ""])
+        return self.boss.load(f"sheet=true&max_affected=9&{query}", text, bool(query))[-1]
+
+    def test_the_undo_of_a_file_that_corrects_the_name_reverts_them_all(self):
+        rows = f"{self.number},A,Anne,{route('wrong')}", f"{self.fax},A,,{route('wrong')}"
+        action = self.sheet("assignee,route", *rows, query="subscriber=same&take_over=true")[
+            "action_id"
+        ]
+        self.assertEqual(self.state(), ("Anne", "wrong"))
+        self.boss.ok("POST", "/v1/undo", {"action_id": action})
+        self.assertEqual(self.state(), ("Ann", "annfax"))
+
+    def test_a_kept_number_keeps_those_that_have_no_row(self):
+        row, fax = f"{self.number},A,Ann,{route('sbc')}", f"{self.fax},A,,{route('annfax')}"
+        self.sheet("assignee,route", row, fax, query="take_over=true")
+        done = self.sheet("assignee,route", row.replace("Ann", "Bob"))
+        self.assertEqual((done["stopped"], self.state()), (False, ("Ann", "annfax")))
+        self.hand_over()
+        self.change(self.fax, route=route("bobfax"))
+        done = self.sheet("assignee,route", row)
+        self.assertEqual((done["stopped"], self.state()), (False, ("Bob", "bobfax")))
+
+    def test_a_sheet_without_names_brings_no_leavers_extension_back(self):
+        rows = f"{self.number},A,{route('sbc')}", f"{self.fax},A,{route('annfax')}"
+        self.sheet("route", *rows, query="take_over=true")
+        self.hand_over()
+        for _ in range(2):
+            done = self.sheet("route", *rows)
+            self.assertEqual((done["refused"], self.state()), (1, ("Bob", "sbc")))
+        self.assertTrue(self.sheet("route", rows[0])["ok"])
+
     def test_ending_them_needs_the_scope_all(self):
         words = "key", "add", "lesser", "--role", "carrier", "--ocn", "A", "--scope", "port"
         lesser = api.Client(self.registrar, self.registrar.ctl(*words).stdout)
