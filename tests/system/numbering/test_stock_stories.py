@@ -614,7 +614,8 @@ class Story(Play):
         reserved = ["+" + one for one in NUMBERS if stock.quote(one) and stock.holder(one) == ocn]
         columns = [*(name for name in rows[0] if name not in (*LABELS, *ROUTES)), *ROUTES, label]
         rows += [{"number": one, "ocn": ocn} for one in reserved]
-        path = f"/v1/imports?sheet=true&ocn={ocn}"
+        # Numbers are reissued after a day here, and no name shows that a row is up to date.
+        path = f"/v1/imports?sheet=true&ocn={ocn}&take_over=true"
         is_done, said = self.attempt(AUTHORITY, "POST", path, csv_text(rows, columns))
         kept = [line["number"] for line in said if line.get("code") == "kept"]
         same((is_done, kept), (not reserved, reserved), f"the result of the sheet {said}")

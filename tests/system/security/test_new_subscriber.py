@@ -471,6 +471,13 @@ class Extensions(lists.Lists):
             self.assertEqual((done["refused"], self.state()), (1, ("Bob", "sbc")))
         self.assertTrue(self.sheet("route", rows[0])["ok"])
 
+    def test_a_reinstated_subscriber_is_no_leaver(self):
+        for verb in "release", "reinstate":
+            self.a.ok("POST", f"/v1/numbers/{verb}", {"numbers": [self.number]})
+        rows = f"{self.number},A,{route('sbc')},ANN", f"{self.fax},A,{route('annfax')},"
+        self.assertEqual(self.sheet("route,cnam", *rows, query="dry_run=false")["refused"], 0)
+        self.assertEqual(self.a.get(f"/v1/numbers/{self.number}")["cnam"], "ANN")
+
     def test_ending_them_needs_the_scope_all(self):
         words = "key", "add", "lesser", "--role", "carrier", "--ocn", "A", "--scope", "port"
         lesser = api.Client(self.registrar, self.registrar.ctl(*words).stdout)
