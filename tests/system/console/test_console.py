@@ -573,6 +573,8 @@ class Screens(ConsoleTest):
             ),
         )
         page.choose_file(path)
+        page.sees("Changed names")
+        page.fill(subscriber="same")
         page.press("Refused 2")
         self.screen("import-refused", "Line 7:", "Line 8:")
         page.press("Changed 2")
