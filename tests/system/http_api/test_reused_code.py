@@ -110,6 +110,13 @@ class ReusedCode(lists.Lists):
         events = self.a.get(f"/v1/events?number={self.number('1001')}")
         self.assertNotRegex(json.dumps(events), "Ann Lee|Old Road|C1")
 
+    def test_a_removal_that_is_refused_erases_nothing(self):
+        number, ocn = self.number("3001"), f"Y{self.prefix}"
+        self.registrar.ctl("allocate", number, "--ocn", ocn, "--force", "assignee=Ann Lee")
+        self.ctl("release", "3001")
+        self.assertEqual(self.boss.refusal("DELETE", f"/v1/carriers/{ocn}"), (404, "unknown-ocn"))
+        self.assertEqual(self.show("3001")["assignee"], "Ann Lee")
+
     def test_an_order_for_a_released_number_stops_the_removal(self):
         self.serve_ann("1001")
         order = self.move(self.b, "1001", self.ocn, "B")
