@@ -10,8 +10,8 @@ enum subscriber_answer { SUBSCRIBER_UNSAID, SUBSCRIBER_SAME, SUBSCRIBER_NEW };
 
 /* Why a change of name needs an answer. */
 struct subscriber_question {
-	struct blob number; /* its owner name */
-	size_t at;          /* the index of a change of its whois data */
+	struct blob number; /* the number's owner name */
+	size_t at;          /* the index of a change of the number's whois data */
 	/* What only the same subscriber may keep, such as "PIN". NULL ends the list. */
 	const char *const *leavings;
 	const char *text; /* the same as an error text, without the number */

@@ -120,8 +120,7 @@ undo_action(const struct tool *tool)
 	if (rest_number(result, "refused") > 0 && code == EXIT_DONE) {
 		fputs("e164ctl: the undo is incomplete: check the history of what is left; if a "
 		      "later change is in the way, undo that, and then repeat this undo by its "
-		      "action "
-		      "id\n",
+		      "action id\n",
 		    stderr);
 		code = EXIT_REFUSED;
 	}

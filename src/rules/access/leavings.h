@@ -19,8 +19,9 @@
 enum { LEAVINGS_MAX = ATTRIBUTE_COUNT + 16 };
 
 struct leavings {
-	const char *words[LEAVINGS_MAX + 1]; /* what they are, such as "PIN"; NULL ends the list */
-	bool has_secret;                     /* they include a PIN, port code or contact */
+	/* A word for each kind of leaving, such as "PIN". NULL ends the list. */
+	const char *words[LEAVINGS_MAX + 1];
+	bool has_secret; /* the leavings include a PIN, port code or contact */
 };
 
 /* Whether a record of this kind is the subscriber's. */

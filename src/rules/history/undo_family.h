@@ -14,8 +14,8 @@
 /* The history of an assigned number that can have extensions. */
 struct family {
 	struct write_set_name *number;
-	const struct name_step *earliest; /* the changes of its name, which are private */
-	/* The undo would change its name, and leave some of its extensions as they are. */
+	const struct name_step *earliest; /* the changes of the subscriber's name (opaque) */
+	/* The undo would change that name, and leave some of the extensions as they are. */
 	bool is_in_doubt;
 };
 
