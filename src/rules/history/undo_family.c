@@ -48,13 +48,50 @@ family_at(const struct undo *undo, struct blob owner)
 	return name != NULL ? name->scratch.family : NULL;
 }
 
+/* Note the events by which the numbers get another subscriber. */
+static void
+note_successors(struct undo *undo, const struct transaction *transaction, uint64_t position)
+{
+	const struct action action = action_of(&transaction->cached_reply.id);
+	struct event_reader reader;
+	struct history_event event;
+
+	for (events_begin(&reader, transaction->events); events_next(&reader, &event);) {
+		bool is_step = history_event_is_hand_over(&event);
+		if (event.is_undo)
+			is_step |= event.kind == EVENT_RELEASED;
+		else
+			is_step |= event.kind == EVENT_ASSIGNED || event.kind == EVENT_ALLOCATED;
+		if (!is_step || event.is_block)
+			continue;
+		const struct owner owner =
+		    subject_owner((struct subject){ .tn = event.number }, "", "");
+		struct family *family = family_at(undo, owner_blob(&owner));
+		if (family == NULL)
+			continue;
+		if (action_equal(&action, &undo->action)) {
+			family->is_handed_over |= history_event_is_hand_over(&event);
+		} else if (event.is_undo) {
+			if (family->n_returns++ == 0)
+				family->last_return = position;
+		} else if (family->n_returns > 0) {
+			family->n_returns--;
+		} else if (family->last_successor == 0) {
+			family->last_successor = position;
+		}
+	}
+}
+
 void
 undo_family_note(struct undo *undo, const struct transaction *transaction, uint64_t position)
 {
 	struct arena *arena = undo->validation->arena;
 	struct owner space;
 
-	for (size_t i = 0; i < transaction->n_changes && undo->has_families; i++) {
+	if (!undo->has_families)
+		return;
+	note_successors(undo, transaction, position);
+	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		struct family *family = family_at(undo, subject_name(&space, change->owner));
 		struct blob name = { .len = 0 };
@@ -97,6 +134,16 @@ had_other_name(bool *out, struct undo *undo, const struct undone *subject, bool 
 	return OK;
 }
 
+/* Whether a subject's number has got another subscriber since the action changed the subject. */
+static bool
+has_successor(const struct undone *subject)
+{
+	const struct family *family = subject->family;
+
+	return family->last_successor > subject->first ||
+	    (family->n_returns > 0 && family->last_return > subject->first);
+}
+
 static enum status
 find_doubt(struct undo *undo, struct undone *number)
 {
@@ -106,6 +153,7 @@ find_doubt(struct undo *undo, struct undone *number)
 	bool is_other;
 
 	enum status status = had_other_name(&is_other, undo, number, false);
+	is_other |= number->is_handed_over;
 	while (status == OK && is_other && !family->is_in_doubt &&
 	    (status = nesting_next_extension(&extension, undo->validation, number->name, &at)) ==
 		OK &&
@@ -168,15 +216,30 @@ check_numbers(struct undo *undo)
 	return status == OK && n > 0 ? undo_walk_back(&walk, numbers, n) : status;
 }
 
+static enum status
+check_extension(struct undo *undo, struct undone *extension)
+{
+	const struct undone *number = extension->family->number->undone;
+	const bool is_reverted = number != NULL && !number->is_changed_since;
+
+	/* If the action's hand-over stays, its extensions must not go back to the leaver's. */
+	extension->is_changed_since = extension->family->is_handed_over && !is_reverted;
+	if (extension->is_changed_since || extension->node.rrsets.len == 0)
+		return OK;
+	extension->is_changed_since = has_successor(extension);
+	return extension->is_changed_since ?
+	    OK :
+	    had_other_name(&extension->is_changed_since, undo, extension, true);
+}
+
 enum status
 undo_family_check(struct undo *undo)
 {
 	enum status status = check_numbers(undo);
 
 	for (struct undone *at = undo->names; at != NULL && status == OK; at = at->next) {
-		if (at->family != NULL && at->family->number != at->name && !at->is_changed_since &&
-		    at->node.rrsets.len > 0)
-			status = had_other_name(&at->is_changed_since, undo, at, true);
+		if (at->family != NULL && at->family->number != at->name && !at->is_changed_since)
+			status = check_extension(undo, at);
 	}
 	return status;
 }

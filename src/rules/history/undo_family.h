@@ -15,7 +15,15 @@
 struct family {
 	struct write_set_name *number;
 	const struct name_step *earliest; /* the changes of the subscriber's name (opaque) */
-	/* The undo would change that name, and leave some of the extensions as they are. */
+	bool is_handed_over;              /* by the action */
+	/* The position of the latest hand-over or new assignment after the action that has not been
+	 * undone, or 0. */
+	uint64_t last_successor;
+	/* How many undos of such changes have been seen without the changes themselves, and the
+	 * position of the latest one. */
+	uint32_t n_returns;
+	uint64_t last_return;
+	/* The undo would change the subscriber, and leave some of the extensions as they are. */
 	bool is_in_doubt;
 };
 

@@ -242,6 +242,23 @@ class HandOver(Case):
             said = self.a.ok("POST", "/v1/undo", {"action_id": done.body["action_id"]})
             self.assertEqual(said[-1]["refused"], int(name != "otc"), name)
 
+    def test_an_older_edit_is_not_undone_at_a_successor_without_a_name(self):
+        self.say("same", assignee=None, zip="07030")
+        removal = self.a.ok("PATCH", self.path, {"zip": None})["action_id"]
+        handed = self.say("new", route=route("bob")).body["action_id"]
+        events = self.a.get(f"/v1/events?action_id={handed}")["items"]
+        self.assertIn(["subscriber"], [event.get("what") for event in events])
+        for action, zip_code in (removal, None), (handed, None), (removal, "07030"):
+            self.a.ok("POST", "/v1/undo", {"action_id": action})
+            self.assertEqual(self.show("1001").get("zip"), zip_code)
+
+    def test_an_undo_skips_a_successor_without_a_name_who_has_a_later_pin(self):
+        self.say("same", assignee=None, zip="07030")
+        handed = self.say("new", route=route("bob")).body["action_id"]
+        self.edit(self.a, "1001", pin=PIN)
+        self.a.ok("POST", "/v1/undo", {"action_id": handed})
+        self.assertEqual((self.show("1001").get("zip"), self.signs_in(PIN)), (None, True))
+
     def test_a_reissue_is_an_allocation_and_waits_for_an_order(self):
         order = self.order()
         self.ctl("release", "1001")
@@ -428,6 +445,25 @@ class Extensions(lists.Lists):
         self.change(self.number + "2", route=route("bobfax"))
         self.assertEqual((self.undo(action), self.state()), (2, ("Bob", "sbc")))
 
+    def test_they_follow_subscribers_without_names_too(self):
+        def undo(action):
+            self.undo(action)
+            return self.a.get(f"/v1/numbers/{self.fax}")["uri"].partition("@")[2].split(".")[0]
+
+        self.change(self.number, "?subscriber=same", assignee=None)
+        removal = self.a.ok("POST", "/v1/numbers/release", {"numbers": [self.fax]})["action_id"]
+        handed = self.change(self.number, "?subscriber=new", route=route("bob"))
+        self.assertEqual(undo(removal), "bob")
+        self.registrar.ctl("undo", self.fax, expect=1)
+        added = self.change(self.number + "2", route=route("bobfax"))
+        self.assertEqual([undo(one) for one in (handed, added, handed)], ["bob", "bob", "sbc"])
+        self.assertEqual(undo(removal), "annfax")
+
+        removal = self.a.ok("POST", "/v1/numbers/release", {"numbers": [self.fax]})["action_id"]
+        self.a.ok("POST", "/v1/numbers/release", {"numbers": [self.number]})
+        self.registrar.ctl("allocate", self.number, "--force", "--ocn", "A", "route=" + route("cy"))
+        self.assertEqual(undo(removal), "cy")
+
     def test_their_rows_are_skipped_with_that_of_their_number(self):
         self.change(self.number, zip="10115")
         rows = f"{self.number},A,Bob,{route('sbc')}\n{self.fax},A,,{route('bobfax')}\n"
@@ -470,6 +506,18 @@ class Extensions(lists.Lists):
             done = self.sheet("route", *rows)
             self.assertEqual((done["refused"], self.state()), (1, ("Bob", "sbc")))
         self.assertTrue(self.sheet("route", rows[0])["ok"])
+        self.assertEqual(self.sheet("route", rows[0].replace("sbc", "new"))["refused"], 0)
+        self.assertEqual(self.state(), ("Bob", "new"))
+
+    def test_a_job_takes_over_no_row_that_may_be_the_leavers(self):
+        self.hand_over()
+        text = f"number,ocn,route,zip\n{self.block}*,A,,\n{self.number},A,{route('sbc')},10115\n"
+        kept = self.boss.load("sheet=true&max_affected=9", text, False)
+        self.assertIn("give the row its present assignee", str(kept))
+        done = self.boss.load("sheet=true&max_affected=9&take_over=true", text, False)[-1]
+        self.assertTrue(done["stopped"])
+        self.sheet("route,zip,assignee", f"{self.number},A,{route('sbc')},10115,Bob")
+        self.assertEqual(self.a.get(f"/v1/numbers/{self.number}")["zip"], "10115")
 
     def test_a_reinstated_subscriber_is_no_leaver(self):
         for verb in "release", "reinstate":
