@@ -673,6 +673,19 @@ class ServerProgram(unittest.TestCase):
         for verb in "init", "join", "recover", "backup restore":
             said = self.ctl(verb, expect=FAILED).stderr
             self.assertRegex(said, f"'{verb}' needs the server.*\ninstall the package e164d")
+        self.assertIn("add the directory of that program to PATH", said)
+        (self.prefix / "elsewhere/e164d").symlink_to(fixture.program("e164d"))
+        self.ctl("init --zone e164.example")
+
+    def test_one_of_another_release_may_not_know_the_command(self):
+        server, real = self.prefix / "sbin/e164d", fixture.program("e164d")
+        server.write_text(f'#!/bin/sh\nexec "{real}" "$1" unknown\n')
+        server.chmod(0o755)
+        said = self.ctl("init --zone e164.example", expect=2).stderr
+        self.assertIn("install the same release of e164d and e164ctl", said)
+        server.unlink()
+        server.symlink_to(real)
+        self.ctl("init --zone e164.example")
 
 
 class Conf(unittest.TestCase):

@@ -191,6 +191,9 @@ class Pins(Case):
             self.assertEqual(received[0] == b"", bool(flaw), flaw)
             if flaw:
                 secondary.logs(FAILED, text=f"TLS 1.3 failed at port {port}")
+        self.assertIn("the port of the registrar's listen.tls", secondary.events(FAILED)[0])
+        secondary.follow(Primary(self.r1, port=self.r1.tls_port))
+        secondary.catch_up(self.r1)
 
     def test_the_command_line_sets_and_checks_pins(self):
         """As in a container."""

@@ -698,6 +698,7 @@ class Rights(unittest.TestCase):
             ["key", "list"],
         ):
             self.assertIn("try sudo", self.as_nobody(*words, expect=1).stderr)
+        self.registrar.ctl("pool", "open", "1301")  # as root
 
     @as_root
     def test_the_http_address_is_not_guessed(self):
@@ -711,6 +712,11 @@ class Rights(unittest.TestCase):
             expect=3,
         )
         self.assertIn("try sudo", done.stderr)
+        socket_path = f"{self.registrar.state}/control.sock"  # where --state looks for it
+        os.symlink(f"{self.registrar.directory}/control.sock", socket_path)
+        self.addCleanup(os.remove, socket_path)
+        done = fixture.run([self.program, "--state", self.registrar.state, "check"], expect=None)
+        self.assertRegex(done.stdout, "OK|WARNING")
 
     def test_a_reader_monitors_and_the_authority_commands(self):
         reader, authority = (

@@ -190,6 +190,28 @@ class Members(Case):
         r2.ctl(*join, "--ns", "ns2=127.0.0.2")
         self.assert_works(r2.start())
 
+    def test_a_learner_whose_join_is_repeated_as_a_voter(self):
+        r2, invitation = cluster_fixture.registrar("r2"), self.invite()
+        self.join(r2, invitation)
+        os.rename(f"{r2.state}/identity", f"{r2.state}/identity.new")
+        said = r2.ctl("join", "--invitation", invitation, expect=1).stderr
+        self.assertIn("use --learner again", said)
+        self.join(r2, invitation)
+        self.assert_works(r2.start())
+
+    def test_commands_about_a_peer_that_name_the_registrar_itself(self):
+        r1, r2 = self.r1, self.cluster.add("r2", "--learner")
+        said = r2.ctl("member", "locate", f"r2={fixture.LOOPBACK}", expect=2).stderr
+        self.assertIn("port is missing, write it as 127.0.0.1:5300", said)
+        said = r2.ctl("member", "locate", f"r2={fixture.LOOPBACK}:{r2.peer_port}", expect=1).stderr
+        self.assertIn("give names of other registrars that have joined", said)
+        r2.ctl("member", "locate", f"r1={fixture.LOOPBACK}:{r1.peer_port}")
+        self.assert_works(r2)
+        said = r2.ctl("member", "fence", "r2", expect=1).stderr
+        self.assertIn("run the command on the others", said)
+        r1.ctl("member", "fence", "r2")
+        self.assertRegex(r1.ctl("member", "list").stdout, "r2 .*fenced")
+
     def test_a_join_that_is_repeated_after_the_registrar_has_run(self):
         r2, invitation = cluster_fixture.registrar("r2"), self.invite()
         self.join(r2, invitation)

@@ -478,6 +478,11 @@ class Attack(unittest.TestCase):
         self.change()
         self.assertIn("stay in the zone", first.ctl("member", "remove", "r3").stderr)
         self.assertNotIn("r3", first.ctl("member", "list").stdout)
+        self.assertIn("ns3", str(uf.records(first.address, "", "NS")))
+        ns = f"ns3.{fixture.ZONE}."
+        uf.nsupdate(first, [f"update delete {fixture.ZONE}. NS {ns}", f"update delete {ns} A"])
+        self.assertNotIn("ns3", str(uf.records(first.address, "", "NS")))
+        self.assertFalse(uf.records(first.address, "ns3", "A"))
 
     def test_fence(self):
         """It works at once, without a majority, and after a restart."""

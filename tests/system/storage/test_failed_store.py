@@ -119,6 +119,11 @@ class WithoutSpare(Case):
         self.assert_asks_for_a_restart(one)
         for member in self.cluster.members:
             self.assertIn("old.example", route_at(member))
+        said = one.ctl("backup", fixture.scratch(), expect=1).stderr
+        self.assertIn("back up another registrar, or save the numbers with 'e164ctl export", said)
+        self.assertEqual(one.ctl("export", "--format", "zone").stdout.count("old.example"), COUNT)
+        if size > 1:
+            self.first.ctl("backup", fixture.scratch())
         self.assertNotRegex(whole_log(one), "event=(stopping|fatal)")
         one.stop()
         self.assert_takes_changes(one.start())

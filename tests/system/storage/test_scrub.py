@@ -7,6 +7,7 @@ import glob
 import itertools
 import json
 import os
+import re
 import shutil
 import threading
 import unittest
@@ -152,6 +153,16 @@ class Cluster(unittest.TestCase):
         add_keys(self.first, "later")
         self.cluster.settle()
         self.assertFalse(self.one.status()["handshake_done"])
+
+        said = self.one.ctl("check", expect=None).stdout
+        commands = re.search("run 'e164ctl (.*?)' and 'e164ctl (.*?)' on another registrar", said)
+        self.first.ctl(*commands[1].split())
+        invitation = self.first.ctl(*commands[2].split()).stdout.strip()
+        self.one.kill()
+        self.one.discard()
+        self.one.ctl("join", "--invitation", invitation)
+        self.one.start()
+        fixture.until("its vote", lambda: self.first.status()["voters"] == 3)
 
     def test_rolled_back(self):
         """Only the store shows that journal and mark are old. No fetched state

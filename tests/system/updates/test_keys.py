@@ -257,6 +257,15 @@ class Signed(unittest.TestCase):
             + wire[at + len(tsig.mac) :]
         )
 
+    def test_an_update_with_a_truncated_mac_works_with_the_whole_one(self):
+        words = "--role", "authority", "--algorithm", "hmac-sha1"
+        key = self.registrar.ctl("key", "add", "short", *words)
+        update = update_fixture.message(update_fixture.Key(key.stdout))
+        update.add("whole", 60, "A", "192.0.2.1")
+        wire = update.to_wire()
+        self.assertIn(b"truncated: send it in full", self.send(self.cut(wire, 12)))
+        self.assertEqual(self.send(wire)[3] & 15, dns.rcode.NOERROR)
+
     def test_truncated_mac(self):
         """5.2.2.1, 5.2.4; a truncated MAC needs 16 bytes."""
         for key, length, rcode, error in (

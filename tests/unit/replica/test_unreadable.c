@@ -40,6 +40,9 @@ TEST(engine_submit__unreadable_record__only_that_request_fails)
 	assert_int_equal(add_gap(engine, (struct slot_gap){ 30, 40 }), ERR_UNREADABLE);
 	assert_non_null(strstr(reason.text, "cannot be decoded"));
 	fixture_add(engine, "other", 1, 8);
+	/* The version that wrote the record takes the request. */
+	are_gaps_readable = true;
+	assert_int_equal(add_gap(engine, (struct slot_gap){ 30, 40 }), OK);
 	engine_close(engine);
 	temp_dir_remove(&dir);
 }
