@@ -82,3 +82,7 @@ class SecretFiles(unittest.TestCase):
         self.assertEqual(self.redirect(*command, expect=1, **how)[0].read_text(), "")
         self.assertNotIn("third", self.registrar.ctl("key", "list").stdout)
         self.assertIn("secret", self.redirect(*command, mode=0o640, **how)[0].read_text())
+        self.registrar.ctl("key", "revoke", "third")
+        self.assertIn(
+            "secret", self.redirect(*command, mode=0o600, **how)[0].read_text()
+        )  # advised

@@ -242,6 +242,10 @@ class Downloads(unittest.TestCase):
         """HTTP/1.0 gets no stream, and must not get the part that was held back."""
         head, _ = self.raw(f"GET /v1/numbers{first_rows(LONG_ROWS)} HTTP/1.0\r\nAccept: text/csv")
         self.assertEqual(head.split()[1], b"426")
+        path = f"/v1/numbers{first_rows(LONG_ROWS)}&end=true"
+        head, body = self.raw(f"GET {path} HTTP/1.0\r\nAccept: text/csv")
+        self.assertEqual(head.split()[1], b"200")
+        self.assertGreater(body.count(b"\n"), LONG_ROWS)
 
     def test_a_subscriber_gets_no_stream(self):
         number, pin = FIRST, "tulip-49382177"
@@ -259,6 +263,8 @@ class Downloads(unittest.TestCase):
                 {f"x-{letter}": '"' * 235 + str(i) for letter in "abcd"},
             )
         self.assertEqual(subscriber.call("GET", "/v1/events").status, 413)
+        newest = self.carrier.get(f"/v1/events?number={number}&order=newest&limit=1")["items"][0]
+        self.assertIn(number, subscriber.get(f"/v1/events?since={newest['time']}"))
 
     def test_head_has_no_body(self):
         head, body = self.raw("HEAD /v1/records HTTP/1.1")

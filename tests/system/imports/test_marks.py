@@ -149,6 +149,7 @@ class Marks(lists.Lists):
         self.assertEqual(self.sync("all", rows, ok=False)["refused"], 1)
         self.assertEqual(self.said("difference"), [("1*", "kept")])
         self.expect(_1999="A own", _1000="B list D102")  # the number has joined the list
+        self.sync("all", rows.replace("1*,A,@list", "1*,A,@own"))  # the corrected row
         self.sync("all", rows, "take_over=true")
         self.expect(_1999="A list", _1000="B list D102")
 

@@ -18,7 +18,7 @@ import openpyxl
 from openpyxl.xml.constants import ARC_CONTENT_TYPES, ARC_SHARED_STRINGS
 from openpyxl.xml.constants import SHARED_STRINGS, SHEET_MAIN_NS
 
-from fixtures import api, fixture
+from fixtures import api, fixture, hosts
 
 SHEET = "xl/worksheets/sheet1.xml"
 HEADINGS = ["number", "ocn", "route", "assignee", "zip"]
@@ -344,3 +344,47 @@ class Import(unittest.TestCase):
         self.assertRegex(status, r"SigBlk:\s0+\n")
         self.assertIn("was killed", loading.result().stderr)
         self.load(workbook(Numbers=[HEADINGS, ROW]))
+
+
+class Remedies(unittest.TestCase):
+    """e164ctl converts a list itself, so only it needs a machine with a broken Python."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = fixture.Registrar()
+        cls.registrar.init()
+        cls.addClassCleanup(cls.registrar.start().stop)
+        cls.registrar.ctl("import", "-", "--format", "csv", input="number,ocn\n+12015550100,1510\n")
+        cls.directory = pathlib.Path(cls.registrar.directory)
+        (cls.directory / "list.xlsx").write_bytes(workbook(Numbers=[["number"], ["+12015550100"]]))
+        (cls.directory / "list.csv").write_text("number\n+12015550100\n")
+        cls.show = fixture.program("e164ctl"), "--config", cls.registrar.config, "show", "--list"
+
+    def shell(self, script, name, *runner):
+        """Run a script, in which "$@" shows the numbers of a file. Return all that it prints."""
+        command = *runner, "sh", "-ec", script, "sh", *self.show, name
+        done = fixture.run(command, expect=None, cwd=self.directory)
+        return done.stdout + done.stderr
+
+    def test_a_piped_workbook_is_named_instead(self):
+        self.assertIn("name its file", self.shell('cat list.xlsx | "$@"', "-"))
+        self.assertIn(",1510,", self.shell('"$@"', "list.xlsx"))
+
+    def test_csv_needs_no_python(self):
+        rights = [] if os.geteuid() == 0 else ["--map-root-user"]
+        unshare = fixture.tool("unshare"), *rights, "--mount"
+        endless = self.directory / "endless"
+        endless.write_text("#!/bin/sh\nexec sleep 1000\n")
+        endless.chmod(0o755)
+        hurry = f"LD_PRELOAD='{hosts.FAKETIME}' FAKETIME='+0 x1000' FAKETIME_DONT_FAKE_MONOTONIC=0"
+        for mount, clock, cause in (
+            ("-t tmpfs none /usr/bin", "", "install the package python3-openpyxl"),
+            ("--bind /dev/null /usr/bin/python3", "", "(Permission denied): try again"),
+            ("--bind /bin/false /usr/bin/python3", "", "failed with exit code 1"),
+            ("--bind endless /usr/bin/python3", hurry, "not read within 180 seconds"),
+        ):
+            with self.subTest(cause):
+                said = self.shell(f'mount {mount}; {clock} "$@"', "list.xlsx", *unshare)
+                self.assertIn(cause, said)
+                self.assertIn("or save the worksheet as CSV in UTF-8", said)
+                self.assertIn(",1510,", self.shell(f'mount {mount}; "$@"', "list.csv", *unshare))

@@ -51,6 +51,9 @@ class LostBlocks(Restores):
             [line["number"] for line in self.lines(confirm=plan_id) if line["type"] == "error"],
             ["+19083007000"],
         )
+        self.assertIn("+19083007000: it stays", self.undo(expect=1).stderr)  # the new plan
+        self.undo("+19083007000", "--force", expect=0)
+        self.assertEqual(self.one.holder("19083007000"), "1510")
 
     def test_a_number_that_is_taken_from_a_released_block_by_an_undo_is_listed(self):
         def assign_and_undo(name):
@@ -299,6 +302,18 @@ class Plans(Restores):
             [(own(0), "changed-since")],
         )
         self.assertEqual(rival.get(f"/v1/ports/{order['id']}")["state"], "canceled")
+        self.undo(expect=None)
+        self.assertEqual(self.one.holder(own(0)), "1510")
+
+    def test_a_left_out_number_that_is_ported_after_the_plan_returns_with_a_new_plan(self):
+        self.harm("set", own(1), "cnam=THIEF")
+        code = self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(0)], "for": "5678"})["code"]
+        plan_id = self.lines(numbers=[own(1)])[-1]["plan_id"]
+        self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)], "code": code})
+        said = str(self.lines(numbers=[own(1)], confirm=plan_id))
+        self.assertIn("make a new plan that includes it", said)
+        self.undo(own(0), expect=0)
+        self.assertEqual(self.one.holder(own(0)), "1510")
 
     def test_flagged_lines_come_last(self):
         self.harm("set", own(0), own(3), own(5), "cnam=THIEF")

@@ -85,6 +85,8 @@ TEST(rules_validate__carrier_reads_too_much__refused, FIXTURE)
 		fixture_prereq(
 		    fixture, number(i), CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
 	expect_too_large(fixture);
+	add_to_each(fixture, TOO_MANY / 2, "cnam=A"); /* fewer, as the refusal advises */
+	fixture_done(fixture);
 }
 
 /* The rules read the numbers below a new block without adding them to the write set. */

@@ -338,6 +338,9 @@ TEST(order__id_of_an_open_one__refused, FIXTURE)
 	fixture_done(fixture);
 	order(fixture, "1.5.2.1");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_OPEN);
+	fixture->import = 0; /* a request of its own, as the refusal advises */
+	order(fixture, "1.5.2.1");
+	fixture_done(fixture);
 }
 
 /* A second losing carrier must not read the claimant of the first. */
@@ -349,6 +352,9 @@ TEST(order__id_of_a_closed_one_with_a_file__refused, FIXTURE)
 	set(fixture, "5678", "_port.3.2.1", "cancel");
 	order(fixture, "1.5.2.1");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_OPEN);
+	fixture->import = 0;
+	order(fixture, "1.5.2.1");
+	fixture_done(fixture);
 }
 
 /* A faulty registrar can store such an index. */

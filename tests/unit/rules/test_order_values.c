@@ -151,19 +151,29 @@ TEST(port__extensions_exceed_a_changeset__closed_then_completed, FIXTURE)
 	set(fixture, "5678", "1.9.2.1", "cnam=OURS");
 }
 
-TEST(order__values_too_large__refused, FIXTURE)
+static void
+order_with_large_values(struct fixture *fixture, int first, int end)
 {
 	char name[32];
 
 	fixture_as(fixture, "5678");
 	fixture_add_txt(fixture, "_port", "order");
-	for (int i = 0; i < 400; i++) {
+	for (int i = first; i < end; i++) {
 		snprintf(name, sizeof name, "%d.%d.%d.5.2.1", i % 10, i / 10 % 10, i / 100);
 		fixture_add_txt(fixture, name, "ocn=5678");
 		pad(fixture, name, (char)('a' + i % 20), 12, 220 + i / 20); /* no two are equal */
 	}
+}
+
+TEST(order__values_too_large__refused_until_split, FIXTURE)
+{
+	order_with_large_values(fixture, 0, 400);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_TOO_LARGE);
 	assert_non_null(strstr(fixture->out.reason.text, "the values of an order"));
+	for (int first = 0; first < 400; first += 200) {
+		order_with_large_values(fixture, first, first + 200);
+		fixture_done(fixture);
+	}
 }
 
 TEST(port__approved_order_exceeds_a_changeset__in_parts, FIXTURE)

@@ -57,6 +57,16 @@ TEST(reserved__aging_block_with_a_large_table__refused, FIXTURE)
 	set(fixture, "*.5.2.1", "status=released");
 	refused(fixture, "*.5.2.1", "reserved=x", ERROR_CODE_TOO_LARGE);
 	assert_non_null(strstr(fixture->out.reason.text, "end its aging first"));
+	/* The authority ends the aging, and the leader deletes the remaining entries. */
+	for (int i = 0; i < 2; i++) {
+		const char *until = i == 0 ? "aging-until=1970-02-15" : "aging-until=1970-01-01";
+		assert_true(fixture_has_txt(fixture, "*.5.2.1", until));
+		if (i == 0)
+			fixture_force(fixture);
+		fixture_delete(fixture, "*.5.2.1", TYPE_TXT, fixture_txt(fixture, until));
+		fixture_done(fixture);
+	}
+	set(fixture, "*.5.2.1", "reserved=x");
 }
 
 /* The authority's assignment ends it, and an undo brings it back. */
