@@ -14,6 +14,7 @@ struct follower {
 	struct progress bar;
 	bool is_json;
 	bool has_begun;
+	bool knows_cause; /* an error line has said why the work failed */
 	json_t *result;
 	rest_item_fn *line; /* the caller's callback */
 	void (*observe)(void *arg, const json_t *line);
@@ -31,6 +32,7 @@ on_progress_line(void *arg, json_t *line)
 
 	if (is_result && follower->result == NULL)
 		follower->result = json_incref(line);
+	follower->knows_cause |= strcmp(rest_text(line, "code"), "failed") == 0;
 	if (follower->observe != NULL)
 		follower->observe(follower->arg, line);
 	if (follower->is_json)
@@ -67,7 +69,8 @@ rest_progress(const struct tool *tool, struct rest_call *call)
 	json_decref(call->answer);
 	call->answer = follower.result;
 	if (follower.result == NULL && call->status == 200)
-		fputs("e164ctl: the work was interrupted: run the command again\n", stderr);
+		fprintf(stderr, "e164ctl: the work was interrupted: run the command again%s\n",
+		    follower.knows_cause ? " when that cause is removed" : "");
 	if (code != EXIT_DONE)
 		return code;
 	return json_is_true(json_object_get(follower.result, "ok")) ? EXIT_DONE : EXIT_REFUSED;

@@ -2,7 +2,10 @@
 and fixtures/advice.py explains their notation."""
 
 import json
+import pathlib
 import re
+import resource
+import socket
 import unittest
 
 from fixtures import advice, api, fixture, secondary_fixture
@@ -49,7 +52,7 @@ class Scripted(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.registry = advice.Registry(4)
+        cls.registry = advice.Registry(7)
         cls.addClassCleanup(cls.registry.registrar.stop)
         cls.registry.registrar.hurry_hasher()
 
@@ -143,12 +146,82 @@ class Scripted(unittest.TestCase):
         advised = re.search(r"send (\d+) bytes or more in each", send(1)["detail"])
         self.assertEqual(len(send(int(advised[1]))["items"]), 25)
 
+    def test_a_subscriber_asks_the_carrier(self):
+        story = self.story(4)
+        story.play(["A allocate OWN0100 --new-pin-file [[4938217750]]"])
+        number = story.expand("OWN0100")
+        subscriber = api.subscriber(self.registry.registrar, number, "4938217750")
+        got = subscriber.call("POST", "/v1/numbers/release", {"numbers": [number]})
+        self.assertIn("ask your carrier", got.body["detail"])
+        story.play(["A release OWN0100", "= OWN0100 status=aging"])
+
+    def test_a_carriers_large_file_is_split(self):
+        path = self.registry.write("number,cnam\n")
+        self.addCleanup(path.unlink)
+        with open(path, "r+") as file:
+            file.truncate((128 << 20) + 1)
+        story = self.story(5)
+        story.play(
+            [
+                f"A import {path}",
+                "! split it, or if it is a sheet, let the authority import it",
+                "A import [[number,cnam OWN0100,ANN]]",
+                "= OWN0100 cnam=ANN",
+            ]
+        )
+
+    def test_a_client_keeps_its_connection_open_while_it_waits(self):
+        story, key = self.story(6), api.basic(self.registry.key_of("A").read_text())
+        number = story.expand("OWN0100")
+        head = (
+            f"GET /v1/events?number={number}&type=released&wait=60 HTTP/1.0\r\nAuthorization: {key}"
+        )
+        address = fixture.LOOPBACK, self.registry.registrar.http_port
+        for closes, expected in (True, "keep it open"), (False, number):
+            with socket.create_connection(address, fixture.PATIENCE) as connection:
+                connection.sendall(f"{head}\r\n\r\n".encode())
+                if closes:
+                    connection.shutdown(socket.SHUT_WR)
+                else:
+                    story.play(["A allocate OWN0100", "A release OWN0100"])
+                with connection.makefile() as answer:
+                    self.assertIn(expected, answer.read())
+
+
+class AddressSpace(unittest.TestCase):
+    def test_an_import_gets_its_memory_with_a_smaller_zone(self):
+        if re.search(b"__[at]san_init", pathlib.Path(fixture.program("e164d")).read_bytes()):
+            self.skipTest("a sanitizer needs all the address space")
+        registrar = fixture.Registrar()
+        registrar.init()
+
+        def load(setting, expect):
+            """Import a number, with only 2 GiB of address space to spare."""
+            registrar.write_config(f"zone-max-size: {setting}\n")
+            pid = registrar.start().child.pid
+            try:
+                pages = int(pathlib.Path(f"/proc/{pid}/statm").read_text().split()[0])
+                limit = pages * resource.getpagesize() + (2 << 30)
+                resource.prlimit(pid, resource.RLIMIT_AS, (limit, limit))
+                text = "number,ocn\n+12015550100,A\n"
+                return registrar.ctl("import", "-", "--format", "csv", input=text, expect=expect)
+            finally:
+                registrar.stop()
+
+        said = load("4G", 1).stderr
+        self.assertIn("lower its setting 'zone-max-size'", said)
+        self.assertIn("run the command again when that cause is removed", said)
+        load("64M", 0)
+
 
 @fixture.slow
 @unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class Large(Case):
     def test_limits_that_take_long_to_reach(self):
         self.follow("large")
+
+    def test_limits_of_bulk_work(self):
+        self.follow("huge")
 
 
 class Operator(unittest.TestCase):

@@ -67,6 +67,18 @@ class Endless(unittest.TestCase):
         done = self.registrar.ctl("import", "-", "--format", "csv", stdin=self.yes(), expect=1)
         self.check("at most 100,000,000 lines", done)
 
+    @fixture.slow
+    @unittest.skipUnless(fixture.Options.is_long, "only with --long")
+    def test_a_file_may_have_more_lines_than_a_pipe(self):
+        path = self.directory / "lines.csv"
+        self.addCleanup(path.unlink)
+        text = "number,ocn\n+12015550101,A" + "\n" * 100_100_000
+        path.write_text(text)
+        done = self.registrar.ctl("import", "-", "--format", "csv", input=text, expect=1)
+        self.check("save a longer input as a file", done)
+        self.registrar.ctl("import", path, timeout=fixture.BULK_PATIENCE)
+        self.assertEqual(self.registrar.holder("+12015550101"), "A")
+
     def test_a_zone_file_of_errors(self):
         done = self.registrar.ctl("import", "-", "--format", "zone", stdin=self.yes(), expect=1)
         self.check("more than 1000000 errors", done)
@@ -78,6 +90,8 @@ class Endless(unittest.TestCase):
             file.write(b"number\n")
             file.truncate((64 << 30) + 1)
         self.check("at most 64 GiB", self.registrar.ctl("import", path, expect=1))
+        path.write_text("number,ocn\n+12015550100,A\n")  # one part of it
+        self.registrar.ctl("import", path)
 
     def test_certificates(self):
         limit = "must be a regular file of at most 4 MiB"

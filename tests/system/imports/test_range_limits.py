@@ -18,6 +18,7 @@ class Ranges(sheets.Registry):
         line, detail = self.refusal("number", "")
         self.assertEqual(line, 12)
         self.assertIn("more than 10000000 numbers and blocks", detail)
+        self.load("number,ocn", "+12012000000..+12012000999,A", assignments=True)
 
     @unittest.skipUnless(fixture.Options.is_long, "only with --long")
     def test_the_authoritys_ranges_may_not_fill_the_disk(self):
@@ -25,3 +26,5 @@ class Ranges(sheets.Registry):
         line, detail = self.refusal(head, f",{'p' * 240}" * 10)
         self.assertEqual(line, 2)
         self.assertIn("expand to too much data", detail)
+        part = "+12022000000..+12022000099" + f",{'p' * 240}" * 10
+        self.load(head, part, ocn="A", assignments=True)
