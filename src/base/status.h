@@ -12,13 +12,14 @@ enum status_index {
 	STATUS_COUNT
 };
 
-enum status {
+/* The compiler warns if a caller ignores a status, unless it casts the result to void. */
+enum [[nodiscard]] status {
 #define STATUS(code, text) code = -(int)STATUS_INDEX_##code,
 #include "base/status.def"
 #undef STATUS
 };
 
-/* Makes the compiler warn if a caller ignores the result. */
+/* Makes the compiler warn if a caller ignores a result of another type. */
 #define MUST_CHECK __attribute__((warn_unused_result))
 
 /* A description of the code, without a final period. Never NULL, even for an

@@ -60,8 +60,7 @@ enum link_timeouts {
  * @param fd closed with the link, or on failure.
  * @return OK; ERR_FULL if there is no memory.
  */
-MUST_CHECK enum status link_open(
-    struct link *out, int fd, const struct tls *tls, enum tls_side side);
+enum status link_open(struct link *out, int fd, const struct tls *tls, enum tls_side side);
 
 /* Close a link and wipe its queues. Does nothing if it is already closed. */
 void link_close(struct link *link);
@@ -74,7 +73,7 @@ void link_set_timeouts(const struct link *link, enum link_timeouts timeout);
  * returns the result.
  * @param fd out. @return OK; ERR_IO with errno.
  */
-MUST_CHECK enum status link_dial(int *fd, const struct net_address *address);
+enum status link_dial(int *fd, const struct net_address *address);
 
 /* Return the result of link_dial: 0 if the socket is connected, or else an errno. */
 int link_connected(const struct link *link);
@@ -102,7 +101,7 @@ enum tls_result link_fill(struct link *link);
  * @return OK; ERR_NOT_FOUND if no frame is complete yet; ERR_MALFORMED or ERR_TOO_LONG if the input
  * is not a valid frame, in which case the caller must close the link.
  */
-MUST_CHECK enum status link_next(struct link *link, enum peer_frame *type, struct blob *body);
+enum status link_next(struct link *link, enum peer_frame *type, struct blob *body);
 
 /* Whether part of a frame has arrived. To be called when link_next has returned
  * ERR_NOT_FOUND. */

@@ -69,8 +69,7 @@ struct stream_rpc {
  * removed from the cluster), ERR_BUSY (it has too many streams), ERR_NEWER (no common version),
  * ERR_TIMED_OUT, ERR_CLOSED, ERR_MALFORMED, ERR_IO.
  */
-MUST_CHECK enum status stream_open(
-    struct stream **out, const struct stream_rpc *rpc, struct reason *reason);
+enum status stream_open(struct stream **out, const struct stream_rpc *rpc, struct reason *reason);
 
 /* Turn a link into a stream, after the greeting. @param link closed with the
  * stream. */
@@ -86,7 +85,7 @@ void stream_close(struct stream *stream);
  * @return OK; ERR_CLOSED (the other end is gone, or `stop` is readable);
  * ERR_TIMED_OUT (no progress for STREAM_STALL_MS).
  */
-MUST_CHECK enum status stream_send(struct stream *stream, enum peer_frame type, struct blob body);
+enum status stream_send(struct stream *stream, enum peer_frame type, struct blob body);
 
 /*
  * Wait for the next frame.
@@ -94,8 +93,7 @@ MUST_CHECK enum status stream_send(struct stream *stream, enum peer_frame type, 
  * @return OK; ERR_CLOSED or ERR_TIMED_OUT as stream_send; ERR_MALFORMED or ERR_TOO_LONG if the
  * input is not a valid frame.
  */
-MUST_CHECK enum status stream_receive(
-    struct stream *stream, enum peer_frame *type, struct blob *body);
+enum status stream_receive(struct stream *stream, enum peer_frame *type, struct blob *body);
 
 /*
  * Stream threads: each runs one function over one stream. Their number is
@@ -142,7 +140,7 @@ void stream_threads_init(struct stream_threads *threads);
  * @return OK; ERR_BUSY if the limit for this kind is reached, or there is no descriptor; ERR_CLOSED
  * if stream_threads_end was called.
  */
-MUST_CHECK enum status stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
+enum status stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
     const struct hash *key, stream_run_fn *run, void *job);
 
 /* Tell the threads whose other end has this key to stop. This does not wait for them. */

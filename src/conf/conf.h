@@ -122,7 +122,7 @@ struct conf_source {
  * @param errors where to print, such as stderr.
  * @return OK; ERR_NOT_FOUND, ERR_MALFORMED, ERR_IO.
  */
-MUST_CHECK enum status conf_load(struct conf *out, const struct conf_source *source, FILE *errors);
+enum status conf_load(struct conf *out, const struct conf_source *source, FILE *errors);
 
 /*
  * Find listen.control in a file that conf_load refuses, so that e164ctl can still reach a running

@@ -16,7 +16,7 @@
  * @param text the value as written in the file.
  * @return OK; ERR_BAD_VALUE with reason ("expected ..., found ...").
  */
-MUST_CHECK enum status value_set(
+enum status value_set(
     struct conf *out, const struct option *option, const char *text, struct reason *reason);
 
 /* Set an option that is a list to the empty list. */

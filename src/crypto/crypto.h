@@ -14,7 +14,7 @@
 
 /* Initialize libsodium. Every program that uses crypto/ calls this first.
  * @return OK, or ERR_UNSUPPORTED, after which the program must exit. */
-MUST_CHECK enum status sec_init(void);
+enum status sec_init(void);
 
 /* Fill memory with cryptographically secure random bytes. */
 void sec_random(void *out, size_t len);

@@ -41,7 +41,7 @@ uint64_t envelope_key_id(const uint8_t public_key[ENVELOPE_KEY_LEN]);
  * Generate a key pair, and write the private key to a new file, mode 0600.
  * @return OK once the file is safely on disk; ERR_EXISTS, or an error of file_replace, with reason.
  */
-MUST_CHECK enum status envelope_key_create(
+enum status envelope_key_create(
     uint8_t public_key[ENVELOPE_KEY_LEN], const char *path, struct reason *reason);
 
 /*
@@ -49,8 +49,7 @@ MUST_CHECK enum status envelope_key_create(
  * @param path a file, or "-" for standard input.
  * @return OK; ERR_CORRUPT, or an error of file_open_error, with reason.
  */
-MUST_CHECK enum status envelope_key_load(
-    struct envelope_key *out, const char *path, struct reason *reason);
+enum status envelope_key_load(struct envelope_key *out, const char *path, struct reason *reason);
 
 /* Start encrypting.
  * @param head out: the header, which the recipient passes to envelope_open.

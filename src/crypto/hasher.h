@@ -48,7 +48,7 @@ pid_t hasher_process(const struct hasher *hasher);
  * @param hasher may be NULL, to compute the hash in this process.
  * @return OK; ERR_FULL if memory has run out.
  */
-MUST_CHECK enum status hasher_run(
+enum status hasher_run(
     uint8_t out[PIN_HASH_LEN], struct hasher *hasher, const struct hasher_request *request);
 
 #endif

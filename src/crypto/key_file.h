@@ -46,7 +46,7 @@ char *key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key);
  * @param out its algorithm, secret and len are set, but not its name.
  * @return OK; ERR_MALFORMED; ERR_UNSUPPORTED if the algorithm is unknown.
  */
-MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text, size_t len);
+enum status key_secret_parse(struct key_file *out, const char *text, size_t len);
 
 /*
  * Read the text of a key file: one key statement, and comments as in
@@ -54,7 +54,7 @@ MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text, 
  * @param out unchanged on failure.
  * @return OK; ERR_MALFORMED, or ERR_UNSUPPORTED if the algorithm is unknown, with reason.
  */
-MUST_CHECK enum status key_file_parse(
+enum status key_file_parse(
     struct key_file *out, const char *text, size_t len, struct reason *reason);
 
 /* --- files that only their owner may read */
@@ -66,14 +66,14 @@ MUST_CHECK enum status key_file_parse(
 	"(--state), and copy this file from there"
 
 /* Refuse a file that other users can read. @return OK; ERR_CORRUPT with reason. */
-MUST_CHECK enum status private_file_check(const char *path, struct reason *reason);
+enum status private_file_check(const char *path, struct reason *reason);
 
 /*
  * Read a whole file, as file_load does.
  * @param advice is appended to the reason if the content seems lost, that is, if the file is
  * missing, is too long, or fails with EIO.
  */
-MUST_CHECK enum status file_load_or_advise(const char *path, char *out, size_t cap, size_t *len,
+enum status file_load_or_advise(const char *path, char *out, size_t cap, size_t *len,
     const char *advice, struct reason *reason);
 
 /*
@@ -83,7 +83,7 @@ MUST_CHECK enum status file_load_or_advise(const char *path, char *out, size_t c
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (other users can read it);
  * ERR_TOO_LONG; ERR_BUSY, ERR_IO; with reason.
  */
-MUST_CHECK enum status private_file_load(
+enum status private_file_load(
     char *out, size_t cap, const char *path, const char *advice, struct reason *reason);
 
 /*

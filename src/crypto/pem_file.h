@@ -14,6 +14,6 @@ enum { PEM_BUNDLE_MAX = 4 * 1024 * 1024 };
 /* Check that a path names a regular file of at most PEM_BUNDLE_MAX bytes.
  * @return OK, also if there is no such file, which its reader reports; ERR_MALFORMED with reason.
  */
-MUST_CHECK enum status pem_file_check(const char *path, struct reason *reason);
+enum status pem_file_check(const char *path, struct reason *reason);
 
 #endif

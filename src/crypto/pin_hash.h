@@ -30,7 +30,7 @@ enum {
  * @param hasher the child process that computes the hash, or NULL to compute it in this process.
  * @return OK; ERR_FULL if memory has run out.
  */
-MUST_CHECK enum status pin_verifier_make(struct pin_record *out, struct blob pin,
+enum status pin_verifier_make(struct pin_record *out, struct blob pin,
     const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
@@ -40,8 +40,8 @@ MUST_CHECK enum status pin_verifier_make(struct pin_record *out, struct blob pin
  * @return OK; ERR_FULL if memory has run out; ERR_CORRUPT if the verifier exceeds
  * PIN_MEMORY_KIB_MAX or PIN_PASSES_MAX, or was made with an unknown version of the secrets.
  */
-MUST_CHECK enum status pin_verifier_check(bool *is_right, const struct pin_record *verifier,
-    struct blob pin, const struct cluster_secrets *secrets, struct hasher *hasher);
+enum status pin_verifier_check(bool *is_right, const struct pin_record *verifier, struct blob pin,
+    const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
  * Compute the id under which a port code is stored: 64 bits of BLAKE2b keyed with the pepper. 64

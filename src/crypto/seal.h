@@ -48,10 +48,9 @@ const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (the file has a wrong format or checksum, or other users
  * can read it); ERR_IO, ERR_FULL, ERR_BUSY; with reason.
  */
-MUST_CHECK enum status secrets_save(
+enum status secrets_save(
     const struct cluster_secrets *secrets, const char *path, struct reason *reason);
-MUST_CHECK enum status secrets_load(
-    struct cluster_secrets *out, const char *path, struct reason *reason);
+enum status secrets_load(struct cluster_secrets *out, const char *path, struct reason *reason);
 
 /* Format the content of the secrets file.
  * @return its length. */
@@ -60,7 +59,7 @@ size_t secrets_write(char text[SECRETS_FILE_MAX], const struct cluster_secrets *
 /* Parse the content of the secrets file.
  * @param path is used only in the error message.
  * @return OK; ERR_CORRUPT with reason. */
-MUST_CHECK enum status secrets_parse(
+enum status secrets_parse(
     struct cluster_secrets *out, const char *text, const char *path, struct reason *reason);
 
 /*
@@ -77,7 +76,7 @@ size_t secret_seal(
  * @return OK; ERR_CORRUPT if the data was tampered with, or sealed with secrets that this registrar
  * does not have.
  */
-MUST_CHECK enum status secret_open(
+enum status secret_open(
     uint8_t *out, const uint8_t *sealed, size_t sealed_len, const struct cluster_secrets *secrets);
 
 /*

@@ -29,7 +29,7 @@ enum tls_use {
  * @param name the registrar's name, which becomes the certificate's subjectAltName.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
-MUST_CHECK enum status tls_file_make(const char *path, const char *name, struct reason *reason);
+enum status tls_file_make(const char *path, const char *name, struct reason *reason);
 
 /* The names that a self-signed certificate should have, besides the registrar's. */
 struct tls_names {
@@ -53,7 +53,7 @@ struct tls_names {
  * @param names the configured names, or NULL to skip the check of the certificate's names.
  * @return OK, or an error as from tls_file_make or tls_open.
  */
-MUST_CHECK enum status tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name,
+enum status tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name,
     struct tls_names *names, struct reason *reason);
 
 /* Extract the private key, a P-256 scalar of 32 bytes, from the content of a key file.
@@ -66,8 +66,7 @@ MUST_CHECK bool tls_file_secret(struct hash *out, const char *text);
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (also if other users can read the
  * file); ERR_IO, ERR_BUSY; with reason.
  */
-MUST_CHECK enum status tls_open(
-    struct tls *out, const char *path, enum tls_use use, struct reason *reason);
+enum status tls_open(struct tls *out, const char *path, enum tls_use use, struct reason *reason);
 void tls_close(struct tls *tls);
 
 /* A certificate chain from a certificate authority, with its private key. */
@@ -80,7 +79,7 @@ struct tls_chain;
  * @param key path of the private key; "" if the key is in the certificate's file.
  * @return OK; ERR_IO, ERR_MALFORMED with reason.
  */
-MUST_CHECK enum status tls_chain_load(
+enum status tls_chain_load(
     struct tls_chain **out, const char *certificate, const char *key, struct reason *reason);
 
 /* Free a chain. NULL is allowed. */
@@ -121,7 +120,7 @@ char *tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key);
  * checked only by their pins.
  * @return OK; ERR_IO, ERR_MALFORMED with reason.
  */
-MUST_CHECK enum status tls_open_client(struct tls *out, const char *cacert, struct reason *reason);
+enum status tls_open_client(struct tls *out, const char *cacert, struct reason *reason);
 
 /*
  * Start a session of a context from tls_open_client, on a non-blocking socket. The handshake
@@ -139,8 +138,7 @@ struct tls_session *tls_connect(const struct tls *tls, int fd, const char *name)
  * @return OK; ERR_NOT_OURS if the server has another key or a bad certificate; ERR_IO if it has not
  * agreed to the ALPN protocol "dot"; with reason.
  */
-MUST_CHECK enum status tls_check_server(
-    struct tls_session *session, const char *pin, struct reason *reason);
+enum status tls_check_server(struct tls_session *session, const char *pin, struct reason *reason);
 
 /* Send close_notify if that does not block, and free a session of tls_connect. The caller then
  * closes the socket. */

@@ -39,5 +39,4 @@ src_libcsv_a_SOURCES = \
 	src/csv/values.c \
 	src/csv/values.h \
 	src/csv/workbook.c \
-	src/csv/workbook.h \
-	src/csv/workbook_program.h
+	src/csv/workbook.h

@@ -18,8 +18,8 @@ cell_is_control(uint8_t c)
 /* Prepare a reader, and read the line with the headings into reader->table.line.
  * @param start out: the beginning of the file, as a preview (source.h).
  * @return OK; ERR_MALFORMED or ERR_IO, with error. */
-MUST_CHECK enum status csv_read_headings(struct csv_reader *out, struct source *start,
-    struct source *source, struct csv_options options, struct row_error *error);
+enum status csv_read_headings(struct csv_reader *out, struct source *start, struct source *source,
+    struct csv_options options, struct row_error *error);
 
 /* Find the column name that a heading stands for: "Caller name" gives "cnam".
  * @param out a buffer of text.len + 1 bytes, which receives the heading in lower case. It may be
@@ -59,19 +59,17 @@ enum status cell_fail(struct row_error *error, const struct csv_reader *reader,
  * the column is one that the importer interprets itself, such as `ocn` or `since`, check that it
  * could read the cell (typed.h).
  * @return OK; ERR_MALFORMED with error. */
-MUST_CHECK enum status cell_check_form(
-    const struct csv_reader *reader, size_t i, struct row_error *error);
+enum status cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *error);
 
 /* Check a change that a cell makes, by those of the registry's rules that need only the value.
  * @param is_private whether the change is for the subscriber's data.
  * @return OK, or an error with `why`. */
-MUST_CHECK enum status cell_check_change(
+enum status cell_check_change(
     const struct request_rr *rr, struct subject subject, bool is_private, struct reason *why);
 
 /* Like cell_check_form, but also check a cell that holds a value, such as `route` or `lrn`. Leaving
  * that to the registry's rules would hide errors: they stop at a row's first invalid value, and
  * never see a row whose number is mistyped. */
-MUST_CHECK enum status cell_check(
-    const struct csv_reader *reader, size_t i, struct row_error *error);
+enum status cell_check(const struct csv_reader *reader, size_t i, struct row_error *error);
 
 #endif

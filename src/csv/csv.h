@@ -151,7 +151,7 @@ struct csv_reader {
  * may continue to find more errors; ERR_MALFORMED if this is not a CSV file of
  * numbers; ERR_IO. All three set error.
  */
-MUST_CHECK enum status csv_read_header(struct csv_reader *out, struct source *source,
+enum status csv_read_header(struct csv_reader *out, struct source *source,
     struct csv_options options, struct row_error *error);
 
 /*
@@ -163,8 +163,8 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out, struct source *so
  * choose instead.
  * @return OK; ERR_MALFORMED if this is not a CSV file, or ERR_IO. Both set error.
  */
-MUST_CHECK enum status csv_read_sample(json_t **out, struct csv_reader *reader,
-    struct source *source, struct csv_options options, struct row_error *error);
+enum status csv_read_sample(json_t **out, struct csv_reader *reader, struct source *source,
+    struct csv_options options, struct row_error *error);
 
 /*
  * Read the next number or block. A line with a range yields several, one for each call. A range in
@@ -173,7 +173,7 @@ MUST_CHECK enum status csv_read_sample(json_t **out, struct csv_reader *reader,
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which reading may continue
  * with the next line; ERR_IO. The last two set error.
  */
-MUST_CHECK enum status csv_read_subject(
+enum status csv_read_subject(
     struct csv_reader *reader, struct subject *out, struct row_error *error);
 
 /* Make the owner name for a number or block of the last line.
@@ -185,8 +185,8 @@ bool csv_row_name(struct owner *out, const struct csv_reader *reader, struct sub
  * @param out allocated in arena.
  * @return OK; ERR_MALFORMED with error, and the rest of the line is skipped.
  */
-MUST_CHECK enum status csv_make_row(struct csv_reader *reader, struct row *out,
-    struct subject subject, struct arena *arena, struct row_error *error);
+enum status csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
+    struct arena *arena, struct row_error *error);
 
 /* Write a cache key for the current line. If two lines have the same key, their rows differ only in
  * the number and the line number. The key has the position and text of each field, except for the

@@ -50,8 +50,8 @@ struct fields_record {
  * reading may continue; ERR_IO, also if it is unknown where the next row
  * begins, or if the file is not text in its encoding. The last two set error.
  */
-MUST_CHECK enum status fields_read(struct fields_record *out, struct source *source,
-    enum fields_form form, struct row_error *error);
+enum status fields_read(struct fields_record *out, struct source *source, enum fields_form form,
+    struct row_error *error);
 
 /* Give a field of a record a copy of another text. @return false if the record has no room. */
 bool fields_replace(struct fields_record *record, struct field *field, struct blob text);

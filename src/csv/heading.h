@@ -35,12 +35,12 @@ struct heading {
  * nothing.
  * @return OK; ERR_IO with error, if the file is not text in its encoding.
  */
-MUST_CHECK enum status heading_find(
+enum status heading_find(
     struct heading *out, struct table *table, struct heading_query query, struct row_error *error);
 
 /* Skip the lines above the headings, so that table_read reads these next.
  * @return OK; ERR_MALFORMED with error, if one of those lines could be a row. */
-MUST_CHECK enum status heading_use(
+enum status heading_use(
     struct table *table, const struct heading *heading, struct row_error *error);
 
 /* Whether two headings are the same without their case, blanks and punctuation. */

@@ -32,13 +32,12 @@ struct list_line {
  * @param path "-" is standard input.
  * @param rule names the heading of the numbers, as in "DDI=number", or is NULL.
  * @return OK; ERR_IO with error. */
-MUST_CHECK enum status list_open(struct list_reader *out, const char *path, const char *rule,
+enum status list_open(struct list_reader *out, const char *path, const char *rule,
     struct table_options options, struct row_error *error);
 
 /* Read the next line. @return as fields_read. After ERR_MALFORMED, *out has the line's first
  * cell. */
-MUST_CHECK enum status list_read(
-    struct list_line *out, struct list_reader *reader, struct row_error *error);
+enum status list_read(struct list_line *out, struct list_reader *reader, struct row_error *error);
 
 /* Whether a text has the form of a port code, so that it cannot be a mistyped number or range. */
 bool list_is_code(struct blob text);

@@ -34,7 +34,6 @@ void raw_write(FILE *out, const struct row_record *record);
  * or malformed, or if its name belongs neither to the public zone nor to the subscribers' whois
  * data.
  */
-MUST_CHECK enum status raw_read(
-    struct raw_record *out, struct source *source, struct reason *reason);
+enum status raw_read(struct raw_record *out, struct source *source, struct reason *reason);
 
 #endif

@@ -43,7 +43,7 @@ struct source {
  * Open a file; "-" is standard input. Close it with source_close.
  * @return OK; ERR_IO with reason.
  */
-MUST_CHECK enum status source_open(struct source *out, const char *path, struct reason *reason);
+enum status source_open(struct source *out, const char *path, struct reason *reason);
 
 /*
  * Like source_open, but for a file that is already open. It is read from its beginning.
@@ -51,8 +51,7 @@ MUST_CHECK enum status source_open(struct source *out, const char *path, struct 
  * errno.
  * @param path the file's name in error messages.
  */
-MUST_CHECK enum status source_adopt(
-    struct source *out, int fd, const char *path, struct reason *reason);
+enum status source_adopt(struct source *out, int fd, const char *path, struct reason *reason);
 
 /* A zeroed or closed source may be closed again. */
 void source_close(struct source *source);
@@ -70,8 +69,7 @@ bool source_read(struct source *source, uint8_t *out, size_t len);
  * @param encoding that of a file without such a mark, as iconv names it. NULL means UTF-8.
  * @return OK; ERR_UNSUPPORTED with reason, if no encoding has that name.
  */
-MUST_CHECK enum status source_decode(
-    struct source *source, const char *encoding, struct reason *reason);
+enum status source_decode(struct source *source, const char *encoding, struct reason *reason);
 
 /* Return a source that reads ahead, and ends where the buffer does. Reading from it does not move
  * `source`. It is valid until `source` is read, and must not be closed. */

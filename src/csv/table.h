@@ -43,16 +43,16 @@ struct table {
  * it is replaced by the CSV of its worksheet.
  * @return OK; ERR_IO with error.
  */
-MUST_CHECK enum status table_begin(struct table *out, struct source *source,
-    struct table_options options, struct row_error *error);
+enum status table_begin(struct table *out, struct source *source, struct table_options options,
+    struct row_error *error);
 
 /* Read the next row that has any text into table->line, and clean its cells.
  * @return as fields_read. */
-MUST_CHECK enum status table_read(struct table *table, struct row_error *error);
+enum status table_read(struct table *table, struct row_error *error);
 
 /* Read and clean one row of a source, even an empty one. @return as fields_read. */
-MUST_CHECK enum status table_split(struct fields_record *out, struct source *source,
-    enum fields_form form, struct row_error *error);
+enum status table_split(struct fields_record *out, struct source *source, enum fields_form form,
+    struct row_error *error);
 
 /* Count the cells of a row that are not empty. */
 size_t table_count_filled(const struct fields_record *line);

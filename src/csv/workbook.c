@@ -8,7 +8,6 @@
 
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
-#include "csv/workbook_program.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -33,6 +32,11 @@ enum {
 
 /* The descriptors of the child. */
 enum { FD_WORKBOOK, FD_CSV, FD_REPORT, FD_PROGRAM, N_FDS };
+
+/* The Python program that converts a workbook to CSV. */
+static const uint8_t program[] = {
+#embed "../workbook/e164_workbook.py"
+};
 
 static atomic_int n_children;
 
@@ -80,9 +84,8 @@ open_files(int fds[N_FDS], int workbook_fd, struct reason *reason)
 			return ERR_IO;
 		}
 	}
-	const enum status status =
-	    file_write_at(&file_ops_system, fds[FD_PROGRAM], "the program that converts workbooks",
-		workbook_program.data, workbook_program.len, 0, reason);
+	const enum status status = file_write_at(&file_ops_system, fds[FD_PROGRAM],
+	    "the program that converts workbooks", program, sizeof program, 0, reason);
 	return status == OK ? OK : ERR_IO;
 }
 

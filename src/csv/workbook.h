@@ -36,7 +36,7 @@ bool workbook_begins_with(struct blob start);
  * @return OK; ERR_MALFORMED if the workbook is refused; ERR_IO if the fault lies with this machine.
  * The reason says what to do.
  */
-MUST_CHECK enum status workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet,
+enum status workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet,
     enum workbook_use use, json_t **worksheets, struct reason *reason);
 
 #endif

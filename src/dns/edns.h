@@ -74,8 +74,7 @@ struct edns {
  * @param options its rdata.
  * @return OK; ERR_MALFORMED if an option runs past the end.
  */
-MUST_CHECK enum status edns_read(
-    struct edns *out, uint16_t class_, uint32_t ttl, struct blob options);
+enum status edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options);
 
 /* Return the first byte of EDNS_OPTION_STORED, or 0 if that option is absent or empty. */
 uint8_t edns_stored_byte(const struct edns *edns);

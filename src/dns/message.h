@@ -110,7 +110,7 @@ message_qname(const struct message *message)
  * compressed, a name, record or count is invalid, there are trailing bytes,
  * there is more than one OPT record, or TSIG is not the last record.
  */
-MUST_CHECK enum status message_parse(struct message *out, const uint8_t *bytes, size_t len);
+enum status message_parse(struct message *out, const uint8_t *bytes, size_t len);
 
 /*
  * Check whether a message that message_parse rejected is a cookie request: a query without a

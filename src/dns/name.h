@@ -91,8 +91,7 @@ owner_blob(const struct owner *owner)
  * @param offset the name's offset; on success it is advanced to the first byte after the name.
  * @return OK; ERR_MALFORMED (answer FORMERR).
  */
-MUST_CHECK enum status dname_read(
-    struct dname *out, const uint8_t *message, size_t len, size_t *offset);
+enum status dname_read(struct dname *out, const uint8_t *message, size_t len, size_t *offset);
 
 /* Length of the uncompressed wire name at the start of data, in bytes with its
  * root label, or 0 if there is no valid one. */
@@ -103,7 +102,7 @@ size_t dname_check(const uint8_t *data, size_t len);
  * @param origin appended to a name without a trailing dot; NULL means the root.
  * @return OK; ERR_MALFORMED; ERR_TOO_LONG if a label or the whole name is too long.
  */
-MUST_CHECK enum status dname_parse(
+enum status dname_parse(
     struct dname *out, const char *text, size_t len, const struct dname *origin);
 
 /*
@@ -124,7 +123,7 @@ enum { APEX_DIGITS_CAP = 16 }; /* bytes of apex_digits, with NUL */
  * @param digits "420" for 0.2.4.e164.arpa.; "" for a zone with all numbers.
  * @return OK; ERR_BAD_VALUE if the apex does not begin with these digits, in reverse order.
  */
-MUST_CHECK enum status apex_set_digits(struct dname *apex, const char *digits);
+enum status apex_set_digits(struct dname *apex, const char *digits);
 
 /* Write the prefix that all numbers in the zone share, such as "420", or "" if there is none.
  * @return out. */
@@ -151,14 +150,12 @@ struct blob owner_below_apex(struct blob owner, unsigned n_digits);
 /* Convert to owner form.
  * @return OK; ERR_NOT_FOUND if the name is not at or below apex (answer
  * NOTZONE). */
-MUST_CHECK enum status owner_from_dname(
-    struct owner *out, const struct dname *name, const struct dname *apex);
+enum status owner_from_dname(struct owner *out, const struct dname *name, const struct dname *apex);
 
 /* Convert an owner to wire form.
  * @return OK; ERR_TOO_LONG if the name, with this apex, would exceed 255 bytes; ERR_NOT_FOUND if
  * the owner is a number or block that does not begin with the zone's prefix. */
-MUST_CHECK enum status owner_to_dname(
-    struct dname *out, struct blob owner, const struct dname *apex);
+enum status owner_to_dname(struct dname *out, struct blob owner, const struct dname *apex);
 
 /* Whether these bytes are a valid owner: labels of 1 to 63 bytes, in lower case. Use this to check
  * data from peers and disks, because all functions below expect valid owners. */
@@ -194,7 +191,7 @@ void owner_subtree_end(struct owner *owner, size_t len);
  * @return OK; ERR_TOO_LONG if the owner is full, ERR_MALFORMED for an empty label or one over 63
  * bytes. After an error, *owner is unchanged.
  */
-MUST_CHECK enum status owner_push(struct owner *owner, const void *label, size_t len);
+enum status owner_push(struct owner *owner, const void *label, size_t len);
 
 /* Copy an owner of at most OWNER_MAX bytes. */
 void owner_set(struct owner *out, struct blob owner);

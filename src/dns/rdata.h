@@ -81,7 +81,7 @@ bool rdata_walk_done(const struct rdata_walk *walk);
 
 /* Validate uncompressed rdata.
  * @return OK; ERR_MALFORMED with reason, also for a meta type (rdata_is_meta). */
-MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata, struct reason *reason);
+enum status rdata_check(uint16_t type, struct blob rdata, struct reason *reason);
 
 /*
  * Read and validate rdata inside a message, and expand its compressed names (RFC 3597 4).
@@ -90,7 +90,7 @@ MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata, struct reas
  * @param offset, len the position and length of the rdata in the message.
  * @return OK; ERR_MALFORMED (answer FORMERR), also for a meta type (rdata_is_meta); ERR_NO_SPACE.
  */
-MUST_CHECK enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type,
+enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type,
     const uint8_t *message, size_t message_len, size_t offset, size_t len);
 
 /* Are two valid rdata equal (RFC 2136 1.1.1)? Names (the fields N and n of dns/rr.def) compare

@@ -34,8 +34,7 @@ struct reason;
  * @return OK; ERR_MALFORMED; ERR_TOO_LONG if there are more than 15 digits. An error sets the
  * reason, and leaves *out unchanged.
  */
-MUST_CHECK enum status tn_parse(
-    struct tn *out, const char *text, size_t len, struct reason *reason);
+enum status tn_parse(struct tn *out, const char *text, size_t len, struct reason *reason);
 
 /* Format as in "+12015550123". @param out TN_TEXT_MAX bytes. @return out. */
 char *tn_format(char *out, struct tn tn);

@@ -77,8 +77,7 @@ struct tsig_state {
  * @return OK; ERR_MALFORMED (answer FORMERR) if its class is not ANY, its TTL
  * not 0 or a length wrong.
  */
-MUST_CHECK enum status tsig_read(
-    struct tsig *out, const uint8_t *message, size_t len, size_t offset);
+enum status tsig_read(struct tsig *out, const uint8_t *message, size_t len, size_t offset);
 
 /*
  * Check key, MAC and truncation of a request (RFC 8945 5.2.1, 5.2.2, 5.2.4).
@@ -90,8 +89,8 @@ MUST_CHECK enum status tsig_read(
  * @return OK; ERR_MALFORMED (answer FORMERR without TSIG) if the MAC has a length that 5.2.2.1
  * forbids.
  */
-MUST_CHECK enum status tsig_check(struct tsig_state *out, const struct tsig_env *env,
-    const struct message *m, const struct tsig *tsig, const struct tsig_key *key);
+enum status tsig_check(struct tsig_state *out, const struct tsig_env *env, const struct message *m,
+    const struct tsig *tsig, const struct tsig_key *key);
 
 /*
  * Check the time of a request with a valid MAC (5.2.3).
@@ -113,12 +112,12 @@ size_t tsig_space(const struct tsig_state *state);
  * @param now_s seconds since 1970.
  * @return OK; ERR_NO_SPACE if fewer than tsig_space bytes remain; nothing was written.
  */
-MUST_CHECK enum status tsig_sign_reply(
+enum status tsig_sign_reply(
     struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
 /* Sign the next message of a multi-message response (5.3.1). The parameters and results are those
  * of tsig_sign_reply. */
-MUST_CHECK enum status tsig_sign_next(
+enum status tsig_sign_next(
     struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
 /*
@@ -138,7 +137,7 @@ size_t tsig_error_space(const struct tsig *request);
  * @param state out: what tsig_check_reply needs to check the answer. It keeps a pointer to `key`.
  * @return OK; ERR_NO_SPACE, with nothing written.
  */
-MUST_CHECK enum status tsig_sign_request(struct writer *message, const struct tsig_env *env,
+enum status tsig_sign_request(struct writer *message, const struct tsig_env *env,
     const struct tsig_key *key, struct tsig_state *state, uint64_t now_s);
 
 /*
@@ -150,12 +149,12 @@ MUST_CHECK enum status tsig_sign_request(struct writer *message, const struct ts
  * @return OK if the answer is signed with our key, at a time within the fudge. Otherwise
  * ERR_REFUSED or ERR_MALFORMED, and the caller must ignore the message.
  */
-MUST_CHECK enum status tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
+enum status tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, uint64_t now_s);
 
 /* Check the next message of a multi-message answer (5.3.1). Its MAC covers the previous message's
  * MAC, but not tsig->error. The parameters and results are those of tsig_check_reply. */
-MUST_CHECK enum status tsig_check_next(struct tsig_state *state, const struct tsig_env *env,
+enum status tsig_check_next(struct tsig_state *state, const struct tsig_env *env,
     const struct message *m, const struct tsig *tsig, uint64_t now_s);
 
 #endif

@@ -16,6 +16,6 @@
  * SIGINT end the process. Call this on the main thread, after server_block_signals.
  * @return OK, or an error of file_load, invitation_parse or join_cluster, with reason.
  */
-MUST_CHECK enum status first_join(const struct conf *conf, const char *path, struct reason *reason);
+enum status first_join(const struct conf *conf, const char *path, struct reason *reason);
 
 #endif

@@ -13,6 +13,6 @@ struct server;
 
 /* Open the engine, and make its zone and keys available to the query threads.
  * @return as engine_open. */
-MUST_CHECK enum status hooks_open(struct server *server, struct reason *reason);
+enum status hooks_open(struct server *server, struct reason *reason);
 
 #endif

@@ -29,8 +29,8 @@
  * for a restart. The caller must then execute the program again.
  * @return OK after a clean stop; otherwise the reason why it could not start.
  */
-MUST_CHECK enum status server_run(struct conf *conf, const struct arguments *arguments,
-    bool *must_restart, struct reason *reason);
+enum status server_run(struct conf *conf, const struct arguments *arguments, bool *must_restart,
+    struct reason *reason);
 
 /* Block the signals that server_run waits for. */
 void server_block_signals(void);

@@ -22,7 +22,7 @@ struct subject first_served_subject(struct publish *publish);
  * @param server is running, but not yet accepting clients on the control socket.
  * @return OK once all changes are durable. After an error, with reason, the server must not start.
  */
-MUST_CHECK enum status startup_import(
+enum status startup_import(
     struct server *server, const struct arguments *arguments, struct reason *reason);
 
 #endif

@@ -17,7 +17,7 @@ bool tls_port_list_names(struct serving *serving);
  * listen.tls or listen.https.
  * @return OK; ERR_CORRUPT, or as tls_file_make, with reason.
  */
-MUST_CHECK enum status tls_port_certify_secondary(struct serving *serving, struct reason *reason);
+enum status tls_port_certify_secondary(struct serving *serving, struct reason *reason);
 
 /*
  * Load the server's key, and the operator's certificate chain. Does nothing without listen.tls or
@@ -25,12 +25,11 @@ MUST_CHECK enum status tls_port_certify_secondary(struct serving *serving, struc
  * @param tls initially zeroed; pass it to tls_close after net_stop.
  * @return OK; as tls_open and tls_chain_load, with reason.
  */
-MUST_CHECK enum status tls_port_open(
-    struct tls *tls, const struct conf *conf, struct reason *reason);
+enum status tls_port_open(struct tls *tls, const struct conf *conf, struct reason *reason);
 
 /* Start listening. Does nothing without listen.tls.
  * @return as net_start_tls. */
-MUST_CHECK enum status tls_port_start(
+enum status tls_port_start(
     const struct tls *tls, struct net *net, const struct conf *conf, struct reason *reason);
 
 #endif

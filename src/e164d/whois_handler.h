@@ -49,7 +49,7 @@ void whois_handler_stop(struct whois_handler *handler);
  * @param result the result of query_answer.
  * @return OK; ERR_BUSY if too many queries are unanswered.
  */
-MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
+enum status whois_handler_accept(struct whois_handler *handler,
     const struct whois_requester *requester, const struct net_origin *origin, struct blob in,
     const struct query_result *result);
 

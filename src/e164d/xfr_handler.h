@@ -57,7 +57,7 @@ struct xfr_handler;
  * @param env, service must outlive it.
  * @return OK; ERR_BUSY if no file descriptor is free.
  */
-MUST_CHECK enum status xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
+enum status xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
     struct service *service, const struct net_limits *limits);
 
 /* Change the limits. Any thread may call it. */

@@ -327,7 +327,7 @@ bool http_authenticate_key(struct http_call *call, const char *name, const char 
 
 /* Find out whether the subscriber's session was ended by a sign-out. On a
  * worker. @return as service_get. */
-MUST_CHECK enum status http_subscriber_signed_out(bool *out, struct http_call *call);
+enum status http_subscriber_signed_out(bool *out, struct http_call *call);
 
 /* Check that a subscriber's session is still valid: the PIN has not changed since the sign-in, and
  * the subscriber has not signed out. This reads the store, so it runs on a worker. It is called

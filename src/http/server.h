@@ -39,7 +39,7 @@ struct http_env {
  * @param out set if OK is returned; give it to http_server_stop.
  * @return OK; ERR_FULL, or an error of relay_start, with reason.
  */
-MUST_CHECK enum status http_server_start(
+enum status http_server_start(
     struct http_server **out, const struct http_env *env, struct reason *reason);
 
 /*
@@ -48,7 +48,7 @@ MUST_CHECK enum status http_server_start(
  * @return OK; ERR_FULL; ERR_LOCKED if another process listens there; ERR_EXISTS if the path is not
  * a socket; ERR_IO; with reason.
  */
-MUST_CHECK enum status http_server_start_socket(
+enum status http_server_start_socket(
     struct http_server **out, const struct http_env *env, struct reason *reason);
 
 /* The listening Unix socket, to poll for input. */
@@ -57,7 +57,7 @@ int http_server_listener(const struct http_server *server);
 /* Listen on a Unix socket with mode 0600, which the caller closes and unlinks. Makes its
  * directory if that is missing, and replaces a socket that no process listens on.
  * @return as http_server_start_socket. */
-MUST_CHECK enum status control_socket_open(int *out, const char *path, struct reason *reason);
+enum status control_socket_open(int *out, const char *path, struct reason *reason);
 
 /* Accept a client as the operator, if one is waiting.
  * @param listener from http_server_listener or control_socket_open. */

@@ -46,7 +46,7 @@ struct sandbox {
  * @return OK; ERR_NO_SPACE if not even that much is available; or an error of service_get, which
  * reads the cluster version. The import cannot go on after any of these.
  */
-MUST_CHECK enum status sandbox_init(struct sandbox *out, struct service *service, size_t len);
+enum status sandbox_init(struct sandbox *out, struct service *service, size_t len);
 void sandbox_fini(struct sandbox *sandbox);
 
 /* sandbox_enter acquires the published zone as `base`, and sandbox_leave releases it. Do not block
@@ -65,7 +65,7 @@ const struct image_version *sandbox_changes(const struct sandbox *sandbox);
  * which case nothing was applied and the caller should validate again; ERR_FULL, ERR_IO or
  * ERR_CORRUPT, after which the caller should give up.
  */
-MUST_CHECK enum status sandbox_apply(
+enum status sandbox_apply(
     struct sandbox *sandbox, struct arena *arena, const struct transaction *transaction);
 
 #endif

@@ -72,7 +72,7 @@ size_t bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS], struct 
 
 /* Check the name and address of a name server.
  * @return OK; ERR_BAD_VALUE with reason. */
-MUST_CHECK enum status bootstrap_check_server(
+enum status bootstrap_check_server(
     const struct dname *apex, const struct bootstrap_server *server, struct reason *reason);
 
 /*
@@ -82,7 +82,7 @@ MUST_CHECK enum status bootstrap_check_server(
  * invalid address or registrar name; ERR_TOO_LONG: a name does not fit below
  * this apex, or the key name is too long. Errors set reason.
  */
-MUST_CHECK enum status bootstrap_request(struct arena *arena, struct request *out,
+enum status bootstrap_request(struct arena *arena, struct request *out,
     const struct bootstrap *bootstrap, struct reason *reason);
 
 #endif

@@ -117,7 +117,7 @@ void changeset_check_invariants(const struct changeset_header *header,
  * @param out in arena.
  * @return OK, or ERR_TOO_LONG if it would exceed CHANGESET_MAX or CHANGESET_TRANSACTIONS_MAX.
  */
-MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
+enum status changeset_encode(struct arena *arena, struct blob *out,
     const struct changeset_header *header, const struct transaction *transactions,
     size_t n_transactions);
 
@@ -127,7 +127,7 @@ MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
  * @return OK; ERR_MALFORMED; or ERR_NEWER if the changeset's version is above VERSION_MAX. In that
  * case only the header is set.
  */
-MUST_CHECK enum status changeset_decode(struct arena *arena, struct changeset_header *header,
+enum status changeset_decode(struct arena *arena, struct changeset_header *header,
     const struct transaction **transactions, size_t *n_transactions, struct blob data);
 
 /*
@@ -135,7 +135,7 @@ MUST_CHECK enum status changeset_decode(struct arena *arena, struct changeset_he
  * not checked.
  * @return as changeset_decode.
  */
-MUST_CHECK enum status changeset_peek(struct changeset_header *header, struct blob data);
+enum status changeset_peek(struct changeset_header *header, struct blob data);
 
 /* Consecutive transactions of a changeset. */
 struct changeset_part {

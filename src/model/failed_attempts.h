@@ -83,8 +83,8 @@ void guesses_encode(uint8_t *out, const struct guesses_record *guesses);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; or ERR_NEWER if the layout is that of a newer release.
  */
-MUST_CHECK enum status attempts_decode(struct attempts_record *out, struct blob rdata);
-MUST_CHECK enum status guesses_decode(struct guesses_record *out, struct blob rdata);
+enum status attempts_decode(struct attempts_record *out, struct blob rdata);
+enum status guesses_decode(struct guesses_record *out, struct blob rdata);
 
 /*
  * Find an OCN's count at a number. It is 0 if there is no record, or if the

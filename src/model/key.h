@@ -113,7 +113,7 @@ bool key_is_within(const struct key_record *key, const struct key_record *other)
  * @return OK; ERR_TOO_LONG if the name has more than about 240 bytes; ERR_BAD_VALUE if the name is
  * the root.
  */
-MUST_CHECK enum status key_owner(struct owner *out, const struct dname *name);
+enum status key_owner(struct owner *out, const struct dname *name);
 
 /*
  * Get the key name from the owner of a key's record.
@@ -167,21 +167,21 @@ size_t key_encode(uint8_t *out, const struct key_record *key);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; or ERR_NEWER if the layout is that of a newer release.
  */
-MUST_CHECK enum status key_decode(struct key_record *out, struct blob rdata);
+enum status key_decode(struct key_record *out, struct blob rdata);
 
 /*
  * Find and decode the key record. @param rrsets records at the key's owner.
  * @return the same as key_decode, or ERR_NOT_FOUND if there is no key record.
  */
-MUST_CHECK enum status key_read(struct key_record *out, struct blob rrsets);
+enum status key_read(struct key_record *out, struct blob rrsets);
 
 /*
  * Build a request that replaces the records in `before` with key. It has two
  * changes, and a prerequisite that fails if the records have changed meanwhile.
  * @return as key_owner.
  */
-MUST_CHECK enum status key_replace_request(struct arena *arena, struct request *out,
-    const struct dname *name, const struct key_record *key, struct blob before);
+enum status key_replace_request(struct arena *arena, struct request *out, const struct dname *name,
+    const struct key_record *key, struct blob before);
 
 /* Whether `now` differs from the active key `old` only in that its secret is sealed with a newer
  * version of the cluster's secrets. */
@@ -197,8 +197,8 @@ bool key_is_resealed(const struct key_record *old, const struct key_record *now)
  * has no keys, a missing or malformed OCN, no secret; ERR_MALFORMED; errors of
  * key_owner.
  */
-MUST_CHECK enum status key_add_request(struct arena *arena, struct request *out,
-    const struct dname *name, struct key_record *key, struct blob before);
+enum status key_add_request(struct arena *arena, struct request *out, const struct dname *name,
+    struct key_record *key, struct blob before);
 
 /*
  * The keyring holds the active TSIG keys, for verifying signatures. The engine thread builds a new

@@ -24,6 +24,6 @@ void node_write(struct writer *w, struct blob owner, const struct node *node);
  * Read and check the next node. Blobs point into the bytes that r reads.
  * @return OK; ERR_NOT_FOUND: there are no more; ERR_MALFORMED.
  */
-MUST_CHECK enum status node_read(struct reader *r, struct blob *owner, struct node *out);
+enum status node_read(struct reader *r, struct blob *owner, struct node *out);
 
 #endif

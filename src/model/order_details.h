@@ -74,7 +74,7 @@ bool order_details_read(struct order_details *out, struct blob rrsets);
  * @param out points into the source's arena; empty unless the result is OK.
  * @return OK; ERR_NOT_FOUND; ERR_UNREADABLE; the error of the source.
  */
-MUST_CHECK enum status order_details_load(
+enum status order_details_load(
     struct order_details *out, const struct order_source *source, const struct action *id);
 
 #endif

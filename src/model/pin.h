@@ -120,13 +120,13 @@ void pin_encode(uint8_t *out, const struct pin_record *pin);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
  */
-MUST_CHECK enum status pin_decode(struct pin_record *out, struct blob rdata);
+enum status pin_decode(struct pin_record *out, struct blob rdata);
 
 /*
  * Find and decode the verifier. @param rrsets records at pin_owner.
  * @return as pin_decode; ERR_NOT_FOUND: there is none.
  */
-MUST_CHECK enum status pin_read(struct pin_record *out, struct blob rrsets);
+enum status pin_read(struct pin_record *out, struct blob rrsets);
 
 /* Set and test the mark in the salt which says that the PIN has at least PIN_SUBSCRIBER_MIN
  * characters. */
@@ -144,12 +144,12 @@ void code_encode(uint8_t *out, const struct code_record *code);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
  */
-MUST_CHECK enum status code_decode(struct code_record *out, struct blob rdata);
+enum status code_decode(struct code_record *out, struct blob rdata);
 
 /*
  * Find and decode the port code. @param rrsets records at pin_owner.
  * @return as code_decode; ERR_NOT_FOUND: there is none.
  */
-MUST_CHECK enum status code_read(struct code_record *out, struct blob rrsets);
+enum status code_read(struct code_record *out, struct blob rrsets);
 
 #endif

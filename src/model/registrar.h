@@ -74,7 +74,7 @@ struct blob registrar_subtree(void);
  * Get the owner of a registrar's record.
  * @return OK; ERR_BAD_VALUE: the name is not 1 to 63 bytes long.
  */
-MUST_CHECK enum status registrar_owner(struct owner *out, const char *name);
+enum status registrar_owner(struct owner *out, const char *name);
 
 /* Whether host and port are the same. */
 bool registrar_address_equal(const struct registrar_address *a, const struct registrar_address *b);
@@ -86,11 +86,11 @@ size_t registrar_encode(uint8_t *out, const struct registrar_record *registrar);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
  */
-MUST_CHECK enum status registrar_decode(struct registrar_record *out, struct blob rdata);
+enum status registrar_decode(struct registrar_record *out, struct blob rdata);
 
 /* Find and decode the registrar record. @param rrsets records at its owner.
  * @return as registrar_decode; ERR_MALFORMED also if there is none. */
-MUST_CHECK enum status registrar_read(struct registrar_record *out, struct blob rrsets);
+enum status registrar_read(struct registrar_record *out, struct blob rrsets);
 
 /* Whether the record is an invitation that is neither used nor expired.
  * @param now_ms since 1970. */
@@ -115,7 +115,7 @@ struct registrar_table {
  * @return as registrar_read; ERR_MALFORMED also if another registrar has the
  * id; ERR_FULL: more than REGISTRARS_MAX or REGISTRAR_VOTERS_MAX.
  */
-MUST_CHECK enum status registrar_table_apply(
+enum status registrar_table_apply(
     struct registrar_table *table, struct blob owner, struct blob rrsets);
 
 /*
@@ -167,7 +167,7 @@ struct registrar_step {
  * @return OK; ERR_BAD_VALUE: an invalid name; ERR_MALFORMED: invalid records in
  * before.
  */
-MUST_CHECK enum status registrar_request(
+enum status registrar_request(
     struct arena *arena, struct request *out, const struct registrar_step *step);
 
 #endif

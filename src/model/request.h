@@ -169,15 +169,14 @@ size_t request_len(const struct request *request);
  * Encode a request. @param out in arena.
  * @return OK; ERR_TOO_LONG: more than REQUEST_BYTES_MAX; split the request.
  */
-MUST_CHECK enum status request_encode(
-    struct arena *arena, struct blob *out, const struct request *request);
+enum status request_encode(struct arena *arena, struct blob *out, const struct request *request);
 
 /*
  * Decode and check bytes from another process. Blobs point into data, arrays
  * are in arena.
  * @return OK; ERR_MALFORMED, ERR_TOO_LONG: with reason.
  */
-MUST_CHECK enum status request_decode(
+enum status request_decode(
     struct arena *arena, struct request *out, struct blob data, struct reason *reason);
 
 /*

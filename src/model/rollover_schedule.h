@@ -83,7 +83,7 @@ bool rollover_is_stalled(const struct signing *signing, uint32_t now);
  * @param now the real time at which the cluster executes the command, as a tick.
  * @return OK, or ERR_REFUSED with a reason for the operator. A refused command changes nothing.
  */
-MUST_CHECK enum status rollover_apply(struct signing *signing,
-    const struct signing_command *command, uint32_t now, struct reason *reason);
+enum status rollover_apply(struct signing *signing, const struct signing_command *command,
+    uint32_t now, struct reason *reason);
 
 #endif

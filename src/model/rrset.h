@@ -122,7 +122,7 @@ rrset_find(struct blob rrsets, uint16_t type, struct rrset *out)
 
 /* Get the record of a type of which a name has at most one.
  * @return OK; ERR_NOT_FOUND; ERR_MALFORMED if there are several. */
-MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type, struct blob *rdata);
+enum status rrset_only(struct blob rrsets, uint16_t type, struct blob *rdata);
 
 /* Whether the RRset has a record with equal rdata (rdata_equal). */
 bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
@@ -144,7 +144,7 @@ bool rrsets_have_cut(struct blob rrsets);
  * well-formed rdata, SOA serial 0.
  * @return OK; ERR_MALFORMED.
  */
-MUST_CHECK enum status rrsets_check(struct blob rrsets);
+enum status rrsets_check(struct blob rrsets);
 
 /*
  * Assert the invariants of RRsets that this process has encoded. They make the
@@ -177,7 +177,7 @@ struct record {
  * @param out in arena.
  * @return OK, or ERR_FULL if the records exceed RRSET_RECORDS_MAX or NODE_TYPES_MAX.
  */
-MUST_CHECK enum status rrsets_build(
+enum status rrsets_build(
     struct arena *arena, struct blob *out, const struct record *records, size_t n);
 
 /*
@@ -210,7 +210,7 @@ struct blob node_served(struct arena *arena, const struct node *node);
  * @return OK; ERR_DIVERGED: a removed record does not exist, or an added one
  * already exists; ERR_FULL as in rrsets_build.
  */
-MUST_CHECK enum status rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
+enum status rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
     struct blob removed, struct blob added);
 
 /*

@@ -22,7 +22,7 @@ struct subject {
 };
 
 /* Parse a number, or a prefix with '*'. @return as tn_parse. */
-MUST_CHECK enum status subject_parse(struct subject *out, const char *text, size_t len);
+enum status subject_parse(struct subject *out, const char *text, size_t len);
 
 /* Write "+12015550123" or "+1201555*". @param out SUBJECT_TEXT bytes.
  * @return out. */

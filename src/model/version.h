@@ -58,6 +58,6 @@ uint8_t version_read(struct blob rrsets);
  * @return OK; ERR_NEWER: the data needs a newer release, so the caller must stop, and neither
  * repair nor delete anything; ERR_CORRUPT: the version is 0. Errors set reason.
  */
-MUST_CHECK enum status version_check(uint64_t version, const char *what, struct reason *reason);
+enum status version_check(uint64_t version, const char *what, struct reason *reason);
 
 #endif

@@ -13,7 +13,7 @@
  * @return OK; ERR_MALFORMED: the text is not a domain name; ERR_BAD_VALUE: the zone has another
  * prefix. Errors set reason.
  */
-MUST_CHECK enum status zone_name_parse(
+enum status zone_name_parse(
     struct dname *out, const char *text, const char *prefix, struct reason *reason);
 
 /* Return the digits of the apex, such as 420. A zone for all numbers has none. */

@@ -32,7 +32,7 @@ MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
  * @return OK; ERR_NO_SPACE if the SOA does not fit, and the caller must set TC; ERR_NOT_FOUND if
  * the zone has no SOA, and the caller must answer SERVFAIL.
  */
-MUST_CHECK enum status section_put_negative(
+enum status section_put_negative(
     struct reply *reply, const struct image_version *version, uint16_t owner);
 
 /*

@@ -36,7 +36,7 @@ struct update_refusal {
  * @param m must be well formed.
  * @return OK, or ERR_REFUSED after filling in *refusal.
  */
-MUST_CHECK enum status update_check_zone(
+enum status update_check_zone(
     const struct message *m, const struct dname *apex, struct update_refusal *refusal);
 
 /* Return an upper bound on the bytes that an update needs: the message, plus what update_read
@@ -53,8 +53,8 @@ size_t update_read_space(const struct message *m);
  * @param m must be well formed, and its bytes must live as long as *out.
  * @return OK, or ERR_REFUSED after filling in *refusal.
  */
-MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
-    const struct message *m, const struct dname *apex, struct update_refusal *refusal);
+enum status update_read(struct arena *arena, struct request *out, const struct message *m,
+    const struct dname *apex, struct update_refusal *refusal);
 
 /* The result for the client. */
 struct update_answer {

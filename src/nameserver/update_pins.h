@@ -52,7 +52,7 @@ struct update_pins {
  * @return OK, or ERR_REFUSED after filling in *refusal, if a new secret is malformed or there are
  * too many secrets.
  */
-MUST_CHECK enum status update_extract_pins(struct arena *arena, struct request *request,
+enum status update_extract_pins(struct arena *arena, struct request *request,
     struct update_pins **out, struct update_refusal *refusal);
 
 #endif

@@ -44,7 +44,7 @@ void clients_destroy(struct clients *clients);
  * Change the limits. Open connections are not affected, even if they exceed the new limits.
  * @return OK; ERR_FULL if out of memory, in which case nothing has changed.
  */
-MUST_CHECK enum status clients_limit(struct clients *clients, unsigned max, unsigned per_address);
+enum status clients_limit(struct clients *clients, unsigned max, unsigned per_address);
 
 /* The key of a client's address. */
 struct client_key client_key_of(const struct sockaddr_storage *address);
@@ -78,7 +78,7 @@ bool clients_is_known(struct clients *clients, const struct client_key *key);
  * @return OK; ERR_REFUSED if this client has reached its own limit; ERR_FULL if the total limit is
  * reached, or if the client is unknown and only the reserved connections are left.
  */
-MUST_CHECK enum status clients_enter(struct clients *clients, const struct client_key *key);
+enum status clients_enter(struct clients *clients, const struct client_key *key);
 
 /* Count a connection as closed. clients_enter must have counted it before. */
 void clients_leave(struct clients *clients, const struct client_key *key);

@@ -30,7 +30,7 @@ struct listener {
  * @return OK; ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_IO,
  * with reason.
  */
-MUST_CHECK enum status listener_open(struct listener *listener, struct event_base *base,
+enum status listener_open(struct listener *listener, struct event_base *base,
     struct net_address *address, struct reason *reason);
 
 /*

@@ -174,8 +174,7 @@ void net_release(struct net_ticket *ticket);
 
 /* Read "127.0.0.1:5300" or "[::1]:5300"; the port is 1 to 65535.
  * @return OK; ERR_MALFORMED with reason. */
-MUST_CHECK enum status net_address_parse(
-    struct net_address *out, const char *text, struct reason *reason);
+enum status net_address_parse(struct net_address *out, const char *text, struct reason *reason);
 
 /* Split a text such as "127.0.0.1:5300" into host and port, without checking the host.
  * @param out the host, which points into `text`.
@@ -225,9 +224,9 @@ struct net;
  * @return OK; or, with reason, ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_FULL (no
  * memory) or ERR_IO.
  */
-MUST_CHECK enum status net_start(struct net **out, const struct net_address *addresses,
-    size_t n_addresses, unsigned threads, const struct net_service *service,
-    const struct net_limits *limits, struct reason *reason);
+enum status net_start(struct net **out, const struct net_address *addresses, size_t n_addresses,
+    unsigned threads, const struct net_service *service, const struct net_limits *limits,
+    struct reason *reason);
 
 /*
  * Serve DNS over TLS, too (RFC 7858). Call this at most once, after net_start.
@@ -235,7 +234,7 @@ MUST_CHECK enum status net_start(struct net **out, const struct net_address *add
  * @param tls must live until net_stop.
  * @return as net_start.
  */
-MUST_CHECK enum status net_start_tls(struct net *net, const struct net_address *addresses, size_t n,
+enum status net_start_tls(struct net *net, const struct net_address *addresses, size_t n,
     const struct tls *tls, struct reason *reason);
 
 /* Return the i-th address given to net_start_tls, with the port that was actually bound. */
@@ -259,8 +258,8 @@ void net_trust(struct net *net, const struct net_address *addresses, size_t n);
  * that only the remaining threads serve the new addresses.
  * @return as net_start.
  */
-MUST_CHECK enum status net_change(struct net *net, const struct net_address *addresses,
-    size_t n_addresses, const struct net_limits *limits, struct reason *reason);
+enum status net_change(struct net *net, const struct net_address *addresses, size_t n_addresses,
+    const struct net_limits *limits, struct reason *reason);
 
 /*
  * Close all listening sockets, answer what has arrived, wait for deferred

@@ -49,7 +49,7 @@ struct relay_config {
  * @return OK; or, with reason, ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_FULL or
  * ERR_IO.
  */
-MUST_CHECK enum status relay_start(
+enum status relay_start(
     struct relay **out, const struct relay_config *config, struct reason *reason);
 
 /* Return the relay's i-th address, with the port that was actually bound. */

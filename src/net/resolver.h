@@ -20,8 +20,7 @@ struct resolved {
 /* Parse an IP address or a host name with a port, such as "[::1]:7300" or "r1.example.net:7300". A
  * host name is converted to lower case.
  * @return OK; ERR_MALFORMED with reason. */
-MUST_CHECK enum status endpoint_parse(
-    struct endpoint *out, const char *text, struct reason *reason);
+enum status endpoint_parse(struct endpoint *out, const char *text, struct reason *reason);
 
 /* Write "r1.example.net:7300" or "[::1]:7300". @return out. */
 char *endpoint_format(char out[ENDPOINT_TEXT], const struct endpoint *endpoint);

@@ -18,7 +18,7 @@
  * @param address where to bind; port 0 chooses a free port, which is written back.
  * @return OK; ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_IO, with reason.
  */
-MUST_CHECK enum status sockets_open(
+enum status sockets_open(
     int *fd, enum net_transport transport, struct net_address *address, struct reason *reason);
 
 /*
@@ -27,7 +27,7 @@ MUST_CHECK enum status sockets_open(
  * @param address as sockets_open.
  * @return as sockets_open.
  */
-MUST_CHECK enum status sockets_probe(
+enum status sockets_probe(
     enum net_transport transport, struct net_address *address, struct reason *reason);
 
 /*

@@ -128,9 +128,8 @@ struct tcp {
  * @param clients if NULL, connections are not counted.
  * @return OK; ERR_FULL if out of memory.
  */
-MUST_CHECK enum status tcp_init(struct tcp *tcp, const struct net_service *service,
-    struct tickets *tickets, const struct net_limits *limits, struct clients *clients,
-    struct tcp_counters *counters);
+enum status tcp_init(struct tcp *tcp, const struct net_service *service, struct tickets *tickets,
+    const struct net_limits *limits, struct clients *clients, struct tcp_counters *counters);
 
 /* Free all memory. All connections must be closed. */
 void tcp_fini(struct tcp *tcp);

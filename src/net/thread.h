@@ -32,7 +32,7 @@ struct thread_config {
  * @param out the thread; free it with thread_destroy.
  * @return OK; ERR_FULL or ERR_IO, with reason.
  */
-MUST_CHECK enum status thread_create(
+enum status thread_create(
     struct thread **out, const struct thread_config *config, struct reason *reason);
 
 /*
@@ -40,11 +40,11 @@ MUST_CHECK enum status thread_create(
  * @param address if its port is 0, a free port is chosen and written back.
  * @return as sockets_open, or ERR_FULL.
  */
-MUST_CHECK enum status thread_listen(
+enum status thread_listen(
     struct thread *thread, struct net_address *address, struct reason *reason);
 
 /* Start the thread. @return OK; ERR_IO with reason. */
-MUST_CHECK enum status thread_start(struct thread *thread, struct reason *reason);
+enum status thread_start(struct thread *thread, struct reason *reason);
 
 /* Sockets that are bound to a new address, for one thread. */
 struct thread_sockets {
@@ -70,7 +70,7 @@ struct thread_change {
  * thread that calls thread_start and thread_stop.
  * @return OK; ERR_FULL if some of the new sockets had to be closed for lack of memory.
  */
-MUST_CHECK enum status thread_apply(struct thread *thread, struct thread_change *change);
+enum status thread_apply(struct thread *thread, struct thread_change *change);
 
 /*
  * Hand the thread a connection whose TLS is terminated by a relay (net/relay.h). Any thread may

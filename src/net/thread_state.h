@@ -108,7 +108,7 @@ thread_wake(struct thread *thread)
  * @param fd the thread takes ownership of it. It is closed even if this call fails.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status ports_add(
+enum status ports_add(
     struct thread *thread, enum net_transport transport, const struct net_address *address, int fd);
 
 /*

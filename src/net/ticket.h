@@ -48,7 +48,7 @@ struct net_origin {
  * @param udp sends the answers that go over UDP.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status tickets_init(struct tickets *tickets, struct udp *udp);
+enum status tickets_init(struct tickets *tickets, struct udp *udp);
 
 /* Free the queue. All tickets must have been released. This does nothing if tickets_init was not
  * called or failed. */

@@ -66,7 +66,7 @@ struct spelling {
  * @param country may be empty.
  * @return OK; ERR_MALFORMED with reason, which says how to write it.
  */
-MUST_CHECK enum status spelling_read(
+enum status spelling_read(
     struct spelling *out, struct blob text, const struct country *country, struct reason *reason);
 
 /*
@@ -75,7 +75,7 @@ MUST_CHECK enum status spelling_read(
  * written in E.164 form may have any length, because the registry's rules check it later.
  * @return as spelling_read.
  */
-MUST_CHECK enum status spelling_parse(
+enum status spelling_parse(
     struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
 /*
@@ -84,7 +84,7 @@ MUST_CHECK enum status spelling_parse(
  * covers exactly one block, such as "020 7946 0000-0999".
  * @return as spelling_read.
  */
-MUST_CHECK enum status spelling_parse_typed(
+enum status spelling_parse_typed(
     struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
 /*
@@ -127,7 +127,7 @@ bool spelling_lacks_digit(struct tn number, const struct dial_plan *plan);
 /* Parse a prefix of numbers, such as "+44 20" or "+44 20*". It may be in national form where that
  * is clear: "020" in GB, or "201 555" in the US.
  * @return the same as spelling_parse. */
-MUST_CHECK enum status spelling_parse_prefix(
+enum status spelling_parse_prefix(
     struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
 /* Find the least and greatest length of the numbers with a prefix, according to libphonenumber and

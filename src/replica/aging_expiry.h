@@ -34,7 +34,7 @@ struct aging_expiry {
  * @param out receives the request, or NULL if nothing is due.
  * @return OK, or an error of store_walk if the store cannot be read.
  */
-MUST_CHECK enum status aging_expiry_next(
+enum status aging_expiry_next(
     struct aging_expiry *expiry, const struct state_machine *machine, struct submission **out);
 
 #endif

@@ -100,8 +100,8 @@ uint64_t consensus_last_slot(const struct consensus *consensus);
  * @return OK; an error of paxos_step if the event was refused, in which case nothing has changed;
  * ERR_DIVERGED, with reason, if this registrar's state is wrong and the process must exit.
  */
-MUST_CHECK enum status consensus_receive(struct consensus *consensus,
-    const struct paxos_event *event, const struct paxos_chosen **chosen, struct reason *reason);
+enum status consensus_receive(struct consensus *consensus, const struct paxos_event *event,
+    const struct paxos_chosen **chosen, struct reason *reason);
 
 /*
  * Continue with the event after the chosen slot has been applied.
@@ -109,14 +109,14 @@ MUST_CHECK enum status consensus_receive(struct consensus *consensus,
  * @param membership the membership after the slot, or NULL if it is unchanged.
  * @return as consensus_receive.
  */
-MUST_CHECK enum status consensus_applied(struct consensus *consensus,
-    const struct paxos_state *state, const struct paxos_membership *membership,
-    const struct paxos_chosen **chosen, struct reason *reason);
+enum status consensus_applied(struct consensus *consensus, const struct paxos_state *state,
+    const struct paxos_membership *membership, const struct paxos_chosen **chosen,
+    struct reason *reason);
 
 /* Retry the pending write. While consensus_can_write is false, call this at
  * deadline_ms in place of consensus_receive.
  * @return as consensus_receive. */
-MUST_CHECK enum status consensus_retry(
+enum status consensus_retry(
     struct consensus *consensus, const struct paxos_chosen **chosen, struct reason *reason);
 
 /* Stop writing until the next restart. */

@@ -35,7 +35,7 @@ struct entry_sweep {
  * @param out receives the request to submit, or NULL if there is none.
  * @return OK, or an error of store_walk if the store cannot be read.
  */
-MUST_CHECK enum status entry_sweep_next(struct entry_sweep *sweep,
-    const struct state_machine *machine, uint64_t now_ms, bool is_trusted, struct submission **out);
+enum status entry_sweep_next(struct entry_sweep *sweep, const struct state_machine *machine,
+    uint64_t now_ms, bool is_trusted, struct submission **out);
 
 #endif

@@ -16,6 +16,6 @@ struct engine;
  * @param out receives them; the caller submits them, even after a failure.
  * @return as aging_expiry_next.
  */
-MUST_CHECK enum status maintenance_find_due(struct engine *engine, struct queue *out);
+enum status maintenance_find_due(struct engine *engine, struct queue *out);
 
 #endif

@@ -28,7 +28,7 @@ struct membership_state {
 };
 
 /* Load what the last process saved. @return as peer_records_load. */
-MUST_CHECK enum status membership_state_load(
+enum status membership_state_load(
     struct membership_state *membership_state, const struct state_dir *dir, struct reason *reason);
 
 /* Save `records` for the next start, with the peers' current votes, addresses and keys. */

@@ -43,7 +43,7 @@ uint64_t order_timer_hold_end_ms(const struct order_book *book, uint64_t now_ms)
  * @param is_trusted whether the clock is trusted (clock_guard.h).
  * @return OK, or an error of store_walk if the store cannot be read.
  */
-MUST_CHECK enum status order_timer_scan(
+enum status order_timer_scan(
     struct order_timer *timer, struct store *store, uint64_t now_ms, bool is_trusted);
 
 /* Whether order_timer_next has something to do. */

@@ -9,8 +9,8 @@
 #include "storage/state_machine.h"
 
 /* Call state_machine_check_value and log any error. @param from the sender. */
-MUST_CHECK enum status proposal_check_value(struct state_machine *machine, uint32_t from,
-    uint64_t slot, struct blob value, struct changeset_header *out);
+enum status proposal_check_value(struct state_machine *machine, uint32_t from, uint64_t slot,
+    struct blob value, struct changeset_header *out);
 
 /*
  * Check the values in a message, and fill in the message's fields that are
@@ -19,7 +19,7 @@ MUST_CHECK enum status proposal_check_value(struct state_machine *machine, uint3
  * @return OK; ERR_DIVERGED or ERR_NEWER if the message must be ignored;
  * ERR_BAD_VALUE if it violates the protocol.
  */
-MUST_CHECK enum status proposal_check(
+enum status proposal_check(
     struct state_machine *machine, const struct paxos *px, struct paxos_message *m);
 
 #endif

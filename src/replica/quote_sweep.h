@@ -21,7 +21,7 @@ struct quote_sweep {
  * @param out receives the request to submit, or NULL if there is none.
  * @return OK, or an error of store_walk if the store cannot be read.
  */
-MUST_CHECK enum status quote_sweep_next(struct quote_sweep *sweep,
-    const struct state_machine *machine, uint64_t now_ms, struct submission **out);
+enum status quote_sweep_next(struct quote_sweep *sweep, const struct state_machine *machine,
+    uint64_t now_ms, struct submission **out);
 
 #endif

@@ -29,8 +29,8 @@ struct reconfigure {
  * @param out receives the request, or NULL if there is nothing to change.
  * @return OK, or an error of store_get.
  */
-MUST_CHECK enum status reconfigure_next(struct reconfigure *reconfigure,
-    const struct state_machine *machine, const struct consensus *consensus,
-    const struct identity *self, uint64_t caught_up_slot, struct submission **out);
+enum status reconfigure_next(struct reconfigure *reconfigure, const struct state_machine *machine,
+    const struct consensus *consensus, const struct identity *self, uint64_t caught_up_slot,
+    struct submission **out);
 
 #endif

@@ -22,7 +22,7 @@ struct rules_failures {
  * Assertions in the functions of `env` stay fatal. They read the store and the image, and send
  * heartbeats, so a failure there means that this registrar is corrupt and must not go on leading.
  */
-MUST_CHECK enum status rules_guard_validate(struct arena *arena, const struct rules_env *env,
+enum status rules_guard_validate(struct arena *arena, const struct rules_env *env,
     const struct request *request, struct outcome *out);
 
 /* Get the failures so far, for metrics and health checks. */

@@ -69,8 +69,8 @@ void copy_file_init(struct copy_file *file, const char *path, const struct dname
  * ERR_NOT_OURS if it is of another zone. The caller must then refuse to start, so that a mistyped
  * setting does not cause a good copy to be overwritten.
  */
-MUST_CHECK enum status copy_file_load(struct copy_file *file, struct copy *out, void *region,
-    size_t cap, uint64_t now_ms, struct reason *reason);
+enum status copy_file_load(struct copy_file *file, struct copy *out, void *region, size_t cap,
+    uint64_t now_ms, struct reason *reason);
 
 /*
  * Collect the result of the last save, and begin the next one if it is due. Call this about once a

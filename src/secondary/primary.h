@@ -70,8 +70,8 @@ void primary_poll_all(
  * @return OK; ERR_CLOSED if the secondary is stopping; ERR_IO with reason; ERR_NOT_OURS with reason
  * if the primary's TLS pin or certificate is wrong, in which case no query was sent.
  */
-MUST_CHECK enum status primary_begin_transfer(struct primary *primary,
-    const struct primary_env *env, const uint32_t *own, struct reason *reason);
+enum status primary_begin_transfer(struct primary *primary, const struct primary_env *env,
+    const uint32_t *own, struct reason *reason);
 
 /*
  * Read the next message of the transfer, and authenticate it.
@@ -79,7 +79,7 @@ MUST_CHECK enum status primary_begin_transfer(struct primary *primary,
  * @return OK, ERR_CLOSED or ERR_IO as primary_begin_transfer; ERR_REFUSED if the message reports an
  * error, or is not authentic.
  */
-MUST_CHECK enum status primary_read_transfer(struct primary *primary, const struct primary_env *env,
+enum status primary_read_transfer(struct primary *primary, const struct primary_env *env,
     struct message *out, uint8_t *buffer, struct reason *reason);
 
 /* Close the connection. After a failure, log it, and set retry_ms.

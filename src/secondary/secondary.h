@@ -15,7 +15,7 @@ struct secondary;
 
 /* Check the settings of the section `primary`, and read the key file and the CA file.
  * @param apex out: the zone. @return OK; otherwise with reason. */
-MUST_CHECK enum status secondary_check_conf(
+enum status secondary_check_conf(
     struct dname *apex, const struct conf *conf, struct reason *reason);
 
 /*
@@ -28,7 +28,7 @@ MUST_CHECK enum status secondary_check_conf(
  * @return OK, even if there is no saved copy and no primary answers; otherwise an error with a
  * reason.
  */
-MUST_CHECK enum status secondary_start(
+enum status secondary_start(
     struct secondary **out, struct serving *serving, const char *path, struct reason *reason);
 
 /*
@@ -37,7 +37,7 @@ MUST_CHECK enum status secondary_start(
  * poll uses those files and the new primaries.
  * @return as secondary_check_conf.
  */
-MUST_CHECK enum status secondary_prepare(
+enum status secondary_prepare(
     struct secondary *secondary, const struct conf *conf, struct reason *reason);
 void secondary_configure(struct secondary *secondary);
 

@@ -50,7 +50,7 @@ void reload_fini(struct reload *reload);
  *	ERR_NOT_OURS                          the file changes the server's name or role
  *	ERR_FULL                              out of memory
  */
-MUST_CHECK enum status reload_run(struct reload *reload, char **text);
+enum status reload_run(struct reload *reload, char **text);
 
 /* Why the last reload was refused; "" if it was not. Any thread may call it. */
 struct reason reload_refusal(struct reload *reload);

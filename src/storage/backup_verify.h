@@ -10,7 +10,6 @@
  * @param key the private key for backups, or NULL to verify only the checksum.
  * @return as backup_file_read.
  */
-MUST_CHECK enum status backup_verify(
-    const char *path, const struct envelope_key *key, struct reason *reason);
+enum status backup_verify(const char *path, const struct envelope_key *key, struct reason *reason);
 
 #endif

@@ -16,7 +16,7 @@
  * @param cap the size of `data`, including HASH_LEN bytes for the checksum.
  * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status checksum_file_load(
+enum status checksum_file_load(
     struct blob *out, const char *path, uint8_t *data, size_t cap, struct reason *reason);
 
 /* Append the checksum of all that `w` has written. @param data the start of the writer's buffer. */

@@ -24,7 +24,7 @@ struct code_reuse {
  * @param after search only the slots after this one.
  * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
  */
-MUST_CHECK enum status code_reuse_find(
+enum status code_reuse_find(
     struct code_reuse *out, struct store *store, const char *ocn, uint64_t after);
 
 #endif

@@ -33,11 +33,10 @@ void fence_list_set(struct fence_list *list, uint32_t registrar, bool is_fenced,
  * @return OK, also if there is no file; ERR_CORRUPT, ERR_BUSY, ERR_IO with
  * reason.
  */
-MUST_CHECK enum status fence_list_load(
-    struct fence_list *out, const char *state, struct reason *reason);
+enum status fence_list_load(struct fence_list *out, const char *state, struct reason *reason);
 
 /* Save the list. @return as file_replace. */
-MUST_CHECK enum status fence_list_save(
+enum status fence_list_save(
     const struct fence_list *list, const char *state, struct reason *reason);
 
 #endif

@@ -54,7 +54,7 @@ size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
  * @return OK; ERR_NOT_OURS if it is not an e164d file; ERR_NEWER if this build is too old for the
  * file; ERR_CORRUPT. Errors set `reason`.
  */
-MUST_CHECK enum status identity_read(
+enum status identity_read(
     struct identity *out, char *text, size_t len, const char *path, struct reason *reason);
 
 #endif

@@ -37,7 +37,7 @@ struct key_table {
  * @param table must be zeroed, except for `secrets` and `is_sha1_allowed`.
  * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
-MUST_CHECK enum status key_table_load(
+enum status key_table_load(
     struct key_table *table, struct store *store, uint64_t slot, struct reason *reason);
 
 /* Apply a slot's changes to the table.

@@ -20,7 +20,7 @@
 
 /* Wait until the store has written `slot`, then load the table from it.
  * @return OK; ERR_IO, ERR_CORRUPT; with reason. */
-MUST_CHECK enum status members_load(
+enum status members_load(
     struct registrar_table *table, struct store *store, uint64_t slot, struct reason *reason);
 
 /* Apply a slot's changes to the table.
@@ -36,8 +36,7 @@ void members_to_paxos(struct paxos_membership *out, const struct registrar_table
 
 /* Convert a socket address to the stored form.
  * @return OK; ERR_BAD_VALUE if the address is neither IPv4 nor IPv6. */
-MUST_CHECK enum status registrar_address_pack(
-    struct registrar_address *out, const struct net_address *in);
+enum status registrar_address_pack(struct registrar_address *out, const struct net_address *in);
 
 /* Whether peers can connect to an address. They cannot connect to the wildcards "0.0.0.0" and
  * "::". */

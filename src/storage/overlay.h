@@ -35,7 +35,7 @@ bool overlay_get(const struct overlay *overlay, struct blob owner, struct node *
  * overlay_cache, but not overlay_put.
  * @return OK, or what `each` returned, which ends the walk.
  */
-MUST_CHECK enum status overlay_walk(const struct overlay *overlay, struct blob subtree,
+enum status overlay_walk(const struct overlay *overlay, struct blob subtree,
     enum status (*each)(void *arg, struct blob owner), void *arg);
 
 /* Cache a node that was read from the store. Name and node are copied into the

@@ -54,7 +54,7 @@ struct peer_records {
  * @return OK; ERR_BUSY with reason if the process is out of file descriptors, so the file could not
  * be read.
  */
-MUST_CHECK enum status peer_records_load(
+enum status peer_records_load(
     struct peer_records *out, const struct state_dir *dir, struct reason *reason);
 
 /* Save the file, best effort. */

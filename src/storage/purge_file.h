@@ -25,7 +25,7 @@ struct purge {
 struct purge purge_file_load(const struct state_dir *dir);
 
 /* Replace the file, and sync the state directory. @return as file_replace. */
-MUST_CHECK enum status purge_file_save(
+enum status purge_file_save(
     const struct state_dir *dir, const struct purge *purge, struct reason *reason);
 
 /* Forget all purges, because a peer's snapshot may bring old changes back. */

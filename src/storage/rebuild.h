@@ -65,7 +65,7 @@ enum status rebuild_note(const struct rebuild *rebuild, enum status status);
  * @return OK; an error of journal_check or store_open; ERR_CORRUPT, ERR_IO or ERR_FULL if the store
  * cannot be rebuilt, in which case nothing was changed. Errors set `reason`.
  */
-MUST_CHECK enum status rebuild_store(struct rebuild *rebuild, struct reason *reason);
+enum status rebuild_store(struct rebuild *rebuild, struct reason *reason);
 
 struct envelope_key;
 
@@ -75,7 +75,7 @@ struct envelope_key;
  * @return OK, or an error of backup_file_read. After an error, close the store; the next store_open
  * empties it.
  */
-MUST_CHECK enum status rebuild_fill(
+enum status rebuild_fill(
     struct store *store, const char *path, const struct envelope_key *key, struct reason *reason);
 
 #endif

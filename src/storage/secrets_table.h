@@ -26,7 +26,7 @@ struct secrets_table {
 
 /* Read version 0 from the file `secrets`, and derive the wrapping key from tls.pem.
  * @return as secrets_load, state_dir_wrapping_key. */
-MUST_CHECK enum status secrets_table_open(
+enum status secrets_table_open(
     struct secrets_table *table, const struct state_dir *dir, struct reason *reason);
 
 /*

@@ -36,7 +36,7 @@ struct signing_table {
  * @param table its `secrets` must be set.
  * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
-MUST_CHECK enum status signing_table_load(
+enum status signing_table_load(
     struct signing_table *table, struct store *store, struct reason *reason);
 
 /* Update the table for a slot, before that slot's version of the image is

@@ -37,7 +37,7 @@ struct state_dir {
  * @return OK; ERR_EXISTS if the directory holds a registrar's state; ERR_NOT_OURS if it holds
  * something else; ERR_LOCKED, ERR_IO, ERR_FULL. Errors set `reason`.
  */
-MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
+enum status state_dir_create(struct state_dir *out, const char *path,
     const struct identity *identity, struct reason *reason);
 
 /*
@@ -47,16 +47,16 @@ MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
  * @return OK; ERR_NOT_FOUND if there is no such directory, in which case nothing was changed;
  * ERR_EXISTS if another command has just finished it; ERR_LOCKED, ERR_IO. Errors set `reason`.
  */
-MUST_CHECK enum status state_dir_resume(struct state_dir *out, const char *path,
+enum status state_dir_resume(struct state_dir *out, const char *path,
     const struct identity *identity, const char *const *kept, struct reason *reason);
 
 /* Mark the directory as finished. The caller must have synced everything in it.
  * @return OK, ERR_IO with reason. */
-MUST_CHECK enum status state_dir_finish(const struct state_dir *dir, struct reason *reason);
+enum status state_dir_finish(const struct state_dir *dir, struct reason *reason);
 
 /* Replace the identity of a finished directory, atomically.
  * @return OK; ERR_IO, ERR_FULL with reason. */
-MUST_CHECK enum status state_dir_set_identity(
+enum status state_dir_set_identity(
     struct state_dir *dir, const struct identity *identity, struct reason *reason);
 
 /* Remove the files of an unfinished directory, and unlock it. */
@@ -69,7 +69,7 @@ void state_dir_discard(struct state_dir *dir);
  * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish; ERR_LOCKED if another
  * process uses it; ERR_IO. Errors set `reason`, which for ERR_LOCKED names that process.
  */
-MUST_CHECK enum status state_dir_open(
+enum status state_dir_open(
     struct state_dir *out, const char *path, const char *registrar, struct reason *reason);
 
 /* The file in a secondary's state directory that holds its copy of the zone
@@ -82,7 +82,7 @@ MUST_CHECK enum status state_dir_open(
  * @return OK; ERR_NOT_OURS if it is a registrar's directory; ERR_LOCKED, ERR_IO, ERR_FULL; with
  * reason.
  */
-MUST_CHECK enum status state_dir_open_secondary(
+enum status state_dir_open_secondary(
     struct state_dir *out, const char *path, struct reason *reason);
 
 /* Release the lock on the directory. */
@@ -100,8 +100,7 @@ void state_dir_mark_lost(struct state_dir *dir, const char *why);
  * same at each start, so the registrar can use it to recognize its own earlier messages (paxos.h).
  * @return OK; as tls_open.
  */
-MUST_CHECK enum status state_dir_secret(
-    struct hash *out, const struct state_dir *dir, struct reason *reason);
+enum status state_dir_secret(struct hash *out, const struct state_dir *dir, struct reason *reason);
 
 struct wrapping_key;
 
@@ -111,7 +110,7 @@ struct wrapping_key;
  * recovery.
  * @return as state_dir_secret.
  */
-MUST_CHECK enum status state_dir_wrapping_key(
+enum status state_dir_wrapping_key(
     struct wrapping_key *out, const struct state_dir *dir, struct reason *reason);
 
 /* Derive the key of state_dir_wrapping_key from `own`, the result of tls_file_secret. */

@@ -87,16 +87,14 @@ struct state_machine {
  * Reserve address space for the image.
  * @param len bytes. @return OK; ERR_NO_SPACE with reason.
  */
-MUST_CHECK enum status state_machine_init(
-    struct state_machine *machine, size_t len, struct reason *reason);
+enum status state_machine_init(struct state_machine *machine, size_t len, struct reason *reason);
 
 /* Flush the store and free everything. */
 void state_machine_fini(struct state_machine *machine);
 
 /* Build the image from the store.
  * @return OK; as store_load; ERR_FULL; with reason. */
-MUST_CHECK enum status state_machine_load_image(
-    struct state_machine *machine, struct reason *reason);
+enum status state_machine_load_image(struct state_machine *machine, struct reason *reason);
 
 /*
  * Read the entire store and compare it with its digest, to detect silent corruption. The digest is
@@ -114,8 +112,7 @@ void state_machine_advise_rebuild(const struct state_machine *machine, struct re
 /* Load the tables of members, secrets, TSIG keys and DNSSEC keys from the store, and count the
  * aging names.
  * @return as store_walk. */
-MUST_CHECK enum status state_machine_load_tables(
-    struct state_machine *machine, struct reason *reason);
+enum status state_machine_load_tables(struct state_machine *machine, struct reason *reason);
 
 /* The applied state in the form that Paxos compares. */
 struct paxos_state state_machine_paxos_state(const struct state_machine *machine);
@@ -129,20 +126,20 @@ void state_machine_begin(struct state_machine *machine);
 
 /* Read a name in the candidate.
  * @return OK, or an error of store_get. If the name has no records, out->rrsets.len is 0. */
-MUST_CHECK enum status state_machine_get(
+enum status state_machine_get(
     struct state_machine *machine, struct blob owner, struct arena *arena, struct node *out);
 
 /* Call `each` for all whois and private names of the candidate at or below
  * `subtree`. Names may repeat, and some may no longer have records. */
-MUST_CHECK enum status state_machine_walk_private(struct state_machine *machine,
-    struct blob subtree, enum status (*each)(void *arg, struct blob owner), void *arg);
+enum status state_machine_walk_private(struct state_machine *machine, struct blob subtree,
+    enum status (*each)(void *arg, struct blob owner), void *arg);
 
 /*
  * Change the candidate.
  * @return OK; ERR_FULL if the image has no space, so call state_machine_abort; ERR_DIVERGED, ERR_IO
  * or ERR_CORRUPT if the state is corrupt, so end the process.
  */
-MUST_CHECK enum status state_machine_change(
+enum status state_machine_change(
     struct state_machine *machine, const struct transaction *transaction);
 
 /*
@@ -161,7 +158,7 @@ void state_machine_commit(struct state_machine *machine, uint64_t slot, const st
  * records before it.
  * @return OK; ERR_DIVERGED if the change does not match the store's records; an error of store_get.
  */
-MUST_CHECK enum status state_machine_count_stored(
+enum status state_machine_count_stored(
     struct state_machine *machine, const struct name_change *change);
 
 /* Commit a candidate that has only brought the image up to the store's slot. Nothing is written to
@@ -176,7 +173,7 @@ void state_machine_abort(struct state_machine *machine);
  * @return OK; ERR_NEWER if this build is too old for the changeset; other errors. Any error sets
  * `reason`, and leaves the state unchanged.
  */
-MUST_CHECK enum status state_machine_apply(struct state_machine *machine, uint64_t slot,
+enum status state_machine_apply(struct state_machine *machine, uint64_t slot,
     const struct hash *hash, struct blob value, struct reason *reason);
 
 /*
@@ -188,7 +185,7 @@ MUST_CHECK enum status state_machine_apply(struct state_machine *machine, uint64
  * ERR_DIVERGED if it builds on our state but fails verify_transactions. In the last case, either
  * its proposer is lying, or its memory or ours is corrupt.
  */
-MUST_CHECK enum status state_machine_check_value(struct state_machine *machine, uint64_t slot,
+enum status state_machine_check_value(struct state_machine *machine, uint64_t slot,
     struct blob value, struct changeset_header *out, const char **error);
 
 /* Say how full the image is, and what the operator can do. */

@@ -17,6 +17,6 @@
  * function makes them private again.
  * @return OK, also if the directory does not exist; ERR_REFUSED with reason.
  */
-MUST_CHECK enum status state_owner_claim(const char *path, struct reason *reason);
+enum status state_owner_claim(const char *path, struct reason *reason);
 
 #endif

@@ -8,6 +8,6 @@
 
 /* Read the version after the last slot that was submitted to the store.
  * @return OK; as store_get and version_check; with reason. */
-MUST_CHECK enum status stored_version(uint8_t *out, struct store *store, struct reason *reason);
+enum status stored_version(uint8_t *out, struct store *store, struct reason *reason);
 
 #endif

@@ -39,7 +39,6 @@ struct time_run {
  * search finds no run, out->low is the slot after the last event.
  * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
  */
-MUST_CHECK enum status time_search_next(
-    struct time_run *out, struct time_search *search, struct store *store);
+enum status time_search_next(struct time_run *out, struct time_search *search, struct store *store);
 
 #endif

@@ -37,7 +37,7 @@ void vital_files_fini(struct vital_files *files);
  * @param names as in tls_file_certify.
  * @return as tls_file_certify. After an error, the earlier copy stays.
  */
-MUST_CHECK enum status vital_files_load(
+enum status vital_files_load(
     struct vital_files *files, struct tls_names *names, struct reason *reason);
 
 /* Record in the identity that this registrar must not vote (state_dir_mark_lost). A later
@@ -61,7 +61,7 @@ size_t vital_files_get(struct vital_files *files, const char *name, char out[VIT
  * @param damage out: says what was wrong with a file. It is untouched if all files were intact.
  * @return OK; ERR_NOT_FOUND: the directory is gone; ERR_BUSY, ERR_FULL, ERR_IO; with reason.
  */
-MUST_CHECK enum status vital_files_repair(
+enum status vital_files_repair(
     struct vital_files *files, struct reason *damage, struct reason *reason);
 
 struct store;

@@ -104,8 +104,7 @@ enum { REPLAY_NAME_BYTES = 64 };
  * from another history; an error of journal_preview, image_apply or store_get, with reason. After
  * any error, the caller must discard the image.
  */
-MUST_CHECK enum status image_replay(struct state_machine *machine,
-    const struct journal_config *journal, const struct store_position *from, uint64_t *len,
-    struct reason *reason);
+enum status image_replay(struct state_machine *machine, const struct journal_config *journal,
+    const struct store_position *from, uint64_t *len, struct reason *reason);
 
 #endif

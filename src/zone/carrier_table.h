@@ -22,6 +22,6 @@ const struct carrier_defaults *carrier_table_find(
  * @param rrsets the new records at OCN._ocn; may be empty.
  * @return OK, or ERR_FULL if the region has no space.
  */
-MUST_CHECK enum status carrier_table_put(struct image *image, const char *ocn, struct blob rrsets);
+enum status carrier_table_put(struct image *image, const char *ocn, struct blob rrsets);
 
 #endif

@@ -226,7 +226,7 @@ void digit_node_drop(struct region *region, uint32_t ref);
  * @param value must not be 0.
  * @return OK, or ERR_FULL if the region has no space.
  */
-MUST_CHECK enum status digit_node_put(
+enum status digit_node_put(
     struct region *region, uint32_t *ref, enum group group, unsigned key, uint32_t value);
 
 /*
@@ -234,7 +234,7 @@ MUST_CHECK enum status digit_node_put(
  * @param ref in, out: the reference to the node, which changes if the node has to move.
  * @return OK, or ERR_FULL if the region has no space.
  */
-MUST_CHECK enum status digit_node_widen(
+enum status digit_node_widen(
     struct region *region, uint32_t *ref, const uint64_t filter[WIDE_WORDS]);
 
 /*
@@ -242,8 +242,7 @@ MUST_CHECK enum status digit_node_widen(
  * @param ref in, out: the reference to the node, which changes if the node has to move.
  * @return OK, or ERR_FULL if the region has no space for the smaller node.
  */
-MUST_CHECK enum status digit_node_remove(
-    struct region *region, uint32_t *ref, enum group group, unsigned key);
+enum status digit_node_remove(struct region *region, uint32_t *ref, enum group group, unsigned key);
 
 /*
  * Read entry i of a group, in ascending order of keys.

@@ -51,7 +51,7 @@ unsigned node_filter_entry_traits(const uint8_t *base, uint32_t ref);
  * @param ref in, out: the reference to the node, which may change if the node becomes wide.
  * @return OK, or ERR_FULL if the region has no space.
  */
-MUST_CHECK enum status node_filter_add(struct region *region, uint32_t *ref, struct filter_key key);
+enum status node_filter_add(struct region *region, uint32_t *ref, struct filter_key key);
 
 /* Clear from a node's filter each of the given traits that no name in or below the node still has.
  * @return the traits that were cleared. */

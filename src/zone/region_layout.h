@@ -159,8 +159,7 @@ data_has_cut(const uint8_t *base, uint32_t data)
  * @return OK; ERR_MALFORMED if rrsets is not in the encoding of model/rrset.h; ERR_FULL if the
  * region has no space.
  */
-MUST_CHECK enum status data_create(
-    struct image *image, uint32_t *out, struct blob rrsets, struct tn tn);
+enum status data_create(struct image *image, uint32_t *out, struct blob rrsets, struct tn tn);
 
 /* Remove data from the candidate. They are freed once no older version can use them. */
 void data_retire(struct image *image, uint32_t data);
@@ -194,7 +193,6 @@ struct tree_position;
  * rewind.c does this, to note that a name had no records in an earlier state.
  * @return as data_create.
  */
-MUST_CHECK enum status image_put(
-    struct image *image, const struct tree_position *pos, struct blob rrsets);
+enum status image_put(struct image *image, const struct tree_position *pos, struct blob rrsets);
 
 #endif

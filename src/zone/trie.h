@@ -72,15 +72,14 @@ const struct leaf *trie_previous(const uint8_t *base, uint32_t root, struct blob
  * @param root in, out: the reference to the trie, which may change; 0 for an empty trie.
  * @return OK, or ERR_FULL if the region has no space.
  */
-MUST_CHECK enum status trie_put(
-    struct region *region, uint32_t *root, struct blob key, uint32_t data);
+enum status trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data);
 
 /*
  * Remove a key that is in the trie.
  * @param root in, out: the reference to the trie, which becomes 0 if this was the last key.
  * @return OK, or ERR_FULL if the region has no space.
  */
-MUST_CHECK enum status trie_remove(struct region *region, uint32_t *root, struct blob key);
+enum status trie_remove(struct region *region, uint32_t *root, struct blob key);
 
 static inline struct blob
 leaf_key(const struct leaf *leaf)

@@ -89,7 +89,7 @@ main(int argc, char **argv)
 		&reason) != OK)
 		errx(1, "%s", reason.text);
 	if (durable.accepted.is_set)
-		on_slot(
+		(void)on_slot(
 		    &machine, machine.at.slot + 1, durable.accepted.hash, durable.accepted.value);
 	journal_close(journal);
 	arena_fini(&arena);

@@ -57,7 +57,7 @@ void disk_tell(const struct disk *disk, const struct values *values, struct paxo
 
 /* Open for a new start. @param store_slot last slot in the store. @return OK;
  * ERR_STATE_LOST or ERR_CORRUPT: the registrar must not vote again. */
-MUST_CHECK enum status disk_open(
+enum status disk_open(
     struct disk *disk, uint64_t store_slot, const struct values *values, struct paxos_durable *out);
 
 #endif

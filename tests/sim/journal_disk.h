@@ -22,7 +22,7 @@ bool journal_disk_tear(
 bool journal_disk_corrupt(struct journal_disk *disk, enum corruption corruption);
 
 /* Open for a new start. @param now out. @return as journal_open. */
-MUST_CHECK enum status journal_disk_open(
+enum status journal_disk_open(
     struct journal_disk *disk, uint64_t store_slot, struct journal_state *now);
 
 #endif

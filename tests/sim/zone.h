@@ -56,7 +56,7 @@ void zone_look(struct zone *zone);
 /* Apply the value of the next slot.
  * @return OK; with nothing changed: ERR_DIVERGED if it is for another state,
  * ERR_BAD_VALUE if it does not follow the slot before. */
-MUST_CHECK enum status zone_apply(struct zone *zone, const struct value *value);
+enum status zone_apply(struct zone *zone, const struct value *value);
 
 /* List the registrars, ordered by id. */
 void zone_registrars(const struct zone *zone, struct registrar_table *out);

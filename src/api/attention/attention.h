@@ -64,12 +64,12 @@ void attention_add(
  * @param has_more out: whether the search ended early.
  * @return as history_page_read.
  */
-MUST_CHECK enum status attention_read_events(
+enum status attention_read_events(
     bool *has_more, const struct attention *attention, struct event_query query);
 
 /* --- attention_orders.c */
 
 /* Add the rows of port orders. Release any version first. @return OK; an error of the store. */
-MUST_CHECK enum status attention_add_orders(struct attention *attention, struct reason *reason);
+enum status attention_add_orders(struct attention *attention, struct reason *reason);
 
 #endif

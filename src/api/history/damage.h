@@ -151,11 +151,11 @@ void damage_fini(struct damage *damage);
  * ERR_TOO_LONG: there are too many names, so the client must restrict them with `only`; ERR_CLOSED:
  * the call is canceled; an error of the store.
  */
-MUST_CHECK enum status damage_find(struct damage *damage);
+enum status damage_find(struct damage *damage);
 
 /* Bring the damage up to date, by reading the changesets that have been applied since the last
  * read. @return the same as damage_find. */
-MUST_CHECK enum status damage_update(struct damage *damage);
+enum status damage_update(struct damage *damage);
 
 /* List all names in the call's arena: settings first, and then the others in dialing order. */
 struct damaged **damage_list(struct damage *damage, size_t *n);

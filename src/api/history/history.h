@@ -89,14 +89,14 @@ bool history_values_recipients(
 
 /* Read a number's present contacts, and the former ones in its contact log, into an arena.
  * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
-MUST_CHECK enum status history_values_contacts(
+enum status history_values_contacts(
     struct recipients *out, struct service *service, struct arena *arena, struct tn number);
 
 /* --- history_contacts.c */
 
 /* If the caller is the operator, add to the JSON object of an event the lists of contacts to
  * notify, and `cancel_tokens`. @return as history_values_contacts. */
-MUST_CHECK enum status history_contacts_add(
+enum status history_contacts_add(
     struct history_values *values, json_t *event, const struct event_item *item);
 
 /* --- undo.c, restore.c */
@@ -118,7 +118,7 @@ void http_reply_number_at(struct http_call *call, const char *vacant);
  * @param spans caches the past states of `subject` in the call's arena; zero it at first.
  * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
  */
-MUST_CHECK enum status history_add_stayed(struct http_call *call, struct past_spans *spans,
+enum status history_add_stayed(struct http_call *call, struct past_spans *spans,
     struct subject subject, json_t *event, const struct event_item *item);
 
 #endif

@@ -16,7 +16,7 @@
  * ignored.
  * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
  */
-MUST_CHECK enum status last_port_find(
+enum status last_port_find(
     char out[DATE_TEXT], struct service *service, const struct number_state *state, uint64_t slot);
 
 /* Find when a number or block last got a holder, by a port or in any other way. Events of the

@@ -38,7 +38,7 @@ struct past_spans {
  * @return OK; ERR_TOO_LONG: more than PAST_FACTS_MAX events would have to be replayed; ERR_IO,
  * ERR_CORRUPT: the store cannot be read.
  */
-MUST_CHECK enum status past_facts_read(
+enum status past_facts_read(
     struct past_spans *out, struct arena *arena, struct service *service, struct subject subject);
 
 #endif

@@ -16,7 +16,7 @@
  * @param conditions the values that the numbers must have, or NULL. They need a holder.
  * @return the same statuses as available_numbers_find.
  */
-MUST_CHECK enum status available_search(struct available_numbers *out, struct http_call *call,
+enum status available_search(struct available_numbers *out, struct http_call *call,
     const struct image_version *version, struct available_numbers_query query,
     const struct conditions *conditions, struct reason *reason);
 

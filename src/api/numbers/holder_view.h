@@ -56,8 +56,8 @@ struct holder_source holder_source_make(
  * @param arena holds what is added.
  * @return OK, or an error of whois_find.
  */
-MUST_CHECK enum status holder_view_complete(struct holder_view *view, const char *holder,
-    struct blob whois, const struct holder_source *source, struct arena *arena);
+enum status holder_view_complete(struct holder_view *view, const char *holder, struct blob whois,
+    const struct holder_source *source, struct arena *arena);
 
 /* Return the own labels of a prefix, or nothing for a number. The view need not be complete. */
 struct blob holder_view_labels(const struct holder_view *view, const struct private_table *table);

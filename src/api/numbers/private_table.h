@@ -35,12 +35,12 @@ struct private_table {
  * @param prefix may be empty.
  * @return OK, or an error of the store.
  */
-MUST_CHECK enum status private_table_load(
+enum status private_table_load(
     struct private_table *out, struct http_call *call, const char *ocn, struct tn prefix);
 
 /* Like private_table_load, but load only the rows at and above one number or prefix, which takes no
  * walk. @param ocn must not be "". */
-MUST_CHECK enum status private_table_load_above(
+enum status private_table_load_above(
     struct private_table *out, struct http_call *call, const char *ocn, struct tn tn);
 
 /* Compare by prefix in dialing order, and then by carrier, as entries_walk orders entries. */

@@ -14,7 +14,7 @@ typedef void route_fault_fn(void *arg, const struct entry_id *entry, struct blob
 /* Visit the faulty entries of a carrier, in dialing order.
  * @return OK; ERR_TOO_LONG: the table is too large, and only its first part was examined; an error
  * of the store. */
-MUST_CHECK enum status route_list_find_faults(struct http_call *call,
-    const struct image_version *version, const char *ocn, route_fault_fn *visit, void *arg);
+enum status route_list_find_faults(struct http_call *call, const struct image_version *version,
+    const char *ocn, route_fault_fn *visit, void *arg);
 
 #endif

@@ -54,6 +54,6 @@ stock_query_wants(const struct stock_query *query, enum number_status status)
  * @return OK; ERR_BAD_VALUE if the numbers of a block are to be listed but have no known length;
  * ERR_CLOSED if the call is canceled; as number_scan_run. scan->reason explains an error.
  */
-MUST_CHECK enum status stock_census_run(struct number_scan *scan, const struct stock_query *query);
+enum status stock_census_run(struct number_scan *scan, const struct stock_query *query);
 
 #endif

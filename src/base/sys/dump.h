@@ -59,7 +59,7 @@ MUST_CHECK int dump_begin(pid_t *writer, const struct dump *dump);
  * @param must_wait whether to wait for a child that is still writing.
  * @return OK: the file is complete; ERR_BUSY: call again later; ERR_IO: reason has the cause.
  */
-MUST_CHECK enum status dump_finish(pid_t *writer, bool must_wait, struct reason *reason);
+enum status dump_finish(pid_t *writer, bool must_wait, struct reason *reason);
 
 /* Kill a writer, wait for it to exit, and set *writer to 0. Does nothing if *writer is 0
  * already. A partial file may remain. */
@@ -71,7 +71,7 @@ void dump_cancel(pid_t *writer);
  * @param path is used only in error messages.
  * @return OK; ERR_CORRUPT if the file is shorter than a head; or an error of file_read_at.
  */
-MUST_CHECK enum status dump_read_head(
+enum status dump_read_head(
     uint8_t head[DUMP_HEAD_LEN], uint64_t *len, int fd, const char *path, struct reason *reason);
 
 /*
@@ -80,7 +80,7 @@ MUST_CHECK enum status dump_read_head(
  * @param checksum out: the caller must compare it with the one in the head.
  * @return OK; ERR_CORRUPT if the file is too short; or an error of file_read_at.
  */
-MUST_CHECK enum status dump_read_memory(uint8_t *out, struct hash *checksum, uint64_t len, int fd,
+enum status dump_read_memory(uint8_t *out, struct hash *checksum, uint64_t len, int fd,
     const char *path, const struct hash_ops *hash, struct reason *reason);
 
 #endif

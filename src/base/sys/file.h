@@ -71,18 +71,17 @@ enum status file_read_error(struct reason *reason, const char *path);
  * @param got out: bytes read; less than `len` only at the end of the file.
  * @return OK, or the result of file_read_error (for a read) or file_error (for a write).
  */
-MUST_CHECK enum status file_read_at(const struct file_ops *ops, int fd, const char *path,
-    void *data, size_t len, uint64_t offset, size_t *got, struct reason *reason);
-MUST_CHECK enum status file_write_at(const struct file_ops *ops, int fd, const char *path,
-    const void *data, size_t len, uint64_t offset, struct reason *reason);
+enum status file_read_at(const struct file_ops *ops, int fd, const char *path, void *data,
+    size_t len, uint64_t offset, size_t *got, struct reason *reason);
+enum status file_write_at(const struct file_ops *ops, int fd, const char *path, const void *data,
+    size_t len, uint64_t offset, struct reason *reason);
 
 /*
  * fdatasync a file.
  * @return OK; ERR_FULL or ERR_IO with reason. After an error, written data may be lost even if a
  * later sync succeeds.
  */
-MUST_CHECK enum status file_sync(
-    const struct file_ops *ops, int fd, const char *path, struct reason *reason);
+enum status file_sync(const struct file_ops *ops, int fd, const char *path, struct reason *reason);
 
 /*
  * Atomically install a completely written temporary file: sync it, close it,
@@ -90,7 +89,7 @@ MUST_CHECK enum status file_sync(
  * @param fd is closed even after a failure. @param temporary the file's current name.
  * @return OK once the file is durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status file_install(const struct file_ops *ops, int fd, const char *temporary,
+enum status file_install(const struct file_ops *ops, int fd, const char *temporary,
     const char *path, struct reason *reason);
 
 /*
@@ -99,8 +98,8 @@ MUST_CHECK enum status file_install(const struct file_ops *ops, int fd, const ch
  * is 0600.
  * @return OK once the new content is durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status file_replace(const struct file_ops *ops, const char *path, const void *data,
-    size_t len, struct reason *reason);
+enum status file_replace(const struct file_ops *ops, const char *path, const void *data, size_t len,
+    struct reason *reason);
 
 /*
  * Read a small file whole.
@@ -108,15 +107,14 @@ MUST_CHECK enum status file_replace(const struct file_ops *ops, const char *path
  * @return OK; ERR_NOT_FOUND; ERR_TOO_LONG if the file has more than `cap` bytes; or the result of
  * file_read_error. Every error sets the reason.
  */
-MUST_CHECK enum status file_load(
-    const char *path, void *data, size_t cap, size_t *len, struct reason *reason);
+enum status file_load(const char *path, void *data, size_t cap, size_t *len, struct reason *reason);
 
 /*
  * Sync a directory, which makes the creation, renaming and removal of its files
  * durable.
  * @return OK; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status file_sync_directory(
+enum status file_sync_directory(
     const struct file_ops *ops, const char *path, struct reason *reason);
 
 /* Remove a file, or a directory with its content. Symbolic links are not followed.
@@ -129,7 +127,7 @@ int file_remove_tree(const char *path);
  * @return OK, also when there is no such file; ERR_REFUSED with reason, which
  * says what to do.
  */
-MUST_CHECK enum status file_check_owner(const char *path, struct reason *reason);
+enum status file_check_owner(const char *path, struct reason *reason);
 
 /* Find a program that was built or installed with the running one: in its directory, or in bin or
  * sbin beside that.

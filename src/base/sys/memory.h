@@ -26,7 +26,7 @@ void memory_trim(void);
  * @param out receives the address on success; release the range with munmap.
  * @param len the setting zone-max-size, in bytes.
  * @return OK; ERR_NO_SPACE with reason. Thread-safe. */
-MUST_CHECK enum status memory_reserve_zone(void **out, size_t len, struct reason *reason);
+enum status memory_reserve_zone(void **out, size_t len, struct reason *reason);
 
 /* Disable core dumps of this process and its children, because their memory holds secrets and
  * subscriber data. A debugger can still attach. */

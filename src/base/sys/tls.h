@@ -72,6 +72,6 @@ struct tls {
  * @return OK if the call can be retried, or if `result` is TLS_DONE; ERR_CLOSED if the session is
  * over or `stop` is readable; ERR_TIMED_OUT; ERR_IO.
  */
-MUST_CHECK enum status tls_await(int fd, int stop, enum tls_result result, uint64_t deadline_ms);
+enum status tls_await(int fd, int stop, enum tls_result result, uint64_t deadline_ms);
 
 #endif

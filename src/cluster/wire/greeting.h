@@ -73,20 +73,19 @@ size_t greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting
 /* Decode a GREETING.
  * @return OK; ERR_MALFORMED; ERR_NEWER if the sender's range of cluster versions does not overlap
  * ours. `out` is also set after ERR_NEWER. */
-MUST_CHECK enum status greeting_read(struct greeting *out, struct blob body);
+enum status greeting_read(struct greeting *out, struct blob body);
 
 /*
  * Decode a REFUSAL.
  * @return the status that stands for the refusal. In the order of enum peer_refusal, these are
  * ERR_NOT_OURS, ERR_REFUSED, ERR_NEWER, ERR_BUSY and ERR_STALE. Any other body gives ERR_MALFORMED.
  */
-MUST_CHECK enum status refusal_read(struct blob body);
+enum status refusal_read(struct blob body);
 
 /* Decode the first frame of the other side after our own greeting.
  * @param out its greeting, if OK.
  * @return OK; errors of greeting_read and refusal_read. */
-MUST_CHECK enum status greeting_read_answer(
-    struct greeting *out, enum peer_frame type, struct blob body);
+enum status greeting_read_answer(struct greeting *out, enum peer_frame type, struct blob body);
 
 /* Explain a result of refusal_read. Any other status gets its status_text. */
 const char *refusal_text(enum status status);

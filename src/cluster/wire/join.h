@@ -83,8 +83,7 @@ char *invitation_format(char out[INVITATION_TEXT], const struct invitation *invi
 
 /* Parse the text of an invitation, with or without white space around it.
  * @return OK; ERR_MALFORMED or ERR_NEWER, with reason. */
-MUST_CHECK enum status invitation_parse(
-    struct invitation *out, const char *text, struct reason *reason);
+enum status invitation_parse(struct invitation *out, const char *text, struct reason *reason);
 
 struct join {
 	uint8_t secret[INVITATION_SECRET_LEN];
@@ -103,7 +102,7 @@ void welcome_write(struct writer *w, const struct welcome *welcome);
 
 /* Decode a JOIN or a WELCOME.
  * @return OK; ERR_MALFORMED; ERR_NEWER if the record in a JOIN is from a newer release. */
-MUST_CHECK enum status join_read(struct join *out, struct blob body);
-MUST_CHECK enum status welcome_read(struct welcome *out, struct blob body);
+enum status join_read(struct join *out, struct blob body);
+enum status welcome_read(struct welcome *out, struct blob body);
 
 #endif

@@ -51,7 +51,7 @@ void consensus_write(struct writer *w, const struct paxos_message *message);
  * @param from the id of the sender.
  * @return OK; ERR_MALFORMED, in which case the caller should close the connection.
  */
-MUST_CHECK enum status consensus_read(
+enum status consensus_read(
     struct paxos_message *out, uint32_t from, struct blob body, const struct hash_ops *hash);
 
 /*

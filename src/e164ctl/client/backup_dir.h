@@ -40,8 +40,7 @@ struct backup_dir {
  * @return OK, even if there are no backups; ERR_NOT_FOUND, ERR_IO; or, if `path` is a file, as
  * backup_read_header. All errors set reason.
  */
-MUST_CHECK enum status backup_dir_open(
-    struct backup_dir *out, const char *path, struct reason *reason);
+enum status backup_dir_open(struct backup_dir *out, const char *path, struct reason *reason);
 
 /* Unlock and free. */
 void backup_dir_close(struct backup_dir *dir);
@@ -50,7 +49,7 @@ void backup_dir_close(struct backup_dir *dir);
  * Check that all backups with a header belong to the given registry.
  * @return OK; ERR_NOT_OURS with reason.
  */
-MUST_CHECK enum status backup_dir_check(
+enum status backup_dir_check(
     const struct backup_dir *dir, uint64_t registry, struct reason *reason);
 
 /* Make the path of a file in the directory. It is valid until backup_dir_close. */

@@ -78,8 +78,8 @@ int rest_json(const struct tool *tool, json_t **answer, const char *method, json
  * Like rest_json, but print nothing.
  * @return OK; ERR_NOT_RUNNING, ERR_NO_QUORUM, ERR_REFUSED with reason.
  */
-MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer, const char *method,
-    json_t *body, const char *path, struct reason *reason);
+enum status rest_try(const struct tool *tool, json_t **answer, const char *method, json_t *body,
+    const char *path, struct reason *reason);
 
 /* Run a command that has no arguments: make a call, and print its answer with
  * `print` or, with --json, as it is. @return the exit code. */

@@ -16,6 +16,6 @@ enum { PIN_TEXT = 2 * PIN_MAX }; /* bytes, with room for blanks, a newline and N
  * @param path the file, or "-" for standard input. At a terminal, the PIN is not echoed.
  * @return OK; ERR_IO with reason.
  */
-MUST_CHECK enum status pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason);
+enum status pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason);
 
 #endif

@@ -44,8 +44,7 @@ struct word {
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which reading may
  * continue; ERR_TOO_LONG past ENTRY_READ_MAX; ERR_IO. The last three set error.
  */
-MUST_CHECK enum status entry_read(
-    struct entry *out, struct source *source, struct row_error *error);
+enum status entry_read(struct entry *out, struct source *source, struct row_error *error);
 
 /* Split the first word off *rest, in place.
  * @return false if there is none; the word is then empty. */

@@ -47,7 +47,7 @@ bool name_parse(struct dname *out, const struct word *word, const struct dname *
  * @param origin origin of relative names.
  * @return OK; ERR_MALFORMED with reason.
  */
-MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type, char *text,
+enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type, char *text,
     const struct dname *origin, struct reason *reason);
 
 /*

@@ -32,7 +32,7 @@ struct zone_conversion {
  * @return OK, even if some lines were faulty; ERR_NOT_OURS if the file is of another zone;
  * ERR_TOO_LONG if it exceeds a limit; ERR_IO. All errors set reason.
  */
-MUST_CHECK enum status zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
+enum status zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
     const struct dname *apex, struct reason *reason);
 
 /*

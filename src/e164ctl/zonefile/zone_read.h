@@ -24,7 +24,7 @@ enum {
  * @param apex the name of the zone, which is also the initial origin. It is copied.
  * @return OK; ERR_IO with reason.
  */
-MUST_CHECK enum status zone_reader_open(
+enum status zone_reader_open(
     struct zone_reader **out, const char *path, const struct dname *apex, struct reason *reason);
 void zone_reader_close(struct zone_reader *reader);
 
@@ -37,7 +37,7 @@ void zone_reader_close(struct zone_reader *reader);
  * continue; ERR_NOT_OURS (the file belongs to another zone), ERR_TOO_LONG (a record does not end)
  * or ERR_IO, which are fatal. The last four set error.
  */
-MUST_CHECK enum status zone_reader_next(
+enum status zone_reader_next(
     struct zone_reader *reader, struct row_record *out, struct row_error *error);
 
 /* How many DNSSEC records, and records marked as derived, were skipped. */

@@ -128,6 +128,6 @@ void diffs_fini(struct diffs *all);
  * @return OK if the diff is complete, or ERR_BUSY if the caller must call this again. After any
  * other error, the caller must send the whole zone instead.
  */
-MUST_CHECK enum status diff_step(struct diffs *all, struct diff *diff);
+enum status diff_step(struct diffs *all, struct diff *diff);
 
 #endif

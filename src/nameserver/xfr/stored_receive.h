@@ -60,7 +60,7 @@ void stored_receiver_init(struct stored_receiver *receiver, const struct dname *
  * - ERR_MALFORMED
  * - ERR_FULL if the image's memory is full
  */
-MUST_CHECK enum status stored_receive(
+enum status stored_receive(
     struct stored_receiver *receiver, const struct message *message, struct reason *reason);
 
 /*

@@ -48,7 +48,7 @@ void subscriber_worker_submit(struct subscriber_worker *worker, struct subscribe
  * @param id receives the verifier's id, or 0 if the number has no PIN.
  * @return as service_get.
  */
-MUST_CHECK enum status subscriber_verifier(
+enum status subscriber_verifier(
     struct pin_record *out, uint64_t *id, struct service *service, struct blob number);
 
 #endif

@@ -37,7 +37,7 @@ void update_reading_run(struct update_reading *reading);
  * @param reading its `message` and `apex` are not used.
  * @return OK; ERR_REFUSED with reading->refusal.
  */
-MUST_CHECK enum status update_reading_admit(struct update_reading *reading);
+enum status update_reading_admit(struct update_reading *reading);
 
 /* Read a long message on a worker thread, then post reading->ticket. The queue owns *reading until
  * the ticket is posted. Any thread may call this. */

@@ -30,7 +30,7 @@ struct engine_thread *engine_thread_create(struct engine *engine);
  * Start the thread.
  * @return OK; ERR_BUSY if no thread can be made.
  */
-MUST_CHECK enum status engine_thread_start(struct engine_thread *thread);
+enum status engine_thread_start(struct engine_thread *thread);
 
 /* Queue a task. Tasks run in order. Any thread may call it. */
 void engine_thread_post(struct engine_thread *thread, struct engine_task *task);

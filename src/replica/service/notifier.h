@@ -31,7 +31,7 @@ struct notifier;
  * @param apex, tsig, publish must outlive the notifier.
  * @return OK; ERR_BUSY if no thread can be made.
  */
-MUST_CHECK enum status notifier_start(struct notifier **out, const struct dname *apex,
+enum status notifier_start(struct notifier **out, const struct dname *apex,
     const struct tsig_env *tsig, struct publish *publish);
 
 /*

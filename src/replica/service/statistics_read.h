@@ -22,8 +22,7 @@ struct statistics_sink {
  * so those of another zone are computed from the events too.
  * @return OK; ERR_CLOSED if sink->is_canceled returned true; ERR_IO, ERR_CORRUPT.
  */
-MUST_CHECK enum status statistics_read(struct service *service,
-    const struct statistics_query *query, struct tn prefix, const struct time_zone *zone,
-    const struct statistics_sink *sink);
+enum status statistics_read(struct service *service, const struct statistics_query *query,
+    struct tn prefix, const struct time_zone *zone, const struct statistics_sink *sink);
 
 #endif

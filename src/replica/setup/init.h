@@ -34,7 +34,7 @@ struct init_options {
 
 /* Parse the value of --ns, NAME=ADDRESS. @param zone completes a relative name.
  * @return OK; ERR_MALFORMED with reason. */
-MUST_CHECK enum status init_ns_parse(
+enum status init_ns_parse(
     struct init_ns *out, const char *text, const struct dname *zone, struct reason *reason);
 
 /*
@@ -44,7 +44,7 @@ MUST_CHECK enum status init_ns_parse(
  * are invalid; ERR_IO, ERR_FULL; the errors of state_dir_create. An error sets `reason` and leaves
  * no state behind.
  */
-MUST_CHECK enum status init_cluster(
+enum status init_cluster(
     const struct conf *conf, const struct init_options *options, struct reason *reason);
 
 #endif

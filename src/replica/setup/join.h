@@ -36,7 +36,7 @@ struct join_options {
  * configuration does not match the invitation; ERR_REFUSED if the invitation is no longer valid;
  * the errors of state_dir_create and stream_open. Errors set `reason`.
  */
-MUST_CHECK enum status join_cluster(
+enum status join_cluster(
     const struct conf *conf, const struct join_options *options, struct reason *reason);
 
 #endif

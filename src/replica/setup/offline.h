@@ -18,7 +18,7 @@ struct engine_config offline_config(const struct conf *conf);
 
 /* Open an engine. The caller keeps its lock on the directory.
  * @return as engine_open_dir, with reason. */
-MUST_CHECK enum status offline_open(struct engine **out, const struct engine_config *config,
+enum status offline_open(struct engine **out, const struct engine_config *config,
     const struct state_dir *dir, struct reason *reason);
 
 /*
@@ -26,12 +26,12 @@ MUST_CHECK enum status offline_open(struct engine **out, const struct engine_con
  * @return OK if the change is durable; ERR_REFUSED if the request was refused. Any other error
  * means that the request was not decided, or that the disk failed afterwards. Errors set `reason`.
  */
-MUST_CHECK enum status offline_decide(
+enum status offline_decide(
     struct engine *engine, struct submission *submission, struct reason *reason);
 
 /* Like offline_decide, for a request of the registrar itself. This sets the request's channel,
  * actor and id. */
-MUST_CHECK enum status offline_decide_own(
+enum status offline_decide_own(
     struct engine *engine, struct submission *submission, struct reason *reason);
 
 #endif

@@ -38,7 +38,7 @@ struct restore_options {
  * are_others_lost is false; the errors of state_dir_create, backup_file_read and engine_open. An
  * error sets `reason` and leaves no state behind.
  */
-MUST_CHECK enum status restore_alone(const struct conf *conf, const struct restore_options *options,
+enum status restore_alone(const struct conf *conf, const struct restore_options *options,
     struct restore_result *out, struct reason *reason);
 
 #endif

@@ -45,7 +45,7 @@ uint32_t slot_bump_size(
  * @param bump out: how far the caller must increase the serial.
  * @return OK if the new slot number is durable; the errors of snapshot_save.
  */
-MUST_CHECK enum status slot_bump_store(struct snapshot_source source, const struct state_dir *dir,
+enum status slot_bump_store(struct snapshot_source source, const struct state_dir *dir,
     const struct known_serials *known, uint32_t *bump, struct reason *reason);
 
 #endif

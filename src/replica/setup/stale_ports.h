@@ -36,7 +36,7 @@ struct stale_ports {
  * so the carriers see events for it.
  * @return as store_walk and offline_decide.
  */
-MUST_CHECK enum status stale_ports_end(
+enum status stale_ports_end(
     struct stale_ports *ports, struct engine *engine, struct reason *reason);
 
 #endif

@@ -27,8 +27,8 @@
  * @param attempts the name with the counters of the number or of its port code.
  * @return see validation.h.
  */
-MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
-    const struct pin_result *result, struct write_set_name *attempts);
+enum status attempts_rule_backoff(struct validation *validation, const struct pin_result *result,
+    struct write_set_name *attempts);
 
 /*
  * Update the OCN's counter at the verifier of a PIN: count a wrong PIN, or reset the counter after
@@ -37,7 +37,7 @@ MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
  * wrong.
  * @return see validation.h.
  */
-MUST_CHECK enum status attempts_rule_shared(
+enum status attempts_rule_shared(
     bool *is_barred, struct validation *validation, const struct pin_result *result);
 
 /*
@@ -46,18 +46,16 @@ MUST_CHECK enum status attempts_rule_shared(
  * @param pin the private name that stores the number's PIN (pin_owner).
  * @return see validation.h.
  */
-MUST_CHECK enum status attempts_rule_forget(
-    struct validation *validation, const struct write_set_name *pin);
+enum status attempts_rule_forget(struct validation *validation, const struct write_set_name *pin);
 
 /* Call this for a correct PIN or port code. It resets the OCN's counter at this number.
  * @return see validation.h. */
-MUST_CHECK enum status attempts_rule_right(
-    struct validation *validation, struct write_set_name *attempts);
+enum status attempts_rule_right(struct validation *validation, struct write_set_name *attempts);
 
 /* Count a wrong PIN or port code, and refuse the request.
  * @return ERR_REFUSED; see validation.h. */
-MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
-    const struct pin_result *result, struct write_set_name *attempts);
+enum status attempts_rule_wrong(struct validation *validation, const struct pin_result *result,
+    struct write_set_name *attempts);
 
 /*
  * Refuse the wrong PIN of a client that has no key, and report it to the number's holder at most
@@ -66,7 +64,7 @@ MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
  * (subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h.
  */
-MUST_CHECK enum status attempts_rule_unauthenticated(struct validation *validation,
+enum status attempts_rule_unauthenticated(struct validation *validation,
     const struct pin_result *result, struct write_set_name *attempts);
 
 /*
@@ -78,15 +76,14 @@ MUST_CHECK enum status attempts_rule_unauthenticated(struct validation *validati
  * again.
  * @return see validation.h.
  */
-MUST_CHECK enum status attempts_rule_port(struct validation *validation, struct blob number);
+enum status attempts_rule_port(struct validation *validation, struct blob number);
 
 /* Whether the OCN was already in backoff for this number's PIN before the
  * request. @return see validation.h. */
-MUST_CHECK enum status attempts_rule_was_in_backoff(
+enum status attempts_rule_was_in_backoff(
     bool *out, struct validation *validation, struct blob number);
 
 /* Refuse a wrong PIN or port code. @return ERR_REFUSED. */
-MUST_CHECK enum status attempts_rule_refuse(
-    struct validation *validation, const struct pin_result *result);
+enum status attempts_rule_refuse(struct validation *validation, const struct pin_result *result);
 
 #endif

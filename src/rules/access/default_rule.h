@@ -24,6 +24,6 @@ enum {
 
 /* Count the request's changes of defaults, and refuse the request if it exceeds the limit. The
  * authority is exempt, and its changes do not count. */
-MUST_CHECK enum status default_rule_apply(struct validation *validation);
+enum status default_rule_apply(struct validation *validation);
 
 #endif

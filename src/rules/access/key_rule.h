@@ -34,14 +34,14 @@
  * subscriber.
  * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_actor(struct validation *validation);
+enum status key_rule_actor(struct validation *validation);
 
 /*
  * Apply a change at <key>._key.<ocn>._ocn: add a key, change its settings, or revoke a key.
  * Revoking and adding in one request rotates the key. prescan_check must have accepted the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_change(struct validation *validation, size_t at);
+enum status key_rule_change(struct validation *validation, size_t at);
 
 /*
  * Revoke the descendants of the keys that the request revokes, and name them in the outcome's
@@ -54,13 +54,13 @@ MUST_CHECK enum status key_rule_change(struct validation *validation, size_t at)
  * - One user would have two active keys.
  * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_cascade(struct validation *validation);
+enum status key_rule_cascade(struct validation *validation);
 
 /*
  * Check that each key record that the request changes makes one of the allowed changes of state
  * (see the top of this file).
  * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_records(struct validation *validation);
+enum status key_rule_records(struct validation *validation);
 
 #endif

@@ -31,11 +31,11 @@ bool leavings_include(uint16_t type, struct blob rdata);
 void leavings_add(struct leavings *leavings, const char *word);
 
 /* List what a hand-over of this number would end. Call this after pin_rule_settle. */
-MUST_CHECK enum status leavings_find(
+enum status leavings_find(
     struct leavings *out, struct validation *validation, struct write_set_name *number);
 
 /* Remove the leavings of a number, with its extensions, PIN and port code. The contact log is left
  * to contact_rule.h. */
-MUST_CHECK enum status leavings_drop(struct validation *validation, struct write_set_name *number);
+enum status leavings_drop(struct validation *validation, struct write_set_name *number);
 
 #endif

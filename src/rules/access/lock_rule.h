@@ -28,14 +28,13 @@
  * @param at index of the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_add(
-    struct validation *validation, struct write_set_name *name, size_t at);
+enum status lock_rule_add(struct validation *validation, struct write_set_name *name, size_t at);
 
 /* Refuse the request of a frozen carrier. @return see validation.h. */
-MUST_CHECK enum status lock_rule_actor(struct validation *validation);
+enum status lock_rule_actor(struct validation *validation);
 
 /* Refuse a carrier's request that gives a name to a frozen carrier. @return see validation.h. */
-MUST_CHECK enum status lock_rule_recipient(
+enum status lock_rule_recipient(
     struct validation *validation, const struct write_set_name *name, struct blob ocn);
 
 /* Whether the record is lock= or frozen=. Such a record survives the delete of its whole RRset or
@@ -48,7 +47,7 @@ bool lock_rule_is_lock(uint16_t type, struct blob rdata);
  * that inherits the freeze from its block or carrier, and so would stay frozen.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_check(struct validation *validation);
+enum status lock_rule_check(struct validation *validation);
 
 /* Whether a number had lock=port before the request and was not aging. */
 bool lock_rule_is_port_locked(const struct write_set_name *number);
@@ -66,24 +65,21 @@ bool lock_rule_adds(const struct write_set_name *number, enum attribute_id lock)
 
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see validation.h. */
-MUST_CHECK enum status lock_rule_frozen(
-    struct validation *validation, size_t at, struct blob owner);
+enum status lock_rule_frozen(struct validation *validation, size_t at, struct blob owner);
 
 /*
  * Check that lock=port does not prevent a carrier's port. This ignores frozen=yes, because
  * lock_rule_check has already refused the port of a frozen number.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_port(
-    struct validation *validation, const struct write_set_name *name);
+enum status lock_rule_port(struct validation *validation, const struct write_set_name *name);
 
 /*
  * Refuse the approval of an order that has a locked number, unless the request is forced. A clerk
  * could otherwise approve a thief's order like any other, without knowing of the lock.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_approval(
-    struct validation *validation, const struct port_order *order);
+enum status lock_rule_approval(struct validation *validation, const struct port_order *order);
 
 /*
  * Refuse a carrier's request if, as a side effect, a frozen name would get another holder, or would
@@ -96,7 +92,7 @@ MUST_CHECK enum status lock_rule_approval(
  * the frozen ones in a block that changes hands.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
+enum status lock_rule_check_inside(struct validation *validation);
 
 /*
  * Refuse the request if a number loses lock=port and the key's scope is less than `all`.
@@ -104,7 +100,7 @@ MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
  * reinstatement can remove a lock without that event.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_check_scope(struct validation *validation);
+enum status lock_rule_check_scope(struct validation *validation);
 
 /*
  * Prevent a key whose scope is less than `all` from removing a lock through an open order. The
@@ -117,6 +113,6 @@ MUST_CHECK enum status lock_rule_check_scope(struct validation *validation);
  * @param port in and out: the port that will be stored with the order.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_limit_order(struct validation *validation, struct request *port);
+enum status lock_rule_limit_order(struct validation *validation, struct request *port);
 
 #endif

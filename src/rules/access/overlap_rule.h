@@ -12,7 +12,6 @@
  * plan, the block +4956* also contains the number +4956.
  * @return see validation.h.
  */
-MUST_CHECK enum status overlap_rule_check(
-    struct validation *validation, struct write_set_name *name);
+enum status overlap_rule_check(struct validation *validation, struct write_set_name *name);
 
 #endif

@@ -32,14 +32,14 @@
  * @return see validation.h. If a PIN has changed since it was checked, the
  * outcome is VALIDATED_STALE, and nothing is counted.
  */
-MUST_CHECK enum status pin_rule_results(struct validation *validation);
+enum status pin_rule_results(struct validation *validation);
 
 /*
  * Apply a change at _pin.N or _code.N, which sets or removes the PIN or port code of the number N.
  * prescan_check must have accepted the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at);
+enum status pin_rule_change(struct validation *validation, size_t at);
 
 /*
  * After all changes, check that only the holder has set PINs and codes. Reset
@@ -47,7 +47,7 @@ MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at)
  * invalidate.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_settle(struct validation *validation);
+enum status pin_rule_settle(struct validation *validation);
 
 /*
  * Call this for a number whose explicit ocn= changes. It voids the number's PIN and port code
@@ -55,22 +55,22 @@ MUST_CHECK enum status pin_rule_settle(struct validation *validation);
  * (attempts_rule_port).
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_port(struct validation *validation, struct blob number);
+enum status pin_rule_port(struct validation *validation, struct blob number);
 
 /*
  * Void the PIN, the port code and the counters of failed attempts of a number whose holder changes.
  * A PIN or code that this request has set remains valid.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_void(struct validation *validation, struct blob number);
+enum status pin_rule_void(struct validation *validation, struct blob number);
 
 /* Remove the port code that an order has used. @return see validation.h. */
-MUST_CHECK enum status pin_rule_spend_code(struct validation *validation, struct blob number);
+enum status pin_rule_spend_code(struct validation *validation, struct blob number);
 
 /*
  * Remove all private records of a number that is released.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_remove_all(struct validation *validation, struct blob number);
+enum status pin_rule_remove_all(struct validation *validation, struct blob number);
 
 #endif

@@ -69,7 +69,7 @@ uint64_t quota_max(enum quota_kind kind, const struct carrier_usage *usage, unsi
 
 /* Refuse the request if its carrier has exceeded its quota for one day's history.
  * @return see validation.h. */
-MUST_CHECK enum status quota_rule_history(struct validation *validation);
+enum status quota_rule_history(struct validation *validation);
 
 /*
  * Apply the history quota to a request that may add no data but could be repeated without end: one
@@ -77,19 +77,19 @@ MUST_CHECK enum status quota_rule_history(struct validation *validation);
  * size. Call this after the events are derived.
  * @return see validation.h.
  */
-MUST_CHECK enum status quota_rule_events(struct validation *validation);
+enum status quota_rule_events(struct validation *validation);
 
 /*
  * Charge changed whois data to the number's holder, and check all limits. Call this after the
  * changes are applied.
  * @return see validation.h.
  */
-MUST_CHECK enum status quota_rule_apply(struct validation *validation);
+enum status quota_rule_apply(struct validation *validation);
 
 /*
  * Charge the whois data of a ported number to its new holder.
  * @return see validation.h.
  */
-MUST_CHECK enum status quota_rule_port(struct validation *validation, struct blob number);
+enum status quota_rule_port(struct validation *validation, struct blob number);
 
 #endif

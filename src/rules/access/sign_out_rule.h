@@ -11,7 +11,7 @@
 
 /* Add the session to the sender's sign-outs, the stored list of its ended sessions.
  * @return OK; ERR_REFUSED; errors of the view. */
-MUST_CHECK enum status sign_out_rule_apply(struct validation *validation);
+enum status sign_out_rule_apply(struct validation *validation);
 
 /*
  * Delete the sign-outs of a number whose PIN is replaced or removed. They are no longer needed,
@@ -19,7 +19,6 @@ MUST_CHECK enum status sign_out_rule_apply(struct validation *validation);
  * @param pin the private name that stores the number's PIN.
  * @return OK; errors of the view.
  */
-MUST_CHECK enum status sign_out_rule_forget(
-    struct validation *validation, const struct write_set_name *pin);
+enum status sign_out_rule_forget(struct validation *validation, const struct write_set_name *pin);
 
 #endif

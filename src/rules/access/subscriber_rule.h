@@ -27,6 +27,6 @@ bool subscriber_rule_is_subscriber(const struct validation *validation);
  * each number that it changes.
  * @return see validation.h.
  */
-MUST_CHECK enum status subscriber_rule_permit(struct validation *validation);
+enum status subscriber_rule_permit(struct validation *validation);
 
 #endif

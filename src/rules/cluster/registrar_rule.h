@@ -20,6 +20,6 @@
  * time of the current slot. Call this before the write set is encoded.
  * @return see validation.h.
  */
-MUST_CHECK enum status registrar_rule_apply(struct validation *validation);
+enum status registrar_rule_apply(struct validation *validation);
 
 #endif

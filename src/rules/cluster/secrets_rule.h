@@ -11,6 +11,6 @@
 
 /* Check a renewal and all newly sealed keys, after the write set is encoded.
  * @return see validation.h. */
-MUST_CHECK enum status secrets_rule_check(struct validation *validation);
+enum status secrets_rule_check(struct validation *validation);
 
 #endif

@@ -12,6 +12,6 @@
 
 /* Execute the request's signing command, if any, and check its DS records. Call this after
  * change_apply. @return see validation.h. */
-MUST_CHECK enum status signing_rule_apply(struct validation *validation);
+enum status signing_rule_apply(struct validation *validation);
 
 #endif

@@ -12,6 +12,6 @@
  * connected to the leader and supports it.
  * @return OK; ERR_REFUSED, with an error text that names the members that are not ready.
  */
-MUST_CHECK enum status version_rule_check(struct validation *validation);
+enum status version_rule_check(struct validation *validation);
 
 #endif

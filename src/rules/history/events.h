@@ -29,7 +29,7 @@
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */
-MUST_CHECK enum status events_derive(struct history_events *out, struct write_set *write_set,
+enum status events_derive(struct history_events *out, struct write_set *write_set,
     struct write_set_name *const *changed, size_t n_changed);
 
 /*
@@ -39,8 +39,7 @@ MUST_CHECK enum status events_derive(struct history_events *out, struct write_se
  * @param attempts how many attempts have failed in a row.
  * @return see validation.h.
  */
-MUST_CHECK enum status events_wrong_pin(
-    struct validation *validation, struct blob number, uint32_t attempts);
+enum status events_wrong_pin(struct validation *validation, struct blob number, uint32_t attempts);
 
 /*
  * Derive the events of the request, and add how each port was authorized. Call this after all rules
@@ -48,14 +47,14 @@ MUST_CHECK enum status events_wrong_pin(
  * request is refused.
  * @return see validation.h.
  */
-MUST_CHECK enum status events_collect(struct validation *validation);
+enum status events_collect(struct validation *validation);
 
 /*
  * Refuse the request if its events show a change that the scope of its key does not allow (enum
  * key_scope). Call this after events_collect.
  * @return see validation.h.
  */
-MUST_CHECK enum status events_permit(struct validation *validation);
+enum status events_permit(struct validation *validation);
 
 /* Encode the events for the transaction. The result is empty if there are none.
  * @param is_done false if the request is refused. Only the events of wrong PINs are encoded

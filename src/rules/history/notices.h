@@ -17,7 +17,7 @@
  * @param write_set only its records `before` are read.
  * @return OK; an error of the view.
  */
-MUST_CHECK enum status notices_address(
+enum status notices_address(
     struct transaction *transaction, bool *is_hidden, const struct write_set *write_set);
 
 #endif

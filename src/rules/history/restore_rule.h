@@ -50,6 +50,6 @@ void restore_write_owner(
 /* Make all changes that the request lists, or refuse the whole request. The engine thread calls
  * this.
  * @return see validation.h. */
-MUST_CHECK enum status restore_apply(struct validation *validation);
+enum status restore_apply(struct validation *validation);
 
 #endif

@@ -14,6 +14,6 @@
  * undo by key makes this check in its plan (api/history/restore.c).
  * @return see validation.h.
  */
-MUST_CHECK enum status reused_code_rule_check(struct validation *validation);
+enum status reused_code_rule_check(struct validation *validation);
 
 #endif

@@ -63,6 +63,6 @@ bool undo_is_wanted(const struct request *request);
 /* Make the changes of an undo, and count them in the outcome. The outcome's reason reports the
  * numbers that are not undone because they have changed since.
  * @return see validation.h. */
-MUST_CHECK enum status undo_apply(struct validation *validation);
+enum status undo_apply(struct validation *validation);
 
 #endif

@@ -29,12 +29,12 @@ struct family {
 
 /* If a subject is or extends an assigned number that can have extensions, set its `family`. Call
  * this before the history is read, which must then include that of the number. */
-MUST_CHECK enum status undo_family_watch(struct undo *undo, struct undone *subject);
+enum status undo_family_watch(struct undo *undo, struct undone *subject);
 
 /* Note what a transaction did to the watched numbers. Call this for the latest one first. */
 void undo_family_note(struct undo *undo, const struct transaction *transaction, uint64_t position);
 
 /* Set is_changed_since in the subjects that must stay. Call this after undo_values_narrow. */
-MUST_CHECK enum status undo_family_check(struct undo *undo);
+enum status undo_family_check(struct undo *undo);
 
 #endif

@@ -15,6 +15,6 @@
  * cluster's secrets, or if `e164ctl pins void` has run since the import.
  * @return see validation.h.
  */
-MUST_CHECK enum status undo_pin_restore(struct undo *undo, struct undone *undone);
+enum status undo_pin_restore(struct undo *undo, struct undone *undone);
 
 #endif

@@ -30,6 +30,6 @@
  * earlier records are known, unless the undo is forced.
  * @return see validation.h.
  */
-MUST_CHECK enum status undo_values_narrow(struct undo *undo);
+enum status undo_values_narrow(struct undo *undo);
 
 #endif

@@ -19,7 +19,7 @@
  * @param date the day on which the aging period ends.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_begin(
+enum status aging_begin(
     struct validation *validation, struct write_set_name *name, struct blob date);
 
 /*
@@ -27,7 +27,7 @@ MUST_CHECK enum status aging_begin(
  * them as if they had been there before the request.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_cancel(struct validation *validation, struct write_set_name *name);
+enum status aging_cancel(struct validation *validation, struct write_set_name *name);
 
 /*
  * Find the last holder of a name.
@@ -35,12 +35,12 @@ MUST_CHECK enum status aging_cancel(struct validation *validation, struct write_
  * holder->ocn becomes the OCN of its last holder. Otherwise nothing changes.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_find_last(
+enum status aging_find_last(
     struct holder *holder, struct validation *validation, struct write_set_name *name);
 
 /* Like holder_find, but if the name itself is aging, find its last holder.
  * @return see validation.h. */
-MUST_CHECK enum status aging_find_holder(struct holder *out, struct validation *validation,
+enum status aging_find_holder(struct holder *out, struct validation *validation,
     struct write_set_name *name, enum moment moment);
 
 /*
@@ -53,14 +53,13 @@ MUST_CHECK enum status aging_find_holder(struct holder *out, struct validation *
  * @param is_ocn whether the change adds an ocn=.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_permit(
-    struct validation *validation, struct write_set_name *name, bool is_ocn);
+enum status aging_permit(struct validation *validation, struct write_set_name *name, bool is_ocn);
 
 /* Remove the saved records and the aging-until= of an aging name. @return see
  * validation.h. */
-MUST_CHECK enum status aging_drop(struct validation *validation, struct write_set_name *name);
+enum status aging_drop(struct validation *validation, struct write_set_name *name);
 
 /* Refuse a change because the name or an enclosing block is aging. */
-MUST_CHECK enum status aging_refuse(struct validation *validation, size_t at, struct blob owner);
+enum status aging_refuse(struct validation *validation, size_t at, struct blob owner);
 
 #endif

@@ -101,7 +101,7 @@ struct range available_numbers_of(struct tn result, unsigned size);
  * @return OK if there is a result, or if the search can continue from out->last; ERR_NOT_FOUND if
  * nothing is available; ERR_BAD_VALUE if the query is out of range; an error of the view.
  */
-MUST_CHECK enum status available_numbers_find(struct available_numbers *out, struct arena *arena,
+enum status available_numbers_find(struct available_numbers *out, struct arena *arena,
     struct arena *work, const struct view *view, const struct available_numbers_query *query,
     struct reason *reason);
 

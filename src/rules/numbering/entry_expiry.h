@@ -22,7 +22,7 @@ enum { ENTRY_EXPIRY_BYTES_MAX = CHANGESET_MAX / 4 };
  * @param block an allocation that is held or aging.
  * @return see validation.h.
  */
-MUST_CHECK enum status entry_expiry_apply(
+enum status entry_expiry_apply(
     bool *is_done, struct validation *validation, struct write_set_name *block);
 
 typedef enum status entry_expiry_visit_fn(
@@ -35,13 +35,13 @@ typedef enum status entry_expiry_visit_fn(
  * the block's unassigned numbers with the carrier.
  * @return see validation.h; or an error of `visit`, which ends the search.
  */
-MUST_CHECK enum status entry_expiry_each_unused(bool *has_numbers, struct validation *validation,
+enum status entry_expiry_each_unused(bool *has_numbers, struct validation *validation,
     struct write_set_name *block, struct blob ocn, entry_expiry_visit_fn *visit, void *arg);
 
 /* Delete an entry. This is an entry_expiry_visit_fn.
  * @return OK; ERR_CLOSED if the entry stays, because the request has reached
  * ENTRY_EXPIRY_BYTES_MAX. */
-MUST_CHECK enum status entry_expiry_delete(
+enum status entry_expiry_delete(
     void *unused, struct validation *validation, struct write_set_name *entry);
 
 #endif

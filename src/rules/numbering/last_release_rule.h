@@ -10,11 +10,10 @@
 /* Record that an assignment or allocation is released today. A block gets no date if the block
  * around it belongs to the same carrier. Routing table entries and the extensions of a number never
  * get one, because a carrier can create any number of them. */
-MUST_CHECK enum status last_release_rule_note(
-    struct validation *validation, struct write_set_name *name);
+enum status last_release_rule_note(struct validation *validation, struct write_set_name *name);
 
 /* If a new assignment or allocation lies in a block that was released earlier, give it a copy of
  * that block's release date. */
-MUST_CHECK enum status last_release_rule_apply(struct validation *validation);
+enum status last_release_rule_apply(struct validation *validation);
 
 #endif

@@ -25,11 +25,11 @@
  * @param ocn the carrier. It is empty if nobody held the block.
  * @param has_entries whether it has public entries there. This function looks for private ones.
  */
-MUST_CHECK enum status lost_block_rule_start(
+enum status lost_block_rule_start(
     struct validation *validation, struct tn prefix, struct blob ocn, bool has_entries);
 
 /* Restart the timers of the entries that the request writes, and run the timers that it deletes. If
  * it raises the cluster version to 2, ask the leader to start the timers of earlier losses. */
-MUST_CHECK enum status lost_block_rule_apply(struct validation *validation);
+enum status lost_block_rule_apply(struct validation *validation);
 
 #endif

@@ -16,8 +16,8 @@
  * @param name may be a copy from prefix_walk_next.
  * @return see validation.h.
  */
-MUST_CHECK enum status new_block_clear_undone(bool *is_removed, size_t *n_bytes,
-    struct validation *validation, const struct write_set_name *block, struct write_set_name *name);
+enum status new_block_clear_undone(bool *is_removed, size_t *n_bytes, struct validation *validation,
+    const struct write_set_name *block, struct write_set_name *name);
 
 /*
  * If a new block is allocated by hand, warn of its numbers that are reserved, are aging, or lie in
@@ -26,6 +26,6 @@ MUST_CHECK enum status new_block_clear_undone(bool *is_removed, size_t *n_bytes,
  * new_block_clear_undone.
  * @return see validation.h.
  */
-MUST_CHECK enum status new_block_check(struct validation *validation, struct write_set_name *block);
+enum status new_block_check(struct validation *validation, struct write_set_name *block);
 
 #endif

@@ -23,7 +23,7 @@ uint32_t pool_lookup_lengths(struct write_set *write_set);
  * prefix.
  * @return as write_set_get.
  */
-MUST_CHECK enum status pool_lookup_name(
+enum status pool_lookup_name(
     struct write_set_name **out, struct write_set *write_set, struct tn prefix);
 
 /*
@@ -31,7 +31,7 @@ MUST_CHECK enum status pool_lookup_name(
  * @param out max is 0 if no pool defines it.
  * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
-MUST_CHECK enum status pool_lookup_digits(
+enum status pool_lookup_digits(
     struct digits_range *out, struct write_set *write_set, struct tn prefix);
 
 /*
@@ -39,15 +39,14 @@ MUST_CHECK enum status pool_lookup_digits(
  * @param out the pool's prefix. It has no digits if there is no pool, or the innermost is closed.
  * @return as pool_lookup_digits.
  */
-MUST_CHECK enum status pool_lookup_open(
-    struct tn *out, struct write_set *write_set, struct tn prefix);
+enum status pool_lookup_open(struct tn *out, struct write_set *write_set, struct tn prefix);
 
 /*
  * Find the calendar of working days that applies to a prefix. Its days off, its holidays and its
  * UTC offset each come from the innermost pool that has them.
  * @return as pool_lookup_digits.
  */
-MUST_CHECK enum status pool_lookup_calendar(
+enum status pool_lookup_calendar(
     struct calendar *out, struct write_set *write_set, struct tn prefix);
 
 /*
@@ -57,7 +56,7 @@ MUST_CHECK enum status pool_lookup_calendar(
  * @param out_ms to be compared with the result of date_parse.
  * @return as pool_lookup_digits.
  */
-MUST_CHECK enum status pool_lookup_local_time(
+enum status pool_lookup_local_time(
     uint64_t *out_ms, struct write_set *write_set, struct tn prefix, uint64_t now_ms);
 
 #endif

@@ -53,7 +53,7 @@ uint64_t prefix_walk_skip_alike(struct prefix_walk *walk);
 /* End a walk and free its memory.
  * @param status the caller's result so far.
  * @return `status` if it is an error, or else the walk's own result; see validation.h. */
-MUST_CHECK enum status prefix_walk_end(struct prefix_walk *walk, enum status status);
+enum status prefix_walk_end(struct prefix_walk *walk, enum status status);
 
 /*
  * Measure how much of the numbering space below a prefix the chosen numbers and blocks take. The
@@ -65,7 +65,7 @@ MUST_CHECK enum status prefix_walk_end(struct prefix_walk *walk, enum status sta
  * prefix_walk_skip_alike skips after a number that was not chosen.
  * @return see validation.h.
  */
-MUST_CHECK enum status prefix_walk_measure(uint64_t *out, struct validation *validation,
+enum status prefix_walk_measure(uint64_t *out, struct validation *validation,
     struct write_set_name *top, struct digits_range digits,
     bool (*is_chosen)(void *arg, struct write_set_name *name), void *arg);
 

@@ -13,6 +13,6 @@
 #include "rules/validation.h"
 
 /* Delete the entries of the ranges whose numbers the request frees. @return see validation.h. */
-MUST_CHECK enum status range_expiry_apply(struct validation *validation);
+enum status range_expiry_apply(struct validation *validation);
 
 #endif

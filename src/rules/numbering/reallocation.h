@@ -17,6 +17,6 @@
 
 /* Walk each block that the request gives another holder. The request must be authorized by now,
  * because a block may have millions of names. @return see validation.h. */
-MUST_CHECK enum status reallocation_follow(struct validation *validation);
+enum status reallocation_follow(struct validation *validation);
 
 #endif

@@ -32,7 +32,7 @@
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_apply(struct validation *validation, struct write_set_name *name);
+enum status release_apply(struct validation *validation, struct write_set_name *name);
 
 /*
  * Remove a number or block with its private data, without aging: `status=returned`. Only the
@@ -41,12 +41,11 @@ MUST_CHECK enum status release_apply(struct validation *validation, struct write
  * records is left alone.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_return(struct validation *validation, struct write_set_name *name);
+enum status release_return(struct validation *validation, struct write_set_name *name);
 
 /* Reinstate a released name: `status=reinstated`. Its last holder and the
  * authority may do so while it ages. @return see validation.h. */
-MUST_CHECK enum status release_reinstate(
-    struct validation *validation, struct write_set_name *name);
+enum status release_reinstate(struct validation *validation, struct write_set_name *name);
 
 /*
  * Call this before a name is allocated again. If the name is aging only because its allocation was
@@ -57,12 +56,11 @@ MUST_CHECK enum status release_reinstate(
  * a port code.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_clear_undone(
-    struct validation *validation, struct write_set_name *name);
+enum status release_clear_undone(struct validation *validation, struct write_set_name *name);
 
 /* Let a name age until a given day. This is for the authority, when it imports `aging-until=DATE`
  * from the zone of another registry. @return see validation.h. */
-MUST_CHECK enum status release_import_aging(
+enum status release_import_aging(
     struct validation *validation, struct write_set_name *name, struct blob date);
 
 /*
@@ -75,7 +73,7 @@ MUST_CHECK enum status release_import_aging(
  * @param at index of the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_end_aging(
+enum status release_end_aging(
     struct validation *validation, struct write_set_name *name, size_t at, struct blob date);
 
 /*
@@ -83,18 +81,17 @@ MUST_CHECK enum status release_end_aging(
  * records.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_each_below(struct validation *validation,
-    struct write_set_name *name,
+enum status release_each_below(struct validation *validation, struct write_set_name *name,
     void (*visit)(struct validation *validation, struct write_set_name *below));
 
 /* Like release_each_below, but return one name at a time, and NULL at the end.
  * @param at in, out: the position, which is empty at first. */
-MUST_CHECK enum status release_next_below(struct write_set_name **out,
-    struct validation *validation, struct write_set_name *name, struct owner *at);
+enum status release_next_below(struct write_set_name **out, struct validation *validation,
+    struct write_set_name *name, struct owner *at);
 
 /* Remove a name with all its data and extensions, unconditionally.
  * @return see validation.h. */
-MUST_CHECK enum status release_remove(struct validation *validation, struct write_set_name *name);
+enum status release_remove(struct validation *validation, struct write_set_name *name);
 
 #define RELEASE_BLOCK_ERROR "a carrier cannot withdraw or reinstate a block: ask the authority"
 
@@ -103,7 +100,6 @@ MUST_CHECK enum status release_remove(struct validation *validation, struct writ
  * overrule the authority, and a stolen key could hand working numbers to the block around them.
  * @return ERR_REFUSED.
  */
-MUST_CHECK enum status release_refuse_block(
-    struct validation *validation, const struct write_set_name *block);
+enum status release_refuse_block(struct validation *validation, const struct write_set_name *block);
 
 #endif

@@ -17,6 +17,6 @@
 #include "rules/validation.h"
 
 /* Check the written numbers and entries, once they are final. @return see validation.h. */
-MUST_CHECK enum status reroute_rule_check(struct validation *validation);
+enum status reroute_rule_check(struct validation *validation);
 
 #endif

@@ -12,13 +12,12 @@
 
 /* Check that the request may add reserved= to a number or block.
  * @return see validation.h. */
-MUST_CHECK enum status reservation_permit(
-    struct validation *validation, struct write_set_name *name);
+enum status reservation_permit(struct validation *validation, struct write_set_name *name);
 
 /* Refuse a change at `owner` because of a reserved name.
  * @param at index of the change. @return ERR_REFUSED. */
-MUST_CHECK enum status reservation_refuse(struct validation *validation, size_t at,
-    struct blob owner, const struct write_set_name *reserved);
+enum status reservation_refuse(struct validation *validation, size_t at, struct blob owner,
+    const struct write_set_name *reserved);
 
 /*
  * Add reserved= to each written name without a holder that gets frozen=yes or status=reserved,
@@ -26,10 +25,10 @@ MUST_CHECK enum status reservation_refuse(struct validation *validation, size_t 
  * the attribute that implied it is deleted.
  * @return see validation.h.
  */
-MUST_CHECK enum status reservation_imply(struct validation *validation);
+enum status reservation_imply(struct validation *validation);
 
 /* Warn where the request ends a reservation inside a block that stays reserved.
  * @return see validation.h. */
-MUST_CHECK enum status reservation_warn_around(struct validation *validation);
+enum status reservation_warn_around(struct validation *validation);
 
 #endif

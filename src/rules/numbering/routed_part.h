@@ -20,7 +20,7 @@
  * @param entry an entry of that carrier in the block. It may be a copy from prefix_walk_next.
  * @return see validation.h.
  */
-MUST_CHECK enum status routed_part_check(
+enum status routed_part_check(
     struct validation *validation, struct write_set_name *block, struct write_set_name *entry);
 
 #endif

@@ -19,7 +19,7 @@
  * not exist, is not an assignment, is delegated, or has a CNAME.
  * @return as holder_find.
  */
-MUST_CHECK enum status shortened_find_full(
+enum status shortened_find_full(
     struct write_set_name **out, struct write_set *write_set, struct write_set_name *name);
 
 /* The longer or shorter forms of a number in an open numbering plan, regardless of what is stored.

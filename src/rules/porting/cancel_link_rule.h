@@ -14,11 +14,10 @@
 
 /* Note in a new order the current version of the registry's secrets (model/secrets.h). The order's
  * cancel links will be made with that version. */
-MUST_CHECK enum status cancel_link_rule_prepare(
-    struct validation *validation, struct port_order *order);
+enum status cancel_link_rule_prepare(struct validation *validation, struct port_order *order);
 
 /* Apply a request on CHANNEL_LINK: take the numbers that it names out of their order. This is
  * refused if the order is closed, or if links can no longer cancel it. */
-MUST_CHECK enum status cancel_link_rule_apply(struct validation *validation);
+enum status cancel_link_rule_apply(struct validation *validation);
 
 #endif

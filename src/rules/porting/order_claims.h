@@ -29,16 +29,15 @@
 /* Update the gaining carrier's count of claimed numbers after an order has changed. Refuse a new
  * claim that would exceed that carrier's limit.
  * @param old the order before the change, or NULL if the order is new. */
-MUST_CHECK enum status claims_count(
+enum status claims_count(
     struct validation *validation, const struct port_order *old, const struct port_order *now);
 
 /* Record, for each number of an order, that its subscriber has stopped the order. */
-MUST_CHECK enum status claims_decline(
-    struct validation *validation, const struct port_order *order);
+enum status claims_decline(struct validation *validation, const struct port_order *order);
 
 /* Find out whether the subscriber of any number in a new order has recently stopped an order of the
  * same gaining carrier. If so, silence must not confirm the new order. */
-MUST_CHECK enum status claims_is_declined(
+enum status claims_is_declined(
     bool *out, struct validation *validation, const struct port_order *order);
 
 #endif

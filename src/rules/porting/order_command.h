@@ -54,7 +54,7 @@ struct order_command {
  * @param out has VERB_NONE if the request has no record at _port.
  * @return see validation.h.
  */
-MUST_CHECK enum status order_command_read(struct order_command *out, struct validation *validation);
+enum status order_command_read(struct order_command *out, struct validation *validation);
 
 /* Whether a change is at _port. */
 bool order_command_has(const struct request_rr *rr);

@@ -16,6 +16,6 @@
  * sends when a timer runs out, erase the file if it is due for that. Call this after all changes to
  * orders.
  */
-MUST_CHECK enum status order_details_rule_apply(struct validation *validation);
+enum status order_details_rule_apply(struct validation *validation);
 
 #endif

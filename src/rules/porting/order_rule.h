@@ -25,6 +25,6 @@ typedef enum status apply_fn(struct validation *validation);
  * it does, finish the validation by calling `apply`.
  * @return see validation.h.
  */
-MUST_CHECK enum status order_rule_apply(struct validation *validation, apply_fn *apply);
+enum status order_rule_apply(struct validation *validation, apply_fn *apply);
 
 #endif

@@ -50,7 +50,7 @@ enum order_obstacle order_step_obstacle(
 enum order_obstacle order_subscriber_obstacle(const struct port_order *order, bool has_late_pin);
 
 /* Refuse a request because of an obstacle to a carrier's step. @return see validation.h. */
-MUST_CHECK enum status order_step_refuse(
+enum status order_step_refuse(
     struct validation *validation, const struct port_order *order, enum order_obstacle obstacle);
 
 #endif

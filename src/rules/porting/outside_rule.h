@@ -37,11 +37,11 @@ bool outside_rule_decides(const struct validation *validation, const struct writ
  * @param earlier the records that the undo puts back.
  * @return see validation.h.
  */
-MUST_CHECK enum status outside_rule_permit_undo(struct validation *validation,
-    struct write_set_name *name, const struct holder *holder, struct blob earlier);
+enum status outside_rule_permit_undo(struct validation *validation, struct write_set_name *name,
+    const struct holder *holder, struct blob earlier);
 
 /* After the changes are applied, check each name that the request ports in, or that is ported out
  * now. @return see validation.h. */
-MUST_CHECK enum status outside_rule_check(struct validation *validation);
+enum status outside_rule_check(struct validation *validation);
 
 #endif

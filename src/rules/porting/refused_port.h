@@ -15,7 +15,6 @@
  * @param request the request as its client sent it.
  * @return OK, or the error from reading the registry's state (model/view.h).
  */
-MUST_CHECK enum status refused_port_record(
-    const struct validation *refused, const struct request *request);
+enum status refused_port_record(const struct validation *refused, const struct request *request);
 
 #endif

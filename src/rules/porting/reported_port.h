@@ -20,7 +20,6 @@ bool reported_port_is(const struct port_order *order, const struct holder *holde
  * a number with port.is_reported. The new list of changes is in the validation's arena.
  * @return see validation.h.
  */
-MUST_CHECK enum status reported_port_spare_values(
-    struct request *port, struct validation *validation);
+enum status reported_port_spare_values(struct request *port, struct validation *validation);
 
 #endif

@@ -13,7 +13,7 @@
 #include "rules/validation.h"
 
 /* Check the labels that the request changes. Call this after carrier_check. */
-MUST_CHECK enum status label_rule_check(struct validation *validation);
+enum status label_rule_check(struct validation *validation);
 
 /*
  * Find the value that a label of a number or block had before the request, whether own or
@@ -21,7 +21,7 @@ MUST_CHECK enum status label_rule_check(struct validation *validation);
  * @param value out: empty if it had none.
  * @param label the label's name.
  */
-MUST_CHECK enum status label_rule_find(struct blob *value, struct validation *validation,
+enum status label_rule_find(struct blob *value, struct validation *validation,
     struct write_set_name *name, struct blob label);
 
 #endif

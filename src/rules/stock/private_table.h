@@ -14,16 +14,15 @@
  * @param out NULL if the change is a delete, and no such entry can exist.
  * @param at index of the change.
  */
-MUST_CHECK enum status private_table_target(
+enum status private_table_target(
     struct write_set_name **out, struct validation *validation, size_t at);
 
 /* Look up a carrier's private entry for a prefix, as write_set_lookup does. */
-MUST_CHECK enum status private_table_lookup(
+enum status private_table_lookup(
     struct write_set_name **out, struct validation *validation, struct tn prefix, struct blob ocn);
 
 /* Find out whether a carrier may have any private entries. */
-MUST_CHECK enum status private_table_exists(
-    bool *out, struct validation *validation, struct blob ocn);
+enum status private_table_exists(bool *out, struct validation *validation, struct blob ocn);
 
 /* A list of the names of private entries. */
 struct private_entries {
@@ -32,10 +31,10 @@ struct private_entries {
 };
 
 /* List the private entries at and below a name. Some may be empty, or occur twice. */
-MUST_CHECK enum status private_table_list(
+enum status private_table_list(
     struct private_entries **out, struct validation *validation, struct blob subtree);
 
 /* Delete the private table of each carrier that the request removes. */
-MUST_CHECK enum status private_table_follow_carriers(struct validation *validation);
+enum status private_table_follow_carriers(struct validation *validation);
 
 #endif

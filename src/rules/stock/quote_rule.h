@@ -18,11 +18,11 @@
 
 /* Check the reservations that the request changes, and the numbers that it assigns. Call this once
  * the numbers are final. */
-MUST_CHECK enum status quote_rule_apply(struct validation *validation);
+enum status quote_rule_apply(struct validation *validation);
 
 /* Find the quote for which a number's holder had reserved it before the request.
  * @param text out: empty if no reservation counted. */
-MUST_CHECK enum status quote_rule_find(
+enum status quote_rule_find(
     struct blob *text, struct validation *validation, struct write_set_name *number);
 
 #endif

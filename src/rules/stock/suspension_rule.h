@@ -15,22 +15,20 @@
 
 /* Put back the parked routes of a number or block, if it has any. Call this before you change its
  * routes or whois data. This reads whois data only if the name is parked. */
-MUST_CHECK enum status suspension_rule_unpark(
-    struct validation *validation, struct write_set_name *name);
+enum status suspension_rule_unpark(struct validation *validation, struct write_set_name *name);
 
 /*
  * Call suspension_rule_unpark for the number or block that a change is about, if the client is its
  * holder or the authority. Nobody else may learn the parked routes from a refusal or a warning.
  * @param name the name at which the change applies, of any kind.
  */
-MUST_CHECK enum status suspension_rule_prepare(
-    struct validation *validation, struct write_set_name *name);
+enum status suspension_rule_prepare(struct validation *validation, struct write_set_name *name);
 
 /*
  * Like suspension_rule_unpark, for a rule that only reads a name.
  * @param name in, out: if it is parked, it is replaced by `copy`.
  */
-MUST_CHECK enum status suspension_rule_peek(
+enum status suspension_rule_peek(
     struct write_set_name **name, struct write_set_name *copy, struct validation *validation);
 
 /*
@@ -38,7 +36,7 @@ MUST_CHECK enum status suspension_rule_peek(
  * resumed, both its own and inherited ones. Call this before the request changes anything.
  * @param served in, out: the records with which DNS answers for the name.
  */
-MUST_CHECK enum status suspension_rule_reveal(
+enum status suspension_rule_reveal(
     struct blob *served, struct validation *validation, struct write_set_name *name);
 
 /* Whether the request suspends a number that was in service. */
@@ -50,6 +48,6 @@ bool suspension_rule_begins(
  * back where the suspension has ended. An undo may have written a name in either form.
  * @param has_written out: whether any name must be encoded again.
  */
-MUST_CHECK enum status suspension_rule_park(bool *has_written, struct validation *validation);
+enum status suspension_rule_park(bool *has_written, struct validation *validation);
 
 #endif

@@ -16,6 +16,6 @@
 
 /* Check the written names, once their holders are final. The engine thread
  * calls this. @return see validation.h. */
-MUST_CHECK enum status certificate_rule_check(struct validation *validation);
+enum status certificate_rule_check(struct validation *validation);
 
 #endif

@@ -22,7 +22,7 @@
  * Apply all changes of the request. Call this only after prescan_check has accepted them.
  * @return see validation.h.
  */
-MUST_CHECK enum status change_apply(struct validation *validation);
+enum status change_apply(struct validation *validation);
 
 /*
  * Refuse a delete of all RRsets at a number or block that has an ocn=. The ocn= would stay, but the
@@ -30,7 +30,7 @@ MUST_CHECK enum status change_apply(struct validation *validation);
  * the request also adds records there, because then it only rewrites the name.
  * @return see validation.h.
  */
-MUST_CHECK enum status change_check_deletes(struct validation *validation);
+enum status change_check_deletes(struct validation *validation);
 
 /*
  * Convert rdata to the normalized form in which this name would store it. Additions, deletions and

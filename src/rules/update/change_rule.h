@@ -19,7 +19,7 @@
  * @param stored its rdata as it would be stored (change_stored_form).
  * @return see validation.h.
  */
-MUST_CHECK enum status change_rule_check(
+enum status change_rule_check(
     struct validation *validation, struct write_set_name *name, size_t at, struct blob stored);
 
 /*

@@ -11,11 +11,11 @@
  * expired contacts from that log. The contents of a log never cause a refusal.
  * @return OK; ERR_REFUSED if a number would have too many contacts; an error of the view.
  */
-MUST_CHECK enum status contact_rule_apply(struct validation *validation);
+enum status contact_rule_apply(struct validation *validation);
 
 /* Find out whether a number will have former contacts that a hand-over by this key would end.
  * @param whois the number's whois name. @return see validation.h. */
-MUST_CHECK enum status contact_rule_has_former(
+enum status contact_rule_has_former(
     bool *out, struct validation *validation, const struct write_set_name *whois);
 
 #endif

@@ -15,6 +15,6 @@
  * their net effect counts.
  * @return see validation.h.
  */
-MUST_CHECK enum status delegation_check(struct validation *validation);
+enum status delegation_check(struct validation *validation);
 
 #endif

@@ -20,6 +20,6 @@
  *
  * @return see validation.h.
  */
-MUST_CHECK enum status implied_changes_apply(struct validation *validation);
+enum status implied_changes_apply(struct validation *validation);
 
 #endif

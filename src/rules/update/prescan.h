@@ -12,6 +12,6 @@
  * Check every change.
  * @return see validation.h. A refusal has the RCODE FORMERR or REFUSED.
  */
-MUST_CHECK enum status prescan_check(struct validation *validation);
+enum status prescan_check(struct validation *validation);
 
 #endif

@@ -17,6 +17,6 @@
 
 /* Apply these rules to each written name. Call this after entry_rule_collect has moved the values
  * of prefixes into their entries in the routing table. @return see validation.h. */
-MUST_CHECK enum status rank_rule_apply(struct validation *validation);
+enum status rank_rule_apply(struct validation *validation);
 
 #endif

@@ -153,7 +153,7 @@ void header_encode(uint8_t *out, struct header *header, const struct hash_ops *h
  * @return OK; ERR_NOT_FOUND if the bytes are all zero; ERR_CORRUPT; ERR_NEWER if the format is too
  * new for this build; ERR_NOT_OURS if another registrar wrote the header.
  */
-MUST_CHECK enum status header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
+enum status header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
     uint32_t registrar, const struct hash_ops *hash);
 
 /* Explain why header_decode has returned ERR_NEWER for these bytes of a
@@ -194,7 +194,7 @@ bool record_check(uint8_t *data, size_t len, const struct hash *before, struct h
  * Read the next entry of a record.
  * @return OK; ERR_NOT_FOUND if no entry is left; ERR_MALFORMED.
  */
-MUST_CHECK enum status entry_next(struct reader *entries, struct entry *out);
+enum status entry_next(struct reader *entries, struct entry *out);
 
 /*
  * Apply one entry to the state.
@@ -202,8 +202,8 @@ MUST_CHECK enum status entry_next(struct reader *entries, struct entry *out);
  * @param chosen out: for a CHOSEN entry, the location of the chosen value.
  * @return OK; ERR_CORRUPT: the entry contradicts the state.
  */
-MUST_CHECK enum status state_apply(struct journal_state *state, const struct entry *entry,
-    struct location at, struct location *chosen);
+enum status state_apply(struct journal_state *state, const struct entry *entry, struct location at,
+    struct location *chosen);
 
 /* Whether all bytes are zero. */
 bool is_zero(const uint8_t *data, size_t len);

@@ -45,12 +45,10 @@ void cipher_rotate(struct cipher *cipher);
 
 /* Read KEYS. @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with
  * reason. */
-MUST_CHECK enum status cipher_load(
-    struct cipher *out, const char *directory, struct reason *reason);
+enum status cipher_load(struct cipher *out, const char *directory, struct reason *reason);
 
 /* Replace KEYS atomically and durably. @return as file_replace. */
-MUST_CHECK enum status cipher_save(
-    const struct cipher *cipher, const char *directory, struct reason *reason);
+enum status cipher_save(const struct cipher *cipher, const char *directory, struct reason *reason);
 
 /*
  * Encrypt a value in place with the current key. Only the thread that is writing to the databases

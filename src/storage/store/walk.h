@@ -34,7 +34,7 @@ struct walk {
 int walk_read_piece(struct walk *walk, struct store_position *at);
 
 /* Run a walk as store_walk_after does. @param walk has only store, subtree and skips_values set. */
-MUST_CHECK enum status walk_after(
+enum status walk_after(
     struct walk *walk, struct blob after, store_walk_fn *each, void *arg, struct reason *reason);
 
 #endif

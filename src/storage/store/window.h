@@ -20,7 +20,7 @@ void store_window_destroy(struct store_window *window);
 
 /* Read a name as store_get does. The name may have any scope, and the calls may come in any order,
  * but only ascending whois names are read faster. */
-MUST_CHECK enum status store_window_get(
+enum status store_window_get(
     struct store_window *window, struct blob owner, struct arena *arena, struct node *out);
 
 /* Return the last slot that the store has been given. No earlier result of store_window_get
@@ -29,7 +29,7 @@ uint64_t store_window_slot(const struct store_window *window);
 
 /* Like store_walk_after, but pass an empty node for every name. The caller reads those that it
  * needs through the window, so that none is decrypted twice. */
-MUST_CHECK enum status store_window_walk(struct store_window *window, struct blob subtree,
-    struct blob after, store_walk_fn *each, void *arg, struct reason *reason);
+enum status store_window_walk(struct store_window *window, struct blob subtree, struct blob after,
+    store_walk_fn *each, void *arg, struct reason *reason);
 
 #endif

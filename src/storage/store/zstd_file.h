@@ -27,11 +27,11 @@ struct zstd_file_reader;
  * @param header_len bytes of the header that zstd_file_finish will write.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
-MUST_CHECK enum status zstd_file_create(struct zstd_file_writer **out, const struct file_ops *files,
+enum status zstd_file_create(struct zstd_file_writer **out, const struct file_ops *files,
     const char *path, size_t header_len, struct reason *reason);
 
 /* Add data. @return OK; ERR_IO, ERR_FULL with reason. */
-MUST_CHECK enum status zstd_file_write(
+enum status zstd_file_write(
     struct zstd_file_writer *file, const void *data, size_t len, struct reason *reason);
 
 /*
@@ -40,7 +40,7 @@ MUST_CHECK enum status zstd_file_write(
  * @return OK if the file is durable; ERR_IO, ERR_FULL or ERR_BUSY with reason, and the file is then
  * removed.
  */
-MUST_CHECK enum status zstd_file_finish(
+enum status zstd_file_finish(
     struct zstd_file_writer *file, const void *header, uint64_t *len, struct reason *reason);
 
 /* Remove an unfinished file, and free `file`. */
@@ -48,7 +48,7 @@ void zstd_file_discard(struct zstd_file_writer *file);
 
 /* End the current zstd frame, so that zstd_file_resume can continue from here.
  * @return as zstd_file_write. */
-MUST_CHECK enum status zstd_file_flush(struct zstd_file_writer *file, struct reason *reason);
+enum status zstd_file_flush(struct zstd_file_writer *file, struct reason *reason);
 
 /* Keep the unfinished file for zstd_file_resume, and free `file`. */
 void zstd_file_suspend(struct zstd_file_writer *file);
@@ -60,7 +60,7 @@ void zstd_file_suspend(struct zstd_file_writer *file);
  * @return OK, or an error with a reason: ERR_NOT_FOUND if the file is missing or has no complete
  * frame, ERR_BUSY or ERR_IO.
  */
-MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out, const struct file_ops *files,
+enum status zstd_file_resume(struct zstd_file_writer **out, const struct file_ops *files,
     const char *path, size_t header_len, struct reason *reason);
 
 /*
@@ -68,25 +68,25 @@ MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out, const str
  * @param len the length that the header must have, in bytes.
  * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status zstd_file_read_header(const struct file_ops *files, const char *path,
-    void *header, size_t len, struct reason *reason);
+enum status zstd_file_read_header(const struct file_ops *files, const char *path, void *header,
+    size_t len, struct reason *reason);
 
 /* Open a file for reading. @return OK; ERR_NOT_FOUND, ERR_BUSY, ERR_IO with
  * reason. */
-MUST_CHECK enum status zstd_file_open(struct zstd_file_reader **out, const struct file_ops *files,
+enum status zstd_file_open(struct zstd_file_reader **out, const struct file_ops *files,
     const char *path, struct reason *reason);
 
 /* Like zstd_file_open, but open the unfinished file PATH.new.
  * @param header_len as in zstd_file_create. */
-MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
-    const struct file_ops *files, const char *path, size_t header_len, struct reason *reason);
+enum status zstd_file_open_unfinished(struct zstd_file_reader **out, const struct file_ops *files,
+    const char *path, size_t header_len, struct reason *reason);
 
 /*
  * Read the next bytes.
  * @param got out: the number of bytes read, which is less than `len` only at the end of the file.
  * @return OK; ERR_CORRUPT, ERR_IO with reason.
  */
-MUST_CHECK enum status zstd_file_read(
+enum status zstd_file_read(
     struct zstd_file_reader *file, void *data, size_t len, size_t *got, struct reason *reason);
 
 /* Close the file, and free `file`. */

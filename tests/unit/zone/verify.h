@@ -13,7 +13,7 @@
  * names use each template.
  * @return OK; ERR_CORRUPT with the reason.
  */
-MUST_CHECK enum status image_verify(
+enum status image_verify(
     const struct image *image, const struct image_version *version, struct reason *reason);
 
 #endif
