@@ -6,7 +6,7 @@ import pathlib
 import re
 import unittest
 
-from fixtures import fixture, peer_fixture
+from fixtures import fixture, namespaces, peer_fixture
 
 PROGRAM = "tests/unit/cluster/test_stream_open"  # registrars in one process
 SCRIPT = """
@@ -44,15 +44,13 @@ class Dissector(unittest.TestCase):
         return done.stdout.splitlines()
 
     def test_recorded_traffic_is_read(self):
+        unshare = namespaces.unshare("--net")
         directory = fixture.scratch()
         program = os.path.join(fixture.Options.builddir, PROGRAM)
         fixture.run(["make", "-C", fixture.Options.builddir, PROGRAM], timeout=600)
-        rights = [] if os.geteuid() == 0 else ["--map-root-user"]
         fixture.run(
             [
-                fixture.tool("unshare"),
-                *rights,
-                "--net",
+                *unshare,
                 "bash",
                 "-eu",
                 "-c",

@@ -6,7 +6,7 @@ import os
 import pathlib
 import unittest
 
-from fixtures import cluster_fixture, fixture
+from fixtures import cluster_fixture, fixture, namespaces
 
 DOMAIN = ".".join(["a" * 63] * 3 + ["b" * 58])  # "r1." before it makes the longest name
 
@@ -23,11 +23,8 @@ class Named(fixture.Registrar):
         self.write_config(f"  peer: '{address}@{self.peer_port}'\nadvertise: {self.endpoint}\n")
 
     def isolated(self, *words):
-        rights = [] if os.geteuid() == 0 else ["--map-root-user"]
         return [
-            fixture.tool("unshare"),
-            *rights,
-            "--mount",
+            *namespaces.unshare("--mount"),
             "sh",
             "-ec",
             f"mount --bind {self.hosts} /etc/hosts; "
@@ -73,8 +70,6 @@ class HostNames(unittest.TestCase):
         self.publish()
         self.cluster = cluster_fixture.Cluster(0)
         self.r1, self.r2 = self.cluster.members = Named("r1", self.etc), Named("r2", self.etc)
-        if fixture.run(self.r1.isolated("true"), expect=None).returncode != 0:
-            self.skipTest("no mount namespaces")
         self.r1.move("127.0.1.1")
         self.r2.move("127.0.1.2")
         self.r1.init()

@@ -12,7 +12,7 @@ import sys
 import threading
 import unittest
 
-from fixtures import fixture
+from fixtures import fixture, namespaces
 from http_api import test_api
 
 # In this order, on one registry
@@ -151,10 +151,9 @@ class Pages(unittest.TestCase):
     def follow_to_a_call(self, sheet=None):
         """The tutorial's resolver needs port 53, /etc/unbound and a PID file, and becomes a daemon.
         So it gets namespaces of its own, in which the test is root."""
-        unshare = [fixture.tool("unshare"), "--net", "--pid", "--fork", "--mount-proc"]
+        unshare = namespaces.unshare("--net", "--pid", "--fork", "--mount-proc")
         settings = "pidfile: $PWD/unbound.pid"
         if os.geteuid() != 0:
-            unshare.append("--map-root-user")
             settings += ' username: \\"\\"'  # there is no other user to become
         as_root = f"""{fixture.tool("ip")} link set lo up
 mount -t tmpfs none /etc/unbound

@@ -18,7 +18,7 @@ import openpyxl
 from openpyxl.xml.constants import ARC_CONTENT_TYPES, ARC_SHARED_STRINGS
 from openpyxl.xml.constants import SHARED_STRINGS, SHEET_MAIN_NS
 
-from fixtures import api, fixture, hosts
+from fixtures import api, fixture, hosts, namespaces
 
 SHEET = "xl/worksheets/sheet1.xml"
 HEADINGS = ["number", "ocn", "route", "assignee", "zip"]
@@ -371,8 +371,7 @@ class Remedies(unittest.TestCase):
         self.assertIn(",1510,", self.shell('"$@"', "list.xlsx"))
 
     def test_csv_needs_no_python(self):
-        rights = [] if os.geteuid() == 0 else ["--map-root-user"]
-        unshare = fixture.tool("unshare"), *rights, "--mount"
+        unshare = namespaces.unshare("--mount")
         endless = self.directory / "endless"
         endless.write_text("#!/bin/sh\nexec sleep 1000\n")
         endless.chmod(0o755)

@@ -2,10 +2,9 @@
 has a certificate that only the system trusts. The clients run in a mount namespace of their own,
 where /etc/ssl/certs holds nothing but the server's authority."""
 
-import os
 import shutil
 
-from fixtures import fixture
+from fixtures import fixture, namespaces
 from fixtures.secondary_fixture import Secondary
 from nameserver import test_secondary_tls as tls
 from porting.test_notify import NOTIFY
@@ -15,6 +14,7 @@ WRONG_PIN = "A" * 43 + "="
 
 class Trust(tls.Case):
     def setUp(self):
+        self.unshare = namespaces.unshare("--mount")
         super().setUp()
         self.public, _ = self.issue("public")
         self.private, _ = self.issue("private")
@@ -27,9 +27,8 @@ class Trust(tls.Case):
         fixture.run([fixture.tool("openssl"), "rehash", self.system])
 
     def isolated(self, program, *words):
-        rights = [] if os.geteuid() == 0 else ["--map-root-user"]
         script = f'mount --bind {self.system} /etc/ssl/certs; exec "$@"'
-        unshare = [fixture.tool("unshare"), *rights, "--mount", "sh", "-ec", script, "sh"]
+        unshare = [*self.unshare, "sh", "-ec", script, "sh"]
         return [*unshare, NOTIFY if program == "e164-notify" else fixture.program(program), *words]
 
     def sends_request(self, *options):

@@ -11,7 +11,7 @@ import os
 import re
 import unittest
 
-from fixtures import fixture
+from fixtures import fixture, namespaces
 
 DNS = "127.0.0.1@53"  # in the namespace
 SIP_PORT = 5060
@@ -104,14 +104,10 @@ class Namespace:
         resolv = os.path.join(directory, "resolv.conf")
         with open(resolv, "w") as out:
             out.write("nameserver 127.0.0.1\noptions timeout:2\n")
-        rights = [] if os.geteuid() == 0 else ["--user", "--map-root-user"]
         ready = os.path.join(directory, "namespace")
         self.holder = fixture.spawn(
             [
-                fixture.tool("unshare"),
-                *rights,
-                "--net",
-                "--mount",
+                *namespaces.unshare("--net", "--mount"),
                 "sh",
                 "-c",
                 '"$1" link set lo up && mount --bind "$0" /etc/resolv.conf && '
@@ -124,14 +120,7 @@ class Namespace:
         fixture.until(
             "network namespace", lambda: "ready" in open(ready).read(), child=self.holder, log=ready
         )
-        self.enter = [
-            fixture.tool("nsenter"),
-            "--target",
-            str(self.holder.pid),
-            *(["--user", "--preserve-credentials"] if rights else []),
-            "--net",
-            "--mount",
-        ]
+        self.enter = namespaces.enter(self.holder.pid, "--net", "--mount")
 
     def close(self):
         self.holder.kill()
