@@ -12,7 +12,7 @@ import unittest
 import yaml
 
 from fixtures import fixture
-from fixtures.container_fixture import SAMPLES, Container, Engine, guide
+from fixtures.container_fixture import SAMPLES, TOP, Container, Engine, guide
 
 EXEC = re.compile(r"docker compose exec -T (\S+)|kubectl exec (?:-i )?(\S+) --")
 ENGINE_ONLY = ("docker compose up", "kubectl apply", "kubectl wait")
@@ -105,6 +105,19 @@ class Containers(unittest.TestCase):
         registrar.sh("e164ctl port +12015550101 --from 1510 --to 5678 --manual")
         notifier.wait_for_log("mail for event")
         self.assertEqual(notifier.stop(), 0)
+
+    def test_sample_numbers(self):
+        ((_, run, *others),) = guide("Try it with sample numbers")
+        engine = Engine(self, "192.0.2.254", ipaddress.ip_network("192.0.2.0/24").hosts())
+        command = shlex.split(run.partition(" e164d ")[2])  # it follows the name of the image
+        sample = Container(engine, "sample", command, "/var/lib/e164d", 10164)
+        sample.start()
+        for line in others:
+            said = sample.sh(re.fullmatch(r"podman exec (?:-i )?sample (.*)", line)[1], cwd=TOP)
+        key = ":".join(re.findall(r'"(.*?)"', said))
+        site = f"https://{sample.ip}:8443"
+        self.assertIn("<html", curl(site))
+        self.assertIn("Alice Example", curl("-u", key, f"{site}/v1/numbers/(201)%20555-0123"))
 
     def test_compose(self):
         # Compose replaces a variable that is not set with its default.
