@@ -23,7 +23,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: ${{ matrix.command }}
@@ -33,7 +33,7 @@ jobs:
     outputs:
       arguments: ${{ steps.list.outputs.arguments }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -64,16 +64,19 @@ jobs:
       # The tests make network and mount namespaces, and keep programs and Debian roots in /dev/shm.
       options: --init --privileged --tmpfs /dev/shm:exec,dev,suid,size=8g
     steps:
-      - name: Install Git
+      - name: Install Git, and a library that Node.js needs
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git
+          apt-get install -y --no-install-recommends ca-certificates git libatomic1
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - run: contrib/check ${{ matrix.arguments }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: logs ${{ matrix.arguments }}

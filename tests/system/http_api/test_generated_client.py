@@ -7,7 +7,12 @@ import unittest
 
 from fixtures import fixture, update_fixture
 
-PACKAGES = "openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "typescript@5.9.3"
+PACKAGES = (
+    "openapi-typescript@7.13.0",
+    "openapi-fetch@0.17.0",
+    "typescript@5.9.3",  # the generator uses it as a library, and accepts no later major version
+    "compiler@npm:typescript@7.1.2",
+)
 
 
 @fixture.slow
@@ -42,7 +47,7 @@ class Generated(unittest.TestCase):
             "schema.ts",
         )
         node(
-            "typescript/bin/tsc",
+            "compiler/bin/tsc",
             "--strict",
             "--skipLibCheck",
             "--target",

@@ -68,6 +68,9 @@ class Stock:
         debian_fixture.User(chroot)
         test_packages.copy_source(chroot.root + SOURCE)
         cls.enabled_before = chroot.sh(ENABLED_UNITS)
+        # As on an installed system. Debian 12 has clang-tidy-22 only there.
+        security = f"deb http://deb.debian.org/debian-security {cls.release}-security main"
+        chroot.sh(f"echo {security} >/etc/apt/sources.list.d/security.list")
         chroot.sh(f"{SOURCE}/contrib/packages --tests")
         chroot.sh(
             f"cd {SOURCE}; autoreconf -fi; mkdir -p {BUILD}; cd {BUILD}; "
