@@ -1,7 +1,8 @@
 EXTRA_DIST += README.md COPYING CONTRIBUTING.md SECURITY.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
 	contrib/demo-history contrib/jobs contrib/outline \
-	contrib/compiler contrib/lint contrib/lint.exempt .clang-tidy compile_flags.txt mypy.ini \
+	contrib/compiler contrib/lint contrib/lint.exempt contrib/nodejs \
+	.clang-tidy compile_flags.txt mypy.ini \
 	.prettierrc .shellcheckrc eslint.config.cjs \
 	contrib/e164d.lua contrib/Containerfile \
 	contrib/containers/Caddyfile contrib/containers/compose.yaml \

@@ -76,7 +76,7 @@ class NodeJS(unittest.TestCase):
             python("fixture.tool('node')", env, 1),
             python("fixture.tool('npm')", env, 1),
         ):
-            self.assertRegex(done.stderr, r"(?s)Node.js 26 or later.*v18.20.4.*nodejs.org")
+            self.assertRegex(done.stderr, r"(?s)Node.js 26 or later.*v18.20.4.*PATH")
 
     def test_the_workflow_installs_a_version_that_is_accepted(self):
         workflow = TOP / ".github/workflows/check.yml"
