@@ -571,10 +571,13 @@ class Orders(unittest.TestCase):
         return numbers, order, "/v1/ports/" + order["id"]
 
     def test_a_stopped_port_in_parts_lists_what_has_moved(self):
-        numbers, order, path = self.order_in_parts(12018620000)
-        self.gainer.get(f"/v1/events?number={numbers[0][1:]}&type=ported&wait=30")
-        if self.operator.call("POST", path + "/cancel").status == 409:
-            self.skipTest("the port was faster")
+        for first in range(12018620000, 12018640000, 1000):
+            numbers, order, path = self.order_in_parts(first)
+            self.gainer.get(f"/v1/events?number={first}&type=ported&wait=30")
+            if self.operator.call("POST", path + "/cancel").status != 409:
+                break
+        else:
+            self.fail("none of 20 ports could be canceled between its parts")
         moved = [
             one["number"]
             for one in self.gainer.get("/v1/events?type=ported&order=newest&limit=1000")["items"]
@@ -582,7 +585,7 @@ class Orders(unittest.TestCase):
         ]
         self.assertCountEqual(self.gainer.get(path)["ported"], moved)
         self.assertRegex(
-            self.registrar.ctl("port", "show", order["id"]).stdout, r"\nPorted +\+12018620000\.\."
+            self.registrar.ctl("port", "show", order["id"]).stdout, rf"\nPorted +\+{first}\.\."
         )
 
     def test_a_padded_range_is_ported_in_parts_across_a_crash(self):
