@@ -7,7 +7,7 @@ import pathlib
 import unittest
 import zlib
 
-from fixtures import api, fixture, update_fixture as uf
+from fixtures import api, cluster_fixture, fixture, update_fixture as uf
 from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest, name_of
 
 
@@ -145,6 +145,8 @@ class Routes(unittest.TestCase):
 
 @fixture.slow
 class Screens(ConsoleTest):
+    make_cluster = cluster_fixture.Cluster
+
     def call(self, module, expression):
         """The value of an expression in which `m` is a module of the page."""
         return self.page.run(f"import('/console/base/{module}.js').then(m => {expression})")
@@ -887,6 +889,8 @@ class Screens(ConsoleTest):
 
 @fixture.slow
 class Failures(ConsoleTest):
+    make_cluster = cluster_fixture.Cluster
+
     def test_no_majority(self):
         """Reading works, and the page says once why nothing else does"""
         page = self.sign_in("1510", "numbers/+12015550123")

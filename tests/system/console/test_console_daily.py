@@ -35,7 +35,6 @@ class Daily(ConsoleTest):
                 "12015557003,1510,Cy Müller,,sip:b@192.0.2.7\n",
             ),
         )
-        self.cluster.settle()
         page = self.sign_in("1510", "numbers")
         page.press("More")
         for field, text, rows in (
@@ -210,7 +209,6 @@ class Daily(ConsoleTest):
         page.sees("00* and 4 more Transferred from Birch to Beech")
         self.registrar.ctl("set", "+19083000001", "cnam=BRIEF")
         self.registrar.ctl("release", "+19083000001")
-        self.cluster.settle()
         for address in "utilization", "carriers?q=Beech":
             page.open(address)
             page.sees("Beech", "1,500")

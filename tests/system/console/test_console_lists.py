@@ -1,7 +1,7 @@
 """The pages Numbers and Number say what is so, also to two clerks at once."""
 
 from fixtures import api, fixture
-from fixtures.console_fixture import CARRIERS, ConsoleTest, Solo
+from fixtures.console_fixture import CARRIERS, ConsoleTest
 
 REGISTRY = "The Office of Communications, Numbering Registry"
 CLERK = "porting-desk.manchester.071A"
@@ -27,8 +27,6 @@ HIDDEN = """[...document.querySelectorAll(%r)].filter(one => one.checkVisibility
 
 @fixture.slow
 class Lists(ConsoleTest):
-    make_cluster = Solo
-
     @classmethod
     def fill_registry(cls):
         cls.ctl = cls.registrar.ctl

@@ -3,12 +3,14 @@
 import signal
 import time
 
-from fixtures import api, fixture, update_fixture as uf
+from fixtures import api, cluster_fixture, fixture, update_fixture as uf
 from fixtures.console_fixture import ConsoleTest
 
 
 @fixture.slow
 class Overview(ConsoleTest):
+    make_cluster = cluster_fixture.Cluster
+
     def client(self, who):
         return api.Client(self.registrar, uf.Key.of_file(self.keys[who]))
 

@@ -3,7 +3,7 @@ what became of a change, and times in the reader's zone."""
 
 import json
 
-from fixtures import api, fixture
+from fixtures import api, cluster_fixture, fixture
 from fixtures import update_fixture as uf
 from fixtures.console_fixture import PIN, ConsoleTest
 
@@ -32,6 +32,8 @@ NO_PAUSES = (
 
 @fixture.slow
 class Refusals(ConsoleTest):
+    make_cluster = cluster_fixture.Cluster
+
     @classmethod
     def fill_registry(cls):
         for ocn, name in ("1510", "First Telephone"), ("5678", "Harbour Mobile"):

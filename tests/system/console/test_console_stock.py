@@ -3,7 +3,7 @@
 import datetime
 
 from fixtures import api, fixture
-from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest, Solo
+from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest
 
 STOCK = """number,ocn,route,assignee,my-account,my-supplier
 +1201555*,1510,sip:{number}@sbc.example,,,Acme
@@ -20,8 +20,6 @@ STOCK = """number,ocn,route,assignee,my-account,my-supplier
 
 @fixture.slow
 class Stock(ConsoleTest):
-    make_cluster = Solo
-
     @classmethod
     def fill_registry(cls):
         cls.ctl = cls.registrar.ctl

@@ -75,6 +75,7 @@ execute_after_dh_auto_install:
 
 
 @fixture.slow
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class Contents(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -74,7 +74,10 @@ def is_answered(server, timeout):
     return True
 
 
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class Case(unittest.TestCase):
+    """Each of these classes builds another release, which takes minutes."""
+
     def builds(self):
         """The old one, and the new one."""
         return fixture.Options.builddir, releases.next_build()
@@ -407,13 +410,11 @@ class FromLastRelease:
         return releases.last_build(), fixture.Options.builddir
 
 
-@unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class RealRolling(FromLastRelease, Rolling):
     pass
 
 
 @fixture.slow
-@unittest.skipUnless(fixture.Options.is_long, "only with --long")
 class RealFixes(FromLastRelease, Case):
     """What this release corrects without a cluster version. Each release needs its own examples
     (doc/internals/releasing.md)."""
