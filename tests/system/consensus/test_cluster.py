@@ -7,6 +7,7 @@ import itertools
 import json
 import os
 import threading
+import time
 import unittest
 
 from fixtures import api, cluster_fixture, fixture, hosts, update_fixture as uf
@@ -253,10 +254,11 @@ class Together(Case):
 class Writer(threading.Thread):
     """Allocates through one registrar until told to stop."""
 
-    def __init__(self, case, registrar):
+    def __init__(self, case, registrar, pause_s=0):
         super().__init__()
         self.case = case
         self.registrar = registrar
+        self.pause_s = pause_s
         self.done = []  # numbers acknowledged
         self.is_over = False
 
@@ -265,6 +267,7 @@ class Writer(threading.Thread):
             number = next(self.case.fresh)
             if self.case.allocate(self.registrar, number) == "NOERROR":
                 self.done.append(number)
+            time.sleep(self.pause_s)
 
 
 @fixture.slow
@@ -322,7 +325,7 @@ class Failures(Case):
 
         old = self.cluster.leader()
         new, third = (one for one in self.cluster.members if one is not old)
-        writer = Writer(self, old)
+        writer = Writer(self, old, 0 if fixture.Options.is_long else 0.02)
         writer.start()
         try:
             self.assertEqual(transfer(third, new.name), f"{new.name} is the leader\n")
@@ -393,8 +396,14 @@ class Failures(Case):
         """What was not decided is sent again, and the import goes on."""
         last, *others = self.cluster.members
         path, said = (f"{last.directory}/{name}" for name in ("csv", "said"))
+        # The import must outlast the moment that it takes to kill the others.
+        numbers = (
+            "+13045400000..+13045699999"
+            if fixture.Options.is_long
+            else "+13045500000..+13045559999"
+        )
         with open(path, "w") as out:
-            out.write("number,ocn\n+13045400000..+13045699999,1510\n")
+            out.write(f"number,ocn\n{numbers},1510\n")
         before = last.status()["slot_applied"]
         child = fixture.spawn(
             [
@@ -439,7 +448,10 @@ class Failures(Case):
 
     def test_5_one_joins_one_goes(self):
         """Members join and leave under write load, although the new one always lags a little."""
-        writers = [Writer(self, one) for one in self.cluster.members * 3]
+        writers = [
+            Writer(self, one)
+            for one in self.cluster.members * (3 if fixture.Options.is_long else 1)
+        ]
         for writer in writers:
             writer.start()
         new = self.cluster.add("r4")

@@ -71,7 +71,8 @@ class Client(threading.Thread):
                 self.ask()
                 if self.latest and self.random.random() < 0.3:
                     self.repeat(*self.random.choice(self.latest))
-                time.sleep(self.test.pause)
+                if period := self.test.period:
+                    time.sleep(period - time.monotonic() % period)
         except Exception as error:  # shown by the test
             self.error = error
 
@@ -182,10 +183,12 @@ class Caller(threading.Thread):
 @fixture.slow
 class Nemesis(unittest.TestCase):
     size = 5
-    seconds = 6 if fixture.Options.is_long else 4  # of each trouble; --long: ten times that
+    seconds = 6 if fixture.Options.is_long else 3  # of each trouble; --long: ten times that
     also = ()  # RCODEs after which another registrar is asked
     gone = ()  # registrars that were removed
-    pause = 0  # seconds that a client waits between requests
+    # Seconds between the requests of a client, or 0 for a flood. All clients ask at the same
+    # moment, so their requests compete even at a low rate.
+    period = 0 if fixture.Options.is_long else 0.3
 
     @classmethod
     def setUpClass(cls):
@@ -706,7 +709,7 @@ class Accidents(Nemesis):
 
     size = 3
     seconds = 0
-    pause = 0.2
+    period = 0.2
     test_at_once = test_killed = test_stopped = test_fence = test_clocks = None
     test_disk_fails = test_slow_lines = test_restarted_in_turn = None
     test_every_query_is_answered = None
@@ -1095,7 +1098,8 @@ class Recovery(Small):
         for other in others:
             other.kill()
         one.stop()
-        for count in itertools.count(1, 1 if fixture.Options.is_long else 3):
+        # Most of the later syncs only fill a segment of the journal with zeroes.
+        for count in (n if fixture.Options.is_long else n * n for n in itertools.count(1)):
             trace = [
                 fixture.tool("strace"),
                 "-f",
