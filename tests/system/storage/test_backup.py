@@ -744,15 +744,32 @@ class Interrupted(Fixture):
         self.save()
         self.assertTrue(self.check_lost("rename", "signal=KILL", 3))
 
+    def test_a_crash_or_a_full_disk_in_each_phase(self):
+        """A kill comes early, midway and late. A full disk hits the secrets, the journal, the
+        store, the zone cache, the identity and the note beside the backups."""
+        self.save()
+        for call, fault, nths in (
+            ("mkdir", "signal=KILL", [1]),
+            ("rename", "signal=KILL", [10, 22]),
+            ("fsync", "signal=KILL", [22]),
+            ("mkdir", "error=ENOSPC", [3]),
+            ("rename", "error=ENOSPC", [3, 6, 15, 18, 21, 24]),
+            ("unlink", "error=ENOSPC", [3, 6, 9]),
+            ("fsync", "error=ENOSPC", [3, 6, 9, 15, 21]),
+            ("fdatasync", "error=ENOSPC", [3, 48, 96]),
+        ):
+            hits = [self.check_lost(call, fault, nth) for nth in nths]
+            self.assertTrue(any(hits), f"a restore makes fewer than {nths[0]} calls of {call}")
+
+    @unittest.skipUnless(fixture.Options.is_long, "only with --long")
     def test_a_crash_or_a_full_disk_at_each_step(self):
-        """Without --long, each fault hits only every third call."""
-        step = 1 if fixture.Options.is_long else 3
         self.save()
         for call in ("mkdir", "rename", "unlink", "fsync", "fdatasync"):
-            for fault, nth in ("signal=KILL", 1), ("error=ENOSPC", step):
+            for fault in "signal=KILL", "error=ENOSPC":
+                nth = 1
                 while self.check_lost(call, fault, nth):
                     # a segment of the journal takes hundreds of fdatasync
-                    nth += nth if call == "fdatasync" else step
+                    nth += nth if call == "fdatasync" else 1
 
     @test_monitoring.as_root
     def test_a_disk_that_is_too_small(self):

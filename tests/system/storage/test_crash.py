@@ -9,7 +9,6 @@ import unittest
 from fixtures import fixture, numbers_fixture as numbers
 from fixtures.numbers_fixture import rows_of
 
-SHORT, LONG = 100_000, 1_000_000  # numbers
 KILLS = 3  # during the import
 
 
@@ -27,7 +26,7 @@ def started_with_file(rows):
 
 @fixture.slow
 class Crash(unittest.TestCase):
-    def import_killed(self, registrar, path, rng):
+    def import_killed(self, registrar, path, delay_s):
         """Start an import, kill the registrar in the middle of it."""
         before = registrar.status()["slot_applied"]  # the next is the barrier's
         client = subprocess.Popen(
@@ -49,9 +48,8 @@ class Crash(unittest.TestCase):
                 or registrar.status()["slot_applied"] > before + 1,
                 fixture.BULK_PATIENCE,
             )
-            # up to half a second into it
             try:
-                client.wait(rng.random() / 2)
+                client.wait(delay_s)
             except subprocess.TimeoutExpired:
                 pass
             registrar.kill()
@@ -63,14 +61,15 @@ class Crash(unittest.TestCase):
         return client.returncode, errors.decode()
 
     def test_killed_during_and_after_import(self):
-        count = LONG if fixture.Options.is_long else SHORT
+        # Either import takes many slots, and lasts several times as long as the delay of a kill.
+        count, longest_delay_s = (1_000_000, 0.5) if fixture.Options.is_long else (20_000, 0.03)
         rng = random.Random(count)
         registrar, path = started_with_file(numbers.generate(count, 7))
         export = os.path.join(registrar.directory, "export.csv")
         wanted = rows_of(path)
         interrupted = 0
         for _ in range(KILLS):
-            code, errors = self.import_killed(registrar, path, rng)
+            code, errors = self.import_killed(registrar, path, rng.random() * longest_delay_s)
             if code != 0:
                 interrupted += 1
                 self.assertIn(code, (1, 3), errors)
@@ -96,7 +95,9 @@ class Crash(unittest.TestCase):
     def test_killed_with_image_written_during_import(self):
         """The image from that file and the journal has every row that was
         served before the kill, and is the one that the store gives."""
-        registrar, path = started_with_file(sorted(numbers.generate(2 * SHORT, 8)))
+        # ZONE_CACHE_SLACK_LEN makes a new file due after about 25,000 rows.
+        count = 200_000 if fixture.Options.is_long else 36_000
+        registrar, path = started_with_file(sorted(numbers.generate(count, 8)))
         export = os.path.join(registrar.directory, "export.csv")
         image = os.path.join(registrar.state, "image")
         wanted = rows_of(path)
@@ -113,10 +114,14 @@ class Crash(unittest.TestCase):
         )
         fixture.until(
             "half of the import",
-            lambda: registrar.status()["numbers"] > SHORT,
+            lambda: registrar.status()["numbers"] > count // 2,
             fixture.BULK_PATIENCE,
         )
-        fixture.until("an image file", lambda: os.path.exists(image))
+        fixture.until(
+            "an image file with imported rows",
+            lambda: os.path.exists(image) and os.path.getsize(image) > 100_000,
+            fixture.BULK_PATIENCE,
+        )
         served = registrar.status()["numbers"]
         registrar.kill()
         fixture.stop(client)

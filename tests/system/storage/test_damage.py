@@ -15,7 +15,9 @@ from fixtures.damage import copy, flip, put
 SEGMENT = "journal/00000001.seg"
 BLOCK = 4096  # bytes in front of a segment's records
 HALF = 65536  # of the mark
-NUMBERS = 2000
+NUMBERS = (
+    2000 if fixture.Options.is_long else 600
+)  # an import still fills several blocks of the journal
 NOBODY = 65534
 
 

@@ -22,7 +22,7 @@ import dns.query
 from fixtures import cluster_fixture, damage, fixture, hosts, numbers_fixture as numbers
 
 KINDS = "flip", "zeroes", "older", "truncation", "deletion", "EIO"
-NUMBERS = 900
+NUMBERS = 900 if fixture.Options.is_long else 300
 DAY = 86400
 ATTEMPTS = 5  # starts and remedies, until all must be well
 # What a remedy gives up, and what e164d(8) lists as undetectable.

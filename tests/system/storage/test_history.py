@@ -79,13 +79,15 @@ class History(unittest.TestCase):
 
     def test_1_stored(self):
         """Changes that were pruned from the journal are read from the store."""
+        written = {}
         for one in (self.first, self.second):
             fixture.until(
                 "two segments are deleted",
                 lambda one=one: not os.path.exists(f"{one.state}/journal/00000002.seg"),
             )
-            journals.replay(journals.merge({one.name: journals.read(one.state)}))
-        journals.merge({one.name: journals.read(one.state) for one in (self.first, self.second)})
+            written[one.name] = journals.read(one.state)
+            journals.merge({one.name: written[one.name]})  # it has no gap
+        journals.replay(journals.merge(written))
         self.assertEqual(self.first.status()["slot_first"], 1)
         last = self.first.status()["slot_applied"]
         since = time.strftime("%Y-%m-%d", time.gmtime(time.time() - 3600))

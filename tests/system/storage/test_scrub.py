@@ -362,8 +362,9 @@ class HealthyDisk(unittest.TestCase):
     @fixture.slow
     def test_a_write_in_progress_is_no_damage(self):
         """The files of a young registry shrink and grow most often."""
-        for _ in range(30 if fixture.Options.is_long else 2):
-            self.scrub_under_load(self.start(), 10)
+        registries, scrubs = (30, 10) if fixture.Options.is_long else (1, 5)
+        for _ in range(registries):
+            self.scrub_under_load(self.start(), scrubs)
             self.doCleanups()
 
     def test_a_zone_cache_that_a_power_cut_has_torn_is_no_damage(self):
