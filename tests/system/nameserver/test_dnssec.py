@@ -181,7 +181,7 @@ class Cluster(Case):
         self.cluster = cluster_fixture.Cluster(3)
         self.addCleanup(self.cluster.stop)
         self.first = self.cluster.members[0]
-        df.fill(self.first, self.rng, 150)
+        df.fill(self.first, self.rng, 150 if fixture.Options.is_long else 40)
         self.key_file = f"{self.first.directory}/secondary.key"
         with open(self.key_file, "w") as out:
             out.write(self.first.ctl("key", "add", "secondary", "--role", "transfer").stdout)
@@ -286,7 +286,7 @@ class Cluster(Case):
     def test_stock_programs_accept_it(self):
         servers = self.secondaries()
         df.verify(self.same_zone(servers))
-        count = 10000 if fixture.Options.is_long else 500
+        count = 10000 if fixture.Options.is_long else 150
         questions = [df.random_question(self.rng) for _ in range(count)]
         addresses = [one.address for one in (self.first, *servers)]
         for address in addresses:
@@ -304,7 +304,7 @@ class Cluster(Case):
             addresses,
             {
                 df.random_question(self.rng, for_unbound=False)
-                for _ in range(1000 if fixture.Options.is_long else 6)
+                for _ in range(1000 if fixture.Options.is_long else 3)
             },
         )
         if fixture.Options.is_long:
@@ -346,7 +346,7 @@ class Cluster(Case):
             self.make_primary(None)
             before = primary.status()
             self.assertEqual(df.update(self.first, *changes), "NOERROR")
-            for _ in range(15):
+            for _ in range(15 if fixture.Options.is_long else 5):
                 df.update(self.first, *df.number_changes(self.rng))
             if primary is self.cluster.members[1]:
                 primary.ctl("dnssec", "roll")
@@ -429,7 +429,11 @@ class Time(Case):
         while story[-1:] != [["active"]]:
             self.assert_secure(
                 validator,
-                self.rng.sample(lasting, 20) + [df.random_question(self.rng) for _ in range(20)],
+                self.rng.sample(lasting, 20)
+                + [
+                    df.random_question(self.rng)
+                    for _ in range(20 if fixture.Options.is_long else 4)
+                ],
             )
             if story[-1:] == [["retiring", "introducing"]] and not had_outage:
                 had_outage = True

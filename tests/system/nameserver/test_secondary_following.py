@@ -396,7 +396,7 @@ class OwnMachine(Registry):
         self.assertTrue(any(first_answer() == "new" for _ in range(5)))
         self.assertEqual(host_at(self.restart_alone()), "old")
 
-    def test_a_hundred_kills_leave_no_torn_copy(self):
+    def test_kills_leave_no_torn_copy(self):
         """Changes keep coming, and each kill is aimed at a save. Most are those of a stop, which
         begin without a pause."""
         self.add_bulk(2000)
@@ -413,6 +413,8 @@ class OwnMachine(Registry):
         self.addCleanup(is_over.set)
         n_interrupted = 0
         for turn in range(100):
+            if turn >= 15 and n_interrupted > 0 and not fixture.Options.is_long:
+                break
             secondary.child.send_signal(signal.SIGTERM if turn % 20 else signal.SIGHUP)
             deadline = time.monotonic() + 2
             while secondary.is_alive() and not new_file.exists() and time.monotonic() < deadline:

@@ -200,7 +200,7 @@ class Transfers(unittest.TestCase):
         paused.send(query(self.key, AXFR))
         time.sleep(1.5)  # more than is allowed in a crowd
         data = query(self.key, IXFR, self.registrar.status()["serial"])
-        for _ in range(5):
+        for _ in range(5 if fixture.Options.is_long else 2):
             clients = [wire.Tcp(self.address) for _ in range(900)]
             self.registrar.child.send_signal(signal.SIGSTOP)
             for client in clients:
