@@ -599,8 +599,8 @@ class Notify(Notifier):
         def got():
             return [json.loads(body)["number"] for _, body in self.got["/all"]]
 
-        numbers = []
-        for i in range(20):
+        numbers, kills = [], 20 if fixture.Options.is_long else 4
+        for i in range(kills):
             numbers += [f"+1201593{i:03}{k}" for k in range(10)]
             self.change("1510", *((name(n[1:]), "ocn=1510") for n in numbers[-10:]))
             before = len(self.got["/all"])
@@ -613,4 +613,4 @@ class Notify(Notifier):
             child.wait()
         fixture.run(self.command("--once", *self.hook("/all")))
         self.assertEqual(list(dict.fromkeys(got())), numbers)
-        self.assertLessEqual(len(got()), len(numbers) + 20)
+        self.assertLessEqual(len(got()), len(numbers) + kills)

@@ -319,7 +319,10 @@ class Delivery(Notifier):
 
     def test_delivered_addresses_leave_the_disk(self):
         """They do so while the program runs, and beside a notice that still waits."""
-        contacts = [f"gone{i}@example.net" for i in range(300)]
+        count = (
+            300 if fixture.Options.is_long else 60
+        )  # their notices fill many pages of the database
+        contacts = [f"gone{i}@example.net" for i in range(count)]
         self.verdicts = {"stays@example.net": 550}
         self.warn([*contacts, "stays@example.net"])
         child = self.start(*CONSOLE)
@@ -403,7 +406,7 @@ class Delivery(Notifier):
             self.assertEqual(types.count("port-pending"), 3)
 
     @fixture.slow
-    def test_a_thousand_warnings_pass_a_troubled_postfix(self):
+    def test_many_warnings_pass_a_troubled_postfix(self):
         """The relay is restarted, throttled and slow in turn. A proxy notes the mail whose
         confirmation a restart has cut off. Postfix accepts mail faster than it delivers it, so
         the proxy also holds most of the mail back until the relay is throttled."""
@@ -423,7 +426,7 @@ class Delivery(Notifier):
                         line = handler.rfile.readline()
                         if line.startswith(b"rcpt"):
                             recipient = re.search("<(.*)>", line.decode())[1]
-                            if next(n_offered) >= 300:
+                            if next(n_offered) >= 0.3 * count:
                                 is_throttled.wait(fixture.PATIENCE)
                         if reply.startswith(b"354"):
                             line += b"".join(iter(handler.rfile.readline, b".\r\n")) + b".\r\n"
@@ -432,19 +435,21 @@ class Delivery(Notifier):
             finally:
                 unconfirmed[recipient] += awaited
 
+        # The mail that is held back would take many seconds at the relay's limit.
+        count, per_second = (1000, 30) if fixture.Options.is_long else (160, 10)
         relay, unconfirmed, delay_s = Postfix(self).start(), collections.Counter(), 0
         n_offered, is_throttled = itertools.count(), threading.Event()
         self.smtp = self.serve(
             type("Proxy", (socketserver.StreamRequestHandler,), {"handle": proxy})
         )
-        contacts = [f"jo{i}@example.net" for i in range(1000)]
+        contacts = [f"jo{i}@example.net" for i in range(count)]
         self.warn(contacts)
         child = self.start(*CONSOLE)
-        relay.await_mail(150)
+        relay.await_mail(0.15 * count)
         relay.restart(
             smtpd_client_event_limit_exceptions="",
             smtpd_client_connection_count_limit=10,
-            smtpd_client_message_rate_limit=30,
+            smtpd_client_message_rate_limit=per_second,
             anvil_rate_time_unit="1s",
             smtpd_error_sleep_time=0,
         )
@@ -454,10 +459,10 @@ class Delivery(Notifier):
             lambda: re.search("mail is paused: SMTP 4.. .*too m", (self.dir / "log").read_text()),
             child=child,
         )
-        relay.await_mail(min(len(relay.mail()) + 100, 1000))
+        relay.await_mail(min(len(relay.mail()) + count // 10, count))
         relay.restart(smtpd_client_event_limit_exceptions=None)
         delay_s = 1
-        relay.await_mail(min(len(relay.mail()) + 100, 1000))
+        relay.await_mail(min(len(relay.mail()) + count // 10, count))
         delay_s = 0
 
         def copies():
@@ -466,7 +471,7 @@ class Delivery(Notifier):
             accepted = {(one["Delivered-To"], one["Received"]) for one in relay.mail()}
             return collections.Counter(recipient for recipient, _ in accepted)
 
-        relay.await_mail(1000)
-        fixture.until("every warning", lambda: len(copies()) == 1000, child=child)
+        relay.await_mail(count)
+        fixture.until("every warning", lambda: len(copies()) == count, child=child)
         self.assertEqual(fixture.stop(child), 0)
         self.assertEqual(copies() - unconfirmed - collections.Counter(contacts), {})

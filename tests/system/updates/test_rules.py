@@ -271,25 +271,24 @@ class Table(Carriers):
 class Race(Carriers):
     """Two at once: one winner."""
 
-    ROUNDS = 1000 if fixture.Options.is_long else 100
+    ROUNDS = 1000 if fixture.Options.is_long else 16
 
     def run_rounds(self, make):
         """make(i) -> the two scripts; how often each combination came."""
         found = {}
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
-            for pair in pool.map(lambda i: tuple(self.pair(*make(i))), range(self.ROUNDS)):
+            for pair in pool.map(
+                lambda i: self.pair(*make(i), is_reversed=i % 2 == 1), range(self.ROUNDS)
+            ):
                 found[pair] = found.get(pair, 0) + 1
         return found
 
-    def pair(self, one, other):
+    def pair(self, one, other, is_reversed):
+        """The carriers take turns to start first, so that each wins in a few rounds."""
+        scripts = sorted({"1510": one, "5678": other}.items(), reverse=is_reversed)
         with concurrent.futures.ThreadPoolExecutor(2) as two:
-            return [
-                job.result()
-                for job in (
-                    two.submit(self.run_as, "1510", *one),
-                    two.submit(self.run_as, "5678", *other),
-                )
-            ]
+            jobs = {ocn: two.submit(self.run_as, ocn, *lines) for ocn, lines in scripts}
+        return jobs["1510"].result(), jobs["5678"].result()
 
     def test_same_number(self):
         """Exactly one wins, the other hears YXDOMAIN."""
