@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import shutil
 import unittest
 
@@ -29,14 +30,13 @@ def command(top):
     (top / "contrib").mkdir()
     for name in "configure", "contrib/packages":
         (top / name).symlink_to(shutil.which("true"))
-    for name in (
-        "src",
-        "contrib/demo",
-        "contrib/demo-history",
-        "contrib/jobs",
-        "contrib/secondaries",
-    ):
+    for name in "src", "contrib/demo", "contrib/jobs", "contrib/secondaries":
         (top / name).symlink_to(f"{fixture.Options.top}/{name}")
+    history = pathlib.Path(
+        shutil.copy(f"{fixture.Options.top}/contrib/demo-history", top / "contrib")
+    )
+    if not fixture.Options.is_long:  # contrib/check also runs the demo itself, with all its history
+        history.write_text(re.sub(r"(?m)^DAYS = .*", "DAYS = 10", history.read_text()))
     return "env", f"DEMO_BUILD={build}", "sh", f"{top}/contrib/demo"
 
 

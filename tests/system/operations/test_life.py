@@ -135,11 +135,11 @@ class CleanEnd(unittest.TestCase):
         for _ in range(rounds):
             registrar.start()
             load = Load(registrar.port, family)
-            load.run(0.7)
+            while load.sent <= 200:
+                load.run(0.7 if fixture.Options.is_long else 0.1)
             load.fill()
             how(registrar)
             load.drain()
-            self.assertGreater(load.sent, 200)
             self.assertEqual(load.lost(), 0, f"of {load.sent}")
             load.close()
             self.assertEqual(registrar.child.wait(fixture.PATIENCE), 0)
