@@ -8,7 +8,7 @@ import unittest
 import openpyxl
 
 from fixtures import fixture, saved_forms
-from fixtures.numbers_fixture import convert
+from fixtures.numbers_fixture import convert_in_process
 
 SEED = 164
 TABLES = {
@@ -50,7 +50,7 @@ class Files(unittest.TestCase):
     def run_on(self, form, content, *options, expect=0):
         """A text is saved with a byte order mark, which every format obeys."""
         self.file.write_bytes(content.encode("utf-8-sig") if isinstance(content, str) else content)
-        return convert(form, self.file, *options, expect=expect)
+        return convert_in_process(form, self.file, *options, expect=expect)
 
     def rows(self, form, content, *options):
         return self.run_on(form, content, *options).stdout.splitlines()[1:]

@@ -7,12 +7,13 @@ import csv
 import datetime
 import os
 import pathlib
+import re
 import time
 import unittest
 import unittest.mock
 
 from fixtures import api, fixture, hosts, wire
-from fixtures.numbers_fixture import convert
+from fixtures.numbers_fixture import convert, convert_in_process
 
 PLANS = pathlib.Path(os.environ.get("PLAN_SAMPLES", "$PLAN_SAMPLES"))
 SAMPLES = PLANS / "samples"
@@ -89,6 +90,21 @@ def as_nkom_file(path, directory):
     return directory / "E164.csv"
 
 
+def chosen(folder, names, is_one_per_country):
+    """The files to check. Without --long, the smallest stands for all versions of its list, or for
+    all lists of its country."""
+    if fixture.Options.is_long:
+        return sorted(names)
+    largest_first = sorted(
+        names, key=lambda name: (-sum(path.stat().st_size for path in folder.glob(name)), name)
+    )
+    kinds = {
+        name[:2] if is_one_per_country else re.split(r"-20\d\d", name)[0]: name
+        for name in largest_first
+    }
+    return sorted(kinds.values())
+
+
 def sync(registrar, plan, *options, expect=0):
     return registrar.ctl(
         "import",
@@ -122,7 +138,7 @@ class RealPlans(unittest.TestCase):
             paths = as_nanpa_files(*paths, self.directory)
         elif form == "no":
             paths = [as_nkom_file(*paths, self.directory)]
-        return convert(form, *paths, "--ids", self.directory / "ids").stdout
+        return convert_in_process(form, *paths, "--ids", self.directory / "ids").stdout
 
     def registry(self, plan, *options):
         registrar = fixture.Registrar()
@@ -155,7 +171,7 @@ class RealPlans(unittest.TestCase):
         with open(folder / "answers.csv", encoding="utf-8") as text:
             rows = [row for row in csv.DictReader(text) if not row["file"].startswith("jp-")]
         self.assertGreater(len(rows), 250)
-        for name in sorted({row["file"] for row in rows}):
+        for name in chosen(folder, {row["file"] for row in rows}, has_country):
             with self.subTest(name):
                 plan = self.plan(*sorted(folder.glob(name)))
                 options = ["--country", name[:2].upper()] if has_country else []
@@ -269,7 +285,7 @@ class RealPlans(unittest.TestCase):
             registrar.stop()  # a running one ignores jumps of the clock
             go_to(day)
             registrar.start()
-            plan = convert("us", files[max(one for one in files if one <= day)]).stdout
+            plan = convert_in_process("us", files[max(one for one in files if one <= day)]).stdout
             lines = confirmed_sync(registrar, plan)  # the excerpts are mostly changes
             self.assertTrue(lines[-1]["ok"], lines)
             found = holders(registrar, [f"1{code}0123" for code in codes])

@@ -11,7 +11,7 @@ from fixtures import fixture, numbers_fixture as numbers, wire
 
 NAMES = 4000  # numbers asked
 LOCATIONS = 285014
-STEP = 1 if fixture.Options.is_long else 5  # one location in so many is imported
+STEP = 1 if fixture.Options.is_long else 5  # one sampled location in so many is imported
 SHOWN = "1201200", "1250672", "8613012"  # and those that tests name
 
 
@@ -24,8 +24,11 @@ def sample_of_locations():
     """The text of a CSV file."""
     header, *rows = numbers.convert("locations").stdout.splitlines(keepends=True)
     assert len(rows) == LOCATIONS, len(rows)
+    prefixes = (row.partition("*")[0].lstrip("'+") for row in rows)
     return header + "".join(
-        row for i, row in enumerate(rows) if i % STEP == 0 or row.lstrip("'+").startswith(SHOWN)
+        row
+        for i, (prefix, row) in enumerate(zip(prefixes, rows))
+        if (i % STEP == 0 and numbers.is_sampled(prefix)) or prefix.startswith(SHOWN)
     )
 
 
@@ -85,7 +88,8 @@ class Locations(unittest.TestCase):
         other.stop()
         self.assertEqual(len(mine), len(theirs))
         self.assertTrue(mine == theirs, "the exports differ")
-        self.assertGreater(sum(line.endswith("; derived\n") for line in mine), 100000 // STEP)
+        derived = sum(line.endswith("; derived\n") for line in mine)
+        self.assertGreater(derived, 100000 if fixture.Options.is_long else 2000)
 
     def test_show(self):
         shown = self.registrar.ctl("show", "1201200*").stdout
