@@ -69,6 +69,11 @@ class Country:
                 "POST", "/v1/numbers", {"numbers": [item], "carrier": "1510"}
             )
 
+    def tried_items(self, turn):
+        """Without --long, the countries take turns with the number, the range and the block."""
+        items = list(self.items)
+        return items if fixture.Options.is_long else [items[turn % len(items)]]
+
     def ctl(self, *words):
         return self.registrar.ctl(*words).stdout
 
@@ -149,9 +154,9 @@ class ReadBackTest(unittest.TestCase):
 class Programs(ReadBackTest):
     @fixture.slow
     def test_every_output_goes_through_every_input(self):
-        for pool in POOLS:
+        for turn, pool in enumerate(POOLS):
             country = Country(self, *pool)
-            for item in country.items:
+            for item in country.tried_items(turn):
                 self.check(country, item, country.outputs(item), country.inputs())
             self.doCleanups()
 
@@ -193,7 +198,7 @@ class Console(ReadBackTest):
 
     def test_console_reads_every_output_and_every_input_reads_the_console(self):
         page = self.page
-        for pool in POOLS:
+        for turn, pool in enumerate(POOLS if fixture.Options.is_long else POOLS[::2]):
             country = Country(self, *pool)
             page.go(f"{country.registrar.url}/#/numbers")
             page.choose_file(str(country.key))
@@ -206,7 +211,8 @@ class Console(ReadBackTest):
                 "field": self.field(country, "m.parse(text)"),
                 "pasted list": self.field(country, "(await m.parseList(text))[0].number"),
             }
-            for item, row in zip(sorted(country.items), rows):
+            for item in country.tried_items(turn):
+                row = rows[sorted(country.items).index(item)]
                 # other programs add marks of direction, and change the blanks
                 copied = "\u2066" + row.replace(" ", "\u202f") + "\u2069"
                 self.check(country, item, {"console": [row]}, country.inputs() | fields)

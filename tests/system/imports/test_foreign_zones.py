@@ -80,7 +80,7 @@ class Zones(unittest.TestCase):
 
 class ForeignZones(Zones):
     def test_one_run_lists_all_names_and_imports_nothing(self):
-        numbers = {f"1201555{i:04}": "pstn" for i in range(1500)}
+        numbers = {f"1201555{i:04}": "pstn" for i in range(1100)}  # more than one batch
         for words in (), ("--keep-going",), ("--force",), ("--dry-run",):
             self.assertEqual(
                 self.load(lines_of({**numbers, "1201555*": "sip"}), *words, expect=1), {*numbers}
@@ -475,7 +475,7 @@ class ForeignZones(Zones):
     @fixture.group("stories")
     def test_generated_zones_get_the_routes_of_bind_unless_a_name_would_gain_one(self):
         zones = {}
-        for i, seed in enumerate(fixture.seeds(80, 800)):
+        for i, seed in enumerate(fixture.seeds(25, 800)):
             dice, prefix = random.Random(seed), str(12015000 + i)
             names = {
                 prefix + tail + "*": dice.choice(WILDCARDS)

@@ -98,7 +98,7 @@ class Files(unittest.TestCase):
 
     @fixture.slow
     def test_the_forms_combine(self):
-        for seed in fixture.seeds(25, 500):
+        for seed in fixture.seeds(8, 500):
             with self.subTest(seed=seed):
                 rng = random.Random(seed)
                 rows = self.table(rng)

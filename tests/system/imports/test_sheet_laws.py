@@ -15,6 +15,9 @@ A failure prints its seed and story. STORIES=17 or STORIES=100-200 in the enviro
 seeds."""
 
 import collections
+import contextlib
+import json
+import os
 import random
 import re
 
@@ -57,6 +60,7 @@ CASES = {
     "offer beside an entry",
     *Editor.MISTAKES,
 }
+RICH_SEEDS = 1, 3, 5  # without --long; together, their stories reach all of those
 
 
 class Laws(sheets.Registry):
@@ -80,6 +84,12 @@ class Laws(sheets.Registry):
                 )
         return found
 
+    def status(self, number):
+        """A story asks so often that it would spend most of its time on the schema."""
+        with contextlib.closing(self.boss.connect()) as connection:
+            connection.request("GET", f"/v1/numbers/{number}")
+            return json.load(connection.getresponse())["status"]
+
     def assert_same(self, before, after):
         changes = [
             f"{name}: {before[name]} -> {after[name]}"
@@ -90,8 +100,7 @@ class Laws(sheets.Registry):
 
     # --- the laws
 
-    def check_export(self, rows):
-        exported = self.exported()
+    def check_export(self, rows, exported):
         for name in {*exported, *rows}:
             row, found = rows.get(name, Row("", "", "")), exported.get(name)
             if found is None:  # an entry or extension exists only if it has a value
@@ -114,9 +123,8 @@ class Laws(sheets.Registry):
                     (name, found["digits"] or str(stories.length(name))), (name, row.digits)
                 )
 
-    def check_dns(self, rows):
+    def check_dns(self, rows, exported):
         """A number takes each value from the innermost row that has one."""
-        exported = self.exported()
         skips_table = {name for name, row in exported.items() if row["inherit"] == "defaults"}
         outside = {
             item["route_prefix"] for item in self.boss.get("/v1/routes?carrier=A")["items"]
@@ -173,8 +181,8 @@ class Laws(sheets.Registry):
             if offered:
                 self.reached["offer beside an entry" if parts else "offer"] += 1
 
-    def check_nothing_changes(self, rows):
-        for text in stories.text_of(rows, self.chance), sheets.text_of(self.export()):
+    def check_nothing_changes(self, rows, export):
+        for text in stories.text_of(rows, self.chance), sheets.text_of(export):
             if text.count("\n") > 1:
                 done = self.send(text, sheet=True, ocn="A")
                 self.assertEqual((done.plan, done.errors, done.result["slot"]), ([], [], 0), done)
@@ -208,10 +216,11 @@ class Laws(sheets.Registry):
                 }
             )
             return self.follow()
-        self.check_export(self.rows)
-        self.check_dns(self.rows)
+        export = self.export()
+        self.check_export(self.rows, sheets.rows_by_name(export))
+        self.check_dns(self.rows, sheets.rows_by_name(export))
         self.check_search(self.rows)
-        self.check_nothing_changes(self.rows)
+        self.check_nothing_changes(self.rows, export)
 
     def drop(self, names):
         """Delete rows, with those of their extensions."""
@@ -418,7 +427,9 @@ class Laws(sheets.Registry):
     @fixture.slow
     @fixture.group("stories")
     def test_stories(self):
-        self.reached, seeds = collections.Counter(), fixture.seeds(6, 100)
+        self.reached = collections.Counter()
+        is_all = fixture.Options.is_long or "STORIES" in os.environ
+        seeds = fixture.seeds(100, 100) if is_all else RICH_SEEDS
         for seed in seeds:
             with self.subTest(seed=seed):
                 self.doCleanups()
@@ -432,6 +443,6 @@ class Laws(sheets.Registry):
                         "\n".join([*self.told, f"STORIES={seed}: {failure}"])
                     ) from None
         print(f"# {dict(self.reached.most_common())}")
-        if len(seeds) >= 6:
+        if "STORIES" not in os.environ:
             self.assertEqual(CASES - set(+self.reached), set())
             self.assertLess(self.reached["refused"], len(seeds) * STORY_LENGTH / 10)

@@ -9,6 +9,7 @@ from fixtures import api, fixture, update_fixture
 
 CSV = {"Content-Type": "text/csv"}
 COUNTRIES = "US CA GB DE AT IT FR ES NO SE HU RU KZ IN CN JP AU BR AR EG".split()
+SCALE = 4 if fixture.Options.is_long else 1  # of the random spellings and pools
 
 
 class Country(unittest.TestCase):
@@ -109,7 +110,7 @@ class Country(unittest.TestCase):
 
         forms, kinds = library.PhoneNumberFormat, library.PhoneNumberType
         found = []
-        while len(found) < 200:
+        while len(found) < 50 * SCALE:
             home = country if rng.random() < 0.8 else rng.choice(COUNTRIES)
             text = library.format_number(
                 library.example_number_for_type(home, rng.choice([kinds.FIXED_LINE, kinds.MOBILE])),
@@ -149,14 +150,14 @@ class Country(unittest.TestCase):
             "number\n" + "\n".join(rivals),
             CSV,
         )[-1]
-        self.assertGreater(stored["added"], 5000)
-        for rival in rng.sample(rivals, 400):
+        self.assertGreater(stored["added"], 1250 * SCALE)
+        for rival in rng.sample(rivals, 100 * SCALE):
             pools.call(
                 "PATCH",
                 f"/v1/pools/{rival[:rng.randint(4, 7)]}",
                 {"open": True, "digits": str(len(rival) - 1)},
             )
-        self.assertGreater(len(pools.get("/v1/pools?limit=1000")["items"]), 200)
+        self.assertGreater(len(pools.get("/v1/pools?limit=1000")["items"]), 50 * SCALE)
 
         def read(client, texts, columns=False):
             return client.ok("POST", "/v1/parse", {"text": "\n".join(texts), "columns": columns})[
@@ -174,7 +175,9 @@ class Country(unittest.TestCase):
             for client in empty, numbers, pools:
                 client.ok("PATCH", "/v1/registry", {"country": country})
                 accepted = [item for item in read(client, texts) if "number" in item]
-                self.assertGreater(len(accepted), 150 if client is empty else 50, country)
+                self.assertGreater(
+                    len(accepted), (37.5 if client is empty else 12.5) * SCALE, country
+                )
                 for item in accepted:
                     self.assertEqual(item["number"], pairs[item["line"] - 1][1], (country, item))
                 readings.append(read(client, odd) + read(client, odd, columns=True))

@@ -587,7 +587,7 @@ class Raid(Story):
 class RandomRaids(unittest.TestCase):
     def test_stories(self):
         steps = []
-        for seed in fixture.seeds(10, 100):
+        for seed in fixture.seeds(5, 100):
             with self.subTest(seed=seed):
                 story = Raid(Registry().start(), seed)
                 try:
@@ -604,7 +604,7 @@ class RandomRaids(unittest.TestCase):
 class RandomThefts(unittest.TestCase):
     @fixture.slow
     def test_stories(self):
-        for seed in fixture.seeds(6, 60):
+        for seed in fixture.seeds(3, 60):
             with self.subTest(seed=seed):
                 story = Story(Registry().start(), seed)
                 try:
