@@ -1,6 +1,7 @@
 """A failed assertion in a rule fails only its request. The registrars are those of
 tests/fault/planted_bug.c."""
 
+import itertools
 import os
 import pathlib
 import re
@@ -10,6 +11,7 @@ from fixtures import api, cluster_fixture, fixture
 from fixtures import update_fixture as uf
 
 NUMBERS = [f"+4420794600{n:02}" for n in range(4)]
+SERVFAIL = 2
 
 
 def owner(number):
@@ -86,11 +88,16 @@ class PlantedBug(unittest.TestCase):
         self.by("B", "port", "cancel", NUMBERS[0])
 
     def test_the_leader_does_not_grow(self):
-        sizes = []
+        key, sizes, ids = uf.Key.of_file(self.keys["A"]), [], itertools.count()
+        made = uf.message()
+        made.add(owner(NUMBERS[0]), 300, "TXT", "cnam=BUG")
+        body = made.to_wire()[2:]  # dnspython would take most of the time to build and parse each
         for count in 200, 10000 if fixture.Options.is_long else 2000:
             for _ in range(count):
-                self.assertEqual(self.update(self.leader, "BUG"), "SERVFAIL")
+                signed = uf.sign(next(ids).to_bytes(2) + body, key)
+                self.assertEqual(uf.exchange(self.leader.address, signed)[3] & 15, SERVFAIL)
             sizes.append(self.leader.memory())
+        self.assertEqual(self.failures(self.leader), next(ids))
         self.assertLess(sizes[1] - sizes[0], 8 << 20)
         for one in self.cluster.members:
             self.assertEqual(uf.rcode(one.address, owner(NUMBERS[0]), "NAPTR"), "NOERROR")

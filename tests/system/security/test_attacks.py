@@ -196,7 +196,7 @@ class Attack(unittest.TestCase):
             for _ in range(20):
                 name = ".".join(reversed(str(next(numbers))))
                 made.add(name, 300, "TXT", f'"ocn={ocn}"')
-                made.add(name, 300, "CERT", certificate_fixture.random_link(2900))
+                made.add(name, 300, certificate_fixture.random_link(2900))
             return uf.send(leader.address, made, "tcp", timeout=fixture.PATIENCE)
 
         for count in range(300):

@@ -96,13 +96,12 @@ class Image(unittest.TestCase):
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         path = os.path.join(registrar.directory, "numbers.csv")
-        chance = random.Random(1)
+        chance, count = random.Random(1), 20000  # their values alone have more than 16 MiB
         with open(path, "w") as out:
-            out.write("number,ocn,route\n")
-            out.writelines(
-                f"1201{i:07},1510,sip:{chance.randbytes(90).hex()}" "@example.com\n"
-                for i in range(100000)
-            )
+            out.write("number,ocn,x-a,x-b,x-c,x-d\n")
+            for i in range(count):
+                values = ",".join(chance.randbytes(110).hex() for _ in range(4))
+                out.write(f"1201{i:07},1510,{values}\n")
         said = registrar.ctl("import", path, expect=1).stderr
         self.assertRegex(
             said,
@@ -117,7 +116,7 @@ class Image(unittest.TestCase):
         registrar.write_config("zone-max-size: 64M\n")
         registrar.start()
         registrar.ctl("import", path)
-        self.assertEqual(registrar.status()["numbers"], 100000)
+        self.assertEqual(registrar.status()["numbers"], count)
         self.assertEqual(registrar.ctl("status").stderr, "")
         registrar.stop()
 

@@ -97,7 +97,7 @@ class Fills(unittest.TestCase):
         for digits in range(first, first + count):
             made.add(owner(digits), 300, "TXT", f'"ocn={ocn}"')
             if data:
-                made.add(owner(digits), 300, "CERT", certificate_fixture.random_link(data))
+                made.add(owner(digits), 300, certificate_fixture.random_link(data))
         return update_fixture.send(self.registrar.address, made, "tcp")
 
     def fill(self, first):
