@@ -504,7 +504,9 @@ class Plans(Restores):
 
 @fixture.slow
 class Outages(unittest.TestCase):
-    """The leader dies when the first of 20,000 numbers is back."""
+    """The leader dies when the first of many numbers is back."""
+
+    COUNT = 20000 if fixture.Options.is_long else 1500  # a request takes 250
 
     def interrupt(self, is_at_leader):
         cluster = cluster_fixture.Cluster(3)
@@ -516,10 +518,13 @@ class Outages(unittest.TestCase):
             leader.ctl("key", "add", "lost.1510", "--role", "carrier", "--ocn", "1510").stdout,
         )
         for client, name in (api.operator(leader), "JO"), (thief, "THIEF"):
-            text = f"number,ocn,cnam\n+12015540000..+12015559999,1510,{name}\n"
+            text = f"number,ocn,cnam\n+12015540000..+{12015540000 + self.COUNT - 1},1510,{name}\n"
             self.assertTrue(client.load("assignments=true", text)[-1]["ok"])
         words = "undo", "--by", "lost.1510", "--since", "1h"
         self.words = *words, "--confirm", leader.ctl(*words, expect=1).stderr.split()[-1]
+        for one in cluster.members:
+            if one is not self.other:
+                cluster_fixture.slow_down(one)  # so that the work outlasts the killing
         with concurrent.futures.ThreadPoolExecutor() as pool:
             run = pool.submit(
                 (leader if is_at_leader else self.other).ctl, *self.words, expect=None
@@ -527,14 +532,15 @@ class Outages(unittest.TestCase):
             fixture.until(
                 "the first part", lambda: "JO" in str(thief.get("/v1/numbers/+12015540000"))
             )
+            self.assertFalse(run.done())
             leader.kill()
         return run.result()
 
     def test_a_follower_waits_for_the_next_leader(self):
         self.assertIn(
-            "undone: 20000; left as they are: 0", self.interrupt(is_at_leader=False).stdout
+            f"undone: {self.COUNT}; left as they are: 0", self.interrupt(is_at_leader=False).stdout
         )
-        self.assertEqual(self.other.ctl("export").stdout.count("JO"), 20000)
+        self.assertEqual(self.other.ctl("export").stdout.count("JO"), self.COUNT)
 
     def test_a_second_run_finishes_the_work(self):
         self.interrupt(is_at_leader=True)
@@ -544,4 +550,4 @@ class Outages(unittest.TestCase):
             == 0,
         )
         self.other.ctl(*self.words)
-        self.assertEqual(self.other.ctl("export").stdout.count("JO"), 19999)
+        self.assertEqual(self.other.ctl("export").stdout.count("JO"), self.COUNT - 1)
