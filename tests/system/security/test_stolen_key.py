@@ -66,16 +66,13 @@ class Theft(unittest.TestCase):
             self.carriers[ocn] = self.client(
                 self.add_key(f"admin.{ocn}", "--role", "carrier", "--ocn", ocn)
             )
-            self.one.ctl(
-                "carrier",
-                "set",
-                ocn,
-                f"name=Joe's {ocn}",
-                "contact=a@a.example",
-                "contact=b@a.example",
-                f"default_route=sip:{{number}}@{ocn}.example",
-            )
-            self.one.ctl("allocate", block, "--ocn", ocn)
+            values = {
+                "name": f"Joe's {ocn}",
+                "contact": ["a@a.example", "b@a.example"],
+                "default_route": f"sip:{{number}}@{ocn}.example",
+            }
+            self.operator.ok("PATCH", f"/v1/carriers/{ocn}", values)
+            self.operator.ok("POST", "/v1/numbers", {"numbers": [block], "carrier": ocn})
 
     def add_key(self, name, *words):
         path = os.path.join(self.one.directory, f"{name}.key")
@@ -327,11 +324,10 @@ class EachKey(Theft):
         """Returns the calls and updates that were refused, and the errors of the last undo."""
         before = self.state()
         thief = self.steal(*words)
-        refused = [
-            line
-            for line in self.updates()
-            if uf.rcode_of(uf.nsupdate(self.one, [f"update {line}"], self.key_file)) != "NOERROR"
-        ]
+        updates = self.updates()
+        script = "\nsend\nanswer\n".join(f"update {line}" for line in updates)
+        rcodes = re.findall(r"status: (\w+)", uf.nsupdate(self.one, [script], self.key_file).stdout)
+        refused = [line for line, rcode in zip(updates, rcodes, strict=True) if rcode != "NOERROR"]
         refused += [
             call[1] for call in self.calls("authority" in words) if thief.call(*call).status >= 300
         ]
