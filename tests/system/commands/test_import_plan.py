@@ -19,7 +19,7 @@ class Registry(unittest.TestCase):
 
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init("--country", "US")
+        self.registrar.init_as_copy("--country", "US")
         self.addCleanup(self.registrar.start().stop)
         self.ctl = self.registrar.ctl
         self.path = pathlib.Path(self.registrar.directory, "numbers.csv")
@@ -255,7 +255,7 @@ class Question(Registry):
 class Errors(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init()
+        self.registrar.init_as_copy()
         self.addCleanup(self.registrar.start().stop)
         self.path = pathlib.Path(self.registrar.directory, "numbers.csv")
 

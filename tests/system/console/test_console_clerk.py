@@ -33,7 +33,7 @@ class ClerkTest(ConsoleTest):
 
     def setUp(self):
         type(self).registrar = fixture.Registrar()
-        self.registrar.init("--country", "US")
+        self.registrar.init_as_copy("--country", "US")
         self.addCleanup(self.registrar.start().stop)
         type(self).keys = {"authority": f"{self.registrar.state}/authority.key"}
         self.ctl = self.registrar.ctl

@@ -23,7 +23,7 @@ class Files(ConsoleTest):
 
     def setUp(self):
         registrar = type(self).registrar = fixture.Registrar()
-        registrar.init()
+        registrar.init_as_copy()
         self.addCleanup(registrar.start().stop)
         self.keys = {"authority": f"{registrar.state}/authority.key"}
         self.sign_in("authority", "import").sees("CSV file")

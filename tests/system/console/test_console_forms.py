@@ -21,7 +21,7 @@ class Forms(ConsoleTest):
 
     def setUp(self):
         type(self).registrar = fixture.Registrar()
-        self.registrar.init()
+        self.registrar.init_as_copy()
         self.addCleanup(self.registrar.start().stop)
         type(self).keys = {"authority": f"{self.registrar.state}/authority.key"}
         self.ctl = self.registrar.ctl

@@ -17,7 +17,7 @@ MAP = "phone number, main=number", "Kunde=Subscriber", "5=route", "*=ignore"
 class Columns(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init("--country", "GB")
+        self.registrar.init_as_copy("--country", "GB")
         self.addCleanup(self.registrar.start().stop)
         self.client = api.operator(self.registrar)
 

@@ -58,7 +58,7 @@ def routes(server, number):
 class Zones(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init()
+        self.registrar.init_as_copy()
         self.addCleanup(self.registrar.start().stop)
 
     def load(self, lines, *words, expect=0):

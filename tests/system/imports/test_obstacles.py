@@ -18,7 +18,7 @@ class Obstacles(unittest.TestCase):
     def setUp(self):
         self.registrar = registrar = fixture.Registrar()
         self.addCleanup(registrar.stop)
-        registrar.init()
+        registrar.init_as_copy()
         registrar.start()
         self.carriers = {
             ocn: api.Client(

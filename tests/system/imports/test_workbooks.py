@@ -269,7 +269,7 @@ def inherited_files(process):
 class Import(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init("--country", "US")
+        self.registrar.init_as_copy("--country", "US")
         self.addCleanup(self.registrar.start().stop)
         self.client = api.operator(self.registrar)
 

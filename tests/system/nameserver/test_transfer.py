@@ -52,7 +52,7 @@ class Transfers(unittest.TestCase):
 
     def setUp(self):
         self.registrar = fixture.Registrar(extra=self.extra)
-        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.registrar.init_as_copy("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
         self.address = self.registrar.address
@@ -228,7 +228,7 @@ class Rivals(unittest.TestCase):
 
     def setUp(self):
         self.registrar = fixture.Registrar(extra="threads: 1\ntcp:\n  write-timeout: 600s\n")
-        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.registrar.init_as_copy("--ns", "ns1=127.0.0.1")
         self.addCleanup(self.registrar.start().stop)
         rows = "".join(f"+4930{i:07},A,{os.urandom(100).hex()}\n" for i in range(2000))
         self.registrar.ctl("import", "-", "--format", "csv", input=f"number,ocn,x-noise\n{rows}")
@@ -342,7 +342,7 @@ class Notify(unittest.TestCase):
         self.secondary.settimeout(fixture.PATIENCE)
         self.port = self.secondary.getsockname()[1]
         self.registrar = fixture.Registrar(extra=f"secondaries: [{fixture.LOOPBACK}:{self.port}]\n")
-        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.registrar.init_as_copy("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
         self.authority = update_fixture.authority(self.registrar)

@@ -187,7 +187,7 @@ class Blocks(unittest.TestCase):
 
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init()
+        self.registrar.init_as_copy()
         self.addCleanup(self.registrar.start().stop)
         self.ctl = self.registrar.ctl
         self.authority = api.operator(self.registrar)

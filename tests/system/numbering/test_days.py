@@ -14,7 +14,7 @@ ROUTE = r"route=sip:\1@first.test"
 class Days(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.registrar.init_as_copy("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
         self.by(None, "pool open 1201 --digits 11")

@@ -19,7 +19,7 @@ class Expiry(unittest.TestCase):
         self.clock = hosts.Clock()
         self.registrar = registrar = fixture.Registrar()
         self.addCleanup(registrar.stop)
-        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.init_as_copy("--ns", "ns1=127.0.0.1")
         registrar.launch(env=self.clock.env)
         self.ctl("wait")
         self.ctl("pool open +1201 --digits 11 --aging 30")

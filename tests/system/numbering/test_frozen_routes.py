@@ -17,7 +17,7 @@ def route(host):
 class FrozenRoutes(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
-        self.registrar.init()
+        self.registrar.init_as_copy()
         self.addCleanup(self.registrar.start().stop)
         self.ctl = self.registrar.ctl
         self.ctl("pool", "open", "+1201", "--digits", 11)

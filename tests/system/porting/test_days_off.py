@@ -12,7 +12,7 @@ WEEK = "mon tue wed thu fri sat sun".split()
 class DaysOff(unittest.TestCase):
     def setUp(self):
         self.registrar = registrar = fixture.Registrar()
-        registrar.init()
+        registrar.init_as_copy()
         registrar.start()
         self.addCleanup(registrar.stop)
         self.operator = api.operator(registrar)

@@ -80,7 +80,7 @@ class Fills(unittest.TestCase):
 
     def setUp(self):
         self.registrar = fixture.Registrar(extra="zone-max-size: 16M\n")
-        self.registrar.init("--ns", "ns1=127.0.0.1")
+        self.registrar.init_as_copy("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
         self.registrar.ctl("pool", "open", "1201")

@@ -43,7 +43,7 @@ RECORDS = [
 class SafeRecords(unittest.TestCase):
     def setUp(self):
         self.registrar = registrar = fixture.Registrar()
-        registrar.init()
+        registrar.init_as_copy()
         self.addCleanup(registrar.start().stop)
         self.ctl = registrar.ctl
         self.ctl("pool", "open", "+1201", "--digits", 11)
