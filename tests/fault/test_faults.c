@@ -39,9 +39,9 @@
 enum {
 	/* One fault in so many is tried; a prime, so that no row of a table is
 	 * always left out. */
-	QUOTA = 5,
-	/* The same for allocations, unless CHECK_LONG is set: most are inside libraries. */
-	MEMORY_QUOTA = 29,
+	QUOTA = 11,
+	MEMORY_QUOTA = 89,      /* the same for allocations, most of which are inside libraries */
+	LONG_QUOTA = 5,         /* the same for both, if CHECK_LONG is set */
 	MISSED_FRACTION = 10,   /* of the faults, one may not happen: threads race */
 	TRIED_MAX = 16 * 1024,  /* sites of allocations */
 	FAULTS_MAX = 16 * 1024, /* of a story */
@@ -456,7 +456,9 @@ add_faults(const struct site *site)
 {
 	if (site->place == PLACE_MEMORY && is_tried(site))
 		return;
-	unsigned quota = site->place == PLACE_MEMORY && !is_long_check() ? MEMORY_QUOTA : QUOTA;
+	unsigned quota = site->place == PLACE_MEMORY ? MEMORY_QUOTA : QUOTA;
+	if (is_long_check())
+		quota = LONG_QUOTA;
 	for (size_t row = 0; row < BREAKS; row++) {
 		if (breaks[row].call != site->call)
 			continue;

@@ -99,8 +99,8 @@ unit_add(struct CMUnitTest test)
 		skip();                                                                            \
 	} while (0)
 
-/* Begins a test that needs much data or many rounds. contrib/check without
- * --all leaves it out; builds with sanitizers run it. */
+/* Begins a test that needs much data or many rounds. contrib/check leaves it
+ * out without --all, and in the build with sanitizers without --long. */
 #define SLOW_TEST()                                                                                \
 	do {                                                                                       \
 		if (getenv("CHECK_QUICK") != NULL)                                                 \

@@ -18,7 +18,6 @@ STUB = """#!/bin/sh
 echo "$0 $*" >>"$CALLS"
 case "$0 $*" in
 $BROKEN) exit 1 ;;
-*make*" dist") tar -cf "$2/e164d-1.tar.xz" -C "$2/.." source ;;
 *make*" check"*)
     mkdir -p "$2/tests"
     echo ':global-test-result: PASS' | tee "$2/tests/a.log" >"$2/tests/a.trs" ;;
@@ -33,7 +32,7 @@ class Parts(unittest.TestCase):
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(STUB)
             path.chmod(0o755)
-        for name in "check", "jobs":
+        for name in "check", "compiler", "jobs":
             shutil.copy(f"{fixture.Options.top}/contrib/{name}", self.top / "contrib")
 
     def check(self, *words, expect=0, broken=""):
@@ -62,12 +61,39 @@ class Parts(unittest.TestCase):
         for mode in "--all", "--long":
             alone = set()
             for part in self.listed(mode):
+                shutil.rmtree(self.top / "build", ignore_errors=True)
                 self.check(mode, part)
                 self.assertEqual(self.parts, {part: "ok"})
                 alone.update(self.calls)
+            shutil.rmtree(self.top / "build")
             self.check(mode)
             self.assertEqual(set(self.calls), alone)
         self.assertCountEqual(re.findall(r"--group (\w+)", " ".join(self.calls)), fixture.GROUPS)
+
+    def test_a_second_run_keeps_its_builds_until_a_file_is_removed(self):
+        def run():
+            """Whether it has configured, and when the sources were copied."""
+            self.check("--all", "unit")
+            copies = (self.top / "build/check/source").glob("*.c")
+            times = {path.name: path.stat().st_mtime_ns for path in copies}
+            return any("/configure " in call for call in self.calls), times
+
+        for name in "a.c", "b.c":
+            (self.top / name).write_text("first")
+        _, first = run()
+        (self.top / "a.c").write_text("older")
+        os.utime(self.top / "a.c", (1, 1))
+        has_configured, second = run()
+        self.assertEqual((has_configured, second["b.c"]), (False, first["b.c"]))
+        self.assertGreater(second["a.c"], first["a.c"])
+        (self.top / "b.c").unlink()
+        has_configured, third = run()
+        self.assertEqual((has_configured, list(third)), (True, ["a.c"]))
+
+    def test_a_second_run_reports_no_result_of_the_first(self):
+        self.check("--all", "unit", broken="*make* check *", expect=1)
+        self.assertNotIn("not ok", self.check("--all", "unit").stdout)
+        self.assertEqual(self.parts, {"unit": "ok"})
 
     def test_an_unknown_part_is_refused_before_anything_runs(self):
         for words in ["--long", "lint", "fuz"], ["--all", "fuzz"], ["lint"], ["--all", ""]:
