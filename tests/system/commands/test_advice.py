@@ -21,6 +21,7 @@ class Case(unittest.TestCase):
                 advice.Story(registry, place).play(lines)
 
 
+@fixture.slow
 class Users(Case):
     def test_numbering(self):
         self.follow("numbering")
@@ -47,6 +48,7 @@ class Users(Case):
         self.follow("limits")
 
 
+@fixture.slow
 class Scripted(unittest.TestCase):
     """Advice that needs a loop, or more than the notation of the stories can say."""
 
@@ -224,6 +226,7 @@ class Large(Case):
         self.follow("huge")
 
 
+@fixture.slow
 class Operator(unittest.TestCase):
     def test_setup_and_operation(self):
         for title, lines in advice.read_stories("operator"):

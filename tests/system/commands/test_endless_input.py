@@ -16,6 +16,7 @@ sys.path.append(str(SOURCES / "e164-notify"))
 from e164_notify import failures, mail
 
 
+@fixture.slow
 class Endless(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -67,7 +68,6 @@ class Endless(unittest.TestCase):
         done = self.registrar.ctl("import", "-", "--format", "csv", stdin=self.yes(), expect=1)
         self.check("at most 100,000,000 lines", done)
 
-    @fixture.slow
     @unittest.skipUnless(fixture.Options.is_long, "only with --long")
     def test_a_file_may_have_more_lines_than_a_pipe(self):
         path = self.directory / "lines.csv"
@@ -112,7 +112,6 @@ class Endless(unittest.TestCase):
         done = fixture.run([fixture.program("e164ctl"), "whoami"], env=env, expect=None)
         self.check("longer than 16384 bytes", done)
 
-    @fixture.slow
     def test_an_answer(self):
         port = self.server(b"HTTP/1.0 200 OK\r\n\r\n", b"x" * 65536)
         command = [fixture.program("e164ctl"), "--server", f"{fixture.LOOPBACK}:{port}", "status"]

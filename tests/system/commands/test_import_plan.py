@@ -44,6 +44,7 @@ class Registry(unittest.TestCase):
         return fixture.run(["sh", "-c", self.command_in(done)], **how)
 
 
+@fixture.slow
 class Printed(Registry):
     def test_each_name_has_its_sign_row_and_values_and_the_totals_follow(self):
         plan = self.sheet(
@@ -112,6 +113,7 @@ class Printed(Registry):
         self.assertIn("1 added", done.stderr)
 
 
+@fixture.slow
 class Refusal(Registry):
     def test_it_claims_no_work_and_prints_a_command_that_works(self):
         for text, words in (NEW, ()), (OLD, ("--dry-run",)), (NEW, ("--confirm", "0" * 16)):
@@ -168,6 +170,7 @@ class Refusal(Registry):
         self.sheet(NEW, "--json", "--dry-run", expect=0)
 
 
+@fixture.slow
 class Question(Registry):
     def start(self, *words, path=None, **how):
         return Terminal(

@@ -118,6 +118,7 @@ class SharedAction(Registry):
         self.assertNotEqual(*orders)
 
 
+@fixture.slow
 class Changes(Registry):
     def test_a_list_is_sent_in_parts_and_is_one_action(self):
         numbers = self.held(1100)
@@ -282,6 +283,7 @@ class Stopping(Registry):
         self.assertIn("the work was interrupted: run the command again", said)
 
 
+@fixture.slow
 class Streaming(Registry):
     def command(self, *words, key="a"):
         where = "--server", self.registrar.url, "--key", self.keys[key]

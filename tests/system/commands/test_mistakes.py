@@ -139,6 +139,7 @@ UPDATE = [
 COMMAND_LINE = re.compile(r"e164ctl|--[a-z]|`")
 
 
+@fixture.slow
 class Mistakes(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -258,6 +258,7 @@ class Contacts(Base):
             self.assertIn(number, str(api.Client(self.first).get("/v1/cancellation", link)))
 
 
+@fixture.slow
 class Search(Base):
     size = 1
 

@@ -65,6 +65,7 @@ class Ready(Case):
         client.get("/readyz")
 
 
+@fixture.slow
 class Together(Case):
     """All are there."""
 
@@ -163,7 +164,6 @@ class Together(Case):
         self.assertIn('+ 300 TXT "ocn=1510"', history)
         self.assertEqual(history.count("slot"), 1)
 
-    @fixture.slow
     def test_pins_guessed_everywhere(self):
         """Guesses through all registrars at once count together, and one that
         is right comes too late everywhere."""
@@ -655,6 +655,7 @@ class Latecomer(unittest.TestCase):
         cluster.stop()
 
 
+@fixture.slow
 class Invitation(unittest.TestCase):
     """Good once, for one name."""
 

@@ -63,6 +63,7 @@ class Named(fixture.Registrar):
         ]
 
 
+@fixture.slow
 class HostNames(unittest.TestCase):
     def setUp(self):
         self.etc = pathlib.Path(fixture.scratch())

@@ -29,6 +29,7 @@ def credentials(key_file_text):
     return f"{key.name}:{key.secret}"
 
 
+@fixture.slow
 class Samples(unittest.TestCase):
     def setUp(self):
         self.cluster = cluster_fixture.Cluster()

@@ -56,6 +56,7 @@ class Omissions(unittest.TestCase):
             self.assertEqual("does not recreate default" in zone.stdout, bool(selection))
 
 
+@fixture.slow
 class Downloads(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -198,7 +199,6 @@ class Downloads(unittest.TestCase):
         for cut in None, "":
             self.assertEqual(run("pool list --json", cut).returncode, 1)
 
-    @fixture.slow
     def test_a_download_outlasts_the_idle_timeout(self):
         """Buffers on the way make a steady reader look like one that pauses."""
         with socket.socket() as plain:
@@ -305,7 +305,6 @@ class Downloads(unittest.TestCase):
                     expect=code,
                 )
 
-    @fixture.slow
     def test_nginx_passes_a_cut_on_or_gets_no_long_list(self):
         directory = pathlib.Path(fixture.scratch())
         ports = {"1.0": fixture.free_port(), "1.1": fixture.free_port()}

@@ -15,6 +15,7 @@ PRIVATE = {
 }
 
 
+@fixture.slow
 class Number(sheets.Registry):
     def setUp(self):
         super().setUp()

@@ -409,6 +409,7 @@ class Edge(unittest.TestCase):
                 self.assertEqual(sum(map(is_served, reversed(burst))), 32)
 
 
+@fixture.slow
 class Floods(unittest.TestCase):
     """Each flood has more connections than the registrar may open files."""
 

@@ -46,6 +46,7 @@ class Registry:
         return [f"{one['route_prefix']} {one['ocn']}" for one in self.routes(query, who)]
 
 
+@fixture.slow
 class Routes(unittest.TestCase):
     """1510 had +1201555* and +1201556*, and lost both to 5678. One of its numbers stayed."""
 

@@ -14,6 +14,7 @@ A-2,+55 11 3333-0100,Café Silva,active,{ROUTE}
 MAP = "phone number, main=number", "Kunde=Subscriber", "5=route", "*=ignore"
 
 
+@fixture.slow
 class Columns(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()

@@ -26,6 +26,7 @@ class Edited(sheets.Registry):
         return [self.served(number)[1] for number in (ANN, BOB, EVE)]
 
 
+@fixture.slow
 class Plan(Edited):
     def test_it_has_each_line_with_old_and_new_values_and_then_the_totals(self):
         done = self.unconfirmed(*NEW)
@@ -100,6 +101,7 @@ class Plan(Edited):
         self.assertEqual((done.objections, done.affected), (["+12015550202"], 5))
 
 
+@fixture.slow
 class Id(Edited):
     def id_of(self, *lines):
         return self.sheet(*lines, dry_run=True).id
@@ -154,7 +156,6 @@ class Id(Edited):
             ),
         )
 
-    @fixture.slow
     def test_it_is_the_same_at_another_registrar(self):
         cluster = cluster_fixture.Cluster(2)
         self.addCleanup(cluster.stop)
@@ -176,6 +177,7 @@ class Id(Edited):
         self.assertGreater(self.show(BOB)["aging_until"], yesterdays)
 
 
+@fixture.slow
 class Limit(Edited):
     def affected(self, *lines):
         return self.sheet(*lines, dry_run=True).affected
@@ -252,6 +254,7 @@ class Limit(Edited):
         self.assertTrue(cut(*NEW, confirms=True).result["ok"])
 
 
+@fixture.slow
 class Syncs(sheets.Registry):
     """The plan has ten blocks of 1,000 numbers."""
 
@@ -357,6 +360,7 @@ class Parameters(sheets.Registry):
         self.assertIsNone(self.load("number,ocn", f"{ANN},A", force=True).id)
 
 
+@fixture.slow
 class Command(Edited):
     def write(self, lines):
         path = pathlib.Path(self.registrar.directory, "numbers.csv")
@@ -452,6 +456,5 @@ class Command(Edited):
     def test_the_plan_shows_the_surprise_first_and_joins_equal_lines(self):
         self.assertEqual(len(self.check_order(20)), 5)
 
-    @fixture.slow
     def test_a_plan_too_long_to_be_grouped_is_complete_and_in_order(self):
         self.assertGreater(len(self.check_order(10010)), 5)

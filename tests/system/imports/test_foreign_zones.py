@@ -78,6 +78,7 @@ class Zones(unittest.TestCase):
         return named
 
 
+@fixture.slow
 class ForeignZones(Zones):
     def test_one_run_lists_all_names_and_imports_nothing(self):
         numbers = {f"1201555{i:04}": "pstn" for i in range(1100)}  # more than one batch
@@ -471,7 +472,6 @@ class ForeignZones(Zones):
         self.load(lines, expect=1)
         self.load([*lines, '3.2.1.0.5.5.5.1.0.2.1 TXT "ocn=A"\n'])
 
-    @fixture.slow
     @fixture.group("stories")
     def test_generated_zones_get_the_routes_of_bind_unless_a_name_would_gain_one(self):
         zones = {}
@@ -533,6 +533,7 @@ class ForeignZones(Zones):
         return False
 
 
+@fixture.slow
 class SecondSteps(Zones):
     NUMBER = "12015550123"
 

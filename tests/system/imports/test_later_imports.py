@@ -6,6 +6,7 @@ from fixtures import fixture, sheets
 from fixtures.sheets import NOTHING
 
 
+@fixture.slow
 class LaterImports(sheets.Registry):
     def run_import(self, text, *words, expect=0):
         """All that e164ctl says."""

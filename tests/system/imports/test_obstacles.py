@@ -12,6 +12,7 @@ SMS = r'naptr=100 10 "u" "E2U+sms:tel" "!^(.*)$!tel:\\1!" .'
 MAIL = 'naptr=100 100 "u" "E2U+email:mailto" "!^.*$!mailto:jo@a.test!" .'
 
 
+@fixture.slow
 class Obstacles(unittest.TestCase):
     """1510 holds +4930*, and 5678 holds +4940*. Their numbers have 10 to 14 digits."""
 
@@ -99,7 +100,6 @@ class Obstacles(unittest.TestCase):
                 self.load(options, rows)
                 self.assertEqual(self.holder(row), "5678")
 
-    @fixture.slow
     def test_a_row_that_has_left_the_file_is_named_if_it_is_too_large(self):
         self.load("--sync ports", "number,ocn +4930123456,5678 +4930222222,5678")
         padding = [f"x-{i}={'p' * 240}" for i in range(11)]
@@ -136,7 +136,6 @@ class Obstacles(unittest.TestCase):
             carrier.ok("POST", "/v1/numbers/reinstate", number)
         return self.fail("the carrier never came first")
 
-    @fixture.slow
     def test_a_number_that_changes_during_a_sync_stops_no_other_row(self):
         """Each version changes the number, the block around it and a later row, and drops a row."""
 
@@ -155,7 +154,6 @@ class Obstacles(unittest.TestCase):
         self.assertEqual(self.holder(f"+4940333{version:03}"), "1510")
         self.assertEqual(self.holder(f"+4940333{version - 1:03}"), "5678")
 
-    @fixture.slow
     def test_a_row_waits_for_the_number_that_it_extends(self):
         def rows_of(version):
             lrn = f"+4930000{version:03}"

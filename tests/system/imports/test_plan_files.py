@@ -43,6 +43,7 @@ FRANCE = "Tranche_Debut;Tranche_Fin;Mnémo;Territoire;Date_Attribution\n"
 SPAIN = "899#01#Madrid#Asignado#UNO#01/02/2003\n899#02#Ávila#Asignado#EÑE, S.A.#01/02/2003\n"
 
 
+@fixture.slow
 class Files(unittest.TestCase):
     def setUp(self):
         self.file = pathlib.Path(fixture.scratch(), "list")

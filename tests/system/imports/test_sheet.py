@@ -16,6 +16,7 @@ BLOCK = "+1201555*"  # has them
 OTHER = "+12125550100"
 
 
+@fixture.slow
 class Ownership(sheets.Registry):
     def test_it_owns_the_carriers_numbers_whoever_made_them(self):
         own = self.carrier("A")
@@ -166,6 +167,7 @@ class Cells(sheets.Registry):
         self.assertEqual(self.show(ANN)["lrn"], "+12125550000")
 
 
+@fixture.slow
 class Lengths(sheets.Registry):
     country = "SE"
     MAIN, BLOCK = "+46302312100", "+46302312*"
@@ -302,6 +304,7 @@ class RangeEdges(sheets.Registry):
         self.assertEqual(self.served(self.EDGE), ("A", "a", ""))
 
 
+@fixture.slow
 class BesideLists(sheets.Registry):
     """A list gives A the block and has ported OTHER to it, each with a marked routing number."""
 
@@ -441,6 +444,7 @@ class KeptRows(sheets.Registry):
                 self.assertEqual(self.served(name.replace("*", "9999")), ("A", "a", ""))
 
 
+@fixture.slow
 class Errors(sheets.Registry):
     def setUp(self):
         super().setUp()

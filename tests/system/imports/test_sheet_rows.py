@@ -12,6 +12,7 @@ BLOCK_ROW = f"{BLOCK},sip:x@block"
 BACKUP = '200 10 "u" "E2U+sip" "!^.*$!sip:x@backup!" .'
 
 
+@fixture.slow
 class RowsThatGo(sheets.Registry):
     def test_a_number_is_released_and_ages(self):
         self.apply(HEAD, STAYS, f"{ANN},sip:x@ann")
@@ -193,6 +194,7 @@ class RowsThatGo(sheets.Registry):
         self.assertEqual(self.served("+12015550115"), ("A", "right", ""))
 
 
+@fixture.slow
 class RowsThatCome(sheets.Registry):
     def setUp(self):
         super().setUp()
@@ -363,6 +365,7 @@ class ShortMainNumber(sheets.Registry):
             )
 
 
+@fixture.slow
 class EntriesAtNumbers(sheets.Registry):
     """The row N* is an entry if it came before the number N, and else has N's extensions."""
 
@@ -452,6 +455,7 @@ class EntriesAtNumbers(sheets.Registry):
             self.setUp()
 
 
+@fixture.slow
 class Extensions(sheets.Registry):
     country = "DE"
     HEAD = "number,route,digits"
@@ -595,6 +599,7 @@ class Extensions(sheets.Registry):
             self.assertEqual(self.objected(*self.rows(*rows)).losses, {self.FAX: ["cnam"]})
 
 
+@fixture.slow
 class OutsideData(sheets.Registry):
     def setUp(self):
         super().setUp()

@@ -103,6 +103,7 @@ class Converting(unittest.TestCase):
         self.assertEqual(report["worksheets"], list(worksheets))
 
 
+@fixture.slow
 class Cells(Converting):
     def assert_texts(self, *pairs, **options):
         rows = self.rows(workbook(Numbers=[[cell] for cell, _ in pairs], **options))
@@ -184,6 +185,7 @@ class Cells(Converting):
         self.assertEqual(self.rows(data), [[], ["", "", "1"], [], ["4"]])
 
 
+@fixture.slow
 class Worksheets(Converting):
     def test_empty_and_hidden_ones_are_passed_over(self):
         data = workbook(Blank=[[(None, "0")]], Menu=[["a"]], Numbers=[["b"]], hidden=["Menu"])
@@ -233,6 +235,7 @@ class Refusals(Converting):
         self.assertIn("python3-openpyxl", json.loads(done.stderr)["reason"])
 
 
+@fixture.slow
 class Limits(Converting):
     def test_unpacked_size(self):
         self.assert_refused(stored(*[" " * 2**20] * 256), "unpacks to more than 256 MiB")
@@ -252,7 +255,6 @@ class Limits(Converting):
             stored(row, strings=[f"<t>{'a' * 2**20}</t>"]), "more than 128 MiB of text"
         )
 
-    @fixture.slow
     def test_memory(self):
         row = "<row>", *['<c a=""/>' * 100_000] * 50, "</row>"
         self.assert_refused(stored(*row), "more than 512 MiB of memory")
@@ -266,6 +268,7 @@ def inherited_files(process):
             yield os.readlink(process / "fd" / info.name)
 
 
+@fixture.slow
 class Import(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()

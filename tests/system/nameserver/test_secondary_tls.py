@@ -139,6 +139,7 @@ class Tap:
                 (far if source is client else client).sendall(data)
 
 
+@fixture.slow
 class Pins(Case):
     def test_no_zone_data_crosses_in_clear(self):
         tap = Tap(self, self.r1)
@@ -221,7 +222,6 @@ class Pins(Case):
         secondary.follow(Primary(self.r1), wrong)
         secondary.logs(UNTRUSTED, text=f":{r2.port} ")
 
-    @fixture.slow
     def test_a_replaced_registrar_needs_its_new_pin(self):
         old = self.add_registrar("r2", "--learner")
         secondary = self.start(Primary(self.r1), Primary(old))
@@ -249,6 +249,7 @@ class Pins(Case):
         self.assertEqual(len(secondary.events("copy-loaded")), 1)
 
 
+@fixture.slow
 class Certificates(Case):
     def install(self, certificate, key):
         self.r1.write_config(

@@ -194,6 +194,7 @@ class StrictBind(stock.Bind):
         return super().conf().partition('zone "')[0] + self.extra
 
 
+@fixture.slow
 class Certificates(unittest.TestCase):
     """Clients that authenticate the registrar by name."""
 
@@ -369,7 +370,6 @@ class Certificates(unittest.TestCase):
         self.assertRegex(registrar.log_text(), "certificate-reissued.*127.0.0.2 127.0.0.3")
         self.assertEqual(pin_of(registrar), pin)
 
-    @fixture.slow
     def test_bind_transfers(self):
         """With the registrar's own certificate, and with a chain."""
         StrictBind(self.registrar, self.path("r1.crt"), "r1").start().stop()

@@ -223,6 +223,7 @@ class Transfers(unittest.TestCase):
             self.registrar.start()
 
 
+@fixture.slow
 class Rivals(unittest.TestCase):
     """Each carrier has a few transfer keys, and none may hold up another's secondary."""
 
@@ -300,7 +301,6 @@ class Rivals(unittest.TestCase):
         self.ask_at_once([key])[0].recv()
         self.assertEqual(stream(self.registrar.address, data).count(b"NAME4"), 5)
 
-    @fixture.slow
     def test_a_transfer_forgets_names_rather_than_grow(self):
         key, serial = self.new_key("honest"), self.registrar.status()["serial"]
         self.registrar.ctl("set", "+49300000007", "cnam=BEFORE")

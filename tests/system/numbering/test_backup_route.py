@@ -62,6 +62,7 @@ class Block(Registry):
             self.ctl("unset", name, "route")
 
 
+@fixture.slow
 class Edits(Block):
     def test_they_are_inherited_as_a_pair(self):
         self.assertEqual(self.hosts(), "one two")

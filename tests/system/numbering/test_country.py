@@ -12,6 +12,7 @@ COUNTRIES = "US CA GB DE AT IT FR ES NO SE HU RU KZ IN CN JP AU BR AR EG".split(
 SCALE = 4 if fixture.Options.is_long else 1  # of the random spellings and pools
 
 
+@fixture.slow
 class Country(unittest.TestCase):
     def start(self, *words, zone=fixture.ZONE):
         registrar = fixture.Registrar(zone)
@@ -133,7 +134,6 @@ class Country(unittest.TestCase):
             found.append((rng.choice(texts).replace(" ", rng.choice([" ", "", "-", " – "])), plain))
         return found
 
-    @fixture.slow
     def test_contents_can_refuse_a_number_but_never_make_it_another(self):
         rng = random.Random(1)
         cases = {country: self.spellings(rng, country) for country in COUNTRIES}

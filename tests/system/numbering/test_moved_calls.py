@@ -51,6 +51,7 @@ class Registry(sheets.Registry):
             self.assertEqual(self.served(number)[0], "A")
 
 
+@fixture.slow
 class RoutedPart(Registry):
     BLOCK, PART, NUMBER = "+1201555*", "+1201555021*", "+12015550210"
 

@@ -213,6 +213,7 @@ class Note(Registry):
         self.assert_hidden(self.b, number)
 
 
+@fixture.slow
 class Moves(Registry):
     def ports(self):
         """Yield ways to port a number to B, each of which returns its action."""

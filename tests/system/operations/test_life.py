@@ -264,6 +264,7 @@ class CoreDumps(unittest.TestCase):
         )
 
 
+@fixture.slow
 class Reload(unittest.TestCase):
     def setUp(self):
         self.registrar = pair(self, "log: {level: debug}\n")
@@ -279,7 +280,6 @@ class Reload(unittest.TestCase):
                 f"{fixture.with_defaults(extra)}"
             )
 
-    @fixture.slow
     def test_under_load(self):
         """Addresses come and go, limits change: the address that stays loses
         no query at all."""

@@ -17,6 +17,7 @@ SHEET = "\ufeffNumber;Route\r\n" + "".join(
 IMPORT = ("--init", "e164.example", "--import", "numbers.csv", "--country", "US")
 
 
+@fixture.slow
 class OneCommand(unittest.TestCase):
     def setUp(self):
         self.dir = pathlib.Path(fixture.scratch())

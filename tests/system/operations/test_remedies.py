@@ -53,6 +53,7 @@ class Case(unittest.TestCase):
         return state
 
 
+@fixture.slow
 class ForeignFiles(Case):
     """A running registrar takes a change to these files for damage, and reverts it when it stops.
     So the advice must say to stop it first."""
@@ -135,6 +136,7 @@ class ForeignFiles(Case):
         api.Client(self.r1, key).get("/v1/keys")
 
 
+@fixture.slow
 class Members(Case):
     def invite(self, name="r2"):
         return self.r1.ctl("member", "invite", name).stdout.strip()
@@ -267,7 +269,6 @@ class Members(Case):
         configure(r2)
         self.assert_works(r2.start())
 
-    @fixture.slow
     def test_a_repair_needs_a_peer(self):
         r1, r2 = self.r1, self.cluster.add("r2", "--learner")
         test_scrub.add_keys(r1, "flipme", "second", "third")
@@ -280,6 +281,7 @@ class Members(Case):
         self.assert_works(r2.start())
 
 
+@fixture.slow
 class Alone(Case):
     def test_a_state_that_cannot_be_repaired(self):
         """Each way to save the data that the scrub names has the number."""

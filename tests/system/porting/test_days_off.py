@@ -9,6 +9,7 @@ from fixtures import api, fixture, update_fixture as uf
 WEEK = "mon tue wed thu fri sat sun".split()
 
 
+@fixture.slow
 class DaysOff(unittest.TestCase):
     def setUp(self):
         self.registrar = registrar = fixture.Registrar()

@@ -208,6 +208,7 @@ class Notifier(Events):
         return [mail["Subject"] for mail in self.got[to]]
 
 
+@fixture.slow
 class Notify(Notifier):
     def test_previous_contact_hears_of_a_port(self):
         """A thief changes the contact first. The old one hears of it all,
@@ -591,7 +592,6 @@ class Notify(Notifier):
         self.assertEqual((json.loads(body), headers["E164-Event"]), (event, event["id"]))
         self.assertEqual(mac, hmac.digest(b"sesame", f"{now}.{body}".encode(), "sha256").hex())
 
-    @fixture.slow
     def test_killed_at_work(self):
         """Each event comes, in order; only the last before a kill may come
         twice."""

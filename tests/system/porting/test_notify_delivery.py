@@ -23,6 +23,7 @@ from e164_notify import failures, mail, notice, options, outbox, pace, queues, s
 CONSOLE = "--console", "https://registry.example.net"
 
 
+@fixture.slow
 class Clock(unittest.TestCase):
     """The outbox on a simulated clock, where each attempt takes 10 ms."""
 
@@ -220,6 +221,7 @@ class Script(socketserver.StreamRequestHandler):
                 self.answer("dot", "250 queued")
 
 
+@fixture.slow
 class Delivery(Notifier):
     def script(self, **replies):
         self.replies, self.steps, self.lines = replies, [], []
@@ -284,7 +286,6 @@ class Delivery(Notifier):
         fixture.run(self.command("--once"))
         self.assertRegex(self.got["+12015550177"][0][0]["User-Agent"], "^e164-notify/")
 
-    @fixture.slow
     def test_a_stop_waits_for_the_relays_last_reply(self):
         confirm = threading.Event()
         self.addCleanup(confirm.set)
@@ -389,7 +390,6 @@ class Delivery(Notifier):
             ["if your phone company agrees.", "even if you do nothing."],
         )
 
-    @fixture.slow
     @unittest.skipUnless(fixture.Options.is_long, "only with --long")
     def test_the_last_release_and_this_one_open_each_others_state(self):
         last = f"{releases.last_build()}/../source/src/e164-notify/e164-notify"
@@ -405,7 +405,6 @@ class Delivery(Notifier):
             types = [json.loads(body)["type"] for _, body in self.got[f"/{i}"]]
             self.assertEqual(types.count("port-pending"), 3)
 
-    @fixture.slow
     def test_many_warnings_pass_a_troubled_postfix(self):
         """The relay is restarted, throttled and slow in turn. A proxy notes the mail whose
         confirmation a restart has cut off. Postfix accepts mail faster than it delivers it, so

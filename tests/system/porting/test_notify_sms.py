@@ -257,6 +257,7 @@ class Alphabet(unittest.TestCase):
         self.assertEqual(len(sms.GSM), 127 + 10)
 
 
+@fixture.slow
 class Program(Events):
     def setUp(self):
         self.state, self.since = pathlib.Path(fixture.scratch()), self.slot()
@@ -310,7 +311,6 @@ class Program(Events):
             fixture.until("a retry", lambda: self.notify(*options, expect=None).returncode == 0)
             self.assertIn("/#/cancel/", service.texts[0][2])
 
-    @fixture.slow
     def test_each_warning_arrives_once_through_a_rate_limit(self):
         contacts = [f"+120155501{i}" for i in range(10, 22)]
         for contact in contacts:
@@ -321,7 +321,6 @@ class Program(Events):
             fixture.until("all are sent", lambda: not self.notify(*options, expect=None).returncode)
             self.assertCountEqual([to for _, to, _ in service.texts], contacts)
 
-    @fixture.slow
     def test_warnings_arrive_through_kannel_as_they_were_written(self):
         kannel = kannel_fixture.Kannel(self).connect()
         options = self.options("kannel", kannel.url, kannel_fixture.LOGIN)

@@ -84,6 +84,7 @@ class Cluster(LoneCarrier):
             )
 
 
+@fixture.slow
 class Ports(LoneCarrier):
     def test_a_leaver_has_only_its_routing_number(self):
         self.port_out(ANN)
@@ -336,6 +337,7 @@ class Ports(LoneCarrier):
         self.load("number,ocn,assignee\n+442079460126,OTHER,Jo\n", "--dry-run", expect=1)
 
 
+@fixture.slow
 class Integrity(LoneCarrier):
     def test_a_customer_needs_a_number_that_is_free(self):
         self.ctl("release", ANN)

@@ -97,6 +97,7 @@ class Subscribers(test_rules.Carriers):
         )
 
 
+@fixture.slow
 class Pin(Subscribers):
     def events(self, number, pin):
         return [

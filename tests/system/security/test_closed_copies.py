@@ -82,6 +82,7 @@ class Transports(Registry):
         secondary.until("an answer for everybody", lambda: rcodes(STRANGER) == {"NOERROR"})
 
 
+@fixture.slow
 class Inheritance(Registry):
     def gauge(self, secondary):
         return re.search(r"^e164d_registry_closed (.*)", secondary.ctl("metrics").stdout, re.M)[1]

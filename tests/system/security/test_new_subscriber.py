@@ -270,6 +270,7 @@ class HandOver(Case):
         self.assertEqual((events[-1]["type"], self.name()), ("allocated", None))
 
 
+@fixture.slow
 class Files(Case):
     """Ann has a PIN and an account. Each file also gives 1002 a new route."""
 

@@ -21,6 +21,7 @@ class Restores(Theft):
         )
 
 
+@fixture.slow
 class LostBlocks(Restores):
     """Only a key of the authority can release a block."""
 
@@ -110,6 +111,7 @@ class LostBlocks(Restores):
         self.assertEqual(self.one.holder("19083007003"), "1510")
 
 
+@fixture.slow
 class Plans(Restores):
     def setUp(self):
         super().setUp()

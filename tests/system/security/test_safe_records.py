@@ -40,6 +40,7 @@ RECORDS = [
 ]
 
 
+@fixture.slow
 class SafeRecords(unittest.TestCase):
     def setUp(self):
         self.registrar = registrar = fixture.Registrar()

@@ -60,6 +60,7 @@ def opened_by_file(registrar, first_slot):
     )
 
 
+@fixture.slow
 class Secrets(unittest.TestCase):
     def begin(self, size):
         self.cluster = cluster_fixture.Cluster(size)
@@ -181,7 +182,6 @@ class Secrets(unittest.TestCase):
         self.assertIn("late", files)
         self.assertEqual(files.count("secret "), 3)
 
-    @fixture.slow
     def test_down_removed_recovered(self):
         """Rule: a member that was down gets the secrets and a removed one does
         not. They outlive a rebuild of the store, and a recovery."""
@@ -236,7 +236,6 @@ class Secrets(unittest.TestCase):
                 damage(path, content)
                 yield path, content
 
-    @fixture.slow
     def test_damaged_while_running(self):
         """Rule: no damage reaches a backup, and a scrub or a stop repairs it."""
         self.begin(2)
@@ -250,7 +249,6 @@ class Secrets(unittest.TestCase):
         self.r1.start()
         self.protect(A)
 
-    @fixture.slow
     def test_damaged_while_stopped(self):
         """Rule: the start makes no new key, and its advice loses nothing."""
         self.begin(1)

@@ -15,6 +15,7 @@ def bearer(login):
     return {"Authorization": "Bearer " + login["token"]}
 
 
+@fixture.slow
 class Sessions(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

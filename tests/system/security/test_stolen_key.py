@@ -97,6 +97,7 @@ class Theft(unittest.TestCase):
         return self.one.restore("lost.1510", self.since, *words, expect=expect)
 
 
+@fixture.slow
 class EachKey(Theft):
     def setUp(self):
         super().setUp()
@@ -358,32 +359,28 @@ class EachKey(Theft):
         self.assertNotIn("/v1/carriers/1510", refused)
         self.assertEqual(errors, "")
 
-    @fixture.slow
     def test_porting_clerk(self):
         refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--scope", "port")
         self.assertNotIn("/v1/ports", refused)
         self.assertEqual(len([one for one in refused if re.search(r" 1510._ocn|s/1510", one)]), 3)
         self.assertEqual(errors, "")
 
-    @fixture.slow
     def test_key_that_changes_numbers(self):
         refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--scope", "change")
         self.assertNotIn("/v1/numbers", refused)
         self.assertEqual(errors, "")
 
-    @fixture.slow
     def test_carrier_that_reads(self):
         self.play("--role", "carrier", "--ocn", "1510", "--scope", "read")
 
-    @fixture.slow
     def test_reader(self):
         self.play("--role", "reader")
 
-    @fixture.slow
     def test_transfer(self):
         self.play("--role", "transfer")
 
 
+@fixture.slow
 class Leftovers(Theft):
     def setUp(self):
         super().setUp()
@@ -613,6 +610,7 @@ class Leftovers(Theft):
         self.assertEqual(set(re.findall(r"x\d@a.example", json.dumps(events))), {"x1@a.example"})
 
 
+@fixture.slow
 class Shields(Theft):
     """The thief hides a change behind one that the undo refuses, or behind the subscriber."""
 
@@ -703,6 +701,7 @@ class Shields(Theft):
         self.assertIn("WANTED", self.state())
 
 
+@fixture.slow
 class LaterChanges(Theft):
     """Somebody else changes the names after the thief."""
 

@@ -19,6 +19,7 @@ from updates import test_keys
 from porting.test_subscriber import WRONG, name
 
 
+@fixture.slow
 class Threats(test_subscriber.Subscribers):
     @classmethod
     def conf(cls):

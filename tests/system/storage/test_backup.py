@@ -141,6 +141,7 @@ class Fixture(unittest.TestCase):
         self.assertEqual(self.update(("sip", "A", "192.0.2.9")), 0)
 
 
+@fixture.slow
 class Files(Fixture):
     def setUp(self):
         self.begin()
@@ -304,7 +305,6 @@ class Files(Fixture):
         self.lose()
         self.assertIn("another registry", self.restore(self.backups, expect=1).stderr)
 
-    @fixture.slow
     def test_the_units(self):
         """systemd takes them, and the command of the service works."""
         directory = self.registrar.directory

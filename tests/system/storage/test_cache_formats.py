@@ -8,6 +8,7 @@ import unittest
 from fixtures import api, fixture
 
 
+@fixture.slow
 class OtherVersion(unittest.TestCase):
     def setUp(self):
         self.one = fixture.Registrar()

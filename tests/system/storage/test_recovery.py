@@ -10,6 +10,7 @@ from storage import test_backup
 from storage.test_backup import A, B, C, D
 
 
+@fixture.slow
 class Recovery(test_backup.Fixture):
     def setUp(self):
         self.begin()

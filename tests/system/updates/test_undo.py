@@ -17,6 +17,7 @@ def action_of(done):
     return re.search(r"^to undo it: e164ctl.* undo (\w+)$", done.stderr, re.M)[1]
 
 
+@fixture.slow
 class Joined(unittest.TestCase):
     def test_after_the_founder_is_replaced(self):
         """A registrar gets the changes from before its join, and can undo them."""
