@@ -286,11 +286,11 @@ TEST(net_start_tls__many_refused__few_descriptors)
 {
 	enum { N = 2 * UNAUTH_MAX, FOR_ONE = 2, OTHERS = 20 };
 	const struct net_limits limits = { .tcp_clients = 1 };
+
+	SLOW_TEST();
 	struct net *net = start(&limits);
 	struct link *links = calloc(N, sizeof *links);
 	unsigned before = open_files();
-
-	SLOW_TEST();
 	assert_non_null(links);
 	const struct net_address own = net_bound_tls(net, 0);
 	net_trust(net, &own, 1); /* unknown clients get fewer handshakes */

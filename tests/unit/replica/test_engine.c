@@ -744,9 +744,9 @@ TEST(engine_run__first_change__store_known_or_read, FIXTURE)
 TEST(engine_open__zone_cache_changed__made_of_the_store, FIXTURE)
 {
 	enum { CAP = 1 << 20 };
-	uint8_t *data = malloc(CAP);
 
 	SLOW_TEST();
+	uint8_t *data = malloc(CAP);
 	assert_non_null(data);
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");

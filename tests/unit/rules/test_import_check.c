@@ -250,6 +250,7 @@ TEST(vacancy_accepts__any_attribute__rules_agree, FIXTURE)
 		"6.5.4.3.2.1.0.0.9.9.7" };
 	static struct values values;
 
+	SLOW_TEST();
 	make_values(&values);
 	for (enum attribute_id id = 0; id < ATTRIBUTE_COUNT; id++) {
 		size_t n_accepted = 0;
