@@ -60,6 +60,7 @@ class NumberPage(ConsoleTest):
         page.until("the outline", "!!document.querySelector('.map .outline')")
         page.press("More fields")
         page.fill(coordinates="40, -74", contact="jo@home.example, +1 201 555-0199")
+        page.draw()
         page.run("scrollTo(0, 0)")
         x, y = page.run(
             """(box => [box.x + box.width / 2, box.y + box.height / 2])(

@@ -46,7 +46,7 @@ class Shell(ProxyFixture, ConsoleTest):
         page = self.sign_in("1510")
         page.sees("Example University")
         first = page.session
-        tab = page.call("Target.createTarget", url=f"{self.registrar.url}/")
+        tab = page.call("Target.createTarget", url=f"{self.registrar.url}/", **page.context)
         page.session = page.call("Target.attachToTarget", flatten=True, **tab)["sessionId"]
         try:
             page.resize(1280)
