@@ -39,8 +39,8 @@
 enum {
 	/* One fault in so many is tried; a prime, so that no row of a table is
 	 * always left out. */
-	QUOTA = 11,
-	MEMORY_QUOTA = 89,      /* the same for allocations, most of which are inside libraries */
+	QUOTA = 17,
+	MEMORY_QUOTA = 139,     /* the same for allocations, most of which are inside libraries */
 	LONG_QUOTA = 5,         /* the same for both, if CHECK_LONG is set */
 	MISSED_FRACTION = 10,   /* of the faults, one may not happen: threads race */
 	TRIED_MAX = 16 * 1024,  /* sites of allocations */

@@ -22,7 +22,7 @@
 #endif
 
 enum {
-	SAMPLE = 10,        /* one variant in so many is enough for everyday work */
+	SAMPLE = 25,        /* one variant in so many is enough for everyday work */
 	FILE_MAX = 1 << 20, /* bytes read of a file */
 	FILES_MAX = 4096,
 	VARIED_MAX = 4096, /* bytes of a file that is also changed */
@@ -104,7 +104,7 @@ run_variants(struct corpus *corpus)
 	for (size_t i = 0; i < corpus->n; i++)
 		all += variants_of(&corpus->files[i]);
 	/* odd, so that it is not the same bit of each byte */
-	size_t max = sample_size(REPLAY_VARIANTS / SAMPLE, REPLAY_VARIANTS / 4, REPLAY_VARIANTS);
+	size_t max = sample_size(REPLAY_VARIANTS / SAMPLE, REPLAY_VARIANTS / 8, REPLAY_VARIANTS);
 	size_t step = all > max ? (all / max + 1) | 1 : 1;
 	for (size_t i = 0; i < corpus->n; i++) {
 		size_t end = at + variants_of(&corpus->files[i]);

@@ -5,6 +5,7 @@
 #include "unit/unit.h"
 
 #include "model/rollover_schedule.h"
+#include "thorough.h"
 #include "unit/random.h"
 
 enum {
@@ -94,7 +95,7 @@ make_history(struct random *random)
  * times, the keys of the last two are in the first. */
 TEST(roll__outages_and_old_caches__chain_whole, FIXTURE)
 {
-	for (unsigned seed = 1; seed <= 12; seed++) {
+	for (unsigned seed = 1; seed <= sample_size(2, 12, 12); seed++) {
 		struct random random = random_make(seed);
 		setup(NULL);
 		make_history(&random);

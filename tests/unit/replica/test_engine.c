@@ -995,6 +995,7 @@ TEST(engine_open__zone_cache_ahead_of_the_store__made_of_the_store, FIXTURE)
  * that were deleted since. */
 TEST(engine_tick__image_expired__waiting_file_removed, FIXTURE)
 {
+	SLOW_TEST();
 	struct engine *engine = open_engine();
 	write_ahead(engine);
 	const bool was_there = has_file("r1/image.new");
@@ -1021,6 +1022,7 @@ image_inode(void)
  * a pause. The old one stays until the store has the slot of the new one. */
 TEST(engine_run__many_changes__cache_replaced_after_the_store, FIXTURE)
 {
+	SLOW_TEST();
 	struct engine *engine = open_engine();
 	const ino_t old = image_inode();
 	(void)signal(SIGCHLD, SIG_IGN); /* as some supervisors leave it */

@@ -10,6 +10,7 @@
 #include "base/sys/file.h"
 #include "replica/internal.h"
 #include "replica/trim.h"
+#include "thorough.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -203,6 +204,7 @@ TEST(trim_step__long_journal__store_made_again, FIXTURE)
 	struct engine_status after;
 	struct snapshot_header header;
 
+	SLOW_TEST();
 	struct engine *engine = open_engine();
 	for (unsigned i = 0; i < NAMES; i++)
 		add_much(engine, i);
@@ -274,7 +276,8 @@ TEST(trim_step__killed_at_each_point__purge_completes, FIXTURE)
 {
 	unsigned n = 0;
 
-	for (bool is_killed = true; is_killed; n++) {
+	/* The everyday run tries every third case, which still has both kinds of restart. */
+	for (bool is_killed = true; is_killed; n += is_thorough() ? 1 : 3) {
 		is_killed = purge_until_killed(1 + n / 2);
 		if (n % 2 == 1)
 			break_store();

@@ -253,6 +253,7 @@ TEST(changes__repeated_above_foreign_entries__few_walks)
 		"status=reinstated", "inherit=table", "lock=port", "lrn=D01", "route=none" };
 	const size_t n = sizeof texts / sizeof texts[0];
 
+	SLOW_TEST();
 	for (size_t i = 0; i < 4 * n * n; i++) {
 		const size_t n_walked = walks_of_pair(i % 2 == 0 ? "7.2.1" : "*.7.2.1",
 		    texts[i / 4 % n], texts[i / 4 / n], i % 4 < 2 ? "aging=0" : "aging=30");
@@ -397,6 +398,7 @@ TEST(release__many__no_quadratic_work, FIXTURE)
 	char name[32];
 	enum { N = 2000 };
 
+	SLOW_TEST();
 	for (unsigned i = 0; i < N; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10, i / 10 % 10, i / 100 % 10,
 		    i / 1000);

@@ -186,6 +186,7 @@ TEST(reply_cache__20000_a_second__memory_bounded, FIXTURE)
 	const struct actor carrier = { .role = ROLE_CARRIER, .ocn = "1510" };
 	uint32_t i = 0;
 
+	SLOW_TEST();
 	for (uint64_t s = 0; s < SECONDS; s++) {
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {

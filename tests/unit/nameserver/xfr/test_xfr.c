@@ -9,6 +9,7 @@
 #include "zone/walk.h"
 #include "rules/numbering/holder.h"
 #include "crypto/crypto.h"
+#include "thorough.h"
 #include "unit/blob.h"
 #include "unit/packet.h"
 #include "unit/random.h"
@@ -768,7 +769,7 @@ TEST(ixfr__random_changes__same_content, FIXTURE)
 
 	put_numbers(300, 20);
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	for (unsigned i = 0; i < 120; i++) {
+	for (unsigned i = 0; i < sample_size(30, 120, 120); i++) {
 		unsigned n_slots = random_below(&random, i % 10 == 0 ? 250 : 4);
 		while (n_slots-- > 0 && world.slot < WORLD_SLOTS - 1) {
 			unsigned n = random_below(&random, WORLD_TRANSACTIONS);

@@ -281,6 +281,7 @@ TEST(add__many_rows__all_found, FIXTURE)
 {
 	unsigned n_read = 0;
 
+	SLOW_TEST();
 	for (unsigned i = 0; i < MANY; i += 3) {
 		struct blob events[3];
 		for (unsigned k = 0; k < 3; k++)
@@ -682,6 +683,7 @@ TEST(verify__zeroed_page__corrupt, FIXTURE)
 /* Rule: a store that is filled from a snapshot has the same events. */
 TEST(fill__many_rows__all_found, FIXTURE)
 {
+	SLOW_TEST();
 	struct store_fill *fill = store_fill_begin(f->store);
 	unsigned n_read = 0;
 
