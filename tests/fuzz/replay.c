@@ -104,7 +104,7 @@ run_variants(struct corpus *corpus)
 	for (size_t i = 0; i < corpus->n; i++)
 		all += variants_of(&corpus->files[i]);
 	/* odd, so that it is not the same bit of each byte */
-	size_t max = sample_size(REPLAY_VARIANTS / SAMPLE, REPLAY_VARIANTS / 8, REPLAY_VARIANTS);
+	size_t max = sample_size(REPLAY_VARIANTS / SAMPLE, REPLAY_VARIANTS / 4, REPLAY_VARIANTS);
 	size_t step = all > max ? (all / max + 1) | 1 : 1;
 	for (size_t i = 0; i < corpus->n; i++) {
 		size_t end = at + variants_of(&corpus->files[i]);

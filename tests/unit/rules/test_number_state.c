@@ -475,7 +475,7 @@ play_all(const struct plan *plan)
 {
 	const char *one = getenv("SEED");
 	const char *many = getenv("SEEDS");
-	unsigned last = sample_size(40, 300, 2000);
+	unsigned last = sample_size(40, 500, 2000);
 	unsigned n_accepted = 0;
 	unsigned n_failed = 0;
 
