@@ -434,8 +434,8 @@ class Delivery(Notifier):
             finally:
                 unconfirmed[recipient] += awaited
 
-        # The mail that is held back would take many seconds at the relay's limit.
-        count, per_second = (1000, 30) if fixture.Options.is_long else (160, 10)
+        # Even a busy machine must reach the limit. It is lifted below, or the rest would take long.
+        count, per_second = (1000, 30) if fixture.Options.is_long else (160, 3)
         relay, unconfirmed, delay_s = Postfix(self).start(), collections.Counter(), 0
         n_offered, is_throttled = itertools.count(), threading.Event()
         self.smtp = self.serve(

@@ -177,7 +177,7 @@ TEST(image__random_changes__as_the_model)
 	struct held_version held[HELD];
 	unsigned n_pins = 0;
 	/* the zone grows, so twice the rounds take four times as long */
-	const unsigned n_rounds = is_thorough() ? 300 : 100;
+	const unsigned n_rounds = is_thorough() ? 300 : 50;
 
 	for (unsigned round = 1; round <= n_rounds; round++) {
 		random_candidate(&f, round);

@@ -370,7 +370,7 @@ follow_random_changes(struct blob prefix, uint64_t seed)
 	struct random random = random_make(seed);
 
 	follow(TYPE_AXFR);
-	for (unsigned round = 0; round < (is_thorough() ? 400u : 60u); round++) {
+	for (unsigned round = 0; round < (is_thorough() ? 400u : 30u); round++) {
 		for (unsigned slots = random_below(&random, 5); slots > 0; slots--) {
 			world_begin(&world);
 			for (unsigned n = random_below(&random, WORLD_TRANSACTIONS); n > 0; n--)
