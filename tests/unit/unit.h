@@ -104,7 +104,7 @@ unit_add(struct CMUnitTest test)
 #define SLOW_TEST()                                                                                \
 	do {                                                                                       \
 		if (getenv("CHECK_QUICK") != NULL)                                                 \
-			SKIP_TEST("slow, runs in contrib/check --all without ASan");               \
+			SKIP_TEST("slow, runs in the part unit of contrib/check --all");           \
 	} while (0)
 
 /* Two structs have the same in a member, which has no padding: the bytes
