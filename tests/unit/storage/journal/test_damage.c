@@ -192,6 +192,39 @@ TEST(journal_open__long_record_cut__state_lost, FIXTURE)
 	assert_int_equal(fixture_open(f, 0), OK);
 }
 
+static void
+close_with_spare(struct fixture *f)
+{
+	const uint32_t spare = f->journal->current.number + 1;
+
+	assert_int_equal(spare_claim(&f->journal->spare, spare, &f->reason), OK);
+	fixture_close(f);
+}
+
+/* Rule: a crash may leave only a late sector of a long record, in the open segment or in the spare.
+ * That is erased too, or a later crash would make it look like corruption. */
+TEST(journal_open__only_a_late_sector_written__erased, FIXTURE)
+{
+	char name[SEGMENT_NAME_CAP];
+	char path[32];
+
+	f->config.segment_len = 3 * (size_t)SLICE_LEN;
+	assert_int_equal(fixture_open(f, 0), OK);
+	accept_long(f, MARK_COPY_MAX);
+	const uint32_t current = f->journal->current.number;
+	close_with_spare(f);
+	for (uint32_t i = 0; i < 4; i++) {
+		const uint64_t at = i % 2 == 0 ? 2 * SLICE_LEN : f->config.segment_len - 1;
+		snprintf(path, sizeof path, "journal/%s", segment_name(name, current + i / 2));
+		file_flip(f, path, at);
+		assert_int_equal(fixture_open(f, 0), OK);
+		close_with_spare(f);
+		struct image_file file = image_file_load(f, path);
+		assert_int_equal(file.data[at], 0);
+		image_file_free(&file);
+	}
+}
+
 /* J2: a record that was put back is replayed like any other. journal_check does
  * not put it back. */
 TEST(journal_open__learnt_slot_cut__put_back_and_replayed, FIXTURE)
