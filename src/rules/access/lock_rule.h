@@ -20,7 +20,7 @@
 #define RULES_ACCESS_LOCK_RULE_H
 
 #include "model/port_order.h"
-#include "rules/numbering/holder.h"
+#include "rules/numbering/lineage.h"
 #include "rules/validation.h"
 
 /*
@@ -62,6 +62,20 @@ bool lock_rule_is_added(const struct write_set_name *number);
 /* Like lock_rule_is_added, but for only one kind of lock.
  * @param lock ATTRIBUTE_LOCK or ATTRIBUTE_FROZEN. */
 bool lock_rule_adds(const struct write_set_name *number, enum attribute_id lock);
+
+/*
+ * Find a freeze that covered a name before the request and no longer does, although the request
+ * does not ask to end it. That happens to a number that stays behind when its block moves.
+ * @param before, now the lineages of a name that keeps its carrier.
+ * @return the owner at which the freeze was stored, or an empty blob if there is none.
+ */
+struct blob lock_rule_find_thaw(
+    struct validation *validation, const struct lineage *before, const struct lineage *now);
+
+/* Refuse the change of a block, because it causes what lock_rule_find_thaw has found. The authority
+ * can force it. @return see validation.h. */
+enum status lock_rule_refuse_thaw(
+    struct validation *validation, const struct write_set_name *block, struct blob frozen);
 
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see validation.h. */
