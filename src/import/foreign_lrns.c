@@ -15,6 +15,7 @@
 
 struct search {
 	struct planner *planner;
+	bool reports_all;              /* also those that were foreign before the import */
 	struct entry_id last_entry;    /* the last entry that has been checked */
 	struct tn from;                /* where the next batch begins */
 	struct offset_cache templates; /* the set of templates that have been checked */
@@ -44,6 +45,11 @@ check_state(struct search *search, struct blob name, const struct number_state *
 	if (json_object_get(search->reported, key.text) != NULL)
 		return;
 	json_object_set_new(search->reported, key.text, json_true());
+	struct number_reader *before =
+	    number_reader_make(&planner->arena, &planner->published.image.view);
+	ensure(number_lrn_is_foreign(&is_foreign, &(struct blob){ 0 }, before, lrn, ocn) == OK);
+	if (is_foreign && !search->reports_all)
+		return;
 	if (holder.len == 0)
 		holder = blob_of_text("nobody");
 	(void)import_find_row(planner->import, &planner->arena, &row, name);
@@ -162,8 +168,13 @@ foreign_lrns_warn(struct planner *planner)
 {
 	static bool (*const passes[])(
 	    struct search *, const struct image_version *) = { check_entries, check_batch };
-	struct search search = { .planner = planner, .reported = json_object() };
+	const struct import *import = planner->import;
+	struct search search = { .planner = planner,
+		.reports_all = import->call->is_dry_run && import_is_sync(import) };
 
+	if (!import_is_running(planner->import) || (!search.reports_all && !planner->takes_block))
+		return;
+	search.reported = json_object();
 	for (size_t i = 0; i < sizeof passes / sizeof passes[0]; i++) {
 		while (planner_next_batch(planner) &&
 		    passes[i](&search, sandbox_changes(&planner->sandbox)))

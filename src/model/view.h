@@ -30,6 +30,24 @@ prefix_position(unsigned n, bool is_block)
 	return 2 * n + is_block;
 }
 
+/* A walk over one carrier's public names (view.walk_held). */
+struct held_walk {
+	struct blob ocn;
+	enum held_names {
+		HELD_SUBJECTS, /* its numbers and blocks */
+		HELD_ENTRIES,  /* the entries of its routing table */
+		HELD_LRNS,     /* those of both kinds that store a routing number */
+	} names;
+	struct tn prefix; /* only names that begin with these digits are visited; may be empty */
+	/* The walk subtracts its work from this. The unit is the time to pass one of the names. */
+	size_t budget;
+	/* With HELD_LRNS, a visit may set these to say that the name's routing number is of no
+	 * interest. `lrn` is that number, or empty if it is not a global one. The walk may then
+	 * skip other names that have it. */
+	bool skips_alike;
+	struct tn lrn;
+};
+
 struct view {
 	void *arg;
 	/*
@@ -71,6 +89,14 @@ struct view {
 	 * @return OK; ERR_IO, ERR_CORRUPT; an error of `each`, which ends the walk.
 	 */
 	enum status (*walk_private)(void *arg, struct blob subtree,
+	    enum status (*each)(void *each_arg, struct blob owner), void *each_arg);
+	/*
+	 * Call `each` for a carrier's names. They may be millions, so only the authority's requests
+	 * cause this walk. The pointer is NULL in a view that cannot make it.
+	 * @return OK; ERR_TOO_LONG if the budget is used up; an error of `each`, which ends the
+	 * walk.
+	 */
+	enum status (*walk_held)(void *arg, struct held_walk *walk,
 	    enum status (*each)(void *each_arg, struct blob owner), void *each_arg);
 	/* Whether all 1,000 numbers that consist of the prefix and three more digits have records.
 	 * This pointer is NULL if the view has no fast way to tell. */

@@ -184,6 +184,19 @@ walk_private(void *arg, struct blob subtree, enum status (*each)(void *each_arg,
 	return status;
 }
 
+static enum status
+walk_held(void *arg, struct held_walk *walk, enum status (*each)(void *each_arg, struct blob owner),
+    void *each_arg)
+{
+	struct name_visit visit = { .guard = arg, .each = each, .each_arg = each_arg };
+	const struct view *view = visit.guard->env->view;
+	struct check_trap *trap = check_suspend();
+
+	const enum status status = view->walk_held(view->arg, walk, visit_name, &visit);
+	check_resume(trap);
+	return status;
+}
+
 struct slot_visit {
 	struct guard *guard;
 	const struct history_query *query;
@@ -247,6 +260,7 @@ run_attempt(void *arg)
 		.prefixes = prefixes,
 		.is_delegated = is_delegated,
 		.walk_private = walk_private,
+		.walk_held = env.view->walk_held != NULL ? walk_held : NULL,
 		.skip_alike = env.view->skip_alike != NULL ? skip_alike : NULL,
 		.serial = env.view->serial,
 		.version = env.view->version };

@@ -297,6 +297,7 @@ describe(const struct image *image, const struct carrier_usage *usage)
 	struct image_carrier out = {
 		.bytes = scale_to_usage(image, usage->bytes + usage->n_aging * USAGE_AGING_BYTES),
 		.private_bytes = usage->private_bytes,
+		.n_aging = usage->n_aging,
 	};
 
 	memcpy(out.ocn, usage->ocn, OCN_TEXT);

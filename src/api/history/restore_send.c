@@ -5,7 +5,6 @@
  */
 #include "api/history/restore.h"
 
-#include "api/registry/carrier_removal.h"
 #include "dns/rdata.h"
 #include "http/warning.h"
 #include "replica/engine.h"
@@ -121,10 +120,16 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 
 /* --- requests */
 
+/* Why a name stays as it is. */
+struct refusal {
+	enum error_code code;
+	struct reason reason;
+};
+
 /* Submit an encoded batch, and wait for the result.
  * @return OK; ERR_REFUSED, with the reason in `why`; another status if nothing is decided. */
 static enum status
-submit(struct restore *job, struct blob bytes, struct reason *why)
+submit(struct restore *job, struct blob bytes, struct refusal *why)
 {
 	struct http_call *call = job->call;
 	struct submission *submission = http_change_create(call, CHANGE_INTERNAL);
@@ -140,7 +145,9 @@ submit(struct restore *job, struct blob bytes, struct reason *why)
 	http_request_init(call, &submission->request);
 	call->change->is_bulk = true;
 	if (!http_submit(call)) {
-		*why = submission->outcome.reason;
+		why->reason = submission->outcome.reason;
+		if (submission->outcome.error_code == ERROR_CODE_IN_USE)
+			why->code = ERROR_CODE_IN_USE;
 		return submission->status != OK ? submission->status : ERR_REFUSED;
 	}
 	for (size_t i = 0; i < submission->outcome.n_warnings; i++)
@@ -160,7 +167,7 @@ count_reverted(const struct restore *job, const struct task *tasks, size_t n)
 
 /* Encode a batch, and send it. @return the same as `submit`. */
 static enum status
-send_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
+send_batch(struct sender *sender, const struct task *tasks, size_t n, struct refusal *why)
 {
 	struct restore *job = sender->job;
 	enum status written;
@@ -189,7 +196,7 @@ send_batch(struct sender *sender, const struct task *tasks, size_t n, struct rea
 	if (written == ERR_BUSY)
 		return written;
 	if (written != OK || w.bad) {
-		reason_set(why, "its records are too large, or cannot be read");
+		reason_set(&why->reason, "its records are too large, or cannot be read");
 		return ERR_REFUSED;
 	}
 	return submit(job, (struct blob){ sender->batch, writer_len(&w) }, why);
@@ -233,7 +240,7 @@ find_cut(const struct task *tasks, size_t n)
 static bool
 send_tasks(struct sender *sender, const struct task *tasks, size_t n)
 {
-	struct reason why;
+	struct refusal why = { .code = ERROR_CODE_UNDO };
 
 	const enum status status =
 	    n <= BATCH_NAMES ? send_batch(sender, tasks, n, &why) : ERR_REFUSED;
@@ -244,8 +251,8 @@ send_tasks(struct sender *sender, const struct task *tasks, size_t n)
 	if (status == OK) {
 		note_accepted(sender, tasks, n);
 	} else if (status == ERR_REFUSED) {
-		restore_fail(sender->job, tasks->name, error_code_id(ERROR_CODE_UNDO),
-		    "it stays: %s", why.text);
+		restore_fail(sender->job, tasks->name, error_code_id(why.code), "it stays: %s",
+		    why.reason.text);
 		sender->n_done++;
 	} else {
 		restore_fail(sender->job, NULL,
@@ -268,28 +275,6 @@ removes_carrier(struct sender *sender, const struct damaged *name)
 	if (name_classify(name->owner).kind != NAME_OCN || net.removed.len > 0)
 		return false;
 	return read_present(&now, sender, name->owner) != OK || blob_equal(now.rrsets, net.added);
-}
-
-/* Delete a carrier, unless it is still in use. The check is that of DELETE /v1/carriers/{ocn}.
- * @return false if the work is interrupted. */
-static bool
-remove_carrier(struct sender *sender, const struct task *task)
-{
-	const struct name_class carrier = name_classify(task->name->owner);
-	struct reason use;
-
-	const enum status status = carrier_find_use(&use, sender->job->call, carrier.ocn);
-	if (status != OK) {
-		restore_fail(sender->job, task->name, error_code_id(ERROR_CODE_FAILED),
-		    "cannot check whether it is still in use (%s): repeat the undo",
-		    reason_text(&use, status));
-		return false;
-	}
-	if (use.text[0] == '\0')
-		return send_tasks(sender, task, 1);
-	restore_fail(sender->job, task->name, error_code_id(ERROR_CODE_IN_USE),
-	    "it stays, because it %s", use.text);
-	return true;
 }
 
 /* Report each name that has changed since the plan was made, and still differs from its state
@@ -348,7 +333,7 @@ restore_send(struct restore *job)
 	}
 	bool can_continue = n == 0 || send_tasks(&sender, tasks, n);
 	for (size_t i = carriers; i < job->n_names && can_continue; i++)
-		can_continue = remove_carrier(&sender, &tasks[i]);
+		can_continue = send_tasks(&sender, &tasks[i], 1);
 	arena_fini(&sender.arena);
 	return can_continue && report_late_changes(job);
 }

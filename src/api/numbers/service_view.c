@@ -2,6 +2,7 @@
 #include "api/numbers/service_view.h"
 
 #include "replica/service/service.h"
+#include "zone/held_walk.h"
 
 static enum status
 view_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
@@ -39,6 +40,15 @@ view_walk_private(void *arg, struct blob subtree,
 	return service_walk(view->service, subtree, visit_private, &walk, &reason);
 }
 
+static enum status
+view_walk_held(void *arg, struct held_walk *walk,
+    enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
+{
+	const struct service_view *view = arg;
+
+	return held_walk_run(walk, view->image.version, each, each_arg, NULL, NULL);
+}
+
 void
 service_view_init(
     struct service_view *out, struct service *service, const struct image_version *version)
@@ -47,4 +57,5 @@ service_view_init(
 	image_view_init(&out->image, version);
 	out->image.view.get = view_get;
 	out->image.view.walk_private = view_walk_private;
+	out->image.view.walk_held = view_walk_held;
 }

@@ -39,21 +39,13 @@ advance(struct prefix_walk *walk)
 static struct write_set_name *
 load(struct prefix_walk *walk)
 {
-	const struct blob owner = owner_blob(&walk->at);
-	struct write_set_name *loaded;
-	struct node node;
+	struct write_set_name *name;
 
 	arena_reset(walk->scratch);
-	walk->status =
-	    write_set_read(&loaded, &node, &walk->validation->write_set, owner, walk->scratch);
-	if (walk->status != OK)
-		return NULL;
-	if (loaded != NULL)
-		return loaded;
-	walk->copy = (struct write_set_name){
-		.owner = owner, .change = walk->change, .before = node, .now = node
-	};
-	return &walk->copy;
+	walk->status = write_set_borrow(
+	    &name, &walk->copy, &walk->validation->write_set, owner_blob(&walk->at), walk->scratch);
+	walk->copy.change = walk->change;
+	return walk->status == OK ? name : NULL;
 }
 
 struct write_set_name *

@@ -105,8 +105,8 @@ follow_carrier(struct validation *validation, struct write_set_name *carrier)
 	const struct owner table = whois_table_owner(blob_of_text(carrier->class.ocn));
 	struct private_entries *at;
 
-	/* A carrier whose last value is merely unset is not meant to go. */
-	if (!carrier->update.deletes_all_rrsets || write_set_has_explicit(carrier))
+	if (write_set_has_explicit(carrier) ||
+	    (!carrier->update.deletes_all_rrsets && carrier->before.rrsets.len == 0))
 		return OK;
 	enum status status = private_table_list(&at, validation, owner_blob(&table));
 	for (; at != NULL && status == OK; at = at->next) {

@@ -1,6 +1,6 @@
 """A block stays with its carrier while that carrier's numbers have a routing number in it."""
 
-from fixtures import lists
+from fixtures import fixture, lists, update_fixture
 
 
 class LrnUsers(lists.Lists):
@@ -43,3 +43,44 @@ class LrnUsers(lists.Lists):
     def test_force_lets_the_switch_go_with_its_block(self):
         self.transfer("2*", "--force")
         self.expect(_1001=f"B {self.lrn}", _2000="C")
+
+    def test_an_update_meets_the_same_rule(self):
+        block = f"*.{'.'.join(reversed(self.prefix + '2'))}"
+        for text, rcode in (("ocn=C", "REFUSED"), ("status=released", "REFUSED")):
+            made = update_fixture.message(update_fixture.authority(self.registrar), fixture.ZONE)
+            made.present(f"_has.{block}", "TXT", '"ocn=B"')
+            made.add(block, 300, "TXT", f'"{text}"')
+            answer = update_fixture.send(self.registrar.address, made)
+            self.assertEqual(answer.rcode, rcode)
+            self.assertIn(f"the routing number of +{self.prefix}1001", answer.reason)
+        # The message may correct the routing numbers itself.
+        for digits in ("1001", "1002"):
+            made.add(
+                ".".join(reversed(self.prefix + digits)), 300, "TXT", f"lrn=+{self.prefix}3000"
+            )
+        made.use_tsig(made.keyring)
+        self.assertEqual(update_fixture.send(self.registrar.address, made).rcode, "NOERROR")
+
+    def test_an_import_warns_once(self):
+        for query in ("dry_run=true", ""):
+            self.send("2*,B,C", query, "number,from,ocn")
+            self.assertEqual(self.said("warning"), [("1001", "foreign-lrn")])
+        self.send("3*,B,C", "", "number,from,ocn")
+        self.assertEqual(self.said("warning"), [])
+
+    def test_an_entry_counts_while_it_serves_a_number(self):
+        other = f"+{self.prefix}3000"
+        self.ctl("unset", "1001", "lrn")
+        self.ctl("set", "1001", "inherit=table")
+        for prefix in ("1*", "21*"):
+            with self.subTest(prefix):
+                self.ctl("set", prefix, f"lrn={other}", "--ocn", "B", "--force")
+                done = self.transfer("3*", "--dry-run", expect=1)
+                self.assertIn(f"'e164ctl set '+{self.prefix}{prefix}' lrn=NEW'", done.stderr)
+                self.ctl("set", prefix, f"lrn={self.lrn}", "--ocn", "B", "--force")
+                self.transfer("3*", "--dry-run")
+        # A block takes its own routing number along, unless a number stays behind with it.
+        self.ctl("set", "3*", f"lrn={other}")
+        self.transfer("3*", "--dry-run")
+        self.ctl("set", "3005", "cnam=ANN")
+        self.assertIn("[reroutes]", self.transfer("3*", expect=1).stderr)

@@ -9,6 +9,7 @@
 #include "dns/tn.h"
 #include "model/scope.h"
 #include "model/version.h"
+#include "zone/held_walk.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -179,6 +180,17 @@ walk_private(void *arg, struct blob subtree, enum status (*each)(void *each_arg,
 	return OK;
 }
 
+static enum status
+walk_held(void *arg, struct held_walk *walk, enum status (*each)(void *each_arg, struct blob owner),
+    void *each_arg)
+{
+	struct fake_view *fake = arg;
+
+	if (fake->held_budget != 0 && walk->budget > fake->held_budget)
+		walk->budget = fake->held_budget;
+	return held_walk_run(walk, version_of(fake), each, each_arg, NULL, NULL);
+}
+
 void
 fake_view_init(struct fake_view *fake)
 {
@@ -191,6 +203,7 @@ fake_view_init(struct fake_view *fake)
 		.prefixes = prefixes,
 		.is_delegated = is_delegated,
 		.walk_private = walk_private,
+		.walk_held = walk_held,
 		.serial = 1,
 		.version = VERSION_MAX };
 }

@@ -29,6 +29,7 @@ struct fake_view {
 	size_t n_gets;      /* calls so far */
 	size_t n_walked;    /* names that next_below and walk_private gave */
 	size_t n_asterisks; /* names that end in *, about */
+	size_t held_budget; /* unless 0, the most that walk_held may spend */
 	enum status fail;   /* what get answers, if not OK */
 };
 

@@ -1130,10 +1130,11 @@ TEST(freeze__changes__refused, STOCKED)
 TEST(carrier__removed__private_table_deleted, STOCKED)
 {
 	as_authority(fixture);
-	unset(fixture, "1510._ocn", "name");
+	fixture_delete_type(fixture, "1510._ocn", TYPE_TXT);
+	expect_refusal(fixture, ERROR_CODE_IN_USE);
 	assert_table_stays(fixture);
-	set(fixture, "1510._ocn", "name=One");
-	fixture_delete_name(fixture, "1510._ocn");
+	fixture->fake.view.walk_held = NULL; /* as if the carrier had been emptied */
+	fixture_delete_type(fixture, "1510._ocn", TYPE_TXT);
 	fixture_done(fixture);
 	assert_int_equal(stored(fixture, "7.2.1" TABLE).len + stored(fixture, FREE TABLE).len, 0);
 }
