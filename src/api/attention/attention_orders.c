@@ -290,7 +290,7 @@ add_setbacks(struct search *search)
 
 /* Replace the id in a row by its order. */
 static enum status
-describe(struct attention_row *row, struct port_reader *reader)
+describe(struct attention_row *row, struct port_reader *reader, struct http_call *call)
 {
 	struct port_view view;
 	struct action id;
@@ -298,14 +298,14 @@ describe(struct attention_row *row, struct port_reader *reader)
 	ensure(action_parse(&id, blob_of_text(json_string_value(row->item))));
 	enum status status = port_view_read(&view, reader, &id, UINT64_MAX);
 	if (status == OK)
-		status = port_view_read_details(&view, reader->call);
+		status = port_view_read_details(&view, call);
 	json_decref(row->item);
 	row->item = NULL;
 	if (status !=
 	    OK) /* a new registrar may lack the history of an order that has just closed */
 		return status == ERR_NOT_FOUND ? OK : status;
 	view.is_brief = true;
-	row->item = port_view_describe(&view, reader->call);
+	row->item = port_view_describe(&view, call);
 	json_object_del(row->item, "steps");
 	return OK;
 }
@@ -314,8 +314,7 @@ enum status
 attention_add_orders(struct attention *attention, struct reason *reason)
 {
 	struct http_call *call = attention->call;
-	struct port_reader reader = { .call = call,
-		.sees_all = call->actor.role == ROLE_AUTHORITY };
+	struct port_reader reader = port_reader_of(call, call->actor.role == ROLE_AUTHORITY);
 	struct search search = { .attention = attention,
 		.call = call,
 		.listed = json_object(),
@@ -329,7 +328,7 @@ attention_add_orders(struct attention *attention, struct reason *reason)
 	for (size_t kind = ATTENTION_PORT_OVERDUE; kind <= ATTENTION_PORT_FAILED; kind++) {
 		struct attention_group *group = &attention->groups[kind];
 		for (size_t i = 0; i < group->n_rows && status == OK; i++)
-			status = describe(&group->rows[i], &reader);
+			status = describe(&group->rows[i], &reader, call);
 	}
 	return status;
 }

@@ -108,7 +108,7 @@ note_removal(struct cancel_link *link)
 static enum status
 resolve(struct cancel_link *link, struct http_call *call, const char *text)
 {
-	struct port_reader reader = { .call = call, .sees_all = true };
+	struct port_reader reader = port_reader_of(call, true);
 	const struct port_order *order = &link->view.order;
 
 	if (text == NULL || !link_token_parse(&link->token, text))

@@ -176,7 +176,7 @@ static void
 reply_port(struct http_call *call)
 {
 	struct number_edit *edit = call->state;
-	struct port_reader reader = { .call = call, .sees_all = true };
+	struct port_reader reader = port_reader_of(call, true);
 	struct history_entry entry = { .role = call->actor.role };
 	struct port_view *view = edit->state;
 	struct event_reader events;
@@ -402,7 +402,7 @@ static void
 reply_step(struct http_call *call)
 {
 	const struct order_command *step = call->state;
-	struct port_reader reader = { .call = call, .sees_all = true };
+	struct port_reader reader = port_reader_of(call, true);
 	struct port_view view;
 
 	if (call->change->answer.rcode != RCODE_NOERROR) {

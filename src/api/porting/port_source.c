@@ -10,7 +10,13 @@ get_node(void *service, struct blob owner, struct arena *arena, struct node *out
 }
 
 struct order_source
+port_source_of(struct service *service, struct arena *arena)
+{
+	return (struct order_source){ service, get_node, arena };
+}
+
+struct order_source
 port_source(struct http_call *call)
 {
-	return (struct order_source){ call->service, get_node, &call->arena };
+	return port_source_of(call->service, &call->arena);
 }

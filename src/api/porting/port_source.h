@@ -10,4 +10,7 @@
  * state, into the call's arena. */
 struct order_source port_source(struct http_call *call);
 
+/* Like port_source, outside a call. */
+struct order_source port_source_of(struct service *service, struct arena *arena);
+
 #endif
