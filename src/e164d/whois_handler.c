@@ -8,6 +8,7 @@
 #include "base/sys/work_queue.h"
 #include "base/xalloc.h"
 #include "e164d/deferred.h"
+#include "e164d/order_query.h"
 #include "replica/intake/account_quota.h"
 #include "nameserver/whois.h"
 #include "replica/engine.h"
@@ -24,6 +25,7 @@ struct job {
 	struct whois_requester requester;
 	struct net_ticket *ticket;
 	struct owner owner;
+	char ocn[OCN_TEXT]; /* the carrier that asks, or "" for the authority */
 	struct cookie cookie;
 	struct arena arena; /* holds message and data */
 	uint8_t *message;
@@ -85,9 +87,12 @@ look_up(void *arg)
 		.get = source_get,
 		.exists = source_exists,
 	};
+	const struct blob owner = owner_blob(&job->owner);
 
-	job->status =
-	    whois_find_queried(&job->whois, &job->arena, &source, owner_blob(&job->owner));
+	job->status = order_query_find(
+	    &job->whois, &job->arena, &source, job->handler->service, job->ocn, owner);
+	if (job->status == ERR_NOT_FOUND)
+		job->status = whois_find_queried(&job->whois, &job->arena, &source, owner);
 	net_post(job->ticket);
 }
 
@@ -153,6 +158,8 @@ whois_handler_accept(struct whois_handler *handler, const struct whois_requester
 		return ERR_BUSY;
 	job->requester = *requester;
 	job->owner = result->whois_owner;
+	if (result->key->role == ROLE_CARRIER)
+		memcpy(job->ocn, result->key->ocn, sizeof job->ocn);
 	job->cookie = result->cookie;
 	job->message = arena_copy(&job->arena, in.data, in.len);
 	job->message_len = in.len;

@@ -50,5 +50,8 @@ class Lines(unittest.TestCase):
             ["sh", "-e"], cwd=registrar.directory, input=script.replace("5300", str(registrar.port))
         )
         self.assertEqual(done.stderr, "")
-        self.assertIn('"id=', done.stdout)
-        self.assertRegex(done.stdout, r"(?m)^update\S+ noc.example.com. \d+ 3600 900 604800 300$")
+        # The comments show lines of the output, in its sequence.
+        printed = (" ".join(line.split()) for line in done.stdout.splitlines())
+        for shown in re.findall(r"(?m)^# (.*)", script):
+            pattern = re.escape(shown).replace(r"\.\.\.", ".*")
+            self.assertTrue(any(re.fullmatch(pattern, line) for line in printed), (shown, done))
