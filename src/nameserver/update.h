@@ -69,6 +69,10 @@ struct update_answer {
 /*
  * Write the response (RFC 2136 3.8), which repeats the ID, opcode and zone section of the request.
  *
+ * A signed refusal has its error code in the additional section, as _error.ZONE TXT. Like the TSIG,
+ * that record is kept even if the answer then exceeds the client's limit, which takes a key name
+ * and a zone name of over 300 bytes together.
+ *
  * A client that sent EDNS also gets the reason for a refusal (RFC 8914). nsupdate sends no EDNS, so
  * a signed answer without EDNS has the text in the additional section, as _reason.ZONE TXT. If the
  * request was accepted, the additional section has its action id, as _undo.ZONE TXT. A client can

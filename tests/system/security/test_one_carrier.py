@@ -108,6 +108,7 @@ class Fills(unittest.TestCase):
             if answer.rcode != "NOERROR":
                 self.assertEqual(answer.rcode, "REFUSED")
                 self.assertIn("exceeds its quota", answer.reason)
+                self.assertEqual(answer.error, "quota")
                 return first
             first += self.AT_ONCE
 

@@ -953,6 +953,7 @@ class Disk(unittest.TestCase):
         message.add("x", 60, "TXT", "x")
         answer = uf.send(other.address, message)
         self.assertEqual((answer.rcode, answer.is_signed), ("SERVFAIL", True))
+        self.assertEqual(answer.error, "not-decided")
         self.assertIn("space", answer.reason)
         self.assertNotIn("/", answer.reason)
         self.assertIn("not-decided", other.log_text())

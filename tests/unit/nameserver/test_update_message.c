@@ -348,9 +348,7 @@ TEST(update_reply__small_client__text_truncated, FIXTURE)
 TEST(update_reply__signed_without_edns__reason_in_txt, FIXTURE)
 {
 	char text[REASON_CAP];
-	const struct update_answer answer = {
-		.rcode = RCODE_REFUSED, .text = text, .is_signed = true
-	};
+	const struct update_answer answer = { .text = text, .is_signed = true };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
 	struct message reply;
@@ -377,6 +375,59 @@ TEST(update_reply__signed_without_edns__reason_in_txt, FIXTURE)
 	const size_t len = update_reply(&m, &answer, out, sizeof out, 100);
 	assert_int_equal(message_parse(&reply, out, len), OK);
 	assert_int_equal(reply.counts[SECTION_ADDITIONAL], 1); /* only OPT */
+}
+
+/* Assert that the answer to the packet begins its additional section with this error code.
+ * @return the length of the answer. */
+static size_t
+assert_error_code(const struct update_answer *answer, size_t space, const char *code)
+{
+	uint8_t out[UPDATE_REPLY_MAX];
+	struct message m;
+	struct message reply;
+	struct message_rr rr;
+
+	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
+	const size_t len = update_reply(&m, answer, out, sizeof out, space);
+	assert_int_equal(message_parse(&reply, out, len), OK);
+	assert_true(reply.counts[SECTION_ADDITIONAL] > m.edns.is_present);
+	(void)message_rr_at(&reply, message_records(&reply), &rr);
+	assert_memory_equal(out + rr.owner, "\6_error\300\14", 9);
+	assert_int_equal(rr.rdlen, 1 + strlen(code));
+	assert_memory_equal(out + rr.rdata + 1, code, strlen(code));
+	return len;
+}
+
+/* The text makes way for the code, and no signature is so long that the code is left out. */
+TEST(update_reply__full_answer__keeps_error_code, FIXTURE)
+{
+	char text[REASON_CAP] = "";
+	const struct update_answer answer = { .rcode = RCODE_REFUSED,
+		.error_code = ERROR_CODE_NOT_HOLDER,
+		.text = text,
+		.is_signed = true };
+
+	memset(text, 'x', sizeof text - 1);
+	begin_plain();
+	for (int has_edns = 0; has_edns < 2; has_edns++) {
+		if (has_edns)
+			packet_opt(&packet, 512, 0, NULL, 0);
+		for (size_t space = 70; space < 700; space++) {
+			const size_t len = assert_error_code(&answer, space, "not-holder");
+			assert_true(space > 400 || len + space <= 512);
+		}
+	}
+}
+
+TEST(update_reply__bad_edns_version__code_is_format, FIXTURE)
+{
+	const struct update_answer answer = {
+		.rcode = RCODE_BADVERS, .text = "", .is_signed = true
+	};
+
+	begin_plain();
+	packet_opt(&packet, 1232, 0, NULL, 0);
+	(void)assert_error_code(&answer, 100, "format");
 }
 
 TEST_MAIN(NULL, NULL)
