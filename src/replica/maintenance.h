@@ -1,7 +1,7 @@
 /*
- * The leader's periodic requests: they end aging periods, run the timers of
- * port orders, advance the DNSSEC signing clock, and reset a slot time that is
- * in the future. Runs on the engine thread.
+ * The leader's periodic requests: they delete what has expired, run the timers of port orders,
+ * advance the DNSSEC signing clock, and reset a slot time that is in the future. Runs on the engine
+ * thread.
  */
 #ifndef REPLICA_MAINTENANCE_H
 #define REPLICA_MAINTENANCE_H
@@ -14,7 +14,7 @@ struct engine;
 /*
  * Build the requests that are due. Call this at each tick, after monitor_check.
  * @param out receives them; the caller submits them, even after a failure.
- * @return as aging_expiry_next.
+ * @return OK, or an error of store_walk if the store cannot be read.
  */
 enum status maintenance_find_due(struct engine *engine, struct queue *out);
 
