@@ -35,20 +35,24 @@ key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key)
 }
 
 size_t
-key_file_format(char out[KEY_FILE_MAX], const struct key_file *key)
+key_file_format(char out[KEY_FILE_MAX], const struct key_file *key, enum key_form form)
 {
+	const char *algorithm = mac_name(key->algorithm);
 	char base64[KEY_BASE64_TEXT];
 	char name[NAME_TEXT_MAX];
+	int n;
 
 	require(key->len <= KEY_SECRET_MAX);
-	size_t name_len = strlen(dname_format(name, sizeof name, &key->name));
+	const size_t name_len = strlen(dname_format(name, sizeof name, &key->name));
 	if (name_len > 1)
-		name_len--;
+		name[name_len - 1] = '\0';
 	key_secret_format(base64, key);
-	int n = snprintf(out, KEY_FILE_MAX,
-	    "key \"%.*s\" {\n"
-	    "\talgorithm %s;\n\tsecret \"%s\";\n};\n",
-	    (int)name_len, name, mac_name(key->algorithm), base64);
+	if (form == KEY_FORM_KNOT)
+		n = snprintf(out, KEY_FILE_MAX, "%s:%s:%s\n", algorithm, name, base64);
+	else
+		n = snprintf(out, KEY_FILE_MAX,
+		    "key \"%s\" {\n\talgorithm %s;\n\tsecret \"%s\";\n};\n", name, algorithm,
+		    base64);
 	sec_wipe(base64, sizeof base64);
 	ensure(n > 0 && n < KEY_FILE_MAX);
 	return (size_t)n;
@@ -140,6 +144,16 @@ expect(struct scanner *s, const char *text)
 }
 
 static enum status
+parse_name(struct key_file *key, struct token token, struct reason *reason)
+{
+	if (token.text != NULL && dname_parse(&key->name, token.text, token.len, NULL) == OK &&
+	    key->name.len >= 2)
+		return OK;
+	reason_set(reason, "the name of the key must be a domain name");
+	return ERR_MALFORMED;
+}
+
+static enum status
 parse_algorithm(struct key_file *key, struct token token, struct reason *reason)
 {
 	if (token.text != NULL && mac_find(&key->algorithm, token.text, token.len))
@@ -189,26 +203,59 @@ parse_body(struct key_file *key, struct scanner *s, struct reason *reason)
 	return has_algorithm && has_secret ? OK : ERR_MALFORMED;
 }
 
+/* Read a key statement, after its first word. */
+static enum status
+parse_statement(struct key_file *key, struct scanner *s, struct reason *reason)
+{
+	enum status status = parse_name(key, next_token(s), reason);
+
+	if (status != OK)
+		return status;
+	if (!expect(s, "{"))
+		return ERR_MALFORMED;
+	status = parse_body(key, s, reason);
+	return status != OK || expect(s, ";") ? status : ERR_MALFORMED;
+}
+
+/* Remove the text up to the first colon from a token, and that colon.
+ * @return false if there is none. */
+static bool
+take_field(struct token *out, struct token *rest)
+{
+	const char *colon = rest->len > 0 ? memchr(rest->text, ':', rest->len) : NULL;
+
+	if (colon == NULL)
+		return false;
+	*out = (struct token){ rest->text, (size_t)(colon - rest->text) };
+	*rest = (struct token){ colon + 1, rest->len - out->len - 1 };
+	return true;
+}
+
+/* Read ALGORITHM:NAME:SECRET. */
+static enum status
+parse_line(struct key_file *key, struct token rest, struct reason *reason)
+{
+	struct token algorithm;
+	struct token name;
+
+	if (!take_field(&algorithm, &rest) || !take_field(&name, &rest))
+		return ERR_MALFORMED;
+	enum status status = parse_algorithm(key, algorithm, reason);
+	if (status == OK)
+		status = parse_name(key, name, reason);
+	return status == OK ? parse_secret(key, rest, reason) : status;
+}
+
 /* Parse the whole file. @param reason already holds a generic message. */
 static enum status
 parse_file(struct key_file *key, struct scanner *s, struct reason *reason)
 {
-	if (!expect(s, "key"))
-		return ERR_MALFORMED;
-	struct token name = next_token(s);
-	if (name.text == NULL || dname_parse(&key->name, name.text, name.len, NULL) != OK ||
-	    key->name.len < 2) {
-		reason_set(reason, "the name of the key must be a domain name");
-		return ERR_MALFORMED;
-	}
-	if (!expect(s, "{"))
-		return ERR_MALFORMED;
-	enum status status = parse_body(key, s, reason);
-	if (status != OK)
-		return status;
-	bool is_closed = expect(s, ";");
+	const struct token first = next_token(s);
+	const enum status status = token_is(first, "key") ? parse_statement(key, s, reason) :
+							    parse_line(key, first, reason);
+
 	skip_space(s);
-	return is_closed && s->pos == s->end ? OK : ERR_MALFORMED;
+	return status != OK || s->pos == s->end ? status : ERR_MALFORMED;
 }
 
 enum status
@@ -219,7 +266,8 @@ key_file_parse(struct key_file *out, const char *text, size_t len, struct reason
 
 	if (len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) /* a byte order mark */
 		s.pos += 3;
-	reason_set(reason, "expected one key statement, as tsig-keygen writes it");
+	reason_set(reason,
+	    "expected one key, as tsig-keygen writes it, or as the line ALGORITHM:NAME:SECRET");
 	enum status status = parse_file(&key, &s, reason);
 	if (status == OK)
 		*out = key;

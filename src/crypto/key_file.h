@@ -1,6 +1,6 @@
 /*
- * TSIG key files, in the format that tsig-keygen writes and that nsupdate -k
- * and dig -k read. Also loads other files that hold secrets. Thread-safe.
+ * TSIG key files, in the forms that the clients of BIND and of Knot DNS read with -k. Also loads
+ * other files that hold secrets. Thread-safe.
  */
 #ifndef CRYPTO_KEY_FILE_H
 #define CRYPTO_KEY_FILE_H
@@ -27,6 +27,11 @@ struct key_file {
 	size_t len; /* bytes of the secret, at least 1 */
 };
 
+enum key_form {
+	KEY_FORM_BIND, /* a key statement as tsig-keygen writes it, for nsupdate and dig */
+	KEY_FORM_KNOT, /* the line ALGORITHM:NAME:SECRET, for knsupdate and kdig */
+};
+
 /* Generate a secret as long as the MAC of key->algorithm (RFC 2104 section
  * 3). */
 void key_file_generate(struct key_file *key);
@@ -36,7 +41,7 @@ void key_file_generate(struct key_file *key);
  * @param out NUL-terminated. Wipe it after use.
  * @return length of the text.
  */
-size_t key_file_format(char out[KEY_FILE_MAX], const struct key_file *key);
+size_t key_file_format(char out[KEY_FILE_MAX], const struct key_file *key, enum key_form form);
 
 /* Format a secret in base64. @param out wipe it after use. @return out. */
 char *key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key);
@@ -49,8 +54,7 @@ char *key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key);
 enum status key_secret_parse(struct key_file *out, const char *text, size_t len);
 
 /*
- * Read the text of a key file: one key statement, and comments as in
- * named.conf.
+ * Read the text of a key file: one key in either form, and comments as in named.conf.
  * @param out unchanged on failure.
  * @return OK; ERR_MALFORMED, or ERR_UNSUPPORTED if the algorithm is unknown, with reason.
  */

@@ -20,7 +20,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		return 0;
 	}
 	FUZZ_CHECK(key.len > 0 && key.len <= KEY_SECRET_MAX);
-	size_t text_len = key_file_format(text, &key);
+	size_t text_len = key_file_format(text, &key, len % 2 == 0 ? KEY_FORM_BIND : KEY_FORM_KNOT);
 	if (memchr(key.name.bytes, '"', key.name.len) != NULL)
 		return 0; /* such a name has no form that reads back */
 	FUZZ_CHECK(key_file_parse(&again, text, text_len, &reason) == OK);

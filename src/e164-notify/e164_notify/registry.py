@@ -17,7 +17,9 @@ from .web import USER_AGENT, basic_login
 TIMEOUT_S = 90
 ANSWER_MAX = 256 * 1024 * 1024  # bytes, as in e164ctl
 ONCE_PATIENCE_S = 30  # for so long, --once waits for a registrar that is down
-KEY = re.compile(r'key\s+"?([^"\s]+?)\.?"?\s*\{.*?secret\s+"([^"]+)"', re.S)
+# The forms of a key file: that of BIND, and ALGORITHM:NAME:SECRET of Knot DNS.
+KNOT_KEY = re.compile(r"^\s*hmac-\w+:([^:\s]+?)\.?:([\w+/=]+)\s*$", re.M | re.I)
+BIND_KEY = re.compile(r'key\s+"?([^"\s]+?)\.?"?\s*\{.*?secret\s+"([^"]+)"', re.S)
 
 
 class HistoryLost(Exception):
@@ -35,7 +37,8 @@ class Registry:
         self.trust = Trust(options.cacert, options.pin) if self.url.scheme == "https" else None
         self.headers = {"User-Agent": USER_AGENT}
         if options.key:
-            if not (found := KEY.search(read_text(options.key))):
+            text = read_text(options.key)
+            if not (found := BIND_KEY.search(text) or KNOT_KEY.search(text)):
                 fail(f"{options.key}: expected a key file")
             self.headers |= basic_login(":".join(found.groups()).encode())
 

@@ -25,6 +25,9 @@ enum { ROTATE_PASSES_MAX = 10 };
 static int
 print_key(const struct tool *tool, const json_t *key)
 {
+	const char *format = tool_value(tool, "format");
+	const enum key_form form =
+	    format != NULL && strcmp(format, "knot") == 0 ? KEY_FORM_KNOT : KEY_FORM_BIND;
 	const char *name = rest_text(key, "name");
 	char text[KEY_FILE_MAX];
 	struct key_file file;
@@ -34,7 +37,7 @@ print_key(const struct tool *tool, const json_t *key)
 	    dname_parse(&file.name, name, strlen(name), NULL) == OK;
 	if (tool_flag(tool, "json"))
 		rest_print(key);
-	else if (is_key && key_file_format(text, &file) > 0)
+	else if (is_key && key_file_format(text, &file, form) > 0)
 		fputs(text, stdout);
 	sec_wipe(text, sizeof text);
 	sec_wipe(&file, sizeof file);

@@ -110,7 +110,7 @@ save_authority(
 	char path[STATE_FILE_MAX];
 	char text[KEY_FILE_MAX];
 
-	size_t len = key_file_format(text, &authority->key);
+	size_t len = key_file_format(text, &authority->key, KEY_FORM_BIND);
 	enum status status = file_replace(
 	    &file_ops_system, state_dir_file(path, dir, "authority.key"), text, len, reason);
 	sec_wipe(text, sizeof text);

@@ -249,7 +249,7 @@ class Screens(ConsoleTest):
             page.choose_file(self.file(f"{name}.key", text))
             self.screen(f"sign-in-{name}", words)
         page.run("localStorage.clear()")  # earlier imports have left their choice of columns
-        page.choose_file(self.add_key("audit.1510", "--scope", "read"))
+        page.choose_file(self.add_key("audit.1510", "--scope", "read", "--format", "knot"))
         page.sees("Needs attention")
         page.open("numbers/+12015550111")
         self.screen("number-readonly", "This key is read-only.", "Yours since")

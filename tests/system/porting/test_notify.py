@@ -19,7 +19,7 @@ import unittest
 import urllib.request
 from unittest import mock
 
-from fixtures import api, fixture
+from fixtures import api, fixture, update_fixture
 from http_api.test_events import Events, in_days, name
 
 NOTIFY = os.path.join(fixture.Options.top, "src/e164-notify/e164-notify")
@@ -576,16 +576,15 @@ class Notify(Notifier):
     def test_webhook_of_a_carrier_is_signed(self):
         number = self.allocate()
         self.change("5678", (name("12015950001"), "ocn=5678"))
-        fixture.run(
-            self.command(
-                "--once",
-                "--server",
-                self.registrar.url,
-                "--key",
-                self.files["1510"],
-                *self.hook("/own"),
+        knot = f"{self.registrar.directory}/knot.key"
+        with open(knot, "w") as out:
+            print(update_fixture.Key.of_file(self.files["1510"]).for_dnsperf(), file=out)
+        for key in knot, self.files["1510"]:  # the second run finds nothing new
+            fixture.run(
+                self.command(
+                    "--once", "--server", self.registrar.url, "--key", key, *self.hook("/own")
+                )
             )
-        )
         ((headers, body),) = self.got["/own"]
         now, mac = headers["E164-Signature"][2:].split(",v1=")
         (event,) = self.events("1510", f"number={number}")

@@ -163,6 +163,29 @@ class Signed(unittest.TestCase):
                     done = self.update(program, key, number)
                     self.assertIn("YXDOMAIN", done.stdout + done.stderr)
 
+    def test_a_key_in_the_form_of_knot(self):
+        """Knot's tools and ours read what 'key add' and 'key rotate' print with --format knot."""
+        path = self.path("knot.key")
+        convert = "sh", f"{fixture.Options.top}/contrib/secondaries/key", "words", path
+        for number, command in (
+            ("12015920800", "add knot.1510 --role carrier --ocn 1510 --algorithm hmac-sha384"),
+            ("12015920801", "rotate knot.1510"),
+        ):
+            line = self.registrar.ctl("key", *command.split(), "--format", "knot").stdout
+            self.assertRegex(line, r"\Ahmac-sha384:knot\.1510:[\w+/]{64}\n\Z")
+            with open(path, "w") as out:
+                out.write(line)
+            fixture.run(
+                [fixture.tool("knsupdate"), "-k", path],
+                input=f"server {fixture.LOOPBACK} {self.registrar.port}\nzone {fixture.ZONE}.\n"
+                f"update add {name_of(number)}. 300 TXT ocn=1510\nsend\n",
+            )
+            self.assertIn("ocn=1510", str(self.ask(None, name_of(number)).answer))
+            self.assertIn("knot.1510", self.remote("knot.key", "whoami").stdout)
+            algorithm, name, secret = line.strip().split(":")
+            self.assertEqual(fixture.run(convert).stdout.split(), [name, algorithm, secret])
+        self.registrar.ctl("key", "rotate", "knot.1510", "--format", "knot", "--json", expect=2)
+
     # --- RFC 8945 5.2, 5.3
 
     def test_badkey(self):

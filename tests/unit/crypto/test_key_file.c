@@ -1,5 +1,5 @@
 /*
- * crypto/key_file: key files in the form of tsig-keygen are written and read.
+ * crypto/key_file: key files in the form of tsig-keygen or of Knot DNS are written and read.
  */
 #include "unit/unit.h"
 
@@ -34,19 +34,36 @@ TEST(key_file_parse__what_we_write__the_same)
 		in.algorithm = algorithms[i];
 		key_file_generate(&in);
 		assert_int_equal(in.len, mac_len(algorithms[i]));
-		size_t len = key_file_format(text, &in);
+		size_t len = key_file_format(text, &in, KEY_FORM_BIND);
 		assert_int_equal(len, strlen(text));
 		if (strchr(text, '\\') != NULL) /* a quote ends a string */
 			continue;
 		assert_int_equal(parse(&out, text), OK);
 	}
 	assert_int_equal(dname_parse(&in.name, "Acme.Key.", 9, NULL), OK);
-	key_file_format(text, &in);
+	key_file_format(text, &in, KEY_FORM_BIND);
 	assert_int_equal(parse(&out, text), OK);
 	assert_true(dname_equal(&in.name, &out.name));
 	assert_int_equal(in.algorithm, out.algorithm);
 	assert_int_equal(in.len, out.len);
 	assert_memory_equal(in.secret, out.secret, in.len);
+}
+
+/* Rule: Knot's form is one line, in which a colon of the name is escaped. */
+TEST(key_file_format__knot__one_line_that_reads_back)
+{
+	struct key_file in = { .algorithm = MAC_SHA512, .secret = { 255, 255, 255, 3 }, .len = 4 };
+	char text[KEY_FILE_MAX];
+	struct key_file out;
+
+	assert_int_equal(dname_parse(&in.name, "a:b.key.", 8, NULL), OK);
+	key_file_format(text, &in, KEY_FORM_KNOT);
+	assert_string_equal(text, "hmac-sha512:a\\058b.key:////Aw==\n");
+	assert_int_equal(parse(&out, text), OK);
+	assert_true(dname_equal(&in.name, &out.name));
+	assert_int_equal(out.algorithm, in.algorithm);
+	assert_int_equal(out.len, in.len);
+	assert_memory_equal(out.secret, in.secret, in.len);
 }
 
 /* Rule: files of tsig-keygen, and files that people edited, are read. */
@@ -58,6 +75,8 @@ TEST(key_file_parse__others_forms__read)
 		"key a.key { secret AAECAw==; algorithm HMAC-SHA256; };",
 		"# made by hand\n/* for\n us */ key \"a.key.\" { // the key\n"
 		"algorithm \"hmac-sha256\" ; secret \"AAEC\nAw==\";\n} ; # end",
+		"hmac-sha256:a.key:AAECAw==",
+		"\xef\xbb\xbf# ours\r\nHMAC-SHA256:a.key.:AAECAw==\r\n\r\n",
 	};
 	static const uint8_t secret[] = { 0, 1, 2, 3 };
 	struct key_file key;
@@ -96,6 +115,12 @@ TEST(key_file_parse__broken__refused)
 		{ "key \"a\" { algorithm hmac-sha256; secret \"AAEC\"; secret \"AAEC\"; };",
 		    ERR_MALFORMED },
 		{ "a.key. hmac-sha256 AAEC", ERR_MALFORMED },
+		{ "a.key:AAEC", ERR_MALFORMED },
+		{ "hmac-md5:a.key:AAEC", ERR_UNSUPPORTED },
+		{ "hmac-sha256::AAEC", ERR_MALFORMED },
+		{ "hmac-sha256:a.key:", ERR_MALFORMED },
+		{ "hmac-sha256:a.key:AAEC:AAEC", ERR_MALFORMED },
+		{ "hmac-sha256:a:AAEC\nhmac-sha256:b:AAEC\n", ERR_MALFORMED },
 		/* 65 bytes */
 		{ "key a { algorithm hmac-sha512; secret \"AAAAAAAAAAAAAAAAAAA"
 		  "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
