@@ -17,6 +17,16 @@ noinst_LIBRARIES += src/libe164ctl.a
 src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/backup_dir.c \
 	src/e164ctl/client/backup_dir.h \
+	src/e164ctl/client/job_call.c \
+	src/e164ctl/client/job_call.h \
+	src/e164ctl/client/job_lines.c \
+	src/e164ctl/client/job_lines.h \
+	src/e164ctl/client/job_parts.c \
+	src/e164ctl/client/job_parts.h \
+	src/e164ctl/client/job_report.c \
+	src/e164ctl/client/job_report.h \
+	src/e164ctl/client/job_selection.c \
+	src/e164ctl/client/job_selection.h \
 	src/e164ctl/client/line_batch.c \
 	src/e164ctl/client/line_batch.h \
 	src/e164ctl/client/number_job.c \
