@@ -27,6 +27,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/job_report.h \
 	src/e164ctl/client/job_selection.c \
 	src/e164ctl/client/job_selection.h \
+	src/e164ctl/client/ledger.c \
+	src/e164ctl/client/ledger.h \
 	src/e164ctl/client/line_batch.c \
 	src/e164ctl/client/line_batch.h \
 	src/e164ctl/client/number_job.c \
@@ -36,6 +38,7 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/client/rest.c \
 	src/e164ctl/client/rest.h \
 	src/e164ctl/client/rest_progress.c \
+	src/e164ctl/client/rest_values.c \
 	src/e164ctl/client/route_question.c \
 	src/e164ctl/client/route_question.h \
 	src/e164ctl/client/selection.c \

@@ -136,7 +136,8 @@ command_list(FILE *out)
 	      "  -h, --help         explain a command\n"
 	      "  --version          print the version\n"
 	      "E164_SERVER and E164_KEY, or else 'login', give the defaults.\n\n"
-	      "Exit codes: 0 done, 1 refused or failed, 2 usage, 3 not running, 4 no quorum.\n",
+	      "Exit codes: 0 done, 1 refused or failed, 2 usage, 3 not running,\n"
+	      "4 no quorum, or a change may have been made.\n",
 	    out);
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/sys/file.h"
 #include "base/xalloc.h"
+#include "e164ctl/client/ledger.h"
 #include "e164ctl/client/rest.h"
 
 #include <errno.h>
@@ -17,9 +18,13 @@
 static int
 run(struct tool *tool, const struct command *command)
 {
+	struct ledger ledger = { .sum = LEDGER_NOTHING };
+
+	tool->ledger = &ledger;
 	tool->rest = rest_create();
-	const int code = tool_run(tool, command->run);
+	const int code = ledger_close(tool, tool_run(tool, command->run));
 	rest_destroy(tool->rest);
+	tool->ledger = NULL;
 	return code;
 }
 

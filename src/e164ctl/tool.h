@@ -27,6 +27,7 @@ enum exit_code {
 	EXIT_REFUSED = 1, /* refused or failed */
 	EXIT_USAGE = 2,
 	EXIT_NOT_RUNNING = 3,
+	/* There is no quorum, or for another reason a change may have been made (ledger.h). */
 	EXIT_NO_QUORUM = 4,
 	/* Only run_check returns these. check_exit_code turns them into monitoring codes. */
 	EXIT_WARNING = 101,
@@ -54,7 +55,8 @@ struct tool {
 	struct tool_option *options;
 	size_t n_options;
 	size_t cap_options;
-	struct rest *rest; /* the API client (e164ctl/client/rest.h) */
+	struct rest *rest;     /* the API client (e164ctl/client/rest.h) */
+	struct ledger *ledger; /* what its calls have changed (e164ctl/client/ledger.h) */
 };
 
 /* Declare the function of each command in commands.def. */

@@ -256,8 +256,9 @@ send_tasks(struct sender *sender, const struct task *tasks, size_t n)
 		sender->n_done++;
 	} else {
 		restore_fail(sender->job, NULL,
-		    error_code_id(
-			status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED : ERROR_CODE_FAILED),
+		    error_code_id(status == ERR_NO_QUORUM || status == ERR_CLOSED ?
+			    ERROR_CODE_NOT_DECIDED :
+			    ERROR_CODE_FAILED),
 		    "%s", update_failure_text(status));
 	}
 	return status == OK || status == ERR_REFUSED;

@@ -166,8 +166,10 @@ send_request(struct http_call *call)
 	if (http_submit(call))
 		return true;
 	const char *why = reason_text(&submission->outcome.reason, submission->status);
-	(void)http_stream_json(
-	    call, json_pack("{ss,so}", "type", "error", "detail", http_string(why, strlen(why))));
+	(void)http_stream_json(call,
+	    json_pack("{ss,ss,so}", "type", "error", "code",
+		error_code_id(call->change->answer.error_code), "detail",
+		http_string(why, strlen(why))));
 	return false;
 }
 

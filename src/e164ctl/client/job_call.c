@@ -3,7 +3,6 @@
 
 #include "e164ctl/client/route_question.h"
 #include "e164ctl/input/confirmation.h"
-#include "e164ctl/input/interrupt.h"
 #include "e164ctl/input/subscriber_answer.h"
 #include "e164ctl/output/answer.h"
 #include "model/warning_code.h"
@@ -82,10 +81,7 @@ is_confirmed(struct job *job, const struct rest_call *call)
 	if (!job->asks_for_route || !confirmation_may_ask(job->tool))
 		return true;
 	progress_clear(&job->progress);
-	const bool was_deferred = interrupt_allow();
 	const enum route_answer answer = route_question_ask(job->tool, call);
-	if (was_deferred)
-		interrupt_defer();
 	job->asks_for_route = answer == ROUTE_NOT_ASKED;
 	return answer != ROUTE_DECLINED;
 }
@@ -123,7 +119,8 @@ job_send_call(struct job *job, struct rest_call *call)
 	int code = rest_run(job->tool, call);
 
 	/* One answer must not cover numbers that the user has not seen. */
-	const char *answer = job_may_take_several_calls(job) || job->summary != NULL ?
+	const char *answer =
+	    job_may_take_several_calls(job) || job->summary != NULL || code != EXIT_REFUSED ?
 	    NULL :
 	    subscriber_answer_ask(job->tool, call->answer);
 	if (answer != NULL) {
@@ -142,14 +139,10 @@ job_send_call(struct job *job, struct rest_call *call)
 }
 
 void
-job_print_error(const struct job *job, const struct rest_call *call, int code)
+job_print_error(const struct rest_call *call)
 {
 	if (call->error[0] != '\0')
 		answer_print_line(stderr, "e164ctl:", call->error);
-	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
-		(void)fputs("the change may have been made anyway: check with 'e164ctl show' "
-			    "before you repeat it\n",
-		    stderr);
 }
 
 /* Whether a warning names a foreign routing number that an earlier one has named. The registrar
@@ -186,8 +179,7 @@ job_print_answer(struct job *job, const json_t *answer, int code)
 {
 	const char *action_id = rest_text(answer, "action_id");
 
-	if (code == EXIT_DONE && action_id[0] != '\0' && !job->is_dry_run &&
-	    (job->tells_undo || (job_may_take_several_calls(job) && !job->is_port)))
+	if (code == EXIT_DONE && action_id[0] != '\0' && !job->is_dry_run && !job->is_port)
 		(void)snprintf(job->action_id, sizeof job->action_id, "%s", action_id);
 	if (tool_flag(job->tool, "json")) {
 		if (answer != NULL)
@@ -262,7 +254,7 @@ job_call_for(struct job *job, json_t *numbers, const char *port_code)
 			job_note_spent(
 			    job, json_string_value(json_array_get(numbers, i)), job->place);
 	}
-	job_print_error(job, &call, code);
+	job_print_error(&call);
 	job_print_answer(job, call.answer, code);
 	(void)fflush(stdout);
 	json_decref(call.answer);

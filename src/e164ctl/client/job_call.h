@@ -17,7 +17,7 @@ struct rest_call job_make_call(const struct job *job, json_t *numbers, const cha
 int job_send_call(struct job *job, struct rest_call *call);
 
 /* Print the error of a call, if it has one. */
-void job_print_error(const struct job *job, const struct rest_call *call, int code);
+void job_print_error(const struct rest_call *call);
 
 /* Print the answer to a call, or a line's share of it. @param answer may be NULL. */
 void job_print_answer(struct job *job, const json_t *answer, int code);

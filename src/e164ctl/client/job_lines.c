@@ -48,11 +48,11 @@ print_shares(struct job *job, const struct line_batch *batch, json_t *texts, jso
 static void
 print_failure(struct job *job, json_t *texts, const struct rest_call *call, int code)
 {
-	job_print_error(job, call, code);
+	job_print_error(call);
 	for (size_t i = 0; i < json_array_size(texts); i++)
 		job_print_answer(job, call->answer, code);
-	if (json_array_size(texts) > 1)
-		job_print_unconfirmed(texts);
+	if (json_array_size(texts) > 1 || job->has_fatal_error)
+		job_print_failed(job, texts);
 }
 
 /* Send the lines of a batch, which is empty afterwards unless the job must stop. */

@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "e164ctl/client/job_call.h"
 #include "e164ctl/client/job_report.h"
+#include "e164ctl/client/ledger.h"
 #include "e164ctl/input/interrupt.h"
 
 #include <inttypes.h>
@@ -93,6 +94,10 @@ job_send_parts(struct job *job, const struct parts *parts)
 		code = job_call_for(job, numbers, port_code);
 		job_count_sent(job, numbers);
 	}
+	if (!job->is_split && ledger_has_doubt(job->tool)) {
+		progress_clear(&job->progress);
+		job_print_failed(job, json_array_get(parts->calls, 0));
+	}
 	if ((code == EXIT_DONE && n_tried == n) || !job->is_split)
 		return code;
 	progress_clear(&job->progress);
@@ -105,8 +110,10 @@ job_send_parts(struct job *job, const struct parts *parts)
 	}
 	(void)fprintf(stderr, "e164ctl: part %zu of %zu failed\n", n_tried, n);
 	job_print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0, n_tried - 1);
-	job_print_parts(code == EXIT_REFUSED && !job->has_fatal_error ? "refused" : "not confirmed",
-	    parts->calls, n_tried - 1, n_tried);
+	if (code == EXIT_REFUSED && !job->has_fatal_error)
+		job_print_parts("refused", parts->calls, n_tried - 1, n_tried);
+	else
+		job_print_failed(job, json_array_get(parts->calls, n_tried - 1));
 	job_print_parts("not tried", parts->calls, n_tried, n);
 	return code;
 }

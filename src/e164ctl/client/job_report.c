@@ -1,6 +1,8 @@
 /* Counts the results of a job, and says how far it has got (job_report.h). */
 #include "e164ctl/client/job_report.h"
 
+#include "e164ctl/client/job_call.h"
+#include "e164ctl/client/ledger.h"
 #include "e164ctl/input/confirmation.h"
 #include "e164ctl/input/interrupt.h"
 
@@ -27,11 +29,10 @@ is_action_empty(const struct job *job)
 void
 job_print_undo(const struct job *job)
 {
-	const bool is_read =
-	    !tool_flag(job->tool, "json") && (job->tells_undo || !job->prints_secrets);
+	const bool is_wanted = !tool_flag(job->tool, "json") &&
+	    (job->tells_undo || (job_may_take_several_calls(job) && !job->prints_secrets));
 
-	if (job->action_id[0] == '\0' || !(is_read || interrupt_is_pending()) ||
-	    is_action_empty(job))
+	if (job->action_id[0] == '\0' || !(is_wanted || job_must_stop(job)) || is_action_empty(job))
 		return;
 	(void)fflush(stdout);
 	confirmation_print_undo(job->tool, job->action_id);
@@ -53,11 +54,11 @@ job_print_parts(const char *label, const json_t *calls, size_t from, size_t to)
 }
 
 void
-job_print_unconfirmed(json_t *texts)
+job_print_failed(const struct job *job, json_t *texts)
 {
 	json_t *calls = json_pack("[O]", texts);
 
-	job_print_parts("not confirmed", calls, 0, 1);
+	job_print_parts(ledger_has_doubt(job->tool) ? "unknown" : "not done", calls, 0, 1);
 	json_decref(calls);
 }
 
@@ -76,31 +77,37 @@ job_count_lines(struct job *job, size_t n, uint64_t place, int code)
 	job->has_fatal_error |= code == EXIT_NOT_RUNNING || code == EXIT_NO_QUORUM;
 	if (code == EXIT_DONE)
 		return;
-	job->n_failed += n;
+	if (ledger_has_doubt(job->tool))
+		job->n_unknown += n;
+	else
+		job->n_failed += n;
 	job->failure = code;
-}
-
-/* Say how far the lines have got. @return the exit code. */
-static int
-report_interruption(const struct job *job)
-{
-	(void)fprintf(
-	    stderr, "e164ctl: interrupted after %zu of %zu numbers", job->n_tried, job->n_lines);
-	if (job->last_place > 0)
-		(void)fprintf(stderr, ", up to line %" PRIu64, job->last_place);
-	(void)fprintf(
-	    stderr, "; failed: %zu; not tried: %zu\n", job->n_failed, job->n_lines - job->n_tried);
-	return job->failure != EXIT_DONE ? job->failure : EXIT_REFUSED;
 }
 
 int
 job_report_lines(struct job *job)
 {
+	const size_t n_untried = job->n_lines - job->n_tried;
+	const bool is_interrupted = interrupt_is_pending() && n_untried > 0;
+
 	progress_clear(&job->progress);
-	if (interrupt_is_pending())
-		return report_interruption(job);
-	if (job->failure != EXIT_DONE && job->n_lines > 1)
-		(void)fprintf(stderr, "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
-		    job->n_failed, job->n_lines, job->n_lines - job->n_tried);
-	return job->failure;
+	if (!is_interrupted && (job->failure == EXIT_DONE || job->n_lines == 1))
+		return job->failure;
+	if (is_interrupted || job->n_unknown > 0) {
+		(void)fprintf(stderr, "e164ctl: interrupted after %zu of %zu numbers", job->n_tried,
+		    job->n_lines);
+		if (job->last_place > 0)
+			(void)fprintf(stderr, ", up to line %" PRIu64, job->last_place);
+		(void)fprintf(stderr, "; failed: %zu", job->n_failed);
+	} else {
+		(void)fprintf(
+		    stderr, "e164ctl: %zu of %zu numbers failed", job->n_failed, job->n_lines);
+	}
+	(void)fprintf(stderr, "; not tried: %zu", n_untried);
+	if (!job->is_dry_run && (n_untried > 0 || job->n_unknown > 0))
+		(void)fprintf(stderr, "; done: %zu", job->n_tried - job->n_failed - job->n_unknown);
+	if (job->n_unknown > 0)
+		(void)fprintf(stderr, "; unknown: %zu", job->n_unknown);
+	(void)putc('\n', stderr);
+	return job->failure != EXIT_DONE ? job->failure : EXIT_REFUSED;
 }

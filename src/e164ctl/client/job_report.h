@@ -16,14 +16,15 @@ void job_count_lines(struct job *job, size_t n, uint64_t place, int code);
  * command. */
 void job_print_parts(const char *label, const json_t *calls, size_t from, size_t to);
 
-/* Print the numbers of a call whose outcome is unknown. */
-void job_print_unconfirmed(json_t *texts);
+/* Print the numbers of the call that has just failed, as "unknown" or as "not done". */
+void job_print_failed(const struct job *job, json_t *texts);
 
-/* Say how many lines have failed, if any. @return the exit code. */
+/* Unless all lines are done, say how many are done, failed, unknown and not tried.
+ * @return the exit code. */
 int job_report_lines(struct job *job);
 
-/* Say how to undo the command, whose calls are one action. Output that is meant for a program or a
- * file gets that only after an interruption. */
+/* Say how to undo the command, whose calls are one action. Unless the command has broken off, that
+ * is left out after a single call, and if the output is meant for a program or a file. */
 void job_print_undo(const struct job *job);
 
 #endif

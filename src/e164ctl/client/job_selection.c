@@ -46,7 +46,7 @@ send_guarded(struct job *job, struct rest_call *out, json_t *texts, json_t *stal
 	for (unsigned n_tries = 0; json_array_size(texts) > 0;) {
 		*out = job_make_call(job, texts, "");
 		const int code = job_send_call(job, out);
-		if (out->status != 412 ||
+		if (out->status != 412 || job->has_fatal_error ||
 		    (!move_stale(texts, stale, out->answer) && ++n_tries == GUARD_TRIES))
 			return code;
 		json_decref(out->answer);
@@ -88,12 +88,12 @@ static void
 report_selected(struct job *job, json_t *texts, const struct rest_call *call, int code)
 {
 	if (!is_about_one_number(call) || !selection_summary_fold(job->summary, call->answer))
-		job_print_error(job, call, code);
+		job_print_error(call);
 	if (call->answer != NULL)
 		job_print_answer(job, call->answer, code);
 	(void)fflush(stdout);
 	if (job->has_fatal_error)
-		job_print_unconfirmed(texts);
+		job_print_failed(job, texts);
 	job->n_refused_in_row = code == EXIT_DONE ? 0 : job->n_refused_in_row + 1;
 	if (code != EXIT_DONE &&
 	    (!is_about_one_number(call) || job->n_refused_in_row == REFUSALS_IN_ROW_MAX))
@@ -113,7 +113,8 @@ call_selected(struct job *job, struct line_batch *batch)
 		json_t *stale = json_array();
 		struct rest_call call;
 		const int code = send_guarded(job, &call, texts, stale);
-		if (json_array_size(texts) > 1 && is_about_one_number(&call)) {
+		if (json_array_size(texts) > 1 && is_about_one_number(&call) &&
+		    !job->has_fatal_error) {
 			line_batch_narrow(batch, n, rest_text(call.answer, "number"));
 		} else {
 			report_stale(job, stale);

@@ -5,6 +5,10 @@
  * cluster's log of changes) seen so far. That way a command always reads its own writes, even from
  * another registrar.
  *
+ * A change that may have reached a registrar, but has got no verdict, returns EXIT_NO_QUORUM and is
+ * entered as unknown (ledger.h). From the first change on, signals are deferred (interrupt.h).
+ * After a signal, the call in flight gets a few seconds to finish, and no other call is sent.
+ *
  * Functions that return an exit code have printed the error.
  */
 #ifndef E164CTL_CLIENT_REST_H
@@ -40,6 +44,13 @@ struct rest_call {
 	const char *action;        /* the token of the header field E164-Action, or NULL */
 	const char *prefer;        /* the header field Prefer, or NULL */
 
+	/* Ask the registrar to catch up with its cluster before it answers, or else to refuse.
+	 * Later calls then get data that is at least as new. Only some lists support this. */
+	bool needs_current;
+	bool must_not_repeat; /* running the command again would not just complete the work */
+	/* A signal ends the call at once. A callback may set this while the answer is streamed. */
+	bool may_hang_up;
+
 	/* To stream a successful answer instead of getting it in `answer`, set one of `out`,
 	 * `data`, `text_line` and `line`. Once a part of the answer has been delivered, a failed
 	 * call is not repeated. */
@@ -56,12 +67,17 @@ struct rest_call {
 	 * frees it. */
 	json_t *answer;
 	char error[1200];
-	uint64_t slot; /* the header field E164-Slot */
+	uint64_t slot;  /* the header field E164-Slot */
+	bool is_change; /* the call is neither a read nor a dry run */
+	bool was_lost;  /* an attempt may have reached a registrar, but has got no verdict */
 };
 
 /* Make a call. If the command has --country, it is added to the query.
  * @return the exit code. */
 int rest_run(const struct tool *tool, struct rest_call *call);
+
+/* Like rest_run, but leave it to the caller to enter the call into the ledger. */
+int rest_send(const struct tool *tool, struct rest_call *call);
 
 /*
  * Make a call whose answer is JSON.
@@ -109,7 +125,7 @@ int rest_list(const struct tool *tool, const char *path, json_t *query, json_t *
  * progress line; with --json it gets nothing. If call->observe is set, it gets every line before
  * call->line does, even with --json. Afterwards, call->answer is the line with the result.
  * @return the exit code. If the result's member `ok` is not true, that is EXIT_REFUSED, and no
- * message is printed.
+ * message is printed. If the work breaks off, this says how far it has got, and how to undo it.
  */
 int rest_progress(const struct tool *tool, struct rest_call *call);
 

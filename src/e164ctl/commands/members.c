@@ -51,8 +51,10 @@ wait_committed(const struct tool *tool)
 		const int code = rest_json(tool, &status, "GET", NULL, NULL, "/v1/status");
 		const bool is_done = rest_flag(status, "membership_committed");
 		json_decref(status);
-		if (code != EXIT_DONE || is_done)
-			return code;
+		if (is_done)
+			return EXIT_DONE;
+		if (code != EXIT_DONE)
+			break;
 	}
 	fputs("e164ctl: the registrar is removed, but a quorum of the others has not confirmed it "
 	      "yet; 'e164ctl member list' shows when they do\n",

@@ -9,6 +9,7 @@
 #include "e164ctl/client/rest.h"
 
 #include "e164ctl/input/confirmation.h"
+#include "e164ctl/input/interrupt.h"
 #include "e164ctl/input/number_list.h"
 #include "e164ctl/output/answer.h"
 #include "e164ctl/output/import_plan.h"
@@ -63,6 +64,8 @@ call_undo(
 		.body = body,
 		.upload = file,
 		.upload_type = "application/json",
+		/* A second undo of the last change would undo the first. */
+		.must_not_repeat = rest_flag(body, "last"),
 		.line = on_line,
 		.arg = plan };
 
@@ -313,6 +316,7 @@ run_undo(const struct tool *tool)
 {
 	static const char *const options[] = { "by", "since", "except", "list", "confirm" };
 
+	interrupt_expect_change();
 	if (tool_flag(tool, "by") && tool_flag(tool, "since"))
 		return undo_by_key(tool);
 	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {

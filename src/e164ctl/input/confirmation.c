@@ -3,6 +3,7 @@
 
 #include "base/shell.h"
 #include "base/xalloc.h"
+#include "e164ctl/input/interrupt.h"
 #include "e164ctl/output/answer.h"
 
 #include <stdio.h>
@@ -27,7 +28,7 @@ confirmation_ask_question(const char *question)
 	clearerr(stdin); /* the user may have ended a typed list with Ctrl-D */
 	printf("%s [y/N] ", question);
 	fflush(stdout);
-	if (fgets(answer, sizeof answer, stdin) == NULL) {
+	if (!interrupt_read_line(answer, sizeof answer)) {
 		putchar('\n');
 		fflush(stdout);
 		return false;
@@ -63,16 +64,22 @@ print_option(const char *name, const char *value)
 }
 
 void
-confirmation_print_undo(const struct tool *tool, const char *action)
+confirmation_print_command(const struct tool *tool, const char *purpose)
 {
 	static const char *const options[] = { "config", "state", "server", "key", "cacert",
 		"pin-sha256" };
 
-	fputs("to undo it: e164ctl", stderr);
+	fprintf(stderr, "%s: e164ctl", purpose);
 	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
 		if (tool_flag(tool, options[i]))
 			print_option(options[i], tool_value(tool, options[i]));
 	}
+}
+
+void
+confirmation_print_undo(const struct tool *tool, const char *action)
+{
+	confirmation_print_command(tool, "to undo it");
 	answer_print_line(stderr, " undo", action);
 }
 

@@ -29,6 +29,10 @@ bool confirmation_ask(bool is_again);
  * @param is_pipe true if the input came from a pipe, and the user must supply it again. */
 void confirmation_print(const struct tool *tool, const char *plan_id, bool is_pipe);
 
+/* Begin a line on standard error with "PURPOSE: e164ctl" and the options that reach the same
+ * registrar. The caller adds the command and the newline. */
+void confirmation_print_command(const struct tool *tool, const char *purpose);
+
 /* Print to standard error the command that undoes an action, such as a whole import. */
 void confirmation_print_undo(const struct tool *tool, const char *action);
 

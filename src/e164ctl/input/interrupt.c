@@ -3,34 +3,76 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <unistd.h>
 
-static const int signals[] = { SIGINT, SIGTERM, SIGPIPE };
-enum { N_SIGNALS = sizeof signals / sizeof signals[0] };
+static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
 
-static struct sigaction before[N_SIGNALS];
-static bool is_deferred;
+static volatile sig_atomic_t is_deferred;
 static volatile sig_atomic_t arrived;
+static volatile sig_atomic_t n_sigints; /* SIGTERM is not counted: timeout(1) sends it twice */
+static volatile sig_atomic_t is_typed;
 
 static void
-on_signal(int number)
+die_of(int number)
 {
-	arrived = number;
+	(void)signal(number, SIG_DFL);
+	(void)raise(number);
+}
+
+static void
+on_signal(int number, siginfo_t *info, void *context)
+{
+	static const char text[] = "\ne164ctl: interrupted: nothing was changed\n";
+
+	(void)context;
+	if (!is_deferred) {
+		[[maybe_unused]] const ssize_t len = write(STDERR_FILENO, text, sizeof text - 1);
+		die_of(number);
+		return;
+	}
+	if (!is_typed)
+		arrived = number;
+	if (number != SIGINT)
+		return;
+	if (info->si_code == SI_KERNEL)
+		is_typed = true;
+	if (++n_sigints > 1)
+		(void)signal(SIGINT, SIG_DFL);
+}
+
+static void
+catch_signals(int flags)
+{
+	struct sigaction action = { .sa_sigaction = on_signal, .sa_flags = SA_SIGINFO | flags };
+	struct sigaction before;
+
+	(void)sigfillset(&action.sa_mask);
+	for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++) {
+		if (sigaction(signals[i], NULL, &before) == 0 && before.sa_handler != SIG_IGN)
+			(void)sigaction(signals[i], &action, NULL);
+	}
+}
+
+void
+interrupt_expect_change(void)
+{
+	catch_signals(SA_RESTART);
 }
 
 void
 interrupt_defer(void)
 {
-	for (size_t i = 0; i < N_SIGNALS && !is_deferred; i++) {
-		/* SIGTERM stays deferred, because timeout(1) sends it twice. */
-		struct sigaction action = { .sa_flags = (int)(SA_RESTART |
-						(signals[i] == SIGINT ? SA_RESETHAND : 0)) };
-		action.sa_handler = signals[i] == SIGPIPE ? SIG_IGN : on_signal;
-		(void)sigemptyset(&action.sa_mask);
-		(void)sigaction(signals[i], NULL, &before[i]);
-		if (before[i].sa_handler != SIG_IGN)
-			(void)sigaction(signals[i], &action, NULL);
-	}
+	if (is_deferred)
+		return;
 	is_deferred = true;
+	catch_signals(SA_RESTART);
+	(void)signal(SIGPIPE, SIG_IGN);
+}
+
+bool
+interrupt_has_signal(void)
+{
+	return arrived != 0;
 }
 
 bool
@@ -40,15 +82,31 @@ interrupt_is_pending(void)
 }
 
 bool
-interrupt_allow(void)
+interrupt_is_urgent(void)
 {
-	if (!is_deferred)
-		return false;
-	(void)fflush(stdout);
-	for (size_t i = 0; i < N_SIGNALS; i++)
-		(void)sigaction(signals[i], &before[i], NULL);
-	is_deferred = false;
+	return n_sigints > 1;
+}
+
+bool
+interrupt_is_typed(void)
+{
+	return is_typed != 0;
+}
+
+bool
+interrupt_read_line(char *out, int cap)
+{
+	if (is_deferred)
+		catch_signals(0);
+	const bool is_read = arrived == 0 && fgets(out, cap, stdin) != NULL;
+	if (is_deferred)
+		catch_signals(SA_RESTART);
+	return is_read && arrived == 0;
+}
+
+void
+interrupt_resume(void)
+{
 	if (arrived != 0)
-		(void)raise(arrived);
-	return true;
+		die_of(arrived);
 }

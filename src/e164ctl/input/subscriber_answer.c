@@ -3,6 +3,7 @@
 
 #include "e164ctl/client/rest.h"
 #include "e164ctl/input/confirmation.h"
+#include "e164ctl/input/interrupt.h"
 #include "e164ctl/output/answer.h"
 
 #include <stdio.h>
@@ -43,7 +44,7 @@ subscriber_answer_ask(const struct tool *tool, const json_t *problem)
 		    "Is it the same subscriber, or a new one who gets none of that? [same/new] ",
 		    stdout);
 		(void)fflush(stdout);
-		if (fgets(line, sizeof line, stdin) == NULL) {
+		if (!interrupt_read_line(line, sizeof line)) {
 			(void)putchar('\n');
 			return NULL;
 		}

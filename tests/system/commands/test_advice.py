@@ -210,7 +210,7 @@ class AddressSpace(unittest.TestCase):
             finally:
                 registrar.stop()
 
-        said = load("4G", 1).stderr
+        said = load("4G", 4).stderr
         self.assertIn("lower its setting 'zone-max-size'", said)
         self.assertIn("run the command again when that cause is removed", said)
         load("64M", 0)

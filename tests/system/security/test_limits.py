@@ -102,7 +102,7 @@ class Image(unittest.TestCase):
             for i in range(count):
                 values = ",".join(chance.randbytes(110).hex() for _ in range(4))
                 out.write(f"1201{i:07},1510,{values}\n")
-        said = registrar.ctl("import", path, expect=1).stderr
+        said = registrar.ctl("import", path, expect=4).stderr
         self.assertRegex(
             said,
             r"of 16 MiB are in use; increase the " r"setting 'zone-max-size' and restart e164d",
