@@ -102,6 +102,9 @@ enum http_copy {
 	/* A copy with every change that was acknowledged before the call. A route needs this if it
 	 * uses the data to decide what to change, or that nothing needs changing. */
 	HTTP_CURRENT,
+	/* As HTTP_CURRENT if a caller who may change something sends "Prefer: current", and
+	 * otherwise as HTTP_LOCAL. This suits a list from which clients select what to change. */
+	HTTP_ON_REQUEST,
 };
 
 enum http_caller {

@@ -6,6 +6,7 @@
 #include "http/internal.h"
 
 #include "base/check.h"
+#include "http/fields.h"
 #include "serving/no_engine.h"
 
 #include <stdlib.h>
@@ -241,6 +242,16 @@ admit(struct http_call *call)
 
 /* --- the route */
 
+/* Whether the caller of a route with HTTP_ON_REQUEST has asked for current data. That takes a slot
+ * of the log, so it is ignored for a caller who could not use one otherwise. */
+static bool
+asks_for_current(struct http_call *call)
+{
+	return call->exchange->route->copy == HTTP_ON_REQUEST &&
+	    (call->grants & GRANTS_TO_WRITE) != 0 && !call->only_reads &&
+	    http_prefers(call, "current");
+}
+
 /* Prepare to run the route, on the route's thread: parse the body, read the Idempotency-Key,
  * check a subscriber's session, and bring this registrar up to date if the route needs that. */
 static void
@@ -265,7 +276,7 @@ begin_route(struct http_call *call)
 		return;
 	if (call->caller == CALLER_SUBSCRIBER && !http_subscriber_check(call))
 		return;
-	if (route->copy == HTTP_CURRENT && !http_barrier(call))
+	if ((route->copy == HTTP_CURRENT || asks_for_current(call)) && !http_barrier(call))
 		return;
 	if ((route->right & GRANTS_TO_WRITE) || route->copy == HTTP_CURRENT)
 		http_change_create(call, CHANGE_ORDINARY);
@@ -275,10 +286,12 @@ begin_route(struct http_call *call)
 /* Choose the mode in which begin_route runs. For a subscriber this is never HTTP_INLINE, because
  * checking the session reads the store. */
 static enum http_mode
-first_mode(const struct http_call *call)
+first_mode(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
+	if (asks_for_current(call))
+		return HTTP_SETTING; /* http_barrier waits */
 	if (route->mode == HTTP_INLINE && call->caller == CALLER_SUBSCRIBER)
 		return HTTP_READ;
 	return route->mode;

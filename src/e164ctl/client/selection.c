@@ -161,8 +161,10 @@ list_numbers(const struct tool *tool, struct survey *survey)
 	conditions_add_to_query(query, survey->selection->conditions);
 	progress_start_bar(&survey->progress, "numbers selected");
 	const int code = rest_visit_pages(tool,
-	    (struct rest_call){
-		.path = "/v1/numbers", .query = query, .progress = &survey->progress },
+	    (struct rest_call){ .path = "/v1/numbers",
+		.query = query,
+		.needs_current = true,
+		.progress = &survey->progress },
 	    add_page, survey);
 	progress_clear(&survey->progress);
 	return code;

@@ -2,6 +2,7 @@
  * Finds the numbers that a command changes if it has --where, or a quote, in place of numbers. It
  * says whose numbers they are, and has that confirmed. The calls then name the numbers and repeat
  * the conditions as a guard, so they change nothing that was not counted or has stopped matching.
+ * A guard cannot notice a number that the list has missed, so the list must be current.
  */
 #ifndef E164CTL_CLIENT_SELECTION_H
 #define E164CTL_CLIENT_SELECTION_H

@@ -87,7 +87,8 @@ stale_orders_find(const struct tool *tool, json_t *conditions, const json_t *bod
 	if (!replaces_routing(conditions, body))
 		return true;
 	const struct rest_call call = { .path = "/v1/ports",
-		.query = json_pack("{ss}", "state", "open") };
+		.query = json_pack("{ss}", "state", "open"),
+		.needs_current = true };
 	return rest_visit_pages(tool, call, add_page, &search) == EXIT_DONE;
 }
 

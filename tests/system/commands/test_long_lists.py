@@ -118,6 +118,18 @@ class SharedAction(Registry):
         self.assertNotEqual(*orders)
 
 
+class CurrentLists(Registry):
+    def test_only_a_caller_who_may_change_something_can_spend_a_slot_on_a_list(self):
+        key = "key", "add", "reads", "--role", "carrier", "--ocn", "A", "--scope", "read"
+        reader = api.Client(self.registrar, self.registrar.ctl(*key).stdout)
+        for path in "/v1/numbers", "/v1/ports":
+            for client, n_slots in (reader, 0), (self.clients["a"], 1):
+                before = self.slot()
+                answer = client.call("GET", path, None, {"Prefer": "current"})
+                self.assertEqual(answer.status, 200)
+                self.assertEqual(int(answer.headers["E164-Slot"]), before + n_slots)
+
+
 @fixture.slow
 class Changes(Registry):
     def test_a_list_is_sent_in_parts_and_is_one_action(self):

@@ -128,12 +128,14 @@ class CutOff(unittest.TestCase):
             ("import", "--sheet", "--dry-run", self.file),
             ("pins", "void"),
             ("key", "revoke", "new.key"),
+            ("set", "--ocn", "1510", "--where", "route=sip:spare@a.example", "cnam=A"),
         ]
         with concurrent.futures.ThreadPoolExecutor(len(calls) + len(commands)) as pool:
             refusals = [pool.submit(self.stale.ctl, *words, expect=4) for words in commands]
             self.assertEqual(dict(pool.map(status_of, calls)), dict.fromkeys(calls, 503))
             for refusal in refusals:
                 self.assertIn("has done nothing", refusal.result().stderr)
+                self.assertNotIn("may have been made", refusal.result().stderr)
         self.assertEqual(self.route(), "sip:main@a.example")
         self.assertIn(",assigned,1510,", self.stale.ctl("show", "--list", "-", input=NUMBER).stdout)
         self.stale.ctl("backup", pathlib.Path(fixture.scratch(), "backup"))
@@ -161,6 +163,17 @@ class CutOff(unittest.TestCase):
         self.stale.ctl("wait")
         self.assertEqual(anybody.ok(*link)["state"], "pending")
         self.assertIn("canceled", fixture.run(cancel).stdout)
+
+    def test_a_selection_comes_from_a_registrar_that_is_current(self):
+        for one in self.others:
+            self.stale.ctl("member", "fence", one.name)
+        self.signal_others(signal.SIGCONT)
+        self.others[0].ctl("wait")
+        servers = "--server", f"{self.stale.url},{self.others[0].url}", "--key", self.key
+        words = "set", "--where", "route=sip:spare@a.example", "cnam=FOUND", "--max-affected", "1"
+        fixture.run([fixture.program("e164ctl"), *servers, *words])
+        self.assertEqual(self.others[0].show(NUMBER)["cnam"], "FOUND")
+        self.assertEqual(self.route(), "sip:main@a.example")
 
     def test_a_carrier_can_wait_for_current_data(self):
         """It may not read the status, unless it calls from the registrar's own machine."""
