@@ -79,7 +79,7 @@ class Image(unittest.TestCase):
         limited = [fixture.tool("prlimit"), f"--as={8 << 30}", fixture.program("e164d")]
         limited += "--config", registrar.config
         self.assertIn("'zone-max-size'", fixture.run(limited, expect=1).stderr)
-        for size, code, said in ("4G", 1, "'zone-max-size'"), ("256M", 0, "1 added"):
+        for size, code, said in ("4G", 4, "'zone-max-size'"), ("256M", 0, "1 added"):
             child = fixture.spawn([*limited, "--set", f"zone-max-size={size}"], registrar.log)
             registrar.ctl("wait")
             done = registrar.ctl(
