@@ -377,6 +377,7 @@ answer_update(struct query_thread *own, const uint8_t *in, size_t in_len, uint8_
 		.env = &own->threads->env->tsig,
 		.counters = &own->stats->update,
 		.origin = own->origin,
+		.is_secondary = own->update == NULL,
 		.out = out,
 		.cap = cap };
 	struct tsig_state *tsig = &arrival.tsig;

@@ -66,21 +66,32 @@ on_unsigned(const struct update_arrival *arrival)
 	return update_answer_write(arrival->env, m, NULL, answer, arrival->out, arrival->cap);
 }
 
-/* Say why a signature got BADKEY or BADSIG. @param key the active key of that name, or NULL. */
-static void
-describe_bad_signature(
-    struct reason *out, uint16_t error, const struct tsig *tsig, const struct keyring_key *key)
+/* Refuse a signature that got BADKEY or BADSIG. @param key the active key of that name, or NULL.
+ * @param why holds the text of the result. */
+static struct update_answer
+refuse_signature(const struct update_arrival *arrival, uint16_t error, const struct tsig *tsig,
+    const struct keyring_key *key, struct reason *why)
 {
 	char algorithm[NAME_TEXT_MAX];
 
+	if (arrival->is_secondary) {
+		struct update_answer answer =
+		    refuse_unverified(arrival, &tsig->key, ERROR_CODE_NOT_OUR_ZONE,
+			"this server is a secondary: send changes to a registrar");
+		/* A secondary cannot tell a valid signature from a wrong one, so it explains itself
+		 * to every client that signs, even without EDNS. */
+		answer.is_signed = true;
+		return answer;
+	}
 	if (error == TSIG_BADSIG)
-		reason_set(out, "BADSIG: signed with another secret");
+		reason_set(why, "BADSIG: signed with another secret");
 	else if (key == NULL)
-		reason_set(out, "BADKEY: no such key is active");
+		reason_set(why, "BADKEY: no such key is active");
 	else
-		reason_set(out, "BADKEY: the key's algorithm is %s, but the client used %.40s",
+		reason_set(why, "BADKEY: the key's algorithm is %s, but the client used %.40s",
 		    mac_name(key->tsig.algorithm),
 		    dname_format(algorithm, sizeof algorithm, &tsig->algorithm));
+	return refuse_unverified(arrival, &tsig->key, ERROR_CODE_BAD_SIGNATURE, why->text);
 }
 
 /*
@@ -111,8 +122,7 @@ on_signed(struct update_arrival *arrival, const struct keyring *keyring)
 	}
 	if (state.error == RCODE_BADKEY || state.error == TSIG_BADSIG) {
 		struct reason why;
-		describe_bad_signature(&why, state.error, &tsig, key);
-		answer = refuse_unverified(arrival, &tsig.key, ERROR_CODE_BAD_SIGNATURE, why.text);
+		answer = refuse_signature(arrival, state.error, &tsig, key, &why);
 		/* A BADKEY or BADSIG answer is never signed (RFC 8945 5.3.2). */
 		size_t len =
 		    update_reply(m, &answer, arrival->out, arrival->cap, tsig_error_space(&tsig));

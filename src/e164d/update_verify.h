@@ -17,6 +17,7 @@ struct update_arrival {
 	const struct tsig_env *env;
 	struct update_counters *counters;
 	const struct net_origin *origin;
+	bool is_secondary; /* this server knows no keys, and takes no changes */
 	uint8_t *out;
 	size_t cap; /* bytes, at least UPDATE_REPLY_MAX */
 	/* Set by update_verify: */

@@ -14,6 +14,7 @@ import dns.message
 import dns.opcode
 import dns.query
 import dns.rcode
+import dns.tsig
 
 from fixtures import api, fixture, secondary_fixture, update_fixture as uf, wire
 from fixtures.secondary_fixture import Secondary
@@ -423,6 +424,20 @@ class Refusals(Registry):
                 for key in uf.Key(self.key), uf.authority(self.registrar):
                     self.assertEqual(ask(uf.sign(message.to_wire(), key)), "NOTAUTH", message)
         self.check_follows()
+
+    def test_a_signed_update_is_sent_to_a_registrar(self):
+        """The answer is BADKEY, but it and the log name the real cause."""
+        advice = "this server is a secondary: send changes to a registrar"
+        secondary = self.start()
+        for has_edns in True, False:
+            update = uf.message(zone=fixture.ZONE, edns=has_edns)
+            update.add("new", 300, "TXT", "x")
+            data = uf.sign(update.to_wire(), uf.authority(self.registrar))
+            answer = uf.exchange(secondary.address, data)
+            self.assertIn(advice.encode(), answer)
+            with self.assertRaises(dns.tsig.PeerBadKey):
+                dns.message.from_wire(answer, keyring=data.ring, request_mac=data.mac)
+        secondary.logs("update-unverified", text=advice)
 
     def test_it_has_cookies_of_its_own(self):
         secondary = self.start()
