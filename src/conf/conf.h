@@ -21,6 +21,7 @@
 
 enum {
 	CONF_ADDRESSES_MAX = NET_ADDRESSES_MAX,
+	CONF_SECONDARIES_MAX = 256,
 	CONF_PATH_MAX = 1024,
 };
 
@@ -55,9 +56,9 @@ struct conf {
 	size_t n_peer;
 	struct endpoint advertise;
 	bool has_advertise;
-	struct net_address secondaries[CONF_ADDRESSES_MAX];
+	struct net_address secondaries[CONF_SECONDARIES_MAX];
 	/* For each secondary, the name of the key that signs NOTIFY, or "" to send it unsigned. */
-	char secondary_keys[CONF_ADDRESSES_MAX][256];
+	char secondary_keys[CONF_SECONDARIES_MAX][256];
 	size_t n_secondaries;
 	/* source addresses for NOTIFY; the ports are ignored */
 	struct net_address notify_from[CONF_ADDRESSES_MAX];

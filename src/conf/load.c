@@ -719,7 +719,7 @@ copy_option(struct conf *now, const struct conf *loaded, const struct option *op
 		memcpy(to, from, option_size(option->kind));
 		return;
 	}
-	memcpy(to, from, sizeof now->dns);
+	memcpy(to, from, option->max * sizeof(struct net_address));
 	memcpy((char *)now + option->companion, (const char *)loaded + option->companion,
 	    sizeof now->n_dns);
 	if (option->kind == KIND_SECONDARIES)

@@ -36,6 +36,15 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 #include "conf/conf.def"
 #undef OPTION
 
+/* The limit of a list of addresses is also the bound of its array. */
+#define OPTION(path, kind, field, companion, default_text, min, max, ...)                          \
+	static_assert((KIND_##kind != KIND_ADDRESSES && KIND_##kind != KIND_SECONDARIES &&         \
+			  KIND_##kind != KIND_PRIMARIES && KIND_##kind != KIND_SOURCES) ||         \
+		SIZE_OF(field) == (max) * sizeof(struct net_address),                              \
+	    path ": the field needs an element for each address");
+#include "conf/conf.def"
+#undef OPTION
+
 static const struct {
 	const char *expected;
 	size_t size; /* the size of the field, or 0 for a list of addresses */

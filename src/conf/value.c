@@ -187,9 +187,9 @@ add_address(struct net_address *list, size_t *n, const struct option *option, co
 	struct net_address address;
 
 	memset(&address, 0, sizeof address);
-	if (*n >= CONF_ADDRESSES_MAX) {
-		reason_set(reason, "'%s': at most %d addresses are allowed", option->path,
-		    CONF_ADDRESSES_MAX);
+	if (*n >= option->max) {
+		reason_set(reason, "'%s': at most %zu addresses are allowed", option->path,
+		    (size_t)option->max);
 		return ERR_BAD_VALUE;
 	}
 	enum status status = parse_address(&address, option, text, reason);

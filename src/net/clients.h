@@ -20,7 +20,7 @@ enum {
 	/* How long a client stays known after its last signed message. */
 	CLIENTS_KNOWN_MS = 24 * 3600 * 1000,
 	/* The most clients that are always known. */
-	CLIENTS_TRUSTED_MAX = 16,
+	CLIENTS_TRUSTED_MAX = 256,
 };
 
 struct clients;

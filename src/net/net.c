@@ -169,10 +169,9 @@ net_start_tls(struct net *net, const struct net_address *addresses, size_t n, co
 void
 net_trust(struct net *net, const struct net_address *addresses, size_t n)
 {
-	struct client_key keys[NET_ADDRESSES_MAX] = { 0 };
+	struct client_key keys[CLIENTS_TRUSTED_MAX] = { 0 };
 
-	_Static_assert((int)NET_ADDRESSES_MAX <= CLIENTS_TRUSTED_MAX, "all can be trusted");
-	require(n <= NET_ADDRESSES_MAX);
+	require(n <= CLIENTS_TRUSTED_MAX);
 	for (size_t i = 0; i < n; i++)
 		keys[i] = client_key_of(&addresses[i].storage);
 	clients_trust(net->clients, keys, n);

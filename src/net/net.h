@@ -245,7 +245,7 @@ struct net_address net_bound(const struct net *net, size_t i);
 
 /* Let the given addresses, such as those of secondaries, use the TCP connections that are reserved
  * for known clients (net/clients.h). They replace the addresses of the previous call.
- * @param n at most NET_ADDRESSES_MAX. */
+ * @param n at most CLIENTS_TRUSTED_MAX. */
 void net_trust(struct net *net, const struct net_address *addresses, size_t n);
 
 /*

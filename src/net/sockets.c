@@ -116,8 +116,7 @@ open_socket(int *out, enum net_transport transport, struct net_address *address,
 		(void)set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
 		(void)set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, TCP_UNSENT);
 	} else {
-		(void)set_option(fd, SOL_SOCKET, SO_RCVBUF, UDP_BUFFER);
-		(void)set_option(fd, SOL_SOCKET, SO_SNDBUF, UDP_BUFFER);
+		sockets_enlarge(fd);
 	}
 	*out = fd;
 	return OK;
@@ -202,6 +201,13 @@ sockets_warn(const struct net_address *address)
 	const struct log_field fields[] = { log_text(
 	    "address", net_address_format(text, sizeof text, address)) };
 	log_event(LOG_ADDRESS_MISSING, LOG_FIELDS(fields));
+}
+
+void
+sockets_enlarge(int fd)
+{
+	(void)set_option(fd, SOL_SOCKET, SO_RCVBUF, UDP_BUFFER);
+	(void)set_option(fd, SOL_SOCKET, SO_SNDBUF, UDP_BUFFER);
 }
 
 void

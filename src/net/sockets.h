@@ -41,6 +41,9 @@ enum status sockets_probe(
 int sockets_accept(
     int listener, struct net_address *client, struct fd_exhaustion *exhaustion, bool *is_exhausted);
 
+/* Give a UDP socket buffers for bursts of datagrams, as far as the kernel allows. */
+void sockets_enlarge(int fd);
+
 /*
  * Stop a UDP socket from receiving new datagrams. Those that it has received can still be read, and
  * answers can still be sent. This works by connecting the socket to itself, so that the kernel

@@ -42,6 +42,7 @@ enum {
 	BACKUP_OLD_S = 48 * HOUR_S,
 	OVERDUE_MS = 60 * 1000,
 	OVERDUE_CRITICAL_MS = 15 * 60 * 1000,
+	NAMES_ENOUGH = 100, /* a list of secondaries with this many bytes gets no further name */
 };
 
 /* Append a name to a comma-separated list. */
@@ -383,12 +384,37 @@ check_reload(const struct health_sample *sample, struct reason *text)
 	return HEALTH_WARNING;
 }
 
+/* Secondaries with the same problem. There may be hundreds, so only the first few are named. */
+struct secondary_list {
+	struct reason names;
+	unsigned n_unnamed;
+};
+
+static void
+secondary_list_add(struct secondary_list *list, const struct engine_secondary *secondary)
+{
+	if (strlen(list->names.text) < NAMES_ENOUGH)
+		list_add(&list->names, secondary->address);
+	else
+		list->n_unnamed++;
+}
+
+static struct reason
+secondary_list_format(const struct secondary_list *list)
+{
+	struct reason text = list->names;
+
+	if (list->n_unnamed > 0)
+		reason_set(&text, "%.160s and %u more", list->names.text, list->n_unnamed);
+	return text;
+}
+
 static enum health_level
 check_secondaries(const struct health_sample *sample, struct reason *text)
 {
-	struct reason newer = { "" };
-	struct reason silent = { "" };
-	struct reason behind = { "" };
+	struct secondary_list all_newer = {};
+	struct secondary_list all_silent = {};
+	struct secondary_list all_behind = {};
 	/* If we lag, a secondary may rightly be ahead of us: it also transfers
 	 * from other registrars. */
 	bool is_current = sample->status.has_quorum && sample->status.lag_ms < LAG_MS;
@@ -399,12 +425,15 @@ check_secondaries(const struct health_sample *sample, struct reason *text)
 	for (size_t i = 0; i < sample->n_secondaries; i++) {
 		const struct engine_secondary *secondary = &sample->secondaries[i];
 		if (health_sample_since_ms(sample, secondary->asked_ms) >= SECONDARY_MS)
-			list_add(&silent, secondary->address);
+			secondary_list_add(&all_silent, secondary);
 		else if (is_current && strcmp(secondary->state, "newer") == 0)
-			list_add(&newer, secondary->address);
+			secondary_list_add(&all_newer, secondary);
 		else if (health_sample_since_ms(sample, secondary->lacks_ms) >= SECONDARY_MS)
-			list_add(&behind, secondary->address);
+			secondary_list_add(&all_behind, secondary);
 	}
+	const struct reason newer = secondary_list_format(&all_newer);
+	const struct reason silent = secondary_list_format(&all_silent);
+	const struct reason behind = secondary_list_format(&all_behind);
 	if (newer.text[0] != '\0') {
 		reason_set(text,
 		    "the serial of %.300s is ahead of ours, so changes do not get there: see "
@@ -414,8 +443,8 @@ check_secondaries(const struct health_sample *sample, struct reason *text)
 	}
 	if (behind.text[0] != '\0')
 		reason_set(text,
-		    "old answers come from %.150s: look for failed transfers in the log "
-		    "there%s%.150s",
+		    "old answers come from %.180s: look for failed transfers in the log "
+		    "there%s%.180s",
 		    behind.text, silent.text[0] != '\0' ? "; no answer from " : "", silent.text);
 	else if (silent.text[0] != '\0')
 		reason_set(text, "no answer from %.300s: check that it is running and has the zone",

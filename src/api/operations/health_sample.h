@@ -39,7 +39,7 @@ struct health_sample {
 	 * this registrar, and for a member that is not connected. */
 	struct software software[REGISTRARS_MAX];
 	uint32_t conf; /* the conf_fingerprint of this registrar's settings */
-	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
+	struct engine_secondary secondaries[CONF_SECONDARIES_MAX];
 	size_t n_secondaries;
 	/* If this registrar serves DNS to other machines, but a name server of the zone has a
 	 * loopback address, this is that server's name. Otherwise its `len` is 0. */

@@ -79,7 +79,7 @@ describe_state(const struct engine_status *now)
 static json_t *
 describe_secondaries(struct service *service)
 {
-	struct engine_secondary all[ENGINE_SECONDARIES_MAX];
+	struct engine_secondary all[CONF_SECONDARIES_MAX];
 	const size_t n = notifier_report(service->notifier, all);
 	json_t *list = json_array();
 

@@ -18,7 +18,7 @@ bool soa_probe(
     uint32_t *serial, const struct net_address *server, const struct dname *zone, uint64_t end_ms);
 
 /* Collect the serials of the secondaries in the configuration, and warn of those that do not
- * answer. */
+ * answer. All are asked at once, so this takes at most a few seconds. */
 void soa_probe_secondaries(
     struct known_serials *out, const struct conf *conf, const struct dname *zone);
 

@@ -14,6 +14,7 @@
 #include "dns/rdata.h"
 #include "nameserver/xfr/apex_query.h"
 #include "nameserver/xfr/notify.h"
+#include "net/sockets.h"
 #include "replica/service/secondary_check.h"
 #include "storage/members.h"
 
@@ -30,10 +31,12 @@
 enum {
 	SOCKETS = 2,      /* IPv4, IPv6 */
 	ANSWERS_MAX = 64, /* the most messages read from a socket at a time */
+	BURST_MAX = 16,   /* the most secondaries that are served between two reads */
 };
 
 struct secondary {
 	struct net_address address;
+	char name[NET_ADDRESS_TEXT]; /* the address as text */
 	char key[sizeof((struct conf *)0)->secondary_keys[0]];
 	uint32_t serial;        /* the serial in the last NOTIFY */
 	bool has_answered;      /* the secondary has answered that NOTIFY */
@@ -48,7 +51,7 @@ struct secondary {
 };
 
 struct secondaries {
-	struct secondary list[NOTIFIER_TARGETS_MAX];
+	struct secondary list[CONF_SECONDARIES_MAX];
 	size_t n;
 };
 
@@ -76,7 +79,7 @@ struct notifier {
 	/* In this list, only each secondary's address and key are set. */
 	struct secondaries configured;
 	struct sources configured_sources;
-	struct engine_secondary report[NOTIFIER_TARGETS_MAX];
+	struct engine_secondary report[CONF_SECONDARIES_MAX];
 	size_t n_report;
 	bool is_changed; /* `configured` or configured_sources has changed */
 	uint32_t serial;
@@ -91,7 +94,7 @@ configure(struct notifier *notifier, const struct conf *conf)
 {
 	struct secondaries *configured = &notifier->configured;
 
-	*configured = (struct secondaries){ .n = conf->n_secondaries };
+	configured->n = conf->n_secondaries;
 	for (size_t i = 0; i < configured->n; i++) {
 		configured->list[i].address = conf->secondaries[i];
 		memcpy(configured->list[i].key, conf->secondary_keys[i],
@@ -122,7 +125,7 @@ static void
 secondary_add(struct secondaries *next, struct secondaries *before,
     const struct net_address *address, const char *key)
 {
-	if (next->n == NOTIFIER_TARGETS_MAX || secondary_find(next, address) != NULL)
+	if (secondary_find(next, address) != NULL)
 		return;
 	struct secondary *secondary = &next->list[next->n++];
 	struct secondary *old = secondary_find(before, address);
@@ -131,6 +134,7 @@ secondary_add(struct secondaries *next, struct secondaries *before,
 		*secondary = *old;
 		old->signer.mac = NULL; /* the new entry owns it now */
 	}
+	net_address_format(secondary->name, sizeof secondary->name, address);
 	memcpy(secondary->key, key, sizeof secondary->key);
 }
 
@@ -281,9 +285,8 @@ send_message(
 static void
 log_secondary(enum log_id id, const struct secondary *secondary, const char *reason)
 {
-	char text[NET_ADDRESS_TEXT];
 	const struct log_field fields[] = {
-		log_text("secondary", net_address_format(text, sizeof text, &secondary->address)),
+		log_text("secondary", secondary->name),
 		log_text("reason", reason),
 	};
 
@@ -363,29 +366,11 @@ query_soa(struct notifier *notifier, struct secondary *secondary, uint64_t now_m
 	send_message(notifier, &secondary->address, bytes, len);
 }
 
-/* Send all NOTIFYs and SOA queries that are due.
- * @return the milliseconds until the next message is due, or -1 if none is scheduled. */
-static int
-notify_all(struct notifier *notifier, const struct image_version *version)
+/* Whether a secondary has yet to acknowledge a NOTIFY of our serial. */
+static bool
+needs_notify(const struct notifier *notifier, const struct secondary *secondary)
 {
-	uint64_t now_ms = clock_mono_ms();
-	uint64_t next_ms = UINT64_MAX;
-
-	notifier->published_serial = image_serial(version);
-	for (size_t i = 0; i < notifier->secondaries.n; i++) {
-		struct secondary *secondary = &notifier->secondaries.list[i];
-		if (secondary->check_ms <= now_ms)
-			query_soa(notifier, secondary, now_ms);
-		if (secondary->check_ms < next_ms)
-			next_ms = secondary->check_ms;
-		if (secondary->has_answered && secondary->serial == image_serial(version))
-			continue;
-		if (secondary->next_ms <= now_ms)
-			notify(notifier, secondary, version, now_ms);
-		if (secondary->next_ms < next_ms)
-			next_ms = secondary->next_ms;
-	}
-	return next_ms == UINT64_MAX ? -1 : (int)(next_ms - now_ms);
+	return !secondary->has_answered || secondary->serial != notifier->published_serial;
 }
 
 /* --- answers */
@@ -401,7 +386,6 @@ on_serial(struct notifier *notifier, struct secondary *secondary, uint32_t seria
 		[SECONDARY_NEWER] = LOG_SECONDARY_AHEAD,
 	};
 	struct secondary_check *check = &secondary->check;
-	char text[NET_ADDRESS_TEXT];
 
 	const uint32_t here = notifier->published_serial;
 	const uint64_t now_ms = clock_mono_ms();
@@ -410,7 +394,7 @@ on_serial(struct notifier *notifier, struct secondary *secondary, uint32_t seria
 	if (!secondary_check_update(check, serial, here, now_ms))
 		return;
 	const struct log_field fields[] = {
-		log_text("secondary", net_address_format(text, sizeof text, &secondary->address)),
+		log_text("secondary", secondary->name),
 		log_number("there", serial),
 		log_number("here", here),
 	};
@@ -451,13 +435,61 @@ read_answers(struct notifier *notifier, int fd)
 		struct net_address from = { .len = sizeof from.storage };
 		ssize_t n = recvfrom(fd, bytes, sizeof bytes, MSG_DONTWAIT,
 		    (struct sockaddr *)&from.storage, &from.len);
-		/* Ignore errors, which may be ICMP replies to earlier messages. */
+		if (n < 0 && errno == EAGAIN)
+			return;
+		/* Ignore other errors, which may be ICMP replies to earlier messages. */
 		if (n >= 0)
 			on_answer(notifier, &from, bytes, (size_t)n);
 	}
 }
 
 /* --- the thread */
+
+/* Send all NOTIFYs and SOA queries that are due. Read the answers meanwhile: those of all
+ * secondaries may not fit into a socket's buffer, and the same ones would be lost each time. */
+static void
+notify_all(struct notifier *notifier, const struct image_version *version)
+{
+	const uint64_t now_ms = clock_mono_ms();
+	unsigned n_served = 0;
+
+	notifier->published_serial = image_serial(version);
+	for (size_t i = 0; i < notifier->secondaries.n; i++) {
+		struct secondary *secondary = &notifier->secondaries.list[i];
+		const bool is_check_due = secondary->check_ms <= now_ms;
+		if (is_check_due)
+			query_soa(notifier, secondary, now_ms);
+		if (needs_notify(notifier, secondary) && secondary->next_ms <= now_ms)
+			notify(notifier, secondary, version, now_ms);
+		else if (!is_check_due)
+			continue;
+		if (++n_served % BURST_MAX != 0)
+			continue;
+		for (int family = 0; family < SOCKETS; family++) {
+			if (notifier->fds[family] >= 0)
+				read_answers(notifier, notifier->fds[family]);
+		}
+	}
+}
+
+/* Return the milliseconds until the next message is due, or -1 if there is no secondary. */
+static int
+time_to_next_ms(const struct notifier *notifier)
+{
+	const uint64_t now_ms = clock_mono_ms();
+	uint64_t next_ms = UINT64_MAX;
+
+	for (size_t i = 0; i < notifier->secondaries.n; i++) {
+		const struct secondary *secondary = &notifier->secondaries.list[i];
+		if (secondary->check_ms < next_ms)
+			next_ms = secondary->check_ms;
+		if (needs_notify(notifier, secondary) && secondary->next_ms < next_ms)
+			next_ms = secondary->next_ms;
+	}
+	if (next_ms == UINT64_MAX)
+		return -1;
+	return next_ms > now_ms ? (int)(next_ms - now_ms) : 0;
+}
 
 /* Wait for an answer, a wake-up or the timeout, and read the answers. */
 static void
@@ -478,19 +510,25 @@ wait_for_answers(struct notifier *notifier, int timeout_ms)
 	}
 }
 
-/*
- * Copy the configuration from the shared fields, and update the report.
- * @param is_changed set to true if the configuration has changed.
- * @return false if the thread must stop.
- */
+/* Apply the configuration if it has changed. @return false if the thread must stop. */
 static bool
-read_conf(struct notifier *notifier, struct secondaries *configured, bool *is_changed)
+read_conf(struct notifier *notifier)
 {
 	pthread_mutex_lock(&notifier->mutex);
-	*is_changed = *is_changed || notifier->is_changed;
+	if (notifier->is_changed) {
+		update_list(notifier, &notifier->configured);
+		notifier->sources = notifier->configured_sources;
+	}
 	notifier->is_changed = false;
-	*configured = notifier->configured;
-	notifier->sources = notifier->configured_sources;
+	bool is_stopping = notifier->is_stopping;
+	pthread_mutex_unlock(&notifier->mutex);
+	return !is_stopping;
+}
+
+static void
+update_report(struct notifier *notifier)
+{
+	pthread_mutex_lock(&notifier->mutex);
 	notifier->n_report = notifier->secondaries.n;
 	for (size_t i = 0; i < notifier->n_report; i++) {
 		const struct secondary *secondary = &notifier->secondaries.list[i];
@@ -499,37 +537,30 @@ read_conf(struct notifier *notifier, struct secondaries *configured, bool *is_ch
 		row->serial = secondary->check.serial;
 		row->lacks_ms = secondary->check.since_ms;
 		row->asked_ms = secondary->check.asked_ms;
-		net_address_format(row->address, sizeof row->address, &secondary->address);
+		static_assert(sizeof secondary->name <= sizeof row->address);
+		memcpy(row->address, secondary->name, sizeof secondary->name);
 	}
-	bool is_stopping = notifier->is_stopping;
 	pthread_mutex_unlock(&notifier->mutex);
-	return !is_stopping;
 }
 
 static void *
 notifier_main(void *arg)
 {
 	struct notifier *notifier = arg;
-	struct secondaries *configured = xcalloc(1, sizeof *configured);
-	bool is_changed = false;
 
-	while (read_conf(notifier, configured, &is_changed)) {
-		int timeout_ms = -1;
+	while (read_conf(notifier)) {
 		publish_wake(notifier->reader);
 		const struct image_version *version = publish_acquire(notifier->reader);
-		if (version != NULL) {
-			if (is_changed)
-				update_list(notifier, configured);
-			is_changed = false;
-			timeout_ms = notify_all(notifier, version);
-		}
+		const bool is_serving = version != NULL;
+		if (is_serving)
+			notify_all(notifier, version);
 		publish_release(notifier->reader);
 		publish_sleep(notifier->reader);
-		wait_for_answers(notifier, timeout_ms);
+		update_report(notifier);
+		wait_for_answers(notifier, is_serving ? time_to_next_ms(notifier) : -1);
 	}
 	for (size_t i = 0; i < notifier->secondaries.n; i++)
 		release_signer(notifier, &notifier->secondaries.list[i]);
-	free(configured);
 	return NULL;
 }
 
@@ -567,9 +598,12 @@ notifier_start(struct notifier **out, const struct dname *apex, const struct tsi
 	notifier->apex = apex;
 	notifier->env = tsig;
 	pthread_mutex_init(&notifier->mutex, NULL);
-	for (int i = 0; i < SOCKETS; i++)
+	for (int i = 0; i < SOCKETS; i++) {
 		notifier->fds[i] =
 		    socket(families[i], SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+		if (notifier->fds[i] >= 0)
+			sockets_enlarge(notifier->fds[i]);
+	}
 	notifier->wakeup = wakeup_open();
 	notifier->reader = publish_register(publish);
 	if (notifier->reader != NULL)
@@ -625,7 +659,7 @@ notifier_set_stale(struct notifier *notifier, bool is_stale)
 }
 
 size_t
-notifier_report(struct notifier *notifier, struct engine_secondary out[ENGINE_SECONDARIES_MAX])
+notifier_report(struct notifier *notifier, struct engine_secondary out[CONF_SECONDARIES_MAX])
 {
 	if (notifier == NULL)
 		return 0;

@@ -19,8 +19,7 @@ enum {
 	NOTIFIER_GAP_MS = 10,    /* between an answer and the next message */
 	NOTIFIER_RETRY_MS = 500, /* until the first retry; doubles with each retry */
 	NOTIFIER_RETRY_MAX_MS = 60 * 1000,
-	NOTIFIER_SILENT = 5, /* unanswered messages before a warning is logged */
-	NOTIFIER_TARGETS_MAX = ENGINE_SECONDARIES_MAX,
+	NOTIFIER_SILENT = 5,          /* unanswered messages before a warning is logged */
 	NOTIFIER_CHECK_MS = 2 * 1000, /* between two queries for the SOA */
 };
 
@@ -57,7 +56,7 @@ void notifier_set_stale(struct notifier *notifier, bool is_stale);
  * @return the number of secondaries in `out`.
  */
 size_t notifier_report(
-    struct notifier *notifier, struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
+    struct notifier *notifier, struct engine_secondary out[CONF_SECONDARIES_MAX]);
 
 /* Tell the notifier that serving has stopped or resumed (publish_shut). Any thread may call it.
  * NULL is allowed. */

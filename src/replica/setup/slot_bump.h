@@ -25,7 +25,7 @@ enum { SLOT_BUMP_MIN = 1 << 24, SLOT_BUMP_TICK_MS = 10 };
 /* SOA serials that clients may have seen: those that the secondaries have, and the one that an
  * earlier restore produced. */
 struct known_serials {
-	uint32_t serials[CONF_ADDRESSES_MAX + 1];
+	uint32_t serials[CONF_SECONDARIES_MAX + 1];
 	size_t n;
 };
 
