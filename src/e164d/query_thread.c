@@ -39,6 +39,13 @@ enum {
 	TURN_CLOCK_EVERY = 16, /* is_turn_over reads the clock once in this many messages */
 };
 
+/* The bad signature that a thread has logged last. */
+struct unverified {
+	uint64_t time_s;
+	struct dname key;
+	uint16_t error;
+};
+
 /* State of one query thread. */
 struct query_thread {
 	struct query_threads *threads;
@@ -66,6 +73,7 @@ struct query_thread {
 	bool is_closed;                /* allow_query closes the registry */
 	const struct network_acl *acl; /* who may query in this batch (serving_query_acl) */
 	struct proof proof;
+	struct unverified unverified;
 };
 
 struct query_threads {
@@ -112,6 +120,28 @@ log_limited(struct query_thread *own, enum log_id event)
 	const struct log_field fields[] = { log_text(
 	    "client", net_origin_format(client, sizeof client, own->origin)) };
 	log_event(event, LOG_FIELDS(fields));
+}
+
+/* Log a bad signature, at most once a second. The same key and error wait longer, or a secondary
+ * that polls with a revoked key would take every line, and hide all other clients. */
+static void
+client_unverified(void *arg, const struct dname *key, uint16_t error)
+{
+	struct query_thread *own = arg;
+	struct unverified *last = &own->unverified;
+	const bool is_repeated = error == last->error && dname_equal(key, &last->key);
+	char client[NET_ADDRESS_TEXT];
+	char name[NAME_TEXT_MAX];
+
+	if (own->view.now_s - last->time_s < (is_repeated ? LOG_WINDOW_S : 1))
+		return;
+	*last = (struct unverified){ .time_s = own->view.now_s, .key = *key, .error = error };
+	const struct log_field fields[] = {
+		log_text("key", dname_format(name, sizeof name, key)),
+		log_text("client", net_origin_format(client, sizeof client, own->origin)),
+		log_text("error", error == TSIG_BADSIG ? "BADSIG" : rcode_mnemonic(error)),
+	};
+	log_event(LOG_QUERY_UNVERIFIED, LOG_FIELDS(fields));
 }
 
 static enum rrl_action
@@ -204,6 +234,7 @@ thread_start(void *arg, unsigned thread)
 		.address = client_address,
 		.may_sign = client_may_sign,
 		.is_current = registrar_is_current,
+		.unverified = client_unverified,
 		.arg = own };
 	own->cookie_day = UINT32_MAX;
 	own->reader = publish_register(own->threads->serving->publish);

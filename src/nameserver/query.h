@@ -50,8 +50,8 @@ enum rrl_action {
 };
 
 /* The sender of the current query. To keep ordinary queries fast, the callbacks run only for those
- * that have a cookie, are subject to a limit, need new signatures, or are a secondary's poll of the
- * SOA. */
+ * that have a cookie or a bad signature, are subject to a limit, need new signatures, or are a
+ * secondary's poll of the SOA. */
 struct query_client {
 	const struct cookie_keys *keys; /* the cookie keys for the time view.now_s */
 	/* Get the client's IP address. @return its length in bytes. */
@@ -72,6 +72,10 @@ struct query_client {
 	 * polls of a secondary that runs e164d. If the callback is NULL, the registrar always
 	 * counts as current. */
 	bool (*is_current)(void *arg);
+	/* Report a signature that is not valid. This callback may be NULL.
+	 * @param key the name in the signature, which may have any bytes.
+	 * @param error as in struct tsig_state. */
+	void (*unverified)(void *arg, const struct dname *key, uint16_t error);
 	void *arg;
 };
 
