@@ -26,7 +26,6 @@
 #include "storage/key_use.h"
 #include "storage/signing_table.h"
 
-#include <pthread.h>
 #include <stdlib.h>
 
 /* Only one batch in this many is timed, because reading the clock costs a tenth as much as
@@ -67,13 +66,13 @@ struct query_thread {
 	uint64_t turn_us;
 	/* How many DNSSEC signatures the thread had made when is_turn_over last read the clock. */
 	uint64_t n_signed;
-	uint64_t limited_s;      /* when this thread last logged a rate-limited client */
-	unsigned limits_version; /* the threads->limits_version that it last applied */
-	struct network_acl allow_query;
+	uint64_t limited_s;            /* when this thread last logged a rate-limited client */
+	unsigned limits_version;       /* the threads->limits_version that it last applied */
 	bool is_closed;                /* allow_query closes the registry */
 	const struct network_acl *acl; /* who may query in this batch (serving_query_acl) */
 	struct proof proof;
 	struct unverified unverified;
+	struct counted_acl allow_query;
 };
 
 struct query_threads {
@@ -82,9 +81,7 @@ struct query_threads {
 	const struct keyed_handlers *handlers;
 	struct rate_limit *rate_limit;
 	_Atomic unsigned limits_version; /* incremented by each reload */
-	pthread_mutex_t allow_query_mutex;
-	struct network_acl allow_query; /* each query thread keeps a copy of this list */
-	struct query_thread *each;      /* conf->threads entries */
+	struct query_thread *each;       /* conf->threads entries */
 };
 
 /* Return the handlers. Call this only for a message that is signed with an active key: a secondary
@@ -163,17 +160,23 @@ client_rrl(void *arg, const struct tsig_state *tsig)
 	return rrl;
 }
 
+/* Apply allow-query to a query without a key, and count the query for its network. */
 static bool
 client_is_allowed(void *arg)
 {
 	struct query_thread *own = arg;
 	uint8_t host[QUERY_ADDRESS_MAX];
 	const size_t len = net_origin_host(own->origin, host);
+	const struct network *network = network_acl_find(own->acl, (struct blob){ host, len });
 
-	if (network_acl_has(own->acl, (struct blob){ host, len }))
-		return true;
-	log_limited(own, LOG_QUERY_DENIED);
-	return false;
+	if (network == NULL) {
+		log_limited(own, LOG_QUERY_DENIED);
+		return false;
+	}
+	/* A secondary may use the private networks instead, which have no counters. */
+	if (own->acl == &own->allow_query.acl)
+		counter_add(own->allow_query.counters[network - own->acl->networks], 1);
+	return true;
 }
 
 static bool
@@ -203,9 +206,7 @@ query_threads_configure(struct query_threads *threads, const struct conf *conf)
 {
 	rate_limit_set(
 	    threads->rate_limit, conf->rate_answers, conf->rate_slip, conf->rate_signatures);
-	pthread_mutex_lock(&threads->allow_query_mutex);
-	threads->allow_query = conf->allow_query;
-	pthread_mutex_unlock(&threads->allow_query_mutex);
+	network_counts_configure(threads->serving->network_counts, &conf->allow_query);
 	threads->limits_version++;
 }
 
@@ -216,10 +217,9 @@ apply_limits(struct query_thread *own)
 	struct query_threads *threads = own->threads;
 
 	own->limits_version = threads->limits_version;
-	pthread_mutex_lock(&threads->allow_query_mutex);
-	own->allow_query = threads->allow_query;
-	pthread_mutex_unlock(&threads->allow_query_mutex);
-	own->is_closed = network_acl_is_closed(&own->allow_query);
+	network_counts_copy(
+	    &own->allow_query, threads->serving->network_counts, (unsigned)(own - threads->each));
+	own->is_closed = network_acl_is_closed(&own->allow_query.acl);
 	own->client.rrl = rate_limit_is_on(threads->rate_limit) ? client_rrl : NULL;
 }
 
@@ -282,7 +282,7 @@ batch_begin_reading(void *thread_arg)
 		.proof = &own->proof,
 	};
 	/* A secondary closes before it publishes its first copy, so get the list after the zone. */
-	own->acl = serving_query_acl(own->threads->serving, &own->allow_query);
+	own->acl = serving_query_acl(own->threads->serving, &own->allow_query.acl);
 	own->client.is_allowed = own->acl->is_set ? client_is_allowed : NULL;
 	own->view.has_rrl_or_acl = own->client.rrl != NULL || own->acl->is_set;
 	if (own->view.version != NULL && own->threads->handlers != NULL)
@@ -439,9 +439,11 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in, siz
 		return answer_update(own, in, in_len, out, cap);
 	size_t len =
 	    query_answer(own->threads->env, &own->view, kind, in, in_len, out, cap, &result);
-	if (result.key != NULL)
+	if (result.key != NULL) {
 		key_use_note(
 		    handlers_of(own)->key_use, &result.key->tsig.name, own->view.now_s * 1000);
+		key_counts_add(own->threads->serving->key_counts, result.key);
+	}
 	if (result.wants_whois || result.wants_transfer) {
 		struct query_view view = own->view;
 		const struct cookie cookie = result.cookie;
@@ -502,15 +504,16 @@ query_threads_create(
 {
 	const struct conf *conf = serving->conf;
 	struct query_threads *threads = xmalloc(sizeof *threads);
-	uint64_t seed;
+	uint64_t seeds[2];
 
-	sec_random(&seed, sizeof seed);
+	sec_random(seeds, sizeof seeds);
 	*threads = (struct query_threads){ .serving = serving,
 		.env = env,
 		.handlers = handlers,
-		.rate_limit = rate_limit_create(seed),
+		.rate_limit = rate_limit_create(seeds[0]),
 		.each = xcalloc(conf->threads, sizeof *threads->each) };
-	pthread_mutex_init(&threads->allow_query_mutex, NULL);
+	serving->network_counts = network_counts_create(conf->threads);
+	serving->key_counts = key_counts_create(seeds[1]);
 	query_threads_configure(threads, conf);
 	serving->threads = xcalloc(conf->threads, sizeof *serving->threads);
 	for (unsigned i = 0; i < conf->threads; i++) {
@@ -535,6 +538,7 @@ query_threads_destroy(struct query_threads *threads)
 	free(threads->each);
 	free(threads->serving->threads);
 	rate_limit_destroy(threads->rate_limit);
-	pthread_mutex_destroy(&threads->allow_query_mutex);
+	network_counts_destroy(threads->serving->network_counts);
+	key_counts_destroy(threads->serving->key_counts);
 	free(threads);
 }

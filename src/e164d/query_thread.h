@@ -26,8 +26,8 @@ struct keyed_handlers {
 struct query_threads;
 
 /*
- * Make the state of all query threads, and set serving->threads. All arguments must outlive the
- * result.
+ * Make the state of all query threads, and set serving->threads, serving->network_counts and
+ * serving->key_counts. All arguments must outlive the result.
  * @param handlers NULL for a secondary. A secondary's keyring is empty, so no message ever needs
  * a handler.
  * @return never NULL.

@@ -4,6 +4,8 @@
  */
 #include "net/network.h"
 
+#include <arpa/inet.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,8 +40,21 @@ network_parse(struct network *out, const char *text)
 	return true;
 }
 
+char *
+network_format(char out[NETWORK_TEXT], const struct network *network)
+{
+	char host[INET6_ADDRSTRLEN] = "";
+	uint8_t bytes[16] = {};
+
+	for (unsigned i = 0; i < network->bits; i++)
+		bytes[i / 8] |= network->bytes[i / 8] & 0x80 >> i % 8;
+	inet_ntop(network->len == 4 ? AF_INET : AF_INET6, bytes, host, sizeof host);
+	snprintf(out, NETWORK_TEXT, "%s/%u", host, network->bits);
+	return out;
+}
+
 /* Whether an address is in the network. @param host the address, of 4 or 16 bytes. */
-static bool
+static inline bool
 network_has(const struct network *network, struct blob host)
 {
 	const uint8_t *own = network->bytes;
@@ -51,13 +66,28 @@ network_has(const struct network *network, struct blob host)
 }
 
 bool
+network_contains(const struct network *outer, const struct network *inner)
+{
+	return outer->bits <= inner->bits &&
+	    network_has(outer, (struct blob){ inner->bytes, inner->len });
+}
+
+const struct network *
+network_acl_find(const struct network_acl *acl, struct blob host)
+{
+	const struct network *end = acl->networks + acl->n;
+
+	for (const struct network *network = acl->networks; network < end; network++) {
+		if (network_has(network, host))
+			return network;
+	}
+	return NULL;
+}
+
+bool
 network_acl_has(const struct network_acl *acl, struct blob host)
 {
-	for (unsigned i = 0; i < acl->n; i++) {
-		if (network_has(&acl->networks[i], host))
-			return true;
-	}
-	return false;
+	return network_acl_find(acl, host) != NULL;
 }
 
 bool

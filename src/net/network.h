@@ -7,7 +7,10 @@
 
 #include "net/net.h"
 
-enum { NETWORK_ACL_MAX = 1024 };
+enum {
+	NETWORK_ACL_MAX = 1024,
+	NETWORK_TEXT = 50, /* bytes of a network as text, with the final NUL */
+};
 
 struct network {
 	uint8_t bytes[16]; /* any address in the network */
@@ -26,6 +29,16 @@ struct network_acl {
 /* Parse "192.0.2.0/24", "2001:db8::/32" or a single address.
  * @return false if the text is invalid. */
 bool network_parse(struct network *out, const char *text);
+
+/* Write a network in CIDR notation, without any bits beyond its prefix. @return out. */
+char *network_format(char out[NETWORK_TEXT], const struct network *network);
+
+/* Whether each address of `inner` is in `outer`. */
+bool network_contains(const struct network *outer, const struct network *inner);
+
+/* Return the first of the list's networks that has an address, or NULL.
+ * @param host the address, of 4 or 16 bytes. */
+const struct network *network_acl_find(const struct network_acl *acl, struct blob host);
 
 /* Whether an address is in one of the list's networks. */
 bool network_acl_has(const struct network_acl *acl, struct blob host);

@@ -2,6 +2,10 @@ EXTRA_DIST += src/serving/README.md
 
 noinst_LIBRARIES += src/libserving.a
 src_libserving_a_SOURCES = \
+	src/serving/key_counts.c \
+	src/serving/key_counts.h \
+	src/serving/network_counts.c \
+	src/serving/network_counts.h \
 	src/serving/no_engine.h \
 	src/serving/publish.c \
 	src/serving/publish.h \

@@ -13,6 +13,8 @@
 #include "crypto/tls.h"
 #include "nameserver/query_counters.h"
 #include "net/network.h"
+#include "serving/key_counts.h"
+#include "serving/network_counts.h"
 #include "serving/publish.h"
 #include "serving/reload.h"
 
@@ -65,7 +67,9 @@ struct serving {
 	 * of its own, for DNS cookies. */
 	const struct cluster_secrets *secrets;
 	struct thread_stats *threads; /* conf->threads entries */
-	struct copy_status copy;      /* all zero in a registrar */
+	struct network_counts *network_counts;
+	struct key_counts *key_counts; /* stays empty in a secondary */
+	struct copy_status copy;       /* all zero in a registrar */
 };
 
 /* Return the list of those who may query without a key. That is `allow_query`, the caller's copy of

@@ -67,6 +67,12 @@ struct health_sample {
 	uint64_t overdue_ms;
 	struct health_list lists[HEALTH_LISTS_MAX]; /* without those that have been ended */
 	size_t n_lists;
+	/* The queries of each network and key. These arrays are empty unless status_reply_metrics
+	 * has found that its caller may see them. */
+	struct network_count *networks;
+	size_t n_networks;
+	struct key_count *keys;
+	size_t n_keys;
 	/* The remaining members are set only on a secondary server. */
 	uint64_t contact_age_ms;
 	unsigned n_current_primaries;

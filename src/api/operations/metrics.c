@@ -22,15 +22,17 @@ put_head(struct page *page, const char *name, const char *type, const char *help
 	fprintf(page->out, "# HELP %s %s.\n# TYPE %s %s\n", name, help, name, type);
 }
 
-/* Write label="text". The text is sanitized because the names of other
- * registrars come from the network. */
+/* Write label="text". The text is sanitized because the names of other registrars come from the
+ * network. Quotes and backslashes are escaped, so that different keys never get the same label. */
 static void
 put_label(const struct page *page, const char *label, const char *text)
 {
 	fprintf(page->out, "%s=\"", label);
-	for (; *text != '\0'; text++)
-		putc(*text < ' ' || *text > '~' || strchr("\"\\", *text) != NULL ? '?' : *text,
-		    page->out);
+	for (; *text != '\0'; text++) {
+		if (*text == '"' || *text == '\\')
+			putc('\\', page->out);
+		putc(*text < ' ' || *text > '~' ? '?' : *text, page->out);
+	}
 	putc('"', page->out);
 }
 
@@ -96,6 +98,31 @@ put_checks(const struct page *page, const struct health_sample *sample)
 	health_evaluate(findings, sample);
 	for (size_t i = 0; i < HEALTH_CHECKS; i++)
 		put_value(page, "check", findings[i].name, findings[i].level);
+}
+
+static void
+put_networks(const struct page *page, const struct health_sample *sample)
+{
+	char text[NETWORK_TEXT];
+
+	for (size_t i = 0; i < sample->n_networks; i++)
+		put_value(page, "network", network_format(text, &sample->networks[i].network),
+		    (double)sample->networks[i].n_queries);
+}
+
+static void
+put_keys(const struct page *page, const struct health_sample *sample)
+{
+	char name[NAME_TEXT_MAX];
+
+	for (size_t i = 0; i < sample->n_keys; i++) {
+		const struct key_count *count = &sample->keys[i];
+		fprintf(page->out, "%s{", page->name);
+		put_label(page, "key", key_format(name, &count->name));
+		putc(',', page->out);
+		put_label(page, "ocn", count->ocn);
+		fprintf(page->out, "} %.15g\n", (double)count->n_queries);
+	}
 }
 
 static void

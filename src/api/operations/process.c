@@ -35,14 +35,31 @@ http_get_health(struct http_call *call)
 	http_version_release(call);
 }
 
+/* Whether the caller may see how much each carrier queries. A registrar asks for a key even on
+ * loopback, because a proxy that only passes TCP on makes all its clients look local. A secondary
+ * knows no keys, and its allow-query lists the carriers themselves, so only loopback will do. */
+static bool
+may_see_usage(const struct http_call *call, enum metrics_source source)
+{
+	return (call->grants & (source == METRICS_OF_SECONDARY ? GRANT_LOOPBACK : GRANT_READER)) !=
+	    0;
+}
+
 void
 status_reply_metrics(
     struct http_call *call, struct health_sample *sample, enum metrics_source source)
 {
+	if (may_see_usage(call, source)) {
+		sample->networks =
+		    network_counts_read(call->serving->network_counts, &sample->n_networks);
+		sample->keys = key_counts_read(call->serving->key_counts, &sample->n_keys);
+	}
 	char *text = metrics_format(sample, source);
 
 	http_reply_bytes(call, 200, "text/plain; version=0.0.4; charset=utf-8", blob_of_text(text));
 	free(text);
+	free(sample->networks);
+	free(sample->keys);
 	free(sample);
 }
 

@@ -27,7 +27,8 @@ bool status_check_ready(struct http_call *call);
  * files, so a thread that answers DNS queries must not call it. */
 void status_share_checks(struct service *service);
 
-/* Answer with the metrics of a sample. @param sample is freed. */
+/* Answer with the metrics of a sample. Add the queries of each network and key if the caller may
+ * see them. @param sample is freed. */
 void status_reply_metrics(
     struct http_call *call, struct health_sample *sample, enum metrics_source source);
 

@@ -113,8 +113,11 @@ def lone(extra="", **kwargs):
 class Alone(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.registrar = lone("threads: 1\n")
+        cls.registrar = lone("threads: 1\nallow-query: [127.0.0.0/8]\n")
         cls.addClassCleanup(cls.registrar.stop)
+        query = dns.message.make_query(fixture.ZONE, "SOA").to_wire()
+        key = update_fixture.authority(cls.registrar)
+        update_fixture.exchange(cls.registrar.address, update_fixture.sign(query, key))
         cls.sync("blocks", "+4480*")
 
     @classmethod
@@ -240,8 +243,8 @@ class Alone(unittest.TestCase):
                 self.assertRegex(page, rf"\| `{name}` .* Label.*`{label}`")
 
     def test_counts(self):
-        """Queries and changes move their metrics, and no label tells of
-        them."""
+        """Queries and changes move their metrics, and no label has a number, a name
+        that was asked for, or the client's own address."""
         before = metrics(self.registrar)
         self.registrar.ctl("import", os.path.join(fixture.Options.top, "zones", "numbers.csv"))
         for _ in range(100):
@@ -273,7 +276,7 @@ class Alone(unittest.TestCase):
             "e164d_journal_bytes",
         ):
             self.assertGreater(after[series], 1 << 20, series)
-        self.assertNotRegex(" ".join(after), r"1201|example|127\.0")
+        self.assertNotRegex(" ".join(after), r"1201|example|127\.0\.0\.1")
 
     @fixture.slow
     def test_contrib(self):
@@ -289,7 +292,7 @@ class Alone(unittest.TestCase):
         rules = [
             {
                 "record": f"panel{panel['id']}{target['refId']}",
-                "expr": target["expr"].replace("$__rate_interval", "1m"),
+                "expr": re.sub(r"\$__(rate_interval|range)", "1m", target["expr"]),
             }
             for panel in panels["panels"]
             for target in panel["targets"]

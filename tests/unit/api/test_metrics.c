@@ -42,7 +42,7 @@ TEST(metrics_format__hostile_names__replaced)
 		f.cluster.peers[i].is_current = true;
 	}
 	char *text = metrics_format(&f, METRICS_OF_REGISTRAR);
-	assert_non_null(strstr(text, "{peer=\"?\?\?xx"));
+	assert_non_null(strstr(text, "{peer=\"\\\"?\\\\xx"));
 	free(text);
 }
 
