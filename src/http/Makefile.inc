@@ -22,6 +22,7 @@ src_libhttp_a_SOURCES = \
 	src/http/numbers.c \
 	src/http/resume.c \
 	src/http/revocation.c \
+	src/http/running.c \
 	src/http/server.c \
 	src/http/server.h \
 	src/http/session_cookie.c \

@@ -204,8 +204,8 @@ http_is_canceled(const struct http_call *call)
 {
 	struct http_exchange *exchange = call->exchange;
 
-	return exchange->is_gone || exchange->is_revoked || exchange->server->is_stopping ||
-	    http_is_unwanted(exchange);
+	return exchange->is_gone || exchange->is_revoked || exchange->is_undone ||
+	    exchange->server->is_stopping || http_is_unwanted(exchange);
 }
 
 const struct image_version *

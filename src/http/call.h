@@ -448,6 +448,17 @@ bool http_is_stopping(const struct http_call *call);
  * session is no longer valid, or if the client of a read or stream has disconnected. */
 bool http_is_canceled(const struct http_call *call);
 
+/* --- running imports (running.c) */
+
+/* Announce that the call's action is in progress, until http_running_end. The route must call that
+ * before it returns. */
+void http_running_begin(struct http_call *call);
+void http_running_end(struct http_call *call);
+
+/* If an action of the caller is in progress at this registrar, cancel it (http_is_canceled), and
+ * wait until it has ended. The authority stops anybody's. Only in HTTP_LONG. */
+void http_running_stop(struct http_call *call, const struct action *action);
+
 /* --- long answers (bulk.c) */
 
 /* Register the call as a bulk call, which reads or writes an unbounded amount of data. An account

@@ -94,6 +94,7 @@ struct http_server {
 	STAILQ_HEAD(, http_arrival) arrivals;
 	LIST_HEAD(, http_exchange) waiting; /* calls that wait for a slot */
 	LIST_HEAD(, http_exchange) bulk;    /* bulk calls in progress, except the authority's */
+	LIST_HEAD(, http_exchange) running; /* see http_running_begin */
 };
 
 struct http_connection {
@@ -158,6 +159,9 @@ struct http_exchange {
 	bool is_protected; /* the connection is protected from eviction (http_connection_protect) */
 	_Atomic bool is_bulk; /* the call is in server->bulk */
 	LIST_ENTRY(http_exchange) bulk_entry;
+	LIST_ENTRY(http_exchange) running_entry;
+	struct action running_action;
+	_Atomic bool is_undone; /* http_running_stop has canceled the call */
 
 	/* The body of the request (body.c): */
 	struct writer text;     /* collects the text of a JSON body */

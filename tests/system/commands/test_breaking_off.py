@@ -1,6 +1,7 @@
 """After a lost answer or a signal, e164ctl says what is done, what is not and what is unknown, and
 how to undo it. It exits with 4 if a change may have been made, and not otherwise."""
 
+import http.client
 import json
 import pathlib
 import re
@@ -10,7 +11,7 @@ import socket
 import subprocess
 
 from commands import test_long_lists
-from fixtures import fixture
+from fixtures import api, fixture
 from fixtures.lossy import Lossy
 from fixtures.terminal import Terminal
 
@@ -201,6 +202,25 @@ class Signals(Registry):
             said = self.end(self.interrupt(proxy, sent, "import", self.renaming(numbers)), 4)
             self.assertIn("the work was interrupted", said)
             self.undo(said, numbers)
+
+    def test_an_undo_stops_its_import_first(self):
+        """The registrar notices a hang-up only later, and this client does not even leave."""
+        self.registrar.ctl("allocate", "+1201999*", "--ocn", "A")
+        rows = "".join(f"+1201999{n:04},A,NEW\n" for n in range(10000))
+        key = self.keys["a"].read_text()
+        stream = http.client.HTTPConnection(fixture.LOOPBACK, self.registrar.http_port)
+        self.addCleanup(stream.close)
+        headers = {"Authorization": api.basic(key), "Content-Type": "text/csv"}
+        stream.request("POST", "/v1/imports", "number,ocn,cnam\n" + rows, headers)
+        lines = map(json.loads, stream.getresponse())
+        action = next(line["action_id"] for line in lines if "action_id" in line)
+        fixture.until("a first row", lambda: self.names(["+12019990000"]) == ["NEW"], pause=0)
+        undo = "POST", "/v1/undo", {"action_id": action}
+        first = self.clients["a"].ok(*undo)[-1]
+        list(lines)  # until the import has ended
+        second = self.clients["a"].ok(*undo)[-1]
+        self.assertTrue(first["ok"] and first["changed"] > 0, first)
+        self.assertEqual(second["changed"], 0)
 
     def test_ctrl_c_also_stops_the_shells_loop(self):
         numbers = self.held(1)
