@@ -237,6 +237,15 @@ describe_refusal(struct reason *out, const struct import *import, const struct r
 }
 
 void
+import_report_frozen(struct import *import, const struct row *block)
+{
+	import_count(import, EFFECT_REFUSED);
+	import_report(import, LINE_DIFFERENCE, block, block->at, "kept",
+	    "it stays, because a freeze of it or of a part would end: first freeze the numbers "
+	    "that need it singly, and unfreeze the prefix");
+}
+
+void
 import_refuse_step(struct import *import, const struct row *step, const struct outcome *outcome)
 {
 	struct reason why;

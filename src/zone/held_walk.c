@@ -13,7 +13,7 @@
 /* The costs, in the unit of held_walk.budget. */
 enum {
 	COST_NAME = 1,
-	COST_VISIT = 8,
+	COST_VISIT = 10,
 	/* Most names between two pauses are other carriers', which are much quicker to pass. */
 	COST_PAUSE = NUMBERS_STEP / 8,
 };

@@ -11,8 +11,8 @@
 #include "rules/numbering/route_rule.h"
 
 /* All other requests wait meanwhile. This suffices for four million names with a few thousand
- * routing numbers, or for 440,000 names that all differ. */
-enum { SEARCH_BUDGET = 4000000 };
+ * routing numbers, or for 450,000 names that all differ. */
+enum { SEARCH_BUDGET = 5000000 };
 
 /* A block that leaves a carrier. */
 struct loss {
@@ -44,6 +44,7 @@ borrow(struct write_set_name **out, struct write_set_name *copy, struct search *
 	return write_set_borrow(out, copy, &search->validation->write_set, owner, search->scratch);
 }
 
+/* @return ERR_REFUSED; ERR_CLOSED if the request is forced, because one warning is enough. */
 static enum status
 refuse(struct search *search, const struct loss *loss, struct write_set_name *user)
 {
@@ -58,12 +59,13 @@ refuse(struct search *search, const struct loss *loss, struct write_set_name *us
 		reason_set(&change, "set '%s'", name);
 	else
 		reason_set(&change, "set --where lrn=%.*s", (int)lrn.len, (const char *)lrn.data);
-	return validation_violation(validation, loss->block->change, ERROR_CODE_REROUTES,
-	    loss->block->owner,
+	const enum status status = validation_violation(validation, loss->block->change,
+	    ERROR_CODE_REROUTES, loss->block->owner,
 	    "it contains %.*s, the routing number of %s, which would lose its calls: first have "
 	    "%.*s run 'e164ctl %s lrn=NEW', with one in a block that it keeps",
 	    (int)lrn.len, (const char *)lrn.data, name, (int)loss->ocn.len,
 	    (const char *)loss->ocn.data, change.text);
+	return status == OK ? ERR_CLOSED : status;
 }
 
 /* --- names that store a routing number */
@@ -166,7 +168,8 @@ search_carrier(struct search *search, struct blob ocn)
 		if (status == OK)
 			status = view->walk_held(view->arg, walk, visit_heir, search);
 	}
-	return status;
+	search->suspects = NULL;
+	return status == ERR_CLOSED ? OK : status;
 }
 
 /* --- the request */
@@ -206,7 +209,7 @@ lrn_use_rule_check(struct validation *validation)
 	struct search search = { .validation = validation, .walk.budget = SEARCH_BUDGET };
 	enum status status = OK;
 
-	if (validation->request->actor.role != ROLE_AUTHORITY || validation_forces(validation) ||
+	if (validation->request->actor.role != ROLE_AUTHORITY ||
 	    !validation_is_by_hand(validation) || validation->env->view->walk_held == NULL)
 		return OK;
 	for (struct write_set_name *name = validation->write_set.names;

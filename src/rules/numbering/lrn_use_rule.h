@@ -11,9 +11,9 @@
 
 /*
  * Refuse the authority's edit if it takes such a block from a carrier, or if the search cannot
- * finish in about half a second. A forced edit and an undo make no search. An import has many
- * requests, so its planner searches once instead (import/foreign_lrns.h). Call this after
- * write_set_encode_all.
+ * finish in about half a second. A forced edit gets a warning instead. An undo makes no search. An
+ * import has many requests, so its planner searches once instead (import/foreign_lrns.h). Call this
+ * after write_set_encode_all.
  * @return see validation.h.
  */
 enum status lrn_use_rule_check(struct validation *validation);

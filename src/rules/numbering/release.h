@@ -93,6 +93,14 @@ enum status release_next_below(struct write_set_name **out, struct validation *v
  * @return see validation.h. */
 enum status release_remove(struct validation *validation, struct write_set_name *name);
 
+/*
+ * Refuse an edit without force that withdraws a block which routes calls. Nearly every withdrawal
+ * does, and force lifts the other guards too. So call this after them, and the client hears of the
+ * graver harm first.
+ * @return see validation.h.
+ */
+enum status release_check_routed(struct validation *validation);
+
 #define RELEASE_BLOCK_ERROR "a carrier cannot withdraw or reinstate a block: ask the authority"
 
 /*

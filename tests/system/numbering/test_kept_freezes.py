@@ -8,7 +8,7 @@ class Freezes(lists.Lists):
 
     def setUp(self):
         super().setUp()
-        self.send("1*,A", "", "number,ocn")
+        self.send("1*,A,@a", "", "number,ocn,route")
         self.ctl("set", "1100", f"+{self.prefix}1101", "cnam=ANN")
 
     def transfer(self, digits, *words, expect=0):
@@ -65,11 +65,11 @@ class Freezes(lists.Lists):
             result = self.sync("plan", rows, ok=None)
             self.assertEqual(self.said("difference"), [("1*", "kept")])
             self.assertEqual((self.said("error"), result["refused"]), ([], 1))
-            self.expect(_1000="A", _2000="C", _3000="A")
+            self.expect(_1000="A a", _2000="C", _3000="A")
             self.assertTrue(self.show("1101")["frozen"])
         path = f"{fixture.scratch()}/plan.csv"
         with open(path, "w") as out:
             out.write(f"number,ocn\n+{self.prefix}2*,C\n+{self.prefix}3*,A\n+{self.prefix}4*,A\n")
         done = self.registrar.ctl("import", path, "--sync", f"plan{self.prefix}", expect=1)
-        self.assertIn(f"+{self.prefix}1*: the freeze of", done.stdout + done.stderr)
+        self.assertIn(f"+{self.prefix}1*: it stays, because a freeze", done.stdout + done.stderr)
         self.expect(_4000="A")  # the block that stays has asked for no confirmation

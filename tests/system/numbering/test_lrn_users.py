@@ -41,8 +41,14 @@ class LrnUsers(lists.Lists):
         self.expect(_2000="B", _2100="C")
 
     def test_force_lets_the_switch_go_with_its_block(self):
-        self.transfer("2*", "--force")
+        self.assertIn(f"{self.lrn}, the routing number", self.transfer("2*", "--force").stderr)
         self.expect(_1001=f"B {self.lrn}", _2000="C")
+
+    def test_a_withdrawal_hears_of_it_before_it_is_told_to_force(self):
+        self.ctl("set", "2*", f"route={lists.route('b')}")
+        self.assertIn("[reroutes]", self.ctl("release", "2*", expect=1).stderr)
+        self.ctl("set", "1001", f"+{self.prefix}1002", f"lrn=+{self.prefix}3000")
+        self.assertIn("it routes calls", self.ctl("release", "2*", expect=1).stderr)
 
     def test_an_update_meets_the_same_rule(self):
         block = f"*.{'.'.join(reversed(self.prefix + '2'))}"
