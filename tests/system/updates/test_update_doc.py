@@ -55,3 +55,9 @@ class Lines(unittest.TestCase):
         for shown in re.findall(r"(?m)^# (.*)", script):
             pattern = re.escape(shown).replace(r"\.\.\.", ".*")
             self.assertTrue(any(re.fullmatch(pattern, line) for line in printed), (shown, done))
+        # An inbox that cannot be read must not look empty.
+        registrar.ctl("key", "revoke", "admin.1510")
+        functions = re.findall(r"(?ms)^(?:ask|inbox)\(\) \{$.*?^\}\n", script)
+        script = "".join(functions).replace("5300", str(registrar.port)) + "inbox 1510"
+        done = fixture.run(["sh"], cwd=registrar.directory, input=script, expect=1)
+        self.assertIn("cannot read open._port.1510._ocn", done.stderr)
