@@ -124,6 +124,8 @@ class Question(Case):
         order = self.order()
         self.assertIn("port order", self.asked(answers=["same"], assignee="Bob"))
         self.assertEqual(self.say("new", assignee="Bob").body["code"], "order-open")
+        self.send("1001,Bob", "subscriber=new", "number,assignee", ok=False)
+        self.assertEqual(self.said("error"), [("1001", "order-open")])
         self.assertEqual(self.say("same", assignee="Ann Jones").status, 200)
         self.b.ok("POST", f"/v1/ports/{order}/cancel", {})
         self.assertEqual(self.say("new", assignee="Bob").status, 200)
