@@ -25,20 +25,6 @@ enum {
 
 /* --- port codes */
 
-/* Whether a carrier has this OCN. The result is false if there is no current zone. */
-static bool
-carrier_exists(struct http_call *call, const char *ocn)
-{
-	const struct image_version *version = http_version_acquire(call);
-	const struct owner owner = ocn_owner(blob_of_text(ocn));
-	struct node node = { 0 };
-
-	if (version != NULL)
-		image_get_answer(version, owner_blob(&owner), &call->arena, &node);
-	http_version_release(call);
-	return node.rrsets.len + node.inherited.len > 0;
-}
-
 /* Derive the port code that a call issues. A repeat of the call gets the same code. */
 static void
 derive_code(char out[CODE_LEN + 1], struct http_call *call)
@@ -60,6 +46,11 @@ reply_code(struct http_call *call)
 	char code[CODE_LEN + 1] = "";
 	struct event_reader reader;
 
+	if (call->change->answer.error_code == ERROR_CODE_UNKNOWN_OCN) {
+		http_refuse(
+		    call, 422, ERROR_CODE_UNKNOWN_OCN, "/for", "%s", call->change->answer.text);
+		return;
+	}
 	if (!edit_is_accepted(edit) || !edit_read_events(edit, &reader, &time_ms))
 		return;
 	if (!call->is_dry_run)
@@ -90,13 +81,6 @@ http_create_code(struct http_call *call)
 	if (hours < 1 || hours > CODE_TTL_MAX / HOUR_S) {
 		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/hours",
 		    "expected 1 to %d hours, not %lld", CODE_TTL_MAX / HOUR_S, (long long)hours);
-		return;
-	}
-	/* Refuse a mistyped OCN. The new port code would be useless, and would still void the
-	 * previous code. */
-	if (!carrier_exists(call, ocn)) {
-		http_refuse(call, 422, ERROR_CODE_UNKNOWN_OCN, "/for",
-		    "no carrier has the OCN %s: ask the gaining carrier for its OCN", ocn);
 		return;
 	}
 	edit->ttl = (uint32_t)hours * HOUR_S;

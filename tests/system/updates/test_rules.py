@@ -569,9 +569,19 @@ class Codes(Carriers):
             "NXRRSET",
         )
 
+    def test_mistyped_carrier(self):
+        """A code for an unknown OCN is refused, and leaves the previous code valid."""
+        self.hold(12015000009, "5678:0123456789abcdef")
+        made = update_fixture.message(self.keys["1510"])
+        made.add(f"_code.{number(12015000009)}", 3600, "TXT", '"5687:fedcba9876543210"')
+        self.assertEqual(update_fixture.send(self.registrar.address, made).error, "unknown-ocn")
+        port = self.port(12015000009, "0123456789abcdef")
+        self.assertEqual(update_fixture.send(self.registrar.address, port).rcode, "NOERROR")
+
     def test_alike(self):
         """A wrong code, another carrier's code and a missing code all get the same answer."""
         self.hold(12015000002, "5678:fedcba9876543210")
+        self.registrar.ctl("carrier", "add", "9ABC")
         self.hold(12015000003, "9ABC:0123456789abcdef")
         self.hold(12015000004)
         answers = [
