@@ -82,6 +82,17 @@ class Tables(unittest.TestCase):
                     done.add(verb)
             self.assertEqual(done, set(allowed.split()), (channel.__name__, who, ocn, digits))
 
+    def test_a_key_that_edits_the_table_may_release_an_entry_but_no_number(self):
+        digits = self.block()
+        words = "key", "add", "shop.1510", "--role", "carrier", "--ocn", "1510", "--scope", "change"
+        shop = api.Client(self.registrar, self.registrar.ctl(*words).stdout)
+        for name in f"+{digits}1*", f"+{digits}2000":
+            shop.ok("PATCH", f"/v1/numbers/{name}", {"cnam": "ACME"})
+        shop.ok("POST", "/v1/numbers/release", {"numbers": [f"+{digits}1*"]})
+        self.assertIsNone(self.entry("1510", f"{digits}1"))
+        refusal = shop.refusal("POST", "/v1/numbers/release", {"numbers": [f"+{digits}2000"]})
+        self.assertEqual(refusal, (403, "not-authorized"))
+
     def test_the_authority_writes_any_table_anywhere(self):
         for digits in self.block(), self.block() + "7", "1999555":
             self.assert_may("authority", "5678", digits, "add change delete")
