@@ -202,18 +202,25 @@ class LargeInbox(Base):
 
     def place(self, who, numbers):
         """Place one order for each number, many at a time, and return their ids."""
+        texts = [("_port", "order"), ("_port", "activation=manual")]
+        made = (self.make(who, [(name(number), f"ocn={who}"), *texts]) for number in numbers)
         ids = []
         with wire.Tcp(self.registrar.address, fixture.PATIENCE) as connection:
-            for start in range(0, len(numbers), 25):
-                batch = numbers[start : start + 25]
-                for number in batch:
-                    texts = [("_port", "order"), ("_port", "activation=manual")]
-                    connection.send(
-                        self.make(who, [(name(number), f"ocn={who}"), *texts]).to_wire()
-                    )
-                for _ in batch:
-                    found = re.search(rb"\x05_undo.*?\x18([0-9a-f]{24})", connection.recv(), re.S)
-                    ids.append(found[1].decode())
+            while batch := [one.to_wire() for one in itertools.islice(made, 25)]:
+                found = {}
+
+                def are_placed():
+                    """A busy machine may answer SERVFAIL, so resend those messages."""
+                    missing = [data for data in batch if data[:2] not in found]
+                    for data in missing:
+                        connection.send(data)
+                    for answer in (connection.recv() for _ in missing):
+                        if action := re.search(rb"\x05_undo.*?\x18([0-9a-f]{24})", answer, re.S):
+                            found[answer[:2]] = action[1].decode()
+                    return len(found) == len(batch)
+
+                fixture.until("orders", are_placed)
+                ids += [found[data[:2]] for data in batch]
         return ids
 
     def test_no_order_is_lost_or_repeated_across_a_change_of_leader(self):
