@@ -459,6 +459,9 @@ void http_running_end(struct http_call *call);
  * wait until it has ended. The authority stops anybody's. Only in HTTP_LONG. */
 void http_running_stop(struct http_call *call, const struct action *action);
 
+/* Whether http_running_stop has canceled this call. */
+bool http_running_is_undone(const struct http_call *call);
+
 /* --- long answers (bulk.c) */
 
 /* Register the call as a bulk call, which reads or writes an unbounded amount of data. An account

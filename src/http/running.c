@@ -50,3 +50,9 @@ http_running_stop(struct http_call *call, const struct action *action)
 	while (cancel(call, action) && !http_is_canceled(call))
 		duration_sleep(POLL_MS);
 }
+
+bool
+http_running_is_undone(const struct http_call *call)
+{
+	return call->exchange->is_undone;
+}

@@ -355,7 +355,9 @@ import_interrupt(struct import *import, enum status status, const char *text)
 	if (import->is_interrupted)
 		return;
 	import->is_interrupted = true;
-	if (text[0] == '\0')
+	if (http_running_is_undone(import->call))
+		text = "an undo of this import has stopped it";
+	else if (text[0] == '\0')
 		text = update_failure_text(status);
 	json_array_append_new(import->lines,
 	    json_pack("{ss ss so}", "type", "error", "code",

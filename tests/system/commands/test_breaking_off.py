@@ -217,7 +217,9 @@ class Signals(Registry):
         fixture.until("a first row", lambda: self.names(["+12019990000"]) == ["NEW"], pause=0)
         undo = "POST", "/v1/undo", {"action_id": action}
         first = self.clients["a"].ok(*undo)[-1]
-        list(lines)  # until the import has ended
+        for line in lines:  # A fast import may have ended by itself.
+            if line["type"] == "error":
+                self.assertEqual(line["detail"], "an undo of this import has stopped it")
         second = self.clients["a"].ok(*undo)[-1]
         self.assertTrue(first["ok"] and first["changed"] > 0, first)
         self.assertEqual(second["changed"], 0)
