@@ -19,13 +19,14 @@ struct loss {
 	struct loss *next;
 	struct write_set_name *block;
 	struct blob ocn;
+	bool is_reported; /* a forced request gets one warning for each block */
 };
 
 /* An entry whose routing number leaves with a block. */
 struct suspect {
 	struct suspect *next;
 	struct write_set_name *entry;
-	const struct loss *loss;
+	struct loss *loss;
 };
 
 struct search {
@@ -44,9 +45,9 @@ borrow(struct write_set_name **out, struct write_set_name *copy, struct search *
 	return write_set_borrow(out, copy, &search->validation->write_set, owner, search->scratch);
 }
 
-/* @return ERR_REFUSED; ERR_CLOSED if the request is forced, because one warning is enough. */
+/* @return ERR_REFUSED; OK after a warning, if the request is forced. */
 static enum status
-refuse(struct search *search, const struct loss *loss, struct write_set_name *user)
+refuse(struct search *search, struct loss *loss, struct write_set_name *user)
 {
 	struct validation *validation = search->validation;
 	const struct blob lrn = lineage_own_lrn(user, NOW, validation->arena);
@@ -59,13 +60,13 @@ refuse(struct search *search, const struct loss *loss, struct write_set_name *us
 		reason_set(&change, "set '%s'", name);
 	else
 		reason_set(&change, "set --where lrn=%.*s", (int)lrn.len, (const char *)lrn.data);
-	const enum status status = validation_violation(validation, loss->block->change,
-	    ERROR_CODE_REROUTES, loss->block->owner,
+	loss->is_reported = true;
+	return validation_violation(validation, loss->block->change, ERROR_CODE_REROUTES,
+	    loss->block->owner,
 	    "it contains %.*s, the routing number of %s, which would lose its calls: first have "
 	    "%.*s run 'e164ctl %s lrn=NEW', with one in a block that it keeps",
 	    (int)lrn.len, (const char *)lrn.data, name, (int)loss->ocn.len,
 	    (const char *)loss->ocn.data, change.text);
-	return status == OK ? ERR_CLOSED : status;
 }
 
 /* --- names that store a routing number */
@@ -73,11 +74,11 @@ refuse(struct search *search, const struct loss *loss, struct write_set_name *us
 /* Find the block with which a routing number leaves the carrier that is being searched.
  * @param out NULL if it stays, as one in an inner block does, or was not that carrier's anyway. */
 static enum status
-find_loss(const struct loss **out, const struct search *search, struct blob lrn, struct tn digits)
+find_loss(struct loss **out, const struct search *search, struct blob lrn, struct tn digits)
 {
 	struct write_set *write_set = &search->validation->write_set;
 	const struct blob ocn = search->walk.ocn;
-	const struct loss *loss = search->losses;
+	struct loss *loss = search->losses;
 	bool was_foreign = false;
 	bool is_foreign = false;
 	struct blob holder;
@@ -86,7 +87,7 @@ find_loss(const struct loss **out, const struct search *search, struct blob lrn,
 	while (loss != NULL &&
 	    (!tn_is_prefix(loss->block->class.tn, digits) || !blob_equal(loss->ocn, ocn)))
 		loss = loss->next;
-	if (loss == NULL)
+	if (loss == NULL || loss->is_reported)
 		return OK;
 	enum status status =
 	    route_rule_is_foreign(&was_foreign, &holder, write_set, lrn, ocn, BEFORE);
@@ -103,7 +104,7 @@ visit_user(void *arg, struct blob owner)
 	struct search *search = arg;
 	struct write_set_name *name;
 	struct write_set_name copy;
-	const struct loss *loss = NULL;
+	struct loss *loss = NULL;
 	struct blob ocn;
 	struct tn digits;
 
@@ -132,6 +133,7 @@ visit_user(void *arg, struct blob owner)
 
 /* --- names that inherit one */
 
+/* ERR_CLOSED ends the walk once the block has its warning. */
 static enum status
 visit_heir(void *arg, struct blob owner)
 {
@@ -141,6 +143,8 @@ visit_heir(void *arg, struct blob owner)
 	struct write_set_name copy;
 	struct lineage lineage;
 
+	if (suspect->loss->is_reported)
+		return ERR_CLOSED;
 	enum status status = borrow(&name, &copy, search, owner);
 	if (status == OK)
 		status = lineage_find(&lineage, &search->validation->write_set, name, NOW);
@@ -167,9 +171,11 @@ search_carrier(struct search *search, struct blob ocn)
 		status = visit_heir(search, owner_blob(&part));
 		if (status == OK)
 			status = view->walk_held(view->arg, walk, visit_heir, search);
+		if (status == ERR_CLOSED)
+			status = OK;
 	}
 	search->suspects = NULL;
-	return status == ERR_CLOSED ? OK : status;
+	return status;
 }
 
 /* --- the request */
@@ -188,7 +194,7 @@ note_loss(struct search *search, struct write_set_name *block)
 	    numbering_of(before.by, BEFORE).kind != NUMBERING_ALLOCATION)
 		return status;
 	struct loss *loss = arena_alloc(validation->arena, sizeof *loss);
-	*loss = (struct loss){ search->losses, block, before.ocn };
+	*loss = (struct loss){ search->losses, block, before.ocn, false };
 	search->losses = loss;
 	return OK;
 }

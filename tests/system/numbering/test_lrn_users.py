@@ -41,7 +41,9 @@ class LrnUsers(lists.Lists):
         self.expect(_2000="B", _2100="C")
 
     def test_force_lets_the_switch_go_with_its_block(self):
-        self.assertIn(f"{self.lrn}, the routing number", self.transfer("2*", "--force").stderr)
+        self.ctl("set", "1002", f"lrn=+{self.prefix}3000")
+        done = self.transfer("2*", f"+{self.prefix}3*", "--force")
+        self.assertEqual(done.stderr.count(", the routing number of"), 2, done.stderr)
         self.expect(_1001=f"B {self.lrn}", _2000="C")
 
     def test_a_withdrawal_hears_of_it_before_it_is_told_to_force(self):
