@@ -18,6 +18,9 @@
  * has the newest order first, as the stored lists do.
  */
 
+/* Other carriers' queries wait meanwhile, so a page ends after passing over this many orders. */
+enum { SKIPPED_MAX = 500 };
+
 enum part { PART_AWAITING, PART_OTHERS, PARTS };
 
 struct listing {
@@ -29,7 +32,8 @@ struct listing {
 	unsigned part;
 	uint64_t created_ms;
 	struct action id;
-	size_t first; /* the first row of this part on the page */
+	size_t first;     /* the first row of this part on the page */
+	size_t n_skipped; /* the orders that were read, but belong to the other part */
 };
 
 static enum part
@@ -48,6 +52,25 @@ compare_places(uint64_t created_ms, const struct action *id, const struct port_o
 	if (created_ms != order->created_ms)
 		return created_ms > order->created_ms ? -1 : 1;
 	return memcmp(id, &order->id, sizeof *id);
+}
+
+static const char *
+format_open_cursor(char out[LABEL_MAX + 1], const struct listing *listing)
+{
+	char id[ACTION_TEXT];
+
+	(void)snprintf(out, LABEL_MAX + 1, "%u-%" PRIx64 "-%" PRIx64 "-%s", listing->part,
+	    listing->began_ms, listing->created_ms, action_format(id, &listing->id));
+	return out;
+}
+
+/* Let the next page begin after an order's place in listing->part. */
+static void
+end_page(struct listing *listing, const struct port_order *last)
+{
+	listing->created_ms = last->created_ms;
+	listing->id = last->id;
+	(void)format_open_cursor(listing->page->next, listing);
 }
 
 /* Insert an order at its place on the page. ERR_CLOSED ends the walk, because the rest of the list
@@ -76,8 +99,16 @@ on_listed(void *arg, struct blob owner, const struct node *)
 		return ERR_CLOSED;
 	arena_reset(&listing->scratch);
 	const enum status status = order_load(&row.order, &source, &id);
-	if (status != OK || part_of(listing, &row.order) != listing->part)
+	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
+	if (part_of(listing, &row.order) != listing->part) {
+		/* Only the list that is walked last has such orders. */
+		if (++listing->n_skipped < SKIPPED_MAX)
+			return OK;
+		page->n = at;
+		end_page(listing, &row.order);
+		return ERR_CLOSED;
+	}
 	row.number = row.order.numbers[0].tn;
 	row.order.numbers = NULL;
 	page->n += page->n <= ORDER_PAGE_MAX;
@@ -128,16 +159,6 @@ read_part(struct listing *listing)
 	return walk_list(listing, ORDER_CONFIRMED, SIDE_OUT);
 }
 
-static const char *
-format_open_cursor(char out[LABEL_MAX + 1], const struct listing *listing)
-{
-	char id[ACTION_TEXT];
-
-	(void)snprintf(out, LABEL_MAX + 1, "%u-%" PRIx64 "-%" PRIx64 "-%s", listing->part,
-	    listing->began_ms, listing->created_ms, action_format(id, &listing->id));
-	return out;
-}
-
 /* Read a hexadecimal number of a cursor, and the hyphen or the end after it. */
 static uint64_t
 read_field(const char **text)
@@ -175,17 +196,17 @@ order_pages_read_open(struct order_page *out, const struct port_reader *reader, 
 	else if (!read_open_cursor(&listing, cursor))
 		return ERR_MALFORMED;
 	arena_init(&listing.scratch);
-	for (; listing.part < PARTS && status == OK && out->n <= ORDER_PAGE_MAX; listing.part++) {
+	while (listing.part < PARTS && status == OK && out->n <= ORDER_PAGE_MAX &&
+	    out->next[0] == '\0') {
 		status = read_part(&listing);
+		listing.part++;
 		listing.created_ms = UINT64_MAX;
 	}
 	arena_fini(&listing.scratch);
 	if (out->n > ORDER_PAGE_MAX) {
 		const struct port_order *last = &out->rows[--out->n - 1].order;
 		listing.part = part_of(&listing, last);
-		listing.created_ms = last->created_ms;
-		listing.id = last->id;
-		(void)format_open_cursor(out->next, &listing);
+		end_page(&listing, last);
 	}
 	return status;
 }

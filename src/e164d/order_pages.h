@@ -24,14 +24,14 @@ struct order_page {
 /*
  * Read a page of the carrier's open orders. Those that await its answer come first. An order that
  * stays open while the pages are read is on exactly one of them, even if it is confirmed meanwhile.
+ * The work for a page is bounded, so one may be short, or even empty, although another follows.
  * @param reader a carrier. @param cursor "" for the first page.
  * @return OK; ERR_MALFORMED if that is no cursor; an error of the store.
  */
 enum status order_pages_read_open(
     struct order_page *out, const struct port_reader *reader, const char *cursor);
 
-/* Like order_pages_read_open, for the closed orders. The last closed comes first. The work for a
- * page is bounded, so one may be short, or even empty, although another follows. */
+/* Like order_pages_read_open, for the closed orders. The last closed comes first. */
 enum status order_pages_read_closed(
     struct order_page *out, const struct port_reader *reader, const char *cursor);
 

@@ -201,15 +201,18 @@ class LargeInbox(Base):
     size = 3
 
     def place(self, who, numbers):
-        """Place one order for each number, many at a time, and return their ids."""
+        """Place one order for each number, and return their ids."""
         texts = [("_port", "order"), ("_port", "activation=manual")]
-        made = (self.make(who, [(name(number), f"ocn={who}"), *texts]) for number in numbers)
+        return self.send_all(self.make(who, [(name(one), f"ocn={who}"), *texts]) for one in numbers)
+
+    def send_all(self, made):
+        """Send many messages at a time, and return their action ids."""
         ids = []
         with wire.Tcp(self.registrar.address, fixture.PATIENCE) as connection:
             while batch := [one.to_wire() for one in itertools.islice(made, 25)]:
                 found = {}
 
-                def are_placed():
+                def are_accepted():
                     """A busy machine may answer SERVFAIL, so resend those messages."""
                     missing = [data for data in batch if data[:2] not in found]
                     for data in missing:
@@ -219,15 +222,16 @@ class LargeInbox(Base):
                             found[answer[:2]] = action[1].decode()
                     return len(found) == len(batch)
 
-                fixture.until("orders", are_placed)
+                fixture.until("answers", are_accepted)
                 ids += [found[data[:2]] for data in batch]
         return ids
 
     def test_no_order_is_lost_or_repeated_across_a_change_of_leader(self):
         awaiting = self.place("G", range(12015550000, 12015554800))
         own = self.place("L", range(12016660000, 12016660200))
-        for number in range(12015550000, 12015550003):
-            self.step("L", number, "approve")
+        early = range(12015550000, 12015551200, 2)
+        self.send_all(self.make("L", [(f"_port.{name(one)}", "approve")]) for one in early)
+        later = {*own, *awaiting[:1200:2]}
         self.cluster.settle()
         leader = self.cluster.leader()
         others = [one for one in self.cluster.members if one is not leader]
@@ -240,18 +244,16 @@ class LargeInbox(Base):
             if n == 9:
                 leader.kill()
                 self.cluster.leader()
-            if n < 48:
-                self.assertEqual({row["from"] for row in page}, {"L"})
             # Answer orders of this page, and approve one of a page that is still to come.
-            if n < 40:
+            if n < 35:
                 pending = [row for row in page if row["state"] == "pending"]
                 self.step("L", pending[0]["number"][1:], "approve")
-                self.step("L", 12015550100 + n, "approve")
+                self.step("L", 12015550101 + 2 * n, "approve")
                 for row in pending[1:4]:
                     self.step("L", row["number"][1:], "reject=other")
                     rejected.append(row["id"])
         self.assertEqual(sorted(seen), sorted(awaiting + own))
-        self.assertLessEqual({*own, *awaiting[:3]}, set(seen[48 * 99 :]))
+        self.assertFalse(later & set(seen[: 4200 - 99]))
         self.cluster.settle()
         closed = [
             {row["id"] for row in page}
