@@ -101,7 +101,7 @@ class RoutingTable(ConsoleTest):
         self.ctl("set +19087110100 cnam=STAYS")
         page = self.sign_in("9031", "overview")
         page.sees("Nothing needs your attention")
-        self.ctl("transfer +1908710* +1908711* --from 9031 --to 2207")
+        self.ctl("transfer +1908710* +1908711* --from 9031 --to 2207 --force")
         self.sign_in("9031", "overview")
         self.screen(
             "overview-entries",

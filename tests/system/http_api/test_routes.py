@@ -56,7 +56,7 @@ class Routes(unittest.TestCase):
         one.ctl(f"allocate +1201556* +1201557* --ocn 1510 route={A}")
         one.ctl(f"set +12015571* route={B} cnam=SHOP")
         one.ctl("set +12015550100 cnam=STAYS")
-        one.ctl(f"transfer +1201555* +1201556* --from 1510 --to 5678 route={C} x-pop=EWR")
+        one.ctl(f"transfer +1201555* +1201556* --from 1510 --to 5678 route={C} x-pop=EWR --force")
 
     def test_pages_have_each_entry_once(self):
         everything = [
