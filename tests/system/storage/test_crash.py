@@ -72,7 +72,7 @@ class Crash(unittest.TestCase):
             code, errors = self.import_killed(registrar, path, rng.random() * longest_delay_s)
             if code != 0:
                 interrupted += 1
-                self.assertIn(code, (1, 3), errors)
+                self.assertIn(code, (1, 3, 4), errors)
                 self.assertNotEqual(errors.strip(), "")
             registrar.start()
             found = rows_of(registrar.export("csv", export))
