@@ -24,6 +24,8 @@ src_libcsv_a_SOURCES = \
 	src/csv/heading.h \
 	src/csv/list.c \
 	src/csv/list.h \
+	src/csv/note.c \
+	src/csv/note.h \
 	src/csv/raw.c \
 	src/csv/raw.h \
 	src/csv/row.c \

@@ -373,6 +373,39 @@ can_defer_check(const struct csv_reader *reader)
 	    !is_deletion(reader);
 }
 
+/* Remove the separators that a workbook's format has put into telephone numbers. Otherwise a hyphen
+ * could turn one into a range. */
+static void
+remove_separators(struct csv_reader *reader)
+{
+	struct fields_record *line = &reader->table.line;
+
+	for (size_t i = 0; i < line->n_notes && i < reader->n_fields; i++) {
+		if (line->notes[i].kind == NOTE_SEPARATED && reader->types[i] == CELL_DIGITS)
+			line->fields[i].text = line->notes[i].text;
+	}
+}
+
+/* Refuse a line if a column that is in use cannot take its cell (note.h). */
+static enum status
+check_notes(const struct csv_reader *reader, struct row_error *error)
+{
+	const struct fields_record *line = &reader->table.line;
+	struct reason why UNINITIALIZED;
+
+	for (size_t i = 0; i < line->n_notes && i < reader->n_fields; i++) {
+		const char *name = reader->column_names[i];
+		const enum csv_column kind = reader->kinds[i];
+		const bool names_row = kind == CSV_NUMBER || kind == CSV_NUMBER_LAST ||
+		    kind == CSV_BLOCK_FIRST || kind == CSV_BLOCK_LAST;
+		if (name != NULL && name[0] != '\0' &&
+		    note_refuses(line->notes[i], names_row, &why))
+			return csv_fail(
+			    error, reader, &line->fields[i], "%.40s: %s", name, why.text);
+	}
+	return OK;
+}
+
 static enum status
 read_line(struct csv_reader *reader, struct row_error *error)
 {
@@ -388,9 +421,12 @@ read_line(struct csv_reader *reader, struct row_error *error)
 		status = fit_to_headings(reader, error);
 	if (status != OK || (is_sheet && is_remark(reader)))
 		return status;
+	remove_separators(reader);
 	typed_read(reader);
-	reader->n_checked = 0;
 	status = read_numbers(reader, error);
+	if (check_notes(reader, error) != OK)
+		return ERR_MALFORMED;
+	reader->n_checked = 0;
 	if (status != OK)
 		return status;
 	reader->is_unchecked = can_defer_check(reader) && check_cells(reader, false, error) == OK;

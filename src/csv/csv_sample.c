@@ -172,13 +172,14 @@ describe_cell(const struct field *field)
 }
 
 /* Add the filled cells of a row to the columns that have too few. A column may begin far down: only
- * some customers have a PBX, for example. */
+ * some customers have a PBX, for example. A cell such as #N/A says nothing about its column. */
 static void
 add_cells(json_t *columns, const struct fields_record *line)
 {
 	for (size_t i = 0; i < json_array_size(columns) && i < line->n; i++) {
 		json_t *cells = json_object_get(json_array_get(columns, i), "cells");
-		if (json_array_size(cells) < SAMPLE_CELLS && cell_text(&line->fields[i]).len > 0)
+		if (json_array_size(cells) < SAMPLE_CELLS && cell_text(&line->fields[i]).len > 0 &&
+		    !note_is_fault(fields_note(line, i)))
 			json_array_append_new(cells, describe_cell(&line->fields[i]));
 	}
 }

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/compiler.h"
 #include "base/text.h"
+#include "csv/note.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -94,7 +95,7 @@ csv_needs_apostrophe(struct blob text)
 		at++;
 	return at < text.len &&
 	    (ascii_is_one_of(text.data[at], FORMULA_SIGNS) || is_reformatted(text) ||
-		is_word(text, "true") || is_word(text, "false"));
+		is_word(text, "true") || is_word(text, "false") || note_is_error_value(text));
 }
 
 bool

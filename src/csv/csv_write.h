@@ -19,9 +19,9 @@ struct csv_writer {
 };
 
 /*
- * Whether a spreadsheet would evaluate a text, such as =1+1, or reformat it, such as 0123. The test
- * ignores apostrophes that the text already begins with. The CSV writer puts an apostrophe before
- * such a text, and the CSV reader removes one.
+ * Whether a spreadsheet would evaluate a text, such as =1+1 or #N/A, or reformat it, such as 0123.
+ * The test ignores apostrophes that the text already begins with. The CSV writer puts an apostrophe
+ * before such a text, and the CSV reader removes one.
  */
 bool csv_needs_apostrophe(struct blob text);
 

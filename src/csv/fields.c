@@ -220,7 +220,7 @@ fields_read(struct fields_record *out, struct source *source, enum fields_form f
 		return ERR_NOT_FOUND;
 	for (size_t i = 0; form != FIELDS_ANY && i < 3; i++)
 		cursor.separators[i] = (int)form;
-	out->len = out->n = 0;
+	out->len = out->n = out->n_notes = 0;
 	out->has_control = out->has_non_ascii = false;
 	out->line = source->line;
 	do {

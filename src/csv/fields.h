@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
+#include "csv/note.h"
 #include "csv/row.h"
 #include "csv/source.h"
 
@@ -38,7 +39,10 @@ struct fields_record {
 	size_t n; /* at least 1 */
 	bool has_non_ascii;
 	bool has_control; /* a field has a line break, or another control character */
-	size_t len;       /* how much of `bytes` is used */
+	/* How many fields the array `notes` covers. It is 0 in almost every row (fields_note). */
+	size_t n_notes;
+	struct note notes[FIELDS_MAX];
+	size_t len; /* how much of `bytes` is used */
 	/* The texts of the fields, and then those that fields_replace has put in their place. */
 	uint8_t bytes[FIELDS_BYTES_MAX];
 };
@@ -52,6 +56,13 @@ struct fields_record {
  */
 enum status fields_read(struct fields_record *out, struct source *source, enum fields_form form,
     struct row_error *error);
+
+/* Return the note on field i, which need not exist. Only a table's rows have notes (table.h). */
+static inline struct note
+fields_note(const struct fields_record *record, size_t i)
+{
+	return i < record->n_notes ? record->notes[i] : (struct note){ .kind = NOTE_NONE };
+}
 
 /* Give a field of a record a copy of another text. @return false if the record has no room. */
 bool fields_replace(struct fields_record *record, struct field *field, struct blob text);

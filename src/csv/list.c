@@ -67,6 +67,8 @@ is_letter(uint8_t c)
 static bool
 could_be_title(struct fields_record *line)
 {
+	if (note_is_fault(fields_note(line, 0)))
+		return false;
 	for (size_t i = 0; i < line->n; i++) {
 		clean_digits(line, &line->fields[i]);
 		if (heading_is_number(line->fields[i].text))
@@ -188,6 +190,8 @@ cell_at(struct list_reader *reader, size_t i)
 
 	if (i >= line->n)
 		return blob_of_text("");
+	if (fields_note(line, i).kind == NOTE_SEPARATED)
+		return line->notes[i].text;
 	clean_digits(line, &line->fields[i]);
 	return cell_text(&line->fields[i]);
 }
@@ -251,6 +255,25 @@ is_total(const struct list_reader *reader)
 	return false;
 }
 
+/* Refuse a line if a cell that the list uses cannot be taken as it is (note.h). */
+static enum status
+check_notes(const struct list_reader *reader, struct row_error *error)
+{
+	const struct fields_record *line = &reader->table.line;
+	const size_t used[] = { reader->number, reader->last, reader->code };
+	struct reason why;
+
+	for (size_t i = 0; i < sizeof used / sizeof used[0]; i++) {
+		if (note_refuses(fields_note(line, used[i]), used[i] != reader->code, &why)) {
+			*error = (struct row_error){ .path = reader->source.path,
+				.at = line->fields[used[i]].at,
+				.reason = why };
+			return ERR_MALFORMED;
+		}
+	}
+	return OK;
+}
+
 enum status
 list_read(struct list_line *out, struct list_reader *reader, struct row_error *error)
 {
@@ -261,17 +284,18 @@ list_read(struct list_line *out, struct list_reader *reader, struct row_error *e
 		if (status != OK && status != ERR_MALFORMED)
 			return status;
 		const struct blob first = line->fields[0].text;
-		if (first.len > 0 && first.data[0] == '#' && reader->number == 0)
+		const bool is_fault = note_is_fault(fields_note(line, 0));
+		if (first.len > 0 && first.data[0] == '#' && reader->number == 0 && !is_fault)
 			continue;
 		*out = (struct list_line){ .line = line->line, .number = first };
 		if (status != OK)
 			return status;
 		const bool is_heading =
-		    reader->is_at_start && count_digits(cell_at(reader, 0)) == 0;
+		    reader->is_at_start && !is_fault && count_digits(cell_at(reader, 0)) == 0;
 		reader->is_at_start = false;
 		if (is_heading || is_total(reader))
 			continue;
 		read_cells(out, reader);
-		return OK;
+		return check_notes(reader, error);
 	}
 }

@@ -1,8 +1,9 @@
 /*
  * Reads a list of numbers, as the option --list of e164ctl takes it. A list is a table (table.h).
  * Its numbers are in the column `number`. Without that heading they are in the first column, whose
- * first cell is a heading if it has no digits. A line that begins with # is a comment. Titles above
- * the headings are skipped, and so is a line that has only a word such as "Total" for a number.
+ * first cell is a heading if it has no digits. A line that begins with # is a comment, unless that
+ * is an error such as #N/A. Titles above the headings are skipped, and so is a line that has only a
+ * word such as "Total" for a number.
  */
 #ifndef CSV_LIST_H
 #define CSV_LIST_H
@@ -35,8 +36,8 @@ struct list_line {
 enum status list_open(struct list_reader *out, const char *path, const char *rule,
     struct table_options options, struct row_error *error);
 
-/* Read the next line. @return as fields_read. After ERR_MALFORMED, *out has the line's first
- * cell. */
+/* Read the next line. @return as fields_read. After ERR_MALFORMED, *out has the line's number,
+ * or else its first cell. */
 enum status list_read(struct list_line *out, struct list_reader *reader, struct row_error *error);
 
 /* Whether a text has the form of a port code, so that it cannot be a mistyped number or range. */

@@ -3,6 +3,8 @@
 
 #include "csv/clean.h"
 
+#include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 static enum status
@@ -28,6 +30,7 @@ open_worksheet(struct source *source, struct table_options options, struct row_e
 	if (status != OK)
 		return status;
 	source_close(source);
+	csv.is_worksheet = true;
 	*source = csv;
 	return OK;
 }
@@ -45,6 +48,7 @@ table_begin(
 	out->line.line = 1;
 	out->lacks_line_end = false;
 	out->fingerprint = 0;
+	out->has_begun = false;
 	*error = (struct row_error){ .path = source->path };
 	if (workbook_begins_with((struct blob){ start.buffer, start.len })) {
 		status = open_worksheet(source, options, error);
@@ -58,13 +62,49 @@ table_begin(
 	return status == OK ? OK : ERR_IO;
 }
 
+static void
+set_note(struct fields_record *line, size_t i, struct note note)
+{
+	if (note.kind == NOTE_NONE)
+		return;
+	while (line->n_notes <= i)
+		line->notes[line->n_notes++] = (struct note){ .kind = NOTE_NONE };
+	line->notes[i] = note;
+}
+
+/* Clean the cells of a row, and find their notes. */
 static enum status
 clean(struct fields_record *line, const struct source *source, size_t verbatim,
     struct row_error *error)
 {
+	for (size_t i = 0; source->is_worksheet && line->has_control && i < line->n; i++)
+		set_note(line, i, note_split(&line->fields[i].text));
 	const struct field *invalid = clean_fields(line, verbatim);
+	if (invalid != NULL)
+		return fields_fail_encoding(error, source, invalid->at);
+	if (memchr(line->bytes, '#', line->len) == NULL)
+		return OK;
+	for (size_t i = 0; i < line->n; i++) {
+		if (note_is_error_value(line->fields[i].text))
+			set_note(line, i, (struct note){ NOTE_ERROR, line->fields[i].text });
+	}
+	return OK;
+}
 
-	return invalid == NULL ? OK : fields_fail_encoding(error, source, invalid->at);
+/* A heading that begins with # makes an import ignore its column, but #REF! asks for nothing of
+ * the kind. Make such a heading an unknown one. */
+static void
+expose_errors(struct fields_record *headings)
+{
+	for (size_t i = 0; i < headings->n_notes; i++) {
+		const struct note note = headings->notes[i];
+		char text[32];
+		if (note.kind != NOTE_ERROR)
+			continue;
+		(void)snprintf(text, sizeof text, "error %.*s", (int)note.text.len,
+		    (const char *)note.text.data);
+		(void)fields_replace(headings, &headings->fields[i], blob_of_text(text));
+	}
 }
 
 enum status
@@ -103,5 +143,8 @@ table_read(struct table *table, struct row_error *error)
 			return status;
 	} while (table_count_filled(line) == 0);
 	table->fingerprint += hash;
+	if (!table->has_begun && table->form != FIELDS_ANY)
+		expose_errors(line);
+	table->has_begun = true;
 	return OK;
 }

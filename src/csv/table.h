@@ -4,6 +4,7 @@
  * 1. A workbook becomes CSV (workbook.h), and bytes become UTF-8 (source.h).
  * 2. The line with the headings is found, which also reveals the separator (heading.h).
  * 3. Each line is split into cells (fields.h), and each cell is cleaned (clean.h).
+ * 4. A cell that is more than its text, such as #N/A, gets a note (note.h).
  *
  * Imports and their previews read their rows from it (csv.h), and so do lists of numbers (list.h).
  */
@@ -32,6 +33,7 @@ struct table {
 	/* The index of a column whose cells keep their line breaks, or FIELDS_MAX. */
 	size_t verbatim;
 	struct fields_record line; /* the last row that was read */
+	bool has_begun;            /* table_read has returned a row */
 	bool lacks_line_end;       /* that row has no newline: the file may be cut off */
 	/* The sum of the fields_hash of all rows so far. It does not depend on their order. */
 	uint64_t fingerprint;

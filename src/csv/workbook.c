@@ -33,10 +33,18 @@ enum {
 /* The descriptors of the child. */
 enum { FD_WORKBOOK, FD_CSV, FD_REPORT, FD_PROGRAM, N_FDS };
 
-/* The Python program that converts a workbook to CSV. */
+/* The Python program that converts a workbook to CSV: two modules, with a NUL between them. */
 static const uint8_t program[] = {
+#embed "../workbook/e164_format.py" suffix(, 0, )
 #embed "../workbook/e164_workbook.py"
 };
+
+/* Runs that program. 3 is FD_PROGRAM. */
+static const char loader[] = "import sys\n"
+			     "texts = open(3).read().split('\\0')\n"
+			     "module = sys.modules['e164_format'] = type(sys)('e164_format')\n"
+			     "exec(compile(texts[0], 'e164_format.py', 'exec'), vars(module))\n"
+			     "exec(compile(texts[1], 'e164_workbook.py', 'exec'))\n";
 
 static atomic_int n_children;
 
@@ -99,10 +107,9 @@ spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, enum workbook_u
 		[WORKBOOK_SAMPLE] = "sample",
 		[WORKBOOK_LIST] = "list",
 	};
-	/* -I ignores the working directory and the user's own modules. 3 is FD_PROGRAM. */
-	const char *const words[] = { PYTHON, "-I", "-B", "-Xutf8", "-c",
-		"exec(compile(open(3).read(), 'e164_workbook.py', 'exec'))", uses[use], worksheet,
-		NULL };
+	/* -I ignores the working directory and the user's own modules. */
+	const char *const words[] = { PYTHON, "-I", "-B", "-Xutf8", "-c", loader, uses[use],
+		worksheet, NULL };
 	char *argv[sizeof words / sizeof words[0]];
 	char *environment[] = { NULL };
 	posix_spawn_file_actions_t actions;

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import BinaryIO
 
 import e164_workbook
+from e164_workbook import ERROR_VALUES, Kind, Notes
 
 # The largest known list, NANPA's thousands-blocks, has about 1.4 million lines.
 SIZE_MAX_MIB = 512
@@ -92,17 +93,23 @@ def count_filled(cells: list[str]) -> int:
 
 
 class Row:
-    """The cells of one row, by heading. A missing last cell is empty."""
+    """The cells of one row, by heading. A missing last cell is empty. A cell that cannot be read
+    raises TableError only when the caller asks for it, so an unused column refuses nothing."""
 
-    __slots__ = "line", "cells", "find"
+    __slots__ = "line", "cells", "find", "refusals"
 
-    def __init__(self, line: int, cells: list[str], find: Callable[[str], int | None]) -> None:
-        self.line, self.cells, self.find = line, cells, find
+    def __init__(
+        self,
+        line: int,
+        cells: list[str],
+        find: Callable[[str], int | None],
+        refusals: dict[int, str],
+    ) -> None:
+        self.line, self.cells, self.find, self.refusals = line, cells, find, refusals
 
     def get(self, heading: str) -> str | None:
         """Return None if the table has no such column."""
-        index = self.find(heading)
-        return None if index is None else self.cells[index]
+        return None if self.find(heading) is None else self[heading]
 
     def __getitem__(self, heading: str) -> str:
         index = self.find(heading)
@@ -112,7 +119,27 @@ class Row:
                 f"the column {heading!r} is missing: check FORMAT, or correct the heading in "
                 "the file",
             )
-        return self.cells[index]
+        if index in self.refusals:
+            raise TableError(self.line, self.refusals[index])
+        cell = self.cells[index]
+        if cell in ERROR_VALUES:
+            raise TableError(
+                self.line,
+                f"the column {heading!r} has the error {cell}: correct or clear the cell, or write "
+                f"'{cell} if you mean that text",
+            )
+        return cell
+
+
+def refusals_of(notes: Notes, key_column: int) -> dict[int, str]:
+    """Say why each cell of a worksheet's row would be refused, as note_refuses in src/csv does."""
+    refusals = {}
+    for column, (kind, text) in notes.items():
+        if kind == Kind.REFUSED:
+            refusals[column] = text
+        elif kind == Kind.COVERED or (kind == Kind.REPEATED and column == key_column):
+            refusals[column] = f"the cells {text} are merged: unmerge them, and fill in each"
+    return refusals
 
 
 # --- text becomes cells
@@ -201,6 +228,7 @@ class Table:
         self.file, self.layout, self.encoding, self.worksheet = file, layout, encoding, worksheet
         self.n_skipped = 0  # the filled lines above the table
         self.unended_line = 0  # the last line, once it is read, if it has no line end
+        self.notes: Notes = {}  # of the worksheet's row that was read last
 
     def lines(self) -> Iterator[str]:
         """Yield the lines of a text file, with LF for every kind of line end."""
@@ -269,6 +297,14 @@ class Table:
                     return title, self.records(rest, separator, index + 1)
         raise self.no_table()
 
+    def worksheet_records(self, file: BinaryIO) -> Iterator[Record]:
+        for line, (cells, notes) in enumerate(e164_workbook.rows(file, self.worksheet), 1):
+            for column, note in notes.items():
+                if note.kind == Kind.SEPARATED:  # a plan's numbers are all telephone numbers
+                    cells[column] = note.text
+            self.notes = notes
+            yield line, cells
+
     def split_workbook(self) -> tuple[list[Record], Iterator[Record]]:
         """Like split_text, for the rows of a worksheet."""
         file: BinaryIO = self.file
@@ -276,7 +312,7 @@ class Table:
             file = io.BytesIO(file.read((SIZE_MAX_MIB << 20) + 1))
             if self.file.peek(1):
                 raise too_large()
-        records = enumerate(e164_workbook.rows(file, self.worksheet), 1)
+        records = self.worksheet_records(file)
         title: list[Record] = []
         for record in itertools.islice(records, TITLE_LINES_MAX + 1):
             if self.begins_table(record[1]):
@@ -296,7 +332,9 @@ class Table:
         )
 
     def is_empty(self, cells: list[str]) -> bool:
-        return not any(cells) or (self.layout.has_comments and cells[0].startswith("#"))
+        if not any(cells):
+            return True
+        return self.layout.has_comments and cells[0][:1] == "#" and cells[0] not in ERROR_VALUES
 
     def skip_title(self, title: list[Record], key_column: int) -> None:
         """Refuse a line that may be a row: a sync would withdraw the numbers of a skipped row."""
@@ -331,7 +369,8 @@ class Table:
                 )
             return keys.index(key) if key in keys else None
 
-        self.skip_title(title, next(filter(None, map(find, self.layout.keys)), 0))
+        key_column = next(filter(None, map(find, self.layout.keys)), 0)
+        self.skip_title(title, key_column)
         width = len(keys)
         endings: set[tuple[int, str]] = set()  # each row's number of cells, and its last cell
         for line, cells in records:
@@ -349,7 +388,7 @@ class Table:
                     f"expected {width} fields, found {len(cells)}: check FORMAT, then download "
                     "the file again or correct this line",
                 )
-            yield Row(line, cells, find)
+            yield Row(line, cells, find, refusals_of(self.notes, key_column) if self.notes else {})
 
     def rows(self) -> Iterator[Row]:
         """Yield the rows that are not empty. Any step of the iteration may raise TableError or

@@ -226,6 +226,26 @@ class Files(unittest.TestCase):
         )
         self.check_refusal("the workbook is damaged", "no", data[:-100])
 
+    def test_only_a_cell_that_is_used_is_refused(self):
+        start = "Fra,Til,Status,Tilbyder,Sum\n21000000,21004999,Tildelt,"
+        self.check_refusal("2: the column 'Tilbyder' has the error #N/A", "no", start + "#N/A,1\n")
+        self.assertIn(",'#N/A", self.rows("no", start + "'#N/A,#N/A\n")[0])
+
+        book = openpyxl.Workbook()
+        book.active.append(start.splitlines()[0].split(","))
+        book.active.append([21000000, 21004999, "Tildelt", "Blå AS", "=1+1"])
+        book.active.append([22000000, 22004999, "Tildelt", None, "#N/A"])
+        book.active["A2"].number_format = "#,##0"
+        book.active.merge_cells("D2:D3")
+        book.save(self.file)
+        text = NORWAY + NORWEGIAN_ROW + NORWEGIAN_ROW.replace("21", "22")
+        self.assertEqual(self.rows("no", self.file.read_bytes()), self.rows("no", text))
+        book.active["D2"] = "#REF!"
+        book.save(self.file)
+        self.check_refusal(
+            "cell D2 of the worksheet 'Sheet' has the error #REF!", "no", self.file.read_bytes()
+        )
+
     def test_an_unclosed_quote_is_refused_with_its_line(self):
         start = NORWAY + NORWEGIAN_ROW.replace("Blå", '"Blå')
         for rest in "", NORWEGIAN_ROW, NORWEGIAN_ROW.replace("AS", 'AS"'):

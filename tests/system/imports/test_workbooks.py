@@ -24,6 +24,7 @@ SHEET = "xl/worksheets/sheet1.xml"
 HEADINGS = ["number", "ocn", "route", "assignee", "zip"]
 ROUTE = "sip:ann@pbx.example"
 ROW = [12015550100, 1510, ROUTE, "Łukasz Żółć", (7307, "00000")]
+STRICT = "schemas.openxmlformats.org/officeDocument/2006", "purl.oclc.org/ooxml/officeDocument"
 CERTIFICATE = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"
 
 
@@ -62,10 +63,26 @@ def members(data):
         return {name: [packed.read(name).decode()] for name in packed.namelist()}
 
 
-def stored(*pieces, strings=()):
+def edited(data, part, old, new):
+    """A workbook in which a regular expression is replaced, in one part."""
+    parts = members(data)
+    text, count = re.subn(old, new, parts[part][0])
+    assert count > 0, old
+    return archive(parts | {part: [text]})
+
+
+def merged(data, *areas):
+    """A workbook with merged cells. The covered cells keep their values, as in LibreOffice."""
+    cells = "".join(f'<mergeCell ref="{area}"/>' for area in areas)
+    return edited(data, SHEET, "</sheetData>", f"</sheetData><mergeCells>{cells}</mergeCells>")
+
+
+def stored(*pieces, strings=(), settings=""):
     """A workbook with the given XML as its rows, for what openpyxl does not write. It says that
-    it has only the cell A1. `strings` has the XML of each shared string."""
-    parts = members(workbook(Numbers=[["number"]]))
+    it has only the cell A1. `strings` has the XML of each shared string, and `settings` the
+    attributes of the element calcPr."""
+    data = workbook(Numbers=[["number"]])
+    parts = members(edited(data, "xl/workbook.xml", "<calcPr[^>]*>", f"<calcPr {settings}/>"))
     head, _, tail = re.split("<sheetData>(.*)</sheetData>", parts[SHEET][0])
     parts[SHEET] = [head, "<sheetData>", *pieces, "</sheetData>", tail]
     items = (f"<si>{string}</si>" for string in strings)
@@ -87,7 +104,7 @@ class Converting(unittest.TestCase):
         path.write_bytes(data)
         program = f"{fixture.Options.top}/src/workbook/e164_workbook.py"
         with open(path, "rb") as file:
-            command = ["/usr/bin/python3", "-I", *options, program, "all", *words]
+            command = ["/usr/bin/python3", "-EsB", *options, program, "all", *words]
             return subprocess.run(command, stdin=file, capture_output=True)
 
     def rows(self, data, *words):
@@ -103,31 +120,87 @@ class Converting(unittest.TestCase):
         self.assertEqual(report["worksheets"], list(worksheets))
 
 
-@fixture.slow
 class Cells(Converting):
     def assert_texts(self, *pairs, **options):
-        rows = self.rows(workbook(Numbers=[[cell] for cell, _ in pairs], **options))
-        self.assertEqual(rows, [[text] for _, text in pairs])
+        """A bar stands between a text and its note."""
+        rows = self.rows(workbook(Numbers=[[cell, "x"] for cell, _ in pairs], **options))
+        self.assertEqual([row[0].replace("\x18", "|") for row in rows], [text for _, text in pairs])
 
-    def test_number_has_the_zeros_and_prefix_that_its_format_shows(self):
+    def assert_cells_refused(self, data, *reasons):
+        """The first row has a cell for each reason."""
+        for column, cell, reason in zip("ABCDEFGHIJKL", self.rows(data)[0], reasons):
+            self.assertRegex(cell, f"\x18rcell {column}1 of the worksheet 'Numbers' has {reason}")
+        self.assertEqual(reason, reasons[-1])
+
+    def test_cell_is_read_as_its_format_shows_it(self):
         zip_code = r"[<=99999]00000;00000\-0000"
         self.assert_texts(
             (7307, "7307"),
             ((7307, "00000"), "07307"),
             ((123456, "00000"), "123456"),
             ((7307, zip_code), "07307"),
-            ((73071234, zip_code), "073071234"),
-            ((612345678, '0#" "##" "##" "##" "##'), "0612345678"),
+            ((73071234, zip_code), "07307-1234|s073071234"),
+            ((612345678, '0#" "##" "##" "##" "##'), "06 12 34 56 78|s0612345678"),
             ((2079460100, r"\0#"), "02079460100"),
-            ((442079460100, r"\+0"), "+442079460100"),
-            ((2079460100, '"+44 "0'), "+442079460100"),
-            ((2015550100, r"[<=9999999]###\-####;\(###\)\ ###\-####"), "2015550100"),
-            ((5, "#,##0.00_);[Red](#,##0.00)"), "5"),
-            ((5, '[$€-407]0" x100"'), "5"),
-            ((-5, "000"), "-5"),
+            ((2079460100, '"+44 "0'), "+44 2079460100|s+442079460100"),
+            ((2079460100, '"+44 (0)"0'), "+44 (0)2079460100"),
+            ((123, r"\+\4\9\ \8\9\ \30\5\5\7\ 000"), "+49 89 30557 123|s+498930557123"),
+            ((12, '"C-"0000'), "C-0012"),
+            (("12", '"R-"@'), "R-12"),
+            ((12.5, r"_-* #,##0.00\ _K_M_-"), "12.50"),
+            ((1234.565, r"#,##0.00\ [$€-407]"), "1,234.57 €"),
+            ((-5, "#,##0.00_);[Red](#,##0.00)"), "(5.00)"),
+            ((0, '0;-0;"-"'), "'-"),
+            ((0, "0;-0;;@"), ""),
+            ((0.25, "0%"), "25%"),
+            ((12, "0.--"), "12.--"),
+            ((12.5, "0.--"), "12.50"),
+            ((12, "0.#"), "12"),
+            ((878908.4, r"[>=100000]##\,##\,##0.00;0.00"), "8,78,908.40"),
+            ((-5, "000"), "-005"),
             (0, "0"),
             ("007", "007"),
             (True, "TRUE"),
+        )
+
+    def test_uncertain_format_refuses_its_cell(self):
+        codes = (
+            "0.00E+00",
+            "# ?/?",
+            "#,##0,",
+            "[h]:mm",
+            "*00",
+            "0 KM",
+            "+1 0000",
+            "0;0,.0",
+            "[$€-407]0%",
+        )
+        row = [(1234, code) for code in codes] + [(12.5, "d/m/yy"), 8949020000123456789]
+        reasons = [f"the format {re.escape(code)}," for code in codes]
+        reasons += "the format of a date", "a number of more than 15 digits"
+        self.assert_cells_refused(workbook(Numbers=[row]), *reasons)
+
+    def test_only_the_number_format_of_a_style_matters(self):
+        data = workbook(Numbers=[[(45761, "0.000")]])
+        data = edited(data, "xl/styles.xml", "<fill>.*?</fill>", "<fill/>")
+        data = edited(data, "xl/styles.xml", '<color theme="1"', '<color rgb="red"')
+        data = edited(data, SHEET, "<sheetPr>", '<sheetPr><tabColor rgb="red"/>')
+        for number in 31, 56:  # East Asian dates
+            local = edited(data, "xl/styles.xml", '<xf numFmtId="164"', f'<xf numFmtId="{number}"')
+            self.assertEqual(self.rows(local), [["2025-04-14"]])
+
+    def test_merged_cell_fills_the_rows_that_have_cells_of_their_own(self):
+        rows = [["Title"], [], [1, "Ann"], [2, "unseen"], [], [3, "Bob", "unseen"]]
+        self.assertEqual(
+            self.rows(merged(workbook(Numbers=rows), "A1:B2", "B3:B5", "B6:C6")),
+            [
+                ["Title", "\x18cA1:B2"],
+                [],
+                ["1", "Ann"],
+                ["2", "Ann\x18mB3:B5"],
+                [],
+                ["3", "Bob", "\x18cB6:C6"],
+            ],
         )
 
     def test_number_has_no_exponent_and_no_rounding_error(self):
@@ -152,6 +225,8 @@ class Cells(Converting):
         texts = {
             "<t/>": "",
             "<t>Ann_x000D_\nBaker</t>": "Ann Baker",
+            "<t>Ann_x000d_\nBaker</t>": "Ann Baker",
+            "<t>_x00e9__xD83D__xDE00_</t>": "é😀",
             "<t>a_x005F_x000D_</t>": "a_x000D_",
             "<r><t>Ann</t></r>": "Ann",
             "<r><rPr><b/></rPr><t>A</t></r><r><t>nn</t></r>": "Ann",
@@ -169,9 +244,18 @@ class Cells(Converting):
         self.assertEqual(self.rows(data), [["2", "", "a"]])
 
     def test_cell_without_a_usable_value_is_named(self):
-        for cell, reason in ("=1+1", "a formula without a saved value"), ("#N/A", "the error #N/A"):
-            data = workbook(Numbers=[HEADINGS, [1, cell]])
-            self.assert_refused(data, f"cell B2 of the worksheet 'Numbers' has {reason}")
+        self.assert_cells_refused(
+            workbook(Numbers=[["=1+1", "#N/A", "#NV", "a_x0000_", "a_x0018_sb"]]),
+            *("a formula without", "the error #N/A", "the error #NV", *["a control char"] * 2),
+        )
+
+    def test_zero_is_no_result_if_the_workbook_asks_to_be_computed(self):
+        row = '<row><c><f>Z1</f><v>0</v></c><c><f t="array" ref="B1:C1">Y1:Z1</f><v>0</v></c>'
+        row += "<c><v>0</v></c><c><v>0</v></c><c><f>1+1</f><v>2</v></c></row>"
+        data = stored(row, settings='fullCalcOnLoad="1"')
+        self.assert_cells_refused(data, *["a formula without a saved value"] * 3)
+        self.assertEqual(self.rows(data)[0][3:], ["0", "2"])
+        self.assertEqual(self.rows(stored(row)), [["0", "0", "0", "0", "2"]])
 
     def test_only_a_certificate_keeps_its_line_breaks(self):
         self.assert_texts(("a\nb", "a b"), ("a_x000D_\nb", "a b"), (CERTIFICATE, CERTIFICATE))
@@ -213,6 +297,7 @@ class Refusals(Converting):
             (archive({"mimetype": ["application/vnd.oasis"]}), r"\.ods: save it as \.xlsx"),
             (archive({"xl/workbook.bin": [""]}), r"\.xlsb file: save it as \.xlsx"),
             (archive({"numbers.csv": ["number\n"]}), "unpack it first"),
+            (edited(workbook(Numbers=[ROW]), "_rels/.rels", *STRICT), "Strict Open XML.*save it"),
         ):
             self.assert_refused(data, reason)
 
@@ -347,6 +432,90 @@ class Import(unittest.TestCase):
         self.assertRegex(status, r"SigBlk:\s0+\n")
         self.assertIn("was killed", loading.result().stderr)
         self.load(workbook(Numbers=[HEADINGS, ROW]))
+
+
+class Columns(unittest.TestCase):
+    """Whether a cell is refused depends on its column, but not on the format of its file."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = fixture.Registrar()
+        cls.registrar.init_as_copy("--country", "US")
+        cls.addClassCleanup(cls.registrar.start().stop)
+        cls.client = api.operator(cls.registrar)
+        cls.path = pathlib.Path(cls.registrar.directory, "table")
+
+    def ctl(self, data, *words, expect=0):
+        self.path.write_bytes(data.encode() if isinstance(data, str) else data)
+        done = self.registrar.ctl(*words, self.path, expect=expect)
+        return done.stdout + done.stderr
+
+    def load(self, data, *words, expect=0):
+        return self.ctl(data, "import", "--format", "csv", *words, expect=expect)
+
+    def values(self, number, *names):
+        found = self.client.get(f"/v1/numbers/{number}")
+        return [found[name] for name in names]
+
+    def test_ignored_column_refuses_nothing(self):
+        headings = ["number", "ocn", "#a", "#b", "Sum", "=A1"]
+        data = workbook(Numbers=[headings, [12015550110, 1510, "#N/A", (1, "0E+0"), "=1+1", 1]])
+        self.assertIn("cell F1", self.load(data, "--column", "Sum=ignore", expect=1))
+        self.load(data, "--column", "Sum=ignore", "--column", "6=ignore")
+        self.load("number,ocn,#a\n+12015550111,1510,#N/A\n")
+        for number in "+12015550110", "+12015550111":
+            self.assertEqual(self.values(number, "status"), ["assigned"])
+
+    def test_separators_count_except_in_a_telephone_number(self):
+        row = [(12015550120, "0,000"), 1510, (73071234, r"00000\-0000")]
+        data = workbook(Numbers=[["number", "ocn", "zip"], row])
+        self.load(data)
+        self.assertEqual(self.values("+12015550120", "zip"), ["07307-1234"])
+        self.assertIn(",1510,", self.ctl(data, "show", "--list"))
+
+    def test_merged_cell_gives_a_value_to_each_row_but_no_number(self):
+        rows = [["Stock"], ["number", "ocn", "assignee", "cnam"]]
+        rows += [12015550130, 1510, "Ann"], [12015550131, 1510]
+        data = workbook(Numbers=rows)
+        for area, column in ("A3:A4", "number"), ("C3:D3", "cnam"):
+            said = self.load(merged(data, area), expect=1)
+            self.assertIn(f"{column}: the cells {area} are merged", said)
+        self.assertIn("A3:A4", self.ctl(merged(data, "A3:A4"), "release", "--list", expect=2))
+        self.load(merged(data, "A1:XFD1", "C3:C4"))
+        self.assertEqual(self.values("+12015550131", "assignee"), ["Ann"])
+
+    def test_error_value_is_refused_unless_it_has_an_apostrophe(self):
+        source = pathlib.Path(fixture.Options.top, "src/workbook/e164_workbook.py").read_text()
+        errors = re.findall(r"#[^\s\"]+", re.search(r"ERROR_VALUES = .*?split", source, re.S)[0])
+        lines = (f"+120155502{i:02},1510,'{error}\n" for i, error in enumerate(errors))
+        self.load("number,ocn,assignee\n" + "".join(lines))
+        for i, error in enumerate(errors):  # the registrar must know all that Python knows
+            self.assertEqual(self.values(f"+120155502{i:02}", "assignee"), [error])
+        said = self.load("number,ocn,assignee\n+12015550200,1510,#N/A\n", expect=1)
+        self.assertIn("assignee: the cell has the error #N/A:", said)
+        self.assertIn("#REF!", self.load("number,ocn,#REF!\n+12015550140,1510,Ann\n", expect=1))
+
+        typed = workbook(Numbers=[["number", "ocn", "assignee"], [12015550141, 1510, "#NV"]])
+        self.load(edited(typed, "xl/styles.xml", 'quotePrefix="0"', 'quotePrefix="1"'))
+        self.assertEqual(self.values("+12015550141", "assignee"), ["#NV"])
+        self.assertIn(",'#N/A", self.registrar.ctl("export").stdout)
+
+    def test_sample_shows_no_refused_cell(self):
+        rows = [["Phone"], ["#N/A"], ["#REF!"], ["+12015550160"]]
+        for data in workbook(Numbers=rows), "".join(f"{row[0]}\n" for row in rows).encode():
+            found = self.client.ok(
+                "POST", "/v1/imports/columns", data, {"Content-Type": "text/csv"}
+            )
+            self.assertEqual(found["columns"][0]["cells"], ["+12015550160"])
+
+    def test_error_value_in_a_list_is_no_comment_title_or_heading(self):
+        for data in (
+            "#N/A\n+12015550150\n",
+            "#N/A\nPhone\n+12015550150\n",
+            "number\n# a comment\n#N/A\n",
+            workbook(Numbers=[["#N/A"], [12015550150]]),
+        ):
+            self.assertIn("the error #N/A", self.ctl(data, "release", "--list", expect=2))
 
 
 class Remedies(unittest.TestCase):

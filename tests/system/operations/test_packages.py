@@ -113,6 +113,7 @@ class Contents(unittest.TestCase):
                 "usr/bin/e164ctl",
                 "usr/share/man/man8/e164ctl.8.gz",
                 "usr/bin/e164-plan",
+                "usr/share/e164ctl/e164_format.py",
                 "usr/share/e164ctl/e164_table.py",
                 "usr/share/e164ctl/e164_workbook.py",
                 "usr/share/man/man8/e164-plan.8.gz",
