@@ -11,10 +11,14 @@ note_is_error_value(struct blob text)
 	/* A CSV file has them in the language of its spreadsheet. e164_workbook.py has this list
 	 * too. */
 	static const char *const values[] = { "#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!",
-		"#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#ERROR!", "#NV", "#BEZUG!", "#WERT!",
-		"#ZAHL!", "#VALEUR!", "#NOM?", "#NOMBRE!", "#N/B", "#VERW!", "#WAARDE!", "#NAAM?",
-		"#N/D", "#RIF!", "#VALORE!", "#NOME?", "#VALOR!", "#¡REF!", "#¡VALOR!", "#¿NOMBRE?",
-		"#¡DIV/0!" };
+		"#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#ERROR!",
+		/* German, French and Dutch */
+		"#NV", "#BEZUG!", "#WERT!", "#ZAHL!", "#VALEUR!", "#NOM?", "#NOMBRE!", "#N/B",
+		"#VERW!", "#WAARDE!", "#NAAM?",
+		/* Italian and Portuguese */
+		"#N/D", "#RIF!", "#VALORE!", "#NOME?", "#VALOR!",
+		/* Spanish */
+		"#¡REF!", "#¡VALOR!", "#¿NOMBRE?", "#¡DIV/0!" };
 
 	if (text.len == 0 || text.data[0] != '#')
 		return false;

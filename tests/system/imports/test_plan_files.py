@@ -146,8 +146,11 @@ class Files(unittest.TestCase):
         self.assertEqual(self.rows("uk", UK + "７７00,Ａllocated,A\n"), ["'+447700*,A,A,"])
 
     def test_a_line_below_the_table_is_not_skipped(self):
-        for line in "Total,1\n", "#REF!,21 00 59 99,Tildelt,A\n":
-            self.check_refusal("list:3: expected digits", "no", NORWAY + NORWEGIAN_ROW + line)
+        for line, error in (
+            ("Total,1\n", "expected digits"),
+            ("#REF!,21 00 59 99,Tildelt,A\n", "the column 'Fra' has the error #REF!"),
+        ):
+            self.check_refusal(f"list:3: {error}", "no", NORWAY + NORWEGIAN_ROW + line)
 
     def test_a_last_row_that_is_cut_between_cells_is_refused(self):
         text = UK + "7700 8,Allocated,A,01/02/2003\n7700 7,Free,,\n7700 9,Allocated,A"
