@@ -1307,12 +1307,47 @@ is_full(int fd)
 	return true;
 }
 
+static atomic_int n_halved; /* so many pages that extend a file find space for only one half */
+static atomic_int n_torn;   /* how often such a half was still there at the next attempt */
+
+/* Return how many bytes of a write fit, as n_halved says. */
+static size_t
+fitting_len(int fd, size_t len)
+{
+	static _Thread_local bool is_second_half;
+	static _Thread_local bool is_retry;
+	struct stat info;
+
+	if (is_second_half) {
+		is_second_half = false;
+		is_retry = true;
+		return 0;
+	}
+	if ((!is_retry && atomic_load(&n_halved) == 0) || fstat(fd, &info) != 0)
+		return len;
+	if (is_retry && info.st_size % STORE_PAGE != 0)
+		atomic_fetch_add(&n_torn, 1);
+	is_retry = false;
+	if (len != STORE_PAGE || lseek(fd, 0, SEEK_CUR) < info.st_size ||
+	    atomic_load(&n_halved) == 0)
+		return len;
+	atomic_fetch_sub(&n_halved, 1);
+	is_second_half = true;
+	return len / 2;
+}
+
 /* These are called instead of the functions of the C library, also by Berkeley
  * DB. */
 ssize_t
 write(int fd, const void *data, size_t len)
 {
-	return is_full(fd) ? -1 : syscall(SYS_write, fd, data, len);
+	const size_t fitting = fitting_len(fd, len);
+
+	if (fitting == 0 && len > 0) {
+		errno = ENOSPC;
+		return -1;
+	}
+	return is_full(fd) ? -1 : syscall(SYS_write, fd, data, fitting);
 }
 
 ssize_t
@@ -1333,6 +1368,25 @@ TEST(store_submit__disk_full__waits_for_space, FIXTURE)
 	close_it(f);
 	assert_int_equal(open_it(f), OK);
 	assert_int_equal(f->at.slot, 2 * NAMES);
+}
+
+/* Rule: no file ends with half a page while a write waits for space, because the process may end
+ * then. The whole page is written later. */
+TEST(store_close__space_for_half_a_page__taken_back, FIXTURE)
+{
+	assert_int_equal(open_it(f), OK);
+	for (int i = 0; i < NAMES; i++)
+		submit_next(f);
+	atomic_store(&n_halved, 2);
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(f->store->env->memp_sync(f->store->env, NULL), 0);
+	assert_int_equal(atomic_exchange(&n_halved, 0), 0);
+	assert_int_equal(atomic_load(&n_torn), 0);
+	close_it(f);
+	assert_int_equal(open_it(f), OK);
+	struct checked checked = { .f = f };
+	assert_int_equal(store_walk(f->store, nothing, check_node, &checked, &f->reason), OK);
+	assert_int_equal(checked.count, NAMES);
 }
 
 /* Rule: a process can end although the disk is full. The next one finds a sound
@@ -1855,6 +1909,23 @@ TEST(store_submit__short_writes__stored, FIXTURE)
 	are_writes_short = false;
 	assert_int_equal(open_it(f), OK);
 	assert_int_equal(store_position(f->store).slot, f->at.slot);
+}
+
+/* Rule: the cache has the configured size, whether or not Berkeley DB adds to what it is given. */
+TEST(store_open__small_or_large_cache__configured_size, FIXTURE)
+{
+	static const size_t sizes_mib[] = { 20, 499, 500, 640 };
+
+	for (size_t i = 0; i < sizeof sizes_mib / sizeof sizes_mib[0]; i++) {
+		uint32_t gib, bytes;
+		int n_caches;
+		f->config.cache_len = sizes_mib[i] << 20;
+		assert_int_equal(open_it(f), OK);
+		DB_ENV *env = f->store->env;
+		assert_int_equal(env->get_cachesize(env, &gib, &bytes, &n_caches), 0);
+		assert_int_equal((gib << 10) + (bytes >> 20), sizes_mib[i]);
+		close_it(f);
+	}
 }
 
 TEST_MAIN(NULL, NULL)
