@@ -162,6 +162,9 @@ class Unit(unittest.TestCase):
         """The thread that would feed a watchdog waits for the disk, while others still answer."""
         self.assertEqual(self.lines("WatchdogSec"), [])
 
+    def test_a_child_that_runs_out_of_memory_does_not_stop_it(self):
+        self.assertEqual(self.lines("OOMPolicy"), ["continue"])
+
     def test_commands(self):
         """It checks the configuration, then starts; both from sbindir."""
         (start,), (check,) = self.lines("ExecStart"), self.lines("ExecStartPre")
