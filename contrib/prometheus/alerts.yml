@@ -157,7 +157,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot deliver notices"
-          description: The log of e164-notify has the reply of the relay, gateway or registrar.
+          description: The log of e164-notify has the reply of the relay, gateway or registrar. If it has none, SMS may be waiting for --sms-rate.
       - alert: E164ChannelRefuses
         expr: e164_notify_refused_in_a_row >= 3
         for: 10m

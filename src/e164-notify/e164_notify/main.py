@@ -1,6 +1,7 @@
 """Starts the threads, and ends the program."""
 
 import fcntl
+import math
 import os
 import queue
 import signal
@@ -66,7 +67,9 @@ def main() -> None:
     try:
         for path in filter(None, [options.sms_token_file, *(path for _, path in options.webhook)]):
             read_secret(path)
-        registry, outbox = Registry(options), Outbox(open_queues(options), Channels(options))
+        registry = Registry(options)
+        sms_rate = math.inf if options.dry_run else options.sms_rate
+        outbox = Outbox(open_queues(options), Channels(options), sms_rate)
         feeds = Feeds(options, registry, outbox)
         signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)  # threads inherit it
         start(await_signal, options)

@@ -33,6 +33,7 @@ class Options(argparse.Namespace):
     sms_from: str | None
     sms_token_file: str | None
     sms_allow: list[str]
+    sms_rate: float  # segments a second
     webhook: list[tuple[str, str]]  # pairs of a URL and the file with its secret
     metrics: tuple[str, int] | None
 
@@ -93,6 +94,14 @@ def prefix_option(text: str) -> str:
     if not re.fullmatch(r"\+[0-9]*", text):
         raise argparse.ArgumentTypeError(f"expected + and digits, such as +49, found {text}")
     return text
+
+
+def rate_option(text: str) -> float:
+    if not re.fullmatch(r"[0-9]{1,6}(\.[0-9]{1,3})?", text) or float(text) == 0:
+        raise argparse.ArgumentTypeError(
+            f"expected segments a second above 0, such as 10 or 0.5, found {text}"
+        )
+    return float(text)
 
 
 class StoreOnce(argparse.Action):
@@ -186,6 +195,13 @@ def read_options() -> Options:
         metavar="+PREFIX",
         **many,
         help="send SMS only to numbers with this prefix",
+    )
+    add(
+        "--sms-rate",
+        type=rate_option,
+        default=1,
+        metavar="SEGMENTS",
+        help="how many SMS segments a second the sender may send (default: %(default)s)",
     )
     add(
         "--webhook",

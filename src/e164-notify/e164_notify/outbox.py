@@ -23,6 +23,7 @@ from .notice import CHANNELS, Channel, Notice
 from .pace import SENDERS_MAX, WAIT_MAX_S, Pace
 from .process import log, start
 from .queues import Queue, Queues
+from .sms import segments
 
 # A gateway may fail for one recipient only, and make that look like an outage. So a queue that
 # has collected so many strikes is postponed instead of pausing its channel. A short pause, as at
@@ -48,19 +49,22 @@ class Attempt:
 class Line:
     """The state of one channel."""
 
-    def __init__(self, lanes: Iterable[str]) -> None:
+    def __init__(self, lanes: Iterable[str], rate: float) -> None:
         self.lanes = collections.OrderedDict.fromkeys(lanes)  # the first has the next turn
         self.busy: dict[str, Attempt] = {}  # by address
-        self.pace = Pace()
+        self.pace = Pace(rate)
         self.reported = "", -math.inf  # the last failure of the channel in the log, and when
 
 
 class Outbox:
-    def __init__(self, queues: Queues, channels: Channels) -> None:
+    def __init__(self, queues: Queues, channels: Channels, sms_rate: float = math.inf) -> None:
         self.channels = channels
         self.changed = threading.Condition()  # guards the members below
         self.queues = queues
-        self.lines = {channel: Line(queues.lanes(channel)) for channel in CHANNELS}
+        self.lines = {
+            channel: Line(queues.lanes(channel), sms_rate if channel == "sms" else math.inf)
+            for channel in CHANNELS
+        }
         self.strikes: collections.Counter[Queue] = collections.Counter()
         self.dropped: collections.Counter[tuple[Channel, str]] = collections.Counter()  # by reason
         self.n_held = 0  # only an SMS gateway holds notices
@@ -111,15 +115,16 @@ class Outbox:
     def start_turn(self, channel: Channel) -> bool:
         """Find the first lane in which a queue is due and its recipient is not busy. Start a
         thread that sends one notice to that recipient. Return whether there was such a lane.
-        Retries go first, but may use only half of the threads. Around a pause, chance decides
-        instead, so that neither faulty recipients nor a flood of new ones get every attempt."""
+        Retries go first, but may use only half of the threads. Around a pause, and on a channel
+        with a fixed rate, chance decides instead, so that neither faulty recipients nor a flood of
+        new ones get every attempt."""
         line, now = self.lines[channel], time.time()
         busy = line.busy
         if len(busy) >= SENDERS_MAX or time.monotonic() < line.pace.ready_at():
             return False
         may_retry = sum(attempt.is_retry for attempt in busy.values()) < SENDERS_MAX // 2
         order = [True, False]
-        if line.pace.is_limited(time.monotonic()):
+        if line.pace.rate < math.inf or line.pace.is_limited(time.monotonic()):
             random.shuffle(order)
         for lane in line.lanes:
             for is_retry in order if may_retry else [False]:
@@ -138,8 +143,12 @@ class Outbox:
             queue, failures = self.queues.next_queue(channel, address, now)
             row = self.queues.next_notice(queue)
             notice = Notice(channel, address, self.queues.content(row)) if row else None
+            n_segments = len(segments(notice.content["text"])) if notice and channel == "sms" else 0
+            line.pace.charge(n_segments - 1)
         error = self.send(notice) if notice else None
         with self.transaction() as queues:
+            if isinstance(error, Refused):  # it has not entered the gateway's queue
+                line.pace.charge(-n_segments)
             if row and notice and error:
                 self.report(queue, notice, error)
                 self.settle(queue, row, failures, error)

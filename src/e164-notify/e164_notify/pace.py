@@ -2,6 +2,11 @@
 
 A rate limit or an outage belongs to the channel, not to a recipient. So the whole channel
 pauses, and then tries one notice. Each delivery lets it try two more, as in TCP's slow start.
+
+An SMS gateway may hide its limit: it accepts every message at once, and sends them in order from a
+queue of its own, where a warning cannot overtake. So the next message is held back until the
+segments before it have had the time to leave.
+
 All times are seconds on the monotonic clock."""
 
 import math
@@ -20,7 +25,9 @@ LIMITED_S = 5  # for so long after a pause, a channel counts as being at its lim
 
 
 class Pace:
-    def __init__(self) -> None:
+    def __init__(self, rate: float) -> None:
+        self.rate = rate  # segments a second, or infinity
+        self.drained_at = -math.inf  # when the gateway will have sent all that it has got
         self.credit = SENDERS_MAX  # how many attempts may begin at once
         self.started_at = -math.inf  # of the latest attempt
         self.paused_until = -math.inf
@@ -29,9 +36,8 @@ class Pace:
 
     def ready_at(self) -> float:
         """When the next attempt may begin."""
-        if self.credit > 0:
-            return self.paused_until
-        return max(self.paused_until, self.started_at + PROBE_S)
+        at = max(self.paused_until, self.drained_at)
+        return at if self.credit > 0 else max(at, self.started_at + PROBE_S)
 
     def failing_for(self) -> float:
         """How long the channel will have been failing when its pause ends."""
@@ -41,7 +47,13 @@ class Pace:
         return now < self.paused_until + LIMITED_S
 
     def start(self, now: float) -> None:
+        """Begin an attempt. It counts as one segment until `charge` corrects that."""
         self.credit, self.started_at = max(self.credit - 1, 0), now
+        self.drained_at = now + 1 / self.rate
+
+    def charge(self, n_segments: int) -> None:
+        """Count more segments against the rate, or fewer if the number is negative."""
+        self.drained_at += n_segments / self.rate
 
     def delivered(self) -> None:
         self.credit = min(self.credit + 2, SENDERS_MAX)

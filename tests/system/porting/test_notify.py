@@ -193,6 +193,7 @@ class Notifier(Events):
             f"{self.url}/sms",
             "--sms-allow",
             "+1",
+            *(() if "--sms-rate" in words else ("--sms-rate", "1000")),
             *words,
         ]
 

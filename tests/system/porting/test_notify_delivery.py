@@ -49,10 +49,10 @@ class Clock(unittest.TestCase):
         self.answer(one.address)
         self.sent[one.address] = self.now - self.began
 
-    def warn(self, addresses, to="5678", channel="sms"):
+    def warn(self, addresses, to="5678", channel="sms", text="Hello"):
         event = {"type": "port-pending", "from": "1510", "to": to}
         notices = [
-            notice.Notice(channel, one, {"event": one}, [{**event, "number": one}])
+            notice.Notice(channel, one, {"event": one, "text": text}, [{**event, "number": one}])
             for one in map(str, addresses)
         ]
         self.box.add("subscribers", notices, "1-0")
@@ -115,6 +115,32 @@ class Clock(unittest.TestCase):
         self.warn(range(20, 1000))
         self.run_for(100)
         self.assertLessEqual(set(map(str, range(20))), set(self.sent))
+
+    def test_a_warning_overtakes_a_flood_that_a_gateway_would_queue(self):
+        self.box = outbox.Outbox(self.queues, self.box.channels, sms_rate=2)
+        self.refuse(None, ())
+        self.warn(range(300), to="flood", text="x" * 400)  # three segments
+        self.warn([f"mail{i}" for i in range(50)], channel="mail")
+        self.run_for(29)
+        self.assertEqual(sum(map(str.isdigit, self.sent)), 20)
+        self.assertLess(self.sent["mail49"], 1)
+        self.warn(["warning"])
+        self.run_for(4)
+        self.assertIn("warning", self.sent)
+
+    def test_refused_sms_do_not_use_up_the_rate(self):
+        self.box = outbox.Outbox(self.queues, self.box.channels, sms_rate=1)
+        self.refuse(failures.Refused("400"), set(map(str, range(50))))
+        self.warn([*range(50), "good"], text="x" * 400)
+        self.run_for(5)
+        self.assertIn("good", self.sent)
+
+    def test_retries_do_not_use_up_the_rate(self):
+        self.box = outbox.Outbox(self.queues, self.box.channels, sms_rate=0.001)
+        self.refuse(failures.Deferred("failed"), {"bad"})
+        self.warn(["bad", *range(5)])
+        self.run_for(30_000, 100)
+        self.assertEqual(len(self.sent), 5)
 
     def test_a_channel_waits_as_long_as_it_is_asked(self):
         self.refuse(failures.ChannelDown("429", 120))
@@ -317,6 +343,17 @@ class Delivery(Notifier):
         self.assertIn("sms is paused: HTTP 429 slow, ...;", done.stderr)
         self.assertEqual((len(times), len(self.got["+12015550177"])), (2, 1))
         self.assertGreaterEqual(times[1] - times[0], 1)
+
+    def test_the_rate_holds_back_sms_but_no_dry_run(self):
+        contacts = ["+12015550177", "+12015550178"]
+        self.warn([*contacts, "jo@example.net"])
+        shown = fixture.run(self.command("--once", "--dry-run", "--sms-rate", "0.001")).stdout
+        self.assertEqual(shown.count("To: +1"), 2)
+        child = self.start("--sms-rate", "0.001")
+        fixture.until("the mail", lambda: self.got["jo@example.net"], child=child)
+        fixture.until("an SMS", lambda: any(self.got[one] for one in contacts), child=child)
+        fixture.stop(child)
+        self.assertEqual(sum(len(self.got[one]) for one in contacts), 1)
 
     def test_delivered_addresses_leave_the_disk(self):
         """They do so while the program runs, and beside a notice that still waits."""

@@ -268,6 +268,7 @@ class Program(Events):
                 f"{SOURCE}/e164-notify",
                 *("--socket", f"{self.registrar.directory}/control.sock", "--state", self.state),
                 *("--since", str(self.since), "--once", "--sms-allow", "+1"),
+                *("--sms-rate", "1000"),
                 *("--console", "https://registry.example.net", *words),
             ],
             expect=expect,
@@ -282,6 +283,8 @@ class Program(Events):
         good, bad = (f"--sms-token-file {login_file(one)}" for one in ("a:b", "a:sésame"))
         for words, message in (
             ("", "needs --sms-url or --sms-gateway"),
+            (f"{url} --sms-rate 0", "expected segments a second"),
+            (f"{url} --sms-rate nan", "expected segments a second"),
             (f"{url} --sms-from Us", "--sms-from needs --sms-gateway"),
             (f"--sms-gateway kannel --sms-from Us {good}", "Kannel needs --sms-url"),
             (f"--sms-gateway vonage {url} {good}", "needs --sms-from and --sms-token-file"),
