@@ -18,8 +18,8 @@ open_worksheet(struct source *source, struct table_options options, struct row_e
 		reason_set(&error->reason, "a workbook cannot come from a pipe: name its file");
 		return ERR_IO;
 	}
-	enum status status = workbook_convert(
-	    &fd, source->fd, options.worksheet, options.use, &worksheets, &error->reason);
+	enum status status = workbook_convert(&fd, source->fd, options.worksheet, options.use,
+	    options.watch, &worksheets, &error->reason);
 	if (worksheets != NULL)
 		error->advice = ADVICE_WORKSHEET;
 	if (options.worksheets != NULL)

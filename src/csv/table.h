@@ -24,6 +24,7 @@ struct table_options {
 	/* If this is not NULL, and the user must name a worksheet, it receives a new JSON array
 	 * with the names to choose from. */
 	json_t **worksheets;
+	struct workbook_watch watch; /* as for workbook_convert */
 };
 
 /* A table owns no memory. */

@@ -1,8 +1,9 @@
 /*
  * Runs the Python program that converts a workbook, and reads its report. The program sets its own
  * limits on memory and CPU time; src/workbook/README.md describes it. The child gets four files and
- * nothing else: no other descriptor, no environment, and no memory of this process. The files that
- * it writes are in memory, because a container may have no directory for temporary files.
+ * a lifeline, and nothing else: no other descriptor, no environment, and no memory of this process.
+ * The files that it writes are in memory, because a container may have no directory for temporary
+ * files.
  */
 #include "csv/workbook.h"
 
@@ -31,7 +32,7 @@ enum {
 };
 
 /* The descriptors of the child. */
-enum { FD_WORKBOOK, FD_CSV, FD_REPORT, FD_PROGRAM, N_FDS };
+enum { FD_WORKBOOK, FD_CSV, FD_REPORT, FD_PROGRAM, N_FDS, FD_LIFELINE = N_FDS };
 
 /* The Python program that converts a workbook to CSV: two modules, with a NUL between them. */
 static const uint8_t program[] = {
@@ -58,9 +59,20 @@ workbook_begins_with(struct blob start)
 	    (start.len >= strlen(ole) && memcmp(start.data, ole, strlen(ole)) == 0);
 }
 
+/* Sleep briefly. @return false, with a reason, if the caller no longer wants the workbook. */
+static bool
+keep_waiting(struct workbook_watch watch, struct reason *reason)
+{
+	(void)poll(NULL, 0, POLL_MS);
+	if (watch.should_stop == NULL || !watch.should_stop(watch.arg))
+		return true;
+	reason_set(reason, "the call was canceled before the workbook was read: try again");
+	return false;
+}
+
 /* Wait until fewer than CHILDREN_MAX children run, and count one more. */
 static enum status
-take_turn(struct reason *reason)
+take_turn(struct workbook_watch watch, struct reason *reason)
 {
 	const uint64_t deadline_ms = clock_mono_ms() + (uint64_t)TURN_TIMEOUT_S * 1000;
 
@@ -68,7 +80,8 @@ take_turn(struct reason *reason)
 		int n = atomic_load(&n_children);
 		if (n < CHILDREN_MAX && atomic_compare_exchange_strong(&n_children, &n, n + 1))
 			return OK;
-		(void)poll(NULL, 0, POLL_MS);
+		if (!keep_waiting(watch, reason))
+			return ERR_CLOSED;
 	} while (clock_mono_ms() < deadline_ms);
 	reason_set(reason, "the registrar is busy with other workbooks: try again in a minute");
 	return ERR_IO;
@@ -100,7 +113,8 @@ open_files(int fds[N_FDS], int workbook_fd, struct reason *reason)
 /* Start the child. Unlike fork, posix_spawn does not copy a large server's page tables.
  * @return 0 or an errno. */
 static int
-spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, enum workbook_use use)
+spawn(pid_t *child, const int fds[N_FDS], int lifeline_fd, const char *worksheet,
+    enum workbook_use use)
 {
 	static const char *const uses[] = {
 		[WORKBOOK_ALL] = "all",
@@ -130,7 +144,10 @@ spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, enum workbook_u
 		for (int i = 0; i < N_FDS && error == 0; i++)
 			error = posix_spawn_file_actions_adddup2(&actions, fds[i], i);
 		if (error == 0)
-			error = posix_spawn_file_actions_addclosefrom_np(&actions, N_FDS);
+			error =
+			    posix_spawn_file_actions_adddup2(&actions, lifeline_fd, FD_LIFELINE);
+		if (error == 0)
+			error = posix_spawn_file_actions_addclosefrom_np(&actions, FD_LIFELINE + 1);
 		if (error == 0)
 			error =
 			    posix_spawn(child, PYTHON, &actions, &attributes, argv, environment);
@@ -140,17 +157,50 @@ spawn(pid_t *child, const int fds[N_FDS], const char *worksheet, enum workbook_u
 	return error;
 }
 
+/*
+ * Start the child so that it dies with this process, however that ends. posix_spawn cannot set
+ * PR_SET_PDEATHSIG, so the child inherits the reading end of a pipe instead: its lifeline. With
+ * O_ASYNC, the kernel sends it SIGKILL once the writing end is closed.
+ * @param writer_fd out: the writing end, which the caller closes after the child has ended.
+ * @return 0 or an errno.
+ */
+static int
+spawn_with_lifeline(pid_t *child, int *writer_fd, const int fds[N_FDS], const char *worksheet,
+    enum workbook_use use)
+{
+	int ends[2];
+
+	if (pipe2(ends, O_CLOEXEC) != 0)
+		return errno;
+	const int reader_fd = fcntl(ends[0], F_DUPFD_CLOEXEC, FD_LIFELINE + 1); /* see open_files */
+	const int error = reader_fd < 0 ? errno : spawn(child, fds, reader_fd, worksheet, use);
+	if (error == 0) {
+		(void)fcntl(reader_fd, F_SETSIG, SIGKILL);
+		(void)fcntl(reader_fd, F_SETOWN, *child);
+		(void)fcntl(reader_fd, F_SETFL, O_ASYNC);
+		*writer_fd = ends[1];
+	} else {
+		(void)close(ends[1]);
+	}
+	(void)close(ends[0]);
+	if (reader_fd >= 0)
+		(void)close(reader_fd);
+	return error;
+}
+
 /* Run the child to its end, and get its exit code. */
 static enum status
 run_child(int *code, const int fds[N_FDS], const char *worksheet, enum workbook_use use,
-    struct reason *reason)
+    struct workbook_watch watch, struct reason *reason)
 {
 	const uint64_t deadline_ms = clock_mono_ms() + (uint64_t)CHILD_TIMEOUT_S * 1000;
 	pid_t child = 0;
 	pid_t ended = 0;
 	int how = 0;
+	int lifeline_fd = -1;
+	bool is_wanted = true;
 
-	const int error = spawn(&child, fds, worksheet, use);
+	const int error = spawn_with_lifeline(&child, &lifeline_fd, fds, worksheet, use);
 	if (error != 0) {
 		reason_set(reason, "cannot run " PYTHON " to read the workbook (%s): %s",
 		    strerror(error),
@@ -159,11 +209,17 @@ run_child(int *code, const int fds[N_FDS], const char *worksheet, enum workbook_
 				      "try again, or save the worksheet as CSV in UTF-8");
 		return ERR_IO;
 	}
-	while ((ended = waitpid(child, &how, WNOHANG)) == 0 && clock_mono_ms() < deadline_ms)
-		(void)poll(NULL, 0, POLL_MS);
+	while (is_wanted && (ended = waitpid(child, &how, WNOHANG)) == 0 &&
+	    clock_mono_ms() < deadline_ms)
+		is_wanted = keep_waiting(watch, reason);
 	if (ended == 0) {
 		(void)kill(child, SIGKILL);
 		(void)waitpid(child, NULL, 0);
+	}
+	(void)close(lifeline_fd);
+	if (!is_wanted)
+		return ERR_CLOSED;
+	if (ended == 0) {
 		reason_set(reason,
 		    "the workbook was not read within %d seconds: split it, or save the worksheet "
 		    "as CSV in UTF-8",
@@ -204,7 +260,7 @@ read_report(int fd, int code, json_t **worksheets, struct reason *reason)
 
 enum status
 workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet, enum workbook_use use,
-    json_t **worksheets, struct reason *reason)
+    struct workbook_watch watch, json_t **worksheets, struct reason *reason)
 {
 	const off_t position = lseek(workbook_fd, 0, SEEK_CUR); /* the child shares it */
 	int fds[N_FDS] = { -1, -1, -1, -1 };
@@ -212,12 +268,12 @@ workbook_convert(int *csv_fd, int workbook_fd, const char *worksheet, enum workb
 
 	*csv_fd = -1;
 	*worksheets = NULL;
-	enum status status = take_turn(reason);
+	enum status status = take_turn(watch, reason);
 	if (status != OK)
 		return status;
 	status = open_files(fds, workbook_fd, reason);
 	if (status == OK)
-		status = run_child(&code, fds, worksheet, use, reason);
+		status = run_child(&code, fds, worksheet, use, watch, reason);
 	(void)atomic_fetch_sub(&n_children, 1);
 	if (status == OK && code != 0)
 		status = read_report(fds[FD_REPORT], code, worksheets, reason);

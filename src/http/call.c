@@ -208,6 +208,12 @@ http_is_canceled(const struct http_call *call)
 	    exchange->server->is_stopping || http_is_unwanted(exchange);
 }
 
+bool
+http_is_abandoned(const struct http_call *call)
+{
+	return http_is_canceled(call) || http_client_has_left(call->exchange);
+}
+
 const struct image_version *
 http_version_acquire(struct http_call *call)
 {

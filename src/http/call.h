@@ -448,6 +448,9 @@ bool http_is_stopping(const struct http_call *call);
  * session is no longer valid, or if the client of a read or stream has disconnected. */
 bool http_is_canceled(const struct http_call *call);
 
+/* Like http_is_canceled, for a POST that changes nothing and so is useless without its client. */
+bool http_is_abandoned(const struct http_call *call);
+
 /* --- running imports (running.c) */
 
 /* Announce that the call's action is in progress, until http_running_end. The route must call that

@@ -160,6 +160,15 @@ list_carriers(struct import *import)
 	publish_release_shared(publish, version);
 }
 
+/* Report progress while a workbook is read. A stream learns only by writing that its client has
+ * left. */
+static bool
+should_stop(void *import)
+{
+	import_flush(import, false);
+	return !import_is_running(import);
+}
+
 /* Open the uploaded file, and read its CSV header or its first raw record.
  * @return false after reporting an error that ends the reading. */
 static bool
@@ -191,6 +200,7 @@ open_file(struct import *import)
 	if (import_is_sync(import) && options.holder == NULL)
 		options.holder = options.fallback;
 	options.table.worksheets = &worksheets;
+	options.table.watch = (struct workbook_watch){ should_stop, import };
 	if (!import->options.is_raw)
 		list_carriers(import);
 	enum status status = source_adopt(&import->source,
@@ -219,6 +229,8 @@ open_file(struct import *import)
 	}
 	if (status == OK)
 		return true;
+	if (import->is_interrupted) /* the file is not at fault */
+		return false;
 	json_t *advice = json_object_get(refuse_file(import, &error), "advice");
 	json_object_set_new(advice, "worksheets", worksheets);
 	import->options.keeps_going = false;

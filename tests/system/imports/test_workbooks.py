@@ -428,7 +428,7 @@ class Import(unittest.TestCase):
                 os.kill(pid, signal.SIGKILL)
         self.assertEqual(environment, b"")
         others = [name for name in files if not name.startswith("/memfd:workbook")]
-        self.assertEqual(len(others), 1, others)  # the upload
+        self.assertEqual(len(others), 2, others)  # the upload and the lifeline
         self.assertRegex(status, r"SigBlk:\s0+\n")
         self.assertIn("was killed", loading.result().stderr)
         self.load(workbook(Numbers=[HEADINGS, ROW]))
