@@ -173,6 +173,8 @@ class Notifier(Events):
             raise OSError
         return self.verdicts.get(to, usual)
 
+    sms_rate = "--sms-rate", "1000"
+
     def command(self, *words):
         source = (
             () if "--server" in words else ("--socket", f"{self.registrar.directory}/control.sock")
@@ -193,7 +195,7 @@ class Notifier(Events):
             f"{self.url}/sms",
             "--sms-allow",
             "+1",
-            *(() if "--sms-rate" in words else ("--sms-rate", "1000")),
+            *self.sms_rate,
             *words,
         ]
 

@@ -345,11 +345,12 @@ class Delivery(Notifier):
         self.assertGreaterEqual(times[1] - times[0], 1)
 
     def test_the_rate_holds_back_sms_but_no_dry_run(self):
+        self.sms_rate = "--sms-rate", "0.001"
         contacts = ["+12015550177", "+12015550178"]
         self.warn([*contacts, "jo@example.net"])
-        shown = fixture.run(self.command("--once", "--dry-run", "--sms-rate", "0.001")).stdout
+        shown = fixture.run(self.command("--once", "--dry-run")).stdout
         self.assertEqual(shown.count("To: +1"), 2)
-        child = self.start("--sms-rate", "0.001")
+        child = self.start()
         fixture.until("the mail", lambda: self.got["jo@example.net"], child=child)
         fixture.until("an SMS", lambda: any(self.got[one] for one in contacts), child=child)
         fixture.stop(child)
@@ -429,6 +430,7 @@ class Delivery(Notifier):
 
     @unittest.skipUnless(fixture.Options.is_long, "only with --long")
     def test_the_last_release_and_this_one_open_each_others_state(self):
+        self.sms_rate = ()  # 1.3.0 does not have the option
         last = f"{releases.last_build()}/../source/src/e164-notify/e164-notify"
         for i, (writer, reader) in enumerate([(last, NOTIFY), (NOTIFY, last)]):
             waiting = {f"a{i}@example.net": 550, f"b{i}@example.net": 450, f"+1201555017{i}": 503}
