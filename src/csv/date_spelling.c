@@ -1,6 +1,8 @@
 /* Reads the spellings of a date (date_spelling.h). */
 #include "csv/date_spelling.h"
 
+#include "base/check.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -125,4 +127,31 @@ date_spelling_read(char out[DATE_TEXT], struct blob text, enum date_order order)
 		reading = DATE_READ;
 	const enum date_reading time = read_time(rest);
 	return reading == DATE_INVALID || time == DATE_READ ? reading : time;
+}
+
+const char *
+date_spelling_error(enum date_reading reading)
+{
+	require(reading != DATE_READ);
+	if (reading == DATE_AMBIGUOUS)
+		return "the day could come first, or the month: begin with the year, as in "
+		       "2026-01-31";
+	if (reading == DATE_HAS_TIME)
+		return "expected a day without a time, such as 2026-01-31";
+	return "expected a date such as 2026-01-31, with all four digits of its year";
+}
+
+bool
+date_spelling_read_period(struct period *out, const char *text, struct reason *reason)
+{
+	enum date_reading reading = DATE_HAS_TIME;
+	char date[DATE_TEXT];
+
+	if (strchr(text, ':') == NULL)
+		reading = date_spelling_read(date, blob_of_text(text), DATE_ORDER_UNKNOWN);
+	if (rfc3339_parse_period(out, reading == DATE_READ ? date : text))
+		return true;
+	reason_set(reason, "%s",
+	    reading == DATE_AMBIGUOUS ? date_spelling_error(reading) : RFC3339_EXPECTED_PERIOD);
+	return false;
 }

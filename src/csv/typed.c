@@ -74,12 +74,6 @@ read_carrier(struct csv_reader *reader, struct field *field, struct cell_problem
 static void
 read_date(struct csv_reader *reader, struct field *field, struct cell_problem *problem)
 {
-	static const char *const errors[] = {
-		[DATE_AMBIGUOUS] = "the day could come first (dmy), or the month (mdy)",
-		[DATE_HAS_TIME] = "expected a day without a time, such as 2026-01-31",
-		[DATE_INVALID] =
-		    "expected a date such as 2026-01-31, with all four digits of its year",
-	};
 	char date[DATE_TEXT];
 
 	if (date_is_valid(field->text))
@@ -90,8 +84,12 @@ read_date(struct csv_reader *reader, struct field *field, struct cell_problem *p
 		respell(&reader->table.line, field, date);
 		return;
 	}
-	problem->advice = reading == DATE_AMBIGUOUS ? ADVICE_DATES : ADVICE_NONE;
-	reason_set(&problem->reason, "%s", errors[reading]);
+	if (reading == DATE_AMBIGUOUS) {
+		problem->advice = ADVICE_DATES;
+		reason_set(&problem->reason, "the day could come first (dmy), or the month (mdy)");
+	} else {
+		reason_set(&problem->reason, "%s", date_spelling_error(reading));
+	}
 }
 
 static void

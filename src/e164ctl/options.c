@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "csv/values.h"
+#include "csv/date_spelling.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -382,6 +383,8 @@ tool_time(const struct tool *tool, const char *name, enum tool_tense tense, char
 {
 	const char *text = tool_value(tool, name);
 	uint64_t time_ms = clock_wall_ms();
+	struct period period;
+	struct reason why;
 
 	out[0] = '\0';
 	if (text == NULL)
@@ -391,15 +394,17 @@ tool_time(const struct tool *tool, const char *name, enum tool_tense tense, char
 		time_ms += ms;
 	} else if (ms > 0) {
 		time_ms -= ms < time_ms ? ms : time_ms;
-	} else if (tense != TOOL_DUE && date_parse(&time_ms, blob_of_text(text))) {
-		if (tense == TOOL_SINCE)
-			time_ms = local_day_ms(time_ms);
-		else if (tense != TOOL_REPORT)
-			time_ms = local_day_ms(time_ms + DAY_MS) - 1;
-	} else if (!rfc3339_parse(&time_ms, text)) {
+	} else if (!date_spelling_read_period(&period, text, &why) ||
+	    (tense == TOOL_DUE && date_spelling_is_day(period))) {
 		(void)tool_usage(tool, "--%s: %s, or a duration such as 1h; found '%.40s'", name,
-		    tense == TOOL_DUE ? RFC3339_EXPECTED : RFC3339_EXPECTED_PERIOD, text);
+		    tense == TOOL_DUE ? RFC3339_EXPECTED : why.text, text);
 		return false;
+	} else if (!date_spelling_is_day(period) || tense == TOOL_REPORT) {
+		time_ms = period.first_ms;
+	} else if (tense == TOOL_SINCE) {
+		time_ms = local_day_ms(period.first_ms);
+	} else {
+		time_ms = local_day_ms(period.first_ms + DAY_MS) - 1;
 	}
 	rfc3339_format(out, time_ms);
 	return true;

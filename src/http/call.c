@@ -15,6 +15,7 @@
 #include "replica/intake/account_quota.h"
 #include "replica/intake/update_report.h"
 #include "serving/no_engine.h"
+#include "csv/date_spelling.h"
 
 #include <inttypes.h>
 #include <poll.h>
@@ -345,9 +346,10 @@ static bool
 read_period(struct http_call *call, const char *name, struct period *out)
 {
 	const char *text = http_parameter(call, name);
+	struct reason why;
 
-	return text == NULL || rfc3339_parse_period(out, text) ||
-	    http_refuse_parameter(call, name, "'%.60s' is invalid; " RFC3339_EXPECTED_PERIOD, text);
+	return text == NULL || date_spelling_read_period(out, text, &why) ||
+	    http_refuse_parameter(call, name, "'%.60s' is invalid; %s", text, why.text);
 }
 
 bool

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "replica/engine.h"
 #include "storage/code_reuse.h"
+#include "csv/date_spelling.h"
 
 #include <string.h>
 
@@ -82,14 +83,17 @@ read_at(struct http_call *call, struct period *out)
 	char *first = arena_copy(&call->arena, text, strlen(text) + 1);
 	char *slash = strchr(first, '/');
 	struct period end;
+	struct reason why;
 
+	/* A date may have slashes of its own. */
+	if (date_spelling_read_period(out, text, &why))
+		return true;
 	if (slash != NULL)
 		*slash = '\0';
-	if (!rfc3339_parse_period(out, first) ||
-	    !rfc3339_parse_period(&end, slash != NULL ? slash + 1 : first) ||
-	    end.last_ms < out->first_ms)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "at: " RFC3339_EXPECTED_PERIOD ", or FIRST/LAST");
+	if (slash == NULL || !date_spelling_read_period(out, first, NULL) ||
+	    !date_spelling_read_period(&end, slash + 1, NULL) || end.last_ms < out->first_ms)
+		return http_refuse(
+		    call, 400, ERROR_CODE_FORMAT, NULL, "at: %s, or FIRST/LAST", why.text);
 	out->last_ms = end.last_ms;
 	return true;
 }

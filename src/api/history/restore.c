@@ -10,6 +10,7 @@
 #include "replica/engine.h"
 #include "replica/service/service.h"
 #include "storage/code_reuse.h"
+#include "csv/date_spelling.h"
 
 #include <string.h>
 
@@ -97,8 +98,9 @@ read_call(struct restore *job, const char **confirmed)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "a forced undo takes numbers from their present holders: name those "
 		    "numbers");
-	if (!rfc3339_parse_period(&period, since))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since", RFC3339_EXPECTED_PERIOD);
+	struct reason why;
+	if (!date_spelling_read_period(&period, since, &why))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since", "%s", why.text);
 	damage->since_ms = period.first_ms;
 	const uint64_t last = service_history_last(call->service);
 	damage->last = *confirmed != NULL ? plan_id_slot(*confirmed) : last;

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "csv/date_spelling.h"
 
 #include <string.h>
 
@@ -91,6 +92,7 @@ add_until(struct number_edit *edit, const char *ocn, const json_t *until)
 {
 	char text[TIME_TEXT];
 	struct period period;
+	struct reason why;
 
 	if (json_is_null(until)) {
 		add_attribute(edit, ocn, CLASS_NONE, ATTRIBUTE_RESERVED_UNTIL, NULL);
@@ -99,9 +101,9 @@ add_until(struct number_edit *edit, const char *ocn, const json_t *until)
 	const char *given = edit_read_string(edit, until, "/reserved_until");
 	if (given == NULL)
 		return false;
-	if (!rfc3339_parse_period(&period, given))
+	if (!date_spelling_read_period(&period, given, &why))
 		return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, "/reserved_until",
-		    "'%.60s' is invalid; " RFC3339_EXPECTED_PERIOD, given);
+		    "'%.60s' is invalid; %s", given, why.text);
 	add_attribute(
 	    edit, ocn, CLASS_IN, ATTRIBUTE_RESERVED_UNTIL, time_format(text, period.last_ms));
 	return true;

@@ -18,6 +18,7 @@
 #include "model/event.h"
 #include "model/attribute.h"
 #include "replica/service/service.h"
+#include "csv/date_spelling.h"
 
 #include <string.h>
 
@@ -245,6 +246,24 @@ add_setting(
 		KEY_SETTINGS_TEXT);
 }
 
+/* Like add_setting, for the member `expires`. The rules know only one spelling of a date. */
+static bool
+add_expiry(struct http_call *call, struct key *key, const char *text)
+{
+	char date[DATE_TEXT];
+	struct period period;
+	struct reason why;
+
+	if (text == NULL)
+		return true;
+	if (!date_spelling_read_period(&period, text, &why))
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/expires",
+		    "'%.70s' is invalid: %s", text, why.text);
+	if (date_spelling_is_day(period))
+		text = date_format(date, period.first_ms);
+	return add_setting(call, key, "until", text, "/expires");
+}
+
 void
 http_create_key(struct http_call *call)
 {
@@ -277,8 +296,7 @@ http_create_key(struct http_call *call)
 		return;
 	}
 	add_secret(call, key);
-	if (!add_setting(call, key, "scope", scope, "/scope") ||
-	    !add_setting(call, key, "until", expires, "/expires") ||
+	if (!add_setting(call, key, "scope", scope, "/scope") || !add_expiry(call, key, expires) ||
 	    !add_setting(call, key, "user", user, "/user"))
 		return;
 	if (key->record.role == ROLE_CARRIER)
@@ -320,7 +338,7 @@ http_rotate_keys(struct http_call *call)
 		}
 		add_change(call, &keys[i], NULL);
 		add_secret(call, &keys[i]);
-		if (!add_setting(call, &keys[i], "until", expires, "/expires"))
+		if (!add_expiry(call, &keys[i], expires))
 			return;
 	}
 	http_submit(call);

@@ -4,6 +4,7 @@
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/text.h"
+#include "csv/date_spelling.h"
 
 #include <string.h>
 
@@ -55,8 +56,10 @@ local_time_of(
     const struct report_period *period, struct http_call *call, const char *name, uint64_t time_ms)
 {
 	const char *text = http_parameter(call, name);
+	struct period given;
 
-	if (text == NULL || date_is_valid(blob_of_text(text)))
+	if (text == NULL ||
+	    (date_spelling_read_period(&given, text, NULL) && date_spelling_is_day(given)))
 		return time_ms;
 	return time_zone_local_ms(&period->zone, time_ms);
 }

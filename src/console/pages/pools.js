@@ -72,12 +72,15 @@ const settingFields = pool =>
 // The items of a typed list; null if there are none
 const itemsOf = text => text.toLowerCase().match(/[^\s,]+/g);
 
+// A date may have blanks and a comma, as in "December 24, 2027", so it runs at least to its year.
+const datesOf = text => text.toLowerCase().match(/(?=[^\s,]).*?\d{4}[^\s,]*|[^\s,]+/g);
+
 const settingsOf = values => ({
 	locality: values.locality.trim() || null,
 	aging_days: readInteger(values, 'aging_days'),
 	consent_hours: readInteger(values, 'consent_hours'),
 	days_off: itemsOf(values.days_off)?.join() ?? null,
-	holidays: itemsOf(values.holidays),
+	holidays: datesOf(values.holidays),
 	utc_offset: values.utc_offset.trim() || null,
 });
 

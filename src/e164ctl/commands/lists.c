@@ -2,6 +2,7 @@
  * `list`, `routes`, `available` and `report`: the commands that print pages of a list.
  */
 #include "base/text.h"
+#include "csv/date_spelling.h"
 #include "e164ctl/client/rest.h"
 #include "e164ctl/commands/compare.h"
 #include "e164ctl/commands/export.h"
@@ -305,10 +306,13 @@ static bool
 copy_day(const struct tool *tool, json_t *query, const char *name)
 {
 	char time[RFC3339_TEXT];
+	struct period period;
 
 	if (!tool_time(tool, name, TOOL_REPORT, time))
 		return false;
-	if (time[0] != '\0' && !date_is_valid(blob_of_text(tool_value(tool, name))))
+	if (time[0] != '\0' &&
+	    !(date_spelling_read_period(&period, tool_value(tool, name), NULL) &&
+		date_spelling_is_day(period)))
 		json_object_set_new(query, name, json_string(time));
 	else
 		copy_option(tool, query, name);

@@ -19,14 +19,27 @@
 
 /* --- pools */
 
-/* Split a text at its commas. @return a JSON array, or NULL if the text is not UTF-8. */
+/* Return the length of the first date in a list. A comma ends it, except for the one before the
+ * year in "December 24, 2027". */
+static size_t
+first_date_len(const char *text)
+{
+	const size_t len = strcspn(text, ",");
+	const char *year = text + len + strspn(text + len, ", ");
+
+	if (strspn(year, "0123456789") == strlen("YYYY") && strcspn(year, ",") == strlen("YYYY"))
+		return (size_t)(year - text) + strlen("YYYY");
+	return len;
+}
+
+/* Split a list of dates. @return a JSON array, or NULL if the text is not UTF-8. */
 static json_t *
-split_list(const char *text)
+split_dates(const char *text)
 {
 	json_t *list = json_array();
 
 	do {
-		const size_t len = strcspn(text, ",");
+		const size_t len = first_date_len(text);
 		if (json_array_append_new(list, json_stringn(text, len)) != 0) {
 			json_decref(list);
 			return NULL;
@@ -47,7 +60,7 @@ read_calendar(json_t *body, const struct tool *tool)
 		json_t *(*parse)(const char *);
 	} parts[] = {
 		{ "days-off", "days_off", json_string },
-		{ "holidays", "holidays", split_list },
+		{ "holidays", "holidays", split_dates },
 		{ "utc-offset", "utc_offset", json_string },
 	};
 
