@@ -892,7 +892,31 @@ read_national_prefix(
 	return tn_parse(out, digits, strlen(digits), NULL) == OK;
 }
 
-/* Refuse a national prefix whose written digits also begin foreign numbers of the registry, as
+/* Whether a number that is dialed with these digits first can lie outside `prefix`. That is so
+ * where callers dial more than the trunk prefix: the Argentine mobile 011 15 2345-6789 is
+ * +54 9 11 2345-6789. libphonenumber does this only to whole numbers, so try each length. */
+static bool
+leads_elsewhere(struct tn prefix, const struct written *written, const struct country *country)
+{
+	char expected[TN_DIGITS_MAX + 1];
+	char dialed[WRITTEN_MAX + 1] = "";
+	char number[PHONE_TEXT];
+
+	(void)tn_digits(expected, prefix);
+	for (size_t n = (size_t)(stpcpy(dialed, written->digits) - dialed); n <= TN_DIGITS_MAX;
+	    n++) {
+		dialed[n] = '2';
+		/* libphonenumber keeps the trunk prefix of a number that it finds too short. */
+		if (phone_read_national(number, country, dialed) &&
+		    strcmp(number + strlen(country->code), dialed) != 0 && is_possible(number) &&
+		    !text_begins_with(number, expected))
+			return true;
+	}
+	return false;
+}
+
+/* Refuse a national prefix that would not contain the numbers which are dialed like it. Also refuse
+ * one whose written digits also begin foreign numbers of the registry, as
  * "4420" does in a registry of the US that has London's numbers too. */
 static bool
 check_national_prefix(struct tn prefix, const struct written *written, const struct dial_plan *plan,
@@ -901,6 +925,11 @@ check_national_prefix(struct tn prefix, const struct written *written, const str
 	const struct spelling dialed = { .range = { prefix, prefix, true }, .is_dialed = true };
 	char national[TN_TEXT_MAX];
 
+	if (leads_elsewhere(prefix, written, &plan->country))
+		return refuse(reason,
+		    "it may include digits that are only dialed, such as a mobile or carrier "
+		    "prefix: "
+		    "write + and the country code");
 	if (plan->is_unchecked || written->digits[0] == '0' ||
 	    find_entry(plan, written->digits).depth == 0)
 		return check_shared_plan(&dialed, reason);
