@@ -4,6 +4,7 @@
 
 #include "e164ctl/input/list_file.h"
 #include "e164ctl/output/answer.h"
+#include "base/text.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -131,6 +132,27 @@ number_list_of_args(const struct tool *tool, json_t *list, size_t n)
 	return send_piece(&piece);
 }
 
+static size_t
+count_digits(struct blob text)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < text.len; i++)
+		n += ascii_is_digit(text.data[i]);
+	return n;
+}
+
+/* Whether a line must be refused because another cell could end a range. An invoice has prices and
+ * accounts beside its numbers, and comparing it changes nothing. So there, only a cell with as many
+ * digits as the number counts. */
+static bool
+may_be_range(const struct tool *tool, const struct list_line *line)
+{
+	return line->doubtful.len > 0 &&
+	    (!tool_flag(tool, "compare") ||
+		count_digits(line->doubtful) == count_digits(line->number));
+}
+
 /* Add a line of a list to the piece. @return false, with an error, if it cannot be sent. */
 static bool
 add_line(struct piece *piece, const struct list_line *line, struct row_error *error)
@@ -138,7 +160,7 @@ add_line(struct piece *piece, const struct list_line *line, struct row_error *er
 	const struct blob number = line->number;
 
 	*error = (struct row_error){ .path = piece->path, .at.line = line->line };
-	if (line->doubtful.len > 0)
+	if (may_be_range(piece->tool, line))
 		reason_set(&error->reason,
 		    "'%.*s' could be the end of a range: write FIRST..LAST, or put each number on "
 		    "its own line. If it is something else, give the numbers the heading 'number', "
